@@ -1,0 +1,88 @@
+package handlers
+
+import (
+	"slices"
+	"strconv"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/texttable"
+)
+
+// listClusters returns the clusters.
+//
+//	@Summary	Clusters with their size and health
+//	@Description	[106]
+//	@Tags	brokers
+//	@Success	200	{object}	api.ClusterList	"the clusters"
+//	@Router	/api/v1/clusters [get]
+func (h *Handler) listClusters(c *call) (reply, error) {
+	matching := slices.DeleteFunc(c.snap.ClusterNames(), func(name string) bool { return !c.matches(name) })
+	names, pg := page(c, matching, self)
+	if err := c.query.err(); err != nil {
+		return reply{}, err
+	}
+	v := c.view()
+	clusters := make([]api.Cluster, 0, len(names))
+	for _, name := range names {
+		clusters = append(clusters, v.Cluster(name))
+	}
+	return reply{
+		body:  api.ClusterList{Revision: pg.Revision, Total: pg.Total, Items: clusters, Next: pg.Next},
+		table: func() *texttable.Table { return clusterTable(clusters, pg) },
+	}, nil
+}
+
+// clusterTable returns a table with one line per cluster.
+func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
+	tb := texttable.New("CLUSTER", "BROKERS", "MEMBERS", "MASTERS", "TOPICS", "ZONES", "HEALTH", "NAMES")
+	for _, c := range clusters {
+		tb.Row(c.ClusterName, len(c.BrokerNames), c.MemberCount, c.MasterCount, c.TopicCount, c.Zones, c.Health, c.BrokerNames)
+	}
+	noteTotal(tb, pg, len(clusters))
+	return tb
+}
+
+// getCluster returns a cluster.
+//
+//	@Summary	One cluster
+//	@Tags	brokers
+//	@Param	cluster	path	string	true	"the cluster name"
+//	@Success	200	{object}	api.Cluster	"the cluster"
+//	@Failure	404	{object}	api.Problem	"cluster-not-found"
+//	@Router	/api/v1/clusters/{cluster} [get]
+func (h *Handler) getCluster(c *call) (reply, error) {
+	name := c.param("cluster")
+	if c.snap.Clusters()[name] == nil {
+		p := newProblem("cluster-not-found", "No broker of cluster %s is registered.", strconv.Quote(name))
+		p.suggestions = nearest(name, c.snap.ClusterNames())
+		return reply{}, p
+	}
+	v := c.view()
+	cluster := v.Cluster(name)
+	return reply{body: cluster, table: func() *texttable.Table { return clusterMemberTable(v, cluster) }}, nil
+}
+
+// clusterMemberTable returns a table of a cluster's brokers, followed by their problems.
+func clusterMemberTable(v *convert.View, cluster api.Cluster) *texttable.Table {
+	sets := make([]api.BrokerSet, 0, len(cluster.BrokerNames))
+	for _, name := range cluster.BrokerNames {
+		sets = append(sets, v.BrokerSet(v.Group(name)))
+	}
+	tb := memberTable(sets...)
+	for _, p := range cluster.Problems {
+		tb.Note("problem %s: %s", texttable.Cell(p.BrokerName), p.Code)
+	}
+	return tb
+}
+
+// getClusterInfo returns RocketMQ's ClusterInfo.
+//
+//	@Summary	All clusters and broker addresses, as RocketMQ's ClusterInfo
+//	@Description	[106] In standard JSON. It also lists brokers that registered over REST without answersTools.
+//	@Tags	brokers
+//	@Success	200	{object}	api.ClusterInfo	"the brokers and clusters"
+//	@Router	/api/v1/cluster-info [get]
+func (h *Handler) getClusterInfo(c *call) (reply, error) {
+	return reply{body: c.view().ClusterInfo()}, nil
+}

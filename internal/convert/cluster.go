@@ -1,0 +1,89 @@
+package convert
+
+import (
+	"slices"
+	"strconv"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+)
+
+// Cluster returns the summary of a cluster that is in the snapshot.
+func (v *View) Cluster(name string) api.Cluster {
+	out := api.Cluster{
+		ClusterName: name,
+		BrokerNames: v.Clusters()[name],
+		Zones:       []string{},
+		Health:      "ok",
+		Problems:    []api.BrokerProblem{},
+	}
+	topics := make(map[string]struct{})
+	for _, broker := range out.BrokerNames {
+		g := v.Group(broker)
+		out.MemberCount += len(g.Members)
+		if g.HasMaster() {
+			out.MasterCount++
+		}
+		if g.HasZone && !slices.Contains(out.Zones, g.Zone) {
+			out.Zones = append(out.Zones, g.Zone)
+		}
+		for t := range v.BrokerTopics(broker) {
+			topics[t.Name] = struct{}{}
+		}
+		for _, code := range v.groupProblems(g) {
+			out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: code})
+		}
+	}
+	slices.Sort(out.Zones)
+	out.TopicCount = len(topics)
+	if len(out.Problems) > 0 {
+		out.Health = "degraded"
+	}
+	return out
+}
+
+// groupProblems returns the codes of a group's problems in a fixed order.
+func (v *View) groupProblems(g *registry.Group) []string {
+	isLate := func(m registry.Member) bool {
+		state, _ := v.State(v.LiveOf(m))
+		return state == StateLate
+	}
+	inOtherCluster := func(m registry.Member) bool { return m.Cluster != g.Cluster }
+
+	var codes []string
+	if !g.HasMaster() {
+		codes = append(codes, "no-master")
+	}
+	if slices.ContainsFunc(g.Members, isLate) {
+		codes = append(codes, "member-late")
+	}
+	if v.Wiped(g.Name) != nil {
+		codes = append(codes, "write-perm-wiped")
+	}
+	if slices.ContainsFunc(g.Members, inOtherCluster) {
+		codes = append(codes, "name-in-two-clusters")
+	}
+	return codes
+}
+
+// ClusterInfo returns all brokers as RocketMQ's ClusterInfo. Unlike the response on the remoting
+// port, it includes brokers that do not answer RocketMQ's tools.
+func (v *View) ClusterInfo() api.ClusterInfo {
+	brokers := make(map[string]api.BrokerData)
+	for _, g := range v.Groups() {
+		data := api.BrokerData{
+			BrokerAddrs:        make(map[string]string, len(g.Members)),
+			BrokerName:         g.Name,
+			Cluster:            g.Cluster,
+			EnableActingMaster: g.Acting,
+		}
+		if g.HasZone {
+			data.ZoneName = &g.Zone
+		}
+		for _, m := range g.Members {
+			data.BrokerAddrs[strconv.FormatInt(m.ID, 10)] = m.Addr
+		}
+		brokers[g.Name] = data
+	}
+	return api.ClusterInfo{BrokerAddrTable: brokers, ClusterAddrTable: v.Clusters()}
+}
