@@ -76,10 +76,51 @@ type Change struct {
 	Detail string `json:"detail,omitempty"`
 }
 
+// The events of a [WatchItem].
+const (
+	ItemHello    = "hello"
+	ItemSnapshot = "snapshot"
+	ItemChange   = "change"
+	ItemBookmark = "bookmark"
+	ItemReset    = "reset"
+)
+
+// The reasons for a reset.
+const (
+	// ResetCompacted means that the changes since the requested revision are not available.
+	ResetCompacted = "compacted"
+	// ResetRestarted means that the requested revision is from another process.
+	ResetRestarted = "restarted"
+	// ResetLagged means that the client read too slowly.
+	ResetLagged = "lagged"
+)
+
+// WatchItem is an item of GET /watch: the data of a server-sent event, or a line of NDJSON. Event
+// determines which other fields are set.
+type WatchItem struct {
+	// Event is hello (the first item), snapshot (a part of the current state, as creations),
+	// change, bookmark (the client has everything up to this revision; it also ends a snapshot)
+	// or reset (changes were lost: read the state again; the stream continues).
+	Event    string `json:"event" enums:"hello,snapshot,change,bookmark,reset" example:"change"`
+	Revision string `json:"revision" example:"k7f2mq3a.1843"`
+	Time     *Time  `json:"time" swaggertype:"string" format:"date-time"`
+	// Reason is the reason for a reset.
+	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged"`
+	// Cause, Counts, Truncated and Changes are as in a change set.
+	Cause     *Cause         `json:"cause,omitempty"`
+	Counts    map[string]int `json:"counts,omitempty"`
+	Truncated bool           `json:"truncated,omitempty"`
+	Changes   []Change       `json:"changes,omitempty"`
+	// Collapsed is the number of change sets merged into this item by the parameter quiet.
+	Collapsed int `json:"collapsed,omitempty"`
+}
+
 // EventList is a list of change sets from the history.
 type EventList struct {
 	Page
 	Items []ChangeSet `json:"items"`
+	// OldestRevision is the oldest revision in the history.
+	OldestRevision string `json:"oldestRevision" example:"k7f2mq3a.1"`
 }
 
 // EventPage is a change set with one page of its changes.

@@ -4,16 +4,43 @@ package api
 // must request it.
 const FeedProtocol = "namesrv.v1"
 
-// ResetLagged is the reason of a reset for a page that read too slowly.
-const ResetLagged = "lagged"
+// The operations of a [FeedRequest].
+const (
+	FeedSubscribe   = "subscribe"
+	FeedUnsubscribe = "unsubscribe"
+	FeedPing        = "ping"
+)
 
-// FeedMessage is a message of the websocket. Op determines which other fields are set. Any
-// message from the page requests a new snapshot.
+// FeedRequest is a message from a client of the websocket. Until its first subscription, a client
+// receives a snapshot and all changes without an id, and any message without an op requests a new
+// snapshot.
+type FeedRequest struct {
+	Op string `json:"op" enums:"subscribe,unsubscribe,ping" example:"subscribe"`
+	// ID names the subscription and is repeated in its messages. Subscribing with an id that is in
+	// use replaces that subscription.
+	ID string `json:"id,omitempty" example:"s1"`
+	// Kinds, Topics, Brokers and Clusters are the filter: a change must match one value of each
+	// non-empty list. Names may contain * and ?.
+	Kinds    []string `json:"kinds,omitempty" example:"member"`
+	Topics   []string `json:"topics,omitempty" example:"Order*"`
+	Brokers  []string `json:"brokers,omitempty"`
+	Clusters []string `json:"clusters,omitempty"`
+	// Since requests the changes after a revision. If they are no longer in the history, or the
+	// server has restarted, a reset is sent instead.
+	Since string `json:"since,omitempty" example:"k7f2mq3a.1842"`
+	// Snapshot requests the current state before any change. It overrides Since.
+	Snapshot bool `json:"snapshot,omitempty"`
+}
+
+// FeedMessage is a message from the server on the websocket. Op determines which other fields are
+// set.
 type FeedMessage struct {
-	// Op is hello (the first message), snapshot (a part of the current state), changes,
-	// bookmark (the page has everything up to this revision) or reset (changes were lost:
-	// request a snapshot). The first changes may already be in the snapshot; compare revisions.
-	Op       string `json:"op" enums:"hello,snapshot,changes,bookmark,reset" example:"changes"`
+	// Op is hello (the first message), ack (of subscribe or unsubscribe), snapshot (a part of the
+	// current state), changes, bookmark (the client has everything up to this revision), reset
+	// (changes were lost: request a snapshot), error or pong.
+	Op string `json:"op" enums:"hello,ack,snapshot,changes,bookmark,reset,error,pong" example:"changes"`
+	// ID is that of the subscription.
+	ID       string `json:"id,omitempty" example:"s1"`
 	Revision string `json:"revision,omitempty" example:"k7f2mq3a.1843"`
 	// Time is the server's time, from which the page derives the offset of its clock.
 	Time *Time `json:"time,omitempty" swaggertype:"string" format:"date-time"`
@@ -25,7 +52,9 @@ type FeedMessage struct {
 	// Heard are the brokers that sent a heartbeat since the last bookmark.
 	Heard []FeedHeard `json:"heard,omitempty"`
 	// Reason is the reason for a reset.
-	Reason string `json:"reason,omitempty" enums:"lagged"`
+	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged"`
+	// Problem is the reason for an error.
+	Problem *Problem `json:"problem,omitempty"`
 }
 
 // FeedHello describes the server and the caller.
@@ -48,9 +77,28 @@ type FeedSnapshot struct {
 	Last       bool            `json:"last,omitempty"`
 	Members    []Member        `json:"members,omitempty"`
 	WritePerms []FeedWritePerm `json:"writePerms,omitempty"`
+	// TopicsHidden is whether topics are omitted because listing them requires a credential.
+	TopicsHidden bool `json:"topicsHidden,omitempty"`
+	// Outline is in the part with the last brokers, if at least 1,000 topics follow.
+	Outline *FeedOutline `json:"outline,omitempty"`
 	// Layouts are the queues that topics refer to, sorted by broker name.
 	Layouts [][]QueueData `json:"layouts,omitempty"`
 	Topics  []FeedTopic   `json:"topics,omitempty"`
+}
+
+// FeedOutline summarizes the topics of a snapshot before they arrive.
+type FeedOutline struct {
+	// Topics is the number of topics in the snapshot.
+	Topics  int                 `json:"topics" example:"8214"`
+	Brokers []FeedBrokerOutline `json:"brokers"`
+}
+
+// FeedBrokerOutline counts the topics of a snapshot on one broker name.
+type FeedBrokerOutline struct {
+	BrokerName string `json:"brokerName" example:"broker-a"`
+	TopicCount int    `json:"topicCount" example:"1121"`
+	// Unwritable is how many of them are not writable on any broker.
+	Unwritable int `json:"unwritable,omitempty" example:"214"`
 }
 
 // FeedWritePerm is a wiped write permission.
