@@ -11,6 +11,7 @@ import (
 	"net/http"
 	_ "net/http/pprof" //nolint:gosec // served to admins only, if http.pprof is on
 	"net/netip"
+	"net/url"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
@@ -106,10 +107,8 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	dashboard := web.NewDashboard(static.FS, lang.Files)
 	o := web.FeedOptions{
 		Registry: n.registry, Version: n.opts.Version.Version, Assets: dashboard.Version(), Log: n.log.With("face", "dashboard"),
+		Origins:      originPatterns(cfg.HTTP.ExternalURL),
 		Authenticate: func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) },
-	}
-	if cfg.HTTP.ExternalURL != "" {
-		o.Origins = []string{cfg.HTTP.ExternalURL}
 	}
 	w.feed = web.NewFeed(o)
 	d := n.deps(cfg, keeper)
@@ -124,6 +123,22 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	}
 	w.server.Handler = w.handler
 	return w, nil
+}
+
+// originPatterns returns the pattern for the header Origin of pages at a URL, or none if the URL
+// is empty. Browsers send neither the path nor a default port.
+func originPatterns(externalURL string) []string {
+	u, err := url.Parse(externalURL)
+	if err != nil || u.Host == "" {
+		return nil
+	}
+	defaultPort := ":80"
+	if u.Scheme == "https" {
+		defaultPort = ":443"
+	}
+	origin := u.Scheme + "://" + strings.TrimSuffix(u.Host, defaultPort)
+	// The brackets of an IPv6 address would be a character class.
+	return []string{strings.ReplaceAll(origin, "[", `\[`)}
 }
 
 // serve serves until shutdown.
