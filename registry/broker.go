@@ -238,6 +238,13 @@ func (l *lease) end() {
 	}
 }
 
+// resume undoes end and expire. Registry.mu must be held.
+func (l *lease) resume() {
+	if was := l.seen.Load(); was < 0 {
+		l.seen.Store(^was)
+	}
+}
+
 // Fingerprint is a hash of a registration's bytes, by which a repeated registration is recognized
 // without decoding it. The zero value matches nothing.
 type Fingerprint struct {

@@ -13,6 +13,7 @@
 // what it changes, and then publishes it. A transaction is one revision and one [Change]. A
 // transaction that changes nothing has no revision and notifies nobody. Slow work, such as
 // comparing a registration of 50,000 topics with the last one, is done before the lock is taken.
+// A transaction that fails or panics changes nothing. [Registry.If] adds a precondition to it.
 //
 // # Subscribers
 //

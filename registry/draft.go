@@ -22,10 +22,11 @@ type draft struct {
 	millis       int64
 	evicted      map[Holder]string // why, of connections whose members expired
 	reduced      map[string]string // groups that have lost a member; the address if it had the smallest id
+	undo         []func()          // see rollBack
 }
 
-// begin starts a transaction. Registry.mu must be held and remains held until commit or drop.
-func (r *Registry) begin(cause Cause) *draft {
+// newDraft returns a draft without changes. Registry.mu must be held.
+func (r *Registry) newDraft(cause Cause) *draft {
 	next := *r.Snapshot()
 	return &draft{
 		reg: r, next: &next, owner: new(owner), change: &Change{Cause: cause}, millis: r.now().UnixMilli(),
@@ -35,39 +36,6 @@ func (r *Registry) begin(cause Cause) *draft {
 
 // revision returns the revision of the draft if it changes anything.
 func (d *draft) revision() uint64 { return d.reg.Snapshot().Revision + 1 }
-
-// commit publishes the draft if anything changed, releases Registry.mu, and then evicts holders
-// without members.
-func (d *draft) commit() {
-	d.updateReduced()
-	n, last := d.next, d.reg.Snapshot()
-	viewChanged := n.groups != last.groups || n.rules != last.rules || n.kv.order != last.kv.order
-	if viewChanged || !d.change.empty() {
-		n.Revision, n.At = d.revision(), d.reg.now()
-		if viewChanged {
-			n.view = newView()
-		}
-		if d.namesChanged {
-			n.names = new(names)
-		}
-		if len(d.change.Topics) > 0 {
-			n.digest = new(topicsDigest)
-		}
-		d.change.Revision, d.change.Step, d.change.Time = n.Revision, true, n.At
-		d.reg.snap.Store(n)
-		d.reg.emit(d.change)
-	} else if n.lives != last.lives {
-		// Nothing visible changed, so there is no new revision.
-		d.reg.snap.Store(n)
-	}
-	d.reg.mu.Unlock()
-	for h, reason := range d.evicted {
-		h.Evict(reason)
-	}
-}
-
-// drop ends the transaction without a change.
-func (d *draft) drop() { d.reg.mu.Unlock() }
 
 // table returns the broker's table for writing, creating it if necessary.
 func (d *draft) table(broker string) *table {
@@ -226,7 +194,8 @@ func (d *draft) reportCluster(cluster string, op Op, group string) {
 
 // dropLive removes a registration and releases its holders.
 func (d *draft) dropLive(l *Live) {
-	d.reg.bind(l.k, l.lease)
+	d.bind(l.k, l.lease)
+	d.undo = append(d.undo, l.lease.resume)
 	l.lease.end()
 	d.next.lives.del(l.k, d.owner)
 }

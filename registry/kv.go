@@ -146,14 +146,13 @@ func (r *Registry) changeKV(ch KVChange, when KVCondition, cause Cause) (e KVEnt
 			return e, was, &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
 		}
 	}
-	r.mu.Lock()
-	d := r.begin(cause)
-	d.next.kv = d.next.kv.with(ch, d.revision())
-	d.change.KV = append(d.change.KV, ch)
-	if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
-		d.next.routesRevision = d.revision() // no other trace of it remains
-	}
-	d.commit()
+	r.update(cause, func(d *draft) {
+		d.next.kv = d.next.kv.with(ch, d.revision())
+		d.change.KV = append(d.change.KV, ch)
+		if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
+			d.next.routesRevision = d.revision() // no other trace of it remains
+		}
+	})
 	e, _ = r.Snapshot().KV(ch.Namespace, ch.Key)
 	return e, was, nil
 }

@@ -14,25 +14,27 @@ func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause)
 	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).check(); err != nil {
 		return false, err
 	}
-	r.mu.Lock()
-	d := r.begin(cause)
-	l := d.next.Live(cluster, addr)
-	if l == nil || l.Name != name {
-		l = nil
-		// The cluster may have changed since, so search by name and address.
-		if g := d.next.groups.get(name); g != nil {
-			if i := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == addr }); i >= 0 {
-				l = d.next.LiveOf(g.Members[i])
-			}
+	r.update(cause, func(d *draft) {
+		if l := d.next.liveNamed(cluster, name, addr); l != nil {
+			d.removeLive(l, OpDeleted, id)
+			removed = true
+		}
+	})
+	return removed, nil
+}
+
+// liveNamed returns the registration with this broker name and address, or nil.
+func (s *Snapshot) liveNamed(cluster, name, addr string) *Live {
+	if l := s.Live(cluster, addr); l != nil && l.Name == name {
+		return l
+	}
+	// The cluster may have changed since, so search by name and address.
+	if g := s.groups.get(name); g != nil {
+		if i := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == addr }); i >= 0 {
+			return s.LiveOf(g.Members[i])
 		}
 	}
-	if l == nil {
-		d.drop()
-		return false, nil
-	}
-	d.removeLive(l, OpDeleted, id)
-	d.commit()
-	return true, nil
+	return nil
 }
 
 // Release removes all members that have no holder except h, whose connection has ended, and
@@ -40,29 +42,24 @@ func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause)
 // with heartbeats over another connection remain until that one has ended too. After a pause of the
 // process, Release is the same as Unbind.
 func (r *Registry) Release(h Holder, cause Cause) int {
-	now := r.now()
-	r.mu.Lock()
-	held := r.holders[h]
-	if len(held) == 0 {
-		r.mu.Unlock()
+	if !r.Holds(h) { // most connections are those of clients
 		return 0
 	}
-	if now.Before(r.notePause(now)) {
-		r.unbind(h)
-		r.mu.Unlock()
-		return 0
-	}
-	d := r.begin(cause)
-	n := 0
-	for _, key := range slices.Sorted(maps.Keys(held)) {
-		l := d.next.lives.get(key)
-		if others := l.lease.heldWithout(h); len(others) > 0 {
-			r.bind(key, l.lease, others...)
-		} else if d.removeLive(l, OpDisconnected, l.ID) {
-			n++
+	now, n := r.now(), 0
+	r.update(cause, func(d *draft) {
+		if now.Before(r.notePause(now)) {
+			r.unbind(h)
+			return
 		}
-	}
-	d.commit()
+		for _, key := range slices.Sorted(maps.Keys(r.holders[h])) {
+			l := d.next.lives.get(key)
+			if others := l.lease.heldWithout(h); len(others) > 0 {
+				d.bind(key, l.lease, others...)
+			} else if d.removeLive(l, OpDisconnected, l.ID) {
+				n++
+			}
+		}
+	})
 	return n
 }
 

@@ -32,14 +32,19 @@ func (c Claim) check(l *Live, byRemoting string) *Error {
 // does not cover the member, the error is Conflict, with the code "member-held-by-remoting" for
 // one registered over remoting. Such a broker returns with its next registration.
 func (r *Registry) Remove(name string, id int64, by Claim, cause Cause) (MemberInfo, error) {
-	r.mu.Lock()
-	d := r.begin(cause)
-	l := d.next.Member(name, id)
-	if err := by.check(l, heldByRemoting); err != nil {
-		d.drop()
-		return MemberInfo{}, err
-	}
-	d.removeLive(l, OpDeleted, l.ID)
-	d.commit()
-	return l.MemberInfo, nil
+	return r.If(nil).Remove(name, id, by, cause)
+}
+
+// Remove is [Registry.Remove] with the precondition.
+func (c Conditional) Remove(name string, id int64, by Claim, cause Cause) (removed MemberInfo, err error) {
+	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
+		l := d.next.Member(name, id)
+		if err := by.check(l, heldByRemoting); err != nil {
+			return err
+		}
+		d.removeLive(l, OpDeleted, l.ID)
+		removed = l.MemberInfo
+		return nil
+	})
+	return removed, err
 }

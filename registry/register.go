@@ -57,6 +57,12 @@ type Registered struct {
 // REST. The result of a refused registration contains only the order configuration. h is nil for
 // a member without a connection.
 func (r *Registry) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
+	return r.If(nil).Register(reg, h, cause)
+}
+
+// Register is [Registry.Register] with the precondition.
+func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
+	r := c.reg
 	if err := reg.MemberInfo.check(); err != nil {
 		return res, err
 	}
@@ -64,23 +70,27 @@ func (r *Registry) Register(reg Registration, h Holder, cause Cause) (res Regist
 	// What it was made of is compared by identity once the lock is held.
 	s := r.Snapshot()
 	p := s.plan(&reg, r.now())
-	r.mu.Lock()
-	if cur := r.Snapshot(); cur != s && !p.stillValid(cur) {
-		p = cur.plan(&reg, r.now())
+	after, err := r.transact(c.check, cause, func(d *draft) error {
+		if cur := r.Snapshot(); cur != s && !p.stillValid(cur) {
+			p = cur.plan(&reg, r.now())
+		}
+		if p.refusal != nil {
+			r.reportRefusal(&reg.MemberInfo, p.refusal, cause)
+			d.next.addOrderConfig(&res)
+			return p.refusal
+		}
+		res = d.register(p)
+		if h == nil {
+			d.bind(p.key, res.Live.lease)
+		} else {
+			d.bind(p.key, res.Live.lease, h)
+		}
+		return nil
+	})
+	if err != nil {
+		return res, err
 	}
-	d := r.begin(cause)
-	if p.refusal != nil {
-		r.reportRefusal(&reg.MemberInfo, p.refusal, cause)
-		d.drop()
-		d.next.addOrderConfig(&res)
-		return res, p.refusal
-	}
-	res = d.register(p)
-	if r.bind(p.key, res.Live.lease); h != nil {
-		r.bind(p.key, res.Live.lease, h)
-	}
-	d.commit()
-	res.Revision = d.next.Revision
+	res.Revision = after.Revision
 	return res, nil
 }
 

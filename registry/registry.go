@@ -94,14 +94,13 @@ func (r *Registry) Epoch() string { return r.epoch }
 // SetRules changes the rules and reports the changed settings, including others than the rules,
 // as one change.
 func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
-	r.mu.Lock()
-	d := r.begin(cause)
-	d.change.Config = changed
-	if rules != *d.next.rules {
-		d.next.rules = &rules
-		d.next.routesRevision = d.revision()
-	}
-	d.commit()
+	r.update(cause, func(d *draft) {
+		d.change.Config = changed
+		if rules != *d.next.rules {
+			d.next.rules = &rules
+			d.next.routesRevision = d.revision()
+		}
+	})
 }
 
 // Report records an event that does not change the registry, such as the start of the process. It

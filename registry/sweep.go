@@ -19,13 +19,12 @@ type Swept struct {
 // members. next is the time until the next call of Sweep or [Registry.Running].
 func (r *Registry) Sweep(next time.Duration, cause Cause) Swept {
 	now := r.now()
-	r.mu.Lock()
-	r.notePause(now)
-	out := Swept{Paused: r.paused}
-	r.paused, r.due = 0, now.Add(next)
-	d := r.begin(cause)
-	out.Expired = d.expire(now)
-	d.commit()
+	var out Swept
+	r.update(cause, func(d *draft) {
+		r.notePause(now)
+		out = Swept{Paused: r.paused, Expired: d.expire(now)}
+		r.paused, r.due = 0, now.Add(next)
+	})
 	return out
 }
 
@@ -35,6 +34,7 @@ func (d *draft) expire(now time.Time) (gone []MemberInfo) {
 	var dead []*Live
 	for l := range d.next.lives.all() {
 		if l.lease.expire(now, l.Timeout) {
+			d.undo = append(d.undo, l.lease.resume)
 			dead = append(dead, l)
 		}
 	}

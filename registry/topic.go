@@ -5,27 +5,34 @@ import "slices"
 // DeclareTopic sets the queues of a topic on registered brokers, until they register it otherwise. If one of them is not
 // registered, nothing is changed and the error is NotFound with the code "broker-not-found".
 func (r *Registry) DeclareTopic(topic string, queues []QueueData, cause Cause) (created bool, err error) {
+	return r.If(nil).DeclareTopic(topic, queues, cause)
+}
+
+// DeclareTopic is [Registry.DeclareTopic] with the precondition.
+func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause) (created bool, err error) {
 	if topic == "" {
 		return false, InvalidField("topic", "must be given")
 	}
-	r.mu.Lock()
-	d := r.begin(cause)
-	for _, q := range queues {
-		if d.next.groups.get(q.Broker) == nil {
-			d.drop()
-			return false, &Error{Kind: NotFound, Code: "broker-not-found", Field: "brokerName", Message: "no broker {broker} is registered", Args: []any{"broker", q.Broker}}
+	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
+		for _, q := range queues {
+			if d.next.groups.get(q.Broker) == nil {
+				return &Error{
+					Kind: NotFound, Code: "broker-not-found", Field: "brokerName",
+					Message: "no broker {broker} is registered", Args: []any{"broker", q.Broker},
+				}
+			}
 		}
-	}
-	for _, q := range queues {
-		tab := d.table(q.Broker)
-		l := tab.topics.get(topic)
-		if l == nil {
-			l, created = d.next.share(&Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, h: hashString(topic)}), true
+		for _, q := range queues {
+			tab := d.table(q.Broker)
+			l := tab.topics.get(topic)
+			if l == nil {
+				l, created = d.next.share(&Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, h: hashString(topic)}), true
+			}
+			d.setQueue(l, tab, q.QueueSpec)
 		}
-		d.setQueue(l, tab, q.QueueSpec)
-	}
-	d.commit()
-	return created, nil
+		return nil
+	})
+	return created, err
 }
 
 // Deleted is the result of deleting a topic.
@@ -40,24 +47,40 @@ type Deleted struct {
 
 // DeleteTopic deletes a topic from all brokers, or from those of one cluster if that is not "".
 func (r *Registry) DeleteTopic(topic, cluster string, cause Cause) Deleted {
-	return r.deleteTopic(topic, func(g *Group) bool { return cluster == "" || g.Cluster == cluster }, cause)
+	out, _ := r.If(nil).DeleteTopic(topic, cluster, cause)
+	return out
+}
+
+// DeleteTopic is [Registry.DeleteTopic] with the precondition.
+func (c Conditional) DeleteTopic(topic, cluster string, cause Cause) (Deleted, error) {
+	return c.deleteTopic(topic, func(g *Group) bool { return cluster == "" || g.Cluster == cluster }, cause)
 }
 
 // DeleteTopicOf deletes a topic from one broker.
 func (r *Registry) DeleteTopicOf(topic, broker string, cause Cause) Deleted {
-	return r.deleteTopic(topic, func(g *Group) bool { return g.Name == broker }, cause)
+	out, _ := r.If(nil).DeleteTopicOf(topic, broker, cause)
+	return out
 }
 
-func (r *Registry) deleteTopic(topic string, from func(*Group) bool, cause Cause) Deleted {
-	r.mu.Lock()
-	d := r.begin(cause)
-	out := d.next.WouldDelete(topic, from)
-	for _, broker := range out.From {
-		d.dropQueue(topic, broker)
+// DeleteTopicOf is [Registry.DeleteTopicOf] with the precondition.
+func (c Conditional) DeleteTopicOf(topic, broker string, cause Cause) (Deleted, error) {
+	return c.deleteTopic(topic, func(g *Group) bool { return g.Name == broker }, cause)
+}
+
+func (c Conditional) deleteTopic(topic string, from func(*Group) bool, cause Cause) (Deleted, error) {
+	var out Deleted
+	after, err := c.reg.transact(c.check, cause, func(d *draft) error {
+		out = d.next.WouldDelete(topic, from)
+		for _, broker := range out.From {
+			d.dropQueue(topic, broker)
+		}
+		return nil
+	})
+	if err != nil {
+		return Deleted{}, err
 	}
-	d.commit()
-	out.Revision = d.next.Revision
-	return out
+	out.Revision = after.Revision
+	return out, nil
 }
 
 // WouldDelete returns the result of deleting a topic from the groups for which from returns true,
@@ -91,41 +114,58 @@ func (s *Snapshot) Lists(broker, topic string) bool {
 // registration or RestoreWritePerm. It returns the number of its topics, and false if the broker
 // is not registered.
 func (r *Registry) WipeWritePerm(broker string, cause Cause) (topics int, known bool) {
-	return r.setPerms(broker, OpWiped, cause, withoutWrite)
+	topics, known, _ = r.If(nil).WipeWritePerm(broker, cause)
+	return topics, known
+}
+
+// WipeWritePerm is [Registry.WipeWritePerm] with the precondition.
+func (c Conditional) WipeWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
+	return c.setPerms(broker, OpWiped, cause, withoutWrite)
 }
 
 // RestoreWritePerm restores the registered permissions of a broker's topics. It returns the
 // number of its topics.
 func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topics int, known bool) {
-	return r.setPerms(broker, OpRestored, cause, func(l *Listed, _ int32) int32 { return l.Config.Perm })
+	topics, known, _ = r.If(nil).RestoreWritePerm(broker, cause)
+	return topics, known
+}
+
+// RestoreWritePerm is [Registry.RestoreWritePerm] with the precondition.
+func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
+	return c.setPerms(broker, OpRestored, cause, func(l *Listed, _ int32) int32 { return l.Config.Perm })
 }
 
 // ForceWritePerm makes all topics of a broker readable and writable, as addWritePerm in Java
 // does.
 func (r *Registry) ForceWritePerm(broker string, cause Cause) (topics int, known bool) {
-	return r.setPerms(broker, OpRestored, cause, func(*Listed, int32) int32 { return PermReadWrite })
+	topics, known, _ = r.If(nil).ForceWritePerm(broker, cause)
+	return topics, known
+}
+
+// ForceWritePerm is [Registry.ForceWritePerm] with the precondition.
+func (c Conditional) ForceWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
+	return c.setPerms(broker, OpRestored, cause, func(*Listed, int32) int32 { return PermReadWrite })
 }
 
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
-func (r *Registry) setPerms(broker string, op Op, cause Cause, perm func(*Listed, int32) int32) (topics int, known bool) {
-	r.mu.Lock()
-	d := r.begin(cause)
-	if d.next.groups.get(broker) == nil {
-		d.drop()
-		return 0, false
-	}
-	topics = d.setPerms(broker, perm)
-	wiped := d.next.Wiped(broker) != nil
-	if len(d.change.Topics) > 0 || wiped && op == OpRestored || !wiped && op == OpWiped && topics > 0 {
-		tab := d.table(broker)
-		if tab.wipe = nil; op == OpWiped {
-			tab.wipe = &Wipe{At: d.reg.now(), Revision: d.revision(), Cause: cause, Topics: topics}
+func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*Listed, int32) int32) (topics int, known bool, err error) {
+	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
+		if known = d.next.groups.get(broker) != nil; !known {
+			return nil
 		}
-		d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: op, Broker: broker, Topics: topics})
-	}
-	d.commit()
-	return topics, true
+		topics = d.setPerms(broker, perm)
+		wiped := d.next.Wiped(broker) != nil
+		if len(d.change.Topics) > 0 || wiped && op == OpRestored || !wiped && op == OpWiped && topics > 0 {
+			tab := d.table(broker)
+			if tab.wipe = nil; op == OpWiped {
+				tab.wipe = &Wipe{At: d.reg.now(), Revision: d.revision(), Cause: cause, Topics: topics}
+			}
+			d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: op, Broker: broker, Topics: topics})
+		}
+		return nil
+	})
+	return topics, known, err
 }
 
 // setPerms sets the permission of each topic of a broker to the result of perm.

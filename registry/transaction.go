@@ -1,0 +1,83 @@
+package registry
+
+import "slices"
+
+// transact runs change on a draft of the next snapshot and publishes it. It is the only way to change
+// the snapshot. If check, which may be nil, or change fails or panics, the registry stays as it was.
+// The result is the snapshot that was current when the transaction ended.
+func (r *Registry) transact(check func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
+	var evicted map[Holder]string
+	defer func() { // after the unlock, because a holder may call the registry
+		for h, reason := range evicted {
+			h.Evict(reason)
+		}
+	}()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if check != nil {
+		if err := check(r.Snapshot()); err != nil {
+			return r.Snapshot(), err
+		}
+	}
+	d := r.newDraft(cause)
+	defer d.rollBack()
+	if err := change(d); err != nil {
+		return r.Snapshot(), err
+	}
+	d.commit()
+	evicted = d.evicted
+	return r.Snapshot(), nil
+}
+
+// update is transact for a change that has no precondition and cannot fail.
+func (r *Registry) update(cause Cause, change func(*draft)) {
+	_, _ = r.transact(nil, cause, func(d *draft) error {
+		change(d)
+		return nil
+	})
+}
+
+// commit publishes the draft if anything changed.
+func (d *draft) commit() {
+	d.updateReduced()
+	n, last := d.next, d.reg.Snapshot()
+	viewChanged := n.groups != last.groups || n.rules != last.rules || n.kv.order != last.kv.order
+	if !viewChanged && d.change.empty() {
+		// Nothing visible changed, so there is no new revision.
+		d.undo = nil
+		if n.lives != last.lives {
+			d.reg.snap.Store(n)
+		}
+		return
+	}
+	n.Revision, n.At = d.revision(), d.reg.now()
+	if viewChanged {
+		n.view = newView()
+	}
+	if d.namesChanged {
+		n.names = new(names)
+	}
+	if len(d.change.Topics) > 0 {
+		n.digest = new(topicsDigest)
+	}
+	d.change.Revision, d.change.Step, d.change.Time = n.Revision, true, n.At
+	d.undo = nil
+	d.reg.snap.Store(n)
+	d.reg.emit(d.change)
+}
+
+// rollBack restores the leases, which the draft shares with the current snapshot. A renewal stays,
+// because the member has shown that it is alive. After commit, rollBack does nothing.
+func (d *draft) rollBack() {
+	for _, undo := range slices.Backward(d.undo) {
+		undo()
+	}
+}
+
+// bind replaces the holders of a lease, unless the transaction is rolled back.
+func (d *draft) bind(key string, l *lease, holders ...Holder) {
+	before := l.held()
+	d.undo = append(d.undo, func() { d.reg.bind(key, l, before...) })
+	d.reg.bind(key, l, holders...)
+}

@@ -1,0 +1,173 @@
+package registry
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+var (
+	txBroker = broker{cluster: "c", name: "a", addr: "a:1", topics: "T1 T2:4/4/4"}
+	txOther  = broker{cluster: "c", name: "b", addr: "b:1", topics: "T1 T3"}
+)
+
+// conditionalWrites each change a registry in which txBroker is registered and wiped.
+var conditionalWrites = map[string]func(Conditional) error{
+	"Register": func(c Conditional) error {
+		_, err := c.Register(Registration{MemberInfo: txOther.info()}, nil, Cause{})
+		return err
+	},
+	"Remove": func(c Conditional) error {
+		_, err := c.Remove("a", 0, Claim{Force: true}, Cause{})
+		return err
+	},
+	"DeclareTopic": func(c Conditional) error {
+		_, err := c.DeclareTopic("T9", []QueueData{{Broker: "a"}}, Cause{})
+		return err
+	},
+	"DeleteTopic": func(c Conditional) error {
+		_, err := c.DeleteTopic("T1", "", Cause{})
+		return err
+	},
+	"DeleteTopicOf": func(c Conditional) error {
+		_, err := c.DeleteTopicOf("T1", "a", Cause{})
+		return err
+	},
+	"WipeWritePerm": func(c Conditional) error {
+		_, _, err := c.WipeWritePerm("w", Cause{})
+		return err
+	},
+	"RestoreWritePerm": func(c Conditional) error {
+		_, _, err := c.RestoreWritePerm("a", Cause{})
+		return err
+	},
+	"ForceWritePerm": func(c Conditional) error {
+		_, _, err := c.ForceWritePerm("a", Cause{})
+		return err
+	},
+}
+
+// transactionBed has the wiped broker a and the writable broker w on one connection.
+func transactionBed(t *testing.T) *bed {
+	t.Helper()
+	b := makeBed(t, Options{})
+	b.must(txBroker, "first")
+	b.must(broker{cluster: "c", name: "w", addr: "w:1", topics: "T1 T4"}, "first")
+	b.WipeWritePerm("a", Cause{})
+	return b
+}
+
+func panics(f func()) (panicked bool) {
+	defer func() { panicked = recover() != nil }()
+	f()
+	return false
+}
+
+// The clock is read at the start of a transaction, during it and just before it is published.
+// Each of these readings panics in turn.
+func TestPanicInTransactionChangesNothing(t *testing.T) {
+	writes := map[string]func(*bed){
+		"Register over another connection": func(b *bed) {
+			changed := txBroker
+			changed.topics = "T1 T2 T5"
+			b.must(changed, "second")
+		},
+		"Register with a connection": func(b *bed) { b.must(txOther, "second") },
+		"Unregister":                 func(b *bed) { b.Unregister("c", "a", "a:1", 0, Cause{}) },
+		"Release":                    func(b *bed) { b.Release(b.conn("first"), Cause{}) },
+		"SetRules":                   func(b *bed) { b.SetRules(Rules{}, nil, Cause{}) },
+		"PutKV":                      func(b *bed) { b.PutKV("n", "k", "v", KVCondition{}, Cause{}) },
+		"Sweep": func(b *bed) {
+			b.clock.advance(2 * DefaultTimeout)
+			b.Sweep(time.Hour, Cause{})
+		},
+	}
+	for name, write := range conditionalWrites {
+		writes[name] = func(b *bed) { write(b.If(nil)) }
+	}
+	for name, write := range writes {
+		t.Run(name, func(t *testing.T) {
+			for reading := 1; ; reading++ {
+				b := transactionBed(t)
+				before, sub := b.Subscribe(8)
+				left := reading
+				b.now = func() time.Time {
+					if left--; left == 0 {
+						panic("injected")
+					}
+					return b.clock.now()
+				}
+				if !panics(func() { write(b) }) {
+					if reading <= 2 {
+						t.Fatalf("the clock was read only %d times", reading-1)
+					}
+					return
+				}
+				b.wantUntouched(before, sub)
+				write(b)
+				b.want("the revision after a retry", fmt.Sprint(b.Snapshot().Revision), fmt.Sprint(before.Revision+1))
+				check(t, b.Registry)
+			}
+		})
+	}
+}
+
+// wantUntouched checks that a transactionBed is unlocked and as it was.
+func (b *bed) wantUntouched(before *Snapshot, sub *Subscription) {
+	b.Helper()
+	if !b.mu.TryLock() {
+		b.Fatal("the writers' lock is still held")
+	}
+	b.mu.Unlock()
+	if b.Snapshot() != before || len(collect(sub)) > 0 {
+		b.Error("a change was published")
+	}
+	b.want("the first connection", infoNames(b.Held(b.conn("first"))), "a a:1, w w:1")
+	if b.Holds(b.conn("second")) || len(b.conns["first"].evictions()) > 0 {
+		b.Error("the connections have changed")
+	}
+	if !b.Heartbeat("c", "a:1", "a", nil) || !b.Heartbeat("c", "w:1", "w", nil) {
+		b.Error("a lease has ended")
+	}
+	check(b, b.Registry)
+}
+
+func TestPreconditionDecidesEveryWrite(t *testing.T) {
+	errStale := errors.New("stale")
+	for name, write := range conditionalWrites {
+		t.Run(name, func(t *testing.T) {
+			b := transactionBed(t)
+			before, sub := b.Subscribe(8)
+			if err := write(b.If(func(*Snapshot) error { return errStale })); !errors.Is(err, errStale) {
+				t.Errorf("the error is %v", err)
+			}
+			if !panics(func() { write(b.If(func(*Snapshot) error { panic("injected") })) }) {
+				t.Error("the panic was lost")
+			}
+			b.wantUntouched(before, sub)
+
+			unchanged := b.If(func(s *Snapshot) error {
+				if s.Revision != before.Revision {
+					return errStale
+				}
+				return nil
+			})
+			var writers sync.WaitGroup
+			var applied atomic.Int32
+			for range 8 {
+				writers.Go(func() {
+					if write(unchanged) == nil {
+						applied.Add(1)
+					}
+				})
+			}
+			writers.Wait()
+			if n, changes := applied.Load(), len(collect(sub)); n != 1 || changes != 1 {
+				t.Errorf("%d writes with the same precondition succeeded and made %d changes, want 1", n, changes)
+			}
+		})
+	}
+}
