@@ -42,7 +42,7 @@ linters:
             - pkg: github.com/fsnotify/fsnotify
               desc: files are looked at once a minute
             - pkg: github.com/gin-gonic/gin
-              desc: routes are those of net/http
+              desc: routes are those of chi
             - pkg: nhooyr.io/websocket
               desc: it moved to github.com/coder/websocket
         websocket:

@@ -38,14 +38,14 @@ var rooms = map[string]room{
 	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/share"}, tests: []string{"internal/nstest", "internal/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
-		ours: []string{"registry", "api", "internal/convert"},
+		ours: []string{"registry", "api", "internal/convert", "internal/negotiate"},
 		// Its tests run the real dashboard.
 		tests: []string{"static", "internal/nstest"},
 	},
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo"},
+		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/negotiate", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo"},
 		tests: []string{"remoting", "internal/nsclient"}, // as peers
 	},
 	// Generates the API description from the handlers and their comments.
@@ -85,7 +85,8 @@ var rooms = map[string]room{
 	// Text tables, for text responses of the API and for the command line.
 	"internal/texttable": {},
 	"internal/typo":      {stdOnly: true}, // how similar names are
-	// The format in which the registry is saved for the next start.
+	// The form of an HTTP response, by the Accept headers.
+	"internal/negotiate": {ours: []string{"internal/lang"}},
 }
 
 // onlyIn has packages that only one file may import, so that they can be replaced there.
@@ -96,7 +97,6 @@ var onlyIn = map[string]string{
 // testOnly are modules that only tests may use, and packages below internal/nstest.
 var testOnly = []string{
 	"testing",
-	"github.com/go-chi/chi/v5",
 	"github.com/google/go-cmp",
 	"github.com/getkin/kin-openapi",
 	"go.uber.org/goleak",

@@ -94,8 +94,8 @@ func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
 }
 
 // authorize refuses callers whose role is not sufficient.
-func (c *call) authorize() error {
-	switch need := c.op.Role; {
+func (c *call) authorize(need auth.Role) error {
+	switch {
 	case c.who.Role >= need:
 		return nil
 	case c.who.Name == auth.AnonymousName:
@@ -114,8 +114,13 @@ func (h *Handler) audit(c *call) {
 	if !h.log.Enabled(context.Background(), level) {
 		return
 	}
+	var named []string
+	for _, value := range c.pathParams() {
+		named = append(named, value)
+	}
 	h.log.LogAttrs(context.Background(), level, "audit",
-		slog.String("action", c.op.action), slog.String("subject", cmp.Or(c.subject, strings.Join(c.values[:len(c.params)], "/"))), slog.String("result", cmp.Or(c.result, "ok")), slog.Int("status", c.status),
+		slog.String("action", c.op.action), slog.String("subject", cmp.Or(c.subject, strings.Join(named, "/"))),
+		slog.String("result", cmp.Or(c.result, "ok")), slog.Int("status", c.status),
 		slog.String("principal", c.who.Name), slog.String("role", c.who.Role.String()), slog.String("addr", c.address().String()),
 		slog.String("revision", c.Header().Get("Namesrv-Revision")), slog.Bool("dry_run", c.dry), slog.String("req_id", c.id))
 }

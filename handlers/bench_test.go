@@ -93,9 +93,9 @@ func BenchmarkOverHTTP(b *testing.B) {
 	}
 	e.admin("PUT", memberPath, bridge).ok(b, http.StatusCreated)
 	for name, x := range map[string]struct{ method, pattern, path string }{
-		"route of 1 broker":  {"GET", topicP + "/route", "/api/v1/topics/OrderCreated/route"},
-		"route of 8 brokers": {"GET", topicP + "/route", "/api/v1/topics/OrderPaid/route"},
-		"heartbeat":          {"POST", memberP + "/heartbeat", memberPath + "/heartbeat"},
+		"route of 1 broker":  {"GET", "/api/v1/topics/{topic}/route", "/api/v1/topics/OrderCreated/route"},
+		"route of 8 brokers": {"GET", "/api/v1/topics/{topic}/route", "/api/v1/topics/OrderPaid/route"},
+		"heartbeat":          {"POST", "/api/v1/brokers/{brokerName}/members/{brokerId}/heartbeat", memberPath + "/heartbeat"},
 	} {
 		b.Run(name, func(b *testing.B) {
 			request := x.method + " " + x.path + " HTTP/1.1\r\nHost: 127.0.0.1:8876\r\nUser-Agent: bench\r\nAccept: */*\r\n"

@@ -33,10 +33,11 @@ func (c *call) goneMembers(v *convert.View) []api.Member {
 
 // forgetBroker forgets the members of a broker that left.
 //
+//	@ID	forgetBroker
 //	@Summary	Forget the members of a broker that left
 //	@Description	They are no longer listed, and no longer make the server unhealthy. Without this they are forgotten when they are back, or after a day.
 //	@Tags	brokers
-//	@Param	brokerName	path	string	true	"the broker name"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Success	204	"they are forgotten"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/gone [delete]
@@ -50,8 +51,17 @@ func (h *Handler) forgetBroker(c *call) (reply, error) {
 
 // listBrokers returns the broker sets.
 //
+//	@ID	listBrokers
 //	@Summary	Broker sets with their members
 //	@Tags	brokers
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	cluster	query	[]string	false	"Only these clusters."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	source	query	[]string	false	"Only brokers that registered over remoting or rest."	enums(remoting,rest)
+//	@Param	state	query	[]string	false	"Only brokers in these states; gone ones left within the last day."	enums(live,late,gone,all)
+//	@Param	zone	query	[]string	false	"Only brokers in these zones."
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.BrokerList	"the broker sets"
 //	@Router	/api/v1/brokers [get]
 func (h *Handler) listBrokers(c *call) (reply, error) {
@@ -130,10 +140,12 @@ func memberTable(sets ...api.BrokerSet) *texttable.Table {
 
 // getBroker returns a broker set.
 //
+//	@ID	getBroker
 //	@Summary	One broker set
 //	@Description	[901]
 //	@Tags	brokers
-//	@Param	brokerName	path	string	true	"the broker name"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.BrokerSet	"the broker set"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName} [get]
@@ -143,16 +155,19 @@ func (h *Handler) getBroker(c *call) (reply, error) {
 		return reply{}, err
 	}
 	set := c.view().BrokerSet(g)
-	return reply{body: set, table: func() *texttable.Table { return memberTable(set) }}, nil
+	etag := c.contentTag(brokerVersion(c, c.snap), set)
+	return reply{body: set, etag: etag, table: func() *texttable.Table { return memberTable(set) }}, nil
 }
 
 // getMember returns a broker.
 //
+//	@ID	getMember
 //	@Summary	One broker of a set
 //	@Description	[322]
 //	@Tags	members
-//	@Param	brokerName	path	string	true	"the broker name"
-//	@Param	brokerId	path	integer	true	"0 is the master"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.Member	"the member"
 //	@Failure	404	{object}	api.Problem	"broker-not-found, member-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [get]
@@ -167,7 +182,8 @@ func (h *Handler) getMember(c *call) (reply, error) {
 	}
 	for _, m := range g.Members {
 		if m.ID == id {
-			return reply{body: c.view().Member(g, m)}, nil
+			member := c.view().Member(g, m)
+			return reply{body: member, etag: c.contentTag(member.Revision, member)}, nil
 		}
 	}
 	return reply{}, newProblem("member-not-found", "Broker %s has no id %d.", g.Name, id)

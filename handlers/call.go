@@ -21,18 +21,18 @@ type call struct {
 	h *Handler
 	r *http.Request
 	*endpoint
-	values [maxParams]string // of the path parameters
-	id     string
-	began  time.Time
+	id    string
+	began time.Time
 
 	who     auth.Principal
 	ends    time.Time // expiry of the session, if who has one
 	snap    *registry.Snapshot
 	query   query
-	subject string // what is changed, for the audit log, if the path does not say it
-	dry     bool   // dryRun was requested
-	text    bool   // a text response was requested
-	result  string // code of the problem, if there was one
+	target  versionFunc // of what is changed, for If-Match
+	subject string      // what is changed, for the audit log, if the path does not say it
+	dry     bool        // dryRun was requested
+	text    bool        // a text response was requested
+	result  string      // code of the problem, if there was one
 
 	status int          // 0 until the header is written
 	turn   *share.Queue // where it has a turn, see TakeTurn
@@ -69,6 +69,9 @@ func (c *call) Write(b []byte) (int, error) {
 	}
 	return c.ResponseWriter.Write(b)
 }
+
+// isRead reports whether the method is GET or HEAD.
+func (c *call) isRead() bool { return c.op.Method == http.MethodGet }
 
 // view returns the view from which the response is created.
 func (c *call) view() *convert.View {

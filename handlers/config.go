@@ -11,12 +11,13 @@ import (
 
 // getConfig returns the settings.
 //
+//	@ID	getConfig
 //	@Summary	All settings with their sources
 //	@Description	[319]
 //	@Tags	server
-//	@Param	If-None-Match	header	string	false	"the ETag of the last response"
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.Config	"the settings"
-//	@Success	304	"nothing has changed"
 //	@Router	/api/v1/config [get]
 func (h *Handler) getConfig(c *call) (reply, error) {
 	version := h.deps.Settings.Version()
@@ -38,14 +39,14 @@ func (h *Handler) getConfig(c *call) (reply, error) {
 
 // patchConfig changes settings.
 //
+//	@ID	patchConfig
 //	@Summary	Change settings
 //	@Description	[318] Strings, numbers and booleans by key; null removes a setting from the file. All settings are changed or none. In a session of the dashboard, If-Match is required.
 //	@Tags	server
-//	@Param	If-Match	header	string	false	"the ETag that the resource must still have"
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	map[string]string	true	"the settings by key"
 //	@Success	200	{object}	api.ConfigUpdate	"the changed settings"
 //	@Failure	403	{object}	api.Problem	"config-key-protected, forbidden, cross-origin-blocked, host-not-allowed"
-//	@Failure	412	{object}	api.Problem	"precondition-failed"
 //	@Failure	428	{object}	api.Problem	"precondition-required"
 //	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/config [patch]
@@ -70,14 +71,14 @@ func (h *Handler) patchConfig(c *call) (reply, error) {
 	if len(bad) > 0 {
 		return reply{}, wrongBody("validation-failed", bad)
 	}
-	version, err := c.ifMatch()
+	version, err := c.configCondition()
 	if err != nil {
 		return reply{}, err
 	}
 	if c.r.Header.Get("If-Match") == "" && c.fromPage() {
 		return reply{}, &problem{code: "precondition-required"} // the page may show old values
 	}
-	out, err := h.deps.Settings.Patch(values, valueOr(version, 0), c.dry, c.cause())
+	out, err := h.deps.Settings.Patch(values, version, c.dry, c.cause())
 	if err != nil {
 		return reply{}, err
 	}

@@ -9,8 +9,11 @@ import (
 
 // listConnections returns the connections to the remoting port.
 //
+//	@ID	listConnections
 //	@Summary	Connections to the remoting port
 //	@Tags	server
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Success	200	{object}	api.ConnectionList	"the connections"
 //	@Router	/api/v1/connections [get]
 func (h *Handler) listConnections(c *call) (reply, error) {

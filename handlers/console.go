@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"fingerpost/api"
-	"fingerpost/internal/auth"
 	"fingerpost/internal/texttable"
 	"fingerpost/registry"
 )
@@ -33,23 +32,6 @@ type Console interface {
 	Metrics(left []registry.MemberInfo) http.Handler
 }
 
-// consoleOperations returns the operations of a console.
-func consoleOperations() []*Operation {
-	return []*Operation{
-		{get, v1 + "/groups", auth.Viewer, "match " + list, asked((*Handler).listConsumerGroups), ""},
-		{get, v1 + "/groups/{group}", auth.Viewer, "", asked((*Handler).getConsumerGroup), ""},
-		{get, v1 + "/traffic/topics", auth.Viewer, "match " + list, asked((*Handler).listTopicTraffic), ""},
-		{get, v1 + "/traffic/brokers", auth.Viewer, "", asked((*Handler).listBrokerTraffic), ""},
-		{put, topicP + "/brokers", auth.Admin, "dryRun", (*Handler).putTopicOnBrokers, "putTopicOnBrokers"},
-		{del, topicP + "/brokers", auth.Admin, "dryRun", (*Handler).deleteTopicOnBrokers, "deleteTopicOnBrokers"},
-	}
-}
-
-// mirrored refuses a change of what a console only shows.
-func mirrored(*Handler, *call) (reply, error) {
-	return reply{}, newProblem("read-only", "This console shows other name servers. It can change topics on all brokers: PUT and DELETE of /api/v1/topics/{topic}/brokers.")
-}
-
 // matching returns the items whose names match the query.
 func matching[T any](c *call, all []T, name func(T) string) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !c.matches(name(x)) })
@@ -57,9 +39,13 @@ func matching[T any](c *call, all []T, name func(T) string) []T {
 
 // listConsumerGroups lists the consumer groups.
 //
+//	@ID	listConsumerGroups
 //	@Summary	Consumer groups with their lag
 //	@Description	The first request after a while waits some seconds for the brokers.
 //	@Tags	console
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Success	200	{object}	api.ConsumerGroupList	"the groups"
 //	@Router	/api/v1/groups [get]
 func (h *Handler) listConsumerGroups(c *call) (reply, error) {
@@ -75,27 +61,38 @@ func (h *Handler) listConsumerGroups(c *call) (reply, error) {
 
 // asked returns an operation that is called once the console has asked the brokers. The caller needs no
 // turn for the wait, but for what do does with the figures.
-func asked(do func(*Handler, *call) (reply, error)) func(*Handler, *call) (reply, error) {
-	return func(h *Handler, c *call) (reply, error) {
+func asked(do handlerFunc) handlerFunc {
+	return func(c *call) (reply, error) {
 		ctx, cancel := c.untilClose()
 		defer cancel()
 		c.EndTurn()
-		h.deps.Console.Wait(ctx)
+		c.h.deps.Console.Wait(ctx)
 		if err := c.TakeTurn(); err != nil {
 			return reply{}, err
 		}
-		return do(h, c)
+		return do(c)
 	}
 }
 
 // untilClose returns a context that ends with the request, and when the handler is closed.
 func (c *call) untilClose() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(c.r.Context())
-	context.AfterFunc(c.h.ctx, cancel)
-	return ctx, cancel
+	stop := context.AfterFunc(c.h.ctx, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }
 
 // scrapeBrokers serves the metrics of brokers, which contain the names of topics.
+//
+//	@ID	getBrokerMetrics
+//	@Summary	Metrics of brokers for Prometheus
+//	@Description	Only a console has them.
+//	@Tags	console
+//	@Success	200	{string}	string	"the metrics"
+//	@x-role	"viewer"
+//	@Router	/metrics/brokers [get]
 func (h *Handler) scrapeBrokers(c *call) (reply, error) {
 	var masters []registry.MemberInfo
 	for _, l := range h.deps.Overview.Left() {
@@ -103,8 +100,7 @@ func (h *Handler) scrapeBrokers(c *call) (reply, error) {
 			masters = append(masters, l.MemberInfo)
 		}
 	}
-	c.whileUnread(copyBuffer, func() { h.deps.Console.Metrics(masters).ServeHTTP(c, c.r) })
-	return reply{sent: true}, nil
+	return c.delegate(h.deps.Console.Metrics(masters))
 }
 
 func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
@@ -117,9 +113,10 @@ func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
 
 // getConsumerGroup returns a consumer group.
 //
+//	@ID	getConsumerGroup
 //	@Summary	A consumer group by topic, broker and queue
 //	@Tags	console
-//	@Param	group	path	string	true	"the consumer group"
+//	@Param	group	path	string	true	"the consumer group"	example(order-svc)
 //	@Success	200	{object}	api.ConsumerGroupDetail	"the group"
 //	@Failure	404	{object}	api.Problem	"group-not-found"
 //	@Router	/api/v1/groups/{group} [get]
@@ -149,8 +146,12 @@ func (h *Handler) getConsumerGroup(c *call) (reply, error) {
 
 // listTopicTraffic lists the traffic of topics.
 //
+//	@ID	listTopicTraffic
 //	@Summary	Messages per second and consumer groups of topics
 //	@Tags	console
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Success	200	{object}	api.TopicTrafficList	"the topics"
 //	@Router	/api/v1/traffic/topics [get]
 func (h *Handler) listTopicTraffic(c *call) (reply, error) {
@@ -162,6 +163,7 @@ func (h *Handler) listTopicTraffic(c *call) (reply, error) {
 
 // listBrokerTraffic lists the masters with their traffic.
 //
+//	@ID	listBrokerTraffic
 //	@Summary	Disk, traffic and slaves of brokers
 //	@Tags	console
 //	@Success	200	{object}	api.BrokerTrafficList	"the masters"
@@ -173,10 +175,12 @@ func (h *Handler) listBrokerTraffic(c *call) (reply, error) {
 
 // putTopicOnBrokers creates or changes a topic on brokers.
 //
+//	@ID	putTopicOnBrokers
 //	@Summary	Create or change a topic on brokers
 //	@Description	[17] What is not given stays as it is; a new topic gets 8 queues and the permission 6. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
 //	@Tags	console
-//	@Param	topic	path	string	true	"the topic; % is written %25"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	api.TopicSettings	true	"the settings"
 //	@Success	200	{object}	api.TopicSteps	"all steps succeeded"
 //	@Success	207	{object}	api.TopicSteps	"some steps failed"
@@ -198,10 +202,12 @@ func (h *Handler) putTopicOnBrokers(c *call) (reply, error) {
 
 // deleteTopicOnBrokers deletes a topic everywhere.
 //
+//	@ID	deleteTopicOnBrokers
 //	@Summary	Delete a topic on all brokers and name servers
 //	@Description	[215, 216] Its messages are lost. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
 //	@Tags	console
-//	@Param	topic	path	string	true	"the topic; % is written %25"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Success	200	{object}	api.TopicSteps	"all steps succeeded"
 //	@Success	207	{object}	api.TopicSteps	"some steps failed"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +18,15 @@ import (
 // description is the OpenAPI description, as served.
 var description = sync.OnceValues(func() (*openapi3.T, error) {
 	return openapi3.NewLoader().LoadFromFile("../openapi/openapi.json")
+})
+
+// isOwn has the operations that this package serves itself.
+var isOwn = sync.OnceValue(func() map[operationKey]bool {
+	own := make(map[operationKey]bool)
+	for _, o := range Operations() {
+		own[o.key()] = true
+	}
+	return own
 })
 
 var localTime = regexp.MustCompile(`"\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:\d\d"`)
@@ -34,11 +42,8 @@ func (e *env) described(req *http.Request, a *answer) {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	n, _ := e.h.paths.find(req.URL)
-	at := n.endpoint(req.Method)
-	if at == nil || e.h.deps.Site.BasePath != "" || req.URL.Query().Has("format") || slices.ContainsFunc(e.h.ops, func(o *Operation) bool {
-		return o.Params == anyParams && o.Pattern == at.op.Pattern
-	}) {
+	at := e.h.findEndpoint(req.Method, canonicalPath(req.URL))
+	if at == nil || e.h.deps.Site.BasePath != "" || req.URL.Query().Has("format") || !isOwn()[at.op.key()] {
 		return // no such operation, the other form, or a stand-in for what others serve
 	}
 	method, path := at.op.Method, at.op.Pattern
@@ -80,6 +85,8 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 		served[o.Method+" "+o.Pattern] = true
 		if item := doc.Paths.Value(o.Pattern); item == nil || item.GetOperation(o.Method) == nil {
 			t.Errorf("%s %s is not described: run make generate", o.Method, o.Pattern)
+		} else if role := item.GetOperation(o.Method).Extensions["x-role"]; role != o.Role.String() {
+			t.Errorf("%s %s: the role is %v, not %s", o.Method, o.Pattern, role, o.Role)
 		}
 	}
 	for path, item := range doc.Paths.Map() {
@@ -87,38 +94,6 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 			if !served[method+" "+path] {
 				t.Errorf("%s %s is described and not served: run make generate", method, path)
 			}
-		}
-	}
-}
-
-func TestDescriptionHasTheTable(t *testing.T) {
-	doc, err := description()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, o := range Operations() {
-		item := doc.Paths.Value(o.Pattern)
-		if item == nil || item.GetOperation(o.Method) == nil {
-			continue // the test above says so
-		}
-		op := item.GetOperation(o.Method)
-		if role := op.Extensions["x-role"]; role != o.Role.String() {
-			t.Errorf("%s %s: the role is %v, not %s", o.Method, o.Pattern, role, o.Role)
-		}
-		have := make(map[string]bool)
-		for _, p := range op.Parameters {
-			if p.Value.In == openapi3.ParameterInQuery {
-				have[p.Value.Name] = true
-			}
-		}
-		for p := range strings.FieldsSeq(o.Params) {
-			if !have[p] {
-				t.Errorf("%s %s: the parameter %s is not described", o.Method, o.Pattern, p)
-			}
-			delete(have, p)
-		}
-		for p := range have {
-			t.Errorf("%s %s does not take %s", o.Method, o.Pattern, p)
 		}
 	}
 }

@@ -1,18 +1,17 @@
-// Package handlers implements the HTTP API.
+// Package handlers implements the HTTP API on chi.
 //
 // # Requests
 //
-// ServeHTTP in handler.go assigns a request id. According to the operation's row in routes.go,
-// operation.go checks the host name and the origin, the role, and the query parameters. The handler
-// returns a reply or an error, which reply.go writes.
+// routes.go has every URL with its middleware. A handler returns a reply or an error; serve.go checks the parameters
+// before it, and reply.go writes the response after it. The swag annotations above a handler are the source of the
+// OpenAPI description, and of the query parameters that the server accepts: run make generate after changing them.
 //
 // # Reading
 //
 // A request reads one snapshot of the registry, so its response is consistent and belongs to the
-// revision that it names.
+// revision that it names. etag.go gives it its ETag.
 //
-// # Waiting
+// # Conditions
 //
-// Long polls wait in a hub, which receives every change and wakes the requests that it may
-// concern; they then read their resource again. The registry never waits for them.
+// conditional.go has If-Match, If-None-Match and long polls. The registry never waits for a request that waits for it.
 package handlers

@@ -24,9 +24,19 @@ func (c *call) changeFilter() *convert.Filter {
 // listEvents returns change sets from the history, newest first, and then those of the last day that
 // it has no more, with their headlines only.
 //
+//	@ID	listEvents
 //	@Summary	Change sets in the history
 //	@Description	Newest first. Change sets of the last day that are no longer in the history are listed with their headlines only; the parameter cluster hides them. To follow changes without a gap, send the revision of the last response in since, with wait: the response has all change sets after it, oldest first.
 //	@Tags	changes
+//	@Param	actor	query	[]string	false	"Only changes by these principals or addresses, which may contain * and ?."
+//	@Param	after	query	integer	false	"The value of next in the previous page."
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	cluster	query	[]string	false	"Only these clusters."
+//	@Param	kind	query	[]string	false	"Only these kinds of changes."	enums(member,topic,cluster,writePerm,kv,config,server,peer)
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	since	query	string	false	"Only changes since this time, since this long ago, or after this revision. With a revision, the oldest comes first, and the status is 410 if the history does not have them all."	example(10m)
+//	@Param	topic	query	[]string	false	"Only these topics."
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.EventList	"the change sets"
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events [get]
@@ -167,9 +177,16 @@ func (q *query) time(name string) time.Time {
 
 // getEvent returns one change set in pages.
 //
+//	@ID	getEvent
 //	@Summary	All changes of a change set, in pages
 //	@Tags	changes
-//	@Param	revision	path	string	true	"a revision such as k7f2mq3a.1843"
+//	@Param	revision	path	string	true	"a revision such as k7f2mq3a.1843"	format(revision) example(k7f2mq3a.1842)
+//	@Param	after	query	integer	false	"Number of changes to skip: the value of next in the previous page."	minimum(0) maximum(2147483647)
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	cluster	query	[]string	false	"Only these clusters."
+//	@Param	kind	query	[]string	false	"Only these kinds of changes."	enums(member,topic,cluster,writePerm,kv,config,server,peer)
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	topic	query	[]string	false	"Only these topics."
 //	@Success	200	{object}	api.EventPage	"the change set"
 //	@Failure	404	{object}	api.Problem	"event-not-found"
 //	@Failure	410	{object}	api.Problem	"revision-compacted"

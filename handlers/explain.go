@@ -12,10 +12,12 @@ import (
 
 // explainRoute explains the route of a topic.
 //
+//	@ID	explainRoute
 //	@Summary	Explain a route
 //	@Description	For each broker: whether the route contains it, what it registered, who wiped its write permission, and which brokers were removed recently. The notes also say which brokers had the topic before, and why they no longer have it.
 //	@Tags	routes
-//	@Param	topic	path	string	true	"the topic; % is written %25"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	zone	query	string	false	"Return the route for clients in this zone."
 //	@Success	200	{object}	api.Explanation	"the explanation"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Router	/api/v1/topics/{topic}/route/explain [get]

@@ -69,8 +69,10 @@ func (h *Handler) warmedUp() error {
 
 // livez reports whether the process works.
 //
+//	@ID	livez
 //	@Summary	Fails if the process must be restarted
 //	@Tags	probes
+//	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
 //	@Failure	503	{string}	string	"a check fails"
 //	@Router	/livez [get]
@@ -78,8 +80,10 @@ func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
 
 // readyz reports whether the server is ready for traffic.
 //
+//	@ID	readyz
 //	@Summary	Fails if the server should get no traffic
 //	@Tags	probes
+//	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
 //	@Failure	503	{string}	string	"a check fails"
 //	@Router	/readyz [get]
@@ -87,8 +91,10 @@ func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
 
 // healthz reports whether an operator should act.
 //
+//	@ID	healthz
 //	@Summary	Fails if an operator should act
 //	@Tags	probes
+//	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
 //	@Failure	503	{string}	string	"a check fails"
 //	@Router	/healthz [get]

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"fingerpost/api"
 	"fingerpost/internal/texttable"
@@ -12,8 +13,10 @@ import (
 
 // listKV returns the namespaces.
 //
+//	@ID	listKV
 //	@Summary	The namespaces of the key-value table
 //	@Tags	kv
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.KVNamespaces	"the namespaces"
 //	@Router	/api/v1/kv [get]
 func (h *Handler) listKV(c *call) (reply, error) {
@@ -38,15 +41,20 @@ func (h *Handler) listKV(c *call) (reply, error) {
 
 // getNamespace returns the keys of a namespace.
 //
+//	@ID	getNamespace
 //	@Summary	All keys of a namespace
 //	@Description	[219]
 //	@Tags	kv
-//	@Param	namespace	path	string	true	"the namespace"
+//	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.KVTable	"the keys"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Router	/api/v1/kv/{namespace} [get]
 func (h *Handler) getNamespace(c *call) (reply, error) {
 	ns := c.param("namespace")
+	if err := c.mayList(); err != nil && ns == registry.OrderNamespace { // its keys are topics
+		return reply{}, err
+	}
 	m, err := c.snap.KVNamespace(ns)
 	if err != nil {
 		return reply{}, newProblem("kv-not-found", "Namespace %s does not exist.", ns)
@@ -63,14 +71,14 @@ func (h *Handler) getNamespace(c *call) (reply, error) {
 
 // getKey returns the value of a key.
 //
+//	@ID	getKey
 //	@Summary	The value of a key
 //	@Description	[101]
 //	@Tags	kv
-//	@Param	namespace	path	string	true	"the namespace"
-//	@Param	key	path	string	true	"the key; a slash is written %2F"
-//	@Param	If-None-Match	header	string	false	"the ETag of the last response"
+//	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
+//	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.KVEntry	"the value"
-//	@Success	304	"nothing has changed"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Router	/api/v1/kv/{namespace}/{key} [get]
 func (h *Handler) getKey(c *call) (reply, error) {
@@ -94,29 +102,24 @@ const maxKVName = 255
 
 // putKey sets a key.
 //
+//	@ID	putKey
 //	@Summary	Set a key
 //	@Description	[100] The key is saved before the response. An order configuration must name registered brokers and the queues that they have.
 //	@Tags	kv
-//	@Param	namespace	path	string	true	"the namespace"
-//	@Param	key	path	string	true	"the key; a slash is written %2F"
-//	@Param	If-Match	header	string	false	"the ETag that the resource must still have"
-//	@Param	If-None-Match	header	string	false	"* to set the key only if it is not there"
+//	@Param	namespace	path	string	true	"the namespace"	maxlength(255) example(ORDER_TOPIC_CONFIG)
+//	@Param	key	path	string	true	"the key; a slash is written %2F"	maxlength(255) example(OrderCreated)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	api.KVPut	true	"the value"
 //	@Success	200	{object}	api.KVSet	"the key existed"
 //	@Success	201	{object}	api.KVSet	"the key was created"
-//	@Failure	412	{object}	api.Problem	"precondition-failed"
 //	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/kv/{namespace}/{key} [put]
 func (h *Handler) putKey(c *call) (reply, error) {
 	ns, key := c.param("namespace"), c.param("key")
-	if max(len(ns), len(key)) > maxKVName {
-		return reply{}, malformedPath("key", "must be at most %d bytes long, like the namespace", maxKVName)
+	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVName {
+		return reply{}, malformedPath("key", "must be at most %d characters long, like the namespace", maxKVName)
 	}
 	body, err := decode[api.KVPut](c, maxBody)
-	if err != nil {
-		return reply{}, err
-	}
-	when, err := c.kvCondition()
 	if err != nil {
 		return reply{}, err
 	}
@@ -125,11 +128,8 @@ func (h *Handler) putKey(c *call) (reply, error) {
 	}
 	old, set := c.snap.KV(ns, key)
 	e, created := old, !set
-	switch {
-	case !c.dry:
-		e, created, err = h.deps.Registry.PutKV(ns, key, *body.Value, when, c.cause())
-	case !when.Holds(old, set):
-		err = keyChanged()
+	if !c.dry {
+		e, created, err = h.deps.Registry.PutKV(ns, key, *body.Value, c.kvCondition(), c.cause())
 	}
 	if err != nil {
 		return reply{}, err
@@ -143,17 +143,6 @@ func (h *Handler) putKey(c *call) (reply, error) {
 		rep.status = http.StatusCreated
 	}
 	return rep, nil
-}
-
-func keyChanged() error {
-	return newProblem("precondition-failed", "The key has changed since it was read.")
-}
-
-// kvCondition returns the condition in If-Match and If-None-Match.
-func (c *call) kvCondition() (when registry.KVCondition, err error) {
-	when.Absent, when.Present = c.r.Header.Get("If-None-Match") == "*", c.r.Header.Get("If-Match") == "*"
-	when.Revision, err = c.ifMatch()
-	return when, err
 }
 
 // checkOrder refuses an order configuration with which producers would choose queues that do not
@@ -188,29 +177,23 @@ func (c *call) checkOrder(ns, topic, value string) error {
 
 // deleteKey deletes a key.
 //
+//	@ID	deleteKey
 //	@Summary	Delete a key
 //	@Description	[102]
 //	@Tags	kv
-//	@Param	namespace	path	string	true	"the namespace"
-//	@Param	key	path	string	true	"the key; a slash is written %2F"
-//	@Param	If-Match	header	string	false	"the ETag that the resource must still have"
+//	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
+//	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Success	204	"the key was deleted"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
-//	@Failure	412	{object}	api.Problem	"precondition-failed"
 //	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/kv/{namespace}/{key} [delete]
 func (h *Handler) deleteKey(c *call) (reply, error) {
 	ns, key := c.param("namespace"), c.param("key")
-	when, err := c.kvCondition()
-	if err != nil {
-		return reply{}, err
-	}
-	old, removed := c.snap.KV(ns, key)
-	switch {
-	case !c.dry:
-		removed, err = h.deps.Registry.DeleteKV(ns, key, when, c.cause())
-	case !when.Holds(old, removed):
-		err = keyChanged()
+	_, removed := c.snap.KV(ns, key)
+	var err error
+	if !c.dry {
+		removed, err = h.deps.Registry.DeleteKV(ns, key, c.kvCondition(), c.cause())
 	}
 	if err == nil && !removed {
 		err = noKey(ns, key)

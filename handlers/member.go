@@ -1,11 +1,13 @@
 package handlers
 
 import (
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
@@ -24,11 +26,13 @@ const maxTopics = 100_000
 
 // putMember registers a broker, or replaces its registration.
 //
+//	@ID	putMember
 //	@Summary	Register a broker, or replace its registration
 //	@Description	[103] Clients connect to the registered address with RocketMQ's protocol. topicConfigTable, if present, is the complete list of the broker's topics.
 //	@Tags	members
-//	@Param	brokerName	path	string	true	"the broker name"
-//	@Param	brokerId	path	integer	true	"0 is the master"
+//	@Param	brokerName	path	string	true	"the broker name"	format(name) maxlength(255) example(broker-a)
+//	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) maximum(9007199254740991) example(0)
+//	@Param	takeover	query	boolean	false	"Replace the broker that has the id or the address, whoever registered it. Requires the role admin."
 //	@Param	body	body	api.Registration	true	"the registration"
 //	@Success	200	{object}	api.Registered	"the broker was registered before"
 //	@Success	201	{object}	api.Registered	"the broker is new"
@@ -39,7 +43,7 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if !isName(name) || len(name) > 255 {
+	if !isName(name) || utf8.RuneCountInString(name) > 255 {
 		return reply{}, malformedPath("brokerName", "must have 1 to 255 printable characters without blanks and / ? #")
 	}
 	takeover, err := c.adminOnly("takeover")
@@ -75,12 +79,16 @@ func (h *Handler) putMember(c *call) (reply, error) {
 		return reply{}, err
 	}
 	isNew := c.snap.Member(name, id) == nil
-	res, err := h.deps.Registry.Register(reg, nil, c.cause())
+	res, err := c.registry().Register(reg, nil, c.cause())
 	if err != nil {
 		return reply{}, err
 	}
 	c.snap = h.deps.Registry.Snapshot()
-	rep := reply{body: api.Registered{Member: c.view().Registration(res.Live), NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)}}
+	member := c.view().Registration(res.Live)
+	rep := reply{
+		body: api.Registered{Member: member, NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)},
+		etag: c.contentTag(member.Revision, member),
+	}
 	if isNew {
 		rep.status = http.StatusCreated
 	}
@@ -125,10 +133,13 @@ func (c *call) mayServe(broker string, id int64, topics registry.Topics) error {
 const maxBrokerID = 1<<53 - 1
 
 func (c *call) memberID() (int64, error) {
-	s := c.param("brokerId")
-	id, err := strconv.ParseInt(s, 10, 64)
-	if err != nil || id < 0 || id > maxBrokerID {
-		return 0, malformedPath("brokerId", "must be an integer from 0 to %d", maxBrokerID)
+	most := int64(math.MaxInt64) // what a broker can register over remoting
+	if c.op.action == actionRegister {
+		most = maxBrokerID
+	}
+	id, err := strconv.ParseInt(c.param("brokerId"), 10, 64)
+	if err != nil || id < 0 || id > most {
+		return 0, malformedPath("brokerId", "must be an integer from 0 to %d", most)
 	}
 	return id, nil
 }
@@ -139,7 +150,7 @@ func (c *call) adminOnly(param string) (bool, error) {
 	if set && c.who.Role < auth.Admin {
 		return false, newProblem("forbidden", "%s requires the role admin.", param)
 	}
-	return set, c.query.err()
+	return set, nil
 }
 
 // claim returns which registrations the caller may replace.
@@ -186,11 +197,14 @@ func nextHeartbeat(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).
 
 // deleteMember unregisters a broker.
 //
+//	@ID	deleteMember
 //	@Summary	Unregister a broker
 //	@Description	[104]
 //	@Tags	members
-//	@Param	brokerName	path	string	true	"the broker name"
-//	@Param	brokerId	path	integer	true	"0 is the master"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
+//	@Param	brokerAddr	query	string	false	"The address that you registered. If another program has since registered the same name and id with another address, nothing happens, and the status is 409 (member-taken-over)."
+//	@Param	force	query	boolean	false	"Remove a broker that another principal registered. Requires the role admin."
 //	@Success	204	"the broker was removed"
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, member-taken-over"
@@ -204,18 +218,20 @@ func (h *Handler) deleteMember(c *call) (reply, error) {
 	if by.Force, err = c.adminOnly("force"); err != nil {
 		return reply{}, err
 	}
-	_, err = h.deps.Registry.Remove(name, id, by, c.cause())
+	_, err = c.registry().Remove(name, id, by, c.cause())
 	c.snap = h.deps.Registry.Snapshot()
 	return reply{status: http.StatusNoContent}, err
 }
 
 // beatMember renews a registration.
 //
+//	@ID	beatMember
 //	@Summary	Send a heartbeat
 //	@Description	[904] The response says when to send the next heartbeat. After 404, the broker must register again.
 //	@Tags	members
-//	@Param	brokerName	path	string	true	"the broker name"
-//	@Param	brokerId	path	integer	true	"0 is the master"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
+//	@Param	brokerAddr	query	string	false	"The address that you registered. If another program has since registered the same name and id with another address, nothing happens, and the status is 409 (member-taken-over)."
 //	@Success	200	{object}	api.Pulse	"the time until the next heartbeat"
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-taken-over, member-held-by-other"

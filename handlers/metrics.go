@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"fingerpost/internal/auth"
+
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -145,8 +147,24 @@ func registrationResult(status int) string {
 	return registeredInvalid
 }
 
+// metricsRole returns the role that may read the metrics.
+func (h *Handler) metricsRole() auth.Role {
+	if h.deps.MetricsNeedViewer {
+		return auth.Viewer
+	}
+	return auth.None
+}
+
 // scrape serves the metrics. They are complete before they are sent, so that slow readers do not
 // keep others from reading them.
+//
+//	@ID	getMetrics
+//	@Summary	Metrics for Prometheus
+//	@Description	Requires the role viewer if http.metricsAuth is on.
+//	@Tags	probes
+//	@Success	200	{string}	string	"the metrics"
+//	@x-role	"none"
+//	@Router	/metrics [get]
 func (h *Handler) scrape(c *call) (reply, error) {
 	b := buffered{header: c.Header(), status: http.StatusOK}
 	h.deps.Metrics.ServeHTTP(&b, c.r)

@@ -2,19 +2,16 @@ package handlers
 
 import (
 	"cmp"
-	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
+
+	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/auth"
-	"fingerpost/internal/httpconn"
 )
 
-// Operation is a row of the table of operations.
+// Operation describes a route.
 type Operation struct {
 	// Pattern is the path without the base path. Segments such as {topic} are parameters. A final
 	// slash also matches all longer paths, except in "/".
@@ -25,125 +22,67 @@ type Operation struct {
 	// format.
 	Params string
 
-	do func(*Handler, *call) (reply, error)
 	// action names a change in its cause and in the audit log; it is "" for reads.
 	action string
 }
 
-// anyParams allows all query parameters, for other handlers.
-const anyParams = "*"
+// Actions with special handling.
+const (
+	actionRegister  = "registerMember"
+	actionHeartbeat = "heartbeat"
+)
 
-// Operations returns all operations, for documentation and tests.
-func Operations() []*Operation { return append(operations(), consoleOperations()...) }
+// Operations returns the operations of the API and the probes, for documentation and tests.
+func Operations() []*Operation {
+	h := &Handler{deps: Deps{Console: struct{ Console }{}}} // has the routes of a console, and never serves them
+	return slices.DeleteFunc(operationsOf(h.routes()), func(o *Operation) bool { return o.Pattern == "/metrics/brokers" })
+}
+
+// describer is middleware that knows something about the operations behind it.
+type describer interface {
+	describe(*Operation)
+}
+
+// operationsOf returns the operations of a router, sorted by path.
+func operationsOf(router chi.Routes) []*Operation {
+	var all []*Operation
+	_ = chi.Walk(router, func(method, pattern string, next http.Handler, middlewares ...func(http.Handler) http.Handler) error {
+		o := &Operation{Method: method, Pattern: strings.TrimSuffix(pattern, "*")}
+		o.Params = strings.Join(sortedKeys(describedParams()[o.key()]), " ")
+		for _, wrap := range middlewares {
+			if d, ok := wrap(next).(describer); ok {
+				d.describe(o)
+			}
+		}
+		all = append(all, o)
+		return nil
+	})
+	slices.SortFunc(all, func(a, b *Operation) int {
+		return cmp.Or(strings.Compare(a.Pattern, b.Pattern), strings.Compare(a.Method, b.Method))
+	})
+	return all
+}
+
+// operationKey identifies an operation.
+type operationKey struct{ method, pattern string }
+
+func (o *Operation) key() operationKey { return operationKey{method: o.Method, pattern: o.Pattern} }
 
 // endpoint is an operation of a running server.
 type endpoint struct {
 	op      *Operation
-	name    string   // for logs and metrics
-	params  []string // names of the path parameters
+	name    string // for logs and metrics
+	params  queryParams
 	metrics *operationMetrics
 }
 
-// serve serves a request. All errors become problems here.
-func (h *Handler) serve(c *call) {
-	n, values := h.paths.find(c.r.URL)
-	e := n.endpoint(c.r.Method)
-	if e == nil {
-		h.noOperation(c, n)
-		return
-	}
-	c.endpoint, c.values = e, values
-	c.snap = h.deps.Registry.Snapshot()
-	if c.op.action != "" {
-		defer h.audit(c)
-	}
-	rep, err := h.run(c)
-	switch {
-	case err != nil:
-		c.fail(err)
-	case !rep.sent:
-		c.answer(rep)
-	}
+func (h *Handler) newEndpoint(o *Operation) *endpoint {
+	name := o.Method + " " + o.Pattern
+	return &endpoint{op: o, name: name, params: describedParams()[o.key()], metrics: h.metrics.of(name, o.class())}
 }
 
-// param returns a path parameter.
-func (c *call) param(name string) string { return c.values[slices.Index(c.params, name)] }
-
-// run checks the caller and the query, and calls the operation.
-func (h *Handler) run(c *call) (rep reply, err error) {
-	if isProbe(c.op.Pattern) {
-		c.query.values = c.r.URL.Query()
-		return c.op.do(h, c)
-	}
-	if err := h.checkOrigin(c.r); err != nil {
-		return rep, err
-	}
-	if err := c.identify(); err != nil {
-		return rep, err
-	}
-	if c.known() {
-		httpconn.Known(c.r.Context())
-		if c.r.ContentLength != 0 {
-			_ = c.bodyDeadline(c.began.Add(h.bodyTimeout)) // as in ServeHTTP
-		}
-	}
-	if err := c.authorize(); err != nil {
-		return rep, err
-	}
-	if c.op.Method == get { // other requests have a body, for which the server waits
-		if err := c.TakeTurn(); err != nil {
-			return rep, err
-		}
-	}
-	if raw := c.r.URL.RawQuery; raw != "" && c.op.Params != anyParams {
-		if c.query, err = parseQuery(raw, c.op.Params); err != nil {
-			return rep, err
-		}
-	}
-	for i, name := range c.params {
-		if !isText(c.values[i]) {
-			return rep, malformedPath(name, "must be UTF-8 without control characters")
-		}
-	}
-	c.dry, c.text = c.query.flag("dryRun"), c.wantsText()
-	if err := c.query.err(); err != nil && c.op.action != "" {
-		return rep, err
-	}
-	if rep, err = c.op.do(h, c); err != nil {
-		return rep, err
-	}
-	return rep, c.query.err()
-}
-
-// isText reports whether s is UTF-8 without control characters.
-func isText(s string) bool {
-	for i := range len(s) {
-		if s[i] < ' ' || s[i] > '~' { // rare in names
-			return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
-		}
-	}
-	return true
-}
-
-// noOperation responds to a request for a path that does not exist, or only for other methods.
-func (h *Handler) noOperation(c *call, n *node) {
-	path := cmp.Or(c.r.URL.RawPath, c.r.URL.Path)
-	longer, _ := h.paths.find(&url.URL{Path: path + "/"})
-	switch err := h.checkOrigin(c.r); {
-	case err != nil:
-		c.fail(err)
-	case n != nil && len(n.endpoints) > 0:
-		methods := slices.Collect(maps.Keys(n.endpoints))
-		if n.endpoints[get] != nil {
-			methods = append(methods, http.MethodHead)
-		}
-		slices.Sort(methods)
-		allow := strings.Join(methods, ", ")
-		c.Header().Set("Allow", allow)
-		c.fail(newProblem("method-not-allowed", "%s supports %s.", path, allow))
-	case longer.endpoint(get) != nil: // such as /ui
-		http.Redirect(c, c.r, (&url.URL{Path: path + "/", RawQuery: c.r.URL.RawQuery}).String(), http.StatusTemporaryRedirect)
-	default:
-		c.fail(newProblem("no-such-endpoint", "%s does not exist.", path))
-	}
+// routed notes the endpoint that chi has found for the request.
+func (c *call) routed(r *http.Request) {
+	method := chi.RouteContext(r.Context()).RouteMethod // GET for HEAD
+	c.r, c.endpoint = r, c.h.endpoints[operationKey{method: method, pattern: strings.TrimSuffix(r.Pattern, "*")}]
 }

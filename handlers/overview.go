@@ -2,12 +2,12 @@ package handlers
 
 // getOverview answers whether everybody can write and read.
 //
+//	@ID	getOverview
 //	@Summary	Whether everybody can write and read, and if not, why
 //	@Description	The text form is made for terminals. The ETag ignores the revision.
 //	@Tags	overview
-//	@Param	If-None-Match	header	string	false	"the ETag of the last response"
+//	@Param	at	query	string	false	"Describe this earlier moment: a time, or how long ago it was. Up to a day is kept."	example(10m)
 //	@Success	200	{object}	api.Overview	"the overview"
-//	@Success	304	"nothing has changed"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *call) (reply, error) {
 	c.EndTurn() // the overview is made a few times a second, and everybody waits for the next one
@@ -23,8 +23,10 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 
 // getTimeline returns the last hour or day in steps.
 //
+//	@ID	getTimeline
 //	@Summary	Changes, lookups and trouble in the last hour or day
 //	@Tags	overview
+//	@Param	span	query	string	false	"How much time: an hour in steps of 15 s, or a day in minutes."	enums(1h,24h) default(1h)
 //	@Success	200	{object}	api.Timeline	"the steps, oldest first"
 //	@Router	/api/v1/timeline [get]
 func (h *Handler) getTimeline(c *call) (reply, error) {

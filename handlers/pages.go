@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
-	"strings"
+
+	"fingerpost/internal/negotiate"
 )
 
 // index redirects browsers to the dashboard and lists the operations for other clients.
 //
+//	@ID	index
 //	@Summary	The operations
 //	@Description	Redirects browsers to the dashboard.
 //	@Tags	server
@@ -17,6 +19,7 @@ import (
 //	@Router	/ [get]
 func (h *Handler) index(c *call) (reply, error) {
 	if c.fromBrowser() && h.deps.Dashboard != nil {
+		c.Header().Add("Vary", "Accept")
 		http.Redirect(c, c.r, h.deps.Site.BasePath+"/ui/", http.StatusFound)
 		return reply{sent: true}, nil
 	}
@@ -29,5 +32,7 @@ func (h *Handler) index(c *call) (reply, error) {
 	return reply{raw: b.Bytes(), contentType: typeText[0]}, nil
 }
 
-// fromBrowser reports whether the caller accepts HTML.
-func (c *call) fromBrowser() bool { return strings.Contains(c.r.Header.Get("Accept"), "text/html") }
+// fromBrowser reports whether the caller prefers HTML.
+func (c *call) fromBrowser() bool {
+	return negotiate.ContentType(c.r, "text/plain", "text/html") == "text/html"
+}

@@ -11,6 +11,7 @@ const maxNoted = 20
 
 // listPeers returns the peers.
 //
+//	@ID	listPeers
 //	@Summary	The other name servers
 //	@Description	For each: whether it is reachable, what it has registered, and the number of differences from this server.
 //	@Tags	peers
@@ -37,10 +38,13 @@ func (h *Handler) listPeers(c *call) (reply, error) {
 
 // diffPeer returns the differences from a peer.
 //
+//	@ID	diffPeer
 //	@Summary	Differences from a peer
 //	@Description	Differences that were found at least twice, with the values on both servers. Comparing changes nothing.
 //	@Tags	peers
 //	@Param	peer	path	string	true	"the peer's address"
+//	@Param	after	query	integer	false	"Number of items to skip: the value of next in the previous page."	minimum(0) maximum(2147483647)
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Success	200	{object}	api.PeerDiff	"the differences"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	404	{object}	api.Problem	"peer-not-found"

@@ -20,24 +20,6 @@ type query struct {
 	errs   []fieldError
 }
 
-// parseQuery parses a query. Unknown parameters are refused, because a misspelled filter must not
-// return everything.
-func parseQuery(raw, allowed string) (q query, err error) {
-	if q.values, err = url.ParseQuery(raw); err != nil {
-		return q, newProblem("malformed-query", "The query string is invalid: %s.", err)
-	}
-	known := append(strings.Fields(allowed), "format")
-	for _, name := range sortedKeys(q.values) {
-		if !slices.Contains(known, name) {
-			q.errs = append(q.errs, fieldError{parameter: name, code: "unknown-parameter", detail: say("is not one of %s", strings.Join(known, ", "))})
-		}
-	}
-	if len(q.errs) > 0 {
-		return q, wrongParameters("unknown-parameter", q.errs)
-	}
-	return q, nil
-}
-
 func wrongParameters(code string, errs []fieldError) *problem {
 	return &problem{code: code, errors: errs, detail: say("%s %s.", errs[0].parameter, errs[0].detail)}
 }

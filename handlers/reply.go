@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/negotiate"
 	"fingerpost/internal/texttable"
 	"fingerpost/registry"
 )
@@ -25,7 +26,7 @@ type reply struct {
 	plain func() []byte
 	// contentType is the type of raw if it is not JSON.
 	contentType string
-	// etag is the ETag in quotes.
+	// etag is the ETag of the JSON form, in quotes. A read without one gets that of its body.
 	etag string
 	// sent is whether the handler has already written the response.
 	sent bool
@@ -35,33 +36,50 @@ type reply struct {
 func (c *call) answer(rep reply) {
 	hd := c.Header()
 	if strings.HasPrefix(c.op.Pattern, v1) {
-		hd["Namesrv-Revision"] = c.h.revisionOf(c.snap)
+		hd["Namesrv-Revision"] = []string{c.revision(c.snap.Revision)}
+		rep = c.tagged(rep)
 	}
-	if rep.etag == "" {
+	hd["Vary"] = append(hd["Vary"], negotiated)
+	// After a 304 for a weak ETag, a browser would show the old times of heartbeats.
+	if rep.etag == "" || isWeak(rep.etag) {
 		hd["Cache-Control"] = noStore
 	} else {
 		hd["Cache-Control"] = noCache
-		hd["Etag"] = []string{rep.etag}
-		if c.has(rep.etag) && (c.r.Method == http.MethodGet || c.r.Method == http.MethodHead) {
-			c.WriteHeader(http.StatusNotModified)
-			return
-		}
 	}
 	if rep.status == http.StatusNoContent {
 		c.WriteHeader(rep.status)
 		return
 	}
-	body, contentType := rep.raw, typeJSON
-	if rep.raw == nil {
+	body, contentType := c.render(rep)
+	if rep.etag != "" {
+		etag := c.formTag(rep.etag)
+		if c.compresses(body) && !isWeak(etag) {
+			etag = "W/" + etag
+		}
+		hd["Etag"] = []string{etag}
+		if c.isRead() && c.has(rep.etag) {
+			c.WriteHeader(http.StatusNotModified)
+			return
+		}
+	}
+	c.send(max(rep.status, http.StatusOK), contentType, body)
+}
+
+// negotiated are the request headers that select the form of a response.
+const negotiated = "Accept, Accept-Encoding, Accept-Language"
+
+// render returns the body of a reply in the requested form.
+func (c *call) render(rep reply) (body []byte, contentType []string) {
+	if body = rep.raw; body == nil {
 		body = encodeJSON(rep.body)
 	}
 	switch {
 	case rep.contentType != "":
-		contentType = []string{rep.contentType}
+		return body, []string{rep.contentType}
 	case c.text:
-		body, contentType = rep.textBody(body), typeText
+		return rep.textBody(body), typeText
 	}
-	c.send(max(rep.status, http.StatusOK), contentType, body)
+	return body, typeJSON
 }
 
 // textBody returns the text form of a reply.
@@ -80,33 +98,13 @@ func (rep *reply) textBody(asJSON []byte) []byte {
 // wantsText reports whether the caller requested the text form.
 func (c *call) wantsText() bool {
 	if c.query.has("format") {
-		return c.query.word("format", "json", "text") == "text"
+		return c.query.one("format") == "text"
 	}
-	accept := c.r.Header["Accept"]
-	return len(accept) > 0 && strings.HasPrefix(accept[0], "text/plain")
-}
-
-// revisionHeader is the header Namesrv-Revision at a revision.
-type revisionHeader struct {
-	revision uint64
-	value    []string
-}
-
-// revisionOf formats the revision once for all requests between two changes.
-func (h *Handler) revisionOf(s *registry.Snapshot) []string {
-	last := h.revision.Load()
-	if last == nil || last.revision != s.Revision {
-		last = &revisionHeader{s.Revision, []string{registry.FormatRevision(s.Epoch, s.Revision)}}
-		h.revision.Store(last)
-	}
-	return last.value
+	return negotiate.ContentType(c.r, "application/json", "text/plain") == "text/plain"
 }
 
 // revision formats a revision of this process.
 func (c *call) revision(n uint64) string { return registry.FormatRevision(c.snap.Epoch, n) }
-
-// tag returns the ETag for a revision.
-func (c *call) tag(revision uint64) string { return `"` + c.revision(revision) + `"` }
 
 // Header values that are shared by all responses. They must not be changed.
 var (
@@ -130,12 +128,9 @@ const (
 func (c *call) send(status int, contentType []string, body []byte) {
 	hd := c.Header()
 	hd["Content-Type"] = contentType
-	if len(body) >= gzipFrom {
-		hd["Vary"] = append(hd["Vary"], "Accept-Encoding")
-		if strings.Contains(c.r.Header.Get("Accept-Encoding"), "gzip") {
-			hd["Content-Encoding"] = []string{"gzip"}
-			body = compress(body)
-		}
+	if c.compresses(body) {
+		hd["Content-Encoding"] = []string{"gzip"}
+		body = compress(body)
 	}
 	if len(body) >= autoLengthLimit || c.r.Method == http.MethodHead {
 		hd["Content-Length"] = []string{strconv.Itoa(len(body))}
@@ -149,6 +144,8 @@ func (c *call) send(status int, contentType []string, body []byte) {
 // gzipFrom is the size in bytes from which a response is compressed for those who accept it.
 // Routes and heartbeats are smaller.
 const gzipFrom = 16 << 10
+
+func (c *call) compresses(body []byte) bool { return len(body) >= gzipFrom && negotiate.Gzip(c.r) }
 
 func compress(body []byte) []byte {
 	var b bytes.Buffer
@@ -169,27 +166,6 @@ func encodeJSON(v any) []byte {
 	return b.Bytes()
 }
 
-// has reports whether the caller already has the state with this ETag. Without one there is
-// nothing, which a caller has who sends none.
-func (c *call) has(etag string) bool {
-	have := strings.Join(c.r.Header["If-None-Match"], ",")
-	return (have == "") == (etag == "") && strings.Contains(have, etag)
-}
-
-// ifMatch returns the revision in If-Match, or nil.
-func (c *call) ifMatch() (*uint64, error) {
-	tag := c.r.Header.Get("If-Match")
-	if tag == "" || tag == "*" {
-		return nil, nil
-	}
-	epoch, n, _ := strings.Cut(strings.Trim(strings.TrimPrefix(tag, "W/"), `"`), ".")
-	revision, err := strconv.ParseUint(n, 10, 64)
-	if err != nil || epoch != c.snap.Epoch {
-		return nil, newProblem("precondition-failed", "The ETag %s does not belong to this process.", tag)
-	}
-	return &revision, nil
-}
-
 // fail writes a problem. The header must not be written yet.
 func (c *call) fail(err error) {
 	p := problemOf(err)
@@ -201,6 +177,7 @@ func (c *call) fail(err error) {
 	}
 	hd, l := c.Header(), language(c.r)
 	delete(hd, "Etag")
+	hd["Vary"] = append(hd["Vary"], negotiated)
 	hd["Cache-Control"] = noStore
 	hd["Content-Language"] = []string{l.String()}
 	if p.retryAfter > 0 {

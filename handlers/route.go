@@ -17,39 +17,30 @@ const (
 
 // getRoute returns the route of a topic.
 //
+//	@ID	getRoute
 //	@Summary	The route of a topic
 //	@Description	[105] RocketMQ's TopicRouteData, as sent to clients of 5.x.
 //	@Tags	routes
-//	@Param	topic	path	string	true	"the topic; % is written %25"
-//	@Param	If-None-Match	header	string	false	"the ETag of the last response"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	actingMaster	query	string	false	"With off, slaves that act as master have their own ids."	enums(auto,off) default(auto)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
+//	@Param	zone	query	string	false	"Return the route for clients in this zone."
 //	@Success	200	{object}	api.TopicRoute	"the route"
-//	@Success	304	"nothing has changed"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/topics/{topic}/route [get]
 func (h *Handler) getRoute(c *call) (reply, error) {
-	name := c.param("topic")
-	rep, err := c.waitForChange(name, c.has, func() (reply, error) {
-		if err := c.notReady(); err != nil {
-			return reply{}, err
-		}
-		t := c.snap.Topic(name)
-		if t == nil {
-			return reply{}, nil
-		}
-		rt := c.route(t)
-		raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
-		tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + c.snap.Epoch + "." + convert.Digest(raw) + `"`) })
-		rep := reply{raw: raw, etag: string(tag)}
-		if c.text { // without this condition, lookups take 1 % longer
-			rep.table = func() *texttable.Table { return c.routeTable(t, rt) }
-		}
-		return rep, nil
-	})
-	if err == nil && rep.etag == "" {
-		err = c.noTopic(name)
+	if err := c.notReady(); err != nil {
+		return reply{}, err
 	}
-	return rep, err
+	t, err := c.topic()
+	if err != nil {
+		return reply{}, err
+	}
+	rt := c.route(t)
+	raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
+	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + c.snap.Epoch + "." + convert.Digest(raw) + `"`) })
+	return reply{raw: raw, etag: string(tag), table: func() *texttable.Table { return c.routeTable(t, rt) }}, nil
 }
 
 // notReady returns a problem while routes are not available after the start.
@@ -107,9 +98,20 @@ const (
 
 // listRoutes returns several routes. The query must select topics.
 //
+//	@ID	listRoutes
 //	@Summary	Several routes
 //	@Description	Select topics by name or by a filter; one of them is required. Topics that no broker has are in notFound.
 //	@Tags	routes
+//	@Param	actingMaster	query	string	false	"With off, slaves that act as master have their own ids."	enums(auto,off) default(auto)
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	cluster	query	[]string	false	"Only these clusters."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	topic	query	[]string	false	"Only these topics."
+//	@Param	type	query	[]string	false	"Only these types of topics."	enums(normal,retry,dlq,lmq,system,reply)
+//	@Param	zone	query	string	false	"Return the route for clients in this zone."
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.RouteList	"the routes"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"

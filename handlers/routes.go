@@ -1,138 +1,128 @@
 package handlers
 
 import (
-	"net/http"
+	"github.com/go-chi/chi/v5"
+	"github.com/go-chi/chi/v5/middleware"
 
 	"fingerpost/internal/auth"
 )
 
-const (
-	get   = http.MethodGet
-	post  = http.MethodPost
-	put   = http.MethodPut
-	patch = http.MethodPatch
-	del   = http.MethodDelete
+const v1 = "/api/v1"
 
-	v1      = "/api/v1"
-	topicP  = v1 + "/topics/{topic}"
-	brokerP = v1 + "/brokers/{brokerName}"
-	memberP = brokerP + "/members/{brokerId}"
-	kvP     = v1 + "/kv/{namespace}/{key}"
+// routes returns the router with every URL of the server.
+func (h *Handler) routes() chi.Router {
+	anyone, viewer, admin := require(auth.None), require(auth.Viewer), require(auth.Admin)
 
-	list    = "limit after "
-	changes = "kind topic broker cluster "
-)
+	r := chi.NewRouter()
+	r.Use(h.observe, recoverPanics, limitBodyTime, h.allowOrigins, h.routePath, middleware.GetHead)
+	r.NotFound(h.notFound)
+	r.MethodNotAllowed(h.notFound)
 
-// Actions with special handling.
-const (
-	actionRegister  = "registerMember"
-	actionHeartbeat = "heartbeat"
-)
-
-// The description of the API is generated from the comments of the operations and this one.
-//
-//	@title						Fingerpost
-//	@version					1
-//	@description				A name server compatible with Apache RocketMQ. Numbers in brackets are the codes of the corresponding remoting requests.
-//	@license.name				Apache-2.0
-//	@license.url				https://www.apache.org/licenses/LICENSE-2.0
-//	@externalDocs.url			https://rocketmq.apache.org
-//	@externalDocs.description	Apache RocketMQ
-//	@securityDefinitions.bearerauth	token
-//	@securityDefinitions.basic	password
-
-// operations returns the operations of this package; see also allOperations.
-func operations() []*Operation {
-	const none, viewer, registrar, admin = auth.None, auth.Viewer, auth.Registrar, auth.Admin
-	return []*Operation{
-		{get, v1 + "/overview", viewer, "at", (*Handler).getOverview, ""},
-		{get, v1 + "/timeline", viewer, "span", (*Handler).getTimeline, ""},
-		{get, topicP + "/route", viewer, "zone actingMaster wait", (*Handler).getRoute, ""},
-		{get, topicP + "/route/explain", viewer, "zone", (*Handler).explainRoute, ""},
-		{get, v1 + "/routes", viewer, "topic zone actingMaster match cluster broker type " + list, (*Handler).listRoutes, ""},
-
-		{get, v1 + "/topics", viewer, "match cluster broker type writable readable " + list, (*Handler).listTopics, ""},
-		{get, topicP, viewer, "", (*Handler).getTopic, ""},
-		{del, topicP, admin, "cluster dryRun", (*Handler).deleteTopic, "deleteTopic"},
-		{del, topicP + "/brokers/{brokerName}", admin, "dryRun", (*Handler).deleteTopicPart, "deleteTopic"},
-
-		{get, v1 + "/brokers", viewer, "match cluster zone state source " + list, (*Handler).listBrokers, ""},
-		{get, brokerP, viewer, "", (*Handler).getBroker, ""},
-		{del, brokerP + "/gone", admin, "", (*Handler).forgetBroker, "forgetBroker"},
-		{get, memberP, viewer, "", (*Handler).getMember, ""},
-		{put, memberP, registrar, "takeover", (*Handler).putMember, actionRegister},
-		{del, memberP, registrar, "brokerAddr force", (*Handler).deleteMember, "unregisterMember"},
-		{post, memberP + "/heartbeat", registrar, "brokerAddr", (*Handler).beatMember, actionHeartbeat},
-		{put, brokerP + "/write-perm", admin, "mode dryRun", (*Handler).restoreWritePerm, "restoreWritePerm"},
-		{del, brokerP + "/write-perm", admin, "dryRun", (*Handler).wipeWritePerm, "wipeWritePerm"},
-
-		{get, v1 + "/kv", viewer, "", (*Handler).listKV, ""},
-		{get, v1 + "/kv/{namespace}", viewer, "", (*Handler).getNamespace, ""},
-		{get, kvP, viewer, "", (*Handler).getKey, ""},
-		{put, kvP, admin, "dryRun", (*Handler).putKey, "putKV"},
-		{del, kvP, admin, "dryRun", (*Handler).deleteKey, "deleteKV"},
-		{get, v1 + "/config", viewer, "match", (*Handler).getConfig, ""},
-		{patch, v1 + "/config", admin, "dryRun", (*Handler).patchConfig, "patchConfig"},
-
-		{get, v1 + "/events", viewer, "actor since wait " + changes + list, (*Handler).listEvents, ""},
-		{get, v1 + "/events/{revision}", viewer, changes + list, (*Handler).getEvent, ""},
-
-		{get, v1 + "/peers", viewer, "", (*Handler).listPeers, ""},
-		{get, v1 + "/peers/{peer}/diff", viewer, list, (*Handler).diffPeer, ""},
-
-		{get, v1 + "/connections", viewer, list, (*Handler).listConnections, ""},
-		{get, v1 + "/version", viewer, "", (*Handler).getVersion, ""},
-		{get, v1 + "/whoami", none, "", (*Handler).whoAmI, ""},
-		{post, v1 + "/session", none, "", (*Handler).login, ""},
-		{del, v1 + "/session", none, "", (*Handler).logout, ""},
-		{post, v1 + "/session/link", viewer, "", (*Handler).linkSession, ""},
-
-		{get, "/livez", none, "verbose", (*Handler).livez, ""},
-		{get, "/readyz", none, "verbose", (*Handler).readyz, ""},
-		{get, "/healthz", none, "verbose", (*Handler).healthz, ""},
-		{get, "/", none, "", (*Handler).index, ""},
-	}
-}
-
-// copyBuffer is the size of the buffer through which net/http sends a file.
-const copyBuffer = 32 << 10
-
-// allOperations is the table with what this process has of the optional places.
-func (h *Handler) allOperations() []*Operation {
-	ops := operations()
-	if h.deps.Mirrored {
-		for _, o := range ops {
-			if o.action != "" && o.action != "forgetBroker" {
-				o.do = mirrored
-			}
+	r.Route(v1, func(r chi.Router) {
+		r.Group(h.readRoutes)
+		r.Group(h.memberRoutes)
+		r.Group(h.adminRoutes)
+		if h.deps.Console != nil {
+			r.Group(h.consoleRoutes)
 		}
+		r.With(anyone).Get("/whoami", serve(h.whoAmI))
+		r.With(anyone).Post("/session", serve(h.login))
+		r.With(anyone).Delete("/session", serve(h.logout))
+		r.With(viewer).Post("/session/link", serve(h.linkSession))
+	})
+
+	r.Get("/livez", serveProbe(h.livez))
+	r.Get("/readyz", serveProbe(h.readyz))
+	r.Get("/healthz", serveProbe(h.healthz))
+
+	r.With(anyone).Get("/", serve(h.index))
+	if h.deps.Dashboard != nil {
+		r.With(anyone).Get("/ui/*", serveAnyQuery(h.getDashboard))
+	}
+	if h.deps.Feed != nil {
+		r.With(viewer).Get("/ws", serveAnyQuery(h.feed))
+	}
+	if h.deps.OpenAPI != nil {
+		r.With(anyone).Get("/openapi.json", serveAnyQuery(h.getDescription))
+	}
+	if h.deps.Metrics != nil {
+		r.With(require(h.metricsRole())).Get("/metrics", serveAnyQuery(h.scrape))
 	}
 	if h.deps.Console != nil {
-		ops = append(append(ops, consoleOperations()...), &Operation{Method: get, Pattern: "/metrics/brokers", Role: auth.Viewer, Params: anyParams, do: asked((*Handler).scrapeBrokers)})
+		r.With(viewer).Get("/metrics/brokers", serveAnyQuery(listing(asked(h.scrapeBrokers))))
 	}
-	mounted := func(pattern string, role auth.Role, next http.Handler) {
-		if next == nil {
-			return
-		}
-		next = http.StripPrefix(h.deps.Site.BasePath, next)
-		ops = append(ops, &Operation{Method: get, Pattern: pattern, Role: role, Params: anyParams, do: func(_ *Handler, c *call) (reply, error) {
-			c.whileUnread(copyBuffer, func() { next.ServeHTTP(c, c.r) })
-			return reply{sent: true}, nil
-		}})
+	if h.deps.Pprof != nil {
+		r.With(admin).Get("/debug/pprof/*", serveAnyQuery(h.getProfiles))
 	}
-	d := &h.deps
-	metricsRole := auth.None
-	if d.MetricsNeedViewer {
-		metricsRole = auth.Viewer
-	}
-	mounted("/ui/", auth.None, d.Dashboard)
-	mounted("/openapi.json", auth.None, d.OpenAPI)
-	if d.Metrics != nil {
-		ops = append(ops, &Operation{Method: get, Pattern: "/metrics", Role: metricsRole, Params: anyParams, do: (*Handler).scrape})
-	}
-	mounted("/debug/pprof/", auth.Admin, d.Pprof)
-	if d.Feed != nil {
-		ops = append(ops, &Operation{Method: get, Pattern: "/ws", Role: auth.Viewer, Params: anyParams, do: (*Handler).feed})
-	}
-	return ops
+	return r
+}
+
+// readRoutes are the reads of the registry and the server.
+func (h *Handler) readRoutes(r chi.Router) {
+	r.Use(require(auth.Viewer))
+
+	r.Get("/routes", serve(longPoll(h.listRoutes)))
+	r.Get("/topics", serve(longPoll(listing(h.listTopics))))
+	r.Get("/topics/{topic}", serve(longPoll(h.getTopic)))
+	r.Get("/topics/{topic}/route", serve(longPoll(h.getRoute)))
+	r.Get("/topics/{topic}/route/explain", serve(h.explainRoute))
+
+	r.Get("/brokers", serve(longPoll(h.listBrokers)))
+	r.Get("/brokers/{brokerName}", serve(longPoll(h.getBroker)))
+	r.Get("/brokers/{brokerName}/members/{brokerId}", serve(longPoll(h.getMember)))
+
+	r.Get("/kv", serve(longPoll(h.listKV)))
+	r.Get("/kv/{namespace}", serve(longPoll(h.getNamespace)))
+	r.Get("/kv/{namespace}/{key}", serve(longPoll(h.getKey)))
+
+	r.Get("/events", serve(h.listEvents))
+	r.Get("/events/{revision}", serve(h.getEvent))
+
+	r.Get("/overview", serve(h.getOverview))
+	r.Get("/timeline", serve(h.getTimeline))
+	r.Get("/peers", serve(h.listPeers))
+	r.Get("/peers/{peer}/diff", serve(h.diffPeer))
+	r.Get("/connections", serve(h.listConnections))
+	r.Get("/config", serve(longPoll(h.getConfig)))
+	r.Get("/version", serve(h.getVersion))
+}
+
+// memberRoutes are for brokers that register over REST.
+func (h *Handler) memberRoutes(r chi.Router) {
+	r.Use(require(auth.Registrar), h.refuseOnMirror)
+
+	const member = "/brokers/{brokerName}/members/{brokerId}"
+	r.With(writes(actionRegister, memberVersion)).Put(member, serve(h.putMember))
+	r.With(writes("unregisterMember", memberVersion)).Delete(member, serve(h.deleteMember))
+	r.With(writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", serve(h.beatMember))
+}
+
+// adminRoutes are the changes of administrators.
+func (h *Handler) adminRoutes(r chi.Router) {
+	r.Use(require(auth.Admin))
+
+	r.With(writes("forgetBroker", brokerVersion)).Delete("/brokers/{brokerName}/gone", serve(h.forgetBroker))
+	r.Group(func(r chi.Router) {
+		r.Use(h.refuseOnMirror)
+
+		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", serve(h.deleteTopic))
+		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", serve(h.deleteTopicPart))
+		r.With(writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", serve(h.restoreWritePerm))
+		r.With(writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", serve(h.wipeWritePerm))
+		r.With(writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", serve(h.putKey))
+		r.With(writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", serve(h.deleteKey))
+		r.With(writes("patchConfig", configVersion)).Patch("/config", serve(h.patchConfig))
+	})
+}
+
+// consoleRoutes send requests to brokers.
+func (h *Handler) consoleRoutes(r chi.Router) {
+	viewer, admin := require(auth.Viewer), require(auth.Admin)
+
+	r.With(viewer).Get("/groups", serve(listing(asked(h.listConsumerGroups))))
+	r.With(viewer).Get("/groups/{group}", serve(listing(asked(h.getConsumerGroup))))
+	r.With(viewer).Get("/traffic/topics", serve(listing(asked(h.listTopicTraffic))))
+	r.With(viewer).Get("/traffic/brokers", serve(asked(h.listBrokerTraffic)))
+	r.With(admin, writes("putTopicOnBrokers", topicVersion)).Put("/topics/{topic}/brokers", serve(h.putTopicOnBrokers))
+	r.With(admin, writes("deleteTopicOnBrokers", topicVersion)).Delete("/topics/{topic}/brokers", serve(h.deleteTopicOnBrokers))
 }

@@ -10,6 +10,7 @@ import (
 
 // getVersion describes the running server.
 //
+//	@ID	getVersion
 //	@Summary	The running version
 //	@Tags	server
 //	@Success	200	{object}	api.Version	"the version"
@@ -30,6 +31,7 @@ func (h *Handler) version(s *registry.Snapshot) api.Version {
 
 // whoAmI describes the authenticated caller.
 //
+//	@ID	whoAmI
 //	@Summary	The authenticated caller
 //	@Tags	server
 //	@Success	200	{object}	api.WhoAmI	"the caller"

@@ -14,6 +14,7 @@ func (c *call) fromPage() bool { return c.who.Method == auth.Session }
 
 // login starts a session.
 //
+//	@ID	login
 //	@Summary	Start a session
 //	@Description	Send a token, a name and a password, or the secret of a link. The response sets a cookie.
 //	@Tags	server
@@ -50,6 +51,7 @@ func (h *Handler) login(c *call) (reply, error) {
 
 // linkSession returns a link that signs in.
 //
+//	@ID	linkSession
 //	@Summary	Create a link that signs in
 //	@Description	The link signs in as the caller, once, within five minutes.
 //	@Tags	server
@@ -95,6 +97,7 @@ func (h *Handler) cookie(r *http.Request, secret string, maxAge int) *http.Cooki
 
 // logout ends the session.
 //
+//	@ID	logout
 //	@Summary	End the session
 //	@Tags	server
 //	@Success	204	"the session has ended"

@@ -20,13 +20,6 @@ func (h *Handler) checkOrigin(r *http.Request) error {
 	return nil
 }
 
-// isProbe reports whether callers take any response but 200 for a server that is down. These paths
-// therefore ignore everything else about a request, such as its credential or the host name, which
-// may be a pod's address. They reveal no secrets.
-func isProbe(pattern string) bool {
-	return pattern == "/livez" || pattern == "/readyz" || pattern == "/healthz"
-}
-
 // isOwnHost reports whether a host name belongs to this server. A page on the internet could
 // resolve its own name to this server's address (DNS rebinding).
 func (h *Handler) isOwnHost(host string) bool {
@@ -58,26 +51,28 @@ func (h *Handler) crossOrigin() (*http.CrossOriginProtection, error) {
 	return p, nil
 }
 
-// allowOrigin allows pages of the configured origins to call the API. It reports whether the
-// request only asked for that, and has its response.
-func (c *call) allowOrigin() bool {
-	allowed := c.h.deps.Site.CORSOrigins
+// allowOrigins is middleware that allows pages of the configured origins to call the API.
+func (h *Handler) allowOrigins(next http.Handler) http.Handler {
+	allowed := h.deps.Site.CORSOrigins
 	if len(allowed) == 0 {
-		return false
+		return next
 	}
-	hd, origin := c.Header(), c.r.Header.Get("Origin")
-	hd.Add("Vary", "Origin")
-	if !slices.Contains(allowed, origin) {
-		return false
-	}
-	hd.Set("Access-Control-Allow-Origin", origin)
-	hd.Set("Access-Control-Expose-Headers", "ETag, Namesrv-Revision, Retry-After, X-Request-Id")
-	if c.r.Method != http.MethodOptions {
-		return false
-	}
-	hd.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
-	hd.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, X-Request-Id")
-	hd.Set("Access-Control-Max-Age", "600")
-	c.WriteHeader(http.StatusNoContent)
-	return true
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		hd, origin := w.Header(), r.Header.Get("Origin")
+		hd.Add("Vary", "Origin")
+		if !slices.Contains(allowed, origin) {
+			next.ServeHTTP(w, r)
+			return
+		}
+		hd.Set("Access-Control-Allow-Origin", origin)
+		hd.Set("Access-Control-Expose-Headers", "ETag, Namesrv-Revision, Retry-After, X-Request-Id")
+		if r.Method != http.MethodOptions {
+			next.ServeHTTP(w, r)
+			return
+		}
+		hd.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
+		hd.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID, X-Request-Id")
+		hd.Set("Access-Control-Max-Age", "600")
+		w.WriteHeader(http.StatusNoContent)
+	})
 }

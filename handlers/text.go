@@ -2,11 +2,11 @@ package handlers
 
 import (
 	"net/http"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
+	"fingerpost/internal/negotiate"
 )
 
 // text is an English text that is translated for the caller.
@@ -33,15 +33,5 @@ func (t text) in(l lang.Language) string {
 	return l.Text(t.english, args...)
 }
 
-// language returns the first supported language in Accept-Language.
-func language(r *http.Request) lang.Language {
-	for tag := range strings.SplitSeq(strings.ToLower(r.Header.Get("Accept-Language")), ",") {
-		switch tag = strings.TrimSpace(tag); {
-		case strings.HasPrefix(tag, "zh"):
-			return lang.Chinese
-		case strings.HasPrefix(tag, "en"):
-			return lang.English
-		}
-	}
-	return lang.English
-}
+// language returns the language of the response.
+func language(r *http.Request) lang.Language { return negotiate.Language(r) }

@@ -62,18 +62,35 @@ func (c *call) mayList() error {
 	return newProblem("listing-disabled", "Topic lists require authentication on this server.")
 }
 
+// listing guards a read that lists the names of topics.
+func listing(read handlerFunc) handlerFunc {
+	return func(c *call) (reply, error) {
+		if err := c.mayList(); err != nil {
+			return reply{}, err
+		}
+		return read(c)
+	}
+}
+
 // listTopics returns the topics.
 //
+//	@ID	listTopics
 //	@Summary	Topics
 //	@Description	[206, 224, 304, 311, 312, 313]
 //	@Tags	topics
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	cluster	query	[]string	false	"Only these clusters."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	readable	query	boolean	false	"The same for consumers."
+//	@Param	type	query	[]string	false	"Only these types of topics."	enums(normal,retry,dlq,lmq,system,reply)
+//	@Param	writable	query	boolean	false	"With true, only topics that producers can write to. With false, those that they cannot, also of brokers that left, but without those that were closed on purpose."
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.TopicList	"the topics"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/topics [get]
 func (h *Handler) listTopics(c *call) (reply, error) {
-	if err := c.mayList(); err != nil {
-		return reply{}, err
-	}
 	names, pg := page(c, c.topics(), self)
 	v := c.view()
 	out := api.TopicList{Page: pg, Items: make([]api.TopicSummary, 0, len(names))}
@@ -119,9 +136,11 @@ func noteTotal(tb *texttable.Table, p api.Page, items int) {
 
 // getTopic returns a topic with its queues on each broker.
 //
+//	@ID	getTopic
 //	@Summary	A topic with its queues on each broker
 //	@Tags	topics
-//	@Param	topic	path	string	true	"the topic; % is written %25"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.Topic	"the topic"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Router	/api/v1/topics/{topic} [get]
@@ -131,7 +150,7 @@ func (h *Handler) getTopic(c *call) (reply, error) {
 		return reply{}, err
 	}
 	out := c.view().Topic(t)
-	return reply{body: out, table: func() *texttable.Table {
+	return reply{body: out, etag: c.contentTag(topicVersion(c, c.snap), out), table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)

@@ -13,10 +13,13 @@ import (
 
 // deleteTopic deletes a topic, or deletes it only from one cluster.
 //
+//	@ID	deleteTopic
 //	@Summary	Delete a topic
 //	@Description	[216] Brokers keep the topic: a broker that still has it registers it again.
 //	@Tags	topics
-//	@Param	topic	path	string	true	"the topic; % is written %25"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"
 //	@Failure	404	{object}	api.Problem	"topic-not-found, cluster-not-found"
 //	@Router	/api/v1/topics/{topic} [delete]
@@ -26,25 +29,26 @@ func (h *Handler) deleteTopic(c *call) (reply, error) {
 		return reply{}, err
 	}
 	cluster := c.query.one("cluster")
-	if err := c.query.err(); err != nil {
-		return reply{}, err
-	}
 	if c.query.has("cluster") && c.snap.Clusters()[cluster] == nil { // "" must not mean all
 		return reply{}, newProblem("cluster-not-found", "No broker of cluster %s is registered.", strconv.Quote(cluster))
 	}
 	out := c.snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
 	if !c.dry {
-		out = h.deps.Registry.DeleteTopic(t.Name, cluster, c.cause())
+		if out, err = c.registry().DeleteTopic(t.Name, cluster, c.cause()); err != nil {
+			return reply{}, err
+		}
 	}
 	return c.topicDeleted(t.Name, out, c.deleteWith(t.Name, out.MayReturn)), nil
 }
 
 // deleteTopicPart deletes a topic from one broker.
 //
+//	@ID	deleteTopicPart
 //	@Summary	Delete a topic from one broker
 //	@Tags	topics
-//	@Param	topic	path	string	true	"the topic; % is written %25"
-//	@Param	brokerName	path	string	true	"the broker name"
+//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"
 //	@Failure	404	{object}	api.Problem	"topic-not-found, broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [delete]
@@ -59,7 +63,9 @@ func (h *Handler) deleteTopicPart(c *call) (reply, error) {
 	}
 	out := c.snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == g.Name })
 	if !c.dry {
-		out = h.deps.Registry.DeleteTopicOf(t.Name, g.Name, c.cause())
+		if out, err = c.registry().DeleteTopicOf(t.Name, g.Name, c.cause()); err != nil {
+			return reply{}, err
+		}
 	}
 	if len(out.From) == 0 {
 		return reply{}, newProblem("topic-not-found", "Broker %s does not have topic %s.", g.Name, t.Name)

@@ -9,46 +9,50 @@ import (
 
 // wipeWritePerm wipes the write permission of a broker's topics.
 //
+//	@ID	wipeWritePerm
 //	@Summary	Wipe the write permission of a broker
 //	@Description	[205] Routes show its topics as read-only until its next changed registration. The broker itself still accepts messages.
 //	@Tags	brokers
-//	@Param	brokerName	path	string	true	"the broker name"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Success	200	{object}	api.WritePermChanged	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [delete]
 func (h *Handler) wipeWritePerm(c *call) (reply, error) {
-	return c.changeWritePerm(h.deps.Registry.WipeWritePerm, convert.Wiped)
+	return c.changeWritePerm(c.registry().WipeWritePerm, convert.Wiped)
 }
 
 // restoreWritePerm restores the registered permissions of a broker's topics, or makes all of
 // them readable and writable.
 //
+//	@ID	restoreWritePerm
 //	@Summary	Restore the write permission of a broker
 //	@Description	[327]
 //	@Tags	brokers
-//	@Param	brokerName	path	string	true	"the broker name"
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	mode	query	string	false	"previous restores the registered permissions, rw makes all topics readable and writable."	enums(previous,rw) default(previous)
 //	@Success	200	{object}	api.WritePermChanged	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [put]
 func (h *Handler) restoreWritePerm(c *call) (reply, error) {
-	restore := h.deps.Registry.RestoreWritePerm
+	restore := c.registry().RestoreWritePerm
 	if c.query.word("mode", "previous", "rw") == "rw" {
-		restore = h.deps.Registry.ForceWritePerm
+		restore = c.registry().ForceWritePerm
 	}
 	return c.changeWritePerm(restore, convert.Granted)
 }
 
-func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool), perm string) (reply, error) {
-	if err := c.query.err(); err != nil {
-		return reply{}, err
-	}
+func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool, error), perm string) (reply, error) {
 	g, err := c.group()
 	if err != nil {
 		return reply{}, err
 	}
 	topics := c.snap.BrokerTopicCount(g.Name)
 	if !c.dry {
-		topics, _ = here(g.Name, c.cause()) // the broker exists in the snapshot
+		if topics, _, err = here(g.Name, c.cause()); err != nil {
+			return reply{}, err
+		}
 	}
 	c.snap = c.h.deps.Registry.Snapshot()
 	out := api.WritePermChanged{BrokerName: g.Name, WritePerm: perm, TopicCount: topics, DryRun: c.dry, Revision: c.revision(c.snap.Revision)}

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"fingerpost/internal/negotiate"
 )
 
 // Mount is the path below which the dashboard is served. A reverse proxy may add a prefix,
@@ -106,14 +108,14 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
-	body := f.text
-	h.Set("Vary", "Accept-Encoding")
-	if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
-		body = f.zipped()
+	body, etag := f.text, `"`+d.version+`"`
+	h.Add("Vary", "Accept-Encoding")
+	if negotiate.Gzip(r) {
+		body, etag = f.zipped(), "W/"+etag
 		h.Set("Content-Encoding", "gzip")
 	}
 	h.Set("Content-Type", f.contentType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
-	h.Set("ETag", `"`+d.version+`"`)
+	h.Set("ETag", etag)
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"fingerpost/api"
 	"fingerpost/handlers"
 )
 
@@ -15,58 +14,38 @@ func finish(doc node, src *sources) (node, error) {
 	finishSchemas(doc, src)
 	addGeneral(doc)
 	paths := object(doc, "paths")
-	known := make(map[string]bool)
 	for _, o := range handlers.Operations() {
-		key := o.Method + " " + o.Pattern
-		known[key] = true
 		op, ok := object(paths, o.Pattern)[strings.ToLower(o.Method)].(node)
 		if !ok {
-			return nil, fmt.Errorf("%s is not described: its handler needs a comment with @Router", key)
+			return nil, fmt.Errorf("%s %s is not described: its handler needs a comment with @Router", o.Method, o.Pattern)
 		}
-		op["operationId"] = src.names[key]
-		if err := finishOperation(key, o, op); err != nil {
-			return nil, fmt.Errorf("%s: %w", key, err)
-		}
+		op["x-role"] = o.Role.String()
 	}
-	for path, item := range paths {
-		for method := range item.(node) {
-			if key := strings.ToUpper(method) + " " + path; !known[key] {
-				return nil, fmt.Errorf("a comment describes %s, which is not an operation", key)
+	for path := range paths {
+		for method := range object(paths, path) {
+			op := object(paths, path, method)
+			role, ok := op["x-role"].(string) // what other packages serve has it in its comment
+			if !ok {
+				return nil, fmt.Errorf("a comment describes %s %s, which handlers/routes.go does not have", method, path)
 			}
+			op["security"] = security(role)
+			finishParams(op)
+			addConditions(op, method, path, role)
+			finishContent(op)
 		}
-	}
-	for _, p := range otherEndpoints {
-		object(paths, p.path)["get"] = p.operation()
 	}
 	return doc, nil
 }
 
-// finishOperation completes an operation.
-func finishOperation(key string, o *handlers.Operation, op node) error {
-	all, _ := op["parameters"].([]any)
-	for _, p := range all {
-		if v, ok := examples[p.(node)["name"].(string)]; ok && p.(node)["in"] == "path" {
-			p.(node)["example"] = v
-		}
-	}
-	for _, name := range slices.Sorted(slices.Values(strings.Fields(o.Params))) {
-		p, err := queryParam(key, name)
-		if err != nil {
-			return err
-		}
-		all = append(all, p)
-	}
-	if len(all) > 0 {
-		op["parameters"] = all
-	}
+// finishContent completes the request body and the responses of an operation.
+func finishContent(op node) {
 	if body, ok := op["requestBody"].(node); ok {
 		finishBody(body)
 	}
-	op["x-role"], op["security"] = o.Role.String(), security(o.Role.String())
 	responses := object(op, "responses")
 	for status, r := range responses {
 		r := r.(node)
-		if r["content"] == nil {
+		if content, _ := r["content"].(node); content["application/json"] == nil {
 			continue
 		}
 		switch {
@@ -77,7 +56,6 @@ func finishOperation(key string, o *handlers.Operation, op node) error {
 		}
 	}
 	responses["default"] = ref("responses", "refused")
-	return nil
 }
 
 // problemResponse describes an error response with these codes.
@@ -89,12 +67,6 @@ func problemResponse(codes string) node {
 		}
 	}
 	return node{"description": strings.Join(lines, " "), "content": node{"application/problem+json": node{"schema": ref("schemas", "Problem")}}}
-}
-
-// examples are the examples of path parameters.
-var examples = map[string]any{
-	"topic": "OrderCreated", "brokerName": "broker-a", "brokerId": 0,
-	"group": "order-svc", "namespace": "ORDER_TOPIC_CONFIG", "key": "OrderCreated", "revision": "k7f2mq3a.1842",
 }
 
 // security returns the credentials that a role accepts. Viewers may need none, depending on the
@@ -136,23 +108,6 @@ func finishBody(body node) {
 // addGeneral adds the parts of the description that belong to no operation.
 func addGeneral(doc node) {
 	doc["servers"] = []any{node{"url": "/"}}
-	tags := []any{}
-	for _, t := range [][2]string{
-		{"overview", "Whether everybody can write and read."},
-		{"routes", "The routes of topics."},
-		{"topics", "Topics and their queues on brokers."},
-		{"brokers", "Brokers, clusters and write permissions."},
-		{"members", "Brokers that register over HTTP."},
-		{"kv", "The key-value table, which includes the order configuration."},
-		{"peers", "The other name servers, and their differences from this one."},
-		{"changes", "Past and new changes."},
-		{"console", "Traffic and lag, as brokers report them. Only a console has these."},
-		{"server", "The server itself."},
-		{"probes", "Health checks and metrics."},
-	} {
-		tags = append(tags, node{"name": t[0], "description": t[1]})
-	}
-	doc["tags"] = tags
 	c := object(doc, "components")
 	c["securitySchemes"] = node{
 		"token":    node{"type": "http", "scheme": "bearer", "description": "A token in auth.tokensFile, or the administrator token that the first start created."},
@@ -167,35 +122,4 @@ func addGeneral(doc node) {
 		"description": "Any other error. The codes are " + strings.Join(codes, ", ") + ".",
 		"content":     node{"application/problem+json": node{"schema": ref("schemas", "Problem")}},
 	}
-}
-
-// endpoint is an endpoint outside the API's table of operations.
-type endpoint struct{ path, id, tag, role, summary, about, contentType string }
-
-// otherEndpoints are served by other handlers, or only if a setting enables them.
-var otherEndpoints = []endpoint{
-	{"/ws", "connectFeed", "changes", "viewer", "Changes over a websocket", "For the dashboard; other programs use /api/v1/events with wait. The subprotocol is " + api.FeedProtocol + "; the server sends each FeedMessage as a JSON text frame: hello, the current state, then every change.", ""},
-	{"/metrics", "getMetrics", "probes", "none", "Metrics for Prometheus", "Requires the role viewer if http.metricsAuth is on.", "text/plain"},
-	{"/metrics/brokers", "getBrokerMetrics", "console", "viewer", "Metrics of brokers for Prometheus", "Only a console has them.", "text/plain"},
-	{"/openapi.json", "getDescription", "server", "none", "This description", "", "application/json"},
-	{"/ui/", "getDashboard", "server", "none", "The dashboard", "", "text/html"},
-	{"/debug/pprof/", "getProfiles", "server", "admin", "Profiles of the process", "Available if http.pprof is on. The profiles are those of Go's net/http/pprof.", "text/html"},
-}
-
-func (p endpoint) operation() node {
-	op := node{"operationId": p.id, "tags": []any{p.tag}, "summary": p.summary, "description": p.about, "x-role": p.role, "security": security(p.role)}
-	responses := object(op, "responses")
-	responses["default"] = ref("responses", "refused")
-	if p.contentType == "" { // OpenAPI cannot describe websockets, so extensions do
-		responses["101"] = node{"description": "The connection becomes a websocket."}
-		responses["426"] = node{"description": "The request does not open a websocket.", "content": node{"text/plain": node{"schema": text}}}
-		op["x-websocket"] = node{"subprotocol": api.FeedProtocol, "sends": ref("schemas", "FeedMessage")}
-		return op
-	}
-	schema := text
-	if p.contentType == "application/json" {
-		schema = node{"type": "object"}
-	}
-	responses["200"] = node{"description": p.summary + ".", "content": node{p.contentType: node{"schema": schema}}}
-	return op
 }

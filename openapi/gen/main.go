@@ -1,6 +1,6 @@
 // Command gen generates openapi.json, the description of the REST API. It reads the operations
-// from the comments at their handlers, and adds errors, parameters and roles from the server's
-// table of operations.
+// from the comments at their handlers, and adds the roles from the server's routes, the errors, and what
+// swag cannot express.
 //
 // Run it with go generate in the directory openapi.
 package main
@@ -68,7 +68,7 @@ func runSwag(ctx context.Context, root string) (node, error) {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, "go", "tool", "-modfile=tools.mod", "swag", "init", "--quiet", "--v3.1",
-		"-g", "routes.go", "-d", "handlers,api,"+more, "--outputTypes", "json", "-o", dir)
+		"-g", "description.go", "-d", "handlers,api,"+more, "--outputTypes", "json", "-o", dir)
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("swag: %w\n%s", err, out)

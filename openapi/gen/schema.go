@@ -20,6 +20,7 @@ func finishSchemas(doc node, src *sources) {
 		for _, member := range sorted(object(s, "properties")) {
 			p := tidy(object(s, "properties")[member].(node))
 			f := fields[member]
+			addRules(p, f.rules)
 			if f.eachNull {
 				p["additionalProperties"] = orNull(p["additionalProperties"].(node))
 			}

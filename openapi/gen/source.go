@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"strconv"
 	"strings"
 )
@@ -17,57 +16,40 @@ type field struct {
 	always, null bool
 	// eachNull is whether the map's values may be null.
 	eachNull bool
+	// rules are those of the tag validate.
+	rules []string
 }
 
 // sources is the information read from the Go files.
 type sources struct {
 	// types are the members of each type in package api, by JSON name.
 	types map[string]map[string]field
-	// names are the names of the handler methods, by HTTP method and path.
-	names map[string]string
 }
 
 func readSources(root string) (*sources, error) {
-	s := &sources{types: make(map[string]map[string]field), names: make(map[string]string)}
+	s := &sources{types: make(map[string]map[string]field)}
 	structs := make(map[string]*ast.StructType)
-	for _, dir := range []string{"api", "handlers"} {
-		files, err := filepath.Glob(filepath.Join(root, dir, "*.go"))
+	files, err := filepath.Glob(filepath.Join(root, "api", "*.go"))
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range files {
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range files {
-			f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments|parser.SkipObjectResolution)
-			if err != nil {
-				return nil, err
+		for n := range ast.Preorder(f) {
+			if t, ok := n.(*ast.TypeSpec); ok {
+				if st, ok := t.Type.(*ast.StructType); ok {
+					structs[t.Name.Name] = st
+				}
 			}
-			s.read(f, structs)
 		}
 	}
 	for name, st := range structs {
 		s.types[name] = members(st, structs)
 	}
 	return s, nil
-}
-
-var router = regexp.MustCompile(`@Router\s+(\S+) \[(\w+)\]`)
-
-func (s *sources) read(f *ast.File, structs map[string]*ast.StructType) {
-	for _, d := range f.Decls {
-		switch d := d.(type) {
-		case *ast.FuncDecl:
-			if m := router.FindStringSubmatch(d.Doc.Text()); m != nil {
-				s.names[strings.ToUpper(m[2])+" "+m[1]] = d.Name.Name
-			}
-		case *ast.GenDecl:
-			for _, spec := range d.Specs {
-				if t, ok := spec.(*ast.TypeSpec); ok && f.Name.Name == "api" {
-					if st, ok := t.Type.(*ast.StructType); ok {
-						structs[t.Name.Name] = st
-					}
-				}
-			}
-		}
-	}
 }
 
 // members returns the members of a type as in encoding/json.
@@ -102,7 +84,7 @@ func members(st *ast.StructType, structs map[string]*ast.StructType) map[string]
 			continue
 		}
 		omit := strings.Contains(options, "omit")
-		x := field{always: !omit, null: pointer && !omit}
+		x := field{always: !omit, null: pointer && !omit, rules: strings.Split(reflect.StructTag(tag).Get("validate"), ",")}
 		if m, ok := f.Type.(*ast.MapType); ok {
 			_, x.eachNull = m.Value.(*ast.StarExpr)
 		}

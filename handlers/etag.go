@@ -1,0 +1,143 @@
+package handlers
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/registry"
+)
+
+// An ETag is "VERSION[-DIGEST][-text-LANGUAGE]". Reads compare all of it. Writes compare only the version, so the
+// ETag of any form of a resource serves in If-Match.
+
+// versionFunc returns the version of the resource that a request names, or "" if it does not exist. It may run under
+// the registry's lock.
+type versionFunc func(*call, *registry.Snapshot) string
+
+func topicVersion(c *call, s *registry.Snapshot) string {
+	if t := s.Topic(c.param("topic")); t != nil {
+		return c.revision(t.Revision)
+	}
+	return ""
+}
+
+func memberVersion(c *call, s *registry.Snapshot) string {
+	id, err := c.memberID()
+	if m := s.Member(c.param("brokerName"), id); m != nil && err == nil {
+		return c.revision(m.Revision)
+	}
+	return ""
+}
+
+func brokerVersion(c *call, s *registry.Snapshot) string {
+	g := s.Group(c.param("brokerName"))
+	if g == nil {
+		return ""
+	}
+	revision := g.Revision
+	for _, m := range g.Members {
+		revision = max(revision, s.LiveOf(m).Revision)
+	}
+	if wipe := s.Wiped(g.Name); wipe != nil {
+		revision = max(revision, wipe.Revision)
+	}
+	return c.revision(revision)
+}
+
+func keyVersion(c *call, s *registry.Snapshot) string {
+	if e, ok := s.KV(c.param("namespace"), c.param("key")); ok {
+		return c.revision(e.Revision)
+	}
+	return ""
+}
+
+func configVersion(c *call, _ *registry.Snapshot) string {
+	return c.revision(c.h.deps.Settings.Version())
+}
+
+// tag returns the strong ETag of a resource whose content changes only with this revision.
+func (c *call) tag(revision uint64) string { return `"` + c.revision(revision) + `"` }
+
+// contentTag returns the ETag of a response body. It is weak, because it ignores what changes while the resource stays
+// the same. A resource that cannot be written has no version.
+func (c *call) contentTag(version string, body any) string {
+	digest := convert.Digest(encodeJSON(stableState(body)))
+	if version == "" {
+		return `W/"` + c.snap.Epoch + "." + digest + `"`
+	}
+	return `W/"` + version + "-" + digest + `"`
+}
+
+// tagged gives the reply to a read an ETag, unless it has its own.
+func (c *call) tagged(rep reply) reply {
+	if rep.etag == "" && rep.body != nil && c.isRead() {
+		rep.etag = c.contentTag("", rep.body)
+	}
+	return rep
+}
+
+// formTag returns the ETag of the form that the caller has requested, for that of the JSON form.
+func (c *call) formTag(etag string) string {
+	if etag == "" || !c.text {
+		return etag
+	}
+	return strings.TrimSuffix(etag, `"`) + "-text-" + language(c.r).String() + `"`
+}
+
+func isWeak(etag string) bool { return strings.HasPrefix(etag, "W/") }
+
+// stableState returns a copy of a response body without the times of heartbeats and the revision of the whole registry.
+func stableState(body any) any {
+	switch b := body.(type) {
+	case api.Member:
+		return stableMember(b)
+	case api.BrokerSet:
+		return stableBrokerSet(b)
+	case api.BrokerList:
+		b.Revision, b.Items = "", mapped(b.Items, stableBrokerSet)
+		return b
+	case api.Explanation:
+		b.Revision, b.Brokers = "", slices.Clone(b.Brokers)
+		for i := range b.Brokers {
+			b.Brokers[i].Members = mapped(b.Brokers[i].Members, stableMember)
+		}
+		return b
+	case api.KVTable:
+		return b.Table
+	}
+	return withoutPageRevision(body)
+}
+
+func stableMember(m api.Member) api.Member {
+	m.LastUpdateTimestamp, m.ExpiresAt, m.LeftMillis = 0, nil, 0
+	return m
+}
+
+func stableBrokerSet(s api.BrokerSet) api.BrokerSet {
+	s.Members = mapped(s.Members, stableMember)
+	return s
+}
+
+// withoutPageRevision returns a copy of a list without its revision, and any other body as it is.
+func withoutPageRevision(body any) any {
+	v := reflect.ValueOf(body)
+	isList := v.Kind() == reflect.Struct && v.FieldByName("Items").IsValid() && v.FieldByName("Revision").IsValid()
+	if !isList {
+		return body
+	}
+	list := reflect.New(v.Type()).Elem()
+	list.Set(v)
+	list.FieldByName("Revision").SetZero()
+	return list.Interface()
+}
+
+func mapped[T any](all []T, f func(T) T) []T {
+	out := make([]T, len(all))
+	for i, x := range all {
+		out[i] = f(x)
+	}
+	return out
+}

@@ -1,0 +1,45 @@
+package handlers
+
+import "net/http"
+
+// copyBuffer is the size of the buffer through which net/http sends a file.
+const copyBuffer = 32 << 10
+
+// delegate lets a handler of another package respond.
+func (c *call) delegate(next http.Handler) (reply, error) {
+	c.whileUnread(copyBuffer, func() { http.StripPrefix(c.h.deps.Site.BasePath, next).ServeHTTP(c, c.r) })
+	return reply{sent: true}, nil
+}
+
+// getDashboard serves the files of the dashboard.
+//
+//	@ID	getDashboard
+//	@Summary	The dashboard
+//	@Tags	server
+//	@Produce	html
+//	@Success	200	{string}	string	"the page"
+//	@x-role	"none"
+//	@Router	/ui/ [get]
+func (h *Handler) getDashboard(c *call) (reply, error) { return c.delegate(h.deps.Dashboard) }
+
+// getDescription serves the OpenAPI description.
+//
+//	@ID	getDescription
+//	@Summary	This description
+//	@Tags	server
+//	@Success	200	{object}	object	"the description"
+//	@x-role	"none"
+//	@Router	/openapi.json [get]
+func (h *Handler) getDescription(c *call) (reply, error) { return c.delegate(h.deps.OpenAPI) }
+
+// getProfiles serves the profiles of the process.
+//
+//	@ID	getProfiles
+//	@Summary	Profiles of the process
+//	@Description	Available if http.pprof is on. The profiles are those of Go's net/http/pprof.
+//	@Tags	server
+//	@Produce	html
+//	@Success	200	{string}	string	"the list of profiles"
+//	@x-role	"admin"
+//	@Router	/debug/pprof/ [get]
+func (h *Handler) getProfiles(c *call) (reply, error) { return c.delegate(h.deps.Pprof) }

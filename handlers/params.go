@@ -1,0 +1,116 @@
+package handlers
+
+import (
+	"encoding/json"
+	"math"
+	"net/url"
+	"strings"
+	"sync"
+
+	"fingerpost/openapi"
+)
+
+// queryParams are the query parameters of an operation, by name.
+type queryParams map[string]*paramSchema
+
+// paramSchema is what the description allows for a parameter.
+type paramSchema struct {
+	Type             string
+	Enum             []string
+	Minimum, Maximum *int
+	Items            *paramSchema
+}
+
+// describedParams returns the query parameters in the OpenAPI description, so that the server accepts what it describes.
+var describedParams = sync.OnceValue(func() map[operationKey]queryParams {
+	var doc struct {
+		Paths map[string]map[string]struct {
+			Parameters []struct {
+				Name, In string
+				Schema   *paramSchema
+			}
+		}
+	}
+	if err := json.Unmarshal(openapi.Description(), &doc); err != nil {
+		panic("handlers: openapi.json: " + err.Error()) // embedded, and read by every test
+	}
+	all := make(map[operationKey]queryParams)
+	for pattern, operations := range doc.Paths {
+		for method, operation := range operations {
+			params := make(queryParams)
+			for _, p := range operation.Parameters {
+				if p.In == "query" {
+					params[p.Name] = p.Schema
+				}
+			}
+			all[operationKey{method: strings.ToUpper(method), pattern: pattern}] = params
+		}
+	}
+	return all
+})
+
+// readParams checks the parameters in the query and the path, and reads those that all operations share.
+func (c *call) readParams() (err error) {
+	if raw := c.r.URL.RawQuery; raw != "" {
+		if c.query, err = parseQuery(raw, c.params); err != nil {
+			return err
+		}
+	}
+	for name, value := range c.pathParams() {
+		if !isText(value) {
+			return malformedPath(name, "must be UTF-8 without control characters")
+		}
+	}
+	c.dry, c.text = c.query.flag("dryRun"), c.wantsText()
+	return c.query.err()
+}
+
+// parseQuery parses a query, and notes invalid values in it. Unknown parameters are refused, because a misspelled
+// filter must not return everything.
+func parseQuery(raw string, params queryParams) (q query, err error) {
+	if q.values, err = url.ParseQuery(raw); err != nil {
+		return q, newProblem("malformed-query", "The query string is invalid: %s.", err)
+	}
+	var unknown []fieldError
+	for _, name := range sortedKeys(q.values) {
+		switch schema := params[name]; {
+		case schema != nil:
+			q.check(name, schema)
+		case name == "format":
+			q.word(name, "json", "text")
+		default:
+			unknown = append(unknown, fieldError{parameter: name, code: "unknown-parameter", detail: say("is not one of %s", params.names())})
+		}
+	}
+	if len(unknown) > 0 {
+		return q, wrongParameters("unknown-parameter", unknown)
+	}
+	return q, nil
+}
+
+// names lists the parameters for a message.
+func (p queryParams) names() string {
+	names := sortedKeys(p)
+	if p["format"] == nil {
+		names = append(names, "format")
+	}
+	return strings.Join(names, ", ")
+}
+
+// check notes an error if a parameter does not fit its schema.
+func (q *query) check(name string, schema *paramSchema) {
+	switch {
+	case schema.Type == "array":
+		if len(schema.Items.Enum) > 0 {
+			q.words(name, schema.Items.Enum...)
+		}
+	case schema.Type == "boolean":
+		q.flag(name)
+	case schema.Type == "integer":
+		q.number(name, 0, valueOr(schema.Minimum, math.MinInt), valueOr(schema.Maximum, math.MaxInt))
+	case len(schema.Enum) > 0:
+		q.word(name, schema.Enum...)
+	default:
+		q.one(name)
+	}
+}

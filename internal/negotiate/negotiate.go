@@ -1,0 +1,66 @@
+// Package negotiate chooses the form of an HTTP response by the Accept headers of its request, with their weights
+// (RFC 9110, section 12.5).
+package negotiate
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/go-openapi/runtime/server-middleware/negotiate/header"
+
+	"fingerpost/internal/lang"
+)
+
+// ContentType returns the media type that the caller prefers. The first offer is the default.
+func ContentType(r *http.Request, offers ...string) string {
+	return choose(header.ParseAccept(r.Header, "Accept"), offers)
+}
+
+// Gzip reports whether the caller prefers a compressed response.
+func Gzip(r *http.Request) bool {
+	accepted := header.ParseAccept(r.Header, "Accept-Encoding")
+	gzip, _ := weight(accepted, "gzip")
+	identity, _ := weight(accepted, "identity")
+	return gzip > 0 && gzip >= identity
+}
+
+// Language returns the language that the caller prefers, whatever the region or script. The default is English.
+func Language(r *http.Request) lang.Language {
+	accepted := header.ParseAccept(r.Header, "Accept-Language")
+	for i, a := range accepted {
+		if end := strings.IndexAny(a.Value, "-_"); end > 0 {
+			accepted[i].Value = a.Value[:end]
+		}
+	}
+	if choose(accepted, []string{"en", "zh"}) == "zh" {
+		return lang.Chinese
+	}
+	return lang.English
+}
+
+// choose returns the offer with the highest weight, and of equal ones the one that the caller names first. If none is
+// acceptable, it returns the first offer.
+func choose(accepted []header.AcceptSpec, offers []string) string {
+	best, bestWeight, bestPosition := offers[0], 0.0, 0
+	for _, offer := range offers {
+		q, position := weight(accepted, offer)
+		if q > bestWeight || q == bestWeight && position < bestPosition {
+			best, bestWeight, bestPosition = offer, q, position
+		}
+	}
+	return best
+}
+
+// weight returns the weight of an offer, and the position of the entry that gives it. The most specific entry counts,
+// so that "gzip;q=0, *" excludes gzip.
+func weight(accepted []header.AcceptSpec, offer string) (q float64, position int) {
+	kind, _, _ := strings.Cut(offer, "/")
+	for _, name := range []string{offer, kind + "/*", "*/*", "*"} {
+		i := slices.IndexFunc(accepted, func(a header.AcceptSpec) bool { return strings.EqualFold(a.Value, name) })
+		if i >= 0 {
+			return accepted[i].Q, i
+		}
+	}
+	return 0, 0
+}
