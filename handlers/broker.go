@@ -183,7 +183,7 @@ func (h *Handler) getMember(c *call) (reply, error) {
 	for _, m := range g.Members {
 		if m.ID == id {
 			member := c.view().Member(g, m)
-			return reply{body: member, etag: c.contentTag(member.Revision, member)}, nil
+			return reply{body: member, etag: c.contentTag(memberVersion(c, c.snap), member)}, nil
 		}
 	}
 	return reply{}, newProblem("member-not-found", "Broker %s has no id %d.", g.Name, id)

@@ -11,17 +11,19 @@ import (
 
 // listClusters returns the clusters.
 //
+//	@ID	listClusters
 //	@Summary	Clusters with their size and health
 //	@Description	[106]
 //	@Tags	brokers
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.ClusterList	"the clusters"
 //	@Router	/api/v1/clusters [get]
 func (h *Handler) listClusters(c *call) (reply, error) {
 	matching := slices.DeleteFunc(c.snap.ClusterNames(), func(name string) bool { return !c.matches(name) })
 	names, pg := page(c, matching, self)
-	if err := c.query.err(); err != nil {
-		return reply{}, err
-	}
 	v := c.view()
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
@@ -45,9 +47,11 @@ func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
 
 // getCluster returns a cluster.
 //
+//	@ID	getCluster
 //	@Summary	One cluster
 //	@Tags	brokers
-//	@Param	cluster	path	string	true	"the cluster name"
+//	@Param	cluster	path	string	true	"the cluster name"	example(DefaultCluster)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.Cluster	"the cluster"
 //	@Failure	404	{object}	api.Problem	"cluster-not-found"
 //	@Router	/api/v1/clusters/{cluster} [get]
@@ -78,9 +82,11 @@ func clusterMemberTable(v *convert.View, cluster api.Cluster) *texttable.Table {
 
 // getClusterInfo returns RocketMQ's ClusterInfo.
 //
+//	@ID	getClusterInfo
 //	@Summary	All clusters and broker addresses, as RocketMQ's ClusterInfo
 //	@Description	[106] In standard JSON. It also lists brokers that registered over REST without answersTools.
 //	@Tags	brokers
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.ClusterInfo	"the brokers and clusters"
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *call) (reply, error) {

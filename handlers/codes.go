@@ -27,7 +27,7 @@ var catalogue = map[string]code{
 	"topic-not-found":         {http.StatusNotFound, "Topic has no route", "Check the spelling, and the brokers in GET /api/v1/brokers."},
 	"broker-not-found":        {http.StatusNotFound, "Broker not found", "GET /api/v1/brokers lists all brokers, and with ?state=all also those removed in the last day."},
 	"member-not-found":        {http.StatusNotFound, "Broker id not found", "Heartbeats need a registration: send it with PUT, then continue with them."},
-	"cluster-not-found":       {http.StatusNotFound, "Cluster not found", "GET /api/v1/overview lists all clusters."},
+	"cluster-not-found":       {http.StatusNotFound, "Cluster not found", "GET /api/v1/clusters lists all clusters."},
 	"kv-not-found":            {http.StatusNotFound, "Key or namespace not found", "GET /api/v1/kv lists the namespaces."},
 	"peer-not-found":          {http.StatusNotFound, "Peer not found", "GET /api/v1/peers lists the configured peers."},
 	"event-not-found":         {http.StatusNotFound, "Change set not found", "GET /api/v1/events lists the change sets in the history."},

@@ -1,8 +1,10 @@
 package handlers
 
 import (
+	"hash/maphash"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"fingerpost/api"
@@ -24,13 +26,27 @@ func topicVersion(c *call, s *registry.Snapshot) string {
 	return ""
 }
 
+// memberVersion covers the broker's topics too: a registration replaces them, but they have their own revisions.
 func memberVersion(c *call, s *registry.Snapshot) string {
 	id, err := c.memberID()
-	if m := s.Member(c.param("brokerName"), id); m != nil && err == nil {
-		return c.revision(m.Revision)
+	m := s.Member(c.param("brokerName"), id)
+	if m == nil || err != nil {
+		return ""
 	}
-	return ""
+	type part struct {
+		topic  string
+		queues registry.QueueData
+	}
+	sum := maphash.Comparable(tagSeed, m.Version)
+	for t := range s.BrokerTopics(m.Name) { // in no particular order
+		queues, _ := t.Queue(m.Name)
+		sum += maphash.Comparable(tagSeed, part{topic: t.Name, queues: queues})
+	}
+	return c.revision(m.Revision) + "." + strconv.FormatUint(sum, 36)
 }
+
+// tagSeed differs between processes, like the epoch in every version.
+var tagSeed = maphash.MakeSeed()
 
 func brokerVersion(c *call, s *registry.Snapshot) string {
 	g := s.Group(c.param("brokerName"))

@@ -87,7 +87,7 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	member := c.view().Registration(res.Live)
 	rep := reply{
 		body: api.Registered{Member: member, NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)},
-		etag: c.contentTag(member.Revision, member),
+		etag: c.contentTag(memberVersion(c, c.snap), member),
 	}
 	if isNew {
 		rep.status = http.StatusCreated

@@ -100,6 +100,8 @@ func (p queryParams) names() string {
 // check notes an error if a parameter does not fit its schema.
 func (q *query) check(name string, schema *paramSchema) {
 	switch {
+	case name == "wait": // a schema has no bounds for durations
+		q.duration(name, minWait, maxWait)
 	case schema.Type == "array":
 		if len(schema.Items.Enum) > 0 {
 			q.words(name, schema.Items.Enum...)

@@ -67,6 +67,9 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/topics/{topic}/route", serve(longPoll(h.getRoute)))
 	r.Get("/topics/{topic}/route/explain", serve(h.explainRoute))
 
+	r.Get("/cluster-info", serve(longPoll(h.getClusterInfo)))
+	r.Get("/clusters", serve(longPoll(h.listClusters)))
+	r.Get("/clusters/{cluster}", serve(longPoll(h.getCluster)))
 	r.Get("/brokers", serve(longPoll(h.listBrokers)))
 	r.Get("/brokers/{brokerName}", serve(longPoll(h.getBroker)))
 	r.Get("/brokers/{brokerName}/members/{brokerId}", serve(longPoll(h.getMember)))

@@ -24,6 +24,7 @@ func finish(doc node, src *sources) (node, error) {
 	for path := range paths {
 		for method := range object(paths, path) {
 			op := object(paths, path, method)
+			liftExtensions(op)
 			role, ok := op["x-role"].(string) // what other packages serve has it in its comment
 			if !ok {
 				return nil, fmt.Errorf("a comment describes %s %s, which handlers/routes.go does not have", method, path)
@@ -35,6 +36,17 @@ func finish(doc node, src *sources) (node, error) {
 		}
 	}
 	return doc, nil
+}
+
+// liftExtensions moves the extensions of an operation out of its responses, where swag writes them.
+func liftExtensions(op node) {
+	responses := object(op, "responses")
+	for name, value := range responses {
+		if strings.HasPrefix(name, "x-") {
+			op[name] = value
+			delete(responses, name)
+		}
+	}
 }
 
 // finishContent completes the request body and the responses of an operation.

@@ -1,0 +1,161 @@
+package handlers
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"fingerpost/registry"
+)
+
+func (e *env) etag(path string, headers ...string) string {
+	e.t.Helper()
+	return e.get(path, headers...).ok(e.t, 200).Header.Get("Etag")
+}
+
+func TestEveryReadIsConditional(t *testing.T) {
+	e := furnished(t)
+	for _, x := range examples {
+		if !strings.HasPrefix(x.op, "GET "+v1) || strings.HasSuffix(x.op, "/watch") {
+			continue
+		}
+		x.headers = []string{ifNoneMatch, "*"}
+		a := e.ask(x, "admin")
+		if a.StatusCode != 304 || a.Header.Get("Etag") == "" || a.Header.Get("Vary") != "Accept, Accept-Encoding, Accept-Language" {
+			t.Errorf("%s: %s %v", x.path, a.Status, a.Header)
+		}
+		x.headers = []string{ifNoneMatch, `"other"`}
+		e.ask(x, "admin").ok(t, 200)
+	}
+	e.get(v1+"/topics/none", ifNoneMatch, "*").problem(t, 404, "topic-not-found")
+}
+
+func TestLongPollsEndOnlyWithTheirOwnChange(t *testing.T) {
+	move := func(e *env) {
+		e.admin("PUT", memberPath, strings.NewReplacer("10.0.0.9", "10.0.0.8", "4", "5", `{"cl`, `{"zoneName":"z","cl`).Replace(bridge)).ok(e.t, 200)
+	}
+	setKey := func(e *env) { e.admin("PUT", v1+"/kv/n/k", `{"value":"longer"}`).ok(e.t, 200) }
+	for path, change := range map[string]func(*env){
+		"/routes?topic=T&": move, "/topics?": move, "/topics/T?": move, "/topics/T/route?": move, "/topics/T/route?format=text&": move,
+		"/brokers?": move, "/brokers/bridge-1?": move, "/brokers/bridge-1/members/0?": move,
+		"/clusters?": move, "/clusters/DefaultCluster?": move, "/cluster-info?": move,
+		"/kv?": setKey, "/kv/n?": setKey, "/kv/n/k?": setKey,
+	} {
+		t.Run(path, func(t *testing.T) {
+			e := newEnv(t)
+			e.admin("PUT", memberPath, bridge).ok(t, 201)
+			e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 201)
+			before := e.etag(v1 + path)
+
+			e.admin("POST", memberPath+"/heartbeat", "").ok(t, 200)
+			e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 200)
+			if strings.HasPrefix(path, "/kv") {
+				move(e)
+			} else {
+				setKey(e)
+			}
+			e.get(v1+path, ifNoneMatch, `"other", `+before).ok(t, 304)
+
+			done := make(chan *answer, 1)
+			go func() { done <- e.get(v1+path+"wait=300s", ifNoneMatch, before) }()
+			e.waiting(1)
+			change(e)
+			if after := (<-done).ok(t, 200).Header.Get("Etag"); after == before || after != e.etag(v1+path) {
+				t.Errorf("the ETag was %s, and is %s", before, after)
+			}
+		})
+	}
+}
+
+func TestFormsHaveTheirOwnETags(t *testing.T) {
+	e := furnished(t)
+	for _, path := range []string{"/topics", "/topics/Orders/route", "/kv/ORDER_TOPIC_CONFIG/Orders", "/config", "/overview"} {
+		json, text := e.etag(v1+path), e.etag(v1+path, "Accept", "text/plain")
+		e.get(v1+path, ifNoneMatch, json, "Accept", "text/plain").ok(t, 200)
+		e.get(v1+path, ifNoneMatch, text).ok(t, 200)
+		e.get(v1+path, ifNoneMatch, text, "Accept", "text/plain", "Accept-Language", "zh").ok(t, 200)
+	}
+}
+
+func TestEveryWriteIsConditional(t *testing.T) {
+	ops := Operations()
+	for _, x := range examples {
+		i := slices.IndexFunc(ops, func(o *Operation) bool { return o.Method+" "+o.Pattern == x.op })
+		if ops[i].action == "" {
+			continue
+		}
+		e := furnished(t)
+		before := e.reg.Snapshot().Revision
+		for _, wrong := range []string{`"other"`, `"` + e.reg.Epoch() + `.999"`, `""`} {
+			e.do(ops[i].Method, x.path, x.body, "Authorization", "Bearer "+tokenOf("admin"), ifMatch, wrong).problem(t, 412, "precondition-failed")
+		}
+		if e.reg.Snapshot().Revision != before {
+			t.Errorf("%s changed the registry despite a wrong ETag", x.op)
+		}
+	}
+}
+
+func TestAnETagServesOneWrite(t *testing.T) {
+	for _, x := range []struct{ read, method, suffix, body string }{
+		{read: memberPath, method: "PUT", body: strings.ReplaceAll(bridge, "4", "5")},
+		{read: memberPath, method: "DELETE"},
+		{read: v1 + "/topics/T", method: "DELETE"},
+		{read: v1 + "/topics/T", method: "DELETE", suffix: "/brokers/bridge-1"},
+		{read: v1 + "/brokers/bridge-1", method: "DELETE", suffix: "/write-perm"},
+		{read: v1 + "/kv/n/k", method: "PUT", body: `{"value":"w"}`},
+		{read: v1 + "/config", method: "PATCH", body: `{"scanNotActiveBrokerInterval":6000}`},
+	} {
+		e := newEnv(t)
+		e.admin("PUT", memberPath, bridge, ifMatch, "*").problem(t, 412, "precondition-failed")
+		e.admin("PUT", memberPath, bridge, ifNoneMatch, "*").ok(t, 201)
+		e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 201)
+		e.admin(x.method, x.read+x.suffix, x.body, ifNoneMatch, "*").problem(t, 412, "precondition-failed")
+		etag := e.etag(x.read + "?format=text")
+		var succeeded atomic.Int32
+		var wg sync.WaitGroup
+		for range 8 {
+			wg.Go(func() {
+				if a := e.admin(x.method, x.read+x.suffix, x.body, ifMatch, `"other", `+etag); a.StatusCode < 300 {
+					succeeded.Add(1)
+				} else if a.StatusCode != 412 {
+					t.Errorf("%+v: %s", x, a)
+				}
+			})
+		}
+		if wg.Wait(); succeeded.Load() != 1 {
+			t.Errorf("%+v: %d writes succeeded", x, succeeded.Load())
+		}
+	}
+}
+
+func TestPreconditionsAreCheckedWithTheWrite(t *testing.T) {
+	var meanwhile func()
+	e := newEnv(t, func(d *Deps) {
+		d.HasRoom = func(int, func() bool) bool { meanwhile(); return true }
+	})
+	meanwhile = func() {
+		e.register(registry.MemberInfo{Cluster: "DefaultCluster", Name: "bridge-1", Addr: "10.0.0.1:1", Timeout: hung}, "U")
+	}
+	e.admin("PUT", memberPath+"?takeover", bridge, ifNoneMatch, "*").problem(t, 412, "precondition-failed")
+}
+
+func TestParametersAreCheckedOnAnEmptyNode(t *testing.T) {
+	e := newEnv(t, withConsole)
+	values := strings.NewReplacer("{brokerId}", "0", "{", "", "}", "")
+	for key, at := range e.h.endpoints {
+		for name, schema := range at.params {
+			each := valueOr(schema.Items, *schema)
+			if isFreeText := each.Type == "string" && each.Enum == nil; isFreeText && name != "wait" || !strings.HasPrefix(key.pattern, v1) {
+				continue
+			}
+			a := e.admin(key.method, fmt.Sprintf("%s?%s=banana", values.Replace(key.pattern), name), "")
+			if a.StatusCode != http.StatusBadRequest || !strings.Contains(string(a.body), `"parameter":"`+name+`"`) {
+				t.Errorf("%s with %s=banana: %s", at.name, name, a)
+			}
+		}
+	}
+}
