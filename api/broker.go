@@ -104,6 +104,12 @@ type Registered struct {
 // Pulse is the response to a heartbeat.
 type Pulse struct {
 	NextHeartbeatMillis int64 `json:"nextHeartbeatMillis" example:"20000"`
+	ExpiresAt           *Time `json:"expiresAt" swaggertype:"string" format:"date-time"`
+	// DataVersion is the version of the topics that the server has.
+	DataVersion DataVersion `json:"dataVersion"`
+	// Changed is whether the heartbeat named another version. If so, register again.
+	Changed  bool   `json:"changed"`
+	Revision string `json:"revision" example:"k7f2mq3a.1842"`
 }
 
 // BrokerSet is all brokers with the same name.
@@ -144,3 +150,55 @@ type WritePermChanged struct {
 	DryRun     bool   `json:"dryRun,omitempty"`
 	Revision   string `json:"revision" example:"k7f2mq3a.1842"`
 }
+
+// Heartbeat is the optional body of a heartbeat.
+type Heartbeat struct {
+	// DataVersion is the version of the sender's topics.
+	DataVersion *DataVersion `json:"dataVersion,omitempty"`
+}
+
+// HeartbeatBatch is the heartbeats of several brokers.
+type HeartbeatBatch struct {
+	Members []MemberBeat `json:"members" validate:"required,min=1,max=1000,dive"`
+}
+
+// MemberBeat is one heartbeat of a batch.
+type MemberBeat struct {
+	BrokerName  string       `json:"brokerName" validate:"required,max=255,name" example:"bridge-1"`
+	BrokerID    *int64       `json:"brokerId" validate:"required,min=0,max=9007199254740991" example:"0"`
+	DataVersion *DataVersion `json:"dataVersion,omitempty"`
+}
+
+// BeatResults is the response to a batch of heartbeats, in the order of the request.
+type BeatResults struct {
+	Revision string       `json:"revision" example:"k7f2mq3a.1842"`
+	Items    []BeatResult `json:"items"`
+}
+
+// BeatResult is the result of one heartbeat of a batch.
+type BeatResult struct {
+	BrokerName string `json:"brokerName" example:"bridge-1"`
+	BrokerID   int64  `json:"brokerId" example:"0"`
+	// Status is the HTTP status that the heartbeat alone would have had.
+	Status  int      `json:"status" example:"200"`
+	Pulse   *Pulse   `json:"pulse,omitempty"`
+	Problem *Problem `json:"problem,omitempty"`
+}
+
+// WritePerm says whether producers may write to a broker.
+type WritePerm struct {
+	BrokerName string `json:"brokerName" example:"broker-a"`
+	// WritePerm is granted or wiped.
+	WritePerm string `json:"writePerm" enums:"granted,wiped" example:"wiped"`
+	// TopicCount is the number of the broker's topics, WritableTopicCount that of the writable ones.
+	TopicCount         int             `json:"topicCount" example:"1121"`
+	WritableTopicCount int             `json:"writableTopicCount" example:"0"`
+	Wiped              *WritePermCause `json:"wiped,omitempty"`
+	// Lasts says o long a wipe lasts.
+	Lasts    string `json:"lasts,omitempty" example:"until-next-changed-registration"`
+	Revision string `json:"revision" example:"k7f2mq3a.1842"`
+}
+
+// UntilNextChangedRegistration is the value of Lasts for a change that is undone when the broker
+// registers changed topics.
+const UntilNextChangedRegistration = "until-next-changed-registration"

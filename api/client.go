@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,29 +8,43 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
+	"time"
 )
 
 // Options configure a [Client]. The zero value sends no credential.
 type Options struct {
 	// Token is sent as a bearer token.
 	Token string
+	// Name and Password are sent with basic authentication, instead of a token.
+	Name, Password string
 	// HTTP sends the requests; nil uses a client that follows no redirects and has no timeout
-	// except the context's. A client with a Timeout also limits long polls.
+	// except the context's. A client with a Timeout also limits long polls and watches.
 	HTTP *http.Client
 	// Language is the language of problems: "en" or "zh-CN"; "" leaves it to the server.
 	Language string
+	// Agent is the User-Agent, which the server shows as the language of a registered broker.
+	// The default is "fingerpost-go".
+	Agent string
+	// MaxBody is the maximum size in bytes of a response or a watch item. If it is 0, the typed
+	// methods use [DefaultMaxBody], and [Get], [Send] and [Client.Raw] have no limit.
+	MaxBody int64
 }
 
-// Client is a client of one server. It may be used concurrently. [Get] and [Send] access every
-// resource.
+// DefaultMaxBody is the default of [Options.MaxBody].
+const DefaultMaxBody = 64 << 20
+
+// Client is a client of one server. It may be used concurrently. Each method sends one request,
+// and only [Client.KeepAlive] retries. [Get] and [Send] access resources that have no method.
 //
 // If the server refuses a request, the error is a *[Problem]. Any other error means that there
 // was no response, so a change may or may not have been made. Every change can be repeated.
 type Client struct {
-	base string // without a slash at the end
-	opts Options
-	http *http.Client
+	base   string // without a slash at the end
+	opts   Options
+	http   *http.Client
+	fanout bool // see OnPeersToo
 }
 
 // New returns a client of the server at a URL such as "http://127.0.0.1:8876". It sends no
@@ -40,6 +53,9 @@ func New(baseURL string, o Options) (*Client, error) {
 	u, err := url.Parse(baseURL)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery+u.Fragment != "" {
 		return nil, errors.New("api: the base URL must be such as http://127.0.0.1:8876, without a credential or a query")
+	}
+	if o.Token != "" && o.Name != "" {
+		return nil, errors.New("api: set either Token or Name, not both")
 	}
 	c := &Client{base: strings.TrimSuffix(u.String(), "/"), opts: o, http: o.HTTP}
 	if c.http == nil {
@@ -83,50 +99,17 @@ func Send[T any](ctx context.Context, c *Client, method string, query url.Values
 // Raw is like [Send] but returns the body of the response. accept is the requested type, such as
 // "text/plain" for a table.
 func (c *Client) Raw(ctx context.Context, method, accept string, query url.Values, body any, path ...string) ([]byte, error) {
-	var target strings.Builder
-	target.WriteString(c.base + "/api/v1")
-	for _, part := range path {
-		if part == "" || part == "." || part == ".." {
-			return nil, fmt.Errorf("api: %q cannot be a part of a path", part)
-		}
-		target.WriteString("/" + url.PathEscape(part))
-	}
-	if len(query) > 0 {
-		target.WriteString("?" + query.Encode())
-	}
-	var content io.Reader
-	if body != nil {
-		text, err := json.Marshal(body)
-		if err != nil {
-			return nil, fmt.Errorf("api: encode the request: %w", err)
-		}
-		content = bytes.NewReader(text)
-	}
-	req, err := http.NewRequestWithContext(ctx, method, target.String(), content)
+	resp, err := c.send(ctx, request{method: method, path: path, query: query, body: body, accept: accept})
 	if err != nil {
-		return nil, fmt.Errorf("api: %w", err)
-	}
-	req.Header.Set("Accept", accept)
-	if body != nil {
-		req.Header.Set("Content-Type", "application/json")
-	}
-	if c.opts.Language != "" {
-		req.Header.Set("Accept-Language", c.opts.Language)
-	}
-	if c.opts.Token != "" {
-		req.Header.Set("Authorization", "Bearer "+c.opts.Token)
-	}
-	resp, err := c.http.Do(req)
-	if err != nil {
-		return nil, fmt.Errorf("api: %w", err)
+		return nil, err
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode/100 != 2 {
 		return nil, responseError(resp)
 	}
-	text, err := io.ReadAll(resp.Body)
+	text, err := readBody(resp.Body, c.opts.MaxBody)
 	if err != nil {
-		return nil, fmt.Errorf("api: %s %s: %w", method, resp.Request.URL.Path, err)
+		return nil, fmt.Errorf("api: %s %s: %w", method, strings.Join(path, "/"), err)
 	}
 	if resp.StatusCode == http.StatusMultiStatus {
 		return text, ErrPartial
@@ -144,6 +127,9 @@ const CodeForeignAnswer = "foreign-answer"
 // maxProblem bounds how much of an error's body is read.
 const maxProblem = 1 << 20
 
+// maxRetryAfterSeconds bounds the delay that a server can ask for.
+const maxRetryAfterSeconds = 24 * 60 * 60
+
 // responseError returns the error for a response with a failure status.
 func responseError(resp *http.Response) error {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, maxProblem)) // a truncated body is sufficient
@@ -156,5 +142,8 @@ func responseError(resp *http.Response) error {
 		}
 	}
 	p.Status = resp.StatusCode
+	if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && seconds > 0 {
+		p.RetryAfter = time.Duration(min(seconds, maxRetryAfterSeconds)) * time.Second
+	}
 	return p
 }

@@ -1,5 +1,7 @@
 package api
 
+import "time"
+
 // Problem is the body of every error response (RFC 9457), and the error of [Client].
 type Problem struct {
 	// Type is the code as a URI.
@@ -20,6 +22,8 @@ type Problem struct {
 	Errors []FieldError `json:"errors"`
 	// Suggestions are similar names that exist.
 	Suggestions []string `json:"suggestions,omitempty" example:"OrderCreated"`
+	// RetryAfter is the value of the Retry-After header, or 0. [Client] sets it.
+	RetryAfter time.Duration `json:"-"`
 }
 
 // FieldError is an invalid field or parameter. Either Pointer or Parameter is set.

@@ -118,3 +118,13 @@ type Note struct {
 	Code   string `json:"code" example:"write-perm-wiped"`
 	Detail string `json:"detail" example:"Its write permission was wiped by admin at 10.0.0.9."`
 }
+
+// RouteQuery is the body of a request for several routes.
+type RouteQuery struct {
+	// Topics are at most 1000 names. Duplicates are ignored.
+	Topics []string `json:"topics" validate:"required,min=1,max=1000,dive,min=1,max=255" example:"OrderCreated"`
+	// Zone requests the routes for clients in this zone.
+	Zone *string `json:"zone,omitempty" validate:"omitempty,max=255"`
+	// ActingMaster is auto (the default) or off.
+	ActingMaster string `json:"actingMaster,omitempty" validate:"omitempty,oneof=auto off" enums:"auto,off"`
+}

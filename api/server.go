@@ -67,3 +67,18 @@ type Login struct {
 	Name     string `json:"name,omitempty" validate:"max=255"`
 	Password string `json:"password,omitempty" validate:"max=512"`
 }
+
+// Health is the JSON response of a probe.
+type Health struct {
+	// Status is ok or failing.
+	Status string  `json:"status" enums:"ok,failing" example:"ok"`
+	Checks []Check `json:"checks"`
+}
+
+// Check is the result of one check of a probe.
+type Check struct {
+	Name string `json:"name" example:"kv-persist"`
+	OK   bool   `json:"ok"`
+	// Detail says why the check failed.
+	Detail string `json:"detail,omitempty"`
+}

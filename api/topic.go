@@ -79,3 +79,17 @@ type TopicDeleted struct {
 	DryRun     bool     `json:"dryRun,omitempty"`
 	Revision   string   `json:"revision" example:"k7f2mq3a.1842"`
 }
+
+// BrokerTopic is a topic with its queues on one broker.
+type BrokerTopic struct {
+	Topic string `json:"topic" example:"OrderCreated"`
+	TopicPart
+}
+
+// BrokerTopicList is a list of a broker's topics at one revision.
+type BrokerTopicList struct {
+	Revision string        `json:"revision" example:"k7f2mq3a.1842"`
+	Total    int           `json:"total" example:"1"`
+	Items    []BrokerTopic `json:"items"`
+	Next     string        `json:"next,omitempty"`
+}
