@@ -23,7 +23,7 @@ test: ## run the tests; needs only Go
 race: ## run the tests with the race detector; needs a C compiler
 	go test -race ./...
 
-lint: ## vet, gofumpt, staticcheck, golangci-lint, at pinned versions
+lint: ## check Go, JavaScript, Python and shell files with pinned tools
 	bash .ci/lint
 
 generate: ## regenerate the API description and the pages of settings

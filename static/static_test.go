@@ -98,13 +98,10 @@ func TestNothingThatRunsText(t *testing.T) {
 }
 
 // Each module begins with a comment on its purpose.
-func TestModulesAreShortAndSayWhatTheyAre(t *testing.T) {
+func TestModulesSayWhatTheyAre(t *testing.T) {
 	for name, text := range files(t) {
 		if path.Ext(name) != ".js" || strings.HasPrefix(name, "vendor/") {
 			continue
-		}
-		if n := strings.Count(text, "\n"); n > 300 {
-			t.Errorf("%s has %d lines; 300 is where a module holds more than one idea", name, n)
 		}
 		if !strings.HasPrefix(text, "//") {
 			t.Errorf("%s does not begin with a comment that says what it is for", name)

@@ -12,6 +12,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some checks compare with earlier commits
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
