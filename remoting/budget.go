@@ -94,16 +94,11 @@ type RankStats struct {
 // take takes n more for a request of this size, and waits until there is room. It returns false if
 // ctx ends before, or after patience.
 func (b *budget) take(ctx context.Context, c *claim, rank Rank, n int64, from netip.Addr, size int) bool {
-	b.mu.Lock()
-	c.rank = rank
-	if b.grant(c, n) {
-		b.mu.Unlock()
+	w := b.grantOrQueue(c, rank, n, from, size)
+	if w == nil {
 		b.stats[rank].Served.Add(1)
 		return true
 	}
-	w := &waiter{claim: c, more: n, addr: share.Group(from), size: size, served: make(chan struct{})}
-	b.enter(w)
-	b.mu.Unlock()
 	began := time.Now()
 	if b.patience > 0 && rank > RankLive {
 		var cancel context.CancelFunc
@@ -127,6 +122,19 @@ func (b *budget) take(ctx context.Context, c *claim, rank Rank, n int64, from ne
 		b.stats[rank].Served.Add(1)
 	}
 	return true
+}
+
+// grantOrQueue gives n more to c and returns nil, or returns its place in the line.
+func (b *budget) grantOrQueue(c *claim, rank Rank, n int64, from netip.Addr, size int) *waiter {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	c.rank = rank
+	if b.grant(c, n) {
+		return nil
+	}
+	w := &waiter{claim: c, more: n, addr: share.Group(from), size: size, served: make(chan struct{})}
+	b.enter(w)
+	return w
 }
 
 // grant gives n more to c if there is room. b.mu must be held.

@@ -148,7 +148,24 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 // call it reads the file: without a valid one there are no sessions, and users sign in again. A disk
 // that hangs holds up only callers who change something.
 func (s *Sessions) update(f func() (changed bool)) {
+	if changed := s.withSessions(f); !changed || s.File == "" {
+		return
+	}
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	text, err := s.encode()
+	if err == nil {
+		err = Write(s.File, string(text), os.Rename)
+	}
+	if err != nil {
+		s.Authenticator.opts.Log.Warn("the sessions of the dashboard could not be saved and end with this process", "err", err)
+	}
+}
+
+// withSessions calls f with the sessions locked and loaded.
+func (s *Sessions) withSessions(f func() bool) bool {
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.m == nil {
 		if text, err := os.ReadFile(s.File); err == nil {
 			_ = json.Unmarshal(text, &s.m)
@@ -157,20 +174,11 @@ func (s *Sessions) update(f func() (changed bool)) {
 			s.m = make(map[string]session)
 		}
 	}
-	changed := f()
-	s.mu.Unlock()
-	if !changed || s.File == "" {
-		return
-	}
-	s.saving.Lock()
-	defer s.saving.Unlock()
+	return f()
+}
+
+func (s *Sessions) encode() ([]byte, error) {
 	s.mu.Lock()
-	text, err := json.Marshal(s.m)
-	s.mu.Unlock()
-	if err == nil {
-		err = Write(s.File, string(text), os.Rename)
-	}
-	if err != nil {
-		s.Authenticator.opts.Log.Warn("the sessions of the dashboard could not be saved and end with this process", "err", err)
-	}
+	defer s.mu.Unlock()
+	return json.Marshal(s.m)
 }

@@ -287,14 +287,18 @@ func (c *conn) CloseWrite() error {
 func (c *conn) Close() error {
 	c.cancel()
 	c.endTurn()
+	c.leavePool()
+	return c.Conn.Close()
+}
+
+func (c *conn) leavePool() {
 	c.pool.mu.Lock()
+	defer c.pool.mu.Unlock()
 	if c.known.Swap(false) {
 		c.pool.known--
 	} else if _, open := c.pool.others[c]; open {
 		c.pool.remove(c)
 	}
-	c.pool.mu.Unlock()
-	return c.Conn.Close()
 }
 
 type key struct{}

@@ -129,22 +129,25 @@ func (d *day) left() []Left {
 
 // Left returns the members that left within the last day and are not back, sorted by name and id.
 func (w *Watcher) Left() []Left {
-	w.lock()
+	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.catchUp()
 	return w.day.left()
 }
 
 // LeftWith returns the sorted names of the brokers that left and had the topic.
 func (w *Watcher) LeftWith(topic string) []string {
-	w.lock()
+	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.catchUp()
 	return w.gone.byTopic(w.registry.Snapshot(), func(name string, _ bool) bool { return name == topic })[topic]
 }
 
 // LeftByTopic returns, for all topics, the sorted names of the brokers that left and had them.
 func (w *Watcher) LeftByTopic() map[string][]string {
-	w.lock()
+	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.catchUp()
 	return w.gone.byTopic(w.registry.Snapshot(), func(string, bool) bool { return true })
 }
 

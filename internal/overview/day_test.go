@@ -514,7 +514,8 @@ func TestTopicsOfABrokerThatLeavesMeanwhile(t *testing.T) {
 	change(100)
 	s.leave("c", 0)
 	<-done
-	s.w.lock()
+	s.w.mu.Lock()
+	s.w.catchUp()
 	s.w.missing(began)
 	s.w.mu.Unlock()
 	s.want(5, 4, 4, "gone bad 1 c")

@@ -97,8 +97,9 @@ func (d *day) judge(incidents []api.Incident) {
 // Before returns the change sets before a moment, newest first, of which only the headlines are
 // known: those of the last day that the history has no more, also of earlier processes.
 func (w *Watcher) Before(t time.Time) []api.ChangeSet {
-	w.lock()
+	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.catchUp()
 	out := []api.ChangeSet{}
 	for _, h := range slices.Backward(w.day.News) {
 		if h.Time.Before(t) {

@@ -14,8 +14,9 @@ import (
 // Memory returns what the watcher knows. It must not be changed.
 func (w *Watcher) Memory() *Memory {
 	s := w.registry.Snapshot()
-	w.lock()
+	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.catchUp()
 	m := w.day.Memory
 	m.At, m.Left, m.News, m.Members = time.Now(), w.day.left(), slices.Clone(m.News), w.day.awaited(s)
 	m.Topics = w.gone.withRegistered(&convert.View{Snapshot: s})
@@ -87,9 +88,9 @@ func (w *Watcher) record() *Answer {
 // At returns the overview of an earlier moment, or of the earliest that is known. now is the current one in the
 // same language.
 func (w *Watcher) At(now *Answer, l lang.Language, t time.Time) *Answer {
-	w.mu.Lock()
-	o, news := w.day.Past.at(t), w.day.news(t, maxNews)
-	w.mu.Unlock()
+	var o *api.Overview
+	var news []api.Headline
+	w.withMemory(func() { o, news = w.day.Past.at(t), w.day.news(t, maxNews) })
 	if o == nil || !t.Before(now.at) {
 		return now
 	}
@@ -137,9 +138,8 @@ func answerThen(then, now *api.Overview) (answer, note api.Sentence) {
 // Timeline returns the last hour or the last day in steps.
 func (w *Watcher) Timeline(l lang.Language, whole bool) api.Timeline {
 	now := time.Now()
-	w.lock()
-	out := w.day.timeline(whole, now)
-	w.mu.Unlock()
+	var out api.Timeline
+	w.withMemory(func() { out = w.day.timeline(whole, now) })
 	for i := range out.Trouble {
 		convert.WriteAt(l, now, &out.Trouble[i].What)
 	}

@@ -118,14 +118,21 @@ func (w *Watcher) Run(ctx context.Context) {
 	}
 }
 
-// lock locks the memory of what happened and takes in the changes until now.
-func (w *Watcher) lock() {
-	w.mu.Lock()
+// catchUp takes in the changes until now and forgets deleted topics. w.mu must be held.
+func (w *Watcher) catchUp() {
 	w.follow()
 	if len(w.deleted) > 0 {
 		w.gone.drop(w.deleted)
 		clear(w.deleted)
 	}
+}
+
+// withMemory calls f with the memory of what happened locked and up to date.
+func (w *Watcher) withMemory(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.catchUp()
+	f()
 }
 
 // follow takes in the changes until now. w.mu must be held.
@@ -160,8 +167,9 @@ func (w *Watcher) Report(f func() []api.Incident) {
 
 // Lost returns, for each topic that is not writable since brokers left that had it, those brokers.
 func (w *Watcher) Lost() map[string][]string {
-	w.lock()
+	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.catchUp()
 	return w.missing(w.registry.Snapshot())
 }
 
@@ -182,12 +190,13 @@ func (w *Watcher) missing(s *registry.Snapshot) map[string][]string {
 
 // Forget removes the members of a broker that left, and reports whether there were any.
 func (w *Watcher) Forget(broker string) bool {
-	w.lock()
-	n := len(w.day.Left)
-	w.day.Left = slices.DeleteFunc(w.day.Left, func(l Left) bool { return l.Name == broker })
-	known := len(w.day.Left) < n
-	delete(w.gone, broker)
-	w.mu.Unlock()
+	known := false
+	w.withMemory(func() {
+		n := len(w.day.Left)
+		w.day.Left = slices.DeleteFunc(w.day.Left, func(l Left) bool { return l.Name == broker })
+		known = len(w.day.Left) < n
+		delete(w.gone, broker)
+	})
 	w.answering.Lock()
 	defer w.answering.Unlock()
 	clear(w.answers[:])
@@ -244,19 +253,22 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 	began := time.Now()
 	s := w.registry.Snapshot()
 	v := &convert.View{Snapshot: s, Now: began}
-	w.lock()
-	left := w.day.left()
-	w.gone.keep(left)
-	p := newPicture(v, w.census(v), left, w.gone, w.missing(s), w.day.Began)
-	news, oldest := w.day.news(began, maxNews), w.day.Past.oldest()
-	w.mu.Unlock()
+	var p *picture
+	var news []api.Headline
+	var oldest *api.Time
+	w.withMemory(func() {
+		left := w.day.left()
+		w.gone.keep(left)
+		p = newPicture(v, w.census(v), left, w.gone, w.missing(s), w.day.Began)
+		news, oldest = w.day.news(began, maxNews), w.day.Past.oldest()
+	})
 	a := &Answer{Overview: p.overview(), at: began, revision: s.Revision}
-	w.mu.Lock()
-	if !w.day.due.IsZero() { // brokers may have yet to return
-		maps.Copy(p.began, w.day.Began)
-	}
-	w.day.Began = p.began
-	w.mu.Unlock()
+	w.withMemory(func() {
+		if !w.day.due.IsZero() { // brokers may have yet to return
+			maps.Copy(p.began, w.day.Began)
+		}
+		w.day.Began = p.began
+	})
 	a.News, a.Oldest = news, oldest
 	if w.others != nil {
 		a.Incidents = append(a.Incidents, w.others()...)

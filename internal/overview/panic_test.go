@@ -1,0 +1,38 @@
+package overview
+
+import (
+	"testing"
+	"time"
+
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+)
+
+// HTTP requests call these methods, and their panics are recovered.
+func TestPanicLeavesNoLockHeld(t *testing.T) {
+	for name, call := range map[string]func(*Watcher){
+		"Now":         func(w *Watcher) { w.Now(lang.English) },
+		"At":          func(w *Watcher) { w.At(new(Answer), lang.English, time.Now()) },
+		"Timeline":    func(w *Watcher) { w.Timeline(lang.English, false) },
+		"Forget":      func(w *Watcher) { w.Forget("a") },
+		"Lost":        func(w *Watcher) { w.Lost() },
+		"Left":        func(w *Watcher) { w.Left() },
+		"LeftWith":    func(w *Watcher) { w.LeftWith("T") },
+		"LeftByTopic": func(w *Watcher) { w.LeftByTopic() },
+		"Before":      func(w *Watcher) { w.Before(time.Now()) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := New(registry.New(registry.Options{}))
+			w.sub = nil // panics under the lock
+			defer func() {
+				if recover() == nil {
+					t.Error("no panic")
+				}
+				if !w.mu.TryLock() || !w.answering.TryLock() {
+					t.Error("a lock is still held")
+				}
+			}()
+			call(w)
+		})
+	}
+}

@@ -1,0 +1,19 @@
+package remoting
+
+import (
+	"net/netip"
+	"testing"
+)
+
+func TestPanicUnlocksBudget(t *testing.T) {
+	var b budget
+	defer func() {
+		if recover() == nil {
+			t.Error("no panic")
+		}
+		if !b.mu.TryLock() {
+			t.Error("the lock is still held")
+		}
+	}()
+	b.take(t.Context(), nil, RankLive, 1, netip.Addr{}, 1) // a nil claim panics under the lock
+}
