@@ -18,6 +18,9 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 	if at := c.query.time("at"); !at.IsZero() {
 		a = h.deps.Overview.At(a, language(c.r), at)
 	}
+	if c.mayList() != nil {
+		a = a.WithoutTopicNames(language(c.r))
+	}
 	return reply{raw: a.JSON, etag: a.ETag, plain: a.Text}, nil
 }
 
