@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
+	"fingerpost/api"
 	"fingerpost/internal/overview"
 )
 
@@ -13,6 +13,12 @@ import (
 type result struct {
 	name string
 	err  error
+}
+
+// aboutCluster reports whether the check is about brokers or peers. Restarting this node does not
+// repair those.
+func (r result) aboutCluster() bool {
+	return r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
 }
 
 // probe runs the checks of a probe. Healthy includes all others.
@@ -70,54 +76,87 @@ func (h *Handler) warmedUp() error {
 // livez reports whether the process works.
 //
 //	@ID	livez
-//	@Summary	Fails if the process must be restarted
+//	@Summary	This node: fails if the process must be restarted
+//	@Description	For liveness probes. Brokers and peers do not affect it. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
 //	@Failure	503	{string}	string	"a check fails"
+//	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/livez [get]
 func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
 
 // readyz reports whether the server is ready for traffic.
 //
 //	@ID	readyz
-//	@Summary	Fails if the server should get no traffic
+//	@Summary	This node: fails if it should get no traffic
+//	@Description	For readiness probes and load balancers. It fails only while the node starts or stops. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
 //	@Failure	503	{string}	string	"a check fails"
+//	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/readyz [get]
 func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
 
 // healthz reports whether an operator should act.
 //
 //	@ID	healthz
-//	@Summary	Fails if an operator should act
+//	@Summary	The cluster and this node: fails if an operator should act
+//	@Description	For alerts, never for restarts or load balancers: when a broker goes offline, it fails on all nodes.
+//	@Description	The checks topics, brokers and peers-agree are about the cluster, the others about this node. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
 //	@Failure	503	{string}	string	"a check fails"
+//	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/healthz [get]
 func (h *Handler) healthz(c *call) (reply, error) { return c.health(Healthy) }
 
 // health runs a probe and returns 200 or 503, with the first failing check in the body, or all
 // checks for ?verbose.
 func (c *call) health(p Probe) (reply, error) {
-	var b strings.Builder
-	status, verbose := http.StatusOK, c.query.flag("verbose")
-	for _, k := range c.h.probe(p) {
-		switch {
-		case k.err != nil && (verbose || status == http.StatusOK):
-			fmt.Fprintf(&b, "[-] %s failed: %s\n", k.name, k.err)
-			status = http.StatusServiceUnavailable
-		case k.err == nil && verbose:
-			fmt.Fprintf(&b, "[+] %s ok\n", k.name)
+	out := api.Health{Status: "ok", Checks: []api.Check{}}
+	status, verbose, clusterFails := http.StatusOK, c.query.flag("verbose"), false
+	for _, r := range c.h.probe(p) {
+		firstFailure := r.err != nil && status == http.StatusOK
+		if !verbose && !firstFailure {
+			continue
+		}
+		check := api.Check{Name: r.name, OK: r.err == nil}
+		if r.err != nil {
+			check.Detail, out.Status, status = r.err.Error(), "failing", http.StatusServiceUnavailable
+			clusterFails = clusterFails || r.aboutCluster()
+			c.Header().Set("Retry-After", "1")
+		}
+		out.Checks = append(out.Checks, check)
+	}
+	scope := "node"
+	if p == Healthy {
+		scope = "node, cluster"
+	}
+	c.Header().Set("Namesrv-Probe-Scope", scope)
+	if c.query.one("format") == "json" { // probes ignore all headers, including Accept
+		return reply{status: status, body: out, contentType: typeJSON[0]}, nil
+	}
+	return reply{status: status, raw: healthText(out, clusterFails), contentType: typeText[0]}, nil
+}
+
+// clusterNote is for those who would restart a node because a broker is offline.
+const clusterNote = "# The checks topics, brokers and peers-agree are about the cluster. For this node, use /livez and /readyz.\n"
+
+// healthText returns a line for each check, and the status as the last line.
+func healthText(h api.Health, clusterFails bool) []byte {
+	var text []byte
+	for _, check := range h.Checks {
+		if check.OK {
+			text = fmt.Appendf(text, "[+] %s ok\n", check.Name)
+		} else {
+			text = fmt.Appendf(text, "[-] %s failed: %s\n", check.Name, check.Detail)
 		}
 	}
-	last := "ok\n"
-	if status != http.StatusOK {
-		last = "failing\n"
-		c.Header()["Retry-After"] = []string{"1"}
+	if clusterFails {
+		text = append(text, clusterNote...)
 	}
-	return reply{status: status, raw: []byte(b.String() + last), contentType: typeText[0]}, nil
+	return fmt.Appendln(text, h.Status)
 }

@@ -59,6 +59,7 @@ spec:
               containerPort: 8876
             - name: nsaddr
               containerPort: 8080
+          # Never /healthz here: it fails on all nodes when a broker goes offline.
           livenessProbe:
             httpGet:
               path: /livez

@@ -1,0 +1,64 @@
+package handlers
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"fingerpost/registry"
+)
+
+func TestClusterTroubleFailsOnlyHealthz(t *testing.T) {
+	var differs error
+	for check, cause := range map[string]func(*env){
+		"peers-agree": func(*env) { differs = errors.New("a peer differs") },
+		"topics": func(e *env) {
+			e.admin("PUT", memberPath, bridge).ok(t, 201)
+			e.reg.WipeWritePerm("bridge-1", registry.Cause{})
+		},
+		"brokers": func(e *env) {
+			member := registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:1"}
+			e.reg.Register(registry.Registration{MemberInfo: member}, nil, registry.Cause{})
+			e.reg.Unregister(member.Cluster, member.Name, member.Addr, 0, registry.Cause{})
+		},
+	} {
+		differs = nil
+		e := newEnv(t, func(d *Deps) {
+			d.Checks = []Check{{Name: "peers-agree", Probe: Healthy, Run: func() error { return differs }}}
+		})
+		cause(e)
+		e.get(v1+"/overview").ok(t, 200) // which /healthz may otherwise lag behind
+		for _, path := range []string{"/livez", "/readyz"} {
+			if a := e.get(path).ok(t, 200); string(a.body) != "ok\n" || a.Header.Get("Namesrv-Probe-Scope") != "node" {
+				t.Errorf("%s: %s returned %s", check, path, a)
+			}
+		}
+		a := e.get("/healthz").ok(t, 503)
+		first, rest, _ := strings.Cut(string(a.body), "\n")
+		if !strings.HasPrefix(first, "[-] "+check+" failed: ") || rest != clusterNote+"failing\n" {
+			t.Errorf("%s: /healthz returned %s", check, a)
+		}
+		if scope := a.Header.Get("Namesrv-Probe-Scope"); scope != "node, cluster" {
+			t.Errorf("the scope of /healthz is %q", scope)
+		}
+	}
+}
+
+func TestProbesReturnJSONOnRequest(t *testing.T) {
+	const asJSON = `{"status":"ok","checks":[]}`
+	e := newEnv(t, func(d *Deps) {
+		d.Checks = []Check{{Name: "disk", Probe: Healthy, Run: func() error { return errors.New("full") }}}
+	})
+	for _, x := range []struct{ path, accept, want string }{
+		{path: "/livez", accept: "*/*", want: "ok"},
+		{path: "/livez", accept: "application/json, text/plain, */*", want: "ok"},
+		{path: "/livez?format=text", accept: "application/json", want: "ok"},
+		{path: "/livez?format=json", accept: "text/plain", want: asJSON},
+		{path: "/livez?format=json&verbose", want: `{"status":"ok","checks":[{"name":"serving","ok":true}]}`},
+		{path: "/healthz?format=json", want: `{"status":"failing","checks":[{"name":"disk","ok":false,"detail":"full"}]}`},
+	} {
+		if a := e.get(x.path, "Accept", x.accept); string(a.body) != x.want+"\n" {
+			t.Errorf("%s with Accept %q returned %s", x.path, x.accept, a)
+		}
+	}
+}
