@@ -12,8 +12,8 @@ const (
 )
 
 // FeedRequest is a message from a client of the websocket. Until its first subscription, a client
-// receives a snapshot and all changes without an id, and any message without an op requests a new
-// snapshot.
+// receives a snapshot and all changes without an id, and any other message than these requests a
+// new snapshot.
 type FeedRequest struct {
 	Op string `json:"op" enums:"subscribe,unsubscribe,ping" example:"subscribe"`
 	// ID names the subscription and is repeated in its messages. Subscribing with an id that is in

@@ -3,6 +3,7 @@ package registry
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 )
 
 // Limits of the history.
@@ -11,13 +12,64 @@ const (
 	historyBytes   = 8 << 20
 )
 
-// history keeps the latest changes, oldest first. It is guarded by Registry.mu.
+// history keeps the latest changes, oldest first. It is guarded by Registry.mu, except for tail.
+// Elements of changes are never overwritten, because tails share them.
 type history struct {
 	changes []*Change
 	bytes   int
 	last    uint64 // number of the newest
 	// compacted is the newest revision that was removed.
 	compacted uint64
+	// dropped is the size of the removed changes that the array of changes may still refer to.
+	dropped int
+
+	tail    atomic.Pointer[Tail]
+	changed chan struct{} // of the current tail
+}
+
+// Tail is the history together with the state that it leads to. It must not be modified.
+type Tail struct {
+	// Snapshot contains all of Changes, and no later change.
+	Snapshot *Snapshot
+	// Changes are the latest changes, oldest first.
+	Changes []*Change
+	// Last is the Number of the newest change, 0 if there is none.
+	Last uint64
+	// Compacted is the newest revision that was removed from the history, 0 if none was.
+	Compacted uint64
+	// Changed is closed when there is a later change.
+	Changed <-chan struct{}
+}
+
+// Tail returns the current history. It copies nothing and does not delay writers, so any number of
+// readers can follow the registry with it.
+func (r *Registry) Tail() Tail {
+	if r.history.tail.Load() == nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.history.publish(r.Snapshot())
+	}
+	tail := *r.history.tail.Load()
+	// A registration that changes nothing visible replaces the snapshot without a new revision.
+	if current := r.Snapshot(); current.Revision == tail.Snapshot.Revision {
+		tail.Snapshot = current
+	}
+	return tail
+}
+
+// publish replaces the tail and wakes the readers of the previous one.
+func (h *history) publish(s *Snapshot) {
+	if h.changed != nil {
+		defer close(h.changed)
+	}
+	h.changed = make(chan struct{})
+	h.tail.Store(&Tail{
+		Snapshot:  s,
+		Changes:   slices.Clip(h.changes),
+		Last:      h.last,
+		Compacted: h.compacted,
+		Changed:   h.changed,
+	})
 }
 
 func (h *history) add(c *Change) {
@@ -33,10 +85,13 @@ func (h *history) add(c *Change) {
 		if old.Step {
 			h.compacted = old.Revision
 		}
-		h.changes[drop] = nil
+		h.dropped += old.size
 		drop++
 	}
 	h.changes = h.changes[drop:]
+	if h.dropped > historyBytes/16 {
+		h.changes, h.dropped = slices.Clone(h.changes), 0
+	}
 }
 
 // History returns the history, oldest first, and the newest revision that was removed from it, 0
@@ -108,6 +163,7 @@ func (s *Subscription) end() {
 
 func (r *Registry) emit(c *Change) {
 	r.history.add(c)
+	r.history.publish(r.Snapshot())
 	r.counts.count(c)
 	for s := range r.subs {
 		select {

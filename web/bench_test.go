@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"fingerpost/internal/convert"
 	"fingerpost/registry"
 )
 
@@ -31,11 +32,10 @@ func BenchmarkSnapshot(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	feed := &Feed{opts: FeedOptions{Registry: reg}}
 	bytes := 0
 	for b.Loop() {
 		bytes = 0
-		for frame := range snapshotFrames(feed.view(reg.Snapshot())) {
+		for frame := range snapshotFrames(viewOf(reg.Snapshot()), new(convert.Filter)) {
 			bytes += len(frame)
 		}
 	}

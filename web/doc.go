@@ -3,10 +3,11 @@
 // [Dashboard] serves index.html uncached and all other files under a path with a hash of their
 // content, so that browsers can cache them forever and a page never mixes two versions.
 //
-// [Feed] is the websocket of the pages, with JSON text frames. A page receives the current state,
-// then every change. Each change is encoded once for all pages. The feed never waits for a page:
-// one that falls behind gets a reset and requests the current state again.
+// [Feed] is the websocket, with JSON text frames. A client receives the current state and then
+// every change, or subscribes to a part of them. Each subscription is a cursor in the registry's
+// history, so the feed never waits for a client: one that falls out of the history gets a reset and
+// requests the current state again.
 //
-// A feed has one goroutine that reads the registry's changes, and three for each socket: one
-// reads, one writes, and one checks that the connection is alive.
+// A feed has one goroutine that sets the pace, and three for each socket: one reads, one writes,
+// and one checks that the connection is alive.
 package web

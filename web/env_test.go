@@ -243,7 +243,6 @@ type mirror struct {
 	revision string
 	layouts  [][]api.QueueData
 	staged   *mirror
-	changed  bool // a change came after the snapshot
 	broken   bool // a reset came, or a truncated set: what is here may be wrong
 }
 
@@ -260,12 +259,8 @@ func (m *mirror) take(msg api.FeedMessage) error {
 	case opChanges:
 		for _, set := range msg.Items {
 			if older(set.Revision, m.revision) {
-				if m.changed {
-					return fmt.Errorf("change set %s comes after %s: twice, or out of order", set.Revision, m.revision)
-				}
-				continue // the snapshot has it
+				return fmt.Errorf("change set %s comes after %s: twice, or out of order", set.Revision, m.revision)
 			}
-			m.changed = true
 			for _, c := range set.Changes {
 				m.change(c)
 			}
@@ -308,7 +303,7 @@ func (m *mirror) snapshot(msg api.FeedMessage) error {
 	}
 	if msg.Last {
 		*m = *s
-		m.staged, m.revision, m.changed, m.broken = nil, msg.Revision, false, false
+		m.staged, m.revision, m.broken = nil, msg.Revision, false
 	}
 	return nil
 }

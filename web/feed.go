@@ -6,9 +6,14 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
 	"fingerpost/internal/convert"
+	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
 
@@ -26,14 +31,14 @@ type FeedOptions struct {
 	Version, Assets string
 	// Log receives debug messages about sockets; the default discards them.
 	Log *slog.Logger
+	// Registerer receives the metrics of the feed. It may be nil.
+	Registerer prometheus.Registerer
+	// RequireSubscribe sends a socket only hello until it subscribes. By default it also receives a
+	// snapshot and all changes.
+	RequireSubscribe bool
 }
 
 const (
-	// changeBuffer is how many changes can wait for the feed.
-	changeBuffer = 1 << 14
-	// queueLength is how many messages can wait for a socket. All sockets share the messages, so
-	// this also bounds their total memory.
-	queueLength = 64
 	// batchInterval is the shortest time between two messages with changes.
 	batchInterval = 100 * time.Millisecond
 	// bookmarkInterval is the time between two bookmarks, which also contain heartbeats.
@@ -42,7 +47,12 @@ const (
 
 // Feed is the handler of GET /ws. Create it with [NewFeed] and close it with Close.
 type Feed struct {
-	opts FeedOptions
+	opts  FeedOptions
+	round atomic.Pointer[round]
+
+	metrics    *watch.Metrics
+	sentFrames prometheus.Counter
+	sentBytes  prometheus.Counter
 
 	mu      sync.Mutex
 	sockets map[*socket]struct{}
@@ -55,10 +65,22 @@ type Feed struct {
 // NewFeed returns a feed and starts following the registry.
 func NewFeed(o FeedOptions) *Feed {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
-	f := &Feed{opts: o, sockets: make(map[*socket]struct{})}
+	f := &Feed{
+		opts:    o,
+		sockets: make(map[*socket]struct{}),
+		metrics: watch.NewMetrics(o.Registerer, "dashboard", "websocket"),
+		sentFrames: promauto.With(o.Registerer).NewCounter(prometheus.CounterOpts{
+			Name: "rocketmq_namesrv_feed_frames_total",
+			Help: "Messages sent on websockets.",
+		}),
+		sentBytes: promauto.With(o.Registerer).NewCounter(prometheus.CounterOpts{
+			Name: "rocketmq_namesrv_feed_bytes_total",
+			Help: "Bytes of the messages sent on websockets.",
+		}),
+	}
 	f.ctx, f.cancel = context.WithCancelCause(context.Background())
-	_, sub := o.Registry.Subscribe(changeBuffer)
-	f.wg.Go(func() { f.run(sub) })
+	f.beginRound(time.Now())
+	f.wg.Go(f.run)
 	return f
 }
 
@@ -91,82 +113,7 @@ func (f *Feed) remove(s *socket) {
 	f.wg.Done()
 }
 
-// follow returns the current state and a channel of all later messages. Some changes may already
-// be in the snapshot; compare revisions. The channel is closed if the socket falls too far
-// behind.
-func (f *Feed) follow(s *socket) (*registry.Snapshot, <-chan []byte) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	s.queue = make(chan []byte, queueLength)
-	return f.opts.Registry.Snapshot(), s.queue
-}
-
-// run sends changes to the sockets until the feed is closed. It sends the first change
-// immediately and those that follow shortly after in one batch.
-func (f *Feed) run(sub *registry.Subscription) {
-	defer func() { sub.Close() }()
-	bookmarks := time.NewTicker(bookmarkInterval)
-	defer bookmarks.Stop()
-	bookmarkedAt := time.Now()
-	for {
-		select {
-		case first, ok := <-sub.C:
-			if !ok {
-				// The feed itself has fallen behind the registry.
-				_, sub = f.opts.Registry.Subscribe(changeBuffer)
-				f.send(nil)
-				continue
-			}
-			batch := []*registry.Change{first}
-			for len(sub.C) > 0 {
-				batch = append(batch, <-sub.C)
-			}
-			f.publish(func(v *convert.View) [][]byte { return changeFrames(v, batch) })
-			select {
-			case <-time.After(batchInterval):
-			case <-f.ctx.Done():
-				return
-			}
-		case now := <-bookmarks.C:
-			f.publish(func(v *convert.View) [][]byte { return [][]byte{bookmark(v, bookmarkedAt)} })
-			bookmarkedAt = now
-		case <-f.ctx.Done():
-			return
-		}
-	}
-}
-
-// publish creates messages and sends them, if there are sockets. New ones get a later snapshot.
-func (f *Feed) publish(create func(*convert.View) [][]byte) {
-	f.mu.Lock()
-	n := len(f.sockets)
-	f.mu.Unlock()
-	if n > 0 {
-		f.send(create(f.view(f.opts.Registry.Snapshot())))
-	}
-}
-
-// send queues messages for every socket that follows changes. A socket without room, or every
-// socket if frames is nil, gets a reset and nothing more until it has read a new snapshot.
-func (f *Feed) send(frames [][]byte) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for s := range f.sockets {
-		if s.queue == nil {
-			continue
-		}
-		if frames == nil || len(s.queue)+len(frames) > cap(s.queue) {
-			close(s.queue)
-			s.queue = nil
-			continue
-		}
-		for _, frame := range frames {
-			s.queue <- frame
-		}
-	}
-}
-
-// view returns the view from which messages are created.
-func (f *Feed) view(s *registry.Snapshot) *convert.View {
+// viewOf returns the view from which messages are created.
+func viewOf(s *registry.Snapshot) *convert.View {
 	return &convert.View{Snapshot: s, Now: time.Now()}
 }

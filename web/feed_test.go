@@ -204,17 +204,17 @@ func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
 		got := make(chan int)
 		go func() {
 			n := 0
-			for n < 10_000 {
+			for n < 12_000 {
 				n += len(fast.want(opChanges).Items)
 			}
 			got <- n
 		}()
-		for i := range 10_000 {
+		for i := range 12_000 {
 			topic(t, e.reg, "t0", "a", 1+int32(i%2))
 			time.Sleep(time.Millisecond)
 		}
-		if n := <-got; n != 10_000 {
-			t.Errorf("the fast reader got %d of 10,000", n)
+		if n := <-got; n != 12_000 {
+			t.Errorf("the fast reader got %d of 12,000", n)
 		}
 		end := slow.next()
 		for end.Op == opChanges || end.Op == opBookmark { // they were on their way
@@ -239,11 +239,9 @@ func TestFeedFallsBehindTheRegistry(t *testing.T) {
 		defer e.close()
 		put(t, e.reg, "a", 2, 8, 1)
 		c := e.follow()
-		e.feed.mu.Lock() // the pump gets no further than this
-		for i := range changeBuffer + 100 {
+		for i := range 21_000 { // twice the history, within one batch interval
 			topic(t, e.reg, "t0", "a", 1+int32(i%2))
 		}
-		e.feed.mu.Unlock()
 		for m := c.next(); m.Op != opReset; m = c.next() {
 			if m.Op != opChanges {
 				t.Fatalf("got %s", m.Op)

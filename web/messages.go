@@ -19,35 +19,36 @@ const (
 	opChanges  = "changes"
 	opBookmark = "bookmark"
 	opReset    = "reset"
+	opAck      = "ack"
+	opPong     = "pong"
+	opError    = "error"
 )
 
-// maxTopics and maxChanges bound a message to about 100 KB. A headline counts as a change.
-const maxTopics, maxChanges = 1000, 600
+// maxTopics and maxMembers bound a part of a snapshot to about 100 KB each.
+const maxTopics, maxMembers = 1000, 150
 
 // snapshotFrames yields the current state: first the brokers, then the topics. Each message is
 // created when it is written, so a socket holds only one at a time.
-func snapshotFrames(v *convert.View) iter.Seq[[]byte] {
+func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		part := &api.FeedSnapshot{First: true}
+		part := &api.FeedSnapshot{First: true, TopicsHidden: f.HideTopics}
 		send := func() bool {
 			frame := mustJSON(api.FeedMessage{Op: opSnapshot, Revision: v.CurrentRevision(), FeedSnapshot: part})
 			part = &api.FeedSnapshot{}
 			return yield(frame)
 		}
 		for _, g := range v.Groups() {
-			for _, m := range g.Members {
-				part.Members = append(part.Members, v.Member(g, m))
+			if len(part.Members) >= maxMembers && !send() {
+				return
 			}
-			if p := v.Wiped(g.Name); p != nil {
-				part.WritePerms = append(part.WritePerms, api.FeedWritePerm{
-					BrokerName: g.Name, Since: api.TimeOf(p.At), Actor: p.Cause.Actor, TopicCount: p.Topics,
-				})
-			}
+			addGroup(v, f, g, part)
+		}
+		if part.Outline = outlineOf(v, f); part.Outline != nil && !send() {
+			return
 		}
 		// Topics with equal queues share one slice, which is sent once.
 		layouts := make(map[*registry.QueueData]int)
-		for _, name := range v.TopicNames() {
-			t := v.Snapshot.Topic(name)
+		for t := range f.MatchingTopics(v.Snapshot) {
 			queues := t.Queues()
 			layout, sent := layouts[&queues[0]]
 			if !sent {
@@ -56,7 +57,7 @@ func snapshotFrames(v *convert.View) iter.Seq[[]byte] {
 				part.Layouts = append(part.Layouts, convert.Queues(queues))
 			}
 			part.Topics = append(part.Topics, api.FeedTopic{
-				Topic: name, Layout: layout, UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), FeedTopicFacts: factsOf(v, t),
+				Topic: t.Name, Layout: layout, UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), FeedTopicFacts: factsOf(v, t),
 			})
 			if len(part.Topics) == maxTopics && !send() {
 				return
@@ -64,6 +65,20 @@ func snapshotFrames(v *convert.View) iter.Seq[[]byte] {
 		}
 		part.Last = true
 		send()
+	}
+}
+
+// addGroup adds the members and the wiped write permission of a group, if they match.
+func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
+	if f.MatchesGroup(v.Snapshot, g, api.KindMember) {
+		for _, m := range g.Members {
+			part.Members = append(part.Members, v.Member(g, m))
+		}
+	}
+	if p := v.Wiped(g.Name); p != nil && f.MatchesGroup(v.Snapshot, g, api.KindWritePerm) {
+		part.WritePerms = append(part.WritePerms, api.FeedWritePerm{
+			BrokerName: g.Name, Since: api.TimeOf(p.At), Actor: p.Cause.Actor, TopicCount: p.Topics,
+		})
 	}
 }
 
@@ -80,36 +95,61 @@ func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	return out
 }
 
-// changeFrames returns messages with the changes and the current state of what they change.
-func changeFrames(v *convert.View, changes []*registry.Change) [][]byte {
-	frames := [][]byte{}
-	part, size := &api.FeedChanges{}, 0
-	flush := func() {
-		if len(part.Items) == 0 {
-			return
+// outlineOf counts the matching topics. It returns nil if there are too few for a second message.
+func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
+	out := new(api.FeedOutline)
+	served, unwritable := make(map[string]int), make(map[string]int)
+	isWritable := func(q registry.QueueData) bool { return q.Perm&registry.PermWrite != 0 }
+	// Topics with equal queues share one slice, which is read once.
+	layouts, uses := [][]registry.QueueData{}, make(map[*registry.QueueData]int)
+	for t := range f.MatchingTopics(v.Snapshot) {
+		queues := t.Queues()
+		if uses[&queues[0]] == 0 {
+			layouts = append(layouts, queues)
 		}
-		addDetails(v, part)
-		last := part.Items[len(part.Items)-1].Revision
-		frames = append(frames, mustJSON(api.FeedMessage{Op: opChanges, Revision: last, Time: api.TimeOf(v.Now), FeedChanges: part}))
-		part, size = &api.FeedChanges{}, 0
+		uses[&queues[0]]++
+		out.Topics++
 	}
-	for _, c := range changes {
-		set, ok := v.ChangeSet(c, nil, convert.StreamLimit)
-		if !ok {
-			continue
-		}
-		part.Items = append(part.Items, set)
-		if size += 1 + len(set.Changes); size >= maxChanges {
-			flush()
+	if out.Topics < maxTopics {
+		return nil
+	}
+	for _, queues := range layouts {
+		topics, writable := uses[&queues[0]], slices.ContainsFunc(queues, isWritable)
+		for _, q := range queues {
+			served[q.Broker] += topics
+			if !writable {
+				unwritable[q.Broker] += topics
+			}
 		}
 	}
-	flush()
-	return frames
+	for _, name := range slices.Sorted(maps.Keys(served)) {
+		out.Brokers = append(out.Brokers, api.FeedBrokerOutline{
+			BrokerName: name, TopicCount: served[name], Unwritable: unwritable[name],
+		})
+	}
+	return out
+}
+
+// changesFrame returns a message with the matching changes and the current state of what they
+// change, or nil if none matches.
+func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) []byte {
+	part := new(api.FeedChanges)
+	for _, c := range batch {
+		if set, ok := v.ChangeSet(c, f, convert.StreamLimit); ok {
+			part.Items = append(part.Items, set)
+		}
+	}
+	if len(part.Items) == 0 {
+		return nil
+	}
+	addDetails(v, f, part)
+	last := part.Items[len(part.Items)-1].Revision
+	return mustJSON(api.FeedMessage{Op: opChanges, Revision: last, Time: api.TimeOf(v.Now), FeedChanges: part})
 }
 
 // addDetails adds the current brokers of the names in which a broker changed, and the properties
 // of the changed topics.
-func addDetails(v *convert.View, part *api.FeedChanges) {
+func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	brokers, topics := make(map[string]bool), make(map[string]bool)
 	for _, set := range part.Items {
 		for _, c := range set.Changes {
@@ -118,6 +158,10 @@ func addDetails(v *convert.View, part *api.FeedChanges) {
 				brokers[c.BrokerName] = true
 			case api.KindTopic:
 				topics[c.Topic] = true
+				// A subscriber to topics does not know a broker until it has one of them.
+				if len(f.Topics) > 0 && c.Op == registry.OpCreated.String() {
+					brokers[c.BrokerName] = true
+				}
 			}
 		}
 	}
@@ -139,10 +183,13 @@ func addDetails(v *convert.View, part *api.FeedChanges) {
 	}
 }
 
-// bookmark returns a message that confirms the revision and lists the heartbeats since a time.
-func bookmark(v *convert.View, since time.Time) []byte {
-	out := api.FeedMessage{Op: opBookmark, Revision: v.CurrentRevision(), Time: api.TimeOf(v.Now)}
+// bookmarkFrame returns a message that confirms the revision and lists the heartbeats since a time.
+func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since time.Time) []byte {
+	out := api.FeedMessage{Op: opBookmark, Revision: revision, Time: api.TimeOf(v.Now)}
 	for _, g := range v.Groups() {
+		if !f.MatchesGroup(v.Snapshot, g, api.KindMember) {
+			continue
+		}
 		for _, m := range g.Members {
 			if seen := v.LiveOf(m).LastSeen(); !seen.Before(since) {
 				out.Heard = append(out.Heard, api.FeedHeard{BrokerName: g.Name, BrokerID: m.ID, LastUpdateTimestamp: seen.UnixMilli()})
@@ -150,6 +197,15 @@ func bookmark(v *convert.View, since time.Time) []byte {
 		}
 	}
 	return mustJSON(out)
+}
+
+// withID adds the id of a subscription to an encoded message, which subscriptions may share.
+func withID(frame []byte, id string) []byte {
+	if id == implicitID {
+		return frame
+	}
+	quoted, _ := json.Marshal(id) // cannot fail for a string
+	return slices.Concat(frame[:len(frame)-1], []byte(`,"id":`), quoted, []byte("}"))
 }
 
 // mustJSON encodes a message, which cannot fail for its types.

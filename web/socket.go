@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/coder/websocket"
@@ -17,7 +18,11 @@ const (
 	checkInterval = 30 * time.Second
 	pongTimeout   = 25 * time.Second
 	writeTimeout  = 30 * time.Second
-	maxIncoming   = 1 << 10
+	maxIncoming   = 16 << 10
+
+	// A client that sends requests faster is read more slowly.
+	requestsPerSecond = 10
+	requestBurst      = 20
 )
 
 // The reasons for closing a socket, as sent to the page.
@@ -41,8 +46,21 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.opts.Log.Debug("websocket refused", "peer", r.RemoteAddr, "err", err)
 		return
 	}
-	s := &socket{turns: noTurns{}, feed: f, conn: conn, r: r, role: role, snapshotRequested: make(chan struct{}, 1)}
-	s.snapshotRequested <- struct{}{} // the first snapshot needs no request
+	s := &socket{
+		turns:         noTurns{},
+		feed:          f,
+		conn:          conn,
+		r:             r,
+		role:          role,
+		isAnonymous:   func() bool { return false },
+		requests:      make(chan *request, requestBurst),
+		subscriptions: make(map[string]*subscription),
+	}
+	s.explicit.Store(f.opts.RequireSubscribe)
+	if c, ok := w.(caller); ok {
+		s.isAnonymous = c.IsAnonymous
+	}
+	s.anonymous = s.isAnonymous()
 	s.ctx, s.cancel = context.WithCancelCause(f.ctx)
 	if t, ok := w.(turns); ok {
 		s.turns = t
@@ -58,6 +76,12 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// caller is implemented by response writers that know whether the request has a valid credential
+// now. The registry's rules can hide topics from callers without one.
+type caller interface {
+	IsAnonymous() bool
+}
+
 // turns is implemented by response writers whose callers take turns when the server computes
 // something for them.
 type turns interface {
@@ -70,17 +94,21 @@ type noTurns struct{}
 func (noTurns) TakeTurn() error { return nil }
 func (noTurns) EndTurn()        {}
 
-// socket is the connection of a page.
+// socket is the connection of a client.
 type socket struct {
 	turns
 	feed *Feed
 	conn *websocket.Conn
 	r    *http.Request
 	role string
-	// queue contains the messages that wait; nil if the socket does not follow changes. It is
-	// guarded by the feed's mu.
-	queue             chan []byte
-	snapshotRequested chan struct{} // has capacity 1
+
+	isAnonymous func() bool
+	anonymous   bool // when the socket was opened
+
+	requests      chan *request // from read to write
+	subscriptions map[string]*subscription
+	// explicit is whether the client receives only what it subscribes to.
+	explicit atomic.Bool
 
 	ctx    context.Context // ends with the socket; its cause is the reason
 	cancel context.CancelCauseFunc
@@ -102,57 +130,35 @@ func (s *socket) serve() {
 	s.feed.opts.Log.Debug("websocket closed", "peer", s.r.RemoteAddr, "reason", why)
 }
 
-// read reads messages until the connection ends. Each one requests a new snapshot.
+// read passes requests to write until the connection ends. It continues after the end of ctx, to
+// receive the close frame.
 func (s *socket) read() error {
-	limit := rate.NewLimiter(rate.Every(time.Second), 10)
+	requestLimit := rate.NewLimiter(requestsPerSecond, requestBurst)
+	snapshotLimit := rate.NewLimiter(rate.Every(time.Second), 10)
 	for {
-		if _, _, err := s.conn.Read(context.Background()); err != nil {
+		_, text, err := s.conn.Read(context.Background())
+		if err != nil {
 			return err
 		}
-		_ = limit.Wait(s.ctx) // after the end of ctx, read until the connection ends
-		select {
-		case s.snapshotRequested <- struct{}{}:
-		default:
+		r, limit := parseRequest(text), requestLimit
+		switch {
+		case r.Op == api.FeedSubscribe && r.problem == nil:
+			s.explicit.Store(true)
+		case !r.hasKnownOp() && !s.explicit.Load():
+			r, limit = implicitRequest(), snapshotLimit
 		}
-	}
-}
-
-// write sends hello, then snapshots and the changes after them.
-func (s *socket) write() error {
-	err := s.send(s.hello())
-	var queue <-chan []byte
-	for err == nil {
+		_ = limit.Wait(s.ctx) // fails only at the end of ctx
 		select {
-		case <-s.snapshotRequested:
-			snap, changes := s.feed.follow(s)
-			queue = changes
-			if err = s.TakeTurn(); err != nil {
-				break
-			}
-			for frame := range snapshotFrames(s.feed.view(snap)) {
-				s.EndTurn()
-				if err = errors.Join(s.send(frame), s.TakeTurn()); err != nil {
-					break
-				}
-			}
-			s.EndTurn()
-		case frame, ok := <-queue:
-			if !ok {
-				queue = nil
-				frame = mustJSON(api.FeedMessage{Op: opReset, Reason: api.ResetLagged, Time: api.TimeOf(time.Now())})
-			}
-			err = s.send(frame)
+		case s.requests <- r:
 		case <-s.ctx.Done():
-			return nil
 		}
 	}
-	return err
 }
 
 func (s *socket) hello() []byte {
 	snap := s.feed.opts.Registry.Snapshot()
 	return mustJSON(api.FeedMessage{
-		Op: opHello, Revision: s.feed.view(snap).CurrentRevision(), Time: api.TimeOf(time.Now()),
+		Op: opHello, Revision: viewOf(snap).CurrentRevision(), Time: api.TimeOf(time.Now()),
 		FeedHello: &api.FeedHello{
 			Epoch: snap.Epoch, Version: s.feed.opts.Version, Assets: s.feed.opts.Assets, Role: s.role,
 			HeartbeatMillis: 3 * bookmarkInterval.Milliseconds(),
@@ -160,7 +166,15 @@ func (s *socket) hello() []byte {
 	})
 }
 
+// sendMessage sends a message with the current time.
+func (s *socket) sendMessage(m api.FeedMessage) error {
+	m.Time = api.TimeOf(time.Now())
+	return s.send(mustJSON(m))
+}
+
 func (s *socket) send(frame []byte) error {
+	s.feed.sentFrames.Inc()
+	s.feed.sentBytes.Add(float64(len(frame)))
 	// Not the socket's context: its end would interrupt the message and the close frame.
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
@@ -177,7 +191,7 @@ func (s *socket) check() error {
 		case <-s.ctx.Done():
 			return nil
 		}
-		if role, ok := s.feed.opts.Authenticate(s.r); !ok || role != s.role {
+		if role, ok := s.feed.opts.Authenticate(s.r); !ok || role != s.role || s.isAnonymous() != s.anonymous {
 			return sessionEnded
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, pongTimeout)

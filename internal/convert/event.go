@@ -19,6 +19,18 @@ const StreamLimit = 200
 // ChangeSet returns the changes that match the filter, at most limit, and reports whether there
 // are any. Filters use the current state of v to find out which broker has which topics.
 func (v *View) ChangeSet(c *registry.Change, f *Filter, limit int) (api.ChangeSet, bool) {
+	out, ok := v.Changes(c, f, limit)
+	if !ok {
+		return out, false
+	}
+	if h := v.Headline(c); h != nil && (f == nil || f.mayShow(h)) {
+		out.Headline = h
+	}
+	return out, true
+}
+
+// Changes is [View.ChangeSet] without the headline.
+func (v *View) Changes(c *registry.Change, f *Filter, limit int) (api.ChangeSet, bool) {
 	out := api.ChangeSet{
 		Revision: v.Revision(c.Revision), Time: api.TimeOf(c.Time), Cause: Cause(c.Cause),
 		Counts: make(map[string]int), Changes: []api.Change{},
@@ -32,9 +44,6 @@ func (v *View) ChangeSet(c *registry.Change, f *Filter, limit int) (api.ChangeSe
 		}
 	}
 	out.Truncated = total > limit
-	if total > 0 {
-		out.Headline = v.Headline(c)
-	}
 	return out, total > 0
 }
 
@@ -74,6 +83,9 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 			part(api.KindServer, everywhere, func() api.Change { return api.Change{Kind: api.KindServer, Op: op.String()} })
 		}
 		for _, x := range c.Peers {
+			if f.HideTopics && x.Op != registry.OpUnreachable {
+				x.Detail = "" // it names the topics that differ
+			}
 			part(api.KindPeer, everywhere, func() api.Change { return peerChange(&x) })
 		}
 		for _, x := range c.Config {
@@ -91,15 +103,14 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 		}
 		for i := range c.Members {
 			x := &c.Members[i]
-			matches := f.broker(x.Broker) && f.cluster(memberCluster(x)) && f.serves(v.Snapshot, x.Broker)
-			part(api.KindMember, matches, func() api.Change { return v.memberChange(x) })
+			part(api.KindMember, f.member(v.Snapshot, c, x), func() api.Change { return v.memberChange(x) })
 		}
 		for _, x := range c.WritePerms {
-			matches := f.broker(x.Broker) && f.clusterOf(v.Snapshot, x.Broker) && len(f.Topics) == 0
+			matches := f.broker(x.Broker) && f.clusterOf(v.Snapshot, c.Members, x.Broker) && len(f.Topics) == 0
 			part(api.KindWritePerm, matches, func() api.Change { return writePermChange(&x) })
 		}
 		for _, x := range c.Topics {
-			if !more || !f.broker(x.Broker) || !f.clusterOf(v.Snapshot, x.Broker) {
+			if !more || !f.broker(x.Broker) || !f.clusterOf(v.Snapshot, c.Members, x.Broker) {
 				continue
 			}
 			for _, topic := range x.Topics {
@@ -107,8 +118,10 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 			}
 		}
 		for _, x := range c.KV {
-			// The order configuration of a topic is part of its route.
-			matches := len(f.Topics) == 0 || x.Namespace == registry.OrderNamespace && f.topic(x.Key)
+			matches := len(f.Topics) == 0
+			if x.Namespace == registry.OrderNamespace {
+				matches = f.topic(x.Key) // the order configuration of a topic is part of its route
+			}
 			part(api.KindKV, matches && len(f.Brokers)+len(f.Clusters) == 0, func() api.Change { return kvChange(&x) })
 		}
 	}

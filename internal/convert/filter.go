@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -17,14 +18,73 @@ type Filter struct {
 	// Topics, Brokers and Clusters are names, which may contain * and ?. A filter on topics
 	// also matches the brokers that have one of them.
 	Topics, Brokers, Clusters []string
+	// HideTopics is for callers who may not list topics. They see only those that Topics names
+	// exactly, whose routes they can look up anyway.
+	HideTopics bool
 
 	serving  map[string]bool // brokers with one of the topics
 	revision uint64          // at which they had it
 }
 
+// IsEmpty reports whether all lists are empty.
+func (f *Filter) IsEmpty() bool {
+	return len(f.Kinds)+len(f.Topics)+len(f.Brokers)+len(f.Clusters) == 0
+}
+
+// HasTopicPattern reports whether one of Topics contains a wildcard.
+func (f *Filter) HasTopicPattern() bool {
+	return slices.ContainsFunc(f.Topics, func(p string) bool { return strings.ContainsAny(p, "*?") })
+}
+
+// MatchesGroup reports whether the members or the write permission of a group match, depending on
+// the kind.
+func (f *Filter) MatchesGroup(s *registry.Snapshot, g *registry.Group, kind string) bool {
+	return f.kind(kind) && f.broker(g.Name) && f.cluster(g.Cluster) && f.serves(s, g.Name)
+}
+
+// MatchingTopics yields the topics that match on at least one broker, sorted by name.
+func (f *Filter) MatchingTopics(s *registry.Snapshot) iter.Seq[*registry.Topic] {
+	onBroker := func(q registry.QueueData) bool {
+		return f.broker(q.Broker) && f.clusterOf(s, nil, q.Broker)
+	}
+	return func(yield func(*registry.Topic) bool) {
+		if !f.kind(api.KindTopic) {
+			return
+		}
+		for t := range f.namedTopics(s) {
+			if slices.ContainsFunc(t.Queues(), onBroker) && !yield(t) {
+				return
+			}
+		}
+	}
+}
+
+// namedTopics yields the topics whose names match, sorted. Exact names need no search.
+func (f *Filter) namedTopics(s *registry.Snapshot) iter.Seq[*registry.Topic] {
+	names := slices.Compact(slices.Sorted(slices.Values(f.Topics)))
+	if len(names) == 0 || f.HasTopicPattern() {
+		names = s.TopicNames()
+	}
+	return func(yield func(*registry.Topic) bool) {
+		for _, name := range names {
+			if !f.topic(name) {
+				continue
+			}
+			if t := s.Topic(name); t != nil && !yield(t) {
+				return
+			}
+		}
+	}
+}
+
 func (f *Filter) kind(kind string) bool { return len(f.Kinds) == 0 || slices.Contains(f.Kinds, kind) }
 
-func (f *Filter) topic(name string) bool { return matches(f.Topics, name) }
+func (f *Filter) topic(name string) bool {
+	if f.HideTopics {
+		return slices.Contains(f.Topics, name)
+	}
+	return matches(f.Topics, name)
+}
 
 func (f *Filter) broker(name string) bool { return matches(f.Brokers, name) }
 
@@ -51,16 +111,47 @@ func (f *Filter) Headline(h *api.Headline) bool {
 	}
 	for _, e := range events {
 		if e.one == h.What.Template || e.many == h.What.Template {
-			return f.kind(e.of) && mentions(f.Topics, "topic") && mentions(f.Brokers, "broker") && len(f.Clusters) == 0
+			return f.mayShow(h) && f.kind(e.of) && mentions(f.Topics, "topic") && mentions(f.Brokers, "broker") && len(f.Clusters) == 0
 		}
 	}
 	return false // of an earlier version
 }
 
-// clusterOf is like cluster for a broker. It returns true if the broker no longer exists.
-func (f *Filter) clusterOf(s *registry.Snapshot, broker string) bool {
-	g := s.Group(broker)
-	return g == nil || f.cluster(g.Cluster)
+// mayShow reports whether a headline is free of hidden topic names.
+func (f *Filter) mayShow(h *api.Headline) bool {
+	if !f.HideTopics {
+		return true
+	}
+	if topic, ok := h.What.Values["topic"]; ok {
+		name, isSingle := topic.(string)
+		return isSingle && f.topic(name)
+	}
+	// The detail names what differs.
+	return h.What.Template != peerDiffers.one
+}
+
+// clusterOf is like cluster for a broker. The cluster of one that no longer exists is taken from
+// the changed members; if it is not among them, it matches.
+func (f *Filter) clusterOf(s *registry.Snapshot, changed []registry.MemberChange, broker string) bool {
+	if len(f.Clusters) == 0 {
+		return true
+	}
+	if g := s.Group(broker); g != nil {
+		return f.cluster(g.Cluster)
+	}
+	i := slices.IndexFunc(changed, func(m registry.MemberChange) bool { return m.Broker == broker })
+	return i < 0 || f.cluster(memberCluster(&changed[i]))
+}
+
+// member reports whether the change of a member in a change set matches. A broker that has left
+// has no topics any more, so those that the set changes count too.
+func (f *Filter) member(s *registry.Snapshot, c *registry.Change, m *registry.MemberChange) bool {
+	if !f.kind(api.KindMember) || !f.broker(m.Broker) || !f.cluster(memberCluster(m)) {
+		return false
+	}
+	return f.serves(s, m.Broker) || slices.ContainsFunc(c.Topics, func(x *registry.TopicChange) bool {
+		return x.Broker == m.Broker && slices.ContainsFunc(x.Topics, f.topic)
+	})
 }
 
 // serves reports whether the broker has a topic that matches the filter. The history may name a broker
@@ -71,11 +162,9 @@ func (f *Filter) serves(s *registry.Snapshot, broker string) bool {
 	}
 	if f.serving == nil || f.revision != s.Revision {
 		f.serving, f.revision = make(map[string]bool), s.Revision
-		for t := range s.Topics() {
-			if f.topic(t.Name) {
-				for _, q := range t.Queues() {
-					f.serving[q.Broker] = true
-				}
+		for t := range f.namedTopics(s) {
+			for _, q := range t.Queues() {
+				f.serving[q.Broker] = true
 			}
 		}
 	}

@@ -110,8 +110,9 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 		Origins:      originPatterns(cfg.HTTP.ExternalURL),
 		Authenticate: func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) },
 	}
-	w.feed = web.NewFeed(o)
 	d := n.deps(cfg, keeper)
+	o.Registerer = d.Registerer
+	w.feed = web.NewFeed(o)
 	d.LinkCommand = linkCommand(&real)
 	d.Dashboard, d.Feed, d.OpenAPI = dashboard, w.feed, openapi.Handler(cfg.HTTP.BasePath)
 	d.Addresses = func(host string) api.Addresses { return addresses(n.store.Current(), w.addr, host) }

@@ -1,0 +1,228 @@
+package watch
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+)
+
+const (
+	bookmarkInterval = 15 * time.Second
+	checkInterval    = 30 * time.Second
+)
+
+var errUnauthorized = errors.New("the credential is no longer valid")
+
+// Client is the receiver of a [Stream].
+type Client interface {
+	// Send writes an item. A client that has received it can resume after the revision id.
+	Send(id string, item *api.WatchItem) error
+	// Flush delivers the items that were written.
+	Flush() error
+	// Authorized reports whether the client may still watch.
+	Authorized() bool
+	// TakeTurn and EndTurn enclose computations for the client.
+	TakeTurn() error
+	EndTurn()
+}
+
+// Stream produces the items of GET /watch.
+type Stream struct {
+	Registry *registry.Registry
+	Metrics  *Metrics
+	Client   Client
+	Filter   *convert.Filter
+	Language lang.Language
+	// Anonymous is whether the client has no credential.
+	Anonymous bool
+	// Since is the revision after which the stream starts; nil is the current one.
+	Since *Revision
+	// Snapshot requests the current state at the start and after each reset.
+	Snapshot bool
+	// Quiet, if not 0, merges changes until there has been none for this long.
+	Quiet time.Duration
+
+	cursor *Cursor
+	merged debouncer
+}
+
+// Run sends items until ctx ends or the client fails, and returns the reason.
+func (s *Stream) Run(ctx context.Context) error {
+	bookmarks := time.NewTicker(bookmarkInterval)
+	defer bookmarks.Stop()
+	checks := time.NewTicker(checkInterval)
+	defer checks.Stop()
+	ready := make(chan struct{})
+	close(ready)
+
+	err := s.start(s.Registry.Tail())
+	for err == nil {
+		tail := s.Registry.Tail()
+		changed := tail.Changed
+		if s.cursor.Behind(tail) {
+			changed = ready
+		}
+		if err := s.Client.Flush(); err != nil {
+			return err
+		}
+		select {
+		case <-changed:
+			err = s.sendBatch(s.Registry.Tail())
+		case <-s.merged.due:
+			err = s.sendMerged()
+		case <-bookmarks.C:
+			if !s.merged.pending() {
+				err = s.send(api.WatchItem{Event: api.ItemBookmark})
+			}
+		case <-checks.C:
+			if !s.Client.Authorized() {
+				err = errUnauthorized
+			}
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
+	}
+	return err
+}
+
+// start sends hello and, if needed, a reset and the snapshot.
+func (s *Stream) start(tail registry.Tail) error {
+	s.cursor = NewCursor(tail, s.Anonymous)
+	s.Filter.HideTopics = s.cursor.HidesTopics()
+	s.merged.quiet = s.Quiet
+
+	id, reset := s.cursor.Revision(), ""
+	hello := api.WatchItem{Event: api.ItemHello, Revision: id, Time: api.TimeOf(time.Now())}
+	if s.Since != nil {
+		id, reset = s.Since.String(), s.cursor.Rewind(tail, *s.Since)
+	}
+	if err := s.Client.Send(id, &hello); err != nil {
+		return err
+	}
+	if reset != "" {
+		return s.sendReset(tail, reset)
+	}
+	if !s.Snapshot {
+		return nil
+	}
+	// Missed changes precede the snapshot, which contains them.
+	for s.cursor.Behind(tail) {
+		if err := s.sendBatch(tail); err != nil {
+			return err
+		}
+	}
+	if err := s.sendMerged(); err != nil {
+		return err
+	}
+	return s.sendSnapshot(tail)
+}
+
+// sendBatch sends or merges the next change sets.
+func (s *Stream) sendBatch(tail registry.Tail) error {
+	batch, reset := s.cursor.Next(tail)
+	if reset != "" {
+		return s.sendReset(tail, reset)
+	}
+	limit := convert.StreamLimit
+	if s.Quiet > 0 {
+		// A truncated set then fills the item, so the item's revision is that of this set.
+		limit = maxMerged
+	}
+	v := s.view(tail)
+	for _, change := range batch {
+		if err := s.Client.TakeTurn(); err != nil {
+			return err
+		}
+		set, matches := v.Changes(change, s.Filter, limit)
+		s.Client.EndTurn()
+		if !matches {
+			continue
+		}
+		if err := s.sendSet(&set); err != nil {
+			return err
+		}
+		if s.Quiet == 0 {
+			s.Metrics.ObserveLag(s.cursor, change)
+		}
+	}
+	return nil
+}
+
+func (s *Stream) sendSet(set *api.ChangeSet) error {
+	if s.Quiet == 0 {
+		return s.Client.Send(set.Revision, &api.WatchItem{
+			Event:     api.ItemChange,
+			Revision:  set.Revision,
+			Time:      set.Time,
+			Cause:     &set.Cause,
+			Counts:    set.Counts,
+			Truncated: set.Truncated,
+			Changes:   set.Changes,
+		})
+	}
+	if s.merged.add(set); s.merged.full() {
+		return s.sendMerged()
+	}
+	return nil
+}
+
+func (s *Stream) sendMerged() error {
+	if !s.merged.pending() {
+		return nil
+	}
+	item := s.merged.take()
+	return s.Client.Send(item.Revision, &item)
+}
+
+func (s *Stream) sendReset(tail registry.Tail, reason string) error {
+	s.Metrics.CountReset(reason)
+	s.Filter.HideTopics = s.cursor.HidesTopics()
+	s.merged.take() // obsolete
+	if err := s.send(api.WatchItem{Event: api.ItemReset, Reason: reason}); err != nil || !s.Snapshot {
+		return err
+	}
+	return s.sendSnapshot(tail)
+}
+
+// sendSnapshot sends the state in parts, and then a bookmark.
+func (s *Stream) sendSnapshot(tail registry.Tail) error {
+	if err := s.Client.TakeTurn(); err != nil {
+		return err
+	}
+	var part []api.Change
+	for change := range s.view(tail).Creations(s.Filter) {
+		if part = append(part, change); len(part) < convert.StreamLimit {
+			continue
+		}
+		s.Client.EndTurn()
+		if err := s.send(api.WatchItem{Event: api.ItemSnapshot, Changes: part}); err != nil {
+			return err
+		}
+		if err := s.Client.TakeTurn(); err != nil {
+			return err
+		}
+		part = nil
+	}
+	s.Client.EndTurn()
+	if len(part) > 0 {
+		if err := s.send(api.WatchItem{Event: api.ItemSnapshot, Changes: part}); err != nil {
+			return err
+		}
+	}
+	return s.send(api.WatchItem{Event: api.ItemBookmark})
+}
+
+// send sends an item with the cursor's revision and the current time.
+func (s *Stream) send(item api.WatchItem) error {
+	item.Revision, item.Time = s.cursor.Revision(), api.TimeOf(time.Now())
+	return s.Client.Send(item.Revision, &item)
+}
+
+func (s *Stream) view(tail registry.Tail) *convert.View {
+	return &convert.View{Snapshot: tail.Snapshot, Now: time.Now(), Language: s.Language}
+}

@@ -1,0 +1,206 @@
+package web
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/watch"
+	"fingerpost/registry"
+)
+
+const (
+	maxSubscriptions = 16
+	// implicitID is the id of the subscription to everything that a socket has until it subscribes.
+	implicitID = ""
+)
+
+// subscription is what a client follows under one id.
+type subscription struct {
+	id         string
+	filter     *convert.Filter
+	cursor     *watch.Cursor
+	bookmarkAt time.Time // of the round of its last bookmark
+}
+
+// write sends hello, and then responses and changes until the socket ends. Only its goroutine uses
+// the subscriptions.
+func (s *socket) write() error {
+	ready := make(chan struct{})
+	close(ready)
+	err := s.send(s.hello())
+	if err == nil && !s.explicit.Load() {
+		err = s.subscribe(&implicitRequest().FeedRequest)
+	}
+	for err == nil {
+		current := s.feed.round.Load()
+		wake := current.over
+		for _, sub := range s.subscriptions {
+			if err := s.advance(sub, current); err != nil {
+				return err
+			}
+			if sub.cursor.Behind(current.tail) {
+				wake = ready
+			}
+		}
+		select {
+		case <-wake:
+		case r := <-s.requests:
+			err = s.respond(r)
+		case <-s.ctx.Done():
+			return nil
+		}
+	}
+	return err
+}
+
+// implicitRequest returns the request that starts or restarts the implicit subscription.
+func implicitRequest() *request {
+	return &request{FeedRequest: api.FeedRequest{Op: api.FeedSubscribe, ID: implicitID, Snapshot: true}}
+}
+
+func (s *socket) respond(r *request) error {
+	if s.explicit.Load() {
+		delete(s.subscriptions, implicitID)
+	}
+	switch {
+	case r.problem != nil:
+		return s.refuse(r.ID, r.problem)
+	case r.Op == api.FeedSubscribe:
+		return s.subscribe(&r.FeedRequest)
+	case r.Op == api.FeedUnsubscribe:
+		delete(s.subscriptions, r.ID)
+		return s.sendMessage(api.FeedMessage{Op: opAck, ID: r.ID})
+	default:
+		return s.sendMessage(api.FeedMessage{Op: opPong, ID: r.ID})
+	}
+}
+
+func (s *socket) refuse(id string, problem *api.Problem) error {
+	return s.sendMessage(api.FeedMessage{Op: opError, ID: id, Problem: problem})
+}
+
+// subscribe starts a subscription, or replaces the one with the same id.
+func (s *socket) subscribe(r *api.FeedRequest) error {
+	if s.subscriptions[r.ID] == nil && len(s.subscriptions) >= maxSubscriptions {
+		detail := fmt.Sprintf("A socket can have at most %d subscriptions.", maxSubscriptions)
+		return s.refuse(r.ID, newProblem(http.StatusTooManyRequests, "too-many-watchers", detail))
+	}
+	tail := s.feed.opts.Registry.Tail()
+	sub := &subscription{
+		id:         r.ID,
+		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters},
+		cursor:     watch.NewCursor(tail, s.anonymous),
+		bookmarkAt: s.feed.round.Load().bookmarkAt,
+	}
+	sub.filter.HideTopics = sub.cursor.HidesTopics()
+	if sub.filter.HideTopics && sub.filter.HasTopicPattern() {
+		detail := "Topic lists require authentication on this server."
+		return s.refuse(r.ID, newProblem(http.StatusForbidden, "listing-disabled", detail))
+	}
+	s.subscriptions[sub.id] = sub
+	if sub.id != implicitID {
+		if err := s.sendMessage(api.FeedMessage{Op: opAck, ID: sub.id, Revision: sub.cursor.Revision()}); err != nil {
+			return err
+		}
+	}
+	if r.Snapshot {
+		return s.sendSnapshot(sub, tail.Snapshot)
+	}
+	if r.Since == "" {
+		return nil
+	}
+	since, ok := watch.ParseRevision(r.Since)
+	if !ok {
+		return s.sendReset(sub, api.ResetRestarted) // it is no revision of this process
+	}
+	if reset := sub.cursor.Rewind(tail, since); reset != "" {
+		return s.sendReset(sub, reset)
+	}
+	return nil
+}
+
+// sendSnapshot creates each part in a turn and sends it outside of the turn.
+func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error {
+	if err := s.TakeTurn(); err != nil {
+		return err
+	}
+	for frame := range snapshotFrames(viewOf(snap), sub.filter) {
+		s.EndTurn()
+		if sub.id == implicitID && s.explicit.Load() {
+			// The client has subscribed in the meantime and does not want the rest.
+			delete(s.subscriptions, implicitID)
+			return nil
+		}
+		if err := s.send(withID(frame, sub.id)); err != nil {
+			return err
+		}
+		if err := s.TakeTurn(); err != nil {
+			return err
+		}
+	}
+	s.EndTurn()
+	return nil
+}
+
+func (s *socket) sendReset(sub *subscription, reason string) error {
+	s.feed.metrics.CountReset(reason)
+	sub.filter.HideTopics = sub.cursor.HidesTopics()
+	if sub.id == implicitID {
+		delete(s.subscriptions, implicitID) // until the client requests a snapshot
+	}
+	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})
+}
+
+// advance sends the next batch of a subscription, and a bookmark if one is due.
+func (s *socket) advance(sub *subscription, r *round) error {
+	batch, reset := sub.cursor.Next(r.tail)
+	if reset != "" {
+		return s.sendReset(sub, reset)
+	}
+	if len(batch) > 0 {
+		if err := s.sendChanges(sub, r, batch); err != nil {
+			return err
+		}
+	}
+	if r.bookmarkAt.After(sub.bookmarkAt) {
+		return s.sendBookmark(sub, r)
+	}
+	return nil
+}
+
+func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Change) error {
+	encode := func() []byte { return changesFrame(viewOf(r.tail.Snapshot), sub.filter, batch) }
+	var frame []byte
+	if inStep := batch[0].Number > r.previous; inStep && sub.filter.IsEmpty() {
+		frame = r.shared(changesKey{first: batch[0].Number, hideTopics: sub.filter.HideTopics}, encode)
+	} else {
+		if err := s.TakeTurn(); err != nil {
+			return err
+		}
+		frame = encode()
+		s.EndTurn()
+	}
+	if frame == nil {
+		return nil
+	}
+	s.feed.metrics.ObserveLag(sub.cursor, batch[0])
+	return s.send(withID(frame, sub.id))
+}
+
+func (s *socket) sendBookmark(sub *subscription, r *round) error {
+	key := bookmarkKey{revision: sub.cursor.Revision(), heardSince: sub.bookmarkAt}
+	sub.bookmarkAt = r.bookmarkAt
+	encode := func() []byte { return bookmarkFrame(viewOf(r.tail.Snapshot), sub.filter, key.revision, key.heardSince) }
+	if sub.filter.IsEmpty() {
+		return s.send(withID(r.shared(key, encode), sub.id))
+	}
+	if err := s.TakeTurn(); err != nil {
+		return err
+	}
+	frame := encode()
+	s.EndTurn()
+	return s.send(withID(frame, sub.id))
+}
