@@ -38,15 +38,15 @@ var rooms = map[string]room{
 	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/share"}, tests: []string{"internal/nstest", "internal/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
-		ours: []string{"registry", "api", "internal/convert", "internal/negotiate"},
+		ours: []string{"registry", "api", "internal/convert", "internal/negotiate", "internal/watch"},
 		// Its tests run the real dashboard.
 		tests: []string{"static", "internal/nstest"},
 	},
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/negotiate", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo"},
-		tests: []string{"remoting", "internal/nsclient"}, // as peers
+		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/negotiate", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
+		tests: []string{"remoting", "internal/nsclient", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
 	"openapi":        {stdOnly: true},
@@ -57,6 +57,8 @@ var rooms = map[string]room{
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
 	"internal/auth":    {ours: []string{"internal/reload", "internal/share"}},
 	"internal/convert": {ours: []string{"registry", "api", "internal/lang", "remoting/wire"}, stdOnly: true},
+	// Follows the history for websockets, streams and long polls.
+	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
 	// Whether everybody can write and read, and if not, why.
 	"internal/overview": {ours: []string{"registry", "api", "internal/convert", "internal/lang", "internal/texttable"}},
 	// A test program that runs the server; not part of the product.

@@ -56,7 +56,7 @@ type Deps struct {
 	Registerer prometheus.Registerer
 
 	Site Site
-	// MaxWatchers is the maximum number of open dashboards.
+	// MaxWatchers is the maximum number of open websockets and streams.
 	MaxWatchers int
 	// Version describes the program. The handler sets Epoch and the times.
 	Version api.Version

@@ -8,17 +8,27 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/texttable"
+	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
 
-// changeFilter returns the filter in the query.
-func (c *call) changeFilter() *convert.Filter {
-	return &convert.Filter{
-		Kinds: c.query.words("kind", api.Kinds()...), Topics: c.query.all("topic"),
-		Brokers: c.query.all("broker"), Clusters: c.query.all("cluster"),
+// changeFilter returns the filter in the query. A topic pattern is a way to list topics.
+func (c *call) changeFilter() (*convert.Filter, error) {
+	refusal := c.mayList()
+	f := &convert.Filter{
+		Kinds:      c.query.all("kind"),
+		Topics:     c.query.all("topic"),
+		Brokers:    c.query.all("broker"),
+		Clusters:   c.query.all("cluster"),
+		HideTopics: refusal != nil,
 	}
+	if f.HideTopics && f.HasTopicPattern() {
+		return nil, refusal
+	}
+	return f, nil
 }
 
 // listEvents returns change sets from the history, newest first, and then those of the last day that
@@ -41,19 +51,21 @@ func (c *call) changeFilter() *convert.Filter {
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events [get]
 func (h *Handler) listEvents(c *call) (reply, error) {
-	if epoch, n, _ := strings.Cut(c.query.one("since"), "."); epoch != "" {
-		if revision, err := strconv.ParseUint(n, 10, 64); err == nil {
-			return h.eventsAfter(c, epoch, revision)
-		}
+	f, err := c.changeFilter()
+	if err != nil {
+		return reply{}, err
+	}
+	if revision, ok := watch.ParseRevision(c.query.one("since")); ok {
+		return h.eventsAfter(c, f, revision)
 	}
 	if c.query.has("wait") { // else a loop that waits for changes would never wait
 		c.query.bad("wait", "needs-revision", "needs a revision in since, such as since=%s", c.revision(c.snap.Revision))
 	}
-	f, since := c.changeFilter(), c.query.time("since")
+	since := c.query.time("since")
 	limit, before := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", 0, -1<<62, 1<<62)
-	changes, _ := h.deps.Registry.History()
-	v := c.view()
-	out := api.EventList{Page: c.whole(0), Items: []api.ChangeSet{}}
+	tail := h.deps.Registry.Tail()
+	changes := tail.Changes
+	v, out := c.view(), c.emptyEventList(tail)
 	last := 0
 	for _, x := range slices.Backward(changes) {
 		if x.Time.Before(since) || !c.selects(v, f, x) {
@@ -95,37 +107,51 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 
 // eventsAfter returns the change sets after a revision, oldest first. With the parameter wait, it
 // waits until there is one. The response names the revision from which to continue.
-func (h *Handler) eventsAfter(c *call, epoch string, revision uint64) (reply, error) {
-	f, limit := c.changeFilter(), c.query.number("limit", defaultLimit, 1, maxLimit)
+func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) (reply, error) {
+	limit := c.query.number("limit", defaultLimit, 1, maxLimit)
 	var out api.EventList
 	return c.waitForChange(anyChange, func(string) bool { return len(out.Items) == 0 }, func() (reply, error) {
 		if err := c.TakeTurn(); err != nil {
 			return reply{}, err
 		}
-		changes, compacted := h.deps.Registry.History()
-		if epoch != c.snap.Epoch || revision > c.snap.Revision || revision < compacted {
+		tail := h.deps.Registry.Tail()
+		cursor := watch.NewCursor(tail, c.who.Name == auth.AnonymousName)
+		if reset := cursor.Rewind(tail, since); reset != "" {
 			return reply{}, newProblem("revision-compacted", "Not all changes since %s are in the history.", c.query.one("since"))
 		}
-		v := c.view()
-		out = api.EventList{Page: c.whole(0), Items: []api.ChangeSet{}}
-		for _, x := range changes {
-			if x.Revision <= revision || x.Revision > c.snap.Revision || !c.selects(v, f, x) {
+		c.snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
+		out = c.readEvents(tail, cursor, f, limit)
+		if out.Total = len(out.Items); out.Total == 0 {
+			since.Number = c.snap.Revision // these need not be compared again
+			c.EndTurn()
+		}
+		return reply{body: out, table: func() *texttable.Table { return eventTable(&out) }}, nil
+	})
+}
+
+// readEvents returns a page of the change sets after a cursor that was positioned in this tail.
+func (c *call) readEvents(tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
+	v, out := c.view(), c.emptyEventList(tail)
+	for cursor.Behind(tail) {
+		batch, _ := cursor.Next(tail) // only a later tail can cause a reset
+		for _, x := range batch {
+			if !c.selects(v, f, x) {
 				continue
 			}
 			// Refusals have the revision of the change before them.
 			if n := len(out.Items); n >= limit && out.Items[n-1].Revision != v.Revision(x.Revision) {
 				out.Revision = out.Items[n-1].Revision
-				break
+				return out
 			}
 			set, _ := v.ChangeSet(x, f, convert.StreamLimit)
 			out.Items = append(out.Items, set)
 		}
-		if out.Total = len(out.Items); out.Total == 0 {
-			revision = c.snap.Revision // these need not be compared again
-			c.EndTurn()
-		}
-		return reply{body: out, table: func() *texttable.Table { return eventTable(&out) }}, nil
-	})
+	}
+	return out
+}
+
+func (c *call) emptyEventList(tail registry.Tail) api.EventList {
+	return api.EventList{Page: c.whole(0), Items: []api.ChangeSet{}, OldestRevision: c.revision(tail.Compacted + 1)}
 }
 
 // selects reports whether the query selects a change set. It selects none once the caller has gone.
@@ -201,14 +227,17 @@ func (h *Handler) getEvent(c *call) (reply, error) {
 	if epoch == c.snap.Epoch && revision > c.snap.Revision {
 		return reply{}, newProblem("event-not-found", "There is no revision %s yet; the current one is %s.", s, c.revision(c.snap.Revision))
 	}
-	changes, _ := h.deps.Registry.History()
+	changes := h.deps.Registry.Tail().Changes
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.snap.Epoch {
 		return reply{}, newProblem("revision-compacted", "The change set %s is no longer in the history.", s)
 	}
-	v, f := c.view(), c.changeFilter()
+	f, err := c.changeFilter()
+	if err != nil {
+		return reply{}, err
+	}
 	var out api.EventPage
-	out.ChangeSet, _ = v.ChangeSet(changes[i], f, math.MaxInt)
+	out.ChangeSet, _ = c.view().ChangeSet(changes[i], f, math.MaxInt)
 	all, pg := numberedPage(c, out.Changes)
 	out.Changes, out.Total, out.Next = all, pg.Total, pg.Next
 	return reply{body: out}, nil

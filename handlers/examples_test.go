@@ -52,6 +52,7 @@ var examples = []example{
 	{op: "DELETE /api/v1/kv/{namespace}/{key}", path: "/api/v1/kv/ORDER_TOPIC_CONFIG/Orders", status: 204},
 	{op: "GET /api/v1/config", path: "/api/v1/config"},
 	{op: "PATCH /api/v1/config", path: "/api/v1/config", body: `{"scanNotActiveBrokerInterval":6000}`},
+	{op: "GET /api/v1/watch", path: "/api/v1/watch?format=ndjson"},
 	{op: "GET /api/v1/events", path: "/api/v1/events"},
 	{op: "GET /api/v1/events/{revision}", path: "/api/v1/events/{epoch}.1"},
 	{op: "GET /api/v1/peers", path: "/api/v1/peers"},

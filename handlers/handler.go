@@ -14,6 +14,7 @@ import (
 
 	"fingerpost/internal/auth"
 	"fingerpost/internal/share"
+	"fingerpost/internal/watch"
 )
 
 // Handler serves the HTTP API. Its methods may be called concurrently.
@@ -35,6 +36,10 @@ type Handler struct {
 	metrics     *metrics
 	hub         *hub
 
+	openSockets   atomic.Int32
+	openStreams   atomic.Int32
+	streamMetrics *watch.Metrics
+
 	anonymous auth.Principal
 
 	stopping atomic.Bool
@@ -54,6 +59,7 @@ func New(d Deps) (*Handler, error) {
 	}
 	h.sessions.Authenticator, h.sessions.File = d.Auth, d.SessionsFile
 	h.metrics = newMetrics(h)
+	h.streamMetrics = watch.NewMetrics(d.Registerer, faceREST, "stream")
 	var err error
 	if h.origins, err = h.crossOrigin(); err != nil {
 		return nil, err
@@ -61,14 +67,14 @@ func New(d Deps) (*Handler, error) {
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.deps.Overview.Report(h.ownIncidents)
 	h.hub = &hub{reg: d.Registry, waiting: make(map[string]map[chan struct{}]struct{})}
-	_, changes := d.Registry.Subscribe(hubBuffer)
+	cursor := watch.NewCursor(d.Registry.Tail(), false)
 	h.router = h.routes()
 	h.ops = operationsOf(h.router)
 	h.unrouted = &endpoint{op: new(Operation), name: "none", metrics: h.metrics.of("none", "other")}
 	for _, o := range h.ops {
 		h.endpoints[o.key()] = h.newEndpoint(o)
 	}
-	h.wg.Go(func() { changes.Follow(h.ctx, h.hub.notify) })
+	h.wg.Go(func() { h.hub.run(h.ctx, cursor) })
 	return h, nil
 }
 

@@ -71,8 +71,10 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	h.collectChecks(to)
 	h.collectCounts(to)
 	h.collectPeers(to)
-	Gauge(to, "watchers", "Open dashboards and long polls.", h.watches.count(), "transport", "websocket")
-	Gauge(to, "watchers", "Open dashboards and long polls.", h.waits.count(), "transport", "longpoll")
+	const helpWatchers = "Open websockets, streams and long polls."
+	Gauge(to, "watchers", helpWatchers, int(h.openSockets.Load()), "transport", "websocket")
+	Gauge(to, "watchers", helpWatchers, int(h.openStreams.Load()), "transport", "stream")
+	Gauge(to, "watchers", helpWatchers, h.waits.count(), "transport", "longpoll")
 }
 
 func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {

@@ -78,6 +78,7 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/kv/{namespace}", serve(longPoll(h.getNamespace)))
 	r.Get("/kv/{namespace}/{key}", serve(longPoll(h.getKey)))
 
+	r.Get("/watch", serve(h.watch))
 	r.Get("/events", serve(h.listEvents))
 	r.Get("/events/{revision}", serve(h.getEvent))
 

@@ -1,11 +1,13 @@
 package handlers
 
 import (
+	"context"
 	"math/rand/v2"
 	"net/http"
 	"sync"
 	"time"
 
+	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
 
@@ -23,9 +25,26 @@ type hub struct {
 	woken uint64 // number of woken requests, for tests; guarded by mu
 }
 
-// hubBuffer is how many changes can wait for the hub. Beyond it, all requests are woken, which is
-// correct but costs more.
-const hubBuffer = 1024
+// run follows the history from the cursor until ctx ends. After a reset it wakes all requests.
+func (h *hub) run(ctx context.Context, cursor *watch.Cursor) {
+	for {
+		tail := h.reg.Tail()
+		for cursor.Behind(tail) {
+			batch, reset := cursor.Next(tail)
+			if reset != "" {
+				h.notify(nil)
+			}
+			for _, change := range batch {
+				h.notify(change)
+			}
+		}
+		select {
+		case <-tail.Changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
 
 // add returns a channel that receives a value when the route of a topic may have changed.
 func (h *hub) add(topic string) chan struct{} {

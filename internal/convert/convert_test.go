@@ -241,7 +241,7 @@ func TestTheEndOfABrokerPassesItsTopics(t *testing.T) {
 	}
 	changes, _ := r.History()
 	last := changes[len(changes)-1]
-	if got := kindsOf(view(r), last, &Filter{Topics: []string{"T"}}); got != "topicb\\aT" {
+	if got := kindsOf(view(r), last, &Filter{Topics: []string{"T"}}); got != "memberb\\a topicb\\aT" {
 		t.Errorf("got %s", got)
 	}
 }

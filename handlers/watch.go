@@ -1,0 +1,151 @@
+package handlers
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/auth"
+	"fingerpost/internal/negotiate"
+	"fingerpost/internal/watch"
+)
+
+const (
+	typeEventStream = "text/event-stream"
+	typeNDJSON      = "application/x-ndjson"
+
+	maxQuiet = time.Minute
+	// reconnectMillis is how long an EventSource waits before it reconnects.
+	reconnectMillis = 2000
+)
+
+// watch streams changes until the caller disconnects.
+//
+//	@ID	watch
+//	@Summary	Changes as a stream
+//	@Description	Server-sent events, or one JSON object per line. The stream begins with hello and has a bookmark every 15 s. A reset means that changes were lost, so the state must be read again. The websocket at /ws carries the same change sets.
+//	@Tags	changes
+//	@Produce	text/event-stream,application/x-ndjson
+//	@Param	Last-Event-ID	header	string	false	"The revision after which to resume, as an EventSource sends it. It overrides since."	format(revision)
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	cluster	query	[]string	false	"Only these clusters."
+//	@Param	format	query	string	false	"Server-sent events or lines. It overrides the header Accept."	enums(sse,ndjson)
+//	@Param	kind	query	[]string	false	"Only these kinds of changes."	enums(member,topic,cluster,writePerm,kv,config,server,peer)
+//	@Param	quiet	query	string	false	"Merge changes until there has been none for this long, 1ms to 1m. They are delayed at most ten times as long."	format(go-duration)
+//	@Param	since	query	string	false	"The revision after which to resume."	format(revision)
+//	@Param	snapshot	query	boolean	false	"Send the current state at the start and after each reset. A bookmark ends it."
+//	@Param	topic	query	[]string	false	"Only these topics."
+//	@Success	200	{object}	api.WatchItem	"an endless stream of items"
+//	@Router	/api/v1/watch [get]
+func (h *Handler) watch(c *call) (reply, error) {
+	filter, err := c.changeFilter()
+	if err != nil {
+		return reply{}, err
+	}
+	client := &streamClient{call: c, contentType: c.streamType()}
+	stream := &watch.Stream{
+		Registry:  h.deps.Registry,
+		Metrics:   h.streamMetrics,
+		Client:    client,
+		Filter:    filter,
+		Language:  negotiate.Language(c.r),
+		Anonymous: c.who.Name == auth.AnonymousName,
+		Since:     c.resumeAfter(),
+		Snapshot:  c.query.flag("snapshot"),
+		Quiet:     c.query.duration("quiet", time.Millisecond, maxQuiet),
+	}
+	if err := c.query.err(); err != nil {
+		return reply{}, err
+	}
+	end, err := h.beginWatch(c, &h.openStreams)
+	if err != nil {
+		return reply{}, err
+	}
+	defer end()
+
+	header := c.Header()
+	header.Set("Content-Type", client.contentType)
+	header.Set("Cache-Control", "no-store")
+	header.Set("Namesrv-Revision", c.revision(c.snap.Revision))
+	header.Set("X-Accel-Buffering", "no") // for nginx
+	header.Add("Vary", "Accept, Accept-Language")
+	c.WriteHeader(http.StatusOK)
+	if c.r.Method == http.MethodHead {
+		return reply{sent: true}, nil
+	}
+
+	ctx, cancel := context.WithCancel(c.r.Context())
+	defer cancel()
+	stop := context.AfterFunc(h.ctx, cancel)
+	defer stop()
+	reason := stream.Run(ctx)
+	h.log.Debug("stream closed", "req_id", c.id, "reason", reason)
+	return reply{sent: true}, nil
+}
+
+func (c *call) streamType() string {
+	switch c.query.one("format") {
+	case "sse":
+		return typeEventStream
+	case "ndjson":
+		return typeNDJSON
+	default:
+		return negotiate.ContentType(c.r, typeEventStream, typeNDJSON)
+	}
+}
+
+// resumeAfter returns the revision after which a stream resumes, or nil. The header takes
+// precedence, because an EventSource reconnects with its original URL.
+func (c *call) resumeAfter() *watch.Revision {
+	name, value := "Last-Event-ID", c.r.Header.Get("Last-Event-ID")
+	if value == "" {
+		name, value = "since", c.query.one("since")
+	}
+	if value == "" {
+		return nil
+	}
+	revision, ok := watch.ParseRevision(value)
+	if !ok {
+		c.query.bad(name, "not-a-revision", "must be a revision such as %s", c.revision(c.snap.Revision))
+	}
+	return &revision
+}
+
+// streamClient implements [watch.Client] for a response.
+type streamClient struct {
+	*call
+	contentType string
+}
+
+func (s *streamClient) Send(id string, item *api.WatchItem) error {
+	data, err := json.Marshal(item)
+	if err != nil {
+		return err
+	}
+	if s.contentType == typeEventStream {
+		var retry []byte
+		if item.Event == api.ItemHello {
+			retry = fmt.Appendf(nil, "retry: %d\n", reconnectMillis)
+		}
+		data = fmt.Appendf(retry, "id: %s\nevent: %s\ndata: %s\n", id, item.Event, data)
+	}
+	s.whileUnread(len(data), func() { _, err = s.Write(append(data, '\n')) })
+	return err
+}
+
+func (s *streamClient) Flush() error {
+	response := http.NewResponseController(s.ResponseWriter)
+	if err := response.Flush(); err != nil || s.r.ProtoMajor == 1 {
+		return err
+	}
+	// With HTTP/2, the deadline of the last write would also end an idle stream.
+	return response.SetWriteDeadline(time.Time{})
+}
+
+func (s *streamClient) Authorized() bool {
+	who, ok := s.reidentify()
+	return ok && who.Name == s.who.Name && who.Role >= s.op.Role
+}
