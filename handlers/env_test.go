@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -190,7 +191,11 @@ func (e *env) send(req *http.Request) *answer {
 		e.t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
+	read := io.ReadAll
+	if isStream := resp.Header.Get("X-Accel-Buffering") != ""; isStream && req.Method == http.MethodGet {
+		read = func(r io.Reader) ([]byte, error) { return bufio.NewReader(r).ReadBytes('\n') }
+	}
+	body, err := read(resp.Body)
 	if err != nil {
 		e.t.Fatal(err)
 	}

@@ -24,6 +24,7 @@ import (
 const (
 	fanOutURL     = "FANOUT_URL"
 	fanOutSockets = "FANOUT_SOCKETS"
+	fanOutRequest = "FANOUT_REQUEST" // what each socket sends, if anything
 )
 
 // BenchmarkFanout sends one change to many websockets over real connections and measures the
@@ -33,6 +34,12 @@ func BenchmarkFanout(b *testing.B) {
 	for _, sockets := range []int{2_000, 10_000} {
 		b.Run(fmt.Sprintf("sockets=%d", sockets), func(b *testing.B) { fanOut(b, sockets) })
 	}
+}
+
+// BenchmarkSubscribers is BenchmarkFanout for 2,000 sockets that subscribe to one topic.
+func BenchmarkSubscribers(b *testing.B) {
+	b.Setenv(fanOutRequest, `{"op":"subscribe","id":"s","topics":["t0"]}`)
+	fanOut(b, 2_000)
 }
 
 func fanOut(b *testing.B, sockets int) {
@@ -135,6 +142,9 @@ func clientsOfFanOut() error {
 		if err != nil {
 			return err
 		}
+		if err := awaitStart(c, os.Getenv(fanOutRequest)); err != nil {
+			return err
+		}
 		go func() {
 			for {
 				_, msg, err := c.Read(context.Background())
@@ -154,6 +164,23 @@ func clientsOfFanOut() error {
 			line = append(strconv.AppendInt(line, <-heard, 10), ' ')
 		}
 		fmt.Fprintln(os.Stdout, string(line))
+	}
+}
+
+// awaitStart sends the request, if there is one, and reads until the socket follows changes.
+func awaitStart(c *websocket.Conn, request string) error {
+	op := opSnapshot
+	if request != "" {
+		op = opAck
+		if err := c.Write(context.Background(), websocket.MessageText, []byte(request)); err != nil {
+			return err
+		}
+	}
+	for {
+		_, msg, err := c.Read(context.Background())
+		if err != nil || strings.HasPrefix(string(msg), `{"op":"`+op) {
+			return err
+		}
 	}
 }
 

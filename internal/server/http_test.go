@@ -2,6 +2,7 @@ package server
 
 import (
 	"log/slog"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -67,6 +68,19 @@ func TestExposed(t *testing.T) {
 		}
 		if got := openToNetwork(&cfg); got != c.want {
 			t.Errorf("%s: %v", c.listen, got)
+		}
+	}
+}
+
+func TestOriginPatterns(t *testing.T) {
+	for externalURL, origin := range map[string]string{
+		"https://ns.example.com/":        "https://ns.example.com",
+		"https://ns.example.com:443/mq":  "https://ns.example.com",
+		"http://ns.example.com:8080/mq/": "http://ns.example.com:8080",
+		"http://[::1]:8080":              "http://[::1]:8080",
+	} {
+		if ok, err := path.Match(originPatterns(externalURL)[0], origin); !ok {
+			t.Errorf("%s does not allow %s: %v", externalURL, origin, err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
@@ -24,7 +25,8 @@ type Revision struct {
 func ParseRevision(s string) (Revision, bool) {
 	epoch, digits, _ := strings.Cut(s, ".")
 	number, err := strconv.ParseUint(digits, 10, 64)
-	return Revision{Epoch: epoch, Number: number}, err == nil && epoch != ""
+	validEpoch := epoch != "" && !strings.ContainsFunc(epoch, unicode.IsControl)
+	return Revision{Epoch: epoch, Number: number}, err == nil && validEpoch
 }
 
 // String formats the revision for [ParseRevision].

@@ -46,7 +46,7 @@ func run(ctx context.Context, root, dir string) error {
 
 // extraTypes are types of package api that no handler's comment names: the messages of the
 // websocket.
-var extraTypes = []string{"FeedMessage"}
+var extraTypes = []string{"FeedMessage", "FeedRequest"}
 
 // runSwag returns the description that swag generates from the comments.
 func runSwag(ctx context.Context, root string) (node, error) {

@@ -44,6 +44,7 @@ export const connected = computed(() => feed.status.value === 'live');
 
 const counts = computed(() => {
   store.topicsMoved.value;
+  if (store.topicsHidden) store.membersMoved.value;
   return topicCounts(store);
 });
 const sets = computed(() => {

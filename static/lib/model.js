@@ -98,6 +98,7 @@ export class Staged {
   constructor() {
     this.members = new Map();
     this.topics = new Map();
+    this.topicsHidden = false;
     this.wipes = new Map();
   }
 
@@ -106,6 +107,7 @@ export class Staged {
     for (const m of part.members ?? []) this.members.set(memberKey(m), m);
     for (const w of part.writePerms ?? []) this.wipes.set(w.brokerName, w);
     if (part.layouts) this.#layouts.push(...part.layouts);
+    this.topicsHidden ||= Boolean(part.topicsHidden);
     for (const t of part.topics ?? []) {
       const { topic, layout, ...facts } = t;
       if (facts.updatedAt) facts.updatedAt = Date.parse(facts.updatedAt);
@@ -166,6 +168,7 @@ export function linesOf({ members, topics }) {
 
 /** How many topics each broker name serves. */
 export function topicCounts(store) {
+  if (store.topicsHidden) return new Map([...store.members.values()].map((m) => [m.brokerName, m.topicCount]));
   // Topics share their lists of queues, so lists are counted first and read once.
   const lists = new Map();
   for (const t of store.topics.values()) lists.set(t.queues, (lists.get(t.queues) ?? 0) + 1);

@@ -71,14 +71,19 @@ export class PollSocket {
       this.#say({ op: 'hello', epoch: epochOf(sets.revision), heartbeatMillis: (waitSeconds + 5) * 1000, role: me.value?.role });
     }
     const topics = new Map();
+    let topicsHidden = false;
     for (let after = ''; after !== undefined;) {
-      const page = await this.#get('routes?match=*&actingMaster=off&limit=5000' + (after && '&after=' + encodeURIComponent(after)));
+      const page = await this.#get('routes?match=*&actingMaster=off&limit=5000' + (after && '&after=' + encodeURIComponent(after))).catch((error) => {
+        if (error.code !== 'listing-disabled') throw error;
+        topicsHidden = true;
+        return { items: [] };
+      });
       for (const r of page.items) topics.set(r.topic, r.route.queueDatas);
       after = page.next || undefined;
     }
     const members = sets.items.flatMap((s) => s.members);
     const writePerms = sets.items.filter((s) => s.members.some((m) => m.writePerm === 'wiped')).map((s) => ({ brokerName: s.brokerName }));
-    this.#say({ ...snapshotOf(topics), revision: sets.revision, members, writePerms });
+    this.#say({ ...snapshotOf(topics), revision: sets.revision, members, writePerms, topicsHidden });
     return sets.revision;
   }
 

@@ -27,6 +27,8 @@ export class Store {
     this.members = new Map();
     this.topics = new Map();
     this.wipes = new Map();
+    /** Whether the server omits topics, because listing them requires a credential. */
+    this.topicsHidden = false;
     /** Change sets as they came and markers of gaps, oldest first. */
     this.events = [];
     /** Names of topics and members changed a moment ago, and what changed. */
@@ -82,7 +84,7 @@ export class Store {
     if (!msg.last) return;
     // Keep showing the old state until the new one is complete.
     this.#staged = null;
-    Object.assign(this, { members: next.members, topics: next.topics, wipes: next.wipes });
+    Object.assign(this, { members: next.members, topics: next.topics, wipes: next.wipes, topicsHidden: next.topicsHidden });
     this.marks.clear();
     const { epoch, revision } = this;
     this.#see(msg.revision);

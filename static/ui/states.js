@@ -17,6 +17,12 @@ export function Blank({ icon = 'info', title, text, page, children }) {
   return html`<div class="blank"><${Icon} name=${icon} size="36" /><${page ? 'h1' : 'h2'} tabindex="-1">${title}<//>${text && html`<p>${text}</p>`}${children}</div>`;
 }
 
+/** Shown instead of topics that the server lists only with a credential. */
+export function TopicsHidden() {
+  return html`<div class="card"><${Blank} icon="lock" title=${t('Topics are hidden')}
+    text=${t('This server lists topics only for users who are signed in.')} /></div>`;
+}
+
 /** No broker yet: the one line a broker needs. */
 export function NoBrokers() {
   const { data } = useGet(readOnly.value ? null : 'version');

@@ -12,7 +12,7 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { Sentence } from '../ui/sentence.js';
-import { Blank, Got, Loading, NoMatch, useGet } from '../ui/states.js';
+import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 import { Filter } from '../ui/filters.js';
 import { Events } from '../ui/events.js';
@@ -86,6 +86,7 @@ function Topics({ g }) {
     return part ? [{ name: x.name, ...part }] : [];
   }), [moved, g.name]);
   const rows = useMemo(() => { const m = matcher(q); return mine.filter((x) => m.test(x.name)); }, [mine, q]);
+  if (store.topicsHidden) return html`<${TopicsHidden} />`;
   if (mine.length === 0) return html`<div class="card"><${Blank} icon="topics" title=${t('No topics yet')} text=${t('This broker has registered none.')} /></div>`;
   const columns = [
     { id: 'topic', label: t('Topic'), value: (x) => x.name, cell: (x) => html`<${Go} to=${['topics', x.name]}><${Name} of=${x.name} /><//>` },

@@ -12,7 +12,7 @@ import { ownsTopics, readOnly, store, traffic } from '../lib/live.js';
 import { present } from '../lib/overview.js';
 import { Badge, Go, Head, Icon, Name, Perm, When } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
-import { Blank, Failed, Loading, NoBrokers, NoMatch, useGet, usePolled } from '../ui/states.js';
+import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden, useGet, usePolled } from '../ui/states.js';
 import { Filter, Select } from '../ui/filters.js';
 import { Menu } from '../ui/menu.js';
 import { Lazy } from '../ui/shell.js';
@@ -93,6 +93,7 @@ export default function Topics() {
       onChange=${(e) => { const next = new Set(hidden); e.target.checked ? next.delete(c.id) : next.add(c.id); storeHiddenColumns('topics', next); redraw(next); }} /><span>${c.label}</span></label>`)}<//>
     <${Menu} label=${t('Download')} icon="download"><button type="button" class="btn quiet" onClick=${() => download('topics.csv', 'text/csv', table(columns(flow, shut), rows))}>CSV</button>
       <button type="button" class="btn quiet" onClick=${() => download('topics.json', 'application/json', JSON.stringify(rows.map((x) => ({ topic: x.name, type: store.typeOf(x.name), clusters: store.clustersOf(x), queueDatas: x.queues })), null, 2))}>JSON</button><//><//>`;
+  if (store.topicsHidden) return html`<${Head} title=${t('Topics')} /><${TopicsHidden} />`;
   if (writable && !stuck.data) return html`${head}${stuck.error ? html`<${Failed} error=${stuck.error} onRetry=${stuck.retry} />` : html`<${Loading} />`}`;
   if (store.topics.size === 0 && cut === 0) {
     return html`${head}<div class="card">${store.members.size === 0 ? html`<${NoBrokers} />`

@@ -1,0 +1,155 @@
+package handlers
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+	"fingerpost/web"
+)
+
+// messages returns the next line of a stream, or the next message of a websocket.
+type messages func() (string, error)
+
+// until returns everything up to and including the message that contains the text.
+func (next messages) until(t *testing.T, text string) string {
+	t.Helper()
+	var all strings.Builder
+	for {
+		message, err := next()
+		if err != nil {
+			t.Fatalf("%v before %q in:\n%s", err, text, &all)
+		}
+		if all.WriteString(message); strings.Contains(message, text) {
+			return all.String()
+		}
+	}
+}
+
+func (e *env) openStream(query string, header http.Header) messages {
+	e.t.Helper()
+	ctx, cancel := context.WithTimeout(e.t.Context(), time.Minute)
+	e.t.Cleanup(cancel)
+	req, _ := http.NewRequestWithContext(ctx, http.MethodGet, e.srv.URL+v1+"/watch?"+query, nil)
+	req.Header = header
+	resp, err := client.Do(req)
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	e.t.Cleanup(func() { _ = resp.Body.Close() })
+	body := bufio.NewReader(resp.Body)
+	return func() (string, error) { return body.ReadString('\n') }
+}
+
+func (e *env) openSocket(header http.Header) messages {
+	e.t.Helper()
+	ctx, cancel := context.WithTimeout(e.t.Context(), time.Minute)
+	e.t.Cleanup(cancel)
+	conn, _, err := websocket.Dial(ctx, e.srv.URL+"/ws", &websocket.DialOptions{Subprotocols: []string{api.FeedProtocol}, HTTPHeader: header})
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	e.t.Cleanup(func() { _ = conn.CloseNow() })
+	return func() (string, error) {
+		_, message, err := conn.Read(ctx)
+		return string(message), err
+	}
+}
+
+func TestWatchResumesAfterLastEventID(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:1", "First", "Other")
+	e.broker("b", 0, "127.0.0.1:2", "Second", "Other")
+	epoch := e.reg.Epoch()
+	stream := e.openStream("since="+epoch+".0", http.Header{"Last-Event-Id": {epoch + ".1"}})
+	got := stream.until(t, "Second")
+	hello, change := "retry: 2000\nid: "+epoch+".1\nevent: hello\ndata: {", "}\n\nid: "+epoch+".2\nevent: change\ndata: {"
+	if !strings.HasPrefix(got, hello) || !strings.Contains(got, change) || strings.Contains(got, "First") {
+		t.Errorf("got:\n%s", got)
+	}
+	stream.until(t, "\n")
+	e.h.Close()
+	if rest, err := stream(); err != io.EOF {
+		t.Errorf("after Close: %q, %v", rest, err)
+	}
+}
+
+func TestWatchSendsAFilteredSnapshotAfterAReset(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:1", "Orders", "Other")
+	stream := e.openStream("since=earlier.7&snapshot&topic=Ord*", http.Header{"Accept": {typeNDJSON}})
+	stream.until(t, `"reason":"restarted"`)
+	got := stream.until(t, "bookmark")
+	if !strings.HasPrefix(got, `{"event":"snapshot"`) || !strings.Contains(got, "Orders") || strings.Contains(got, "Other") {
+		t.Errorf("got:\n%s", got)
+	}
+}
+
+func TestWatchRefusals(t *testing.T) {
+	e := newEnv(t, func(d *Deps) { d.MaxWatchers = 1 })
+	for _, query := range []string{"since=7", "since=a%0Ab.7", "quiet=2m", "kind=banana", "snapshot=banana"} {
+		e.get(v1+"/watch?"+query).problem(t, 400, "validation-failed")
+	}
+	e.openStream("", nil).until(t, "hello")
+	e.get(v1+"/watch").problem(t, 429, "too-many-watchers")
+}
+
+func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
+	e := newEnv(t, func(d *Deps) {
+		feed := web.NewFeed(web.FeedOptions{
+			Registry:     d.Registry,
+			Authenticate: func(*http.Request) (string, bool) { return "viewer", true },
+		})
+		t.Cleanup(feed.Close)
+		d.Feed = feed
+	})
+	opened := e.openStream("", nil)
+	opened.until(t, "hello")
+	rules := registry.DefaultRules()
+	rules.EnableTopicList = false
+	toggled := []registry.ConfigChange{{Key: "enableTopicList"}}
+	e.reg.SetRules(rules, toggled, registry.Cause{})
+	opened.until(t, "reset")
+	e.broker("a", 0, "127.0.0.1:1", "Secret1", "Secret2")
+	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:4"}`).ok(t, 201)
+
+	stream, socket := e.openStream("snapshot", nil), e.openSocket(nil)
+	admin := e.openSocket(http.Header{"Authorization": {"Bearer " + e.token}})
+	admin.until(t, "Secret1")
+	got := stream.until(t, "bookmark") + socket.until(t, `"topicsHidden":true`)
+
+	e.broker("a", 0, "127.0.0.1:1", "Secret1", "Secret2", "Secret3")
+	e.admin("DELETE", v1+"/topics/Secret2", "").ok(t, 200)
+	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:2"}`).ok(t, 200)
+	e.reg.Report(registry.Change{Peers: []registry.PeerChange{{Op: registry.OpDiverged, Peer: "p", After: 1, Detail: "Secret1"}}})
+	e.broker("final", 0, "127.0.0.1:2", "Secret4", "Secret5")
+	admin.until(t, "Secret4")
+	got += opened.until(t, "final") + stream.until(t, "final") + socket.until(t, "final")
+	since := "/events?since=" + e.reg.Epoch() + ".0"
+	for _, path := range []string{"/events", "/events?format=text", since, "/events/" + e.reg.Epoch() + ".2"} {
+		if a := e.get(v1+path).ok(t, 200); strings.Contains(a.String(), "Secret") {
+			t.Errorf("%s: %s", path, a)
+		}
+	}
+	if strings.Contains(got, "Secret") {
+		t.Errorf("a topic is named in:\n%s", got)
+	}
+
+	e.get(v1+"/watch?topic=S*").problem(t, 403, "listing-disabled")
+	if named := e.get(v1 + "/events?topic=Secret4").String(); !strings.Contains(named, "Secret4") || strings.Contains(named, "Secret5") {
+		t.Errorf("a caller who knows one name gets %s", named)
+	}
+
+	e.reg.SetRules(registry.DefaultRules(), toggled, registry.Cause{})
+	stream.until(t, "Secret5")
+	socket.until(t, `"op":"reset"`)
+	e.get(v1+since).problem(t, 410, "revision-compacted")
+}

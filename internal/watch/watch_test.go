@@ -1,0 +1,43 @@
+package watch
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/api"
+)
+
+func FuzzParseRevision(f *testing.F) {
+	for _, s := range []string{"k7f2mq3a.1843", ".1", "e.", "e.-1", "e.18446744073709551616"} {
+		f.Add(s)
+	}
+	f.Fuzz(func(t *testing.T, s string) {
+		r, ok := ParseRevision(s)
+		if again, _ := ParseRevision(r.String()); ok && again != r {
+			t.Errorf("%q is %v, and then %v", s, r, again)
+		}
+	})
+}
+
+func TestDebouncerLosesNeitherTruncationNorARejectedMember(t *testing.T) {
+	d := debouncer{quiet: time.Second}
+	d.add(&api.ChangeSet{Truncated: true, Changes: []api.Change{{Kind: api.KindMember, Op: "created", BrokerName: "a"}}})
+	d.add(&api.ChangeSet{Changes: []api.Change{{Kind: api.KindMember, Op: "rejected", BrokerName: "a"}}})
+	if item := d.take(); !item.Truncated || len(item.Changes) != 2 || item.Collapsed != 2 {
+		t.Errorf("got %+v", item)
+	}
+}
+
+func TestDebouncerIsDueAlthoughChangesContinue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, start := debouncer{quiet: time.Second}, time.Now()
+		for range 15 {
+			d.add(new(api.ChangeSet))
+			time.Sleep(660 * time.Millisecond)
+		}
+		if waited := (<-d.due).Sub(start); waited != 10*time.Second {
+			t.Errorf("due after %v", waited)
+		}
+	})
+}

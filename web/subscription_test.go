@@ -1,0 +1,117 @@
+package web
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/coder/websocket"
+	"github.com/google/go-cmp/cmp"
+
+	"fingerpost/api"
+)
+
+func (c *client) say(text string) {
+	c.t.Helper()
+	if err := c.Write(context.Background(), websocket.MessageText, []byte(text)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *client) subscribe(r api.FeedRequest) {
+	c.t.Helper()
+	r.Op = api.FeedSubscribe
+	text, _ := json.Marshal(r)
+	c.say(string(text))
+	if m := c.want(opAck); m.ID != r.ID {
+		c.t.Fatalf("the ack of %q has the id %q", r.ID, m.ID)
+	}
+}
+
+func TestSubscriptionReplacesTheImplicitOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		put(t, e.reg, "a", 3, 8, 1)
+		put(t, e.reg, "b", 2, 8, 1)
+		c := e.follow()
+		c.subscribe(api.FeedRequest{ID: `"s"`, Topics: []string{"t2"}, Snapshot: true})
+		if m := c.want(opSnapshot); m.ID != `"s"` || len(m.Topics) != 1 || len(m.Members) != 1 {
+			t.Errorf("the snapshot of %s is %+v", m.ID, m.FeedSnapshot)
+		}
+		topic(t, e.reg, "t0", "a", 1)
+		topic(t, e.reg, "t2", "b", 1)
+		if m := c.want(opChanges); len(m.Items) != 1 || m.Items[0].Changes[0].Topic != "t2" || m.Groups[0].BrokerName != "b" {
+			t.Errorf("the changes are %+v", m.FeedChanges)
+		}
+		c.say(`{"op":"unsubscribe","id":"\"s\""}`)
+		c.want(opAck)
+		topic(t, e.reg, "t2", "b", 2)
+		<-e.feed.round.Load().over
+		synctest.Wait()
+		c.say(`{"op":"ping"}`)
+		c.want(opPong)
+	})
+}
+
+func TestInvalidRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{RequireSubscribe: true})
+		defer e.close()
+		c := e.dial()
+		for i := range maxSubscriptions {
+			c.subscribe(api.FeedRequest{ID: fmt.Sprint(i)})
+		}
+		manyTopics := `{"op":"subscribe","id":"0","topics":[` + strings.Repeat(`"t",`, maxValues) + `"t"]}`
+		for text, code := range map[string]string{
+			`again`: "malformed-json",
+			`{"op":"subscribe","id":"0","topic":["t"]}`: "malformed-json",
+			`{"op":"subscribe","id":"0","kinds":["t"]}`: "validation-failed",
+			`{"op":"subscribe"}`:                        "validation-failed",
+			`{"op":"nonsense"}`:                         "validation-failed",
+			manyTopics:                                  "validation-failed",
+			`{"op":"subscribe","id":"one more"}`:        "too-many-watchers",
+		} {
+			c.say(text)
+			if m := c.want(opError); m.Problem.Code != code {
+				t.Errorf("%s: got %v, want %s", text, m.Problem, code)
+			}
+		}
+		c.subscribe(api.FeedRequest{ID: "0"})
+	})
+}
+
+func TestOutline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		put(t, e.reg, "a", 1200, 8, 1)
+		put(t, e.reg, "b", 200, 8, 1)
+		e.reg.WipeWritePerm("a", cause("wipeWritePerm"))
+		want := &api.FeedOutline{Topics: 1200, Brokers: []api.FeedBrokerOutline{
+			{BrokerName: "a", TopicCount: 1200, Unwritable: 1000},
+			{BrokerName: "b", TopicCount: 200},
+		}}
+		if diff := cmp.Diff(want, e.dial().want(opSnapshot).Outline); diff != "" {
+			t.Error(diff)
+		}
+	})
+}
+
+func FuzzRequest(f *testing.F) {
+	f.Add([]byte(`{"op":"subscribe","id":"s\"","kinds":["topic"],"topics":["a*"],"since":"e.1"}`))
+	f.Add([]byte(`again`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		r := parseRequest(text)
+		if r.problem == nil && (!r.hasKnownOp() || r.Op == api.FeedSubscribe && r.ID == implicitID) {
+			t.Errorf("%+v is accepted", r)
+		}
+		var m api.FeedMessage
+		if err := json.Unmarshal(withID(mustJSON(api.FeedMessage{Op: opAck}), r.ID), &m); err != nil || m.ID != r.ID {
+			t.Errorf("the id %q comes back as %q: %v", r.ID, m.ID, err)
+		}
+	})
+}
