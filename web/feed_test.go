@@ -242,6 +242,7 @@ func TestFeedFallsBehindTheRegistry(t *testing.T) {
 		for i := range 21_000 { // twice the history, within one batch interval
 			topic(t, e.reg, "t0", "a", 1+int32(i%2))
 		}
+		time.Sleep(2 * batchInterval)
 		for m := c.next(); m.Op != opReset; m = c.next() {
 			if m.Op != opChanges {
 				t.Fatalf("got %s", m.Op)

@@ -155,6 +155,7 @@ func replicate(t *testing.T, connect transport, rnd *rand.Rand) {
 		case step == 0: // a slow reader
 			time.Sleep(16 * time.Second) // until the server is blocked, at least by a bookmark
 			overflowHistory(t, e.reg)
+			time.Sleep(2 * batchInterval) // until the feed has the new history
 		case step == 1: // a long absence
 			disconnect()
 			overflowHistory(t, e.reg)

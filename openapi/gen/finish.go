@@ -58,6 +58,7 @@ func finishContent(op node) {
 	for status, r := range responses {
 		r := r.(node)
 		if content, _ := r["content"].(node); content["application/json"] == nil {
+			finishStreams(content)
 			continue
 		}
 		switch {
@@ -68,6 +69,15 @@ func finishContent(op node) {
 		}
 	}
 	responses["default"] = ref("responses", "refused")
+}
+
+// finishStreams describes streams as text, with the schema of their items in an extension.
+func finishStreams(content node) {
+	for mediaType, extension := range map[string]string{"text/event-stream": "x-data", "application/x-ndjson": "x-line"} {
+		if media, ok := content[mediaType].(node); ok {
+			content[mediaType] = node{"schema": text, extension: media["schema"]}
+		}
+	}
 }
 
 // problemResponse describes an error response with these codes.
