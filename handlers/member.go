@@ -1,6 +1,8 @@
 package handlers
 
 import (
+	"encoding/json"
+	"io"
 	"math"
 	"net/http"
 	"slices"
@@ -11,6 +13,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/convert"
 	"fingerpost/registry"
 )
 
@@ -227,7 +230,7 @@ func (h *Handler) deleteMember(c *call) (reply, error) {
 //
 //	@ID	beatMember
 //	@Summary	Send a heartbeat
-//	@Description	[904] The response says when to send the next heartbeat. After 404, the broker must register again.
+//	@Description	[904] The response says when to send the next heartbeat. After 404, the broker must register again. If a JSON body has a dataVersion, changed says whether the server has another one. Any other body is ignored.
 //	@Tags	members
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
@@ -241,10 +244,31 @@ func (h *Handler) beatMember(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
+	sent := c.heartbeatVersion()
 	l, err := h.deps.Registry.Renew(name, id, c.claim())
 	if err != nil {
 		return reply{}, err
 	}
 	h.metrics.heartbeats.Inc()
-	return reply{body: api.Pulse{NextHeartbeatMillis: nextHeartbeat(l.Timeout)}}, nil
+	version := convert.DataVersion(l.Version)
+	return reply{body: api.Pulse{
+		NextHeartbeatMillis: nextHeartbeat(l.Timeout),
+		ExpiresAt:           api.TimeOf(l.ExpiresAt()),
+		DataVersion:         version,
+		Changed:             sent != nil && *sent != version,
+		Revision:            c.revision(c.snap.Revision),
+	}}, nil
+}
+
+// heartbeatVersion returns the data version in the body of a heartbeat, or nil. Any body is
+// accepted, because brokers that rely on this would otherwise expire.
+func (c *call) heartbeatVersion() *api.DataVersion {
+	if c.r.ContentLength == 0 {
+		return nil
+	}
+	var body api.Heartbeat
+	if json.NewDecoder(io.LimitReader(c.r.Body, maxBody)).Decode(&body) != nil {
+		return nil
+	}
+	return body.DataVersion
 }
