@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -56,6 +57,14 @@ func TestCommandsOfThePages(t *testing.T) {
 			}
 			n++
 			args := words(there.Replace(rest))
+			if args[0] == "watch" {
+				ctx, interrupt := context.WithCancel(t.Context())
+				out, status := startWatch(ctx, a.env, args[1:]...)
+				out.expect(t, `watching from|"hello"`)
+				interrupt()
+				<-status
+				continue
+			}
 			if status, stdout, stderr := runCommand(t, a.dir, env, args...); status != 0 || stdout == "" && args[1] != "delete" {
 				t.Errorf("%s: %s: exit status %d\n%s%s", page, line, status, stdout, stderr)
 			}

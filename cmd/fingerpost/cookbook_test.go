@@ -67,6 +67,8 @@ var recipes = []recipe{
 	{`curl "$N/topics/OrderCreated/route/explain?format=text"`, 0, []string{`(?m)^  "topic": "OrderCreated"`, `"inRoute": true`}},
 	{"curl -G $N/routes", 0, []string{`"notFound":\["%RETRY%order-svc"\]`}},
 	{`curl "$N/topics?type=normal`, 0, []string{`OrderCreated +normal`, `total 1$`}},
+	{`curl "$N/clusters?format=text"`, 0, []string{`Demo +1 +1 +1 +1 +- +ok +demo`}},
+	{"curl $N/cluster-info", 0, []string{`"clusterAddrTable":{"Demo":\["demo"\]}`}},
 	{`curl "$N/brokers?state=late&format=text"`, 0, []string{`total 0`}},
 	{"E=$(curl -sI", 0, nil},
 	{`curl -i -H "If-None-Match: $E"`, 0, []string{`^HTTP/1.1 304 Not Modified`}},

@@ -98,6 +98,12 @@ func (c *DeleteTopic) Run(e *Env) error {
 	return c.send(e, http.MethodDelete, query, nil, "topics", c.Topic)
 }
 
+// Clusters is `fingerpost clusters`.
+type Clusters struct{ Server }
+
+// Run lists clusters.
+func (c *Clusters) Run(e *Env) error { return c.get(e, url.Values{"limit": {"10000"}}, "clusters") }
+
 // Brokers is `fingerpost brokers`.
 type Brokers struct {
 	List    ListBrokers   `cmd:"" default:"withargs" help:"List brokers (default)."`

@@ -26,6 +26,7 @@ type Env struct {
 	// Vars are the environment variables.
 	Vars   map[string]string
 	Stdout io.Writer
+	Stderr io.Writer
 	// Local returns how to reach the server that uses a properties file, or the default one for
 	// "": its URL, or "" if HTTP is off, and the file with its administrator token, if there is one.
 	Local func(configFile string) (url, tokenFile string, err error)

@@ -65,8 +65,7 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 	ctx, cancel := context.WithTimeout(e.Ctx, s.Timeout)
 	defer cancel()
 	answer, err := client.Raw(ctx, method, accept, query, body, path...)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusUnauthorized && method == http.MethodGet && s.TokenFile+e.Vars[TokenEnv]+e.Vars[TokenFileEnv] == "" {
-		e.Vars[TokenEnv] = " " // none: the one found on this machine is that of another server
+	if method == http.MethodGet && s.dropLocalToken(e, err) {
 		return s.send(e, method, query, body, path...)
 	}
 	partial := errors.Is(err, api.ErrPartial)
@@ -83,6 +82,18 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 		return errors.New("some steps failed: repeat the command to repeat only those")
 	}
 	return nil
+}
+
+// dropLocalToken reports whether a read should be repeated without a token, and arranges that. This
+// is so if the user named none and the server refused the local one, which may be another server's.
+func (s *Server) dropLocalToken(e *Env, err error) bool {
+	p, ok := errors.AsType[*api.Problem](err)
+	named := s.TokenFile+e.Vars[TokenEnv]+e.Vars[TokenFileEnv] != ""
+	if !ok || p.Status != http.StatusUnauthorized || named {
+		return false
+	}
+	e.Vars[TokenEnv] = " " // set, but empty after trimming
+	return true
 }
 
 // dial returns a client of the server, and the server's URL. It sends no request.
