@@ -47,7 +47,7 @@ interop: ## test with real brokers, clients and mqadmin; needs Java, Maven, Pyth
 diff: ## compare responses with the Java NameServer, for random requests; needs Java
 	bash interop/diff.sh
 
-e2e: ## test the dashboard in a real browser; needs Node and Chromium
+e2e: ## test the dashboard in a real browser; needs Linux, Node and Chromium
 	bash interop/e2e/run.sh
 
 bench: ## run all benchmarks, with allocations

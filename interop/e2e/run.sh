@@ -32,8 +32,9 @@ fi
 out=$(mktemp)
 status=0
 # Every wait has a time limit; a test that hangs in another way is stopped after ten minutes.
-node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec --test-reporter-destination=stdout \
+bash "$root/.ci/loopback-only" node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec --test-reporter-destination=stdout \
   --test-reporter=tap --test-reporter-destination="$out" "${files[@]}" || status=$?
+if [ "$status" -eq 3 ]; then rm -f "$out"; exit 3; fi
 passed=$(awk '/^# pass/ { print $3 }' "$out")
 failed=$(awk '/^# fail/ { f = $3 } /^# cancelled/ { c = $3 } END { print f + c }' "$out")
 rm -f "$out"
