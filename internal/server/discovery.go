@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-chi/chi/v5"
+	"github.com/go-chi/chi/v5/middleware"
+
 	"fingerpost/config"
 )
 
@@ -53,8 +56,9 @@ func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
 	if err != nil {
 		return err
 	}
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /rocketmq/{list}", func(w http.ResponseWriter, _ *http.Request) { // nsaddr, or nsaddr-UNIT
+	mux := chi.NewRouter()
+	mux.Use(middleware.GetHead)
+	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, _ *http.Request) { // nsaddr, or nsaddr-UNIT
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-store")
 		_, _ = w.Write([]byte(n.nameServers())) // some clients take a line break for a part of the last address
