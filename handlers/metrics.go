@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"fingerpost/internal/auth"
-
 	"github.com/prometheus/client_golang/prometheus"
+
+	"fingerpost/internal/auth"
 )
 
 // MetricsPrefix is the prefix of all metrics of the server.
