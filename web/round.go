@@ -2,13 +2,14 @@ package web
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fingerpost/registry"
 )
 
 // round is the history up to which sockets send changes. Because they all advance in the same
-// steps, those without a filter send the same messages, which are encoded once.
+// steps, those with equal filters send the same messages, which are encoded once.
 type round struct {
 	tail registry.Tail
 	// previous is tail.Last of the round before.
@@ -19,10 +20,15 @@ type round struct {
 	over chan struct{}
 
 	frames sync.Map // of func() []byte, by changesKey or bookmarkKey
+	misses atomic.Int32
 }
+
+// maxShared bounds the messages that a round keeps for clients with filters or a backlog.
+const maxShared = 64
 
 type changesKey struct {
 	first      uint64 // number of the first change set
+	filter     string
 	hideTopics bool
 }
 
@@ -31,10 +37,14 @@ type bookmarkKey struct {
 	heardSince time.Time
 }
 
-// shared returns the result of encode, which is called once for each key.
-func (r *round) shared(key any, encode func() []byte) []byte {
+// shared returns the result of encode, which is called once for each key while there is room.
+// There is always room for an essential message.
+func (r *round) shared(key any, essential bool, encode func() []byte) []byte {
 	frame, ok := r.frames.Load(key)
 	if !ok {
+		if !essential && r.misses.Add(1) > maxShared {
+			return encode()
+		}
 		frame, _ = r.frames.LoadOrStore(key, sync.OnceValue(encode))
 	}
 	return frame.(func() []byte)()

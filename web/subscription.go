@@ -21,6 +21,7 @@ const (
 type subscription struct {
 	id         string
 	filter     *convert.Filter
+	filterKey  string // equal for equal filters
 	cursor     *watch.Cursor
 	bookmarkAt time.Time // of the round of its last bookmark
 }
@@ -92,6 +93,7 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	sub := &subscription{
 		id:         r.ID,
 		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters},
+		filterKey:  fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
 		cursor:     watch.NewCursor(tail, s.anonymous),
 		bookmarkAt: s.feed.round.Load().bookmarkAt,
 	}
@@ -173,14 +175,17 @@ func (s *socket) advance(sub *subscription, r *round) error {
 
 func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Change) error {
 	encode := func() []byte { return changesFrame(viewOf(r.tail.Snapshot), sub.filter, batch) }
-	var frame []byte
-	if inStep := batch[0].Number > r.previous; inStep && sub.filter.IsEmpty() {
-		frame = r.shared(changesKey{first: batch[0].Number, hideTopics: sub.filter.HideTopics}, encode)
-	} else {
+	// Only the new changes without a filter cost the same for any number of clients.
+	inStep := batch[0].Number > r.previous
+	needsTurn := !inStep || !sub.filter.IsEmpty()
+	if needsTurn {
 		if err := s.TakeTurn(); err != nil {
 			return err
 		}
-		frame = encode()
+	}
+	key := changesKey{first: batch[0].Number, filter: sub.filterKey, hideTopics: sub.filter.HideTopics}
+	frame := r.shared(key, !needsTurn, encode)
+	if needsTurn {
 		s.EndTurn()
 	}
 	if frame == nil {
@@ -195,7 +200,7 @@ func (s *socket) sendBookmark(sub *subscription, r *round) error {
 	sub.bookmarkAt = r.bookmarkAt
 	encode := func() []byte { return bookmarkFrame(viewOf(r.tail.Snapshot), sub.filter, key.revision, key.heardSince) }
 	if sub.filter.IsEmpty() {
-		return s.send(withID(r.shared(key, encode), sub.id))
+		return s.send(withID(r.shared(key, true, encode), sub.id))
 	}
 	if err := s.TakeTurn(); err != nil {
 		return err

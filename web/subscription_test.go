@@ -57,6 +57,25 @@ func TestSubscriptionReplacesTheImplicitOne(t *testing.T) {
 	})
 }
 
+func TestDifferentFiltersShareNoMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{RequireSubscribe: true})
+		defer e.close()
+		clients := make(map[string]*client)
+		for i := range maxShared + 5 {
+			name := fmt.Sprint("t", i)
+			clients[name] = e.dial()
+			clients[name].subscribe(api.FeedRequest{ID: "s", Kinds: []string{api.KindTopic}, Topics: []string{name}})
+		}
+		put(t, e.reg, "a", len(clients), 8, 1)
+		for name, c := range clients {
+			if got := c.want(opChanges).Items[0].Changes; len(got) != 1 || got[0].Topic != name {
+				t.Errorf("the subscriber of %s got %+v", name, got)
+			}
+		}
+	})
+}
+
 func TestInvalidRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{RequireSubscribe: true})

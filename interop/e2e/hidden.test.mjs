@@ -1,6 +1,7 @@
 // With enableTopicList=false, a page without a session says that topics are hidden.
-import test from 'node:test';
+
 import assert from 'node:assert/strict';
+import test from 'node:test';
 import { Browser } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 
