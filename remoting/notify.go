@@ -44,7 +44,10 @@ func (s *Server) notify(places chan struct{}, wg *sync.WaitGroup, changes []regi
 		}
 		for _, addr := range m.NoticeToAddr {
 			places <- struct{}{}
-			n := s.opaque.Add(1)
+			n := &delivery{opaque: s.opaque.Add(1), writing: make(chan struct{}, 1)}
+			if earlier, ok := s.notices.Load(addr); ok {
+				n.writing = earlier.(*delivery).writing
+			}
 			s.notices.Store(addr, n)
 			wg.Go(func() {
 				defer func() { <-places }()
@@ -60,11 +63,18 @@ func (s *Server) notify(places chan struct{}, wg *sync.WaitGroup, changes []regi
 	}
 }
 
+// delivery is a notice on its way to one broker.
+type delivery struct {
+	opaque int32
+	// writing is a lock that all deliveries to the broker share, so that none overtakes a later one.
+	writing chan struct{}
+}
+
 // deliver sends a notice over a new connection, unless there is a later one by then: a broker must not get the
 // older one last.
-func (s *Server) deliver(addr string, n int32, notice wire.MinBrokerIDChange) error {
+func (s *Server) deliver(addr string, n *delivery, notice wire.MinBrokerIDChange) error {
 	cmd := wire.Request(wire.NotifyMinBrokerIDChange, notice.Fields(), nil)
-	cmd.Flag, cmd.Opaque = wire.FlagOneway, n
+	cmd.Flag, cmd.Opaque = wire.FlagOneway, n.opaque
 	frame, err := cmd.AppendTo(nil, s.HeaderType)
 	if err != nil {
 		return err
@@ -74,6 +84,8 @@ func (s *Server) deliver(addr string, n int32, notice wire.MinBrokerIDChange) er
 		return err
 	}
 	defer nc.Close()
+	n.writing <- struct{}{}
+	defer func() { <-n.writing }()
 	if latest, _ := s.notices.Load(addr); latest != n {
 		return nil
 	}

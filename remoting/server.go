@@ -80,7 +80,7 @@ type Server struct {
 	cancel       context.CancelFunc
 	stopping     atomic.Bool // respond with GoAway
 	opaque       atomic.Int32
-	notices      sync.Map // number of the last one by address, while it is sent
+	notices      sync.Map // the last *delivery by address, while it is sent
 	ids          atomic.Uint64
 	wg           sync.WaitGroup
 	dial         func(ctx context.Context, addr string) (net.Conn, error) // to brokers, for notices
