@@ -81,11 +81,11 @@ func (c *call) checkVersion(version string) error {
 		tagged, _, _ := strings.Cut(opaque(tag), "-")
 		return version != "" && (tag == anyTag || tagged == version)
 	}
-	required := c.tagsIn(ifMatch)
+	mustMatch := c.r.Header.Get(ifMatch) != ""
 	switch {
-	case len(required) > 0 && version == "":
+	case mustMatch && version == "":
 		return newProblem("precondition-failed", "If-Match requires that the resource exists, and it does not.")
-	case len(required) > 0 && !slices.ContainsFunc(required, isCurrent):
+	case mustMatch && !slices.ContainsFunc(c.tagsIn(ifMatch), isCurrent):
 		return newProblem("precondition-failed", "If-Match does not have the current ETag of the resource.")
 	case slices.ContainsFunc(c.tagsIn(ifNoneMatch), isCurrent):
 		return newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")

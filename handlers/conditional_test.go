@@ -90,7 +90,7 @@ func TestEveryWriteIsConditional(t *testing.T) {
 		}
 		e := furnished(t)
 		before := e.reg.Snapshot().Revision
-		for _, wrong := range []string{`"other"`, `"` + e.reg.Epoch() + `.999"`, `""`} {
+		for _, wrong := range []string{`"other"`, `"` + e.reg.Epoch() + `.999"`, `""`, ","} {
 			e.do(ops[i].Method, x.path, x.body, "Authorization", "Bearer "+tokenOf("admin"), ifMatch, wrong).problem(t, 412, "precondition-failed")
 		}
 		if e.reg.Snapshot().Revision != before {
