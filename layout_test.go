@@ -45,7 +45,7 @@ var rooms = map[string]room{
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/negotiate", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
+		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "internal/nsclient", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
@@ -89,6 +89,15 @@ var rooms = map[string]room{
 	"internal/typo":      {stdOnly: true}, // how similar names are
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
+	// Deprecated features. It never imports a package that serves a port.
+	"internal/legacy": {
+		ours: []string{
+			"registry", "api", "config", "remoting/wire", "internal/auth", "internal/convert", "internal/kvfile",
+			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/share",
+			"internal/texttable", "internal/typo", "internal/watch",
+		},
+		tests: []string{"remoting", "internal/nstest"},
+	},
 }
 
 // onlyIn has packages that only one file may import, so that they can be replaced there.
