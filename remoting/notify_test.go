@@ -151,10 +151,22 @@ func (w *brokers) dial(ctx context.Context, addr string) (net.Conn, error) {
 	w.mu.Lock()
 	w.open = append(w.open, far)
 	w.mu.Unlock()
-	if !mute {
-		w.wg.Go(func() { w.listen(addr, far) })
+	if mute {
+		return near, nil
 	}
-	return near, nil
+	w.wg.Go(func() { w.listen(addr, far) })
+	return recordedConn{near}, nil
+}
+
+// recordedConn returns from Write when the listener reads again, so notices are recorded in the order of their writes.
+type recordedConn struct{ net.Conn }
+
+func (c recordedConn) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
+	if err == nil {
+		_, err = c.Conn.Write(nil)
+	}
+	return n, err
 }
 
 func (w *brokers) listen(addr string, c net.Conn) {
