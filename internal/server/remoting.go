@@ -1,0 +1,55 @@
+package server
+
+import (
+	"crypto/tls"
+	"fmt"
+	"time"
+
+	"fingerpost/config"
+	"fingerpost/remoting"
+	"fingerpost/remoting/wire"
+)
+
+// newRemoting creates the server of the remoting port.
+func (n *node) newRemoting(cfg *config.Config) error {
+	r := cfg.Remoting
+	connections, _ := connectionLimits(cfg, maxFiles())
+	if r.MaxConnections > 0 {
+		connections = min(connections, r.MaxConnections)
+	}
+	n.remoting = &remoting.Server{
+		Registry: n.registry,
+		Settings: n.store,
+		Log:      n.log.With("face", "remoting"),
+		Limits: remoting.Limits{
+			Frame: r.FrameMaxLength, Connections: connections, OverloadDelay: remoting.OverloadDelay,
+			Memory: requestMemory(),
+		},
+		RequireTLS: cfg.TLS.Mode == "enforcing",
+		Idle:       func() time.Duration { return n.store.Current().IdleTimeout },
+
+		TrustedProxies: prefixes(r.TrustedProxies),
+		Access:         accessLists(&cfg.Access),
+	}
+	if r.SerializeType == "ROCKETMQ" {
+		n.remoting.HeaderType = wire.BinaryHeader
+	}
+	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == "disabled" {
+		return nil
+	}
+	c, err := newCertificate(faceRemoting, n.log, &tls.Config{ClientAuth: clientAuth[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
+	if err != nil {
+		return fmt.Errorf("TLS on the remoting port: %w", err)
+	}
+	n.certificates = append(n.certificates, c)
+	n.remoting.TLS = c.files.Get
+	return nil
+}
+
+// clientAuth is which certificate clients must present, by tls.server.need.client.auth and
+// tls.server.authClient. Without the latter any certificate is accepted, as in Java.
+var clientAuth = map[string]map[bool]tls.ClientAuthType{
+	"none":     {false: tls.NoClientCert, true: tls.NoClientCert},
+	"optional": {false: tls.RequestClientCert, true: tls.VerifyClientCertIfGiven},
+	"require":  {false: tls.RequireAnyClientCert, true: tls.RequireAndVerifyClientCert},
+}
