@@ -12,6 +12,7 @@ import (
 // sentence that begins with the key.
 var checks = map[string]func(string) error{
 	"hostPort": hostPort, "webURL": webURL, "origin": origin, "network": network, "basePath": basePath,
+	"unitAddress": unitAddress,
 }
 
 // hostPort checks an address: a host, which may be empty, and a port.
@@ -22,6 +23,15 @@ func hostPort(v string) error {
 	}
 	if err != nil {
 		return phrase("must be HOST:PORT or [IPv6]:PORT, not {value}", "value", quote(v))
+	}
+	return nil
+}
+
+// unitAddress checks the address of a name server for the clients of a unit.
+func unitAddress(v string) error {
+	unit, address, _ := strings.Cut(v, "=")
+	if unit == "" || strings.ContainsAny(unit, " /?#%") || hostPort(address) != nil {
+		return phrase("must hold entries such as east=10.0.0.1:9876, not {value}", "value", quote(v))
 	}
 	return nil
 }

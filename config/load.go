@@ -207,6 +207,7 @@ func Default(home, state string) Config {
 // build returns the settings with the given values, and the problems it found.
 func build(defaults Config, given values) (*Config, []error) {
 	c := defaults
+	c.given = given
 	var errs []error
 	for _, s := range settings {
 		if v, ok := given[s.Key]; ok {
@@ -224,9 +225,5 @@ func build(defaults Config, given values) (*Config, []error) {
 	if c.TLS.Mode == "enforcing" && c.TLS.CertPath == "" {
 		errs = append(errs, fmt.Errorf("%s: tls.server.mode=enforcing needs tls.server.certPath", given["tls.server.mode"].where))
 	}
-	// Earlier versions took this for a closed port.
-	if v := given["remotingProtection"]; v.text == "on" && len(c.Access.Brokers)+len(c.Access.Admins) == 0 {
-		errs = append(errs, fmt.Errorf("%s: remotingProtection=on needs remoting.access.brokerAddresses or remoting.access.adminAddresses", v.where))
-	}
-	return &c, errs
+	return &c, append(errs, checkAccessModes(&c)...)
 }

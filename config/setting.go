@@ -41,7 +41,10 @@ type Setting struct {
 	// Also is another key for it in a file, AlsoEnv another environment variable; both are
 	// RocketMQ's.
 	Also, AlsoEnv string
+	// Deprecated is whether the help and the manual leave the setting out.
+	Deprecated bool
 
+	size  bool               // a number of bytes, which may have a unit
 	check func(string) error // checks a string, or each entry of a list
 	index []int              // of the field, as for reflect.Value.FieldByIndex
 }
@@ -52,6 +55,9 @@ var settings = settingsOf(reflect.TypeFor[Config](), "This server")
 func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 	for i := range t.NumField() {
 		f, at := t.Field(i), append(slices.Clone(index), i)
+		if !f.IsExported() {
+			continue
+		}
 		if f.Type.Kind() == reflect.Struct {
 			all = append(all, settingsOf(f.Type, f.Tag.Get("group"), at...)...)
 			continue
@@ -65,6 +71,8 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 			s.Group = "As in the Java NameServer"
 		}
 		_, s.Live = f.Tag.Lookup("live")
+		_, s.size = f.Tag.Lookup("size")
+		s.Deprecated = t == reflect.TypeFor[Legacy]()
 		s.Unit, _ = time.ParseDuration(tag("unit"))
 		for name, bound := range map[string]*int64{"min": &s.Min, "max": &s.Max, "liveMin": &s.LiveMin, "liveMax": &s.LiveMax} {
 			*bound, _ = s.parseNumber(tag(name))
@@ -204,6 +212,9 @@ func (s *Setting) parseNumber(text string) (int64, error) {
 	if s.Type() == "duration" {
 		d, err := time.ParseDuration(text)
 		return int64(d), err
+	}
+	if s.size {
+		return parseSize(text)
 	}
 	return strconv.ParseInt(text, 10, 32)
 }

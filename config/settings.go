@@ -25,9 +25,10 @@ type Config struct {
 	AllowRemoteConfig  bool          `key:"allowRemoteConfig" default:"true" doc:"allow changes of settings over the remoting port (request 318), from this machine and from remoting.access.adminAddresses"`
 	ShutdownGracefully bool          `key:"enableShutdownGracefully" java:"" live:"" doc:"tell clients to connect to another name server before this one stops"`
 	ShutdownWait       time.Duration `key:"shutdownWaitTimeSeconds" java:"" live:"" default:"30" max:"3600" liveMax:"300" unit:"1s" doc:"seconds that clients have to connect elsewhere, if enableShutdownGracefully is on"`
-	ShutdownGrace      time.Duration `key:"shutdown.grace" default:"0s" max:"1h" doc:"time after a stop signal during which the server still serves but reports that it is not ready"`
+	ShutdownGrace      time.Duration `key:"shutdown.grace" restart:"" default:"0s" max:"1h" doc:"time after a stop signal during which the server still serves but reports that it is not ready"`
+	DrainTimeout       time.Duration `key:"drain.timeout" live:"" default:"1m" min:"1s" max:"24h" doc:"time that clients have to leave a server that is being drained"`
 
-	WarmRestart bool `key:"warmRestart.enabled" doc:"serve the routes known before a restart until the brokers register again"`
+	WarmRestart bool `key:"warmRestart.enabled" restart:"" doc:"serve the routes known before a restart until the brokers register again"`
 
 	Remoting Remoting `group:"Remoting port"`
 	Access   Access   `group:"Remoting port"`
@@ -40,14 +41,21 @@ type Config struct {
 	Console  Console  `group:"Console"`
 
 	LogLevel  string `key:"log.level" live:"" default:"info" enum:"debug info warn error" doc:"lowest level that is logged"`
-	LogFormat string `key:"log.format" default:"auto" enum:"auto text json" doc:"log format; auto is text on a terminal and json elsewhere"`
+	LogFormat string `key:"log.format" restart:"" default:"auto" enum:"auto text json" doc:"log format; auto is text on a terminal and json elsewhere"`
+
+	Legacy Legacy `group:"Deprecated"`
+
+	given values
 }
+
+// Given reports whether a setting was given in the file, by a variable or a flag, or while running.
+func (c *Config) Given(key string) bool { return c.given[key].where != "" }
 
 // Remoting are the settings of the remoting port.
 type Remoting struct {
-	SerializeType  string   `key:"rocketmq.serialize.type" default:"JSON" enum:"JSON ROCKETMQ" env:"ROCKETMQ_SERIALIZE_TYPE" doc:"format of response headers on the remoting port"`
-	FrameMaxLength int      `key:"remoting.frameMaxLength" default:"16777216" min:"65536" max:"1073741824" also:"com.rocketmq.remoting.frameMaxLength" doc:"largest request or response in bytes; brokers and clients need the same limit"`
-	MaxConnections int      `key:"remoting.maxConnections" default:"50000" max:"2147483647" doc:"maximum number of connections to the remoting port; 0 means as many as the process may have"`
+	SerializeType  string   `key:"rocketmq.serialize.type" restart:"" default:"JSON" enum:"JSON ROCKETMQ" env:"ROCKETMQ_SERIALIZE_TYPE" doc:"format of response headers on the remoting port"`
+	FrameMaxLength int      `key:"remoting.frameMaxLength" restart:"" size:"" default:"16777216" min:"65536" max:"1073741824" also:"com.rocketmq.remoting.frameMaxLength" doc:"largest request or response in bytes; brokers and clients need the same limit"`
+	MaxConnections int      `key:"remoting.maxConnections" restart:"" default:"50000" max:"2147483647" doc:"maximum number of connections to the remoting port; 0 means as many as the process may have"`
 	TrustedProxies []string `key:"remoting.trustedProxies" check:"network" doc:"addresses and networks of load balancers that may send the PROXY protocol"`
 }
 
@@ -66,6 +74,7 @@ type TLS struct {
 	TrustCertPath  string `key:"tls.server.trustCertPath" doc:"PEM file with the authorities that sign the certificates of remoting clients"`
 	AuthClient     bool   `key:"tls.server.authClient" needs:"tls.server.trustCertPath" doc:"verify the certificates of remoting clients with tls.server.trustCertPath"`
 	NeedClientAuth string `key:"tls.server.need.client.auth" default:"none" enum:"none optional require" doc:"ask remoting clients for a certificate"`
+	MinVersion     string `key:"tls.server.minVersion" default:"1.2" enum:"1.2 1.3" doc:"lowest TLS version on the remoting port"`
 }
 
 // HTTP are the settings of the REST API and the dashboard.
@@ -84,7 +93,8 @@ type HTTP struct {
 	Pprof           bool     `key:"http.pprof" doc:"serve Go profiles at /debug/pprof/ to administrators"`
 	CertFile        string   `key:"http.tls.certFile" needs:"http.tls.keyFile" doc:"PEM file with the certificate chain for HTTPS; empty means plain HTTP"`
 	KeyFile         string   `key:"http.tls.keyFile" needs:"http.tls.certFile" doc:"PEM file with the private key for HTTPS"`
-	MaxWatchers     int      `key:"http.maxWatchers" default:"2000" min:"1" max:"2147483647" doc:"maximum number of dashboards that are open at the same time"`
+	MinVersion      string   `key:"http.tls.minVersion" default:"1.2" enum:"1.2 1.3" doc:"lowest TLS version for HTTPS"`
+	MaxWatchers     int      `key:"http.maxWatchers" restart:"" default:"2000" min:"1" max:"2147483647" doc:"maximum number of open websockets and event streams; each dashboard has one"`
 }
 
 // Auth are the settings of authentication over HTTP.

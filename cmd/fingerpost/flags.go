@@ -32,7 +32,7 @@ func newSettingFlags(l lang.Language, shown func(*config.Setting) bool) any {
 			kind = reflect.TypeFor[*bool]()
 			tag += ` negatable:""`
 		}
-		if !shown(s) {
+		if s.Deprecated || !shown(s) {
 			tag += ` hidden:""`
 		}
 		fields[i] = reflect.StructField{Name: "F" + strconv.Itoa(i), Type: kind, Tag: reflect.StructTag(tag)}

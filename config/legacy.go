@@ -1,0 +1,101 @@
+package config
+
+import (
+	"fmt"
+	"time"
+)
+
+// Legacy are the deprecated settings. They have their effect, but the help and the manual leave
+// them out; docs/upgrade.md lists them. A field without a default is zero unless it was given, and
+// the server then uses its built-in value, if it has one. Where zero is a valid value,
+// [Config.Given] tells the two apart.
+type Legacy struct {
+	Forms bool `key:"legacy.forms" doc:"use the forms of release 437f1f9 where later releases differ"`
+
+	ClientAccess    string        `key:"remoting.access.client" default:"auto" enum:"auto open listed signed either both closed" doc:"what requests for routes and clusters require"`
+	BrokerAccess    string        `key:"remoting.access.broker" default:"auto" enum:"auto open listed signed either both closed" doc:"what the requests of brokers require"`
+	AdminAccess     string        `key:"remoting.access.admin" default:"auto" enum:"auto open listed signed either both closed" doc:"what the requests of mqadmin and consoles require"`
+	ConfigAccess    string        `key:"remoting.access.config" default:"auto" enum:"auto open listed signed either both closed" doc:"what requests that read or change settings require"`
+	ClientAddresses []string      `key:"remoting.access.clientAddresses" check:"network" doc:"addresses and networks that are listed for remoting.access.client"`
+	ConfigAddresses []string      `key:"remoting.access.configAddresses" check:"network" doc:"addresses and networks that are listed for remoting.access.config"`
+	KeysFile        string        `key:"remoting.access.keysFile" doc:"file with the keys for signed requests, in the format of plain_acl.yml or tools.yml"`
+	ReplayWindow    time.Duration `key:"remoting.access.replayWindow" default:"1m" max:"1h" doc:"time during which a signed change is refused if another address repeats it; 0 allows repeats"`
+	ClientCAFile    string        `key:"http.tls.clientCAFile" needs:"http.tls.certFile" doc:"PEM file with the authorities that sign the certificates of HTTP clients"`
+	CertRolesFile   string        `key:"auth.certRolesFile" needs:"http.tls.clientCAFile" doc:"file with the roles of client certificates"`
+
+	HandshakeTimeout         time.Duration `key:"tls.server.handshakeTimeout" min:"100ms" max:"10m" doc:"timeout of a TLS handshake or a PROXY header on the remoting port"`
+	HeaderMaxLength          int           `key:"remoting.headerMaxLength" restart:"" size:"" min:"4KiB" max:"16777215" doc:"largest header of a remoting request"`
+	InflatedMaxLength        int           `key:"remoting.inflatedMaxLength" restart:"" size:"" min:"64KiB" max:"4GiB" doc:"largest registration after decompression"`
+	RemotingMaxTopics        int           `key:"remoting.maxTopics" restart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration on the remoting port"`
+	MaxConnectionsPerAddress int           `key:"remoting.maxConnectionsPerAddress" restart:"" default:"0" max:"2147483647" doc:"maximum number of remoting connections from one address; 0 means no limit"`
+	WriteTimeout             time.Duration `key:"remoting.writeTimeout" restart:"" min:"1s" max:"1h" doc:"time that a remoting client has to read a response"`
+
+	HeaderTimeout         time.Duration `key:"http.headerTimeout" restart:"" min:"100ms" max:"1h" doc:"timeout for reading the header of an HTTP request"`
+	BodyTimeout           time.Duration `key:"http.bodyTimeout" restart:"" min:"100ms" max:"1h" doc:"timeout for reading the body of an HTTP request"`
+	HTTPIdleTimeout       time.Duration `key:"http.idleTimeout" restart:"" min:"1s" max:"24h" doc:"time after which an idle HTTP connection is closed"`
+	MaxBody               int           `key:"http.maxBody" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of an HTTP request that has no limit of its own"`
+	MaxRegistrationBody   int           `key:"http.maxRegistrationBody" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a registration over HTTP"`
+	MaxBatchBody          int           `key:"http.maxBatchBody" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a batch request"`
+	MaxKVValue            int           `key:"http.maxKVValue" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest value that can be put into the key-value table over HTTP"`
+	MaxKVEntries          int           `key:"http.maxKVEntries" restart:"" min:"1" max:"2147483647" doc:"number of keys in the key-value table at which HTTP adds no more"`
+	HTTPMaxTopics         int           `key:"http.maxTopics" restart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration over HTTP"`
+	MaxWaiters            int           `key:"http.maxWaiters" restart:"" min:"1" max:"2147483647" doc:"maximum number of requests that wait for a change"`
+	MaxWatchersPerAddress int           `key:"http.maxWatchersPerAddress" restart:"" min:"1" max:"2147483647" doc:"maximum number of websockets and event streams from one address"`
+	WritesPerSecond       int           `key:"http.writesPerSecond" restart:"" min:"1" max:"2147483647" doc:"changes per second that a user or token may make"`
+	WritesBurst           int           `key:"http.writesBurst" restart:"" min:"1" max:"2147483647" doc:"changes that a user or token may make in a burst"`
+	HeartbeatsPerSecond   int           `key:"http.heartbeatsPerSecond" restart:"" min:"1" max:"2147483647" doc:"heartbeats per second that a user or token may send"`
+	FailedLoginsPerMinute int           `key:"http.failedLoginsPerMinute" restart:"" min:"1" max:"2147483647" doc:"failed logins per minute that are allowed from one address"`
+
+	NSAddrEnabled bool     `key:"http.nsaddr.enabled" doc:"serve the list of name servers at http.listen, without authentication"`
+	NSAddrDNS     string   `key:"http.nsaddr.dns" check:"hostPort" doc:"host name and port; the addresses of the name in DNS are the list of name servers"`
+	NSAddrUnits   []string `key:"http.nsaddr.units" check:"unitAddress" doc:"name servers for the clients of a unit, as entries such as east=10.0.0.1:9876"`
+
+	PeersInterval        time.Duration `key:"peers.interval" min:"5s" max:"1h" doc:"time between two comparisons with a peer"`
+	PeersRoutesPerSecond int           `key:"peers.routesPerSecond" min:"1" max:"10000" doc:"maximum number of routes per second that are requested from a peer"`
+	PeersWarmUp          time.Duration `key:"peers.warmUp" default:"1m" max:"1h" doc:"longest time after the start in which the server is not ready because peers have more brokers"`
+
+	WarmRestartInterval time.Duration `key:"warmRestart.interval" live:"" min:"1s" max:"1h" doc:"time between two saves of the routes for a warm restart"`
+	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" restart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
+	WarmRestartLimit    time.Duration `key:"warmRestart.limit" restart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
+	ShutdownDrain       time.Duration `key:"shutdown.drain" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
+	ShutdownTimeout     time.Duration `key:"shutdown.timeout" restart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
+
+	MassExpiryShare   int           `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
+	MassExpiryMinimum int           `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
+	MassExpiryHold    bool          `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
+	MassExpiryLimit   time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
+
+	// The server derives these itself. They are kept and shown, with a warning at the start.
+	BrokerConnections      int           `key:"remoting.brokerConnections" restart:"" derived:"" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	MaxInFlightBytes       int           `key:"remoting.maxInFlightBytes" restart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
+	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" restart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
+	OverloadDelay          time.Duration `key:"remoting.overloadDelay" restart:"" derived:"" max:"10s" doc:"no effect: the server sizes this itself"`
+	MaxInFlight            int           `key:"http.maxInFlight" restart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	MaxHeavy               int           `key:"http.maxHeavy" restart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+}
+
+// checkAccessModes returns an error for each class of requests whose mode requires a list or keys
+// that are not configured.
+func checkAccessModes(c *Config) (errs []error) {
+	for _, class := range []struct {
+		key, mode string
+		addresses []string
+	}{
+		{key: "remoting.access.client", mode: c.Legacy.ClientAccess, addresses: c.Legacy.ClientAddresses},
+		{key: "remoting.access.broker", mode: c.Legacy.BrokerAccess, addresses: c.Access.Brokers},
+		{key: "remoting.access.admin", mode: c.Legacy.AdminAccess, addresses: c.Access.Admins},
+		{key: "remoting.access.config", mode: c.Legacy.ConfigAccess, addresses: c.Legacy.ConfigAddresses},
+	} {
+		needs := func(other string) {
+			errs = append(errs, fmt.Errorf("%s: %s=%s needs %s", c.given[class.key].where, class.key, class.mode, other))
+		}
+		combined := class.mode == "either" || class.mode == "both"
+		if (combined || class.mode == "signed") && c.Legacy.KeysFile == "" {
+			needs("remoting.access.keysFile")
+		}
+		if (combined || class.mode == "listed") && len(class.addresses) == 0 {
+			needs(class.key + "Addresses")
+		}
+	}
+	return errs
+}
