@@ -92,6 +92,11 @@ type Member struct {
 	FilterServerList []string `json:"filterServerList,omitempty"`
 	// Revision is that of the last change of the registration.
 	Revision string `json:"revision" example:"k7f2mq3a.1790"`
+
+	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart and has not registered since.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
+	// Deprecated: Suspect is whether the broker is kept past its timeout because most brokers expired at once.
+	Suspect bool `json:"suspect,omitempty"`
 }
 
 // Registered is the response to a registration.
@@ -99,6 +104,17 @@ type Registered struct {
 	Member
 	// NextHeartbeatMillis is when to send the next heartbeat.
 	NextHeartbeatMillis int64 `json:"nextHeartbeatMillis" example:"20000"`
+
+	// Deprecated: Topics counts the effects of the registration on the broker's topics.
+	Topics TopicCounts `json:"topics"`
+	// Deprecated: MasterAddr is the address of a slave's master.
+	MasterAddr string `json:"masterAddr,omitempty"`
+	// Deprecated: MasterHAServerAddr is the replication address of a slave's master.
+	MasterHAServerAddr string `json:"masterHaServerAddr,omitempty"`
+	// Deprecated: OrderTopicConfig is the order configuration of all topics, with returnOrderTopicConfigToBroker.
+	OrderTopicConfig map[string]string `json:"orderTopicConfig,omitempty"`
+	// Deprecated: Warnings describe what was accepted but may be a mistake.
+	Warnings []Note `json:"warnings,omitzero"`
 }
 
 // Pulse is the response to a heartbeat.
@@ -124,6 +140,11 @@ type BrokerSet struct {
 	// Members are sorted by id.
 	Members  []Member `json:"members"`
 	Revision string   `json:"revision" example:"k7f2mq3a.1790"`
+
+	// Deprecated: Problems are the codes of the broker's problems, as in its cluster.
+	Problems []string `json:"problems,omitzero"`
+	// Deprecated: Digest is equal on servers that have the same members.
+	Digest string `json:"digest,omitempty" example:"51ab0c99e2d4f710"`
 }
 
 // BrokerList is a list of broker sets at one revision.
@@ -149,6 +170,12 @@ type WritePermChanged struct {
 	TopicCount int    `json:"topicCount" example:"1121"`
 	DryRun     bool   `json:"dryRun,omitempty"`
 	Revision   string `json:"revision" example:"k7f2mq3a.1842"`
+
+	// Deprecated: Lasts says how long a wipe lasts.
+	Lasts string `json:"lasts,omitempty" example:"until-next-changed-registration"`
+	// Deprecated: Mode is how the permission was restored.
+	Mode         string `json:"mode,omitempty" enums:"previous,rw"`
+	*PeerResults        // a pointer keeps the struct comparable
 }
 
 // Heartbeat is the optional body of a heartbeat.
@@ -194,7 +221,7 @@ type WritePerm struct {
 	TopicCount         int             `json:"topicCount" example:"1121"`
 	WritableTopicCount int             `json:"writableTopicCount" example:"0"`
 	Wiped              *WritePermCause `json:"wiped,omitempty"`
-	// Lasts says o long a wipe lasts.
+	// Lasts says how long a wipe lasts.
 	Lasts    string `json:"lasts,omitempty" example:"until-next-changed-registration"`
 	Revision string `json:"revision" example:"k7f2mq3a.1842"`
 }

@@ -15,6 +15,15 @@ type ConfigItem struct {
 	Mutable bool `json:"mutable"`
 	// Doc is the description in English.
 	Doc string `json:"doc" example:"milliseconds between two checks for brokers whose heartbeats have stopped"`
+	// Deprecated is whether the setting exists only for compatibility with earlier releases.
+	Deprecated bool `json:"deprecated,omitempty"`
+
+	// Deprecated: RestartRequired is whether a changed value takes effect only at the next start.
+	RestartRequired bool `json:"restartRequired"`
+	// Deprecated: Secret is whether the value is hidden.
+	Secret bool `json:"secret,omitempty"`
+	// Deprecated: DocZH is the description in Chinese.
+	DocZH string `json:"docZh,omitempty"`
 }
 
 // Config is a list of all settings.
@@ -34,4 +43,7 @@ type ConfigUpdate struct {
 	Overridden []string `json:"overridden"`
 	DryRun     bool     `json:"dryRun,omitempty"`
 	Revision   string   `json:"revision" example:"k7f2mq3a.1842"`
+
+	// Deprecated: RestartRequired are the keys that were saved and take effect at the next start.
+	RestartRequired []string `json:"restartRequired,omitzero"`
 }

@@ -40,4 +40,14 @@ type KVSet struct {
 	KVEntry
 	Created bool `json:"created"`
 	DryRun  bool `json:"dryRun,omitempty"`
+
+	// Pointers keep the struct comparable.
+	*KVWarnings
+	*PeerResults
+}
+
+// KVWarnings is a part of [KVSet].
+type KVWarnings struct {
+	// Deprecated: Warnings describe what was accepted but may be a mistake.
+	Warnings []Note `json:"warnings"`
 }

@@ -4,6 +4,9 @@ package api
 type PeerList struct {
 	Page
 	Items []Peer `json:"items"`
+
+	// Deprecated: IntervalMillis is the time between comparisons.
+	IntervalMillis int64 `json:"intervalMillis" example:"30000"`
 }
 
 // Peer is another name server, and the result of its comparison with this one.
@@ -35,6 +38,17 @@ type Peer struct {
 	// Notes say what could not be compared: topics-not-listed, routes-not-ready,
 	// truncated. More may be added.
 	Notes []string `json:"notes" example:"topics-not-listed"`
+
+	// Deprecated: TookMillis is the duration of the last successful comparison.
+	TookMillis int64 `json:"tookMillis" example:"3"`
+	// Deprecated: ClusterCount is the number of the peer's clusters.
+	ClusterCount int `json:"clusterCount" example:"1"`
+	// Deprecated: RoutesAsked is the number of routes compared so far in the current round.
+	RoutesAsked int `json:"routesAsked" example:"0"`
+	// Deprecated: RoutesTotal is the number of routes in the current round.
+	RoutesTotal int `json:"routesTotal" example:"0"`
+	// Deprecated: RoutesCheckedAt is when the last round ended.
+	RoutesCheckedAt *Time `json:"routesCheckedAt,omitempty" swaggertype:"string" format:"date-time"`
 }
 
 // PeerDiff is a page of the differences from a peer, sorted by kind and name.
@@ -64,4 +78,7 @@ type PeerDifference struct {
 	There map[string]any `json:"there,omitempty"`
 	// Since is when the difference was first found.
 	Since *Time `json:"since,omitempty" swaggertype:"string" format:"date-time"`
+
+	// Deprecated: TopicCount is the number of topics that the peer lacks because it lacks this broker.
+	TopicCount int `json:"topicCount,omitempty" example:"214"`
 }

@@ -24,6 +24,9 @@ type Problem struct {
 	Suggestions []string `json:"suggestions,omitempty" example:"OrderCreated"`
 	// RetryAfter is the value of the Retry-After header, or 0. [Client] sets it.
 	RetryAfter time.Duration `json:"-"`
+
+	// Deprecated: RemotingCode is the response code of the same error over remoting.
+	RemotingCode *int `json:"remotingCode,omitempty" example:"17"`
 }
 
 // FieldError is an invalid field or parameter. Either Pointer or Parameter is set.

@@ -48,6 +48,9 @@ type QueueMapping struct {
 type NamedRoute struct {
 	Topic string     `json:"topic" example:"OrderCreated"`
 	Route TopicRoute `json:"route"`
+
+	// Deprecated: Digest is equal on servers that have the same route.
+	Digest string `json:"digest,omitempty" example:"9c1f0a8b7d3e5f21"`
 }
 
 // RouteList is a list of routes at one revision.

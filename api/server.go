@@ -17,6 +17,9 @@ type Version struct {
 	Environment string `json:"environment,omitempty" example:"center"`
 	// Addresses are where brokers and clients reach the server.
 	Addresses Addresses `json:"addresses"`
+
+	// Deprecated: BuiltAt is the time of the commit.
+	BuiltAt *Time `json:"builtAt,omitempty" swaggertype:"string" format:"date-time"`
 }
 
 // Addresses are addresses of the remoting port.

@@ -30,6 +30,13 @@ type TopicSummary struct {
 	OrderConf *string `json:"orderConf,omitempty" example:"broker-a:4;broker-b:4"`
 	UpdatedAt *Time   `json:"updatedAt,omitempty" swaggertype:"string" format:"date-time"`
 	Revision  string  `json:"revision" example:"k7f2mq3a.1790"`
+
+	// Deprecated: HasOrderConf is whether orderConf is present.
+	HasOrderConf bool `json:"hasOrderConf"`
+	// Deprecated: Stale are the reasons why the topic may be unused.
+	Stale []string `json:"stale,omitzero"`
+	// Deprecated: Digest is equal on servers that have the same route.
+	Digest string `json:"digest,omitempty" example:"9c1f0a8b7d3e5f21"`
 }
 
 // TopicList is a list of topics at one revision.
@@ -64,6 +71,9 @@ type TopicPart struct {
 	// Unlisted is whether the broker's latest registrations no longer contain the topic. Only
 	// the resource of a single topic has this field.
 	Unlisted bool `json:"unlisted,omitempty"`
+
+	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart and has not registered since.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 // TopicDeleted is the response to the removal of a topic.
@@ -78,6 +88,10 @@ type TopicDeleted struct {
 	DeleteWith []string `json:"deleteWith,omitempty" example:"sh bin/mqadmin deleteTopic -n 10.0.3.17:9876 -c DefaultCluster -t X"`
 	DryRun     bool     `json:"dryRun,omitempty"`
 	Revision   string   `json:"revision" example:"k7f2mq3a.1842"`
+
+	// Deprecated: Lasts says how long the removal lasts if a broker still has the topic.
+	Lasts string `json:"lasts,omitempty" example:"until-next-changed-registration"`
+	PeerResults
 }
 
 // BrokerTopic is a topic with its queues on one broker.
