@@ -46,6 +46,9 @@ func (c *call) identify() (err error) {
 
 // authorization checks the credential in an Authorization header.
 func (h *Handler) authorization(c *call, header string) (auth.Principal, error) {
+	if err := c.checkFailedLogins(); err != nil {
+		return auth.Principal{}, err
+	}
 	scheme, rest, _ := strings.Cut(header, " ")
 	var who auth.Principal
 	err := auth.ErrUnknown
@@ -78,6 +81,7 @@ func (h *Handler) credentialProblem(c *call, scheme string, err error) error {
 	default:
 		scheme = "other"
 	}
+	c.countFailedLogin()
 	h.metrics.authFailures.WithLabelValues(scheme).Inc()
 	h.log.Warn("invalid credential", "scheme", scheme, "addr", c.r.RemoteAddr, "req_id", c.id)
 	return newProblem("unauthenticated", "The token, or the name or password, is invalid.")

@@ -31,7 +31,7 @@ func decode[T any](c *call, limit int64) (v T, err error) {
 	if t, _, _ := mime.ParseMediaType(contentType); t != "application/json" && t != "application/merge-patch+json" {
 		return v, newProblem("unsupported-media-type", "The content type must be application/json, not %s.", strconv.Quote(contentType))
 	}
-	body := http.MaxBytesReader(c.ResponseWriter, c.r.Body, limit)
+	body := http.MaxBytesReader(c.ResponseWriter, c.r.Body, c.bodyLimit(limit))
 	d := json.NewDecoder(transform.NewReader(body, encoding.UTF8Validator)) // else other bytes would become U+FFFD
 	d.DisallowUnknownFields()
 	d.UseNumber()

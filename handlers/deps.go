@@ -9,6 +9,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/legacy"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
@@ -65,6 +66,9 @@ type Deps struct {
 	// Addresses returns the addresses of the remoting port for a caller who reached HTTP at
 	// host.
 	Addresses func(host string) api.Addresses
+
+	// Legacy configures deprecated features. It may be zero.
+	Legacy legacy.HTTP
 }
 
 // Settings provides the server's settings.

@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
@@ -36,6 +37,7 @@ type Handler struct {
 	metrics     *metrics
 	hub         *hub
 
+	requests      atomic.Int32 // in progress, including watches and long polls
 	openSockets   atomic.Int32
 	openStreams   atomic.Int32
 	streamMetrics *watch.Metrics
@@ -53,10 +55,12 @@ type Handler struct {
 func New(d Deps) (*Handler, error) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
 	h := &Handler{
-		deps: d, endpoints: make(map[operationKey]*endpoint), bodyTimeout: 30 * time.Second, log: d.Log.With("face", faceREST), anonymous: d.Auth.Anonymous(),
+		deps: d, endpoints: make(map[operationKey]*endpoint), log: d.Log.With("face", faceREST), anonymous: d.Auth.Anonymous(),
 		turns: share.NewQueue(runtime.GOMAXPROCS(0)), knownTurns: share.NewQueue(runtime.GOMAXPROCS(0)),
-		watches: newQuota(d.MaxWatchers), waits: newQuota(maxWaits),
+		watches: newQuota(d.MaxWatchers), waits: newQuota(cmp.Or(d.Legacy.Limits.Waiters, maxWaits)),
+		bodyTimeout: cmp.Or(d.Legacy.Limits.BodyTimeout, defaultBodyTimeout),
 	}
+	h.watches.perAddress = d.Legacy.Limits.WatchersPerAddress
 	h.sessions.Authenticator, h.sessions.File = d.Auth, d.SessionsFile
 	h.metrics = newMetrics(h)
 	h.streamMetrics = watch.NewMetrics(d.Registerer, faceREST, "stream")

@@ -17,6 +17,8 @@ import (
 const (
 	// turnTimeout is how long a request waits for its turn.
 	turnTimeout = 5 * time.Second
+	// defaultBodyTimeout is how long a request body may take to arrive.
+	defaultBodyTimeout = 30 * time.Second
 	// maxWaits is the maximum number of long polls.
 	maxWaits = 20_000
 	// maxUnread is the maximum size of large responses that are being read without a credential.
@@ -59,11 +61,13 @@ func (c *call) EndTurn() {
 // half of them can be open, and a tenth from one address.
 type quota struct {
 	limit int
+	// perAddress, unless 0, replaces the tenth and also applies to callers with a credential.
+	perAddress int
 
 	mu        sync.Mutex
 	open      int
 	anonymous int
-	from      map[netip.Addr]int // anonymous ones by address, see [share.Group]
+	from      map[netip.Addr]int // those that are limited by address, see [share.Group]
 }
 
 func newQuota(limit int) quota { return quota{limit: limit, from: make(map[netip.Addr]int)} }
@@ -77,7 +81,9 @@ func (q *quota) take(c *call) (end func(), err error) {
 	switch {
 	case q.open >= q.limit || !known && q.anonymous >= (q.limit+1)/2:
 		refused = newProblem("too-many-watchers", "The server has reached its maximum of %d such requests.", q.open)
-	case !known && q.from[from] >= most:
+	case q.perAddress > 0 && q.from[from] >= q.perAddress:
+		refused = newProblem("too-many-watchers", "This address has reached its maximum of %d such requests.", q.perAddress)
+	case q.perAddress == 0 && !known && q.from[from] >= most:
 		refused = newProblem("too-many-watchers", "This address has reached its maximum of %d such requests without a credential.", most)
 	}
 	if refused != nil {
@@ -88,6 +94,8 @@ func (q *quota) take(c *call) (end func(), err error) {
 		q.open += n
 		if !known {
 			q.anonymous += n
+		}
+		if !known || q.perAddress > 0 {
 			if q.from[from] += n; q.from[from] == 0 {
 				delete(q.from, from)
 			}

@@ -85,7 +85,17 @@ func newMetrics(h *Handler) *metrics {
 		m.limited.WithLabelValues(w)
 	}
 	h.deps.Registerer.MustRegister(m.requests, m.durations, m.registrations, m.heartbeats, m.authFailures, m.limited, m.panics, Collector(h.collectRegistry))
+	h.deps.Registerer.MustRegister(Collector(h.collectInFlight))
 	return m
+}
+
+// inFlight returns the number of requests in progress, without watches and long polls.
+func (h *Handler) inFlight() int {
+	return max(0, int(h.requests.Load())-h.watches.count()-h.waits.count())
+}
+
+func (h *Handler) collectInFlight(to chan<- prometheus.Metric) {
+	Gauge(to, "http_in_flight", "HTTP requests in progress, without watches and long polls.", h.inFlight())
 }
 
 // limitCodes are the problems of requests refused by a limit.

@@ -19,6 +19,7 @@ func (h *Handler) observe(next http.Handler) http.Handler {
 		c := &call{ResponseWriter: w, h: h, r: r, began: time.Now(), endpoint: h.unrouted, id: requestID(r)}
 		w.Header()["X-Request-Id"] = []string{c.id}
 		w.Header()["X-Content-Type-Options"] = nosniff
+		h.requests.Add(1)
 		defer h.done(c)
 		next.ServeHTTP(c, r)
 	})
@@ -41,6 +42,7 @@ func requestID(r *http.Request) string {
 
 // done counts and logs a finished request.
 func (h *Handler) done(c *call) {
+	h.requests.Add(-1)
 	c.EndTurn()
 	if c.op.action != "" {
 		h.audit(c)
@@ -82,11 +84,16 @@ func (c *call) panicked(p any) {
 func limitBodyTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := callOf(w); r.ContentLength != 0 {
-			_ = c.bodyDeadline(c.began.Add(c.h.bodyTimeout / 6)) // not supported by httptest.ResponseRecorder
-			c.setWriteDeadline()                                 // for 100 Continue
+			_ = c.bodyDeadline(c.began.Add(c.h.anonymousBodyTimeout())) // not supported by httptest.ResponseRecorder
+			c.setWriteDeadline()                                        // for 100 Continue
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// anonymousBodyTimeout is a sixth of the timeout, but no less than a short http.bodyTimeout allows.
+func (h *Handler) anonymousBodyTimeout() time.Duration {
+	return max(h.bodyTimeout/6, min(h.deps.Legacy.Limits.BodyTimeout, defaultBodyTimeout/6))
 }
 
 // require returns middleware that checks the host name, the origin and the credential, and admits callers with at
@@ -143,7 +150,12 @@ type write struct {
 func (m *write) describe(o *Operation) { o.action = m.action }
 
 func (m *write) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	callOf(w).target = m.target
+	c := callOf(w)
+	if err := c.limitWriteRate(); err != nil {
+		c.fail(err)
+		return
+	}
+	c.target = m.target
 	m.next.ServeHTTP(w, r)
 }
 

@@ -27,6 +27,9 @@ func (h *Handler) login(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
+	if err := c.checkFailedLogins(); err != nil {
+		return reply{}, err
+	}
 	var who auth.Principal
 	switch {
 	case body.Link != "" && body.Token+body.Name+body.Password == "":

@@ -1,0 +1,8 @@
+package legacy
+
+// HTTP is what the REST API needs for deprecated features. The zero value changes nothing.
+type HTTP struct {
+	// Forms selects the forms of release 437f1f9 where later releases differ.
+	Forms  bool
+	Limits HTTPLimits
+}
