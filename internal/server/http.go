@@ -213,6 +213,7 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 		Version:     n.opts.Version,
 		Environment: func() string { return n.store.Current().ProductEnvName },
 		Mirrored:    n.mirrors(),
+		Legacy:      n.legacyHTTP(cfg),
 	}
 	if n.console != nil {
 		d.Console = n.console
