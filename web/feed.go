@@ -36,6 +36,8 @@ type FeedOptions struct {
 	// RequireSubscribe sends a socket only hello until it subscribes. By default it also receives a
 	// snapshot and all changes.
 	RequireSubscribe bool
+	// LegacyForms sends versions and the types of errors as the first release did.
+	LegacyForms bool
 }
 
 const (
