@@ -37,12 +37,16 @@ const (
 	OpStopping
 	OpUnreachable
 	OpReachable
+	OpDraining
+	OpServing
+	OpMassExpiry
+	OpMassExpiryOver
 )
 
 var opNames = [...]string{
 	"created", "changed", "deleted", "expired", "disconnected", "rejected", "ownerChanged",
 	"wiped", "restored", "diverged", "converged", "started", "stopping",
-	"unreachable", "reachable",
+	"unreachable", "reachable", "draining", "serving", "massExpiry", "massExpiryOver",
 }
 
 // String returns the name in the API, such as "ownerChanged".

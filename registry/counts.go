@@ -58,6 +58,8 @@ type Counts struct {
 
 	// HistoryBytes is the estimated size of the history.
 	HistoryBytes int
+	// Subscribers is the number of open subscriptions.
+	Subscribers int
 }
 
 // Counts returns the current counts.
@@ -67,6 +69,7 @@ func (r *Registry) Counts() Counts {
 	out := r.counts
 	out.Removals, out.Refusals, out.Conflicts = maps.Clone(out.Removals), maps.Clone(out.Refusals), maps.Clone(out.Conflicts)
 	out.HistoryBytes = r.history.bytes
+	out.Subscribers = len(r.subs)
 	return out
 }
 

@@ -23,6 +23,8 @@ type pauses struct {
 	start time.Time // the registry's start, with its monotonic reading
 	// excused is the time, in nanoseconds since start, from which silence counts.
 	excused atomic.Int64
+	// keepExpired is set by [Registry.KeepExpired].
+	keepExpired atomic.Bool
 }
 
 func (p *pauses) excusedUntil() time.Time { return p.start.Add(time.Duration(p.excused.Load())) }

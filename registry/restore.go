@@ -79,3 +79,6 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 	r.restored.Store(len(img.Members) > 0)
 	return nil
 }
+
+// Unconfirmed reports whether the member was restored and has not registered since.
+func (l *Live) Unconfirmed() bool { return l.saved }

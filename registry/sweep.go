@@ -28,12 +28,21 @@ func (r *Registry) Sweep(next time.Duration, cause Cause) Swept {
 	return out
 }
 
+// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped, except unconfirmed ones.
+func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
+
+// Suspect reports whether the member has expired and stays because of [Registry.KeepExpired].
+func (l *Live) Suspect(now time.Time) bool {
+	return l.lease.keepExpired.Load() && !l.saved && l.lease.silent(now, l.Timeout)
+}
+
 // expire removes the registrations that have expired, and returns those that were members of a
 // group.
 func (d *draft) expire(now time.Time) (gone []MemberInfo) {
 	var dead []*Live
 	for l := range d.next.lives.all() {
-		if l.lease.expire(now, l.Timeout) {
+		kept := l.Suspect(now) && d.next.Placed(l)
+		if !kept && l.lease.expire(now, l.Timeout) {
 			d.undo = append(d.undo, l.lease.resume)
 			dead = append(dead, l)
 		}

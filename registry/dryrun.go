@@ -1,0 +1,38 @@
+package registry
+
+// WouldRegister returns the result of [Registry.Register] and the snapshot that it would lead to,
+// with the current revision. It changes nothing: no lease is renewed and no refusal is reported.
+func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error) {
+	if err := reg.MemberInfo.check(); err != nil {
+		return Registered{}, nil, err
+	}
+	p := r.Snapshot().plan(&reg, r.now())
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if s := r.Snapshot(); !p.stillValid(s) {
+		p = s.plan(&reg, r.now())
+	}
+	if p.refusal != nil {
+		return Registered{}, nil, p.refusal
+	}
+	if p.live != nil {
+		p.live = new(*p.live)
+		p.live.lease = &lease{pauses: r.pauses}
+	}
+	d := r.newDraft(Cause{})
+	defer d.rollBack()
+	res := d.register(p)
+	d.updateReduced()
+	res.Revision = d.next.Revision
+	d.next.view, d.next.names, d.next.digest = newView(), new(names), new(topicsDigest)
+	return res, d.next, nil
+}
+
+// WouldRemove returns the result of [Registry.Remove] without changing anything.
+func (s *Snapshot) WouldRemove(name string, id int64, by Claim) (MemberInfo, error) {
+	l := s.Member(name, id)
+	if err := by.check(l, heldByRemoting); err != nil {
+		return MemberInfo{}, err
+	}
+	return l.MemberInfo, nil
+}
