@@ -113,12 +113,13 @@ type node struct {
 	http      *httpService // nil if HTTP is off
 	httpConns *httpconn.Pool
 	peers     *peers.Watcher // nil without peers
+	drainer   *drainer       // nil in a mirror
 	sweeper   *sweeper
 	overview  *overview.Watcher
 	console   *console.Console // nil without [Options].Console
 	mirror    *mirror.Mirror   // nil unless it mirrors name servers
 	ownsData  bool             // whether no other server uses dataDir
-	leaving   atomic.Bool      // set when a graceful stop begins
+	leaving   atomic.Bool      // set by a drain or a graceful stop
 	stopping  steps
 
 	kvSaved, settingsSaved, registrySaved saveStatus
@@ -175,7 +176,9 @@ func (n *node) start(ctx context.Context) error {
 	}
 	// Serve brokers first: creating the HTTP service takes longer than all of the above.
 	if ln != nil {
-		n.startService("remoting", func() error { return n.remoting.Serve(ln) }, n.remoting.Shutdown)
+		port := newGate(ln)
+		n.drainer = &drainer{remoting: n.remoting, gate: port, settings: n.store.Current, leaving: &n.leaving, log: n.log}
+		n.startService("remoting", func() error { return n.remoting.Serve(port) }, n.remoting.Shutdown)
 	}
 	if n.opts.Console {
 		if err := n.startConsole(cfg); err != nil {

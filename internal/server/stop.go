@@ -22,6 +22,9 @@ const (
 // connect to other name servers.
 func (n *node) stop(graceful bool) error {
 	cfg := n.store.Current()
+	if n.drainer != nil {
+		n.drainer.close()
+	}
 	if graceful {
 		n.reportServer("stop", registry.OpStopping)
 		n.drain(cfg)

@@ -1,0 +1,130 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/config"
+	"fingerpost/registry"
+	"fingerpost/remoting"
+)
+
+// drainer takes a running node out of service, and back. It implements [handlers.Drainer].
+type drainer struct {
+	remoting *remoting.Server
+	gate     *gate
+	settings func() *config.Config
+	leaving  *atomic.Bool // set while the node is out of service
+	log      *slog.Logger
+
+	progress atomic.Pointer[api.Drain] // nil in service
+
+	mu        sync.Mutex // serializes Begin, Cancel and close
+	interrupt func()     // ends run and waits for it; nil before the first drain
+	closed    bool
+}
+
+// State returns the progress of the drain and the remaining connections.
+func (d *drainer) State() api.Drain {
+	state := api.Drain{State: api.DrainServing}
+	if p := d.progress.Load(); p != nil {
+		state = *p
+	}
+	_, _, kinds, _ := d.remoting.Survey()
+	state.Connections = api.ConnectionKinds{
+		Broker:  kinds[remoting.Brokers.String()],
+		Client:  kinds[remoting.Clients.String()],
+		Admin:   kinds[remoting.Admins.String()],
+		Unknown: kinds["unknown"],
+	}
+	return state
+}
+
+// Begin starts a drain, unless the node is out of service already.
+func (d *drainer) Begin(cause registry.Cause) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.closed || d.progress.Load() != nil {
+		return
+	}
+	cfg, now := d.settings(), time.Now()
+	d.leaving.Store(true)
+	d.progress.Store(&api.Drain{
+		State:      api.DrainDraining,
+		SinceAt:    api.TimeOf(now),
+		DeadlineAt: api.TimeOf(now.Add(cfg.ShutdownGrace + cfg.DrainTimeout)),
+		By:         cause.Actor,
+	})
+	d.log.Info("draining", "by", cause.Actor, "within", cfg.ShutdownGrace+cfg.DrainTimeout)
+	d.report(registry.OpDraining, cause)
+
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { d.run(ctx, cfg) })
+	d.interrupt = func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// run gives load balancers time to notice, shuts the port and closes the clients' connections.
+func (d *drainer) run(ctx context.Context, cfg *config.Config) {
+	if !sleep(ctx, cfg.ShutdownGrace) {
+		return
+	}
+	d.gate.shut()
+	if busy := d.remoting.Drain(ctx, cfg.DrainTimeout); busy > 0 {
+		d.log.Warn("clients that were never idle were disconnected", "connections", busy, "setting", "drain.timeout")
+	}
+	if ctx.Err() == nil {
+		done := *d.progress.Load()
+		done.State = api.DrainDrained
+		d.progress.Store(&done)
+		d.log.Info("drained: the node can be stopped")
+	}
+}
+
+// Cancel puts the node back into service. If the port cannot be reopened, the drain continues.
+func (d *drainer) Cancel(cause registry.Cause) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.closed {
+		return errStopping
+	}
+	if d.progress.Load() == nil {
+		return nil
+	}
+	if err := d.gate.open(); err != nil {
+		return err
+	}
+	d.interrupt()
+	if err := d.gate.open(); err != nil { // run may have shut it just now
+		return err
+	}
+	d.progress.Store(nil)
+	d.leaving.Store(false)
+	d.log.Info("back in service", "by", cause.Actor)
+	d.report(registry.OpServing, cause)
+	return nil
+}
+
+var errStopping = errors.New("the server is about to stop")
+
+func (d *drainer) report(op registry.Op, cause registry.Cause) {
+	d.remoting.Registry.Report(registry.Change{Cause: cause, Server: []registry.Op{op}})
+}
+
+// close interrupts a drain and prevents further ones, because the server stops.
+func (d *drainer) close() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.closed = true
+	if d.interrupt != nil {
+		d.interrupt()
+	}
+}
