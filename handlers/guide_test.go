@@ -33,7 +33,7 @@ func TestGuideIsComplete(t *testing.T) {
 		}
 		for _, o := range Operations() {
 			path, below := strings.CutPrefix(o.Pattern, v1+"/")
-			if below && !strings.Contains(methods[path], o.Method) {
+			if below && !o.deprecated && !strings.Contains(methods[path], o.Method) {
 				t.Errorf("%s does not list %s %s", page, o.Method, path)
 			}
 		}

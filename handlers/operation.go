@@ -24,6 +24,8 @@ type Operation struct {
 
 	// action names a change in its cause and in the audit log; it is "" for reads.
 	action string
+	// deprecated operations are left out of the index and the manual.
+	deprecated bool
 }
 
 // Actions with special handling.

@@ -26,7 +26,9 @@ func (h *Handler) index(c *call) (reply, error) {
 	var b bytes.Buffer
 	b.WriteString("Fingerpost, a NameServer compatible with Apache RocketMQ.\n\n")
 	for _, o := range h.ops {
-		fmt.Fprintf(&b, "%-6s %s%s\n", o.Method, h.deps.Site.BasePath, o.Pattern)
+		if !o.deprecated {
+			fmt.Fprintf(&b, "%-6s %s%s\n", o.Method, h.deps.Site.BasePath, o.Pattern)
+		}
 	}
 	b.WriteString("\nSee /openapi.json for details.\n")
 	return reply{raw: b.Bytes(), contentType: typeText[0]}, nil
