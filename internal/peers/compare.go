@@ -34,25 +34,35 @@ type Comparison struct {
 	Topics      *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
+
+	routePause               time.Duration // between two requests for a route
+	routesAsked, routesTotal int
 }
 
-// routePause is the time between two requests for a route, so that a peer with many topics gets
-// at most 2,000 per second.
-const routePause = 500 * time.Microsecond
+// routesPerSecond is the default limit of requests for routes to one server.
+const routesPerSecond = 2000
 
 // Compare compares two servers. It ignores heartbeats, times and versions, which always differ.
 // It compares only the given namespaces of the key-value table, because servers do not list them.
 func Compare(ctx context.Context, here, there Server, namespaces []string) (*Comparison, error) {
+	return compareAtRate(ctx, here, there, namespaces, routesPerSecond)
+}
+
+// compareAtRate is Compare with at most rate requests for routes per second.
+func compareAtRate(ctx context.Context, here, there Server, namespaces []string, rate int) (*Comparison, error) {
 	local, err := here.Node(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := new(Comparison)
+	c := &Comparison{routePause: time.Second / time.Duration(rate)}
 	if c.Node, err = there.Node(ctx); err != nil {
 		return nil, err
 	}
 	if local.Epoch != "" && local.Epoch == c.Node.Epoch {
 		return c, ErrSame
+	}
+	if own, ok := here.(localServer); ok {
+		local.ClusterInfo = own.brokers(addresses(c.Node))
 	}
 	both := c.brokers(local.ClusterInfo)
 	equal := local.Topics != "" && local.Topics == c.Node.Topics
@@ -123,8 +133,14 @@ func (c *Comparison) topics(ctx context.Context, here, there Server, both map[st
 	}
 	names = slices.Concat(names, remote)
 	slices.Sort(names)
-	for _, topic := range slices.Compact(names) {
-		time.Sleep(routePause)
+	names = slices.Compact(names)
+	c.routesTotal = len(names)
+	for _, topic := range names {
+		select {
+		case <-time.After(c.routePause):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 		var routes [2]map[string]map[string]any
 		for side, s := range []Server{here, there} {
 			if routes[side], err = queues(ctx, s, topic, both); err != nil {
@@ -139,6 +155,7 @@ func (c *Comparison) topics(ctx context.Context, here, there Server, both map[st
 			return err
 		}
 		c.route(topic, routes)
+		c.routesAsked++
 	}
 	return nil
 }
@@ -208,15 +225,36 @@ type localServer struct{ registry *registry.Registry }
 
 func (o localServer) Node(context.Context) (*nsclient.Node, error) {
 	s := o.registry.Snapshot()
+	return &nsclient.Node{ClusterInfo: o.brokers(nil), Epoch: s.Epoch, Topics: s.TopicsDigest()}, nil
+}
+
+// brokers returns the brokers to compare with a peer that lists these addresses. A service is
+// included only if the peer lists it: most servers leave services out of request 106.
+func (o localServer) brokers(listed map[string]bool) *wire.ClusterInfo {
 	info := new(wire.ClusterInfo)
-	for _, g := range s.GroupsForTools() {
+	for _, g := range o.registry.Snapshot().Groups() {
 		b := wire.BrokerData{Name: g.Name, Cluster: g.Cluster, Zone: g.Zone, EnableActingMaster: g.Acting}
 		for _, m := range g.Members {
-			b.Addrs = append(b.Addrs, wire.BrokerAddr{ID: m.ID, Addr: m.Addr})
+			if !m.Service || listed[m.Addr] {
+				b.Addrs = append(b.Addrs, wire.BrokerAddr{ID: m.ID, Addr: m.Addr})
+			}
 		}
-		info.Brokers = append(info.Brokers, b)
+		if len(b.Addrs) > 0 {
+			info.Brokers = append(info.Brokers, b)
+		}
 	}
-	return &nsclient.Node{ClusterInfo: info, Epoch: s.Epoch, Topics: s.TopicsDigest()}, nil
+	return info
+}
+
+// addresses returns the addresses of all members that a server lists.
+func addresses(n *nsclient.Node) map[string]bool {
+	listed := make(map[string]bool)
+	for _, b := range n.Brokers {
+		for _, a := range b.Addrs {
+			listed[a.Addr] = true
+		}
+	}
+	return listed
 }
 
 func (o localServer) Topics(context.Context) ([]string, error) {

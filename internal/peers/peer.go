@@ -10,17 +10,17 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/nsclient"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
 
-// peer is a peer of a [Watcher]. All fields except last are used only by run.
+// peer is a peer of a [Watcher]. Only run uses seen.
 type peer struct {
-	w    *Watcher
-	addr string
-	last atomic.Pointer[Report]
-	seen map[string]time.Time // when differences were first found, if the last comparison found them too
+	w        *Watcher
+	addr     string
+	last     atomic.Pointer[Report]
+	requests chan chan struct{}   // from [Watcher.Check]
+	seen     map[string]time.Time // when differences were first found, if the last comparison found them too
 }
 
 // checkInterval is the time after which a peer is at least asked for its brokers. It is compared at
@@ -29,33 +29,52 @@ const checkInterval = 30 * time.Second
 
 // run compares the peer repeatedly until ctx ends.
 func (p *peer) run(ctx context.Context) {
+	var requested chan struct{}
 	for {
-		for wait := p.compareOnce(ctx); ; wait -= checkInterval {
-			select {
-			case <-time.After(min(wait, checkInterval)):
-			case <-ctx.Done():
-				return
-			}
-			if wait <= checkInterval || !p.isAsBefore(ctx) {
-				break
-			}
+		wait := p.compareOnce(ctx)
+		if ctx.Err() != nil {
+			return
+		}
+		if requested != nil {
+			close(requested)
+		}
+		requested = p.waitUntilDue(ctx, wait)
+		if ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+// waitUntilDue returns when the next comparison is due or ctx ends. If [Watcher.Check] requested the
+// comparison, it returns the channel to close afterwards.
+func (p *peer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
+	for ; ; wait -= checkInterval {
+		select {
+		case <-time.After(min(wait, checkInterval)):
+		case done := <-p.requests:
+			return done
+		case <-ctx.Done():
+			return nil
+		}
+		if wait <= checkInterval || !p.isAsBefore(ctx) {
+			return nil
 		}
 	}
 }
 
 // isAsBefore reports whether the peer has as many members as when it was compared.
 func (p *peer) isAsBefore(ctx context.Context) bool {
-	client, err := nsclient.Dial(ctx, p.addr, p.w.opts.Client)
+	client, err := p.w.Dial(ctx, p.addr)
 	if err != nil {
 		return false
 	}
 	defer func() { _ = client.Close() }() // the response has been read
 	node, err := client.Node(ctx)
-	return err == nil && members(node) == p.last.Load().MemberCount
+	return err == nil && members(node.ClusterInfo) == p.last.Load().MemberCount
 }
 
-func members(n *nsclient.Node) (count int) {
-	for _, b := range n.Brokers {
+func members(info *wire.ClusterInfo) (count int) {
+	for _, b := range info.Brokers {
 		count += len(b.Addrs)
 	}
 	return count
@@ -63,6 +82,7 @@ func members(n *nsclient.Node) (count int) {
 
 // compareOnce compares the peer and returns the time until the next comparison.
 func (p *peer) compareOnce(ctx context.Context) time.Duration {
+	began := time.Now()
 	c, err := p.compare(ctx)
 	if ctx.Err() != nil {
 		return 0
@@ -79,6 +99,7 @@ func (p *peer) compareOnce(ctx context.Context) time.Duration {
 		r.LastError = err.Error()
 	default:
 		r.CheckedAt = api.TimeOf(now)
+		r.TookMillis = now.Sub(began).Milliseconds()
 		r.describe(c)
 		p.confirm(&r, c, now)
 		if r.Pending > 0 {
@@ -95,7 +116,7 @@ func (p *peer) compareOnce(ctx context.Context) time.Duration {
 
 // compare connects to the peer and compares it with this server.
 func (p *peer) compare(ctx context.Context) (*Comparison, error) {
-	client, err := nsclient.Dial(ctx, p.addr, p.w.opts.Client)
+	client, err := p.w.Dial(ctx, p.addr)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +126,7 @@ func (p *peer) compare(ctx context.Context) (*Comparison, error) {
 	if !slices.Contains(namespaces, registry.OrderNamespace) {
 		namespaces = append(namespaces, registry.OrderNamespace)
 	}
-	return Compare(ctx, localServer{p.w.opts.Registry}, client, namespaces)
+	return compareAtRate(ctx, localServer{p.w.opts.Registry}, client, namespaces, p.w.opts.RoutesPerSecond)
 }
 
 // maxNamespaces is the maximum number of namespaces to compare.
@@ -123,13 +144,18 @@ func (r *Report) describe(c *Comparison) {
 	case c.Node.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount, r.Notes = len(c.Node.Brokers), members(c.Node), c.Topics, append([]string{}, c.Notes...)
+	r.BrokerCount, r.MemberCount, r.TopicCount, r.Notes = len(c.Node.Brokers), members(c.Node.ClusterInfo), c.Topics, append([]string{}, c.Notes...)
+	r.ClusterCount, r.listed = len(c.Node.Clusters), addresses(c.Node)
+	r.RoutesAsked, r.RoutesTotal = c.routesAsked, c.routesTotal
+	if c.routesAsked == c.routesTotal {
+		r.RoutesCheckedAt = r.CheckedAt
+	}
 }
 
 // maxKept is the maximum number of differences kept for a peer.
 const maxKept = 10_000
 
-// confirm divides the differences into confirmed ones, which the last comparison found too, and
+// confirm divides the differences into confirmed ones, which have lasted for [Options.Recheck], and
 // pending ones. It forgets differences that were not found again.
 func (p *peer) confirm(r *Report, c *Comparison, now time.Time) {
 	found := c.Differences
@@ -142,11 +168,16 @@ func (p *peer) confirm(r *Report, c *Comparison, now time.Time) {
 		name := Describe(&d)
 		since, again := p.seen[name]
 		if !again {
-			seen[name] = now
+			since = now
+		}
+		seen[name] = since
+		if now.Sub(since) < p.w.opts.Recheck {
 			r.Pending++
 			continue
 		}
-		seen[name] = since
+		if d.Kind == KindBroker && d.Difference == "only-here" {
+			d.TopicCount = p.w.opts.Registry.Snapshot().BrokerTopicCount(d.BrokerName)
+		}
 		d.Since = api.TimeOf(since)
 		r.Items = append(r.Items, d)
 		r.ByKind[d.Kind]++

@@ -29,14 +29,15 @@ type Options struct {
 	// Interval is the time between two comparisons with a peer (30 s).
 	Interval time.Duration
 	// Recheck is the time until a new difference, or a peer that did not respond, is checked
-	// again (10 s).
+	// again (10 s, or Interval if that is shorter).
 	Recheck time.Duration
+	// RoutesPerSecond limits the requests for routes to each peer (2,000).
+	RoutesPerSecond int
+	// WarmUp is how long [Watcher.CaughtUp] waits at most; nil means a minute.
+	WarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
 }
-
-// warmUp is how long CaughtUp waits at most for as many brokers as the peers have.
-const warmUp = time.Minute
 
 // Watcher compares this server with its peers while Run runs. Its methods may be called
 // concurrently. A nil Watcher has no peers.
@@ -49,10 +50,13 @@ type Watcher struct {
 
 // New returns a watcher.
 func New(o Options) *Watcher {
-	o.Interval, o.Recheck = cmp.Or(o.Interval, 30*time.Second), cmp.Or(o.Recheck, 10*time.Second)
+	o.Interval = cmp.Or(o.Interval, 30*time.Second)
+	o.Recheck = cmp.Or(o.Recheck, min(o.Interval, 10*time.Second))
+	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, routesPerSecond)
+	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
 	w := &Watcher{opts: o, began: time.Now()}
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(o.Addrs))) {
-		p := &peer{w: w, addr: addr}
+		p := &peer{w: w, addr: addr, requests: make(chan chan struct{})}
 		p.last.Store(&Report{Peer: api.Peer{Peer: addr, State: Unknown, Since: api.TimeOf(w.began), ByKind: map[string]int{}, Notes: []string{}}})
 		w.peers = append(w.peers, p)
 	}
@@ -66,6 +70,39 @@ func (w *Watcher) Run(ctx context.Context) {
 		wg.Go(func() { p.run(ctx) })
 	}
 	wg.Wait()
+}
+
+// Interval returns the time between two comparisons with a peer, 0 if there are no peers.
+func (w *Watcher) Interval() time.Duration {
+	if w == nil {
+		return 0
+	}
+	return w.opts.Interval
+}
+
+// Dial connects to a peer. The caller must close the client.
+func (w *Watcher) Dial(ctx context.Context, addr string) (*nsclient.Client, error) {
+	return nsclient.Dial(ctx, addr, w.opts.Client)
+}
+
+// Check compares a peer now, and waits until [Watcher.Report] has the result or ctx ends.
+func (w *Watcher) Check(ctx context.Context, addr string) error {
+	p := w.find(addr)
+	if p == nil {
+		return fmt.Errorf("%s is not a peer", addr)
+	}
+	done := make(chan struct{})
+	select {
+	case p.requests <- done:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 // The states of a peer.
@@ -107,14 +144,24 @@ func (w *Watcher) List() []api.Peer {
 type Report struct {
 	api.Peer
 	Items []api.PeerDifference
+
+	listed map[string]bool // the addresses of its members
 }
 
 // Report returns the latest report on a peer, nil if addr is not a peer.
 func (w *Watcher) Report(addr string) *Report {
+	if p := w.find(addr); p != nil {
+		return p.last.Load()
+	}
+	return nil
+}
+
+// find returns the peer with this address, or nil.
+func (w *Watcher) find(addr string) *peer {
 	if w != nil {
 		for _, p := range w.peers {
 			if p.addr == addr {
-				return p.last.Load()
+				return p
 			}
 		}
 	}
@@ -122,25 +169,26 @@ func (w *Watcher) Report(addr string) *Report {
 }
 
 // CaughtUp returns nil once this server has as many brokers as the peer with the most, no peer is
-// reachable, or a minute has passed. From then on it always returns nil.
+// reachable, or the warm-up has passed. From then on it always returns nil.
 func (w *Watcher) CaughtUp() error {
 	if w == nil || len(w.peers) == 0 || w.caught.Load() {
 		return nil
 	}
-	all, have, want := true, 0, 0
+	var behind error
+	most := 0
 	for _, p := range w.peers {
-		s := p.last.Load()
-		all = all && s.State != Unknown
-		want = max(want, s.MemberCount)
+		r := p.last.Load()
+		have := members(localServer{w.opts.Registry}.brokers(r.listed))
+		if (r.State == Unknown || have < r.MemberCount) && r.MemberCount >= most {
+			most = r.MemberCount
+			behind = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", have, most)
+		}
 	}
-	for _, g := range w.opts.Registry.Snapshot().GroupsForTools() {
-		have += len(g.Members)
-	}
-	if all && have >= want || time.Since(w.began) >= warmUp {
+	if behind == nil || time.Since(w.began) >= *w.opts.WarmUp {
 		w.caught.Store(true)
 		return nil
 	}
-	return fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", have, want)
+	return behind
 }
 
 // Agree returns an error that names a peer with confirmed differences.

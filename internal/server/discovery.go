@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 
 	"fingerpost/config"
+	"fingerpost/internal/legacy"
 )
 
 // ownAddrs returns the addresses of this server, the one for clients first: the one in the
@@ -27,11 +28,17 @@ func ownAddrs(cfg *config.Config) (own []string) {
 
 // nameServers returns the addresses of all name servers, separated by semicolons. A server that
 // stops does not name itself.
-func (n *node) nameServers() string {
+func (n *node) nameServers() string { return n.nameServersFor("") }
+
+// nameServersFor is nameServers for the clients of a unit, which may be "".
+func (n *node) nameServersFor(unit string) string {
 	cfg := n.store.Current()
 	own, list := ownAddrs(cfg), cfg.HTTP.NSAddrAddresses
 	if len(own)+len(cfg.Peers) == 0 { // peers may name this server, in a way that only their list knows
 		own = []string{addresses(cfg, "", "").Remote}
+	}
+	if ofUnit := legacy.UnitAddresses(cfg.Legacy.NSAddrUnits, unit); len(ofUnit) > 0 {
+		list = ofUnit
 	}
 	isOwn := func(addr string) bool { return slices.Contains(own, addr) }
 	if len(list) == 0 {
@@ -58,10 +65,11 @@ func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
 	}
 	mux := chi.NewRouter()
 	mux.Use(middleware.GetHead)
-	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, _ *http.Request) { // nsaddr, or nsaddr-UNIT
+	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, r *http.Request) { // nsaddr, or nsaddr-UNIT
+		_, unit, _ := strings.Cut(chi.URLParam(r, "list"), "-")
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-store")
-		_, _ = w.Write([]byte(n.nameServers())) // some clients take a line break for a part of the last address
+		_, _ = w.Write([]byte(n.nameServersFor(unit))) // some clients take a line break for a part of the last address
 	})
 	s := n.httpServer("nsaddr")
 	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, headerTimeout, headerTimeout

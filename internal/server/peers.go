@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"time"
@@ -24,9 +25,12 @@ const (
 
 // watchPeers starts comparing this server with its peers.
 func (n *node) watchPeers(cfg *config.Config) error {
-	o := peers.Options{Registry: n.registry, Addrs: cfg.Peers}
+	o := peers.Options{
+		Registry: n.registry, Addrs: cfg.Peers,
+		Interval: cfg.Legacy.PeersInterval, RoutesPerSecond: cfg.Legacy.PeersRoutesPerSecond, WarmUp: &cfg.Legacy.PeersWarmUp,
+	}
 	if n.mirrors() {
-		o.Addrs, o.Interval, o.Recheck = n.opts.Mirror, mirrorInterval, mirrorRecheck
+		o.Addrs, o.Interval, o.Recheck = n.opts.Mirror, cmp.Or(o.Interval, mirrorInterval), mirrorRecheck
 	}
 	if len(o.Addrs) == 0 {
 		return nil
