@@ -91,9 +91,9 @@ func (r request) updateState(resp *http.Response) {
 
 // fetch sends a request and decodes the response. On an error the result is empty, not nil.
 func fetch[T any](ctx context.Context, c *Client, r request) (*T, error) {
-	out := new(T)
+	out := newResponse[T]()
 	if err := c.do(ctx, r, out); err != nil {
-		return new(T), err
+		return newResponse[T](), err
 	}
 	return out, nil
 }

@@ -36,5 +36,5 @@ func (h *Handler) index(c *call) (reply, error) {
 
 // fromBrowser reports whether the caller prefers HTML.
 func (c *call) fromBrowser() bool {
-	return negotiate.ContentType(c.r, "text/plain", "text/html") == "text/html"
+	return c.query.one("format") == "html" || negotiate.ContentType(c.r, "text/plain", "text/html") == "text/html"
 }

@@ -37,6 +37,7 @@ func finish(doc node, src *sources) (node, error) {
 			finishParams(op)
 			addConditions(op, method, path, role)
 			finishContent(op)
+			addLegacyParams(op, path)
 		}
 	}
 	markDeprecated(doc)
