@@ -32,8 +32,8 @@ func (c *call) has(etag string) bool {
 	return slices.ContainsFunc(have, func(tag string) bool { return tag == anyTag || opaque(tag) == opaque(c.formTag(etag)) })
 }
 
-// longPoll adds the parameter wait to a read. With If-None-Match, the response is delayed until the resource has
-// another ETag; without it, until the resource exists.
+// longPoll implements the parameter wait, which the annotations of the read must declare. With If-None-Match, the
+// response is delayed until the resource has another ETag; without it, until the resource exists.
 func longPoll(read handlerFunc) handlerFunc {
 	return func(c *call) (reply, error) {
 		if !c.query.has("wait") {
@@ -62,7 +62,8 @@ func longPoll(read handlerFunc) handlerFunc {
 	}
 }
 
-// isConditionalWrite reports whether the request changes something, and has If-Match or If-None-Match.
+// isConditionalWrite reports whether the request changes something, and has If-Match or If-None-Match. An empty header
+// counts as none, since programs send one when they have no ETag.
 func (c *call) isConditionalWrite() bool {
 	return c.op.action != "" && (c.r.Header.Get(ifMatch) != "" || c.r.Header.Get(ifNoneMatch) != "")
 }

@@ -132,6 +132,14 @@ func TestAnETagServesOneWrite(t *testing.T) {
 	}
 }
 
+func TestBrokerETagCoversItsTopics(t *testing.T) {
+	e := newEnv(t)
+	e.admin("PUT", memberPath, bridge).ok(t, 201)
+	etag := e.etag(v1 + "/brokers/bridge-1")
+	e.admin("PUT", memberPath, strings.Replace(bridge, `"T"`, `"U"`, 1)).ok(t, 200)
+	e.admin("DELETE", v1+"/brokers/bridge-1/write-perm", "", ifMatch, etag).problem(t, 412, "precondition-failed")
+}
+
 func TestPreconditionsAreCheckedWithTheWrite(t *testing.T) {
 	var meanwhile func()
 	e := newEnv(t, func(d *Deps) {

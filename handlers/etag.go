@@ -26,23 +26,26 @@ func topicVersion(c *call, s *registry.Snapshot) string {
 	return ""
 }
 
-// memberVersion covers the broker's topics too: a registration replaces them, but they have their own revisions.
 func memberVersion(c *call, s *registry.Snapshot) string {
 	id, err := c.memberID()
 	m := s.Member(c.param("brokerName"), id)
 	if m == nil || err != nil {
 		return ""
 	}
+	return c.versionWithTopics(s, m.Name, m.Revision, maphash.Comparable(tagSeed, m.Version))
+}
+
+// versionWithTopics returns a version of a revision, a hash and a broker's topics, which have revisions of their own.
+func (c *call) versionWithTopics(s *registry.Snapshot, broker string, revision, hash uint64) string {
 	type part struct {
 		topic  string
 		queues registry.QueueData
 	}
-	sum := maphash.Comparable(tagSeed, m.Version)
-	for t := range s.BrokerTopics(m.Name) { // in no particular order
-		queues, _ := t.Queue(m.Name)
-		sum += maphash.Comparable(tagSeed, part{topic: t.Name, queues: queues})
+	for t := range s.BrokerTopics(broker) { // in no particular order
+		queues, _ := t.Queue(broker)
+		hash += maphash.Comparable(tagSeed, part{topic: t.Name, queues: queues})
 	}
-	return c.revision(m.Revision) + "." + strconv.FormatUint(sum, 36)
+	return c.revision(revision) + "." + strconv.FormatUint(hash, 36)
 }
 
 // tagSeed differs between processes, like the epoch in every version.
@@ -60,7 +63,7 @@ func brokerVersion(c *call, s *registry.Snapshot) string {
 	if wipe := s.Wiped(g.Name); wipe != nil {
 		revision = max(revision, wipe.Revision)
 	}
-	return c.revision(revision)
+	return c.versionWithTopics(s, g.Name, revision, 0)
 }
 
 func keyVersion(c *call, s *registry.Snapshot) string {
