@@ -24,6 +24,9 @@ func settingsTables(l lang.Language) string {
 	var groups []string
 	rows := make(map[string]*strings.Builder)
 	for _, s := range config.Settings() {
+		if s.Deprecated {
+			continue
+		}
 		group := s.Group
 		if rows[group] == nil {
 			rows[group] = new(strings.Builder)

@@ -1,15 +1,15 @@
 package config
 
 import (
+	"maps"
+	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// Settings that are accepted without effect. They are not in the table, which keeps them out of
-// the manual.
-
-// javaSettings are settings of the Java NameServer that are not in the table. They are kept in
+// javaSettings are settings of the Java NameServer that have no effect here. They are kept in
 // the file, so that a Java node can use it again, and returned by request 319. Those with a
 // value, Java's default, are always returned, and the others if the file has them, like those of
 // javaParts.
@@ -40,6 +40,42 @@ var javaSettings = parseKeyValues(`
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
+// inertSettings returns the javaSettings that also have a flag and a variable. They have no field
+// in [Config].
+func inertSettings() (all []*Setting) {
+	for _, key := range slices.Sorted(maps.Keys(javaSettings)) {
+		s := &Setting{Key: key, Doc: inertDoc, Group: "Deprecated", Default: javaSettings[key], Java: true, Deprecated: true}
+		switch {
+		case key == "rocketmqHome":
+			s.inertType = "string"
+		case s.Default == "":
+			continue
+		case s.Default == "true", s.Default == "false":
+			s.inertType, s.Live = "bool", true
+		default:
+			s.inertType, s.Live, s.Max = "int", true, math.MaxInt32
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// inertDoc describes all settings that only the Java NameServer uses.
+const inertDoc = "no effect: kept for the Java NameServer"
+
+// parseInert returns the value of an inert setting in its canonical form.
+func (s *Setting) parseInert(text string) (string, error) {
+	text = strings.TrimSpace(text)
+	if s.inertType == "bool" {
+		if word := strings.ToLower(text); word == "true" || word == "false" {
+			return word, nil
+		}
+	} else if n, err := s.parseNumber(text); err == nil && n >= 0 {
+		return s.number(n), nil
+	}
+	return "", s.wrong(text)
+}
+
 // javaParts are the beginnings of all settings of parts that only the Java NameServer has. None of ours
 // begins with them.
 var javaParts = regexp.MustCompile(`^(client|controller|jRaft|metric|tls\.client\.|com\.rocketmq\.remoting\.(socket|write)\.)`)
@@ -48,6 +84,8 @@ var javaParts = regexp.MustCompile(`^(client|controller|jRaft|metric|tls\.client
 var missing = map[string]string{
 	"clusterTest":               "this server does not look for unknown topics in another environment",
 	"enableControllerInNamesrv": "this server has no controller: run RocketMQ's controller as a separate process",
+	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",
+	"serverSocketSndBufSize":    "this server lets the operating system size socket buffers",
 	"tls.server.keyPassword":    "this server reads only keys without a password: openssl pkey -in KEY -out NEW writes one",
 }
 

@@ -3,6 +3,8 @@ package config
 import (
 	"fmt"
 	"time"
+
+	"fingerpost/api"
 )
 
 // Legacy are the deprecated settings. They have their effect, but the help and the manual leave
@@ -72,6 +74,21 @@ type Legacy struct {
 	OverloadDelay          time.Duration `key:"remoting.overloadDelay" restart:"" derived:"" max:"10s" doc:"no effect: the server sizes this itself"`
 	MaxInFlight            int           `key:"http.maxInFlight" restart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 	MaxHeavy               int           `key:"http.maxHeavy" restart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+}
+
+// toLegacyForm changes the setting's item to the form of release 437f1f9.
+func (s *Setting) toLegacyForm(item *api.ConfigItem) {
+	switch {
+	case s.size:
+		item.Type = "size"
+		if n, err := parseSize(item.Default); err == nil {
+			item.Default = formatSize(n)
+		}
+	case s.Unit > 0:
+		item.Type = "duration"
+	case s.Key == "log.level":
+		item.Type = "level"
+	}
 }
 
 // checkAccessModes returns an error for each class of requests whose mode requires a list or keys

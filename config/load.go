@@ -42,7 +42,7 @@ type Source struct {
 const PathEnv = EnvPrefix + "CONFIG_FILE"
 
 // otherEnv matches the variables that the commands read, and those that Kubernetes sets for services.
-var otherEnv = regexp.MustCompile(`_(SERVER=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
+var otherEnv = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
 
 // The sources of a value.
 const (
@@ -58,6 +58,11 @@ type value struct {
 	text, origin, where string
 }
 
+// runtimeValue returns a value that was given while the server ran.
+func runtimeValue(text string) value {
+	return value{text: text, origin: FromRuntime, where: "a change while running"}
+}
+
 // values are the given values, by key.
 type values map[string]value
 
@@ -65,9 +70,6 @@ type values map[string]value
 // exists. The error lists all problems, one per line.
 func Load(src Source) (s *Store, warnings []string, err error) {
 	l := loader{given: make(values), overrides: make(values)}
-	for key, text := range javaSettings {
-		l.given[key] = value{text, FromDefault, ""}
-	}
 	l.environment(src.Env)
 	for _, key := range slices.Sorted(maps.Keys(src.Flags)) {
 		l.add(l.overrides, key, value{src.Flags[key], FromFlag, "--" + flagName(key)})
@@ -80,6 +82,8 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	s = &Store{defaults: defaults, file: src.Open(path, checkProperties), overrides: l.overrides}
 	l.file(s.file, path)
 	maps.Copy(l.given, l.overrides)
+	l.unknownVariables(src.Env)
+	l.warnWithoutEffect()
 	for _, row := range settings {
 		if _, ok := l.given[row.Key]; !ok && src.Home == "" && strings.ContainsAny(row.Default, "~$") {
 			l.fail("%s has no default because the user's home directory is not known: set it, or HOME", row.Key)
@@ -109,8 +113,10 @@ func (l *loader) warn(format string, a ...any) {
 
 // add adds a value under its key.
 func (l *loader) add(into values, key string, v value) {
-	_, known := Find(key)
+	row, known := Find(key)
 	switch {
+	case known && row.optional() && strings.TrimSpace(v.text) == "":
+		delete(into, key)
 	case known, isJava(key) && v.origin == FromFile:
 		into[key] = v
 	default:
@@ -130,9 +136,21 @@ func (l *loader) environment(env map[string]string) {
 	if home := env["ROCKETMQ_HOME"]; home != "" {
 		l.given["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"} // in Java the file takes precedence
 	}
+}
+
+// unknownVariables reports the variables with this program's prefix that are no setting.
+func (l *loader) unknownVariables(env map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		key, ours := strings.CutPrefix(name, EnvPrefix)
-		if !ours || env[name] == "" || otherEnv.MatchString(name+"="+env[name]) || slices.ContainsFunc(settings, func(s *Setting) bool { return s.Env() == name || s.AlsoEnv == name }) {
+		hasName := func(s *Setting) bool { return s.Env() == name || s.AlsoEnv == name }
+		if !ours || env[name] == "" || slices.ContainsFunc(settings, hasName) {
+			continue
+		}
+		if meant := misspeltSecuritySetting(name); meant != "" && l.overrides[meant].where == "" {
+			l.fail("unknown environment variable %s resembles the security setting %s: correct or remove it", name, envName(meant))
+			continue
+		}
+		if otherEnv.MatchString(name + "=" + env[name]) {
 			continue
 		}
 		hint := ""
@@ -140,6 +158,19 @@ func (l *loader) environment(env map[string]string) {
 			hint = "; did you mean " + envName(near) + "?"
 		}
 		l.warn("unknown environment variable %s%s", name, hint) // no error, because it may be somebody else's
+	}
+}
+
+// warnWithoutEffect warns of given settings whose effect would be missed.
+func (l *loader) warnWithoutEffect() {
+	for _, key := range slices.Sorted(maps.Keys(l.given)) {
+		v := l.given[key]
+		if text := asJava(key, v.text); missing[key] != "" && text != "" && text != javaSettings[key] {
+			l.warn("%s: %s is set, but %s", v.where, key, missing[key])
+		}
+		if row, ok := Find(key); ok && row.derived {
+			l.warn("%s: %s has no effect because the server sizes this itself; it can be removed", v.where, key)
+		}
 	}
 }
 
@@ -171,9 +202,6 @@ func (l *loader) file(f File, path string) {
 		}
 		if key == "configStorePath" {
 			continue // changes are saved in the file that was read
-		}
-		if v := asJava(key, p.value); missing[key] != "" && v != "" && v != "false" {
-			l.warn("%s: %s is set, but %s", where, key, missing[key])
 		}
 		l.add(l.given, key, value{p.value, FromFile, where})
 	}

@@ -44,12 +44,16 @@ type Setting struct {
 	// Deprecated is whether the help and the manual leave the setting out.
 	Deprecated bool
 
-	size  bool               // a number of bytes, which may have a unit
-	check func(string) error // checks a string, or each entry of a list
-	index []int              // of the field, as for reflect.Value.FieldByIndex
+	size      bool               // a number of bytes, which may have a unit
+	restart   bool               // a change while running is saved for the next start
+	derived   bool               // the server derives the value itself
+	builtin   string             // what the server uses while a deprecated number is not given; "" if nothing
+	inertType string             // the type of a setting without a field; see inertSettings
+	check     func(string) error // checks a string, or each entry of a list
+	index     []int              // of the field, as for reflect.Value.FieldByIndex
 }
 
-var settings = settingsOf(reflect.TypeFor[Config](), "This server")
+var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), inertSettings()...)
 
 // settingsOf returns the settings of a struct, which is the field of Config with this index.
 func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
@@ -72,6 +76,9 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 		}
 		_, s.Live = f.Tag.Lookup("live")
 		_, s.size = f.Tag.Lookup("size")
+		_, s.restart = f.Tag.Lookup("restart")
+		_, s.derived = f.Tag.Lookup("derived")
+		s.builtin = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()
 		s.Unit, _ = time.ParseDuration(tag("unit"))
 		for name, bound := range map[string]*int64{"min": &s.Min, "max": &s.Max, "liveMin": &s.LiveMin, "liveMax": &s.LiveMax} {
@@ -87,7 +94,8 @@ func (s *Setting) field(c *Config) any {
 	return reflect.ValueOf(c).Elem().FieldByIndex(s.index).Addr().Interface()
 }
 
-// Settings returns all settings in the order of [Config].
+// Settings returns all settings in the order of [Config], followed by those that only the Java
+// NameServer uses.
 func Settings() []*Setting { return slices.Clone(settings) }
 
 // Find returns the setting with this key.
@@ -105,12 +113,17 @@ func (s *Setting) Flag() string { return flagName(s.Key) }
 // Env returns the setting's environment variable.
 func (s *Setting) Env() string { return envName(s.Key) }
 
-// Type returns the setting's type: bool, int, duration, string, list or words.
+// Type returns the setting's type: bool, int, duration, size, string, list or words.
 func (s *Setting) Type() string {
+	if s.inertType != "" {
+		return s.inertType
+	}
 	t := reflect.TypeFor[Config]().FieldByIndex(s.index).Type
 	switch {
 	case len(s.Words) > 0:
 		return "words"
+	case s.size && s.Deprecated:
+		return "size"
 	case s.Unit > 0:
 		return "int"
 	case t == reflect.TypeFor[time.Duration]():
@@ -136,15 +149,35 @@ func (s *Setting) Range() string {
 
 // number formats a number in the setting's syntax.
 func (s *Setting) number(n int64) string {
-	if s.Type() == "duration" {
+	switch s.Type() {
+	case "duration":
 		return time.Duration(n).String()
+	case "size":
+		return formatSize(n)
 	}
 	return strconv.FormatInt(n, 10)
 }
 
+// optional reports whether the setting is a number without a default, for which an empty value
+// means that it is not given.
+func (s *Setting) optional() bool { return s.Deprecated && s.Max > 0 && s.Default == "" }
+
 // Format returns the setting's value in c.
 func (s *Setting) Format(c *Config) string {
+	switch {
+	case s.inertType != "" && c.Given(s.Key):
+		return asJava(s.Key, c.given[s.Key].text)
+	case s.inertType != "":
+		return s.Default
+	case s.optional() && !c.Given(s.Key):
+		return s.builtin
+	}
 	switch p := s.field(c).(type) {
+	case *int:
+		if s.size && c.Legacy.Forms {
+			return formatSize(int64(*p))
+		}
+		return s.number(int64(*p))
 	case *time.Duration:
 		return s.number(int64(*p / max(s.Unit, 1)))
 	case *[]string:
@@ -154,10 +187,25 @@ func (s *Setting) Format(c *Config) string {
 	}
 }
 
+// canonical checks a value for a change while the server runs, and returns it as it is saved.
+func (s *Setting) canonical(text string) (string, error) {
+	if s.inertType != "" {
+		return s.parseInert(text)
+	}
+	c := Config{given: values{s.Key: runtimeValue(text)}}
+	if err := s.whileRunning().parse(&c, text); err != nil {
+		return "", err
+	}
+	return s.Format(&c), nil
+}
+
 // parse sets the setting in c. An error continues a sentence that begins with the key: "must be
 // …".
 func (s *Setting) parse(c *Config, text string) error {
 	text = strings.TrimSpace(text)
+	if s.inertType != "" || s.optional() && text == "" {
+		return nil
+	}
 	switch p := s.field(c).(type) {
 	case *bool:
 		*p = strings.EqualFold(text, "true")

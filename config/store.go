@@ -71,10 +71,11 @@ func (s *Store) SetPort(port int) {
 }
 
 // Update changes settings for request 318, whose body is Java properties. It changes all of them
-// or none, and only settings of the Java NameServer that take effect at once.
+// or none, and only settings that take effect at once.
 //
-// A key of this server alone, a protected one, or allowRemoteConfig=false is Denied, with the key
-// in Field. A malformed text, with the code "malformed-properties", or an invalid value is
+// A protected key, one of this server alone that is read only at the start, or
+// allowRemoteConfig=false is Denied, with the key in Field.
+// A malformed text, with the code "malformed-properties", or an invalid value is
 // Invalid. If the settings cannot be saved, the error is Unsaved. All other keys are ignored, with
 // a warning.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
@@ -95,9 +96,9 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 	for _, p := range ps {
 		row, known := Find(p.key)
 		switch {
-		case slices.Contains(s.protected, p.key), known && !row.Java:
+		case slices.Contains(s.protected, p.key), known && s.refusesRemotely(row):
 			return nil, denied(p.key)
-		case !known, !row.Live:
+		case !known, !row.Live, isInvalidInert(row, p.value):
 			ignored = append(ignored, quote(p.key))
 		default:
 			edits[p.key] = &p.value // the last of repeated keys is used
@@ -117,8 +118,26 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 	return warnings, nil
 }
 
+// refusesRemotely reports whether request 318 fails if it has this setting. Release 437f1f9 ignored
+// those that need a restart.
+func (s *Store) refusesRemotely(row *Setting) bool {
+	ignored := row.restart && (row.Deprecated || s.Current().Legacy.Forms)
+	return !row.Java && !row.Live && !ignored
+}
+
+// isInvalidInert reports whether text is an invalid value of a setting without effect, which is no
+// reason to refuse request 318.
+func isInvalidInert(row *Setting, text string) bool {
+	if row.inertType == "" {
+		return false
+	}
+	_, err := row.parseInert(text)
+	return err != nil
+}
+
 // Patch changes settings by key, like a JSON merge patch: nil removes a setting from the file, so
-// that its flag, variable or default applies again. It changes all of them or none.
+// that its flag, variable or default applies again. It changes all of them or none. Limits and
+// formats that are read only at the start are saved for the next one.
 //
 // If version is not 0 and not the current one, the error is Conflict with the code
 // "precondition-failed". An unknown key or an invalid value is Invalid; a setting that cannot be
@@ -134,8 +153,11 @@ func (s *Store) Patch(edits map[string]*string, version uint64, dry bool, cause 
 	return s.apply(edits, dry, cause)
 }
 
-// mutable reports whether a setting can be changed while the server runs.
-func (s *Store) mutable(row *Setting) bool { return row.Live && !slices.Contains(s.protected, row.Key) }
+// mutable reports whether a setting can be changed while the server runs, with effect at once
+// or at the next start.
+func (s *Store) mutable(row *Setting) bool {
+	return (row.Live || row.restart) && !slices.Contains(s.protected, row.Key)
+}
 
 func denied(key string) error {
 	return &registry.Error{Kind: registry.Denied, Code: "config-key-protected", Field: key, Message: "{key} cannot be changed while running: set it in the file and restart", Args: []any{"key", quote(key)}}
@@ -147,7 +169,7 @@ func invalid(key, english string, args ...any) error {
 
 // apply is Patch without the version. s.mu must be held.
 func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
-	res = api.ConfigUpdate{Applied: []string{}, Unchanged: []string{}, Overridden: []string{}}
+	res = api.ConfigUpdate{Applied: []string{}, Unchanged: []string{}, RestartRequired: []string{}, Overridden: []string{}}
 	if len(edits) == 0 {
 		return res, nil
 	}
@@ -159,6 +181,7 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 	}
 	before := utf8Text(onDisk)
 	text, keys := before, slices.Sorted(maps.Keys(edits))
+	atStart := maps.Clone(old.given) // with the edits, as the next start finds them
 	var errs []error
 	for _, key := range keys {
 		row, known := Find(key)
@@ -170,18 +193,22 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 			return res, denied(key)
 		}
 		v := edits[key]
+		if v != nil && row.optional() && strings.TrimSpace(*v) == "" {
+			v = nil
+		}
 		if v != nil {
-			var c Config
-			if err := row.whileRunning().parse(&c, *v); err != nil {
+			canonical, err := row.canonical(*v)
+			if err != nil {
 				errs = append(errs, invalid(key, "{key} {why}", "key", key, "why", err))
 				continue
 			}
-			v = new(row.Format(&c))
-			next.given[key] = value{*v, FromRuntime, "a change while running"}
-		} else if delete(next.given, key); s.overrides[key].where != "" {
-			next.given[key] = s.overrides[key]
+			v = &canonical
 		}
-		if text, err = setProperty(text, key, v); err != nil {
+		s.edit(atStart, key, v)
+		if row.Live {
+			s.edit(next.given, key, v)
+		}
+		if text, err = row.saveIn(text, v); err != nil {
 			return res, unsaved(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
 		}
 	}
@@ -189,13 +216,18 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 		return res, errors.Join(errs...)
 	}
 	next.cfg, _ = build(s.defaults, next.given)
+	maps.Copy(atStart, s.overrides)
+	restarted, _ := build(s.defaults, atStart)
 	change := Change{New: next.cfg, Cause: cause}
 	for _, key := range keys {
 		row, _ := Find(key)
 		c := registry.ConfigChange{Key: key, Before: row.Format(old.cfg), After: row.Format(next.cfg)}
-		if c.Before == c.After {
+		switch {
+		case row.restart && row.Format(restarted) != c.Before:
+			res.RestartRequired = append(res.RestartRequired, key)
+		case c.Before == c.After:
 			res.Unchanged = append(res.Unchanged, key)
-		} else {
+		default:
 			res.Applied = append(res.Applied, key)
 			change.Keys = append(change.Keys, c)
 		}
@@ -223,6 +255,27 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 	return res, nil
 }
 
+// edit sets a value. For nil, the setting's flag, variable or default applies again.
+func (s *Store) edit(given values, key string, text *string) {
+	switch override, overridden := s.overrides[key]; {
+	case text != nil:
+		given[key] = runtimeValue(*text)
+	case overridden:
+		given[key] = override
+	default:
+		delete(given, key)
+	}
+}
+
+// saveIn returns a properties file with this value of the setting, or without the setting for nil.
+func (s *Setting) saveIn(file string, text *string) (string, error) {
+	file, err := setProperty(file, s.Key, text)
+	if err != nil || s.Also == "" {
+		return file, err
+	}
+	return setProperty(file, s.Also, nil)
+}
+
 // fileHeader is the first line of a new file.
 const fileHeader = "# Settings changed while the server ran. Others can be added and apply after a restart.\n"
 
@@ -242,10 +295,11 @@ func (s *Store) Text() []byte {
 		}
 	}
 	for key, v := range st.given {
-		if isJava(key) && !secrets[key] && v.text != "" {
+		if isJava(key) && !secrets[key] {
 			all[key] = asJava(key, v.text)
 		}
 	}
+	maps.DeleteFunc(all, func(key, text string) bool { return isJava(key) && text == "" })
 	var out []byte
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		out = fmt.Appendf(out, "%s=%s\n", key, all[key])
@@ -253,7 +307,8 @@ func (s *Store) Text() []byte {
 	return out
 }
 
-// Items returns all settings in the order of [Config].
+// Items returns all settings in the order of [Settings], followed by the other settings of the
+// Java NameServer that the file has. The value of a secret is "***".
 func (s *Store) Items() []api.ConfigItem {
 	st := s.cur.Load()
 	items := make([]api.ConfigItem, len(settings))
@@ -261,7 +316,21 @@ func (s *Store) Items() []api.ConfigItem {
 		items[i] = api.ConfigItem{
 			Key: row.Key, Value: row.Format(st.cfg), Default: row.Format(&s.defaults), Source: cmp.Or(st.given[row.Key].origin, FromDefault),
 			Type: row.Type(), Range: row.whileRunning().Range(), Mutable: s.mutable(row), Doc: row.Doc,
+			RestartRequired: row.restart && s.mutable(row), Deprecated: row.Deprecated,
 		}
+		if st.cfg.Legacy.Forms {
+			row.toLegacyForm(&items[i])
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(st.given)) {
+		if _, listed := Find(key); listed {
+			continue
+		}
+		item := api.ConfigItem{Key: key, Value: asJava(key, st.given[key].text), Source: FromFile, Type: "string", Doc: inertDoc, Deprecated: true}
+		if secrets[key] {
+			item.Value, item.Secret = "***", true
+		}
+		items = append(items, item)
 	}
 	return items
 }

@@ -7,7 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
+	"fingerpost/api"
 	"fingerpost/config"
 	"fingerpost/internal/cli"
 	"fingerpost/internal/texttable"
@@ -55,6 +58,23 @@ func (a *app) load(f *settingsFlags) (*config.Store, []string, error) {
 		return readOnly{path: path, check: check}
 	}
 	return config.Load(src)
+}
+
+// allSettings returns the output of -p: sorted lines of key=value without secrets, which can serve
+// as a properties file.
+func allSettings(store *config.Store) (text []byte) {
+	items := store.Items()
+	slices.SortFunc(items, func(a, b api.ConfigItem) int { return strings.Compare(a.Key, b.Key) })
+	for _, item := range items {
+		if item.Secret {
+			continue
+		}
+		if item.Key == "remotingProtection" && item.Source == config.FromDefault {
+			text = append(text, '#') // if it is given, it closes a port without lists; the default does not
+		}
+		text = fmt.Appendf(text, "%s=%s\n", item.Key, item.Value)
+	}
+	return text
 }
 
 // configCmd is `fingerpost config show`.

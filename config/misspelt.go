@@ -1,0 +1,29 @@
+package config
+
+import (
+	"regexp"
+	"strings"
+
+	"fingerpost/internal/typo"
+)
+
+// securityKeys matches the settings without which the server may be more open than intended.
+var securityKeys = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
+	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
+
+// maxTypos is the number of typing errors up to which a name counts as a misspelling.
+const maxTypos = 2
+
+// misspeltSecuritySetting returns the key of the security setting that an unknown environment
+// variable was probably meant for, or "".
+func misspeltSecuritySetting(variable string) string {
+	name := strings.TrimPrefix(variable, EnvPrefix)
+	key, ok := Nearest(name)
+	if !ok || !securityKeys.MatchString(key) {
+		return ""
+	}
+	if strings.HasPrefix(name, "REMOTING_ACCESS_") || typo.Count(normalize(name), normalize(key), maxTypos+1) <= maxTypos {
+		return key
+	}
+	return ""
+}
