@@ -117,7 +117,9 @@ func TestRefusals(t *testing.T) {
 		{name: "authClient", file: "tls.server.authClient=true", want: []string{"needs tls.server.trustCertPath"}},
 		{name: "no network", file: "remoting.access.brokerAddresses=10.0.0", want: []string{"must hold addresses or networks"}},
 		{name: "http pair", file: "http.tls.keyFile=/k", want: []string{"line 1: http.tls.keyFile needs http.tls.certFile"}},
-		{name: "protection without lists", file: "remotingProtection=on", want: []string{"line 1: remotingProtection=on needs remoting.access.brokerAddresses"}},
+		{name: "signed without keys", file: "remoting.access.admin=signed", want: []string{"line 1: remoting.access.admin=signed needs remoting.access.keysFile"}},
+		{name: "listed without a list", file: "remoting.access.client=listed", want: []string{"needs remoting.access.clientAddresses"}},
+		{name: "empty access mode", file: "remoting.access.broker=", want: []string{"remoting.access.broker must be auto, open"}},
 		{name: "serialize type", file: "-", env: []string{"ROCKETMQ_SERIALIZE_TYPE=XML"}, want: []string{"ROCKETMQ_SERIALIZE_TYPE: rocketmq.serialize.type must be JSON, ROCKETMQ"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -151,7 +153,8 @@ func TestWarnings(t *testing.T) {
 		{name: "key with a password", file: "tls.server.keyPassword=x", want: "line 1: tls.server.keyPassword is set, but this server reads only keys without a password"},
 		{name: "of Java alone", file: "serverWorkerThreads=9\nuseTLS=true\ncontrollerType=jRaft\nserverSelectorThreads=3", want: ""},
 		{name: "variable", file: "-", env: []string{"FINGERPOST_LISTENPORT=1"}, want: "unknown environment variable FINGERPOST_LISTENPORT; did you mean FINGERPOST_LISTEN_PORT?"},
-		{name: "variable of an earlier version", file: "-", env: []string{"FINGERPOST_REMOTING_ACCESS_KEYS_FILE=keys"}, want: "unknown environment variable FINGERPOST_REMOTING_ACCESS_KEYS_FILE"},
+		{name: "derived value", env: []string{"FINGERPOST_HTTP_MAX_HEAVY=8"}, want: "http.maxHeavy has no effect because the server sizes this itself"},
+		{name: "socket buffer", file: "serverSocketSndBufSize=65536", want: "lets the operating system size socket buffers"},
 		{name: "service links", file: "-", env: []string{
 			"FINGERPOST_SERVICE_HOST=10.0.0.1", "FINGERPOST_SERVICE_PORT_HTTP=1", "FINGERPOST_PORT=tcp://10.0.0.1:9876",
 			"FINGERPOST_PORT_9876_TCP=tcp://10.0.0.1:9876", "FINGERPOST_PORT_9876_TCP_ADDR=10.0.0.1",

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -26,17 +27,25 @@ func TestChangesSurviveARestart(t *testing.T) {
 			"remoting.frameMaxLength", "http.maxWatchers", "kvConfigPath", "noSuchKey", "listenPort",
 		})
 		values := rapid.SampledFrom([]string{"true", "false", "1", "70000", "16MiB", "100KiB", "warn", "é\\ ", "中", "", " x ", "-5"})
+		pending := map[string]string{} // saved for the next start
 		for range rapid.IntRange(1, 8).Draw(t, "changes") {
 			before, version := s.Items(), s.Version()
 			key, value := keys.Draw(t, "key"), values.Draw(t, "value")
 			var err error
-			switch rapid.IntRange(0, 2).Draw(t, "how") {
+			how := rapid.IntRange(0, 2).Draw(t, "how")
+			switch how {
 			case 0:
 				_, err = s.Update([]byte(key+"="+escape(value)+"\norderMessageEnable = true"), cause)
 			case 1:
 				_, err = s.Patch(map[string]*string{key: &value, "enableTopicList": nil}, version, false, cause)
 			case 2:
 				_, err = s.Patch(map[string]*string{key: nil}, 0, false, cause)
+			}
+			if row, ok := Find(key); ok && row.restart && err == nil {
+				pending[key] = row.Default
+				if how == 1 {
+					pending[key], _ = row.canonical(value)
+				}
 			}
 			after, next := s.Items(), s.Version()
 			if err != nil && (version != next || cmp.Diff(shown(before), shown(after)) != "") {
@@ -54,6 +63,7 @@ func TestChangesSurviveARestart(t *testing.T) {
 		for _, it := range s.Items() {
 			want[it.Key] = it.Value
 		}
+		maps.Copy(want, pending)
 		if d := cmp.Diff(want, shown(again.Items())); d != "" {
 			t.Fatalf("after a restart with %q: %s", f.text, d)
 		}

@@ -55,6 +55,14 @@ type Setting struct {
 
 var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), inertSettings()...)
 
+var settingsByKey = func() map[string]*Setting {
+	byKey := make(map[string]*Setting, len(settings))
+	for _, s := range settings {
+		byKey[s.Key] = s
+	}
+	return byKey
+}()
+
 // settingsOf returns the settings of a struct, which is the field of Config with this index.
 func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 	for i := range t.NumField() {
@@ -100,11 +108,8 @@ func Settings() []*Setting { return slices.Clone(settings) }
 
 // Find returns the setting with this key.
 func Find(key string) (*Setting, bool) {
-	i := slices.IndexFunc(settings, func(s *Setting) bool { return s.Key == key })
-	if i < 0 {
-		return nil, false
-	}
-	return settings[i], true
+	s, ok := settingsByKey[key]
+	return s, ok
 }
 
 // Flag returns the setting's name on the command line, without the dashes.

@@ -54,7 +54,7 @@ func TestTagsAreComplete(t *testing.T) {
 		if s.Doc == "" || strings.HasSuffix(s.Doc, ".") || s.Type() == "" {
 			t.Errorf("%s: doc %q, type %q", s.Key, s.Doc, s.Type())
 		}
-		if number := slices.Contains([]string{"int", "duration"}, s.Type()); number != (s.Max > 0) {
+		if number := slices.Contains([]string{"int", "duration", "size"}, s.Type()); number != (s.Max > 0) {
 			t.Errorf("%s is a number without a bound, or bounded without being one", s.Key)
 		}
 		c := Default(home, home)
@@ -121,7 +121,10 @@ func TestParse(t *testing.T) {
 		{key: "shutdown.grace", text: "-1s", fail: "must be 0s–1h0m0s, not"},
 		{key: "remoting.frameMaxLength", text: "16777216", want: "16777216"},
 		{key: "remoting.frameMaxLength", text: "65537", want: "65537"},
-		{key: "remoting.frameMaxLength", text: "16MiB", fail: "must be 65536–1073741824, not"},
+		{key: "remoting.frameMaxLength", text: "16MiB", want: "16777216"},
+		{key: "remoting.frameMaxLength", text: "16MB", fail: "must be 65536–1073741824, not"},
+		{key: "http.maxBody", text: "2GiB", fail: "must be 1KiB–1GiB, not"},
+		{key: "http.nsaddr.units", text: "east", fail: "must hold entries such as"},
 		{key: "remoting.frameMaxLength", text: "-1", fail: "must be 65536–1073741824"},
 		{key: "tls.server.mode", text: "Enforcing", want: "enforcing"},
 		{key: "tls.server.mode", text: "on", fail: "must be disabled, permissive, enforcing"},

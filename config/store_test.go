@@ -44,7 +44,11 @@ func TestUpdate(t *testing.T) {
 		{name: "escaped", text: `order\u004dessageEnable=tr\u0075e`, want: "orderMessageEnable false true", file: "orderMessageEnable=true\n"},
 		{name: "as it is", text: "orderMessageEnable=false", file: "orderMessageEnable=false\n"},
 		{name: "as the file has it", text: "productEnvName = lab"},
-		{name: "without effect", text: "clusterTest=true\nserverWorkerThreads=9", warn: `were ignored: "clusterTest", "serverWorkerThreads"`},
+		{name: "without effect", text: "serverWorkerThreads=9", want: "serverWorkerThreads 8 9", file: "serverWorkerThreads=9\n"},
+		{name: "invalid without effect", text: "clusterTest=yes", warn: `were ignored: "clusterTest"`},
+		{name: "deprecated", text: "shutdown.drain=0\nmassExpiry.hold=maybe", kind: registry.Invalid, code: "bad-config-value", field: "massExpiry.hold"},
+		{name: "deprecated limit", text: "http.maxBody=1MiB", warn: `were ignored: "http.maxBody"`},
+		{name: "deprecated guard", text: "remoting.access.admin=open", kind: registry.Denied, code: "config-key-protected", field: "remoting.access.admin"},
 
 		{name: "unknown", text: "noSuchKey=1", warn: `were ignored: "noSuchKey"`},
 		{name: "other case", text: "KVConfigPath=/x", warn: `were ignored: "KVConfigPath"`},
@@ -71,7 +75,7 @@ func TestUpdate(t *testing.T) {
 		{name: "escaped path", text: `kvConfig\u0050ath=/x`, kind: registry.Denied, code: "config-key-protected", field: "kvConfigPath"},
 		{name: "continued path", text: "kvConfig\\\n   Path=/x", kind: registry.Denied, code: "config-key-protected", field: "kvConfigPath"},
 		{name: "path first, then harmless", text: "kvConfigPath=/x\nkvConfigPath\n", kind: registry.Denied, code: "config-key-protected", field: "kvConfigPath"},
-		{name: "log level", text: "log.level=error", kind: registry.Denied, code: "config-key-protected", field: "log.level"},
+		{name: "log level", text: "log.level=error", want: "log.level info error", file: "log.level=error\n"},
 		{name: "ours", text: "http.listen=0.0.0.0:80", kind: registry.Denied, code: "config-key-protected", field: "http.listen"},
 		{name: "the switch itself", text: "allowRemoteConfig=true", kind: registry.Denied, code: "config-key-protected", field: "allowRemoteConfig"},
 	} {
@@ -125,7 +129,7 @@ func TestUpdateShownIn319(t *testing.T) {
 	if _, err := s.Update([]byte("productEnvName=x\nserverSelectorThreads=1"), cause); err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range []string{"productEnvName=x\n", "serverSelectorThreads=3\n"} {
+	for _, line := range []string{"productEnvName=x\n", "serverSelectorThreads=1\n"} {
 		if !strings.Contains(string(s.Text()), line) {
 			t.Errorf("%q is missing in\n%s", line, s.Text())
 		}
@@ -262,6 +266,7 @@ func TestPatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := api.ConfigUpdate{Applied: []string{"log.level", "orderMessageEnable"}, Unchanged: []string{"enableTopicList"}, Overridden: []string{"log.level"}}
+	want.RestartRequired = []string{}
 	if d := cmp.Diff(want, res); d != "" {
 		t.Error(d)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/user"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -42,6 +43,11 @@ func (f readOnly) Load() ([]byte, string, error) {
 // source returns the sources of the settings.
 func (a *app) source(f *settingsFlags) config.Source {
 	src := config.Source{Path: f.ConfigFile, Env: a.env, Flags: f.values(), Home: cmp.Or(a.env["HOME"], a.env["USERPROFILE"])}
+	if src.Home == "" { // as under some service managers
+		if account, err := user.Current(); err == nil {
+			src.Home = account.HomeDir
+		}
+	}
 	if src.Home != "" {
 		src.State = filepath.Join(src.Home, ".local", "state")
 	}

@@ -1,0 +1,126 @@
+package config
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"fingerpost/registry"
+)
+
+func TestPrintedSettingsOfReleasesOpen(t *testing.T) {
+	for release, forms := range map[string]string{"437f1f9": "true", "e2171ea": "false"} {
+		text, err := os.ReadFile("testdata/printed-" + release + ".properties")
+		if err != nil {
+			t.Fatal(err)
+		}
+		open(t, string(text))
+		s, _ := open(t, string(text), "FINGERPOST_LEGACY_FORMS="+forms)
+		got := shown(s.Items())
+		for line := range strings.Lines(string(text)) {
+			key, want, _ := strings.Cut(strings.TrimSpace(line), "=")
+			if value, ok := got[key]; !ok || value != want {
+				t.Errorf("%s: %s is %q, want %q", release, key, value, want)
+			}
+		}
+	}
+}
+
+func TestGiven(t *testing.T) {
+	s, _ := open(t, "shutdown.drain=0s\nhttp.writesPerSecond=\n", "FINGERPOST_HTTP_MAX_BODY=2KiB")
+	for key, want := range map[string]bool{
+		"shutdown.drain": true, "http.maxBody": true, "http.writesPerSecond": false, "remotingProtection": false, "clusterTest": false,
+	} {
+		if s.Current().Given(key) != want {
+			t.Errorf("%s: given is not %v", key, want)
+		}
+	}
+	if got := s.Current().Legacy; got.MaxBody != 2048 || got.MaxBatchBody != 0 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestPatchForTheNextStart(t *testing.T) {
+	const key = "remoting.frameMaxLength"
+	s, f := open(t, key+"=1MiB\ncom.rocketmq.remoting.frameMaxLength=2097152\n")
+	for _, step := range []struct {
+		value   *string
+		restart bool
+		next    int
+	}{
+		{value: new("32MiB"), restart: true, next: 32 << 20},
+		{value: new("2MiB"), next: 2 << 20},
+		{value: nil, restart: true, next: 16 << 20},
+	} {
+		res, err := s.Patch(map[string]*string{key: step.value}, 0, false, cause)
+		if err != nil || slices.Contains(res.RestartRequired, key) != step.restart || len(res.Applied) > 0 {
+			t.Fatalf("%+v, %v", res, err)
+		}
+		restarted, _ := open(t, string(f.text))
+		if now, next := s.Current().Remoting.FrameMaxLength, restarted.Current().Remoting.FrameMaxLength; now != 2<<20 || next != step.next {
+			t.Errorf("%d now, %d after a restart with %q", now, next, f.text)
+		}
+	}
+	if it := item(t, s, key); !it.Mutable || !it.RestartRequired {
+		t.Errorf("%+v", it)
+	}
+}
+
+func TestSecuritySettingsCannotBePatched(t *testing.T) {
+	s, _ := open(t, "configBlackList=http.maxBody")
+	for _, row := range settings {
+		if !securityKeys.MatchString(row.Key) && row.check == nil && row.Key != "http.maxBody" && row.Key != "legacy.forms" {
+			continue
+		}
+		if _, err := s.Patch(map[string]*string{row.Key: nil}, 0, false, cause); registry.KindOf(err) != registry.Denied {
+			t.Errorf("%s: %v", row.Key, err)
+		}
+	}
+}
+
+func TestMisspeltSecurityVariables(t *testing.T) {
+	for name, meant := range map[string]string{
+		"REMOTING_ACCESS_BROKER_ADDRESS": "REMOTING_ACCESS_BROKER_ADDRESSES",
+		"REMOTING_ACCESS_ADMIN_ADDRS":    "REMOTING_ACCESS_ADMIN_ADDRESSES",
+		"REMOTING_PROTECTON":             "REMOTING_PROTECTION",
+		"TLS_SERVER_MINVERSION":          "TLS_SERVER_MIN_VERSION",
+		"AUTH_TOKEN_FILE":                "AUTH_TOKENS_FILE",
+		"LOG_LEVL":                       "",
+		"TOKEN_FILE":                     "",
+		"REMOTING":                       "",
+		"TLS_SERVICE_HOST":               "",
+		"TLS_SERVER_KEY_PASSWORD":        "",
+	} {
+		src, _ := source("-", EnvPrefix+name+"=x")
+		_, _, err := Load(src)
+		if (err != nil) != (meant != "") || err != nil && !strings.Contains(err.Error(), EnvPrefix+meant+":") {
+			t.Errorf("%s: %v, want %q", name, err, meant)
+		}
+	}
+}
+
+func TestSecretsAreMasked(t *testing.T) {
+	s, _ := open(t, "socksProxyConfig=hunter2\nuseTLS=true\n")
+	if it := item(t, s, "socksProxyConfig"); it.Value != "***" || !it.Secret {
+		t.Errorf("%+v", it)
+	}
+	if it := item(t, s, "useTLS"); it.Value != "true" || it.Secret || it.Mutable {
+		t.Errorf("%+v", it)
+	}
+}
+
+func FuzzSize(f *testing.F) {
+	for _, text := range []string{"0", "65537", "16MiB", "4 gib", "-1KiB", "KiB", "9223372036854775807GiB"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		n, err := parseSize(text)
+		if err != nil {
+			return
+		}
+		if again, err := parseSize(formatSize(n)); err != nil || again != n || n < 0 {
+			t.Errorf("%q is %d, then %d, %v", text, n, again, err)
+		}
+	})
+}
