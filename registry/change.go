@@ -1,7 +1,9 @@
 package registry
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -75,7 +77,61 @@ type Change struct {
 	// MinIDs are notices to members of groups whose smallest id changed.
 	MinIDs []MinIDChange
 
-	size int // estimated size in bytes, set by the history
+	placements []brokerPlacement // sorted
+	size       int               // estimated size in bytes, set by the history
+}
+
+// Placement is where a broker was at the time of a change.
+type Placement struct {
+	// Before and After are its clusters, "" if it was not registered.
+	Before, After string
+	// Wipe is the wipe of its write permission after the change, or nil.
+	Wipe *Wipe
+}
+
+// Placement returns the placement of a broker. It is known for the brokers that a transaction changed.
+func (c *Change) Placement(broker string) (p Placement, known bool) {
+	i, known := c.findPlacement(broker)
+	if !known {
+		return Placement{}, false
+	}
+	return c.placements[i].Placement, true
+}
+
+type brokerPlacement struct {
+	Placement
+	broker string
+}
+
+func (c *Change) findPlacement(broker string) (int, bool) {
+	return slices.BinarySearchFunc(c.placements, broker, func(p brokerPlacement, name string) int {
+		return strings.Compare(p.broker, name)
+	})
+}
+
+// recordPlacements records the placements of the changed brokers.
+func (c *Change) recordPlacements(before, after *Snapshot) {
+	var brokers []string
+	for _, x := range c.Members {
+		brokers = append(brokers, x.Broker)
+	}
+	for _, x := range c.Topics {
+		brokers = append(brokers, x.Broker)
+	}
+	for _, x := range c.WritePerms {
+		brokers = append(brokers, x.Broker)
+	}
+	slices.Sort(brokers)
+	for _, broker := range slices.Compact(brokers) {
+		p := brokerPlacement{broker: broker}
+		if g := before.Group(broker); g != nil {
+			p.Before = g.Cluster
+		}
+		if g := after.Group(broker); g != nil {
+			p.After, p.Wipe = g.Cluster, after.Wiped(broker)
+		}
+		c.placements = append(c.placements, p)
+	}
 }
 
 // MemberChange is the change of a member. Before is nil for a new member, After for a removed
@@ -155,6 +211,7 @@ func (c *Change) empty() bool {
 // bytes estimates the memory that keeping the change needs.
 func (c *Change) bytes() int {
 	n := 320 + 96*len(c.Topics) + 480*len(c.Members) + 64*(len(c.Clusters)+len(c.WritePerms)) + 256*(len(c.Config)+len(c.Server)+len(c.Peers))
+	n += 64 * len(c.placements)
 	for _, x := range c.Topics {
 		n += 16 * len(x.Topics)
 		for _, topic := range x.Topics {

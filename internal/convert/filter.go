@@ -21,6 +21,8 @@ type Filter struct {
 	// HideTopics is for callers who may not list topics. They see only those that Topics names
 	// exactly, whose routes they can look up anyway.
 	HideTopics bool
+	// History is the tail that the changes are from. It tells which topics a broker had at the time.
+	History registry.Tail
 
 	serving  map[string]bool // brokers with one of the topics
 	revision uint64          // at which they had it
@@ -196,4 +198,14 @@ func Match(pattern, name string) bool {
 		}
 	}
 	return strings.Trim(pattern[p:], "*") == ""
+}
+
+// narrow returns the change set with only the brokers that matched when it happened.
+func (f *Filter) narrow(s *registry.Snapshot, c *registry.Change) *registry.Change {
+	excludes := func(broker string) bool { return !f.broker(broker) || !f.clusterOf(s, c.Members, broker) }
+	out := *c
+	out.Members = slices.DeleteFunc(slices.Clone(c.Members), func(x registry.MemberChange) bool { return !f.member(s, c, &x) })
+	out.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(x *registry.TopicChange) bool { return excludes(x.Broker) })
+	out.WritePerms = slices.DeleteFunc(slices.Clone(c.WritePerms), func(x registry.WritePermChange) bool { return excludes(x.Broker) })
+	return &out
 }
