@@ -140,7 +140,7 @@ func (p *plan) checkConflicts() *Error {
 		(rest || p.rival.Source == FromRemoting):
 		return conflict(staleState, "", "the place is held by {addr} with a higher state version", "addr", p.rival.Addr)
 
-	case !rest && reg.Topics.single() && (group == nil || group.Addr(reg.ID) == ""):
+	case !rest && !reg.Saved && reg.Topics.single() && (group == nil || group.Addr(reg.ID) == ""):
 		return conflict(singleTopic, "", "a broker that is not registered yet may not begin with a single topic")
 	}
 	return nil

@@ -48,6 +48,10 @@ type Registered struct {
 	Order *OrderConfig
 	// Live is the new registration.
 	Live *Live
+	// NewTopics, ChangedTopics, RemovedTopics and SameTopics count the effect on the broker's topics.
+	// TopicsIgnored is whether a slave sent topics, which have no effect. Reaffirm sets none of them.
+	NewTopics, ChangedTopics, RemovedTopics, SameTopics int
+	TopicsIgnored                                       bool
 }
 
 // Register applies a registration as one change, or refuses it. A missing name, cluster or
@@ -201,6 +205,7 @@ func (d *draft) register(p *plan) Registered {
 		d.reportRemoved(p.otherGroup, OpDeleted, addressTaken, "its address registered as {broker}", "broker", name)
 	}
 	res := Registered{Created: p.own == nil}
+	had := d.next.BrokerTopicCount(name)
 	d.many = len(p.changed)
 	if len(p.changed) > 0 {
 		tab := d.table(name)
@@ -214,7 +219,12 @@ func (d *draft) register(p *plan) Registered {
 	for _, l := range p.removed {
 		d.dropQueue(l.Name, name)
 	}
+	res.TopicsIgnored = !p.counts && len(p.topics) > 0
 	if p.counts {
+		res.RemovedTopics = len(p.removed)
+		res.NewTopics = d.next.BrokerTopicCount(name) + res.RemovedTopics - had
+		res.ChangedTopics = len(p.changed) - res.NewTopics
+		res.SameTopics = len(p.topics) - len(p.changed)
 		for _, m := range p.reg.Mappings {
 			if d.setMapping(m); m.Broker != name {
 				p.reg.Print = Fingerprint{} // the effect of a repeat depends on that broker too

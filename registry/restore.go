@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -26,6 +27,12 @@ type ImageMember struct {
 	// group has any.
 	Topics   []uint32
 	Mappings []*Mapping
+	// Overrides are the queues of those Topics that routes do not show as they were registered, and
+	// Wipe is the group's wiped write permission, or nil.
+	Overrides map[string]QueueSpec
+	Wipe      *Wipe
+	// Grace, if it is not zero, is the timeout of the restored member.
+	Grace time.Duration
 }
 
 // Image returns the snapshot as plain data, which must not be changed.
@@ -36,6 +43,7 @@ func (s *Snapshot) Image() *Image {
 		for _, m := range g.Members {
 			x := ImageMember{MemberInfo: s.LiveOf(m).MemberInfo, Filters: m.Filters}
 			if tab := s.tables.get(g.Name); tab != nil && m.ID == g.smallest() {
+				x.Wipe, x.Overrides = tab.wipe, s.overrides(tab)
 				for l := range tab.topics.all() {
 					i, ok := known[l]
 					if !ok {
@@ -57,27 +65,70 @@ func (s *Snapshot) Image() *Image {
 	return img
 }
 
+// overrides returns the queues of a broker that routes do not show as they were registered.
+func (s *Snapshot) overrides(tab *table) map[string]QueueSpec {
+	out := make(map[string]QueueSpec)
+	for l := range tab.topics.all() {
+		if _, seen := s.part(l, tab); seen != l.Config.QueueSpec {
+			out[l.Name] = seen
+		}
+	}
+	return out
+}
+
 // Restore registers the members of an image, so that routes are available before the brokers
 // register again. Restored members expire after at most two minutes without a heartbeat. Their
 // data versions are not restored, so brokers that ask are told to register again; over REST the first
 // heartbeat says so.
 func (r *Registry) Restore(img *Image, cause Cause) error {
+	missing := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
+	for _, m := range img.Members {
+		if slices.ContainsFunc(m.Topics, missing) {
+			return errors.New("a broker refers to a missing topic")
+		}
+	}
 	for _, m := range img.Members {
 		reg := Registration{MemberInfo: m.MemberInfo, Filters: m.Filters, HasFilters: true, Mappings: m.Mappings, Takeover: true, Saved: true}
-		reg.Timeout = min(reg.Timeout, restoredTimeout)
+		reg.Timeout = cmp.Or(m.Grace, min(reg.Timeout, restoredTimeout))
 		reg.Version = DataVersion{State: m.Version.State}
 		reg.Topics = slices.Grow(reg.Topics, len(m.Topics))
 		for _, i := range m.Topics {
-			if int(i) >= len(img.Topics) {
-				return errors.New("a broker refers to a missing topic")
-			}
 			reg.Topics.Add(img.Topics[i].Name, img.Topics[i].Config)
 		}
 		// A refused member is added by the broker's next registration.
-		_, _ = r.Register(reg, nil, cause)
+		if _, err := r.Register(reg, nil, cause); err == nil {
+			r.update(cause, func(d *draft) { d.restoreQueues(&m, reg.Topics) })
+		}
 	}
 	r.restored.Store(len(img.Members) > 0)
 	return nil
+}
+
+// restoreQueues adds what the registration of a restored member does not: its overrides and wipe, and
+// the topics that a master left to a slave.
+func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
+	if len(topics) == 0 || d.next.Group(m.Name) == nil {
+		return
+	}
+	tab := d.table(m.Name)
+	for _, l := range topics {
+		l.h = hashString(l.Name)
+		queues, overridden := m.Overrides[l.Name]
+		if !overridden {
+			queues = l.Config.QueueSpec
+		}
+		if registered, seen := d.next.part(&l, tab); registered == nil || overridden && seen != queues {
+			d.setQueue(d.next.share(&l), tab, queues)
+		}
+	}
+	for _, mapping := range m.Mappings {
+		d.setMapping(mapping)
+	}
+	if m.Wipe != nil {
+		tab.wipe = new(*m.Wipe)
+		tab.wipe.Revision = d.revision()
+		d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: OpWiped, Broker: m.Name, Topics: m.Wipe.Topics})
+	}
 }
 
 // Unconfirmed reports whether the member was restored and has not registered since.
