@@ -117,5 +117,5 @@ func linkCommand(c *config.Config) string {
 }
 
 func hasCredentials(c *config.Config) bool {
-	return c.Auth.TokensFile != "" || c.Auth.UsersFile != ""
+	return c.Auth.TokensFile != "" || c.Auth.UsersFile != "" || c.Legacy.CertRolesFile != ""
 }

@@ -28,6 +28,7 @@ func (n *node) checks() []handlers.Check {
 		{Name: "kv-persist", Probe: handlers.Healthy, Run: n.kvSaved.check},
 		{Name: "config-persist", Probe: handlers.Healthy, Run: n.settingsSaved.check},
 		{Name: "registry-persist", Probe: handlers.Healthy, Run: n.registrySaved.check},
+		{Name: "mass-expiry", Probe: handlers.Healthy, Run: n.massExpiry.Check},
 		{Name: "certificates", Probe: handlers.Healthy, Run: func() error {
 			for _, c := range n.certificates {
 				if err := c.check(); err != nil {

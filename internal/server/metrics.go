@@ -82,9 +82,6 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	} {
 		handlers.Counter(to, "frames_refused_total", "Remoting requests that were too large, unreadable, unexpected or incomplete, by reason.", n, "reason", reason)
 	}
-	for _, from := range []remoting.Sender{remoting.Brokers, remoting.Admins} {
-		handlers.Counter(to, "access_denied_total", "Remoting requests from addresses that are not listed, by kind of sender.", s.Denied[from].Load(), "sender", from.String())
-	}
 	known, others, closed := n.httpConns.Counts()
 	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", known, "rank", "live")
 	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", others, "rank", "others")

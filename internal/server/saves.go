@@ -5,16 +5,33 @@ import (
 	"fmt"
 	"sync/atomic"
 	"syscall"
+	"time"
+
+	"fingerpost/internal/legacy"
 )
 
 // saveStatus records whether the saves of a file succeed.
 type saveStatus struct {
-	last atomic.Pointer[error] // of the last save
+	last  atomic.Pointer[error] // of the last save
+	stats legacy.SaveStats
+}
+
+// do saves, and records and returns the result.
+func (s *saveStatus) do(save func() error) error {
+	began := time.Now()
+	return s.recordSince(began, save())
+}
+
+// recordSince is record for a save that began at the given time.
+func (s *saveStatus) recordSince(began time.Time, err error) error {
+	s.stats.Observe(time.Since(began))
+	return s.record(err)
 }
 
 // record records and returns the result of a save, or of a step that a save needs.
 func (s *saveStatus) record(err error) error {
 	s.last.Store(&err)
+	s.stats.Count(err)
 	return err
 }
 

@@ -23,6 +23,7 @@ import (
 	"fingerpost/internal/console"
 	"fingerpost/internal/httpconn"
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/legacy"
 	"fingerpost/internal/mirror"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
@@ -125,6 +126,7 @@ type node struct {
 	kvSaved, settingsSaved, registrySaved saveStatus
 
 	warm         *warmRestart // nil if another server uses the same dataDir
+	massExpiry   *legacy.MassExpiry
 	certificates []*certificate
 
 	// failed receives the error of a service that ended unexpectedly.
@@ -170,6 +172,7 @@ func (n *node) start(ctx context.Context) error {
 	n.startTask("the overview", n.overview.Run)
 	n.startTask("the log of changes", func(ctx context.Context) { logChanges(ctx, n.registry, n.log) })
 	n.sweeper = &sweeper{registry: n.registry, log: n.log, began: n.began, interval: func() time.Duration { return n.store.Current().ScanInterval }}
+	n.watchMassExpiry()
 	n.startTask("the check for expired brokers", n.sweeper.run)
 	if err := n.watchPeers(cfg); err != nil {
 		return err
@@ -192,10 +195,11 @@ func (n *node) start(ctx context.Context) error {
 		n.startService("HTTP", n.http.serve, n.http.shutdown)
 	}
 	if n.warm != nil {
-		n.startTask("saving the registry", n.warm.run)
+		n.startTask("saving the registry", func(ctx context.Context) { n.warm.run(ctx, n.store.Current) })
 	}
 	n.reportServer("start", registry.OpStarted)
 	n.announce()
+	n.notifyReady()
 	return nil
 }
 
@@ -236,11 +240,12 @@ func (n *node) openTable(cfg *config.Config) (o registry.Options, err error) {
 	}
 	o.KV = registry.KV(table)
 	o.SaveKV = func(kv registry.KV) error {
+		began := time.Now()
 		err := file.Save(kvfile.Encode(kv))
 		if errors.Is(err, kvfile.ErrTooLarge) {
 			return kvfile.ErrTooLarge // the disk is all right
 		}
-		return n.kvSaved.record(err)
+		return n.kvSaved.recordSince(began, err)
 	}
 	return o, err
 }

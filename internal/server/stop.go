@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -22,14 +23,16 @@ const (
 // connect to other name servers.
 func (n *node) stop(graceful bool) error {
 	cfg := n.store.Current()
+	timeout := cmp.Or(cfg.Legacy.ShutdownTimeout, stopTimeout)
+	n.notifyStopping(leaveTime(cfg) + timeout + time.Duration(len(n.stopping))*stopMargin)
 	if n.drainer != nil {
 		n.drainer.close()
 	}
 	if graceful {
 		n.reportServer("stop", registry.OpStopping)
-		n.drain(cfg)
+		n.leave(cfg)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	err := n.stopping.stop(ctx)
 	if graceful && err == nil {
@@ -38,9 +41,9 @@ func (n *node) stop(graceful bool) error {
 	return err
 }
 
-// drain reports that the server is about to stop, and gives brokers and clients time to connect
+// leave reports that the server is about to stop, and gives brokers and clients time to connect
 // to other name servers.
-func (n *node) drain(cfg *config.Config) {
+func (n *node) leave(cfg *config.Config) {
 	n.leaving.Store(true)
 	if n.http != nil {
 		n.http.handler.SetStopping()
@@ -50,7 +53,7 @@ func (n *node) drain(cfg *config.Config) {
 		time.Sleep(cfg.ShutdownGrace)
 	}
 	if n.warm != nil { // before brokers disconnect, which removes their registrations
-		ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), saveTime(cfg))
 		defer cancel()
 		n.warm.saveLast(ctx)
 	}
@@ -59,7 +62,27 @@ func (n *node) drain(cfg *config.Config) {
 		n.remoting.StartLeaving()
 		time.Sleep(cfg.ShutdownWait)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), dismissTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), dismissTime(cfg))
 	defer cancel()
 	n.remoting.Dismiss(ctx)
+}
+
+// leaveTime returns how long leave takes at most.
+func leaveTime(cfg *config.Config) time.Duration {
+	total := cfg.ShutdownGrace + saveTime(cfg) + dismissTime(cfg)
+	if cfg.ShutdownGracefully {
+		total += cfg.ShutdownWait
+	}
+	return total
+}
+
+func saveTime(cfg *config.Config) time.Duration {
+	return cmp.Or(cfg.Legacy.ShutdownTimeout, saveTimeout)
+}
+
+func dismissTime(cfg *config.Config) time.Duration {
+	if cfg.Given("shutdown.drain") {
+		return cfg.Legacy.ShutdownDrain
+	}
+	return dismissTimeout
 }

@@ -17,6 +17,7 @@ type sweeper struct {
 	registry *registry.Registry
 	log      *slog.Logger
 	interval func() time.Duration
+	before   func() // called before each sweep; may be nil
 	began    time.Time
 	due      atomic.Int64 // time of the next sweep, in nanoseconds after began
 }
@@ -24,6 +25,9 @@ type sweeper struct {
 // run sweeps at the interval until ctx ends.
 func (r *sweeper) run(ctx context.Context) {
 	for wait := firstSweep; r.sleep(ctx, wait); wait = r.interval() {
+		if r.before != nil {
+			r.before()
+		}
 		swept := r.registry.Sweep(r.interval(), registry.Cause{Face: "server", Action: "expire"})
 		if swept.Paused > 0 {
 			r.log.Warn("the process or its machine was suspended; brokers have time to register again", "for", swept.Paused)

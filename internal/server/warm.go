@@ -1,13 +1,10 @@
 package server
 
 import (
-	"bytes"
-	"compress/gzip"
+	"cmp"
 	"context"
-	"encoding/gob"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"log/slog"
 	"path/filepath"
@@ -37,7 +34,8 @@ const (
 type warmRestart struct {
 	registry *registry.Registry
 	day      *overview.Watcher
-	routes   bool // whether the registry is saved too
+	routes   bool           // whether the registry is saved too
+	legacy   *config.Legacy // as at the start
 	file     *kvfile.File
 	log      *slog.Logger
 	saved    *saveStatus
@@ -45,50 +43,36 @@ type warmRestart struct {
 	mu            sync.Mutex // one save at a time
 	savedRevision uint64     // of the last save
 	savedAt       time.Time  // time of the last save
-	closed        bool       // after the last save
+	closed        bool       // after the last save, or if the file is from a newer release
 	unsaved       sync.Once
 }
 
 func newWarmRestart(cfg *config.Config, r *registry.Registry, day *overview.Watcher, saved *saveStatus, log *slog.Logger) *warmRestart {
-	return &warmRestart{registry: r, day: day, routes: cfg.WarmRestart, saved: saved, file: kvfile.New(filepath.Join(cfg.DataDir, registryFile), nil, checkRegistry), log: log}
-}
-
-// savedRegistry is the content of the file.
-type savedRegistry struct {
-	Taken time.Time
-	Image *registry.Image // nil if warmRestart.enabled is off
-	Day   *overview.Memory
-}
-
-func encodeRegistry(s savedRegistry) ([]byte, error) {
-	var b bytes.Buffer
-	z := gzip.NewWriter(&b) // also adds a checksum
-	err := errors.Join(gob.NewEncoder(z).Encode(s), z.Close())
-	return b.Bytes(), err
-}
-
-func decodeRegistry(data []byte) (s savedRegistry, err error) {
-	z, err := gzip.NewReader(bytes.NewReader(data))
-	if err != nil {
-		return s, err
+	return &warmRestart{
+		registry: r,
+		day:      day,
+		routes:   cfg.WarmRestart,
+		legacy:   &cfg.Legacy,
+		saved:    saved,
+		file:     kvfile.New(filepath.Join(cfg.DataDir, registryFile), nil, checkRegistry),
+		log:      log,
 	}
-	whole, err := io.ReadAll(z)
-	if err != nil {
-		return s, err
-	}
-	return s, gob.NewDecoder(bytes.NewReader(whole)).Decode(&s)
 }
 
-func checkRegistry(data []byte) error {
-	_, err := decodeRegistry(data)
-	return err
-}
+func (w *warmRestart) maxAge() time.Duration { return cmp.Or(w.legacy.WarmRestartMaxAge, warmMaxAge) }
 
 // restoreAndLog restores what the last process saved and logs the result. Without a usable file
 // the registry stays empty.
 func (w *warmRestart) restoreAndLog() {
 	age, err := w.restore()
 	switch s := w.registry.Snapshot(); {
+	case errors.Is(err, errNewerFormat):
+		w.closed = true
+		w.log.Warn(err.Error()+" and is left untouched: routes and the last day are neither restored nor saved; "+
+			"run that release, or move the file and its backup away and restart", "file", w.file.Path())
+		if w.routes {
+			_ = w.saved.record(err)
+		}
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		w.log.Warn("what was saved for this start cannot be used", "file", w.file.Path(), "err", err)
 	case !w.routes:
@@ -116,22 +100,47 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 		return 0, err
 	}
 	if s.Day != nil {
-		w.day.Remember(s.Day)
+		defer w.day.Remember(s.Day) // after the registry is restored
 	}
 	if !w.routes || s.Image == nil {
 		return 0, fs.ErrNotExist
 	}
 	// Negative if the clock was set back.
-	if age = time.Since(s.Taken); age.Abs() > warmMaxAge {
-		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), warmMaxAge)
+	if age = time.Since(s.Taken); age.Abs() > w.maxAge() {
+		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), w.maxAge())
 	}
-	return age, w.registry.Restore(s.Image, registry.Cause{Face: "server", Action: "restore"})
+	return age, w.restoreRoutes(s)
+}
+
+func (w *warmRestart) restoreRoutes(s savedRegistry) error {
+	for i := range s.Image.Members {
+		m := &s.Image.Members[i]
+		if limit := w.legacy.WarmRestartLimit; limit > 0 {
+			m.Grace = min(limit, cmp.Or(m.Grace, limit))
+		}
+		if s.version1 { // as the member's next registration will have it
+			m.Service = m.Source == registry.FromREST && !w.legacy.Forms
+		}
+	}
+	cause := registry.Cause{Face: "server", Action: "restore"}
+	if err := w.registry.Restore(s.Image, cause); err != nil || s.Day == nil {
+		return err
+	}
+	for _, broker := range s.Day.Wiped { // release e2171ea saved wipes only there
+		if w.registry.Snapshot().Wiped(broker) == nil {
+			w.registry.WipeWritePerm(broker, cause)
+		}
+	}
+	return nil
 }
 
 // run saves at the interval until ctx ends.
-func (w *warmRestart) run(ctx context.Context) {
-	for sleep(ctx, warmInterval) {
-		w.save(false)
+func (w *warmRestart) run(ctx context.Context, settings func() *config.Config) {
+	for last := time.Now(); sleep(ctx, time.Second); { // the interval may change meanwhile
+		if time.Since(last) >= cmp.Or(settings().Legacy.WarmRestartInterval, warmInterval) {
+			w.save(false)
+			last = time.Now()
+		}
 	}
 }
 
@@ -153,7 +162,7 @@ func (w *warmRestart) save(last bool) {
 	}
 	w.closed = last
 	s := w.registry.Snapshot()
-	if age := time.Since(w.savedAt); !last && (s.Revision == w.savedRevision && age < warmMaxAge/2 || !w.routes && age < dayInterval) {
+	if age := time.Since(w.savedAt); !last && (s.Revision == w.savedRevision && age < w.maxAge()/2 || !w.routes && age < dayInterval) {
 		return
 	}
 	began := time.Now()
@@ -172,7 +181,7 @@ func (w *warmRestart) save(last bool) {
 		})
 		return
 	}
-	if w.saved.record(err) != nil {
+	if w.saved.recordSince(began, err) != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 		return
 	}

@@ -1,0 +1,47 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/coreos/go-systemd/v22/daemon"
+)
+
+// notifyReady tells systemd that the ports are open, and starts feeding its watchdog.
+func (n *node) notifyReady() {
+	status := "serving"
+	if !n.mirrors() {
+		status += " on " + listenAddr(n.store.Current())
+	}
+	n.notify(daemon.SdNotifyReady + "\nSTATUS=" + status)
+
+	timeout, err := daemon.SdWatchdogEnabled(false)
+	if err != nil {
+		n.log.Warn("the watchdog of systemd cannot be used", "err", err)
+	}
+	if timeout > 0 {
+		n.startTask("the watchdog", func(ctx context.Context) { n.feedWatchdog(ctx, timeout/2) })
+	}
+}
+
+// feedWatchdog notifies systemd at the interval while /livez would succeed.
+func (n *node) feedWatchdog(ctx context.Context, interval time.Duration) {
+	for wait := time.Duration(0); sleep(ctx, wait); wait = interval {
+		if n.sweeper.overdue() <= maxOverdue {
+			n.notify(daemon.SdNotifyWatchdog)
+		}
+	}
+}
+
+// notifyStopping tells systemd that the server stops, and how long that may take.
+func (n *node) notifyStopping(atMost time.Duration) {
+	n.notify(fmt.Sprintf("%s\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", daemon.SdNotifyStopping, atMost.Microseconds()))
+}
+
+// notify sends a state to systemd. Without NOTIFY_SOCKET it does nothing.
+func (n *node) notify(state string) {
+	if _, err := daemon.SdNotify(false, state); err != nil {
+		n.log.Warn("systemd could not be notified at NOTIFY_SOCKET", "err", err)
+	}
+}
