@@ -51,6 +51,8 @@ type Counts struct {
 	Refusals map[Ended]uint64
 	// Conflicts counts accepted registrations that conflict with another broker, by code.
 	Conflicts map[string]uint64
+	// Moves counts members whose name and id another address took.
+	Moves uint64
 	// Topics counts topics that were created, changed or deleted on a broker, by Op.
 	Topics [OpDeleted + 1]uint64
 	// Lagged counts subscriptions closed because their reader was too slow.
@@ -84,6 +86,9 @@ func (c *Counts) count(ch *Change) {
 		m := &ch.Members[i]
 		if m.Conflict() {
 			c.Conflicts[m.Code]++
+		}
+		if m.Before != nil && m.After != nil && m.Before.Addr != m.After.Addr {
+			c.Moves++
 		}
 		cause := m.Op.String()
 		switch {

@@ -43,7 +43,8 @@ func (w *Watcher) Memory() *Memory {
 	return &m
 }
 
-// Remember continues what an earlier process knew. It is called before Run.
+// Remember continues what an earlier process knew. It is called after the registry is restored
+// and before Run.
 func (w *Watcher) Remember(m *Memory) {
 	if age := time.Since(m.At); age < 0 || age > dayLong {
 		return
@@ -56,7 +57,10 @@ func (w *Watcher) Remember(m *Memory) {
 		w.day.Counts = counts
 	}
 	maps.Copy(w.gone, m.Topics)
-	for _, broker := range m.Wiped { // the registry starts without this
+	for _, broker := range m.Wiped {
+		if w.registry.Snapshot().Wiped(broker) != nil {
+			continue // a warm restart has kept it
+		}
 		w.day.tell(convert.RestartStory(broker), registry.FormatRevision(w.registry.Epoch(), 0), time.Now(), registry.Cause{Face: "server"})
 	}
 }

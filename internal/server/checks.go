@@ -29,6 +29,7 @@ func (n *node) checks() []handlers.Check {
 		{Name: "config-persist", Probe: handlers.Healthy, Run: n.settingsSaved.check},
 		{Name: "registry-persist", Probe: handlers.Healthy, Run: n.registrySaved.check},
 		{Name: "mass-expiry", Probe: handlers.Healthy, Run: n.massExpiry.Check},
+		{Name: "nsaddr-dns", Probe: handlers.Healthy, Run: n.nsaddrDNS.Check},
 		{Name: "certificates", Probe: handlers.Healthy, Run: func() error {
 			for _, c := range n.certificates {
 				if err := c.check(); err != nil {

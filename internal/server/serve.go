@@ -127,6 +127,7 @@ type node struct {
 
 	warm         *warmRestart // nil if another server uses the same dataDir
 	massExpiry   *legacy.MassExpiry
+	nsaddrDNS    *legacy.DNSList // nil without http.nsaddr.dns
 	certificates []*certificate
 
 	// failed receives the error of a service that ended unexpectedly.

@@ -1,0 +1,65 @@
+package server
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"fingerpost/handlers"
+	"fingerpost/internal/legacy"
+	"fingerpost/registry"
+)
+
+// legacyMetrics returns the collector of the deprecated metrics, which docs/upgrade.md lists.
+func (n *node) legacyMetrics() handlers.Collector {
+	stale := new(legacy.StaleCache)
+	return func(to chan<- prometheus.Metric) {
+		tail, now := n.registry.Tail(), time.Now()
+		collectCensus(to, legacy.TakeCensus(tail, now))
+		collectLegacyCounts(to, n.registry.Counts())
+		for reason, count := range stale.Counts(n.registry, now) {
+			handlers.Gauge(to, "stale_topics", "Topics on a broker that may be left over, by reason.", count, "reason", reason)
+		}
+		handlers.Gauge(to, "history_changes", "Changes in the history.", len(tail.Changes))
+		handlers.Counter(to, "mass_expiries_total", "Times that most brokers were lost at once, if massExpiry.* is set.", n.massExpiry.Count())
+		collectSaves(to, "kv", "the key-value table", &n.kvSaved)
+		collectSaves(to, "config", "the settings", &n.settingsSaved)
+		collectSaves(to, "registry", "the warm restart file", &n.registrySaved)
+	}
+}
+
+func collectCensus(to chan<- prometheus.Metric, c legacy.Census) {
+	withoutMaster := 0
+	for name, size := range c.Clusters {
+		withoutMaster += size.WithoutMaster
+		handlers.Gauge(to, "cluster_brokers", "Registered brokers by cluster; all but the 32 largest are (other).", size.Brokers, "cluster", name)
+		handlers.Gauge(to, "cluster_groups_without_master", "Broker sets without a master, by cluster.", size.WithoutMaster, "cluster", name)
+	}
+	handlers.Gauge(to, "groups_without_master", "Broker sets without a master.", withoutMaster)
+	handlers.Gauge(to, "unconfirmed_brokers", "Restored brokers that have not registered since the restart.", c.Unconfirmed)
+	handlers.Gauge(to, "suspect_brokers", "Expired brokers that massExpiry.hold keeps.", c.Suspect)
+	handlers.Gauge(to, "kv_entries", "Keys in the key-value table.", c.Keys)
+	for _, kind := range legacy.ConflictKinds {
+		handlers.Gauge(to, "conflicts", "Ongoing conflicts between brokers, by kind.", c.Conflicts[kind], "kind", kind)
+	}
+}
+
+func collectLegacyCounts(to chan<- prometheus.Metric, c registry.Counts) {
+	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
+		expired := c.Removals[registry.Ended{Source: source, Why: "expired"}]
+		handlers.Counter(to, "expiry_events_total", "Expired brokers by source.", expired, "source", source.String())
+	}
+	handlers.Counter(to, "member_moves_total", "Brokers whose name and id another address took.", c.Moves)
+	handlers.Counter(to, "name_clashes_total", "Registrations of a broker name that another cluster uses.", c.Conflicts["broker-in-other-cluster"])
+	handlers.Gauge(to, "subscribers", "Subscriptions to changes inside the process.", c.Subscribers)
+}
+
+func collectSaves(to chan<- prometheus.Metric, prefix, file string, s *saveStatus) {
+	prefix += "_persist_"
+	handlers.Gauge(to, prefix+"failing", "1 if the last save of "+file+" failed.", handlers.OneIf(s.check() != nil))
+	handlers.Counter(to, prefix+"errors_total", "Failed saves of "+file+".", s.stats.Errors.Load())
+	handlers.Gauge(to, prefix+"last_success_timestamp_seconds", "Time of the last save of "+file+", 0 if there was none.",
+		float64(s.stats.LastSuccess.Load())/1e3)
+	count, sum, buckets := s.stats.Durations()
+	to <- prometheus.MustNewConstHistogram(handlers.Describe(prefix+"seconds", "Duration of the saves of "+file+"."), count, sum, buckets)
+}
