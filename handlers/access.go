@@ -32,6 +32,12 @@ func (c *call) identify() (err error) {
 		c.who, err = c.h.authorization(c, header[0])
 		return err
 	}
+	if c.r.TLS != nil && len(c.r.TLS.VerifiedChains) > 0 {
+		if who, ok := c.h.deps.Auth.Certificate(c.r.TLS.PeerCertificates[0]); ok {
+			c.who = who
+			return nil
+		}
+	}
 	if c.r.Header["Cookie"] != nil {
 		if cookie, err := c.r.Cookie(cookieName(c.r)); err == nil {
 			var ok bool

@@ -65,7 +65,7 @@ func (h *Handler) allowOrigins(next http.Handler) http.Handler {
 			return
 		}
 		hd.Set("Access-Control-Allow-Origin", origin)
-		hd.Set("Access-Control-Expose-Headers", "ETag, Namesrv-Revision, Retry-After, X-Request-Id")
+		hd.Set("Access-Control-Expose-Headers", "ETag, Link, Location, Namesrv-Dry-Run, Namesrv-Epoch, Namesrv-Revision, Retry-After, X-Request-Id")
 		if r.Method != http.MethodOptions {
 			next.ServeHTTP(w, r)
 			return

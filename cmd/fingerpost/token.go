@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+	"text/tabwriter"
 
 	"github.com/gofrs/flock"
 
@@ -20,17 +21,29 @@ import (
 type curlrcCmd struct {
 	File       string `arg:"" optional:"" help:"File to write, readable only by you. Without it, the configuration is printed."`
 	ConfigFile string `name:"configFile" aliases:"config-file" short:"c" placeholder:"FILE" help:"Properties file of the server, from which the location of its token is read."`
+	TokenFile  string `hidden:"" placeholder:"FILE" help:"File with the token to use instead of the administrator token."`
+}
+
+// tokenFile returns the file from which the token is read.
+func (c *curlrcCmd) tokenFile(a *app) (string, error) {
+	if c.TokenFile != "" {
+		return c.TokenFile, nil
+	}
+	store, _, err := a.load(&settingsFlags{ConfigFile: c.ConfigFile})
+	if err != nil {
+		return "", err
+	}
+	if file := server.AdminTokenFile(store.Current()); file != "" {
+		return file, nil
+	}
+	return "", errors.New("the settings name credential files, so there is no administrator token: create a token with \"fingerpost token new\"")
 }
 
 // Run prints the configuration.
 func (c *curlrcCmd) Run(a *app) error {
-	store, _, err := a.load(&settingsFlags{ConfigFile: c.ConfigFile})
+	file, err := c.tokenFile(a)
 	if err != nil {
 		return err
-	}
-	file := server.AdminTokenFile(store.Current())
-	if file == "" {
-		return errors.New("the settings name credential files, so there is no administrator token: create a token with \"fingerpost token new\"")
 	}
 	token, err := auth.ReadToken(file)
 	if err != nil {
@@ -45,30 +58,44 @@ func (c *curlrcCmd) Run(a *app) error {
 
 // tokenCmd is `fingerpost token`.
 type tokenCmd struct {
-	New newTokenCmd `cmd:"" help:"Create a token and print it; only its hash is saved."`
+	New  newTokenCmd   `cmd:"" help:"Create a token and print it; only its hash is saved."`
+	List listTokensCmd `cmd:"" help:"List the names, roles and patterns of the tokens."`
+}
+
+// tokenFileFlags select the token file.
+type tokenFileFlags struct {
+	ConfigFile string `name:"configFile" aliases:"config-file" short:"c" placeholder:"FILE" help:"Properties file of the server, from which auth.tokensFile is read."`
+	File       string `placeholder:"FILE" help:"Token file. The default is auth.tokensFile of the settings."`
+}
+
+func (f *tokenFileFlags) path(a *app) (string, error) {
+	if f.File != "" {
+		return f.File, nil
+	}
+	store, _, err := a.load(&settingsFlags{ConfigFile: f.ConfigFile})
+	if err != nil {
+		return "", err
+	}
+	if path := store.Current().Auth.TokensFile; path != "" {
+		return path, nil
+	}
+	return "", errors.New("no token file: set auth.tokensFile, or use --file")
 }
 
 // newTokenCmd is `fingerpost token new`.
 type newTokenCmd struct {
-	ConfigFile string   `name:"configFile" aliases:"config-file" short:"c" placeholder:"FILE" help:"Properties file of the server, from which auth.tokensFile is read."`
-	File       string   `placeholder:"FILE" help:"Token file. The default is auth.tokensFile of the settings."`
-	Name       string   `required:"" help:"Name of the token, which is logged with each change made with it."`
-	Role       string   `required:"" enum:"viewer,registrar,admin" help:"Role of the token: viewer, registrar or admin."`
-	Brokers    []string `placeholder:"PATTERN" help:"Broker names that a registrar may register, such as bridge-*. The default is all."`
-	Topics     []string `placeholder:"PATTERN" help:"Topics that these brokers may have, such as Orders,pay-*. Required with --brokers."`
+	tokenFileFlags
+	Name    string   `required:"" help:"Name of the token, which is logged with each change made with it."`
+	Role    string   `required:"" enum:"viewer,registrar,admin" help:"Role of the token: viewer, registrar or admin."`
+	Brokers []string `placeholder:"PATTERN" help:"Broker names that a registrar may register, such as bridge-*. The default is all."`
+	Topics  []string `placeholder:"PATTERN" help:"Topics that these brokers may have, such as Orders,pay-*. The default is all."`
 }
 
 // Run adds the token to the file. A running server notices the change.
 func (c *newTokenCmd) Run(a *app) error {
-	path := c.File
-	if path == "" {
-		store, _, err := a.load(&settingsFlags{ConfigFile: c.ConfigFile})
-		if err != nil {
-			return err
-		}
-		if path = store.Current().Auth.TokensFile; path == "" {
-			return errors.New("no token file: set auth.tokensFile, or use --file")
-		}
+	path, err := c.path(a)
+	if err != nil {
+		return err
 	}
 	token := auth.NewToken()
 	line, err := auth.TokenLine(token, c.Name, c.Role, c.Brokers, c.Topics)
@@ -94,6 +121,34 @@ func (c *newTokenCmd) Run(a *app) error {
 	if err := kvfile.New(path, nil, nil).Save(append(text, line+"\n"...)); err != nil {
 		return err
 	}
+	if c.Role == auth.Registrar.String() && len(c.Brokers) > 0 && len(c.Topics) == 0 {
+		fmt.Fprintln(a.stderr, "warning: without --topics, this token may register all topics and so receive their messages")
+	}
 	_, err = fmt.Fprintln(a.stdout, token)
 	return err
+}
+
+// listTokensCmd is `fingerpost token list`.
+type listTokensCmd struct{ tokenFileFlags }
+
+// Run prints a table of the tokens.
+func (c *listTokensCmd) Run(a *app) error {
+	path, err := c.path(a)
+	if err != nil {
+		return err
+	}
+	tokens, err := auth.ListTokens(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(tokens) == 0 {
+		fmt.Fprintf(a.stderr, "no tokens in %s: create one with \"fingerpost token new\"\n", path)
+	}
+	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "NAME\tROLE\tBROKERS\tTOPICS")
+	for _, t := range tokens {
+		name := strings.TrimPrefix(t.Name, "token:")
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", name, t.Role, strings.Join(t.Brokers, ","), strings.Join(t.Topics, ","))
+	}
+	return table.Flush()
 }

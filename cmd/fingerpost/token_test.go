@@ -38,7 +38,6 @@ func TestTokens(t *testing.T) {
 		{[]string{"token", "new", "--name=ops", "--role=viewer"}, "set auth.tokensFile, or use --file"},
 		{[]string{"token", "new", "--file", file, "--name=a b", "--role=viewer"}, "the name must be given, without blanks"},
 		{[]string{"token", "new", "--file", file, "--name=x", "--role=king"}, "--role"},
-		{[]string{"token", "new", "--file", file, "--name=x", "--role=registrar", "--brokers=pay-*"}, "also needs patterns of topics"},
 		{[]string{"token", "new", "--file", file, "--role=viewer"}, "--name"},
 	} {
 		if status, stdout, stderr := runCommand(t, dir, nil, c.args...); status != 1 && !(status == 2 && strings.HasPrefix(c.want, "--")) || stdout != "" || !strings.Contains(stderr, c.want) {

@@ -115,7 +115,6 @@ func TestFilesThatCannotBeRead(t *testing.T) {
 		"a viewer " + hash + "\nb viewer " + hash:                     "line 2: the token is listed twice",
 		"a viewer " + hash + "\na viewer " + strings.Repeat("cd", 32): "line 2: the name a is listed twice",
 		"a registrar " + hash + " x y z":                              "want: name role hash",
-		"a registrar " + hash + " bridge-*":                           "line 1: a registrar with patterns of brokers also needs patterns of topics",
 		"a registrar " + hash + " * [":                                "not a valid pattern",
 		"a registrar " + hash + " x,,y *":                             "not a valid pattern",
 	} {

@@ -18,7 +18,7 @@ type entry struct {
 	hash string // of the token or password
 }
 
-// tables are the contents of both files. They are immutable.
+// tables are the contents of the files. They are immutable.
 type tables struct {
 	byName map[string]entry // by the name of the principal
 	tokens map[[sha256.Size]byte]Principal
@@ -28,10 +28,28 @@ func newTables() *tables {
 	return &tables{make(map[string]entry), make(map[[sha256.Size]byte]Principal)}
 }
 
-// readTables reads both files; an empty name means no file.
-func readTables(tokens, users string) (*tables, error) {
+// readTables reads the files; an empty name means no file.
+func readTables(o *Options) (*tables, error) {
 	t := newTables()
-	return t, errors.Join(readLines(tokens, t.addToken), readLines(users, t.addUser))
+	err := errors.Join(readLines(o.TokensFile, t.addToken), readLines(o.UsersFile, t.addUser), readLines(o.CertRolesFile, t.addCertificate))
+	if err == nil {
+		t.warnOfAllTopics(o.Log)
+	}
+	return t, err
+}
+
+// ListTokens returns the principals of a token file, in its order.
+func ListTokens(file string) ([]Principal, error) {
+	t := newTables()
+	var all []Principal
+	err := readLines(file, func(fields []string) error {
+		if err := t.addToken(fields); err != nil {
+			return err
+		}
+		all = append(all, t.byName["token:"+fields[0]].Principal)
+		return nil
+	})
+	return all, err
 }
 
 // readLines calls add with the fields of each line that is not empty. Errors name the line.
@@ -94,10 +112,6 @@ func (t *tables) add(prefix string, m Method, fields []string) (Principal, error
 	role, err := ParseRole(fields[1])
 	if err != nil {
 		return Principal{}, err
-	}
-	if role == Registrar && len(fields) == 4 {
-		// Earlier versions allowed all topics, and thereby receiving the messages of any.
-		return Principal{}, errors.New("a registrar with patterns of brokers also needs patterns of topics after them, such as Orders,pay-*; * allows all topics")
 	}
 	p := Principal{Name: prefix + fields[0], Role: role, Method: m}
 	if _, twice := t.byName[p.Name]; twice {

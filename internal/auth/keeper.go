@@ -12,9 +12,9 @@ import (
 
 // Options configure an [Authenticator].
 type Options struct {
-	// TokensFile and UsersFile are the credential files; "" means none.
-	TokensFile, UsersFile string
-	// AdminTokenFile contains the only valid token if neither file is named. It is
+	// TokensFile, UsersFile and CertRolesFile are the credential files; "" means none.
+	TokensFile, UsersFile, CertRolesFile string
+	// AdminTokenFile contains the only valid token if none of them is named. It is
 	// created if it does not exist; "" creates none.
 	AdminTokenFile string
 	// AnonymousRole is the role of callers without a credential.
@@ -37,7 +37,7 @@ type Authenticator struct {
 // the administrator token.
 func New(o Options) (*Authenticator, error) {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
-	read := func() (*tables, error) { return readTables(o.TokensFile, o.UsersFile) }
+	read := func() (*tables, error) { return readTables(&o) }
 	if o.AdminTokenFile != "" {
 		if _, err := adminToken(o.AdminTokenFile, o.Log); err != nil { // creates it
 			return nil, err
@@ -51,7 +51,7 @@ func New(o Options) (*Authenticator, error) {
 			return t, t.addToken([]string{"admin", Admin.String(), hashOf(token)})
 		}
 	}
-	files, err := reload.New("credentials", o.Log, read, o.TokensFile, o.UsersFile, o.AdminTokenFile)
+	files, err := reload.New("credentials", o.Log, read, o.TokensFile, o.UsersFile, o.CertRolesFile, o.AdminTokenFile)
 	if err != nil {
 		return nil, fmt.Errorf("read credentials: %w", err)
 	}

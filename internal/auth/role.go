@@ -39,10 +39,11 @@ type Method string
 
 // The methods.
 const (
-	Anonymous Method = "anonymous"
-	Token     Method = "token"
-	Basic     Method = "basic"
-	Session   Method = "session"
+	Anonymous   Method = "anonymous"
+	Token       Method = "token"
+	Basic       Method = "basic"
+	Session     Method = "session"
+	Certificate Method = "certificate"
 )
 
 // Principal is an authenticated caller.

@@ -68,6 +68,8 @@ func Write(file, text string, move func(from, to string) error) error {
 	return move(tmp.Name(), file)
 }
 
+const maxTokenFile = 64 << 10
+
 // ReadToken returns the token in a file that contains nothing else. It refuses a file that other users
 // can read.
 func ReadToken(file string) (string, error) {
@@ -78,11 +80,14 @@ func ReadToken(file string) (string, error) {
 	if runtime.GOOS != "windows" && info.Mode().IsRegular() && info.Mode().Perm()&0o077 != 0 {
 		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, file)
 	}
+	if info.Size() > maxTokenFile {
+		return "", fmt.Errorf("%s contains no token: it is larger than %d bytes", file, maxTokenFile)
+	}
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", fmt.Errorf("read the token: %w", err)
 	}
-	token := strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff"))
+	token := unwrapCurlrc(strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff")))
 	if token == "" || strings.ContainsAny(token, " \t\r\n") {
 		return "", fmt.Errorf("%s contains no token: it must contain one word", file)
 	}
