@@ -18,6 +18,7 @@ import (
 // registerBroker serves 103. Nearly all registrations repeat the last one byte by byte; these are
 // recognized without being decoded.
 func (c *conn) registerBroker(req *wire.Command, a *answer) {
+	c.srv.Stats.registrationSizes.observe(len(req.Body))
 	h := req.Ext.RegisterBrokerHeader()
 	if err := h.Broker.Check(true); err != nil {
 		c.srv.Stats.Invalid.Add(1)
@@ -135,7 +136,7 @@ func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (re
 			reg.Acting = registry.ActingOn
 		}
 	}
-	body, err := wire.DecodeRegister(req.Body, req.Version, h.Compressed, time.Now().UnixMilli())
+	body, err := c.srv.Limits.Wire.DecodeRegister(req.Body, req.Version, h.Compressed, time.Now().UnixMilli())
 	if err != nil {
 		if e, ok := errors.AsType[*wire.BodyError](err); ok && e.Limit {
 			c.warn("registration refused because it exceeds a limit", "broker", reg.Name, "err", err)

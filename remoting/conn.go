@@ -61,6 +61,8 @@ type conn struct {
 
 	sampled time.Time // when a lookup was measured last
 
+	counted       bool // whether it is in srv.perAddress; guarded by Server.mu
+	checkLookups  bool // whether the guard must see its lookups
 	refuseClients bool // refuse requests that are not a broker's
 	refusedSome   bool // whether a request was refused
 
@@ -184,7 +186,7 @@ func (c *conn) logEnd(err error) {
 		c.warn("connection closed: invalid request", "err", err)
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		c.srv.Stats.SlowReaders.Add(1)
-		c.warn("connection closed: responses are not read", "after", writeTimeout)
+		c.warn("connection closed: responses are not read", "after", c.srv.writeTimeout())
 	default:
 		c.countCutShort()
 		c.srv.Log.Debug("connection ended", "peer", c.peer, "err", err)
@@ -206,7 +208,7 @@ func (c *conn) cutShort() bool { return c.in != nil && len(c.in.b) > c.inStart }
 func (c *conn) serveBuffered() error {
 	c.refuseClients = c.srv.overloaded.Load()
 	for {
-		f, size, ok, err := wire.SplitFrame(c.in.b[c.inStart:], c.srv.Limits.Frame)
+		f, size, ok, err := c.srv.Limits.Wire.SplitFrame(c.in.b[c.inStart:], c.srv.Limits.Frame)
 		if err != nil {
 			c.flush()
 			return err
@@ -399,8 +401,9 @@ func (c *conn) lastUse() time.Time {
 // extendWrite extends the write deadline at most every quarter of the timeout, so a peer has
 // between three quarters of it and all of it.
 func (c *conn) extendWrite() {
-	if now := c.lastUse(); c.writeUntil.Sub(now) < writeTimeout*3/4 {
-		c.writeUntil = now.Add(writeTimeout)
+	timeout := c.srv.writeTimeout()
+	if now := c.lastUse(); c.writeUntil.Sub(now) < timeout*3/4 {
+		c.writeUntil = now.Add(timeout)
 		c.nc.SetWriteDeadline(c.writeUntil)
 	}
 }

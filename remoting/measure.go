@@ -25,12 +25,39 @@ func (d *Durations) Observe(took time.Duration) {
 // Read returns the number of durations, their sum in seconds, and the cumulative counts by upper
 // bound.
 func (d *Durations) Read() (count uint64, sum float64, buckets map[float64]uint64) {
-	buckets = make(map[float64]uint64, len(durationBounds))
-	for i, b := range durationBounds {
-		count += d.counts[i].Load()
-		buckets[b] = count
+	count, buckets = cumulate(durationBounds[:], d.counts[:])
+	return count, time.Duration(d.nanos.Load()).Seconds(), buckets
+}
+
+// cumulate returns the total of a histogram and its cumulative counts by upper bound.
+func cumulate(bounds []float64, counts []atomic.Uint64) (total uint64, buckets map[float64]uint64) {
+	buckets = make(map[float64]uint64, len(bounds))
+	for i, b := range bounds {
+		total += counts[i].Load()
+		buckets[b] = total
 	}
-	return count + d.counts[len(durationBounds)].Load(), time.Duration(d.nanos.Load()).Seconds(), buckets
+	return total + counts[len(bounds)].Load(), buckets
+}
+
+// sizeBounds are the upper bounds of the buckets for sizes in bytes.
+var sizeBounds = [...]float64{1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20, 4 << 20, 16 << 20}
+
+// sizes is a histogram of sizes.
+type sizes struct {
+	counts [len(sizeBounds) + 1]atomic.Uint64
+	bytes  atomic.Int64
+}
+
+func (s *sizes) observe(size int) {
+	i, _ := slices.BinarySearch(sizeBounds[:], float64(size))
+	s.counts[i].Add(1)
+	s.bytes.Add(int64(size))
+}
+
+// RegistrationSizes is like [Durations.Read] for the sizes of registration bodies in bytes.
+func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[float64]uint64) {
+	count, buckets = cumulate(sizeBounds[:], s.registrationSizes.counts[:])
+	return count, float64(s.registrationSizes.bytes.Load()), buckets
 }
 
 // sampleInterval is the shortest time between two measurements of lookups on a connection.

@@ -29,7 +29,7 @@ func (r Rank) String() string { return [ranks]string{"live", "brokers", "others"
 // for none. Any goroutine may ask about Clients.
 func (c *conn) rank(from Sender) Rank {
 	switch {
-	case !c.isBroker() && (from != Brokers || !c.srv.Access.allows(from, c.addr)):
+	case !c.isBroker() && (from != Brokers || !c.srv.Access.ranksAsBroker(c.addr)):
 		return RankOthers
 	case c.srv.Registry.Holds(c):
 		return RankLive

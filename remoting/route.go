@@ -12,7 +12,7 @@ import (
 // anything. It returns false for any other request.
 func (c *conn) serveLookup(f wire.Frame) bool {
 	var q wire.Lookup
-	if !c.recorded || c.srv.HeaderType != wire.JSONHeader || c.srv.stopping.Load() || !q.Read(f) {
+	if !c.recorded || c.checkLookups || c.srv.HeaderType != wire.JSONHeader || c.srv.stopping.Load() || !q.Read(f) {
 		return false
 	}
 	c.last = int32(wire.GetRouteInfoByTopic)

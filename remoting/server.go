@@ -33,10 +33,21 @@ type Limits struct {
 	// OverloadDelay is how long requests may wait for a processor before those of clients are
 	// refused with code 2; 0 disables this.
 	OverloadDelay time.Duration
+	// PerAddress is the maximum number of connections from one address; 0 means no limit.
+	PerAddress int
+	// WriteTimeout is how long a peer may take to read a response (30 s).
+	WriteTimeout time.Duration
+	// HandshakeTimeout bounds a TLS handshake, and a PROXY header (10 s).
+	HandshakeTimeout time.Duration
+	// Wire bounds headers and registrations.
+	Wire wire.Limits
 }
 
-// writeTimeout is how long a peer may take to read a response.
-const writeTimeout = 30 * time.Second
+// The defaults of [Limits].
+const (
+	writeTimeout     = 30 * time.Second
+	handshakeTimeout = 10 * time.Second
+)
 
 // Server serves the remoting port. Its fields must be set before Serve and not changed later.
 // Registry, Settings and Log are required.
@@ -89,6 +100,8 @@ type Server struct {
 	ln      net.Listener
 	stopped bool
 	conns   map[*conn]struct{}
+	// perAddress counts connections if [Limits.PerAddress] is set.
+	perAddress map[netip.Addr]int
 }
 
 // DefaultMemory is the default of [Limits.Memory].
@@ -109,6 +122,7 @@ func (s *Server) init() {
 		s.templates.busy = newTemplate(wire.SystemBusy, remarkOverload)
 		s.ctx, s.cancel = context.WithCancel(context.Background())
 		s.conns = make(map[*conn]struct{})
+		s.perAddress = make(map[netip.Addr]int)
 		s.heapLimit = debug.SetMemoryLimit(-1)
 		if s.dial == nil {
 			d := net.Dialer{Timeout: connectTimeout}
@@ -179,9 +193,14 @@ func (s *Server) startConn(nc net.Conn) {
 	c.remoteAddr.Store(new(c.peer))
 	c.lastUsed.Store(now.UnixMilli())
 	c.addr = ipOf(nc.RemoteAddr())
+	if s.Limits.PerAddress > 0 && !c.fromProxy() && c.setAddress(c.addr) != nil {
+		nc.Close()
+		return
+	}
 	s.mu.Lock()
 	full := s.Limits.Connections > 0 && len(s.conns) >= s.Limits.Connections && !s.makePlace()
 	if s.stopped || full {
+		s.uncountAddress(c)
 		s.mu.Unlock()
 		nc.Close()
 		if full {
@@ -198,6 +217,7 @@ func (s *Server) startConn(nc net.Conn) {
 
 // forget removes a connection from the list, unless that was done before. s.mu must be held.
 func (s *Server) forget(c *conn) {
+	s.uncountAddress(c)
 	if _, listed := s.conns[c]; listed {
 		delete(s.conns, c)
 		s.Stats.ended.received.Add(c.traffic.received.Load())
@@ -254,4 +274,10 @@ func (s *Server) idle() time.Duration {
 		return 120 * time.Second
 	}
 	return s.Idle()
+}
+
+func (s *Server) writeTimeout() time.Duration { return cmp.Or(s.Limits.WriteTimeout, writeTimeout) }
+
+func (s *Server) handshakeTimeout() time.Duration {
+	return cmp.Or(s.Limits.HandshakeTimeout, handshakeTimeout)
 }

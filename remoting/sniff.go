@@ -40,6 +40,7 @@ func (c *conn) handlePrologue() error {
 			return err
 		}
 	}
+	c.checkLookups = c.srv.Access.guardsLookups(c.addr)
 	if c.in.b[0] == tlsHandshake {
 		return c.startTLS()
 	}
@@ -89,7 +90,7 @@ func otherProtocol(b []byte) (name, use string) {
 // readProxyHeader reads the PROXY header of a trusted load balancer and uses the address in it.
 func (c *conn) readProxyHeader() error {
 	const refused = "connection closed: the PROXY header was refused"
-	if !slices.ContainsFunc(c.srv.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(c.addr) }) {
+	if !c.fromProxy() {
 		return c.refuseProtocol(refused, "err", "the address is not in remoting.trustedProxies")
 	}
 	var h *proxyproto.Header
@@ -108,10 +109,12 @@ func (c *conn) readProxyHeader() error {
 	}
 	c.peer = h.SourceAddr.String()
 	c.remoteAddr.Store(new(c.peer))
-	c.srv.mu.Lock()
-	defer c.srv.mu.Unlock()
-	c.addr = ipOf(h.SourceAddr)
-	return nil
+	return c.setAddress(ipOf(h.SourceAddr))
+}
+
+// fromProxy reports whether the peer is a trusted load balancer.
+func (c *conn) fromProxy() bool {
+	return slices.ContainsFunc(c.srv.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(c.addr) })
 }
 
 // ipOf returns the IP address of a, or the zero Addr if it has none.
@@ -139,12 +142,9 @@ func (c *conn) startTLS() error {
 	return nil
 }
 
-// handshakeTimeout bounds a TLS handshake, and a PROXY header.
-const handshakeTimeout = 10 * time.Second
-
 // negotiate calls read, which reads what precedes the first frame, and bounds its time.
 func (c *conn) negotiate(read func() error) error {
-	c.base.SetDeadline(time.Now().Add(handshakeTimeout))
+	c.base.SetDeadline(time.Now().Add(c.srv.handshakeTimeout()))
 	if c.srv.ctx.Err() == nil { // Shutdown ends it and then sets a deadline
 		if err := read(); err != nil {
 			return err
@@ -167,7 +167,7 @@ type handshake struct {
 }
 
 func (h *handshake) run(t *tls.Conn) error {
-	ctx, cancel := context.WithTimeout(h.conn.srv.ctx, handshakeTimeout*4/5) // else there is no time for the rest
+	ctx, cancel := context.WithTimeout(h.conn.srv.ctx, h.conn.srv.handshakeTimeout()*4/5) // else there is no time for the rest
 	defer cancel()
 	h.conn.srv.mu.Lock()
 	h.conn.cancel = cancel

@@ -47,6 +47,10 @@ type Stats struct {
 
 	// Denied counts requests from addresses that are not allowed, by sender.
 	Denied [senders]atomic.Uint64
+	// DeniedSettings counts those of them that read or change settings.
+	DeniedSettings atomic.Uint64
+
+	registrationSizes sizes
 
 	answers [requestCodes][len(resultNames)]atomic.Uint64 // by row of requests
 	ended   traffic                                       // sum of closed connections

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 
 	"fingerpost/config"
+	"fingerpost/internal/share"
 	"fingerpost/remoting"
 )
 
@@ -23,15 +24,4 @@ func accessLists(c *config.Access) remoting.Access {
 	return a
 }
 
-// prefixes parses addresses and networks from settings that have been validated.
-func prefixes(texts []string) []netip.Prefix {
-	all := make([]netip.Prefix, len(texts))
-	for i, text := range texts {
-		if addr, err := netip.ParseAddr(text); err == nil {
-			all[i] = netip.PrefixFrom(addr, addr.BitLen())
-		} else {
-			all[i], _ = netip.ParsePrefix(text)
-		}
-	}
-	return all
-}
+func prefixes(texts []string) []netip.Prefix { return share.Prefixes(texts) }

@@ -18,12 +18,15 @@ type certificate struct {
 	files *reload.Files[*tls.Config]
 }
 
+// tlsVersions are the values of tls.server.minVersion and http.tls.minVersion.
+var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
+
 // newCertificate reads a certificate and its key and, if trust is not empty, the authorities that
 // sign clients' certificates. All other TLS settings are those of base.
 func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, trust string) (*certificate, error) {
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
-		conf.MinVersion = tls.VersionTLS12
+		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)
 		pair, err := tls.LoadX509KeyPair(cert, key)
 		if err != nil {
 			return nil, fmt.Errorf("certificate %s with key %s: %w", cert, key, err)

@@ -75,8 +75,10 @@ func (n *node) listenHTTP(ctx context.Context, cfg *config.Config) (net.Listener
 
 // httpServer returns a server without a handler, for connections of n.httpConns.
 func (n *node) httpServer(face string) *http.Server {
+	old := &n.store.Current().Legacy
 	return &http.Server{
-		ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
+		ReadHeaderTimeout: cmp.Or(old.HeaderTimeout, headerTimeout), IdleTimeout: cmp.Or(old.HTTPIdleTimeout, idleTimeout),
+		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
 		// The defaults allow a connection 250 requests at a time, and megabytes of memory before
 		// anything is known about the caller.
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: 16, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 64 << 10, MaxReceiveBufferPerStream: 64 << 10},
@@ -91,7 +93,11 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	real.HTTP.Listen = bound(cfg.HTTP.Listen, ln)
 	w := &httpService{ln: n.httpConns.Listen(ln), addr: real.HTTP.Listen, url: cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&real)), server: n.httpServer("rest")}
 	if cfg.HTTP.CertFile != "" {
-		c, err := newCertificate("rest", n.log, &tls.Config{NextProtos: []string{"h2", "http/1.1"}}, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, "")
+		base := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
+		if cfg.Legacy.ClientCAFile != "" {
+			base.ClientAuth = tls.VerifyClientCertIfGiven
+		}
+		c, err := newCertificate("rest", n.log, base, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, cfg.Legacy.ClientCAFile)
 		if err != nil {
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
@@ -178,7 +184,7 @@ func loopback(listen string) bool {
 // administrators; if that fails, the server starts without one.
 func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
 	o := auth.Options{
-		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile,
+		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: cfg.Legacy.CertRolesFile,
 		AdminTokenFile: AdminTokenFile(cfg), Log: n.log.With("face", "rest"),
 	}
 	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && loopback(cfg.HTTP.Listen) && !hasCredentials(cfg) {
@@ -201,6 +207,7 @@ func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
 func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Deps {
 	h := cfg.HTTP
 	metrics, scrape := n.metrics()
+	metrics.MustRegister(handlers.Collector(n.collectDenials), handlers.Collector(n.collectRegistrationSizes))
 	d := handlers.Deps{
 		Registry: n.registry, Auth: keeper, AdminTokenFile: AdminTokenFile(cfg), Settings: n.store, Log: n.log,
 		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.checks(), Overview: n.overview, Peers: n.peers,

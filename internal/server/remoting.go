@@ -31,13 +31,17 @@ func (n *node) newRemoting(cfg *config.Config) error {
 		TrustedProxies: prefixes(r.TrustedProxies),
 		Access:         accessLists(&cfg.Access),
 	}
+	if err := n.applyLegacyRemoting(cfg); err != nil {
+		return err
+	}
 	if r.SerializeType == "ROCKETMQ" {
 		n.remoting.HeaderType = wire.BinaryHeader
 	}
 	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == "disabled" {
 		return nil
 	}
-	c, err := newCertificate(faceRemoting, n.log, &tls.Config{ClientAuth: clientAuth[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
+	base := &tls.Config{MinVersion: tlsVersions[cfg.TLS.MinVersion], ClientAuth: clientAuth[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
+	c, err := newCertificate(faceRemoting, n.log, base, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
 	if err != nil {
 		return fmt.Errorf("TLS on the remoting port: %w", err)
 	}

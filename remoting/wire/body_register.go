@@ -63,6 +63,11 @@ const (
 // Strings of the result may be parts of body, so clone those that are kept, and leave body unchanged
 // until then.
 func DecodeRegister(body []byte, v Version, compressed bool, now int64) (*RegisterBody, error) {
+	return new(Limits).DecodeRegister(body, v, compressed, now)
+}
+
+// DecodeRegister is [DecodeRegister] with these limits.
+func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int64) (*RegisterBody, error) {
 	b := &RegisterBody{}
 	if v >= V3_0_11 {
 		b.FilterServers = []string{}
@@ -77,11 +82,11 @@ func DecodeRegister(body []byte, v Version, compressed bool, now int64) (*Regist
 	var err error
 	switch {
 	case v < V3_0_11:
-		err = decodeText(text, "topic table", len(text), b.readTopics)
+		err = decodeText(text, "topic table", len(text), l.applyTo(b.readTopics))
 	case compressed || isZlib(body):
-		err = b.inflate(body, v)
+		err = b.inflate(body, v, l)
 	default:
-		err = decodeText(text, "register body", len(text), b.read)
+		err = decodeText(text, "register body", len(text), l.applyTo(b.read))
 	}
 	if err != nil {
 		return nil, err
@@ -183,8 +188,8 @@ func (b *RegisterBody) addTopic(r *Reader, t TopicConfig) {
 	switch {
 	case t.Name == "":
 		b.Skipped++
-	case len(b.Topics) == maxTopics:
-		r.overLimit("topics", maxTopics)
+	case len(b.Topics) == r.maxTopics:
+		r.overLimit("topics", r.maxTopics)
 	default:
 		b.Topics = append(b.Topics, t)
 	}
@@ -197,8 +202,8 @@ func (b *RegisterBody) readMapping(r *Reader, topic string) {
 	switch topic = cmp.Or(topic, m.Topic); {
 	case m.Broker == "" || topic == "":
 		b.Skipped++
-	case len(b.Mappings) == maxTopics:
-		r.overLimit("mappings", maxTopics)
+	case len(b.Mappings) == r.maxTopics:
+		r.overLimit("mappings", r.maxTopics)
 	default:
 		if b.Mappings == nil {
 			b.Mappings = make(map[string]TopicMapping)

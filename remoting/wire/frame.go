@@ -75,6 +75,11 @@ func badFrame(format string, args ...any) *FrameError {
 // that is complete. The error is a *FrameError, which is returned as soon as it can be detected.
 // SplitFrame copies nothing, and allocates only for an error.
 func SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err error) {
+	return new(Limits).SplitFrame(b, most)
+}
+
+// SplitFrame is [SplitFrame] with these limits.
+func (l *Limits) SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err error) {
 	if len(b) < lengthSize {
 		return f, 0, false, nil
 	}
@@ -96,7 +101,7 @@ func SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err error) {
 	switch {
 	case f.Type > BinaryHeader:
 		return f, 0, false, badFrame("unknown header type %d", f.Type)
-	case end > size, end > prefixSize+maxReceived:
+	case end > size, end > prefixSize+cmp.Or(l.Header, maxReceived):
 		return f, 0, false, badFrame("header of %d bytes in a frame of %d", end-prefixSize, size)
 	}
 	if len(b) >= end {

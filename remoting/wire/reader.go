@@ -26,6 +26,8 @@ type Reader struct {
 	depth   int
 	entries int // how many more members and elements there may be
 	err     *BodyError
+
+	maxTopics int // of a registration
 }
 
 // BodyError is an invalid body.

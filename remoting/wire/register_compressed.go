@@ -36,8 +36,8 @@ func isZlib(b []byte) bool {
 //	length, bytes       filter servers, a JSON array
 //	M                   number of static-topic mappings, from 5.0 on
 //	M × length, bytes   a mapping, JSON; its topic field is its name
-func (b *RegisterBody) inflate(body []byte, v Version) error {
-	most := min(maxInflated, minInflated+inflatedPerByte*len(body))
+func (b *RegisterBody) inflate(body []byte, v Version, limits *Limits) error {
+	most := min(cmp.Or(limits.Inflated, maxInflated), minInflated+inflatedPerByte*len(body))
 	var text strings.Builder
 	text.Grow(min(most, 8*len(body)))
 	stream, err := zlib.NewReader(bytes.NewReader(body))
@@ -45,7 +45,7 @@ func (b *RegisterBody) inflate(body []byte, v Version) error {
 		_, err = io.Copy(&text, io.LimitReader(stream, int64(most)+1))
 	}
 	r := &entryReader{rest: text.String()}
-	r.entries = text.Len()
+	r.entries, r.maxTopics = text.Len(), limits.topics()
 	switch {
 	case err != nil:
 		r.Fail("the compressed body is damaged: " + err.Error())
