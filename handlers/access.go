@@ -52,9 +52,6 @@ func (c *call) identify() (err error) {
 
 // authorization checks the credential in an Authorization header.
 func (h *Handler) authorization(c *call, header string) (auth.Principal, error) {
-	if err := c.checkFailedLogins(); err != nil {
-		return auth.Principal{}, err
-	}
 	scheme, rest, _ := strings.Cut(header, " ")
 	var who auth.Principal
 	err := auth.ErrUnknown
@@ -63,6 +60,9 @@ func (h *Handler) authorization(c *call, header string) (auth.Principal, error) 
 		who, err = h.deps.Auth.Bearer(strings.TrimSpace(rest))
 	case strings.EqualFold(scheme, "Basic"):
 		if name, password, ok := c.r.BasicAuth(); ok {
+			if err := c.checkFailedLogins(); err != nil {
+				return who, err
+			}
 			who, err = h.deps.Auth.Password(c.r.Context(), c.address(), name, password)
 		}
 	}
@@ -87,9 +87,11 @@ func (h *Handler) credentialProblem(c *call, scheme string, err error) error {
 	default:
 		scheme = "other"
 	}
-	c.countFailedLogin()
 	h.metrics.authFailures.WithLabelValues(scheme).Inc()
 	h.log.Warn("invalid credential", "scheme", scheme, "addr", c.r.RemoteAddr, "req_id", c.id)
+	if err := c.countFailedLogin(); err != nil {
+		return err
+	}
 	return newProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }
 

@@ -38,6 +38,8 @@ type Deps struct {
 	Peers *peers.Watcher
 	// Console asks brokers for their traffic; nil means that nobody does.
 	Console Console
+	// Drain takes the node out of service; nil means that it cannot be drained.
+	Drain Drainer
 	// Mirrored is whether the registry is that of other name servers, and cannot be changed here.
 	Mirrored bool
 	// Checks are additional health checks.

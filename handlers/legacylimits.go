@@ -63,20 +63,26 @@ func (c *call) limitHeartbeatBatch(n int) error {
 	return rateLimited(limiter.Take(c.who.Name, n-1))
 }
 
-// checkFailedLogins refuses an address that has exceeded http.failedLoginsPerMinute.
+// checkFailedLogins refuses passwords from an address that has exceeded http.failedLoginsPerMinute. Valid tokens are
+// always accepted: they cannot be guessed, and nobody must be able to lock out others at the same address.
 func (c *call) checkFailedLogins() error {
-	limiter := c.h.deps.Legacy.Limits.FailedLogins
-	recheck := c.ResponseWriter == nil || c.waited // of a watch that is already open
-	if limiter == nil || recheck {
+	if !c.limitsLogins() {
 		return nil
 	}
-	return rateLimited(limiter.Wait(share.Group(c.address()).String()))
+	return rateLimited(c.h.deps.Legacy.Limits.FailedLogins.Wait(share.Group(c.address()).String()))
 }
 
-func (c *call) countFailedLogin() {
-	if limiter := c.h.deps.Legacy.Limits.FailedLogins; limiter != nil {
-		limiter.Take(share.Group(c.address()).String(), 1)
+// countFailedLogin counts an invalid credential, and returns a problem if there were too many.
+func (c *call) countFailedLogin() error {
+	if !c.limitsLogins() {
+		return nil
 	}
+	return rateLimited(c.h.deps.Legacy.Limits.FailedLogins.Take(share.Group(c.address()).String(), 1))
+}
+
+func (c *call) limitsLogins() bool {
+	recheck := c.ResponseWriter == nil || c.waited // of a watch that is already open
+	return c.h.deps.Legacy.Limits.FailedLogins != nil && !recheck
 }
 
 // rateLimited returns the problem of a caller who must wait, or nil if wait is 0.

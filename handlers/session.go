@@ -27,9 +27,6 @@ func (h *Handler) login(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if err := c.checkFailedLogins(); err != nil {
-		return reply{}, err
-	}
 	var who auth.Principal
 	switch {
 	case body.Link != "" && body.Token+body.Name+body.Password == "":
@@ -37,6 +34,9 @@ func (h *Handler) login(c *call) (reply, error) {
 	case body.Token != "" && body.Name+body.Password == "":
 		who, err = h.deps.Auth.Bearer(body.Token)
 	case body.Token == "" && body.Name != "":
+		if err := c.checkFailedLogins(); err != nil {
+			return reply{}, err
+		}
 		who, err = h.deps.Auth.Password(c.r.Context(), c.address(), body.Name, body.Password)
 	default:
 		return reply{}, newProblem("validation-failed", "Send a token, or a name and a password.")

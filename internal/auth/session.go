@@ -32,6 +32,8 @@ type Sessions struct {
 	saving sync.Mutex // before mu
 	mu     sync.Mutex
 	m      map[string]session // by the hash of its secret; nil until the file is read
+
+	newerFile bool // File is of a later release and is not written; set with m
 }
 
 // session is an entry of the file.
@@ -148,7 +150,7 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 // call it reads the file: without a valid one there are no sessions, and users sign in again. A disk
 // that hangs holds up only callers who change something.
 func (s *Sessions) update(f func() (changed bool)) {
-	if changed := s.withSessions(f); !changed || s.File == "" {
+	if changed := s.withSessions(f); !changed || s.File == "" || s.newerFile {
 		return
 	}
 	s.saving.Lock()
@@ -168,7 +170,7 @@ func (s *Sessions) withSessions(f func() bool) bool {
 	defer s.mu.Unlock()
 	if s.m == nil {
 		if text, err := os.ReadFile(s.File); err == nil {
-			_ = json.Unmarshal(text, &s.m)
+			s.decode(text)
 		}
 		if s.m == nil {
 			s.m = make(map[string]session)
@@ -181,4 +183,18 @@ func (s *Sessions) encode() ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return json.Marshal(s.m)
+}
+
+// decode reads the content of the file. A later format must have a number "version" above 1.
+func (s *Sessions) decode(text []byte) {
+	var format struct {
+		Version int `json:"version"`
+	}
+	if json.Unmarshal(text, &format) == nil && format.Version > 1 {
+		s.newerFile = true
+		s.Authenticator.opts.Log.Warn("the sessions file is from a newer release and is left untouched; new sessions end with this process",
+			"file", s.File, "version", format.Version)
+		return
+	}
+	_ = json.Unmarshal(text, &s.m)
 }

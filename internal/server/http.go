@@ -115,6 +115,8 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 		Registry: n.registry, Version: n.opts.Version.Version, Assets: dashboard.Version(), Log: n.log.With("face", "dashboard"),
 		Origins:      originPatterns(cfg.HTTP.ExternalURL),
 		Authenticate: func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) },
+
+		RequireSubscribe: cfg.Legacy.Forms, LegacyForms: cfg.Legacy.Forms,
 	}
 	d := n.deps(cfg, keeper)
 	o.Registerer = d.Registerer
@@ -224,6 +226,9 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 	}
 	if n.console != nil {
 		d.Console = n.console
+	}
+	if n.drainer != nil {
+		d.Drain = n.drainer
 	}
 	if h.Pprof {
 		d.Pprof = http.DefaultServeMux //nolint:forbidigo // where net/http/pprof registers
