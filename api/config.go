@@ -7,7 +7,7 @@ type ConfigItem struct {
 	Default string `json:"default" example:"5000"`
 	// Source is the source of the value: default, file, env, flag or runtime.
 	Source string `json:"source" enums:"default,file,env,flag,runtime" example:"default"`
-	// Type is bool, int, duration, string, list or words.
+	// Type is bool, int, duration, size, string, list or words.
 	Type string `json:"type" example:"int"`
 	// Range describes the allowed values.
 	Range string `json:"range,omitempty" example:"100–600000"`

@@ -49,8 +49,8 @@ type Cause struct {
 type Change struct {
 	Kind string `json:"kind" enums:"member,topic,cluster,writePerm,kv,config,server,peer" example:"member"`
 	// Op is created, changed, deleted, expired, disconnected, rejected, ownerChanged,
-	// wiped, restored, started, stopping, diverged, converged,
-	// unreachable or reachable. More may be added.
+	// wiped, restored, started, stopping, draining, serving, massExpiry, massExpiryOver,
+	// diverged, converged, unreachable or reachable. More may be added.
 	Op         string `json:"op" example:"changed"`
 	Cluster    string `json:"cluster,omitempty" example:"DefaultCluster"`
 	BrokerName string `json:"brokerName,omitempty" example:"broker-b"`

@@ -41,8 +41,8 @@ type WhoAmI struct {
 	Brokers []string `json:"brokers" example:"bridge-*"`
 	// Topics are the patterns of the topics that these brokers may have.
 	Topics []string `json:"topics" example:"Orders"`
-	// Method is anonymous, token, basic or session.
-	Method string `json:"method" enums:"anonymous,token,basic,session" example:"token"`
+	// Method is anonymous, token, basic, session or certificate.
+	Method string `json:"method" enums:"anonymous,token,basic,session,certificate" example:"token"`
 	// SessionEndsAt is when the session expires if it is not used.
 	SessionEndsAt *Time `json:"sessionEndsAt,omitempty" swaggertype:"string" format:"date-time"`
 	// TokenFile is the file with the administrator token. Only callers on the server's machine are

@@ -59,7 +59,7 @@ func (h *Handler) forgetBroker(c *call) (reply, error) {
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Param	source	query	[]string	false	"Only brokers that registered over remoting or rest."	enums(remoting,rest)
-//	@Param	state	query	[]string	false	"Only brokers in these states; gone ones left within the last day."	enums(live,late,gone,all)
+//	@Param	state	query	[]string	false	"Only brokers in these states; gone ones left within the last day. expired is a deprecated name for gone."	enums(live,late,gone,all,expired)
 //	@Param	zone	query	[]string	false	"Only brokers in these zones."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.BrokerList	"the broker sets"
@@ -155,8 +155,7 @@ func (h *Handler) getBroker(c *call) (reply, error) {
 		return reply{}, err
 	}
 	set := c.view().BrokerSet(g)
-	etag := c.contentTag(brokerVersion(c, c.snap), set)
-	return reply{body: set, etag: etag, table: func() *texttable.Table { return memberTable(set) }}, nil
+	return reply{body: set, version: brokerVersion(c, c.snap), table: func() *texttable.Table { return memberTable(set) }}, nil
 }
 
 // getMember returns a broker.

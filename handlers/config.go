@@ -31,7 +31,9 @@ func (h *Handler) getConfig(c *call) (reply, error) {
 	return reply{body: out, etag: c.tag(version), table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "SOURCE", "DEFAULT")
 		for _, i := range out.Items {
-			tb.Row(i.Key, i.Value, i.Source, i.Default)
+			if !i.Deprecated || i.Source != "default" || i.Key == c.query.one("match") {
+				tb.Row(i.Key, i.Value, i.Source, i.Default)
+			}
 		}
 		return tb
 	}}, nil

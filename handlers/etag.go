@@ -90,16 +90,22 @@ func (c *call) contentTag(version string, body any) string {
 	return `W/"` + version + "-" + digest + `"`
 }
 
-// tagged gives the reply to a read an ETag, unless it has its own.
+// tagged completes a reply, and gives that to a read an ETag, unless it has its own.
 func (c *call) tagged(rep reply) reply {
+	if !rep.complete {
+		rep.body, rep.complete = c.withLegacyFields(rep.body), true
+	}
 	if rep.etag == "" && rep.body != nil && c.isRead() {
-		rep.etag = c.contentTag("", rep.body)
+		rep.etag = c.contentTag(rep.version, rep.body)
 	}
 	return rep
 }
 
 // formTag returns the ETag of the form that the caller has requested, for that of the JSON form.
 func (c *call) formTag(etag string) string {
+	if etag != "" && c.wantsLines() {
+		return strings.TrimSuffix(etag, `"`) + `-ndjson"`
+	}
 	if etag == "" || !c.text {
 		return etag
 	}

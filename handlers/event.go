@@ -61,6 +61,9 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 	if c.query.has("wait") { // else a loop that waits for changes would never wait
 		c.query.bad("wait", "needs-revision", "needs a revision in since, such as since=%s", c.revision(c.snap.Revision))
 	}
+	if c.query.one("sort") == "revision" {
+		return c.eventsOldestFirst(f), nil
+	}
 	since := c.query.time("since")
 	limit, before := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
@@ -88,7 +91,7 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 			if set.Time.Before(since) {
 				break
 			}
-			if !f.Headline(set.Headline) || !c.by(set.Cause.Actor) {
+			if !f.Headline(set.Headline) || !c.by(set.Cause.Actor) || !c.selectsLegacy(set.Cause.Face, set.Cause.Action, set.Time.Time) {
 				continue
 			}
 			out.Total++
@@ -156,7 +159,7 @@ func (c *call) emptyEventList(tail registry.Tail) api.EventList {
 
 // selects reports whether the query selects a change set. It selects none once the caller has gone.
 func (c *call) selects(v *convert.View, f *convert.Filter, x *registry.Change) bool {
-	return c.r.Context().Err() == nil && c.by(x.Cause.Actor) && v.Passes(x, f)
+	return c.r.Context().Err() == nil && c.by(x.Cause.Actor) && c.selectsLegacy(x.Cause.Face, x.Cause.Action, x.Time) && v.Passes(x, f)
 }
 
 // by reports whether the query selects changes by an actor.
@@ -219,7 +222,10 @@ func (q *query) time(name string) time.Time {
 //	@Router	/api/v1/events/{revision} [get]
 func (h *Handler) getEvent(c *call) (reply, error) {
 	s := c.param("revision")
-	epoch, n, _ := strings.Cut(s, ".")
+	epoch, n, hasEpoch := strings.Cut(s, ".")
+	if !hasEpoch {
+		epoch, n = c.snap.Epoch, s
+	}
 	revision, err := strconv.ParseUint(n, 10, 64)
 	if err != nil {
 		return reply{}, malformedPath("revision", "must be a revision such as %s", c.revision(c.snap.Revision))

@@ -119,25 +119,29 @@ func (h *Handler) putKey(c *call) (reply, error) {
 	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVName {
 		return reply{}, malformedPath("key", "must be at most %d characters long, like the namespace", maxKVName)
 	}
-	body, err := decode[api.KVPut](c, maxBody)
+	value, err := c.kvValue()
 	if err != nil {
 		return reply{}, err
 	}
-	if err := c.checkOrder(ns, key, *body.Value); err != nil {
+	warnings, err := c.orderWarnings(c.checkOrder(ns, key, value))
+	if err != nil {
+		return reply{}, err
+	}
+	if err := c.checkKVEntries(ns, key); err != nil {
 		return reply{}, err
 	}
 	old, set := c.snap.KV(ns, key)
 	e, created := old, !set
 	if !c.dry {
-		e, created, err = h.deps.Registry.PutKV(ns, key, *body.Value, c.kvCondition(), c.cause())
+		e, created, err = h.deps.Registry.PutKV(ns, key, value, c.kvCondition(), c.cause())
 	}
 	if err != nil {
 		return reply{}, err
 	}
 	c.snap = h.deps.Registry.Snapshot()
 	rep := reply{etag: c.tag(e.Revision), body: api.KVSet{
-		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: *body.Value, Revision: c.revision(e.Revision)},
-		Created: created, DryRun: c.dry,
+		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.revision(e.Revision)},
+		Created: created, DryRun: c.dry, KVWarnings: warnings,
 	}}
 	if created && !c.dry {
 		rep.status = http.StatusCreated

@@ -60,13 +60,13 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	millis := valueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds())
-	ttl := time.Duration(min(max(millis, minTTL.Milliseconds()), maxTTL.Milliseconds())) * time.Millisecond
+	ttl := timeoutOf(valueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
 	agent, v := c.r.UserAgent(), valueOr(body.DataVersion, api.DataVersion{})
 	reg := registry.Registration{Takeover: takeover, KeepVersion: body.DataVersion == nil, MemberInfo: registry.MemberInfo{
 		Cluster: body.ClusterName, Addr: body.BrokerAddr, Name: name, ID: id, HAAddr: body.HAServerAddr, HasHA: body.HAServerAddr != "",
 		Zone: valueOr(body.ZoneName, ""), HasZone: body.ZoneName != nil, Version: registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
-		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.who.Name, Service: !body.AnswersTools,
+		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.who.Name,
+		Service:  !body.AnswersTools && !h.deps.Legacy.Forms,
 		Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
 	}, Filters: valueOr(body.FilterServerList, nil), HasFilters: body.FilterServerList != nil}
 	if body.EnableActingMaster {
@@ -74,28 +74,60 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	}
 	if body.TopicConfigTable != nil {
 		reg.Replace = true
-		if reg.Topics, err = topicsOf(body.TopicConfigTable); err != nil {
+		if reg.Topics, err = c.topicsOf(body.TopicConfigTable); err != nil {
 			return reply{}, err
 		}
 	}
-	if err := c.mayServe(name, id, reg.Topics); err != nil {
-		return reply{}, err
-	}
-	isNew := c.snap.Member(name, id) == nil
-	res, err := c.registry().Register(reg, nil, c.cause())
+	return c.register(c.registry(), reg)
+}
+
+// timeoutOf converts a requested timeout without overflow. One that is out of range stays so.
+func timeoutOf(millis int64) time.Duration {
+	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
+}
+
+// register applies a registration, unless the request is a dry run, and returns the response.
+func (c *call) register(to registry.Conditional, reg registry.Registration) (reply, error) {
+	err := c.mayServe(reg.Name, reg.ID, reg.Topics)
 	if err != nil {
 		return reply{}, err
 	}
-	c.snap = h.deps.Registry.Snapshot()
-	member := c.view().Registration(res.Live)
-	rep := reply{
-		body: api.Registered{Member: member, NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)},
-		etag: c.contentTag(memberVersion(c, c.snap), member),
+	requested := reg.Timeout
+	reg.Timeout = min(max(requested, minTTL), maxTTL)
+	before := c.h.deps.Registry.Snapshot()
+	var res registry.Registered
+	if c.dry {
+		res, c.snap, err = c.h.deps.Registry.WouldRegister(reg)
+	} else {
+		res, err = to.Register(reg, nil, c.cause())
+		c.snap = c.h.deps.Registry.Snapshot()
 	}
-	if isNew {
+	if err != nil {
+		c.snap = before
+		return reply{}, err
+	}
+	out := c.legacyRegistered(before, &reg, requested, res)
+	out.Member, out.NextHeartbeatMillis = c.registeredMember(res.Live), nextHeartbeat(res.Live.Timeout)
+	if c.dry {
+		return reply{body: out}, nil
+	}
+	rep := reply{body: out, etag: c.contentTag(memberVersion(c, c.snap), out.Member)}
+	if before.Member(reg.Name, reg.ID) == nil {
 		rep.status = http.StatusCreated
 	}
 	return rep, nil
+}
+
+// registeredMember returns a registration with its role and filter servers, unless it was replaced in the meantime.
+func (c *call) registeredMember(l *registry.Live) api.Member {
+	if g := c.snap.Group(l.Name); g != nil {
+		for _, m := range g.Members {
+			if c.snap.LiveOf(m) == l {
+				return c.view().Member(g, m)
+			}
+		}
+	}
+	return c.view().Registration(l)
 }
 
 // memberPath returns the broker named in the path, and checks that the caller may register this
@@ -162,9 +194,9 @@ func (c *call) claim() registry.Claim {
 }
 
 // topicsOf makes the registry's form of a table of topics.
-func topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
-	if len(table) > maxTopics {
-		return nil, newProblem("body-too-large", "A registration may have %d topics, not %d.", maxTopics, len(table))
+func (c *call) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
+	if len(table) > c.topicLimit() {
+		return nil, newProblem("body-too-large", "A registration may have %d topics, not %d.", c.topicLimit(), len(table))
 	}
 	var bad []fieldError
 	topics := make(registry.Topics, 0, len(table))
@@ -221,7 +253,11 @@ func (h *Handler) deleteMember(c *call) (reply, error) {
 	if by.Force, err = c.adminOnly("force"); err != nil {
 		return reply{}, err
 	}
-	_, err = c.registry().Remove(name, id, by, c.cause())
+	if c.dry {
+		_, err = c.snap.WouldRemove(name, id, by)
+	} else {
+		_, err = c.registry().Remove(name, id, by, c.cause())
+	}
 	c.snap = h.deps.Registry.Snapshot()
 	return reply{status: http.StatusNoContent}, err
 }
@@ -267,7 +303,7 @@ func (c *call) heartbeatVersion() *api.DataVersion {
 		return nil
 	}
 	var body api.Heartbeat
-	if json.NewDecoder(io.LimitReader(c.r.Body, maxBody)).Decode(&body) != nil {
+	if json.NewDecoder(io.LimitReader(c.r.Body, c.bodyLimit(maxBody))).Decode(&body) != nil {
 		return nil
 	}
 	return body.DataVersion

@@ -1,9 +1,11 @@
 package handlers
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 
@@ -19,6 +21,8 @@ type paramSchema struct {
 	Enum             []string
 	Minimum, Maximum *int
 	Items            *paramSchema
+
+	deprecated bool
 }
 
 // describedParams returns the query parameters in the OpenAPI description, so that the server accepts what it describes.
@@ -26,8 +30,9 @@ var describedParams = sync.OnceValue(func() map[operationKey]queryParams {
 	var doc struct {
 		Paths map[string]map[string]struct {
 			Parameters []struct {
-				Name, In string
-				Schema   *paramSchema
+				Name, In   string
+				Deprecated bool
+				Schema     *paramSchema
 			}
 		}
 	}
@@ -40,6 +45,7 @@ var describedParams = sync.OnceValue(func() map[operationKey]queryParams {
 			params := make(queryParams)
 			for _, p := range operation.Parameters {
 				if p.In == "query" {
+					p.Schema.deprecated = p.Deprecated
 					params[p.Name] = p.Schema
 				}
 			}
@@ -62,7 +68,7 @@ func (c *call) readParams() (err error) {
 		}
 	}
 	c.dry, c.text = c.query.flag("dryRun"), c.wantsText()
-	return c.query.err()
+	return cmp.Or(c.readLegacyParams(), c.query.err())
 }
 
 // parseQuery parses a query, and notes invalid values in it. Unknown parameters are refused, because a misspelled
@@ -75,6 +81,7 @@ func parseQuery(raw string, params queryParams) (q query, err error) {
 	for _, name := range sortedKeys(q.values) {
 		switch schema := params[name]; {
 		case schema != nil:
+			q.respell(name, schema)
 			q.check(name, schema)
 		case name == "format":
 			q.word(name, "json", "text")
@@ -90,8 +97,8 @@ func parseQuery(raw string, params queryParams) (q query, err error) {
 
 // names lists the parameters for a message.
 func (p queryParams) names() string {
-	names := sortedKeys(p)
-	if p["format"] == nil {
+	names := slices.DeleteFunc(sortedKeys(p), func(name string) bool { return p[name].deprecated })
+	if !slices.Contains(names, "format") {
 		names = append(names, "format")
 	}
 	return strings.Join(names, ", ")

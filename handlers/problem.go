@@ -21,6 +21,8 @@ type problem struct {
 	errors      []fieldError
 	suggestions []string
 	retryAfter  time.Duration
+	// kind is set for errors of the registry.
+	kind registry.Kind
 	// cause is logged and never shown.
 	cause error
 }
@@ -77,7 +79,7 @@ func problemOf(err error) *problem {
 }
 
 func problemOfKind(e *registry.Error) *problem {
-	p := &problem{code: kinds[e.Kind], cause: e.Err}
+	p := &problem{code: kinds[e.Kind], kind: e.Kind, cause: e.Err}
 	if _, known := catalogue[e.Code]; known {
 		p.code = e.Code
 	}
@@ -138,7 +140,7 @@ func (p *problem) render(l lang.Language, id string) *api.Problem {
 	row := catalogue[p.code]
 	out := &api.Problem{
 		Type: "urn:problem:" + p.code, Title: l.Text(row.title), Status: row.status, Detail: p.detail.in(l), Help: l.Text(row.help),
-		Code: p.code, Errors: []api.FieldError{}, Suggestions: p.suggestions,
+		Code: p.code, Errors: []api.FieldError{}, Suggestions: p.suggestions, RemotingCode: p.remotingCode(),
 	}
 	if id != "" {
 		out.Instance = "urn:request:" + id

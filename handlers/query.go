@@ -113,6 +113,9 @@ const (
 // whole listing are on exactly one page. Topics that were asked for by name are all on the first.
 func page[T any](c *call, all []T, name func(T) string) ([]T, api.Page) {
 	limit, after := c.query.number("limit", max(defaultLimit, len(c.query.all("topic"))), 1, maxLimit), c.query.one("after")
+	if c.query.has("sort") {
+		return sortedPage(c, all, name, limit)
+	}
 	first := 0
 	if after != "" {
 		first = sort.Search(len(all), func(i int) bool { return name(all[i]) > after })
@@ -146,5 +149,6 @@ func numberedPage[T any](c *call, all []T) ([]T, api.Page) {
 
 // matches reports whether a name matches the parameter match.
 func (c *call) matches(name string) bool {
-	return c.query.one("match") == "" || convert.Match(c.query.one("match"), name)
+	pattern := c.query.one("match")
+	return (pattern == "" || convert.Match(pattern, name)) && c.matchesLegacy(name)
 }

@@ -28,17 +28,22 @@ type reply struct {
 	contentType string
 	// etag is the ETag of the JSON form, in quotes. A read without one gets that of its body.
 	etag string
+	// version begins the ETag that is computed from the body, for If-Match.
+	version string
 	// sent is whether the handler has already written the response.
 	sent bool
+	// complete is whether body has its deprecated fields.
+	complete bool
 }
 
 // answer writes a reply.
 func (c *call) answer(rep reply) {
 	hd := c.Header()
 	if strings.HasPrefix(c.op.Pattern, v1) {
-		hd["Namesrv-Revision"] = []string{c.revision(c.snap.Revision)}
+		c.setRevision()
 		rep = c.tagged(rep)
 	}
+	rep = c.legacyReply(rep)
 	hd["Vary"] = append(hd["Vary"], negotiated)
 	// After a 304 for a weak ETag, a browser would show the old times of heartbeats.
 	if rep.etag == "" || isWeak(rep.etag) {
@@ -63,6 +68,13 @@ func (c *call) answer(rep reply) {
 		}
 	}
 	c.send(max(rep.status, http.StatusOK), contentType, body)
+}
+
+// setRevision names the snapshot of the response in its header.
+func (c *call) setRevision() {
+	values := []string{c.revision(c.snap.Revision), c.snap.Epoch} // one allocation for both
+	hd := c.Header()
+	hd["Namesrv-Revision"], hd["Namesrv-Epoch"] = values[:1:1], values[1:]
 }
 
 // negotiated are the request headers that select the form of a response.
@@ -185,6 +197,13 @@ func (c *call) fail(err error) {
 	}
 	if p.status() == http.StatusUnauthorized {
 		hd["Www-Authenticate"] = challenge
+	}
+	if c.snap != nil {
+		c.setRevision()
+	}
+	if c.h.deps.Legacy.Forms {
+		c.sendLegacyProblem(p.render(l, c.id))
+		return
 	}
 	c.send(p.status(), typeError, encodeJSON(p.render(l, c.id)))
 }

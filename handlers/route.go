@@ -69,7 +69,8 @@ func (c *call) route(t *registry.Topic) *registry.Route {
 // routeTable returns a table with one line per address.
 func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Table {
 	v := c.view()
-	tb := texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", "EXPIRES-IN")
+	expiry, about := c.routeHeadings(t.Name)
+	tb := texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", expiry)
 	writable := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
@@ -81,7 +82,7 @@ func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Tabl
 			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, m.Addr, is.State, expiresIn(is))
 		}
 	}
-	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writable)
+	tb.Note("topic %s  writable queues %d", about, writable)
 	if writable > 0 && !c.snap.Writable(t) {
 		tb.Note("%s", language(c.r).Text(orderFails))
 	}
@@ -129,11 +130,11 @@ func (h *Handler) listRoutes(c *call) (reply, error) {
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(asked))) {
 			if c.snap.Topic(name) == nil {
 				missing = append(missing, name)
-			} else {
+			} else if c.matchesLegacy(name) {
 				names = append(names, name)
 			}
 		}
-	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.query.has):
+	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type", "prefix", "q"}, c.query.has):
 		return reply{}, newProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
 	default:
 		if err := c.mayList(); err != nil {

@@ -50,7 +50,7 @@ func (c *call) topics() []string {
 	names = slices.Concat(names, slices.Collect(maps.Keys(lost)))
 	names = slices.DeleteFunc(names, func(name string) bool { return !fits(name) })
 	slices.Sort(names)
-	return slices.Compact(names)
+	return c.filterTopicsLegacy(slices.Compact(names))
 }
 
 // mayList returns a problem if the settings hide lists of topics from anonymous callers.
@@ -150,7 +150,7 @@ func (h *Handler) getTopic(c *call) (reply, error) {
 		return reply{}, err
 	}
 	out := c.view().Topic(t)
-	return reply{body: out, etag: c.contentTag(topicVersion(c, c.snap), out), table: func() *texttable.Table {
+	return reply{body: out, version: topicVersion(c, c.snap), table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)

@@ -34,7 +34,7 @@ const (
 //	@Param	cluster	query	[]string	false	"Only these clusters."
 //	@Param	format	query	string	false	"Server-sent events or lines. It overrides the header Accept."	enums(sse,ndjson)
 //	@Param	kind	query	[]string	false	"Only these kinds of changes."	enums(member,topic,cluster,writePerm,kv,config,server,peer)
-//	@Param	pretty	query	boolean	false	"Has no effect: each item is one line."
+//	@Param	pretty	query	boolean	false	"Deprecated: Has no effect: each item is one line."
 //	@Param	quiet	query	string	false	"Merge changes until there has been none for this long, 1ms to 1m. They are delayed at most ten times as long."	format(go-duration)
 //	@Param	since	query	string	false	"The revision after which to resume."	format(revision)
 //	@Param	snapshot	query	boolean	false	"Send the current state at the start and after each reset. A bookmark ends it."

@@ -57,6 +57,9 @@ func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool, err
 	c.snap = c.h.deps.Registry.Snapshot()
 	out := api.WritePermChanged{BrokerName: g.Name, WritePerm: perm, TopicCount: topics, DryRun: c.dry, Revision: c.revision(c.snap.Revision)}
 	return reply{body: out, table: func() *texttable.Table {
+		if c.h.deps.Legacy.Forms {
+			return legacyWritePermTable(out)
+		}
 		tb := texttable.New("BROKER", "WRITE", "TOPICS")
 		tb.Row(out.BrokerName, out.WritePerm, out.TopicCount)
 		if perm == convert.Wiped {

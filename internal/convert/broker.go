@@ -31,9 +31,10 @@ func (v *View) Member(g *registry.Group, m registry.Member) api.Member {
 
 // Registration returns a registration, even if it has lost its place in the group.
 func (v *View) Registration(l *registry.Live) api.Member {
-	out := member(l.MemberInfo)
+	out := v.member(l.MemberInfo)
 	out.Role = roleOf(l.ID)
 	out.State, out.LeftMillis = v.State(l)
+	out.Unconfirmed, out.Suspect = l.Unconfirmed(), l.Suspect(v.Now)
 	out.LastUpdateTimestamp = l.LastSeen().UnixMilli()
 	out.ExpiresAt, out.RegisteredAt = api.TimeOf(l.ExpiresAt()), api.TimeOf(l.Registered)
 	out.TopicCount = v.BrokerTopicCount(l.Name)
@@ -45,18 +46,18 @@ func (v *View) Registration(l *registry.Live) api.Member {
 // GoneMember returns the last registration of a member that left.
 func (v *View) GoneMember(i *registry.MemberInfo, at time.Time, reason api.Sentence) api.Member {
 	Write(v.Language, &reason)
-	out := member(*i)
+	out := v.member(*i)
 	out.Role, out.State, out.WritePerm = roleOf(i.ID), StateGone, Granted
 	out.GoneSince, out.Reason = api.TimeOf(at), &reason
 	return out
 }
 
-func member(i registry.MemberInfo) api.Member {
+func (v *View) member(i registry.MemberInfo) api.Member {
 	out := api.Member{
 		BrokerName: i.Name, BrokerID: i.ID, ClusterName: i.Cluster, BrokerAddr: i.Addr, HAServerAddr: i.HAAddr,
 		EnableActingMaster: i.Acting == registry.ActingOn, Source: i.Source.String(), Owner: i.Owner, AnswersTools: !i.Service,
 		DataVersion:            DataVersion(i.Version),
-		HeartbeatTimeoutMillis: i.Timeout.Milliseconds(), Language: i.Language, Version: wire.Version(i.PeerVersion).String(),
+		HeartbeatTimeoutMillis: i.Timeout.Milliseconds(), Language: i.Language, Version: v.version(wire.Version(i.PeerVersion)),
 	}
 	if i.HasZone {
 		out.ZoneName = &i.Zone

@@ -30,7 +30,7 @@ func (v *View) Cluster(name string) api.Cluster {
 		for t := range v.BrokerTopics(broker) {
 			topics[t.Name] = struct{}{}
 		}
-		for _, code := range v.groupProblems(g) {
+		for _, code := range v.GroupProblems(g) {
 			out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: code})
 		}
 	}
@@ -42,20 +42,26 @@ func (v *View) Cluster(name string) api.Cluster {
 	return out
 }
 
-// groupProblems returns the codes of a group's problems in a fixed order.
-func (v *View) groupProblems(g *registry.Group) []string {
+// GroupProblems returns the codes of a group's problems in a fixed order.
+func (v *View) GroupProblems(g *registry.Group) []string {
 	isLate := func(m registry.Member) bool {
 		state, _ := v.State(v.LiveOf(m))
 		return state == StateLate
 	}
 	inOtherCluster := func(m registry.Member) bool { return m.Cluster != g.Cluster }
 
-	var codes []string
+	codes := []string{}
 	if !g.HasMaster() {
 		codes = append(codes, "no-master")
 	}
 	if slices.ContainsFunc(g.Members, isLate) {
 		codes = append(codes, "member-late")
+	}
+	if v.hasUnconfirmed(g) {
+		codes = append(codes, "member-unconfirmed")
+	}
+	if slices.ContainsFunc(g.Members, func(m registry.Member) bool { return v.LiveOf(m).Suspect(v.Now) }) {
+		codes = append(codes, "member-suspect")
 	}
 	if v.Wiped(g.Name) != nil {
 		codes = append(codes, "write-perm-wiped")

@@ -152,11 +152,11 @@ func (v *View) memberChange(x *registry.MemberChange) api.Change {
 		Kind: api.KindMember, Op: x.Op.String(), Cluster: memberCluster(x), BrokerName: x.Broker, BrokerID: &x.ID,
 		Code: x.Code, Detail: why.Text,
 	}
-	out.Before, out.After = differ(memberFields(x.Before), memberFields(x.After))
+	out.Before, out.After = differ(v.memberFields(x.Before), v.memberFields(x.After))
 	return out
 }
 
-func memberFields(i *registry.MemberInfo) map[string]any {
+func (v *View) memberFields(i *registry.MemberInfo) map[string]any {
 	if i == nil {
 		return nil
 	}
@@ -165,7 +165,7 @@ func memberFields(i *registry.MemberInfo) map[string]any {
 		"enableActingMaster": i.Acting == registry.ActingOn, "heartbeatTimeoutMillis": i.Timeout.Milliseconds(),
 		"dataVersion": DataVersion(i.Version), "source": i.Source.String(), "answersTools": !i.Service,
 	}
-	for k, s := range map[string]string{"haServerAddr": i.HAAddr, "owner": i.Owner, "language": i.Language, "version": wire.Version(i.PeerVersion).String()} {
+	for k, s := range map[string]string{"haServerAddr": i.HAAddr, "owner": i.Owner, "language": i.Language, "version": v.version(wire.Version(i.PeerVersion))} {
 		if s != "" {
 			m[k] = s
 		}

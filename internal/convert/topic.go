@@ -35,6 +35,9 @@ const (
 // TopicType returns the type of a topic. Brokers also create topics named after clusters and
 // brokers for themselves.
 func (v *View) TopicType(name string) string {
+	if v.LegacyForms && onlyLooksLikeSystem(name) {
+		return TypeNormal
+	}
 	if t := typeByName(name); t != TypeNormal || v.Group(name) == nil && v.Clusters()[name] == nil {
 		return t
 	}
@@ -135,6 +138,7 @@ func (v *View) TopicPart(topic string, q registry.QueueData) api.TopicPart {
 		BrokerName: q.Broker, ClusterName: v.Group(q.Broker).Cluster, ReadQueueNums: q.ReadQueues, WriteQueueNums: q.WriteQueues,
 		Perm: q.Perm, PermText: PermText(q.Perm), TopicSysFlag: q.SysFlag,
 		RegisteredPerm: c.Perm, Order: c.Order, Attributes: Attributes(c.Attributes),
+		Unconfirmed: v.hasUnconfirmed(v.Group(q.Broker)),
 	}
 }
 

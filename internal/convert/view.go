@@ -16,6 +16,8 @@ type View struct {
 	Now time.Time
 	// Language is that of sentences.
 	Language lang.Language
+	// LegacyForms writes versions as the first release did.
+	LegacyForms bool
 }
 
 // Revision formats a revision of the snapshot's epoch.

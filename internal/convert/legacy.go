@@ -1,0 +1,45 @@
+package convert
+
+import (
+	"slices"
+	"strings"
+
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// version formats a RocketMQ version.
+func (v *View) version(n wire.Version) string {
+	if v.LegacyForms {
+		return VersionConstant(n.String())
+	}
+	return n.String()
+}
+
+// VersionConstant returns the name of RocketMQ's constant for a version: V5_5_0 for 5.5.0.
+func VersionConstant(version string) string {
+	switch {
+	case version == wire.HigherVersion.String():
+		return "HIGHER_VERSION"
+	case !strings.Contains(version, "."): // unknown, or before 4.0.0
+		return version
+	}
+	return "V" + underscores.Replace(version)
+}
+
+var underscores = strings.NewReplacer(".", "_", "-", "_")
+
+// hasUnconfirmed reports whether a member was restored by a warm restart and has not registered since.
+func (v *View) hasUnconfirmed(g *registry.Group) bool {
+	return slices.ContainsFunc(g.Members, func(m registry.Member) bool { return v.LiveOf(m).Unconfirmed() })
+}
+
+// onlyLooksLikeSystem reports whether a name has the prefix of RocketMQ's system topics but is not one of them.
+func onlyLooksLikeSystem(topic string) bool {
+	rest, hasPrefix := strings.CutPrefix(topic, "RMQ_SYS_")
+	switch rest {
+	case "TRACE_TOPIC", "TRANS_HALF_TOPIC", "TRANS_OP_HALF_TOPIC", "ROCKSDB_TRANS_HALF_TOPIC", "ROCKSDB_TRANS_OP_HALF_TOPIC":
+		return false
+	}
+	return hasPrefix && typeByName(topic) == TypeSystem
+}
