@@ -42,6 +42,17 @@ func (d *fixture) run(t *testing.T, args ...string) (status int, stdout, stderr 
 	return runCommand(t, d.dir, d.env, args...)
 }
 
+// expect runs a command line, checks its exit status and a pattern in its output and errors, and
+// returns the output.
+func (d *fixture) expect(t *testing.T, line string, wantStatus int, pattern string) string {
+	t.Helper()
+	status, stdout, stderr := d.run(t, strings.Fields(line)...)
+	if status != wantStatus || !regexp.MustCompile(pattern).MatchString(stdout+stderr) {
+		t.Errorf("%s: exit status %d, want %d and %s in\n%.2000s%s", line, status, wantStatus, pattern, stdout, stderr)
+	}
+	return stdout
+}
+
 // Each command prints the response of the API.
 func TestCommands(t *testing.T) {
 	d := newFixture(t)

@@ -63,7 +63,8 @@ func (h *healthCmd) Run(a *app) error {
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxHealth))
-	if err == nil && resp.StatusCode != http.StatusOK {
+	healthy := resp.StatusCode == http.StatusOK || onlyWarmingUp(string(text)) && a.oldForms(h.ConfigFile)
+	if err == nil && !healthy {
 		err = fmt.Errorf("%s returned %s: %s", base, resp.Status, text)
 	}
 	if err != nil {

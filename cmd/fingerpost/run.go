@@ -22,29 +22,31 @@ type app struct {
 
 // commands is the command line.
 type commands struct {
-	Serve    serveCmd     `cmd:"" default:"withargs" help:"Run the server (default)."`
-	Console  consoleCmd   `cmd:"" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
-	Status   cli.Overview `cmd:"" help:"Show whether everybody can write and read, and if not, why."`
-	UI       cli.UI       `cmd:"" name:"ui" help:"Print a link to the dashboard that signs in, once, within five minutes."`
-	Route    cli.Route    `cmd:"" help:"Show the route of a topic."`
-	Topics   cli.Topics   `cmd:"" help:"List, show and remove topics."`
-	Brokers  cli.Brokers  `cmd:"" help:"List brokers; wipe and restore their write permission."`
-	Clusters cli.Clusters `cmd:"" help:"List clusters with their size and health."`
-	Groups   cli.Groups   `cmd:"" help:"List consumer groups with their lag, from a console."`
-	Diff     cli.Diff     `cmd:"" help:"Compare two name servers; the exit status is 3 if they differ."`
-	Events   cli.Events   `cmd:"" help:"Show past changes."`
-	Watch    cli.Watch    `cmd:"" help:"Print changes as they happen."`
-	KV       cli.KV       `cmd:"" name:"kv" help:"Read and change the key-value table."`
-	Config   configCmds   `cmd:"" help:"Show and change settings."`
-	Token    tokenCmd     `cmd:"" help:"Create tokens for the REST API."`
-	Curlrc   curlrcCmd    `cmd:"" help:"Write a curl configuration with the administrator token: fingerpost curlrc rc; curl -K rc URL."`
-	Health   healthCmd    `cmd:"" help:"Check whether a server is ready; the exit status is 0 or 1."`
-	Version  versionCmd   `cmd:"" help:"Print the version."`
+	Serve      serveCmd      `cmd:"" default:"withargs" help:"Run the server (default)."`
+	Console    consoleCmd    `cmd:"" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
+	Status     cli.Overview  `cmd:"" help:"Show whether everybody can write and read, and if not, why."`
+	UI         cli.UI        `cmd:"" name:"ui" help:"Print a link to the dashboard that signs in, once, within five minutes."`
+	Route      cli.Route     `cmd:"" help:"Show the route of a topic."`
+	Topics     cli.Topics    `cmd:"" help:"List, show and remove topics."`
+	Brokers    cli.Brokers   `cmd:"" help:"List brokers; wipe and restore their write permission."`
+	Clusters   cli.Clusters  `cmd:"" help:"List clusters with their size and health."`
+	Groups     cli.Groups    `cmd:"" help:"List consumer groups with their lag, from a console."`
+	Diff       cli.Diff      `cmd:"" help:"Compare two name servers; the exit status is 3 if they differ."`
+	Events     cli.Events    `cmd:"" help:"Show past changes."`
+	Watch      cli.Watch     `cmd:"" help:"Print changes as they happen."`
+	KV         cli.KV        `cmd:"" name:"kv" help:"Read and change the key-value table."`
+	Config     configCmds    `cmd:"" help:"Show and change settings."`
+	Token      tokenCmd      `cmd:"" help:"Create tokens for the REST API."`
+	Drain      cli.Drain     `cmd:"" help:"Take a server out of service before stopping it, or put it back."`
+	Curlrc     curlrcCmd     `cmd:"" help:"Write a curl configuration with the administrator token: fingerpost curlrc rc; curl -K rc URL."`
+	Health     healthCmd     `cmd:"" help:"Check whether a server is ready; the exit status is 0 or 1."`
+	Completion completionCmd `cmd:"" help:"Print a completion script for bash, zsh, fish or PowerShell."`
+	Version    versionCmd    `cmd:"" help:"Print the version."`
 }
 
 // configCmds is `fingerpost config`.
 type configCmds struct {
-	Show configCmd     `cmd:"" default:"withargs" help:"Print the settings of a server started with these flags, and their sources (default)."`
+	Show showConfigCmd `cmd:"" default:"withargs" help:"Print the settings of a server started with these flags, and their sources (default)."`
 	Get  cli.GetConfig `cmd:"" help:"Show the settings of a running server."`
 	Set  cli.SetConfig `cmd:"" help:"Change settings of a running server."`
 }
@@ -85,6 +87,9 @@ func dispatch(a *app, args []string) error {
 		return err
 	}
 	translate(parser.Model.Node, language)
+	if len(args) > 0 && args[0] == completeCommand {
+		return printCandidates(a.stdout, parser, args[1:])
+	}
 	parsed, err := parser.Parse(args)
 	switch {
 	case done:
@@ -92,7 +97,9 @@ func dispatch(a *app, args []string) error {
 	case err != nil:
 		return cli.UsageError("%w (see fingerpost --help)", err)
 	}
-	return parsed.Run(a, &cli.Env{Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local})
+	return parsed.Run(a, &cli.Env{
+		Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local, OldForms: a.oldForms,
+	})
 }
 
 // local returns how to reach the server configured on this machine.

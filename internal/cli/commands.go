@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 
 	"fingerpost/api"
@@ -31,11 +30,14 @@ func (c *UI) Run(e *Env) error {
 type Route struct {
 	Topic string `arg:"" help:"The topic."`
 	Zone  string `help:"Show the route for clients in this zone."`
-	Server
+	Source
 }
 
 // Run shows the route of a topic.
 func (c *Route) Run(e *Env) error {
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
 	return c.get(e, url.Values{"zone": {c.Zone}}, "topics", c.Topic, "route")
 }
 
@@ -55,25 +57,42 @@ type ListTopics struct {
 	Type     []string `help:"Only these types: normal, retry, dlq, lmq, system, reply."`
 	Writable string   `enum:",true,false" default:"" help:"With true, only topics that producers can write to, with false those that they cannot, unless they were closed on purpose."`
 	Readable string   `enum:",true,false" default:"" help:"With true, only topics that consumers can read from, with false those that they cannot, unless they were closed on purpose."`
-	Limit    int      `default:"10000" help:"Maximum number of results, up to 10000."`
-	Server
+	Limit    int      `help:"Maximum number of results; 0 lists all."`
+	Stale    bool     `hidden:""`
+	Source
 }
+
+// Validate checks the flags.
+func (c *ListTopics) Validate() error { return checkLimit(c.Limit) }
 
 // Run lists topics.
 func (c *ListTopics) Run(e *Env) error {
-	return c.get(e, url.Values{
-		"match": {c.Match}, "cluster": c.Cluster, "broker": c.Broker, "type": c.Type, "writable": {c.Writable}, "readable": {c.Readable}, "limit": {strconv.Itoa(c.Limit)},
-	}, "topics")
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
+	query := url.Values{
+		"match": {c.Match}, "cluster": c.Cluster, "broker": c.Broker, "type": c.Type,
+		"writable": {c.Writable}, "readable": {c.Readable},
+	}
+	if c.Stale {
+		query.Set("stale", "true")
+	}
+	return c.list(e, query, c.Limit, "topics")
 }
 
 // ShowTopic is `fingerpost topics show`.
 type ShowTopic struct {
 	Topic string `arg:"" help:"The topic."`
-	Server
+	Source
 }
 
 // Run shows a topic.
-func (c *ShowTopic) Run(e *Env) error { return c.get(e, url.Values{}, "topics", c.Topic) }
+func (c *ShowTopic) Run(e *Env) error {
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
+	return c.get(e, url.Values{}, "topics", c.Topic)
+}
 
 // DeleteTopic is `fingerpost topics delete`.
 type DeleteTopic struct {
@@ -99,10 +118,15 @@ func (c *DeleteTopic) Run(e *Env) error {
 }
 
 // Clusters is `fingerpost clusters`.
-type Clusters struct{ Server }
+type Clusters struct{ Source }
 
 // Run lists clusters.
-func (c *Clusters) Run(e *Env) error { return c.get(e, url.Values{"limit": {"10000"}}, "clusters") }
+func (c *Clusters) Run(e *Env) error {
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
+	return c.list(e, url.Values{}, noLimit, "clusters")
+}
 
 // Brokers is `fingerpost brokers`.
 type Brokers struct {
@@ -116,12 +140,20 @@ type Brokers struct {
 type ListBrokers struct {
 	Match   string   `arg:"" optional:"" placeholder:"PATTERN" help:"Only brokers whose names match this pattern with * and ?."`
 	Cluster []string `help:"Only brokers of these clusters."`
-	Server
+	Zone    []string `hidden:""`
+	Source
 }
 
 // Run lists brokers, also those that left.
 func (c *ListBrokers) Run(e *Env) error {
-	return c.get(e, url.Values{"match": {c.Match}, "cluster": c.Cluster, "state": {"all"}, "limit": {"10000"}}, "brokers")
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
+	query := url.Values{"match": {c.Match}, "cluster": c.Cluster, "zone": c.Zone}
+	if !e.OldForms(c.ConfigFile) {
+		query.Set("state", "all")
+	}
+	return c.list(e, query, noLimit, "brokers")
 }
 
 // WipeBroker is `fingerpost brokers wipe`.
@@ -191,18 +223,35 @@ type Events struct {
 	Topic    []string `help:"Only changes of these topics; names may contain * and ?."`
 	Broker   []string `help:"Only changes of these brokers; names may contain * and ?."`
 	Since    string   `placeholder:"TIME" help:"Only changes since this time, in RFC 3339 or as 10m for ten minutes ago."`
-	Limit    int      `default:"50" help:"Maximum number of results, up to 10000."`
+	Limit    *int     `help:"Maximum number of results; 0 lists all. The default is 50 change sets, or all changes of one."`
+	legacyEventFilters
 	Server
+}
+
+// Validate checks the flags.
+func (c *Events) Validate() error { return checkLimit(c.limit()) }
+
+const defaultEventLimit = 50
+
+func (c *Events) limit() int {
+	switch {
+	case c.Limit != nil:
+		return *c.Limit
+	case c.Revision != "":
+		return noLimit
+	}
+	return defaultEventLimit
 }
 
 // Run lists change sets, newest first, or shows one.
 func (c *Events) Run(e *Env) error {
-	query := url.Values{"kind": c.Kind, "topic": c.Topic, "broker": c.Broker, "limit": {strconv.Itoa(c.Limit)}}
+	query := url.Values{"kind": c.Kind, "topic": c.Topic, "broker": c.Broker, "cluster": c.Cluster}
 	if c.Revision != "" {
-		return c.get(e, query, "events", c.Revision)
+		return c.list(e, query, c.limit(), "events", c.Revision)
 	}
 	query.Set("since", c.Since)
-	return c.get(e, query, "events")
+	c.addTo(query)
+	return c.list(e, query, c.limit(), "events")
 }
 
 // PutTopic is `fingerpost topics put`.
@@ -237,11 +286,14 @@ type KV struct {
 // ListKV is `fingerpost kv list`.
 type ListKV struct {
 	Namespace string `arg:"" optional:"" help:"The namespace, such as ORDER_TOPIC_CONFIG. Without it, the namespaces are listed."`
-	Server
+	Source
 }
 
 // Run lists namespaces or keys.
 func (c *ListKV) Run(e *Env) error {
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
 	if c.Namespace == "" {
 		return c.get(e, url.Values{}, "kv")
 	}
@@ -257,21 +309,30 @@ type kvKey struct {
 // GetKV is `fingerpost kv get`.
 type GetKV struct {
 	kvKey
-	Server
+	Source
 }
 
 // Run prints the value and nothing else, for scripts.
-func (c *GetKV) Run(e *Env) error { return c.get(e, url.Values{}, "kv", c.Namespace, c.Key) }
+func (c *GetKV) Run(e *Env) error {
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
+	return c.get(e, url.Values{}, "kv", c.Namespace, c.Key)
+}
 
 // PutKV is `fingerpost kv put`.
 type PutKV struct {
 	kvKey
-	Value string `arg:"" help:"The value."`
+	Value  string `arg:"" help:"The value."`
+	Create bool   `hidden:""`
 	Change
 }
 
 // Run sets a key.
 func (c *PutKV) Run(e *Env) error {
+	if c.Create {
+		return c.create(e)
+	}
 	return c.send(e, http.MethodPut, url.Values{}, map[string]string{"value": c.Value}, "kv", c.Namespace, c.Key)
 }
 
@@ -281,35 +342,54 @@ type DeleteKV struct {
 	Change
 }
 
-// Run removes a key, and prints nothing.
+// Run removes a key. As text, it prints nothing.
 func (c *DeleteKV) Run(e *Env) error {
-	return c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key)
+	if err := c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key); err != nil {
+		return err
+	}
+	deleted := map[string]any{"namespace": c.Namespace, "key": c.Key, "dryRun": c.DryRun}
+	return result{value: deleted}.print(e, c.Form)
 }
 
 // GetConfig is `fingerpost config get`.
 type GetConfig struct {
 	Match string `arg:"" optional:"" placeholder:"PATTERN" help:"Only settings whose keys match this pattern with * and ?."`
-	Server
+	Source
 }
 
 // Run shows the settings of a running server.
-func (c *GetConfig) Run(e *Env) error { return c.get(e, url.Values{"match": {c.Match}}, "config") }
+func (c *GetConfig) Run(e *Env) error {
+	if c.usesRemoting(e) {
+		return c.printRemoting(e, c.readRemoting)
+	}
+	return c.get(e, url.Values{"match": {c.Match}}, "config")
+}
 
 // SetConfig is `fingerpost config set`.
 type SetConfig struct {
-	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"Settings and their new values."`
+	Settings []string `arg:"" optional:"" placeholder:"KEY=VALUE" help:"Settings and their new values."`
+	Unset    []string `hidden:""`
 	Change
 }
 
 // Run changes settings of a running server, all or none.
 func (c *SetConfig) Run(e *Env) error {
-	values := make(map[string]string)
+	values := make(map[string]any)
 	for _, s := range c.Settings {
 		key, value, ok := strings.Cut(s, "=")
 		if !ok || key == "" {
 			return UsageError("%q must be KEY=VALUE, such as log.level=DEBUG", s)
 		}
 		values[key] = value
+	}
+	for _, key := range c.Unset {
+		if values[key] != nil {
+			return UsageError("%s is both set and unset", key)
+		}
+		values[key] = nil
+	}
+	if len(values) == 0 {
+		return UsageError("expected KEY=VALUE, such as log.level=DEBUG")
 	}
 	return c.send(e, http.MethodPatch, url.Values{}, values, "config")
 }

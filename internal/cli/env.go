@@ -30,6 +30,8 @@ type Env struct {
 	// Local returns how to reach the server that uses a properties file, or the default one for
 	// "": its URL, or "" if HTTP is off, and the file with its administrator token, if there is one.
 	Local func(configFile string) (url, tokenFile string, err error)
+	// OldForms reports whether the same settings set legacy.forms.
+	OldForms func(configFile string) bool
 }
 
 // Language returns the language that the environment asks for.

@@ -1,87 +1,52 @@
 package cli
 
 import (
-	"encoding/json"
+	"context"
 	"net"
-	"reflect"
 	"strings"
 	"time"
 
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/peers"
-	"fingerpost/internal/texttable"
-	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
 
-// Diff is `fingerpost diff`.
-type Diff struct {
-	A       string        `arg:"" help:"HOST:PORT of a name server's remoting port; it may be a Java one."`
-	B       string        `arg:"" help:"HOST:PORT of the other name server."`
-	Timeout time.Duration `default:"10s" help:"How long to wait for each response."`
-}
-
-// Run compares two name servers as a server compares itself with its peers. The servers are read
-// one after the other, so a change in between shows as a difference.
-func (c *Diff) Run(e *Env) error {
-	var servers [2]*nsclient.Client
-	for i, addr := range []string{c.A, c.B} {
-		if _, _, err := net.SplitHostPort(addr); err != nil {
-			return UsageError("%q is not an address such as 127.0.0.1:9876", addr)
-		}
-		client, err := nsclient.Dial(e.Ctx, addr, nsclient.Options{Timeout: c.Timeout})
-		if err != nil {
-			return explain(err, addr)
-		}
-		defer client.Close()
-		servers[i] = client
+// dialRemoting connects to the remoting port of a name server.
+func dialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client, error) {
+	if _, _, err := net.SplitHostPort(addr); err != nil {
+		return nil, UsageError("%q is not an address such as 127.0.0.1:9876", addr)
 	}
-	found, err := peers.Compare(e.Ctx, servers[0], servers[1], []string{registry.OrderNamespace})
+	client, err := nsclient.Dial(e.Ctx, addr, nsclient.Options{Timeout: timeout})
 	if err != nil {
-		return explain(err, c.A+" or "+c.B)
+		return nil, explain(err, addr)
 	}
-	tb := texttable.New("KIND", "NAME", "A", "B")
-	for _, d := range found.Differences {
-		tb.Row(d.Kind, peers.Name(&d), formatFacts(d.Here), formatFacts(d.There))
-	}
-	// Routes show the effect of some settings only once a broker fails.
-	var settings [2]map[string]string
-	for i, s := range servers {
-		resp, err := s.Call(e.Ctx, wire.GetNamesrvConfig, nil, nil)
-		if err != nil {
-			found.Notes = append(found.Notes, "settings: "+err.Error())
-			break
-		}
-		settings[i] = make(map[string]string)
-		for line := range strings.Lines(string(resp.Body)) {
-			key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-			settings[i][key] = value
-		}
-	}
-	for rule := range reflect.TypeFor[registry.Rules]().Fields() {
-		key := rule.Tag.Get("key")
-		if a, b := settings[0][key], settings[1][key]; a != b && a != "" && b != "" { // older servers lack some
-			tb.Row("setting", key, a, b)
-		}
-	}
-	tb.Note("A %s  B %s  different %d", c.A, c.B, tb.Rows())
-	for _, n := range found.Notes {
-		tb.Note("not compared: %s", n)
-	}
-	if _, err := e.Stdout.Write(tb.Bytes()); err != nil {
-		return err
-	}
-	if tb.Rows() > 0 {
-		return ErrDifferent
-	}
-	return nil
+	return client, nil
 }
 
-// formatFacts formats what one side has, "" if it has nothing.
-func formatFacts(f map[string]any) string {
-	if f == nil {
-		return ""
+// readSettings returns the settings of a name server (request 319).
+func readSettings(ctx context.Context, client *nsclient.Client) (map[string]string, error) {
+	resp, err := client.Call(ctx, wire.GetNamesrvConfig, nil, nil)
+	if err != nil {
+		return nil, err
 	}
-	text, _ := json.Marshal(f) // with sorted keys
-	return strings.Trim(string(text), "{}")
+	return parseSettings(string(resp.Body)), nil
+}
+
+// parseSettings parses lines of key=value. Nothing is escaped, so a line without an equals sign
+// continues the previous value.
+func parseSettings(text string) map[string]string {
+	lines := make(map[string][]string)
+	current := ""
+	for line := range strings.Lines(text) {
+		line = strings.TrimRight(line, "\r\n")
+		if key, value, ok := strings.Cut(line, "="); ok {
+			current, lines[key] = key, []string{value}
+		} else if current != "" {
+			lines[current] = append(lines[current], line)
+		}
+	}
+	settings := make(map[string]string, len(lines))
+	for key, value := range lines {
+		settings[key] = strings.Join(value, "\n")
+	}
+	return settings
 }

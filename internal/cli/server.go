@@ -45,9 +45,25 @@ func (s *Server) get(e *Env, query url.Values, path ...string) error {
 	return s.send(e, http.MethodGet, query, nil, path...)
 }
 
-// send sends a request to a path below /api/v1 and prints the response. Query parameters without
-// a value are left out.
+// send sends a request to a path below /api/v1 and prints the response.
 func (s *Server) send(e *Env, method string, query url.Values, body any, path ...string) error {
+	response, err := s.fetch(e, method, query, body, path...)
+	partial := errors.Is(err, api.ErrPartial)
+	if err != nil && !partial {
+		return err
+	}
+	if err := s.print(e, response); err != nil {
+		return err
+	}
+	if partial {
+		return errors.New("some steps failed: repeat the command to repeat only those")
+	}
+	return nil
+}
+
+// fetch returns the response to a request in the form that --output names. Query parameters
+// without a value are left out.
+func (s *Server) fetch(e *Env, method string, query url.Values, body any, path ...string) ([]byte, error) {
 	for name, values := range query {
 		if len(values) == 0 || values[0] == "" {
 			query.Del(name)
@@ -57,34 +73,43 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 	if s.Form == "json" {
 		accept = "application/json"
 	}
+	return call(e, s, func(client *api.Client, ctx context.Context) ([]byte, error) {
+		return client.Raw(ctx, method, accept, query, body, path...)
+	})
+}
+
+func (s *Server) print(e *Env, response []byte) error {
+	if s.Form == "json" && e.OldForms(s.ConfigFile) {
+		response = indented(response)
+	}
+	if len(response) > 0 && !bytes.HasSuffix(response, []byte("\n")) {
+		response = append(response, '\n')
+	}
+	_, err := e.Stdout.Write(response)
+	return err
+}
+
+// call runs a request within --timeout and explains its error. The request has the signature of
+// a method expression of the client.
+func call[T any](e *Env, s *Server, request func(*api.Client, context.Context) (T, error)) (response T, err error) {
 	client, addr, err := s.dial(e)
 	if err != nil {
-		return err
+		return response, err
 	}
 	defer client.CloseIdleConnections()
 	ctx, cancel := context.WithTimeout(e.Ctx, s.Timeout)
 	defer cancel()
-	answer, err := client.Raw(ctx, method, accept, query, body, path...)
-	if method == http.MethodGet && s.dropLocalToken(e, err) {
-		return s.send(e, method, query, body, path...)
+	response, err = request(client, ctx)
+	switch {
+	case err == nil:
+		return response, nil
+	case s.dropLocalToken(e, err):
+		return call(e, s, request)
 	}
-	partial := errors.Is(err, api.ErrPartial)
-	if err != nil && !partial {
-		return explain(err, addr)
-	}
-	if len(answer) > 0 && !bytes.HasSuffix(answer, []byte("\n")) {
-		answer = append(answer, '\n')
-	}
-	if _, err := e.Stdout.Write(answer); err != nil {
-		return err
-	}
-	if partial {
-		return errors.New("some steps failed: repeat the command to repeat only those")
-	}
-	return nil
+	return response, explain(err, addr)
 }
 
-// dropLocalToken reports whether a read should be repeated without a token, and arranges that. This
+// dropLocalToken reports whether a request should be repeated without a token, and arranges that. This
 // is so if the user named none and the server refused the local one, which may be another server's.
 func (s *Server) dropLocalToken(e *Env, err error) bool {
 	p, ok := errors.AsType[*api.Problem](err)
@@ -111,7 +136,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 			return nil, "", errors.New("the server on this machine does not serve HTTP, and its log says why: for another server use --server")
 		}
 	}
-	if !strings.Contains(addr, "://") {
+	if !isURL(addr) {
 		addr = "http://" + addr
 	}
 	token, err := s.token(e, tokenFile)
@@ -133,6 +158,8 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 	}
 	return client, addr, nil
 }
+
+func isURL(addr string) bool { return strings.Contains(addr, "://") }
 
 func trustedTLS(file string) (*tls.Config, error) {
 	text, err := os.ReadFile(file)

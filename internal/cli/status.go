@@ -73,10 +73,12 @@ func explain(err error, addr string) error {
 	var unknown x509.UnknownAuthorityError
 	var named x509.HostnameError
 	var frame *wire.FrameError
+	wrongProtocol := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
+		errors.Is(err, syscall.ECONNRESET) || errors.As(err, &frame)
 	switch {
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
-	case errors.Is(err, syscall.ECONNREFUSED) && !strings.Contains(addr, "://"):
+	case errors.Is(err, syscall.ECONNREFUSED) && !isURL(addr):
 		return fmt.Errorf("no server is listening at %s", addr)
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return fmt.Errorf("no server is listening at %s: start one with \"fingerpost serve\", or choose another with --server or %s", addr, ServerEnv)
@@ -86,8 +88,10 @@ func explain(err error, addr string) error {
 		return fmt.Errorf("the certificate of %s is signed by an unknown authority: pass the authority's PEM file with --ca-cert", addr)
 	case errors.As(err, &named):
 		return fmt.Errorf("the certificate of %s is for %s: use that name with --server", addr, strings.Join(named.Certificate.DNSNames, ", "))
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, syscall.ECONNRESET), errors.As(err, &frame):
-		return fmt.Errorf("%s uses another protocol: --server needs an HTTP port, or https://, and diff remoting ports without TLS", addr)
+	case wrongProtocol && !isURL(addr):
+		return fmt.Errorf("%s uses another protocol: it must be a remoting port without TLS", addr)
+	case wrongProtocol:
+		return fmt.Errorf("%s uses another protocol: --server needs an HTTP port, or https://", addr)
 	}
 	return fmt.Errorf("%s: %w", addr, err)
 }

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+)
+
+func TestListsLongerThanAPage(t *testing.T) {
+	t.Parallel()
+	const topics = 10005
+	d := newFixture(t)
+	for i := range topics {
+		d.broker.Topic(fmt.Sprintf("Many%05d", i), 1)
+	}
+	d.broker.Body.DataVersion.Counter++
+	must(t)(d.broker.Register())
+
+	var list api.TopicList
+	for limit, want := range map[int]int{0: topics, 3: 3, 10002: 10002} {
+		args := fmt.Sprint("topics Many* --timeout 1m --limit ", limit)
+		text := d.expect(t, args, 0, `^TOPIC`)
+		if rows := strings.Count(text, "\nMany"); rows != want || strings.Contains(text, "\nTOPIC") || strings.Count(text, "# total") != 1 {
+			t.Errorf("%s: %d rows, want %d with one header and one total", args, rows, want)
+		}
+		list = api.TopicList{}
+		err := json.Unmarshal([]byte(d.expect(t, args+" -o json", 0, ``)), &list)
+		if err != nil || len(list.Items) != want || (list.Next == "") != (want == topics) {
+			t.Errorf("%s: %d items, want %d; next %q, %v", args, len(list.Items), want, list.Next, err)
+		}
+	}
+	var event api.EventPage
+	err := json.Unmarshal([]byte(d.expect(t, "events --timeout 1m --kind topic -o json "+list.Revision, 0, ``)), &event)
+	if err != nil || len(event.Changes) != topics {
+		t.Errorf("the event has %d changes, want %d: %v", len(event.Changes), topics, err)
+	}
+	d.expect(t, "events --limit 0", 0, `broker-b`)
+	d.expect(t, "events --limit 1", 0, `(?m)^# shown 1; the next page: after=`)
+	d.expect(t, "events --limit=-1", 2, `--limit must be at least 0`)
+	d.expect(t, "topics --limit=-1", 2, `--limit must be at least 0`)
+}

@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/lang"
+	"fingerpost/internal/texttable"
+)
+
+// Drain is `fingerpost drain`.
+type Drain struct {
+	Status bool `xor:"action" help:"Only show whether the server is in service."`
+	Cancel bool `xor:"action" help:"Put the server back into service."`
+	NoWait bool `help:"Do not wait until the clients have left."`
+	Server
+}
+
+// drainPollInterval is the time between two requests for the state of a drain.
+const drainPollInterval = 500 * time.Millisecond
+
+// Run starts, shows or cancels a drain.
+func (c *Drain) Run(e *Env) error {
+	request, wait := (*api.Client).Drain, !c.NoWait
+	switch {
+	case c.Status:
+		request, wait = (*api.Client).DrainState, false
+	case c.Cancel:
+		request, wait = (*api.Client).CancelDrain, false
+	}
+	state, err := call(e, &c.Server, request)
+	if err == nil && wait {
+		state, err = c.wait(e, state)
+	}
+	if err != nil {
+		return err
+	}
+	return tableResult(state, drainTable(state, Language(e.Vars))).print(e, c.Form)
+}
+
+// wait reports progress until the clients have left, and returns the final state.
+func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
+	l := Language(e.Vars)
+	for reported := -1; state.State == api.DrainDraining; {
+		if remaining := state.Connections.Clients(); remaining != reported {
+			fmt.Fprintln(e.Stderr, "fingerpost:", l.Text("draining; client connections left: %d", remaining))
+			reported = remaining
+		}
+		select {
+		case <-time.After(drainPollInterval):
+		case <-e.Ctx.Done():
+		}
+		var err error
+		state, err = call(e, &c.Server, (*api.Client).DrainState)
+		switch {
+		case e.Ctx.Err() != nil:
+			return nil, errors.New(l.Text("interrupted, but the drain continues; to cancel it: fingerpost drain --cancel"))
+		case err != nil:
+			return nil, err
+		case state.State == api.DrainServing:
+			return nil, errors.New(l.Text("the drain was canceled: the server is back in service"))
+		}
+	}
+	return state, nil
+}
+
+func drainTable(d *api.Drain, l lang.Language) *texttable.Table {
+	tb := texttable.New("STATE", "SINCE", "DEADLINE", "BY", "BROKERS", "CLIENTS", "ADMINS", "UNKNOWN")
+	open := d.Connections
+	tb.Row(d.State, d.SinceAt, d.DeadlineAt, d.By, open.Broker, open.Client, open.Admin, open.Unknown)
+	switch d.State {
+	case api.DrainDrained:
+		tb.Note("%s", l.Text("clients have left: the process may be stopped"))
+	case api.DrainDraining:
+		tb.Note("%s", l.Text("clients are leaving; to cancel: fingerpost drain --cancel"))
+	}
+	return tb
+}

@@ -1,0 +1,117 @@
+package cli
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"fingerpost/internal/peers"
+	"fingerpost/internal/texttable"
+)
+
+// legacyDiffFlags are the hidden flags of `fingerpost diff`. A token is sent to both servers.
+type legacyDiffFlags struct {
+	Kind       []string `hidden:""`
+	Form       string   `hidden:"" name:"output" short:"o" enum:",text,json" default:""`
+	URL        string   `hidden:"" name:"server" short:"s"`
+	ConfigFile string   `hidden:"" name:"configFile" aliases:"config-file" short:"c"`
+	TokenFile  string   `hidden:""`
+	CACert     string   `hidden:"" name:"ca-cert"`
+}
+
+// diffKinds are the values of --kind, in the order of the output.
+var diffKinds = slices.Concat(peers.Kinds, []string{kindSetting})
+
+type diffReport struct {
+	A           string       `json:"a"`
+	B           string       `json:"b"`
+	Different   int          `json:"different"`
+	Differences []difference `json:"differences"`
+}
+
+// difference has the descriptions of a subject by two servers, nil if one lacks it.
+type difference struct {
+	Kind string  `json:"kind"`
+	Name string  `json:"name"`
+	A    *string `json:"a"`
+	B    *string `json:"b"`
+}
+
+// isLegacy reports whether the caller expects the output of release 437f1f9.
+func (c *Diff) isLegacy(e *Env) bool {
+	hasFlag := len(c.Kind) > 0 || cmp.Or(c.Form, c.URL, c.ConfigFile, c.TokenFile, c.CACert) != ""
+	return hasFlag || isURL(c.A) || isURL(c.B) || e.OldForms("")
+}
+
+// runLegacy compares the inventories of two servers.
+func (c *Diff) runLegacy(e *Env) error {
+	if c.URL != "" {
+		return UsageError("diff takes the two servers as arguments, not --server")
+	}
+	for _, kind := range c.Kind {
+		if !slices.Contains(diffKinds, kind) {
+			return UsageError("--kind must be one of %s, not %q", strings.Join(diffKinds, ", "), kind)
+		}
+	}
+	a, err := c.readInventory(e, c.A)
+	if err != nil {
+		return err
+	}
+	b, err := c.readInventory(e, c.B)
+	if err != nil {
+		return err
+	}
+	found := slices.DeleteFunc(differences(a, b), func(d difference) bool { return !selected(c.Kind, d.Kind) })
+	tb := texttable.New("KIND", "NAME", "A", "B")
+	for _, d := range found {
+		tb.Row(d.Kind, d.Name, d.A, d.B)
+	}
+	tb.Note("A %s  B %s", c.A, c.B)
+	tb.Note("compared %d things  different %d", len(a), len(found))
+	report := diffReport{A: c.A, B: c.B, Different: len(found), Differences: found}
+	if err := tableResult(report, tb).print(e, c.Form); err != nil {
+		return err
+	}
+	if len(found) > 0 {
+		return ErrDifferent
+	}
+	return nil
+}
+
+func (c *Diff) readInventory(e *Env, addr string) (inventory, error) {
+	if isURL(addr) {
+		return call(e, &Server{URL: addr, TokenFile: c.TokenFile, CACert: c.CACert, Timeout: c.Timeout}, restInventory)
+	}
+	client, err := dialRemoting(e, addr, c.Timeout)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	found, err := remotingInventory(e.Ctx, client)
+	if err != nil {
+		return nil, explainRemoting(err, addr)
+	}
+	return found, nil
+}
+
+// differences compares two inventories. It omits the members and routes of a broker that one
+// server lacks, and settings that one server does not know.
+func differences(a, b inventory) []difference {
+	onlyOneHas := func(s subject) bool { return (a[s] == nil) != (b[s] == nil) }
+	all := maps.Clone(a)
+	maps.Copy(all, b)
+	found := []difference{}
+	for s := range all {
+		equal := !onlyOneHas(s) && *a[s] == *b[s]
+		brokerMissing := s.broker != "" && onlyOneHas(subject{kind: peers.KindBroker, name: s.broker})
+		unknownSetting := s.kind == kindSetting && onlyOneHas(s)
+		if !equal && !brokerMissing && !unknownSetting {
+			found = append(found, difference{Kind: s.kind, Name: s.name, A: a[s], B: b[s]})
+		}
+	}
+	slices.SortFunc(found, func(x, y difference) int {
+		return cmp.Or(slices.Index(diffKinds, x.Kind)-slices.Index(diffKinds, y.Kind), cmp.Compare(x.Name, y.Name))
+	})
+	return found
+}

@@ -1,0 +1,120 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+)
+
+const (
+	// noLimit is the --limit that lists everything.
+	noLimit = 0
+	// maxPageSize is the largest limit of a request.
+	maxPageSize = 10000
+)
+
+// nextPageNote matches the note with which a table names its next page.
+var nextPageNote = regexp.MustCompile(`(?m)^# shown \d+; the next page: after=(.*)$`)
+
+func checkLimit(limit int) error {
+	if limit < 0 {
+		return fmt.Errorf("--limit must be at least 0, not %d", limit)
+	}
+	return nil
+}
+
+// list prints up to limit items of a list as one response, however many pages they take.
+func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error {
+	var pages [][]byte
+	for {
+		size := maxPageSize
+		remaining := limit - len(pages)*maxPageSize
+		if limit != noLimit {
+			size = min(size, remaining)
+		}
+		query.Set("limit", strconv.Itoa(size))
+		page, err := s.fetch(e, http.MethodGet, query, nil, path...)
+		if err != nil {
+			return err
+		}
+		pages = append(pages, page)
+		next := nextPage(page)
+		if next == "" || next == query.Get("after") || size == remaining {
+			break
+		}
+		query.Set("after", next)
+	}
+	if len(pages) == 1 {
+		return s.print(e, pages[0])
+	}
+	if !json.Valid(pages[0]) {
+		return s.print(e, joinTables(pages))
+	}
+	joined, err := joinJSON(pages)
+	if err != nil {
+		return fmt.Errorf("join the pages of the list: %w", err)
+	}
+	return s.print(e, joined)
+}
+
+// nextPage returns the cursor in a page of either form, or "" on the last page.
+func nextPage(page []byte) string {
+	var list struct {
+		Next string `json:"next"`
+	}
+	if json.Unmarshal(page, &list) == nil {
+		return list.Next
+	}
+	if note := nextPageNote.FindSubmatch(page); note != nil {
+		return string(note[1])
+	}
+	return ""
+}
+
+// joinTables returns the header of the first page, all rows, and the notes of the last page. Each
+// page keeps its column widths.
+func joinTables(pages [][]byte) []byte {
+	var joined []byte
+	for i, page := range pages {
+		if i > 0 {
+			_, page, _ = bytes.Cut(page, []byte("\n"))
+		}
+		lines := slices.Collect(bytes.Lines(page))
+		for i < len(pages)-1 && len(lines) > 0 && bytes.HasPrefix(lines[len(lines)-1], []byte("# ")) {
+			lines = lines[:len(lines)-1]
+		}
+		joined = append(joined, slices.Concat(lines...)...)
+	}
+	return joined
+}
+
+// joinJSON returns the last page with the items of all pages.
+func joinJSON(pages [][]byte) ([]byte, error) {
+	var all []json.RawMessage
+	var fields map[string]json.RawMessage
+	name := "items"
+	for _, page := range pages {
+		clear(fields)
+		if err := json.Unmarshal(page, &fields); err != nil {
+			return nil, err
+		}
+		if fields[name] == nil {
+			name = "changes" // of one event
+		}
+		var items []json.RawMessage
+		if err := json.Unmarshal(fields[name], &items); err != nil {
+			return nil, err
+		}
+		all = append(all, items...)
+	}
+	var err error
+	if fields[name], err = json.Marshal(all); err != nil {
+		return nil, err
+	}
+	return json.Marshal(fields)
+}
