@@ -59,6 +59,7 @@ func route(t *testing.T, c *nstest.Client, topic string) []byte {
 // A route over REST equals, except for its final newline, the one that a client of 5.x gets at
 // the same revision.
 func TestRouteIsByteForByteThatOfRemoting(t *testing.T) {
+	t.Parallel()
 	p, c := startAsAdmin(t, "--order-message-enable=true", "--support-acting-master=true")
 	conn := client(t, p)
 	for i, name := range []string{"broker-b", "broker-a", "broker-c"} {
@@ -92,6 +93,7 @@ func TestRouteIsByteForByteThatOfRemoting(t *testing.T) {
 
 // Every change over remoting is one change set, which names its cause.
 func TestRemotingChangesAreEvents(t *testing.T) {
+	t.Parallel()
 	p, c := startAsAdmin(t)
 	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
 	b.Topic("T", 4)
@@ -157,6 +159,7 @@ func TestRemotingChangesAreEvents(t *testing.T) {
 
 // Changes over REST are visible over remoting.
 func TestRESTChangesShowOverRemoting(t *testing.T) {
+	t.Parallel()
 	p, c := startAsAdmin(t)
 	conn, ctx := client(t, p), t.Context()
 	one := int32(1)
@@ -212,6 +215,7 @@ func freePort(t *testing.T) string {
 
 // After a server was killed and restarted, ETags of the old process do not match.
 func TestKilledAndStartedAgain(t *testing.T) {
+	// Not parallel: another test could take the port that this one has closed.
 	dir, addr := t.TempDir(), freePort(t)
 	killed, p := process(t, dir, "--http-listen="+addr)
 	p.remoting(t)
@@ -252,6 +256,7 @@ func TestKilledAndStartedAgain(t *testing.T) {
 // A registration of 10,000 topics is one revision and one change set, which is truncated in
 // the list and complete in pages.
 func TestLargeRegistrationIsOneChange(t *testing.T) {
+	t.Parallel()
 	p, c := startAsAdmin(t)
 	ctx := t.Context()
 	before := noError(api.Get[api.EventList](ctx, c, nil, "events"))(t).Total

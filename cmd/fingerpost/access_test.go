@@ -10,6 +10,7 @@ import (
 
 // An address list refuses requests from other addresses, unless the setting only logs them.
 func TestRemotingProtection(t *testing.T) {
+	t.Parallel()
 	here, elsewhere := "127.0.0.0/8", "192.0.2.0/24"
 	for _, c := range []struct {
 		name   string
@@ -43,6 +44,7 @@ func TestRemotingProtection(t *testing.T) {
 
 // Behind a load balancer, the lists apply to the address in the PROXY header.
 func TestListsBehindABalancer(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir(), "--http-listen=", "--remoting-trusted-proxies=127.0.0.1", "--remoting-access-admin-addresses=203.0.113.0/24")
 	for header, want := range map[string]int32{
 		"": 16,

@@ -55,6 +55,7 @@ func (d *fixture) expect(t *testing.T, line string, wantStatus int, pattern stri
 
 // Each command prints the response of the API.
 func TestCommands(t *testing.T) {
+	t.Parallel()
 	d := newFixture(t)
 	for _, c := range []struct {
 		args   string
@@ -120,6 +121,7 @@ func TestCommands(t *testing.T) {
 
 // A broker that left does not vanish from the commands.
 func TestCommandsShowWhoLeft(t *testing.T) {
+	t.Parallel()
 	d := newFixture(t)
 	must(t)(d.broker.Unregister())
 	for args, want := range map[string]string{
@@ -135,7 +137,9 @@ func TestCommandsShowWhoLeft(t *testing.T) {
 
 // Errors say what to do.
 func TestCommandsThatFail(t *testing.T) {
+	// Not parallel: another test could take the port that this one has closed.
 	d := newFixture(t)
+	impatient := start(t, t.TempDir(), "--http-header-timeout=100ms").url(t)
 	closed, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +175,7 @@ func TestCommandsThatFail(t *testing.T) {
 		{"topics --server " + strings.Replace(secure.URL, "127.0.0.1", "localhost", 1), "", 1, `the certificate of https://localhost:\d+ is for example\.com`},
 		{"topics --server nonsense://x", "", 2, `--server: the base URL`},
 		{"diff x y", "", 2, `"x" is not an address`},
-		{"diff " + d.addr + " " + strings.TrimPrefix(d.base, "http://"), "", 1, `uses another protocol`},
+		{"diff " + d.addr + " " + strings.TrimPrefix(impatient, "http://"), "", 1, `uses another protocol`},
 		{"kv put n k v", "FINGERPOST_TOKEN_FILE=", 4, `[^.]; pass a token with FINGERPOST_TOKEN or --token-file`},
 		{"kv put n k v", "FINGERPOST_TOKEN=wrong-token-0123456789", 4, `token`},
 		{"kv put n k v --token-file " + loose, "", 1, `other users can read the token in .*: chmod 600`},
@@ -197,6 +201,7 @@ func TestCommandsThatFail(t *testing.T) {
 // A token comes from a variable, from a file that contains only it, and for the server of this
 // machine from its data directory.
 func TestWhereTokensComeFrom(t *testing.T) {
+	t.Parallel()
 	d := newFixture(t)
 	bare, err := os.ReadFile(strings.TrimPrefix(d.env[1], "FINGERPOST_TOKEN_FILE="))
 	if err != nil {
@@ -226,6 +231,7 @@ func TestWhereTokensComeFrom(t *testing.T) {
 
 // The help is in the language of the user.
 func TestHelpInChinese(t *testing.T) {
+	t.Parallel()
 	for lang, want := range map[string]string{"en_US.UTF-8": "Show past changes.", "zh_CN.UTF-8": "显示历史变更。", "zh_CN.GB18030": "Show past changes."} {
 		if status, help, stderr := runCommand(t, t.TempDir(), []string{"LANG=" + lang}, "events", "--help"); status != 0 || !strings.Contains(help, want) {
 			t.Errorf("%s: exit status %d, %s%s", lang, status, stderr, help)

@@ -41,6 +41,7 @@ func words(line string) (out []string) {
 
 // Every command of the page runs as written, against the server of this machine and another one.
 func TestCommandsOfThePages(t *testing.T) {
+	t.Parallel()
 	a, b := newFixture(t), newFixture(t)
 	settings := filepath.Join(a.dir, "s.properties")
 	put(t, settings, "http.listen="+strings.TrimPrefix(a.base, "http://")+"\n")

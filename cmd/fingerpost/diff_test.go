@@ -14,6 +14,7 @@ import (
 // Two servers with the same brokers do not differ. Each difference is shown once, without its
 // consequences.
 func TestDiff(t *testing.T) {
+	t.Parallel()
 	a, b := newFixture(t), newFixture(t)
 	if status, stdout, stderr := runCommand(t, a.dir, nil, "diff", a.addr, b.addr); status != 0 || !strings.Contains(stdout, "different 0") || stderr != "" {
 		t.Errorf("exit status %d, %s%s", status, stdout, stderr)
@@ -53,6 +54,7 @@ $`
 
 // --timeout bounds the wait for a name server that does not respond.
 func TestDiffWaits(t *testing.T) {
+	t.Parallel()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

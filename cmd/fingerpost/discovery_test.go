@@ -8,10 +8,11 @@ import (
 
 // The list of name servers is served on its own address, also to the clients of a unit.
 func TestAddressList(t *testing.T) {
-	d := newFixture(t, "--http-nsaddr-listen=127.0.0.1:0", "--http-nsaddr-self=names-1:9876", "--peers=names-2:9876;names-3:9876")
+	t.Parallel()
+	d := newFixture(t, "--http-nsaddr-listen=127.0.0.1:0", "--http-nsaddr-self=127.0.0.1:9876", "--peers=127.0.0.2:1;127.0.0.3:1")
 	base := "http://" + d.server.stderr.Line(t, "serving the list of name servers")["addr"].(string)
 	for _, path := range []string{"/rocketmq/nsaddr", "/rocketmq/nsaddr?a=b&c=d", "/rocketmq/nsaddr-east?nofix=1"} {
-		if status, body := get(t, base+path, ""); status != http.StatusOK || body != "names-1:9876;names-2:9876;names-3:9876" {
+		if status, body := get(t, base+path, ""); status != http.StatusOK || body != "127.0.0.1:9876;127.0.0.2:1;127.0.0.3:1" {
 			t.Errorf("%s: %d %q", path, status, body)
 		}
 	}
@@ -21,6 +22,7 @@ func TestAddressList(t *testing.T) {
 }
 
 func TestBadAddressLists(t *testing.T) {
+	t.Parallel()
 	for arg, want := range map[string]string{
 		"--http-nsaddr-addresses=a:1;b":       "must be HOST:PORT",
 		"--http-nsaddr-listen=8080":           "must be HOST:PORT",

@@ -96,6 +96,7 @@ func comment(line string) string {
 }
 
 func TestEveryBlockIsRunOrSaysWhyNot(t *testing.T) {
+	t.Parallel()
 	scenarios, tests := interopScenarios(t), testNames(t)
 	blocks := 0
 	for _, name := range docPages(t) {
@@ -162,6 +163,7 @@ func testNames(t *testing.T) (names []string) {
 
 // TestDocs runs the commands of the pages, each page in its own shell and against its own server.
 func TestDocs(t *testing.T) {
+	t.Parallel()
 	requireTools(t, "bash", "curl", "sed", "grep", "openssl")
 	for _, name := range docPages(t) {
 		var run []shellBlock

@@ -63,6 +63,7 @@ func waitForRoute(t *testing.T, c *api.Client, topic string, there bool, why fun
 // Each example registers with two servers, registers again with the one that lost the
 // registration, and unregisters from both.
 func TestExamples(t *testing.T) {
+	t.Parallel()
 	for _, x := range []struct {
 		file  string
 		tools []string
@@ -75,6 +76,7 @@ func TestExamples(t *testing.T) {
 		{"register.sh", []string{"sh", "curl", "sed", "awk"}, []string{"sh"}},
 	} {
 		t.Run(x.file, func(t *testing.T) {
+			t.Parallel()
 			requireTools(t, x.tools...)
 			one, token := startWithToken(t, "bridge", "admin")
 			file := filepath.Join(one.dir, "tokens")
@@ -133,6 +135,7 @@ func TestExamples(t *testing.T) {
 
 // A refused registration ends an example with a failure, so that a supervisor notices.
 func TestExamplesFailIfRefused(t *testing.T) {
+	t.Parallel()
 	requireTools(t, "python3", "node", "sh", "curl")
 	p := start(t, t.TempDir())
 	for _, run := range [][]string{{"python3", "register.py"}, {"node", "register.mjs"}, {"sh", "register.sh"}} {
@@ -147,45 +150,50 @@ func TestExamplesFailIfRefused(t *testing.T) {
 
 // An example goes on after a timeout and after a response that was cut off.
 func TestExamplesGoOn(t *testing.T) {
+	t.Parallel()
 	requireTools(t, "python3", "node", "sh", "curl")
 	for _, run := range [][]string{{"python3", "register.py"}, {"node", "register.mjs"}, {"sh", "register.sh"}} {
-		requests := make(chan string, 100)
-		count := 0
-		broken := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			switch count++; count { // an example sends one request at a time
-			case 1:
-				w.WriteHeader(http.StatusRequestTimeout)
-			case 2:
-				w.Header().Set("Content-Length", "100")
-				_, _ = w.Write([]byte("{"))
-			default:
-				_, _ = w.Write([]byte(`{"nextHeartbeatMillis":1000}`))
-				requests <- r.URL.Path
-			}
-		}))
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		c := exec.CommandContext(ctx, run[0], run[1])
-		c.Dir, c.Cancel = "../../docs/examples", func() error { return c.Process.Signal(syscall.SIGTERM) }
-		c.Env = append(os.Environ(), "TOKEN=x", "BROKER=订单", "NAMESERVERS="+broken.URL, "NO_PROXY=*")
-		ended := make(chan error, 1)
-		go func() { ended <- c.Run() }()
-		select {
-		case path := <-requests:
-			if !strings.Contains(path, "/订单/") {
-				t.Errorf("%v: %s", run, path)
+		t.Run(run[1], func(t *testing.T) {
+			t.Parallel()
+			requests := make(chan string, 100)
+			count := 0
+			broken := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				switch count++; count { // an example sends one request at a time
+				case 1:
+					w.WriteHeader(http.StatusRequestTimeout)
+				case 2:
+					w.Header().Set("Content-Length", "100")
+					_, _ = w.Write([]byte("{"))
+				default:
+					_, _ = w.Write([]byte(`{"nextHeartbeatMillis":1000}`))
+					requests <- r.URL.Path
+				}
+			}))
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			c := exec.CommandContext(ctx, run[0], run[1])
+			c.Dir, c.Cancel = "../../docs/examples", func() error { return c.Process.Signal(syscall.SIGTERM) }
+			c.Env = append(os.Environ(), "TOKEN=x", "BROKER=订单", "NAMESERVERS="+broken.URL, "NO_PROXY=*")
+			ended := make(chan error, 1)
+			go func() { ended <- c.Run() }()
+			select {
+			case path := <-requests:
+				if !strings.Contains(path, "/订单/") {
+					t.Errorf("%v: %s", run, path)
+				}
+				cancel()
+				<-ended
+			case err := <-ended:
+				t.Errorf("%v gave up: %v", run, err)
 			}
 			cancel()
-			<-ended
-		case err := <-ended:
-			t.Errorf("%v gave up: %v", run, err)
-		}
-		cancel()
-		broken.Close()
+			broken.Close()
+		})
 	}
 }
 
 // The program in docs/rest.md compiles in a separate module and reads from the server.
 func TestGoClient(t *testing.T) {
+	t.Parallel()
 	requireTools(t, "go")
 	page, err := os.ReadFile("../../docs/rest.md")
 	if err != nil {

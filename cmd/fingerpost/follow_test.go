@@ -105,6 +105,7 @@ func followCommand(t *testing.T, file, servers, token string) *exec.Cmd {
 
 // The examples print every new route, also after a restart of the server.
 func TestFollowExamples(t *testing.T) {
+	t.Parallel()
 	for file := range followExamples {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
@@ -136,6 +137,7 @@ func TestFollowExamples(t *testing.T) {
 
 // The examples move on from a server that is unavailable, and exit if their token is refused.
 func TestFollowExamplesFailOverUntilRefused(t *testing.T) {
+	t.Parallel()
 	unavailable := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 	}))

@@ -9,6 +9,7 @@ import (
 )
 
 func TestHealth(t *testing.T) {
+	// Not parallel: another test could take the port that this one has closed.
 	ready := true
 	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -42,6 +43,7 @@ func TestHealth(t *testing.T) {
 
 // The address comes from the same sources as the server's.
 func TestHealthFindsTheServer(t *testing.T) {
+	t.Parallel()
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("found")) }))
 	defer srv.Close()
 	addr := strings.TrimPrefix(srv.URL, "http://")
@@ -60,6 +62,7 @@ func TestHealthFindsTheServer(t *testing.T) {
 
 // If HTTP is off, or not served because strangers could change everything, the remoting port is checked.
 func TestHealthWithoutHTTP(t *testing.T) {
+	// Not parallel: another test could take the port that this one has closed.
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -46,6 +46,7 @@ func get(t *testing.T, url, token string) (int, string) {
 
 // HTTP returns what brokers registered over remoting.
 func TestOneRegistryTwoFaces(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir())
 	base := p.url(t)
 	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
@@ -79,6 +80,7 @@ func TestOneRegistryTwoFaces(t *testing.T) {
 
 // The administrator token is in a file that only its owner can read, and not in the log.
 func TestTokenOfTheFirstStart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, dir)
 	base := p.url(t)
@@ -112,6 +114,7 @@ func TestTokenOfTheFirstStart(t *testing.T) {
 
 // A server that cannot create the administrator token serves without it.
 func TestNoPlaceForTheToken(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "state"), "a file")
 	p := start(t, dir, "--data-dir", filepath.Join(dir, "state"))
@@ -125,6 +128,7 @@ func TestNoPlaceForTheToken(t *testing.T) {
 
 // Without credentials HTTP is not open to the network, but the remoting port is.
 func TestHTTPIsNotExposed(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir(), "--http-listen", "0.0.0.0:0")
 	if l := p.stderr.Line(t, "serving"); l["http"] != nil {
 		t.Errorf("%v", l)
@@ -136,6 +140,7 @@ func TestHTTPIsNotExposed(t *testing.T) {
 }
 
 func TestHTTPOff(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir(), "--http-listen=")
 	if l := p.stderr.Line(t, "serving"); l["http"] != nil {
 		t.Errorf("%v", l)
@@ -146,6 +151,7 @@ func TestHTTPOff(t *testing.T) {
 }
 
 func TestHTTPBelowAPathWithTLS(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	cert, key := store(t, dir, newAuthority(t, "server").issue(t, "localhost", time.Hour))
 	p := start(t, dir, "--http-base-path=/names", "--http-tls-cert-file="+cert, "--http-tls-key-file="+key)
@@ -167,6 +173,7 @@ func TestHTTPBelowAPathWithTLS(t *testing.T) {
 // A failed save fails /healthz, without showing a path. The server stays ready, because it can
 // return routes.
 func TestFailedSaveShows(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, dir, "--kv-config-path="+filepath.Join(dir, "kv.json"))
 	base := p.url(t)

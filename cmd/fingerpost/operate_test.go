@@ -54,6 +54,7 @@ var (
 // TestOperatorsFilesNameWhatThereIs checks that the manual, the alerts and the Grafana dashboard
 // use metrics that exist, and that each alert is documented.
 func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
+	t.Parallel()
 	read := func(name string) string {
 		t.Helper()
 		text, err := os.ReadFile("../../" + name)

@@ -16,9 +16,10 @@ import (
 // A server is ready when it knows the brokers that its peers know. It reports what differs
 // from theirs.
 func TestPeersOfAProgram(t *testing.T) {
+	t.Parallel()
 	first := start(t, t.TempDir())
 	registerAt(t, first, "10.0.0.1:10911")
-	second, c := startAsAdmin(t, "--peers="+first.remoting(t))
+	second, c := startAsAdmin(t, "--peers="+first.remoting(t), "--peers-interval=5s")
 	ctx := t.Context()
 	waitFor(t, func() bool {
 		_, text := get(t, second.url(t)+"/readyz?verbose", "")
@@ -49,6 +50,7 @@ func TestPeersOfAProgram(t *testing.T) {
 // A peer that accepts only TLS, with a client certificate, is compared over TLS; its certificate
 // is verified if the settings say so.
 func TestPeersOverTLS(t *testing.T) {
+	t.Parallel()
 	dir, own := t.TempDir(), newAuthority(t, "ours")
 	cert, key := store(t, dir, own.issue(t, "localhost", time.Hour))
 	ca, other := filepath.Join(dir, "ca.pem"), filepath.Join(dir, "other.pem")

@@ -45,6 +45,7 @@ func process(t *testing.T, dir string, args ...string) (*exec.Cmd, *program) {
 // After a signal the server reports that it is not ready and still serves. A second signal ends
 // it immediately.
 func TestSignals(t *testing.T) {
+	t.Parallel()
 	c, p := process(t, t.TempDir(), "--shutdown-grace=1h", "--http-listen=127.0.0.1:0")
 	base := p.url(t)
 	if err := c.Process.Signal(os.Interrupt); err != nil {
@@ -78,6 +79,7 @@ func TestSignals(t *testing.T) {
 
 // A closed terminal ends the server as well as a signal to stop does.
 func TestOneSignalEndsItWell(t *testing.T) {
+	t.Parallel()
 	for _, s := range []os.Signal{os.Interrupt, syscall.SIGHUP} {
 		if signal.Ignored(s) { // by nohup go test
 			continue
@@ -95,6 +97,7 @@ func TestOneSignalEndsItWell(t *testing.T) {
 
 // The server goes on without its log if the program that reads it ends.
 func TestNobodyReadsTheLog(t *testing.T) {
+	t.Parallel()
 	c := command(t.TempDir())
 	log, err := c.StderrPipe()
 	if err == nil {

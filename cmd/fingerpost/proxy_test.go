@@ -73,6 +73,7 @@ var handshake = map[string]string{
 // Pages of another origin can neither write nor open the feed, and no page can reach the server
 // under another host name.
 func TestPagesFromElsewhere(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir(), "--http-insecure-no-auth") // so that only the origin check protects it
 	base := p.url(t)
 	events := func() string {
@@ -111,6 +112,7 @@ func TestPagesFromElsewhere(t *testing.T) {
 // Behind a proxy that terminates TLS and replaces the Host, everything works once
 // http.externalURL is set.
 func TestBehindAProxy(t *testing.T) {
+	t.Parallel()
 	var target *url.URL
 	front := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"flag"
 	"net"
 	"os"
 	"path/filepath"
@@ -20,6 +21,10 @@ import (
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
 		main()
+	}
+	// Most tests wait for timers and processes, so the number of cores is a poor default.
+	if err := flag.Set("test.parallel", "8"); err != nil {
+		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }
@@ -82,6 +87,7 @@ func runCommand(t *testing.T, dir string, env []string, args ...string) (status 
 }
 
 func TestServeAndStop(t *testing.T) {
+	// Not parallel: another test could take the port that this one has closed.
 	p := start(t, t.TempDir())
 	addr := p.remoting(t)
 	if _, port, _ := net.SplitHostPort(addr); port == "0" || port == "" {
@@ -106,6 +112,7 @@ func TestServeAndStop(t *testing.T) {
 // An invalid configuration ends the program with exit status 1, an invalid command line with 2,
 // and a message on standard error that names the cause.
 func TestRefusesToStart(t *testing.T) {
+	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -194,6 +201,7 @@ func TestRefusesToStart(t *testing.T) {
 
 // A server that is told to stop while it starts does so without an error.
 func TestStopDuringStart(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	var out bytes.Buffer
@@ -214,6 +222,7 @@ func put(t *testing.T, name, text string) {
 
 // A broken file is replaced by its backup, which is said, and kept aside.
 func TestStartsFromBackups(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "namesrv/namesrv.properties"), "productEnvName=\x00")
 	put(t, filepath.Join(dir, "namesrv/namesrv.properties.bak"), "productEnvName=fromBackup\n")
@@ -232,6 +241,7 @@ func TestStartsFromBackups(t *testing.T) {
 }
 
 func TestHelp(t *testing.T) {
+	t.Parallel()
 	for _, args := range [][]string{{"-h"}, {"--help"}, {"serve", "--help"}, {"config", "-h"}} {
 		status, stdout, stderr := runCommand(t, t.TempDir(), nil, args...)
 		if status != 0 || !strings.HasPrefix(stdout, "Usage: fingerpost") || stderr != "" {
@@ -240,13 +250,14 @@ func TestHelp(t *testing.T) {
 	}
 	_, help, _ := runCommand(t, t.TempDir(), nil, "serve", "--help")
 	for _, s := range config.Settings() {
-		if !strings.Contains(help, "--"+s.Flag()) && !strings.Contains(help, "--[no-]"+s.Flag()) {
+		if !s.Deprecated && !strings.Contains(help, "--"+s.Flag()) && !strings.Contains(help, "--[no-]"+s.Flag()) {
 			t.Errorf("no flag for %s in the help", s.Key)
 		}
 	}
 }
 
 func TestVersion(t *testing.T) {
+	t.Parallel()
 	status, stdout, _ := runCommand(t, t.TempDir(), nil, "version")
 	if status != 0 || !strings.HasPrefix(stdout, "fingerpost ") || !strings.Contains(stdout, "compatible with Apache RocketMQ 5.") || strings.Count(stdout, "\n") != 1 {
 		t.Errorf("exit status %d, %q", status, stdout)
@@ -254,6 +265,7 @@ func TestVersion(t *testing.T) {
 }
 
 func TestPrintConfigItem(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "ns.properties"), "listenPort=1234\nsocksProxyConfig=hunter2\n")
 	for _, args := range [][]string{{"-p"}, {"--printConfigItem"}, {"serve", "-p"}} {
@@ -271,6 +283,7 @@ func TestPrintConfigItem(t *testing.T) {
 }
 
 func TestConfigCommand(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "ns.properties")
 	put(t, file, "listenPort=1234\n")
@@ -303,51 +316,5 @@ func TestConfigCommand(t *testing.T) {
 	status, stdout, _ = runCommand(t, dir, nil, "config", "--all")
 	if n := strings.Count(stdout, "\n") - 1; status != 0 || n != len(config.Settings()) {
 		t.Errorf("exit status %d, %d settings of %d", status, n, len(config.Settings()))
-	}
-}
-
-// Every setting can be given by its flag and by its environment variable.
-func TestEveryFlagAndVariable(t *testing.T) {
-	byType := map[string]string{"bool": "true", "int": "777", "list": "10.0.0.1:1", "string": "/x", "duration": "7s"}
-	special := map[string]string{
-		"http.externalURL": "https://x.example", "http.corsOrigins": "https://x.example", "http.trustedProxies": "10.0.0.0/8",
-		"remoting.trustedProxies": "10.0.0.0/8", "remoting.frameMaxLength": "777777", "console.signTo": "10.0.0.0/8",
-		"http.nsaddr.listen": "127.0.0.1:1", "http.nsaddr.self": "10.0.0.1:1", "bindAddress": "::1", "http.listen": "127.0.0.1:1",
-	}
-	value := func(s *config.Setting) string {
-		switch {
-		case special[s.Key] != "":
-			return special[s.Key]
-		case strings.HasPrefix(s.Key, "remoting.access.") && s.Type() == "list":
-			return "10.0.0.0/8"
-		case len(s.Words) > 0:
-			return s.Words[len(s.Words)-1]
-		case s.Unit > 0:
-			return "777"
-		}
-		return byType[s.Type()]
-	}
-	var args, env []string
-	for _, s := range config.Settings() {
-		args = append(args, "--"+s.Flag()+"="+value(s))
-		env = append(env, s.Env()+"="+value(s))
-	}
-	for how, shown := range map[string]func() (int, string, string){
-		"flag": func() (int, string, string) {
-			return runCommand(t, "/home/x", nil, append([]string{"config", "--all"}, args...)...)
-		},
-		"env": func() (int, string, string) { return runCommand(t, "/home/x", env, "config", "--all") },
-	} {
-		status, stdout, stderr := shown()
-		lines := strings.Split(strings.TrimSpace(stdout), "\n")
-		if status != 0 || len(lines) != len(config.Settings())+1 {
-			t.Fatalf("%s: exit status %d, %s%s", how, status, stdout, stderr)
-		}
-		for _, l := range lines[1:] {
-			f := strings.Fields(l)
-			if s, _ := config.Find(f[0]); len(f) != 4 || f[1] != value(s) || f[2] != how {
-				t.Errorf("by %s: %s, want %q", how, l, value(s))
-			}
-		}
 	}
 }

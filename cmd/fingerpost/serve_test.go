@@ -42,6 +42,7 @@ func settings(t *testing.T, c *nstest.Client) string {
 
 // Settings and keys changed over remoting are effective immediately and after a restart.
 func TestOverRemoting(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, dir)
 	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
@@ -98,6 +99,7 @@ func withoutPort(text string) string {
 
 // A change that cannot be saved is refused, and the old value stays.
 func TestUnsavedChangeIsRefused(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	put(t, filepath.Join(dir, "file"), "")
 	// A directory cannot be created below a file, not even by root.
@@ -131,6 +133,7 @@ func TestUnsavedChangeIsRefused(t *testing.T) {
 
 // A graceful stop tells clients to connect to another name server first.
 func TestGracefulStop(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir(), "--enable-shutdown-gracefully", "--shutdown-wait-time-seconds=1")
 	c := client(t, p)
 	settings(t, c)
@@ -152,6 +155,7 @@ func TestGracefulStop(t *testing.T) {
 
 // A client that stays connected does not delay the stop beyond the deadline.
 func TestStopDoesNotWaitForPeers(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir())
 	c := client(t, p)
 	settings(t, c)
@@ -164,6 +168,7 @@ func TestStopDoesNotWaitForPeers(t *testing.T) {
 
 // Changes are saved in the file named by -c.
 func TestConfigFile(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "ns.properties")
 	put(t, file, "# mine\nproductEnvName = lab\nconfigStorePath=/elsewhere\n")
@@ -183,6 +188,7 @@ func TestConfigFile(t *testing.T) {
 }
 
 func TestTLSOnTheRemotingPort(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	cert, key := store(t, dir, newAuthority(t, "server").issue(t, "localhost", time.Hour))
 	p := start(t, dir, "--tls-server-mode=enforcing", "--tls-server-cert-path="+cert, "--tls-server-key-path="+key)
@@ -199,6 +205,7 @@ func TestTLSOnTheRemotingPort(t *testing.T) {
 
 // A stop closes idle clients first, and does not wait longer than necessary.
 func TestStopLetsClientsGo(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir())
 	idle, err := net.Dial("tcp", p.remoting(t))
 	if err != nil {

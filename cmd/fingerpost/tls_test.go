@@ -105,6 +105,7 @@ type tlsPeer struct {
 // Every mode of the server, with and without client certificates, is tested with every kind of
 // client.
 func TestTLSMatrix(t *testing.T) {
+	t.Parallel()
 	ours, others := newAuthority(t, "ours"), newAuthority(t, "others")
 	trust := ours.pool()
 	with := func(c tls.Certificate) *tls.Config {
@@ -208,6 +209,7 @@ func fetchOver(t *testing.T, url string, conf *tls.Config) (status int, err erro
 // Certificates are replaced under load: no connection fails, old connections continue, new ones
 // get the new certificate, and a certificate without its key is not used.
 func TestCertificateSwappedUnderLoad(t *testing.T) {
+	t.Parallel()
 	ca, dir := newAuthority(t, "ours"), t.TempDir()
 	first := ca.issue(t, "names.test", 30*24*time.Hour)
 	cert, key := store(t, dir, first)

@@ -14,6 +14,7 @@ import (
 )
 
 func TestTokens(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "tokens")
 	env := []string{"FINGERPOST_AUTH_TOKENS_FILE=" + file}
@@ -59,6 +60,7 @@ func TestTokens(t *testing.T) {
 
 // Creating a token does not restore revoked tokens from the file's backup.
 func TestTokensThatWereRevoked(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "tokens")
 	add := func(name string) {
@@ -84,6 +86,7 @@ func TestTokensThatWereRevoked(t *testing.T) {
 }
 
 func TestCurlrc(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if status, stdout, stderr := runCommand(t, dir, nil, "curlrc"); status != 1 || stdout != "" || !strings.Contains(stderr, "admin-token") {
 		t.Errorf("before the first start: exit status %d, %q, %q", status, stdout, stderr)
@@ -116,6 +119,7 @@ func TestCurlrc(t *testing.T) {
 
 // The link that the command prints signs in.
 func TestUI(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, dir)
 	base := p.url(t)
@@ -132,6 +136,7 @@ func TestUI(t *testing.T) {
 
 // The image can be started as RocketMQ's.
 func TestArguments(t *testing.T) {
+	t.Parallel()
 	for line, want := range map[string]string{
 		"/fingerpost":                          "",
 		"/fingerpost -c f":                     "-c f",
@@ -159,6 +164,7 @@ func TestArguments(t *testing.T) {
 
 // Tokens that are created at the same time are all saved.
 func TestTokensCreatedAtOnce(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "tokens")
 	var wg sync.WaitGroup

@@ -25,6 +25,7 @@ func askRoute(t *testing.T, addr, topic string) wire.ResponseCode {
 
 // A server that was stopped gracefully serves the known routes immediately after a restart.
 func TestWarmRestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"--warm-restart-enabled=true", "--data-dir=" + dir}
 	c, p := process(t, dir, args...)

@@ -18,6 +18,7 @@ func startWatch(ctx context.Context, env []string, args ...string) (*transcript,
 }
 
 func TestWatchCommand(t *testing.T) {
+	t.Parallel()
 	s := newRestartable(t)
 	s.register(t, "127.0.0.1:10911", 4)
 	ctx, interrupt := context.WithCancel(t.Context())
@@ -41,6 +42,7 @@ func TestWatchCommand(t *testing.T) {
 }
 
 func TestWatchCommandCountsChangeSets(t *testing.T) {
+	t.Parallel()
 	s := newRestartable(t)
 	out, status := startWatch(t.Context(), s.env(), "--count", "2", "--kind", "topic", "-o", "json")
 	out.expect(t, `^{"event":"hello"`)
@@ -53,6 +55,7 @@ func TestWatchCommandCountsChangeSets(t *testing.T) {
 }
 
 func TestWatchCommandFailsWithoutAFirstStream(t *testing.T) {
+	t.Parallel()
 	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
 	defer silent.Close()
 	status, _, stderr := runCommand(t, t.TempDir(), nil, "watch", "--server", silent.URL, "--timeout", "50ms")
