@@ -8,7 +8,7 @@ import (
 type serveCmd struct {
 	settingsFlags
 	Console         bool   `help:"Also ask brokers for traffic and consumer lag while somebody looks at them, as fingerpost console does."`
-	PrintConfigItem bool   `name:"printConfigItem" aliases:"print-config-item" short:"p" help:"Print the settings as mqadmin getNamesrvConfig does, and exit."`
+	PrintConfigItem bool   `name:"printConfigItem" aliases:"print-config-item" short:"p" help:"Print all settings as key=value and exit."`
 	NamesrvAddr     string `name:"namesrvAddr" aliases:"namesrv-addr" short:"n" placeholder:"ADDR" help:"Accepted because RocketMQ's start script passes it; has no effect."`
 }
 
@@ -19,7 +19,7 @@ func (s *serveCmd) Run(a *app) error {
 		if err != nil {
 			return err
 		}
-		_, err = a.stdout.Write(store.Text())
+		_, err = a.stdout.Write(allSettings(store))
 		return err
 	}
 	return server.Run(a.ctx, server.Options{
