@@ -39,6 +39,8 @@ func settingsTables(l lang.Language) string {
 		change := l.Text("restart")
 		if s.Live {
 			change = l.Text("at once")
+		} else if s.NextStart {
+			change = l.Text("next start")
 		}
 		meaning := l.Text(s.Doc)
 		if r := s.Range(); len(s.Words) > 0 {

@@ -26,27 +26,27 @@ type Legacy struct {
 	CertRolesFile   string        `key:"auth.certRolesFile" needs:"http.tls.clientCAFile" doc:"file with the roles of client certificates"`
 
 	HandshakeTimeout         time.Duration `key:"tls.server.handshakeTimeout" min:"100ms" max:"10m" doc:"timeout of a TLS handshake or a PROXY header on the remoting port"`
-	HeaderMaxLength          int           `key:"remoting.headerMaxLength" restart:"" size:"" min:"4KiB" max:"16777215" doc:"largest header of a remoting request"`
-	InflatedMaxLength        int           `key:"remoting.inflatedMaxLength" restart:"" size:"" min:"64KiB" max:"4GiB" doc:"largest registration after decompression"`
-	RemotingMaxTopics        int           `key:"remoting.maxTopics" restart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration on the remoting port"`
-	MaxConnectionsPerAddress int           `key:"remoting.maxConnectionsPerAddress" restart:"" default:"0" max:"2147483647" doc:"maximum number of remoting connections from one address; 0 means no limit"`
-	WriteTimeout             time.Duration `key:"remoting.writeTimeout" restart:"" min:"1s" max:"1h" doc:"time that a remoting client has to read a response"`
+	HeaderMaxLength          int           `key:"remoting.headerMaxLength" nextStart:"" size:"" min:"4KiB" max:"16777215" doc:"largest header of a remoting request"`
+	InflatedMaxLength        int           `key:"remoting.inflatedMaxLength" nextStart:"" size:"" min:"64KiB" max:"4GiB" doc:"largest registration after decompression"`
+	RemotingMaxTopics        int           `key:"remoting.maxTopics" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration on the remoting port"`
+	MaxConnectionsPerAddress int           `key:"remoting.maxConnectionsPerAddress" nextStart:"" default:"0" max:"2147483647" doc:"maximum number of remoting connections from one address; 0 means no limit"`
+	WriteTimeout             time.Duration `key:"remoting.writeTimeout" nextStart:"" min:"1s" max:"1h" doc:"time that a remoting client has to read a response"`
 
-	HeaderTimeout         time.Duration `key:"http.headerTimeout" restart:"" min:"100ms" max:"1h" doc:"timeout for reading the header of an HTTP request"`
-	BodyTimeout           time.Duration `key:"http.bodyTimeout" restart:"" min:"100ms" max:"1h" doc:"timeout for reading the body of an HTTP request"`
-	HTTPIdleTimeout       time.Duration `key:"http.idleTimeout" restart:"" min:"1s" max:"24h" doc:"time after which an idle HTTP connection is closed"`
-	MaxBody               int           `key:"http.maxBody" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of an HTTP request that has no limit of its own"`
-	MaxRegistrationBody   int           `key:"http.maxRegistrationBody" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a registration over HTTP"`
-	MaxBatchBody          int           `key:"http.maxBatchBody" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a batch request"`
-	MaxKVValue            int           `key:"http.maxKVValue" restart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest value that can be put into the key-value table over HTTP"`
-	MaxKVEntries          int           `key:"http.maxKVEntries" restart:"" min:"1" max:"2147483647" doc:"number of keys in the key-value table at which HTTP adds no more"`
-	HTTPMaxTopics         int           `key:"http.maxTopics" restart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration over HTTP"`
-	MaxWaiters            int           `key:"http.maxWaiters" restart:"" min:"1" max:"2147483647" doc:"maximum number of requests that wait for a change"`
-	MaxWatchersPerAddress int           `key:"http.maxWatchersPerAddress" restart:"" min:"1" max:"2147483647" doc:"maximum number of websockets and event streams from one address"`
-	WritesPerSecond       int           `key:"http.writesPerSecond" restart:"" min:"1" max:"2147483647" doc:"changes per second that a user or token may make"`
-	WritesBurst           int           `key:"http.writesBurst" restart:"" min:"1" max:"2147483647" doc:"changes that a user or token may make in a burst"`
-	HeartbeatsPerSecond   int           `key:"http.heartbeatsPerSecond" restart:"" min:"1" max:"2147483647" doc:"heartbeats per second that a user or token may send"`
-	FailedLoginsPerMinute int           `key:"http.failedLoginsPerMinute" restart:"" min:"1" max:"2147483647" doc:"failed logins per minute that are allowed from one address"`
+	HeaderTimeout         time.Duration `key:"http.headerTimeout" nextStart:"" min:"100ms" max:"1h" doc:"timeout for reading the header of an HTTP request"`
+	BodyTimeout           time.Duration `key:"http.bodyTimeout" nextStart:"" min:"100ms" max:"1h" doc:"timeout for reading the body of an HTTP request"`
+	HTTPIdleTimeout       time.Duration `key:"http.idleTimeout" nextStart:"" min:"1s" max:"24h" doc:"time after which an idle HTTP connection is closed"`
+	MaxBody               int           `key:"http.maxBody" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of an HTTP request that has no limit of its own"`
+	MaxRegistrationBody   int           `key:"http.maxRegistrationBody" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a registration over HTTP"`
+	MaxBatchBody          int           `key:"http.maxBatchBody" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a batch request"`
+	MaxKVValue            int           `key:"http.maxKVValue" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest value that can be put into the key-value table over HTTP"`
+	MaxKVEntries          int           `key:"http.maxKVEntries" nextStart:"" min:"1" max:"2147483647" doc:"number of keys in the key-value table at which HTTP adds no more"`
+	HTTPMaxTopics         int           `key:"http.maxTopics" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration over HTTP"`
+	MaxWaiters            int           `key:"http.maxWaiters" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of requests that wait for a change"`
+	MaxWatchersPerAddress int           `key:"http.maxWatchersPerAddress" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of websockets and event streams from one address"`
+	WritesPerSecond       int           `key:"http.writesPerSecond" nextStart:"" min:"1" max:"2147483647" doc:"changes per second that a user or token may make"`
+	WritesBurst           int           `key:"http.writesBurst" nextStart:"" min:"1" max:"2147483647" doc:"changes that a user or token may make in a burst"`
+	HeartbeatsPerSecond   int           `key:"http.heartbeatsPerSecond" nextStart:"" min:"1" max:"2147483647" doc:"heartbeats per second that a user or token may send"`
+	FailedLoginsPerMinute int           `key:"http.failedLoginsPerMinute" nextStart:"" min:"1" max:"2147483647" doc:"failed logins per minute that are allowed from one address"`
 
 	NSAddrEnabled bool     `key:"http.nsaddr.enabled" doc:"serve the list of name servers at http.listen, without authentication"`
 	NSAddrDNS     string   `key:"http.nsaddr.dns" check:"hostPort" doc:"host name and port; the addresses of the name in DNS are the list of name servers"`
@@ -57,10 +57,10 @@ type Legacy struct {
 	PeersWarmUp          time.Duration `key:"peers.warmUp" default:"1m" max:"1h" doc:"longest time after the start in which the server is not ready because peers have more brokers"`
 
 	WarmRestartInterval time.Duration `key:"warmRestart.interval" live:"" min:"1s" max:"1h" doc:"time between two saves of the routes for a warm restart"`
-	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" restart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
-	WarmRestartLimit    time.Duration `key:"warmRestart.limit" restart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
+	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" nextStart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
+	WarmRestartLimit    time.Duration `key:"warmRestart.limit" nextStart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
 	ShutdownDrain       time.Duration `key:"shutdown.drain" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
-	ShutdownTimeout     time.Duration `key:"shutdown.timeout" restart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
+	ShutdownTimeout     time.Duration `key:"shutdown.timeout" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
 
 	MassExpiryShare   int           `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
 	MassExpiryMinimum int           `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
@@ -68,12 +68,12 @@ type Legacy struct {
 	MassExpiryLimit   time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
 
 	// The server derives these itself. They are kept and shown, with a warning at the start.
-	BrokerConnections      int           `key:"remoting.brokerConnections" restart:"" derived:"" max:"2147483647" doc:"no effect: the server sizes this itself"`
-	MaxInFlightBytes       int           `key:"remoting.maxInFlightBytes" restart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
-	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" restart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
-	OverloadDelay          time.Duration `key:"remoting.overloadDelay" restart:"" derived:"" max:"10s" doc:"no effect: the server sizes this itself"`
-	MaxInFlight            int           `key:"http.maxInFlight" restart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
-	MaxHeavy               int           `key:"http.maxHeavy" restart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	BrokerConnections      int           `key:"remoting.brokerConnections" nextStart:"" derived:"" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	MaxInFlightBytes       int           `key:"remoting.maxInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
+	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
+	OverloadDelay          time.Duration `key:"remoting.overloadDelay" nextStart:"" derived:"" max:"10s" doc:"no effect: the server sizes this itself"`
+	MaxInFlight            int           `key:"http.maxInFlight" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	MaxHeavy               int           `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 }
 
 // toLegacyForm changes the setting's item to the form of release 437f1f9.

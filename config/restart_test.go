@@ -41,7 +41,7 @@ func TestChangesSurviveARestart(t *testing.T) {
 			case 2:
 				_, err = s.Patch(map[string]*string{key: nil}, 0, false, cause)
 			}
-			if row, ok := Find(key); ok && row.restart && err == nil {
+			if row, ok := Find(key); ok && row.NextStart && err == nil {
 				pending[key] = row.Default
 				if how == 1 {
 					pending[key], _ = row.canonical(value)

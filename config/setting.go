@@ -29,6 +29,8 @@ type Setting struct {
 	// Live is whether the setting can be changed while the server runs. The others are paths,
 	// addresses and access rules, or are read only at the start.
 	Live bool
+	// NextStart is whether a change while the server runs is saved for the next start.
+	NextStart bool
 	// Min and Max bound a number. LiveMin and LiveMax, if not 0, are narrower bounds for changes
 	// while the server runs, so that none of them can stop it from working.
 	Min, Max, LiveMin, LiveMax int64
@@ -45,7 +47,6 @@ type Setting struct {
 	Deprecated bool
 
 	size      bool               // a number of bytes, which may have a unit
-	restart   bool               // a change while running is saved for the next start
 	derived   bool               // the server derives the value itself
 	builtin   string             // what the server uses while a deprecated number is not given; "" if nothing
 	inertType string             // the type of a setting without a field; see inertSettings
@@ -84,7 +85,7 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 		}
 		_, s.Live = f.Tag.Lookup("live")
 		_, s.size = f.Tag.Lookup("size")
-		_, s.restart = f.Tag.Lookup("restart")
+		_, s.NextStart = f.Tag.Lookup("nextStart")
 		_, s.derived = f.Tag.Lookup("derived")
 		s.builtin = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()

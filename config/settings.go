@@ -25,10 +25,10 @@ type Config struct {
 	AllowRemoteConfig  bool          `key:"allowRemoteConfig" default:"true" doc:"allow changes of settings over the remoting port (request 318), from this machine and from remoting.access.adminAddresses"`
 	ShutdownGracefully bool          `key:"enableShutdownGracefully" java:"" live:"" doc:"tell clients to connect to another name server before this one stops"`
 	ShutdownWait       time.Duration `key:"shutdownWaitTimeSeconds" java:"" live:"" default:"30" max:"3600" liveMax:"300" unit:"1s" doc:"seconds that clients have to connect elsewhere, if enableShutdownGracefully is on"`
-	ShutdownGrace      time.Duration `key:"shutdown.grace" restart:"" default:"0s" max:"1h" doc:"time after a stop signal during which the server still serves but reports that it is not ready"`
+	ShutdownGrace      time.Duration `key:"shutdown.grace" nextStart:"" default:"0s" max:"1h" doc:"time after a stop signal during which the server still serves but reports that it is not ready"`
 	DrainTimeout       time.Duration `key:"drain.timeout" live:"" default:"1m" min:"1s" max:"24h" doc:"time that clients have to leave a server that is being drained"`
 
-	WarmRestart bool `key:"warmRestart.enabled" restart:"" doc:"serve the routes known before a restart until the brokers register again"`
+	WarmRestart bool `key:"warmRestart.enabled" nextStart:"" doc:"serve the routes known before a restart until the brokers register again"`
 
 	Remoting Remoting `group:"Remoting port"`
 	Access   Access   `group:"Remoting port"`
@@ -41,7 +41,7 @@ type Config struct {
 	Console  Console  `group:"Console"`
 
 	LogLevel  string `key:"log.level" live:"" default:"info" enum:"debug info warn error" doc:"lowest level that is logged"`
-	LogFormat string `key:"log.format" restart:"" default:"auto" enum:"auto text json" doc:"log format; auto is text on a terminal and json elsewhere"`
+	LogFormat string `key:"log.format" nextStart:"" default:"auto" enum:"auto text json" doc:"log format; auto is text on a terminal and json elsewhere"`
 
 	Legacy Legacy `group:"Deprecated"`
 
@@ -53,9 +53,9 @@ func (c *Config) Given(key string) bool { return c.given[key].where != "" }
 
 // Remoting are the settings of the remoting port.
 type Remoting struct {
-	SerializeType  string   `key:"rocketmq.serialize.type" restart:"" default:"JSON" enum:"JSON ROCKETMQ" env:"ROCKETMQ_SERIALIZE_TYPE" doc:"format of response headers on the remoting port"`
-	FrameMaxLength int      `key:"remoting.frameMaxLength" restart:"" size:"" default:"16777216" min:"65536" max:"1073741824" also:"com.rocketmq.remoting.frameMaxLength" doc:"largest request or response in bytes; brokers and clients need the same limit"`
-	MaxConnections int      `key:"remoting.maxConnections" restart:"" default:"50000" max:"2147483647" doc:"maximum number of connections to the remoting port; 0 means as many as the process may have"`
+	SerializeType  string   `key:"rocketmq.serialize.type" nextStart:"" default:"JSON" enum:"JSON ROCKETMQ" env:"ROCKETMQ_SERIALIZE_TYPE" doc:"format of response headers on the remoting port"`
+	FrameMaxLength int      `key:"remoting.frameMaxLength" nextStart:"" size:"" default:"16777216" min:"65536" max:"1073741824" also:"com.rocketmq.remoting.frameMaxLength" doc:"largest request or response in bytes; brokers and clients need the same limit"`
+	MaxConnections int      `key:"remoting.maxConnections" nextStart:"" default:"50000" max:"2147483647" doc:"maximum number of connections to the remoting port; 0 means as many as the process may have"`
 	TrustedProxies []string `key:"remoting.trustedProxies" check:"network" doc:"addresses and networks of load balancers that may send the PROXY protocol"`
 }
 
@@ -94,7 +94,7 @@ type HTTP struct {
 	CertFile        string   `key:"http.tls.certFile" needs:"http.tls.keyFile" doc:"PEM file with the certificate chain for HTTPS; empty means plain HTTP"`
 	KeyFile         string   `key:"http.tls.keyFile" needs:"http.tls.certFile" doc:"PEM file with the private key for HTTPS"`
 	MinVersion      string   `key:"http.tls.minVersion" default:"1.2" enum:"1.2 1.3" doc:"lowest TLS version for HTTPS"`
-	MaxWatchers     int      `key:"http.maxWatchers" restart:"" default:"2000" min:"1" max:"2147483647" doc:"maximum number of open websockets and event streams; each dashboard has one"`
+	MaxWatchers     int      `key:"http.maxWatchers" nextStart:"" default:"2000" min:"1" max:"2147483647" doc:"maximum number of open websockets and event streams; each dashboard has one"`
 }
 
 // Auth are the settings of authentication over HTTP.

@@ -121,7 +121,7 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 // refusesRemotely reports whether request 318 fails if it has this setting. Release 437f1f9 ignored
 // those that need a restart.
 func (s *Store) refusesRemotely(row *Setting) bool {
-	ignored := row.restart && (row.Deprecated || s.Current().Legacy.Forms)
+	ignored := row.NextStart && (row.Deprecated || s.Current().Legacy.Forms)
 	return !row.Java && !row.Live && !ignored
 }
 
@@ -156,7 +156,7 @@ func (s *Store) Patch(edits map[string]*string, version uint64, dry bool, cause 
 // mutable reports whether a setting can be changed while the server runs, with effect at once
 // or at the next start.
 func (s *Store) mutable(row *Setting) bool {
-	return (row.Live || row.restart) && !slices.Contains(s.protected, row.Key)
+	return (row.Live || row.NextStart) && !slices.Contains(s.protected, row.Key)
 }
 
 func denied(key string) error {
@@ -223,7 +223,7 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 		row, _ := Find(key)
 		c := registry.ConfigChange{Key: key, Before: row.Format(old.cfg), After: row.Format(next.cfg)}
 		switch {
-		case row.restart && row.Format(restarted) != c.Before:
+		case row.NextStart && row.Format(restarted) != c.Before:
 			res.RestartRequired = append(res.RestartRequired, key)
 		case c.Before == c.After:
 			res.Unchanged = append(res.Unchanged, key)
@@ -316,7 +316,7 @@ func (s *Store) Items() []api.ConfigItem {
 		items[i] = api.ConfigItem{
 			Key: row.Key, Value: row.Format(st.cfg), Default: row.Format(&s.defaults), Source: cmp.Or(st.given[row.Key].origin, FromDefault),
 			Type: row.Type(), Range: row.whileRunning().Range(), Mutable: s.mutable(row), Doc: row.Doc,
-			RestartRequired: row.restart && s.mutable(row), Deprecated: row.Deprecated,
+			RestartRequired: row.NextStart && s.mutable(row), Deprecated: row.Deprecated,
 		}
 		if st.cfg.Legacy.Forms {
 			row.toLegacyForm(&items[i])

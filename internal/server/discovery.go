@@ -52,6 +52,14 @@ func (n *node) nameServersFor(unit string) string {
 	return strings.Join(list, ";")
 }
 
+// mainPortList returns the source of the list that is served at http.listen, or nil if there is none.
+func (n *node) mainPortList(cfg *config.Config) func(unit string) string {
+	if !cfg.Legacy.NSAddrEnabled {
+		return nil
+	}
+	return n.nameServersFor
+}
+
 // listenDiscovery serves the addresses of the name servers, without authentication, to brokers and
 // clients that are configured with a domain. They ask every two minutes, and after an empty or
 // failed response they keep the addresses that they have.
