@@ -1,7 +1,10 @@
 package handlers
 
 import (
+	"errors"
+
 	"fingerpost/api"
+	"fingerpost/internal/texttable"
 	"fingerpost/registry"
 )
 
@@ -13,4 +16,88 @@ type Drainer interface {
 	Begin(cause registry.Cause)
 	// Cancel puts the node back into service. It fails if the remoting port cannot be reopened.
 	Cancel(cause registry.Cause) error
+}
+
+// getDrain returns whether the node is in service.
+//
+//	@ID	getDrain
+//	@Summary	Get the progress of a drain
+//	@Tags	server
+//	@Success	200	{object}	api.Drain	"the state and the remaining connections"
+//	@Router	/api/v1/drain [get]
+func (h *Handler) getDrain(*call) (reply, error) { return drainReply(h.drainState()), nil }
+
+// beginDrain takes the node out of service.
+//
+//	@ID	beginDrain
+//	@Summary	Take the node out of service
+//	@Description	At once /readyz fails and the node leaves its list of name servers. After shutdown.grace the remoting port refuses new connections.
+//	@Description	Clients are disconnected while they are idle, at the latest after drain.timeout; then the state is drained. Brokers stay connected. Repeating the request has no effect.
+//	@Tags	server
+//	@Success	200	{object}	api.Drain	"the drain has begun"
+//	@Failure	409	{object}	api.Problem	"conflict"
+//	@Router	/api/v1/drain [put]
+func (h *Handler) beginDrain(c *call) (reply, error) {
+	if err := h.checkDrainable(); err != nil {
+		return reply{}, err
+	}
+	h.deps.Drain.Begin(c.cause())
+	return h.getDrain(c)
+}
+
+// cancelDrain puts the node back into service.
+//
+//	@ID	cancelDrain
+//	@Summary	Put the node back into service
+//	@Description	It has no effect on a node that is in service.
+//	@Tags	server
+//	@Success	200	{object}	api.Drain	"the node is in service"
+//	@Failure	409	{object}	api.Problem	"conflict"
+//	@Router	/api/v1/drain [delete]
+func (h *Handler) cancelDrain(c *call) (reply, error) {
+	if err := h.checkDrainable(); err != nil {
+		return reply{}, err
+	}
+	if err := h.deps.Drain.Cancel(c.cause()); err != nil {
+		return reply{}, newProblem("conflict", "The remoting port cannot be reopened: {reason}.", "reason", err.Error())
+	}
+	return h.getDrain(c)
+}
+
+func (h *Handler) checkDrainable() error {
+	switch {
+	case h.deps.Drain == nil:
+		return newProblem("conflict", "This server has no remoting port to drain.")
+	case h.stopping.Load():
+		return newProblem("conflict", "The server is already stopping.")
+	}
+	return nil
+}
+
+func (h *Handler) drainState() api.Drain {
+	if h.deps.Drain == nil {
+		return api.Drain{State: api.DrainServing}
+	}
+	return h.deps.Drain.State()
+}
+
+// notDraining returns an error if the node is out of service, because of a drain or a stop.
+func (h *Handler) notDraining() error {
+	if h.drainState().State != api.DrainServing {
+		return errors.New("the node was taken out of service")
+	}
+	return h.notStopping()
+}
+
+func drainReply(d api.Drain) reply {
+	return reply{body: d, table: func() *texttable.Table {
+		var since, deadline string
+		if d.SinceAt != nil && d.DeadlineAt != nil {
+			since, deadline = d.SinceAt.String(), d.DeadlineAt.String()
+		}
+		left := d.Connections
+		tb := texttable.New("STATE", "SINCE", "DEADLINE", "BY", "BROKERS", "CLIENTS", "ADMINS", "UNKNOWN")
+		tb.Row(d.State, since, deadline, d.By, left.Broker, left.Client, left.Admin, left.Unknown)
+		return tb
+	}}
 }

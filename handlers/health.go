@@ -27,6 +27,7 @@ func (h *Handler) probe(p Probe) []result {
 	run := func(name string, err error) { out = append(out, result{name, err}) }
 	if p >= Ready {
 		run("not-stopping", h.notStopping())
+		run("not-draining", h.notDraining())
 		run("warmed-up", h.warmedUp())
 	}
 	for _, c := range h.deps.Checks {
@@ -90,7 +91,7 @@ func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
 //
 //	@ID	readyz
 //	@Summary	This node: fails if it should get no traffic
-//	@Description	For readiness probes and load balancers. It fails only while the node starts or stops. With format=json the body is JSON with status and checks.
+//	@Description	For readiness probes and load balancers. It fails only while the node starts, is drained or stops. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{string}	string	"all checks pass"
