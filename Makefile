@@ -6,7 +6,7 @@ COMMIT  ?= $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS  = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 
 .DEFAULT_GOAL := help
-.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare chaos overload soak crash vuln check image release
+.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare chaos overload soak crash vuln check image release released record
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -32,7 +32,7 @@ generate: ## regenerate the API description and the pages of settings
 module: ## rename the module everywhere, to publish it: NAME=github.com/you/fingerpost
 	old=$$(go list -m) && go mod edit -module $(NAME) && \
 		git grep -lz "\"$$old/" -- '*.go' | xargs -0 perl -pi -e "s|\"$$old/|\"$(NAME)/|g" && \
-		perl -pi -e "s|^module $$old\$$|module $(NAME)|; s|(module-path: \|prefix\()$$old|\$$1$(NAME)|" .golangci.yml golangci.mod tools.mod && \
+		perl -pi -e "s|^module $$old\$$|module $(NAME)|; s|(module-path: \|prefix\()$$old|\$$1$(NAME)|" .golangci.yml apidiff.mod golangci.mod tools.mod && \
 		gofmt -w . && go vet ./...
 
 translations: ## list missing and unused Chinese translations
@@ -81,3 +81,10 @@ image: ## build the container image fingerpost:VERSION
 
 release: ## build the release files in dist/: archives, Debian packages, checksums
 	bash deploy/release dist
+
+released: ## check the Go API against each release, and run old clients against this server; needs the git history
+	bash .ci/run apidiff released
+
+record: ## record what a release offers and stores, which the tests then protect: RELEASE=TAG
+	source=$$(bash .ci/build-release $(RELEASE)) && \
+		go test -count=1 ./internal/testing/released -record $(RELEASE) -binary "$$source/fingerpost"

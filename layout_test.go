@@ -83,17 +83,19 @@ var rooms = map[string]room{
 		tests: []string{"internal/nstest"},
 	},
 	// Queries of the command line to running servers, over REST or remoting.
-	"internal/cli": {ours: []string{"api", "registry", "internal/auth", "remoting/wire", "internal/lang", "internal/nsclient", "internal/peers", "internal/texttable"}},
+	"internal/cli": {ours: []string{"api", "registry", "internal/auth", "internal/convert", "remoting/wire", "internal/lang", "internal/nsclient", "internal/peers", "internal/texttable"}},
 	// Text tables, for text responses of the API and for the command line.
 	"internal/texttable": {},
 	"internal/typo":      {stdOnly: true}, // how similar names are
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
+	// Checks the program against the records of its releases.
+	"internal/testing/released": {tests: []string{"internal/nstest", "remoting/wire"}},
 	// Deprecated features. It never imports a package that serves a port.
 	"internal/legacy": {
 		ours: []string{
 			"registry", "api", "config", "remoting/wire", "internal/auth", "internal/convert", "internal/kvfile",
-			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/share",
+			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/reload", "internal/share",
 			"internal/texttable", "internal/typo", "internal/watch",
 		},
 		tests: []string{"remoting", "internal/nstest"},
