@@ -30,6 +30,9 @@ func observeOperations(t *testing.T, p program, _ record) facts {
 func (f facts) addOperation(name string, operation *openapi3.Operation) {
 	f.add(name)
 	for _, ref := range operation.Parameters {
+		if ref.Value.Name == "format" || ref.Value.Name == "pretty" {
+			continue // common to all operations; addForms checks their effect
+		}
 		parameter := ref.Value.In + ":" + ref.Value.Name
 		f.add(name, parameter)
 		schema := ref.Value.Schema.Value
@@ -104,12 +107,30 @@ func observeResponses(t *testing.T, p program, _ record) facts {
 	for _, path := range stableReads {
 		if r := s.request("GET", "/api/v1/"+path, ""); r.status == http.StatusOK {
 			f.addResponse(t, path, r)
+			f.addForms(s, path)
 		}
 	}
 	for _, path := range []string{"topics/unknown/route", "brokers/unknown", "kv/N/unknown", "topics?limit=x"} {
 		f.addResponse(t, path, s.request("GET", "/api/v1/"+path, ""))
 	}
 	return f
+}
+
+// addForms adds the other forms in which a response is available.
+func (f facts) addForms(s *server, path string) {
+	url := "/api/v1/" + path + "?"
+	if strings.Contains(path, "?") {
+		url = "/api/v1/" + path + "&"
+	}
+	for format, mediaType := range map[string]string{"text": "text/plain", "ndjson": "application/x-ndjson"} {
+		r := s.request("GET", url+"format="+format, "")
+		if r.status == http.StatusOK && strings.HasPrefix(r.header.Get("Content-Type"), mediaType) {
+			f.add(path, "format="+format)
+		}
+	}
+	if r := s.request("GET", url+"pretty", ""); r.status == http.StatusOK && strings.Contains(string(r.body), "\n  ") {
+		f.add(path, "pretty")
+	}
 }
 
 func (f facts) addResponse(t *testing.T, path string, r response) {
