@@ -45,7 +45,7 @@ var catalogue = map[string]code{
 	"revision-compacted":      {http.StatusGone, "The revision is no longer available", "Read the current state again, and watch from its revision."},
 	"precondition-failed":     {http.StatusPreconditionFailed, "The resource has changed since it was read", "Read the resource again, and repeat the change with the new ETag."},
 	"precondition-required":   {http.StatusPreconditionRequired, "If-Match is required", "Send the ETag of the resource in If-Match."},
-	"body-too-large":          {http.StatusRequestEntityTooLarge, "The body is too large", "A registration can have 8 MiB and 100000 topics, a login 4 KiB, any other body 64 KiB."},
+	"body-too-large":          {http.StatusRequestEntityTooLarge, "The body is too large", "A registration can have 8 MiB and 100000 topics, a batch 1 MiB, a login 4 KiB, any other body 64 KiB."},
 	"request-timeout":         {http.StatusRequestTimeout, "Receiving the body took too long", "Repeat the request."},
 	"rate-limited":            {http.StatusTooManyRequests, "Too many wrong passwords", "Wait for the time in Retry-After, and correct the password. Tokens have no such limit."},
 	"too-many-watchers":       {http.StatusTooManyRequests, "Too many dashboards or long polls", "Send a credential: without one, an address can have a tenth of them. Or increase http.maxWatchers."},
@@ -54,4 +54,9 @@ var catalogue = map[string]code{
 	"overloaded":              {http.StatusServiceUnavailable, "The server is overloaded", "Repeat the request after the time in Retry-After. Requests with a credential come first."},
 	"not-saved":               {http.StatusServiceUnavailable, "The change could not be saved", "Check the log and the disk, then repeat the request."},
 	"internal-error":          {http.StatusInternalServerError, "Internal error", "Report the error with the request id in instance."},
+
+	// These occur only in the results of the deprecated parameter fanout.
+	"peer-unreachable": {http.StatusServiceUnavailable, "The peer is unreachable", "Repeat the change on the peer when it is reachable."},
+	"peer-no-answer":   {http.StatusGatewayTimeout, "The peer did not respond", "Check whether the peer has made the change."},
+	"peer-refused":     {http.StatusBadGateway, "The peer refused the change", "Check that the peer accepts admin requests from this server."},
 }

@@ -12,8 +12,8 @@ import (
 
 // The guide lists every operation below /api/v1 and every problem code, in both languages.
 func TestGuideIsComplete(t *testing.T) {
-	// The codes for refusals of the registry that have no own code.
-	spare := []string{"conflict", "not-found"}
+	// The codes for refusals of the registry that have no own code, and those of fanout.
+	spare := []string{"conflict", "not-found", "peer-unreachable", "peer-no-answer", "peer-refused"}
 	for _, page := range []string{"../docs/rest.md", "../docs/zh-CN/rest.md"} {
 		b, err := os.ReadFile(page)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/auth"
+	"fingerpost/registry"
 )
 
 // Operation describes a route.
@@ -33,6 +34,9 @@ const (
 	actionRegister  = "registerMember"
 	actionHeartbeat = "heartbeat"
 )
+
+// unversioned is the target of a write without a resource, which no If-Match fits.
+func unversioned(*call, *registry.Snapshot) string { return "" }
 
 // Operations returns the operations of the API and the probes, for documentation and tests.
 func Operations() []*Operation {

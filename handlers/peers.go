@@ -20,10 +20,10 @@ const maxNoted = 20
 func (h *Handler) listPeers(c *call) (reply, error) {
 	all := h.deps.Peers.List()
 	out := api.PeerList{Page: c.whole(len(all)), Items: append([]api.Peer{}, all...)}
+	out.IntervalMillis = h.deps.Peers.Interval().Milliseconds()
 	return reply{body: out, table: func() *texttable.Table {
-		tb := texttable.New("PEER", "STATE", "SOFTWARE", "BROKERS", "MEMBERS", "TOPICS", "DIFFERENCES", "PENDING", "CHECKED", "ERROR")
+		tb := peerTable(all...)
 		for _, p := range out.Items {
-			tb.Row(p.Peer, p.State, p.Software, p.BrokerCount, p.MemberCount, p.TopicCount, p.Differences, p.Pending, p.CheckedAt, p.LastError)
 			items := h.deps.Peers.Report(p.Peer).Items
 			for i := 0; i < min(len(items), maxNoted) && c.mayList() == nil; i++ {
 				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.Describe(&items[i])))
@@ -34,6 +34,24 @@ func (h *Handler) listPeers(c *call) (reply, error) {
 		}
 		return tb
 	}}, nil
+}
+
+func peerTable(all ...api.Peer) *texttable.Table {
+	tb := texttable.New("PEER", "STATE", "SOFTWARE", "BROKERS", "MEMBERS", "TOPICS", "DIFFERENCES", "PENDING", "CHECKED", "ERROR")
+	for _, p := range all {
+		tb.Row(p.Peer, p.State, p.Software, p.BrokerCount, p.MemberCount, p.TopicCount, p.Differences, p.Pending, p.CheckedAt, p.LastError)
+	}
+	return tb
+}
+
+// peerReport returns the report on the peer in the path.
+func (c *call) peerReport() (*peers.Report, error) {
+	addr := c.param("peer")
+	r := c.h.deps.Peers.Report(addr)
+	if r == nil {
+		return nil, newProblem("peer-not-found", "The address %s is not a configured peer.", addr)
+	}
+	return r, nil
 }
 
 // diffPeer returns the differences from a peer.
@@ -50,15 +68,14 @@ func (h *Handler) listPeers(c *call) (reply, error) {
 //	@Failure	404	{object}	api.Problem	"peer-not-found"
 //	@Router	/api/v1/peers/{peer}/diff [get]
 func (h *Handler) diffPeer(c *call) (reply, error) {
-	addr := c.param("peer")
-	r := h.deps.Peers.Report(addr)
-	if r == nil {
-		return reply{}, newProblem("peer-not-found", "The address %s is not a configured peer.", addr)
+	r, err := c.peerReport()
+	if err != nil {
+		return reply{}, err
 	}
 	if err := c.mayList(); err != nil {
 		return reply{}, err
 	}
 	out := api.PeerDiff{Peer: r.Peer}
-	out.Items, out.Page = numberedPage(c, r.Items)
+	out.Items, out.Page = numberedPage(c, c.selectDifferences(r.Items))
 	return reply{body: out}, nil
 }

@@ -31,6 +31,8 @@ func (h *Handler) routes() chi.Router {
 		r.With(viewer).Post("/session/link", serve(h.linkSession))
 	})
 
+	r.Group(h.legacyRoutes)
+
 	r.Get("/livez", serveProbe(h.livez))
 	r.Get("/readyz", serveProbe(h.readyz))
 	r.Get("/healthz", serveProbe(h.healthz))
@@ -62,6 +64,7 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Use(require(auth.Viewer))
 
 	r.Get("/routes", serve(longPoll(h.listRoutes)))
+	r.Post("/routes/query", serve(h.queryRoutes))
 	r.Get("/topics", serve(longPoll(listing(h.listTopics))))
 	r.Get("/topics/{topic}", serve(longPoll(h.getTopic)))
 	r.Get("/topics/{topic}/route", serve(longPoll(h.getRoute)))
@@ -88,6 +91,7 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/peers/{peer}/diff", serve(h.diffPeer))
 	r.Get("/connections", serve(h.listConnections))
 	r.Get("/config", serve(longPoll(h.getConfig)))
+	r.Get("/drain", serve(h.getDrain))
 	r.Get("/version", serve(h.getVersion))
 }
 
@@ -99,22 +103,26 @@ func (h *Handler) memberRoutes(r chi.Router) {
 	r.With(writes(actionRegister, memberVersion)).Put(member, serve(h.putMember))
 	r.With(writes("unregisterMember", memberVersion)).Delete(member, serve(h.deleteMember))
 	r.With(writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", serve(h.beatMember))
+	r.With(writes(actionHeartbeat, unversioned)).Post("/heartbeats", serve(h.beatMembers))
 }
 
-// adminRoutes are the changes of administrators.
+// adminRoutes are for administrators.
 func (h *Handler) adminRoutes(r chi.Router) {
 	r.Use(require(auth.Admin))
 
+	r.Get("/export", serve(h.getExport))
+	r.With(writes("drain", unversioned)).Put("/drain", serve(h.beginDrain))
+	r.With(writes("cancelDrain", unversioned)).Delete("/drain", serve(h.cancelDrain))
 	r.With(writes("forgetBroker", brokerVersion)).Delete("/brokers/{brokerName}/gone", serve(h.forgetBroker))
 	r.Group(func(r chi.Router) {
 		r.Use(h.refuseOnMirror)
 
-		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", serve(h.deleteTopic))
+		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", serve(fanout(h.deleteTopic)))
 		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", serve(h.deleteTopicPart))
-		r.With(writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", serve(h.restoreWritePerm))
-		r.With(writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", serve(h.wipeWritePerm))
-		r.With(writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", serve(h.putKey))
-		r.With(writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", serve(h.deleteKey))
+		r.With(writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", serve(fanout(h.restoreWritePerm)))
+		r.With(writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", serve(fanout(h.wipeWritePerm)))
+		r.With(writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", serve(fanout(h.putKey)))
+		r.With(writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", serve(fanout(h.deleteKey)))
 		r.With(writes("patchConfig", configVersion)).Patch("/config", serve(h.patchConfig))
 	})
 }

@@ -24,7 +24,10 @@ func Description() []byte { return bytes.Clone(description) }
 // Handler serves the description. base is the path prefix of the server, which the description
 // contains.
 func Handler(base string) http.Handler {
-	text := bytes.Replace(description, []byte(`"url": "/"`), []byte(`"url": `+strconv.Quote(base+"/")), 1)
+	return serveJSON(bytes.Replace(description, []byte(`"url": "/"`), []byte(`"url": `+strconv.Quote(base+"/")), 1))
+}
+
+func serveJSON(text []byte) http.Handler {
 	etag := fmt.Sprintf(`"%.8x"`, sha256.Sum256(text))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("ETag", etag)

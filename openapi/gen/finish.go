@@ -26,10 +26,6 @@ func finish(doc node, src *sources) (node, error) {
 			op := object(paths, path, method)
 			liftExtensions(op)
 			role, ok := op["x-role"].(string) // what other packages serve has it in its comment
-			if !ok && path == "/api/v1/drain" { // not routed yet
-				delete(paths, path)
-				break
-			}
 			if !ok {
 				return nil, fmt.Errorf("a comment describes %s %s, which handlers/routes.go does not have", method, path)
 			}
@@ -116,10 +112,14 @@ var bodies = map[string]any{
 		"clusterName": "DefaultCluster", "brokerAddr": "10.0.0.21:10911",
 		"topicConfigTable": node{"OrderCreated": node{"readQueueNums": 8, "writeQueueNums": 8}},
 	},
-	"KVPut":         node{"value": "broker-a:4;broker-b:4"},
-	"TopicSettings": node{"clusterNames": []any{"DefaultCluster"}, "readQueueNums": 8, "writeQueueNums": 8},
-	"Login":         node{"token": "fp_5X3n0tARealToken"},
-	"":              node{"scanNotActiveBrokerInterval": 6000},
+	"RouteQuery":     node{"topics": []any{"OrderCreated"}},
+	"HeartbeatBatch": node{"members": []any{node{"brokerName": "broker-a", "brokerId": 0}}},
+	"MemberPatch":    node{"zoneName": "zone-a"},
+	"QueueSpec":      node{"readQueueNums": 8, "writeQueueNums": 8, "perm": 6},
+	"KVPut":          node{"value": "broker-a:4;broker-b:4"},
+	"TopicSettings":  node{"clusterNames": []any{"DefaultCluster"}, "readQueueNums": 8, "writeQueueNums": 8},
+	"Login":          node{"token": "fp_5X3n0tARealToken"},
+	"":               node{"scanNotActiveBrokerInterval": 6000},
 }
 
 // finishBody completes a request body.

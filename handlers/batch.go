@@ -1,0 +1,94 @@
+package handlers
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+)
+
+// maxBatchBody is the maximum size in bytes of a request for many routes or heartbeats.
+const maxBatchBody = 1 << 20
+
+// queryRoutes is listRoutes with the names in the body.
+//
+//	@ID	queryRoutes
+//	@Summary	Several routes by name
+//	@Description	For up to 1000 names, which may not fit into a URL. Topics that no broker has are in notFound. A very large response ends early: request the names after next again.
+//	@Tags	routes
+//	@Param	body	body	api.RouteQuery	true	"the topics"
+//	@Success	200	{object}	api.RouteList	"the routes"
+//	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
+//	@Router	/api/v1/routes/query [post]
+func (h *Handler) queryRoutes(c *call) (reply, error) {
+	body, err := decode[api.RouteQuery](c, maxBatchBody)
+	if err != nil {
+		return reply{}, err
+	}
+	if err := c.TakeTurn(); err != nil {
+		return reply{}, err
+	}
+	if c.query.values == nil {
+		c.query.values = make(url.Values)
+	}
+	c.query.values["topic"] = body.Topics
+	c.query.values.Set("zone", valueOr(body.Zone, ""))
+	c.query.values.Set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
+	c.snap = h.deps.Registry.Snapshot()
+	return h.listRoutes(c)
+}
+
+// beatMembers renews several registrations.
+//
+//	@ID	beatMembers
+//	@Summary	Send several heartbeats
+//	@Description	For up to 1000 brokers. Each has its own status, in the order of the request.
+//	@Tags	members
+//	@Param	body	body	api.HeartbeatBatch	true	"the brokers"
+//	@Success	200	{object}	api.BeatResults	"the result of each heartbeat"
+//	@Router	/api/v1/heartbeats [post]
+func (h *Handler) beatMembers(c *call) (reply, error) {
+	body, err := decode[api.HeartbeatBatch](c, maxBatchBody)
+	if err != nil {
+		return reply{}, err
+	}
+	c.subject = strconv.Itoa(len(body.Members)) + " members"
+	if err := c.limitHeartbeatBatch(len(body.Members)); err != nil {
+		return reply{}, err
+	}
+	out := api.BeatResults{Revision: c.revision(c.snap.Revision)}
+	for _, m := range body.Members {
+		result := api.BeatResult{BrokerName: m.BrokerName, BrokerID: *m.BrokerID, Status: http.StatusOK}
+		if result.Pulse, err = c.renewMember(m); err != nil {
+			result.Problem = problemOf(err).render(language(c.r), c.id)
+			result.Status = result.Problem.Status
+		}
+		out.Items = append(out.Items, result)
+	}
+	return reply{body: out}, nil
+}
+
+// renewMember handles one heartbeat.
+func (c *call) renewMember(m api.MemberBeat) (*api.Pulse, error) {
+	if !c.who.MayRegister(m.BrokerName) {
+		allowed := strings.Join(c.who.Brokers, ", ")
+		return nil, newProblem("forbidden", "%s may register brokers named %s, not %s.", c.who.Name, allowed, m.BrokerName)
+	}
+	l, err := c.h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, c.claim())
+	if err != nil {
+		return nil, err
+	}
+	c.h.metrics.heartbeats.Inc()
+	version := convert.DataVersion(l.Version)
+	return &api.Pulse{
+		NextHeartbeatMillis: nextHeartbeat(l.Timeout),
+		ExpiresAt:           api.TimeOf(l.ExpiresAt()),
+		DataVersion:         version,
+		Changed:             m.DataVersion != nil && *m.DataVersion != version,
+		Revision:            c.revision(c.snap.Revision),
+	}, nil
+}

@@ -1,0 +1,63 @@
+package handlers
+
+import (
+	"cmp"
+	"fmt"
+	"html"
+
+	"fingerpost/api"
+	"fingerpost/internal/negotiate"
+	"fingerpost/openapi"
+)
+
+const problemHTML = `<!doctype html>
+<html lang="%[1]s">
+<head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>%[2]s</title></head>
+<body><main><h1>%[2]s</h1><p><code>%[3]s</code> · %[4]d</p><p>%[5]s</p></main></body>
+</html>
+`
+
+// problemPage explains the code of a problem.
+//
+//	@ID	problemPage
+//	@Summary	The meaning of an error code
+//	@Deprecated
+//	@Tags	server
+//	@Param	code	path	string	true	"the code"	example(topic-not-found)
+//	@Success	200	{object}	api.ProblemPage	"the meaning, and what to do"
+//	@Failure	404	{object}	api.Problem	"no-such-endpoint"
+//	@Router	/problems/{code} [get]
+func (h *Handler) problemPage(c *call) (reply, error) {
+	name, l := c.param("code"), language(c.r)
+	row, ok := catalogue[name]
+	if !ok {
+		p := newProblem("no-such-endpoint", "There is no error code %s.", name)
+		p.suggestions = nearest(name, sortedKeys(catalogue))
+		return reply{}, p
+	}
+	out := api.ProblemPage{Code: name, Status: row.status, Title: l.Text(row.title), Means: l.Text(row.title), Do: l.Text(row.help)}
+	c.Header().Set("Content-Language", l.String())
+	form := cmp.Or(c.query.one("format"), negotiate.ContentType(c.r, "application/json", "text/plain", "text/html"))
+	if form == "html" || form == "text/html" {
+		c.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
+		body := fmt.Appendf(nil, problemHTML, l, html.EscapeString(out.Title), out.Code, out.Status, html.EscapeString(out.Do))
+		return reply{raw: body, contentType: "text/html; charset=utf-8"}, nil
+	}
+	return reply{body: out, plain: func() []byte {
+		return fmt.Appendf(nil, "%s (%d): %s\n\n%s\n", out.Code, out.Status, out.Title, out.Do)
+	}}, nil
+}
+
+// swaggerHandler returns the handler of the description in Swagger 2.0.
+//
+//	@ID	getSwagger
+//	@Summary	This description as Swagger 2.0
+//	@Deprecated
+//	@Tags	server
+//	@Success	200	{object}	object	"the description"
+//	@x-role	"none"
+//	@Router	/swagger/doc.json [get]
+func (h *Handler) swaggerHandler() handlerFunc {
+	swagger := openapi.SwaggerHandler(h.deps.Site.BasePath)
+	return func(c *call) (reply, error) { return c.delegate(swagger) }
+}

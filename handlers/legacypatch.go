@@ -1,0 +1,185 @@
+package handlers
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"maps"
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/registry"
+)
+
+// errMemberChanged means that a patch was merged with a registration that has since been replaced.
+var errMemberChanged = errors.New("the registration has changed")
+
+// patchMember changes parts of a registration.
+//
+//	@ID	patchMember
+//	@Summary	Change parts of a registration
+//	@Deprecated
+//	@Tags	members
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	body	body	api.MemberPatch	true	"a JSON merge patch: absent fields stay, null removes"
+//	@Success	200	{object}	api.Registered	"the broker"
+//	@Failure	404	{object}	api.Problem	"member-not-found"
+//	@Failure	409	{object}	api.Problem	"member-held-by-other, member-held-by-remoting, stale-state-version, address-in-use"
+//	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [patch]
+func (h *Handler) patchMember(c *call) (reply, error) {
+	name, id, err := c.memberPath()
+	if err != nil {
+		return reply{}, err
+	}
+	if !h.deps.HasRoom(int(c.r.ContentLength), func() bool { return c.snap.Member(name, id) != nil }) {
+		return reply{}, newProblem("overloaded", "There is no memory for more topics.")
+	}
+	patch, err := c.decodeMemberPatch()
+	if err != nil {
+		return reply{}, err
+	}
+	for { // repeats only after another write has succeeded
+		c.snap = h.deps.Registry.Snapshot()
+		if rep, err := c.applyPatch(name, id, patch); !errors.Is(err, errMemberChanged) {
+			return rep, err
+		}
+	}
+}
+
+// memberPatch is a patch with the fields that it sets to null.
+type memberPatch struct {
+	api.MemberPatch
+	removesHAAddr, removesZone bool
+}
+
+func (c *call) decodeMemberPatch() (*memberPatch, error) {
+	var raw bytes.Buffer
+	c.r.Body = io.NopCloser(io.TeeReader(c.r.Body, &raw))
+	body, err := decode[api.MemberPatch](c, maxRegistration)
+	if err != nil {
+		return nil, err
+	}
+	patch := &memberPatch{MemberPatch: body}
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(raw.Bytes(), &fields) // has just been decoded
+	for _, name := range sortedKeys(fields) {
+		switch {
+		case string(fields[name]) != "null":
+		case name == "haServerAddr":
+			patch.removesHAAddr = true
+		case name == "zoneName":
+			patch.removesZone = true
+		default:
+			wrong := fieldError{pointer: pointerTo(name), code: "not-removable", detail: say("cannot be removed")}
+			return nil, wrongBody("validation-failed", []fieldError{wrong})
+		}
+	}
+	return patch, nil
+}
+
+// applyPatch merges a patch with the registration in the call's snapshot, and registers the result.
+func (c *call) applyPatch(name string, id int64, patch *memberPatch) (reply, error) {
+	if _, err := c.snap.WouldRemove(name, id, c.claim()); err != nil { // who may remove it may change it
+		return reply{}, err
+	}
+	current, version := c.snap.Member(name, id), memberVersion(c, c.snap)
+	reg := patch.mergeInto(current.MemberInfo)
+	members := c.snap.Group(name).Members
+	own := slices.IndexFunc(members, func(m registry.Member) bool { return m.ID == id })
+	reg.Filters, reg.HasFilters = members[own].Filters, true // else a new address would lose them
+	if patch.TopicConfigTable != nil {
+		topics, err := c.patchedTopics(name, patch.TopicConfigTable)
+		if err != nil {
+			return reply{}, err
+		}
+		reg.Topics, reg.Replace = topics, true
+	}
+	ifUnchanged := c.h.deps.Registry.If(func(s *registry.Snapshot) error {
+		if s.Member(name, id) != current || memberVersion(c, s) != version {
+			return errMemberChanged
+		}
+		return c.checkPreconditions(s)
+	})
+	return c.register(ifUnchanged, reg)
+}
+
+// mergeInto returns the patched registration, without topics.
+func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
+	m.Addr = valueOr(p.BrokerAddr, m.Addr)
+	if p.HAServerAddr != nil || p.removesHAAddr {
+		m.HAAddr, m.HasHA = valueOr(p.HAServerAddr, ""), !p.removesHAAddr
+	}
+	if p.ZoneName != nil || p.removesZone {
+		m.Zone, m.HasZone = valueOr(p.ZoneName, ""), !p.removesZone
+	}
+	if p.EnableActingMaster != nil {
+		m.Acting = registry.ActingOff
+		if *p.EnableActingMaster {
+			m.Acting = registry.ActingOn
+		}
+	}
+	if p.HeartbeatTimeoutMillis != nil {
+		m.Timeout = timeoutOf(*p.HeartbeatTimeoutMillis)
+	}
+	if v := p.DataVersion; v != nil {
+		m.Version = registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter}
+	}
+	return registry.Registration{MemberInfo: m, KeepVersion: p.DataVersion == nil}
+}
+
+// patchedTopics returns all topics of a broker after changes to some.
+func (c *call) patchedTopics(broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
+	table := make(map[string]api.TopicConfig)
+	for t, config := range c.snap.BrokerTopics(broker) {
+		table[t.Name] = api.TopicConfig{
+			ReadQueueNums:  &config.ReadQueues,
+			WriteQueueNums: &config.WriteQueues,
+			Perm:           &config.Perm,
+			TopicSysFlag:   &config.SysFlag,
+			Order:          config.Order,
+			Attributes:     convert.Attributes(config.Attributes),
+		}
+	}
+	changed := patchedTable{Topics: make(map[string]api.TopicConfig)}
+	for name, patch := range patches {
+		if patch == nil {
+			delete(table, name)
+		} else {
+			changed.Topics[name] = patchedTopic(table[name], patch)
+		}
+	}
+	if err := validate(&changed); err != nil {
+		return nil, err
+	}
+	maps.Copy(table, changed.Topics)
+	return topicsOf(table)
+}
+
+// patchedTable has the rules of a registration for topics after a patch.
+type patchedTable struct {
+	Topics map[string]api.TopicConfig `json:"topicConfigTable" validate:"dive,keys,topic,endkeys"`
+}
+
+func patchedTopic(t api.TopicConfig, patch *api.TopicConfigPatch) api.TopicConfig {
+	t.ReadQueueNums = cmp.Or(patch.ReadQueueNums, t.ReadQueueNums)
+	t.WriteQueueNums = cmp.Or(patch.WriteQueueNums, t.WriteQueueNums)
+	t.Perm = cmp.Or(patch.Perm, t.Perm)
+	t.TopicSysFlag = cmp.Or(patch.TopicSysFlag, t.TopicSysFlag)
+	t.Order = valueOr(patch.Order, t.Order)
+	if t.Attributes == nil {
+		t.Attributes = make(map[string]string)
+	}
+	for key, value := range patch.Attributes {
+		if value == nil {
+			delete(t.Attributes, key)
+		} else {
+			t.Attributes[key] = *value
+		}
+	}
+	return t
+}

@@ -1,0 +1,62 @@
+package handlers
+
+import (
+	"net/http"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+)
+
+// putTopicPart sets the queues of a topic on one broker.
+//
+//	@ID	putTopicPart
+//	@Summary	Set the queues of a topic on one broker
+//	@Deprecated
+//	@Tags	topics
+//	@Description	[217] Changes routes until the broker registers the topic otherwise. The broker itself is not changed.
+//	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	body	body	api.QueueSpec	true	"the queues"
+//	@Success	200	{object}	api.TopicPartSet	"the topic existed"
+//	@Success	201	{object}	api.TopicPartSet	"the topic is new"
+//	@Failure	404	{object}	api.Problem	"broker-not-found"
+//	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [put]
+func (h *Handler) putTopicPart(c *call) (reply, error) {
+	topic := c.param("topic")
+	if !isTopic(topic) {
+		c.query.bad("topic", "invalid", "is not a valid topic name")
+		return reply{}, c.query.err()
+	}
+	g, err := c.group()
+	if err != nil {
+		return reply{}, err
+	}
+	body, err := decode[api.QueueSpec](c, maxBody)
+	if err != nil {
+		return reply{}, err
+	}
+	q := registry.QueueData{Broker: g.Name, QueueSpec: registry.QueueSpec{
+		ReadQueues:  *body.ReadQueueNums,
+		WriteQueues: *body.WriteQueueNums,
+		Perm:        *body.Perm,
+		SysFlag:     valueOr(body.TopicSysFlag, 0),
+	}}
+	if q.ReadQueues == 0 && q.WriteQueues == 0 {
+		return reply{}, wrongBody("validation-failed", []fieldError{noQueues()})
+	}
+	out := api.TopicPartSet{Topic: topic, TopicPart: c.view().TopicPart(topic, q), Lasts: api.UntilNextChangedRegistration, DryRun: c.dry}
+	status := http.StatusOK
+	if !c.dry {
+		created, err := c.registry().DeclareTopic(topic, []registry.QueueData{q}, c.cause())
+		if err != nil {
+			return reply{}, err
+		}
+		if created {
+			status, out.RegisteredPerm = http.StatusCreated, q.Perm
+		}
+		c.snap = h.deps.Registry.Snapshot()
+	}
+	out.Revision = c.revision(c.snap.Revision)
+	return reply{status: status, body: out, etag: c.contentTag(topicVersion(c, c.snap), out)}, nil
+}

@@ -1,0 +1,99 @@
+package handlers
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/legacy"
+	"fingerpost/internal/texttable"
+	"fingerpost/registry"
+)
+
+// listStale returns the topics that may no longer be in use.
+//
+//	@ID	listStale
+//	@Summary	Topics that may no longer be in use
+//	@Deprecated
+//	@Tags	topics
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	olderThan	query	string	false	"Only topics that have been stale for this long."	format(go-duration)
+//	@Param	reason	query	[]string	false	"Only these reasons."	enums(not-in-last-registration,no-master,read-only-everywhere)
+//	@Param	topic	query	[]string	false	"Only topics that match these patterns."
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
+//	@Success	200	{object}	api.StaleList	"each topic on each broker, with the reason"
+//	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
+//	@Router	/api/v1/stale-topics [get]
+func (h *Handler) listStale(c *call) (reply, error) {
+	all := c.selectStale(c.snap, time.Now())
+	items, pg := page(c, all, staleKey)
+	out := api.StaleList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: items}
+	return reply{body: out, etag: c.contentTag(c.versionOfStale(all), out), table: func() *texttable.Table {
+		tb := texttable.New("TOPIC", "BROKER", "REASON", "SINCE", "PERM", "REMOVABLE")
+		for _, t := range items {
+			tb.Row(t.Topic, t.BrokerName, t.Reason, t.SinceAt, convert.PermText(t.LastSaid.Perm), t.Removable)
+		}
+		tb.Note("revision %s  total %d", out.Revision, out.Total)
+		return tb
+	}}, nil
+}
+
+// deleteStale deletes the topics that their brokers no longer register.
+//
+//	@ID	deleteStale
+//	@Summary	Delete the topics that their brokers no longer register
+//	@Deprecated
+//	@Tags	topics
+//	@Param	broker	query	[]string	false	"Only brokers with these names."
+//	@Param	olderThan	query	string	false	"Only topics that have been stale for this long."	format(go-duration)
+//	@Param	reason	query	[]string	false	"Only these reasons."	enums(not-in-last-registration,no-master,read-only-everywhere)
+//	@Param	topic	query	[]string	false	"Only topics that match these patterns."
+//	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."	default(true)
+//	@Success	200	{object}	api.StaleDeleted	"what was or would be deleted"
+//	@Router	/api/v1/stale-topics [delete]
+func (h *Handler) deleteStale(c *call) (reply, error) {
+	c.dry = c.dry || !c.query.has("dryRun")
+	topics := slices.DeleteFunc(c.selectStale(c.snap, c.began), func(t api.StaleTopic) bool { return !t.Removable })
+	if err := c.query.err(); err != nil {
+		return reply{}, err
+	}
+	if !c.dry {
+		topics = legacy.DeleteStale(h.deps.Registry, topics, c.cause())
+		c.snap = h.deps.Registry.Snapshot()
+	}
+	c.subject = fmt.Sprintf("%d stale topics", len(topics))
+	return reply{body: api.StaleDeleted{Removed: topics, DryRun: c.dry, Revision: c.revision(c.snap.Revision)}}, nil
+}
+
+// selectStale returns the stale topics that the query selects.
+func (c *call) selectStale(s *registry.Snapshot, now time.Time) []api.StaleTopic {
+	olderThan := c.query.duration("olderThan", 0, 365*24*time.Hour)
+	return slices.DeleteFunc(legacy.StaleTopics(c.h.deps.Registry, s, now), func(t api.StaleTopic) bool {
+		return now.Sub(t.SinceAt.Time) < olderThan || c.query.excludes("reason", t.Reason) ||
+			c.query.excludes("broker", t.BrokerName) || c.query.excludesByPattern("topic", t.Topic)
+	})
+}
+
+// staleKey identifies an item. Keys sort like the list and need no escaping in a URL.
+func staleKey(t api.StaleTopic) string {
+	return hex.EncodeToString(fmt.Appendf(nil, "%s\x00%s\x00%d", t.Topic, t.BrokerName, slices.Index(legacy.StaleReasons, t.Reason)))
+}
+
+// staleVersion is the version of exactly the topics that deleteStale selects.
+func staleVersion(c *call, s *registry.Snapshot) string {
+	return c.versionOfStale(c.selectStale(s, c.began))
+}
+
+// versionOfStale is a hash, because topics become stale without a new revision.
+func (c *call) versionOfStale(topics []api.StaleTopic) string {
+	var keys []byte
+	for _, t := range topics {
+		keys = append(keys, staleKey(t)...)
+	}
+	return c.snap.Epoch + "." + convert.Digest(keys)
+}

@@ -1,0 +1,106 @@
+package handlers
+
+import (
+	"strconv"
+	"sync"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/legacy"
+	"fingerpost/internal/texttable"
+)
+
+// statsHandler returns the handler of counters and time series.
+//
+//	@ID	getStats
+//	@Summary	Counters and their last 15 minutes
+//	@Deprecated
+//	@Tags	server
+//	@Description	Sampling begins with the first request.
+//	@Success	200	{object}	api.Stats	"the counters"
+//	@Router	/api/v1/stats [get]
+func (h *Handler) statsHandler() handlerFunc {
+	sampler := sync.OnceValue(func() *legacy.Sampler {
+		s := legacy.NewSampler(h.statsMeasures())
+		go s.Run(h.ctx) // not in h.wg, for which Close may already be waiting
+		return s
+	})
+	return func(c *call) (reply, error) {
+		v := c.view()
+		series, at := sampler().Series()
+		out := api.Stats{
+			Revision:    v.CurrentRevision(),
+			At:          api.TimeOf(at),
+			StepMillis:  legacy.SampleInterval.Milliseconds(),
+			Series:      series,
+			StaleTopics: legacy.StaleCounts(legacy.StaleTopics(h.deps.Registry, c.snap, v.Now)),
+			TopicTypes:  make(map[string]int),
+		}
+		for _, name := range convert.TopicTypes() {
+			out.TopicTypes[name] = 0
+		}
+		for t := range v.Topics() {
+			out.TopicTypes[v.TopicType(t.Name)]++
+		}
+		return reply{body: out, table: func() *texttable.Table { return statsTable(out) }}, nil
+	}
+}
+
+func statsTable(stats api.Stats) *texttable.Table {
+	tb := texttable.New("SERIES", "KIND", "VALUE", "LAST")
+	for _, name := range sortedKeys(stats.Series) {
+		series, last := stats.Series[name], ""
+		if n := len(series.Points); n > 0 {
+			last = strconv.FormatFloat(series.Points[n-1], 'f', -1, 64)
+		}
+		tb.Row(name, series.Kind, int64(series.Value), last)
+	}
+	tb.Note("revision %s  a sample each %s", stats.Revision, legacy.SampleInterval)
+	return tb
+}
+
+func (h *Handler) statsMeasures() []legacy.Measure {
+	snapshot := h.deps.Registry.Snapshot
+	gauge := func(name string, read func() int) legacy.Measure {
+		return legacy.Measure{Name: name, Gauge: true, Read: func() uint64 { return uint64(max(0, read())) }}
+	}
+	members := func() (count int) {
+		for _, g := range snapshot().Groups() {
+			count += len(g.Members)
+		}
+		return count
+	}
+	measures := []legacy.Measure{
+		{Name: "revision", Read: func() uint64 { return snapshot().Revision }},
+		{Name: "httpRequests", Read: counterSum(h.metrics.requests)},
+		gauge("topics", func() int { return snapshot().TopicCount() }),
+		gauge("brokers", func() int { return len(snapshot().Groups()) }),
+		gauge("members", members),
+		gauge("connections", func() int { return len(h.deps.Connections()) }),
+		gauge("dashboards", func() int { return int(h.openSockets.Load()) }),
+		gauge("watchers", func() int { return int(h.openStreams.Load()) }),
+		gauge("longPolls", h.waits.count),
+		gauge("httpInFlight", h.inFlight),
+	}
+	if h.deps.Legacy.Measures != nil {
+		measures = append(measures, h.deps.Legacy.Measures()...)
+	}
+	return measures
+}
+
+// counterSum returns a function that adds up the counters of all labels.
+func counterSum(counters *prometheus.CounterVec) func() uint64 {
+	gatherer := prometheus.NewRegistry()
+	gatherer.MustRegister(counters)
+	return func() (sum uint64) {
+		families, _ := gatherer.Gather() // plain counters cannot fail
+		for _, family := range families {
+			for _, metric := range family.GetMetric() {
+				sum += uint64(metric.GetCounter().GetValue())
+			}
+		}
+		return sum
+	}
+}
