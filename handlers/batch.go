@@ -12,7 +12,7 @@ import (
 )
 
 // maxBatchBody is the maximum size in bytes of a request for many routes or heartbeats.
-const maxBatchBody = 1 << 20
+const maxBatchBody = 256 << 10
 
 // queryRoutes is listRoutes with the names in the body.
 //

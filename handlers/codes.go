@@ -45,7 +45,7 @@ var catalogue = map[string]code{
 	"revision-compacted":      {http.StatusGone, "The revision is no longer available", "Read the current state again, and watch from its revision."},
 	"precondition-failed":     {http.StatusPreconditionFailed, "The resource has changed since it was read", "Read the resource again, and repeat the change with the new ETag."},
 	"precondition-required":   {http.StatusPreconditionRequired, "If-Match is required", "Send the ETag of the resource in If-Match."},
-	"body-too-large":          {http.StatusRequestEntityTooLarge, "The body is too large", "A registration can have 8 MiB and 100000 topics, a batch 1 MiB, a login 4 KiB, any other body 64 KiB."},
+	"body-too-large":          {http.StatusRequestEntityTooLarge, "The body is too large", "A registration can have 8 MiB and 100000 topics, a batch 256 KiB, a login 4 KiB, any other body 64 KiB."},
 	"request-timeout":         {http.StatusRequestTimeout, "Receiving the body took too long", "Repeat the request."},
 	"rate-limited":            {http.StatusTooManyRequests, "Too many wrong passwords", "Wait for the time in Retry-After, and correct the password. Tokens have no such limit."},
 	"too-many-watchers":       {http.StatusTooManyRequests, "Too many dashboards or long polls", "Send a credential: without one, an address can have a tenth of them. Or increase http.maxWatchers."},

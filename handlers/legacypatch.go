@@ -157,7 +157,7 @@ func (c *call) patchedTopics(broker string, patches map[string]*api.TopicConfigP
 		return nil, err
 	}
 	maps.Copy(table, changed.Topics)
-	return topicsOf(table)
+	return c.topicsOf(table)
 }
 
 // patchedTable has the rules of a registration for topics after a patch.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -71,8 +72,8 @@ func (w PeerWrite) send(ctx context.Context, client *nsclient.Client) (topicCoun
 		return nil, err
 	}
 	for _, name := range []string{wire.FieldWipeTopicCount, wire.FieldAddTopicCount} {
-		if n := response.Ext.Integer(name); n.Presence == wire.Present {
-			topicCount = new(int(n.Value))
+		if n, err := strconv.Atoi(response.Ext.Text(name).Value); err == nil {
+			topicCount = &n
 		}
 	}
 	return topicCount, nil

@@ -5,17 +5,17 @@ import "fingerpost/internal/legacy"
 // remotingMeasures returns the series of GET stats that describe the remoting port.
 func (n *node) remotingMeasures() []legacy.Measure {
 	s := &n.remoting.Stats
-	routeHits := func() uint64 {
-		all, missed := s.Lookups()
-		return all - missed
-	}
-	routeMisses := func() uint64 {
-		_, missed := s.Lookups()
-		return missed
+	lookups := func(result string) uint64 {
+		for _, a := range s.Answers() {
+			if a.Op == "GET_ROUTEINFO_BY_TOPIC" && a.Result == result {
+				return a.Count
+			}
+		}
+		return 0
 	}
 	return []legacy.Measure{
-		{Name: "routeHits", Read: routeHits},
-		{Name: "routeMisses", Read: routeMisses},
+		{Name: "routeHits", Read: func() uint64 { return lookups("ok") }},
+		{Name: "routeMisses", Read: func() uint64 { return lookups("not_found") }},
 		{Name: "registrations", Read: func() uint64 { return s.Registered.Load() + s.Reaffirmed.Load() }},
 		{Name: "registrationsRefused", Read: s.Refused.Load},
 		{Name: "connectionsAccepted", Read: s.Accepted.Load},
