@@ -18,16 +18,16 @@ func (h *Handler) getExport(c *call) (reply, error) {
 	out := api.Export{
 		Revision: v.CurrentRevision(),
 		Time:     api.TimeOf(v.Now),
-		Version:  h.version(c.snap),
+		Version:  c.withLegacyFields(h.version(c.snap)).(api.Version),
 		Digest:   legacy.Digest(c.snap),
 		Brokers:  []api.BrokerSet{},
 		Topics:   make([]api.ExportedTopic, 0, v.TopicCount()),
 		KV:       v.AllKV(),
-		Config:   h.deps.Settings.Items(),
+		Config:   c.withLegacyFields(api.Config{Items: h.deps.Settings.Items()}).(api.Config).Items,
 	}
 	out.Version.Addresses = h.deps.Addresses(c.r.Host)
 	for _, g := range v.Groups() {
-		out.Brokers = append(out.Brokers, v.BrokerSet(g))
+		out.Brokers = append(out.Brokers, c.legacyBrokerSet(v.BrokerSet(g)))
 	}
 	for _, name := range v.TopicNames() {
 		topic := api.ExportedTopic{Topic: name}

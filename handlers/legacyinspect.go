@@ -150,7 +150,7 @@ func (h *Handler) listConflicts(c *call) (reply, error) {
 	tail := h.deps.Registry.Tail()
 	c.snap = tail.Snapshot
 	items := slices.DeleteFunc(legacy.Conflicts(tail, time.Now()), func(x api.Conflict) bool {
-		return c.query.excludes("kind", x.Kind) || c.query.excludes("broker", x.BrokerName) || c.query.flag("active") && !x.Active
+		return !c.query.allows("kind", x.Kind) || !c.query.allows("broker", x.BrokerName) || c.query.flag("active") && !x.Active
 	})
 	out := api.ConflictList{Revision: c.revision(c.snap.Revision), Total: len(items), Items: items}
 	return reply{body: out, table: func() *texttable.Table {
@@ -163,12 +163,7 @@ func (h *Handler) listConflicts(c *call) (reply, error) {
 	}}, nil
 }
 
-// excludes reports whether a filter is given and does not have the value.
-func (q *query) excludes(filter, value string) bool {
-	return q.has(filter) && !slices.Contains(q.all(filter), value)
-}
-
-// excludesByPattern is like excludes for a filter with patterns.
+// excludesByPattern reports whether a filter is given and none of its patterns matches.
 func (q *query) excludesByPattern(filter, name string) bool {
 	return q.has(filter) && !slices.ContainsFunc(q.all(filter), func(pattern string) bool { return convert.Match(pattern, name) })
 }

@@ -39,7 +39,7 @@ func (h *Handler) checkPeer(c *call) (reply, error) {
 // selectDifferences applies the deprecated filters of a peer's differences.
 func (c *call) selectDifferences(all []api.PeerDifference) []api.PeerDifference {
 	return slices.DeleteFunc(slices.Clone(all), func(d api.PeerDifference) bool {
-		return c.query.excludes("kind", d.Kind) ||
+		return !c.query.allows("kind", d.Kind) ||
 			c.query.excludesByPattern("topic", d.Topic) || c.query.excludesByPattern("broker", d.BrokerName)
 	})
 }

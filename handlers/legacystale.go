@@ -74,8 +74,8 @@ func (h *Handler) deleteStale(c *call) (reply, error) {
 func (c *call) selectStale(s *registry.Snapshot, now time.Time) []api.StaleTopic {
 	olderThan := c.query.duration("olderThan", 0, 365*24*time.Hour)
 	return slices.DeleteFunc(legacy.StaleTopics(c.h.deps.Registry, s, now), func(t api.StaleTopic) bool {
-		return now.Sub(t.SinceAt.Time) < olderThan || c.query.excludes("reason", t.Reason) ||
-			c.query.excludes("broker", t.BrokerName) || c.query.excludesByPattern("topic", t.Topic)
+		return now.Sub(t.SinceAt.Time) < olderThan || !c.query.allows("reason", t.Reason) ||
+			!c.query.allows("broker", t.BrokerName) || c.query.excludesByPattern("topic", t.Topic)
 	})
 }
 
