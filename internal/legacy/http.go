@@ -5,4 +5,6 @@ type HTTP struct {
 	// Forms selects the forms of release 437f1f9 where later releases differ.
 	Forms  bool
 	Limits HTTPLimits
+	// NameServers returns the list of name servers for a unit. It is nil unless http.nsaddr.enabled is on.
+	NameServers func(unit string) string
 }

@@ -10,8 +10,9 @@ import (
 // legacyHTTP returns what the REST API needs for deprecated features.
 func (n *node) legacyHTTP(cfg *config.Config) legacy.HTTP {
 	return legacy.HTTP{
-		Forms:  cfg.Legacy.Forms,
-		Limits: httpLimits(&cfg.Legacy),
+		Forms:       cfg.Legacy.Forms,
+		Limits:      httpLimits(&cfg.Legacy),
+		NameServers: n.mainPortList(cfg),
 	}
 }
 
