@@ -62,7 +62,7 @@ export async function send(method, address, o = {}) {
   if (date) heardRoughly(date + 500);
   const text = await res.text();
   let parsed = text;
-  if (text && /json/.test(res.headers.get('Content-Type') ?? '')) parsed = JSON.parse(text);
+  if (text && /json/.test(res.headers.get('Content-Type') ?? '')) parsed = parseResponse(text);
   if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag') };
   if (res.status === 401) signedOut.value = true;
   throw new Problem(res.status, typeof parsed === 'object' && parsed ? parsed : { detail: text.slice(0, 300) });
@@ -89,6 +89,20 @@ export async function whoami() {
   } catch (err) {
     return err.status === 401 ? 'no' : 'unreachable';
   }
+}
+
+/**
+ * Parses a JSON response, and converts the forms of a server with legacy.forms to the current ones.
+ * @param {string} text
+ * @returns {any}
+ */
+function parseResponse(text) {
+  if (!/"state":"expired"|"mayReturnFrom":\[\{/.test(text)) return JSON.parse(text);
+  return JSON.parse(text, (key, value) => {
+    if (key === 'mayReturnFrom' && Array.isArray(value)) return value.map((broker) => broker.brokerName);
+    const isGoneMember = value?.state === 'expired' && typeof value.brokerId === 'number';
+    return isGoneMember ? { ...value, state: 'gone' } : value;
+  });
 }
 
 let knowsTime = false;

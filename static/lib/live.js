@@ -11,7 +11,7 @@ import { pages } from './router.js';
 
 export const store = new Store();
 
-const address = new URL('../ws', globalThis.document?.baseURI ?? 'http://localhost/ui/');
+const address = new URL('../ws?dashboard', globalThis.document?.baseURI ?? 'http://localhost/ui/');
 address.protocol = address.protocol.replace('http', 'ws');
 
 export const feed = new Feed({

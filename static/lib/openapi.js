@@ -18,10 +18,10 @@ export function operations(spec) {
   for (const [path, item] of Object.entries(spec.paths ?? {})) {
     for (const method of methods) {
       const op = item[method];
-      if (!op) continue;
+      if (!op || op.deprecated) continue;
       const tag = op.tags?.[0] ?? 'other';
       if (!byTag.has(tag)) byTag.set(tag, []);
-      const parameters = [...(item.parameters ?? []), ...(op.parameters ?? [])].map((p) => deref(spec, p));
+      const parameters = [...(item.parameters ?? []), ...(op.parameters ?? [])].map((p) => deref(spec, p)).filter((p) => !p.deprecated);
       const body = op.requestBody ? Object.entries(deref(spec, op.requestBody).content ?? {})[0] : null;
       byTag.get(tag).push({ id: method + ' ' + path, method: method.toUpperCase(), path, op, parameters, body: body && { type: body[0], schema: body[1].schema, example: body[1].example } });
     }
@@ -42,7 +42,7 @@ export function example(spec, schema, depth = 0) {
   const type = Array.isArray(s.type) ? s.type.find((x) => x !== 'null') : s.type;
   if (type === 'object' || s.properties) {
     const out = {};
-    for (const [k, v] of Object.entries(s.properties ?? {})) out[k] = example(spec, v, depth + 1);
+    for (const [k, v] of Object.entries(s.properties ?? {})) if (!v.deprecated) out[k] = example(spec, v, depth + 1);
     if (s.additionalProperties && typeof s.additionalProperties === 'object') out.name = example(spec, s.additionalProperties, depth + 1);
     return out;
   }

@@ -77,6 +77,10 @@ const words = {
   restored: 'writes allowed',
   started: 'started',
   stopping: 'stopping',
+  draining: 'draining',
+  serving: 'back in service',
+  massExpiry: 'mass expiry',
+  massExpiryOver: 'mass expiry over',
   // Peers
   self: 'this server',
   reachable: 'reachable',

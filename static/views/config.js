@@ -15,6 +15,20 @@ import { Dialog } from '../ui/dialog.js';
 
 const key = (x) => x.key;
 
+/**
+ * Deprecated settings are shown only if they are set.
+ * @param {{deprecated?: boolean, source: string}} setting
+ * @returns {boolean}
+ */
+const isShown = (setting) => !setting.deprecated || setting.source !== 'default';
+
+/**
+ * Whether a change takes effect without a restart.
+ * @param {{mutable: boolean, restartRequired?: boolean}} setting
+ * @returns {boolean}
+ */
+const isLive = (setting) => setting.mutable && !setting.restartRequired;
+
 export default function Config() {
   const { q = '', show = '', sort = 'changed' } = route.value.query;
   const [state, setState] = useState({ data: null, error: null });
@@ -26,10 +40,10 @@ export default function Config() {
     send('GET', 'config').then((r) => wanted && setState({ data: r.body, etag: r.etag, error: null }), (error) => wanted && setState((s) => ({ ...s, error })));
     return () => { wanted = false; };
   }, [moved, try_]);
-  const items = useMemo(() => (state.data?.items ?? []).map((x) => ({ ...x, doc: t(x.doc) })), [state.data, language.value]);
+  const items = useMemo(() => (state.data?.items ?? []).filter(isShown).map((x) => ({ ...x, doc: t(x.doc) })), [state.data, language.value]);
   const rows = useMemo(() => {
     const m = matcher(q);
-    return items.filter((x) => (m.test(x.key) || m.test(x.doc)) && (!show || (show === 'changed' ? x.source !== 'default' : x.mutable)));
+    return items.filter((x) => (m.test(x.key) || m.test(x.doc)) && (!show || (show === 'changed' ? x.source !== 'default' : isLive(x))));
   }, [items, q, show]);
   const columns = [
     { id: 'key', label: t('Key'), value: (x) => x.key, cell: (x) => html`<span class="two"><span class="mono">${x.key}</span><span class="small muted cut" title=${x.doc}>${x.doc}</span></span>` },
@@ -37,7 +51,7 @@ export default function Config() {
     { id: 'act', label: html`<span class="sr">${t('Actions')}</span>`, width: '6rem', cell: (x) => (isAdmin.value && x.mutable ? html`<button type="button" class="btn tiny" onClick=${() => setEdit(x.key)} aria-label=${t('Change {key}', { key: x.key })}>${t('Change')}</button>` : '') },
     { id: 'source', label: t('From'), width: '8rem', room: 1, value: (x) => x.source, cell: (x) => html`<${Badge} level=${x.source === 'default' ? '' : 'info'}>${word(x.source)}<//>` },
     { id: 'default', label: t('Default'), width: '9rem', room: 2, cell: (x) => html`<span class="mono faint" title=${x.default}>${x.default === '' ? '–' : x.default}</span>` },
-    { id: 'live', label: t('Takes effect'), width: '10.5rem', room: 2, value: (x) => (x.mutable ? 0 : 1), cell: (x) => (x.mutable ? t('at once') : html`<span class="faint">${t('at the next start')}</span>`) },
+    { id: 'live', label: t('Takes effect'), width: '10.5rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('at once') : html`<span class="faint">${t('at the next start')}</span>`) },
   ];
   const card = (x) => html`<div class="membercard"><span class="mono cut">${x.key}</span><span>${columns[2].cell(x)}</span><span class="mono small cut">${x.value || '–'}</span></div>`;
   // Changed settings come first.
@@ -47,7 +61,7 @@ export default function Config() {
     <${Got} from=${{ ...state, retry: () => setTry(try_ + 1) }}>${() => (rows.length === 0 ? html`<div class="card"><${NoMatch} total=${items.length} onClear=${() => setQuery({ q: '', show: '' })} /></div>`
       : html`<${DataTable} label=${t('Configuration')} tall columns=${columns} card=${card} rows=${sort === 'changed' ? [...rows].sort((a, b) => (first.value(a) < first.value(b) ? -1 : 1)) : rows} rowKey=${key} sort=${sort} total=${items.length}
         onSort=${(s) => setQuery({ sort: s })} view=${q + '\n' + show} copy=${(x) => x.key + '=' + x.value} />`)}<//>
-    ${edit && html`<${Edit} item=${items.find((x) => x.key === edit)} etag=${state.etag} onClose=${() => setEdit(null)} onDone=${() => setTry(try_ + 1)} />`}`;
+    ${items.some((x) => x.key === edit) && html`<${Edit} item=${items.find((x) => x.key === edit)} etag=${state.etag} onClose=${() => setEdit(null)} onDone=${() => setTry(try_ + 1)} />`}`;
 }
 
 function Edit({ item, etag, onClose, onDone }) {
@@ -84,6 +98,7 @@ function Edit({ item, etag, onClose, onDone }) {
     setChecked(null);
     setError(null);
   };
+  const valid = isLive(item) ? t('Valid. It takes effect at once and is saved.') : t('Valid. It is saved and takes effect at the next start.');
   const choices = { bool: ['true', 'false'], words: item.range?.split(', ') }[item.type];
   const field = choices
     ? html`<select class="in" value=${value} autofocus onChange=${(e) => change(e.target.value)}>${choices.map((b) => html`<option key=${b} value=${b} selected=${b === value}>${b}</option>`)}</select>`
@@ -92,7 +107,7 @@ function Edit({ item, etag, onClose, onDone }) {
     <p>${item.doc}</p><label class="field"><span>${t('Value')} <span class="hint">${item.range}</span></span>${field}</label>
     <p class="small muted row">${rich('Default: {value}', { value: html`<code>${item.default || '–'}</code>` })} <${Copy} text=${item.default} /></p>
     ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('The settings have changed meanwhile. Look again, then check once more.') : wrong}</span></p>`}
-    ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('It has this value already.') : t('Valid. It takes effect at once and is saved.')}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}
+    ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('It has this value already.') : valid}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}
     <details><summary class="small muted">${t('The same as a command')}</summary><${Code} text=${curl('PATCH', 'config', body, { 'Content-Type': 'application/merge-patch+json' })} label=${t('The same as a command')} /></details>
     <div class="actions"><button type="button" class="btn" onClick=${onClose}>${t('Cancel')}</button><button class="btn primary" disabled=${busy || value === item.value}>${checked ? t('Apply') : t('Check')}</button></div><//>`;
 }
