@@ -67,6 +67,7 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 	since := c.query.time("since")
 	limit, before := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
+	f.History = tail
 	changes := tail.Changes
 	v, out := c.view(), c.emptyEventList(tail)
 	last := 0
@@ -135,6 +136,7 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 // readEvents returns a page of the change sets after a cursor that was positioned in this tail.
 func (c *call) readEvents(tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
 	v, out := c.view(), c.emptyEventList(tail)
+	f.History = tail
 	for cursor.Behind(tail) {
 		batch, _ := cursor.Next(tail) // only a later tail can cause a reset
 		for _, x := range batch {
@@ -233,7 +235,8 @@ func (h *Handler) getEvent(c *call) (reply, error) {
 	if epoch == c.snap.Epoch && revision > c.snap.Revision {
 		return reply{}, newProblem("event-not-found", "There is no revision %s yet; the current one is %s.", s, c.revision(c.snap.Revision))
 	}
-	changes := h.deps.Registry.Tail().Changes
+	tail := h.deps.Registry.Tail()
+	changes := tail.Changes
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.snap.Epoch {
 		return reply{}, newProblem("revision-compacted", "The change set %s is no longer in the history.", s)
@@ -242,6 +245,7 @@ func (h *Handler) getEvent(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
+	f.History = tail
 	var out api.EventPage
 	out.ChangeSet, _ = c.view().ChangeSet(changes[i], f, math.MaxInt)
 	all, pg := numberedPage(c, out.Changes)

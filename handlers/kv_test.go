@@ -69,7 +69,7 @@ func TestKVRefusals(t *testing.T) {
 		}})
 	})
 	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"`+strings.Repeat("x", 64<<10)+`"}`).problem(t, 413, "body-too-large")
-	e.admin("PUT", "/api/v1/kv/n/k", "x", "Content-Type", "text/plain").problem(t, 415, "unsupported-media-type")
+	e.admin("PUT", "/api/v1/kv/n/k", "x", "Content-Type", "text/html").problem(t, 415, "unsupported-media-type")
 	e.admin("PUT", "/api/v1/kv/n/"+strings.Repeat("k", 256), `{"value":"x"}`).problem(t, 400, "malformed-path")
 	// A key loaded at the start can also be changed conditionally.
 	tag := e.get("/api/v1/kv/n/old").Header.Get("Etag")

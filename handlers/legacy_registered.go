@@ -9,23 +9,20 @@ import (
 	"fingerpost/registry"
 )
 
-// legacyRegistered returns the deprecated fields of the response to a registration, which led from the snapshot
-// before to that of the call. timeout is the requested one.
-func (c *call) legacyRegistered(before *registry.Snapshot, reg *registry.Registration, timeout time.Duration, res registry.Registered) api.Registered {
+// legacyRegistered returns the deprecated fields of the response to a registration. timeout is the requested one.
+func (c *call) legacyRegistered(reg *registry.Registration, timeout time.Duration, res registry.Registered) api.Registered {
 	out := api.Registered{
 		MasterAddr:         res.MasterAddr,
 		MasterHAServerAddr: res.MasterHAAddr,
 		Warnings:           c.registrationWarnings(reg, timeout),
+		Topics: api.TopicCounts{
+			Created: res.NewTopics, Changed: res.ChangedTopics, Removed: res.RemovedTopics, Unchanged: res.SameTopics,
+		},
 	}
 	if res.Order != nil {
 		out.OrderTopicConfig = res.Order.Topics
 	}
-	g := c.snap.Group(reg.Name)
-	speaksForGroup := reg.ID == 0 || reg.Acting == registry.ActingOn && g != nil && g.Members[0].ID == reg.ID
-	if speaksForGroup {
-		out.Topics = countTopicChanges(before, c.snap, reg)
-	}
-	out.Warnings = c.noteIf(out.Warnings, !speaksForGroup && len(reg.Topics) > 0,
+	out.Warnings = c.noteIf(out.Warnings, res.TopicsIgnored,
 		"slave-topics-ignored", "The topics of a slave are ignored; those of its master apply.")
 	return out
 }
@@ -43,20 +40,4 @@ func (c *call) registrationWarnings(reg *registry.Registration, timeout time.Dur
 		}
 	}
 	return notes
-}
-
-func countTopicChanges(before, after *registry.Snapshot, reg *registry.Registration) (counts api.TopicCounts) {
-	for i := range reg.Topics {
-		old, existed := before.Registered(reg.Name, reg.Topics[i].Name)
-		switch current, _ := after.Registered(reg.Name, reg.Topics[i].Name); {
-		case !existed:
-			counts.Created++
-		case old != current:
-			counts.Changed++
-		default:
-			counts.Unchanged++
-		}
-	}
-	counts.Removed = max(0, before.BrokerTopicCount(reg.Name)+counts.Created-after.BrokerTopicCount(reg.Name))
-	return counts
 }

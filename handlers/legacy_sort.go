@@ -70,6 +70,7 @@ func (c *call) eventsOldestFirst(f *convert.Filter) reply {
 	since := c.query.time("since")
 	limit, last := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", -1, 0, math.MaxInt)
 	tail := c.h.deps.Registry.Tail()
+	f.History = tail
 	v, out := c.view(), c.emptyEventList(tail)
 	for _, x := range tail.Changes {
 		if x.Time.Before(since) || !c.selects(v, f, x) {

@@ -106,7 +106,7 @@ func (c *call) register(to registry.Conditional, reg registry.Registration) (rep
 		c.snap = before
 		return reply{}, err
 	}
-	out := c.legacyRegistered(before, &reg, requested, res)
+	out := c.legacyRegistered(&reg, requested, res)
 	out.Member, out.NextHeartbeatMillis = c.registeredMember(res.Live), nextHeartbeat(res.Live.Timeout)
 	if c.dry {
 		return reply{body: out}, nil

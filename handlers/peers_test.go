@@ -125,7 +125,7 @@ func TestPeers(t *testing.T) {
 	}
 	diff.Items[0].Since = nil
 	if d := cmp.Diff(api.PeerDifference{
-		Kind: "broker", BrokerName: "broker-a", Difference: "only-here",
+		Kind: "broker", BrokerName: "broker-a", Difference: "only-here", TopicCount: 2,
 		Here: map[string]any{"clusterName": "DefaultCluster", "zoneName": "", "enableActingMaster": false, "brokerAddrs": []any{"10.0.0.1:10911"}},
 	}, diff.Items[0]); d != "" {
 		t.Error(d)

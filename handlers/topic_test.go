@@ -66,6 +66,7 @@ func TestTopicItem(t *testing.T) {
 	want := api.TopicSummary{
 		Topic: "Orders", Type: "normal", MessageType: "NORMAL", Clusters: []string{"DefaultCluster"}, BrokerCount: 2,
 		ReadQueueNums: 16, WriteQueueNums: 16, PermText: "RW-", PermMixed: true, Writable: true, Readable: true, Revision: e.reg.Epoch() + ".3",
+		HasOrderConf: true, Digest: "e4df676fc71f5bf3",
 	}
 	if fmt.Sprintf("%+v", got) != fmt.Sprintf("%+v", want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)

@@ -345,7 +345,7 @@ func TestChangesOfMembersShow(t *testing.T) {
 		default:
 			v.SetInt(int64(time.Second))
 		}
-		was, is := differ(memberFields(&before), memberFields(&after))
+		was, is := differ(new(View).memberFields(&before), new(View).memberFields(&after))
 		if len(was)+len(is) == 0 && f.Name != "Name" && f.Name != "HasHA" { // the event has the name
 			t.Errorf("a change of %s does not show: add it to memberFields", f.Name)
 		}

@@ -17,7 +17,7 @@ import (
 const StreamLimit = 200
 
 // ChangeSet returns the changes that match the filter, at most limit, and reports whether there
-// are any. Filters use the current state of v to find out which broker has which topics.
+// are any.
 func (v *View) ChangeSet(c *registry.Change, f *Filter, limit int) (api.ChangeSet, bool) {
 	out, ok := v.Changes(c, f, limit)
 	if !ok {
@@ -70,6 +70,7 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 	if f == nil {
 		f = new(Filter)
 	}
+	c = f.narrow(v.Snapshot, c)
 	return func(yield func(string, func() api.Change) bool) {
 		more := true
 		part := func(kind string, matches bool, build func() api.Change) {
@@ -103,15 +104,14 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 		}
 		for i := range c.Members {
 			x := &c.Members[i]
-			part(api.KindMember, f.member(v.Snapshot, c, x), func() api.Change { return v.memberChange(x) })
+			part(api.KindMember, true, func() api.Change { return v.memberChange(x) })
 		}
 		for _, x := range c.WritePerms {
-			matches := f.broker(x.Broker) && f.clusterOf(v.Snapshot, c.Members, x.Broker) && len(f.Topics) == 0
-			part(api.KindWritePerm, matches, func() api.Change { return writePermChange(&x) })
+			part(api.KindWritePerm, len(f.Topics) == 0, func() api.Change { return writePermChange(&x) })
 		}
 		for _, x := range c.Topics {
-			if !more || !f.broker(x.Broker) || !f.clusterOf(v.Snapshot, c.Members, x.Broker) {
-				continue
+			if !more {
+				return
 			}
 			for _, topic := range x.Topics {
 				part(api.KindTopic, f.topic(topic), func() api.Change { return topicChange(topic, x) })

@@ -59,6 +59,10 @@ var (
 	peerBack       = newEvent("peerBack", "came", "peer", "Peer {peer} can be reached again", "{peers} peers can be reached again: {peer}", api.KindPeer)
 	serverStopping = newEvent("serverStopping", "server", "", "The name server is stopping", "", api.KindServer)
 	serverStarted  = newEvent("serverStarted", "server", "", "The name server started", "", api.KindServer)
+	serverDraining = newEvent("serverDraining", "server", "", "The name server is being drained", "", api.KindServer)
+	serverServing  = newEvent("serverServing", "server", "", "The name server is back in service", "", api.KindServer)
+	massExpiry     = newEvent("massExpiry", "server", "", "Many brokers went offline at once", "", api.KindServer)
+	massExpiryOver = newEvent("massExpiryOver", "server", "", "The mass expiry is over", "", api.KindServer)
 	brokerChanged  = newEvent("brokerChanged", "changed", "broker", "The registration of {broker} changed", "The registrations of {brokers} changed: {broker}", api.KindMember)
 )
 

@@ -37,7 +37,11 @@ func StoryOf(c *registry.Change) *Story {
 
 // eventOf has the events of the changes that their kind and operation describe completely.
 var eventOf = map[string]map[registry.Op]*event{
-	api.KindServer:    {registry.OpStarted: serverStarted, registry.OpStopping: serverStopping},
+	api.KindServer: {
+		registry.OpStarted: serverStarted, registry.OpStopping: serverStopping,
+		registry.OpDraining: serverDraining, registry.OpServing: serverServing,
+		registry.OpMassExpiry: massExpiry, registry.OpMassExpiryOver: massExpiryOver,
+	},
 	api.KindWritePerm: {registry.OpWiped: writesStopped, registry.OpRestored: writesAllowed},
 	api.KindKV:        {registry.OpCreated: keyAdded, registry.OpChanged: keyChanged, registry.OpDeleted: keyRemoved},
 	api.KindPeer: {
