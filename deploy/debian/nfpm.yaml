@@ -22,6 +22,9 @@ contents:
   - {src: fingerpost.service, dst: /usr/lib/systemd/system/fingerpost.service}
   # Upgrades keep the administrator's changes to this file.
   - {src: fingerpost.properties, dst: /etc/fingerpost/fingerpost.properties, type: config|noreplace}
+  - {src: completions/fingerpost.bash, dst: /usr/share/bash-completion/completions/fingerpost}
+  - {src: completions/fingerpost.zsh, dst: /usr/share/zsh/vendor-completions/_fingerpost}
+  - {src: completions/fingerpost.fish, dst: /usr/share/fish/vendor_completions.d/fingerpost.fish}
   - {src: NOTICE, dst: /usr/share/doc/fingerpost/copyright}
   - {src: THIRD-PARTY-LICENSES, dst: /usr/share/doc/fingerpost/THIRD-PARTY-LICENSES}
   - {src: README.md, dst: /usr/share/doc/fingerpost/README.md}
