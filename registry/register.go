@@ -49,7 +49,7 @@ type Registered struct {
 	// Live is the new registration.
 	Live *Live
 	// NewTopics, ChangedTopics, RemovedTopics and SameTopics count the effect on the broker's topics.
-	// TopicsIgnored is whether a slave sent topics, which have no effect. Reaffirm sets none of them.
+	// TopicsIgnored is whether a slave sent topics, which have no effect.
 	NewTopics, ChangedTopics, RemovedTopics, SameTopics int
 	TopicsIgnored                                       bool
 }
@@ -135,7 +135,10 @@ func (r *Registry) Reaffirm(cluster, addr string, print Fingerprint, h Holder) (
 	if h != nil && !slices.Equal(l.lease.held(), []Holder{h}) && !r.rebind(l, h, true) {
 		return res, false
 	}
-	res = Registered{Revision: s.Revision, Live: l}
+	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.counts && l.latest > 0}
+	if l.counts {
+		res.SameTopics = l.latest
+	}
 	s.addMaster(&res)
 	return res, true
 }
