@@ -62,6 +62,7 @@ func (d *draft) commit() {
 		n.digest = new(topicsDigest)
 	}
 	d.change.Revision, d.change.Step, d.change.Time = n.Revision, true, n.At
+	d.change.recordPlacements(last, n)
 	d.undo = nil
 	d.reg.snap.Store(n)
 	d.reg.emit(d.change)
