@@ -7,4 +7,6 @@ type HTTP struct {
 	Limits HTTPLimits
 	// NameServers returns the list of name servers for a unit. It is nil unless http.nsaddr.enabled is on.
 	NameServers func(unit string) string
+	// Measures returns the series of GET stats that the server provides. It may be nil.
+	Measures func() []Measure
 }

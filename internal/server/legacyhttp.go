@@ -13,6 +13,7 @@ func (n *node) legacyHTTP(cfg *config.Config) legacy.HTTP {
 		Forms:       cfg.Legacy.Forms,
 		Limits:      httpLimits(&cfg.Legacy),
 		NameServers: n.mainPortList(cfg),
+		Measures:    n.remotingMeasures,
 	}
 }
 
