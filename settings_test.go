@@ -4,7 +4,13 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"os"
+	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -86,6 +92,54 @@ func TestSettingsPages(t *testing.T) {
 		}
 		if diff := cmp.Diff(want, string(was)); diff != "" {
 			t.Errorf("%s is not in step with config/settings.go: run make generate (-want +got):\n%s", file, diff)
+		}
+	}
+}
+
+// A deprecated setting is either read by the server or tagged as derived, which causes a warning.
+func TestDeprecatedSettingsAreRead(t *testing.T) {
+	selected := make(map[string]bool)
+	for _, pattern := range []string{"internal/server/*.go", "internal/legacy/*.go"} {
+		files, _ := filepath.Glob(pattern)
+		for _, name := range files {
+			if !strings.HasSuffix(name, "_test.go") {
+				addLegacyFields(t, name, selected)
+			}
+		}
+	}
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[config.Legacy]()) {
+		if _, derived := field.Tag.Lookup("derived"); derived == selected[field.Name] {
+			t.Errorf("%s: read by the server: %v, tagged as derived: %v", field.Tag.Get("key"), selected[field.Name], derived)
+		}
+	}
+}
+
+// addLegacyFields adds the names that a Go file selects from x.Legacy, or from a variable or
+// parameter that holds it.
+func addLegacyFields(t *testing.T, name string, selected map[string]bool) {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	isLegacy := func(e ast.Expr) bool { return strings.HasSuffix(types.ExprString(e), ".Legacy") }
+	holders := make(map[string]bool)
+	for node := range ast.Preorder(file) {
+		switch n := node.(type) {
+		case *ast.FuncDecl:
+			clear(holders)
+		case *ast.Field:
+			for _, parameter := range n.Names {
+				holders[parameter.Name] = isLegacy(n.Type)
+			}
+		case *ast.AssignStmt:
+			for i, value := range n.Rhs {
+				holders[types.ExprString(n.Lhs[i])] = isLegacy(value)
+			}
+		case *ast.SelectorExpr:
+			if isLegacy(n.X) || holders[types.ExprString(n.X)] {
+				selected[n.Sel.Name] = true
+			}
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 // The list of name servers is served on its own address, also to the clients of a unit.
 func TestAddressList(t *testing.T) {
 	t.Parallel()
+	t.Parallel()
+	peers := start(t, t.TempDir()).remoting(t)
 	d := newFixture(t, "--http-nsaddr-listen=127.0.0.1:0", "--http-nsaddr-self=127.0.0.1:9876", "--peers=127.0.0.2:1;127.0.0.3:1")
 	base := "http://" + d.server.stderr.Line(t, "serving the list of name servers")["addr"].(string)
 	for _, path := range []string{"/rocketmq/nsaddr", "/rocketmq/nsaddr?a=b&c=d", "/rocketmq/nsaddr-east?nofix=1"} {
@@ -21,12 +23,46 @@ func TestAddressList(t *testing.T) {
 	}
 }
 
+func TestAddressListOnTheMainPort(t *testing.T) {
+	t.Parallel()
+	p := start(t, t.TempDir(), "--http-nsaddr-enabled", "--http-base-path=/names", "--auth-anonymous-role=none",
+		"--http-nsaddr-addresses=a:1;b:1", "--http-nsaddr-units=east-1=c:1;west=d:1;east-1=e:1")
+	root, _, _ := strings.Cut(p.url(t), "/names")
+	for path, want := range map[string]string{
+		"/rocketmq/nsaddr":                "a:1;b:1",
+		"/names/rocketmq/nsaddr":          "a:1;b:1",
+		"/rocketmq/nsaddr-east-1?nofix=1": "c:1;e:1",
+		"/rocketmq/nsaddr-north":          "a:1;b:1",
+	} {
+		if status, body := get(t, root+path, ""); status != http.StatusOK || body != want {
+			t.Errorf("%s: %d %q", path, status, body)
+		}
+	}
+	if status, _ := get(t, start(t, t.TempDir()).url(t)+"/rocketmq/nsaddr", ""); status != http.StatusNotFound {
+		t.Errorf("without http.nsaddr.enabled: %d", status)
+	}
+}
+
+func TestAddressListFromDNS(t *testing.T) {
+	t.Parallel()
+	p := start(t, t.TempDir(), "--http-nsaddr-enabled", "--http-nsaddr-dns=127.0.0.1:1") // resolves without a query
+	p.stderr.Line(t, "resolved the name servers")
+	if status, body := get(t, p.url(t)+"/rocketmq/nsaddr", ""); status != http.StatusOK || body != "127.0.0.1:1" {
+		t.Errorf("%d %q", status, body)
+	}
+	if _, body := get(t, p.url(t)+"/healthz?verbose", ""); !strings.Contains(body, "nsaddr-dns ok") {
+		t.Errorf("checks: %s", body)
+	}
+}
+
 func TestBadAddressLists(t *testing.T) {
 	t.Parallel()
+	t.Parallel()
+	taken := start(t, t.TempDir()).remoting(t)
 	for arg, want := range map[string]string{
-		"--http-nsaddr-addresses=a:1;b":       "must be HOST:PORT",
-		"--http-nsaddr-listen=8080":           "must be HOST:PORT",
-		"--http-nsaddr-listen=192.0.2.1:8080": "assign requested address: set http.nsaddr.listen",
+		"--http-nsaddr-addresses=a:1;b": "must be HOST:PORT",
+		"--http-nsaddr-listen=8080":     "must be HOST:PORT",
+		"--http-nsaddr-listen=" + taken: "http.nsaddr.listen",
 	} {
 		status, stdout, stderr := runCommand(t, t.TempDir(), nil, "--listen-port=0", "--http-listen=", "--bind-address=127.0.0.1", arg)
 		if status != 1 || stdout != "" || !strings.Contains(stderr, want) {

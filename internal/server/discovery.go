@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/netip"
@@ -41,7 +42,10 @@ func (n *node) nameServersFor(unit string) string {
 		list = ofUnit
 	}
 	isOwn := func(addr string) bool { return slices.Contains(own, addr) }
-	if len(list) == 0 {
+	if len(list) == 0 && n.nsaddrDNS != nil {
+		all, local := n.nsaddrDNS.Addresses()
+		list, own = all, append(own, local...)
+	} else if len(list) == 0 {
 		if list = cfg.Peers; len(own) > 0 && !slices.ContainsFunc(list, isOwn) {
 			list = append([]string{own[0]}, list...)
 		}
@@ -64,6 +68,10 @@ func (n *node) mainPortList(cfg *config.Config) func(unit string) string {
 // clients that are configured with a domain. They ask every two minutes, and after an empty or
 // failed response they keep the addresses that they have.
 func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
+	if served := cfg.Legacy.NSAddrEnabled || cfg.HTTP.NSAddrListen != ""; served && cfg.Legacy.NSAddrDNS != "" {
+		n.nsaddrDNS = legacy.NewDNSList(cfg.Legacy.NSAddrDNS, n.log)
+		n.startTask("the lookup of name servers", n.nsaddrDNS.Run)
+	}
 	if cfg.HTTP.NSAddrListen == "" {
 		return nil
 	}
@@ -75,12 +83,19 @@ func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
 	mux.Use(middleware.GetHead)
 	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, r *http.Request) { // nsaddr, or nsaddr-UNIT
 		_, unit, _ := strings.Cut(chi.URLParam(r, "list"), "-")
+		list := n.nameServersFor(unit)
+		if list == "" && (cfg.Legacy.Forms || n.nsaddrDNS != nil) {
+			w.Header().Set("Retry-After", "10")
+			http.Error(w, "no name server address is known", http.StatusServiceUnavailable)
+			return
+		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-store")
-		_, _ = w.Write([]byte(n.nameServersFor(unit))) // some clients take a line break for a part of the last address
+		_, _ = w.Write([]byte(list)) // some clients take a line break for a part of the last address
 	})
 	s := n.httpServer("nsaddr")
-	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, headerTimeout, headerTimeout
+	timeout := cmp.Or(cfg.Legacy.BodyTimeout, headerTimeout)
+	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, timeout, timeout
 	n.startService("the name server list", func() error { return s.Serve(n.httpConns.Listen(ln)) }, s.Shutdown)
 	n.log.Info("serving the list of name servers", "addr", bound(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
 	return nil

@@ -33,7 +33,7 @@ func (p *propertiesFile) Save(text []byte) (err error) {
 			return p.saved.record(err)
 		}
 	}
-	return p.saved.record(p.File.Save(text))
+	return p.saved.do(func() error { return p.File.Save(text) })
 }
 
 // close unlocks the file.

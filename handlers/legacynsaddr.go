@@ -1,0 +1,54 @@
+package handlers
+
+import (
+	"strings"
+	"time"
+)
+
+// nameServersRetry is how long a client should wait if no name server is known.
+const nameServersRetry = 10 * time.Second
+
+// isNameServerList reports whether a path is that of the list of name servers, which clients
+// request without the base path.
+func (h *Handler) isNameServerList(path string) bool {
+	return h.deps.Legacy.NameServers != nil && (path == "/rocketmq/nsaddr" || strings.HasPrefix(path, "/rocketmq/nsaddr-"))
+}
+
+// getNameServers returns the list of name servers.
+//
+//	@ID	getNameServers
+//	@Summary	Addresses of the name servers
+//	@Description	Available if http.nsaddr.enabled is on. Use http.nsaddr.listen instead.
+//	@Tags	server
+//	@Deprecated
+//	@Produce	plain
+//	@Success	200	{string}	string	"the addresses, separated by semicolons"
+//	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
+//	@x-role	"none"
+//	@Router	/rocketmq/nsaddr [get]
+func (h *Handler) getNameServers(*call) (reply, error) { return h.nameServers("") }
+
+// getNameServersOfUnit returns the list of name servers for the clients of a unit.
+//
+//	@ID	getNameServersOfUnit
+//	@Summary	Addresses of the name servers of a unit
+//	@Description	Available if http.nsaddr.enabled is on. Use http.nsaddr.listen instead.
+//	@Tags	server
+//	@Deprecated
+//	@Produce	plain
+//	@Param	unit	path	string	true	"the unit's name"	example(east)
+//	@Success	200	{string}	string	"the addresses, separated by semicolons"
+//	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
+//	@x-role	"none"
+//	@Router	/rocketmq/nsaddr-{unit} [get]
+func (h *Handler) getNameServersOfUnit(c *call) (reply, error) { return h.nameServers(c.param("unit")) }
+
+func (h *Handler) nameServers(unit string) (reply, error) {
+	if list := h.deps.Legacy.NameServers(unit); list != "" {
+		return reply{raw: []byte(list), contentType: "text/plain; charset=utf-8"}, nil
+	}
+	if h.notStopping() != nil {
+		return reply{}, &problem{code: "shutting-down", retryAfter: nameServersRetry}
+	}
+	return reply{}, &problem{code: "name-server-not-ready", detail: say("No name server address is known."), retryAfter: nameServersRetry}
+}
