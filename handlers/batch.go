@@ -18,7 +18,7 @@ const maxBatchBody = 256 << 10
 //
 //	@ID	queryRoutes
 //	@Summary	Several routes by name
-//	@Description	For up to 1000 names, which may not fit into a URL. Topics that no broker has are in notFound. A very large response ends early: request the names after next again.
+//	@Description	For up to 1000 names, which may not fit into a URL. Topics that no broker has are in notFound.
 //	@Tags	routes
 //	@Param	body	body	api.RouteQuery	true	"the topics"
 //	@Success	200	{object}	api.RouteList	"the routes"

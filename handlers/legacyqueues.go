@@ -18,14 +18,14 @@ import (
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	api.QueueSpec	true	"the queues"
-//	@Success	200	{object}	api.TopicPartSet	"the topic existed"
-//	@Success	201	{object}	api.TopicPartSet	"the topic is new"
+//	@Success	200	{object}	api.TopicPartSet	"the broker had the topic"
+//	@Success	201	{object}	api.TopicPartSet	"the topic is new on the broker"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [put]
 func (h *Handler) putTopicPart(c *call) (reply, error) {
 	topic := c.param("topic")
 	if !isTopic(topic) {
-		c.query.bad("topic", "invalid", "is not a valid topic name")
+		c.query.bad("topic", "out-of-range", "is not a valid topic name")
 		return reply{}, c.query.err()
 	}
 	g, err := c.group()

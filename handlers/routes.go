@@ -91,7 +91,7 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/peers/{peer}/diff", serve(h.diffPeer))
 	r.Get("/connections", serve(h.listConnections))
 	r.Get("/config", serve(longPoll(h.getConfig)))
-	//DRAIN r.Get("/drain", serve(h.getDrain))
+	r.Get("/drain", serve(h.getDrain))
 	r.Get("/version", serve(h.getVersion))
 }
 
@@ -111,8 +111,8 @@ func (h *Handler) adminRoutes(r chi.Router) {
 	r.Use(require(auth.Admin))
 
 	r.Get("/export", serve(h.getExport))
-	//DRAIN r.With(writes("drain", unversioned)).Put("/drain", serve(h.beginDrain))
-	//DRAIN r.With(writes("cancelDrain", unversioned)).Delete("/drain", serve(h.cancelDrain))
+	r.With(writes("drain", unversioned)).Put("/drain", serve(h.beginDrain))
+	r.With(writes("cancelDrain", unversioned)).Delete("/drain", serve(h.cancelDrain))
 	r.With(writes("forgetBroker", brokerVersion)).Delete("/brokers/{brokerName}/gone", serve(h.forgetBroker))
 	r.Group(func(r chi.Router) {
 		r.Use(h.refuseOnMirror)
