@@ -19,7 +19,13 @@ func (c *call) group() (*registry.Group, error) {
 	if g := c.snap.Group(name); g != nil {
 		return g, nil
 	}
-	return nil, newProblem("broker-not-found", "No broker %s is registered.", name)
+	var names []string
+	for _, g := range c.snap.Groups() {
+		names = append(names, g.Name)
+	}
+	p := newProblem("broker-not-found", "No broker %s is registered.", name)
+	p.suggestions = nearest(name, names)
+	return nil, p
 }
 
 // goneMembers returns the members that left within the last day and are not back.

@@ -57,7 +57,9 @@ func (h *Handler) getNamespace(c *call) (reply, error) {
 	}
 	m, err := c.snap.KVNamespace(ns)
 	if err != nil {
-		return reply{}, newProblem("kv-not-found", "Namespace %s does not exist.", ns)
+		p := newProblem("kv-not-found", "Namespace %s does not exist.", ns)
+		p.suggestions = nearest(ns, c.snap.KVNamespaces())
+		return reply{}, p
 	}
 	out := api.KVTable{Namespace: ns, Table: registry.Values(m), Revision: c.revision(c.snap.Revision)}
 	return reply{body: out, table: func() *texttable.Table {

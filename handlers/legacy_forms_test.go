@@ -101,21 +101,22 @@ func TestLegacyFieldsAndText(t *testing.T) {
 	s := e.reg.Snapshot()
 	digest := `"digest":"` + legacy.RouteDigest(s.RouteOf(s.Topic("Orders")))
 	for path, want := range map[string]string{
-		"clusters?fields=clusterName,health&limit=1": `"items":[{"clusterName":"C","health":"ok"}],"next":"C"`,
-		"topics/Orders/route?pretty":                 `{ "brokerDatas": [`,
-		"topics/Orders":                              `"hasOrderConf":false,"stale":[],` + digest,
-		"routes?topic=Orders":                        digest,
-		"brokers/a":                                  `"problems":[],"digest":"` + legacy.GroupDigest(s, s.Group("a")),
-		"config?prefix=kv":                           `"total":1`,
-		"topics/no":                                  `"remotingCode":17`,
-		"kv/no":                                      `"remotingCode":22`,
-		"routes?topic=Orders&format=text":            "DIGEST Orders a C RW- 8 8 0=10.0.0.1:1",
-		"topics/Orders/route/explain?format=text":    "NOTES a yes RW- RW- 8 8 0:live",
-		"brokers/a/members/0?format=text":            "VERSION a 0 master C",
-		"connections?format=text":                    "BROKERS 1 - broker",
-		"events/1?format=text":                       "member created C a/0",
-		"version?format=text":                        "UPTIME fingerpost test",
-		"whoami?format=text":                         "METHOD anonymous viewer",
+		"clusters?fields=clusterName,health&limit=1&format=json": `"items":[{"clusterName":"C","health":"ok"}],"next":"C"`,
+		"topics/Orders/route?pretty":                             `{ "brokerDatas": [`,
+		"topics/Orders":                                          `"hasOrderConf":false,"stale":[],` + digest,
+		"routes?topic=Orders":                                    digest,
+		"brokers/a":                                              `"problems":[],"digest":"` + legacy.GroupDigest(s, s.Group("a")),
+		"config?prefix=kv":                                       `"total":1`,
+		"topics/no":                                              `"remotingCode":17`,
+		"brokers/aa":                                             `"suggestions":["a"`,
+		"kv/no":                                                  `"remotingCode":22`,
+		"routes?topic=Orders&format=text":                        "DIGEST Orders a C RW- 8 8 0=10.0.0.1:1",
+		"topics/Orders/route/explain?format=text":                "NOTES a yes RW- RW- 8 8 0:live",
+		"brokers/a/members/0?format=text":                        "VERSION a 0 master C",
+		"connections?format=text":                                "BROKERS 1 - broker",
+		"events/1?format=text":                                   "member created C a/0",
+		"version?format=text":                                    "UPTIME fingerpost test",
+		"whoami?format=text":                                     "METHOD anonymous viewer",
 	} {
 		a := e.get(v1 + "/" + path)
 		a.containsAll(t, want)

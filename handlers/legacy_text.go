@@ -20,6 +20,12 @@ func (c *call) withLegacyText(rep reply) reply {
 	case api.Pulse:
 		tb = texttable.New("BROKER", "ID", "NEXT", "EXPIRES", "CHANGED")
 		tb.Row(c.param("brokerName"), c.param("brokerId"), texttable.Remaining(b.NextHeartbeatMillis), b.ExpiresAt, b.Changed)
+	case api.TopicDeleted:
+		tb = rep.table()
+		tb.Note("lasts %s", b.Lasts)
+	case api.ClusterList:
+		tb = rep.table()
+		tb.Note("revision %s  total %d", b.Revision, b.Total)
 	default:
 		tb = legacy.Table(c.view(), b)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/convert"
 	"fingerpost/registry"
 )
 
@@ -280,20 +279,11 @@ func (h *Handler) beatMember(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	sent := c.heartbeatVersion()
-	l, err := h.deps.Registry.Renew(name, id, c.claim())
+	pulse, err := c.renewMember(api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: c.heartbeatVersion()})
 	if err != nil {
 		return reply{}, err
 	}
-	h.metrics.heartbeats.Inc()
-	version := convert.DataVersion(l.Version)
-	return reply{body: api.Pulse{
-		NextHeartbeatMillis: nextHeartbeat(l.Timeout),
-		ExpiresAt:           api.TimeOf(l.ExpiresAt()),
-		DataVersion:         version,
-		Changed:             sent != nil && *sent != version,
-		Revision:            c.revision(c.snap.Revision),
-	}}, nil
+	return reply{body: *pulse}, nil
 }
 
 // heartbeatVersion returns the data version in the body of a heartbeat, or nil. Any body is
