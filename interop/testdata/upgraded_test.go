@@ -59,6 +59,7 @@ func TestGoClient(t *testing.T) {
 	t.Run("old forms", func(t *testing.T) {
 		p, c := admin(t)
 		stock(t, p.remoting(t))
+		expectEqual(t, worked(c.Health(t.Context(), "readyz"))(t).Status, "ok")
 		deleted := worked(c.DeleteTopic(t.Context(), "Archive", "", api.Apply))(t)
 		expectEqual(t, deleted.RemovedFrom, []string{"broker-a"})
 		expectEqual(t, len(deleted.MayReturnFrom), 1)
@@ -91,7 +92,6 @@ func clientReads(t *testing.T, c *api.Client) {
 	worked(c.Stats(ctx))(t)
 	worked(c.Export(ctx))(t)
 	worked(c.Version(ctx))(t)
-	worked(c.Health(ctx, "readyz"))(t)
 	worked(c.ProblemPage(ctx, "topic-not-found"))(t)
 }
 
@@ -139,7 +139,7 @@ func clientWatches(t *testing.T, c *api.Client) {
 	worked(c.PutKV(ctx, "N", "k", "v", api.KVWrite{}))(t)
 	for item, err := range c.Watch(ctx, &api.Watch{Since: before}) {
 		if changes := worked(item, err)(t).Changes; len(changes) > 0 {
-			expectEqual(t, changes[0].Key, "k")
+			expectEqual(t, changes[0].Key, new("k"))
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package released
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
 	"path/filepath"
@@ -78,6 +79,7 @@ func recordRelease(t *testing.T, p program, r record) {
 		}
 	}()
 	recordFiles(t, p, r)
+	recordDefaults(t, p, r)
 	for kind, observe := range observers {
 		writeFile(t, r.path(kind+".txt"), "# Written by make record. Do not edit.\n"+observe(t, p, r).String())
 	}
@@ -95,6 +97,18 @@ func readFile(t *testing.T, path string) string {
 	data, err := os.ReadFile(path)
 	check(t, err)
 	return string(data)
+}
+
+func readJSON(t *testing.T, path string, into any) {
+	t.Helper()
+	check(t, json.Unmarshal([]byte(readFile(t, path)), into))
+}
+
+func writeJSON(t *testing.T, path string, value any) {
+	t.Helper()
+	text, err := json.MarshalIndent(value, "", "  ")
+	check(t, err)
+	writeFile(t, path, string(text)+"\n")
 }
 
 func writeFile(t *testing.T, path, content string) {

@@ -13,7 +13,7 @@ type setting struct {
 	Key     string `json:"key"`
 	Value   any    `json:"value"`
 	Source  string `json:"source"`
-	Default any    `json:"default"`
+	Default string `json:"default"`
 }
 
 func (s *server) settings() []setting {
@@ -25,19 +25,31 @@ func (s *server) settings() []setting {
 	return list.Items
 }
 
-// observeSettings reports each setting, and the ways in which it can be given. Its flag is
-// among those of the command serve.
-func observeSettings(t *testing.T, p program, _ record) facts {
+// recordDefaults saves the default of each setting, as a value that later releases must accept.
+func recordDefaults(t *testing.T, p program, r record) {
+	t.Helper()
+	dir := t.TempDir()
+	defaults := map[string]string{}
+	for _, item := range p.serve(t, dir).settings() {
+		defaults[item.Key] = strings.ReplaceAll(item.Default, dir, ".")
+	}
+	writeJSON(t, r.path("defaults.json"), defaults)
+}
+
+// observeSettings reports each setting, and the ways in which its recorded default can be given.
+// Its flag is among those of the command serve.
+func observeSettings(t *testing.T, p program, r record) facts {
 	t.Helper()
 	dir := t.TempDir()
 	s := p.serve(t, dir)
 	f := facts{}
-	defaults := map[string]string{}
+	var defaults map[string]string
+	readJSON(t, r.path("defaults.json"), &defaults)
 	for _, item := range s.settings() {
-		f.add(item.Key, "GET")
-		if item.Default != nil {
-			defaults[item.Key] = fmt.Sprint(item.Default)
+		if _, recorded := defaults[item.Key]; !recorded {
+			continue
 		}
+		f.add(item.Key, "GET")
 		patch := fmt.Sprintf("{%q:%q}", item.Key, defaults[item.Key])
 		if s.request("PATCH", "/api/v1/config?dryRun=true", patch).status == http.StatusOK {
 			f.add(item.Key, "PATCH")
@@ -46,7 +58,7 @@ func observeSettings(t *testing.T, p program, _ record) facts {
 	inFile := func(keys []string) bool {
 		var text strings.Builder
 		for _, key := range keys {
-			fmt.Fprintf(&text, "%s=%s\n", key, filepath.ToSlash(defaults[key]))
+			fmt.Fprintf(&text, "%s=%s\n", key, defaults[key])
 		}
 		writeFile(t, filepath.Join(dir, "given.properties"), text.String())
 		return p.command(t, dir, "-p", "-c", "given.properties").Run() == nil

@@ -2,7 +2,6 @@ package released
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -55,9 +54,7 @@ func recordFiles(t *testing.T, p program, r record) {
 	for _, name := range storedFiles {
 		writeFile(t, r.path("home/"+name), readFile(t, filepath.Join(dir, name)))
 	}
-	text, err := json.MarshalIndent(m, "", "  ")
-	check(t, err)
-	writeFile(t, r.path("home.json"), string(text)+"\n")
+	writeJSON(t, r.path("home.json"), m)
 }
 
 // writeCredentials writes a token and a user for each role, and returns their header values.
@@ -112,7 +109,7 @@ func changeSettings(s *server) map[string]string {
 func observeStored(t *testing.T, p program, r record) facts {
 	t.Helper()
 	var m manifest
-	check(t, json.Unmarshal([]byte(readFile(t, r.path("home.json"))), &m))
+	readJSON(t, r.path("home.json"), &m)
 	dir := t.TempDir()
 	for _, name := range storedFiles {
 		content := readFile(t, r.path("home/"+name))
@@ -129,7 +126,8 @@ func observeStored(t *testing.T, p program, r record) facts {
 	f.addRegistry(s)
 	for _, item := range s.settings() {
 		if _, changed := m.Settings[item.Key]; changed {
-			f.add("setting "+item.Key, strings.Fields(fmt.Sprint(item.Value))...)
+			value := strings.Replace(fmt.Sprint(item.Value), "32MiB", "33554432", 1) // releases differ in the unit
+			f.add("setting "+item.Key, strings.Fields(value)...)
 		}
 	}
 	f.addPermissions(s, "admin-token", m.Authorizations["admin-token"])
