@@ -317,6 +317,12 @@ func (m *mirror) change(c api.Change) {
 			delete(m.members, key)
 		case "rejected":
 		default:
+			if id, ok := c.Before["brokerId"]; ok {
+				old := fmt.Sprint(c.BrokerName, "/", id)
+				addr := m.members[old]
+				delete(m.members, old)
+				m.members[key] = addr
+			}
 			if a, ok := c.After["brokerAddr"].(string); ok {
 				m.members[key] = a
 			}

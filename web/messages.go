@@ -54,7 +54,7 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 			if !sent {
 				layout = len(layouts)
 				layouts[&queues[0]] = layout
-				part.Layouts = append(part.Layouts, convert.Queues(queues))
+				part.Layouts = append(part.Layouts, convert.Queues(f.MatchingQueues(v.Snapshot, queues)))
 			}
 			part.Topics = append(part.Topics, api.FeedTopic{
 				Topic: t.Name, Layout: layout, UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), FeedTopicFacts: factsOf(v, t),
@@ -70,12 +70,12 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 
 // addGroup adds the members and the wiped write permission of a group, if they match.
 func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
-	if f.MatchesGroup(v.Snapshot, g, api.KindMember) {
-		for _, m := range g.Members {
+	if f.WantsMembers() {
+		for _, m := range f.MatchingMembers(v.Snapshot, g) {
 			part.Members = append(part.Members, v.Member(g, m))
 		}
 	}
-	if p := v.Wiped(g.Name); p != nil && f.MatchesGroup(v.Snapshot, g, api.KindWritePerm) {
+	if p := v.Wiped(g.Name); p != nil && f.MatchesWritePerm(g) {
 		part.WritePerms = append(part.WritePerms, api.FeedWritePerm{
 			BrokerName: g.Name, Since: api.TimeOf(p.At), Actor: p.Cause.Actor, TopicCount: p.Topics,
 		})
@@ -115,7 +115,7 @@ func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	}
 	for _, queues := range layouts {
 		topics, writable := uses[&queues[0]], slices.ContainsFunc(queues, isWritable)
-		for _, q := range queues {
+		for _, q := range f.MatchingQueues(v.Snapshot, queues) {
 			served[q.Broker] += topics
 			if !writable {
 				unwritable[q.Broker] += topics
@@ -168,7 +168,7 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	for _, name := range slices.Sorted(maps.Keys(brokers)) {
 		group := api.FeedGroup{BrokerName: name, Members: []api.Member{}}
 		if g := v.Group(name); g != nil {
-			for _, m := range g.Members {
+			for _, m := range f.MatchingMembers(v.Snapshot, g) {
 				group.Members = append(group.Members, v.Member(g, m))
 			}
 		}
@@ -186,11 +186,11 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 // bookmarkFrame returns a message that confirms the revision and lists the heartbeats since a time.
 func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since time.Time) []byte {
 	out := api.FeedMessage{Op: opBookmark, Revision: revision, Time: api.TimeOf(v.Now)}
+	if !f.WantsMembers() {
+		return mustJSON(out)
+	}
 	for _, g := range v.Groups() {
-		if !f.MatchesGroup(v.Snapshot, g, api.KindMember) {
-			continue
-		}
-		for _, m := range g.Members {
+		for _, m := range f.MatchingMembers(v.Snapshot, g) {
 			if seen := v.LiveOf(m).LastSeen(); !seen.Before(since) {
 				out.Heard = append(out.Heard, api.FeedHeard{BrokerName: g.Name, BrokerID: m.ID, LastUpdateTimestamp: seen.UnixMilli()})
 			}

@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"path"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -21,17 +24,52 @@ type replica struct {
 	*mirror
 	t      *testing.T
 	resets map[string]int
+	filter convert.Filter
+	// states are the expected texts of the revisions that a filtered replica may pass through.
+	states map[string]string
 }
 
-// apply applies n change sets that end at the revision. They must follow the last one directly.
+func (r *replica) request() api.FeedRequest {
+	return api.FeedRequest{
+		ID: "s", Since: r.revision, Snapshot: r.revision == "",
+		Topics: r.filter.Topics, Brokers: r.filter.Brokers, Clusters: r.filter.Clusters,
+	}
+}
+
+// apply applies n change sets that end at the revision. Only a filter may skip revisions.
 func (r *replica) apply(revision string, n int, changes []api.Change) {
-	if revisionOf(revision) != revisionOf(r.revision)+uint64(n) {
+	next := revisionOf(r.revision) + uint64(n)
+	if got := revisionOf(revision); got < next || got > next && r.filter.IsEmpty() {
 		r.t.Fatalf("%d change sets lead from %s to %s", n, r.revision, revision)
 	}
 	for _, c := range changes {
+		r.checkOp(c)
 		r.change(c)
 	}
 	r.revision = revision
+	if want, ok := r.states[revision]; ok && want != r.text() {
+		r.t.Fatalf("at %s the replica differs:\n%s", revision, cmp.Diff(want, r.text()))
+	}
+}
+
+// checkOp checks that only what the replica lacks is created, and only what it has is changed.
+func (r *replica) checkOp(c api.Change) {
+	var exists bool
+	switch c.Kind {
+	case api.KindTopic:
+		_, exists = r.queues[c.Topic+" "+c.BrokerName]
+	case api.KindMember:
+		id, ok := c.Before["brokerId"]
+		if !ok {
+			id = *c.BrokerID
+		}
+		_, exists = r.members[fmt.Sprint(c.BrokerName, "/", id)]
+	default:
+		return
+	}
+	if c.Op == "created" && exists || c.Op == "changed" && !exists {
+		r.t.Fatalf("after %s, %+v does not apply to\n%s", r.revision, c, r.text())
+	}
 }
 
 // transport connects a replica, resuming at its revision. receive applies one message.
@@ -39,7 +77,7 @@ type transport func(*env, *replica) (receive, disconnect func())
 
 func overSocket(e *env, r *replica) (receive, disconnect func()) {
 	c := e.dial()
-	c.subscribe(api.FeedRequest{ID: "s", Since: r.revision, Snapshot: r.revision == ""})
+	c.subscribe(r.request())
 	receive = func() {
 		switch m := c.next(); {
 		case m.Op == opReset:
@@ -88,7 +126,7 @@ func overStream(quiet time.Duration) transport {
 		connect := func() {
 			ctx, stop := context.WithCancel(r.t.Context())
 			pipe, cancel = itemPipe{items: make(chan api.WatchItem), done: ctx.Done()}, stop
-			s := &watch.Stream{Registry: e.reg, Metrics: e.feed.metrics, Client: pipe, Filter: new(convert.Filter), Quiet: quiet}
+			s := &watch.Stream{Registry: e.reg, Metrics: e.feed.metrics, Client: pipe, Filter: new(r.filter), Quiet: quiet}
 			if since, ok := watch.ParseRevision(r.revision); ok {
 				s.Since = &since
 			} else {
@@ -118,10 +156,11 @@ func overStream(quiet time.Duration) transport {
 	}
 }
 
+var transports = map[string]transport{"socket": overSocket, "stream": overStream(0), "quiet": overStream(20 * time.Millisecond)}
+
 // A snapshot and the changes after it equal the registry, without a gap or a repeat, also after a
 // reconnect, after a restart, and for a reader that falls out of the history.
 func TestSnapshotPlusChangesIsTheRegistry(t *testing.T) {
-	transports := map[string]transport{"socket": overSocket, "stream": overStream(0), "quiet": overStream(20 * time.Millisecond)}
 	for name, connect := range transports {
 		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(name, seed), func(t *testing.T) {
@@ -199,6 +238,123 @@ func changeAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
 		}
 		time.Sleep(time.Duration(rnd.IntN(3)) * 15 * time.Millisecond)
 	}
+}
+
+// With a filter, they equal the matching part of the registry at every revision, live or resumed.
+func TestSnapshotPlusChangesIsTheFilteredRegistry(t *testing.T) {
+	filters := map[string]convert.Filter{
+		"topic":   {Topics: []string{"t10"}},
+		"pattern": {Topics: []string{"t1?"}},
+		"broker":  {Brokers: []string{"b1"}},
+		"cluster": {Clusters: []string{"c1"}},
+		"all":     {Topics: []string{"t8", "t9"}, Brokers: []string{"b0", "b1"}, Clusters: []string{"c0"}},
+	}
+	for name, connect := range transports {
+		for by, filter := range filters {
+			for seed := range uint64(3) {
+				t.Run(fmt.Sprint(name, "/", by, seed), func(t *testing.T) {
+					synctest.Test(t, func(t *testing.T) { replicateFiltered(t, connect, filter, rand.New(rand.NewPCG(seed, 3))) })
+				})
+			}
+		}
+	}
+}
+
+func replicateFiltered(t *testing.T, connect transport, filter convert.Filter, rnd *rand.Rand) {
+	e := newEnv(t, FeedOptions{RequireSubscribe: true})
+	defer e.close()
+	r := &replica{mirror: newMirror(), t: t, filter: filter, resets: make(map[string]int), states: make(map[string]string)}
+	var latest string
+	change := func() {
+		for range 1 + rnd.IntN(10) {
+			regroupAtRandom(t, e.reg, rnd)
+			latest = viewOf(e.reg.Snapshot()).CurrentRevision()
+			r.states[latest] = filteredText(e.reg.Snapshot(), &filter)
+			time.Sleep(time.Duration(rnd.IntN(3)) * 15 * time.Millisecond)
+		}
+	}
+	for session := range 30 {
+		change()
+		if session%10 == 0 {
+			r.mirror = newMirror() // starts with a snapshot
+		}
+		func() {
+			receive, disconnect := connect(e, r)
+			defer disconnect()
+			change()
+			for r.revision != latest {
+				receive()
+			}
+			r.apply(latest, 0, nil)
+		}()
+	}
+	if len(r.resets) > 0 {
+		t.Errorf("resets: %v", r.resets)
+	}
+}
+
+// regroupAtRandom makes one transaction. Addresses change their id, broker name and cluster, and
+// brokers their topics.
+func regroupAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
+	broker := rnd.IntN(3)
+	m := registry.MemberInfo{
+		Cluster: fmt.Sprint("c", rnd.IntN(2)), Name: fmt.Sprint("b", broker), ID: rnd.Int64N(2),
+		Addr: fmt.Sprint("host:", 1+2*broker+rnd.IntN(3)), Timeout: time.Hour,
+		Version: registry.DataVersion{Counter: int64(reg.Snapshot().Revision)},
+	}
+	name := fmt.Sprint("t", 8+rnd.IntN(4))
+	var err error
+	switch n := rnd.IntN(12); {
+	case n < 3:
+		_, err = reg.Unregister(m.Cluster, m.Name, m.Addr, m.ID, cause("unregisterBroker"))
+	case n < 5:
+		reg.DeleteTopic(name, "", cause("deleteTopic"))
+	case n == 5:
+		reg.WipeWritePerm(m.Name, cause("wipeWritePerm"))
+	case n == 6 && reg.Snapshot().Group(m.Name) != nil:
+		topic(t, reg, name, m.Name, 1+rnd.Int32N(4))
+	default:
+		r := registry.Registration{MemberInfo: m, Replace: rnd.IntN(2) == 0}
+		config := registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 8, WriteQueues: 1 + rnd.Int32N(2), Perm: 6}}
+		r.Topics.Add("common", config)
+		r.Topics.Add(name, config)
+		_, err = reg.Register(r, nil, cause("registerBroker"))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// filteredText is textOf for the matching part of a snapshot. It uses only the lists of the filter.
+func filteredText(s *registry.Snapshot, f *convert.Filter) string {
+	in := func(patterns []string, name string) bool {
+		return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool {
+			ok, _ := path.Match(p, name)
+			return ok
+		})
+	}
+	var out []string
+	serving := make(map[string]bool)
+	for t := range s.Topics() {
+		for _, q := range t.Queues() {
+			if !in(f.Topics, t.Name) {
+				continue
+			}
+			serving[q.Broker] = true
+			if in(f.Brokers, q.Broker) && in(f.Clusters, s.Group(q.Broker).Cluster) {
+				out = append(out, fmt.Sprintf("queue %s %s %d %d %d %d", t.Name, q.Broker, q.ReadQueues, q.WriteQueues, q.Perm, q.SysFlag))
+			}
+		}
+	}
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			if (len(f.Topics) == 0 || serving[g.Name]) && in(f.Brokers, g.Name) && in(f.Clusters, m.Cluster) {
+				out = append(out, fmt.Sprintf("member %s/%d %s", g.Name, m.ID, m.Addr))
+			}
+		}
+	}
+	slices.Sort(out)
+	return strings.Join(out, "\n")
 }
 
 // overflowHistory makes changes until the first of them have left the history.

@@ -56,7 +56,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		requests:      make(chan *request, requestBurst),
 		subscriptions: make(map[string]*subscription),
 	}
-	s.explicit.Store(f.opts.RequireSubscribe)
+	s.explicit.Store(f.startsSilent(r))
 	if c, ok := w.(caller); ok {
 		s.isAnonymous = c.IsAnonymous
 	}
@@ -144,7 +144,7 @@ func (s *socket) read() error {
 		switch {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
 			s.explicit.Store(true)
-		case !r.hasKnownOp() && !s.explicit.Load():
+		case !r.hasKnownOp() && r.ID == implicitID && !s.explicit.Load():
 			r, limit = implicitRequest(), snapshotLimit
 		}
 		_ = limit.Wait(s.ctx) // fails only at the end of ctx

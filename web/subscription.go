@@ -80,6 +80,7 @@ func (s *socket) respond(r *request) error {
 }
 
 func (s *socket) refuse(id string, problem *api.Problem) error {
+	s.feed.setProblemType(problem)
 	return s.sendMessage(api.FeedMessage{Op: opError, ID: id, Problem: problem})
 }
 
@@ -92,7 +93,7 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	tail := s.feed.opts.Registry.Tail()
 	sub := &subscription{
 		id:         r.ID,
-		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters},
+		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
 		filterKey:  fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
 		cursor:     watch.NewCursor(tail, s.anonymous),
 		bookmarkAt: s.feed.round.Load().bookmarkAt,
@@ -129,7 +130,7 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 	if err := s.TakeTurn(); err != nil {
 		return err
 	}
-	for frame := range snapshotFrames(viewOf(snap), sub.filter) {
+	for frame := range snapshotFrames(s.feed.view(snap), sub.filter) {
 		s.EndTurn()
 		if sub.id == implicitID && s.explicit.Load() {
 			// The client has subscribed in the meantime and does not want the rest.
@@ -174,7 +175,8 @@ func (s *socket) advance(sub *subscription, r *round) error {
 }
 
 func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Change) error {
-	encode := func() []byte { return changesFrame(viewOf(r.tail.Snapshot), sub.filter, batch) }
+	sub.filter.History = r.tail
+	encode := func() []byte { return changesFrame(s.feed.view(r.tail.Snapshot), sub.filter, batch) }
 	// Only the new changes without a filter cost the same for any number of clients.
 	inStep := batch[0].Number > r.previous
 	needsTurn := !inStep || !sub.filter.IsEmpty()
@@ -198,7 +200,9 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 func (s *socket) sendBookmark(sub *subscription, r *round) error {
 	key := bookmarkKey{revision: sub.cursor.Revision(), heardSince: sub.bookmarkAt}
 	sub.bookmarkAt = r.bookmarkAt
-	encode := func() []byte { return bookmarkFrame(viewOf(r.tail.Snapshot), sub.filter, key.revision, key.heardSince) }
+	encode := func() []byte {
+		return bookmarkFrame(s.feed.view(r.tail.Snapshot), sub.filter, key.revision, key.heardSince)
+	}
 	if sub.filter.IsEmpty() {
 		return s.send(withID(r.shared(key, true, encode), sub.id))
 	}

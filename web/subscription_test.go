@@ -44,7 +44,7 @@ func TestSubscriptionReplacesTheImplicitOne(t *testing.T) {
 		}
 		topic(t, e.reg, "t0", "a", 1)
 		topic(t, e.reg, "t2", "b", 1)
-		if m := c.want(opChanges); len(m.Items) != 1 || m.Items[0].Changes[0].Topic != "t2" || m.Groups[0].BrokerName != "b" {
+		if m := c.want(opChanges); len(m.Items) != 1 || m.Items[0].Changes[1].Topic != "t2" || m.Groups[0].BrokerName != "b" {
 			t.Errorf("the changes are %+v", m.FeedChanges)
 		}
 		c.say(`{"op":"unsubscribe","id":"\"s\""}`)
@@ -100,6 +100,20 @@ func TestInvalidRequests(t *testing.T) {
 			}
 		}
 		c.subscribe(api.FeedRequest{ID: "0"})
+	})
+}
+
+func TestFirstRequestWithAnUnknownOp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		c := e.follow()
+		c.say(`{"op":"nonsense","id":"s"}`)
+		if m := c.want(opError); m.ID != "s" || m.Problem.Code != "validation-failed" {
+			t.Errorf("got %+v", m)
+		}
+		c.again()
+		c.want(opSnapshot)
 	})
 }
 

@@ -23,9 +23,13 @@ type Filter struct {
 	HideTopics bool
 	// History is the tail that the changes are from. It tells which topics a broker had at the time.
 	History registry.Tail
+	// Watching is for clients that keep a copy of what matches: a member that begins or ceases to
+	// match is reported as created or deleted.
+	Watching bool
 
-	serving  map[string]bool // brokers with one of the topics
-	revision uint64          // at which they had it
+	counts        map[string]int // see topicCounts
+	countedAt     uint64         // their revision
+	countedHidden bool           // HideTopics at that time
 }
 
 // IsEmpty reports whether all lists are empty.
@@ -38,17 +42,35 @@ func (f *Filter) HasTopicPattern() bool {
 	return slices.ContainsFunc(f.Topics, func(p string) bool { return strings.ContainsAny(p, "*?") })
 }
 
-// MatchesGroup reports whether the members or the write permission of a group match, depending on
-// the kind.
-func (f *Filter) MatchesGroup(s *registry.Snapshot, g *registry.Group, kind string) bool {
-	return f.kind(kind) && f.broker(g.Name) && f.cluster(g.Cluster) && f.serves(s, g.Name)
+// MatchingMembers returns the members of a group that match, regardless of Kinds.
+func (f *Filter) MatchingMembers(s *registry.Snapshot, g *registry.Group) []registry.Member {
+	if !f.broker(g.Name) || !f.serves(s, g.Name) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return !f.cluster(m.Cluster) })
+}
+
+// WantsMembers reports whether Kinds includes members.
+func (f *Filter) WantsMembers() bool { return f.kind(api.KindMember) }
+
+// MatchesWritePerm reports whether the write permission of a group matches. For a filter on topics,
+// it is part of their queues.
+func (f *Filter) MatchesWritePerm(g *registry.Group) bool {
+	return f.kind(api.KindWritePerm) && len(f.Topics) == 0 && f.broker(g.Name) && f.cluster(g.Cluster)
+}
+
+// MatchingQueues returns the queues that are on matching brokers.
+func (f *Filter) MatchingQueues(s *registry.Snapshot, queues []registry.QueueData) []registry.QueueData {
+	return slices.DeleteFunc(slices.Clone(queues), func(q registry.QueueData) bool { return !f.queue(s, q) })
+}
+
+func (f *Filter) queue(s *registry.Snapshot, q registry.QueueData) bool {
+	return f.broker(q.Broker) && f.clusterOf(s, q.Broker)
 }
 
 // MatchingTopics yields the topics that match on at least one broker, sorted by name.
 func (f *Filter) MatchingTopics(s *registry.Snapshot) iter.Seq[*registry.Topic] {
-	onBroker := func(q registry.QueueData) bool {
-		return f.broker(q.Broker) && f.clusterOf(s, nil, q.Broker)
-	}
+	onBroker := func(q registry.QueueData) bool { return f.queue(s, q) }
 	return func(yield func(*registry.Topic) bool) {
 		if !f.kind(api.KindTopic) {
 			return
@@ -132,45 +154,18 @@ func (f *Filter) mayShow(h *api.Headline) bool {
 	return h.What.Template != peerDiffers.one
 }
 
-// clusterOf is like cluster for a broker. The cluster of one that no longer exists is taken from
-// the changed members; if it is not among them, it matches.
-func (f *Filter) clusterOf(s *registry.Snapshot, changed []registry.MemberChange, broker string) bool {
+// clusterOf is like cluster for a broker of the snapshot.
+func (f *Filter) clusterOf(s *registry.Snapshot, broker string) bool {
 	if len(f.Clusters) == 0 {
 		return true
 	}
-	if g := s.Group(broker); g != nil {
-		return f.cluster(g.Cluster)
-	}
-	i := slices.IndexFunc(changed, func(m registry.MemberChange) bool { return m.Broker == broker })
-	return i < 0 || f.cluster(memberCluster(&changed[i]))
+	g := s.Group(broker)
+	return g != nil && f.cluster(g.Cluster)
 }
 
-// member reports whether the change of a member in a change set matches. A broker that has left
-// has no topics any more, so those that the set changes count too.
-func (f *Filter) member(s *registry.Snapshot, c *registry.Change, m *registry.MemberChange) bool {
-	if !f.kind(api.KindMember) || !f.broker(m.Broker) || !f.cluster(memberCluster(m)) {
-		return false
-	}
-	return f.serves(s, m.Broker) || slices.ContainsFunc(c.Topics, func(x *registry.TopicChange) bool {
-		return x.Broker == m.Broker && slices.ContainsFunc(x.Topics, f.topic)
-	})
-}
-
-// serves reports whether the broker has a topic that matches the filter. The history may name a broker
-// thousands of times, so the topics are searched once for each revision.
+// serves reports whether the broker has a topic that matches the filter.
 func (f *Filter) serves(s *registry.Snapshot, broker string) bool {
-	if len(f.Topics) == 0 {
-		return true
-	}
-	if f.serving == nil || f.revision != s.Revision {
-		f.serving, f.revision = make(map[string]bool), s.Revision
-		for t := range f.namedTopics(s) {
-			for _, q := range t.Queues() {
-				f.serving[q.Broker] = true
-			}
-		}
-	}
-	return f.serving[broker]
+	return len(f.Topics) == 0 || f.topicCounts(withoutHistory(s), s.Revision)[broker] > 0
 }
 
 // Match reports whether a name matches a pattern, in which * stands for any text and ? for any
@@ -198,14 +193,4 @@ func Match(pattern, name string) bool {
 		}
 	}
 	return strings.Trim(pattern[p:], "*") == ""
-}
-
-// narrow returns the change set with only the brokers that matched when it happened.
-func (f *Filter) narrow(s *registry.Snapshot, c *registry.Change) *registry.Change {
-	excludes := func(broker string) bool { return !f.broker(broker) || !f.clusterOf(s, c.Members, broker) }
-	out := *c
-	out.Members = slices.DeleteFunc(slices.Clone(c.Members), func(x registry.MemberChange) bool { return !f.member(s, c, &x) })
-	out.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(x *registry.TopicChange) bool { return excludes(x.Broker) })
-	out.WritePerms = slices.DeleteFunc(slices.Clone(c.WritePerms), func(x registry.WritePermChange) bool { return excludes(x.Broker) })
-	return &out
 }

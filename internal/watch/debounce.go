@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/registry"
 )
 
 const (
@@ -21,7 +22,13 @@ type debouncer struct {
 	due      <-chan time.Time // nil while nothing is pending
 	deadline time.Time
 	item     api.WatchItem
-	index    map[subject]int // into item.Changes
+	index    map[subject]entry
+}
+
+// entry is the pending change of a subject.
+type entry struct {
+	position int  // in item.Changes
+	isNew    bool // whether the subject did not exist before the item
 }
 
 // subject identifies what a change is about.
@@ -58,22 +65,34 @@ func (d *debouncer) add(set *api.ChangeSet) {
 	if !d.pending() {
 		d.deadline = time.Now().Add(maxQuietPeriods * d.quiet)
 		d.item = api.WatchItem{Event: api.ItemChange, Counts: make(map[string]int)}
-		d.index = make(map[subject]int)
+		d.index = make(map[subject]entry)
 	}
 	d.due = time.After(min(d.quiet, time.Until(d.deadline)))
 	d.item.Revision, d.item.Time, d.item.Cause = set.Revision, set.Time, &set.Cause
 	d.item.Truncated = d.item.Truncated || set.Truncated
 	d.item.Collapsed++
 	for _, change := range set.Changes {
-		key := subjectOf(&change)
-		if i, ok := d.index[key]; ok {
-			d.item.Changes[i] = merge(d.item.Changes[i], change)
-			continue
-		}
-		d.index[key] = len(d.item.Changes)
-		d.item.Changes = append(d.item.Changes, change)
-		d.item.Counts[change.Kind]++
+		d.addChange(change)
 	}
+}
+
+func (d *debouncer) addChange(change api.Change) {
+	key := subjectOf(&change)
+	oldID, hasOldID := change.Before["brokerId"].(int64)
+	switch e, isPending := d.index[key]; {
+	case hasOldID && oldID != key.brokerID:
+		// A member with a new id changes two subjects, so nothing is merged across it.
+		delete(d.index, key)
+		key.brokerID = oldID
+		delete(d.index, key)
+	case isPending:
+		d.item.Changes[e.position] = merge(d.item.Changes[e.position], change, e.isNew)
+		return
+	default:
+		d.index[key] = entry{position: len(d.item.Changes), isNew: change.Op == registry.OpCreated.String()}
+	}
+	d.item.Changes = append(d.item.Changes, change)
+	d.item.Counts[change.Kind]++
 }
 
 // take removes the pending item and returns it.
@@ -84,20 +103,34 @@ func (d *debouncer) take() api.WatchItem {
 }
 
 // merge returns the later change, extended to lead from the state before the earlier one.
-func merge(earlier, later api.Change) api.Change {
-	later.Before = overlay(later.Before, earlier.Before)
-	later.After = overlay(earlier.After, later.After)
-	later.Mapping = later.Mapping || earlier.Mapping
-	later.Undo = "" // it would undo only the later change
-	return later
+// Something that came and went is reported as removed.
+func merge(earlier, later api.Change, isNew bool) api.Change {
+	out := later
+	out.After = patch(earlier.After, later.Before, later.After)
+	switch {
+	case !isNew:
+		out.Before = patch(later.Before, earlier.After, earlier.Before)
+		if out.Before != nil && out.Op == registry.OpCreated.String() {
+			out.Op = registry.OpChanged.String()
+		}
+	case out.After != nil:
+		out.Op, out.Before = registry.OpCreated.String(), nil
+	}
+	out.Mapping = later.Mapping || earlier.Mapping
+	out.Undo = "" // it would undo only the later change
+	return out
 }
 
-// overlay returns top with the fields that only base has. A nil map is a thing that does not exist.
-func overlay(base, top map[string]any) map[string]any {
-	if base == nil || top == nil {
-		return top
+// patch returns base with the fields of from replaced by those of to. A nil map is a thing that
+// does not exist.
+func patch(base, from, to map[string]any) map[string]any {
+	if base == nil || to == nil {
+		return to
 	}
 	out := maps.Clone(base)
-	maps.Copy(out, top)
+	for field := range from {
+		delete(out, field)
+	}
+	maps.Copy(out, to)
 	return out
 }

@@ -38,6 +38,8 @@ type Stream struct {
 	Client   Client
 	Filter   *convert.Filter
 	Language lang.Language
+	// LegacyForms is as in [convert.View].
+	LegacyForms bool
 	// Anonymous is whether the client has no credential.
 	Anonymous bool
 	// Since is the revision after which the stream starts; nil is the current one.
@@ -94,6 +96,7 @@ func (s *Stream) Run(ctx context.Context) error {
 func (s *Stream) start(tail registry.Tail) error {
 	s.cursor = NewCursor(tail, s.Anonymous)
 	s.Filter.HideTopics = s.cursor.HidesTopics()
+	s.Filter.Watching = true
 	s.merged.quiet = s.Quiet
 
 	id, reset := s.cursor.Revision(), ""
@@ -134,6 +137,7 @@ func (s *Stream) sendBatch(tail registry.Tail) error {
 		limit = maxMerged
 	}
 	v := s.view(tail)
+	s.Filter.History = tail
 	for _, change := range batch {
 		if err := s.Client.TakeTurn(); err != nil {
 			return err
@@ -224,5 +228,5 @@ func (s *Stream) send(item api.WatchItem) error {
 }
 
 func (s *Stream) view(tail registry.Tail) *convert.View {
-	return &convert.View{Snapshot: tail.Snapshot, Now: time.Now(), Language: s.Language}
+	return &convert.View{Snapshot: tail.Snapshot, Now: time.Now(), Language: s.Language, LegacyForms: s.LegacyForms}
 }

@@ -5,6 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"fingerpost/api"
 )
 
@@ -26,6 +28,30 @@ func TestDebouncerLosesNeitherTruncationNorARejectedMember(t *testing.T) {
 	d.add(&api.ChangeSet{Changes: []api.Change{{Kind: api.KindMember, Op: "rejected", BrokerName: "a"}}})
 	if item := d.take(); !item.Truncated || len(item.Changes) != 2 || item.Collapsed != 2 {
 		t.Errorf("got %+v", item)
+	}
+}
+
+func TestDebouncerReportsTheNetChange(t *testing.T) {
+	type fields = map[string]any
+	first, second := fields{"addr": "a", "zone": "z"}, fields{"addr": "b"}
+	created := api.Change{Op: "created", After: first}
+	changed := api.Change{Op: "changed", Before: first, After: second}
+	deleted := api.Change{Op: "deleted", Before: first}
+	recreated := api.Change{Op: "created", After: second}
+	slave := api.Change{Op: "created", BrokerID: new(int64(1)), After: first}
+	promoted := api.Change{Op: "changed", Before: fields{"brokerId": int64(1)}, After: fields{"brokerId": int64(0)}}
+	for _, x := range []struct{ in, want []api.Change }{
+		{in: []api.Change{created, changed}, want: []api.Change{recreated}},
+		{in: []api.Change{created, deleted}, want: []api.Change{deleted}},
+		{in: []api.Change{deleted, recreated}, want: []api.Change{changed}},
+		{in: []api.Change{created, deleted, recreated}, want: []api.Change{recreated}},
+		{in: []api.Change{slave, promoted, slave}, want: []api.Change{slave, promoted, slave}},
+	} {
+		d := debouncer{quiet: time.Second}
+		d.add(&api.ChangeSet{Changes: x.in})
+		if diff := cmp.Diff(x.want, d.take().Changes); diff != "" {
+			t.Errorf("%+v:\n%s", x.in, diff)
+		}
 	}
 }
 
