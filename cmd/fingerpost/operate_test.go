@@ -79,7 +79,12 @@ func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
 				t.Errorf("%s says of %s %q, the scrape %q", page, m[1], m[2], help)
 			}
 		}
-		if diff := cmp.Diff(ours, listed); diff != "" {
+		// Deprecated metrics are documented only on the page about upgrades.
+		upgrade := read(strings.Replace(page, "monitoring", "upgrade", 1))
+		current := slices.DeleteFunc(slices.Clone(ours), func(name string) bool {
+			return !slices.Contains(listed, name) && strings.Contains(upgrade, "\n| `"+name+"` |")
+		})
+		if diff := cmp.Diff(current, listed); diff != "" {
 			t.Errorf("the list in %s, which is in order (-scrape +page):\n%s", page, diff)
 		}
 	}

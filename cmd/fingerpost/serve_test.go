@@ -63,7 +63,7 @@ func TestOverRemoting(t *testing.T) {
 	if !strings.Contains(string(route.Body), `"orderTopicConf":"broker-a:4"`) {
 		t.Errorf("the changed setting is not in force: %s", route.Body)
 	}
-	for _, key := range []string{"kvConfigPath", "http.listen", "log.level"} {
+	for _, key := range []string{"kvConfigPath", "http.listen", "auth.tokensFile"} {
 		if resp, err := c.Call(wire.UpdateNamesrvConfig, nil, []byte(key+"=/tmp/x")); err != nil || resp.Code != int32(wire.NoPermission) || resp.Remark != "Can not update config in black list." {
 			t.Errorf("%s: %+v, %v", key, resp, err)
 		}

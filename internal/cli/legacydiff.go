@@ -2,10 +2,12 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
 
+	"fingerpost/api"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/texttable"
 )
@@ -81,7 +83,10 @@ func (c *Diff) runLegacy(e *Env) error {
 
 func (c *Diff) readInventory(e *Env, addr string) (inventory, error) {
 	if isURL(addr) {
-		return call(e, &Server{URL: addr, TokenFile: c.TokenFile, CACert: c.CACert, Timeout: c.Timeout}, restInventory)
+		server := &Server{URL: addr, TokenFile: c.TokenFile, CACert: c.CACert, Timeout: c.Timeout}
+		return call(e, server, func(client *api.Client, ctx context.Context) (inventory, error) {
+			return restInventory(ctx, client)
+		})
 	}
 	client, err := dialRemoting(e, addr, c.Timeout)
 	if err != nil {

@@ -66,7 +66,7 @@ func (v inventory) addSetting(key, value string) {
 	}
 }
 
-func restInventory(client *api.Client, ctx context.Context) (inventory, error) {
+func restInventory(ctx context.Context, client *api.Client) (inventory, error) {
 	v := make(inventory)
 	info, err := client.ClusterInfo(ctx, api.Read{})
 	if err != nil {
