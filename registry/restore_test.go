@@ -148,3 +148,22 @@ func TestRestoreRefusesUnknownTopics(t *testing.T) {
 		t.Error("a topic that the image does not hold is taken")
 	}
 }
+
+// A wipe survives restarts and the broker's next registration, and can still be undone.
+func TestRestoredWipe(t *testing.T) {
+	old := newBed(t)
+	a := broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U"}
+	old.must(a, "k1")
+	writable := old.queue("T", "a")
+	old.WipeWritePerm("a", Cause{Actor: "ops"})
+
+	b := old.restarted().restarted()
+	b.must(a, "n1")
+	b.want("after the restarts", b.queue("T", "a"), old.queue("T", "a"))
+	if w := b.Snapshot().Wiped("a"); w == nil || w.Cause.Actor != "ops" {
+		t.Errorf("the wipe is %+v", w)
+	}
+	b.RestoreWritePerm("a", Cause{})
+	b.want("after it is undone", b.queue("T", "a"), writable)
+	check(t, b.Registry)
+}

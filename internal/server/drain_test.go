@@ -1,0 +1,84 @@
+package server
+
+import (
+	"errors"
+	"io"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"fingerpost/internal/nstest"
+)
+
+const drainPath = "/api/v1/drain"
+
+// The tests that reopen a port are not parallel, so that no other one takes it meanwhile.
+
+func TestDrainAndCancel(t *testing.T) {
+	s := startLive(t, nil)
+	broker, client := s.broker("a"), s.dial()
+	s.request("DELETE", drainPath, "", 200)
+	s.request("PUT", drainPath, "", 200)
+	s.request("PUT", drainPath, "", 200)
+	if body := s.request("GET", "/readyz", "", 503); !strings.Contains(body, "not-draining") {
+		t.Errorf("/readyz says %s", body)
+	}
+	s.request("GET", "/livez", "", 200)
+	if _, err := client.Receive(); !errors.Is(err, io.EOF) {
+		t.Errorf("the idle client got %v, want EOF", err)
+	}
+	s.await(drainPath+"?format=text", "drained")
+	_, err := nstest.Must(broker.Register())
+	s.must(err)
+
+	other, err := net.Listen("tcp", s.remoting)
+	s.must(err)
+	s.request("DELETE", drainPath, "", 409)
+	s.request("GET", "/readyz", "", 503)
+	other.Close()
+
+	s.request("DELETE", drainPath, "", 200)
+	s.request("GET", "/readyz", "", 200)
+	s.dial().Close()
+	s.await("/api/v1/events", `"draining"`)
+	s.await("/api/v1/events", `"serving"`)
+	s.request("GET", "/api/v1/overview", "", 200)
+
+	s.request("PUT", drainPath, "", 200)
+	s.must(s.stop())
+}
+
+// stall makes a client busy: it begins a request that it never completes.
+func (s *liveServer) stall() *nstest.Client {
+	s.t.Helper()
+	c := s.dial()
+	s.must(c.Write([]byte{0, 0}))
+	return c
+}
+
+func TestDrainTimeout(t *testing.T) {
+	t.Parallel()
+	s := startLive(t, map[string]string{"drain.timeout": "1s"})
+	broker, busy := s.broker("a"), s.stall()
+	s.request("PUT", drainPath, "", 200)
+	s.await(drainPath, `"drained"`)
+	s.log.Line(t, "clients that were never idle were disconnected")
+	if _, err := busy.Receive(); !errors.Is(err, io.EOF) {
+		t.Errorf("the busy client got %v, want EOF", err)
+	}
+	_, err := nstest.Must(broker.Register())
+	s.must(err)
+}
+
+// A stop waits for a busy client as long as shutdown.drain says, beyond the default.
+func TestShutdownDrain(t *testing.T) {
+	t.Parallel()
+	s := startLive(t, map[string]string{"shutdown.drain": "6s"})
+	s.stall()
+	began := time.Now()
+	s.must(s.stop())
+	if took := time.Since(began); took < 6*time.Second {
+		t.Errorf("it waited only %s", took)
+	}
+}

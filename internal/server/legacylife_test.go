@@ -1,0 +1,156 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/config"
+	"fingerpost/internal/nstest"
+	"fingerpost/registry"
+)
+
+// nodeWith returns a node with settings and a registry, of which nothing runs.
+func nodeWith(t *testing.T, flags map[string]string) *node {
+	t.Helper()
+	store, _, err := config.Load(config.Source{Flags: flags, Home: t.TempDir(), State: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := &node{store: store, registry: registry.New(registry.Options{}), log: slog.New(slog.DiscardHandler)}
+	n.sweeper = &sweeper{registry: n.registry, log: n.log, began: time.Now(), interval: func() time.Duration { return 5 * time.Second }}
+	return n
+}
+
+func TestMassExpiry(t *testing.T) {
+	type settings = map[string]string
+	hold := settings{"massExpiry.hold": "true"}
+	for name, x := range map[string]struct {
+		flags       settings
+		alarm, held bool
+		returning   int64 // of 6 brokers
+	}{
+		"off unless set":  {},
+		"alarm only":      {flags: settings{"massExpiry.share": "50"}, alarm: true},
+		"below the share": {flags: settings{"massExpiry.hold": "true", "massExpiry.share": "100"}},
+		"too few":         {flags: settings{"massExpiry.hold": "true", "massExpiry.minimum": "7"}},
+		"short limit":     {flags: settings{"massExpiry.hold": "true", "massExpiry.limit": "10s"}},
+		"nobody returns":  {flags: hold, alarm: true, held: true},
+		"half returns":    {flags: hold, alarm: true, held: true, returning: 3},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := nodeWith(t, x.flags)
+			n.watchMassExpiry()
+			go n.sweeper.run(t.Context())
+			for id := range int64(6) {
+				register(t, n.registry, "a", id)
+				time.Sleep(4 * time.Second)
+			}
+			time.Sleep(3 * time.Minute)
+			l := n.registry.Snapshot().Member("a", 0)
+			alarm, held := n.massExpiry.Check() != nil, l != nil && l.Suspect(time.Now())
+			if alarm != x.alarm || held != x.held {
+				t.Fatalf("%s: alarm %v, held %v", name, alarm, held)
+			}
+			if x.returning == 0 {
+				time.Sleep(10 * time.Minute)
+			}
+			for id := range x.returning {
+				register(t, n.registry, "a", id)
+			}
+			time.Sleep(10 * time.Second)
+			if err := n.massExpiry.Check(); err != nil || n.registry.Snapshot().Member("a", 5) != nil {
+				t.Errorf("%s: it does not end: %v", name, err)
+			}
+		})
+	}
+}
+
+func TestShutdownTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := nodeWith(t, map[string]string{"shutdown.timeout": "42s"})
+		n.stopping.add("a slow service", func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		})
+		began := time.Now()
+		if err := n.stop(false); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != 42*time.Second {
+			t.Errorf("after %s: %v", time.Since(began), err)
+		}
+	})
+}
+
+func TestWarmRestartInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := restoreFrom(t, nil, config.Legacy{})
+		go w.run(t.Context(), nodeWith(t, map[string]string{"warmRestart.interval": "1m"}).store.Current)
+		for _, want := range []bool{false, true} {
+			time.Sleep(40 * time.Second)
+			if saved := len(contentOf(t, w.file.Path())) > 0; saved != want {
+				t.Errorf("saved: %v, want %v", saved, want)
+			}
+		}
+	})
+}
+
+func TestLegacyMetricsCount(t *testing.T) {
+	t.Parallel()
+	table := filepath.Join(t.TempDir(), "kv.json")
+	s := startLive(t, map[string]string{"kvConfigPath": table})
+	s.request("PUT", "/api/v1/kv/n/one", `{"value":"v"}`, 201)
+	s.awaitMetrics("kv_entries 1", "kv_persist_failing 0", "kv_persist_seconds_count 1", "history_changes 2")
+	s.must(os.Mkdir(table+".tmp", 0o700))
+	s.request("PUT", "/api/v1/kv/n/two", `{"value":"v"}`, 507)
+	s.awaitMetrics("kv_entries 1", "kv_persist_failing 1", "kv_persist_errors_total 1")
+	s.request("PATCH", "/api/v1/config", `{"orderMessageEnable":"true"}`, 200)
+	s.awaitMetrics("config_persist_seconds_count 1")
+
+	s.broker("a")
+	s.broker("a")
+	_, err := nstest.StartBroker(t, s.remoting, nstest.BrokerConfig{Cluster: "other", Name: "a", ID: 1}).Register()
+	s.must(err)
+	s.awaitMetrics("member_moves_total 1", "name_clashes_total 1", `conflicts{kind="name-in-two-clusters"} 1`)
+}
+
+// These are the variables of the Compose and Kubernetes files of release 437f1f9, with loopback
+// addresses.
+func TestReleasedDeployments(t *testing.T) {
+	t.Parallel()
+	compose := []string{
+		"FINGERPOST_HTTP_LISTEN=127.0.0.1:0",
+		"FINGERPOST_AUTH_ANONYMOUS_ROLE=viewer",
+		"FINGERPOST_HTTP_NSADDR_ENABLED=true",
+	}
+	kubernetes := append([]string{
+		"FINGERPOST_NEED_WAIT_FOR_SERVICE=true",
+		"FINGERPOST_WARM_RESTART_ENABLED=true",
+		"FINGERPOST_SHUTDOWN_GRACE=5s",
+		"FINGERPOST_LOG_FORMAT=json",
+	}, compose...)
+	peer := startLive(t, nil).remoting
+	for _, env := range [][]string{compose, kubernetes} {
+		source := config.Source{
+			Env:   append([]string{"FINGERPOST_PEERS=" + peer}, env...),
+			Flags: map[string]string{"bindAddress": "127.0.0.1", "listenPort": "0"},
+			Home:  t.TempDir(),
+			State: t.TempDir(),
+		}
+		log, ended := nstest.NewOutput(), make(chan error, 1)
+		go func() { ended <- Run(t.Context(), Options{Settings: source, Log: log}) }()
+		t.Cleanup(func() { <-ended })
+		s := attach(t, log, nil)
+		s.await("/rocketmq/nsaddr", peer)
+		for _, path := range []string{"/livez", "/metrics", "/api/v1/brokers"} {
+			s.request("GET", path, "", 200)
+		}
+		if strings.Contains(log.String(), "FINGERPOST_") {
+			t.Errorf("a variable causes a warning:\n%s", log)
+		}
+	}
+}

@@ -1,0 +1,143 @@
+package server
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"fingerpost/config"
+	"fingerpost/internal/nstest"
+	"fingerpost/internal/overview"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+func contentOf(tb testing.TB, name string) []byte {
+	tb.Helper()
+	data, err := os.ReadFile(name)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return data
+}
+
+// restoreFrom restores a new registry from a file with this content.
+func restoreFrom(t *testing.T, content []byte, settings config.Legacy) *warmRestart {
+	t.Helper()
+	cfg := config.Config{DataDir: t.TempDir(), WarmRestart: true, Legacy: settings}
+	put(t, filepath.Join(cfg.DataDir, registryFile), string(content))
+	r := registry.New(registry.Options{})
+	w := newWarmRestart(&cfg, r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(t.Output(), nil)))
+	w.restoreAndLog()
+	return w
+}
+
+// Each release wrote its file in testdata while it served routes.json: a static topic, a wiped broker, a
+// slave without a master, an acting master, and a broker with one topic.
+func TestReleasedSnapshotsOpenWhole(t *testing.T) {
+	t.Parallel()
+	var want map[string]any
+	if err := json.Unmarshal(contentOf(t, "testdata/routes.json"), &want); err != nil {
+		t.Fatal(err)
+	}
+	for _, release := range []string{"437f1f9", "e2171ea"} {
+		w := restoreFrom(t, contentOf(t, "testdata/"+release+".snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64})
+		w.save(true) // so the routes also pass through the current format
+		s := startLive(t, map[string]string{"dataDir": filepath.Dir(w.file.Path()), "warmRestart.enabled": "true"})
+		c := s.dial()
+		for topic, route := range want {
+			fields := wire.Fields{{Name: "topic", Value: topic}, {Name: "acceptStandardJsonOnly", Value: "true"}}
+			resp, err := nstest.Must(c.Call(wire.GetRouteInfoByTopic, fields, nil))
+			s.must(err)
+			var got any
+			s.must(json.Unmarshal(resp.Body, &got))
+			if diff := cmp.Diff(route, got); diff != "" {
+				t.Errorf("%s, route of %s (-before +after):\n%s", release, topic, diff)
+			}
+		}
+		s.awaitMetrics("groups_wiped 1", "unconfirmed_brokers 6", "groups_without_master 2", `cluster_brokers{cluster="east"} 6`)
+	}
+}
+
+func TestWarmRestartMaxAgeAndLimit(t *testing.T) {
+	file := contentOf(t, "testdata/437f1f9.snapshot")
+	if w := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Second}); w.registry.Snapshot().TopicCount() > 0 {
+		t.Error("a file above the maximum age was restored")
+	}
+	for limit, want := range map[time.Duration]time.Duration{0: 2 * time.Minute, time.Second: time.Second, time.Hour: time.Hour} {
+		w := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: math.MaxInt64, WarmRestartLimit: limit})
+		l := w.registry.Snapshot().Member("a", 0)
+		if got := l.ExpiresAt().Sub(l.LastSeen()); got != want {
+			t.Errorf("limit %s: the broker expires after %s, want %s", limit, got, want)
+		}
+	}
+}
+
+func TestDamagedVersion1IsRefused(t *testing.T) {
+	file := contentOf(t, "testdata/437f1f9.snapshot")
+	for i := range file {
+		flipped := bytes.Clone(file)
+		flipped[i] ^= 0x40
+		if checkRegistry(flipped) == nil || checkRegistry(file[:i]) == nil {
+			t.Fatalf("damage at byte %d is not noticed", i)
+		}
+	}
+}
+
+func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
+	t.Parallel()
+	for _, enabled := range []string{"true", "false"} {
+		path := filepath.Join(t.TempDir(), registryFile)
+		files := map[string]string{
+			path:          "fingerpost-registry 2\nunknown",
+			path + ".bak": string(contentOf(t, "testdata/e2171ea.snapshot")),
+		}
+		for name, content := range files {
+			put(t, name, content)
+		}
+		s := startLive(t, map[string]string{"dataDir": filepath.Dir(path), "warmRestart.enabled": enabled})
+		s.broker("a")
+		if enabled == "true" {
+			s.awaitMetrics("registry_persist_failing 1")
+		}
+		s.must(s.stop())
+		for name, content := range files {
+			if string(contentOf(t, name)) != content {
+				t.Errorf("%s was changed", name)
+			}
+		}
+		if !strings.Contains(s.log.String(), "newer release (format version 2) and is left untouched") {
+			t.Errorf("the log does not explain it:\n%s", s.log)
+		}
+	}
+}
+
+func FuzzDecodeRegistry(f *testing.F) {
+	version1 := contentOf(f, "testdata/437f1f9.snapshot")
+	_, body, _ := bytes.Cut(version1, []byte("\n"))
+	f.Add(body)
+	f.Add(version1)
+	f.Add(contentOf(f, "testdata/e2171ea.snapshot"))
+	f.Fuzz(func(_ *testing.T, data []byte) {
+		// Also with a valid first line, so that mutations get past the checksum.
+		head := fmt.Sprintf("fingerpost-registry 1 0 %d ", len(data))
+		sealed := fmt.Appendf(nil, "%s%x\n%s", head, sha256.Sum256(append([]byte(head), data...)), data)
+		for _, file := range [][]byte{data, sealed} {
+			if s, err := decodeRegistry(file); err == nil && s.Image != nil {
+				r := registry.New(registry.Options{})
+				_ = r.Restore(s.Image, registry.Cause{})
+				r.Snapshot().Image()
+			}
+		}
+	})
+}

@@ -1,0 +1,37 @@
+package registry
+
+import (
+	"testing"
+	"time"
+)
+
+func TestDryRunsChangeNothing(t *testing.T) {
+	b := newBed(t)
+	a := broker{cluster: "c1", name: "a", addr: "@A", topics: "Same Changed Removed"}
+	live := b.must(a, "k1").Live
+	seen := live.LastSeen()
+	b.pass(time.Minute)
+	before, dump := b.Snapshot(), b.dump()
+
+	reg := Registration{MemberInfo: a.info(), Replace: true}
+	same, _ := before.Registered("a", "Same")
+	reg.Topics.Add("Same", same)
+	reg.Topics.Add("Changed", TopicConfig{})
+	reg.Topics.Add("New", same)
+	res, preview, err := b.WouldRegister(reg)
+	counts := [...]int{res.NewTopics, res.ChangedTopics, res.RemovedTopics, res.SameTopics}
+	if err != nil || !res.Changed || counts != [...]int{1, 1, 1, 1} {
+		t.Fatalf("%+v, %v", res, err)
+	}
+	if _, err := before.WouldRemove("a", 0, Claim{}); err == nil {
+		t.Error("a broker would be removed without force")
+	}
+	b.want("after the dry run", b.dump(), dump)
+	if b.Snapshot() != before || !live.LastSeen().Equal(seen) {
+		t.Error("the dry run replaced the snapshot or renewed the lease")
+	}
+	if _, err := b.Register(reg, b.conn("k1"), Cause{}); err != nil {
+		t.Fatal(err)
+	}
+	b.want("the preview", afterRevision(dumpOf(preview)), afterRevision(b.dump()))
+}
