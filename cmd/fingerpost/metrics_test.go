@@ -22,6 +22,7 @@ func scrapeOf(t *testing.T, p *program) string {
 
 // The metrics of a server are well formed.
 func TestMetricsAreWellFormed(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir())
 	c, err := nstest.Dial(p.remoting(t), wire.JSONHeader)
 	if err != nil {
@@ -59,6 +60,7 @@ func TestMetricsAreWellFormed(t *testing.T) {
 
 // Frames that are not requests, and requests that were cut short, are counted.
 func TestWhatIsNoRequestIsShown(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir())
 	c, err := nstest.Dial(p.remoting(t), wire.JSONHeader)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"fingerpost/config"
+	"fingerpost/internal/kvfile"
 	"fingerpost/internal/nstest"
 	"fingerpost/registry"
 )
@@ -19,7 +21,8 @@ import (
 // nodeWith returns a node with settings and a registry, of which nothing runs.
 func nodeWith(t *testing.T, flags map[string]string) *node {
 	t.Helper()
-	store, _, err := config.Load(config.Source{Flags: flags, Home: t.TempDir(), State: t.TempDir()})
+	open := func(path string, check func([]byte) error) config.File { return kvfile.New(path, nil, check) }
+	store, _, err := config.Load(config.Source{Flags: flags, Home: t.TempDir(), State: t.TempDir(), Open: open})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,21 +125,23 @@ func TestLegacyMetricsCount(t *testing.T) {
 // addresses.
 func TestReleasedDeployments(t *testing.T) {
 	t.Parallel()
-	compose := []string{
-		"FINGERPOST_HTTP_LISTEN=127.0.0.1:0",
-		"FINGERPOST_AUTH_ANONYMOUS_ROLE=viewer",
-		"FINGERPOST_HTTP_NSADDR_ENABLED=true",
-	}
-	kubernetes := append([]string{
-		"FINGERPOST_NEED_WAIT_FOR_SERVICE=true",
-		"FINGERPOST_WARM_RESTART_ENABLED=true",
-		"FINGERPOST_SHUTDOWN_GRACE=5s",
-		"FINGERPOST_LOG_FORMAT=json",
-	}, compose...)
 	peer := startLive(t, nil).remoting
-	for _, env := range [][]string{compose, kubernetes} {
+	compose := map[string]string{
+		"FINGERPOST_PEERS":               peer,
+		"FINGERPOST_HTTP_LISTEN":         "127.0.0.1:0",
+		"FINGERPOST_AUTH_ANONYMOUS_ROLE": "viewer",
+		"FINGERPOST_HTTP_NSADDR_ENABLED": "true",
+	}
+	kubernetes := map[string]string{
+		"FINGERPOST_NEED_WAIT_FOR_SERVICE": "true",
+		"FINGERPOST_WARM_RESTART_ENABLED":  "true",
+		"FINGERPOST_SHUTDOWN_GRACE":        "5s",
+		"FINGERPOST_LOG_FORMAT":            "json",
+	}
+	maps.Copy(kubernetes, compose)
+	for _, env := range []map[string]string{compose, kubernetes} {
 		source := config.Source{
-			Env:   append([]string{"FINGERPOST_PEERS=" + peer}, env...),
+			Env:   env,
 			Flags: map[string]string{"bindAddress": "127.0.0.1", "listenPort": "0"},
 			Home:  t.TempDir(),
 			State: t.TempDir(),

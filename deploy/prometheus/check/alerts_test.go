@@ -35,7 +35,7 @@ func adding(t *testing.T, s scrape, pairs []string, n int) scrape {
 func TestEveryAlertFires(t *testing.T) {
 	engine := newEngine(t)
 	known := make(map[string]bool)
-	for _, r := range alerts(t) {
+	for _, r := range alerts(t, rulesFile) {
 		known[r.Alert] = true
 		t.Run(r.Alert, func(t *testing.T) {
 			t.Parallel() // most of the time is waiting

@@ -83,7 +83,7 @@ var faults = map[string]fault{
 	}},
 	"FingerpostAccessDenied": {args: []string{"--remoting-access-admin-addresses", "192.0.2.1"}, fault: func(s *server) {
 		answered(s.t, s.send(request(205, `"brokerName":"a"`)))
-		s.shows(`access_denied_total{sender="admin"} 1`)
+		s.shows(`access_denied_total{class="admin",reason="unlisted",sender="admin"} 1`)
 	}},
 	"FingerpostCertificateEnds": {first: pair, fault: func(s *server) {
 		ends := certify(s, 3*24*time.Hour)

@@ -19,9 +19,9 @@ import (
 const rulesFile = "../rules.yml"
 
 // alerts reads the rules as Prometheus does.
-func alerts(t *testing.T) []rulefmt.Rule {
+func alerts(t *testing.T, file string) []rulefmt.Rule {
 	t.Helper()
-	groups, errs := rulefmt.ParseFile(rulesFile, false, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
+	groups, errs := rulefmt.ParseFile(file, false, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
 	for _, err := range errs {
 		t.Error(err)
 	}
@@ -37,7 +37,7 @@ func alerts(t *testing.T) []rulefmt.Rule {
 
 func TestRulesAreWellFormed(t *testing.T) {
 	seen := make(map[string]bool)
-	for _, r := range alerts(t) {
+	for _, r := range alerts(t, rulesFile) {
 		switch {
 		case r.Alert == "" || seen[r.Alert]:
 			t.Errorf("the rule %q has no name of its own", r.Alert)
