@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/overview"
@@ -81,8 +82,8 @@ func (h *Handler) warmedUp() error {
 //	@Description	For liveness probes. Brokers and peers do not affect it. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
-//	@Success	200	{string}	string	"all checks pass"
-//	@Failure	503	{string}	string	"a check fails"
+//	@Success	200	{object}	api.Health	"all checks pass"
+//	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/livez [get]
 func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
@@ -94,8 +95,8 @@ func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
 //	@Description	For readiness probes and load balancers. It fails only while the node starts, is drained or stops. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
-//	@Success	200	{string}	string	"all checks pass"
-//	@Failure	503	{string}	string	"a check fails"
+//	@Success	200	{object}	api.Health	"all checks pass"
+//	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/readyz [get]
 func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
@@ -108,8 +109,8 @@ func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
 //	@Description	The checks topics, brokers and peers-agree are about the cluster, the others about this node. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
-//	@Success	200	{string}	string	"all checks pass"
-//	@Failure	503	{string}	string	"a check fails"
+//	@Success	200	{object}	api.Health	"all checks pass"
+//	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/healthz [get]
 func (h *Handler) healthz(c *call) (reply, error) { return c.health(Healthy) }
@@ -137,7 +138,9 @@ func (c *call) health(p Probe) (reply, error) {
 		scope = "node, cluster"
 	}
 	c.Header().Set("Namesrv-Probe-Scope", scope)
-	if c.query.one("format") == "json" { // probes ignore all headers, including Accept
+	// Probes ignore all headers, including Accept, except with legacy.forms.
+	acceptsJSON := c.h.deps.Legacy.Forms && strings.Contains(c.r.Header.Get("Accept"), "application/json")
+	if format := c.query.one("format"); format == "json" || format == "" && acceptsJSON {
 		return reply{status: status, body: out, contentType: typeJSON[0]}, nil
 	}
 	return reply{status: status, raw: healthText(out, clusterFails), contentType: typeText[0]}, nil

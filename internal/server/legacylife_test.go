@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -108,7 +107,7 @@ func TestLegacyMetricsCount(t *testing.T) {
 	s := startLive(t, map[string]string{"kvConfigPath": table})
 	s.request("PUT", "/api/v1/kv/n/one", `{"value":"v"}`, 201)
 	s.awaitMetrics("kv_entries 1", "kv_persist_failing 0", "kv_persist_seconds_count 1", "history_changes 2")
-	s.must(os.Mkdir(table+".tmp", 0o700))
+	put(t, table, "changed by another program")
 	s.request("PUT", "/api/v1/kv/n/two", `{"value":"v"}`, 507)
 	s.awaitMetrics("kv_entries 1", "kv_persist_failing 1", "kv_persist_errors_total 1")
 	s.request("PATCH", "/api/v1/config", `{"orderMessageEnable":"true"}`, 200)
@@ -156,6 +155,16 @@ func TestReleasedDeployments(t *testing.T) {
 		}
 		if strings.Contains(log.String(), "FINGERPOST_") {
 			t.Errorf("a variable causes a warning:\n%s", log)
+		}
+	}
+}
+
+func TestProbesFollowAcceptOnlyWithLegacyForms(t *testing.T) {
+	t.Parallel()
+	for forms, want := range map[string]string{"false": "ok\n", "true": "{"} {
+		s := startLive(t, map[string]string{"legacy.forms": forms})
+		if body := s.request("GET", "/livez", "", 200); !strings.HasPrefix(body, want) {
+			t.Errorf("legacy.forms=%s: %s", forms, body)
 		}
 	}
 }

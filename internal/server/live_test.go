@@ -70,6 +70,7 @@ func (s *liveServer) request(method, path, body string, status int) string {
 	req, err := http.NewRequestWithContext(s.t.Context(), method, s.url+path, strings.NewReader(body))
 	s.must(err)
 	req.Close = true
+	req.Header.Set("Accept", "application/json")
 	req.Header.Set("Content-Type", "application/json")
 	resp, err := (&http.Client{Timeout: time.Minute}).Do(req)
 	s.must(err)
