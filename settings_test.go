@@ -122,7 +122,7 @@ func addLegacyFields(t *testing.T, name string, selected map[string]bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	isLegacy := func(e ast.Expr) bool { return strings.HasSuffix(types.ExprString(e), ".Legacy") }
+	isLegacy := func(e ast.Expr) bool { return strings.HasSuffix(strings.ToLower(types.ExprString(e)), ".legacy") }
 	holders := make(map[string]bool)
 	for node := range ast.Preorder(file) {
 		switch n := node.(type) {

@@ -9,8 +9,8 @@ import (
 
 // Legacy are the deprecated settings. They have their effect, but the help and the manual leave
 // them out; docs/upgrade.md lists them. A field without a default is zero unless it was given, and
-// the server then uses its built-in value, if it has one. Where zero is a valid value,
-// [Config.Given] tells the two apart.
+// the server then uses its built-in value, which the tag builtin repeats for display. Where zero is
+// a valid value, [Config.Given] tells the two apart.
 type Legacy struct {
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 437f1f9 where later releases differ"`
 
@@ -25,23 +25,23 @@ type Legacy struct {
 	ClientCAFile    string        `key:"http.tls.clientCAFile" needs:"http.tls.certFile" doc:"PEM file with the authorities that sign the certificates of HTTP clients"`
 	CertRolesFile   string        `key:"auth.certRolesFile" needs:"http.tls.clientCAFile" doc:"file with the roles of client certificates"`
 
-	HandshakeTimeout         time.Duration `key:"tls.server.handshakeTimeout" min:"100ms" max:"10m" doc:"timeout of a TLS handshake or a PROXY header on the remoting port"`
-	HeaderMaxLength          int           `key:"remoting.headerMaxLength" nextStart:"" size:"" min:"4KiB" max:"16777215" doc:"largest header of a remoting request"`
-	InflatedMaxLength        int           `key:"remoting.inflatedMaxLength" nextStart:"" size:"" min:"64KiB" max:"4GiB" doc:"largest registration after decompression"`
-	RemotingMaxTopics        int           `key:"remoting.maxTopics" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration on the remoting port"`
+	HandshakeTimeout         time.Duration `key:"tls.server.handshakeTimeout" builtin:"10s" min:"100ms" max:"10m" doc:"timeout of a TLS handshake or a PROXY header on the remoting port"`
+	HeaderMaxLength          int           `key:"remoting.headerMaxLength" builtin:"1MiB" nextStart:"" size:"" min:"4KiB" max:"16777215" doc:"largest header of a remoting request"`
+	InflatedMaxLength        int           `key:"remoting.inflatedMaxLength" builtin:"32MiB" nextStart:"" size:"" min:"64KiB" max:"4GiB" doc:"largest registration after decompression"`
+	RemotingMaxTopics        int           `key:"remoting.maxTopics" builtin:"262144" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration on the remoting port"`
 	MaxConnectionsPerAddress int           `key:"remoting.maxConnectionsPerAddress" nextStart:"" default:"0" max:"2147483647" doc:"maximum number of remoting connections from one address; 0 means no limit"`
-	WriteTimeout             time.Duration `key:"remoting.writeTimeout" nextStart:"" min:"1s" max:"1h" doc:"time that a remoting client has to read a response"`
+	WriteTimeout             time.Duration `key:"remoting.writeTimeout" builtin:"30s" nextStart:"" min:"1s" max:"1h" doc:"time that a remoting client has to read a response"`
 
-	HeaderTimeout         time.Duration `key:"http.headerTimeout" nextStart:"" min:"100ms" max:"1h" doc:"timeout for reading the header of an HTTP request"`
-	BodyTimeout           time.Duration `key:"http.bodyTimeout" nextStart:"" min:"100ms" max:"1h" doc:"timeout for reading the body of an HTTP request"`
-	HTTPIdleTimeout       time.Duration `key:"http.idleTimeout" nextStart:"" min:"1s" max:"24h" doc:"time after which an idle HTTP connection is closed"`
-	MaxBody               int           `key:"http.maxBody" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of an HTTP request that has no limit of its own"`
-	MaxRegistrationBody   int           `key:"http.maxRegistrationBody" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a registration over HTTP"`
-	MaxBatchBody          int           `key:"http.maxBatchBody" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a batch request"`
-	MaxKVValue            int           `key:"http.maxKVValue" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest value that can be put into the key-value table over HTTP"`
+	HeaderTimeout         time.Duration `key:"http.headerTimeout" builtin:"5s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for reading the header of an HTTP request"`
+	BodyTimeout           time.Duration `key:"http.bodyTimeout" builtin:"30s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for reading the body of an HTTP request"`
+	HTTPIdleTimeout       time.Duration `key:"http.idleTimeout" builtin:"2m0s" nextStart:"" min:"1s" max:"24h" doc:"time after which an idle HTTP connection is closed"`
+	MaxBody               int           `key:"http.maxBody" builtin:"64KiB" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of an HTTP request that has no limit of its own"`
+	MaxRegistrationBody   int           `key:"http.maxRegistrationBody" builtin:"8MiB" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a registration over HTTP"`
+	MaxBatchBody          int           `key:"http.maxBatchBody" builtin:"256KiB" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest body of a batch request"`
+	MaxKVValue            int           `key:"http.maxKVValue" builtin:"64KiB" nextStart:"" size:"" min:"1KiB" max:"1GiB" doc:"largest value that can be put into the key-value table over HTTP"`
 	MaxKVEntries          int           `key:"http.maxKVEntries" nextStart:"" min:"1" max:"2147483647" doc:"number of keys in the key-value table at which HTTP adds no more"`
-	HTTPMaxTopics         int           `key:"http.maxTopics" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration over HTTP"`
-	MaxWaiters            int           `key:"http.maxWaiters" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of requests that wait for a change"`
+	HTTPMaxTopics         int           `key:"http.maxTopics" builtin:"100000" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of topics in a registration over HTTP"`
+	MaxWaiters            int           `key:"http.maxWaiters" builtin:"20000" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of requests that wait for a change"`
 	MaxWatchersPerAddress int           `key:"http.maxWatchersPerAddress" nextStart:"" min:"1" max:"2147483647" doc:"maximum number of websockets and event streams from one address"`
 	WritesPerSecond       int           `key:"http.writesPerSecond" nextStart:"" min:"1" max:"2147483647" doc:"changes per second that a user or token may make"`
 	WritesBurst           int           `key:"http.writesBurst" nextStart:"" min:"1" max:"2147483647" doc:"changes that a user or token may make in a burst"`
@@ -52,15 +52,15 @@ type Legacy struct {
 	NSAddrDNS     string   `key:"http.nsaddr.dns" check:"hostPort" doc:"host name and port; the addresses of the name in DNS are the list of name servers"`
 	NSAddrUnits   []string `key:"http.nsaddr.units" check:"unitAddress" doc:"name servers for the clients of a unit, as entries such as east=10.0.0.1:9876"`
 
-	PeersInterval        time.Duration `key:"peers.interval" min:"5s" max:"1h" doc:"time between two comparisons with a peer"`
-	PeersRoutesPerSecond int           `key:"peers.routesPerSecond" min:"1" max:"10000" doc:"maximum number of routes per second that are requested from a peer"`
+	PeersInterval        time.Duration `key:"peers.interval" builtin:"30s" min:"5s" max:"1h" doc:"time between two comparisons with a peer"`
+	PeersRoutesPerSecond int           `key:"peers.routesPerSecond" builtin:"2000" min:"1" max:"10000" doc:"maximum number of routes per second that are requested from a peer"`
 	PeersWarmUp          time.Duration `key:"peers.warmUp" default:"1m" max:"1h" doc:"longest time after the start in which the server is not ready because peers have more brokers"`
 
-	WarmRestartInterval time.Duration `key:"warmRestart.interval" live:"" min:"1s" max:"1h" doc:"time between two saves of the routes for a warm restart"`
-	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" nextStart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
+	WarmRestartInterval time.Duration `key:"warmRestart.interval" builtin:"10s" live:"" min:"1s" max:"1h" doc:"time between two saves of the routes for a warm restart"`
+	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" builtin:"10m0s" nextStart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
 	WarmRestartLimit    time.Duration `key:"warmRestart.limit" nextStart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
-	ShutdownDrain       time.Duration `key:"shutdown.drain" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
-	ShutdownTimeout     time.Duration `key:"shutdown.timeout" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
+	ShutdownDrain       time.Duration `key:"shutdown.drain" builtin:"5s" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
+	ShutdownTimeout     time.Duration `key:"shutdown.timeout" builtin:"10s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
 
 	MassExpiryShare   int           `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
 	MassExpiryMinimum int           `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
@@ -86,6 +86,11 @@ func (s *Setting) toLegacyForm(item *api.ConfigItem) {
 		}
 	case s.Unit > 0:
 		item.Type = "duration"
+	case s.Key == "remotingProtection":
+		item.Default = "off"
+		if item.Source == FromDefault {
+			item.Value = "off"
+		}
 	case s.Key == "log.level":
 		item.Type = "level"
 	}

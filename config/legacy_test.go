@@ -10,19 +10,29 @@ import (
 )
 
 func TestPrintedSettingsOfReleasesOpen(t *testing.T) {
-	for release, forms := range map[string]string{"437f1f9": "true", "e2171ea": "false"} {
+	for _, release := range []string{"437f1f9", "e2171ea"} {
 		text, err := os.ReadFile("testdata/printed-" + release + ".properties")
 		if err != nil {
 			t.Fatal(err)
 		}
-		open(t, string(text))
-		s, _ := open(t, string(text), "FINGERPOST_LEGACY_FORMS="+forms)
+		s, _ := open(t, string(text))
 		got := shown(s.Items())
 		for line := range strings.Lines(string(text)) {
 			key, want, _ := strings.Cut(strings.TrimSpace(line), "=")
 			if value, ok := got[key]; !ok || value != want {
 				t.Errorf("%s: %s is %q, want %q", release, key, value, want)
 			}
+		}
+	}
+}
+
+func TestItemsInLegacyForms(t *testing.T) {
+	s, _ := open(t, "legacy.forms=true")
+	for key, want := range map[string]string{
+		"remoting.frameMaxLength": "size 16MiB 16MiB", "log.level": "level info info", "remotingProtection": "words off off",
+	} {
+		if it := item(t, s, key); it.Type+" "+it.Value+" "+it.Default != want {
+			t.Errorf("%+v, want %s", it, want)
 		}
 	}
 }

@@ -180,9 +180,6 @@ func (s *Setting) Format(c *Config) string {
 	}
 	switch p := s.field(c).(type) {
 	case *int:
-		if s.size && c.Legacy.Forms {
-			return formatSize(int64(*p))
-		}
 		return s.number(int64(*p))
 	case *time.Duration:
 		return s.number(int64(*p / max(s.Unit, 1)))
@@ -191,6 +188,18 @@ func (s *Setting) Format(c *Config) string {
 	default:
 		return fmt.Sprint(reflect.ValueOf(p).Elem())
 	}
+}
+
+// display is Format, except that a size keeps its unit if it was given with one.
+func (s *Setting) display(c *Config) string {
+	text := s.Format(c)
+	hasUnit := strings.ContainsFunc(c.given[s.Key].text, unicode.IsLetter)
+	if s.size && (hasUnit || c.Legacy.Forms) {
+		if n, err := parseSize(text); err == nil {
+			return formatSize(n)
+		}
+	}
+	return text
 }
 
 // canonical checks a value for a change while the server runs, and returns it as it is saved.

@@ -59,7 +59,10 @@ func TestTagsAreComplete(t *testing.T) {
 		}
 		c := Default(home, home)
 		text := s.Format(&c)
-		var again Config
+		again := Config{given: values{s.Key: runtimeValue(text)}}
+		if text == "" {
+			again.given = nil
+		}
 		if err := s.parse(&again, text); err != nil {
 			t.Errorf("the default of %s, %q, %v", s.Key, text, err)
 		} else if s.Format(&again) != text {

@@ -291,7 +291,7 @@ func (s *Store) Text() []byte {
 	all := make(map[string]string)
 	for _, row := range settings {
 		if o := st.given[row.Key].origin; row.Java || o == FromFile || o == FromRuntime {
-			all[row.Key] = row.Format(st.cfg)
+			all[row.Key] = row.display(st.cfg)
 		}
 	}
 	for key, v := range st.given {
@@ -314,7 +314,7 @@ func (s *Store) Items() []api.ConfigItem {
 	items := make([]api.ConfigItem, len(settings))
 	for i, row := range settings {
 		items[i] = api.ConfigItem{
-			Key: row.Key, Value: row.Format(st.cfg), Default: row.Format(&s.defaults), Source: cmp.Or(st.given[row.Key].origin, FromDefault),
+			Key: row.Key, Value: row.display(st.cfg), Default: row.Format(&s.defaults), Source: cmp.Or(st.given[row.Key].origin, FromDefault),
 			Type: row.Type(), Range: row.whileRunning().Range(), Mutable: s.mutable(row), Doc: row.Doc,
 			RestartRequired: row.NextStart && s.mutable(row), Deprecated: row.Deprecated,
 		}

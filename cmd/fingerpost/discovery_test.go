@@ -9,12 +9,11 @@ import (
 // The list of name servers is served on its own address, also to the clients of a unit.
 func TestAddressList(t *testing.T) {
 	t.Parallel()
-	t.Parallel()
 	peers := start(t, t.TempDir()).remoting(t)
-	d := newFixture(t, "--http-nsaddr-listen=127.0.0.1:0", "--http-nsaddr-self=127.0.0.1:9876", "--peers=127.0.0.2:1;127.0.0.3:1")
+	d := newFixture(t, "--http-nsaddr-listen=127.0.0.1:0", "--http-nsaddr-self=127.0.0.1:9876", "--peers="+peers)
 	base := "http://" + d.server.stderr.Line(t, "serving the list of name servers")["addr"].(string)
 	for _, path := range []string{"/rocketmq/nsaddr", "/rocketmq/nsaddr?a=b&c=d", "/rocketmq/nsaddr-east?nofix=1"} {
-		if status, body := get(t, base+path, ""); status != http.StatusOK || body != "127.0.0.1:9876;127.0.0.2:1;127.0.0.3:1" {
+		if status, body := get(t, base+path, ""); status != http.StatusOK || body != "127.0.0.1:9876;"+peers {
 			t.Errorf("%s: %d %q", path, status, body)
 		}
 	}
@@ -56,7 +55,6 @@ func TestAddressListFromDNS(t *testing.T) {
 }
 
 func TestBadAddressLists(t *testing.T) {
-	t.Parallel()
 	t.Parallel()
 	taken := start(t, t.TempDir()).remoting(t)
 	for arg, want := range map[string]string{
