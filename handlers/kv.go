@@ -190,6 +190,7 @@ func (c *call) checkOrder(ns, topic, value string) error {
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Success	200	{object}	api.KVDeleted	"only with the deprecated parameter fanout=peers"
 //	@Success	204	"the key was deleted"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Failure	503	{object}	api.Problem	"not-saved"

@@ -270,6 +270,7 @@ func (h *Handler) deleteMember(c *call) (reply, error) {
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
 //	@Param	brokerAddr	query	string	false	"The address that you registered. If another program has since registered the same name and id with another address, nothing happens, and the status is 409 (member-taken-over)."
+//	@Param	body	body	api.Heartbeat	false	"the version of the broker's topics"
 //	@Success	200	{object}	api.Pulse	"the time until the next heartbeat"
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-taken-over, member-held-by-other"

@@ -27,6 +27,9 @@ func (h *Handler) routePath(next http.Handler) http.Handler {
 
 // belowBase returns a path without the base path. It refuses empty segments, which chi would take for parameters.
 func (h *Handler) belowBase(path string) (string, bool) {
+	if h.isNameServerList(path) {
+		return path, true
+	}
 	path, ok := strings.CutPrefix(path, h.deps.Site.BasePath)
 	return path, ok && strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
 }

@@ -146,7 +146,7 @@ func (h *Handler) listRoutes(c *call) (reply, error) {
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: missing}
 	parts := 0
 	for _, name := range names {
-		if parts >= maxRouteParts {
+		if parts >= maxRouteParts && c.isRead() { // POST has no pages, and at most maxBatchTopics names
 			out.Next = out.Items[len(out.Items)-1].Topic
 			break
 		}
