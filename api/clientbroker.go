@@ -43,12 +43,16 @@ func (c *Client) Broker(ctx context.Context, name string, o Read) (*BrokerSet, e
 }
 
 // BrokerTopics lists the topics of a broker.
+//
+// Deprecated: Use [Client.Topics] with a filter.
 func (c *Client) BrokerTopics(ctx context.Context, name string, o List) (*BrokerTopicList, error) {
 	r := resource("brokers", name, "topics").withQuery(o.query()).reading(o.Read)
 	return fetch[BrokerTopicList](ctx, c, r)
 }
 
 // WritePerm returns whether producers may write to a broker.
+//
+// Deprecated: Use [Client.Broker].
 func (c *Client) WritePerm(ctx context.Context, name string) (*WritePerm, error) {
 	return fetch[WritePerm](ctx, c, resource("brokers", name, "write-perm"))
 }

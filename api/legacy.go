@@ -43,7 +43,7 @@ type QueueSpec struct {
 type TopicPartSet struct {
 	Topic string `json:"topic" example:"OrderCreated"`
 	TopicPart
-	// Lasts says o long the change lasts.
+	// Lasts says how long the change lasts.
 	Lasts    string `json:"lasts" example:"until-next-changed-registration"`
 	DryRun   bool   `json:"dryRun,omitempty"`
 	Revision string `json:"revision" example:"k7f2mq3a.1842"`

@@ -19,6 +19,7 @@ type PeerResult struct {
 // PeerResults contains the results of a change on all peers. A failure on one peer does not undo
 // the change on others.
 type PeerResults struct {
+	// Deprecated: Results are present with the parameter fanout.
 	Results []PeerResult `json:"results,omitempty"`
 }
 
@@ -59,6 +60,8 @@ func (e *PeersFailed) Error() string {
 
 // OnPeersToo returns a client whose WipeWritePerm, RestoreWritePerm, DeleteTopic, PutKV and
 // DeleteKV also apply to the server's peers. DeleteKV reports failures there as *[PeersFailed].
+//
+// Deprecated: Send the change to each server.
 func (c *Client) OnPeersToo() *Client {
 	clone := *c
 	clone.fanout = true

@@ -42,7 +42,7 @@ func TestLongPollsEndOnlyWithTheirOwnChange(t *testing.T) {
 	for path, change := range map[string]func(*env){
 		"/routes?topic=T&": move, "/topics?": move, "/topics/T?": move, "/topics/T/route?": move, "/topics/T/route?format=text&": move,
 		"/brokers?": move, "/brokers/bridge-1?": move, "/brokers/bridge-1/members/0?": move,
-		"/clusters?": move, "/clusters/DefaultCluster?": move, "/cluster-info?": move,
+		"/clusters?": move, "/clusters/DefaultCluster?": move, "/cluster-info?": move, "/brokers/bridge-1/topics?": move,
 		"/kv?": setKey, "/kv/n?": setKey, "/kv/n/k?": setKey,
 	} {
 		t.Run(path, func(t *testing.T) {
@@ -103,6 +103,8 @@ func TestAnETagServesOneWrite(t *testing.T) {
 	for _, x := range []struct{ read, method, suffix, body string }{
 		{read: memberPath, method: "PUT", body: strings.ReplaceAll(bridge, "4", "5")},
 		{read: memberPath, method: "DELETE"},
+		{read: memberPath, method: "PATCH", body: `{"zoneName":"z"}`},
+		{read: v1 + "/topics/T", method: "PUT", suffix: "/brokers/bridge-1", body: `{"readQueueNums":1,"writeQueueNums":1,"perm":6}`},
 		{read: v1 + "/topics/T", method: "DELETE"},
 		{read: v1 + "/topics/T", method: "DELETE", suffix: "/brokers/bridge-1"},
 		{read: v1 + "/brokers/bridge-1", method: "DELETE", suffix: "/write-perm"},

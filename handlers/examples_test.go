@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -75,6 +76,31 @@ var examples = []example{
 	{op: "GET /readyz", path: "/readyz?verbose"},
 	{op: "GET /healthz", path: "/healthz?verbose"},
 	{op: "GET /", path: "/"},
+	{op: "POST /api/v1/routes/query", path: "/api/v1/routes/query", body: `{"topics":["Orders","nope"]}`},
+	{op: "POST /api/v1/heartbeats", path: "/api/v1/heartbeats", body: `{"members":[{"brokerName":"bridge-1","brokerId":0}]}`},
+	{op: "GET /api/v1/export", path: "/api/v1/export"},
+	{op: "GET /api/v1/drain", path: "/api/v1/drain"},
+	{op: "PUT /api/v1/drain", path: "/api/v1/drain"},
+	{op: "DELETE /api/v1/drain", path: "/api/v1/drain"},
+
+	{op: "GET /api/v1/brokers/{brokerName}/topics", path: "/api/v1/brokers/bridge-1/topics"},
+	{op: "GET /api/v1/brokers/{brokerName}/topics", path: "/api/v1/brokers/bridge-1/topics?format=text"},
+	{op: "GET /api/v1/brokers/{brokerName}/write-perm", path: "/api/v1/brokers/bridge-1/write-perm"},
+	{op: "GET /api/v1/brokers/{brokerName}/write-perm", path: "/api/v1/brokers/bridge-1/write-perm?format=text"},
+	{op: "GET /api/v1/stale-topics", path: "/api/v1/stale-topics"},
+	{op: "GET /api/v1/stale-topics", path: "/api/v1/stale-topics?format=text"},
+	{op: "GET /api/v1/digest", path: "/api/v1/digest"},
+	{op: "GET /api/v1/digest", path: "/api/v1/digest?format=text"},
+	{op: "GET /api/v1/conflicts", path: "/api/v1/conflicts"},
+	{op: "GET /api/v1/conflicts", path: "/api/v1/conflicts?format=text"},
+	{op: "GET /api/v1/stats", path: "/api/v1/stats"},
+	{op: "GET /api/v1/stats", path: "/api/v1/stats?format=text"},
+	{op: "DELETE /api/v1/stale-topics", path: "/api/v1/stale-topics"},
+	{op: "PATCH /api/v1/brokers/{brokerName}/members/{brokerId}", path: "/api/v1/brokers/bridge-1/members/0", body: `{"zoneName":"z"}`},
+	{op: "PUT /api/v1/topics/{topic}/brokers/{brokerName}", path: "/api/v1/topics/Orders/brokers/bridge-1", body: `{"readQueueNums":1,"writeQueueNums":1,"perm":6}`, status: 201},
+	{op: "POST /api/v1/peers/{peer}/check", path: "/api/v1/peers/peer:9876/check"},
+	{op: "GET /problems/{code}", path: "/problems/forbidden"},
+	{op: "DELETE /api/v1/kv/{namespace}/{key}", path: "/api/v1/kv/ORDER_TOPIC_CONFIG/Orders?fanout=peers"},
 }
 
 func TestEveryOperationHasAnExample(t *testing.T) {
@@ -98,6 +124,7 @@ func TestEveryOperationHasAnExample(t *testing.T) {
 func furnished(t testing.TB, opts ...option) *env {
 	e := newEnv(t, append([]option{withTokens("viewer viewer", "registrar registrar bridge-*", "admin admin"), func(d *Deps) {
 		d.Registry = registry.New(registry.Options{KV: registry.KV{registry.OrderNamespace: {"Orders": "broker-a:4"}}})
+		d.Drain = new(instantDrain)
 		d.Connections = func() []api.Connection {
 			return []api.Connection{{ID: "c1", RemoteAddress: "10.0.0.1:51022", Kind: "broker", FirstSeenAt: api.TimeOf(time.Now()), Brokers: []string{"broker-a/0"}}}
 		}
@@ -121,4 +148,28 @@ func (e *env) ask(x example, who string) *answer {
 		h = append([]string{"Authorization", "Bearer " + tokenOf(who)}, h...)
 	}
 	return e.do(method, strings.Replace(x.path, "{epoch}", e.reg.Epoch(), 1), x.body, h...)
+}
+
+// instantDrain is the drain of a node without clients.
+type instantDrain struct{ drained atomic.Bool }
+
+func (d *instantDrain) State() api.Drain {
+	if d.drained.Load() {
+		return api.Drain{State: api.DrainDrained}
+	}
+	return api.Drain{State: api.DrainServing}
+}
+
+func (d *instantDrain) Begin(registry.Cause) { d.drained.Store(true) }
+
+func (d *instantDrain) Cancel(registry.Cause) error {
+	d.drained.Store(false)
+	return nil
+}
+
+func TestClientDrains(t *testing.T) {
+	c, ctx := newEnv(t, func(d *Deps) { d.Drain = new(instantDrain) }).client(), t.Context()
+	worked(c.Drain(ctx))(t)
+	expectEqual(t, "state", worked(c.DrainState(ctx))(t).State, api.DrainDrained)
+	expectEqual(t, "state", worked(c.CancelDrain(ctx))(t).State, api.DrainServing)
 }

@@ -10,10 +10,10 @@ import (
 	"fingerpost/registry"
 )
 
-// The guide lists every operation below /api/v1 and every problem code, in both languages.
+// The guide lists exactly the operations below /api/v1 that are not deprecated, and every problem code, in both languages.
 func TestGuideIsComplete(t *testing.T) {
 	// The codes for refusals of the registry that have no own code, and those of fanout.
-	spare := []string{"conflict", "not-found", "peer-unreachable", "peer-no-answer", "peer-refused"}
+	spare := []string{"not-found", "peer-unreachable", "peer-no-answer", "peer-refused"}
 	for _, page := range []string{"../docs/rest.md", "../docs/zh-CN/rest.md"} {
 		b, err := os.ReadFile(page)
 		if err != nil {
@@ -25,20 +25,26 @@ func TestGuideIsComplete(t *testing.T) {
 				t.Errorf("%s does not name the code %s", page, c)
 			}
 		}
-		methods := make(map[string]string)
+		var listed, want []string
 		for _, row := range operationRow.FindAllStringSubmatch(text, -1) {
-			for path := range strings.SplitSeq(row[1], "`") {
-				methods[path] = row[2]
+			for _, path := range cellWord.FindAllString(row[1], -1) {
+				for _, method := range cellWord.FindAllString(row[2], -1) {
+					listed = append(listed, method+" "+path)
+				}
 			}
 		}
 		for _, o := range Operations() {
-			path, below := strings.CutPrefix(o.Pattern, v1+"/")
-			if below && !o.deprecated && !strings.Contains(methods[path], o.Method) {
-				t.Errorf("%s does not list %s %s", page, o.Method, path)
+			if path, below := strings.CutPrefix(o.Pattern, v1+"/"); below && !o.deprecated {
+				want = append(want, o.Method+" "+path)
 			}
 		}
+		slices.Sort(listed)
+		slices.Sort(want)
+		expectEqual(t, "operations in "+page, listed, want)
 	}
 }
+
+var cellWord = regexp.MustCompile("[^`、, ]+")
 
 // A row of the table of operations.
 var operationRow = regexp.MustCompile("(?m)^\\| `([^|]*)` \\| ([A-Z、, ]*) \\|")

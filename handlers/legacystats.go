@@ -84,6 +84,9 @@ func (h *Handler) statsMeasures() []legacy.Measure {
 		gauge("longPolls", h.waits.count),
 		gauge("httpInFlight", h.inFlight),
 	}
+	if h.deps.Legacy.Measures != nil {
+		measures = append(measures, h.deps.Legacy.Measures()...)
+	}
 	return measures
 }
 

@@ -12,9 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
-	"fingerpost/handlers"
 	"fingerpost/internal/nstest"
 )
 
@@ -86,6 +83,7 @@ var recipes = []recipe{
 
 // Every command of the cookbook runs as written on a new server, and prints what it should.
 func TestCookbook(t *testing.T) {
+	t.Parallel()
 	requireTools(t, "bash", "curl", "sed", "tr")
 	lines := cookbook(t, "rest.md")
 	if zh := cookbook(t, "zh-CN/rest.md"); !slices.Equal(lines, zh) {
@@ -206,41 +204,6 @@ func (k *docShell) run(line string) (status int, out string) {
 		case <-k.out.More:
 		case <-timeout:
 			k.t.Fatalf("does not end: %s\n%s\n%s", line, k.out, k.errors)
-		}
-	}
-}
-
-var (
-	pathsRow = regexp.MustCompile("(?m)^\\| (`[^|]*`) \\| ([A-Z, 、]+) \\|")
-	method   = regexp.MustCompile("[A-Z]+")
-	codeWord = regexp.MustCompile("`([^`]+)`")
-)
-
-// The table of operations has all of the API, in both languages, and no others.
-func TestGuideNamesEveryOperation(t *testing.T) {
-	var want []string
-	for _, o := range handlers.Operations() {
-		if path, ok := strings.CutPrefix(o.Pattern, "/api/v1/"); ok {
-			want = append(want, o.Method+" "+path)
-		}
-	}
-	slices.Sort(want)
-	for _, page := range []string{"rest.md", "zh-CN/rest.md"} {
-		text, err := os.ReadFile(filepath.Join("../../docs", page))
-		if err != nil {
-			t.Fatal(err)
-		}
-		var listed []string
-		for _, row := range pathsRow.FindAllStringSubmatch(string(text), -1) {
-			for _, path := range codeWord.FindAllStringSubmatch(row[1], -1) {
-				for _, m := range method.FindAllString(row[2], -1) {
-					listed = append(listed, m+" "+path[1])
-				}
-			}
-		}
-		slices.Sort(listed)
-		if diff := cmp.Diff(want, listed); diff != "" {
-			t.Errorf("operations in %s (-API +page):\n%s", page, diff)
 		}
 	}
 }
