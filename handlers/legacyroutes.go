@@ -18,6 +18,10 @@ func (h *Handler) legacyRoutes(r chi.Router) {
 	if h.deps.OpenAPI != nil {
 		anyone.Get("/swagger/doc.json", serveAnyQuery(h.swaggerHandler()))
 	}
+	if h.deps.Legacy.NameServers != nil {
+		anyone.Get("/rocketmq/nsaddr", serveAnyQuery(h.getNameServers))
+		anyone.Get("/rocketmq/nsaddr-{unit}", serveAnyQuery(h.getNameServersOfUnit))
+	}
 
 	viewer := r.With(require(auth.Viewer))
 	viewer.Get(broker+"/topics", serve(longPoll(listing(h.listBrokerTopics))))

@@ -234,6 +234,7 @@ func TestCheckPeerAndFilterDifferences(t *testing.T) {
 
 func TestStatsAndProblemPages(t *testing.T) {
 	e := furnished(t)
+	e.token = tokenOf("viewer")
 	c, ctx := e.client(), t.Context()
 	stats := worked(c.Stats(ctx))(t)
 	expectEqual(t, "members", stats.Series["members"].Value, 2)

@@ -17,7 +17,7 @@ func TestSwaggerIsValid(t *testing.T) {
 	if err := json.Unmarshal(w.Body.Bytes(), &doc); err != nil {
 		t.Fatal(err)
 	}
-	route := doc.Paths["/api/v1/topics/{topic}/route"].Get.Responses["200"].Schema.Ref
+	route := doc.Paths["/api/v1/topics/{topic}/route"].Get.Responses.Value("200").Schema.Ref
 	if doc.BasePath != "/mq/" || route != "#/definitions/TopicRoute" {
 		t.Errorf("the base path is %q, a route %q", doc.BasePath, route)
 	}

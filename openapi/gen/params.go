@@ -26,7 +26,7 @@ func addConditions(op node, method, path, role string) {
 		op["parameters"] = append(all, node{"name": name, "in": "header", "description": description, "schema": text})
 	}
 	responses := object(op, "responses")
-	hasETag := strings.HasPrefix(path, "/api/") && path != "/api/v1/watch" || strings.HasSuffix(path, ".json")
+	hasETag := strings.HasPrefix(path, "/api/") && path != "/api/v1/watch" || strings.HasSuffix(path, ".json") || path == "/ui/"
 	switch {
 	case method == "get" && hasETag:
 		addHeader("If-None-Match", "The ETag of the last response, or *. With the parameter wait, the response is delayed until the ETag changes.")
