@@ -45,8 +45,8 @@ var rooms = map[string]room{
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
-		tests: []string{"remoting", "internal/nsclient", "web"}, // as peers, and the feed
+		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
+		tests: []string{"remoting", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
 	"openapi":        {stdOnly: true},
