@@ -73,7 +73,7 @@ func TestHiddenFilters(t *testing.T) {
 		"events --cluster DefaultCluster": "2",
 		"events --until 1h":               "0",
 		"brokers --zone none":             "0",
-		"topics --stale":                  "0",
+		"topics --stale":                  "1", // Archive is read-only on every broker
 	} {
 		d.expect(t, args+" -o json", 0, `^[^\[]*"total":`+total+`,`)
 	}
