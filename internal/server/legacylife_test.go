@@ -108,7 +108,7 @@ func TestLegacyMetricsCount(t *testing.T) {
 	s.request("PUT", "/api/v1/kv/n/one", `{"value":"v"}`, 201)
 	s.awaitMetrics("kv_entries 1", "kv_persist_failing 0", "kv_persist_seconds_count 1", "history_changes 2")
 	put(t, table, "changed by another program")
-	s.request("PUT", "/api/v1/kv/n/two", `{"value":"v"}`, 507)
+	s.request("PUT", "/api/v1/kv/n/two", `{"value":"v"}`, 503)
 	s.awaitMetrics("kv_entries 1", "kv_persist_failing 1", "kv_persist_errors_total 1")
 	s.request("PATCH", "/api/v1/config", `{"orderMessageEnable":"true"}`, 200)
 	s.awaitMetrics("config_persist_seconds_count 1")

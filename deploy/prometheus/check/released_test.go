@@ -76,11 +76,15 @@ func TestReleasedQueriesFindTheirSeries(t *testing.T) {
 	variables := strings.NewReplacer("$__rate_interval", "5m", "$job", "fingerpost", "$instance", "node")
 	queries := slices.Collect(strings.Lines(variables.Replace(string(panels))))
 	for _, r := range alerts(t, releasedRules) {
-		queries = append(queries, r.Expr)
+		// Its series exists only after an overload, which TestEveryAlertFires causes.
+		if r.Alert != "FingerpostBusy" {
+			queries = append(queries, r.Expr)
+		}
 	}
 
-	s := start(t, fault{first: pair, args: []string{"--peers", "127.0.0.1:1"}})
+	s := start(t, fault{first: pair, args: []string{"--peers", "127.0.0.1:1", "--need-wait-for-service", "--wait-seconds-for-service", "600"}})
 	topicsOfOneBroker(s)
+	answered(t, s.send(request(105, `"topic":"T"`))) // fails while routes are withheld
 	s.shows(`peer_up{peer="127.0.0.1:1"} 0`)
 	series := scrapeOf(t, s.url)
 	for _, query := range queries {
