@@ -26,7 +26,9 @@ func formsEnv(t *testing.T, legacyForms bool) *env {
 		}
 	})
 	e.register(registry.MemberInfo{Cluster: "C", Name: "a", Addr: "10.0.0.1:1", Timeout: time.Hour, PeerVersion: 513}, "Orders")
-	time.Sleep(2 * time.Millisecond) // the resolution of updatedAt
+	for time.Now().UnixMilli() <= e.reg.Snapshot().Topic("Orders").ChangedMillis { // for distinct values of updatedAt
+		time.Sleep(time.Millisecond)
+	}
 	e.admin("PUT", v1+"/brokers/b/members/0", formsBridge).ok(t, 201)
 	return e
 }

@@ -1,11 +1,12 @@
 package handlers
 
 import (
+	"strings"
+
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/texttable"
-	"strings"
 )
 
 // withLegacyText gives a reply the text form of the first release if it has none, or if legacy.forms is on.

@@ -48,15 +48,16 @@ func (h *Handler) watch(c *call) (reply, error) {
 	}
 	client := &streamClient{call: c, contentType: c.streamType()}
 	stream := &watch.Stream{
-		Registry:  h.deps.Registry,
-		Metrics:   h.streamMetrics,
-		Client:    client,
-		Filter:    filter,
-		Language:  negotiate.Language(c.r),
-		Anonymous: c.who.Name == auth.AnonymousName,
-		Since:     c.resumeAfter(),
-		Snapshot:  c.query.flag("snapshot"),
-		Quiet:     c.query.duration("quiet", time.Millisecond, maxQuiet),
+		Registry:    h.deps.Registry,
+		Metrics:     h.streamMetrics,
+		Client:      client,
+		Filter:      filter,
+		Language:    negotiate.Language(c.r),
+		LegacyForms: h.deps.Legacy.Forms,
+		Anonymous:   c.who.Name == auth.AnonymousName,
+		Since:       c.resumeAfter(),
+		Snapshot:    c.query.flag("snapshot"),
+		Quiet:       c.query.duration("quiet", time.Millisecond, maxQuiet),
 	}
 	if err := c.query.err(); err != nil {
 		return reply{}, err
