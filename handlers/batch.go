@@ -39,7 +39,9 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 	c.query.values.Set("zone", valueOr(body.Zone, ""))
 	c.query.values.Set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
 	c.snap = h.deps.Registry.Snapshot()
-	return h.listRoutes(c)
+	rep, err := h.listRoutes(c)
+	rep.etag = c.tag(c.snap.Revision)
+	return rep, err
 }
 
 // beatMembers renews several registrations.

@@ -74,6 +74,7 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
 		some := http.NotFoundHandler()
 		d.Dashboard, d.Feed, d.OpenAPI, d.Metrics, d.Pprof = some, some, some, some, some
+		d.Legacy.NameServers = func(string) string { return "" }
 		d.Console = new(fakeConsole)
 	})
 	doc, err := description()

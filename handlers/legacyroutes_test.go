@@ -222,8 +222,9 @@ func TestCheckPeerAndFilterDifferences(t *testing.T) {
 	c, ctx := e.client(), t.Context()
 	e.broker("a", 0, "10.0.0.1:10911")
 	e.broker("b", 0, "10.0.0.2:10911")
-	worked(c.CheckPeer(ctx, "peer:9876"))(t)
-	expectEqual(t, "differences", worked(c.CheckPeer(ctx, "peer:9876"))(t).Differences, 2)
+	checked := worked(c.CheckPeer(ctx, "peer:9876"))(t)
+	expectEqual(t, "differences", checked.Pending+checked.Differences, 2)
+	e.awaitPeer("reachable", 2)
 	total := func(o api.PeerDiffOptions) int { return worked(c.PeerDiff(ctx, "peer:9876", o))(t).Total }
 	expectEqual(t, "by broker", total(api.PeerDiffOptions{Brokers: []string{"b*"}}), 1)
 	expectEqual(t, "by kind", total(api.PeerDiffOptions{Kinds: []string{"kv"}}), 0)

@@ -26,37 +26,37 @@ func TestRoleMatrix(t *testing.T) {
 	}
 	for _, x := range examples {
 		for _, who := range []string{"", "viewer", "registrar", "admin"} {
-			role, _ := auth.ParseRole(who)
-			e := furnished(t, func(d *Deps) {
-				d.Auth = keeperOf(auth.Options{}, "viewer viewer", "registrar registrar bridge-*", "admin admin")
+			t.Run(x.op+" as "+who, func(t *testing.T) {
+				role, _ := auth.ParseRole(who)
+				e := furnished(t, func(d *Deps) {
+					d.Auth = keeperOf(auth.Options{}, "viewer viewer", "registrar registrar bridge-*", "admin admin")
+				})
+				before := e.reg.Snapshot().Revision
+				a := e.ask(x, who)
+				want := x.status
+				if want == 0 {
+					want = 200
+				}
+				switch need := rows[x.op].Role; {
+				case role >= need:
+				case who == "":
+					want = 401
+				default:
+					want = 403
+				}
+				if a.StatusCode != want {
+					t.Errorf("%s %s as %q: %s, want %d", x.op, x.path, who, a, want)
+				}
+				if want >= 400 {
+					a.problem(t, want, map[int]string{401: "unauthenticated", 403: "forbidden"}[want])
+				}
+				if (who == "" || want >= 400) && e.reg.Snapshot().Revision != before {
+					t.Errorf("%s as %q changed the registry", x.op, who)
+				}
+				if want == 401 && a.Header.Get("WWW-Authenticate") == "" {
+					t.Errorf("%s: no challenge", x.op)
+				}
 			})
-			before := e.reg.Snapshot().Revision
-			a := e.ask(x, who)
-			want := x.status
-			if want == 0 {
-				want = 200
-			}
-			switch need := rows[x.op].Role; {
-			case role >= need:
-			case who == "":
-				want = 401
-			default:
-				want = 403
-			}
-			if a.StatusCode != want {
-				t.Errorf("%s %s as %q: %s, want %d", x.op, x.path, who, a, want)
-			}
-			if want >= 400 {
-				a.problem(t, want, map[int]string{401: "unauthenticated", 403: "forbidden"}[want])
-			}
-			if (who == "" || want >= 400) && e.reg.Snapshot().Revision != before {
-				t.Errorf("%s as %q changed the registry", x.op, who)
-			}
-			if want == 401 && a.Header.Get("WWW-Authenticate") == "" {
-				t.Errorf("%s: no challenge", x.op)
-			}
-			e.h.Close()
-			e.srv.Close()
 		}
 	}
 }

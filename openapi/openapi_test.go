@@ -86,7 +86,7 @@ func TestNamesFitForGeneratedClients(t *testing.T) {
 	for path, item := range doc.Paths.Map() {
 		for method, op := range item.Operations() {
 			for status, r := range op.Responses.Map() {
-				if len(r.Value.Content) > 1 && r.Value.Content["application/json"] != nil {
+				if op.Tags[0] != "probes" && len(r.Value.Content) > 1 && r.Value.Content["application/json"] != nil {
 					t.Errorf("%s %s: %s is of several types, which makes all of them texts", method, path, status)
 				}
 			}

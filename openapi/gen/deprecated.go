@@ -19,3 +19,10 @@ func markDeprecated(v any) {
 		}
 	}
 }
+
+// addRouteDigests describes the response of GET digest with perTopic.
+func addRouteDigests(paths node) {
+	content := object(paths, "/api/v1/digest", "get", "responses", "200", "content")
+	list := node{"type": "array", "items": ref("schemas", "TopicDigest")}
+	content["application/json"] = node{"schema": node{"oneOf": []any{ref("schemas", "Digest"), list}}}
+}

@@ -36,6 +36,7 @@ func finish(doc node, src *sources) (node, error) {
 			addLegacyParams(op, path)
 		}
 	}
+	addRouteDigests(paths)
 	markDeprecated(doc)
 	return doc, nil
 }
@@ -66,6 +67,8 @@ func finishContent(op node) {
 		switch {
 		case object(r, "content", "application/json", "schema")["type"] == "string":
 			r["content"] = node{"text/plain": node{"schema": text}}
+		case object(r, "content", "application/json", "schema")["$ref"] == "#/components/schemas/Health":
+			object(r, "content")["text/plain"] = node{"schema": text} // the default of probes
 		case status >= "400":
 			responses[status] = problemResponse(r["description"].(string))
 		}
@@ -116,6 +119,7 @@ var bodies = map[string]any{
 	"HeartbeatBatch": node{"members": []any{node{"brokerName": "broker-a", "brokerId": 0}}},
 	"MemberPatch":    node{"zoneName": "zone-a"},
 	"QueueSpec":      node{"readQueueNums": 8, "writeQueueNums": 8, "perm": 6},
+	"Heartbeat":      node{},
 	"KVPut":          node{"value": "broker-a:4;broker-b:4"},
 	"TopicSettings":  node{"clusterNames": []any{"DefaultCluster"}, "readQueueNums": 8, "writeQueueNums": 8},
 	"Login":          node{"token": "fp_5X3n0tARealToken"},

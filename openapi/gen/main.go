@@ -44,9 +44,9 @@ func run(ctx context.Context, root, dir string) error {
 	return write(filepath.Join(dir, "openapi.json"), doc)
 }
 
-// extraTypes are types of package api that no handler's comment names: the messages of the
+// extraTypes are types of package api that no handler's comment names, such as the messages of the
 // websocket.
-var extraTypes = []string{"FeedMessage", "FeedRequest"}
+var extraTypes = []string{"FeedMessage", "FeedRequest", "TopicDigest"}
 
 // runSwag returns the description that swag generates from the comments.
 func runSwag(ctx context.Context, root string) (node, error) {
