@@ -80,6 +80,7 @@ func convertRequest(operation object) {
 		operation["consumes"] = []string{"application/json"}
 		delete(operation, "requestBody")
 	}
+	delete(operation, "x-websocket")
 	operation["parameters"] = params
 }
 
@@ -125,7 +126,7 @@ func convertSchema(schema object) object {
 	if typeOrNull, ok := schema["type"].([]any); ok {
 		schema["type"], schema["x-nullable"] = typeOrNull[0], true
 	}
-	for _, unsupported := range []string{"oneOf", "propertyNames", "deprecated", "examples"} {
+	for _, unsupported := range []string{"oneOf", "propertyNames", "patternProperties", "deprecated", "examples"} {
 		delete(schema, unsupported)
 	}
 	convertSchemas(member(schema, "properties"))

@@ -1,6 +1,9 @@
 package main
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // markDeprecated flags the parameters, headers and fields whose description begins with
 // "Deprecated:", because swag has an annotation only for operations.
@@ -25,4 +28,16 @@ func addRouteDigests(paths node) {
 	content := object(paths, "/api/v1/digest", "get", "responses", "200", "content")
 	list := node{"type": "array", "items": ref("schemas", "TopicDigest")}
 	content["application/json"] = node{"schema": node{"oneOf": []any{ref("schemas", "Digest"), list}}}
+}
+
+// hideHasOrderConf describes this field by a pattern, which client generators ignore. In Go, it
+// would collide with the method HasOrderConf that they generate for orderConf.
+func hideHasOrderConf(doc node) {
+	const field = "hasOrderConf"
+	for _, name := range []string{"Topic", "TopicSummary"} {
+		schema := object(doc, "components", "schemas", name)
+		schema["patternProperties"] = node{"^" + field + "$": object(schema, "properties", field)}
+		schema["required"] = slices.DeleteFunc(schema["required"].([]string), func(s string) bool { return s == field })
+		delete(object(schema, "properties"), field)
+	}
 }

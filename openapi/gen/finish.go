@@ -37,6 +37,7 @@ func finish(doc node, src *sources) (node, error) {
 		}
 	}
 	addRouteDigests(paths)
+	hideHasOrderConf(doc)
 	markDeprecated(doc)
 	return doc, nil
 }
