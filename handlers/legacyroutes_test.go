@@ -1,5 +1,7 @@
 package handlers
 
+//lint:file-ignore SA1019 These are the tests of the deprecated methods.
+
 import (
 	"errors"
 	"fmt"
