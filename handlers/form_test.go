@@ -59,7 +59,7 @@ func TestMethods(t *testing.T) {
 	}
 	a = e.do("OPTIONS", "/api/v1/brokers/x%2Dy/members/0", "")
 	a.problem(t, 405, "method-not-allowed")
-	if a.Header.Get("Allow") != "DELETE, GET, HEAD, PUT" {
+	if a.Header.Get("Allow") != "DELETE, GET, HEAD, PATCH, PUT" {
 		t.Errorf("Allow is %q", a.Header.Get("Allow"))
 	}
 	for _, o := range Operations() {
@@ -142,7 +142,7 @@ func TestIndexAndMounted(t *testing.T) {
 	}
 	index := string(e.get("/").ok(t, 200).body)
 	for _, o := range e.h.ops {
-		if !strings.Contains(index, o.Pattern) {
+		if !o.deprecated && !strings.Contains(index, o.Pattern) {
 			t.Errorf("the index has no %s", o.Pattern)
 		}
 	}

@@ -70,6 +70,7 @@ func everyRead(e *env) (urls []string) {
 		"namespace":  {registry.OrderNamespace},
 		"peer":       {"peer:9876"},
 		"group":      {"billing"},
+		"code":       {"forbidden"},
 		"revision":   revisions,
 		"since":      revisions[:1],
 		"at":         {"1s"},
