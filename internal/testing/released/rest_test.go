@@ -73,6 +73,9 @@ func (f facts) addSchema(subject string, ref *openapi3.SchemaRef, parents []*ope
 		f.add(subject, name+scalarType(field.Value))
 		f.addSchema(subject+"."+name, field, parents)
 	}
+	for pattern, field := range schema.PatternProperties { // fields hidden from client generators
+		f.add(subject, strings.Trim(pattern, "^$")+scalarType(field.Value))
+	}
 	f.addSchema(subject+"[]", schema.Items, parents)
 	f.addSchema(subject+".*", schema.AdditionalProperties.Schema, parents)
 }
