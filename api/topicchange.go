@@ -1,0 +1,40 @@
+package api
+
+// TopicSettings is how to create or change a topic on brokers.
+type TopicSettings struct {
+	// BrokerNames are the brokers that get the topic; by default those that have it, or all of the
+	// clusters.
+	BrokerNames []string `json:"brokerNames,omitempty" validate:"max=1000,dive,name" example:"broker-a,broker-b"`
+	// ClusterNames are required for a new topic if there are several clusters and no BrokerNames.
+	ClusterNames   []string `json:"clusterNames,omitempty" validate:"max=1000,dive,name" example:"DefaultCluster"`
+	ReadQueueNums  *int32   `json:"readQueueNums,omitempty" validate:"omitempty,min=1,max=1024" example:"8"`
+	WriteQueueNums *int32   `json:"writeQueueNums,omitempty" validate:"omitempty,min=1,max=1024" example:"8"`
+	// Perm is 6 for reading and writing, 4 for reading, 2 for writing, 0 for neither.
+	Perm *int32 `json:"perm,omitempty" validate:"omitempty,oneof=0 2 4 6" example:"6"`
+	// MessageType is that of a new topic, for brokers from 5.0 on.
+	MessageType string `json:"messageType,omitempty" validate:"omitempty,oneof=NORMAL FIFO DELAY TRANSACTION" example:"NORMAL"`
+}
+
+// TopicSteps says what each broker and name server answered to a change of a topic. Repeating the
+// request repeats only what is missing.
+type TopicSteps struct {
+	Topic string `json:"topic" example:"OrderCreated"`
+	// Done is whether all steps succeeded.
+	Done   bool        `json:"done"`
+	DryRun bool        `json:"dryRun"`
+	Steps  []TopicStep `json:"steps"`
+}
+
+// TopicStep is a step of a change.
+type TopicStep struct {
+	// Where is broker or name-server.
+	Where string `json:"where" enums:"broker,name-server" example:"broker"`
+	Name  string `json:"name,omitempty" example:"broker-a"`
+	Addr  string `json:"addr" example:"10.0.0.21:10911"`
+	// Action is create, change, delete or check. A check asks a name server whether it has the
+	// result.
+	Action string `json:"action" enums:"create,change,delete,check" example:"create"`
+	// Result is done, unchanged, failed, or planned in a dry run. Detail says why it failed.
+	Result string `json:"result" enums:"done,unchanged,failed,planned" example:"done"`
+	Detail string `json:"detail,omitempty" example:"connection refused"`
+}
