@@ -8,8 +8,9 @@ type ConsumerGroup struct {
 	Group string `json:"group" example:"order-svc"`
 	// State is fine; falling-behind, catching-up or stuck if messages wait; offline if no consumer
 	// is connected; broadcasting if each consumer has its own positions; popping if the positions
-	// only say what was handed out; or unknown.
-	State string `json:"state" enums:"fine,falling-behind,catching-up,stuck,offline,broadcasting,popping,unknown" example:"catching-up"`
+	// only say what was handed out; failing if it keeps up only because it sends most messages back;
+	// or unknown.
+	State string `json:"state" enums:"fine,falling-behind,catching-up,stuck,offline,broadcasting,popping,unknown,failing" example:"catching-up"`
 	// CaughtUpInMillis is the time until no message waits, if the group is catching up.
 	CaughtUpInMillis *int64 `json:"caughtUpInMillis,omitempty" example:"240000"`
 	// Lag is the number of messages not consumed yet, without those that wait for a retry.
@@ -32,12 +33,58 @@ type ConsumerGroup struct {
 	ReadAt *Time `json:"readAt,omitempty" swaggertype:"string" format:"date-time"`
 	// MissingBrokers are the brokers whose part is missing from the sums.
 	MissingBrokers []string `json:"missingBrokers,omitempty" example:"broker-c"`
+	// Stale is whether the sums contain last known values of a broker that cannot be read now.
+	Stale bool `json:"stale,omitempty"`
+	// LagUnknown is whether Lag is 0 only because no consumer offsets are known.
+	LagUnknown bool `json:"lagUnknown,omitempty"`
+	// BrokerIssues are the brokers whose part is missing, stale or read from a slave.
+	BrokerIssues []BrokerIssue `json:"brokerIssues,omitempty"`
+	// Attention is why the group needs attention; absent if it does not. Offline means that
+	// messages wait and no consumer is connected, incomplete that a part is missing or stale.
+	Attention string `json:"attention,omitempty" enums:"failing,stuck,stuck-queues,falling-behind,offline,incomplete" example:"failing"`
+	// Reason explains Attention in English.
+	Reason string `json:"reason,omitempty" example:"consumption fails: 4.0 retries/s, 3.9 dead letters/s"`
+	// RetriesPerSecond and DeadLettersPerSecond are how many messages arrive in the group's retry
+	// topics and in its DLQ.
+	RetriesPerSecond     *float64 `json:"retriesPerSecond,omitempty" example:"4"`
+	DeadLettersPerSecond *float64 `json:"deadLettersPerSecond,omitempty" example:"3.9"`
+	// StuckQueues is the number of queues where messages wait and the consumer offset does not
+	// move. StuckHosts are the hosts of the clients that hold them.
+	StuckQueues int      `json:"stuckQueues,omitempty" example:"4"`
+	StuckHosts  []string `json:"stuckHosts,omitempty" example:"10.0.0.31"`
+	// OffsetsResetAt is when consumer offsets were last seen to jump, within the last hour.
+	OffsetsResetAt *Time `json:"offsetsResetAt,omitempty" swaggertype:"string" format:"date-time"`
+}
+
+// BrokerIssue says why the figures of a broker do not come fresh from its master.
+type BrokerIssue struct {
+	BrokerName string `json:"brokerName" example:"broker-c"`
+	// Source is where the figures come from instead: a slave, the last values read, or none.
+	Source string `json:"source" enums:"slave,last-read,none" example:"slave"`
+	// Cause is a state of [BrokerTraffic], offline if no master is registered, or refused if the
+	// broker refuses the request for this topic.
+	Cause string `json:"cause" enums:"waiting,busy,denied,unreachable,offline,refused" example:"offline"`
+	Error string `json:"error,omitempty" example:"connection refused"`
+	// Setting is the setting to check if access is denied.
+	Setting string `json:"setting,omitempty" example:"console.keyFile"`
+	// ReadAt is when the figures were read.
+	ReadAt *Time `json:"readAt,omitempty" swaggertype:"string" format:"date-time"`
+}
+
+// LagSample is the lag of a group at one time.
+type LagSample struct {
+	At Time `json:"at" swaggertype:"string" format:"date-time"`
+	// Lag is absent where nothing was read, or a part was missing or stale.
+	Lag *int64 `json:"lag,omitempty" example:"18204"`
 }
 
 // ConsumerGroupList is a list of consumer groups.
 type ConsumerGroupList struct {
 	Page
 	Items []ConsumerGroup `json:"items"`
+	// BrokerIssues are the brokers whose master cannot be read. Groups that only they know may be
+	// missing from the list.
+	BrokerIssues []BrokerIssue `json:"brokerIssues,omitempty"`
 }
 
 // ConsumerGroupDetail is a consumer group by topic, broker and queue.
@@ -46,6 +93,8 @@ type ConsumerGroupDetail struct {
 	Topics []ConsumedTopic `json:"topics"`
 	// Consumers are those connected now.
 	Consumers []Consumer `json:"consumers"`
+	// LagHistory is the lag over the last hour, one sample every 30 seconds, oldest first.
+	LagHistory []LagSample `json:"lagHistory,omitempty"`
 }
 
 // ConsumedTopic is a topic that a group consumes.
@@ -69,6 +118,12 @@ type ConsumedQueue struct {
 	// End is the place of the next message to arrive.
 	End int64 `json:"end" example:"94761"`
 	Lag int64 `json:"lag" example:"4551"`
+	// Stale is whether these are the last known values of a broker that cannot be read now.
+	Stale bool `json:"stale,omitempty"`
+	// Stuck is whether messages wait and the consumer offset does not move. ClientID is then the
+	// consumer that holds the queue, if it is known.
+	Stuck    bool   `json:"stuck,omitempty"`
+	ClientID string `json:"clientId,omitempty" example:"10.0.0.31@1"`
 }
 
 // Consumer is a connected consumer.
@@ -77,6 +132,8 @@ type Consumer struct {
 	Address  string `json:"address" example:"10.0.0.31:51022"`
 	Language string `json:"language,omitempty" example:"JAVA"`
 	Version  string `json:"version,omitempty" example:"5.5.0"`
+	// Stuck is whether it holds a stuck queue.
+	Stuck bool `json:"stuck,omitempty"`
 }
 
 // TopicTraffic is the traffic of a topic, summed over all brokers.
@@ -93,6 +150,9 @@ type TopicTraffic struct {
 	LastMessageAt  *Time    `json:"lastMessageAt,omitempty" swaggertype:"string" format:"date-time"`
 	ReadAt         *Time    `json:"readAt,omitempty" swaggertype:"string" format:"date-time"`
 	MissingBrokers []string `json:"missingBrokers,omitempty" example:"broker-c"`
+	// Stale and BrokerIssues are as in [ConsumerGroup].
+	Stale        bool          `json:"stale,omitempty"`
+	BrokerIssues []BrokerIssue `json:"brokerIssues,omitempty"`
 }
 
 // TopicTrafficList is a list of topics with their traffic.
@@ -130,6 +190,12 @@ type BrokerTraffic struct {
 	// OldestMessageAt is how far back the messages reach.
 	OldestMessageAt *Time         `json:"oldestMessageAt,omitempty" swaggertype:"string" format:"date-time"`
 	Slaves          []SlaveStatus `json:"slaves"`
+
+	// Stale is whether disk, TPS and the other figures above are last known values, those of ReadAt.
+	// The broker may still be ok: offsets are read with other requests.
+	Stale bool `json:"stale,omitempty"`
+	// Issue is set while offsets cannot be read from the master.
+	Issue *BrokerIssue `json:"issue,omitempty"`
 }
 
 // SlaveStatus is what a slave has of its master's data.
@@ -142,6 +208,11 @@ type SlaveStatus struct {
 	// a failover they would begin anew. Slaves of 5.5.0 have this fault.
 	NoPositions bool   `json:"noPositions,omitempty"`
 	Error       string `json:"error,omitempty" example:"connection refused"`
+	// The rest is as in [BrokerTraffic], and absent if the slave could not be read.
+	Version  string   `json:"version,omitempty" example:"5.5.0"`
+	DiskUsed *float64 `json:"diskUsed,omitempty" example:"0.71"`
+	DiskFree string   `json:"diskFree,omitempty" example:"71.6 GiB"`
+	ReadAt   *Time    `json:"readAt,omitempty" swaggertype:"string" format:"date-time"`
 }
 
 // BrokerTrafficList is a list of masters, sorted by name.

@@ -81,7 +81,7 @@ func (b *Broker) connect(ctx context.Context) (err error) {
 // because a name may lead elsewhere the next time.
 func (o *Options) signsTo(remote net.Addr) bool {
 	addr, err := netip.ParseAddrPort(remote.String())
-	return err == nil && o.Key.Access != "" &&
+	return err == nil &&
 		slices.ContainsFunc(o.SignTo, func(p netip.Prefix) bool { return p.Contains(addr.Addr().Unmap()) })
 }
 
@@ -105,16 +105,23 @@ func (b *Broker) call(ctx context.Context, code wire.RequestCode, ext wire.Field
 	if err := b.connect(ctx); err != nil {
 		return nil, err
 	}
-	if b.signs {
-		ext = b.opts.Key.sign(ext)
+	key := b.opts.key()
+	if b.signs && key.Access != "" {
+		ext = key.sign(ext)
 	}
 	resp, err := b.client.Call(ctx, code, ext, nil)
 	b.used = time.Now()
 	if err != nil && !nsclient.Refused(err) || nsclient.Is(err, wire.GoAway) {
 		b.disconnect()
 	}
+	if Denied(err) && key.Access != "" && !b.signs {
+		err = fmt.Errorf("%w (%w)", err, ErrUnsigned)
+	}
 	return resp, err
 }
+
+// ErrUnsigned is part of a denial if there is a key, but the broker is not in [Options].SignTo.
+var ErrUnsigned = errors.New("requests to this address are not signed")
 
 // ask sends a request, reads the answer with read, and returns the broker's version.
 func (b *Broker) ask(ctx context.Context, code wire.RequestCode, ext wire.Fields, read func(*wire.Reader)) (wire.Version, error) {

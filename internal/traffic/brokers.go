@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/brokers"
@@ -108,12 +109,22 @@ type Figures struct {
 	Topics map[string]TopicFigures
 	// Groups are the consumer groups by topic, sorted by topic and group.
 	Groups []GroupFigures
+	// Issue is set while offsets cannot be read from the master.
+	Issue *api.BrokerIssue
+	// ReadAt is when offsets were last read, from the master or a slave; zero if never.
+	ReadAt time.Time
+	// Slaves are the slaves as last compared with the master.
+	Slaves []api.SlaveStatus
 }
 
 // TopicFigures are the figures of a topic on one broker.
 type TopicFigures struct {
-	// InTotal is the number of messages that ever arrived.
+	// InTotal is the sum of the broker offsets. It falls if the topic is created anew.
 	InTotal int64
+	// Produced starts at InTotal and only rises.
+	Produced int64
+	// Stale is whether these are last known values, System whether it is a system topic.
+	Stale, System bool
 	// InPerSecond is NaN until it has been read twice, BytesPerSecond 0 without [Options].Sizes.
 	InPerSecond, BytesPerSecond float64
 }
@@ -126,6 +137,10 @@ type GroupFigures struct {
 	Lag   int64
 	// Position is the sum over the queues.
 	Position int64
+	// Consumed starts at Position and only rises. An offset reset adds nothing to it.
+	Consumed int64
+	// Stale is whether these are last known values.
+	Stale bool
 	// OutPerSecond and BytesPerSecond are as in [TopicFigures].
 	OutPerSecond, BytesPerSecond float64
 	// DelayMillis is the age of the oldest message not consumed yet, -1 if it is unknown.

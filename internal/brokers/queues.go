@@ -1,0 +1,58 @@
+package brokers
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"fingerpost/remoting/wire"
+)
+
+const (
+	getMaxOffset      wire.RequestCode = 30
+	getMinOffset      wire.RequestCode = 31
+	getConsumerStatus wire.RequestCode = 223
+)
+
+// MaxQueues is how many queues of a topic on one broker are read at most.
+const MaxQueues = 1024
+
+// AllEnds is like [Broker.Ends], but includes all of the first readQueues queues. Brokers before
+// 5.3 list only write queues, so each other queue takes up to two more requests and has no Last.
+func (b *Broker) AllEnds(ctx context.Context, topic string, readQueues int32) ([]QueueEnds, error) {
+	all, err := b.Ends(ctx, topic)
+	if err != nil {
+		return nil, err
+	}
+	for id := range min(readQueues, MaxQueues) {
+		at, listed := slices.BinarySearchFunc(all, id, func(e QueueEnds, id int32) int { return cmp.Compare(e.QueueID, id) })
+		if listed {
+			continue
+		}
+		queue := QueueEnds{QueueID: id}
+		queue.Max, err = b.offset(ctx, getMaxOffset, topic, id)
+		if err == nil && queue.Max > 0 {
+			queue.Min, err = b.offset(ctx, getMinOffset, topic, id)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = slices.Insert(all, at, queue)
+	}
+	return all, nil
+}
+
+// offset returns one end of a queue.
+func (b *Broker) offset(ctx context.Context, code wire.RequestCode, topic string, queueID int32) (int64, error) {
+	resp, err := b.call(ctx, code, fields("topic", topic, "queueId", strconv.Itoa(int(queueID))))
+	if err != nil {
+		return 0, err
+	}
+	offset, err := strconv.ParseInt(resp.Ext.Text("offset").Value, 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("%w of %s to request %d: offset: %w", errAnswer, b.addr, code, err)
+	}
+	return max(0, offset), nil // -1 for a queue that was never written
+}
