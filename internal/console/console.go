@@ -7,6 +7,7 @@ package console
 
 import (
 	"context"
+	"log/slog"
 
 	"fingerpost/internal/brokers"
 	"fingerpost/internal/nsclient"
@@ -24,6 +25,10 @@ type Options struct {
 	Broker brokers.Options
 	// AdminKey signs changes of topics.
 	AdminKey brokers.Key
+	// CurrentAdminKey replaces AdminKey with a key that can change; it may be nil.
+	CurrentAdminKey func() brokers.Key
+	// Log receives the failures of brokers; it may be nil.
+	Log *slog.Logger
 	// Read waits for the registry to be read for the first time; it may be nil.
 	Read func(context.Context)
 	// Changed is called after a change of a topic; it may be nil.
