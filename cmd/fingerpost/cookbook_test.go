@@ -61,7 +61,7 @@ var recipes = []recipe{
 	{`curl "$N/overview?format=text"`, 0, []string{`^Every topic can be written to and read.`, `(?m)^Demo +1 +1 +1 +1$`}},
 	{"curl $N/topics/OrderCreated/route", 0, []string{`^{"brokerDatas":\[{"brokerAddrs":{"0":"10.0.0.9:10911"},"brokerName":"demo"`}},
 	{`curl "$N/topics/OrderCreated/route?format=text"`, 0, []string{`^BROKER +CLUSTER`, `demo +Demo`, `writable queues 8`}},
-	{`curl "$N/topics/OrderCreated/route/explain?format=text"`, 0, []string{`(?m)^  "topic": "OrderCreated"`, `"inRoute": true`}},
+	{`curl "$N/topics/OrderCreated/route/explain?format=text"`, 0, []string{`^BROKER +IN-ROUTE`, `demo +yes +RW- +RW- +8 +8 +0:live`}},
 	{"curl -G $N/routes", 0, []string{`"notFound":\["%RETRY%order-svc"\]`}},
 	{`curl "$N/topics?type=normal`, 0, []string{`OrderCreated +normal`, `total 1$`}},
 	{`curl "$N/clusters?format=text"`, 0, []string{`Demo +1 +1 +1 +1 +- +ok +demo`}},

@@ -1,6 +1,7 @@
 // The dashboard works with legacy.forms, and hides what is deprecated.
-import test from 'node:test';
+
 import assert from 'node:assert/strict';
+import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
 import { Browser } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
