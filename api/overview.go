@@ -60,6 +60,19 @@ type Overview struct {
 	Clusters []ClusterMap `json:"clusters"`
 	// News are the latest headlines until At, newest first.
 	News []Headline `json:"news"`
+	// NameServers are those that a standalone console reads. They are absent for earlier moments.
+	NameServers []NameServer `json:"nameServers,omitempty"`
+}
+
+// NameServer is a name server that a console reads.
+type NameServer struct {
+	Address string `json:"address" example:"10.0.0.2:9876"`
+	// State is unknown until the first request has ended.
+	State string `json:"state" enums:"unknown,reachable,unreachable" example:"reachable"`
+	// Since is when the state began.
+	Since *Time `json:"since,omitempty" swaggertype:"string" format:"date-time"`
+	// Error says why it is unreachable.
+	Error string `json:"error,omitempty" example:"connection refused"`
 }
 
 // Incident is a cause for which somebody cannot write or read, or soon will not.
@@ -68,8 +81,9 @@ type Incident struct {
 	ID string `json:"id" example:"no-master/trade-a"`
 	// Level is bad if somebody cannot write or read now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
-	// Kind is no-master, writes-stopped, silent, gone, order-conf, disk, peer or check. More may
-	// be added.
+	// Kind is no-master, writes-stopped, silent, gone, order-conf, disk, peer or check; in a
+	// console also registering, group, broker-unreachable, broker-denied or broker-busy. More may be
+	// added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`
@@ -82,6 +96,10 @@ type Incident struct {
 	BrokerNames []string `json:"brokerNames" example:"trade-a,trade-b"`
 	// Restorable are those of them whose writes a click can allow again.
 	Restorable []string `json:"restorable,omitempty" example:"trade-b"`
+	// TopicNames are the first ten of the topics by name, Groups up to ten consumer groups concerned.
+	// Both are absent for callers who may not list topics.
+	TopicNames []string `json:"topicNames,omitempty" example:"OrderCreated,OrderPaid"`
+	Groups     []string `json:"groups,omitempty" example:"order-svc"`
 }
 
 // ClusterMap is all broker sets of a cluster.

@@ -8,14 +8,24 @@ import (
 	"fingerpost/internal/peers"
 )
 
+// peerStates returns the peers. A mirror reads them more often than they are compared, so its states
+// take precedence.
+func (h *Handler) peerStates() []api.Peer {
+	all := h.deps.Peers.List()
+	for _, server := range h.deps.Overview.NameServers() {
+		if i := slices.IndexFunc(all, func(p api.Peer) bool { return p.Peer == server.Address }); i >= 0 {
+			all[i].State, all[i].Since = server.State, server.Since
+		}
+	}
+	return all
+}
+
 // ownIncidents returns what is wrong with this server, its peers and the disks of brokers, for the
 // overview.
 func (h *Handler) ownIncidents() (out []api.Incident) {
-	all := h.deps.Peers.List()
+	all := h.peerStates()
 	alone := h.deps.Mirrored && !slices.ContainsFunc(all, func(p api.Peer) bool { return p.State != peers.Unreachable })
-	for _, listed := range all {
-		report := h.deps.Peers.Report(listed.Peer)
-		p := report.Peer
+	for _, p := range all {
 		x := api.Incident{ID: "peer/" + p.Peer, Level: "warn", Kind: "peer", BrokerNames: []string{}}
 		switch {
 		case p.State == peers.Unreachable:
@@ -24,11 +34,11 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			x.Effect = convert.Say("Clients go on with the others.")
 			x.Help = convert.Say("See whether it is up and can be reached from here.")
 			if alone {
-				x.Level, x.Effect = "bad", convert.Say("No name server does, so this console shows nothing new.")
+				x.Level, x.Effect = "bad", convert.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
 		case p.Differences > 0:
 			var names []string
-			for _, d := range report.Items {
+			for _, d := range h.deps.Peers.Report(p.Peer).Items {
 				names = append(names, peers.Name(&d))
 			}
 			x.What = convert.Say("The name server {peer} differs in {names}", "peer", p.Peer, "names", convert.NamesOf(names, len(names)))

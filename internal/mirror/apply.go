@@ -17,23 +17,18 @@ import (
 // expire while none answers.
 const lease = 30 * 24 * time.Hour
 
-// union returns the brokers of all servers by name. Of members with the same id or address, the first
+// union returns merged brokers by name. Of members with the same id or address, the first
 // counts.
-func union(servers []*server) map[string]*wire.BrokerData {
+func union(brokers []wire.BrokerData) map[string]*wire.BrokerData {
 	out, taken := make(map[string]*wire.BrokerData), make(map[[2]string]bool)
-	for _, s := range servers {
-		if s.node == nil {
-			continue
-		}
-		for _, b := range s.node.Brokers {
-			all := cmp.Or(out[b.Name], &wire.BrokerData{
-				Name: b.Name, Cluster: b.Cluster, EnableActingMaster: b.EnableActingMaster, Zone: b.Zone, HasZone: b.HasZone,
-			})
-			for _, a := range b.Addrs {
-				key := [2]string{all.Cluster, a.Addr}
-				if !taken[key] && !slices.ContainsFunc(all.Addrs, func(o wire.BrokerAddr) bool { return o.ID == a.ID }) {
-					taken[key], all.Addrs, out[b.Name] = true, append(all.Addrs, a), all
-				}
+	for _, b := range brokers {
+		all := cmp.Or(out[b.Name], &wire.BrokerData{
+			Name: b.Name, Cluster: b.Cluster, EnableActingMaster: b.EnableActingMaster, Zone: b.Zone, HasZone: b.HasZone,
+		})
+		for _, a := range b.Addrs {
+			key := [2]string{all.Cluster, a.Addr}
+			if !taken[key] && !slices.ContainsFunc(all.Addrs, func(o wire.BrokerAddr) bool { return o.ID == a.ID }) {
+				taken[key], all.Addrs, out[b.Name] = true, append(all.Addrs, a), all
 			}
 		}
 	}

@@ -43,7 +43,7 @@ const (
 	routePause = 500 * time.Microsecond
 )
 
-// Mirror reads name servers while Run runs, which alone uses its fields except problem.
+// Mirror reads name servers while Run runs, which alone uses its fields except the atomic ones.
 type Mirror struct {
 	Options
 	servers  []*server
@@ -57,6 +57,8 @@ type Mirror struct {
 	read     chan struct{}               // closed by hasRead after the first reading
 	hasRead  func()
 	problem  atomic.Pointer[error] // see Ready
+	status   atomic.Pointer[status]
+	awaited  awaited
 }
 
 // New returns a mirror.
@@ -68,6 +70,7 @@ func New(o Options) *Mirror {
 	for _, addr := range o.Addrs {
 		m.servers = append(m.servers, &server{addr: addr})
 	}
+	m.publishStatus()
 	return m
 }
 
@@ -156,6 +159,8 @@ type server struct {
 	// node is the last answer about the brokers, or nil, and err why there is none.
 	node *nsclient.Node
 	err  error
+	// reconnected is whether the last reading needed a new connection, as it does after a restart.
+	reconnected bool
 
 	// The last reading of topics: the masters that had them, the digest before it, when it ended and
 	// how long it took. topicsErr is why there is none.
@@ -183,6 +188,7 @@ func (s *server) read(ctx context.Context, o nsclient.Options) {
 			}
 		}
 		if s.node, s.err = s.client.Node(ctx); s.err == nil {
+			s.reconnected = isNew
 			return
 		}
 	}
@@ -197,10 +203,37 @@ func (m *Mirror) readBrokers(ctx context.Context) {
 	}
 	wg.Wait()
 	m.readAt = time.Now()
-	if ctx.Err() == nil && slices.ContainsFunc(m.servers, func(s *server) bool { return s.node != nil }) {
-		m.brokers = union(m.servers)
-		m.apply(nil)
+	if ctx.Err() != nil {
+		return
 	}
+	if slices.ContainsFunc(m.servers, func(s *server) bool { return s.node != nil }) {
+		m.mergeBrokers()
+		m.apply(nil)
+	} else {
+		m.awaited = awaited{} // the wait starts over when a server is back
+	}
+	m.publishStatus()
+}
+
+// mergeBrokers sets m.brokers to those of the servers that answered, and the awaited ones.
+func (m *Mirror) mergeBrokers() {
+	var listed []wire.BrokerData
+	stayedUp := false
+	for _, s := range m.servers {
+		if s.node != nil {
+			listed = append(listed, s.node.Brokers...)
+			stayedUp = stayedUp || !s.reconnected
+		}
+	}
+	// A wait is not extended, or a proxy that closes connections would keep brokers listed forever.
+	if !stayedUp && len(m.awaited.brokers) == 0 {
+		m.awaited = await(m.brokers)
+	}
+	m.awaited.update(union(listed))
+	for _, name := range m.awaited.names() {
+		listed = append(listed, *m.awaited.brokers[name])
+	}
+	m.brokers = union(listed)
 }
 
 // readTopics reads the topics of each broker from the first server that has it, if they may have
@@ -241,7 +274,7 @@ func (m *Mirror) masters(s *server) map[string]wire.BrokerAddr {
 	out := make(map[string]wire.BrokerAddr)
 	if s.node != nil {
 		for _, b := range s.node.Brokers {
-			if all := m.brokers[b.Name]; all != nil {
+			if all := m.brokers[b.Name]; all != nil && !m.awaited.has(b.Name, master(all)) {
 				out[b.Name] = master(all)
 			}
 		}

@@ -27,6 +27,7 @@ type census struct {
 type alike struct {
 	*registry.Topic // one of them
 	n               int
+	names           firstNames
 	ordered         int // 1 for an ordered topic, which is alone
 	writable        bool
 	blocks          []block // why they are not writable, empty if that is on purpose
@@ -68,10 +69,11 @@ func count(v *convert.View) *census {
 		switch {
 		case kind != convert.TypeNormal:
 		case v.Order(t) != "":
-			c.alike = append(c.alike, &alike{Topic: t, n: 1, ordered: 1})
+			c.alike = append(c.alike, &alike{Topic: t, n: 1, names: firstNames{t.Name}, ordered: 1})
 		default:
 			a.Topic = t
 			a.n++
+			a.names.add(t.Name)
 		}
 	}
 	for _, a := range shared {

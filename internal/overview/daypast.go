@@ -37,6 +37,8 @@ const (
 	// maxPast bounds the memory for the past to a few megabytes: it is the number of brokers with their
 	// members, clusters and incidents with their brokers in all frames.
 	maxPast = 30_000
+	// namesPerUnit is how many names of topics take as much memory as a broker.
+	namesPerUnit = 5
 	// finePast is how long each second is kept. Then the frames of a minute may become one.
 	finePast = time.Hour
 )
@@ -49,7 +51,7 @@ func newFrame(at time.Time) *frame {
 func (f *frame) size() int {
 	n := 1 + len(f.Clusters)
 	for i := range f.Incidents {
-		n += 1 + len(f.Incidents[i].BrokerNames)
+		n += 1 + len(f.Incidents[i].BrokerNames) + len(f.Incidents[i].TopicNames)/namesPerUnit
 	}
 	for _, s := range f.Sets {
 		n += 1 + len(s.Members)

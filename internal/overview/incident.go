@@ -30,6 +30,7 @@ func (p *picture) incident(c *cause) api.Incident {
 	}
 	masters, left, halted, shut, misnamed, late := with(noMaster), with(gone), with(stopped), with(closed), with(orderConf), with(silent)
 	out := api.Incident{Level: bad, Since: c.since, BrokerNames: slices.Sorted(maps.Keys(c.blocks)), Topics: c.topics, Restorable: halted}
+	out.TopicNames = c.names
 	away := slices.Concat(left, masters)
 	slices.Sort(away)
 	out.Effect = convert.Say("No other broker takes writes for {topics}.", "topics", c.topics)
@@ -130,8 +131,10 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 		return convert.Say("Ready. Waiting for the first broker."), convert.Say("It appears here by itself.")
 	case p.ReadyIn() > 0:
 		return convert.Say("Clients get no routes yet."), convert.Say("They do in {left}.", "left", p.Now.Add(p.ReadyIn()))
+	case unwritable == 0 && !slices.ContainsFunc(p.Groups(), (*registry.Group).HasMaster):
+		return convert.Say("No master is online."), note
 	case unwritable == 0 && r.Topics == 0:
-		return convert.Say("Ready. There is no topic yet."), note
+		return convert.Say("Ready. There is no topic yet."), p.noSpare(o)
 	case unwritable == 0:
 		return convert.Say("Every topic can be written to and read."), p.noSpare(o)
 	}
@@ -151,13 +154,18 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	return answer, convert.Say("Consumers cannot read {topics}.", "topics", unreadable)
 }
 
-// noSpare says which brokers have no master or lost their only slave, which hits no topic, or else
+func hasMaster(set api.BrokerMap) bool { return set.State != noMaster && set.State != gone }
+
+// noSpare says which clusters or brokers have no master or lost their only slave, which hits no topic, or else
 // how many topics are read-only.
 func (p *picture) noSpare(o *api.Overview) api.Sentence {
-	var headless, names []string
+	var headless, names, down []string
 	for _, c := range o.Clusters {
+		if !slices.ContainsFunc(c.Sets, hasMaster) {
+			down = append(down, c.ClusterName)
+		}
 		for _, set := range c.Sets {
-			if g := p.Group(set.BrokerName); set.State == noMaster || set.State == gone {
+			if g := p.Group(set.BrokerName); !hasMaster(set) {
 				headless = append(headless, set.BrokerName)
 			} else if g != nil && len(g.Members) == 1 && len(set.Members) > 1 {
 				names = append(names, set.BrokerName)
@@ -165,6 +173,8 @@ func (p *picture) noSpare(o *api.Overview) api.Sentence {
 		}
 	}
 	switch {
+	case down != nil:
+		return convert.Say("No master is online in {cluster}.", "cluster", all(down))
 	case headless != nil:
 		return convert.Say("Without a master: {broker}. Other brokers take the writes.", "broker", all(headless))
 	case names == nil && o.Reach.ReadOnly == 0:

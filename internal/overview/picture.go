@@ -86,11 +86,13 @@ type cause struct {
 	blocks  map[string]string // kind by broker
 	since   *api.Time         // when the first of the topics had no broker left
 	topics  int
-	lost    int // of these, topics that no registered broker has
-	ordered int // of these, topics with an order configuration
+	names   firstNames // of the topics
+	lost    int        // of these, topics that no registered broker has
+	ordered int        // of these, topics with an order configuration
 }
 
-func (c *cause) count(topics, lost, ordered int, since *api.Time) {
+func (c *cause) count(topics, lost, ordered int, since *api.Time, names ...string) {
+	c.names.add(names...)
 	c.topics, c.lost, c.ordered = c.topics+topics, c.lost+lost, c.ordered+ordered
 	earliest(&c.since, since)
 }
@@ -116,7 +118,7 @@ func (p *picture) causes() (causes []*cause) {
 				for broker, kind := range other.blocks {
 					c.blocks[broker], byBroker[broker] = kind, c
 				}
-				c.count(other.topics, other.lost, other.ordered, other.since)
+				c.count(other.topics, other.lost, other.ordered, other.since, other.names...)
 			}
 			if byBroker[b.broker] = c; c.blocks[b.broker] == "" || b.kind != orderConf { // which says least
 				c.blocks[b.broker] = b.kind
@@ -131,7 +133,7 @@ func (p *picture) causes() (causes []*cause) {
 	for name, brokers := range p.gone {
 		t := p.Snapshot.Topic(name)
 		if t == nil {
-			join(p.withGone(blocks[:0], name)).count(1, 1, 0, nil)
+			join(p.withGone(blocks[:0], name)).count(1, 1, 0, nil, name)
 			clusters = clusters[:0]
 			for _, b := range brokers {
 				clusters = append(clusters, p.clusterOf(b))
@@ -142,7 +144,7 @@ func (p *picture) causes() (causes []*cause) {
 		others := p.census.blocksOf(p.View, t)
 		c := join(p.withGone(others, name))
 		if len(others) == 0 { // closed by those who still have it, otherwise counted below
-			c.count(1, 0, 0, nil)
+			c.count(1, 0, 0, nil, name)
 			addTopic(p.muted, p.TopicClusters(t))
 		} else if p.Order(t) == "" {
 			also[&t.Queues()[0]]++
@@ -156,7 +158,7 @@ func (p *picture) causes() (causes []*cause) {
 		if a.ordered == 1 || also[&a.Queues()[0]] == a.n { // else one of them was lost before those brokers left
 			blocks = p.withGone(blocks, a.Name)
 		}
-		join(blocks).count(a.n, 0, a.ordered, nil)
+		join(blocks).count(a.n, 0, a.ordered, nil, a.names...)
 	}
 	for _, b := range slices.Sorted(maps.Keys(byBroker)) {
 		if c := byBroker[b]; c.topics > 0 && !slices.Contains(causes, c) {
@@ -222,7 +224,7 @@ func together(causes []*cause) (out []*cause) {
 		k := kind(c)
 		if f := first[k]; f != nil && counts[k] > maxAlike {
 			maps.Copy(f.blocks, c.blocks)
-			f.count(c.topics, c.lost, c.ordered, c.since)
+			f.count(c.topics, c.lost, c.ordered, c.since, c.names...)
 			continue
 		}
 		first[k] = c
@@ -243,6 +245,7 @@ func (p *picture) silent() (causes []*cause) {
 	for _, a := range p.census.alike {
 		if late := a.dependsOn(p.View, late); late != nil {
 			late.topics += a.n
+			late.names.add(a.names...)
 		}
 	}
 	return slices.DeleteFunc(causes, func(c *cause) bool { return c.topics == 0 })

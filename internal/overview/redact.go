@@ -24,7 +24,9 @@ func (a *Answer) WithoutTopicNames(l lang.Language) *Answer {
 	}
 	out.Incidents = slices.Clone(a.Incidents)
 	for i := range out.Incidents {
-		if x := &out.Incidents[i]; x.Kind == "peer" && hasValue(x.What, "names") {
+		x := &out.Incidents[i]
+		x.TopicNames = nil
+		if x.Kind == "peer" && hasValue(x.What, "names") {
 			x.What = convert.Say("Peer {peer} differs", "peer", x.What.Values["peer"])
 			convert.Write(l, &x.What)
 		}

@@ -3,6 +3,7 @@ package overview
 import (
 	"bytes"
 	"fmt"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
@@ -24,7 +25,7 @@ func (a *Answer) Text() []byte {
 	for _, x := range a.Incidents {
 		b.WriteByte('\n')
 		line("", x.What)
-		line("  ", x.Effect, x.Help)
+		line("  ", x.Effect, a.affectedTopics(&x), x.Help)
 		for _, broker := range x.Restorable {
 			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + "\n")
 		}
@@ -45,6 +46,20 @@ func (a *Answer) Text() []byte {
 	}
 	fmt.Fprintf(&b, "# %s\n", a.At.Local().Format("2006-01-02 15:04:05 -0700"))
 	return b.Bytes()
+}
+
+// affectedTopics names the topics of an incident, if it has any.
+func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
+	if len(x.TopicNames) == 0 {
+		return api.Sentence{}
+	}
+	names := strings.Join(x.TopicNames, ", ")
+	if x.Topics > len(x.TopicNames) {
+		names += ", …"
+	}
+	s := convert.Say("Affected topics: {names}", "names", names)
+	convert.Write(a.language, &s)
+	return s
 }
 
 func (a *Answer) clusterTable() *texttable.Table {
@@ -76,6 +91,7 @@ func (a *Answer) brokerTable() *texttable.Table {
 
 // write writes the texts of all sentences.
 func (a *Answer) write(l lang.Language) {
+	a.language = l
 	convert.WriteAt(l, a.At.Time, &a.Answer, &a.Note)
 	for i := range a.Incidents {
 		x := &a.Incidents[i]

@@ -49,6 +49,7 @@ type Watcher struct {
 
 	registry *registry.Registry
 	counted  atomic.Pointer[census]
+	mirror   atomic.Pointer[Mirror]
 
 	mu   sync.Mutex // guards the memory of what happened
 	sub  *registry.Subscription
@@ -72,6 +73,7 @@ type Answer struct {
 	JSON []byte
 	ETag string
 
+	language lang.Language
 	at       time.Time
 	took     time.Duration
 	revision uint64
@@ -273,15 +275,8 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 	if w.others != nil {
 		a.Incidents = append(a.Incidents, w.others()...)
 	}
-	switch {
-	case !w.Mirrors:
-	case len(a.Clusters) == 0:
-		a.Overview.Answer, a.Note = convert.Say("The name servers have no broker, or are being read."), convert.Say("Brokers appear here when their topics are known.")
-		if len(a.Incidents) > 0 {
-			a.Overview.Answer = convert.Say("The brokers could not be read from the name servers.")
-		}
-	case slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == "peer" && x.Level == bad }):
-		a.Overview.Answer, a.Note = convert.Say("No name server answers."), convert.Say("The brokers are shown as they were.")
+	if w.Mirrors {
+		w.describeMirror(&a.Overview)
 	}
 	a.write(l)
 	a.encode(v.CurrentRevision())

@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"fmt"
 	"time"
@@ -43,6 +44,35 @@ func (n *node) watchPeers(cfg *config.Config) error {
 	n.peers = peers.New(o)
 	n.startTask("the comparison with peers", n.peers.Run)
 	return nil
+}
+
+// followMirror passes the state of the mirrored name servers on to the overview and to the comparison
+// with peers.
+func (n *node) followMirror() {
+	n.overview.SetMirror(n.mirror)
+	for i, addr := range n.opts.Mirror {
+		n.startTask("following "+addr, func(ctx context.Context) { n.compareOnChange(ctx, i) })
+	}
+}
+
+// compareOnChange compares a mirrored name server as soon as it stops answering or is back, until ctx
+// ends.
+func (n *node) compareOnChange(ctx context.Context, index int) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	last := peers.Unknown
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		server := n.mirror.NameServers()[index]
+		if last != peers.Unknown && server.State != last {
+			_ = n.peers.Check(ctx, server.Address) // fails only when ctx ends
+		}
+		last = server.State
+	}
 }
 
 // clientTLS returns a function that returns the current TLS configuration for connections to peers or

@@ -189,6 +189,9 @@ func (n *node) start(ctx context.Context) error {
 			return err
 		}
 	}
+	if n.mirror != nil {
+		n.followMirror()
+	}
 	if httpLn != nil {
 		if n.http, err = n.newHTTP(cfg, httpLn); err != nil {
 			return err

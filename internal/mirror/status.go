@@ -1,0 +1,41 @@
+package mirror
+
+import (
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/peers"
+)
+
+// status is what the last reading found. It is replaced, never changed.
+type status struct {
+	servers []api.NameServer
+	awaited []string
+}
+
+// NameServers returns the state of the name servers in the order of [Options.Addrs]. The result must
+// not be changed.
+func (m *Mirror) NameServers() []api.NameServer { return m.status.Load().servers }
+
+// Awaited returns the sorted names of the brokers that have not registered again since an outage of
+// all name servers. The result must not be changed.
+func (m *Mirror) Awaited() []string { return m.status.Load().awaited }
+
+// publishStatus updates the results of NameServers and Awaited.
+func (m *Mirror) publishStatus() {
+	old, next := m.status.Load(), &status{awaited: m.awaited.names()}
+	for i, s := range m.servers {
+		state := api.NameServer{Address: s.addr, State: peers.Unknown, Since: api.TimeOf(time.Now())}
+		switch {
+		case s.err != nil:
+			state.State, state.Error = peers.Unreachable, s.err.Error()
+		case s.node != nil:
+			state.State = peers.Reachable
+		}
+		if old != nil && old.servers[i].State == state.State {
+			state.Since = old.servers[i].Since
+		}
+		next.servers = append(next.servers, state)
+	}
+	m.status.Store(next)
+}

@@ -1,0 +1,55 @@
+package overview
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+)
+
+// Mirror reports on the name servers from which a registry is filled.
+type Mirror interface {
+	NameServers() []api.NameServer
+	// Awaited returns the brokers that have not registered again since an outage of all name servers.
+	Awaited() []string
+}
+
+// SetMirror adds the state of the name servers to all later overviews.
+func (w *Watcher) SetMirror(m Mirror) { w.mirror.Store(&m) }
+
+// NameServers returns the mirrored name servers, or nil. The function of [Watcher.Report] may call it.
+func (w *Watcher) NameServers() []api.NameServer {
+	if m := w.mirror.Load(); m != nil {
+		return (*m).NameServers()
+	}
+	return nil
+}
+
+// describeMirror adds the name servers to an overview, and replaces its answer if the registry is not
+// what clients get from them.
+func (w *Watcher) describeMirror(o *api.Overview) {
+	var awaited []string
+	if m := w.mirror.Load(); m != nil {
+		o.NameServers, awaited = (*m).NameServers(), (*m).Awaited()
+	}
+	switch {
+	case len(o.Clusters) == 0:
+		o.Answer = convert.Say("The name servers have no broker, or are being read.")
+		o.Note = convert.Say("Brokers appear here when their topics are known.")
+		if len(o.Incidents) > 0 {
+			o.Answer = convert.Say("The brokers could not be read from the name servers.")
+		}
+	case slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Kind == "peer" && x.Level == bad }):
+		o.Answer, o.Note = convert.Say("No name server answers."), convert.Say("The brokers are shown as they were.")
+	case len(awaited) > 0:
+		if o.Reach.Unwritable() == 0 {
+			o.Answer, o.Note = convert.Say("A name server is back."), convert.Say("The brokers are shown as they were.")
+		}
+		o.Incidents = append(o.Incidents, api.Incident{
+			ID: "registering", Level: warn, Kind: "registering", BrokerNames: awaited,
+			What:   convert.Say("Waiting for {broker} to register again", "broker", all(awaited)),
+			Effect: convert.Say("Until then clients get incomplete routes, or none."),
+			Help:   convert.Say("Brokers register by themselves, every 30 s by default."),
+		})
+	}
+}
