@@ -36,6 +36,7 @@ type Handler struct {
 	unread      unread
 	metrics     *metrics
 	hub         *hub
+	traffic     trafficSummary
 
 	requests      atomic.Int32 // in progress, including watches and long polls
 	openSockets   atomic.Int32

@@ -11,6 +11,7 @@ package handlers
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *call) (reply, error) {
 	c.EndTurn() // the overview is made a few times a second, and everybody waits for the next one
+	traffic := h.recentTraffic()
 	a := h.deps.Overview.Now(language(c.r))
 	if err := c.TakeTurn(); err != nil {
 		return reply{}, err
@@ -18,7 +19,11 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 	if at := c.query.time("at"); !at.IsZero() {
 		a = h.deps.Overview.At(a, language(c.r), at)
 	}
-	if c.mayList() != nil {
+	mayList := c.mayList() == nil
+	if !a.Past {
+		a = a.WithTraffic(traffic, mayList)
+	}
+	if !mayList {
 		a = a.WithoutTopicNames(language(c.r))
 	}
 	return reply{raw: a.JSON, etag: a.ETag, plain: a.Text}, nil

@@ -136,7 +136,7 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	case unwritable == 0 && r.Topics == 0:
 		return convert.Say("Ready. There is no topic yet."), p.noSpare(o)
 	case unwritable == 0:
-		return convert.Say("Every topic can be written to and read."), p.noSpare(o)
+		return allWell(), p.noSpare(o)
 	}
 	switch {
 	case unwritable == 1:
@@ -153,6 +153,8 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	}
 	return answer, convert.Say("Consumers cannot read {topics}.", "topics", unreadable)
 }
+
+func allWell() api.Sentence { return convert.Say("Every topic can be written to and read.") }
 
 func hasMaster(set api.BrokerMap) bool { return set.State != noMaster && set.State != gone }
 

@@ -1,0 +1,50 @@
+package mirror_test
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/registry"
+)
+
+func TestOnlyNameServerRestarts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x, topics := serve(t), system+"T:4:6"
+		members := []string{"a/0", "a/1", "b/0"}
+		for _, member := range members {
+			register(t, member, registry.ActingOff, topics, x)
+		}
+		b := start(t, x)
+		before := state(b.reg)
+		nextRound := func(want string, awaited ...string) {
+			t.Helper()
+			b.wait(5 * time.Second)
+			if got := b.NameServers()[0]; got.State != want || !slices.Equal(b.Awaited(), awaited) {
+				t.Errorf("got %+v awaiting %q, want %s awaiting %q", got, b.Awaited(), want, awaited)
+			}
+			if got := state(b.reg); got != before {
+				t.Errorf("the registry changed to %s", got)
+			}
+		}
+		nextRound("reachable")
+		x.set(func(n *nameServer) { n.down = true })
+		nextRound("unreachable")
+		for _, member := range members {
+			unregister(t, member, x)
+		}
+		x.set(func(n *nameServer) { n.down = false })
+		nextRound("reachable", "a", "b")
+		register(t, "a/1", registry.ActingOff, "", x)
+		nextRound("reachable", "a", "b")
+		register(t, "a/0", registry.ActingOff, topics, x)
+		nextRound("reachable", "b")
+
+		b.wait(time.Minute) // b never returns
+		b.expect(x.Registry)
+		if got := b.Awaited(); len(got) > 0 {
+			t.Errorf("still awaiting %q", got)
+		}
+	})
+}

@@ -1,0 +1,97 @@
+package overview
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+)
+
+func wantText(t *testing.T, a *Answer, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(string(a.Text()), part) {
+			t.Errorf("no %q in:\n%s", part, a.Text())
+		}
+	}
+}
+
+func wantHidden(t *testing.T, a *Answer, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if both := string(a.Text()) + string(a.JSON); strings.Contains(both, part) {
+			t.Errorf("%q is in:\n%s", part, both)
+		}
+	}
+}
+
+func TestTrafficIncidents(t *testing.T) {
+	traffic := NewTraffic([]api.BrokerTraffic{
+		{Issue: &api.BrokerIssue{BrokerName: "a", Cause: "unreachable"}},
+		{Issue: &api.BrokerIssue{BrokerName: "b", Cause: "unreachable"}},
+		{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "denied", Error: "no access to Secret", Setting: "console.keyFile"}},
+		{Issue: &api.BrokerIssue{BrokerName: "unregistered", Cause: "offline"}},
+	}, []api.ConsumerGroup{
+		{Group: "svc-healthy"},
+		{Group: "svc-partial", Attention: "incomplete"},
+		{Group: "svc-idle", Attention: "offline", Lag: 1},
+		{Group: "svc-off", Attention: "offline", Lag: 9000},
+		{Group: "svc-slow", Attention: "falling-behind", Lag: 70, Stale: true},
+		{Group: "svc-hung", Attention: "stuck-queues", StuckHosts: []string{"10.9.9.9"}},
+		{Group: "svc-fails", Attention: "failing", DeadLetters: 1204},
+	})
+	shared := newScene(t, registry.Options{}).w.Now(lang.English)
+	a := shared.WithTraffic(traffic, true)
+	wantText(t, a,
+		"not every broker answers", "No response from a and b",
+		"Access denied by c", "no access to Secret", "console.keyFile",
+		"svc-fails fails", "Dead letters: 1,204", "svc-hung has stuck queues", "on 10.9.9.9",
+		"svc-slow is falling behind", "70 (stale", "svc-off and svc-idle also need attention",
+	)
+	wantHidden(t, a, "svc-healthy", "svc-partial", "unregistered")
+	if a.ETag == shared.ETag || len(shared.Incidents) > 0 {
+		t.Error("the overview with traffic is not a copy with its own ETag")
+	}
+	a = shared.WithTraffic(traffic, false)
+	wantText(t, a, "need attention: 5", "console.keyFile")
+	wantHidden(t, a, "svc-", "Secret", "10.9.9.9")
+}
+
+func TestAffectedTopics(t *testing.T) {
+	s := newScene(t, registry.Options{})
+	var many []string
+	for i := range 30 {
+		many = append(many, fmt.Sprintf("Many%02d", i))
+	}
+	s.come("d", 0, many...)
+	s.leave("a", 0)
+	s.leave("b", 0)
+	s.leave("d", 0)
+	a := s.w.Now(lang.English)
+	if got := a.Incidents[0].TopicNames; !slices.Equal(got, many[:maxNames]) {
+		t.Errorf("topics of the broker that went offline: %q", got)
+	}
+	wantHidden(t, a.WithoutTopicNames(lang.English), "Many", "Both", "Only")
+	wantText(t, a, "Affected topics: Both1, Both2, OnlyA, OnlyB\n", "Many09, …\n")
+}
+
+func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
+	alone := &scene{Registry: registry.New(registry.Options{}), t: t}
+	alone.w = New(alone.Registry)
+	for want, s := range map[string]*scene{
+		"No master is online in Small.": newScene(t, registry.Options{}),
+		"No master is online.":          alone,
+	} {
+		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: dayLong}
+		if _, err := s.Register(registry.Registration{MemberInfo: only}, nil, registry.Cause{}); err != nil {
+			t.Fatal(err)
+		}
+		s.leave("only", 0)
+		wantText(t, s.w.Now(lang.English), want)
+		wantHidden(t, s.w.Now(lang.English), "Other brokers take the writes")
+	}
+}
