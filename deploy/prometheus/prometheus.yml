@@ -1,11 +1,12 @@
-# An example: three nodes, scraped every 15 seconds, with the alerts beside this file.
-# The rules and the Grafana dashboard expect the job to be called fingerpost.
+# An example: three nodes and a console, scraped every 15 seconds, with the alerts beside this file.
+# The rules and the Grafana dashboards expect these job names.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
 
 rule_files:
   - rules.yml
+  - console-rules.yml
 
 scrape_configs:
   - job_name: fingerpost
@@ -18,3 +19,12 @@ scrape_configs:
           - fingerpost-0:8876
           - fingerpost-1:8876
           - fingerpost-2:8876
+
+  # Brokers and consumer groups. Remove this job if you run no console.
+  - job_name: fingerpost-console
+    metrics_path: /metrics/brokers
+    authorization:
+      credentials_file: /etc/prometheus/fingerpost-token # of a viewer
+    static_configs:
+      - targets:
+          - fingerpost-console:8876

@@ -1,0 +1,93 @@
+# Alerts on brokers and consumer groups, for either value of console.metrics.
+# docs/monitoring-brokers.md and docs/zh-CN/monitoring-brokers.md say what to do.
+groups:
+  - name: fingerpost-console
+    rules:
+      - alert: FingerpostConsoleDown
+        expr: >-
+          up{job="fingerpost-console"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The console {{ $labels.instance }} cannot be scraped, so no alert on lag can fire
+          runbook_url: docs/monitoring-brokers.md#fingerpostconsoledown
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostconsoledown
+      - alert: FingerpostBrokerUnreachable
+        expr: >-
+          rocketmq_broker_up == 0 unless rocketmq_console_access_denied == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The master of {{ $labels.node_id }} does not respond to the console
+          runbook_url: docs/monitoring-brokers.md#fingerpostbrokerunreachable
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostbrokerunreachable
+      - alert: FingerpostBrokerDeniesAccess
+        expr: >-
+          rocketmq_console_access_denied == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.node_id }} denies the console access; check console.keyFile and console.signTo
+          runbook_url: docs/monitoring-brokers.md#fingerpostbrokerdeniesaccess
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostbrokerdeniesaccess
+      - alert: FingerpostOffsetsStale
+        expr: >-
+          rocketmq_console_offsets_age_seconds > 120
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The offsets of {{ $labels.node_id }} are {{ $value | humanizeDuration }} old
+          runbook_url: docs/monitoring-brokers.md#fingerpostoffsetsstale
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostoffsetsstale
+      - alert: FingerpostLagIncomplete
+        expr: >-
+          count without (consumer_group) (rocketmq_console_group_complete == 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The lag of {{ $value }} consumer groups lacks current figures of a broker
+          runbook_url: docs/monitoring-brokers.md#fingerpostlagincomplete
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostlagincomplete
+      - alert: FingerpostConsumerLag
+        expr: >-
+          rocketmq_console_group_lag_messages > 10000
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.consumer_group }} is {{ $value }} messages behind
+          runbook_url: docs/monitoring-brokers.md#fingerpostconsumerlag
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostconsumerlag
+      - alert: FingerpostConsumerDelay
+        expr: >-
+          rocketmq_console_group_delay_seconds > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A message has waited {{ $value | humanizeDuration }} for {{ $labels.consumer_group }}
+          runbook_url: docs/monitoring-brokers.md#fingerpostconsumerdelay
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostconsumerdelay
+      - alert: FingerpostDeadLetters
+        expr: >-
+          rocketmq_console_group_dlq_messages - min_over_time(rocketmq_console_group_dlq_messages[15m]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.consumer_group }} has {{ $value }} new dead letters
+          runbook_url: docs/monitoring-brokers.md#fingerpostdeadletters
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostdeadletters
