@@ -14,6 +14,10 @@ const (
 	// MessagesIn and MessagesOut are those of the whole broker. The key is the name of its cluster.
 	MessagesIn  = "BROKER_PUT_NUMS"
 	MessagesOut = "BROKER_GET_NUMS"
+	// Produced are the messages written to a topic. The key is TOPIC.
+	Produced = "TOPIC_PUT_NUMS"
+	// Pulled are the messages delivered to a group. The key is TOPIC@GROUP.
+	Pulled = "GROUP_GET_NUMS"
 	// SentBack are the messages that consumers returned for a retry. The key is TOPIC@GROUP.
 	SentBack = "SNDBCK_PUT_NUMS"
 )

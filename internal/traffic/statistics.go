@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -57,6 +58,16 @@ func (s Statistics) Value(name, topic, group string, tps float64) float64 {
 	return unknown
 }
 
+// TPS returns the rate of [brokers.Produced] or [brokers.Pulled] if it was read lately, and otherwise
+// tps, the rate at which the offsets move.
+func (s Statistics) TPS(name, topic, group string, tps float64) float64 {
+	v := s.values[statisticID{name: name, topic: topic, group: group}]
+	if math.IsNaN(v.value) || time.Since(time.Unix(int64(v.asked), 0)) > 2*statisticInterval {
+		return tps
+	}
+	return v.value
+}
+
 // key returns what the broker of a cluster calls the subject of the statistic.
 func (id statisticID) key(cluster string) string {
 	if id.group != "" {
@@ -83,7 +94,7 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 	}
 	now := uint32(time.Now().Unix())
 	next := s.snapshot()
-	next.values = activeStatistics(next.values, m.topics, now)
+	next.values = activeStatistics(next.values, m, now)
 	defer s.current.Store(&next)
 
 	budget := maxStatistics
@@ -115,7 +126,7 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 
 // activeStatistics returns a copy of old with the statistics of all topics and groups whose offsets
 // move, and without those that have been at rest for longer than a statistic looks back.
-func activeStatistics(old map[statisticID]statistic, topics map[string]*reading, now uint32) map[statisticID]statistic {
+func activeStatistics(old map[statisticID]statistic, m *master, now uint32) map[statisticID]statistic {
 	all := make(map[statisticID]statistic, len(old))
 	maps.Copy(all, old)
 	mark := func(id statisticID) {
@@ -128,17 +139,26 @@ func activeStatistics(old map[statisticID]statistic, topics map[string]*reading,
 	}
 	mark(statisticID{name: brokers.MessagesIn})
 	mark(statisticID{name: brokers.MessagesOut})
-	for topic, r := range topics {
+	markGroup := func(topic, group string) {
+		for _, name := range []string{brokers.Pulled, brokers.BytesOut, brokers.SentBack} {
+			mark(statisticID{name: name, topic: topic, group: group})
+		}
+	}
+	broadcasting := BroadcastingGroups(m.w.Consumers())
+	for topic, r := range m.topics {
 		if strings.HasPrefix(topic, convert.RetryPrefix) || strings.HasPrefix(topic, convert.DLQPrefix) {
 			continue
 		}
 		if r.in > 0 {
 			mark(statisticID{name: brokers.BytesIn, topic: topic})
+			mark(statisticID{name: brokers.Produced, topic: topic})
+			for _, group := range broadcasting[topic] { // brokers have no offsets of these
+				markGroup(topic, group)
+			}
 		}
 		for _, p := range r.groups {
 			if p.out > 0 {
-				mark(statisticID{name: brokers.BytesOut, topic: topic, group: p.group.Value()})
-				mark(statisticID{name: brokers.SentBack, topic: topic, group: p.group.Value()})
+				markGroup(topic, p.group.Value())
 			}
 		}
 	}
@@ -162,6 +182,19 @@ func dueStatistics(all map[statisticID]statistic, now uint32) []statisticID {
 	}
 	slices.SortFunc(others, func(a, b statisticID) int { return cmp.Compare(all[a].asked, all[b].asked) })
 	return append(ofBroker, others...)
+}
+
+// BroadcastingGroups returns the broadcasting groups among [Watcher.Consumers] by topic.
+func BroadcastingGroups(consumers map[string]*brokers.Connections) map[string][]string {
+	groups := make(map[string][]string)
+	for group, c := range consumers {
+		if c.Broadcasting {
+			for _, topic := range c.Topics {
+				groups[topic] = append(groups[topic], group)
+			}
+		}
+	}
+	return groups
 }
 
 // Consumers returns the connected consumers of each group about which a broker has answered. They
