@@ -1,11 +1,11 @@
 package config
 
 import (
-	"net"
 	"net/netip"
 	"net/url"
-	"strconv"
 	"strings"
+
+	"fingerpost/internal/addrlist"
 )
 
 // checks are the checks of the syntax of values, by the tag in [Config]. Each error continues a
@@ -17,11 +17,7 @@ var checks = map[string]func(string) error{
 
 // hostPort checks an address: a host, which may be empty, and a port.
 func hostPort(v string) error {
-	_, port, err := net.SplitHostPort(v)
-	if err == nil {
-		_, err = strconv.ParseUint(port, 10, 16)
-	}
-	if err != nil {
+	if !addrlist.Valid(v) {
 		return phrase("must be HOST:PORT or [IPv6]:PORT, not {value}", "value", quote(v))
 	}
 	return nil

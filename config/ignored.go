@@ -37,6 +37,7 @@ var javaSettings = parseKeyValues(`
 
 	channelNotActiveInterval connectTimeoutMillis disableCallbackExecutor disableNettyWorkerGroup electMasterMaxRetryCount
 	enableElectUncleanMaster enableReconnectForGoAway isProcessReadEvent mappedFileSize maxReconnectIntervalTimeSeconds
+	namesrvAddr rocketmq.namesrv.addr
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
@@ -86,6 +87,7 @@ var missing = map[string]string{
 	"enableControllerInNamesrv": "this server has no controller: run RocketMQ's controller as a separate process",
 	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",
 	"serverSocketSndBufSize":    "this server lets the operating system size socket buffers",
+	"tls.config.file":           "that file is read only if JAVA_OPT_EXT names it with -D, as in Java",
 	"tls.server.keyPassword":    "this server reads only keys without a password: openssl pkey -in KEY -out NEW writes one",
 }
 

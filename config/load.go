@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -83,7 +82,9 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	l.file(s.file, path)
 	maps.Copy(l.given, l.overrides)
 	l.unknownVariables(src.Env)
+	l.javaOptions(src.Env)
 	l.warnWithoutEffect()
+	l.warnOfDoubtfulPaths()
 	for _, row := range settings {
 		if _, ok := l.given[row.Key]; !ok && src.Home == "" && strings.ContainsAny(row.Default, "~$") {
 			l.fail("%s has no default because the user's home directory is not known: set it, or HOME", row.Key)
@@ -189,17 +190,8 @@ func (l *loader) file(f File, path string) {
 		l.fail("%s: the file %s does not exist", by, path)
 		return
 	}
-	ps, err := parseProperties(utf8Text(data))
-	if err != nil {
-		l.fail("%s: %w", path, err)
-	}
-	for _, p := range ps {
-		key, where := p.key, fmt.Sprintf("%s line %d", path, p.line)
-		for _, s := range settings {
-			if s.Also == key {
-				key = s.Key
-			}
-		}
+	for _, p := range l.properties(path, data) {
+		key, where := mainKey(p.key), fmt.Sprintf("%s line %d", path, p.line)
 		if key == "configStorePath" {
 			continue // changes are saved in the file that was read
 		}
@@ -207,13 +199,31 @@ func (l *loader) file(f File, path string) {
 	}
 }
 
-// checkProperties returns an error for a properties file that is damaged, as after a crash. Mistakes of
-// people are no damage: for these, the backup would undo their other changes.
-func checkProperties(text []byte) error {
-	if bytes.IndexByte(text, 0) >= 0 {
-		return errors.New("it contains zero bytes")
+// properties parses the content of a file.
+func (l *loader) properties(path string, data []byte) []property {
+	text, errEncoding := fileText(data)
+	ps, errSyntax := parseProperties(text)
+	if err := cmp.Or(errEncoding, errSyntax); err != nil {
+		l.fail("%s: %w", path, err)
 	}
-	return nil
+	latin1 := isLatin1(data)
+	for _, p := range ps {
+		if latin1 && looksLikeGBK(p.value) {
+			l.warn("%s line %d: the value of %s looks like GBK, but is read as ISO-8859-1, as in Java: "+
+				"convert the file with iconv -f GBK -t UTF-8", path, p.line, p.key)
+		}
+	}
+	return ps
+}
+
+// mainKey returns the key of the setting that RocketMQ knows by another key, or else key itself.
+func mainKey(key string) string {
+	for _, s := range settings {
+		if s.Also != "" && s.Also == key {
+			return s.Key
+		}
+	}
+	return key
 }
 
 // Default returns the default settings. home is the user's home directory, state the directory

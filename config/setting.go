@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"fingerpost/internal/addrlist"
 	"fingerpost/registry"
 )
 
@@ -47,6 +48,7 @@ type Setting struct {
 	Deprecated bool
 
 	size      bool               // a number of bytes, which may have a unit
+	addresses bool               // if it is a list, then of name servers
 	derived   bool               // the server derives the value itself
 	builtin   string             // what the server uses while a deprecated number is not given; "" if nothing
 	inertType string             // the type of a setting without a field; see inertSettings
@@ -87,6 +89,7 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 		_, s.size = f.Tag.Lookup("size")
 		_, s.NextStart = f.Tag.Lookup("nextStart")
 		_, s.derived = f.Tag.Lookup("derived")
+		s.addresses = tag("check") == "hostPort"
 		s.builtin = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()
 		s.Unit, _ = time.ParseDuration(tag("unit"))
@@ -243,7 +246,7 @@ func (s *Setting) parse(c *Config, text string) error {
 		return s.checkText(text)
 	case *[]string:
 		*p = nil
-		for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ';' || r == ',' }) {
+		for _, part := range s.split(text) {
 			if part = strings.TrimSpace(part); part == "" {
 				continue
 			}
@@ -254,6 +257,14 @@ func (s *Setting) parse(c *Config, text string) error {
 		}
 	}
 	return nil
+}
+
+// split returns the entries of a list.
+func (s *Setting) split(list string) []string {
+	if s.addresses {
+		return addrlist.Split(list)
+	}
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ';' || r == ',' })
 }
 
 // phrase returns an error that continues a sentence. See [registry.Error] for args.

@@ -179,7 +179,10 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 	if err != nil {
 		return res, unsaved(err)
 	}
-	before := utf8Text(onDisk)
+	before, err := fileText(onDisk)
+	if err != nil {
+		return res, unsaved(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
+	}
 	text, keys := before, slices.Sorted(maps.Keys(edits))
 	atStart := maps.Clone(old.given) // with the edits, as the next start finds them
 	var errs []error
@@ -242,7 +245,7 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 		if strings.TrimSpace(before) == "" || strings.TrimSpace(text) == "" {
 			text = fileHeader + text // for an empty file, its backup would be read
 		}
-		if err := s.file.Save([]byte(text)); err != nil {
+		if err := s.file.Save(fileBytes(text, onDisk)); err != nil {
 			return res, unsaved(err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
 
@@ -32,7 +33,7 @@ func decode[T any](c *call, limit int64) (v T, err error) {
 		return v, newProblem("unsupported-media-type", "The content type must be application/json, not %s.", strconv.Quote(contentType))
 	}
 	body := http.MaxBytesReader(c.ResponseWriter, c.r.Body, c.bodyLimit(limit))
-	d := json.NewDecoder(transform.NewReader(body, encoding.UTF8Validator)) // else other bytes would become U+FFFD
+	d := json.NewDecoder(utf8Body(body))
 	d.DisallowUnknownFields()
 	d.UseNumber()
 	if err = d.Decode(&v); err != nil {
@@ -43,6 +44,12 @@ func decode[T any](c *call, limit int64) (v T, err error) {
 	}
 	_ = c.bodyDeadline(time.Time{}) // the body is complete
 	return v, validate(&v)
+}
+
+// utf8Body returns a body without the byte order mark that Windows tools write. Reading it fails at bytes
+// that are not UTF-8, which the JSON decoder would turn into U+FFFD.
+func utf8Body(body io.Reader) io.Reader {
+	return transform.NewReader(body, transform.Chain(encoding.UTF8Validator, unicode.UTF8BOM.NewDecoder()))
 }
 
 // bodyDeadline sets the deadline for receiving the body.

@@ -1,12 +1,13 @@
 package main
 
 import (
-	"net"
 	"slices"
 	"strings"
 
 	"fingerpost/config"
+	"fingerpost/internal/addrlist"
 	"fingerpost/internal/cli"
+	"fingerpost/internal/javaopt"
 	"fingerpost/internal/server"
 )
 
@@ -24,13 +25,18 @@ func ofConsole(s *config.Setting) bool {
 
 // Run runs a server that shows other name servers.
 func (c *consoleCmd) Run(a *app) error {
-	for i, addr := range c.Namesrv {
-		if _, _, err := net.SplitHostPort(addr); err != nil {
+	addrs := addrlist.Split(strings.Join(c.Namesrv, ";"))
+	if len(addrs) == 0 {
+		return cli.UsageError("--namesrv must name at least one name server, such as 10.0.0.1:9876")
+	}
+	for _, addr := range addrs {
+		if !addrlist.Valid(addr) {
 			return cli.UsageError("--namesrv: %q must be host:port, such as 10.0.0.1:9876", addr)
 		}
-		c.Namesrv[i] = strings.TrimSpace(addr)
 	}
+	settings := a.source(&c.settingsFlags)
+	settings.Env = javaopt.Without(settings.Env) // they are for the remoting port, which a console does not have
 	return server.Run(a.ctx, server.Options{
-		Settings: a.source(&c.settingsFlags), Log: a.stderr, Version: apiVersion(), Console: true, Mirror: c.Namesrv,
+		Settings: settings, Log: a.stderr, Version: apiVersion(), Console: true, Mirror: addrs,
 	})
 }

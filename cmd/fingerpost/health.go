@@ -32,7 +32,7 @@ func (h *healthCmd) Run(a *app) error {
 		base = a.env[cli.ServerEnv]
 	}
 	if base == "" {
-		store, _, err := a.load(&settingsFlags{ConfigFile: h.ConfigFile})
+		store, err := a.loadForClient(h.ConfigFile)
 		if err != nil {
 			return err
 		}

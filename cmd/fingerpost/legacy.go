@@ -11,7 +11,7 @@ import (
 // oldForms reports whether the settings on this machine set legacy.forms. Settings that cannot be
 // read do not: a command for another server must work without them.
 func (a *app) oldForms(configFile string) bool {
-	store, _, err := a.load(&settingsFlags{ConfigFile: configFile})
+	store, err := a.loadForClient(configFile)
 	return err == nil && store.Current().Legacy.Forms
 }
 

@@ -104,7 +104,7 @@ func dispatch(a *app, args []string) error {
 
 // local returns how to reach the server configured on this machine.
 func (a *app) local(configFile string) (url, tokenFile string, err error) {
-	store, _, err := a.load(&settingsFlags{ConfigFile: configFile})
+	store, err := a.loadForClient(configFile)
 	if err != nil {
 		return "", "", err
 	}

@@ -14,6 +14,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/config"
 	"fingerpost/internal/cli"
+	"fingerpost/internal/javaopt"
 	"fingerpost/internal/texttable"
 )
 
@@ -64,6 +65,18 @@ func (a *app) load(f *settingsFlags) (*config.Store, []string, error) {
 		return readOnly{path: path, check: check}
 	}
 	return config.Load(src)
+}
+
+// loadForClient reads the settings for a command that only needs to find the server or its files. Java
+// options that would stop a server do not stop it: in a shell they may be meant for a broker.
+func (a *app) loadForClient(configFile string) (*config.Store, error) {
+	flags := &settingsFlags{ConfigFile: configFile}
+	store, _, err := a.load(flags)
+	if err != nil {
+		withoutJava := app{env: javaopt.Without(a.env)}
+		store, _, err = withoutJava.load(flags)
+	}
+	return store, err
 }
 
 // allSettings returns the output of -p: sorted lines of key=value without secrets, which can serve

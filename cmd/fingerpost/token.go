@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,6 +13,7 @@ import (
 	"fingerpost/internal/auth"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/server"
+	"fingerpost/internal/textfile"
 )
 
 // curlrcCmd is `fingerpost curlrc`. With its output in a file for curl -K, the token appears
@@ -29,7 +29,7 @@ func (c *curlrcCmd) tokenFile(a *app) (string, error) {
 	if c.TokenFile != "" {
 		return c.TokenFile, nil
 	}
-	store, _, err := a.load(&settingsFlags{ConfigFile: c.ConfigFile})
+	store, err := a.loadForClient(c.ConfigFile)
 	if err != nil {
 		return "", err
 	}
@@ -72,7 +72,7 @@ func (f *tokenFileFlags) path(a *app) (string, error) {
 	if f.File != "" {
 		return f.File, nil
 	}
-	store, _, err := a.load(&settingsFlags{ConfigFile: f.ConfigFile})
+	store, err := a.loadForClient(f.ConfigFile)
 	if err != nil {
 		return "", err
 	}
@@ -106,19 +106,20 @@ func (c *newTokenCmd) Run(a *app) error {
 	if lock := flock.New(path + ".lock"); lock.Lock() == nil {
 		defer func() { _ = lock.Unlock() }()
 	}
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	for old := range strings.Lines(string(text)) {
+	for old := range strings.Lines(text) {
+		old, _ = textfile.FromGBK(old)
 		if f := strings.Fields(old); len(f) > 0 && f[0] == c.Name {
 			return fmt.Errorf("%s already has a token named %s: remove its line first", path, c.Name)
 		}
 	}
-	if len(text) > 0 && !bytes.HasSuffix(text, []byte("\n")) {
-		text = append(text, '\n')
+	if text != "" && !strings.HasSuffix(text, "\n") {
+		text += "\n"
 	}
-	if err := kvfile.New(path, nil, nil).Save(append(text, line+"\n"...)); err != nil {
+	if err := kvfile.New(path, nil, nil).Save([]byte(text + line + "\n")); err != nil {
 		return err
 	}
 	if c.Role == auth.Registrar.String() && len(c.Brokers) > 0 && len(c.Topics) == 0 {

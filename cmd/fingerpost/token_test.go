@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -131,34 +130,6 @@ func TestUI(t *testing.T) {
 	who, err := api.Send[api.WhoAmI](t.Context(), apiClient(t, base, ""), http.MethodPost, nil, api.Login{Link: secret}, "session")
 	if err != nil || who.Role != "admin" || who.Method != "session" {
 		t.Errorf("%+v, %v", who, err)
-	}
-}
-
-// The image can be started as RocketMQ's.
-func TestArguments(t *testing.T) {
-	t.Parallel()
-	for line, want := range map[string]string{
-		"/fingerpost":                          "",
-		"/fingerpost -c f":                     "-c f",
-		"/fingerpost health":                   "health",
-		"/fingerpost sh mqnamesrv":             "",
-		"/fingerpost sh mqnamesrv -c f":        "-c f",
-		"/fingerpost ./mqnamesrv":              "",
-		"sh mqnamesrv -c f":                    "-c f",
-		"/bin/sh /home/rocketmq/bin/mqnamesrv": "",
-		"./mqnamesrv -n a":                     "-n a",
-		"/fingerpost bash mqnamesrv":           "",
-		"sh":                                   "sh",
-		"sh mqbroker":                          "sh mqbroker",
-	} {
-		if got := strings.Join(arguments(strings.Fields(line)), " "); got != want {
-			t.Errorf("%s: %q, want %q", line, got, want)
-		}
-	}
-	for _, script := range []string{"exec ./mqnamesrv -c f", "sh mqnamesrv -c f", "./mqnamesrv -c f"} {
-		if got := arguments([]string{"sh", "-c", script}); !slices.Equal(got, []string{"-c", "f"}) {
-			t.Errorf("the script %q: %q", script, got)
-		}
 	}
 }
 

@@ -5,11 +5,12 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"strings"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"fingerpost/internal/textfile"
 )
 
 // entry is a line of one of the files.
@@ -46,7 +47,7 @@ func ListTokens(file string) ([]Principal, error) {
 		if err := t.addToken(fields); err != nil {
 			return err
 		}
-		all = append(all, t.byName["token:"+fields[0]].Principal)
+		all = append(all, t.byName["token:"+fromGBK(fields)[0]].Principal)
 		return nil
 	})
 	return all, err
@@ -57,11 +58,11 @@ func readLines(name string, add func(fields []string) error) error {
 	if name == "" {
 		return nil
 	}
-	text, err := os.ReadFile(name)
+	text, err := textfile.Read(name)
 	if err != nil {
 		return err
 	}
-	for i, line := range strings.Split(strings.TrimPrefix(string(text), "\ufeff"), "\n") {
+	for i, line := range strings.Split(text, "\n") {
 		if fields := fieldsOf(line); len(fields) > 0 {
 			if err := add(fields); err != nil {
 				return fmt.Errorf("%s, line %d: %w", name, i+1, err)
@@ -77,8 +78,18 @@ func fieldsOf(line string) []string {
 	return strings.Fields(line)
 }
 
+// fromGBK converts the fields that are in GBK. Others in the same file may be in UTF-8, as "token new"
+// appends them.
+func fromGBK(fields []string) []string {
+	converted := make([]string, len(fields))
+	for i, field := range fields {
+		converted[i], _ = textfile.FromGBK(field)
+	}
+	return converted
+}
+
 func (t *tables) addToken(fields []string) error {
-	p, err := t.add("token:", Token, fields)
+	p, err := t.add("token:", Token, fromGBK(fields))
 	if err != nil {
 		return err
 	}
@@ -95,8 +106,13 @@ func (t *tables) addToken(fields []string) error {
 }
 
 func (t *tables) addUser(fields []string) error {
-	if _, err := t.add("user:", Basic, fields); err != nil {
+	converted := fromGBK(fields)
+	user, err := t.add("user:", Basic, converted)
+	if err != nil {
 		return err
+	}
+	if converted[0] != fields[0] {
+		t.byName["user:"+fields[0]] = t.byName[user.Name] // curl in a GBK terminal sends these bytes
 	}
 	if _, err := bcrypt.Cost([]byte(fields[2])); err != nil {
 		return errors.New("the third field must be a bcrypt hash, such as the output of htpasswd -nbB")

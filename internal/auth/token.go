@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"fingerpost/internal/textfile"
 )
 
 // NewToken returns a token with 256 random bits.
@@ -83,11 +85,11 @@ func ReadToken(file string) (string, error) {
 	if info.Size() > maxTokenFile {
 		return "", fmt.Errorf("%s contains no token: it is larger than %d bytes", file, maxTokenFile)
 	}
-	text, err := os.ReadFile(file)
+	text, err := textfile.Read(file)
 	if err != nil {
 		return "", fmt.Errorf("read the token: %w", err)
 	}
-	token := unwrapCurlrc(strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff")))
+	token := unwrapCurlrc(strings.TrimSpace(text))
 	if token == "" || strings.ContainsAny(token, " \t\r\n") {
 		return "", fmt.Errorf("%s contains no token: it must contain one word", file)
 	}

@@ -6,12 +6,16 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/addrlist"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )
 
 // dialRemoting connects to the remoting port of a name server.
 func dialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client, error) {
+	if addrs := addrlist.Split(addr); len(addrs) == 1 {
+		addr = addrs[0]
+	}
 	if _, _, err := net.SplitHostPort(addr); err != nil {
 		return nil, UsageError("%q is not an address such as 127.0.0.1:9876", addr)
 	}

@@ -10,12 +10,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/textfile"
 )
 
 // Server are the flags of commands that use the REST API.
@@ -162,7 +162,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 func isURL(addr string) bool { return strings.Contains(addr, "://") }
 
 func trustedTLS(file string) (*tls.Config, error) {
-	text, err := os.ReadFile(file)
+	text, err := textfile.ReadPEM(file)
 	if err != nil {
 		return nil, fmt.Errorf("--ca-cert: %w", err)
 	}

@@ -44,7 +44,7 @@ func TestDecodeTable(t *testing.T) {
 		{text: `null`, fail: `has no "configTable"`},
 		{text: `{"configTable":{"n":{"k":"v"}}`, fail: "unexpected end of JSON input"},
 		{text: `{"configTable":{"n":{"k":"v`, fail: "unexpected end of JSON input"},
-		{text: `{"configTable":{"n":{"k":1}}}`, fail: "not the JSON of"},
+		{text: `{"configTable":{"n":{"k":[]}}}`, fail: `the value of "k" must be a string`},
 		{text: `{"configTable":{"n":"k"}}`, fail: "not the JSON of"},
 		{text: `{"configTable":{}}{}`, fail: "after top-level value"},
 		{text: `[]`, fail: "not the JSON of"},

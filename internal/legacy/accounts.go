@@ -3,13 +3,13 @@ package legacy
 import (
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"slices"
 	"strings"
 
 	"fingerpost/internal/reload"
+	"fingerpost/internal/textfile"
 )
 
 const (
@@ -38,19 +38,11 @@ func openAccounts(file string, log *slog.Logger) (*reload.Files[map[string]accou
 }
 
 func readAccounts(file string) (map[string]account, error) {
-	f, err := os.Open(file)
+	text, err := textfile.ReadAtMost(file, maxKeysFile)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxKeysFile+1))
-	if err != nil {
-		return nil, err
-	}
-	if len(text) > maxKeysFile {
-		return nil, fmt.Errorf("%s is larger than %d bytes", file, maxKeysFile)
-	}
-	accounts, err := parseAccounts(string(text))
+	accounts, err := parseAccounts(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}

@@ -5,10 +5,10 @@ import (
 	"crypto/x509"
 	"fmt"
 	"log/slog"
-	"os"
 	"time"
 
 	"fingerpost/internal/reload"
+	"fingerpost/internal/textfile"
 )
 
 // certificate is the certificate of a port. It is read again when its files change.
@@ -27,7 +27,7 @@ func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, 
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
 		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)
-		pair, err := tls.LoadX509KeyPair(cert, key)
+		pair, err := readKeyPair(cert, key)
 		if err != nil {
 			return nil, fmt.Errorf("certificate %s with key %s: %w", cert, key, err)
 		}
@@ -41,9 +41,21 @@ func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, 
 	return &certificate{face, cert, files}, err
 }
 
+func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
+	cert, err := textfile.ReadPEM(certFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	key, err := textfile.ReadPEM(keyFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(cert, key)
+}
+
 // certPool reads a PEM file of trusted authorities.
 func certPool(file string) (*x509.CertPool, error) {
-	pem, err := os.ReadFile(file)
+	pem, err := textfile.ReadPEM(file)
 	if err != nil {
 		return nil, err
 	}

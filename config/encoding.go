@@ -1,0 +1,50 @@
+package config
+
+import (
+	"errors"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+
+	"fingerpost/internal/textfile"
+)
+
+// fileText returns the text of a properties file.
+func fileText(data []byte) (string, error) {
+	text, err := textfile.Decode(data)
+	return utf8Text([]byte(text)), err
+}
+
+// isLatin1 reports whether a properties file is read as ISO-8859-1.
+func isLatin1(data []byte) bool {
+	text, _ := textfile.Decode(data)
+	return !utf8.ValidString(text)
+}
+
+// fileBytes encodes the new text of a properties file. One that was read as ISO-8859-1 is written so
+// too, which keeps its comments intact whatever their real encoding is.
+func fileBytes(text string, old []byte) []byte {
+	if isLatin1(old) {
+		if data, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(text)); err == nil && isLatin1(data) {
+			return data
+		}
+	}
+	return []byte(text)
+}
+
+// looksLikeGBK reports whether a value that was read as ISO-8859-1 was probably meant as Chinese.
+func looksLikeGBK(value string) bool {
+	raw, err := charmap.ISO8859_1.NewEncoder().String(value)
+	_, isGBK := textfile.FromGBK(raw)
+	return err == nil && isGBK
+}
+
+// checkProperties returns an error for a properties file that is damaged, as after a crash. Mistakes of
+// people are no damage: for these, the backup would undo their other changes.
+func checkProperties(data []byte) error {
+	if text, _ := textfile.Decode(data); strings.Contains(text, "\x00") {
+		return errors.New("it contains zero bytes")
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"fingerpost/internal/brokers"
+	"fingerpost/internal/reload"
+	"fingerpost/internal/textfile"
+)
+
+const maxKeyFile = 1 << 20
+
+// openKey returns a function that returns the current access key in a file like mqadmin's tools.yml.
+// Without a file the key is empty.
+func openKey(setting, file string, log *slog.Logger) (func() brokers.Key, error) {
+	if file == "" {
+		return func() brokers.Key { return brokers.Key{} }, nil
+	}
+	key, err := reload.New(setting, log, func() (brokers.Key, error) { return readKey(file, log) }, file)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", setting, err)
+	}
+	return key.Get, nil
+}
+
+func readKey(file string, log *slog.Logger) (brokers.Key, error) {
+	text, err := textfile.ReadAtMost(file, maxKeyFile)
+	if err != nil {
+		return brokers.Key{}, err
+	}
+	key, err := parseKey(text)
+	if err == nil {
+		return key, nil
+	}
+	if key, ok := parseKeyLines(text); ok {
+		log.Warn("the key file is read line by line because YAML yields no key; write accessKey: 'NAME' and secretKey: 'SECRET'",
+			"file", file, "err", err)
+		return key, nil
+	}
+	return brokers.Key{}, fmt.Errorf("%s must have the lines accessKey: NAME and secretKey: SECRET, but %w", file, err)
+}
+
+// parseKey parses YAML. Its errors never quote the text, as those of the library do.
+func parseKey(text string) (brokers.Key, error) {
+	text, _ = textfile.FromGBK(text)
+	if err := textfile.CheckUTF8(text); err != nil {
+		return brokers.Key{}, err
+	}
+	var file struct {
+		Access string `yaml:"accessKey"`
+		Secret string `yaml:"secretKey"`
+	}
+	err := yaml.Unmarshal([]byte(text), &file)
+	if wrong, ok := errors.AsType[*yaml.LoadError](err); ok && wrong.Mark.Line > 0 {
+		return brokers.Key{}, fmt.Errorf("the YAML is invalid at line %d", wrong.Mark.Line)
+	}
+	switch {
+	case err != nil:
+		return brokers.Key{}, errors.New("the YAML is invalid")
+	case strings.TrimSpace(file.Access) == "":
+		return brokers.Key{}, errors.New("it has no value for accessKey")
+	case strings.TrimSpace(file.Secret) == "":
+		return brokers.Key{}, errors.New("it has no value for secretKey")
+	}
+	return brokers.Key{Access: file.Access, Secret: file.Secret}, nil
+}
+
+var (
+	// keyComment matches a comment after a value, or in its place. A single word such as #x7 is a secret.
+	keyComment = regexp.MustCompile(`^#(.*\s.*|\P{ASCII}*)$|\s+#[^"']*$`)
+	// noKeyValue matches YAML's null and the start of a block.
+	noKeyValue = regexp.MustCompile(`^(|~|null|[>|][-+\d]*)$`)
+)
+
+// parseKeyLines reads the files that release e2171ea accepted and YAML does not, such as those without a
+// space after the colon, or with an unquoted secret that begins with @ or *.
+func parseKeyLines(text string) (key brokers.Key, ok bool) {
+	fields := map[string]*string{"accessKey": &key.Access, "secretKey": &key.Secret}
+	for line := range strings.Lines(text) {
+		name, value, _ := strings.Cut(line, ":")
+		if field := fields[strings.TrimSpace(name)]; field != nil {
+			*field = strings.Trim(keyComment.ReplaceAllString(strings.TrimSpace(value), ""), `"'`)
+		}
+	}
+	return key, !noKeyValue.MatchString(key.Access) && !noKeyValue.MatchString(key.Secret)
+}
