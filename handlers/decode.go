@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"bufio"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -14,7 +15,6 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
 
@@ -33,7 +33,7 @@ func decode[T any](c *call, limit int64) (v T, err error) {
 		return v, newProblem("unsupported-media-type", "The content type must be application/json, not %s.", strconv.Quote(contentType))
 	}
 	body := http.MaxBytesReader(c.ResponseWriter, c.r.Body, c.bodyLimit(limit))
-	d := json.NewDecoder(utf8Body(body))
+	d := json.NewDecoder(transform.NewReader(skipBOM(body), encoding.UTF8Validator)) // else other bytes would become U+FFFD
 	d.DisallowUnknownFields()
 	d.UseNumber()
 	if err = d.Decode(&v); err != nil {
@@ -46,10 +46,14 @@ func decode[T any](c *call, limit int64) (v T, err error) {
 	return v, validate(&v)
 }
 
-// utf8Body returns a body without the byte order mark that Windows tools write. Reading it fails at bytes
-// that are not UTF-8, which the JSON decoder would turn into U+FFFD.
-func utf8Body(body io.Reader) io.Reader {
-	return transform.NewReader(body, transform.Chain(encoding.UTF8Validator, unicode.UTF8BOM.NewDecoder()))
+// skipBOM returns a body without the byte order mark that Windows tools write.
+func skipBOM(body io.Reader) io.Reader {
+	const mark = "\ufeff"
+	buffered := bufio.NewReaderSize(body, len(mark))
+	if start, _ := buffered.Peek(len(mark)); string(start) == mark { // the next read repeats an error
+		_, _ = buffered.Discard(len(mark))
+	}
+	return buffered
 }
 
 // bodyDeadline sets the deadline for receiving the body.

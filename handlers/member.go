@@ -294,7 +294,7 @@ func (c *call) heartbeatVersion() *api.DataVersion {
 		return nil
 	}
 	var body api.Heartbeat
-	if json.NewDecoder(io.LimitReader(c.r.Body, c.bodyLimit(maxBody))).Decode(&body) != nil {
+	if json.NewDecoder(skipBOM(io.LimitReader(c.r.Body, c.bodyLimit(maxBody)))).Decode(&body) != nil {
 		return nil
 	}
 	return body.DataVersion

@@ -15,7 +15,7 @@ func (t *tables) addCertificate(fields []string) error {
 	if len(fields) < 2 || len(fields) > 4 || name == "" || !slices.Contains([]string{"cn", "dns", "uri", "email"}, kind) {
 		return errors.New("want: cn:NAME, dns:NAME, uri:URI or email:ADDRESS, then role [brokers topics]")
 	}
-	_, err := t.add("cert:", Certificate, slices.Insert(fields, 2, ""))
+	_, err := t.add("cert:", Certificate, slices.Insert(fromGBK(fields), 2, ""))
 	return err
 }
 

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"io"
+	"strings"
+	"testing"
+)
+
+// The image can be started as RocketMQ's.
+func TestArguments(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ line, script, want, message string }{
+		{line: "/fingerpost"},
+		{line: "/fingerpost -c f", want: "-c f"},
+		{line: "/fingerpost health", want: "health"},
+		{line: "/fingerpost nameserver"},
+		{line: "/fingerpost sh mqnamesrv -c a=b", want: "-c a=b"},
+		{line: "/fingerpost ./mqnamesrv"},
+		{line: "/fingerpost bash mqnamesrv"},
+		{line: "/bin/sh /home/rocketmq/bin/mqnamesrv"},
+		{line: "./mqnamesrv -n a", want: "-n a"},
+		{line: "./mqnamesrv config set a=b", want: "config set a=b"},
+		{line: "sh mqnamesrv autoCreateTopicEnable=true -c f", want: "-c f", message: `"autoCreateTopicEnable" is ignored`},
+		{line: "sh mqnamesrv -c f listenPort=1", want: "-c f", message: "use --listen-port"},
+		{line: "sh mqnamesrv tls.server.mode=enforcing", want: "refused", message: "use --tls-server-mode"},
+		{line: "sh", want: "refused", message: "no shell"},
+		{line: "sh mqbroker", want: "refused", message: "no shell"},
+		{line: "sh -c", script: "exec ./mqnamesrv -c f", want: "-c f"},
+		{line: "sh -c", script: "sh mqnamesrv -n 'a:1;b:2'", want: "-n a:1;b:2"},
+		{line: "/fingerpost sh -c", script: "cd rocketmq/bin && ./mqnamesrv"},
+		{line: "sh -ec", script: "cd bin\nsh mqnamesrv \\\n -c f\n", want: "-c f"},
+		{line: "sh -c", script: "./mqnamesrv & ./mqbroker", want: "refused", message: "no shell"},
+		{line: "sh -c", script: "JAVA_OPT=-Dtls.server.mode=enforcing ./mqnamesrv", want: "refused", message: "no shell"},
+	} {
+		line := strings.Fields(c.line)
+		if c.script != "" {
+			line = append(line, c.script)
+		}
+		var warnings strings.Builder
+		args, err := arguments(line, &warnings)
+		got, message := strings.Join(args, " "), warnings.String()
+		if err != nil {
+			got, message = "refused", err.Error()
+		}
+		if got != c.want || !strings.Contains(message, c.message) || (message == "") != (c.message == "") {
+			t.Errorf("%q: got %q, %q; want %q, %q", line, got, message, c.want, c.message)
+		}
+	}
+}
+
+func FuzzArguments(f *testing.F) {
+	f.Add("cd bin && sh mqnamesrv a=b -c 'f'")
+	f.Fuzz(func(t *testing.T, script string) {
+		_, err := arguments([]string{"sh", "-c", script}, io.Discard)
+		if err == nil && !strings.Contains(script, "mqnamesrv") && !strings.Contains(script, "nameserver") {
+			t.Error("a script for another program starts the server")
+		}
+	})
+}

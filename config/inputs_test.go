@@ -1,0 +1,96 @@
+package config
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// loaded returns a setting's value, or "refused", and all warnings and errors.
+func loaded(key, file string, env ...string) (value, messages string) {
+	src, _ := source(file, env...)
+	store, warnings, err := Load(src)
+	if err != nil {
+		return "refused", err.Error()
+	}
+	setting, _ := Find(key)
+	return setting.Format(store.Current()), strings.Join(warnings, "\n")
+}
+
+func says(messages, want string) bool {
+	return strings.Contains(messages, want) && (messages == "") == (want == "")
+}
+
+func TestFilesAsPeopleWriteThem(t *testing.T) {
+	for _, c := range []struct{ file, key, want, message string }{
+		{file: "listenPort=1\nnamesrvAddr=a:1", key: "listenPort", want: "1"},
+		{file: `peers="http://a:1;;b:2"`, key: "peers", want: "a:1;b:2"},
+		{file: "# \xb6\xa9\xb5\xa5\nlistenPort=1", key: "listenPort", want: "1"},
+		{file: "dataDir=\xb6\xa9", key: "dataDir", want: "¶©", message: "line 1: the value of dataDir looks like GBK"},
+		{file: "kvConfigPath=kv # topics", key: "kvConfigPath", want: "kv # topics", message: "line 1: kvConfigPath is the path"},
+		{file: `dataDir="/data"`, key: "dataDir", want: `"/data"`, message: "quotes"},
+		{file: "dataDir=${user.home}/a", key: "dataDir", want: "${user.home}/a", message: "not expanded"},
+		{file: `dataDir=D:\mq\data`, key: "dataDir", want: "D:mqdata", message: "between directories"},
+		{file: "dataDir=C:/Program Files/mq#1", key: "dataDir", want: "C:/Program Files/mq#1"},
+		{file: "tls.config.file=tls.properties", key: tlsModeKey, want: "permissive", message: "JAVA_OPT_EXT"},
+	} {
+		if got, messages := loaded(c.key, c.file); got != c.want || !says(messages, c.message) {
+			t.Errorf("%q: got %q, %q; want %q, %q", c.file, got, messages, c.want, c.message)
+		}
+	}
+}
+
+func TestSavingKeepsComments(t *testing.T) {
+	for before, want := range map[string]string{
+		"#\xb6\xa9\xb5\xa5\n":         "#\xb6\xa9\xb5\xa5\n",
+		"\xff\xfe#\x00\x2d\x4e\n\x00": "#中\n",
+	} {
+		store, file := open(t, before)
+		_, err := store.Update([]byte("productEnvName=a"), cause)
+		if err != nil || string(file.text) != want+"productEnvName=a\n" {
+			t.Errorf("%q became %q, %v", before, file.text, err)
+		}
+	}
+}
+
+func TestJavaOptions(t *testing.T) {
+	const (
+		enforcing   = " -Dtls.server.mode=enforcing"
+		permissive  = " -Dtls.server.mode=permissive"
+		certificate = "tls.server.certPath=c\ntls.server.keyPath=k\n"
+	)
+	dir := t.TempDir()
+	tlsFile := func(name, text string) string {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return " -Dtls.config.file=" + filepath.Join(dir, name)
+	}
+	notOfThisMachine := tlsFile("empty", "")
+	for _, c := range []struct{ file, opt, ext, want, message string }{
+		{ext: "-Xms256m -XX:+UseG1GC -Dfile.encoding=UTF-8", want: "permissive"},
+		{ext: "-Xms256m" + enforcing, want: "refused", message: "JAVA_OPT_EXT: tls.server.mode=enforcing needs tls.server.certPath"},
+		{file: certificate, opt: enforcing, want: "enforcing"},
+		{file: certificate, opt: permissive, ext: `"-Xmx1g -Dtls.server.mode=ENFORCING"`, want: "enforcing"},
+		{file: certificate, opt: enforcing, ext: permissive, want: "refused", message: "remove one"},
+		{file: certificate + "tls.server.mode=permissive", ext: enforcing, want: "refused", message: "line 3 has"},
+		{file: certificate + "tls.server.mode=enforcing", ext: permissive, want: "enforcing", message: "line 3 also sets it"},
+		{ext: enforcing + tlsFile("a", certificate+"tls.server.mode=disabled\ntls.test.mode.enable=false"), want: "enforcing"},
+		{ext: tlsFile("b", "tls.server.authClient=yes"), want: "refused", message: "b line 1: tls.server.authClient"},
+		{ext: notOfThisMachine + ".missing", want: "permissive", message: "does not exist"},
+		{ext: "-Dtls.config.file=" + dir, want: "refused", message: tlsFileKey},
+		{ext: "-Duser.home=/opt", want: "permissive", message: "set HOME"},
+		{ext: "-DlistenPort=1", want: "permissive", message: "set FINGERPOST_LISTEN_PORT"},
+		{ext: "-Dtls.server.keyPassword=hidden", want: "permissive", message: "without a password"},
+		{ext: "-Dtls.ciphers=hidden", want: "permissive", message: "tls.ciphers"},
+	} {
+		got, messages := loaded(tlsModeKey, c.file, "JAVA_OPT="+c.opt+notOfThisMachine, "JAVA_OPT_EXT="+c.ext)
+		if got != c.want || !says(messages, c.message) || strings.Contains(messages, "hidden") {
+			t.Errorf("%+v: got %q, %q", c, got, messages)
+		}
+	}
+	if got, messages := loaded("remoting.frameMaxLength", "", "JAVA_OPT=-Dcom.rocketmq.remoting.frameMaxLength=70000"); got != "70000" {
+		t.Errorf("the frame length is %s: %s", got, messages)
+	}
+}

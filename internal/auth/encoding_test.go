@@ -1,0 +1,29 @@
+package auth
+
+import (
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestNamesInGBK(t *testing.T) {
+	const gbk = "\xb6\xa9\xb5\xa5"
+	dir := t.TempDir()
+	o := &Options{
+		TokensFile: filepath.Join(dir, "tokens"), UsersFile: filepath.Join(dir, "users"), CertRolesFile: filepath.Join(dir, "roles"),
+		Log: slog.New(slog.DiscardHandler),
+	}
+	put(t, o.TokensFile, gbk+" admin "+strings.Repeat("0", 64)+"\n运维 admin "+strings.Repeat("1", 64)+" # "+gbk)
+	put(t, o.UsersFile, gbk+" admin $2a$04$"+strings.Repeat("a", 53))
+	put(t, o.CertRolesFile, "cn:"+gbk+" admin")
+	got, err := readTables(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"token:订单", "token:运维", "user:订单", "user:" + gbk, "cert:cn:订单"} {
+		if got.byName[name].Role != Admin {
+			t.Errorf("%q is no administrator", name)
+		}
+	}
+}
