@@ -37,7 +37,7 @@ func load(t *testing.T, name string) *types.Project {
 func TestCompose(t *testing.T) {
 	p := load(t, "../compose/compose.yaml")
 	nodes := []string{"ns1", "ns2", "ns3"}
-	if got, want := p.ServiceNames(), append(slices.Clone(nodes), "broker", "prometheus", "grafana"); !equalSets(got, want) {
+	if got, want := p.ServiceNames(), append(slices.Clone(nodes), "console", "broker", "prometheus", "grafana"); !equalSets(got, want) {
 		t.Errorf("the services are %q, want %q", got, want)
 	}
 	published := map[string]string{}

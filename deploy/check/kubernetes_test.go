@@ -27,9 +27,9 @@ type manifests struct {
 	network  *networkingv1.NetworkPolicy
 }
 
-// render builds the folder as kubectl does and decodes each object as the API server does in
+// build builds the folder as kubectl does and decodes each object as the API server does in
 // strict mode: unknown and duplicate fields are errors.
-func render(t *testing.T, folder string) manifests {
+func build(t *testing.T, folder string) []any {
 	t.Helper()
 	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), folder)
 	if err != nil {
@@ -42,7 +42,7 @@ func render(t *testing.T, folder string) manifests {
 		}
 	}
 	decode := serializer.NewCodecFactory(scheme, serializer.EnableStrict).UniversalDeserializer().Decode
-	m := manifests{services: map[string]*corev1.Service{}}
+	var objects []any
 	for _, r := range built.Resources() {
 		text, err := r.AsYAML()
 		if err != nil {
@@ -53,6 +53,16 @@ func render(t *testing.T, folder string) manifests {
 			t.Errorf("%s: %v", r.CurId(), err)
 			continue
 		}
+		objects = append(objects, object)
+	}
+	return objects
+}
+
+// render returns the objects of the name servers.
+func render(t *testing.T, folder string) manifests {
+	t.Helper()
+	m := manifests{services: map[string]*corev1.Service{}}
+	for _, object := range build(t, folder) {
 		switch o := object.(type) {
 		case *corev1.ConfigMap:
 			m.config = o
@@ -67,7 +77,7 @@ func render(t *testing.T, folder string) manifests {
 		case *networkingv1.NetworkPolicy:
 			m.network = o
 		default:
-			t.Errorf("%s: an object that nobody looks at: say here what has to be true of it", r.CurId())
+			t.Errorf("%T: an object that nobody looks at: say here what has to be true of it", o)
 		}
 	}
 	if m.config == nil || m.account == nil || m.set == nil || m.budget == nil || m.network == nil || len(m.services) != 2 {

@@ -1,9 +1,10 @@
-# Three name servers, a broker, Prometheus and Grafana, to try things out on one machine:
+# Three name servers, a broker, the console, Prometheus and Grafana, to try things out on one machine:
 #
 #   docker compose -f deploy/compose/compose.yaml up
 #
 # Clients on this machine: namesrvAddr=localhost:9876;localhost:9877;localhost:9878
 # Dashboards: http://localhost:8876/ui/ and the same on 8877 and 8878
+# Console with consumer lag: http://localhost:8879/ui/
 # Prometheus with the alerts: http://localhost:9090/alerts
 # Grafana with the dashboard: http://localhost:3000/d/fingerpost
 #
@@ -39,16 +40,29 @@ services:
     ports: ["9878:9876", "127.0.0.1:8878:8876"]
     volumes: ["ns3:/data"]
 
+  console:
+    <<: *nameserver
+    command: [console]
+    environment:
+      NAMESRV_ADDR: ns1:9876;ns2:9876;ns3:9876
+      FINGERPOST_HTTP_LISTEN: 0.0.0.0:8876
+      FINGERPOST_AUTH_ANONYMOUS_ROLE: viewer
+    # 10909 and 10911 are the broker's.
+    ports: ["127.0.0.1:8879:8876", "10909:10909", "10911:10911"]
+    volumes: ["console:/data"]
+
   broker:
     image: apache/rocketmq:${ROCKETMQ_VERSION:-5.5.0}
     restart: unless-stopped
     command: sh mqbroker -n "ns1:9876;ns2:9876;ns3:9876" -c /home/rocketmq/broker.conf
     environment:
       JAVA_OPT_EXT: -Xms512m -Xmx512m -Xmn256m
-    ports: ["10909:10909", "10911:10911"]
+    # The broker registers 127.0.0.1, so the console reaches it only in the same network namespace.
+    network_mode: service:console
     volumes:
       - ./broker.conf:/home/rocketmq/broker.conf:ro
     depends_on:
+      console: {condition: service_started, restart: true}
       ns1: {condition: service_healthy}
       ns2: {condition: service_healthy}
       ns3: {condition: service_healthy}
@@ -60,6 +74,7 @@ services:
     volumes:
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ../prometheus/rules.yml:/etc/prometheus/rules.yml:ro
+      - ../prometheus/console-rules.yml:/etc/prometheus/console-rules.yml:ro
       - prometheus:/prometheus
 
   grafana:
@@ -72,10 +87,12 @@ services:
       - ./grafana-datasource.yml:/etc/grafana/provisioning/datasources/prometheus.yml:ro
       - ./grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/fingerpost.yml:ro
       - ../grafana/fingerpost.json:/var/lib/grafana/dashboards/fingerpost.json:ro
+      - ../grafana/console.json:/var/lib/grafana/dashboards/console.json:ro
     depends_on: [prometheus]
 
 volumes:
   ns1:
   ns2:
   ns3:
+  console:
   prometheus:

@@ -20,7 +20,9 @@ scripts:
 contents:
   - {src: fingerpost, dst: /usr/bin/fingerpost}
   - {src: fingerpost.service, dst: /usr/lib/systemd/system/fingerpost.service}
-  # Upgrades keep the administrator's changes to this file.
+  - {src: fingerpost-console.service, dst: /usr/lib/systemd/system/fingerpost-console.service}
+  # Upgrades keep the administrator's changes to these files.
+  - {src: console.properties, dst: /etc/fingerpost/console.properties, type: config|noreplace}
   - {src: fingerpost.properties, dst: /etc/fingerpost/fingerpost.properties, type: config|noreplace}
   - {src: completions/fingerpost.bash, dst: /usr/share/bash-completion/completions/fingerpost}
   - {src: completions/fingerpost.zsh, dst: /usr/share/zsh/vendor-completions/_fingerpost}
