@@ -43,7 +43,7 @@ var rooms = map[string]room{
 		tests: []string{"static", "internal/nstest"},
 	},
 	"static": {stdOnly: true},
-	"config": {ours: []string{"registry", "api", "internal/typo"}},
+	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/javaopt", "internal/textfile", "internal/typo"}},
 	"handlers": {
 		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
@@ -55,7 +55,7 @@ var rooms = map[string]room{
 	// The server, which the command and tests start.
 	"internal/server":  {joins: true, tests: []string{"internal/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
-	"internal/auth":    {ours: []string{"internal/reload", "internal/share"}},
+	"internal/auth":    {ours: []string{"internal/reload", "internal/share", "internal/textfile"}},
 	"internal/convert": {ours: []string{"registry", "api", "internal/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
@@ -64,7 +64,10 @@ var rooms = map[string]room{
 	// A test program that runs the server; not part of the product.
 	"internal/chaos":    {ours: []string{"registry", "remoting", "remoting/wire", "internal/faultnet", "internal/nstest"}},
 	"internal/faultnet": {stdOnly: true}, // broken connections, for tests
-	"internal/kvfile":   {stdOnly: true},
+	"internal/kvfile":   {ours: []string{"internal/textfile"}, stdOnly: true},
+	"internal/textfile": {},              // the encodings of text files
+	"internal/addrlist": {stdOnly: true}, // lists of name servers
+	"internal/javaopt":  {stdOnly: true}, // system properties in JAVA_OPT
 	"internal/share":    {stdOnly: true}, // what each address uses
 	"internal/httpconn": {ours: []string{"internal/share"}, stdOnly: true},
 	"internal/reload":   {stdOnly: true}, // files that are read again when they change
@@ -83,7 +86,10 @@ var rooms = map[string]room{
 		tests: []string{"internal/nstest"},
 	},
 	// Queries of the command line to running servers, over REST or remoting.
-	"internal/cli": {ours: []string{"api", "registry", "internal/auth", "internal/convert", "remoting/wire", "internal/lang", "internal/nsclient", "internal/peers", "internal/texttable"}},
+	"internal/cli": {ours: []string{
+		"api", "registry", "internal/auth", "internal/convert", "remoting/wire",
+		"internal/lang", "internal/nsclient", "internal/peers", "internal/texttable", "internal/addrlist", "internal/textfile",
+	}},
 	// Text tables, for text responses of the API and for the command line.
 	"internal/texttable": {},
 	"internal/typo":      {stdOnly: true}, // how similar names are
@@ -96,7 +102,7 @@ var rooms = map[string]room{
 		ours: []string{
 			"registry", "api", "config", "remoting/wire", "internal/auth", "internal/convert", "internal/kvfile",
 			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/reload", "internal/share",
-			"internal/texttable", "internal/typo", "internal/watch",
+			"internal/textfile", "internal/texttable", "internal/typo", "internal/watch",
 		},
 		tests: []string{"remoting", "internal/nstest"},
 	},

@@ -22,9 +22,10 @@ func (n *node) startConsole(cfg *config.Config) error {
 	}
 	o := console.Options{
 		Registry: n.registry, OldMetrics: cfg.Console.Metrics == "exporter",
-		Server:   nsclient.Options{TLS: servers},
-		Broker:   brokers.Options{Options: nsclient.Options{TLS: brokerTLS}, Key: key(), SignTo: prefixes(cfg.Console.SignTo)},
-		AdminKey: adminKey(),
+		Server:          nsclient.Options{TLS: servers},
+		Broker:          brokers.Options{Options: nsclient.Options{TLS: brokerTLS}, CurrentKey: key, SignTo: prefixes(cfg.Console.SignTo)},
+		CurrentAdminKey: adminKey,
+		Log:             n.log.With("face", "console"),
 		Servers: func() []string {
 			if n.mirrors() {
 				return n.opts.Mirror
