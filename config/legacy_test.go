@@ -99,6 +99,8 @@ func TestMisspeltSecurityVariables(t *testing.T) {
 		"LOG_LEVL":                       "",
 		"TOKEN_FILE":                     "",
 		"REMOTING":                       "",
+		"REMOTING_ACCESS_PORT":           "",
+		"REMOTING_ACCESS_SERVICE_HOST":   "",
 		"TLS_SERVICE_HOST":               "",
 		"TLS_SERVER_KEY_PASSWORD":        "",
 	} {
