@@ -151,9 +151,18 @@ func TestOnlyUnregisteredTopicsAreStale(t *testing.T) {
 	e.reg.WipeWritePerm("a", registry.Cause{})
 	e.reg.WipeWritePerm("b", registry.Cause{})
 	worked(c.DeleteStaleTopics(ctx, api.StaleFilter{}, api.Write{}))(t)
-	counts := map[string]int{"not-in-last-registration": 0, "no-master": 4, "read-only-everywhere": 8}
+	counts := map[string]int{"not-in-last-registration": 0, "no-master": 4, "read-only-everywhere": 0}
 	expectEqual(t, "counts", worked(c.Stats(ctx))(t).StaleTopics, counts)
 	expectEqual(t, "topics", e.reg.Snapshot().TopicNames(), []string{"Back", "Live", "Partial", "TBW102"})
+}
+
+func TestWipedTopicsAreNotStale(t *testing.T) {
+	e := formsEnv(t, false)
+	e.reg.WipeWritePerm("a", registry.Cause{})
+	e.reg.WipeWritePerm("b", registry.Cause{})
+	for _, path := range []string{"/stale-topics", "/topics?stale=true"} {
+		e.admin("GET", v1+path, "").ok(t, 200).containsAll(t, `"total":1,`, "RMQ_SYS_mine") // registered as read-only
+	}
 }
 
 func TestConflictsAreListed(t *testing.T) {

@@ -34,7 +34,7 @@ func StaleTopics(reg *registry.Registry, s *registry.Snapshot, now time.Time) []
 	found := []api.StaleTopic{}
 	for _, name := range s.TopicNames() {
 		t := s.Topic(name)
-		readOnly := !slices.ContainsFunc(t.Queues(), registry.QueueData.Writable)
+		readOnly := isReadOnly(s, t)
 		for _, q := range t.Queues() {
 			if since, ok := unlisted[q.Broker][name]; ok {
 				found = append(found, staleTopic(s, name, q.Broker, staleUnlisted, since))
@@ -48,6 +48,18 @@ func StaleTopics(reg *registry.Registry, s *registry.Snapshot, now time.Time) []
 		}
 	}
 	return found
+}
+
+// isReadOnly reports whether a topic is meant to be read-only on all brokers. One that only lost its
+// write permission to a wipe or a failover is still in use.
+func isReadOnly(s *registry.Snapshot, t *registry.Topic) bool {
+	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
+		if q.Writable() {
+			return true
+		}
+		registered, _ := s.Registered(q.Broker, t.Name)
+		return registered.Writable()
+	})
 }
 
 func staleTopic(s *registry.Snapshot, topic, broker, reason string, since time.Time) api.StaleTopic {

@@ -29,7 +29,7 @@ func StaleReasonsOf(reg *registry.Registry, s *registry.Snapshot, names []string
 		if slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return masterless[q.Broker] }) {
 			reasons[name] = append(reasons[name], staleNoMaster)
 		}
-		if !slices.ContainsFunc(t.Queues(), registry.QueueData.Writable) {
+		if isReadOnly(s, t) {
 			reasons[name] = append(reasons[name], staleReadOnly)
 		}
 	}
