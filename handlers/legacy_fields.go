@@ -9,6 +9,7 @@ import (
 	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/internal/legacy"
+	"fingerpost/registry"
 )
 
 // withLegacyFields fills in the deprecated fields of a response body, which must not be shared.
@@ -26,8 +27,9 @@ func (c *call) withLegacyFields(body any) any {
 		b.Items = c.legacyTopics(b.Items...)
 		return b
 	case api.RouteList:
+		digests := make(routeDigests)
 		for i := range b.Items {
-			b.Items[i].Digest = c.routeDigest(b.Items[i].Topic)
+			b.Items[i].Digest = digests.of(c.snap, b.Items[i].Topic)
 		}
 	case api.Config:
 		for i := range b.Items {
@@ -66,21 +68,30 @@ func (c *call) legacyTopics(topics ...api.TopicSummary) []api.TopicSummary {
 		names[i] = topics[i].Topic
 	}
 	stale := legacy.StaleReasonsOf(c.h.deps.Registry, c.snap, names, time.Now())
+	digests := make(routeDigests)
 	for i := range topics {
 		t := &topics[i]
 		t.HasOrderConf = t.OrderConf != nil
 		t.Stale = append([]string{}, stale[t.Topic]...)
-		t.Digest = c.routeDigest(t.Topic)
+		t.Digest = digests.of(c.snap, t.Topic)
 	}
 	return topics
 }
 
-// routeDigest returns the digest of a topic's route, or "" if it has none.
-func (c *call) routeDigest(topic string) string {
-	if t := c.snap.Topic(topic); t != nil {
-		return legacy.RouteDigest(c.snap.RouteOf(t))
+// routeDigests caches digests within a response, because most topics share their route.
+type routeDigests map[*registry.Route]string
+
+// of returns the digest of a topic's route, or "" if it has none.
+func (d routeDigests) of(s *registry.Snapshot, topic string) string {
+	t := s.Topic(topic)
+	if t == nil {
+		return ""
 	}
-	return ""
+	route := s.RouteOf(t)
+	if d[route] == "" {
+		d[route] = legacy.RouteDigest(route)
+	}
+	return d[route]
 }
 
 // commitTime returns the time of the commit from which the program was built, or nil.

@@ -48,7 +48,7 @@ func (c *call) routeHeadings(topic string) (expiry, about string) {
 	if !c.h.deps.Legacy.Forms {
 		return "EXPIRES-IN", texttable.Cell(topic)
 	}
-	return "LEFT", texttable.Cell(topic) + "  revision " + c.revision(c.snap.Revision) + "  digest " + c.routeDigest(topic)[:6]
+	return "LEFT", texttable.Cell(topic) + "  revision " + c.revision(c.snap.Revision) + "  digest " + routeDigests{}.of(c.snap, topic)[:6]
 }
 
 func legacyWritePermTable(out api.WritePermChanged) *texttable.Table {

@@ -6,7 +6,7 @@ import "time"
 // time since which the broker has not registered it.
 func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.Time {
 	g := s.Group(broker)
-	if g == nil {
+	if g == nil || s.listsAllTopics(g) {
 		return nil
 	}
 	var newest *listing

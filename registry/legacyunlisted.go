@@ -2,6 +2,7 @@ package registry
 
 import (
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -9,9 +10,21 @@ import (
 func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool {
 	unlisted := make(map[string]bool)
 	for _, g := range s.Groups() {
-		maps.Copy(unlisted, s.unlistedIn(g, topics, now))
+		if !s.listsAllTopics(g) {
+			maps.Copy(unlisted, s.unlistedIn(g, topics, now))
+		}
 	}
 	return unlisted
+}
+
+// listsAllTopics recognizes the usual case without reading any topic: the broker has exactly the
+// topics of a member's latest registration.
+func (s *Snapshot) listsAllTopics(g *Group) bool {
+	table := s.table(g.Name)
+	return slices.ContainsFunc(g.Members, func(m Member) bool {
+		l := s.LiveOf(m)
+		return l.counts && l.basis.table == table && l.latest == table.topics.len()
+	})
 }
 
 func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[string]bool {

@@ -17,3 +17,16 @@ func TestUnlistedAmong(t *testing.T) {
 		b.clock.advance(fullRound)
 	}
 }
+
+func TestListsAllTopics(t *testing.T) {
+	b := newBed(t)
+	for i, step := range []struct{ topics, want string }{
+		{topics: "A B", want: "true"},
+		{topics: "A C", want: "false"}, // as many topics as before, but B is left over
+		{topics: "C B A", want: "true"},
+	} {
+		b.must(broker{cluster: "c", name: "a", addr: "@A", version: int64(i + 1), topics: step.topics}, "k1")
+		s := b.Snapshot()
+		b.want("after "+step.topics, fmt.Sprint(s.listsAllTopics(s.Group("a"))), step.want)
+	}
+}
