@@ -86,11 +86,6 @@ func (s *Setting) toLegacyForm(item *api.ConfigItem) {
 		}
 	case s.Unit > 0:
 		item.Type = "duration"
-	case s.Key == "remotingProtection":
-		item.Default = "off"
-		if item.Source == FromDefault {
-			item.Value = "off"
-		}
 	case s.Key == "log.level":
 		item.Type = "level"
 	}

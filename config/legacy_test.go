@@ -29,7 +29,7 @@ func TestPrintedSettingsOfReleasesOpen(t *testing.T) {
 func TestItemsInLegacyForms(t *testing.T) {
 	s, _ := open(t, "legacy.forms=true")
 	for key, want := range map[string]string{
-		"remoting.frameMaxLength": "size 16MiB 16MiB", "log.level": "level info info", "remotingProtection": "words off off",
+		"remoting.frameMaxLength": "size 16MiB 16MiB", "log.level": "level info info", "remotingProtection": "words on on",
 	} {
 		if it := item(t, s, key); it.Type+" "+it.Value+" "+it.Default != want {
 			t.Errorf("%+v, want %s", it, want)

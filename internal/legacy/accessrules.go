@@ -81,14 +81,6 @@ func (r *accessRule) usesList() bool {
 	return r.mode == accessListed || r.mode == accessEither || r.mode == accessBoth
 }
 
-// effectiveProtection returns the value of remotingProtection, whose default is off under legacy.forms.
-func effectiveProtection(c *config.Config) string {
-	if c.Legacy.Forms && !c.Given("remotingProtection") {
-		return "off"
-	}
-	return c.Access.Protection
-}
-
 func explicitlyProtected(c *config.Config) bool {
 	return c.Given("remotingProtection") && c.Access.Protection == "on"
 }
@@ -114,7 +106,7 @@ func needsAccessRules(c *config.Config) bool {
 
 // effectiveRules returns the rules with the mode auto resolved.
 func effectiveRules(c *config.Config) [accessClasses]accessRule {
-	rules, protection := configuredRules(c), effectiveProtection(c)
+	rules, protection := configuredRules(c), c.Access.Protection
 	for class := range accessClasses {
 		r := &rules[class]
 		switch {

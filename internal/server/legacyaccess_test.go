@@ -173,7 +173,10 @@ func TestAccessRules(t *testing.T) {
 		{settings: "ON .brokerAddresses=HERE", warning: "the addresses of brokers can delete topics"},
 		{settings: "ON FORMS .adminAddresses=HERE", unsigned: "broker config", signed: "broker config"},
 		{settings: "ON FORMS .brokerAddresses=HERE", unsigned: "admin config", signed: "admin config"},
-		{settings: "FORMS .brokerAddresses=OTHER", warning: "brokerAddresses restricts nothing"},
+		{settings: "FORMS .brokerAddresses=OTHER", unsigned: guarded, signed: guarded},
+		{settings: "FORMS .adminAddresses=OTHER", unsigned: "admin config", signed: "admin config"},
+		{settings: "FORMS .configAddresses=OTHER", unsigned: "config", signed: "config"},
+		{settings: "FORMS remotingProtection=off .brokerAddresses=OTHER", warning: "brokerAddresses restricts nothing"},
 	} {
 		t.Run(c.settings, func(t *testing.T) {
 			settings := []string{behindProxy, "http.listen="}
