@@ -1,0 +1,81 @@
+package config
+
+import (
+	"go/token"
+	"go/types"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// builtinConstants names the constant that each builtin tag repeats, as directory.name.
+var builtinConstants = map[string]string{
+	"tls.server.handshakeTimeout": "remoting.handshakeTimeout",
+	"remoting.headerMaxLength":    "remoting/wire.maxReceived",
+	"remoting.inflatedMaxLength":  "remoting/wire.maxInflated",
+	"remoting.maxTopics":          "remoting/wire.maxTopics",
+	"remoting.writeTimeout":       "remoting.writeTimeout",
+	"http.headerTimeout":          "internal/server.headerTimeout",
+	"http.bodyTimeout":            "handlers.defaultBodyTimeout",
+	"http.idleTimeout":            "internal/server.idleTimeout",
+	"http.maxBody":                "handlers.maxBody",
+	"http.maxRegistrationBody":    "handlers.maxRegistration",
+	"http.maxBatchBody":           "handlers.maxBatchBody",
+	"http.maxKVValue":             "handlers.maxBody",
+	"http.maxTopics":              "handlers.maxTopics",
+	"http.maxWaiters":             "handlers.maxWaits",
+	"peers.routesPerSecond":       "internal/peers.routesPerSecond",
+	"warmRestart.interval":        "internal/server.warmInterval",
+	"warmRestart.maxAge":          "internal/server.warmMaxAge",
+	"shutdown.drain":              "internal/server.dismissTimeout",
+	"shutdown.timeout":            "internal/server.stopTimeout",
+}
+
+func TestBuiltinTagsMatchTheConstants(t *testing.T) {
+	for _, s := range settings {
+		if s.builtin == "" || s.Key == "peers.interval" { // see TestShownPeersIntervalIsInEffect
+			continue
+		}
+		var c Config
+		if err := s.parse(&c, s.builtin); err != nil {
+			t.Fatalf("%s: %v", s.Key, err)
+		}
+		dir, name, ok := strings.Cut(builtinConstants[s.Key], ".")
+		if !ok {
+			t.Fatalf("builtinConstants lacks %s", s.Key)
+		}
+		tagged := strconv.FormatInt(reflect.ValueOf(s.field(&c)).Elem().Int(), 10)
+		if actual := constantValue(t, dir, name); tagged != actual {
+			t.Errorf("%s: the tag says %s, but %s.%s is %s", s.Key, tagged, dir, name, actual)
+		}
+	}
+}
+
+// constantValue reads a number or duration from the source, because the constants are not exported.
+func constantValue(t *testing.T, dir, name string) string {
+	t.Helper()
+	declaration := regexp.MustCompile(`(?m)^(?:const |\t)` + name + ` += (.+)`)
+	nanoseconds := strings.NewReplacer("time.Second", "1_000_000_000", "time.Minute", "60_000_000_000")
+	files, _ := filepath.Glob(filepath.Join("..", dir, "*.go")) // the pattern is valid
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		match := declaration.FindSubmatch(text)
+		if match == nil || strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		result, err := types.Eval(token.NewFileSet(), nil, token.NoPos, nanoseconds.Replace(string(match[1])))
+		if err != nil {
+			t.Fatalf("%s in %s: %v", name, file, err)
+		}
+		return result.Value.ExactString()
+	}
+	t.Fatalf("%s has no constant %s", dir, name)
+	return ""
+}
