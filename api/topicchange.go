@@ -11,7 +11,7 @@ type TopicSettings struct {
 	WriteQueueNums *int32   `json:"writeQueueNums,omitempty" validate:"omitempty,min=1,max=1024" example:"8"`
 	// Perm is 6 for reading and writing, 4 for reading, 2 for writing, 0 for neither.
 	Perm *int32 `json:"perm,omitempty" validate:"omitempty,oneof=0 2 4 6" example:"6"`
-	// MessageType is that of a new topic, for brokers from 5.0 on.
+	// MessageType is that of a new topic, for brokers from 5.0 on. Changing it requires force.
 	MessageType string `json:"messageType,omitempty" validate:"omitempty,oneof=NORMAL FIFO DELAY TRANSACTION" example:"NORMAL"`
 }
 
@@ -23,6 +23,31 @@ type TopicSteps struct {
 	Done   bool        `json:"done"`
 	DryRun bool        `json:"dryRun"`
 	Steps  []TopicStep `json:"steps"`
+	// Refused is whether findings keep the change from being applied. Nothing was changed then.
+	Refused  bool           `json:"refused,omitempty"`
+	Findings []TopicFinding `json:"findings,omitempty"`
+}
+
+// TopicFinding is a possible harm of a change.
+type TopicFinding struct {
+	// Severity is warning; risk, which refuses the change unless it is forced; or error, which
+	// always refuses it.
+	Severity string `json:"severity" enums:"warning,risk,error" example:"risk"`
+	Code     string `json:"code" example:"message-type"`
+	// BrokerName is absent if the finding concerns the whole topic.
+	BrokerName string `json:"brokerName,omitempty" example:"broker-a"`
+	Detail     string `json:"detail" example:"The message type would change from FIFO to NORMAL, and proxies would reject FIFO messages."`
+}
+
+// TopicOnBroker is the configuration of a topic as a broker stores it.
+type TopicOnBroker struct {
+	ReadQueueNums  int32 `json:"readQueueNums" example:"8"`
+	WriteQueueNums int32 `json:"writeQueueNums" example:"8"`
+	Perm           int32 `json:"perm" example:"6"`
+	// MessageType is NORMAL for a topic without a type.
+	MessageType string            `json:"messageType" example:"FIFO"`
+	Order       bool              `json:"order"`
+	Attributes  map[string]string `json:"attributes,omitempty"`
 }
 
 // TopicStep is a step of a change.
@@ -34,7 +59,12 @@ type TopicStep struct {
 	// Action is create, change, delete or check. A check asks a name server whether it has the
 	// result.
 	Action string `json:"action" enums:"create,change,delete,check" example:"create"`
-	// Result is done, unchanged, failed, or planned in a dry run. Detail says why it failed.
+	// Result is done, unchanged, failed, or planned in a dry run. Detail says why it failed, or
+	// what else changes on a name server.
 	Result string `json:"result" enums:"done,unchanged,failed,planned" example:"done"`
 	Detail string `json:"detail,omitempty" example:"connection refused"`
+	// Before is what the broker had, and After what the plan gives it. They are absent where there
+	// is no topic, or the broker could not be read.
+	Before *TopicOnBroker `json:"before,omitempty"`
+	After  *TopicOnBroker `json:"after,omitempty"`
 }

@@ -1,37 +1,50 @@
 package handlers
 
 import (
+	"context"
+	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/texttable"
+	"fingerpost/registry"
 )
+
+// topicPlanner is a [Console] that plans changes against the state of the brokers.
+type topicPlanner interface {
+	ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error)
+}
 
 // putTopicOnBrokers creates or changes a topic on brokers.
 //
 //	@ID	putTopicOnBrokers
 //	@Summary	Create or change a topic on brokers
-//	@Description	[17] What is not given stays as it is; a new topic gets 8 queues and the permission 6. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
+//	@Description	[17] What is not given stays as it is; a new topic gets 8 queues and the permission 6, and a further broker the settings of the others. An unsafe change is refused as a whole. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
 //	@Tags	console
 //	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	force	query	boolean	false	"Apply the change despite findings with the severity risk."
+//	@Param	createOnly	query	boolean	false	"Change nothing if any broker has the topic."
 //	@Param	body	body	api.TopicSettings	true	"the settings"
 //	@Success	200	{object}	api.TopicSteps	"all steps succeeded"
-//	@Success	207	{object}	api.TopicSteps	"some steps failed"
+//	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
 //	@Failure	404	{object}	api.Problem	"broker-not-found, cluster-not-found"
+//	@Failure	409	{object}	api.Problem	"conflict"
 //	@Router	/api/v1/topics/{topic}/brokers [put]
 func (h *Handler) putTopicOnBrokers(c *call) (reply, error) {
-	name, err := c.newTopic()
-	if err != nil {
-		return reply{}, err
+	name := c.param("topic")
+	if !isTopic(name) {
+		return reply{}, malformedTopic()
 	}
 	body, err := decode[api.TopicSettings](c, maxBody)
 	if err != nil {
 		return reply{}, err
 	}
-	ctx, cancel := c.untilClose()
-	defer cancel()
-	return steps(h.deps.Console.PutTopic(ctx, name, body, c.dry))
+	return c.changeOnBrokers(topicplan.Request{Topic: name, Settings: body, CreateOnly: c.query.flag("createOnly")})
 }
 
 // deleteTopicOnBrokers deletes a topic everywhere.
@@ -42,38 +55,103 @@ func (h *Handler) putTopicOnBrokers(c *call) (reply, error) {
 //	@Tags	console
 //	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	force	query	boolean	false	"Apply the change despite findings with the severity risk."
 //	@Success	200	{object}	api.TopicSteps	"all steps succeeded"
-//	@Success	207	{object}	api.TopicSteps	"some steps failed"
+//	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]
 func (h *Handler) deleteTopicOnBrokers(c *call) (reply, error) {
-	name, err := c.newTopic()
-	if err != nil {
-		return reply{}, err
+	name := c.param("topic")
+	// Brokers create pop retry topics with the name %RETRY%GROUP+TOPIC.
+	isPopRetry := strings.HasPrefix(name, convert.RetryPrefix) && isTopic(strings.Replace(name, "+", "_", 1))
+	if !isTopic(name) && !isPopRetry {
+		return reply{}, malformedTopic()
 	}
+	return c.changeOnBrokers(topicplan.Request{Topic: name, Delete: true})
+}
+
+func malformedTopic() error {
+	return malformedPath("topic", "must consist of letters, digits and %% | _ -, with at most %d characters", maxTopic)
+}
+
+func (c *call) changeOnBrokers(r topicplan.Request) (reply, error) {
 	ctx, cancel := c.untilClose()
 	defer cancel()
-	return steps(h.deps.Console.DeleteTopic(ctx, name, c.dry))
-}
-
-// newTopic returns the topic in the path, which may not exist yet.
-func (c *call) newTopic() (string, error) {
-	name := c.param("topic")
-	if !isTopic(name) {
-		return "", malformedPath("topic", "must consist of letters, digits and %% | _ -, with at most %d characters", maxTopic)
+	console := c.h.deps.Console
+	planner, plans := console.(topicPlanner)
+	switch {
+	case plans:
+		return stepsReply(c.planOnBrokers(ctx, planner, r))
+	case r.CreateOnly:
+		return reply{}, newProblem("conflict", "This console cannot check whether the topic exists.")
+	case r.Delete:
+		return stepsReply(console.DeleteTopic(ctx, r.Topic, c.dry))
 	}
-	return name, nil
+	return stepsReply(console.PutTopic(ctx, r.Topic, r.Settings, c.dry))
 }
 
-func steps(out api.TopicSteps, err error) (reply, error) {
+func (c *call) planOnBrokers(ctx context.Context, planner topicPlanner, r topicplan.Request) (api.TopicSteps, error) {
+	mustBeAbsent := slices.Contains(c.tagsIn(ifNoneMatch), anyTag)
+	r.CreateOnly = r.CreateOnly || mustBeAbsent
+	r.DryRun, r.Force, r.Language = c.dry, c.query.flag("force"), language(c.r)
+	r.OfflineHolders = c.h.deps.Overview.LeftWith(r.Topic)
+	for _, left := range c.h.deps.Overview.Left() {
+		if left.Service {
+			r.OfflineHolders = slices.DeleteFunc(r.OfflineHolders, func(name string) bool { return name == left.Name })
+		} else {
+			r.Offline = append(r.Offline, left.MemberInfo)
+		}
+	}
+	out, err := planner.ChangeTopic(ctx, r)
+	if err != nil && mustBeAbsent && problemOf(err).kind == registry.Conflict {
+		return out, newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
+	}
+	return out, err
+}
+
+func stepsReply(out api.TopicSteps, err error) (reply, error) {
 	status := http.StatusOK
 	if !out.Done && !out.DryRun {
 		status = http.StatusMultiStatus
 	}
-	return reply{status: status, body: out, table: func() *texttable.Table {
-		tb := texttable.New("WHERE", "NAME", "ADDRESS", "ACTION", "RESULT", "DETAIL")
-		for _, s := range out.Steps {
-			tb.Row(s.Where, s.Name, s.Addr, s.Action, s.Result, s.Detail)
+	return reply{status: status, body: out, table: func() *texttable.Table { return stepsTable(out) }}, err
+}
+
+func stepsTable(out api.TopicSteps) *texttable.Table {
+	tb := texttable.New("WHERE", "NAME", "ADDRESS", "ACTION", "RESULT", "DETAIL", "BEFORE", "AFTER")
+	for _, s := range out.Steps {
+		if i := slices.IndexFunc(out.Findings, func(f api.TopicFinding) bool { return f.Detail == s.Detail }); i >= 0 {
+			s.Detail = out.Findings[i].Code // the sentence follows below the table
 		}
-		return tb
-	}}, err
+		tb.Row(s.Where, s.Name, s.Addr, s.Action, s.Result, s.Detail, topicCell(s.Before), topicCell(s.After))
+	}
+	canForce := true
+	for _, f := range out.Findings {
+		subject := f.Severity
+		if f.BrokerName != "" {
+			subject += " on " + f.BrokerName
+		}
+		tb.Note("%s", texttable.Cell(subject+": "+f.Detail))
+		canForce = canForce && f.Severity != topicplan.Error
+	}
+	if out.Refused && canForce {
+		tb.Note("refused: nothing was changed; --force (force=true) accepts the risks")
+	} else if out.Refused {
+		tb.Note("refused: nothing was changed")
+	}
+	return tb
+}
+
+// topicCell formats a configuration, such as "write=4,read=8,perm=6,message.type=FIFO".
+func topicCell(t *api.TopicOnBroker) string {
+	if t == nil {
+		return ""
+	}
+	parts := []string{fmt.Sprintf("write=%d,read=%d,perm=%d", t.WriteQueueNums, t.ReadQueueNums, t.Perm)}
+	if t.Order {
+		parts = append(parts, "order")
+	}
+	for _, name := range sortedKeys(t.Attributes) {
+		parts = append(parts, name+"="+t.Attributes[name])
+	}
+	return strings.Join(parts, ",")
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
+	"fingerpost/internal/console/topicplan"
 	"fingerpost/registry"
 )
 
@@ -47,4 +48,46 @@ func TestTopicsOnBrokers(t *testing.T) {
 	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").problem(t, 403, "read-only")
 	e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":6000}`).problem(t, 403, "read-only")
 	e.get("/api/v1/topics/Orders").ok(t, 200)
+}
+
+// fakePlanner has every topic, and refuses to change it.
+type fakePlanner struct {
+	fakeConsole
+	request topicplan.Request
+}
+
+func (p *fakePlanner) ChangeTopic(_ context.Context, r topicplan.Request) (api.TopicSteps, error) {
+	p.request = r
+	if r.CreateOnly {
+		return api.TopicSteps{}, &registry.Error{Kind: registry.Conflict, Message: "it exists"}
+	}
+	before := &api.TopicOnBroker{ReadQueueNums: 8, WriteQueueNums: 4, Perm: 6, Attributes: map[string]string{"message.type": "FIFO"}}
+	return api.TopicSteps{
+		Topic: r.Topic, Refused: !r.Force, Done: r.Force,
+		Steps:    []api.TopicStep{{Where: "broker", Action: "change", Result: "failed", Before: before}},
+		Findings: []api.TopicFinding{{Severity: topicplan.Risk, Code: "static-topic", BrokerName: "a", Detail: "It is static."}},
+	}, nil
+}
+
+func TestPlannedTopicChanges(t *testing.T) {
+	p := new(fakePlanner)
+	e := newEnv(t, func(d *Deps) { d.Console = p })
+	const path = "/api/v1/topics/Orders/brokers"
+	text := e.admin("PUT", path, `{}`, "Accept", "text/plain").ok(t, 207).String()
+	for _, want := range []string{"write=4,read=8,perm=6,message.type=FIFO", "risk on a: It is static.", "--force"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in\n%s", want, text)
+		}
+	}
+	e.admin("PUT", path+"?force=true", `{}`).ok(t, 200)
+	e.admin("PUT", path+"?createOnly=true", `{}`).problem(t, 409, "conflict")
+	e.admin("PUT", path, `{}`, "If-None-Match", "*").problem(t, 412, "precondition-failed")
+	newEnv(t, withConsole).admin("PUT", path+"?createOnly=true", `{}`).problem(t, 409, "conflict")
+
+	const popRetry = "/api/v1/topics/%25RETRY%25g+T/brokers?force=true"
+	e.admin("PUT", popRetry, `{}`).problem(t, 400, "malformed-path")
+	e.admin("DELETE", popRetry, "").ok(t, 200)
+	if !p.request.Delete || p.request.Topic != "%RETRY%g+T" {
+		t.Errorf("got %+v", p.request)
+	}
 }

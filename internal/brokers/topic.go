@@ -11,27 +11,73 @@ import (
 	"fingerpost/remoting/wire"
 )
 
+const getTopicGroups wire.RequestCode = 300
+
+// TopicState is what a broker holds of a topic.
+type TopicState struct {
+	Version wire.Version
+	// Config is nil if the broker does not have the topic.
+	Config *TopicConfig
+	// Static is whether the topic has a queue mapping.
+	Static bool
+	// Offsets are the consumer offsets, which can outlive the topic.
+	Offsets []GroupPositions
+}
+
+// TopicState returns a topic's configuration and consumer offsets.
+func (b *Broker) TopicState(ctx context.Context, name string) (state TopicState, err error) {
+	if state.Config, state.Static, err = b.topicConfig(ctx, name); err != nil {
+		return state, err
+	}
+	offsets := Positions{}
+	state.Version, err = b.ask(ctx, getPositions, nil, offsets.read)
+	state.Offsets = offsets[name]
+	return state, err
+}
+
 // Topic returns a topic's configuration, nil if the broker does not have it (requests 351 and 21).
 func (b *Broker) Topic(ctx context.Context, name string) (*TopicConfig, error) {
+	config, _, err := b.topicConfig(ctx, name)
+	return config, err
+}
+
+func (b *Broker) topicConfig(ctx context.Context, name string) (config *TopicConfig, static bool, err error) {
 	// Brokers of 4.8 never answer an unknown request. This one tells the version, and whether
 	// there is the topic, at hardly any cost.
 	version, err := b.ask(ctx, getEnds, fields("topic", name), new(ends).read)
-	found := topics{}
 	switch {
 	case err != nil:
 	case version >= wire.V5_0_0:
-		found[name] = &TopicConfig{}
-		_, err = b.ask(ctx, getTopic, fields("topic", name), found[name].read)
+		config = &TopicConfig{}
+		// "lo" asks for the mapping of logical queues.
+		_, err = b.ask(ctx, getTopic, fields("topic", name, "lo", "true"), func(r *wire.Reader) { static = config.readMapped(r) })
 	default:
-		_, err = b.ask(ctx, getTopics, nil, found.read)
+		all := topics{}
+		_, err = b.ask(ctx, getTopics, nil, all.read)
+		config = all[name]
 	}
 	if nsclient.Is(err, wire.TopicNotExist) {
-		return nil, nil
+		return nil, false, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return found[name], nil
+	return config, static, nil
+}
+
+// TopicGroups returns the groups that have consumer offsets of a topic, or are online and
+// subscribe to it (request 300).
+func (b *Broker) TopicGroups(ctx context.Context, name string) ([]string, error) {
+	var groups []string
+	_, err := b.ask(ctx, getTopicGroups, fields("topic", name), func(r *wire.Reader) {
+		r.Object("groupList", func() {
+			r.Each(func(string) {
+				group, _ := r.Text()
+				groups = append(groups, group)
+			})
+		})
+	})
+	return groups, err
 }
 
 // topics are all topics of a broker by name.
@@ -47,10 +93,16 @@ func (t topics) read(r *wire.Reader) {
 	})
 }
 
-func (c *TopicConfig) read(r *wire.Reader) {
+func (c *TopicConfig) read(r *wire.Reader) { c.readMapped(r) }
+
+// readMapped reads a configuration, and reports whether it has a queue mapping.
+func (c *TopicConfig) readMapped(r *wire.Reader) bool {
+	var mappedQueues int32
 	c.Attributes = map[string]string{}
 	r.Object("topicName", &c.Name, "readQueueNums", &c.ReadQueues, "writeQueueNums", &c.WriteQueues, "perm", &c.Perm,
-		"topicSysFlag", &c.SysFlag, "order", &c.Order, "topicFilterType", &c.Filter, "attributes", c.Attributes)
+		"topicSysFlag", &c.SysFlag, "order", &c.Order, "topicFilterType", &c.Filter, "attributes", c.Attributes,
+		"mappingDetail", func() { r.Object("totalQueues", &mappedQueues) })
+	return mappedQueues > 0
 }
 
 // PutTopic creates a topic or replaces its configuration (request 17). Attributes that c does not

@@ -99,13 +99,17 @@ type DeleteTopic struct {
 	Topic   string  `arg:"" help:"The topic."`
 	Cluster *string `xor:"where" help:"Delete the topic only from the brokers of this cluster."`
 	Brokers bool    `xor:"where" help:"Delete it on all brokers too, with its messages, and on all name servers. Needs a console."`
+	Force   bool    `help:"With --brokers, delete the topic despite the risks for which this was refused."`
 	Change
 }
 
 // Run removes a topic.
 func (c *DeleteTopic) Run(e *Env) error {
 	if c.Brokers {
-		return c.send(e, http.MethodDelete, url.Values{}, nil, "topics", c.Topic, "brokers")
+		return c.sendTopicChange(e, http.MethodDelete, c.Topic, map[string]bool{"force": c.Force}, nil)
+	}
+	if c.Force {
+		return UsageError("--force needs --brokers")
 	}
 	query := url.Values{}
 	if c.Cluster != nil {
@@ -263,6 +267,8 @@ type PutTopic struct {
 	Write   *int32   `name:"write-queues" help:"Number of queues for writing, if it differs: to have fewer queues, lower this first."`
 	Perm    string   `enum:",rw,r,w,none" default:"" help:"Permission: rw, r, w or none; rw for a new topic."`
 	Message string   `name:"message-type" enum:",NORMAL,FIFO,DELAY,TRANSACTION" default:"" help:"Message type of a new topic, for brokers from 5.0 on: NORMAL, FIFO, DELAY or TRANSACTION."`
+	Create  bool     `name:"create-only" help:"Fail if any broker has the topic."`
+	Force   bool     `help:"Apply the change despite the risks for which it was refused."`
 	Change
 }
 
@@ -272,7 +278,18 @@ func (c *PutTopic) Run(e *Env) error {
 	if perm, given := map[string]int32{"rw": 6, "r": 4, "w": 2, "none": 0}[c.Perm]; given {
 		body.Perm = &perm
 	}
-	return c.send(e, http.MethodPut, url.Values{}, body, "topics", c.Topic, "brokers")
+	return c.sendTopicChange(e, http.MethodPut, c.Topic, map[string]bool{"force": c.Force, "createOnly": c.Create}, body)
+}
+
+// sendTopicChange sends a change of a topic to a console and prints its steps.
+func (c *Change) sendTopicChange(e *Env, method, topic string, flags map[string]bool, body any) error {
+	query := url.Values{}
+	for name, set := range flags {
+		if set { // older servers reject parameters that they do not know
+			query.Set(name, "true")
+		}
+	}
+	return c.send(e, method, query, body, "topics", topic, "brokers")
 }
 
 // KV is `fingerpost kv`.

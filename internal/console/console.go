@@ -8,6 +8,7 @@ package console
 import (
 	"context"
 	"log/slog"
+	"sync"
 
 	"fingerpost/internal/brokers"
 	"fingerpost/internal/nsclient"
@@ -41,15 +42,17 @@ type Options struct {
 type Console struct {
 	*traffic.Watcher
 	o Options
+	// changing has a channel for each topic that is being changed, which is closed afterwards.
+	changing sync.Map
 }
 
 // New returns a console, which asks nobody before its method Run is called.
 func New(o Options) *Console {
 	w := traffic.New(traffic.Options{
-		Registry: o.Registry, Sizes: o.OldMetrics,
+		Registry: o.Registry, Sizes: o.OldMetrics, Log: o.Log,
 		Connect: func(addr string) traffic.Broker { return brokers.New(addr, o.Broker) },
 	})
-	return &Console{w, o}
+	return &Console{Watcher: w, o: o}
 }
 
 // Wait implements [handlers.Console].

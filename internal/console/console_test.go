@@ -14,6 +14,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/nstest"
 	"fingerpost/registry"
@@ -31,6 +32,10 @@ type world struct {
 	keys   map[string]string // requests by the key that signed them
 	ends   string            // of the queues of any topic
 	stale  map[string]string // by address: what a name server goes on saying about a topic of a
+	order  string            // the order configuration of any topic
+	// maxOffset is what request 30 says of queue 7.
+	maxOffset int
+	after     func(w *world, req, resp *wire.Command)
 }
 
 // remote is a connection to an address at which requests are signed.
@@ -71,8 +76,8 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 	has, ok := w.topics[addr][topic]
 	w.keys[req.Ext.Text("AccessKey").Value] += fmt.Sprint(" ", req.Code)
 	switch req.Code {
-	case 17, 215, 216, 102:
-		w.asked = append(w.asked, fmt.Sprintf("%s %d %s%s", addr, req.Code, topic, req.Ext.Text("key").Value))
+	case 17, 215, 216, 100, 102:
+		w.asked = append(w.asked, fmt.Sprintf("%s %d %s%s", addr, req.Code, topic, req.Ext.Text("key").Value+req.Ext.Text("value").Value))
 	}
 	switch req.Code {
 	case 202, 351:
@@ -80,6 +85,20 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 			return wire.Response(wire.TopicNotExist, req.Opaque)
 		}
 		resp.Body = []byte(`{"offsetTable":{` + w.ends + `},` + has + `}`)
+	case 30, 31:
+		resp.Ext.Set("offset", "0")
+		if req.Code == 30 && req.Ext.Text("queueId").Value == "7" {
+			resp.Ext.Set("offset", fmt.Sprint(w.maxOffset))
+		}
+	case 101:
+		if w.order == "" {
+			return wire.Response(wire.QueryNotFound, req.Opaque)
+		}
+		resp.Ext.Set("value", w.order)
+	case 206:
+		resp.Body = []byte(`{"topicList":["%RETRY%G_T","%RETRY%G+T","%RETRY%other_T"]}`)
+	case 300:
+		resp.Body = []byte(`{"groupList":["G"]}`)
 	case 43:
 		resp.Body = []byte(`{"offsetTable":{"T@G":{0:1,7:2}}}`)
 	case 17:
@@ -100,6 +119,9 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 			return wire.Response(wire.TopicNotExist, req.Opaque)
 		}
 		resp.Body = []byte(`{"queueDatas":[` + strings.Join(queues, ",") + `],"brokerDatas":[]}`)
+	}
+	if w.after != nil {
+		w.after(w, req, resp)
 	}
 	return resp
 }
@@ -181,13 +203,13 @@ func TestTopicsEverywhere(t *testing.T) {
 			}
 			return results(out)
 		}
-		w.down["b:10911"], w.asked = true, nil
-		expect(remove(), "false a/delete/done b/delete/failed z/delete/done n1/delete/failed n2/delete/failed")
+		w.down["b:10911"], w.asked, w.order = true, nil, "a:1"
+		expect(remove(), "false a/delete/done b/delete/failed n1/delete/failed n2/delete/failed")
 		if s := strings.Join(w.asked, "\n"); strings.Contains(s, "n1") {
 			t.Errorf("a name server was told although a broker has the topic:\n%s", s)
 		}
 		clear(w.down)
-		expect(remove(), "true a/delete/done b/delete/done z/delete/done n1/delete/done n2/delete/done")
+		expect(remove(), "true a/delete/unchanged b/delete/done n1/delete/done n2/delete/done")
 		if w.keys["reader"] == "" || strings.Trim(w.keys["admin"], " 1257") != "" || strings.Contains(w.keys["reader"], "17") || strings.Contains(w.keys["reader"], "215") {
 			t.Errorf("signed by key: %q", w.keys) // changes are 17 and 215
 		}
@@ -199,9 +221,9 @@ func TestTopicsEverywhere(t *testing.T) {
 
 // A name server that does not get the topic in time is reported.
 func TestNoBroker(t *testing.T) {
-	c := New(Options{Registry: registry.New(registry.Options{})})
+	c := New(Options{Registry: registry.New(registry.Options{}), Servers: func() []string { return nil }})
 	_, put := c.PutTopic(t.Context(), "T", api.TopicSettings{}, false)
-	if _, err := c.DeleteTopic(t.Context(), "T", false); err != errNoBroker || put != errNoBroker {
+	if _, err := c.DeleteTopic(t.Context(), "T", false); err != topicplan.ErrNoBroker || put != topicplan.ErrNoBroker {
 		t.Errorf("creating: %v, deleting: %v", put, err)
 	}
 }

@@ -1,23 +1,17 @@
 package console
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"sync"
-	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/nsclient"
-	"fingerpost/registry"
-	"fingerpost/remoting/wire"
 )
 
+// The values of [api.TopicStep].
 const (
 	onBroker     = "broker"
 	onNameServer = "name-server"
@@ -31,287 +25,160 @@ const (
 	unchanged = "unchanged"
 	failed    = "failed"
 	planned   = "planned"
-
-	messageType   = "message.type"
-	defaultQueues = 8
-
-	// registered is how long a broker may take to register a change with a name server.
-	registered = 5 * time.Second
 )
 
-// masters are the addresses of masters by broker name, "" for a broker whose master is away.
-type masters map[string]string
-
-// mastersOf returns the masters of the brokers that fit.
-func mastersOf(s *registry.Snapshot, fits func(*registry.Group) bool) masters {
-	out := make(masters)
-	for _, g := range s.GroupsForTools() {
-		if fits(g) {
-			out[g.Name] = g.Addr(0)
-		}
-	}
-	return out
-}
-
-// mastersFor returns the masters that get a topic: the named ones, else those that have it, else
-// all of a cluster.
-func (c *Console) mastersFor(topic string, want api.TopicSettings) (masters, error) {
-	s := c.o.Registry.Snapshot()
-	clusters := s.ClusterNames()
-	for _, name := range want.ClusterNames {
-		if !slices.Contains(clusters, name) {
-			return nil, &registry.Error{Kind: registry.NotFound, Code: "cluster-not-found", Message: "no broker of cluster {cluster} is registered", Args: []any{"cluster", name}}
-		}
-	}
-	switch t := s.Topic(topic); {
-	case len(want.BrokerNames) > 0:
-		found := mastersOf(s, func(g *registry.Group) bool { return slices.Contains(want.BrokerNames, g.Name) })
-		for _, name := range want.BrokerNames {
-			if _, ok := found[name]; !ok {
-				return nil, &registry.Error{Kind: registry.NotFound, Code: "broker-not-found", Message: "no broker {broker} is registered", Args: []any{"broker", name}}
-			}
-		}
-		return found, nil
-	case len(want.ClusterNames) > 0:
-		clusters = want.ClusterNames
-	case t != nil && len(t.Queues()) > 0:
-		return mastersOf(s, func(g *registry.Group) bool { _, has := t.Queue(g.Name); return has }), nil
-	case len(clusters) > 1:
-		return nil, registry.InvalidField("clusterNames", "must have one of {clusters}", "clusters", strings.Join(clusters, ", "))
-	}
-	return mastersOf(s, func(g *registry.Group) bool { return slices.Contains(clusters, g.Cluster) }), nil
-}
-
-var errNoBroker = &registry.Error{Kind: registry.NotFound, Code: "broker-not-found", Message: "no master is registered"}
-
-// PutTopic creates a topic on brokers or changes it there, and checks that all name servers have
-// the result.
+// PutTopic implements [handlers.Console].
 func (c *Console) PutTopic(ctx context.Context, topic string, want api.TopicSettings, dry bool) (api.TopicSteps, error) {
-	on, err := c.mastersFor(topic, want)
-	if err == nil && len(on) == 0 {
-		err = errNoBroker
-	}
+	return c.ChangeTopic(ctx, topicplan.Request{Topic: topic, Settings: want, DryRun: dry})
+}
+
+// DeleteTopic implements [handlers.Console].
+func (c *Console) DeleteTopic(ctx context.Context, topic string, dry bool) (api.TopicSteps, error) {
+	return c.ChangeTopic(ctx, topicplan.Request{Topic: topic, Delete: true, DryRun: dry})
+}
+
+// ChangeTopic reads the state of a topic, plans the change, applies the plan unless it is refused,
+// and reads the result back.
+func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error) {
+	snapshot := c.o.Registry.Snapshot() // before any wait, so that it matches r.Offline
+	unlock, err := c.lockTopic(ctx, r.Topic)
 	if err != nil {
 		return api.TopicSteps{}, err
 	}
-	if r, w := want.ReadQueueNums, want.WriteQueueNums; r != nil && w != nil && *r < *w {
-		return api.TopicSteps{}, registry.InvalidField("readQueueNums", "must not be smaller than writeQueueNums: nobody would read the other queues")
+	defer unlock()
+
+	makePlan, apply := topicplan.Put, c.applyPut
+	if r.Delete {
+		makePlan, apply = topicplan.Delete, c.applyDelete
 	}
-	var mu sync.Mutex
-	made := make(map[string]brokers.TopicConfig)
-	steps := on.each(func(name, addr string, s *api.TopicStep) error {
-		t, err := c.putTopic(ctx, addr, topic, want, dry, s)
-		mu.Lock()
-		defer mu.Unlock()
-		if err == nil {
-			made[name] = t
+	state := c.readState(ctx, snapshot, r)
+	plan, err := makePlan(state, r)
+	if err != nil {
+		return api.TopicSteps{}, err
+	}
+	out := api.TopicSteps{Topic: r.Topic, DryRun: r.DryRun, Refused: plan.Refused(), Findings: plan.Findings}
+	if out.Refused {
+		for _, s := range plan.Steps {
+			out.Steps = append(out.Steps, refusedStep(plan, s))
 		}
-		return err
+		return out, nil
+	}
+	out.Steps = apply(ctx, plan, state.Servers)
+	out.Done = !r.DryRun && !slices.ContainsFunc(out.Steps, hasFailed)
+	if !r.DryRun && c.o.Changed != nil {
+		c.o.Changed()
+	}
+	return out, nil
+}
+
+// lockTopic waits until no other change of the topic is in progress, which would outdate the plan.
+func (c *Console) lockTopic(ctx context.Context, topic string) (unlock func(), err error) {
+	finished := make(chan struct{})
+	for {
+		other, busy := c.changing.LoadOrStore(topic, finished)
+		if !busy {
+			return func() {
+				c.changing.Delete(topic)
+				close(finished)
+			}, nil
+		}
+		select {
+		case <-other.(chan struct{}):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// onBrokers calls apply for the steps that change something, except in a dry run.
+func onBrokers(plan *topicplan.Plan, apply func(topicplan.Step) error) []api.TopicStep {
+	return parallel(plan.Steps, func(s topicplan.Step) api.TopicStep {
+		step := plannedStep(plan, s)
+		if plan.DryRun || step.Result != planned {
+			return step
+		}
+		return withResult(step, apply(s))
 	})
-	if dry || len(made) == 0 {
-		return result(topic, dry, steps), nil
-	}
-	steps = append(steps, c.onServers(ctx, checkServer, func(client *nsclient.Client) error { return awaitRoute(ctx, client, topic, made) })...)
-	return c.changed(topic, steps), nil
 }
 
-// putTopic creates a topic on a broker or changes what differs from want, and returns the result. The
-// administrators' key signs only the change.
-func (c *Console) putTopic(ctx context.Context, addr, topic string, want api.TopicSettings, dry bool, s *api.TopicStep) (next brokers.TopicConfig, err error) {
-	reader := brokers.New(addr, c.o.Broker)
-	defer reader.Close()
-	s.Action = change
-	old, err := reader.Topic(ctx, topic)
-	if err != nil {
-		return next, err
+func plannedStep(plan *topicplan.Plan, s topicplan.Step) api.TopicStep {
+	step := api.TopicStep{
+		Where: onBroker, Name: s.Broker.Name, Addr: s.Broker.Addr, Action: change, Result: planned,
+		Before: describeTopic(s.Broker.Config), After: describeTopic(s.After),
 	}
-	if old == nil {
-		s.Action = create
-		old = &brokers.TopicConfig{ReadQueues: defaultQueues, WriteQueues: defaultQueues, Perm: registry.PermReadWrite}
+	if plan.Delete {
+		step.Action = remove
+	} else if s.Broker.Config == nil && s.Err == nil {
+		step.Action = create
 	}
-	next = *old
-	next.Name, next.Attributes = topic, nil
-	for _, x := range []struct{ to, from *int32 }{{&next.ReadQueues, want.ReadQueueNums}, {&next.WriteQueues, want.WriteQueueNums}, {&next.Perm, want.Perm}} {
-		if x.from != nil {
-			*x.to = *x.from
-		}
+	if s.Err != nil {
+		return withResult(step, s.Err)
 	}
-	if want.MessageType != "" && cmp.Or(old.Attributes[messageType], "NORMAL") != want.MessageType {
-		next.Attributes = map[string]string{messageType: want.MessageType}
+	if s.Unchanged {
+		step.Result = unchanged
 	}
-	switch {
-	case next.ReadQueues < next.WriteQueues:
-		return next, fmt.Errorf("the topic would have %d queues for writing and %d for reading: nobody would read the others", next.WriteQueues, next.ReadQueues)
-	case s.Action == change && next.Attributes == nil && next.ReadQueues == old.ReadQueues && next.WriteQueues == old.WriteQueues && next.Perm == old.Perm:
-		s.Result = unchanged
-		return next, nil
-	case s.Action == change && next.ReadQueues < old.ReadQueues:
-		if err := consumed(ctx, reader, topic, next.ReadQueues); err != nil {
-			return next, err
-		}
-	}
-	if dry {
-		s.Result = planned
-		return next, nil
-	}
-	return next, c.asAdmin(addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, next) })
+	return step
 }
 
-// consumed returns an error if a group that consumes the topic lacks messages in a queue from first on.
-func consumed(ctx context.Context, b *brokers.Broker, topic string, first int32) error {
-	positions, err := b.Positions(ctx)
-	if err != nil {
-		return err
+func refusedStep(plan *topicplan.Plan, s topicplan.Step) api.TopicStep {
+	step := plannedStep(plan, s)
+	reason := slices.IndexFunc(plan.Findings, func(f api.TopicFinding) bool { return f.BrokerName == step.Name && plan.Blocks(f) })
+	if step.Result == planned || reason >= 0 {
+		step.Result, step.Detail = failed, plan.Language.Text("refused")
 	}
-	ends, err := b.Ends(ctx, topic)
-	if err != nil {
-		return err
+	if reason >= 0 {
+		step.Detail = plan.Findings[reason].Detail
 	}
-	for _, g := range positions[topic] {
-		for _, q := range ends {
-			next, _ := g.In(q.QueueID)
-			if n := q.Max - max(q.Min, next); n > 0 && q.QueueID >= first {
-				return fmt.Errorf("group %s has not consumed %d messages of queue %d: lower writeQueueNums first, and readQueueNums when they are consumed or expired", g.Group, n, q.QueueID)
-			}
-		}
-	}
-	return nil
+	return step
 }
+
+func describeTopic(c *brokers.TopicConfig) *api.TopicOnBroker {
+	if c == nil {
+		return nil
+	}
+	return &api.TopicOnBroker{
+		ReadQueueNums: c.ReadQueues, WriteQueueNums: c.WriteQueues, Perm: c.Perm,
+		MessageType: topicplan.MessageType(*c), Order: c.Order, Attributes: c.Attributes,
+	}
+}
+
+func withResult(step api.TopicStep, err error) api.TopicStep {
+	step.Result = done
+	if err != nil {
+		step.Result, step.Detail = failed, err.Error()
+	}
+	return step
+}
+
+func hasFailed(s api.TopicStep) bool { return s.Result == failed }
 
 // asAdmin calls f with a connection on which requests are signed with the administrators' key.
 func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 	o := c.o.Broker
-	o.Key = c.o.AdminKey
+	o.Key, o.CurrentKey = c.o.AdminKey, c.o.CurrentAdminKey
 	b := brokers.New(addr, o)
 	defer b.Close()
 	return f(b)
 }
 
-// DeleteTopic deletes a topic on all masters of its clusters, then on all name servers.
-func (c *Console) DeleteTopic(ctx context.Context, topic string, dry bool) (api.TopicSteps, error) {
-	s := c.o.Registry.Snapshot()
-	clusters := make(map[string]bool)
-	if t := s.Topic(topic); t != nil {
-		for _, q := range t.Queues() {
-			clusters[s.Group(q.Broker).Cluster] = true
-		}
-	}
-	// Without a route the topic may still be on any broker, such as after a part of this failed.
-	on := mastersOf(s, func(g *registry.Group) bool { return len(clusters) == 0 || clusters[g.Cluster] })
-	if len(on) == 0 {
-		return api.TopicSteps{}, errNoBroker
-	}
-	steps := on.each(func(_, addr string, s *api.TopicStep) error {
-		if s.Action = remove; dry {
-			s.Result = planned
-			return nil
-		}
-		return c.asAdmin(addr, func(b *brokers.Broker) error { return b.DeleteTopic(ctx, topic) })
-	})
-	_, ordered := s.KV(registry.OrderNamespace, topic)
-	wrong := slices.IndexFunc(steps, func(s api.TopicStep) bool { return s.Result == failed })
-	if dry {
-		for _, addr := range c.o.Servers() {
-			steps = append(steps, api.TopicStep{Where: onNameServer, Addr: addr, Action: remove, Result: planned})
-		}
-		return result(topic, dry, steps), nil
-	}
-	steps = append(steps, c.onServers(ctx, remove, func(client *nsclient.Client) error {
-		if wrong >= 0 { // it would register the topic again
-			return fmt.Errorf("not tried, because broker %s may still have the topic", steps[wrong].Name)
-		}
-		_, err := client.Call(ctx, wire.DeleteTopicInNamesrv, wire.Fields{{Name: wire.FieldTopic, Value: topic}}, nil)
-		if err == nil && ordered {
-			_, err = client.Call(ctx, wire.DeleteKVConfig, wire.Fields{{Name: wire.FieldNamespace, Value: registry.OrderNamespace}, {Name: wire.FieldKey, Value: topic}}, nil)
-		}
+// onServer calls f with a connection to a name server.
+func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
+	client, err := nsclient.Dial(ctx, addr, c.o.Server)
+	if err != nil {
 		return err
-	})...)
-	return c.changed(topic, steps), nil
-}
-
-// changed returns the result of a change, and tells who must read the topics again.
-func (c *Console) changed(topic string, steps []api.TopicStep) api.TopicSteps {
-	if c.o.Changed != nil {
-		c.o.Changed()
 	}
-	return result(topic, false, steps)
+	err = f(client)
+	_ = client.Close() // the response has been read
+	return err
 }
 
-func result(topic string, dry bool, steps []api.TopicStep) api.TopicSteps {
-	ok := !slices.ContainsFunc(steps, func(s api.TopicStep) bool { return s.Result == failed })
-	return api.TopicSteps{Topic: topic, Done: ok && !dry, DryRun: dry, Steps: steps}
-}
-
-// each calls f for each master, and returns the steps sorted by broker name.
-func (m masters) each(f func(name, addr string, s *api.TopicStep) error) []api.TopicStep {
-	names := slices.Sorted(maps.Keys(m))
-	return together(len(names), func(i int) (s api.TopicStep, err error) {
-		s = api.TopicStep{Where: onBroker, Name: names[i], Addr: m[names[i]], Action: change}
-		if s.Addr == "" {
-			return s, errors.New("its master is away: repeat this when it is back")
-		}
-		err = f(s.Name, s.Addr, &s)
-		return s, err
-	})
-}
-
-// onServers calls f with a connection to each name server.
-func (c *Console) onServers(ctx context.Context, action string, f func(*nsclient.Client) error) []api.TopicStep {
-	servers := c.o.Servers()
-	return together(len(servers), func(i int) (api.TopicStep, error) {
-		s := api.TopicStep{Where: onNameServer, Addr: servers[i], Action: action}
-		client, err := nsclient.Dial(ctx, servers[i], c.o.Server)
-		if err == nil {
-			err = f(client)
-			_ = client.Close() // the response has been read
-		}
-		return s, err
-	})
-}
-
-// together returns the results of f for 0 to n-1, which run at once. A step without a
-// result is done or, after an error, failed.
-func together(n int, f func(i int) (api.TopicStep, error)) []api.TopicStep {
-	out := make([]api.TopicStep, n)
+// parallel calls f for all items at once, and returns the results in their order.
+func parallel[In, Out any](items []In, f func(In) Out) []Out {
+	out := make([]Out, len(items))
 	var wg sync.WaitGroup
-	for i := range n {
-		wg.Go(func() {
-			s, err := f(i)
-			if s.Result = cmp.Or(s.Result, done); err != nil {
-				s.Result, s.Detail = failed, err.Error()
-			}
-			out[i] = s
-		})
+	for i, item := range items {
+		wg.Go(func() { out[i] = f(item) })
 	}
 	wg.Wait()
 	return out
-}
-
-// awaitRoute waits until a name server's route has the queues of all these brokers.
-func awaitRoute(ctx context.Context, client *nsclient.Client, topic string, made map[string]brokers.TopicConfig) error {
-	for late := time.After(registered); ; {
-		rt, err := client.Route(ctx, topic)
-		if err != nil && !nsclient.Is(err, wire.TopicNotExist) {
-			return err
-		}
-		missing := maps.Clone(made)
-		if rt != nil {
-			for _, q := range rt.Queues {
-				// The name server or the broker may have taken a permission from all topics.
-				if t := made[q.Broker]; t.ReadQueues == q.ReadQueues && t.WriteQueues == q.WriteQueues && q.Perm&^t.Perm == 0 {
-					delete(missing, q.Broker)
-				}
-			}
-		}
-		if len(missing) == 0 {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-late:
-			return fmt.Errorf("it does not have this from %s yet; brokers register every 30 s", strings.Join(slices.Sorted(maps.Keys(missing)), ", "))
-		case <-time.After(100 * time.Millisecond):
-		}
-	}
 }

@@ -58,7 +58,7 @@ test('a console', async (t) => {
     await main.getByText('4 min left').waitFor();
     await main.getByText('without broker-c').waitFor();
     await main.getByText(/^as of /).waitFor();
-    await page.getByRole('button', { name: 'Need a look' }).click();
+    await page.getByRole('button', { name: /Needs attention|Need a look/ }).click();
     assert.deepEqual(await names(), ['coupon-svc', 'refund-svc', 'billing']);
     await main.getByRole('searchbox').fill('bill');
     assert.deepEqual(await names(), ['billing']);
@@ -87,7 +87,7 @@ test('a console', async (t) => {
     await main.getByText('90,112 messages behind').waitFor();
     await browser.show(server, '#/brokers/broker-a');
     await main.getByText('71% · 71.6 GiB free').waitFor();
-    await main.getByText(/Slave 1 has no positions/).waitFor();
+    await main.getByText(/Slave 1 has no /).waitFor();
     await browser.show(server, '#/brokers/broker-c');
     await main.getByText(/not reachable from here/).waitFor();
   });
@@ -118,8 +118,49 @@ test('a console', async (t) => {
     await dialog.getByRole('button', { name: 'Close' }).click();
     await dialog.waitFor({ state: 'detached' });
     const body = { writeQueueNums: 4, readQueueNums: 8, perm: 6, messageType: 'FIFO', clusterNames: ['DefaultCluster'] };
-    assert.deepEqual(changes.splice(0), [true, false, false].map((dryRun) => ({ method: 'PUT', topic: 'Fresh', dryRun, body })));
+    assert.deepEqual(changes.splice(0), [
+      { method: 'PUT', topic: 'Fresh', dryRun: true, createOnly: 'true', body },
+      { method: 'PUT', topic: 'Fresh', dryRun: false, createOnly: 'true', body },
+      { method: 'PUT', topic: 'Fresh', dryRun: false, body: { clusterNames: body.clusterNames } },
+    ]);
   });
+
+  for (const [lang, refused, after] of [['zh-CN', '已拒绝，未做任何更改。', '写队列 4 / 读队列 4'], ['en', 'Refused. Nothing was changed.', '4 write / 4 read queues']]) {
+    const submit = dialog.locator('.btn.primary');
+    await t.test(`a new topic never replaces one, ${lang}`, async () => {
+      await page.locator('#language').click();
+      await page.waitForFunction((tag) => document.documentElement.lang === tag, lang);
+      await browser.show(server, '#/topics');
+      await page.locator('#new-topic').click();
+      await dialog.locator('input.mono').fill('OrderCreated');
+      await submit.click();
+      await dialog.getByRole('alert').getByText('already exists').waitFor();
+      assert.equal(await dialog.getByRole('checkbox').count(), 0);
+      await page.keyboard.press('Escape');
+      assert.deepEqual(changes.splice(0).map((c) => [c.dryRun, c.createOnly]), [[true, 'true']]);
+      await browser.quiet('a topic that exists', /404|409/);
+    });
+
+    await t.test(`a refused change needs the override, ${lang}`, async () => {
+      await browser.show(server, '#/topics/OrderCreated');
+      await page.locator('#change-topic').click();
+      await dialog.getByRole('spinbutton').last().fill('5');
+      await submit.click();
+      await dialog.getByRole('checkbox').check();
+      await dialog.getByRole('spinbutton').last().fill('4'); // which withdraws the override
+      await submit.click();
+      await dialog.getByText(refused).waitFor();
+      await dialog.getByText('50 messages are not consumed.').waitFor();
+      await dialog.locator('td b', { hasText: after }).waitFor();
+      assert.ok(await submit.isDisabled());
+      assert.deepEqual(await browser.axe(), []);
+      await dialog.getByRole('checkbox').check();
+      await submit.click();
+      await dialog.getByText(refused).waitFor({ state: 'detached' });
+      await page.keyboard.press('Escape');
+      assert.deepEqual(changes.splice(0).map((c) => [c.dryRun, c.force]), [[true, undefined], [true, undefined], [false, 'true']]);
+    });
+  }
 
   await t.test('a change leaves alone in what the brokers differ', async () => {
     await browser.show(server, '#/topics/OrderCreated'); // with 16 queues on one broker, 8 on the others

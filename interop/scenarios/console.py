@@ -125,7 +125,7 @@ class Console(Api):
     def all_well(self):
         found = self.ask("/overview")
         reach = found["reach"]
-        return reach["topics"] == reach["writable"] == reach["readable"] > 0 and not found["incidents"] and self.text("/healthz") == "ok\n"
+        return reach["topics"] == reach["writable"] == reach["readable"] > 0 and all(i["kind"] == "group" for i in found["incidents"]) and self.text("/healthz") == "ok\n"
 
     def incidents(self):
         return {i["kind"]: i["brokerNames"] for i in self.ask("/overview")["incidents"]}

@@ -2,16 +2,14 @@
 // each broker and name server has its result, and what failed can be repeated.
 import { html, useEffect, useState } from '../vendor/preact.js';
 import { comma, gap, rich, t } from '../lib/i18n.js';
-import { word } from '../lib/words.js';
 import { go } from '../lib/router.js';
 import { curl, path as at, send } from '../lib/api.js';
 import { store } from '../lib/live.js';
 import { Dialog } from './dialog.js';
-import { Badge, Code, Icon, Name, When } from './atoms.js';
+import { Code, Icon, When } from './atoms.js';
 import { Loading, useGet } from './states.js';
+import { permText, TopicPlan } from './topicplan.js';
 
-const looks = { done: ['ok', 'check'], failed: ['bad', 'warn'], unchanged: [''], planned: [''] };
-const perms = { 6: () => t('read and write'), 4: () => t('read only'), 2: () => t('write only'), 0: () => t('neither') };
 const messageTypes = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION'];
 
 /** What the form begins with. A value in which the brokers differ is empty and stays as it is. */
@@ -39,14 +37,27 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   const [error, setError] = useState(null);
   const [busy, setBusy] = useState(false);
   const remove = method === 'DELETE';
-  const address = at('topics', name, 'brokers');
-  const body = remove ? undefined : bodyOf(settings, was ? began : {});
-  const made = steps && !steps.dryRun;
+  // Once a new topic is on some broker, a retry only copies it to the others.
+  const [created, setCreated] = useState(false);
+  const [force, setForce] = useState(false);
+  const createOnly = !was && !created;
+  const address = (dryRun) => {
+    const query = new URLSearchParams(Object.entries({ dryRun, createOnly, force }).filter(([, set]) => set)).toString();
+    return at('topics', name, 'brokers') + (query && '?' + query);
+  };
+  const wanted = created ? { clusterNames: settings.clusterNames } : settings;
+  const body = remove ? undefined : bodyOf(wanted, was ? began : {});
+  const made = steps && !steps.dryRun && !steps.refused;
+  const canForce = steps?.refused && steps.findings.every((f) => f.severity !== 'error');
+  const blocked = steps?.refused && !(canForce && force);
   const run = async (dryRun) => {
     setBusy(true);
     setError(null);
     try {
-      setSteps((await send(method, address + (dryRun ? '?dryRun=true' : ''), { body })).body);
+      const result = (await send(method, address(dryRun), { body })).body;
+      setSteps(result);
+      setForce(false); // a retry can meet other risks
+      if (!was && result.steps.some((s) => s.action === 'create' && s.result === 'done')) setCreated(true);
     } catch (err) {
       setError(err);
     }
@@ -60,6 +71,8 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   const change = (patch) => {
     setSettings({ ...settings, ...patch });
     setSteps(null);
+    setForce(false);
+    setError(null);
   };
   const queues = (id, label) => html`<label class="field"><span>${label}</span><input class="in" type="number" min="1" max="1024" value=${settings[id]} required=${!was} placeholder=${t('as it is')} onInput=${(e) => change({ [id]: e.target.value })} /></label>`;
   const choice = (id, label, options, text = (o) => o) => html`<label class="field"><span>${label}</span><select class="in" value=${settings[id]} onChange=${(e) => change({ [id]: e.target.value })}>
@@ -69,19 +82,21 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   const next = () => (made && steps.done ? close() : run(!steps));
   return html`<${Dialog} title=${title} wide onClose=${close} onSubmit=${next}>
     ${remove ? html`<div class="stack tight"><p>${t('The topic is deleted on all its brokers and on all NameServers. Its messages can then no longer be read.')}</p>${!made && html`<${InUse} topic=${name} />`}</div>`
-      : !made && html`<fieldset disabled=${busy}><div class="facts">
-        ${!was && html`<label class="field"><span>${t('Name')}</span><input class="in mono" value=${name} required maxlength="127" autofocus autocomplete="off" spellcheck=${false} onInput=${(e) => { setName(e.target.value); setSteps(null); }} /></label>`}
+      : !made && html`<fieldset disabled=${busy || created}><div class="facts">
+        ${!was && html`<label class="field"><span>${t('Name')}</span><input class="in mono" value=${name} required maxlength="127" autofocus autocomplete="off" spellcheck=${false} onInput=${(e) => { setName(e.target.value); change({}); }} /></label>`}
         ${!was && clusters.length > 1 && choice('clusterNames', t('Cluster'), clusters)}
         ${queues('writeQueueNums', t('Write queues on each broker'))}${queues('readQueueNums', t('Read queues on each broker'))}
-        ${choice('perm', t('Permission'), ['6', '4', '2', '0'], (p) => perms[p]())}${!was && choice('messageType', t('Message type'), messageTypes)}</div></fieldset>
+        ${choice('perm', t('Permission'), ['6', '4', '2', '0'], (p) => permText(Number(p)))}${!was && choice('messageType', t('Message type'), messageTypes)}</div></fieldset>
         ${was && html`<p class="small muted">${t('To have fewer queues, lower the write queues first, and the read queues once the rest has been consumed.')}</p>`}`}
-    <div role="status">${steps ? html`<${Steps} of=${steps} />` : remove && !error && html`<${Loading} lines=${3} />`}</div>
+    <div role="status">${steps ? html`<${TopicPlan} plan=${steps} />` : remove && !error && html`<${Loading} lines=${3} />`}</div>
+    ${canForce && html`<label class="check"><input type="checkbox" checked=${force} onChange=${(e) => setForce(e.target.checked)} />
+      <span>${t('Accept these risks and apply the change')}</span></label>`}
     ${remove && steps?.dryRun && html`<label class="field"><span>${rich('Type {name} to confirm', { name: html`<b class="mono">${name}</b>` })}</span>
       <input class="in mono" value=${sure} onInput=${(e) => setSure(e.target.value)} autocomplete="off" spellcheck=${false} /></label>`}
-    ${!made && name && html`<details><summary class="small muted">${t('The same as a command')}</summary><${Code} text=${curl(method, address, body)} label=${t('The same as a command')} /></details>`}
+    ${!made && name && html`<details><summary class="small muted">${t('The same as a command')}</summary><${Code} text=${curl(method, address(false), body)} label=${t('The same as a command')} /></details>`}
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span>${error.errors[0]?.detail ?? error.message}</span></p>`}
     <div class="actions">${!(made && steps.done) && html`<button type="button" class="btn" onClick=${close}>${made ? t('Close') : t('Cancel')}</button>`}
-      <button class=${'btn primary' + (remove && !made ? ' danger' : '')} disabled=${busy || !made && (remove ? !steps || sure !== name : Object.keys(body).length === 0)}>${busy ? t('Working…') : action}</button></div><//>`;
+      <button class=${'btn primary' + (force || remove && !made ? ' danger' : '')} disabled=${busy || blocked || !made && (remove ? !steps || sure !== name : Object.keys(body).length === 0)}>${busy ? t('Working…') : action}</button></div><//>`;
 }
 
 /** Who would notice that a topic is gone. */
@@ -90,12 +105,4 @@ function InUse({ topic }) {
   if (!x || x.groups.length === 0 && !x.lastMessageAt) return null;
   return html`<p class="problem warn"><${Icon} name="warn" /><span>${x.groups.length > 0 && t('Consumed by {groups}.', { groups: x.groups.slice(0, 5).join(comma()) + (x.groups.length > 5 ? '…' : '') })}
     ${x.lastMessageAt && html`${gap()}${rich('The last message came at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}</span></p>`;
-}
-
-function Steps({ of }) {
-  const failed = of.steps.filter((s) => s.result === 'failed').length;
-  return html`<div class="stack tight"><p><b>${of.dryRun ? failed > 0 ? t(['{n} broker does not say what it has.', '{n} brokers do not say what they have.'], { n: failed }) : t('This would be done:') : failed > 0 ? t(['{n} step failed. Another try does only what is missing.', '{n} steps failed. Another try does only what is missing.'], { n: failed }) : t('Done everywhere.')}</b></p>
-    <div class="card scroll" tabindex="0" role="region" aria-label=${t('Steps')}><table class="t"><thead><tr><th scope="col">${t('Where')}</th><th scope="col">${t('Step')}</th><th scope="col">${t('Result')}</th></tr></thead>
-      <tbody>${of.steps.map((s) => html`<tr key=${s.where + s.addr + s.action}><td><span class="two">${s.where === 'broker' ? html`<${Name} of=${s.name} />` : 'NameServer'}<span class="mono small faint">${s.addr}</span></span></td><td>${word(s.action)}</td>
-        <td><${Badge} level=${looks[s.result][0]} icon=${looks[s.result][1]}>${word(s.result)}<//>${s.detail && html` <span class="small">${s.detail}</span>`}</td></tr>`)}</tbody></table></div></div>`;
 }

@@ -46,6 +46,17 @@ const topicList = () => [
   { topic: 'RefundPaid', inPerSecond: 0, groups: [], largestLag: 0, lastMessageAt: ago(7_200_000), readAt: ago(2000), missingBrokers: ['broker-c'] },
 ];
 
+/** The response to a change that would cut off messages. */
+function refusal({ topic, dryRun, body }) {
+  const before = { writeQueueNums: 4, readQueueNums: 8, perm: 6, messageType: 'FIFO', order: false };
+  const detail = '50 messages are not consumed.';
+  return {
+    topic, dryRun, done: false, refused: true,
+    findings: [{ severity: 'risk', code: 'unconsumed-messages', brokerName: 'broker-a', detail }],
+    steps: [{ where: 'broker', name: 'broker-a', addr: '10.0.0.21:10911', action: 'change', result: 'failed', detail, before, after: { ...before, ...body } }],
+  };
+}
+
 /**
  * Answers a page's requests as a console does. One name server is down for the first change of a
  * topic.
@@ -70,7 +81,12 @@ export async function actAsConsole(page, { readOnly = true } = {}) {
     const dryRun = url.searchParams.get('dryRun') === 'true';
     const remove = r.request().method() === 'DELETE';
     const tries = changes.filter((c) => !c.dryRun).length;
-    changes.push({ method: r.request().method(), topic, dryRun, body: r.request().postDataJSON() });
+    const change = { ...Object.fromEntries(url.searchParams), method: r.request().method(), topic, dryRun, body: r.request().postDataJSON() };
+    changes.push(change);
+    if (change.createOnly && topic === 'OrderCreated') {
+      return r.fulfill({ status: 409, contentType: 'application/problem+json', json: { code: 'conflict', detail: `Topic ${topic} already exists on broker-a.` } });
+    }
+    if (change.body?.readQueueNums < 8 && !change.force) return r.fulfill({ json: refusal(change) });
     const step = (where, name, addr, action, result, detail) => ({ where, name, addr, action, result: dryRun ? 'planned' : result, detail: dryRun ? undefined : detail });
     const steps = [
       step('broker', 'broker-a', '10.0.0.21:10911', remove ? 'delete' : 'create', tries ? 'unchanged' : 'done'),

@@ -1,0 +1,116 @@
+package topicplan
+
+import (
+	"slices"
+	"strings"
+
+	"fingerpost/internal/brokers"
+)
+
+func (p *Plan) checkQueueCounts(b *Broker, after brokers.TopicConfig, static bool) {
+	if after.ReadQueues < after.WriteQueues {
+		p.report(Error, "unread-queues", b.Name,
+			"The topic would have {write} write queues and only {read} read queues: nobody would read the others.",
+			"write", after.WriteQueues, "read", after.ReadQueues)
+	}
+	if static {
+		p.report(Risk, "static-topic", b.Name,
+			"The topic is static, and its queue mapping would no longer match. Use mqadmin updateStaticTopic.")
+	}
+}
+
+func (p *Plan) checkMessageType(b *Broker, before brokers.TopicConfig) {
+	if want := p.Settings.MessageType; want != "" && want != MessageType(before) {
+		p.report(Risk, "message-type", b.Name,
+			"The message type would change from {old} to {new}, and proxies would reject {old} messages.",
+			"old", MessageType(before), "new", want)
+	}
+}
+
+// checkStoredMessages reports messages that a change hides and that are not known to be consumed.
+func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig) {
+	first := firstHidden(*b.Config, after)
+	hidden := slices.DeleteFunc(slices.Clone(b.Queues), func(q brokers.QueueEnds) bool {
+		return q.QueueID < first || q.QueueID >= b.Config.ReadQueues
+	})
+	groups := slices.Clone(b.Offsets)
+	for _, name := range b.Subscribers {
+		if !slices.ContainsFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name }) {
+			groups = append(groups, brokers.GroupPositions{Group: name})
+		}
+	}
+	if stored := unconsumed(hidden, brokers.GroupPositions{}); stored > 0 && len(groups) == 0 {
+		p.report(Risk, "unconsumed-messages", b.Name,
+			"Messages without a consumer offset would become unreadable: {n}. Stop writes to their queues first, and wait until they are consumed or expired.",
+			"n", stored)
+	}
+	for _, g := range groups {
+		if n := unconsumed(hidden, g); n > 0 {
+			p.report(Risk, "unconsumed-messages", b.Name,
+				"Messages that group {group} has not consumed would become unreadable: {n}. Stop writes to their queues first, and wait until they are consumed or expired.",
+				"group", g.Group, "n", n)
+		}
+	}
+}
+
+// unconsumed counts the stored messages that the consumer offsets of a group do not cover.
+func unconsumed(queues []brokers.QueueEnds, g brokers.GroupPositions) int64 {
+	var n int64
+	for _, q := range queues {
+		next, _ := g.In(q.QueueID)
+		if next > q.Max { // left from a deleted topic with this name
+			next = 0
+		}
+		n += max(0, q.Max-max(q.Min, next))
+	}
+	return n
+}
+
+// checkPendingMessages reports that messages may still be on their way to removed queues. Brokers
+// keep them in system topics, with the queue ID that the producer chose.
+func (p *Plan) checkPendingMessages(b *Broker, after brokers.TopicConfig) {
+	if after.ReadQueues >= b.Config.ReadQueues {
+		return
+	}
+	var severity string
+	switch b.Config.Attributes[typeAttribute] {
+	case "DELAY", "TRANSACTION", "MIXED":
+		severity = Risk
+	case "", "UNSPECIFIED":
+		severity = Warning
+	default:
+		return
+	}
+	p.report(severity, "pending-messages", b.Name,
+		"Delayed messages and open transactions, if there are any, still arrive in the removed queues and are unreadable there.")
+}
+
+// checkWiped reports that a broker registers its own permissions again after a change.
+func (p *Plan) checkWiped(b *Broker, reopens bool) {
+	if !b.Wiped {
+		return
+	}
+	severity := Warning
+	if reopens {
+		severity = Risk
+	}
+	p.report(severity, "writes-stopped", b.Name,
+		"Writes to this broker are stopped. The change makes it register again, which can restore its write permission.")
+}
+
+// warnOfStaleOffsets names the groups whose consumer offsets outlive the topic.
+func (p *Plan) warnOfStaleOffsets(b *Broker) {
+	var groups []string
+	for _, g := range b.Offsets {
+		if slices.ContainsFunc(g.Queues, func(q brokers.Position) bool { return q.Next > 0 }) {
+			groups = append(groups, g.Group)
+		}
+	}
+	if len(groups) == 0 {
+		return
+	}
+	slices.Sort(groups)
+	p.report(Warning, "stale-offsets", b.Name,
+		"The consumer offsets of {groups} survive the deletion of the topic. Reset them, or messages of a new topic with this name are skipped.",
+		"groups", strings.Join(groups, ", "))
+}

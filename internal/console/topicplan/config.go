@@ -1,0 +1,83 @@
+package topicplan
+
+import (
+	"cmp"
+	"maps"
+
+	"fingerpost/api"
+	"fingerpost/internal/brokers"
+	"fingerpost/registry"
+)
+
+const (
+	typeAttribute = "message.type"
+	normalType    = "NORMAL"
+	defaultQueues = 8
+)
+
+// MessageType returns the message type of a topic. Brokers treat one without a type as NORMAL.
+func MessageType(c brokers.TopicConfig) string {
+	return cmp.Or(c.Attributes[typeAttribute], normalType)
+}
+
+// Equal reports whether two configurations have the same effect. It ignores the order flag, which
+// brokers overwrite from ORDER_TOPIC_CONFIG when they register.
+func Equal(a, b brokers.TopicConfig) bool {
+	return sameQueues(a, b) && a.Perm == b.Perm && a.SysFlag == b.SysFlag &&
+		maps.Equal(effectiveAttributes(a), effectiveAttributes(b))
+}
+
+func sameQueues(a, b brokers.TopicConfig) bool {
+	return a.ReadQueues == b.ReadQueues && a.WriteQueues == b.WriteQueues
+}
+
+func writable(c brokers.TopicConfig) bool { return c.Perm&registry.PermWrite != 0 }
+
+// effectiveAttributes returns the attributes without the default message type.
+func effectiveAttributes(c brokers.TopicConfig) map[string]string {
+	attributes := maps.Clone(c.Attributes)
+	if MessageType(c) == normalType {
+		delete(attributes, typeAttribute)
+	}
+	return attributes
+}
+
+// withSettings returns a configuration in which only the named settings are replaced.
+func withSettings(c brokers.TopicConfig, s api.TopicSettings) brokers.TopicConfig {
+	if s.ReadQueueNums != nil {
+		c.ReadQueues = *s.ReadQueueNums
+	}
+	if s.WriteQueueNums != nil {
+		c.WriteQueues = *s.WriteQueueNums
+	}
+	if s.Perm != nil {
+		c.Perm = c.Perm&^registry.PermReadWrite | *s.Perm // keeps the inherit and priority bits
+	}
+	if s.MessageType != "" && s.MessageType != MessageType(c) {
+		attributes := make(map[string]string)
+		maps.Copy(attributes, c.Attributes)
+		attributes[typeAttribute] = s.MessageType
+		c.Attributes = attributes
+	}
+	return c
+}
+
+// firstHidden returns the first queue that a change takes from consumers. It is at least
+// before.ReadQueues if there is none.
+func firstHidden(before, after brokers.TopicConfig) int32 {
+	if losesRead := before.Perm&^after.Perm&registry.PermRead != 0; losesRead {
+		return 0
+	}
+	return after.ReadQueues
+}
+
+// Update returns what to send to the broker. It leaves out the attributes that the broker already
+// has, because some cannot be set twice.
+func (s Step) Update() brokers.TopicConfig {
+	update := *s.After
+	if before := s.Broker.Config; before != nil {
+		update.Attributes = maps.Clone(update.Attributes)
+		maps.DeleteFunc(update.Attributes, func(name, value string) bool { return before.Attributes[name] == value })
+	}
+	return update
+}

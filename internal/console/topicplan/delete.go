@@ -1,0 +1,40 @@
+package topicplan
+
+import "fingerpost/internal/brokers"
+
+// Delete plans to delete a topic on all masters of its clusters.
+func Delete(state State, r Request) (*Plan, error) {
+	clusters := make(map[string]bool)
+	for _, b := range state.Brokers {
+		if b.Listed {
+			clusters[b.Cluster] = true
+		}
+	}
+	// Without a route the topic may be on any broker.
+	targets := state.where(func(b *Broker) bool {
+		return b.holds() || !b.Offline && (len(clusters) == 0 || clusters[b.Cluster])
+	})
+	if len(targets) == 0 {
+		return nil, ErrNoBroker
+	}
+	p := &Plan{Request: r}
+	for _, b := range targets {
+		step := Step{Broker: b}
+		switch {
+		case brokers.Answered(b.Err): // the admin key may work where the key for reads does not
+			p.report(Warning, "settings-unknown", b.Name, "The topic cannot be read on this broker: {error}", "error", b.Err.Error())
+			p.checkWiped(b, true)
+		case b.Err != nil:
+			step.Err = b.Err
+		case b.Config == nil:
+			step.Unchanged = true
+		default:
+			p.checkWiped(b, true)
+			if b.before5() {
+				p.warnOfStaleOffsets(b)
+			}
+		}
+		p.Steps = append(p.Steps, step)
+	}
+	return p, nil
+}

@@ -1,0 +1,69 @@
+package topicplan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Order returns a name server's entry in ORDER_TOPIC_CONFIG, such as "a:8;b:8", after some of the
+// plan's steps. With orderMessageEnable, producers take their queues from this entry alone.
+func (p *Plan) Order(before string, applied []Step) string {
+	if before == "" {
+		return ""
+	}
+	original := strings.Split(strings.TrimRight(before, ";"), ";")
+	entries := slices.Clone(original)
+	for _, s := range applied {
+		if s.After == nil {
+			continue
+		}
+		entry := fmt.Sprintf("%s:%d", s.Broker.Name, s.After.WriteQueues)
+		created := s.Broker.Config == nil
+		switch at := entryOf(entries, s.Broker.Name); {
+		case at >= 0 && (created || p.Settings.WriteQueueNums != nil):
+			entries[at] = entry
+		case at < 0 && created && writable(*s.After):
+			entries = append(entries, entry)
+		}
+	}
+	if slices.Equal(entries, original) {
+		return before
+	}
+	return strings.Join(entries, ";")
+}
+
+func entryOf(entries []string, broker string) int {
+	return slices.IndexFunc(entries, func(entry string) bool { return strings.HasPrefix(entry, broker+":") })
+}
+
+// checkOrder reports what the steps mean for producers of ordered messages.
+func (p *Plan) checkOrder(servers []*Server) {
+	remaps := slices.ContainsFunc(servers, func(s *Server) bool { return p.Order(s.Order, p.Steps) != s.Order })
+	mayHaveEntry := remaps
+	for _, s := range p.Steps {
+		if s.After == nil || s.Unchanged {
+			continue
+		}
+		before := s.Broker.Config
+		if before == nil || before.WriteQueues != s.After.WriteQueues {
+			mayHaveEntry = mayHaveEntry || s.After.Order
+			remaps = remaps || before != nil && MessageType(*before) == "FIFO"
+		}
+		lists := func(server *Server) bool { return entryOf(strings.Split(server.Order, ";"), s.Broker.Name) >= 0 }
+		if !writable(*s.After) && slices.ContainsFunc(servers, lists) {
+			p.report(Warning, "order-config", s.Broker.Name,
+				"ORDER_TOPIC_CONFIG still lists this broker, which rejects the messages that producers send to it.")
+		}
+	}
+	if remaps {
+		p.report(Warning, "message-order", "",
+			"Sharding keys move to other queues, so new messages can overtake those that are not consumed yet.")
+	}
+	for _, s := range servers {
+		if s.Err != nil && mayHaveEntry {
+			p.report(Risk, "order-config", "",
+				"Name server {addr} cannot be read, so its ORDER_TOPIC_CONFIG would keep the old queues.", "addr", s.Addr)
+		}
+	}
+}

@@ -1,0 +1,150 @@
+package topicplan
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+	"fingerpost/internal/brokers"
+	"fingerpost/internal/nsclient"
+	"fingerpost/remoting/wire"
+)
+
+const version4 = wire.V5_0_0 - 1
+
+var errDown = errors.New("down")
+
+// holder returns a 5.x broker of cluster C that has the topic with 8 empty queues.
+func holder(name string, traits ...func(*Broker)) *Broker {
+	b := &Broker{Name: name, Cluster: "C", Listed: true}
+	b.Version = wire.V5_5_0
+	b.Config = &brokers.TopicConfig{Name: "T", ReadQueues: 8, WriteQueues: 8, Perm: 6}
+	for _, trait := range traits {
+		trait(b)
+	}
+	return b
+}
+
+func absent(b *Broker)     { b.Config, b.Listed = nil, false }
+func offline(b *Broker)    { b.Config, b.Offline, b.Err = nil, true, errDown }
+func denied(b *Broker)     { b.Config, b.Err = nil, &nsclient.Error{Code: wire.NoPermission} }
+func old(b *Broker)        { b.Version = version4 }
+func static(b *Broker)     { b.Static = true }
+func wiped(b *Broker)      { b.Wiped = true }
+func subscribed(b *Broker) { b.Subscribers = []string{"G", "new"} }
+func stored(b *Broker)     { b.Queues = []brokers.QueueEnds{{QueueID: 7, Min: 10, Max: 50}} }
+
+func perm(p int32) func(*Broker) { return func(b *Broker) { b.Config.Perm = p } }
+
+func typed(name string) func(*Broker) {
+	return func(b *Broker) { b.Config.Attributes = map[string]string{typeAttribute: name} }
+}
+
+func offset(next int64) func(*Broker) {
+	return func(b *Broker) {
+		b.Offsets = []brokers.GroupPositions{{Group: "G", Queues: []brokers.Position{{QueueID: 7, Next: next}}}}
+	}
+}
+
+func summary(p *Plan, err error) string {
+	if err != nil {
+		return err.Error()
+	}
+	var parts []string
+	for _, s := range p.Steps {
+		switch c := s.After; {
+		case p.Refused():
+		case s.Err != nil:
+			parts = append(parts, s.Broker.Name+" fails")
+		case s.Unchanged:
+			parts = append(parts, s.Broker.Name+" unchanged")
+		case c == nil:
+			parts = append(parts, s.Broker.Name+" deleted")
+		default:
+			parts = append(parts, fmt.Sprintf("%s %d/%d %d %s", s.Broker.Name, c.WriteQueues, c.ReadQueues, c.Perm, MessageType(*c)))
+		}
+	}
+	for _, f := range p.Findings {
+		parts = append(parts, f.Severity+" "+f.Code)
+	}
+	return strings.Join(parts, ", ")
+}
+
+func TestPlans(t *testing.T) {
+	four := new(int32(4))
+	shrink := Request{Settings: api.TopicSettings{ReadQueueNums: four, WriteQueueNums: four}}
+	extend := Request{Settings: api.TopicSettings{BrokerNames: []string{"b"}}}
+	permit := func(p int32) Request { return Request{Settings: api.TopicSettings{Perm: &p}} }
+	retype := func(name string) Request { return Request{Settings: api.TopicSettings{MessageType: name}} }
+	remove := Request{Delete: true}
+	empty := holder("b", absent)
+	expect := func(name string, r Request, want string, all ...*Broker) {
+		t.Helper()
+		r.Topic = "T"
+		plan := Put
+		if r.Delete {
+			plan = Delete
+		}
+		if got := summary(plan(State{Brokers: all}, r)); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", name, got, want)
+		}
+	}
+	const unconsumed = "risk unconsumed-messages"
+	normal, fifo := typed("NORMAL"), typed("FIFO")
+
+	expect("consumed", shrink, "a 4/4 6 NORMAL", holder("a", normal, stored, offset(50)))
+	expect("lag", shrink, unconsumed, holder("a", normal, stored, offset(49)), holder("b", normal))
+	expect("no offset", shrink, unconsumed, holder("a", normal, stored))
+	expect("offset past the end", shrink, unconsumed, holder("a", normal, stored, offset(51)))
+	expect("second group without offset", shrink, unconsumed, holder("a", normal, stored, offset(50), subscribed))
+	expect("read permission", permit(2), unconsumed, holder("a", stored))
+	expect("forced", Request{Settings: shrink.Settings, Force: true}, "a 4/4 6 NORMAL, "+unconsumed, holder("a", normal, stored))
+	expect("cannot be forced", Request{Settings: api.TopicSettings{ReadQueueNums: four}, Force: true}, "error unread-queues", holder("a", normal))
+	expect("delay", shrink, "risk pending-messages", holder("a", typed("DELAY")))
+	expect("transaction", shrink, "risk pending-messages", holder("a", typed("TRANSACTION")))
+	expect("untyped", shrink, "a 4/4 6 NORMAL, warning pending-messages", holder("a", old))
+	expect("fifo", shrink, "a 4/4 6 FIFO, warning message-order", holder("a", fifo))
+	expect("static", shrink, "risk static-topic", holder("a", normal, static))
+	expect("static permission", permit(4), "a 8/8 4 NORMAL", holder("a", static))
+
+	expect("extend", extend, "b 8/8 4 FIFO", holder("a", fifo, perm(4)), empty)
+	expect("extend mixed versions", extend, "b 8/8 6 NORMAL", holder("a", normal), empty, holder("c", old))
+	expect("extend disagreeing", extend, "risk settings-differ", holder("a", perm(4)), empty, holder("c"))
+	expect("extend offline", extend, "risk settings-unknown", holder("a", offline), empty)
+	expect("extend static", extend, "risk static-topic", holder("a", static), empty)
+	expect("extend to 4.x", extend, "risk attributes-unsupported", holder("a", fifo), holder("b", absent, old))
+
+	expect("type change", retype("NORMAL"), "risk message-type", holder("a", fifo))
+	expect("fifo on 4.x", retype("FIFO"), "risk attributes-unsupported", holder("a", absent, old))
+	expect("normal on 4.x", retype("NORMAL"), "a 8/8 6 NORMAL", holder("a", absent, old))
+	expect("create only", Request{CreateOnly: true, Force: true}, "topic T already exists on a", holder("a", offline), empty)
+	expect("inherit bit", permit(6), "a unchanged", holder("a", perm(7)))
+	expect("offline holder", permit(6), "a fails", holder("a", offline), empty)
+	expect("offline bystander", Request{}, "b 8/8 6 NORMAL, warning broker-offline", holder("a", absent, offline), empty)
+	expect("wiped", shrink, "risk writes-stopped", holder("a", normal, wiped))
+	expect("create again", Request{}, "a 8/8 6 NORMAL, warning stale-offsets", holder("a", absent, old, offset(20)))
+
+	expect("delete on 4.x", remove, "a deleted, warning stale-offsets", holder("a", old, offset(20)))
+	expect("delete on 5.x", remove, "a deleted, b unchanged", holder("a", offset(20)), empty)
+	expect("delete offline", remove, "a fails, b deleted", holder("a", offline), holder("b"))
+	expect("delete with only the admin key", remove, "a deleted, warning settings-unknown", holder("a", denied))
+	expect("delete wiped", remove, "risk writes-stopped", holder("a", wiped))
+}
+
+func TestOrder(t *testing.T) {
+	state := State{Brokers: []*Broker{holder("a"), holder("b", absent)}, Servers: []*Server{{Order: "a:8"}, {Err: errDown}}}
+	p, err := Put(state, Request{Settings: api.TopicSettings{ClusterNames: []string{"C"}, WriteQueueNums: new(int32(4))}})
+	if got := summary(p, err); got != "warning message-order, risk order-config" {
+		t.Fatalf("with a name server down: %s", got)
+	}
+	for before, want := range map[string]string{"": "", "a:8": "a:4;b:4", "aa:8;a:8;": "aa:8;a:4;b:4", "b:4;a:4;": "b:4;a:4;"} {
+		if got := p.Order(before, p.Steps); got != want {
+			t.Errorf("%q becomes %q, want %q", before, got, want)
+		}
+	}
+	if got := p.Order("a:8", p.Steps[:1]); got != "a:4" {
+		t.Errorf("after b failed: %q", got)
+	}
+}

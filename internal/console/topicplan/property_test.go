@@ -1,0 +1,142 @@
+package topicplan
+
+import (
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"fingerpost/api"
+	"fingerpost/internal/brokers"
+)
+
+func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
+
+func randomBroker(r *rand.Rand, name string) *Broker {
+	plain := func(*Broker) {}
+	b := holder(name, perm(oneOf[int32](r, 6, 6, 6, 7, 4, 2)), oneOf(r, plain, plain, old, typed("NORMAL"), typed("FIFO"), typed("DELAY")))
+	c := b.Config
+	c.ReadQueues = 1 + r.Int32N(4)
+	c.WriteQueues = 1 + r.Int32N(c.ReadQueues)
+	c.Order, c.SysFlag = r.IntN(5) == 0, oneOf[int32](r, 0, 0, 0, 1)
+	if c.Attributes != nil && r.IntN(3) == 0 {
+		c.Attributes["reserve.time"] = "48"
+	}
+	for id := range c.ReadQueues {
+		first := r.Int64N(3)
+		b.Queues = append(b.Queues, brokers.QueueEnds{QueueID: id, Min: first, Max: first + r.Int64N(3)})
+	}
+	b.Subscribers = []string{"G", "H"}[:r.IntN(3)]
+	for _, group := range b.Subscribers {
+		g := brokers.GroupPositions{Group: group}
+		for _, q := range b.Queues[:oneOf(r, 0, 1, len(b.Queues), len(b.Queues))] {
+			g.Queues = append(g.Queues, brokers.Position{QueueID: q.QueueID, Next: oneOf(r, q.Max, q.Max, r.Int64N(q.Max+1))})
+		}
+		if g.Queues != nil {
+			b.Offsets = append(b.Offsets, g)
+		}
+	}
+	oneOf(r, plain, plain, plain, plain, absent, absent, absent, offline)(b)
+	return b
+}
+
+func randomCase(seed uint64) (State, Request) {
+	r := rand.New(rand.NewPCG(seed, 0))
+	state := State{Brokers: []*Broker{randomBroker(r, "a"), randomBroker(r, "b"), randomBroker(r, "c")}}
+	return state, Request{Topic: "T", Settings: api.TopicSettings{
+		BrokerNames:    oneOf(r, nil, []string{"a"}, []string{"a", "b"}),
+		ReadQueueNums:  oneOf(r, nil, new(1+r.Int32N(4))),
+		WriteQueueNums: oneOf(r, nil, new(1+r.Int32N(3))),
+		Perm:           oneOf(r, nil, new(2*r.Int32N(4))),
+		MessageType:    oneOf(r, "", "", "", "NORMAL", "FIFO"),
+	}}
+}
+
+// storedAfter models request 17, which replaces all but the attributes. 5.x merges those, and 4.x
+// drops them.
+func storedAfter(s Step) brokers.TopicConfig {
+	c, attributes := s.Update(), map[string]string{}
+	if s.Broker.Config != nil {
+		maps.Copy(attributes, s.Broker.Config.Attributes)
+	}
+	if s.Broker.Version != version4 {
+		maps.Copy(attributes, c.Attributes)
+	}
+	c.Attributes = attributes
+	return c
+}
+
+// unnamed returns the settings that a request must not alter.
+func unnamed(c brokers.TopicConfig, s api.TopicSettings) []any {
+	out := []any{c.Name, c.Order, c.SysFlag, c.Perm & 1, MessageType(c), c.Attributes["reserve.time"]}
+	values := []int32{c.ReadQueues, c.WriteQueues, c.Perm}
+	for i, named := range []*int32{s.ReadQueueNums, s.WriteQueueNums, s.Perm} {
+		if named == nil {
+			out = append(out, values[i])
+		}
+	}
+	return out
+}
+
+// readable counts, message by message, those that can be read, and those of them that some group
+// has not consumed.
+func readable(b *Broker, c brokers.TopicConfig) (all, waiting int) {
+	for _, q := range b.Queues {
+		for message := q.Min; message < q.Max && q.QueueID < c.ReadQueues && c.Perm&4 != 0; message++ {
+			consumers := 0
+			for _, g := range b.Offsets {
+				if next, _ := g.In(q.QueueID); next > message {
+					consumers++
+				}
+			}
+			all++
+			if consumers < max(1, len(b.Subscribers)) {
+				waiting++
+			}
+		}
+	}
+	return all, waiting
+}
+
+// Without the override, no accepted change makes a stored, unconsumed message unreadable or alters
+// a setting that was not named.
+func TestAcceptedPlansLoseNothing(t *testing.T) {
+	var shrunk, extended int
+	for seed := range uint64(10_000) {
+		state, request := randomCase(seed)
+		p, err := Put(state, request)
+		if untouched, _ := randomCase(seed); !reflect.DeepEqual(state, untouched) {
+			t.Fatalf("seed %d: planning changed the state", seed)
+		}
+		if err != nil || p.Refused() {
+			continue
+		}
+		for _, s := range p.Steps {
+			if s.Err != nil {
+				continue
+			}
+			after, originals := storedAfter(s), []*Broker{s.Broker}
+			if before := s.Broker.Config; before == nil {
+				originals = state.where(func(b *Broker) bool { return b.Listed })
+				extended += min(1, len(originals))
+			} else {
+				all, waiting := readable(s.Broker, *before)
+				allAfter, waitingAfter := readable(s.Broker, after)
+				if waitingAfter < waiting || allAfter < all && !request.HidesQueues(*before) {
+					t.Fatalf("seed %d: %+v to %+v hides messages", seed, *before, after)
+				}
+				if allAfter < all {
+					shrunk++
+				}
+			}
+			for _, b := range originals {
+				if b.Config == nil || !reflect.DeepEqual(unnamed(*b.Config, request.Settings), unnamed(after, request.Settings)) {
+					t.Fatalf("seed %d: %+v became %+v", seed, b.Config, after)
+				}
+			}
+		}
+	}
+	if shrunk < 50 || extended < 50 {
+		t.Errorf("too few accepted cases: %d hide consumed messages, %d extend the topic", shrunk, extended)
+	}
+}

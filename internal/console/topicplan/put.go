@@ -1,0 +1,153 @@
+package topicplan
+
+import (
+	"slices"
+	"strings"
+
+	"fingerpost/internal/brokers"
+	"fingerpost/registry"
+)
+
+// Put plans to create or change a topic. Errors are of the type [*registry.Error], with the kind
+// Conflict if the topic exists although the request is create-only.
+func Put(state State, r Request) (*Plan, error) {
+	holders := state.where((*Broker).holds)
+	if r.CreateOnly && len(holders) > 0 {
+		return nil, &registry.Error{
+			Kind:    registry.Conflict,
+			Message: "topic {topic} already exists on {broker}",
+			Args:    []any{"topic", r.Topic, "broker", holders[0].Name},
+		}
+	}
+	targets, err := selectTargets(state, r, holders)
+	if err != nil {
+		return nil, err
+	}
+	if read, write := r.Settings.ReadQueueNums, r.Settings.WriteQueueNums; read != nil && write != nil && *read < *write {
+		return nil, registry.InvalidField("readQueueNums", "must not be smaller than writeQueueNums: nobody would read the other queues")
+	}
+	p := &Plan{Request: r}
+	for _, b := range targets {
+		switch {
+		case b.Offline && !b.Listed:
+			p.report(Warning, "broker-offline", b.Name, "The broker is offline and does not get the topic.")
+		case b.Err != nil:
+			p.Steps = append(p.Steps, Step{Broker: b, Err: b.Err})
+		case b.Config == nil:
+			p.create(b, holders)
+		default:
+			p.change(b)
+		}
+	}
+	p.checkOrder(state.Servers)
+	return p, nil
+}
+
+// selectTargets returns the named brokers, else those that have the topic, else all of the only
+// cluster.
+func selectTargets(state State, r Request, holders []*Broker) ([]*Broker, error) {
+	var names, clusters []string
+	for _, b := range state.where(func(b *Broker) bool { return !b.Offline || b.Listed }) {
+		names, clusters = append(names, b.Name), append(clusters, b.Cluster)
+	}
+	slices.Sort(clusters)
+	clusters = slices.Compact(clusters)
+	for _, name := range r.Settings.ClusterNames {
+		if !slices.Contains(clusters, name) {
+			return nil, notFound("cluster-not-found", "no broker of cluster {cluster} is registered", "cluster", name)
+		}
+	}
+	for _, name := range r.Settings.BrokerNames {
+		if !slices.Contains(names, name) {
+			return nil, notFound("broker-not-found", "no broker {broker} is registered", "broker", name)
+		}
+	}
+	switch named := state.where(r.Selects); {
+	case len(named) > 0:
+		return named, nil
+	case len(holders) > 0:
+		return holders, nil
+	case len(clusters) == 0:
+		return nil, ErrNoBroker
+	case len(clusters) > 1:
+		return nil, registry.InvalidField("clusterNames", "must have one of {clusters}", "clusters", strings.Join(clusters, ", "))
+	}
+	return state.where(func(b *Broker) bool { return b.Cluster == clusters[0] }), nil
+}
+
+func notFound(code, english string, args ...any) error {
+	return &registry.Error{Kind: registry.NotFound, Code: code, Message: english, Args: args}
+}
+
+// create adds the step for a broker without the topic. It copies the settings of the holders.
+func (p *Plan) create(b *Broker, holders []*Broker) {
+	template := brokers.TopicConfig{ReadQueues: defaultQueues, WriteQueues: defaultQueues, Perm: registry.PermReadWrite}
+	if source := p.source(b, holders); source != nil {
+		template = *source.Config
+		p.checkMessageType(b, template)
+	}
+	after := p.supported(b, withSettings(template, p.Settings))
+	after.Name = p.Topic
+	p.checkQueueCounts(b, after, slices.ContainsFunc(holders, func(h *Broker) bool { return h.Static }))
+	p.checkWiped(b, writable(after))
+	p.warnOfStaleOffsets(b)
+	p.Steps = append(p.Steps, Step{Broker: b, After: &after})
+}
+
+// source returns the holder whose settings a broker gets, or nil if none could be read.
+func (p *Plan) source(b *Broker, holders []*Broker) *Broker {
+	var source *Broker
+	for _, h := range holders {
+		switch {
+		case h.Err != nil:
+			p.report(Risk, "settings-unknown", b.Name,
+				"{broker} has the topic but cannot be read, so its settings cannot be copied.", "broker", h.Name)
+		case source == nil:
+			source = h
+		case !p.agree(*source.Config, *h.Config):
+			p.report(Risk, "settings-differ", b.Name,
+				"The settings differ between {broker} and {broker2}. Specify those that differ; a forced change copies {broker}.",
+				"broker", source.Name, "broker2", h.Name)
+			return source
+		}
+	}
+	return source
+}
+
+// agree reports whether copies of two configurations would be the same.
+func (p *Plan) agree(a, b brokers.TopicConfig) bool {
+	return Equal(withSettings(a, p.Settings), withSettings(b, p.Settings)) &&
+		a.Order == b.Order && a.Filter == b.Filter && MessageType(a) == MessageType(b)
+}
+
+// change adds the step for a broker with the topic.
+func (p *Plan) change(b *Broker) {
+	before := *b.Config
+	after := p.supported(b, withSettings(before, p.Settings))
+	after.Name = p.Topic
+	step := Step{Broker: b, After: &after, Unchanged: Equal(before, after)}
+	p.Steps = append(p.Steps, step)
+	if step.Unchanged {
+		return
+	}
+	if !sameQueues(before, after) {
+		p.checkQueueCounts(b, after, b.Static)
+	}
+	p.checkMessageType(b, before)
+	p.checkStoredMessages(b, after)
+	p.checkPendingMessages(b, after)
+	p.checkWiped(b, writable(after))
+}
+
+// supported returns the part of a configuration that the broker can store.
+func (p *Plan) supported(b *Broker, c brokers.TopicConfig) brokers.TopicConfig {
+	if !b.before5() {
+		return c
+	}
+	if len(effectiveAttributes(c)) > 0 {
+		p.report(Risk, "attributes-unsupported", b.Name,
+			"The broker is older than 5.0 and cannot store the message type or other attributes.")
+	}
+	c.Attributes = nil
+	return c
+}

@@ -1,0 +1,91 @@
+package topicplan
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/brokers"
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// Request is a change of a topic.
+type Request struct {
+	Topic string
+	// Delete deletes the topic. Otherwise it gets the Settings.
+	Delete   bool
+	Settings api.TopicSettings
+	// CreateOnly rejects the request if any broker has the topic.
+	CreateOnly bool
+	// Force overrides findings with the severity [Risk].
+	Force  bool
+	DryRun bool
+	// Language is that of the findings.
+	Language lang.Language
+	// Offline are the members that left the routes. OfflineHolders names the brokers that left with
+	// the topic.
+	Offline        []registry.MemberInfo
+	OfflineHolders []string
+}
+
+// Selects reports whether the request names a broker or its cluster.
+func (r *Request) Selects(b *Broker) bool {
+	if len(r.Settings.BrokerNames) > 0 {
+		return slices.Contains(r.Settings.BrokerNames, b.Name)
+	}
+	return slices.Contains(r.Settings.ClusterNames, b.Cluster)
+}
+
+// HidesQueues reports whether consumers lose access to queues of a broker with this configuration.
+// Only then does a plan need [Broker.Queues] and [Broker.Subscribers].
+func (r *Request) HidesQueues(before brokers.TopicConfig) bool {
+	return firstHidden(before, withSettings(before, r.Settings)) < before.ReadQueues
+}
+
+// State is what brokers and name servers hold of a topic.
+type State struct {
+	Brokers []*Broker // sorted by name
+	Servers []*Server
+}
+
+// Broker is the state of a topic on one master.
+type Broker struct {
+	Name, Cluster, Addr string
+	// Listed is whether a route lists the topic on this broker, or did until it went offline.
+	Listed bool
+	// Offline is whether the whole broker set has left the routes.
+	Offline bool
+	// Wiped is whether name servers withhold its write permission.
+	Wiped bool
+	// Err is why the fields below are unknown.
+	Err error
+
+	brokers.TopicState
+	// Queues has the offsets of all read queues.
+	Queues []brokers.QueueEnds
+	// Subscribers are the consumer groups of the topic, including those without consumer offsets.
+	Subscribers []string
+}
+
+// holds reports whether the broker has the topic, as far as is known.
+func (b *Broker) holds() bool { return b.Config != nil || b.Err != nil && b.Listed }
+
+func (b *Broker) before5() bool { return b.Version < wire.V5_0_0 }
+
+// Server is the state of a topic on one name server.
+type Server struct {
+	Addr string
+	// Err is why the fields below are unknown.
+	Err error
+	// Queues are those of the route.
+	Queues []wire.QueueData
+	// Order is the topic's entry in ORDER_TOPIC_CONFIG, if HasOrder.
+	Order    string
+	HasOrder bool
+}
+
+// where returns the brokers that match.
+func (s State) where(matches func(*Broker) bool) []*Broker {
+	return slices.DeleteFunc(slices.Clone(s.Brokers), func(b *Broker) bool { return !matches(b) })
+}

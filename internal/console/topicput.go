@@ -1,0 +1,140 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+const (
+	// registerTimeout is how long a broker may take to register a change with a name server.
+	registerTimeout = 5 * time.Second
+	routePoll       = 100 * time.Millisecond
+)
+
+// applyPut changes the brokers, then the order configuration, and checks the routes.
+func (c *Console) applyPut(ctx context.Context, plan *topicplan.Plan, servers []*topicplan.Server) []api.TopicStep {
+	steps := onBrokers(plan, func(s topicplan.Step) error { return c.putOnBroker(ctx, plan, s) })
+	var applied []topicplan.Step
+	for i, s := range plan.Steps {
+		if !hasFailed(steps[i]) {
+			applied = append(applied, s)
+		}
+	}
+	for _, server := range servers {
+		if order := plan.Order(server.Order, applied); order != server.Order {
+			steps = append(steps, c.putOrder(ctx, plan, server, order))
+		}
+	}
+	if plan.DryRun || len(applied) == 0 {
+		return steps
+	}
+	return append(steps, parallel(servers, func(server *topicplan.Server) api.TopicStep {
+		err := server.Err
+		if err == nil {
+			err = c.onServer(ctx, server.Addr, func(client *nsclient.Client) error { return awaitRoute(ctx, client, plan, applied) })
+		}
+		return withResult(api.TopicStep{Where: onNameServer, Addr: server.Addr, Action: checkServer}, err)
+	})...)
+}
+
+// putOnBroker applies a step. What the broker holds afterwards decides, not its response.
+func (c *Console) putOnBroker(ctx context.Context, plan *topicplan.Plan, s topicplan.Step) error {
+	putErr := c.asAdmin(s.Broker.Addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, s.Update()) })
+	stored, err := c.readConfig(ctx, s.Broker.Addr, plan.Topic)
+	if err != nil || stored == nil || !topicplan.Equal(*stored, *s.After) {
+		return cmp.Or(putErr, err, errors.New(plan.Language.Text("the broker accepted the change but did not store it")))
+	}
+	if before := s.Broker.Config; before != nil && stored.ReadQueues < before.ReadQueues && !plan.Force {
+		return c.checkRemovedQueues(ctx, plan, s)
+	}
+	return nil
+}
+
+// checkRemovedQueues restores a broker's configuration if a producer wrote to a removed queue
+// between the plan and the change.
+func (c *Console) checkRemovedQueues(ctx context.Context, plan *topicplan.Plan, s topicplan.Step) error {
+	reader := brokers.New(s.Broker.Addr, c.o.Broker)
+	defer reader.Close()
+	before := *s.Broker.Config
+	queues, err := reader.AllEnds(ctx, plan.Topic, before.ReadQueues)
+	if err != nil {
+		return err
+	}
+	plannedEnd := make(map[int32]int64)
+	for _, q := range s.Broker.Queues {
+		plannedEnd[q.QueueID] = q.Max
+	}
+	grew := func(q brokers.QueueEnds) bool {
+		return q.QueueID >= s.After.ReadQueues && q.Max > plannedEnd[q.QueueID]
+	}
+	if !slices.ContainsFunc(queues, grew) {
+		return nil
+	}
+	before.Attributes = nil // they have not changed
+	if err := c.asAdmin(s.Broker.Addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, before) }); err != nil {
+		return fmt.Errorf("%s: %w", plan.Language.Text("messages arrived in the removed queues: raise the read queues again"), err)
+	}
+	return errors.New(plan.Language.Text("undone, because messages arrived in the removed queues: lower the write queues first"))
+}
+
+func (c *Console) putOrder(ctx context.Context, plan *topicplan.Plan, server *topicplan.Server, order string) api.TopicStep {
+	step := api.TopicStep{
+		Where: onNameServer, Addr: server.Addr, Action: change, Result: planned,
+		Detail: fmt.Sprintf("%s %s → %s", registry.OrderNamespace, server.Order, order),
+	}
+	if plan.DryRun {
+		return step
+	}
+	err := c.onServer(ctx, server.Addr, func(client *nsclient.Client) error {
+		_, err := client.Call(ctx, wire.PutKVConfig, append(orderKey(plan.Topic), wire.Field{Name: wire.FieldValue, Value: order}), nil)
+		return err
+	})
+	if err != nil {
+		err = fmt.Errorf("%s: %w", step.Detail, err)
+	}
+	return withResult(step, err)
+}
+
+// awaitRoute waits until a name server's route has the result of the applied steps.
+func awaitRoute(ctx context.Context, client *nsclient.Client, plan *topicplan.Plan, applied []topicplan.Step) error {
+	for late := time.After(registerTimeout); ; {
+		queues, err := routeQueues(ctx, client, plan.Topic)
+		if err != nil {
+			return err
+		}
+		var missing []string
+		for _, s := range applied {
+			if !slices.ContainsFunc(queues, func(q wire.QueueData) bool { return isResultOf(q, s) }) {
+				missing = append(missing, s.Broker.Name)
+			}
+		}
+		if len(missing) == 0 {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-late:
+			return errors.New(plan.Language.Text("it does not have this from %s yet; brokers register every 30 s", strings.Join(missing, ", ")))
+		case <-time.After(routePoll):
+		}
+	}
+}
+
+func isResultOf(q wire.QueueData, s topicplan.Step) bool {
+	// The name server or the broker may have taken a permission from all topics.
+	permitsNoMore := q.Perm&^s.After.Perm == 0
+	return q.Broker == s.Broker.Name && q.ReadQueues == s.After.ReadQueues && q.WriteQueues == s.After.WriteQueues && permitsNoMore
+}

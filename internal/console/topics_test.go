@@ -1,0 +1,139 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"fingerpost/api"
+	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+const (
+	brokerA = "a:10911"
+	// halfClosed is a topic whose write queues have been lowered.
+	halfClosed = `"topicName":"T","readQueueNums":8,"writeQueueNums":4,"perm":6`
+	checked    = " n1/check/done n2/check/done"
+	deleted    = "true a/delete/done b/delete/unchanged n1/delete/done n2/delete/done"
+)
+
+func TestChangesFollowTheBrokers(t *testing.T) {
+	four := new(int32(4))
+	shrink := topicplan.Request{Settings: api.TopicSettings{ReadQueueNums: four}}
+	for name, test := range map[string]struct {
+		request topicplan.Request
+		prepare func(*world)
+		// after sees each request once the world has handled it.
+		after        func(*world, *wire.Command, *wire.Command)
+		want, detail string
+		keepsConfig  bool
+		sent, unsent string
+	}{
+		"messages in a queue that request 202 omits": {
+			request: shrink, prepare: func(w *world) { w.maxOffset = 52 },
+			want: "false a/change/failed", detail: "G has not consumed would become unreadable: 50.", keepsConfig: true,
+		},
+		"in Chinese": {
+			request: topicplan.Request{Settings: shrink.Settings, Language: lang.Chinese}, prepare: func(w *world) { w.maxOffset = 52 },
+			want: "false a/change/failed", detail: "50 条消息",
+		},
+		"forced": {
+			request: topicplan.Request{Settings: shrink.Settings, Force: true}, prepare: func(w *world) { w.maxOffset = 52 },
+			want: "true a/change/done" + checked,
+		},
+		"a message arrives after the plan": {
+			request: shrink,
+			after: func(w *world, req, _ *wire.Command) {
+				if req.Code == 17 {
+					w.maxOffset = 1
+				}
+			},
+			want: "false a/change/failed", detail: "undone", keepsConfig: true,
+		},
+		"the broker ignores the change": {
+			request: shrink, after: func(w *world, _, _ *wire.Command) { w.topics[brokerA]["T"] = halfClosed },
+			want: "false a/change/failed", detail: "did not store",
+		},
+		"one refusal stops all brokers": {
+			request: shrink, prepare: func(w *world) { w.topics["b:10911"]["T"] = halfClosed + `,"mappingDetail":{"totalQueues":8}` },
+			want: "false a/change/failed b/change/failed", detail: "static", keepsConfig: true,
+		},
+		"wiped on one name server": {
+			request: shrink, prepare: func(w *world) { w.stale = map[string]string{"n2:9876": `"perm":4`} },
+			want: "false a/change/failed", detail: "Writes to this broker are stopped", keepsConfig: true,
+		},
+		"order configuration": {
+			request: topicplan.Request{Settings: api.TopicSettings{WriteQueueNums: new(int32(2))}}, prepare: func(w *world) { w.order = "a:4" },
+			want: "true a/change/done n1/change/done n2/change/done" + checked, sent: "n2:9876 100 Ta:2",
+		},
+		"offline broker": {
+			request: topicplan.Request{
+				Settings: shrink.Settings, OfflineHolders: []string{"x"},
+				Offline: []registry.MemberInfo{{Cluster: "one", Name: "x", Addr: "x:10911"}},
+			},
+			want: "false a/change/done x/change/failed" + checked, detail: "offline",
+		},
+		"an error after the deletion": {
+			request: topicplan.Request{Delete: true},
+			after: func(_ *world, req, resp *wire.Command) {
+				if req.Code == 215 {
+					resp.Code = int32(wire.SystemError)
+				}
+			},
+			want: deleted,
+		},
+		"pop retry topics": {
+			request: topicplan.Request{Delete: true},
+			prepare: func(w *world) {
+				w.topics[brokerA]["%RETRY%other_T"] = halfClosed
+				w.stale = map[string]string{"n1:9876": halfClosed}
+			},
+			want: deleted, detail: "%RETRY%G+T, %RETRY%G_T", sent: "n1:9876 216 %RETRY%G+T", unsent: "n1:9876 216 %RETRY%other_T",
+		},
+		"deleting an unknown topic": {
+			request: topicplan.Request{Delete: true}, prepare: func(w *world) { clear(w.topics[brokerA]) },
+			want: "true a/delete/unchanged b/delete/unchanged z/delete/unchanged n1/delete/unchanged n2/delete/unchanged",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w, c := newWorld(t)
+				w.topics[brokerA]["T"], w.after = halfClosed, test.after
+				if test.prepare != nil {
+					test.prepare(w)
+				}
+				test.request.Topic = "T"
+				out, err := c.ChangeTopic(t.Context(), test.request)
+				explained := slices.ContainsFunc(out.Steps, func(s api.TopicStep) bool { return strings.Contains(s.Detail, test.detail) })
+				if err != nil || results(out) != test.want || !explained {
+					t.Errorf("got %+v, %v\nwant %s: %s", out, err, test.want, test.detail)
+				}
+				if got := w.topics[brokerA]["T"]; test.keepsConfig && got != halfClosed {
+					t.Errorf("the broker has %s", got)
+				}
+				if test.sent != "" && !slices.Contains(w.asked, test.sent) || slices.Contains(w.asked, test.unsent) {
+					t.Errorf("sent %q", w.asked)
+				}
+			})
+		})
+	}
+}
+
+// No route lists broker z, so only the broker can tell that the topic exists.
+func TestOnlyOneCreates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, c := newWorld(t)
+		r := topicplan.Request{Topic: "T", CreateOnly: true, Settings: api.TopicSettings{BrokerNames: []string{"z"}}}
+		errs := parallel([]topicplan.Request{r, r}, func(r topicplan.Request) error {
+			_, err := c.ChangeTopic(t.Context(), r)
+			return err
+		})
+		if (errs[0] == nil) == (errs[1] == nil) {
+			t.Errorf("got %v, want one conflict", errs)
+		}
+	})
+}

@@ -1,0 +1,143 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// readState asks the name servers for a topic, then the masters that the request concerns.
+func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicplan.Request) topicplan.State {
+	servers := parallel(c.o.Servers(), func(addr string) *topicplan.Server {
+		server := &topicplan.Server{Addr: addr}
+		server.Err = c.onServer(ctx, addr, func(client *nsclient.Client) error { return readServer(ctx, client, r.Topic, server) })
+		return server
+	})
+	known := knownBrokers(s, r, servers)
+	clusters := make(map[string]bool)
+	for _, b := range known {
+		if b.Listed {
+			clusters[b.Cluster] = true
+		}
+	}
+	known = parallel(known, func(b *topicplan.Broker) *topicplan.Broker {
+		concerned := len(clusters) == 0 || clusters[b.Cluster] || r.Selects(b) || r.CreateOnly
+		if concerned && b.Err == nil {
+			b.Err = c.readBroker(ctx, r, b)
+			b.Wiped = b.Wiped || routeWithholdsWrites(b, servers)
+		}
+		return b
+	})
+	return topicplan.State{Brokers: known, Servers: servers}
+}
+
+// knownBrokers returns the registered and the offline brokers, sorted by name.
+func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicplan.Server) []*topicplan.Broker {
+	errOffline := errors.New(r.Language.Text("the broker is offline: repeat this when it is back, or forget the broker"))
+	byName := make(map[string]*topicplan.Broker)
+	for _, m := range r.Offline {
+		if byName[m.Name] == nil || m.ID == 0 {
+			byName[m.Name] = &topicplan.Broker{Name: m.Name, Cluster: m.Cluster, Addr: m.Addr, Offline: true, Err: errOffline}
+		}
+	}
+	for _, g := range s.GroupsForTools() {
+		b := &topicplan.Broker{Name: g.Name, Cluster: g.Cluster, Addr: g.Addr(0), Wiped: s.Wiped(g.Name) != nil}
+		if b.Addr == "" {
+			b.Err = errors.New(r.Language.Text("its master is away: repeat this when it is back"))
+		}
+		if t := s.Topic(r.Topic); t != nil {
+			_, b.Listed = t.Queue(g.Name)
+		}
+		byName[g.Name] = b
+	}
+	// A mirrored registry can be older than the routes.
+	listed := slices.Clone(r.OfflineHolders)
+	for _, server := range servers {
+		for _, q := range server.Queues {
+			listed = append(listed, q.Broker)
+		}
+	}
+	for _, name := range listed {
+		if b := byName[name]; b != nil {
+			b.Listed = true
+		} else if s.Group(name) == nil {
+			byName[name] = &topicplan.Broker{Name: name, Listed: true, Offline: true, Err: errOffline}
+		}
+	}
+	var known []*topicplan.Broker
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		known = append(known, byName[name])
+	}
+	return known
+}
+
+// routeWithholdsWrites reports whether a route lacks the write permission that the broker has. A
+// mirrored registry learns of that only later.
+func routeWithholdsWrites(b *topicplan.Broker, servers []*topicplan.Server) bool {
+	if b.Config == nil || b.Config.Perm&registry.PermWrite == 0 {
+		return false
+	}
+	closed := func(q wire.QueueData) bool { return q.Broker == b.Name && q.Perm&registry.PermWrite == 0 }
+	return slices.ContainsFunc(servers, func(s *topicplan.Server) bool { return slices.ContainsFunc(s.Queues, closed) })
+}
+
+func (c *Console) readBroker(ctx context.Context, r topicplan.Request, into *topicplan.Broker) (err error) {
+	b := brokers.New(into.Addr, c.o.Broker)
+	defer b.Close()
+	if into.TopicState, err = b.TopicState(ctx, r.Topic); err != nil {
+		return err
+	}
+	if into.Config == nil || !r.HidesQueues(*into.Config) {
+		return nil
+	}
+	if into.Subscribers, err = b.TopicGroups(ctx, r.Topic); err != nil {
+		return err
+	}
+	into.Queues, err = b.AllEnds(ctx, r.Topic, into.Config.ReadQueues)
+	return err
+}
+
+// readConfig returns a topic's configuration on a broker, or nil.
+func (c *Console) readConfig(ctx context.Context, addr, topic string) (*brokers.TopicConfig, error) {
+	b := brokers.New(addr, c.o.Broker)
+	defer b.Close()
+	return b.Topic(ctx, topic)
+}
+
+func readServer(ctx context.Context, client *nsclient.Client, topic string, into *topicplan.Server) (err error) {
+	if into.Queues, err = routeQueues(ctx, client, topic); err != nil {
+		return err
+	}
+	resp, err := client.Call(ctx, wire.GetKVConfig, orderKey(topic), nil)
+	if nsclient.Is(err, wire.QueryNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	into.Order, into.HasOrder = resp.Ext.Text(wire.FieldValue).Value, true
+	return nil
+}
+
+// routeQueues returns the queues of a route, and none if there is no route.
+func routeQueues(ctx context.Context, client *nsclient.Client, topic string) ([]wire.QueueData, error) {
+	route, err := client.Route(ctx, topic)
+	if nsclient.Is(err, wire.TopicNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return route.Queues, nil
+}
+
+func orderKey(topic string) wire.Fields {
+	return wire.Fields{{Name: wire.FieldNamespace, Value: registry.OrderNamespace}, {Name: wire.FieldKey, Value: topic}}
+}

@@ -1,0 +1,201 @@
+"""Changes of topics through a console, on real brokers of 4.x and 5.x: nothing is lost without --force."""
+
+from __future__ import annotations
+
+import json
+import time
+from typing import Any
+
+from console import EXACT, REGISTERS, Console
+from report import Report, Section, lab, rmqwire
+
+# Request codes.
+SEND = 10
+COMMIT = 15
+PUT_TOPIC = 17
+ALL_TOPICS = 21
+MAX_OFFSET = 30
+PUT_KV = 100
+GET_KV = 101
+PUT_GROUP = 200
+WIPE = 205
+PUT_STATIC = 513
+
+ORDER = "ORDER_TOPIC_CONFIG"
+GROUP = "billing"
+LAST_QUEUE = 7
+Json = dict[str, Any]
+
+
+class Bench:
+    """The brokers old (4.x), new and untimed (5.x, one without a timer wheel), and a console."""
+
+    def __init__(self, section: Section, console: Console) -> None:
+        self.section, self.console, self.check = section, console, section.report.check
+
+    def name(self, broker: str) -> str:
+        return f"{self.section.cluster}-{broker}"
+
+    def call(self, broker: str, code: int, body: bytes = b"", **fields: object) -> Json:
+        """Sends a request that must succeed."""
+        header = {key: str(value) for key, value in fields.items()}
+        response: Json = rmqwire.call(self.section.servers[(broker, 0)].addr, code, header, body)
+        if response["code"] != 0:
+            self.section.report.need(f"{broker} accepts request {code}", good=False, reason=response)
+        return response
+
+    def create(self, broker: str, topic: str, code: int = PUT_TOPIC, body: bytes = b"", **fields: object) -> None:
+        """Creates a topic as mqadmin does, and waits for its route."""
+        defaults = {"readQueueNums": 8, "writeQueueNums": 8, "perm": 6, "topicSysFlag": 0, "order": "false"}
+        self.call(broker, code, body, topic=topic, defaultTopic="TBW102", topicFilterType="SINGLE_TAG", **(defaults | fields))
+        lab.wait_until(lambda: self.section.route(topic), REGISTERS)
+
+    def config(self, broker: str, topic: str) -> Json:
+        return dict(rmqwire.loose_json(self.call(broker, ALL_TOPICS)["body"])["topicConfigTable"].get(topic, {}))
+
+    def send(self, broker: str, topic: str, count: int) -> None:
+        header = {"producerGroup": "shop", "defaultTopic": "TBW102", "defaultTopicQueueNums": 4, "sysFlag": 0, "flag": 0}
+        for _ in range(count):
+            now = int(time.time() * 1000)
+            self.call(broker, SEND, b"order", topic=topic, queueId=LAST_QUEUE, bornTimestamp=now, properties="", **header)
+
+        def stored() -> bool:
+            response = self.call(broker, MAX_OFFSET, topic=topic, queueId=LAST_QUEUE)
+            return int(response["extFields"]["offset"]) == count
+
+        lab.wait_until(stored, REGISTERS)
+
+    def commit(self, broker: str, topic: str, offset: int) -> None:
+        self.call(broker, PUT_GROUP, json.dumps({"groupName": GROUP}).encode())
+        self.call(broker, COMMIT, consumerGroup=GROUP, topic=topic, queueId=LAST_QUEUE, commitOffset=offset)
+
+    def run(self, command: str) -> Json:
+        return dict(self.console.command("topics", *command.split()))
+
+    def applies(self, command: str, warning: str = "") -> Json:
+        result = self.run(command)
+        warned = not warning or any(f["code"] == warning for f in result.get("findings", []))
+        self.check(f"{command} is applied {warning}".strip(), result["done"] and warned, result)
+        return result
+
+    def refuses(self, command: str, code: str, text: str = "") -> None:
+        """Checks that a command is refused for a reason, and that no broker changes."""
+
+        def configs() -> list[Json]:
+            return [self.config(broker, command.split()[1]) for broker, _ in self.section.servers]
+
+        before, result = configs(), self.run(command)
+        explained = any(f["code"] == code and text in f["detail"] for f in result.get("findings", []))
+        self.check(f"{command} is refused: {code}", result.get("refused") and explained and configs() == before, result)
+
+
+def plans(report: Report, world: Any, versions: tuple[str, str]) -> None:
+    if not world.args.fingerpost:
+        report.say("left out: only Fingerpost has a console")
+        return
+    old, new = versions
+    section = Section(report, world, new, "plans", 3)
+    patient = dict(EXACT, brokerFastFailureEnable="false")
+    try:
+        section.broker("old", 0, section.ports[0], patient, version=old)
+        section.broker("new", 0, section.ports[1], patient)
+        section.broker("untimed", 0, section.ports[2], dict(patient, timerWheelEnable="false"))
+        for server in section.servers.values():
+            server.wait_ready()
+        with Console(section, "console") as console:
+            count = len(section.servers)
+            report.eventually("the console has all brokers", lambda: console.ask("/brokers")["total"] == count, REGISTERS, needed=True)
+            bench = Bench(section, console)
+            bench.create("untimed", "Alone")
+            for case in (shrink, settings, order, static, delete, wiped, offline):
+                case(bench)
+    finally:
+        for server in section.servers.values():
+            server.kill()  # a clean stop takes up to 25 s
+        section.close()
+
+
+def shrink(b: Bench) -> None:
+    for broker in ("old", "new"):
+        topic = f"Shrink-{broker}"
+        b.create(broker, topic)
+        b.send(broker, topic, 20)
+        b.refuses(f"put {topic} --queues 4", "unconsumed-messages", ": 20.")
+        b.commit(broker, topic, 5)
+        b.applies(f"put {topic} --write-queues 4")
+        b.refuses(f"put {topic} --queues 4", "unconsumed-messages", ": 15.")
+        b.refuses(f"put {topic} --perm w", "unconsumed-messages", GROUP)
+        b.commit(broker, topic, 20)
+        b.applies(f"put {topic} --queues 4")
+    b.create("new", "Later", attributes="+message.type=DELAY")
+    b.refuses("put Later --queues 4", "pending-messages")
+    b.applies("put Later --queues 4 --force")
+
+
+def settings(b: Bench) -> None:
+    attributes = "+message.type=FIFO,+reserve.time=48"
+    b.create("new", "Fifo", readQueueNums=16, writeQueueNums=16, perm=4, order="true", attributes=attributes)
+    b.applies(f"put Fifo --broker {b.name('untimed')}")
+    original, copy = b.config("new", "Fifo"), b.config("untimed", "Fifo")
+    b.check("a further broker gets all settings", original == copy, (original, copy))
+    b.refuses("put Fifo --message-type NORMAL", "message-type")
+    b.refuses(f"put Typed --message-type FIFO --cluster {b.section.cluster}", "attributes-unsupported")
+    result = b.run("put Fifo --queues 8 --create-only")
+    b.check("--create-only leaves a topic alone", "already exists" in str(result) and b.config("new", "Fifo") == original, result)
+    b.create("old", "Template", perm=5)
+    b.applies("put Template --perm rw")
+    b.check("the inherit bit stays", b.config("old", "Template")["perm"] & 1)
+
+
+def order(b: Bench) -> None:
+    key = {"namespace": ORDER, "key": "Ordered"}
+    b.create("new", "Ordered", order="true")
+    b.section.call(PUT_KV, dict(key, value=f"{b.name('new')}:8"))
+    b.applies("put Ordered --queues 4", "message-order")
+    b.applies(f"put Ordered --broker {b.name('old')}")
+    value = b.section.call(GET_KV, key)["extFields"]["value"]
+    b.check("the order configuration follows", value == f"{b.name('new')}:4;{b.name('old')}:4", value)
+
+
+def static(b: Bench) -> None:
+    name = b.name("new")
+    queues = {str(i): [{"bname": name, "queueId": i, "endOffset": -1}] for i in range(8)}
+    mapping = {"topic": "Static", "bname": name, "epoch": 1, "totalQueues": len(queues), "hostedQueues": queues}
+    b.create("new", "Static", PUT_STATIC, json.dumps(mapping).encode())
+    b.refuses("put Static --queues 2", "static-topic")
+
+
+def delete(b: Bench) -> None:
+    b.applies("delete Shrink-old --brokers", "stale-offsets")
+    b.applies(f"put Shrink-old --broker {b.name('old')}", "stale-offsets")
+    b.applies("delete Fifo --brokers")
+    b.check("also on a broker without a timer wheel", not b.section.route("Fifo") and not b.config("untimed", "Fifo"))
+    retry, namesake = f"%RETRY%{GROUP}_Shrink-new", "%RETRY%other_Shrink-new"
+    b.create("new", retry)
+    b.create("new", namesake)
+    b.applies("delete Shrink-new --brokers")
+    b.check("only its own pop retry topic loses its route", not b.section.route(retry) and b.section.route(namesake))
+    for topic in ("Misspelt", "%RETRY%group+Misspelt"):
+        steps = b.applies(f"delete {topic} --brokers")["steps"]
+        b.check("and changes nothing", {step["result"] for step in steps} == {"unchanged"}, steps)
+
+
+def wiped(b: Bench) -> None:
+    def refused() -> bool:
+        b.section.call(WIPE, {"brokerName": b.name("old")})  # a registration of the earlier changes can undo it
+        result = b.run("put Template --queues 16 --dry-run")
+        return bool(result.get("refused")) and result["findings"][0]["code"] == "writes-stopped"
+
+    b.section.report.eventually("a change on a wiped broker is refused", refused, REGISTERS)
+
+
+def offline(b: Bench) -> None:
+    eventually, name = b.section.report.eventually, b.name("untimed")
+    eventually("the console lists a topic", lambda: b.console.ask("/topics?match=Alone")["total"], REGISTERS)
+    b.section.servers[("untimed", 0)].kill()
+    eventually("its only broker goes offline", lambda: b.console.incidents().get("gone") == [name], REGISTERS)
+    for command in ("put Alone --perm rw", "delete Alone --brokers"):
+        result = b.run(command)
+        failed = [step["name"] for step in result["steps"] if step["where"] == "broker" and step["result"] == "failed"]
+        b.check(f"{command} names the offline broker", failed == [name], result)
+        b.check("and creates the topic nowhere", not b.config("old", "Alone") and not b.config("new", "Alone"))
