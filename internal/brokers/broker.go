@@ -159,3 +159,6 @@ func Busy(err error) bool { return nsclient.Is(err, wire.SystemBusy) }
 func Refused(err error) bool {
 	return nsclient.Refused(err) && !Denied(err) && !Busy(err)
 }
+
+// NoTopic reports whether the broker does not have the topic.
+func NoTopic(err error) bool { return nsclient.Is(err, wire.TopicNotExist) }

@@ -55,6 +55,7 @@ func TestReads(t *testing.T) {
 		return []string{r.Version, r.Table["msgPutTotalTodayNow"]}, nil
 	}
 	slow := &Connections{
+		Push:    true,
 		Clients: []Client{{ID: "192.0.2.2@slow_group", Addr: "127.0.0.1:47902", Language: "JAVA", Version: "5.5.0"}},
 		Topics:  []string{"%RETRY%slow_group", "orders"},
 	}
@@ -80,11 +81,12 @@ func TestReads(t *testing.T) {
 			"%RETRY%fail_group": {at("fail_group", 0)},
 		}},
 		{"admin-4.9.7", "delay", delay("slow_group"), 56879 * time.Millisecond},
-		{"admin-4.9.7", "delay of a group that has not begun", delay("pop_group"), time.Duration(0)},
+		{"admin-4.9.7", "delay of a group that has not begun", delay("pop_group"), 59717 * time.Millisecond},
 		{"admin-5.5.0", "delay", delay("slow_group"), 59346 * time.Millisecond},
 		{"admin-4.9.7", "connections", connections("slow_group"), slow},
 		{"admin-5.5.0", "connections that broadcast", connections("bcast_group"), &Connections{
 			Broadcasting: true,
+			Push:         true,
 			Clients:      []Client{{ID: "192.0.2.2@bcast_group", Addr: "127.0.0.1:43482", Language: "JAVA", Version: "5.5.0"}},
 			Topics:       []string{"orders"},
 		}},
@@ -150,11 +152,11 @@ func named(fields wire.Fields) map[string]string {
 	return m
 }
 
-func TestPerSecond(t *testing.T) {
+func TestDelivered(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := &fake{answer: func(req *wire.Command) *wire.Command {
-			if req.Ext.Text("statsName").Value != BytesOut || req.Ext.Text("statsKey").Value != "orders@g" {
+			if req.Ext.Text("statsName").Value != "GROUP_GET_NUMS" || req.Ext.Text("statsKey").Value != "orders@g" {
 				return wire.Response(wire.SystemError, 0) // of what has not happened yet
 			}
 			resp := wire.Response(wire.Success, 0)
@@ -162,8 +164,8 @@ func TestPerSecond(t *testing.T) {
 			return resp
 		}}
 		b := f.client(t, Options{})
-		for key, want := range map[string]float64{"orders@g": 3.5, "orders@new": 0} {
-			if got, err := b.PerSecond(t.Context(), BytesOut, key); got != want || err != nil {
+		for key, want := range map[string]int64{"g": 9, "new": 0} {
+			if got, err := b.Delivered(t.Context(), "orders", key); got != want || err != nil {
 				t.Errorf("%s: %v, %v", key, got, err)
 			}
 		}

@@ -56,3 +56,37 @@ func (b *Broker) offset(ctx context.Context, code wire.RequestCode, topic string
 	}
 	return max(0, offset), nil // -1 for a queue that was never written
 }
+
+// Queue is a queue of a topic.
+type Queue struct {
+	Broker string
+	ID     int32
+}
+
+// HeldQueues returns the queues of a topic, on all brokers, in which a client has an offset; none if
+// it is silent (request 223). Unlike request 307, this does not pass the signature on to the client.
+func (b *Broker) HeldQueues(ctx context.Context, topic, group, clientID string) ([]Queue, error) {
+	var held heldQueues
+	if _, err := b.ask(ctx, getConsumerStatus, fields("topic", topic, "group", group, "clientAddr", clientID), held.read); err != nil {
+		return nil, err
+	}
+	return held, nil
+}
+
+type heldQueues []Queue
+
+func (held *heldQueues) read(r *wire.Reader) {
+	r.Object("consumerTable", func() {
+		r.Each(func(string) {
+			r.Each(func(key string) {
+				var q Queue
+				if wire.Decode(key, "queue", func(r *wire.Reader) { r.Object("brokerName", &q.Broker, "queueId", &q.ID) }) != nil {
+					r.Fail("expected a queue as name")
+				}
+				if len(*held) < MaxQueues {
+					*held = append(*held, Queue{Broker: kept(q.Broker), ID: q.ID})
+				}
+			})
+		})
+	})
+}

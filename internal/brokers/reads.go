@@ -128,7 +128,7 @@ func (all *ends) read(r *wire.Reader) {
 }
 
 // Delay returns the age of the oldest message that a group has not consumed, 0 if there is none or
-// the group has not begun (request 303).
+// the broker does not tell: it looks at write queues only (request 303).
 func (b *Broker) Delay(ctx context.Context, topic, group string) (time.Duration, error) {
 	var most delay
 	if _, err := b.ask(ctx, getDelay, fields("topic", topic, "group", group), most.read); err != nil {
@@ -143,30 +143,29 @@ const (
 	BytesOut = "GROUP_GET_SIZE"
 )
 
-// PerSecond returns one of the broker's statistics of the last minute, 0 if nothing has happened
-// since it started (request 315).
-func (b *Broker) PerSecond(ctx context.Context, statistic, key string) (n float64, err error) {
-	_, err = b.ask(ctx, getStatistics, fields("statsName", statistic, "statsKey", key), func(r *wire.Reader) {
-		r.Object("statsMinute", func() { r.Object("tps", &n) })
-	})
-	if Refused(err) {
-		return 0, nil
-	}
-	return n, err
+// Delivered returns how many messages of a topic the broker has delivered to a group in the last
+// minute (request 315).
+func (b *Broker) Delivered(ctx context.Context, topic, group string) (int64, error) {
+	minute, err := b.LastMinute(ctx, "GROUP_GET_NUMS", topic+"@"+group)
+	return int64(minute.Sum), err
 }
 
 // delay is the largest delay of a queue in milliseconds.
 type delay int64
 
-// maxDelay is a year. For queues where a group has not begun, brokers say that the delay is the
-// time since 1970.
+// maxDelay is a year. For queues where a group has no offset, or one whose message is deleted,
+// brokers say that the delay is the time since 1970.
 const maxDelay = 365 * 24 * 60 * 60 * 1000
 
 func (d *delay) read(r *wire.Reader) {
 	r.Object("consumeTimeSpanSet", func() {
 		r.Each(func(string) {
-			var ms int64
-			if r.Object("delayTime", &ms); ms <= maxDelay {
+			var ms, oldest int64
+			r.Object("delayTime", &ms, "minTimeStamp", &oldest)
+			if ms > maxDelay && oldest > 0 {
+				ms -= oldest // the age of the oldest stored message, by the broker's clock
+			}
+			if ms <= maxDelay {
 				*d = max(*d, delay(ms))
 			}
 		})
@@ -198,4 +197,5 @@ func (c *Connections) read(r *wire.Reader) {
 		r.Each(func(topic string) { c.Topics = append(c.Topics, kept(topic)) })
 	})
 	c.Broadcasting, c.Pop = model == "BROADCASTING", how == "CONSUME_POP"
+	c.Push = how == "CONSUME_PASSIVELY"
 }

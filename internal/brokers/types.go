@@ -44,7 +44,9 @@ type Connections struct {
 	Broadcasting bool
 	// Pop is whether consumers say that they take messages without owning queues. Those that do it
 	// because of a setting of the broker say nothing.
-	Pop     bool
+	Pop bool
+	// Push is whether they are push consumers.
+	Push    bool
 	Clients []Client
 	// Topics are those that the group subscribes to, with its retry topic.
 	Topics []string

@@ -1,10 +1,10 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"fingerpost/api"
@@ -14,21 +14,24 @@ import (
 
 // Topics returns the traffic of all topics, sorted by name. left has the brokers that left by topic.
 func (w *Watcher) Topics(ctx context.Context, left map[string][]string) []api.TopicTraffic {
-	masters, crews := w.want(ctx)
 	out := []api.TopicTraffic{}
-	sums(w.opts.Registry.Snapshot(), masters, crews, left, func(t *sum) {
+	w.viewWith(ctx, left).sums(func(t *sum) {
+		if t.kind == convert.TypeSystem {
+			return
+		}
 		row := api.TopicTraffic{
-			Topic: t.name, Groups: make([]string, 0, len(t.groups)), MissingBrokers: t.missing,
+			Topic: t.name, Groups: make([]string, 0, len(t.groups)),
+			MissingBrokers: t.issues.brokers(fromNowhere), BrokerIssues: t.issues, Stale: t.stale,
 			LastMessageAt: timeOf(int64(t.last) * 1000), ReadAt: timeOf(t.at),
 		}
-		if t.at != 0 {
+		if t.at != 0 && !t.stale {
 			row.InPerSecond = known(t.in)
 		}
 		for _, g := range t.groups {
-			name := g.group.Value()
-			row.Groups = append(row.Groups, name)
+			row.Stale = row.Stale || g.stale
+			row.Groups = append(row.Groups, g.group)
 			if g.lag > row.LargestLag {
-				row.LargestLag, row.LaggingGroup = g.lag, name
+				row.LargestLag, row.LaggingGroup = g.lag, g.group
 			}
 		}
 		out = append(out, row)
@@ -38,16 +41,23 @@ func (w *Watcher) Topics(ctx context.Context, left map[string][]string) []api.To
 
 // Brokers returns what all masters report about themselves, sorted by name.
 func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
-	masters, _ := w.want(ctx)
+	w.want(ctx)
+	v := w.view()
 	out := []api.BrokerTraffic{}
-	for _, name := range slices.Sorted(maps.Keys(masters)) {
-		b, r := masters[name].report()
+	for _, name := range slices.Sorted(maps.Keys(v.masters)) {
+		s := v.statuses[name]
+		b := api.BrokerTraffic{
+			BrokerName: name, ClusterName: v.masters[name].cluster, BrokerAddr: s.addr, State: s.state,
+			ReadAt: timeOf(s.runtimeAt), Stale: s.runtimeStale(), Issue: s.issue(name), Slaves: s.slaves,
+		}
+		if err := cmp.Or(s.err, s.runtimeErr); err != nil {
+			b.Error = err.Error()
+		}
+		r := s.runtime
 		b.Version = r.Version
 		b.StartedAt = moment(r, "bootTimestamp")
 		b.DiskUsed = figure(r, "commitLogDiskRatio")
-		if _, free, ok := strings.Cut(r.Table["commitLogDirCapacity"], "Free : "); ok {
-			b.DiskFree = strings.TrimRight(free, ". ")
-		}
+		b.DiskFree = r.DiskFree()
 		b.InPerSecond = figure(r, "putTps")
 		b.OutPerSecond = figure(r, "getTransferredTps", "getTransferedTps")
 		b.WriteMillis = figure(r, "putLatency99")
@@ -64,6 +74,9 @@ func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
 // diskSpaceWarningLevelRatio, which brokers do not tell.
 const fullDisk = 0.9
 
+// maxDiskAge is how long a disk counts as full after the broker last said so.
+const maxDiskAge = 3 * runtimeInterval
+
 // FullDisks returns the sorted names of the masters with a full disk, as far as that is known without
 // asking.
 func (w *Watcher) FullDisks() (names []string) {
@@ -71,8 +84,8 @@ func (w *Watcher) FullDisks() (names []string) {
 	masters := w.masters
 	w.mu.Unlock()
 	for name, m := range masters {
-		if _, r := m.report(); !m.isLost() {
-			if used := figure(r, "commitLogDiskRatio"); used != nil && *used > fullDisk {
+		if s := m.report(); time.Since(time.UnixMilli(s.runtimeAt)) < maxDiskAge {
+			if used := figure(s.runtime, "commitLogDiskRatio"); used != nil && *used > fullDisk {
 				names = append(names, name)
 			}
 		}
@@ -96,86 +109,4 @@ func moment(r *brokers.Runtime, name string) *api.Time {
 		return timeOf(int64(*ms))
 	}
 	return nil
-}
-
-// Figures are the figures of one master as it sent them, for metrics.
-type Figures struct {
-	Cluster, Broker, Addr string
-	// State is that of [api.BrokerTraffic].
-	State string
-	// Runtime is what the broker said about itself, empty if nothing was read.
-	Runtime brokers.Runtime
-	// Topics are those of which something was read, without system topics.
-	Topics map[string]TopicFigures
-	// Groups are the consumer groups by topic, sorted by topic and group.
-	Groups []GroupFigures
-	// Issue is set while offsets cannot be read from the master.
-	Issue *api.BrokerIssue
-	// ReadAt is when offsets were last read, from the master or a slave; zero if never.
-	ReadAt time.Time
-	// Slaves are the slaves as last compared with the master.
-	Slaves []api.SlaveStatus
-}
-
-// TopicFigures are the figures of a topic on one broker.
-type TopicFigures struct {
-	// InTotal is the sum of the broker offsets. It falls if the topic is created anew.
-	InTotal int64
-	// Produced starts at InTotal and only rises.
-	Produced int64
-	// Stale is whether these are last known values, System whether it is a system topic.
-	Stale, System bool
-	// InPerSecond is NaN until it has been read twice, BytesPerSecond 0 without [Options].Sizes.
-	InPerSecond, BytesPerSecond float64
-}
-
-// GroupFigures are how far a group is with a topic on one broker.
-type GroupFigures struct {
-	Group, Topic string
-	// Retry is whether the topic has messages of the group that wait for another attempt.
-	Retry bool
-	Lag   int64
-	// Position is the sum over the queues.
-	Position int64
-	// Consumed starts at Position and only rises. An offset reset adds nothing to it.
-	Consumed int64
-	// Stale is whether these are last known values.
-	Stale bool
-	// OutPerSecond and BytesPerSecond are as in [TopicFigures].
-	OutPerSecond, BytesPerSecond float64
-	// DelayMillis is the age of the oldest message not consumed yet, -1 if it is unknown.
-	DelayMillis int64
-}
-
-// Figures returns the figures of all masters, sorted by name. The runtime tables must not be
-// changed.
-func (w *Watcher) Figures(ctx context.Context) []Figures {
-	masters, crews := w.want(ctx)
-	all := make([]Figures, len(masters))
-	byName := make(map[string]*Figures, len(masters))
-	for i, name := range slices.Sorted(maps.Keys(masters)) {
-		b, r := masters[name].report()
-		if masters[name].isLost() {
-			r = new(brokers.Runtime)
-		}
-		all[i] = Figures{Cluster: b.ClusterName, Broker: name, Addr: b.BrokerAddr, State: b.State, Runtime: *r, Topics: make(map[string]TopicFigures)}
-		byName[name] = &all[i]
-	}
-	sums(w.opts.Registry.Snapshot(), masters, crews, nil, func(t *sum) {
-		for _, part := range t.parts {
-			f := byName[part.broker]
-			f.Topics[t.name] = TopicFigures{InTotal: part.end, InPerSecond: part.in, BytesPerSecond: part.size}
-			for _, p := range part.groups {
-				if !consumes(crews, p.group.Value(), t.name) {
-					continue
-				}
-				position, _ := part.total(p)
-				f.Groups = append(f.Groups, GroupFigures{
-					Group: p.group.Value(), Topic: t.name, Retry: t.kind == convert.TypeRetry, Lag: p.lag, Position: position,
-					OutPerSecond: p.out, BytesPerSecond: p.size, DelayMillis: int64(p.delay),
-				})
-			}
-		}
-	})
-	return all
 }

@@ -9,7 +9,6 @@ import (
 
 	"fingerpost/internal/brokers"
 	"fingerpost/internal/convert"
-	"fingerpost/registry"
 )
 
 // crew is who consumes for a group. Consumers connect to every broker of their topics, so one
@@ -41,12 +40,12 @@ func (m *master) askCrews(ctx context.Context) error {
 		}
 		asked++
 		conn, err := m.conn.Connections(ctx, group)
-		if !m.goesOn(err) {
-			return err
-		}
 		if err == nil {
 			conn.Topics = slices.DeleteFunc(conn.Topics, func(topic string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
 			m.w.keepCrew(group, crew{conn, m.name, time.Now(), len(conn.Clients) + len(conn.Topics)})
+		}
+		if !m.goesOn(err) {
+			return err
 		}
 	}
 	return nil
@@ -68,10 +67,15 @@ func (w *Watcher) keepCrew(group string, c crew) {
 // groups returns the groups on this broker, and whether they consume something or should.
 func (m *master) groups() map[string]bool {
 	moving := make(map[string]bool)
-	s := m.w.opts.Registry.Snapshot()
+	consumes := func(group, topic string) (ok bool) {
+		if r := m.topics[topic]; r != nil {
+			_, ok = r.find(group)
+		}
+		return ok
+	}
 	for topic, r := range m.topics {
-		if strings.HasPrefix(topic, convert.RetryPrefix) {
-			name := retriedBy(s, topic)
+		if strings.HasPrefix(topic, convert.RetryPrefix) && r.outcome != topicAbsent {
+			name := retriedBy(topic, consumes)
 			moving[name] = moving[name] || r.in != 0 // also those without positions
 		}
 		for _, p := range r.groups {
@@ -105,10 +109,10 @@ func (w *Watcher) takeTurn(group, broker string, moving bool) bool {
 
 // retriedBy returns the group whose messages wait for a retry in a topic. It is %RETRY%GROUP, and
 // with pop %RETRY%GROUP_TOPIC or %RETRY%GROUP+TOPIC.
-func retriedBy(s *registry.Snapshot, topic string) string {
+func retriedBy(topic string, consumes func(group, topic string) bool) string {
 	name := strings.TrimPrefix(topic, convert.RetryPrefix)
 	for i, c := range name {
-		if c == '+' || c == '_' && s.Topic(name[i+1:]) != nil && s.Topic(convert.RetryPrefix+name[:i]) != nil {
+		if c == '+' || c == '_' && consumes(name[:i], name[i+1:]) {
 			return name[:i]
 		}
 	}

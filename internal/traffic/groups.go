@@ -3,7 +3,6 @@ package traffic
 import (
 	"context"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -11,60 +10,32 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/brokers"
 	"fingerpost/internal/convert"
-	"fingerpost/registry"
 )
-
-const (
-	// handful is how many messages of a topic may wait in a group that is fine.
-	handful = 10
-	// usual is how many seconds of traffic may wait: consumers commit every 5 s.
-	usual = 10
-)
-
-// pace is how a group keeps up with a topic. The worst one is that of the group, so that a busy topic
-// hides no other.
-type pace int
-
-const (
-	fine pace = iota
-	catchingUp
-	unsure
-	fallingBehind
-	stuck
-)
-
-var paces = [...]string{fine: "fine", catchingUp: "catching-up", unsure: "unknown", fallingBehind: "falling-behind", stuck: "stuck"}
-
-func paceOf(lag int64, in, out float64) pace {
-	switch {
-	case lag <= handful || float64(lag) <= usual*in:
-		return fine
-	case math.IsNaN(in + out):
-		return unsure
-	case out == 0:
-		return stuck
-	case out > in:
-		return catchingUp
-	}
-	return fallingBehind
-}
 
 // group is a consumer group while it is summed up.
 type group struct {
 	api.ConsumerGroup
-	conn    *brokers.Connections // nil if unknown
-	pop     bool                 // whether it has retry topics of pop
-	begun   bool                 // whether it has positions
-	pace    pace
-	left    float64 // seconds until it has caught up
-	in, out float64
-	at      int64
-	delay   float32
+	conn   *brokers.Connections // nil if unknown
+	pop    bool                 // whether it has retry topics of pop
+	begun  bool                 // whether its lag is known for any topic
+	topics []string
+	issues issues
+	pace   pace
+	left   float64 // seconds until it has caught up
+
+	in, out         float64
+	retries, deaths float64 // arrivals per second in its retry topics and its DLQ
+	consumed        int64
+	at              int64
+	delay           float32
+	resetAt         uint32
+	lastDeath       uint32
+	stuckClients    map[string]bool // by ID
 }
 
 // Groups returns all consumer groups, sorted by name. left has the brokers that left by topic.
 func (w *Watcher) Groups(ctx context.Context, left map[string][]string) []api.ConsumerGroup {
-	groups := w.groups(ctx, left, "", nil)
+	groups := w.viewWith(ctx, left).groups(func(*sum, *consumption) {})
 	out := make([]api.ConsumerGroup, 0, len(groups))
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		out = append(out, groups[name].ConsumerGroup)
@@ -75,247 +46,212 @@ func (w *Watcher) Groups(ctx context.Context, left map[string][]string) []api.Co
 // Group returns a consumer group by topic, broker and queue, and whether it exists.
 func (w *Watcher) Group(ctx context.Context, name string, left map[string][]string) (*api.ConsumerGroupDetail, bool) {
 	d := &api.ConsumerGroupDetail{Topics: []api.ConsumedTopic{}, Consumers: []api.Consumer{}}
-	g := w.groups(ctx, left, name, &d.Topics)[name]
+	v := w.viewWith(ctx, left)
+	g := v.groups(func(t *sum, c *consumption) {
+		if c.group == name && c.read {
+			d.Topics = append(d.Topics, v.consumedTopic(t, c))
+		}
+	})[name]
 	if g == nil {
 		return nil, false
 	}
-	d.ConsumerGroup = g.ConsumerGroup
+	w.history.record(g)
+	d.ConsumerGroup, d.LagHistory = g.ConsumerGroup, w.history.of(name)
+	if g.StuckQueues == 0 { // offline or popping
+		for _, t := range d.Topics {
+			for i := range t.Queues {
+				t.Queues[i].Stuck, t.Queues[i].ClientID = false, ""
+			}
+		}
+	}
 	if g.conn != nil {
 		for _, c := range g.conn.Clients {
-			d.Consumers = append(d.Consumers, api.Consumer{ClientID: c.ID, Address: c.Addr, Language: c.Language, Version: c.Version})
+			d.Consumers = append(d.Consumers, api.Consumer{
+				ClientID: c.ID, Address: c.Addr, Language: c.Language, Version: c.Version, Stuck: g.stuckClients[c.ID],
+			})
 		}
 	}
 	return d, true
 }
 
-// groups sums up all groups. The topics of one of them are appended to topics.
-func (w *Watcher) groups(ctx context.Context, left map[string][]string, one string, topics *[]api.ConsumedTopic) map[string]*group {
-	masters, crews := w.want(ctx)
-	s := w.opts.Registry.Snapshot()
+// groups sums up all groups, and calls visit for each of their topics.
+func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 	groups := make(map[string]*group)
 	// of returns a group that has a part in the topic.
 	of := func(t *sum, name string) *group {
 		g := groups[name]
 		if g == nil {
-			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: crews[name].conn}
+			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: v.crews[name].conn}
 			if !isSystem(name) {
 				groups[name] = g
 			}
 		}
-		g.at = older(g.at, t.at)
-		for _, b := range t.missing {
-			if !slices.Contains(g.MissingBrokers, b) {
-				g.MissingBrokers = append(g.MissingBrokers, b)
-			}
-		}
+		g.at, g.Stale = older(g.at, t.at), g.Stale || t.stale
+		g.issues.add(t.issues...)
 		return g
 	}
-	sums(s, masters, crews, left, func(t *sum) {
-		for _, p := range t.groups {
-			name := p.group.Value()
-			of(t, name).add(t, p)
-			if name == one {
-				*topics = append(*topics, t.consumed(p))
+	var unclaimed []sum // retry topics without offsets, whose names alone are ambiguous
+	v.sums(func(t *sum) {
+		for i := range t.groups {
+			c := &t.groups[i]
+			g := of(t, c.group)
+			g.add(t, c)
+			if queues := t.stuckQueues(c); queues != nil {
+				g.addStuck(queues, v.owners(t, c.group))
 			}
+			visit(t, c)
 		}
 		switch {
 		case t.kind == convert.TypeDLQ:
-			of(t, strings.TrimPrefix(t.name, convert.DLQPrefix)).DeadLetters += t.kept
+			g := of(t, strings.TrimPrefix(t.name, convert.DLQPrefix))
+			g.DeadLetters, g.deaths, g.lastDeath = t.kept, t.in, t.last
 		case t.kind == convert.TypeRetry && len(t.groups) == 0:
-			of(t, retriedBy(s, t.name)).add(t, progress{lag: t.kept})
+			unclaimed = append(unclaimed, t.unclaimed())
 		}
 	})
+	hasOffsets := func(group, topic string) bool {
+		return groups[group] != nil && slices.Contains(groups[group].topics, topic)
+	}
+	for i := range unclaimed {
+		t := &unclaimed[i]
+		name := strings.TrimPrefix(t.name, convert.RetryPrefix)
+		if groups[name] == nil {
+			name = retriedBy(t.name, hasOffsets)
+		}
+		if g := of(t, name); consumes(g.conn, t.name) {
+			g.add(t, &consumption{lag: t.kept})
+		}
+	}
+	for name, c := range v.crews {
+		if c.conn != nil && c.conn.Broadcasting {
+			of(&sum{}, name) // it need not have a retry topic
+		}
+	}
 	for _, g := range groups {
 		g.finish()
 	}
 	return groups
 }
 
+// unclaimed returns a copy that may be kept of a retry topic without offsets. Messages on slaves do
+// not count as waiting, because a slave may just lack the offsets.
+func (t *sum) unclaimed() sum {
+	c := *t
+	c.parts, c.groups = nil, nil
+	for _, b := range t.parts {
+		if b.onSlave {
+			c.kept -= int64(b.kept)
+		}
+	}
+	return c
+}
+
 // add adds how far the group is with a topic.
-func (g *group) add(t *sum, p progress) {
+func (g *group) add(t *sum, c *consumption) {
+	g.Stale = g.Stale || c.stale
+	g.issues.add(c.issues...)
 	if t.kind == convert.TypeRetry {
-		g.Retrying += p.lag
+		g.Retrying += c.lag
+		g.retries += t.in
 		g.pop = g.pop || t.name != convert.RetryPrefix+g.Group
 		return
 	}
-	g.begun = true
-	g.TopicCount++
-	g.Lag += p.lag
+	g.topics = append(g.topics, t.name)
+	g.begun = g.begun || c.read
+	g.Lag += c.lag
+	g.consumed += c.consumed
 	g.in += t.in
-	g.out += p.out
-	g.delay = max(g.delay, p.delay)
-	is := paceOf(p.lag, t.in, p.out)
+	g.out += c.out
+	g.delay, g.resetAt = max(g.delay, c.delay), max(g.resetAt, c.resetAt)
+	is := paceOf(c.freshLag, t.in, c.out)
 	if g.pace = max(g.pace, is); is == catchingUp {
-		g.left = max(g.left, float64(p.lag)/(p.out-t.in))
+		g.left = max(g.left, float64(c.freshLag)/(c.out-t.in))
+	}
+}
+
+func (g *group) addStuck(queues []brokers.Queue, o owners) {
+	g.pace = stuck
+	g.StuckQueues += len(queues)
+	if g.stuckClients == nil {
+		g.stuckClients = make(map[string]bool)
+	}
+	for _, q := range queues {
+		for _, id := range o.of(q) {
+			g.stuckClients[id] = true
+		}
 	}
 }
 
 // finish fills in what depends on all topics.
 func (g *group) finish() {
-	slices.Sort(g.MissingBrokers)
+	for i, issue := range g.issues {
+		if issue.Source == fromSlave && !g.begun { // the slave has no offsets
+			g.issues[i].Source = fromNowhere
+		}
+		if issue.ReadAt != nil {
+			g.at = older(g.at, issue.ReadAt.UnixMilli())
+		}
+	}
+	g.BrokerIssues, g.MissingBrokers = g.issues, g.issues.brokers(fromNowhere)
 	g.DelayMillis, g.ReadAt = some(int64(g.delay)), timeOf(g.at)
-	if g.begun {
+	g.TopicCount, g.LagUnknown = len(g.topics), !g.begun
+	if g.begun && !g.Stale {
 		g.InPerSecond, g.OutPerSecond = known(g.in), known(g.out)
+		g.RetriesPerSecond, g.DeadLettersPerSecond = known(g.retries), known(g.deaths)
+	}
+	if reset := time.Unix(int64(g.resetAt), 0); time.Since(reset) < historyLength {
+		g.OffsetsResetAt = api.TimeOf(reset)
+	}
+	state, left := g.state()
+	g.State, g.CaughtUpInMillis = state, some(left.Milliseconds())
+	if state != paces[stuck] {
+		g.StuckQueues, g.stuckClients = 0, nil
 	}
 	if g.conn != nil {
 		g.Clients = new(len(g.conn.Clients))
 		g.TopicCount = max(g.TopicCount, len(g.conn.Topics))
+		for _, c := range g.conn.Clients {
+			if g.stuckClients[c.ID] {
+				g.StuckHosts = append(g.StuckHosts, hostOf(c))
+			}
+		}
+		slices.Sort(g.StuckHosts)
+		g.StuckHosts = slices.Compact(g.StuckHosts)
 	}
-	state, left := g.state()
-	g.State, g.CaughtUpInMillis = state, some(left.Milliseconds())
+	g.Attention, g.Reason = g.attention()
 }
 
-// state returns the state of a group, and for one that catches up how long that takes.
-func (g *group) state() (state string, left time.Duration) {
-	switch {
-	case g.conn != nil && g.conn.Broadcasting:
-		return "broadcasting", 0
-	case g.pop || g.conn != nil && g.conn.Pop:
-		return "popping", 0
-	case g.conn != nil && len(g.conn.Clients) == 0 && g.out == 0: // else it consumes through a proxy
-		return "offline", 0
-	case !g.begun || len(g.MissingBrokers) > 0 && g.pace < unsure:
-		return "unknown", 0
-	case g.pace == catchingUp:
-		left = time.Duration(min(g.left, maxLeft) * float64(time.Second))
-	}
-	return paces[g.pace], left
-}
-
-// maxLeft is a year in seconds, so that the time left is never too large for a duration.
-const maxLeft = 365 * 24 * 60 * 60
-
-// consumed returns a topic with a group's positions in all queues.
-func (t *sum) consumed(p progress) api.ConsumedTopic {
+// consumedTopic returns a topic with a group's positions in all queues.
+func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 	out := api.ConsumedTopic{
-		Topic: t.name, Type: convert.TypeNormal, Lag: p.lag, DelayMillis: some(int64(p.delay)),
-		InPerSecond: known(t.in), OutPerSecond: known(p.out), Queues: []api.ConsumedQueue{},
+		Topic: t.name, Type: convert.TypeNormal, Lag: c.lag, DelayMillis: some(int64(c.delay)), Queues: []api.ConsumedQueue{},
+	}
+	if !t.stale && !c.stale {
+		out.InPerSecond, out.OutPerSecond = known(t.in), known(c.out)
 	}
 	if t.kind == convert.TypeRetry {
 		out.Type = t.kind
 	}
+	stuckQueues, owners := t.stuckQueues(c), v.owners(t, c.group)
 	for _, b := range t.parts {
-		at, ok := b.find(p.group.Value())
+		p, ok := b.progressOf(c.group)
 		if !ok {
 			continue
 		}
 		for i, q := range b.queues {
-			position := b.position(b.groups[at], i)
-			row := api.ConsumedQueue{BrokerName: b.broker, QueueID: q.id, End: q.end, Lag: q.lag(position)}
+			position, id := b.position(p, i), brokers.Queue{Broker: b.broker, ID: q.id}
+			row := api.ConsumedQueue{
+				BrokerName: b.broker, QueueID: q.id, End: q.end, Lag: q.lag(position),
+				Stale: p.stale, Stuck: slices.Contains(stuckQueues, id),
+			}
 			if position != noPosition {
 				row.Position = &position
+			}
+			if clients := owners.of(id); row.Stuck && len(clients) == 1 {
+				row.ClientID = clients[0]
 			}
 			out.Queues = append(out.Queues, row)
 		}
 	}
 	return out
-}
-
-// sum is what brokers say of a topic.
-type sum struct {
-	name, kind string
-	reading             // at is that of the oldest reading; the groups have no positions
-	kept       int64    // on all brokers
-	parts      []part   // by broker
-	missing    []string // brokers without a reading, also those that left
-}
-
-// part is the reading of one broker.
-type part struct {
-	broker string
-	*reading
-}
-
-// sums calls f for each topic that brokers are asked about, sorted by name. f must not keep the
-// groups and parts of a sum.
-func sums(s *registry.Snapshot, masters map[string]*master, crews map[string]crew, left map[string][]string, f func(*sum)) {
-	v := convert.View{Snapshot: s}
-	var t sum
-	for _, name := range s.TopicNames() {
-		t = sum{name: name, kind: v.TopicType(name), missing: slices.Clip(left[name]), reading: reading{groups: t.groups[:0]}, parts: t.parts[:0]}
-		if t.kind == convert.TypeSystem {
-			continue
-		}
-		for _, q := range s.Topic(name).Queues() {
-			if r := masters[q.Broker].reading(name); r != nil {
-				t.add(q.Broker, r)
-			} else if slices.ContainsFunc(s.Group(q.Broker).Members, func(m registry.Member) bool { return !m.Service }) {
-				t.missing = append(t.missing, q.Broker)
-			}
-		}
-		t.groups = slices.DeleteFunc(t.groups, func(p progress) bool { return !consumes(crews, p.group.Value(), name) })
-		f(&t)
-	}
-}
-
-// consumes reports whether a group with positions in a topic still consumes it. Positions remain
-// when a group no longer subscribes to a topic.
-func consumes(crews map[string]crew, group, topic string) bool {
-	c := crews[group].conn
-	return !isSystem(group) && (c == nil || len(c.Topics) == 0 || strings.HasPrefix(topic, convert.RetryPrefix) || slices.Contains(c.Topics, topic))
-}
-
-// reading returns what was last read of a topic, or nil if there is nothing or the broker is lost.
-// m may be nil.
-func (m *master) reading(topic string) *reading {
-	if m == nil || m.isLost() {
-		return nil
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if r := m.topics[topic]; r != nil && r.at != 0 {
-		return r
-	}
-	return nil
-}
-
-func (t *sum) add(broker string, r *reading) {
-	t.parts = append(t.parts, part{broker, r})
-	t.kept += int64(r.kept)
-	t.end += r.end
-	t.in += r.in
-	t.last = max(t.last, r.last)
-	t.at = older(t.at, r.at)
-	for _, p := range r.groups {
-		i, ok := t.find(p.group.Value())
-		if !ok {
-			t.groups = slices.Insert(t.groups, i, progress{group: p.group})
-		}
-		g := &t.groups[i]
-		g.lag += p.lag
-		g.out += p.out
-		g.delay = max(g.delay, p.delay)
-	}
-}
-
-// older returns the smaller of two times, of which 0 is none.
-func older(a, b int64) int64 {
-	if a == 0 || b == 0 {
-		return max(a, b)
-	}
-	return min(a, b)
-}
-
-// known returns a rate, or nil for an unknown one.
-func known(rate float64) *float64 {
-	if math.IsNaN(rate) {
-		return nil
-	}
-	return &rate
-}
-
-// some returns a number, or nil if there is nothing to tell.
-func some(n int64) *int64 {
-	if n <= 0 {
-		return nil
-	}
-	return &n
-}
-
-// timeOf returns a time in milliseconds since 1970, or nil for 0 and for those after the year 6000.
-func timeOf(ms int64) *api.Time {
-	if ms == 0 || ms >= 1<<47 {
-		return nil
-	}
-	return api.TimeOf(time.UnixMilli(ms))
 }

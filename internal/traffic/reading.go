@@ -14,8 +14,6 @@ import (
 var unknown = math.NaN()
 
 const (
-	// maxQueues is how many queues a topic has on one broker at most.
-	maxQueues = 1024
 	// maxPositions bounds the positions kept of a topic: a small answer can have many queues, and
 	// another one many groups.
 	maxPositions = 1 << 16
@@ -28,17 +26,30 @@ const (
 type reading struct {
 	at       int64      // 0 if nothing has been read
 	end      int64      // sum over the queues
-	in, size float64    // messages and bytes per second
+	produced int64      // starts at end and only rises
+	in       float64    // messages per second
 	kept     uint32     // messages that have not been deleted
 	last     uint32     // when the last message arrived, in seconds since 1970, 0 if none did
 	next     uint32     // when to ask again, in seconds since 1970
 	pause    uint16     // before next, in seconds
-	failed   bool       // whether there was no answer to the last question
-	queues   []queue    // sorted; nil if nobody consumes the topic
+	outcome  outcome    // of the last request
+	onSlave  bool       // whether it was read from a slave
+	queues   []queue    // sorted
 	groups   []progress // sorted
 }
 
-// queue is a queue of a topic that somebody consumes.
+// outcome is how a request for the ends of a topic ended.
+type outcome uint8
+
+const (
+	topicRead outcome = iota
+	topicFailed
+	topicRefused
+	topicDenied
+	topicAbsent // the broker does not have it, though it is still in the routes
+)
+
+// queue is a queue of a topic.
 type queue struct {
 	id   int32
 	kept uint32 // messages that have not been deleted
@@ -50,9 +61,14 @@ type progress struct {
 	group     unique.Handle[string]
 	positions []int64 // by queue, noPosition where it has not begun; nil if it is at the end of all
 	lag       int64
-	out, size float64 // messages and bytes per second
+	idle      []uint8 // by queue, for how many seconds messages have waited at one offset; nil if nowhere
+	consumed  int64   // starts at the sum of the positions and only rises
+	out       float64 // messages per second
 	delay     float32 // in milliseconds, -1 if unknown
 	delayAt   uint32  // when delay was asked for, in seconds since 1970
+	resetAt   uint32  // when the offsets were last reset, likewise
+	implied   bool    // whether the group has no offset at all here
+	stale     bool    // whether the offsets are older than the reading
 }
 
 const noPosition = -1
@@ -99,13 +115,11 @@ func (r *reading) moved(groups []brokers.GroupPositions) bool {
 }
 
 // newReading returns what was read of a topic. The positions are those from before the ends were
-// read, old is the last reading, and round is when the round began.
-func newReading(old *reading, groups []brokers.GroupPositions, ends []brokers.QueueEnds, round time.Time) *reading {
+// read.
+func newReading(groups []brokers.GroupPositions, ends []brokers.QueueEnds) *reading {
 	r := &reading{at: time.Now().UnixMilli(), in: unknown}
-	ends = ends[:min(maxQueues, len(ends))]
-	if len(groups) > 0 {
-		r.queues, r.groups = make([]queue, 0, len(ends)), make([]progress, 0, len(groups))
-	}
+	ends = ends[:min(brokers.MaxQueues, len(ends))]
+	r.queues = make([]queue, 0, len(ends))
 	for _, e := range ends {
 		if e.Min < 0 || e.Max < e.Min || e.Max > maxPosition {
 			continue
@@ -114,87 +128,39 @@ func newReading(old *reading, groups []brokers.GroupPositions, ends []brokers.Qu
 		r.kept = max(r.kept, r.kept+kept) // no more than it can hold
 		r.end += e.Max
 		r.last = max(r.last, uint32(max(0, e.Last.Unix())))
-		if len(groups) > 0 {
-			r.queues = append(r.queues, queue{e.QueueID, kept, e.Max})
-		}
+		r.queues = append(r.queues, queue{id: e.QueueID, kept: kept, end: e.Max})
 	}
+	r.produced = r.end
 	slices.SortFunc(groups, func(a, b brokers.GroupPositions) int { return strings.Compare(a.Group, b.Group) })
-	positions := make([]int64, len(r.queues))
-	for _, g := range groups[:min(len(groups), maxPositions/max(16, len(r.queues)))] {
-		p := progress{group: unique.Make(g.Group), out: unknown}
-		atEnd := true
-		for i, q := range r.queues {
-			position := valid(g, q.id)
-			positions[i] = position
-			atEnd = atEnd && position == q.end
-			p.lag += q.lag(position)
-		}
-		if !atEnd {
-			p.positions = slices.Clone(positions)
-		}
-		if p.lag > 0 {
-			p.delay = -1
-		}
-		r.groups = append(r.groups, p)
+	r.groups = make([]progress, min(len(groups), r.maxGroups()))
+	for i := range r.groups {
+		r.groups[i] = r.newProgress(groups[i])
 	}
-	pause := roundInterval
-	if old.at != 0 {
-		r.compare(old)
-		if len(groups) == 0 || r.end == old.end && !old.moved(groups) {
-			pause = longer(time.Duration(old.pause) * time.Second)
-		}
-	}
-	if slices.ContainsFunc(r.groups, func(p progress) bool { return p.lag > 0 }) {
-		pause = min(pause, maxLagPause)
-	}
-	r.wait(round, pause)
 	return r
+}
+
+// maxGroups returns how many groups are kept of the topic at most.
+func (r *reading) maxGroups() int { return maxPositions / max(16, len(r.queues)) }
+
+// newProgress returns how far a group is. In a queue without an offset, all stored messages wait.
+func (r *reading) newProgress(g brokers.GroupPositions) progress {
+	p := progress{group: unique.Make(g.Group), out: unknown, implied: len(g.Queues) == 0}
+	if slices.ContainsFunc(r.queues, func(q queue) bool { return valid(g, q.id) != q.end }) {
+		p.positions = make([]int64, len(r.queues))
+		for i, q := range r.queues {
+			p.positions[i] = valid(g, q.id)
+			p.lag += q.lag(p.positions[i])
+		}
+	}
+	p.consumed, _ = r.total(p)
+	if p.lag > 0 {
+		p.delay = -1
+	}
+	return p
 }
 
 func (r *reading) wait(round time.Time, pause time.Duration) {
 	r.pause, r.next = uint16(pause.Seconds()), uint32(round.Add(pause).Unix())
-}
-
-// postponed returns the last reading after there was no answer to another question. It waits longer
-// than the broker does after trouble, so that a topic that always makes trouble is not in each round.
-func (r *reading) postponed(round time.Time) *reading {
-	c := *r
-	c.failed = true
-	c.wait(round, longer(2*time.Duration(r.pause)*time.Second))
-	return &c
-}
-
-// compare computes rates. After a counter fell, because a topic was created anew or positions were
-// reset, the last rates remain.
-func (r *reading) compare(old *reading) {
-	seconds := float64(r.at-old.at) / 1000
-	if seconds <= 0 {
-		return
-	}
-	r.in, r.size = old.in, old.size
-	if r.end >= old.end {
-		r.in = float64(r.end-old.end) / seconds
-	}
-	for i := range r.groups {
-		p := &r.groups[i]
-		at, ok := old.find(p.group.Value())
-		if !ok {
-			continue
-		}
-		before := old.groups[at]
-		p.out, p.size = before.out, before.size
-		sum, begun := r.total(*p)
-		sumBefore, begunBefore := old.total(before)
-		if begun == begunBefore && sum >= sumBefore {
-			p.out = float64(sum-sumBefore) / seconds
-		}
-		if p.lag > 0 && r.at/1000-int64(before.delayAt) < int64(maxPause.Seconds()) {
-			p.delay, p.delayAt = before.delay, before.delayAt
-			if p.delay > 0 && sum == sumBefore { // what is not consumed grows older
-				p.delay += float32(max(0, r.at-max(old.at, 1000*int64(p.delayAt))))
-			}
-		}
-	}
 }
 
 // find returns the index of a group, or where it belongs.

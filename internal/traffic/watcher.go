@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -17,10 +18,11 @@ import (
 type Broker interface {
 	Runtime(ctx context.Context) (*brokers.Runtime, error)
 	Positions(ctx context.Context) (brokers.Positions, error)
-	Ends(ctx context.Context, topic string) ([]brokers.QueueEnds, error)
+	AllEnds(ctx context.Context, topic string, readQueues int32) ([]brokers.QueueEnds, error)
 	Delay(ctx context.Context, topic, group string) (time.Duration, error)
 	Connections(ctx context.Context, group string) (*brokers.Connections, error)
-	PerSecond(ctx context.Context, statistic, key string) (float64, error)
+	HeldQueues(ctx context.Context, topic, group, clientID string) ([]brokers.Queue, error)
+	Delivered(ctx context.Context, topic, group string) (int64, error)
 	Close()
 }
 
@@ -44,29 +46,42 @@ const (
 	followInterval = 5 * time.Second
 	// firstWait is how long a caller waits at most until all brokers have answered once.
 	firstWait = 5 * time.Second
+	// keepOffline is how long the last values of a broker that is no longer registered are kept.
+	keepOffline = 24 * time.Hour
 )
 
 // Watcher asks brokers while Run runs. Its methods may be called concurrently.
 type Watcher struct {
-	opts Options
-	wake chan struct{}
+	opts    Options
+	wake    chan struct{}
+	history history
 
-	mu      sync.Mutex
-	wanted  time.Time          // when somebody was interested last
-	masters map[string]*master // by broker name; replaced, never changed
-	crews   map[string]crew    // by consumer group
+	mu       sync.Mutex
+	wanted   time.Time          // when somebody was interested last
+	masters  map[string]*master // by broker name; replaced, never changed
+	crews    map[string]crew    // by consumer group
+	holdings map[holder]holding
+	left     map[string][]string // offline brokers by topic, as last passed by a caller
 }
 
 // New returns a watcher.
 func New(o Options) *Watcher {
-	return &Watcher{opts: o, wake: make(chan struct{}, 1), crews: make(map[string]crew)}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
+	return &Watcher{
+		opts: o, wake: make(chan struct{}, 1), history: history{curves: make(map[string]*curve)},
+		crews: make(map[string]crew), holdings: make(map[holder]holding),
+	}
 }
 
 // Run asks brokers until ctx ends, whenever somebody is interested.
 func (w *Watcher) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
+	var surveyed time.Time
 	for ctx.Err() == nil {
+		if time.Since(surveyed) >= roundInterval && w.survey() {
+			surveyed = time.Now()
+		}
 		w.follow(ctx, &running)
 		select {
 		case <-ctx.Done():
@@ -77,8 +92,8 @@ func (w *Watcher) Run(ctx context.Context) {
 }
 
 // want tells Run that somebody is interested, and waits until no master is waiting for its first
-// answer. It returns the masters, and who consumes for each group.
-func (w *Watcher) want(ctx context.Context) (map[string]*master, map[string]crew) {
+// answer.
+func (w *Watcher) want(ctx context.Context) {
 	w.mu.Lock()
 	w.wanted = time.Now()
 	w.mu.Unlock()
@@ -90,15 +105,14 @@ func (w *Watcher) want(ctx context.Context) (map[string]*master, map[string]crew
 	defer cancel()
 	for {
 		w.mu.Lock()
-		masters, crews := w.masters, maps.Clone(w.crews)
+		masters := w.masters
 		w.mu.Unlock()
 		waits := masters == nil
 		for _, m := range masters {
-			b, _ := m.report()
-			waits = waits || b.State == waiting
+			waits = waits || m.report().state == waiting
 		}
 		if !waits || ctx.Err() != nil {
-			return masters, crews
+			return
 		}
 		select {
 		case <-ctx.Done():
@@ -107,39 +121,112 @@ func (w *Watcher) want(ctx context.Context) (map[string]*master, map[string]crew
 	}
 }
 
-// follow starts and stops masters so that they are those of the registry, or none if nobody is
-// interested. Then it also forgets all figures, so that no old ones are shown later.
+// follow starts a master for each broker of the registry. When nobody is interested it stops all and
+// forgets their figures, so that no old ones are shown later.
 func (w *Watcher) follow(ctx context.Context, running *sync.WaitGroup) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	old := w.masters
-	if time.Since(w.wanted) >= interest {
-		w.masters = nil
-		clear(w.crews)
-	} else {
-		w.masters = make(map[string]*master)
-		groups := w.opts.Registry.Snapshot().Groups()
-		for i, g := range groups {
-			at := slices.IndexFunc(g.Members, func(m registry.Member) bool { return m.ID == 0 && !m.Service })
-			if at < 0 {
-				continue
-			}
-			lead := g.Members[at]
-			m := old[g.Name]
-			if m == nil || m.addr != lead.Addr || m.cluster != g.Cluster {
-				m = newMaster(w, g.Name, g.Cluster, lead.Addr)
-				m.early = roundInterval * time.Duration(i) / time.Duration(len(groups)) // not all at once again
-				var own context.Context
-				own, m.stop = context.WithCancel(ctx)
-				running.Go(func() { m.run(own) })
-			}
-			w.masters[g.Name] = m
-		}
-	}
-	for name, m := range old {
-		if w.masters[name] != m {
-			m.stop()
-		}
-	}
 	maps.DeleteFunc(w.crews, func(_ string, c crew) bool { return time.Since(c.asked) > 2*maxPause }) // no broker has it
+	maps.DeleteFunc(w.holdings, func(_ holder, h holding) bool { return time.Since(h.asked) > maxPause })
+	if time.Since(w.wanted) >= interest {
+		w.drop(func(*master) bool { return true })
+		w.masters, w.left = nil, nil
+		clear(w.crews)
+		return
+	}
+	s := w.opts.Registry.Snapshot()
+	groups := s.Groups()
+	masters := make(map[string]*master, len(groups))
+	maps.Copy(masters, w.masters)
+	for i, g := range groups {
+		if !slices.ContainsFunc(g.Members, isBroker) {
+			continue
+		}
+		m := masters[g.Name]
+		if m == nil || m.cluster != g.Cluster {
+			if m != nil {
+				m.stop()
+			}
+			m = newMaster(w, g)
+			m.early = roundInterval * time.Duration(i) / time.Duration(len(groups)) // not all at once again
+			var own context.Context
+			own, m.stop = context.WithCancel(ctx)
+			running.Go(func() { m.run(own) })
+			masters[g.Name] = m
+		}
+		m.registeredAt = time.Now()
+	}
+	w.masters = masters
+	w.drop(func(m *master) bool { return time.Since(m.registeredAt) > keepOffline })
+	for name, m := range w.masters {
+		m.follow(masterAddr(s.Group(name)))
+	}
+}
+
+// drop stops and forgets some masters. The caller holds w.mu.
+func (w *Watcher) drop(unwanted func(*master) bool) {
+	w.masters = maps.Clone(w.masters)
+	for name, m := range w.masters {
+		if unwanted(m) {
+			m.stop()
+			delete(w.masters, name)
+		}
+	}
+}
+
+// RetainOffline forgets the last values of all brokers that are neither registered nor named.
+func (w *Watcher) RetainOffline(names []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := w.opts.Registry.Snapshot()
+	w.drop(func(m *master) bool {
+		justLeft := time.Since(m.registeredAt) < 2*followInterval // the caller may not know yet
+		return s.Group(m.name) == nil && !justLeft && !slices.Contains(names, m.name)
+	})
+}
+
+func isBroker(m registry.Member) bool { return !m.Service }
+
+// masterAddr returns the address of a broker's master, or "" if none is registered. g may be nil.
+func masterAddr(g *registry.Group) string {
+	if g == nil {
+		return ""
+	}
+	for _, m := range g.Members {
+		if m.ID == 0 && isBroker(m) {
+			return m.Addr
+		}
+	}
+	return ""
+}
+
+// survey does what takes the sums of all brokers: it records the lag of each group, and tells each
+// master which groups consume its topics without an offset there. It reports whether brokers
+// are being read.
+func (w *Watcher) survey() bool {
+	w.history.expire()
+	v := w.view()
+	if v.masters == nil {
+		return false
+	}
+	implied := make(map[string]map[string][]string) // by broker and topic
+	groups := v.groups(func(t *sum, c *consumption) {
+		for _, b := range t.parts {
+			if p, _ := b.progressOf(c.group); p.implied {
+				if implied[b.broker] == nil {
+					implied[b.broker] = make(map[string][]string)
+				}
+				implied[b.broker][t.name] = append(implied[b.broker][t.name], c.group)
+			}
+		}
+	})
+	for name, m := range v.masters {
+		m.mu.Lock()
+		m.implied = implied[name]
+		m.mu.Unlock()
+	}
+	for _, g := range groups {
+		w.history.record(g)
+	}
+	return true
 }

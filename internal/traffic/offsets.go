@@ -1,0 +1,253 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"fingerpost/internal/brokers"
+	"fingerpost/internal/convert"
+	"fingerpost/registry"
+)
+
+// question is a topic whose ends are to be read.
+type question struct {
+	topic      string
+	readQueues int32
+	reported   []brokers.GroupPositions // by the source
+	groups     []brokers.GroupPositions // with those that it lacks
+	old        *reading
+}
+
+// readTopics reads the ends of the topics that are due.
+func (m *master) readTopics(ctx context.Context, positions brokers.Positions) error {
+	due := m.due(positions)
+	m.more = len(due) == maxTopics
+	began := time.Now()
+	for i, q := range due {
+		if i > 0 && time.Since(began) > maxRound {
+			m.more = true
+			break
+		}
+		ends, err := m.conn.AllEnds(ctx, q.topic, q.readQueues)
+		if err == nil {
+			m.put(q.topic, m.nextReading(q, ends))
+		} else {
+			m.put(q.topic, m.failedReading(q, err))
+		}
+		if !m.goesOn(err) {
+			m.more = false
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *master) nextReading(q question, ends []brokers.QueueEnds) *reading {
+	r := newReading(q.groups, ends)
+	if m.onSlave {
+		r.markFromSlave(q.reported)
+	}
+	pause := roundInterval
+	if q.old.at != 0 {
+		continuous := q.old.at >= m.resumedAt
+		m.noteJumps(q.topic, r.compare(q.old, continuous))
+		atRest := r.end == q.old.end && !q.old.moved(q.groups)
+		unconsumed := len(q.groups) == 0 && !holdsFailures(q.topic)
+		if continuous && (atRest || unconsumed) {
+			pause = longer(time.Duration(q.old.pause) * time.Second)
+		}
+	}
+	if slices.ContainsFunc(r.groups, func(p progress) bool { return p.lag > 0 }) {
+		pause = min(pause, maxLagPause)
+	}
+	r.wait(m.began, pause)
+	return r
+}
+
+func holdsFailures(topic string) bool {
+	return strings.HasPrefix(topic, convert.RetryPrefix) || strings.HasPrefix(topic, convert.DLQPrefix)
+}
+
+// failedReading returns the last reading with the outcome of a request that failed. A topic that
+// keeps failing is not requested in every round.
+func (m *master) failedReading(q question, err error) *reading {
+	r := *q.old
+	switch {
+	case brokers.NoTopic(err) && !m.onSlave:
+		r = reading{outcome: topicAbsent}
+	case brokers.Denied(err):
+		r.outcome = topicDenied
+		if m.report().denial == nil {
+			m.w.opts.Log.Warn("broker denies access", "broker", m.name, "topic", q.topic, "check", settingFor(err), "error", err)
+		}
+		m.update(func(s *status) { s.denial = err })
+	case brokers.Refused(err):
+		r.outcome = topicRefused
+	default:
+		r.outcome = topicFailed
+	}
+	pause := roundInterval
+	if q.old.outcome != topicRead {
+		pause = longer(time.Duration(q.old.pause) * time.Second)
+	}
+	r.wait(m.began, pause)
+	return &r
+}
+
+func (m *master) put(topic string, r *reading) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.topics[topic] = r
+}
+
+// reading returns what was last read of a topic, or nil.
+func (m *master) reading(topic string) *reading {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.topics[topic]
+}
+
+// change replaces a reading by a copy in which f has changed the progress of a group.
+func (m *master) change(topic, group string, f func(*progress)) {
+	old := m.topics[topic]
+	if old == nil {
+		return
+	}
+	if i, ok := old.find(group); ok {
+		c := *old
+		c.groups = slices.Clone(c.groups)
+		f(&c.groups[i])
+		m.put(topic, &c)
+	}
+}
+
+// due returns topics whose ends are to be read. Those that have waited longest come first, and of the
+// new ones those that are consumed.
+func (m *master) due(positions brokers.Positions) []question {
+	v := convert.View{Snapshot: m.w.opts.Registry.Snapshot()}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.forgetDeleted(v.Snapshot)
+	consuming := m.consuming()
+	var due []question
+	for t, config := range v.BrokerTopics(m.name) {
+		q := question{topic: t.Name, readQueues: config.ReadQueues, old: m.topics[t.Name]}
+		q.reported = slices.DeleteFunc(positions[t.Name], func(g brokers.GroupPositions) bool { return isSystem(g.Group) })
+		q.groups = withImplied(q.reported, m.implied[t.Name])
+		if m.onSlave && q.old != nil {
+			q.groups = q.old.complete(q.groups)
+		}
+		if len(q.groups) == 0 && v.TopicType(t.Name) == convert.TypeSystem {
+			delete(m.topics, t.Name)
+			continue
+		}
+		if q.old == nil {
+			q.old = newReading(q.groups, nil) // tells whose sums are incomplete
+			q.old.at = 0
+			m.topics[t.Name] = q.old
+		}
+		if m.isDue(q, consuming) {
+			due = append(due, q)
+		}
+	}
+	slices.SortStableFunc(due, func(a, b question) int {
+		return cmp.Or(cmp.Compare(a.old.next, b.old.next), cmp.Compare(min(1, len(b.groups)), min(1, len(a.groups))))
+	})
+	return slices.Clone(due[:min(maxTopics, len(due))]) // without the positions of the others
+}
+
+func (m *master) isDue(q question, consuming map[string]bool) bool {
+	clockSetBack := time.Now().UnixMilli() < q.old.at
+	if clockSetBack || m.began.Unix() >= int64(q.old.next) {
+		return true
+	}
+	if q.old.outcome != topicRead {
+		return m.resumedAt >= m.began.UnixMilli()
+	}
+	// No consumer offset tells that a DLQ has begun to grow.
+	group, isDLQ := strings.CutPrefix(q.topic, convert.DLQPrefix)
+	return q.old.at < m.resumedAt || q.old.moved(q.groups) ||
+		isDLQ && consuming[group] && m.began.Sub(time.UnixMilli(q.old.at)) > roundInterval
+}
+
+// consuming returns the groups whose offsets move.
+func (m *master) consuming() map[string]bool {
+	groups := make(map[string]bool)
+	for _, r := range m.topics {
+		for _, p := range r.groups {
+			if p.out > 0 {
+				groups[p.group.Value()] = true
+			}
+		}
+	}
+	return groups
+}
+
+// forgetDeleted forgets topics that are no longer registered, and their pop retry topics, which brokers
+// delete with them without telling the name servers.
+func (m *master) forgetDeleted(s *registry.Snapshot) {
+	if s.BrokerTopicCount(m.name) == 0 {
+		return // it has just left, or only a slave is back
+	}
+	for topic, r := range m.topics {
+		if _, ok := s.Registered(m.name, topic); ok {
+			continue
+		}
+		delete(m.topics, topic)
+		for _, p := range r.groups {
+			delete(m.topics, convert.RetryPrefix+p.group.Value()+"_"+topic)
+			delete(m.topics, convert.RetryPrefix+p.group.Value()+"+"+topic)
+		}
+	}
+}
+
+// withImplied adds the groups that consume a topic without having an offset.
+func withImplied(groups []brokers.GroupPositions, implied []string) []brokers.GroupPositions {
+	for _, name := range implied {
+		if indexOf(groups, name) < 0 {
+			groups = append(slices.Clip(groups), brokers.GroupPositions{Group: name})
+		}
+	}
+	return groups
+}
+
+func indexOf(groups []brokers.GroupPositions, name string) int {
+	return slices.IndexFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name })
+}
+
+// askDelays asks how old the messages are that wait, first where more do than is usual, and there
+// first where this was asked longest ago.
+func (m *master) askDelays(ctx context.Context) error {
+	type late struct {
+		topic string
+		pace
+		*progress
+	}
+	var all []late
+	now := uint32(time.Now().Unix())
+	for topic, r := range m.topics {
+		for i := range r.groups {
+			if p := &r.groups[i]; p.lag > 0 && now-p.delayAt >= 60 {
+				all = append(all, late{topic, min(catchingUp, paceOf(p.lag, r.in, p.out)), p})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b late) int {
+		return cmp.Or(cmp.Compare(b.pace, a.pace), cmp.Compare(a.delayAt, b.delayAt), cmp.Compare(b.lag, a.lag))
+	})
+	for _, q := range all[:min(maxDelays, len(all))] {
+		delay, err := m.conn.Delay(ctx, q.topic, q.group.Value())
+		m.change(q.topic, q.group.Value(), func(p *progress) {
+			if p.delayAt = now; err == nil {
+				p.delay = cmp.Or(float32(delay.Milliseconds()), -1) // messages wait, so 0 is not their age
+			}
+		})
+		if !m.goesOn(err) {
+			return err
+		}
+	}
+	return nil
+}

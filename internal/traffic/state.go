@@ -1,0 +1,131 @@
+package traffic
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"fingerpost/api"
+)
+
+const (
+	// handful is how many messages of a topic may wait in a group that is fine.
+	handful = 10
+	// usual is how many seconds of traffic may wait: consumers commit every 5 s.
+	usual = 10
+)
+
+// pace is how a group keeps up with a topic. The worst one is that of the group, so that a busy topic
+// hides no other.
+type pace int
+
+const (
+	fine pace = iota
+	catchingUp
+	unsure
+	fallingBehind
+	stuck
+)
+
+var paces = [...]string{fine: "fine", catchingUp: "catching-up", unsure: "unknown", fallingBehind: "falling-behind", stuck: "stuck"}
+
+// isUsual reports whether a healthy group can have this lag.
+func isUsual(lag int64, in float64) bool { return lag <= handful || float64(lag) <= usual*in }
+
+func paceOf(lag int64, in, out float64) pace {
+	switch {
+	case isUsual(lag, in):
+		return fine
+	case math.IsNaN(in + out):
+		return unsure
+	case out == 0:
+		return stuck
+	case out > in:
+		return catchingUp
+	}
+	return fallingBehind
+}
+
+// state returns the state of a group, and for one that catches up how long that takes.
+func (g *group) state() (state string, left time.Duration) {
+	switch {
+	case g.conn != nil && g.conn.Broadcasting:
+		return "broadcasting", 0
+	case g.isFailing() && g.pace != stuck && !g.isOffline():
+		return "failing", 0
+	case g.pop || g.conn != nil && g.conn.Pop:
+		return "popping", 0
+	case g.isOffline():
+		return "offline", 0
+	case !g.begun || g.isIncomplete() && g.pace < unsure:
+		return "unknown", 0
+	case g.pace == catchingUp:
+		left = time.Duration(min(g.left, maxLeft) * float64(time.Second))
+	}
+	return paces[g.pace], left
+}
+
+// maxLeft is a year in seconds, so that the time left is never too large for a duration.
+const maxLeft = 365 * 24 * 60 * 60
+
+func (g *group) isIncomplete() bool { return g.Stale || len(g.MissingBrokers) > 0 }
+
+// isOffline reports whether nobody consumes. Consumers behind a proxy show only in offsets that move.
+func (g *group) isOffline() bool {
+	justReset := math.IsNaN(g.out) && g.OffsetsResetAt != nil
+	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset)
+}
+
+// isFailing reports whether at least half of the messages come back as retries or dead letters: of
+// those consumed now, or while that is unknown, of all that the group has ever consumed.
+func (g *group) isFailing() bool {
+	failures := orZero(g.retries) + orZero(g.deaths)
+	if failures > 0 && 2*failures >= g.out && g.begun {
+		return true
+	}
+	succeeds := g.out > 0 && !math.IsNaN(g.deaths)
+	recent := time.Since(time.Unix(int64(g.lastDeath), 0)) < historyLength
+	return g.begun && !succeeds && recent && g.DeadLetters > handful && 2*g.DeadLetters >= g.consumed
+}
+
+func orZero(rate float64) float64 {
+	if math.IsNaN(rate) {
+		return 0
+	}
+	return rate
+}
+
+// attention returns why a group needs attention, as a code and in words, or "" if it does not.
+func (g *group) attention() (code, reason string) {
+	switch {
+	case g.State == "failing":
+		reason = fmt.Sprintf("consumption fails: %d dead letters", g.DeadLetters)
+		if g.retries > 0 {
+			reason += fmt.Sprintf(", %.1f retries/s", g.retries)
+		}
+		return g.State, reason
+	case g.State == "stuck":
+		code, reason = g.State, "messages wait and the consumer offset does not move"
+		if g.StuckQueues > 0 && g.out != 0 {
+			code, reason = "stuck-queues", fmt.Sprintf("the consumer offset does not move in %d of its queues", g.StuckQueues)
+		}
+		if len(g.StuckHosts) > 0 {
+			reason += "; check the client on " + strings.Join(g.StuckHosts, ", ")
+		}
+		return code, reason
+	case g.State == "falling-behind":
+		return g.State, "messages arrive faster than they are consumed"
+	case g.State == "offline" && g.Lag > 0:
+		return g.State, "messages wait and no consumer is online"
+	case g.State != "broadcasting" && slices.ContainsFunc(g.issues, hidesFigures):
+		return "incomplete", "no current figures from " + strings.Join(g.issues.brokers(fromLastRead, fromNowhere), ", ")
+	}
+	return "", ""
+}
+
+// hidesFigures reports whether an issue leaves figures out, other than those just about to be read.
+func hidesFigures(issue api.BrokerIssue) bool {
+	return issue.Source != fromSlave && issue.Cause != waiting
+}
