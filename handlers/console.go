@@ -2,11 +2,8 @@ package handlers
 
 import (
 	"context"
-	"math"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/texttable"
@@ -46,17 +43,54 @@ func matching[T any](c *call, all []T, name func(T) string) []T {
 //	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	attention	query	boolean	false	"Only groups that need attention."
 //	@Success	200	{object}	api.ConsumerGroupList	"the groups"
 //	@Router	/api/v1/groups [get]
 func (h *Handler) listConsumerGroups(c *call) (reply, error) {
 	var out api.ConsumerGroupList
 	name := func(g api.ConsumerGroup) string { return g.Group }
-	out.Items, out.Page = page(c, matching(c, h.deps.Console.Groups(c.r.Context(), h.deps.Overview.LeftByTopic()), name), name)
+	groups := matching(c, h.deps.Console.Groups(c.r.Context(), h.deps.Overview.LeftByTopic()), name)
+	if c.query.flag("attention") {
+		groups = slices.DeleteFunc(groups, func(g api.ConsumerGroup) bool { return g.Attention == "" })
+	}
+	out.Items, out.Page = page(c, groups, name)
+	out.BrokerIssues = c.brokerIssues()
 	return reply{body: out, table: func() *texttable.Table {
 		tb := groupTable(out.Items...)
 		noteTotal(tb, out.Page, len(out.Items))
+		issues := slices.Clone(out.BrokerIssues)
+		for _, g := range out.Items {
+			issues = append(issues, g.BrokerIssues...)
+		}
+		noteIssues(tb, issues)
 		return tb
 	}}, nil
+}
+
+// brokerIssues returns the brokers whose master cannot be read, without waiting for them again.
+func (c *call) brokerIssues() (issues []api.BrokerIssue) {
+	ctx, cancel := context.WithCancel(c.r.Context())
+	cancel()
+	for _, b := range c.h.deps.Console.Brokers(ctx) {
+		if b.Issue != nil {
+			issues = append(issues, *b.Issue)
+		}
+	}
+	return issues
+}
+
+// offlineKeeper is a [Console] that keeps the last values of offline brokers.
+type offlineKeeper interface{ RetainOffline(names []string) }
+
+// forgetRemovedBrokers makes the console drop the brokers that are no longer listed as offline.
+func (h *Handler) forgetRemovedBrokers() {
+	if keeper, ok := h.deps.Console.(offlineKeeper); ok {
+		var names []string
+		for _, l := range h.deps.Overview.Left() {
+			names = append(names, l.Name)
+		}
+		keeper.RetainOffline(names)
+	}
 }
 
 // asked returns an operation that is called once the console has asked the brokers. The caller needs no
@@ -70,6 +104,7 @@ func asked(do handlerFunc) handlerFunc {
 		if err := c.TakeTurn(); err != nil {
 			return reply{}, err
 		}
+		c.h.forgetRemovedBrokers()
 		return do(c)
 	}
 }
@@ -103,14 +138,6 @@ func (h *Handler) scrapeBrokers(c *call) (reply, error) {
 	return c.delegate(h.deps.Console.Metrics(masters))
 }
 
-func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
-	tb := texttable.New("GROUP", "STATE", "CAUGHT-UP-IN", "LAG", "DELAY", "IN/S", "OUT/S", "RETRYING", "DEAD-LETTERS", "ONLINE", "MISSING-BROKERS")
-	for _, g := range groups {
-		tb.Row(g.Group, g.State, millis(g.CaughtUpInMillis), g.Lag, millis(g.DelayMillis), known(g.InPerSecond), known(g.OutPerSecond), g.Retrying, g.DeadLetters, known(g.Clients), g.MissingBrokers)
-	}
-	return tb
-}
-
 // getConsumerGroup returns a consumer group.
 //
 //	@ID	getConsumerGroup
@@ -123,25 +150,13 @@ func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
 func (h *Handler) getConsumerGroup(c *call) (reply, error) {
 	name := c.param("group")
 	g, ok := h.deps.Console.Group(c.r.Context(), name, h.deps.Overview.LeftByTopic())
-	if !ok {
-		return reply{}, newProblem("group-not-found", "No broker knows positions or consumers of group %s.", name)
+	if ok {
+		return reply{body: g, table: func() *texttable.Table { return queueTable(g) }}, nil
 	}
-	return reply{body: g, table: func() *texttable.Table {
-		tb := texttable.New("TOPIC", "BROKER", "QUEUE", "POSITION", "END", "LAG")
-		for _, t := range g.Topics {
-			for _, q := range t.Queues {
-				tb.Row(t.Topic, q.BrokerName, q.QueueID, known(q.Position), q.End, q.Lag)
-			}
-		}
-		tb.Note("%s: %s, lag %d, %d waiting for a retry, %d dead letters", g.Group, g.State, g.Lag, g.Retrying, g.DeadLetters)
-		if len(g.MissingBrokers) > 0 {
-			tb.Note("without %s", strings.Join(g.MissingBrokers, ", "))
-		}
-		for _, client := range g.Consumers {
-			tb.Note("online: %s at %s, %s %s", client.ClientID, client.Address, client.Language, client.Version)
-		}
-		return tb
-	}}, nil
+	if issues := c.brokerIssues(); len(issues) > 0 {
+		return reply{}, newProblem("group-not-found", "Group %s was not found, but not all brokers can be read: %s", name, issueText(issues[0]))
+	}
+	return reply{}, newProblem("group-not-found", "No broker knows positions or consumers of group %s.", name)
 }
 
 // listTopicTraffic lists the traffic of topics.
@@ -171,19 +186,4 @@ func (h *Handler) listTopicTraffic(c *call) (reply, error) {
 func (h *Handler) listBrokerTraffic(c *call) (reply, error) {
 	all := h.deps.Console.Brokers(c.r.Context())
 	return reply{body: api.BrokerTrafficList{Page: c.whole(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
-}
-
-// known formats a number that may be unknown.
-func known[T int | int64 | float64](n *T) string {
-	if n == nil {
-		return ""
-	}
-	return strconv.FormatFloat(math.Round(10*float64(*n))/10, 'f', -1, 64)
-}
-
-func millis(n *int64) string {
-	if n == nil {
-		return ""
-	}
-	return texttable.Remaining(*n)
 }

@@ -83,3 +83,36 @@ func TestFiguresOfBrokers(t *testing.T) {
 	}
 	newEnv(t).get("/api/v1/groups").problem(t, 404, "no-such-endpoint")
 }
+
+// deniedConsole has a broker that has begun to deny access.
+type deniedConsole struct{ fakeConsole }
+
+func (*deniedConsole) Brokers(context.Context) []api.BrokerTraffic {
+	issue := api.BrokerIssue{BrokerName: "broker-a", Source: "none", Cause: "denied", Setting: "console.keyFile"}
+	return []api.BrokerTraffic{{BrokerName: "broker-a", State: "denied", Issue: &issue, Slaves: []api.SlaveStatus{}}}
+}
+
+func (*deniedConsole) Groups(context.Context, map[string][]string) []api.ConsumerGroup {
+	return []api.ConsumerGroup{
+		{Group: "new", State: "unknown", LagUnknown: true},
+		{Group: "pay", State: "failing", Stale: true, Attention: "failing", Reason: "consumption fails"},
+	}
+}
+
+func TestGroupTablesExplainTrouble(t *testing.T) {
+	e := newEnv(t, func(d *Deps) { d.Console = new(deniedConsole) })
+	const denial = "broker-a denies access: check console.keyFile"
+	for path, want := range map[string][]string{
+		"/api/v1/groups":                {"new unknown - - -", "stale failing", "pay needs attention: consumption fails"},
+		"/api/v1/groups?attention=true": {"total 1", "pay failing"},
+		"/api/v1/groups?match=none":     {denial},
+		"/api/v1/groups/hidden":         {denial},
+	} {
+		text := strings.Join(strings.Fields(e.get(path, "Accept", "text/plain").String()), " ")
+		for _, part := range want {
+			if !strings.Contains(text, part) {
+				t.Errorf("%s lacks %q: %s", path, part, text)
+			}
+		}
+	}
+}

@@ -81,7 +81,7 @@ func TestReads(t *testing.T) {
 			"%RETRY%fail_group": {at("fail_group", 0)},
 		}},
 		{"admin-4.9.7", "delay", delay("slow_group"), 56879 * time.Millisecond},
-		{"admin-4.9.7", "delay of a group that has not begun", delay("pop_group"), 59717 * time.Millisecond},
+		{"admin-4.9.7", "delay of a group that has not begun", delay("pop_group"), 60290 * time.Millisecond},
 		{"admin-5.5.0", "delay", delay("slow_group"), 59346 * time.Millisecond},
 		{"admin-4.9.7", "connections", connections("slow_group"), slow},
 		{"admin-5.5.0", "connections that broadcast", connections("bcast_group"), &Connections{

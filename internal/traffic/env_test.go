@@ -1,10 +1,12 @@
 package traffic
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -17,7 +19,7 @@ import (
 	"fingerpost/registry"
 )
 
-// fake is a broker whose figures the test sets. Its answers take no time unless delay is set.
+// fake is a broker whose figures the test sets. Its answers take no time unless took is set.
 type fake struct {
 	mu        sync.Mutex
 	positions brokers.Positions
@@ -28,8 +30,12 @@ type fake struct {
 	errs      map[string]error // by kind, topic or group
 	took      time.Duration
 	hangs     bool
-	asked     map[string]int // requests by kind
-	open      int            // clients
+	hangsOn   string // a kind of request
+	delay     time.Duration
+	delivered int64
+	held      map[string][]brokers.Queue // by client
+	asked     map[string]int             // requests by kind
+	open      int                        // clients
 }
 
 func (f *fake) ask(ctx context.Context, kind, about string) error {
@@ -38,7 +44,7 @@ func (f *fake) ask(ctx context.Context, kind, about string) error {
 	f.asked[kind]++
 	f.asked["all"]++
 	took, err := f.took+20*time.Millisecond, cmp.Or(f.err, f.errs[kind], f.errs[about])
-	if f.hangs {
+	if f.hangs || f.hangsOn == kind {
 		took, err = 5*time.Second, errors.New("timeout")
 	}
 	f.mu.Unlock()
@@ -73,7 +79,7 @@ func (f *fake) Positions(ctx context.Context) (brokers.Positions, error) {
 	return all, nil
 }
 
-func (f *fake) Ends(ctx context.Context, topic string) ([]brokers.QueueEnds, error) {
+func (f *fake) AllEnds(ctx context.Context, topic string, _ int32) ([]brokers.QueueEnds, error) {
 	if err := f.ask(ctx, "ends", topic); err != nil {
 		return nil, err
 	}
@@ -83,11 +89,15 @@ func (f *fake) Ends(ctx context.Context, topic string) ([]brokers.QueueEnds, err
 }
 
 func (f *fake) Delay(ctx context.Context, _, _ string) (time.Duration, error) {
-	return 90 * time.Second, f.ask(ctx, "delay", "")
+	return f.delay, f.ask(ctx, "delay", "")
 }
 
-func (f *fake) PerSecond(ctx context.Context, statistic, key string) (float64, error) {
-	return float64(len(statistic + key)), f.ask(ctx, "sizes", "")
+func (f *fake) Delivered(ctx context.Context, _, _ string) (int64, error) {
+	return f.delivered, f.ask(ctx, "delivered", "")
+}
+
+func (f *fake) HeldQueues(ctx context.Context, _, _, clientID string) ([]brokers.Queue, error) {
+	return f.held[clientID], f.ask(ctx, "held", "")
 }
 
 func (f *fake) Connections(ctx context.Context, group string) (*brokers.Connections, error) {
@@ -164,6 +174,8 @@ type bed struct {
 	*Watcher
 	t       *testing.T
 	reg     *registry.Registry
+	log     bytes.Buffer
+	mu      sync.Mutex // guards brokers
 	brokers map[string]*fake
 	left    map[string][]string // brokers that left by topic
 }
@@ -180,7 +192,10 @@ func (b *bed) Topics(ctx context.Context) []api.TopicTraffic { return b.Watcher.
 func run(t *testing.T, f func(t *testing.T, b *bed)) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &bed{t: t, reg: registry.New(registry.Options{}), brokers: map[string]*fake{}}
-		b.Watcher = New(Options{Registry: b.reg, Sizes: true, Connect: func(addr string) Broker {
+		log := slog.New(slog.NewTextHandler(&b.log, nil))
+		b.Watcher = New(Options{Log: log, Registry: b.reg, Sizes: true, Connect: func(addr string) Broker {
+			b.mu.Lock()
+			defer b.mu.Unlock()
 			f := b.brokers[addr]
 			f.set(func() { f.open++ })
 			return f
@@ -197,6 +212,8 @@ func run(t *testing.T, f func(t *testing.T, b *bed)) {
 // add registers a broker with topics and returns it.
 func (b *bed) add(name string, id int64, topics ...string) *fake {
 	b.t.Helper()
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	addr := fmt.Sprintf("%s:%d", name, id)
 	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "c", Name: name, ID: id, Addr: addr, Timeout: 1000 * time.Hour}, Topics: registry.Topics{}}
 	for _, topic := range append(topics, "TBW102", "SELF_TEST_TOPIC") {
@@ -207,7 +224,7 @@ func (b *bed) add(name string, id int64, topics ...string) *fake {
 	}
 	f := &fake{
 		positions: brokers.Positions{}, ends: map[string][]brokers.QueueEnds{}, conns: map[string]*brokers.Connections{},
-		runtime: map[string]string{}, asked: map[string]int{}, errs: map[string]error{},
+		runtime: map[string]string{}, asked: map[string]int{}, errs: map[string]error{}, delay: 90 * time.Second,
 	}
 	b.brokers[addr] = f
 	return f

@@ -45,7 +45,8 @@ type TopicFigures struct {
 	// Stale is whether these are last known values, System whether it is a system topic.
 	Stale, System bool
 	// InPerSecond is NaN until it has been read twice, and while it is stale.
-	InPerSecond float64
+	InPerSecond    float64
+	BytesPerSecond float64
 }
 
 // GroupFigures are how far a group is with a topic on one broker.
@@ -61,7 +62,8 @@ type GroupFigures struct {
 	// Stale is whether these are last known values.
 	Stale bool
 	// OutPerSecond is NaN like the rate in [TopicFigures].
-	OutPerSecond float64
+	OutPerSecond   float64
+	BytesPerSecond float64
 	// DelayMillis is the age of the oldest message not consumed yet, -1 if it is unknown.
 	DelayMillis int64
 }
@@ -115,6 +117,7 @@ func (f *Figures) add(t *sum, b part) {
 	if b.stale {
 		topic.InPerSecond = unknown
 	}
+	topic.BytesPerSecond = f.Statistics.Value(brokers.BytesIn, t.name, "", b.in)
 	f.Topics[t.name] = topic
 	for _, c := range t.groups {
 		if p, ok := b.progressOf(c.group); ok {
@@ -122,6 +125,7 @@ func (f *Figures) add(t *sum, b part) {
 			f.Groups = append(f.Groups, GroupFigures{
 				Group: c.group, Topic: t.name, Retry: t.kind == convert.TypeRetry, Stale: p.stale, Lag: p.lag,
 				Position: position, Consumed: p.consumed, OutPerSecond: p.out, DelayMillis: int64(p.delay),
+				BytesPerSecond: f.Statistics.Value(brokers.BytesOut, t.name, c.group, p.out),
 			})
 		}
 	}

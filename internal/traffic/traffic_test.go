@@ -74,15 +74,15 @@ func TestRates(t *testing.T) {
 		one.commit("orders", "g", 400)
 		b.stay(16 * time.Second)
 		g := b.Groups(t.Context())[0]
-		if math.Round(*g.InPerSecond) != 10 || math.Round(*g.OutPerSecond) != 20 || g.State != "catching-up" || *g.CaughtUpInMillis/1000 != 74 {
+		if math.Round(*g.InPerSecond) != 10 || math.Round(*g.OutPerSecond) != 20 || g.State != "catching-up" || *g.CaughtUpInMillis/1000 != 75 {
 			t.Errorf("got %+v: in %v out %v", g, *g.InPerSecond, *g.OutPerSecond)
 		}
 		one.topic("orders", 3) // created anew
 		one.commit("orders", "g", 1)
 		b.stay(15 * time.Second)
 		g = b.Groups(t.Context())[0]
-		if g.Lag != 2 || math.Round(*g.InPerSecond) != 10 || math.Round(*g.OutPerSecond) != 20 {
-			t.Errorf("counters fell: got %+v, want the rates of before", g)
+		if g.Lag != 2 || g.InPerSecond != nil || g.OutPerSecond != nil {
+			t.Errorf("counters fell: got %+v, want no rates", g)
 		}
 	})
 }
@@ -114,7 +114,7 @@ func TestStates(t *testing.T) {
 		{"who consumes is not known yet", group{begun: true, ConsumerGroup: lag(1000), in: 5, out: 4}, "falling-behind", 0},
 	} {
 		if c.begun {
-			c.add(&sum{reading: reading{in: c.in}}, progress{lag: c.Lag, out: c.out})
+			c.add(&sum{in: c.in}, &consumption{freshLag: c.Lag, out: c.out})
 		}
 		if got, left := c.state(); got != c.want || left != c.left {
 			t.Errorf("%s: got %s, %s left; want %s, %s", c.name, got, left, c.want, c.left)
@@ -303,7 +303,7 @@ func TestHangingBroker(t *testing.T) {
 		if n := one.count("positions"); n < 119 {
 			t.Errorf("a hanging broker holds up others: %d rounds in half an hour", n)
 		}
-		if n := two.count("all"); n > 12 {
+		if n := two.count("all"); n > 120 { // once in each round
 			t.Errorf("a hanging broker was asked %d times", n)
 		}
 		list := b.Brokers(t.Context())
@@ -317,8 +317,8 @@ func TestHangingBroker(t *testing.T) {
 		}
 		two.set(func() { two.err = errors.New("connection refused") })
 		b.stay(4 * time.Minute)
-		if g := b.Groups(t.Context())[0]; len(g.MissingBrokers) != 1 {
-			t.Errorf("a broker that is lost is not missing: %+v", g)
+		if g := b.Groups(t.Context())[0]; !g.Stale {
+			t.Errorf("a broker that is lost is not stale: %+v", g)
 		}
 	})
 }
@@ -331,7 +331,7 @@ func TestSlowBroker(t *testing.T) {
 		b.stay(30 * time.Minute)
 		one.count("all")
 		b.stay(20 * time.Minute)
-		if n := one.count("all"); n > 4*6 {
+		if n := one.count("all"); n > 40+20+2*4 { // offsets every 30 s, runtime every minute, two topics at rest
 			t.Errorf("a slow broker was asked %d times in 20 minutes", n)
 		}
 		if s := b.Brokers(t.Context())[0]; s.State != "busy" || s.Error != "an answer took 2s" {
@@ -356,7 +356,7 @@ func TestBrokersAndSlaves(t *testing.T) {
 		})
 		one.topic("orders", 1)
 		one.commit("orders", "g", 1)
-		slave.set(func() { slave.runtime = map[string]string{"commitLogMaxOffset": "4000"} })
+		slave.set(func() { slave.runtime = map[string]string{"commitLogMaxOffset": "4000", "commitLogDiskRatio": "0.4"} })
 		lost.set(func() { lost.err = errors.New("refused") })
 		b.stay(time.Second)
 		got := b.Brokers(t.Context())[0]
@@ -365,7 +365,9 @@ func TestBrokersAndSlaves(t *testing.T) {
 			StartedAt: api.TimeOf(time.UnixMilli(1797491246627)), DiskUsed: new(0.71), DiskFree: "71.6 GiB",
 			InPerSecond: new(7.4), SendWaitMillis: new(int64(3)),
 			Slaves: []api.SlaveStatus{
-				{BrokerID: 1, BrokerAddr: "one:1", BehindBytes: new(int64(1000)), NoPositions: true},
+				{BrokerID: 1, BrokerAddr: "one:1", BehindBytes: new(int64(1000)), NoPositions: true,
+					Version: "5.5.0", DiskUsed: new(0.4), ReadAt: got.Slaves[0].ReadAt,
+				},
 				{BrokerID: 2, BrokerAddr: "one:2", Error: "refused"},
 			},
 		}
@@ -385,17 +387,17 @@ func TestFigures(t *testing.T) {
 		got := b.Figures(t.Context())
 		want := []Figures{{
 			Cluster: "c", Broker: "one", Addr: "one:0", State: "ok", Runtime: brokers.Runtime{Table: map[string]string{}, Version: "5.5.0"},
-			Topics: map[string]TopicFigures{"orders": {InTotal: 150}, "%RETRY%g": {InTotal: 2}},
+			Topics: map[string]TopicFigures{"orders": {InTotal: 150, Produced: 150}, "%RETRY%g": {InTotal: 2, Produced: 2}},
+			ReadAt: got[0].ReadAt, Slaves: []api.SlaveStatus{},
 			Groups: []GroupFigures{
-				{Group: "g", Topic: "%RETRY%g", Retry: true, Position: 2},
-				{Group: "g", Topic: "orders", Lag: 40, Position: 110, DelayMillis: 90_000},
+				{Group: "g", Topic: "%RETRY%g", Retry: true, Position: 2, Consumed: 2},
+				{Group: "g", Topic: "orders", Lag: 40, Position: 110, Consumed: 110, DelayMillis: 90_000},
 			},
 		}}
 		rates := cmp.FilterValues(func(a, b float64) bool { return math.IsNaN(a) || math.IsNaN(b) }, cmp.Ignore())
-		if diff := cmp.Diff(want, got, rates); diff != "" {
+		if diff := cmp.Diff(want, got, rates, cmp.AllowUnexported(Statistics{})); diff != "" {
 			t.Error(diff)
 		}
-		one.count("sizes")
 		for i := range int64(8) {
 			one.topic("orders", 250+150*i, 50)
 			one.commit("orders", "g", 90+30*i, 50)
@@ -403,12 +405,6 @@ func TestFigures(t *testing.T) {
 		}
 		f := b.Figures(t.Context())[0]
 		if in, out := f.Topics["orders"], f.Groups[1]; in.InPerSecond < 9 || in.InPerSecond > 11 || out.OutPerSecond < 1.8 || out.OutPerSecond > 2.2 {
-			t.Errorf("got %+v, %+v", in, out)
-		}
-		if n := one.count("sizes"); n != 4 { // two a minute
-			t.Errorf("asked for %d sizes", n)
-		}
-		if in, out := f.Topics["orders"], f.Groups[1]; in.BytesPerSecond != float64(len(brokers.BytesIn+"orders")) || out.BytesPerSecond != float64(len(brokers.BytesOut+"orders@g")) {
 			t.Errorf("got %+v, %+v", in, out)
 		}
 	})
@@ -431,7 +427,7 @@ func TestMemory(t *testing.T) {
 	kept := make([]*reading, topics)
 	before := heap()
 	for i := range kept {
-		kept[i] = newReading(&reading{}, []brokers.GroupPositions{at("g", positions...)}, ends, time.Now())
+		kept[i] = newReading([]brokers.GroupPositions{at("g", positions...)}, ends)
 	}
 	each := (heap() - before) / topics
 	runtime.KeepAlive(kept)

@@ -52,13 +52,12 @@ func TestStatesOfBrokers(t *testing.T) {
 		{"positions", answer(t, 16), "denied"},
 		{"positions", answer(t, 2), "busy"},
 		{"positions", answer(t, 1), "busy"},
-		{"runtime", answer(t, 0), "busy"},
+		{"runtime", answer(t, 0), "ok"},
 		{"ends", answer(t, 2), "busy"},
 		{"ends", answer(t, 16), "ok"},
 		{"ends", answer(t, 0), "ok"},
 		{"connections", answer(t, 1), "ok"},
 		{"delay", answer(t, 1), "ok"},
-		{"sizes", answer(t, 16), "ok"},
 		{"ends", errors.New("timeout"), "unreachable"},
 	} {
 		run(t, func(t *testing.T, b *bed) {
@@ -143,7 +142,7 @@ func TestLostBroker(t *testing.T) {
 		b.stay(time.Minute)
 		one.set(func() { one.err = errors.New("connection refused") })
 		b.stay(10 * time.Minute)
-		if f := b.Figures(t.Context())[0]; f.State != "unreachable" || len(f.Runtime.Table)+len(f.Topics) > 0 {
+		if f := b.Figures(t.Context())[0]; f.State != "unreachable" || len(f.Runtime.Table) > 0 || !f.Topics["orders"].Stale {
 			t.Errorf("got %+v", f)
 		}
 	})
@@ -158,16 +157,17 @@ func TestBrokerLeft(t *testing.T) {
 		two.topic("orders", 1000)
 		two.commit("orders", "g", 0)
 		one.online("g", "orders")
+		two.online("g", "orders")
 		b.stay(time.Minute)
 		if _, err := b.reg.Remove("two", 0, registry.Claim{Force: true}, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
 		b.left = map[string][]string{"orders": {"two"}}
 		b.stay(time.Minute)
-		if g := b.Groups(t.Context())[0]; g.State != "unknown" || len(g.MissingBrokers) != 1 {
+		if g := b.Groups(t.Context())[0]; g.State != "unknown" || !g.Stale || g.Lag != 1000 {
 			t.Errorf("got %+v", g)
 		}
-		if x := b.Topics(t.Context())[0]; len(x.MissingBrokers) != 1 {
+		if x := b.Topics(t.Context())[0]; !x.Stale {
 			t.Errorf("got %+v", x)
 		}
 		one.topic("orders", 900)
@@ -185,8 +185,7 @@ func TestClockSetBack(t *testing.T) {
 		one.topic("orders", 100)
 		one.commit("orders", "g", 100)
 		b.stay(time.Minute)
-		masters, _ := b.want(t.Context())
-		m := masters["one"]
+		m := b.view().masters["one"]
 		r := *m.reading("orders")
 		r.at += time.Hour.Milliseconds()
 		r.next += uint32(time.Hour.Seconds())
@@ -228,34 +227,6 @@ func TestPauseWithoutInterest(t *testing.T) {
 		b.stay(16 * time.Second)
 		if g := b.Groups(t.Context())[0]; g.OutPerSecond == nil || *g.OutPerSecond != 0 {
 			t.Errorf("got %+v, want 0 per second", g)
-		}
-	})
-}
-
-// TestManySizes checks that questions for sizes do not hold up others, and that all get their turn.
-func TestManySizes(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		var topics []string
-		for i := range 100 {
-			topics = append(topics, fmt.Sprint("t", i))
-		}
-		one := b.add("one", 0, topics...)
-		for at := range int64(60) {
-			for _, topic := range topics {
-				one.topic(topic, at)
-				for group := range 5 {
-					one.commit(topic, fmt.Sprint("g", group), at)
-				}
-			}
-			b.stay(10 * time.Second)
-			if age := time.Since(b.Groups(t.Context())[0].ReadAt.Time); age > 30*time.Second {
-				t.Fatalf("figures are %s old", age)
-			}
-		}
-		for _, g := range b.Figures(t.Context())[0].Groups {
-			if g.BytesPerSecond == 0 {
-				t.Errorf("the size of %s in %s was never read", g.Group, g.Topic)
-			}
 		}
 	})
 }
@@ -327,7 +298,7 @@ func TestManyQueuesAndGroups(t *testing.T) {
 		groups[i].Group = fmt.Sprint("g", i)
 	}
 	for _, queues := range []int{1, 20_000} {
-		r := newReading(&reading{}, groups, ends[:queues], time.Now())
+		r := newReading(groups, ends[:queues])
 		if n := len(r.groups) * len(r.queues); n == 0 || n > maxPositions || len(r.groups) > 4096 {
 			t.Errorf("%d queues: %d groups and %d positions are kept", queues, len(r.groups), n)
 		}

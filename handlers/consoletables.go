@@ -1,0 +1,136 @@
+package handlers
+
+import (
+	"cmp"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/texttable"
+)
+
+func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
+	tb := texttable.New("GROUP", "STATE", "CAUGHT-UP-IN", "LAG", "DELAY", "IN/S", "OUT/S", "RETRYING", "DEAD-LETTERS",
+		"ONLINE", "MISSING-BROKERS", "AGE", "DATA", "ATTENTION")
+	for _, g := range groups {
+		tb.Row(g.Group, g.State, millis(g.CaughtUpInMillis), lagText(&g), millis(g.DelayMillis),
+			known(g.InPerSecond), known(g.OutPerSecond), g.Retrying, g.DeadLetters,
+			known(g.Clients), g.MissingBrokers, figureAge(g.ReadAt), completeness(&g), g.Attention)
+		if g.Reason != "" && g.Attention != "incomplete" { // the notes on brokers explain that
+			tb.Note("%s needs attention: %s", g.Group, g.Reason)
+		}
+	}
+	return tb
+}
+
+func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
+	tb := texttable.New("TOPIC", "BROKER", "QUEUE", "POSITION", "END", "LAG", "STATE", "CLIENT")
+	for _, t := range g.Topics {
+		for _, q := range t.Queues {
+			state := ""
+			if q.Stale {
+				state = "stale"
+			} else if q.Stuck {
+				state = "stuck"
+			}
+			tb.Row(t.Topic, q.BrokerName, q.QueueID, known(q.Position), q.End, q.Lag, state, q.ClientID)
+		}
+	}
+	lag := cmp.Or(lagText(&g.ConsumerGroup), "unknown")
+	tb.Note("%s: %s, lag %s, %d waiting for a retry, %d dead letters", g.Group, g.State, lag, g.Retrying, g.DeadLetters)
+	if len(g.MissingBrokers) > 0 {
+		tb.Note("without %s", strings.Join(g.MissingBrokers, ", "))
+	}
+	if g.Reason != "" {
+		tb.Note("needs attention: %s", g.Reason)
+	}
+	if g.OffsetsResetAt != nil {
+		tb.Note("consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
+	}
+	noteIssues(tb, g.BrokerIssues)
+	for _, client := range g.Consumers {
+		tb.Note("online: %s at %s, %s %s", client.ClientID, client.Address, client.Language, client.Version)
+	}
+	return tb
+}
+
+// noteIssues adds a note for the first issue of each broker.
+func noteIssues(tb *texttable.Table, issues []api.BrokerIssue) {
+	noted := make(map[string]bool)
+	for _, issue := range issues {
+		if !noted[issue.BrokerName] {
+			noted[issue.BrokerName] = true
+			tb.Note("%s", issueText(issue))
+		}
+	}
+}
+
+var issueCauses = map[string]string{
+	"waiting": "has not been read yet",
+	"denied":  "denies access",
+	"offline": "has no master online",
+	"refused": "refuses a request",
+}
+
+func issueText(issue api.BrokerIssue) string {
+	text := issue.BrokerName + " " + cmp.Or(issueCauses[issue.Cause], "is "+issue.Cause)
+	if issue.Setting != "" {
+		text += ": check " + issue.Setting
+	}
+	switch {
+	case issue.Source == "slave":
+		text += "; read from a slave"
+	case issue.Source == "none":
+		text += "; its figures are missing"
+	case issue.ReadAt != nil:
+		text += "; its figures are " + figureAge(issue.ReadAt) + " old"
+	}
+	if issue.Error != "" && issue.Cause != "offline" {
+		text += " (" + issue.Error + ")"
+	}
+	return text
+}
+
+// completeness returns the worst that is true of a group's figures.
+func completeness(g *api.ConsumerGroup) string {
+	switch {
+	case len(g.MissingBrokers) > 0:
+		return "incomplete"
+	case g.Stale:
+		return "stale"
+	case len(g.BrokerIssues) > 0:
+		return "from-slave"
+	}
+	return "complete"
+}
+
+func lagText(g *api.ConsumerGroup) string {
+	if g.LagUnknown {
+		return ""
+	}
+	return strconv.FormatInt(g.Lag, 10)
+}
+
+func figureAge(readAt *api.Time) string {
+	if readAt == nil {
+		return ""
+	}
+	return max(0, time.Since(readAt.Time)).Round(time.Second).String()
+}
+
+// known formats a number that may be unknown.
+func known[T int | int64 | float64](n *T) string {
+	if n == nil {
+		return ""
+	}
+	return strconv.FormatFloat(math.Round(10*float64(*n))/10, 'f', -1, 64)
+}
+
+func millis(n *int64) string {
+	if n == nil {
+		return ""
+	}
+	return texttable.Remaining(*n)
+}
