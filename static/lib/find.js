@@ -1,11 +1,11 @@
 // Searches names by substring, ignoring case. Names that begin with the text come first.
 
 /**
- * The best matches among brokers, also by address, clusters and topics.
+ * The best matches among brokers, also by address, clusters, topics and consumer groups.
  * @param {import('./store.js').Store} store
  * @param {{name: string, cluster: string, members: any[], gone: any[]}[]} sets those of sets.js
  */
-export function find(store, sets, text, limit) {
+export function find(store, sets, text, limit, groups = []) {
   const want = text.toLowerCase();
   const ranked = [];
   const offer = (kind, name, weight) => {
@@ -18,6 +18,7 @@ export function find(store, sets, text, limit) {
   }
   for (const name of new Set(sets.map((s) => s.cluster))) offer('cluster', name, 0);
   for (const name of store.topics.keys()) offer('topic', name, 0.5);
+  for (const { group } of groups) offer('group', group, 0.25);
   ranked.sort((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1));
   return ranked.slice(0, limit);
 }

@@ -67,9 +67,10 @@ export function Events({ fixed = {}, want = {} }) {
 
 function Set_({ set, open }) {
   const toggle = () => setQuery({ open: open ? '' : set.revision });
+  const name = set.changes[0]?.brokerName ?? set.changes[0]?.key;
   // A click anywhere on the head expands it; the button is for the keyboard.
   const click = (e) => { if (!e.target.closest('a, button') && !getSelection().toString()) toggle(); };
-  return html`<article class=${open ? 'event open' : 'event'}><header onClick=${click}><${When} at=${set.time} />${set.headline ? html`<${Headline} of=${set.headline} />` : html`<${Icon} name="play" size="16" /><p>${rich('{name} was there at the start', { name: html`<b><${Name} of=${set.changes[0]?.brokerName ?? set.changes[0]?.key ?? '–'} /></b>` })}</p>`}
+  return html`<article class=${open ? 'event open' : 'event'}><header onClick=${click}><${When} at=${set.time} />${set.headline ? html`<${Headline} of=${set.headline} />` : html`<${Icon} name="play" size="16" /><p>${name ? rich('{name} was there at the start', { name: html`<b><${Name} of=${name} /></b>` }) : t('Initial state')}</p>`}
       <span class="mono faint small">${set.revision}</span><button type="button" class="btn quiet icon tiny" aria-expanded=${open} aria-label=${t('Details of {revision}', { revision: set.revision })} onClick=${toggle}><${Icon} name=${open ? 'up' : 'down'} size="14" /></button></header>
     ${open && html`<${Opened} set=${set} />`}</article>`;
 }

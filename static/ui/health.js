@@ -3,9 +3,10 @@ import { html } from '../vendor/preact.js';
 import { gap, t } from '../lib/i18n.js';
 import { serverNow } from '../lib/clock.js';
 import { about, bytes, percent, rate } from '../lib/format.js';
-import { caveat } from '../views/groups.js';
+import { isCurrent, localTime } from '../lib/figures.js';
 import { Icon, When } from './atoms.js';
-import { Got, usePolled } from './states.js';
+import { BrokerIssues, useFigures } from './figures.js';
+import { Got } from './states.js';
 
 const refusesAfter = 200; // milliseconds that a message waits until a broker refuses the next
 const outOfSync = 256 << 20; // bytes after which a master itself no longer counts on a slave
@@ -19,30 +20,35 @@ const states = {
 
 const Line = ({ level, children }) => html`<p class=${'problem ' + level}><${Icon} name=${level === 'info' ? 'info' : 'warn'} /><span>${children}</span></p>`;
 
+const disk = ({ diskUsed, diskFree }) => diskUsed !== undefined && percent(diskUsed) + (diskFree ? ' · ' + t('{size} free', { size: diskFree }) : '');
+
 export default function Health({ broker }) {
-  const got = usePolled('traffic/brokers');
+  const got = useFigures('traffic/brokers');
   return html`<${Got} from=${got} lines=${2}>${(r) => {
     const b = r.items.find((x) => x.brokerName === broker);
     if (!b) return null;
     const fact = (label, value) => value && html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
-    const state = states[b.state];
+    const state = !b.issue && states[b.state];
+    const current = isCurrent(b);
     return html`<section class="stack tight" aria-label=${t('Disk and traffic')}>
+      ${b.issue && html`<${BrokerIssues} issues=${[b.issue]} />`}
+      ${!current && b.readAt && html`<${Line} level="warn">${t('Disk usage and TPS of the master were last read at {time}.', { time: localTime(b.readAt) })}<//>`}
       ${state && html`<${Line} level=${state[0]}>${state[1]()}${b.error && html`${gap()}<span class="mono small">${b.error}</span>`}<//>`}
-      ${b.sendWaitMillis >= refusesAfter && html`<${Line} level="bad">${t('Messages wait for {time} ms to be written. From 200 ms on the broker refuses some.', { time: b.sendWaitMillis })}<//>`}
+      ${current && b.sendWaitMillis >= refusesAfter && html`<${Line} level="bad">${t('Messages wait for {time} ms to be written. From 200 ms on the broker refuses some.', { time: b.sendWaitMillis })}<//>`}
       ${b.slaves.map((s) => html`<${Slave} key=${s.brokerAddr} s=${s} />`)}
-      ${b.readAt && html`<dl class="facts card body">${fact(t('Disk used'), b.diskUsed !== undefined && percent(b.diskUsed) + (b.diskFree ? ' · ' + t('{size} free', { size: b.diskFree }) : ''))}
-        ${fact(t('In/s'), rate(b.inPerSecond))}${fact(t('Out/s'), rate(b.outPerSecond))}
+      ${[b, ...b.slaves].some((member) => member.readAt) && html`<dl class="facts card body">${fact(t('Disk used'), disk(b))}${fact(t('Version'), b.version)}
+        ${fact(t('Produce TPS'), current ? rate(b.inPerSecond) : '–')}${fact(t('Consume TPS'), current ? rate(b.outPerSecond) : '–')}
         ${fact(t('Write latency'), b.writeMillis !== undefined && t('99% within {n} ms', { n: b.writeMillis }))}
         ${fact(t('Oldest message'), b.oldestMessageAt && t('{time} old', { time: about(serverNow() - Date.parse(b.oldestMessageAt)) }))}
         ${fact(t('Started'), b.startedAt && html`<${When} at=${b.startedAt} />`)}
         ${b.slaves.map((s) => fact(t('Slave {id} is behind by', { id: s.brokerId }), s.behindBytes !== undefined && bytes(s.behindBytes)))}
-        ${fact(t('Figures'), caveat(b))}</dl>`}</section>`;
+        ${b.slaves.map((s) => [fact(t('Slave {id}: disk used', { id: s.brokerId }), disk(s)), fact(t('Slave {id}: version', { id: s.brokerId }), s.version)])}</dl>`}</section>`;
   }}<//>`;
 }
 
 function Slave({ s }) {
   const id = s.brokerId;
   if (s.error) return html`<${Line} level="warn">${t('Slave {id} does not respond.', { id })}${gap()}<span class="mono small">${s.error}</span><//>`;
-  return html`${s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no positions of consumers. If it became the master, consumers would begin anew: with the oldest message, or with the newest. Slaves of RocketMQ 5.5.0 have this fault.', { id })}<//>`}
+  return html`${s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no consumer offsets. If it became the master, consumers would begin anew: with the oldest message, or with the newest. Slaves of RocketMQ 5.5.0 have this fault.', { id })}<//>`}
     ${s.behindBytes > outOfSync && html`<${Line} level="warn">${t('Slave {id} is far behind. If its master were lost, the latest messages would be too.', { id })}<//>`}`;
 }

@@ -1,7 +1,7 @@
 // The map of all brokers: a tile for each broker set. Tiles are sorted by name and keep their
 // place and width until a set comes or goes. Trouble is written out.
 import { html, useEffect, useRef } from '../vendor/preact.js';
-import { comma, number, rich, t } from '../lib/i18n.js';
+import { comma, rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { href } from '../lib/router.js';
 import { sharedStart, short, visible } from '../lib/format.js';
@@ -93,7 +93,7 @@ function Tile({ set, step, large, cut, now, came }) {
   // Text that only screen readers need stands between what everybody sees.
   return html`<li class=${`set s${step} ${shape}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} tabindex="-1">
     ${shape === 'torn' && html`<span class="piece" /><span class="bit" />`}<b><bdi><span class="unsaid">${visible(brokerName.slice(0, skipped))}</span>${visible(brokerName.slice(skipped))}</bdi></b>
-    ${!large && html` <span class="ms">${members.map((m) => html`<${Glyph} key=${m.brokerId} ...${m} />`)}</span>`} <span class="n" aria-hidden="true">${number(set.topics)}</span>
+    ${!large && html` <span class="ms">${members.map((m) => html`<${Glyph} key=${m.brokerId} ...${m} />`)}</span>`} <span class="n" aria-hidden="true">${t(['{n} topic', '{n} topics'], { n: set.topics })}</span>
     ${(why || differs) && html` <span class="why">${state === 'stopped' && html`<${Icon} name="lock" size="12" />`}<span class="cut">${state === 'late' && ends ? rich('silent, {left} left', { left: html`<${Length} kind="left" at=${ends} />` }) : why}
       ${why && differs && ' · '}${differs && html`<span class="now">${differs}</span>`}</span></span>`}
     ${large ? html` <span class="at">${members.map((m) => html`<span key=${m.brokerId}><${Glyph} ...${m} /><span class="mono cut">${m.brokerAddr}</span></span>`)}</span>`

@@ -1,20 +1,21 @@
-// The search box in the top bar: finds brokers, topics and clusters while typing.
+// The search box in the top bar: finds brokers, topics, consumer groups and clusters while typing.
 import { html, useLayoutEffect, useMemo, useRef, useState } from '../vendor/preact.js';
 import { t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { go } from '../lib/router.js';
 import { find } from '../lib/find.js';
-import { store } from '../lib/live.js';
+import { store, traffic } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Icon, Name } from './atoms.js';
+import { useGet } from './states.js';
 
-const paths = { topic: (n) => ['topics', n], broker: (n) => ['brokers', n], cluster: () => ['clusters'] };
-const icons = { topic: 'topics', broker: 'brokers', cluster: 'clusters', all: 'search' };
+const paths = { group: (n) => ['groups', n], topic: (n) => ['topics', n], broker: (n) => ['brokers', n], cluster: () => ['clusters'] };
+const icons = { group: 'groups', topic: 'topics', broker: 'brokers', cluster: 'clusters', all: 'search' };
 
 // Replaces the placeholder box that was shown until this module was loaded. It takes over the
 // typed text and, if the placeholder had it, the focus, before the browser delivers the next
 // key.
-export default function Search({ typed, focused }) {
+export default function Search({ label, typed, focused }) {
   const [text, setText] = useState(typed);
   const [open, setOpen] = useState(false);
   const [at, setAt] = useState(0);
@@ -23,7 +24,8 @@ export default function Search({ typed, focused }) {
     if (focused) input.current.focus();
   }, []);
   const sets = useSets();
-  const found = useMemo(() => (text ? find(store, sets, text, 12) : []), [text, store.topicsMoved.value, sets]);
+  const groups = useGet(open && traffic.value ? 'groups?limit=10000' : null).data?.items;
+  const found = useMemo(() => (text ? find(store, sets, text, 12, groups) : []), [text, store.topicsMoved.value, sets, groups]);
   const options = text ? [...found, { kind: 'all', name: text }] : [];
   const shown = open && options.length > 0;
   const leave = () => {
@@ -53,7 +55,7 @@ export default function Search({ typed, focused }) {
     }
   };
   return html`<div class="search" role="search"><${Icon} name="search" size="16" />
-    <input ref=${input} class="in" type="search" id="search" role="combobox" autocomplete="off" spellcheck=${false} placeholder=${t('Search topics, brokers, clusters')} aria-label=${t('Search topics, brokers and clusters')}
+    <input ref=${input} class="in" type="search" id="search" role="combobox" autocomplete="off" spellcheck=${false} placeholder=${label} aria-label=${label}
       aria-expanded=${shown} aria-controls="found" aria-autocomplete="list" aria-activedescendant=${shown ? 'found-' + at : undefined} value=${text}
       onInput=${(e) => { setText(e.target.value); setAt(0); setOpen(true); }} onKeyDown=${key} onFocus=${() => setOpen(true)} onBlur=${() => setOpen(false)} /><kbd aria-hidden="true">/</kbd>
     ${shown && html`<ul id="found" role="listbox" aria-label=${t('Found')}>${options.map((o, i) => html`<li key=${o.kind + o.name} id=${'found-' + i} role="option" aria-selected=${i === at}

@@ -6,7 +6,7 @@ import { serverNow } from '../lib/clock.js';
 import { shownAt } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
 
-const places = { broker: (x) => [['brokers', x]], topic: (x) => [['topics', x]], cluster: (x) => [['brokers'], { cluster: x }], peer: (x) => [['peers', x]] };
+const places = { group: (x) => [['groups', x]], broker: (x) => [['brokers', x]], topic: (x) => [['topics', x]], cluster: (x) => [['brokers'], { cluster: x }], peer: (x) => [['peers', x]] };
 const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker', '{n} brokers'] };
 const lengths = {
   ago: (at, now) => t('{time} ago', { time: about(now - at) }),

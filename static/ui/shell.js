@@ -13,6 +13,7 @@ import { Overview } from '../views/overview.js';
 import { Blank, Failed, Loading } from './states.js';
 import { Icon, Logo } from './atoms.js';
 import { textOf } from './sentence.js';
+import { NameServers, sourceWarning } from './sources.js';
 
 // Views are loaded when they are first opened; the component is the default export. `fill`
 // views give their full height to one table.
@@ -131,11 +132,13 @@ function Bar() {
     document.querySelector('.nav')?.classList.toggle('open', menu);
   }, [menu]);
   useEffect(() => setMenu(false), [route.value]);
+  const nameServers = present.value?.nameServers;
   return html`<header class="bar">
     <button type="button" class="btn quiet icon menu" aria-expanded=${menu} aria-controls="nav" aria-label=${t('Menu')} onClick=${() => setMenu(!menu)}><${Icon} name="menu" /></button>
     <a class="brand" href=${href([])} aria-label=${'Fingerpost ' + location.host}><${Logo} /><span class="cut"><b>Fingerpost</b> <small class="cut">${location.host}</small></span></a>
     <${SearchBox} /><${Pill} />
-    <span class="rev small faint mono nowrap" title=${t('Revision shown')}>${store.revisionText.value}</span>
+    ${nameServers ? html`<${NameServers} servers=${nameServers} />`
+      : html`<span class="rev small faint mono nowrap" title=${t('Revision shown')}>${store.revisionText.value}</span>`}
     <${Pause} /><${Language} /><${Theme} /><${Account} /></header>`;
 }
 
@@ -146,9 +149,10 @@ function SearchBox() {
   const [composing, setComposing] = useState(false);
   const [typed, setTyped] = useState('');
   const { module } = useModule(awake ? search : null);
-  if (module && !composing) return html`<${module.default} typed=${typed} focused=${document.activeElement?.id === 'search'} />`;
+  const label = traffic.value ? t('Search topics, groups, brokers') : t('Search topics, brokers, clusters');
+  if (module && !composing) return html`<${module.default} label=${label} typed=${typed} focused=${document.activeElement?.id === 'search'} />`;
   return html`<div class="search" role="search"><${Icon} name="search" size="16" />
-    <input class="in" type="search" id="search" autocomplete="off" spellcheck=${false} placeholder=${t('Search topics, brokers, clusters')} aria-label=${t('Search topics, brokers and clusters')} value=${typed} onFocus=${() => setAwake(true)}
+    <input class="in" type="search" id="search" autocomplete="off" spellcheck=${false} placeholder=${label} aria-label=${label} value=${typed} onFocus=${() => setAwake(true)}
       onInput=${(e) => setTyped(e.target.value)} onCompositionStart=${() => setComposing(true)} onCompositionEnd=${() => setComposing(false)} /><kbd aria-hidden="true">/</kbd></div>`;
 }
 const search = () => import('./search.js');
@@ -160,7 +164,10 @@ function Pill() {
   const word = feed.lastWord.value;
   if (paused) return html`<span class="pill idle"><${Icon} name="pause" size="14" />${t('Paused since {time}', { time: time(paused.since) })}${paused.count > 0 && ' · ' + t(['{n} change waits', '{n} changes wait'], { n: paused.count })}</span>`;
   // The first answer came over REST; the feed follows in a moment.
-  if (status === 'live' || (status === 'connecting' && present.value && !failure.value)) return html`<span class="pill ok" title=${t('Changes are shown as they happen')}><${Icon} name="live" size="14" />${t('Live')}</span>`;
+  const live = status === 'live' || (status === 'connecting' && present.value && !failure.value);
+  const warning = live && sourceWarning(present.value);
+  if (warning) return html`<span class=${'pill ' + warning.level}><${Icon} name="late" size="14" />${warning.label}</span>`;
+  if (live) return html`<span class="pill ok" title=${t('Changes are shown as they happen')}><${Icon} name="live" size="14" />${t('Live')}</span>`;
   if (!store.ready.value) return html`<span class="pill idle"><${Icon} name="late" size="14" />${t('Connecting')}</span>`;
   if (!stale.value) return html`<span class="pill idle"><${Icon} name="late" size="14" />${t('Reconnecting')}</span>`;
   return html`<span class="pill bad"><${Icon} name="expired" size="14" />${t('Stale since {time}', { time: time(word) })}</span>`;
@@ -232,11 +239,12 @@ function Nav({ now }) {
     return () => removeEventListener('fingerpost:help', show);
   }, []);
   const sets = present.value?.clusters.flatMap((c) => c.sets) ?? [];
-  const counts = { topics: present.value?.reach.topics, brokers: sets.length };
-  const broken = sets.filter((s) => s.state === 'no-master' || s.state === 'gone').length;
+  const counts = { topics: present.value?.reach.topics, brokers: sets.flatMap((s) => s.members).length };
+  const broken = sets.some((s) => s.state === 'no-master' || s.state === 'gone');
+  const online = sets.flatMap((s) => s.members).filter((m) => m.state !== 'gone').length;
   return html`<nav class="nav" id="nav" aria-label=${t('Pages')}><ul>${places.value.map((p) => html`<li key=${p.id}>
       <a href=${href(p.id === 'overview' ? [] : [p.id])} aria-current=${p.id === now ? 'page' : undefined}><${Icon} name=${p.id} />${t(p.text)}
-      ${counts[p.id] > 0 && (broken && p.id === 'brokers' ? html`<span class="count bad"><${Icon} name="warn" size="12" />${number(broken)}</span>` : html`<span class="count">${number(counts[p.id])}</span>`)}</a></li>`)}</ul>
+      ${counts[p.id] > 0 && (broken && p.id === 'brokers' ? html`<span class="count bad"><${Icon} name="warn" size="12" />${number(online)}/${number(counts.brokers)}</span>` : html`<span class="count">${number(counts[p.id])}</span>`)}</a></li>`)}</ul>
     <div class="foot"><button type="button" onClick=${() => setHelp(true)}><${Icon} name="help" />${t('Help')}</button></div></nav>
     ${help && html`<${Lazy} load=${helpDialog} onClose=${() => setHelp(false)} />`}`;
 }

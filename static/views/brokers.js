@@ -5,6 +5,8 @@ import { href, route, setQuery } from '../lib/router.js';
 import { serverNow } from '../lib/clock.js';
 import { forget } from '../lib/actions.js';
 import { memberKey, stateOf } from '../lib/model.js';
+import { isCurrent } from '../lib/figures.js';
+import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
 import { percent, rate } from '../lib/format.js';
 import { readOnly, role, store, traffic } from '../lib/live.js';
@@ -12,7 +14,8 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { DataTable } from '../ui/table.js';
-import { Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
+import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
+import { useFigures } from '../ui/figures.js';
 import { Filter, Select } from '../ui/filters.js';
 import { Lazy } from '../ui/shell.js';
 
@@ -20,16 +23,33 @@ const confirm = () => import('../ui/confirm.js');
 const name = (m) => m.brokerName + '\u0000' + String(m.brokerId).padStart(16, '0');
 const none = html`<span class="faint">–</span>`;
 
+// What a master and its slaves report, by address. `problem` is why one cannot be read.
+function figuresByAddress(master) {
+  const stale = !isCurrent(master);
+  const problem = ['denied', 'unreachable', 'busy'].includes(master.state) && master.state;
+  return [
+    [master.brokerAddr, { ...master, stale, problem, inPerSecond: stale ? undefined : master.inPerSecond }],
+    ...master.slaves.map((slave) => [slave.brokerAddr, { ...slave, problem: slave.error && (problem === 'denied' ? problem : 'unreachable') }]),
+  ];
+}
+
+const disk = ({ diskUsed, stale } = {}) => (stale && diskUsed !== undefined ? '~ ' : '') + percent(diskUsed);
+
+function stateBadge(m) {
+  if (m.problem) return html`<${Badge} level="warn" icon="warn">${word(m.problem)}<//>`;
+  return m.rank === 2 ? html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>` : html`<${State} member=${m} />`;
+}
+
 const columns = (ask, flow) => [
   { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
   { id: 'role', label: t('Role'), width: '7rem', value: (m) => m.role, cell: (m) => html`<${Role} member=${m} />` },
   { id: 'address', label: t('Address'), value: (m) => m.brokerAddr, cell: (m) => html`<${Address} member=${m} />` },
-  { id: 'state', label: readOnly.value ? t('State') : t('State, and time left'), width: '18.5rem', value: (m) => m.rank + name(m), cell: (m) => html`<span class="state">${m.rank === 2 ? html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>` : html`<${State} member=${m} />`}<${Time} member=${m} />
+  { id: 'state', label: readOnly.value ? t('State') : t('State, and time left'), width: '18.5rem', value: (m) => m.rank + name(m), cell: (m) => html`<span class="state">${stateBadge(m)}<${Time} member=${m} />
     ${m.rank === 0 && role.value === 'admin' && html`<button type="button" class="btn quiet icon tiny" onClick=${() => ask(forget(m.brokerName))} aria-label=${t('Forget {broker}…', { broker: m.brokerName })} title=${t('Forget {broker}…', { broker: m.brokerName })}><${Icon} name="trash" size="14" /></button>`}</span>` },
   { id: 'topics', label: t('Topics'), width: '4.5rem', room: 1.5, num: true, value: (m) => m.topics, cell: (m) => number(m.topics) },
   ...(flow ? [
-    { id: 'disk', label: t('Disk'), width: '4.5rem', room: 2, num: true, value: (m) => flow(m)?.diskUsed ?? -1, cell: (m) => percent(flow(m)?.diskUsed) },
-    { id: 'in', label: t('In/s'), width: '5.5rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
+    { id: 'disk', label: t('Disk'), width: '5rem', room: 2, num: true, value: (m) => flow(m)?.diskUsed ?? -1, cell: (m) => disk(flow(m)) },
+    { id: 'in', label: t('Produce TPS'), width: '7rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
   ] : []),
   !flow && { id: 'zone', label: t('Zone'), width: '6.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
   { id: 'version', label: t('Version'), width: '6rem', room: 2, value: (m) => m.version ?? '', cell: (m) => m.version || flow && flow(m)?.version || (m.source === 'rest' ? 'REST' : none) },
@@ -45,16 +65,16 @@ export default function Brokers() {
   const { q = '', cluster = '', state = '', sort = 'state' } = route.value.query;
   const [asked, ask] = useState(null);
   const sets = useSets();
-  const masters = usePolled(traffic.value ? 'traffic/brokers' : null).data?.items;
+  const masters = useFigures(traffic.value ? 'traffic/brokers' : null).data?.items;
   const flow = useMemo(() => {
-    const by = new Map(masters?.map((b) => [b.brokerAddr, b]));
+    const by = new Map(masters?.flatMap(figuresByAddress));
     return (m) => by.get(m.brokerAddr);
   }, [masters]);
   const all = useMemo(() => {
     const now = serverNow();
-    const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' ? 1 : g.wipe ? 2 : 3);
-    return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g) })));
-  }, [sets]);
+    const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' || flow(m)?.problem ? 1 : g.wipe ? 2 : 3);
+    return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem })));
+  }, [sets, flow]);
   const groups = { '': all, look: all.filter((m) => m.rank < 3), gone: all.filter((m) => m.rank === 0) };
   const rows = useMemo(() => {
     const m = matcher(q);
@@ -66,9 +86,9 @@ export default function Brokers() {
   const clusters = [...new Set(all.map((m) => m.clusterName))].sort();
   const chip = (id, text) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(groups[id].length)}</span></button>`;
   const now = columns(ask, traffic.value && flow);
-  return html`<${Head} title=${t('Brokers')} text=${gone > 0 ? t('{n} of {all} are here.', { n: all.length - gone, all: all.length }) : t('All are here.')} />
+  return html`<${Head} title=${t('Brokers')} text=${gone > 0 ? t('{n} of {all} are here.', { n: all.length - gone, all: all.length }) : t('All brokers are registered.')} />
     <div class="tools"><${Filter} value=${q} label=${t('Name or address')} onInput=${(v) => setQuery({ q: v })} />
-      <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Need a look'))}${chip('gone', t('Gone'))}</div>
+      <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Needs attention'))}${chip('gone', t('Gone'))}</div>
       ${clusters.length > 1 && html`<${Select} name="cluster" value=${cluster} label=${t('Cluster')} options=${clusters} />`}</div>
     ${rows.length === 0 ? html`<div class="card"><${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', cluster: '', state: '' })} /></div>`
       : html`<${DataTable} label=${t('Brokers')} columns=${now} card=${card(now)} rows=${rows} rowKey=${memberKey} rowHref=${(m) => href(['brokers', m.brokerName])} total=${all.length}

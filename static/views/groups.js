@@ -1,27 +1,28 @@
 // All consumer groups in one table, those that need a look first.
 import { html, useMemo } from '../vendor/preact.js';
-import { comma, number, t } from '../lib/i18n.js';
+import { number, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { href, route, setQuery } from '../lib/router.js';
-import { serverNow } from '../lib/clock.js';
+import { attentionReason } from '../lib/attention.js';
+import { caveat, lagText, sumText } from '../lib/figures.js';
 import { matcher } from '../lib/find.js';
-import { about, rate, short } from '../lib/format.js';
+import { about, rate } from '../lib/format.js';
 import { Badge, Go, Head, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
+import { BrokerIssues, useFigures } from '../ui/figures.js';
 import { Filter } from '../ui/filters.js';
 
-// Level and picture of each state, the worst first. Those after the third need no action.
+// Level and picture of each state, the worst first. Those from catching-up on need no action.
 const looks = {
-  stuck: ['bad', 'pause'], offline: ['bad', 'expired'], 'falling-behind': ['warn', 'warn'], 'catching-up': ['info', 'late'],
+  failing: ['bad', 'warn'], stuck: ['bad', 'pause'], 'stuck-queues': ['bad', 'pause'], offline: ['bad', 'expired'],
+  'falling-behind': ['warn', 'warn'], incomplete: ['warn', 'ring'], 'catching-up': ['info', 'late'],
   unknown: ['', 'ring'], fine: ['fine', 'live'], broadcasting: ['', 'ring'], popping: ['', 'ring'], left: ['', 'expired'],
 };
 // A group without consumers for which nothing waits is most likely left over.
-const lookOf = (g) => (g.state === 'offline' && g.lag === 0 ? 'left' : g.state);
+const lookOf = (g) => g.attention ?? (g.state === 'offline' && g.lag === 0 ? 'left' : g.state);
 const rank = (g) => Object.keys(looks).indexOf(lookOf(g));
-const needsLook = (g) => rank(g) < 3;
-
-const oldAfter = 360_000; // brokers are asked about a topic at rest every five minutes
+const needsLook = (g) => rank(g) < rank({ state: 'catching-up' });
 
 /** The state of a group in words, with the time until it has caught up. */
 function GroupState({ of }) {
@@ -29,33 +30,30 @@ function GroupState({ of }) {
   return html`<span class="state"><${Badge} level=${level} icon=${icon}>${word(of.state)}<//>${of.state === 'catching-up' && of.caughtUpInMillis !== undefined && html`<span>${t('{time} left', { time: about(of.caughtUpInMillis) })}</span>`}</span>`;
 }
 
-/** What is wrong with the figures themselves: parts that are missing, or their age. */
-export const caveat = ({ missingBrokers: missing = [], readAt }, most = 2) => [
-  missing.length > most ? t('without {brokers} and {n} more', { brokers: missing.slice(0, most).join(comma()), n: missing.length - most })
-    : missing.length > 0 && t('without {brokers}', { brokers: missing.join(comma()) }),
-  readAt && serverNow() - Date.parse(readAt) > oldAfter && t('as of {time}', { time: short(Date.parse(readAt), serverNow()) }),
-].filter(Boolean).join(comma());
-
-// Of consumers that keep their own positions nobody knows how far they are.
-const lagOf = (g) => (g.state === 'broadcasting' || g.state === 'unknown' && g.lag === 0 ? '–' : number(g.lag));
 const delayOf = (g) => (g.delayMillis > 0 ? about(g.delayMillis) : '–');
+
+const link = (g) => html`<${Go} to=${['groups', g.group]} class="cut"><${Name} of=${g.group} /><//>`;
+const withNote = (content, note) => html`<span class="two">${content}${note && html`<small title=${note}>${note}</small>`}</span>`;
 
 const key = (g) => g.group;
 const columns = () => [
-  { id: 'group', label: t('Consumer group'), value: key, cell: (g) => html`<span class="of"><${Go} to=${['groups', g.group]}><${Name} of=${g.group} /><//> <small>${caveat(g)}</small></span>` },
-  { id: 'state', label: t('State'), width: '15rem', value: (g) => rank(g) + String(1e15 - g.lag).padStart(16, '0'), cell: (g) => html`<${GroupState} of=${g} />` },
-  { id: 'lag', label: t('Lag'), width: '6rem', num: true, value: (g) => g.lag, cell: lagOf },
-  { id: 'delay', label: t('Delay'), width: '6rem', num: true, value: (g) => g.delayMillis ?? 0, cell: delayOf },
-  { id: 'in', label: t('In/s'), width: '5rem', room: 1, num: true, value: (g) => g.inPerSecond ?? -1, cell: (g) => rate(g.inPerSecond) },
-  { id: 'out', label: t('Out/s'), width: '5rem', room: 1, num: true, value: (g) => g.outPerSecond ?? -1, cell: (g) => rate(g.outPerSecond) },
-  { id: 'retry', label: t('Retrying'), width: '5.5rem', room: 2, num: true, value: (g) => g.retrying, cell: (g) => number(g.retrying) },
-  { id: 'dead', label: t('Dead letters'), width: '7rem', room: 1, num: true, value: (g) => g.deadLetters, cell: (g) => number(g.deadLetters) },
-  { id: 'online', label: t('Online'), width: '6.5rem', room: 2, num: true, value: (g) => g.clients ?? -1, cell: (g) => g.clients ?? '–' },
+  { id: 'group', label: t('Consumer group'), value: key, cell: (g) => withNote(link(g), caveat(g)) },
+  { id: 'state', label: t('State'), width: '15rem', value: (g) => String(rank(g)).padStart(2, '0') + String(1e15 - g.lag).padStart(16, '0'), cell: (g) => withNote(html`<${GroupState} of=${g} />`, attentionReason(g)) },
+  { id: 'lag', label: t('Lag'), width: '7.5rem', num: true, value: (g) => g.lag, cell: (g) => lagText(g) },
+  { id: 'delay', label: t('Delay'), width: '5rem', num: true, value: (g) => g.delayMillis ?? 0, cell: delayOf },
+  { id: 'in', label: t('Produce TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.inPerSecond ?? -1, cell: (g) => rate(g.inPerSecond) },
+  { id: 'out', label: t('Consume TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.outPerSecond ?? -1, cell: (g) => rate(g.outPerSecond) },
+  { id: 'retry', label: t('Retrying'), width: '5.5rem', room: 2, num: true, value: (g) => g.retrying, cell: (g) => sumText(g.retrying, g) },
+  { id: 'dead', label: t('DLQ'), width: '5.5rem', room: 1, num: true, value: (g) => g.deadLetters, cell: (g) => sumText(g.deadLetters, g) },
+  { id: 'online', label: t('Clients'), width: '4.75rem', room: 2, num: true, value: (g) => g.clients ?? -1, cell: (g) => g.clients ?? '–' },
 ];
 
 /** The same on a phone, where a row has no room for columns. */
-const card = (all) => (g) => html`<div class="membercard"><span class="cut">${all[0].cell(g)}</span><span>${lagOf(g)}</span>
-  <span class="small faint">${t('{in} in, {out} out per second', { in: rate(g.inPerSecond), out: rate(g.outPerSecond) })}</span><span class="small faint">${delayOf(g)}</span>${all[1].cell(g)}</div>`;
+const card = (g) => html`<div class="membercard">${link(g)}<span>${t('Lag')} ${lagText(g)}</span>
+  <span><${GroupState} of=${g} /></span><span class="small faint">${t('Delay')} ${delayOf(g)}</span>
+  <span class="small faint cut">${t('Produce TPS')} ${rate(g.inPerSecond)} · ${t('Consume TPS')} ${rate(g.outPerSecond)}</span>
+  <span class="small faint">${t('DLQ')} ${sumText(g.deadLetters, g)}</span>
+  <span class="small whole cut">${[attentionReason(g), caveat(g)].filter(Boolean).join(' · ')}</span></div>`;
 
 // Without groups: there are none, or brokers do not say.
 function Nobody() {
@@ -71,7 +69,7 @@ function Nobody() {
 
 export default function Groups() {
   const { q = '', state = '', sort = 'state' } = route.value.query;
-  const got = usePolled('groups?limit=10000');
+  const got = useFigures('groups?limit=10000');
   const all = got.data?.items ?? [];
   const look = useMemo(() => all.filter(needsLook), [got.data]);
   const rows = useMemo(() => {
@@ -82,10 +80,10 @@ export default function Groups() {
   const now = columns();
   const head = html`<${Head} title=${t('Consumer groups')} text=${t('How far consumers are behind. Brokers are asked while this page is open.')} />`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Asking the brokers. The first time this takes a few seconds.')}</p><${Loading} />`;
-  return html`${head}<${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
+  return html`${head}<${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
     : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name, or re:pattern')} onInput=${(v) => setQuery({ q: v })} />
-        <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'), all.length)}${chip('look', t('Need a look'), look.length)}</div></div>
-      ${rows.length === 0 ? html`<div class="card">${q || look.length > 0 ? html`<${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', state: '' })} />` : html`<${Blank} icon="check" title=${t('No group needs a look.')} />`}</div>`
-        : html`<${DataTable} label=${t('Consumer groups')} columns=${now} card=${card(now)} rows=${rows} rowKey=${key} rowHref=${(g) => href(['groups', g.group])} total=${all.length}
+        <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'), all.length)}${chip('look', t('Needs attention'), look.length)}</div></div>
+      ${rows.length === 0 ? html`<div class="card">${q || look.length > 0 ? html`<${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', state: '' })} />` : html`<${Blank} icon="check" title=${t('No group needs attention.')} />`}</div>`
+        : html`<${DataTable} label=${t('Consumer groups')} columns=${now} tall card=${card} rows=${rows} rowKey=${key} rowHref=${(g) => href(['groups', g.group])} total=${all.length}
           sort=${sort} onSort=${(s) => setQuery({ sort: s === 'state' ? '' : s })} view=${[q, state].join('\n')} />`}`)}<//>`;
 }

@@ -7,26 +7,28 @@ import { serverNow } from '../lib/clock.js';
 import { feed, readOnly, role, stale, traffic } from '../lib/live.js';
 import { failure, lookAt, moment, past, present, shown } from '../lib/overview.js';
 import { onScreen } from '../lib/paint.js';
+import { Affected } from '../ui/affected.js';
 import { Go, Icon } from '../ui/atoms.js';
 import { BrokerMap } from '../ui/map.js';
 import { Headline, Sentence } from '../ui/sentence.js';
 import { Lazy } from '../ui/shell.js';
-import { Failed, Loading, usePolled } from '../ui/states.js';
+import { Failed, Loading } from '../ui/states.js';
 
 const firstSteps = () => import('./first.js');
 const band = () => import('../ui/band.js');
+const throughput = () => import('../ui/throughput.js');
 const confirm = () => import('../ui/confirm.js');
 const most = 6; // incidents that are shown at once
 
 export function Overview() {
   const o = shown.value;
-  usePolled(traffic.value ? 'traffic/brokers' : null); // for incidents: disks are known only while somebody asks
   if (!o) return failure.value ? html`<${Failed} page error=${failure.value} />` : html`<${Loading} lines=${10} />`;
   if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${readOnly.value ? o.incidents.length > 0 && html`<${Incidents} o=${o} />` : html`<${Lazy} load=${firstSteps} />`}`;
   const sets = o.clusters.reduce((n, c) => n + c.sets.length, 0);
   const map = onScreen.value && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />
     ${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}
+    ${traffic.value && !o.past && html`<${Lazy} load=${throughput} />`}
     ${onScreen.value && (sets > 120 ? html`${map}<${News} news=${o.news} />` : html`<div class="duo">${map}<${News} news=${o.news} /></div>`)}
     ${o.oldest && html`<${Lazy} load=${band} />`}`;
 }
@@ -80,7 +82,9 @@ function Incidents({ o }) {
 function Incident({ x, old, ask }) {
   const topics = { to: ['topics'], query: { broker: x.brokerNames.length === 1 ? x.brokerNames[0] : '', writable: x.level === 'bad' ? 'false' : '' } };
   return html`<li class=${'incident ' + x.level}><${Icon} name=${x.level === 'bad' ? 'warn' : 'late'} />
-    <div><h2><${Sentence} of=${x.what} links=${{}} /></h2><p>${x.since && x.level === 'bad' && html`<${Sentence} of=${{ template: '{ago}.', values: { ago: x.since } }} />${gap()}`}<${Sentence} of=${x.effect} links=${{ topics }} /></p></div>
+    <div><h2><${Sentence} of=${x.what} links=${{}} /></h2><p>${x.since && x.level === 'bad' && html`<${Sentence} of=${{ template: '{ago}.', values: { ago: x.since } }} />${gap()}`}<${Sentence} of=${x.effect} links=${{ topics }} /></p>
+      <${Affected} page="topics" names=${x.topicNames} total=${x.topics} />
+      ${!x.what.values?.group && html`<${Affected} page="groups" names=${x.groups} />`}</div>
     <div class="help"><${Sentence} of=${x.help} links=${{}} />${!old && buttons(x, ask).map(([name, text, act]) => html` <button type="button" key=${name} class="btn tiny" onClick=${act}>${text}</button>`)}</div></li>`;
 }
 

@@ -1,18 +1,21 @@
 // All topics in one table. Everything it filters by is in the address.
-import { html, useMemo, useState } from '../vendor/preact.js';
+import { computed, html, useMemo, useState } from '../vendor/preact.js';
 import { number, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { href, route, setQuery } from '../lib/router.js';
+import { caveat, isIncomplete, sumText } from '../lib/figures.js';
+import { usableQueues } from '../lib/queues.js';
 import { matcher } from '../lib/find.js';
 import { permText, rate } from '../lib/format.js';
 import { Topic, types } from '../lib/model.js';
 import { table, download } from '../lib/export.js';
 import { hiddenColumns, storeHiddenColumns } from '../lib/prefs.js';
-import { ownsTopics, readOnly, store, traffic } from '../lib/live.js';
+import { ownsTopics, readOnly, store, traffic, useGroups } from '../lib/live.js';
 import { present } from '../lib/overview.js';
 import { Badge, Go, Head, Icon, Name, Perm, When } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
-import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden, useGet, usePolled } from '../ui/states.js';
+import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
+import { useFigures } from '../ui/figures.js';
 import { Filter, Select } from '../ui/filters.js';
 import { Menu } from '../ui/menu.js';
 import { Lazy } from '../ui/shell.js';
@@ -26,6 +29,19 @@ function Changed({ topic }) {
   return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
 }
 
+const masters = computed(() => new Set(useGroups().filter((set) => set.hasMaster).map((set) => set.name)));
+
+/** The queues that clients can use, as on the topic's page, and how many there are if that is more. */
+function queueCounts(topic) {
+  const { write, read } = usableQueues(topic.queues, masters.value);
+  const count = (n, all) => (n === all ? number(n) : t('{n} (of {all})', { n, all }));
+  return count(write, topic.writeQueues) + ' / ' + count(read, topic.readQueues);
+}
+
+const largestLag = (figures) => (figures?.groups.length ? html`<span title=${caveat(figures)}>${sumText(figures.largestLag, figures)}</span>` : '–');
+// A file has no room for marks, so an uncertain zero is left empty.
+const exportedLag = (figures) => (!figures || (figures.largestLag === 0 && isIncomplete(figures)) ? '' : figures.largestLag);
+
 // Cells call what draws names and times instead of naming it: thousands of rows pass by
 // while somebody scrolls, and a component for each word would cost more than the word.
 // flow has the traffic of each topic, where brokers are asked for it; shut the names of those that
@@ -36,14 +52,14 @@ const columns = (flow, shut) => [
   { id: 'message', label: t('Message type'), width: '8.75rem', room: 2, value: (x) => x.messageType, cell: (x) => x.messageType || html`<span class="faint">NORMAL</span>`, text: (x) => x.messageType || 'NORMAL' },
   { id: 'clusters', label: t('Clusters'), width: '9.25rem', room: 1, value: (x) => store.clustersOf(x).join(), cell: (x) => Name({ of: store.clustersOf(x).join(', ') }), text: (x) => store.clustersOf(x).join(' ') },
   { id: 'brokers', label: t('Brokers'), width: '5rem', room: 1, num: true, value: (x) => x.queues.length, cell: (x) => number(x.queues.length), text: (x) => x.queues.length },
-  { id: 'queues', label: t('Queues (W / R)'), width: '7rem', room: flow ? 1 : 0, num: true, value: (x) => (shut.has(x.name) ? -1 : x.writeQueues), cell: (x) => (shut.has(x.name) ? html`<span class="badge bad">${t('not writable')}</span>` : number(x.writeQueues) + ' / ' + number(x.readQueues)), text: (x) => x.writeQueues + '/' + x.readQueues },
+  { id: 'queues', label: t('Queues (W / R)'), width: '9rem', room: flow ? 1 : 0, num: true, value: (x) => (shut.has(x.name) ? -1 : x.writeQueues), cell: (x) => (shut.has(x.name) ? html`<span class="badge bad">${t('not writable')}</span>` : queueCounts(x)), text: (x) => x.writeQueues + '/' + x.readQueues },
   { id: 'perm', label: t('Permission'), width: '8rem', room: 1, value: (x) => x.permText, cell: (x) => [Perm({ text: x.permText, mixed: x.permMixed }), Changed({ topic: x })], text: (x) => x.permText },
   { id: 'flags', label: t('Flags'), width: '5.5rem', room: 2, value: (x) => Number(x.order) + Number(x.unit) + Number(x.unitSub) + Number(x.mapping), cell: (x) => flagsOf(x).map((f) => html`<${Badge} key=${f}>${word(f)}<//>`), text: (x) => flagsOf(x).join(' ') },
   !readOnly.value && { id: 'updated', label: t('Changed'), width: '6.5rem', room: flow ? 2 : 1, num: true, value: (x) => x.updatedAt, cell: (x) => When({ at: x.updatedAt }), text: (x) => new Date(x.updatedAt).toISOString() },
   ...(flow ? [
-    { id: 'in', label: t('In/s'), width: '5rem', room: 1, num: true, value: (x) => flow.get(x.name)?.inPerSecond ?? -1, cell: (x) => rate(flow.get(x.name)?.inPerSecond), text: (x) => flow.get(x.name)?.inPerSecond ?? '' },
+    { id: 'in', label: t('Produce TPS'), width: '7rem', room: 1, num: true, value: (x) => flow.get(x.name)?.inPerSecond ?? -1, cell: (x) => rate(flow.get(x.name)?.inPerSecond), text: (x) => flow.get(x.name)?.inPerSecond ?? '' },
     { id: 'groups', label: t('Consumer groups'), width: '11rem', room: 2, value: (x) => flow.get(x.name)?.groups.length ?? 0, cell: (x) => Name({ of: flow.get(x.name)?.groups.join(', ') || '–' }), text: (x) => flow.get(x.name)?.groups.join(' ') ?? '' },
-    { id: 'lag', label: t('Largest lag'), width: '6.5rem', num: true, value: (x) => flow.get(x.name)?.largestLag ?? -1, cell: (x) => (flow.get(x.name)?.groups.length ? number(flow.get(x.name).largestLag) : '–'), text: (x) => flow.get(x.name)?.largestLag ?? '' },
+    { id: 'lag', label: t('Largest lag'), width: '6.5rem', num: true, value: (x) => flow.get(x.name)?.largestLag ?? -1, cell: (x) => largestLag(flow.get(x.name)), text: (x) => exportedLag(flow.get(x.name)) },
   ] : []),
 ].filter(Boolean);
 
@@ -57,7 +73,7 @@ export default function Topics() {
   const names = store.namesMoved.value;
   const [, redraw] = useState(null);
   const [fresh, setNew] = useState(false);
-  const read = usePolled(traffic.value ? 'traffic/topics?limit=10000' : null).data;
+  const read = useFigures(traffic.value ? 'traffic/topics?limit=10000' : null).data;
   const flow = useMemo(() => traffic.value && new Map(read?.items.map((x) => [x.topic, x])), [read, traffic.value]);
   const hidden = hiddenColumns('topics', flow ? ['type', 'message', 'flags'] : []); // to make room
   // The server knows which topics cannot be written to, also those whose brokers all left.

@@ -1,0 +1,57 @@
+// What the header says about the sources of a console's data: name servers and brokers.
+import { time } from '../lib/format.js';
+import { comma, t } from '../lib/i18n.js';
+import { html, signal, useLayoutEffect } from '../vendor/preact.js';
+import { Go, Icon } from './atoms.js';
+
+/** @typedef {{address: string, state: 'unknown'|'reachable'|'unreachable', since?: string}} NameServer */
+
+// The number of mounted components whose figures are incomplete.
+const incompleteParts = signal(0);
+
+/**
+ * Tells the header whether the calling component shows stale or partial figures.
+ * @param {boolean} incomplete
+ */
+export function useIncomplete(incomplete) {
+  useLayoutEffect(() => {
+    if (!incomplete) return undefined;
+    incompleteParts.value++;
+    return () => {
+      incompleteParts.value--;
+    };
+  }, [incomplete]);
+}
+
+/** @param {NameServer} server */
+const isDown = (server) => server.state === 'unreachable';
+
+/**
+ * What the header shows instead of "Live", or null if all sources are current.
+ * @param {{nameServers?: NameServer[], incidents: {kind: string}[]}|null} overview
+ * @returns {{level: string, label: string}|null}
+ */
+export function sourceWarning(overview) {
+  const { nameServers = [], incidents = [] } = overview ?? {};
+  if (nameServers.length > 0 && !nameServers.some(({ state }) => state === 'reachable')) {
+    if (!nameServers.every(isDown)) return { level: 'idle', label: t('Connecting') };
+    const lostAt = Math.max(...nameServers.map(({ since = '' }) => Date.parse(since)));
+    return { level: 'bad', label: lostAt ? t('Stale since {time}', { time: time(lostAt) }) : t('stale') };
+  }
+  const incomplete = incompleteParts.value > 0 || incidents.some(({ kind }) => kind === 'registering');
+  return incomplete ? { level: 'warn', label: t('Partial data') } : null;
+}
+
+/**
+ * The name servers that a console reads, unreachable ones first.
+ * @param {{servers: NameServer[]}} props
+ */
+export function NameServers({ servers }) {
+  const down = servers.filter(isDown).map(({ address }) => t('{address} (unreachable)', { address }));
+  const others = servers.filter((server) => !isDown(server)).map(({ address }) => address);
+  const label = `NameServer ${[...down, ...others].join(comma())}`;
+  return html`<${Go} to=${['peers']} class=${down.length > 0 ? 'sources down' : 'sources'} title=${label}>
+    <${Icon} name=${down.length > 0 ? 'warn' : 'peers'} size="14" />
+    <span class="cut">${label}</span>
+  <//>`;
+}

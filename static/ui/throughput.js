@@ -1,0 +1,26 @@
+// The console's totals on the overview: TPS, responding masters and consumer groups.
+import { sumText, totalTps, UNKNOWN } from '../lib/figures.js';
+import { rate } from '../lib/format.js';
+import { t } from '../lib/i18n.js';
+import { html } from '../vendor/preact.js';
+import { Go } from './atoms.js';
+import { useFigures } from './figures.js';
+
+export default function Throughput() {
+  const brokers = useFigures('traffic/brokers');
+  const groups = useFigures('groups?attention=true&limit=1');
+  const masters = brokers.error ? undefined : brokers.data?.items;
+  const { produce, consume, counted } = totalTps(masters ?? []);
+  const bound = counted > 0 && counted < masters.length ? '≥ ' : '';
+  const reporting = masters ? t('{n} of {all}', { n: counted, all: masters.length }) : UNKNOWN;
+  const attention = groups.data && !groups.error ? sumText(groups.data.total, groups.data) : UNKNOWN;
+  return html`<dl class="totals card">
+    <div><dt>${t('Produce TPS')}</dt><dd>${bound}${rate(produce)}</dd></div>
+    <div><dt>${t('Consume TPS')}</dt><dd>${bound}${rate(consume)}</dd></div>
+    <div><dt><${Go} to=${['brokers']}>${t('Masters reporting')}<//></dt><dd>${reporting}</dd></div>
+    <div>
+      <dt><${Go} to=${['groups']} query=${{ state: 'look' }}>${t('Groups needing attention')}<//></dt>
+      <dd>${attention}</dd>
+    </div>
+  </dl>`;
+}
