@@ -104,7 +104,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
     const drawn = await page.evaluate(() => [...globalThis.drawn].filter(Boolean));
     assert.deepEqual(drawn, ['trade-a']);
     assert.match(await page.title(), /^\(1\) /);
-    assert.equal(await page.locator('.nav .count.bad').innerText(), '1');
+    assert.equal(await page.locator('.nav .count.bad').innerText(), `${Object.keys(fleet).length - 1}/${Object.keys(fleet).length}`);
     assert.deepEqual(await browser.axe(), []);
   });
 

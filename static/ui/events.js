@@ -67,7 +67,7 @@ export function Events({ fixed = {}, want = {} }) {
 
 function Set_({ set, open }) {
   const toggle = () => setQuery({ open: open ? '' : set.revision });
-  const name = set.changes[0]?.brokerName ?? set.changes[0]?.key;
+  const name = set.changes.find((c) => c.brokerName)?.brokerName ?? set.changes[0]?.key ?? set.changes[0]?.topic;
   // A click anywhere on the head expands it; the button is for the keyboard.
   const click = (e) => { if (!e.target.closest('a, button') && !getSelection().toString()) toggle(); };
   return html`<article class=${open ? 'event open' : 'event'}><header onClick=${click}><${When} at=${set.time} />${set.headline ? html`<${Headline} of=${set.headline} />` : html`<${Icon} name="play" size="16" /><p>${name ? rich('{name} was there at the start', { name: html`<b><${Name} of=${name} /></b>` }) : t('Initial state')}</p>`}
