@@ -12,7 +12,7 @@ test('counts', async (t) => {
   const register = async (options, topics) => {
     const broker = new Broker(server.remoting, { cluster: 'Trade', addr: `10.0.0.${++host}:10911`, ...options });
     t.after(() => broker.stop());
-    await broker.serve(topics).register();
+    await broker.serve({ ...topics, TBW102: {} }).register();
     return broker.live();
   };
   const shared = { Orders: { read: 4, write: 4 } };

@@ -95,7 +95,7 @@ test('a console during an incident', async (t) => {
   t.after(() => server.stop());
   for (const { brokerName, brokerId = 0, brokerAddr } of [...masters, { ...slave, brokerName: 'broker-a' }]) {
     const broker = new Broker(server.remoting, { cluster: 'Trade', name: brokerName, id: brokerId, addr: brokerAddr });
-    await broker.serve({ Orders: {} }).register();
+    await broker.serve({ Orders: {}, TBW102: {} }).register();
     broker.live();
     t.after(() => broker.stop());
   }
@@ -185,6 +185,9 @@ test('a console during an incident', async (t) => {
     await page.reload();
     await shows('.pill.bad', 'Stale since');
     await shows('.sources', '10.0.0.9:9876 (unreachable)');
+    await browser.show(server, '#/');
+    await shows('main[data-stale] .reach', 'Producers can write');
+    assert.equal(await page.locator('.reach .ok').count(), 0);
     await browser.quiet('the incident');
   });
 });

@@ -1,5 +1,5 @@
 // The frame around every view: top bar, navigation, the view, and messages.
-import { effect, html, useEffect, useErrorBoundary, useRef, useState } from '../vendor/preact.js';
+import { computed, effect, html, useEffect, useErrorBoundary, useRef, useState } from '../vendor/preact.js';
 import { language, languages, number, setLanguage, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { storeLanguage, theme, setTheme } from '../lib/prefs.js';
@@ -13,7 +13,7 @@ import { Overview } from '../views/overview.js';
 import { Blank, Failed, Loading } from './states.js';
 import { Icon, Logo } from './atoms.js';
 import { textOf } from './sentence.js';
-import { NameServers, sourceWarning } from './sources.js';
+import { NameServers, routesAreStale, sourceWarning } from './sources.js';
 
 // Views are loaded when they are first opened; the component is the default export. `fill`
 // views give their full height to one table.
@@ -99,13 +99,15 @@ function View({ name }) {
   return html`<${module.default} path=${path} />`;
 }
 
+const outdated = computed(() => stale.value || routesAreStale(present.value));
+
 export function App() {
   if (signedOut.value || route.value.query.signin) return html`<${Lazy} load=${login} /><${Said} />`;
   const { path } = route.value;
   const name = viewOf(path);
   const known = name === 'overview' || views[name];
   return html`<div class="shell"><a class="skip" href="#main" onClick=${skip}>${t('Skip to content')}</a><${Bar} /><${Nav} now=${path[0] ?? 'overview'} />
-    <main id="main" tabindex="-1" class=${name === 'overview' ? 'over' : views[name]?.fill ? 'fill' : ''} data-stale=${stale.value || undefined}>
+    <main id="main" tabindex="-1" class=${name === 'overview' ? 'over' : views[name]?.fill ? 'fill' : ''} data-stale=${outdated.value || undefined}>
       <${Old} />${known ? html`<${View} key=${name} name=${name} />`
         : html`<${Blank} page icon="search" title=${t('There is no such page')} text=${t('The address may be incomplete.')}><a class="btn" href=${href([])}>${t('Overview')}</a><//>`}
     </main><${Said} /><${Title} name=${name} /></div>`;

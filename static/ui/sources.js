@@ -5,6 +5,7 @@ import { html, signal, useLayoutEffect } from '../vendor/preact.js';
 import { Go, Icon } from './atoms.js';
 
 /** @typedef {{address: string, state: 'unknown'|'reachable'|'unreachable', since?: string}} NameServer */
+/** @typedef {{nameServers?: NameServer[], incidents: {kind: string}[]}} Overview */
 
 // The number of mounted components whose figures are incomplete.
 const incompleteParts = signal(0);
@@ -27,14 +28,29 @@ export function useIncomplete(incomplete) {
 const isDown = (server) => server.state === 'unreachable';
 
 /**
+ * Whether a console reaches none of its name servers.
+ * @param {Overview|null} overview
+ */
+export const routesAreStale = (overview) => overview?.nameServers?.every(isDown) ?? false;
+
+/**
+ * Whether a topic that has a route may nevertheless not work.
+ * @param {Overview} overview
+ */
+export function routesAreUncertain(overview) {
+  const doubts = ['registering', 'broker-unreachable'];
+  return routesAreStale(overview) || overview.incidents.some(({ kind }) => doubts.includes(kind));
+}
+
+/**
  * What the header shows instead of "Live", or null if all sources are current.
- * @param {{nameServers?: NameServer[], incidents: {kind: string}[]}|null} overview
+ * @param {Overview|null} overview
  * @returns {{level: string, label: string}|null}
  */
 export function sourceWarning(overview) {
   const { nameServers = [], incidents = [] } = overview ?? {};
   if (nameServers.length > 0 && !nameServers.some(({ state }) => state === 'reachable')) {
-    if (!nameServers.every(isDown)) return { level: 'idle', label: t('Connecting') };
+    if (!routesAreStale(overview)) return { level: 'idle', label: t('Connecting') };
     const lostAt = Math.max(...nameServers.map(({ since = '' }) => Date.parse(since)));
     return { level: 'bad', label: lostAt ? t('Stale since {time}', { time: time(lostAt) }) : t('stale') };
   }

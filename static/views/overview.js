@@ -12,6 +12,7 @@ import { Go, Icon } from '../ui/atoms.js';
 import { BrokerMap } from '../ui/map.js';
 import { Headline, Sentence } from '../ui/sentence.js';
 import { Lazy } from '../ui/shell.js';
+import { routesAreUncertain } from '../ui/sources.js';
 import { Failed, Loading } from '../ui/states.js';
 
 const firstSteps = () => import('./first.js');
@@ -56,15 +57,16 @@ function Verdict({ o }) {
   return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class="answer" tabindex="-1">${stale.value && t('At {time}:', { time: time(feed.lastWord.value) }) + gap()}<${Sentence} of=${o.answer} /></h1>
       <div class="rest">${o.note.template && html`<p><${Sentence} of=${o.note} links=${{}} /></p>`}
         ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as picture')}</button>`}</div></div>
-    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topics that work')}><${Meter} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
+    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topics that work')}><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
 }
 
 /** A pointed bar with a red end for what is missing, wide enough to be seen. */
-function Meter({ text, good, all }) {
+function Meter({ text, good, all, uncertain }) {
   const wrong = good < all;
+  const [level, icon] = uncertain ? ['', 'help'] : ['ok', 'check'];
   const x = wrong ? Math.min(186, (200 * good) / all).toFixed(1) : 0;
   const pointed = 'H193L200 5 193 10H';
-  return html`<li class=${wrong ? 'bad' : 'ok'}><span class="k"><${Icon} name=${wrong ? 'warn' : 'check'} size="14" />${text}</span>
+  return html`<li class=${wrong ? 'bad' : level}><span class="k"><${Icon} name=${wrong ? 'warn' : icon} size="14" />${text}</span>
     <svg viewBox="0 0 200 10" preserveAspectRatio="none" aria-hidden="true"><path class="have" d=${wrong ? `M0 0H${x}V10H0Z` : `M0 0${pointed}0Z`} />${wrong && html`<path class="miss" d=${`M${x} 0${pointed}${x}Z`} />`}</svg>
     <span class="v">${rich('{n} of {all}', { n: html`<b>${number(good)}</b>`, all })}</span></li>`;
 }
