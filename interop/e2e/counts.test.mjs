@@ -28,6 +28,7 @@ test('counts', async (t) => {
     await browser.show(server, '#/brokers');
     await shows('.foot-note', '3 rows');
     await shows('.nav a', /^Brokers\s*3$/);
+    await shows('.dt tr:has-text("broker-b") .num', /^1$/); // topics, without TBW102
     master.stop();
     await shows('.head', '2 of 3');
     await shows('.nav a', /^Brokers\s*2\/3$/);

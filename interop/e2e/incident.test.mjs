@@ -82,6 +82,7 @@ async function mockConsole(page, nameServers) {
   await rewrite(page, '**/api/v1/overview', (overview) => ({ ...overview, nameServers }));
   await respond('groups?limit=10000', { ...list(groups), brokerIssues });
   await respond('groups?attention=true&limit=1', { total: 4, items: [groups[1]], brokerIssues });
+  await respond('peers', list(nameServers.map(({ address }) => ({ peer: address }))));
   await respond('traffic/brokers', list(masters));
   await respond(
     'traffic/topics?limit=10000',
@@ -91,7 +92,7 @@ async function mockConsole(page, nameServers) {
 }
 
 test('a console during an incident', async (t) => {
-  const server = await Server.start({ flags: ['--peers', '127.0.0.1:1'] });
+  const server = await Server.start();
   t.after(() => server.stop());
   for (const { brokerName, brokerId = 0, brokerAddr } of [...masters, { ...slave, brokerName: 'broker-a' }]) {
     const broker = new Broker(server.remoting, { cluster: 'Trade', name: brokerName, id: brokerId, addr: brokerAddr });
@@ -127,7 +128,7 @@ test('a console during an incident', async (t) => {
       'exports',
     ]);
     assert.match((await cells('billing'))[0], /failing\s+3.9 dead letters\/s/);
-    assert.deepEqual(await cells('delivery'), ['unknown', '~ 2,263', '–', '–', '–', '–', '~ 829', '2']);
+    assert.deepEqual(await cells('delivery'), ['unknown', '≈ 2,263', '–', '–', '–', '–', '≈ 829', '2']);
     assert.deepEqual(await cells('exports'), ['unknown', '–', '–', '–', '–', '–', '–', '–']);
     await shows('.problem', /Access denied by broker-c.*console\.keyFile/);
     assert.deepEqual(await browser.axe(), []);
@@ -145,7 +146,7 @@ test('a console during an incident', async (t) => {
     await browser.show(server, '#/groups/exports');
     await shows('main', 'Unknown while brokers cannot be read.');
     await browser.show(server, '#/topics');
-    await shows('.dt', '~ 2,263');
+    await shows('.dt', '≈ 2,263');
   });
 
   await t.test('search finds a group, whose page has the stuck client and a curve with a gap', async () => {
@@ -165,7 +166,7 @@ test('a console during an incident', async (t) => {
   await t.test('brokers that cannot be read are marked, and slaves have disk and version', async () => {
     await browser.show(server, '#/brokers');
     await shows('.dt tr', /broker-c.*access denied/);
-    assert.deepEqual((await cells('broker-b')).slice(4, 6), ['~ 70%', '–']);
+    assert.deepEqual((await cells('broker-b')).slice(4, 6), ['≈ 70%', '–']);
     assert.equal((await cells(slave.brokerAddr))[4], '43%');
     await browser.show(server, '#/brokers/broker-a');
     await shows('.facts', /Slave 1: disk used43%Slave 1: version4\.9\.7/);

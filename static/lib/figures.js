@@ -66,14 +66,14 @@ export function caveat({ stale, readAt, missingBrokers = [], brokerIssues = [] }
 }
 
 /**
- * A sum over brokers: "~" marks a last known value and "≥" a partial one. Zero is only shown if it is certain.
+ * A sum over brokers: "≈" marks a last known value and "≥" a partial one. Zero is only shown if it is certain.
  * @param {number} sum
  * @param {Figures} figures
  */
 export function sumText(sum, figures) {
   if (!isIncomplete(figures)) return number(sum);
   if (sum === 0) return UNKNOWN;
-  return `${figures.stale ? '~' : '≥'} ${number(sum)}`;
+  return `${figures.stale ? '≈' : '≥'} ${number(sum)}`;
 }
 
 /**

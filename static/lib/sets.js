@@ -10,7 +10,8 @@ const sets = computed(() => {
     for (const { brokerName, members, topics } of all) {
       const here = byName.get(brokerName);
       const gone = members.filter((m) => m.state === 'gone' && !here?.members.some((x) => x.brokerId === m.brokerId)).map((m) => ({ ...m, brokerName, clusterName }));
-      if (here) here.gone = gone;
+      // The overview's count leaves out system topics, as the map and the sidebar do.
+      if (here) Object.assign(here, { gone, topics });
       else if (gone.length > 0) byName.set(brokerName, { name: brokerName, cluster: clusterName, zone: '', members: [], gone, topics, wipe: null, hasMaster: false, acting: null, clash: false });
     }
   }

@@ -33,7 +33,7 @@ function figuresByAddress(master) {
   ];
 }
 
-const disk = ({ diskUsed, stale } = {}) => (stale && diskUsed !== undefined ? '~ ' : '') + percent(diskUsed);
+const disk = ({ diskUsed, stale } = {}) => (stale && diskUsed !== undefined ? '≈ ' : '') + percent(diskUsed);
 
 function stateBadge(m) {
   if (m.problem) return html`<${Badge} level="warn" icon="warn">${word(m.problem)}<//>`;

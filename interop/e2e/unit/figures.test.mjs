@@ -8,7 +8,7 @@ test('uncertain sums are marked, and never zero', () => {
   const both = (figures) => [0, 2263].map((sum) => sumText(sum, figures));
   assert.deepEqual(both({}), ['0', '2,263']);
   assert.deepEqual(both({ brokerIssues: [{ source: 'slave' }] }), ['0', '2,263']);
-  assert.deepEqual(both({ stale: true }), ['–', '~ 2,263']);
+  assert.deepEqual(both({ stale: true }), ['–', '≈ 2,263']);
   assert.deepEqual(both({ missingBrokers: ['a'] }), ['–', '≥ 2,263']);
   assert.equal(lagText({ state: 'offline', lag: 0, lagUnknown: true }), '–');
   assert.equal(caveat({ missingBrokers: ['a', 'b', 'c'] }), 'without a, b and 1 more');
