@@ -284,8 +284,8 @@ func TestMasterAway(t *testing.T) {
 			t.Errorf("sent %q", w.asked)
 		}
 		c.o.Registry = registry.New(registry.Options{})
-		if _, err := c.DeleteTopic(t.Context(), "T", false); err == nil {
-			t.Error("deleted a topic without knowing a broker")
+		if out, _ = c.DeleteTopic(t.Context(), "T", false); results(out) != "false /delete/failed n1/delete/failed n2/delete/failed" {
+			t.Errorf("with a broker that only the routes know: %+v", out)
 		}
 	})
 }

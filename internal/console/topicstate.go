@@ -68,7 +68,8 @@ func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicpla
 		if b := byName[name]; b != nil {
 			b.Listed = true
 		} else if s.Group(name) == nil {
-			byName[name] = &topicplan.Broker{Name: name, Listed: true, Offline: true, Err: errOffline}
+			err := errors.New(r.Language.Text("the console has no address of this broker: repeat this when it is listed"))
+			byName[name] = &topicplan.Broker{Name: name, Listed: true, Offline: true, Err: err}
 		}
 	}
 	var known []*topicplan.Broker

@@ -61,9 +61,24 @@ func (p *Plan) checkOrder(servers []*Server) {
 			"Sharding keys move to other queues, so new messages can overtake those that are not consumed yet.")
 	}
 	for _, s := range servers {
+		p.warnOfUnlisted(s)
 		if s.Err != nil && mayHaveEntry {
 			p.report(Risk, "order-config", "",
 				"Name server {addr} cannot be read, so its ORDER_TOPIC_CONFIG would keep the old queues.", "addr", s.Addr)
+		}
+	}
+}
+
+// warnOfUnlisted names the writable brokers that an entry omits, on purpose or after a failed update.
+func (p *Plan) warnOfUnlisted(server *Server) {
+	if server.Order == "" {
+		return
+	}
+	entries := strings.Split(p.Order(server.Order, p.Steps), ";")
+	for _, s := range p.Steps {
+		if s.After != nil && writable(*s.After) && entryOf(entries, s.Broker.Name) < 0 {
+			p.report(Warning, "order-config", s.Broker.Name,
+				"ORDER_TOPIC_CONFIG on {addr} does not list this broker, so producers that follow it send nothing here.", "addr", server.Addr)
 		}
 	}
 }

@@ -147,4 +147,8 @@ func TestOrder(t *testing.T) {
 	if got := p.Order("a:8", p.Steps[:1]); got != "a:4" {
 		t.Errorf("after b failed: %q", got)
 	}
+	state.Brokers[1] = holder("b")
+	if got := summary(Put(state, Request{})); got != "a unchanged, b unchanged, warning order-config" {
+		t.Errorf("with a broker that the entry omits: %s", got)
+	}
 }
