@@ -2,158 +2,196 @@ package console
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
+	"fingerpost/internal/brokers"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/traffic"
 )
 
-// exporterFamilies have the names and labels of RocketMQ's exporter, for existing boards and alert
-// rules. Those for which every consumer would have to be asked are missing.
+// exporterFamilies have the names, labels and sums of RocketMQ Exporter, for existing dashboards and
+// alert rules. docs/monitoring-brokers.md lists the differences.
 func exporterFamilies() []family {
-	all := []family{
-		{"rocketmq_broker_tps", gauge, func(f *traffic.Figures, add sampler) { add(f.Runtime.Number(1, "putTps"), ofBroker(f)...) }},
-		{"rocketmq_broker_qps", gauge, func(f *traffic.Figures, add sampler) { add(f.Runtime.Number(1, transferred...), ofBroker(f)...) }},
-		{"rocketmq_producer_tps", gauge, ofTopics("", func(t *traffic.TopicFigures) float64 { return t.InPerSecond })},
-		{"rocketmq_producer_message_size", gauge, ofTopics("", func(t *traffic.TopicFigures) float64 { return t.BytesPerSecond })},
-		{"rocketmq_producer_offset", gauge, ofTopics("", inTotal)},
-		{"rocketmq_topic_retry_offset", gauge, ofTopics(convert.RetryPrefix, inTotal)},
-		{"rocketmq_topic_dlq_offset", gauge, func(f *traffic.Figures, add sampler) {
-			for topic, t := range f.Topics {
-				if group, dead := strings.CutPrefix(topic, convert.DLQPrefix); dead {
-					add(float64(t.InTotal), "cluster", f.Cluster, "broker", f.Broker, "group", group)
-				}
-			}
-		}},
-		{"rocketmq_consumer_tps", gauge, ofConsumers(func(g *traffic.GroupFigures) float64 { return g.OutPerSecond })},
-		{"rocketmq_consumer_message_size", gauge, ofConsumers(func(g *traffic.GroupFigures) float64 { return g.BytesPerSecond })},
-		{"rocketmq_consumer_offset", gauge, ofConsumers(func(g *traffic.GroupFigures) float64 { return float64(g.Position) })},
-		{"rocketmq_group_get_latency_by_storetime", gauge, ofConsumers(delay)},
-		{"rocketmq_group_diff", gauge, ofConsumers(lag(false), "msgModel", "1")},
-		{"rocketmq_group_retrydiff", gauge, ofConsumers(lag(true), "msgModel", "1")},
+	return append([]family{
+		gauge("rocketmq_broker_tps", brokerRate(brokers.MessagesIn)),
+		gauge("rocketmq_broker_qps", brokerRate(brokers.MessagesOut)),
+		gauge("rocketmq_broker_commitlog_diff", eachBroker(commitLogDiff)),
+		gauge("rocketmq_producer_count", eachBroker(producerCount)),
+		gauge("rocketmq_producer_tps", ofTopics(convert.TypeNormal, produceTPS)),
+		gauge("rocketmq_producer_message_size", ofTopics(convert.TypeNormal, produceBytes)),
+		gauge("rocketmq_producer_offset", ofTopics(convert.TypeNormal, brokerOffset)),
+		gauge("rocketmq_topic_retry_offset", ofTopics(convert.TypeRetry, brokerOffset)),
+		gauge("rocketmq_topic_dlq_offset", eachBroker(dlqOffset)),
+		gauge("rocketmq_consumer_tps", groupStatistic(brokers.Pulled)),
+		gauge("rocketmq_consumer_message_size", groupStatistic(brokers.BytesOut)),
+		gauge("rocketmq_send_back_nums", groupStatistic(brokers.SentBack)),
+		gauge("rocketmq_consumer_offset", ofConsumers(consumerOffset)),
+		gauge("rocketmq_group_get_latency_by_storetime", ofConsumers(delayMillis)),
+		gauge("rocketmq_group_count", consumerCount),
+		gauge("rocketmq_group_diff", groupDiff(convert.TypeNormal)),
+		gauge("rocketmq_group_retrydiff", groupDiff(convert.TypeRetry)),
+		gauge("rocketmq_group_dlqdiff", groupDiff(convert.TypeDLQ)),
+	}, runtimeFamilies()...)
+}
+
+// exporterType returns the type of a topic for the exporter, to which system topics are normal.
+func exporterType(topic string) string {
+	switch {
+	case strings.HasPrefix(topic, convert.RetryPrefix):
+		return convert.TypeRetry
+	case strings.HasPrefix(topic, convert.DLQPrefix):
+		return convert.TypeDLQ
 	}
-	for _, r := range runtimeFamilies {
-		all = append(all, ofRuntime(r.name, func(f *traffic.Figures) float64 { return f.Runtime.Number(r.at, r.entry) }))
+	return convert.TypeNormal
+}
+
+// twoDecimals rounds a rate as the exporter does.
+func twoDecimals(rate float64) float64 { return math.RoundToEven(rate*100) / 100 }
+
+// statistic returns a statistic of a master. tps is the rate at which the offsets concerned move.
+func statistic(f *traffic.Figures, name, topic, group string, tps float64) float64 {
+	statistics := f.Statistics
+	if f.Issue != nil {
+		statistics = traffic.Statistics{} // they are old
 	}
-	for i, seconds := range []string{"10", "60", "600"} {
-		for name, from := range map[string][]string{
-			"getfound": {"getFoundTps"}, "gettotal": {"getTotalTps"}, "getmiss": {"getMissTps"}, "gettransfered": transferred, "put": {"putTps"},
-		} {
-			all = append(all, ofRuntime(name+"_tps"+seconds, func(f *traffic.Figures) float64 { return f.Runtime.Number(i, from...) }))
-		}
+	if name == brokers.Produced || name == brokers.Pulled {
+		return twoDecimals(statistics.TPS(name, topic, group, tps))
 	}
-	for name, span := range writeTimes {
-		all = append(all, ofRuntime("pmdt_"+name, func(f *traffic.Figures) float64 { return writesWithin(f, span) }))
-	}
-	return all
+	return twoDecimals(statistics.Value(name, topic, group, tps))
 }
 
-// transferred are the names of the entry with the messages sent to consumers each second.
-var transferred = []string{"getTransferredTps", "getTransferedTps"}
-
-// runtimeFamilies are the metrics rocketmq_brokeruntime_NAME, and the entry and the word in it that
-// they are.
-var runtimeFamilies = []struct {
-	name, entry string
-	at          int
-}{
-	{"msg_put_total_today_now", "msgPutTotalTodayNow", 0},
-	{"msg_gettotal_today_now", "msgGetTotalTodayNow", 0},
-	{"msg_puttotal_todaymorning", "msgPutTotalTodayMorning", 0},
-	{"msg_gettotal_todaymorning", "msgGetTotalTodayMorning", 0},
-	{"msg_puttotal_yesterdaymorning", "msgPutTotalYesterdayMorning", 0},
-	{"msg_gettotal_yesterdaymorning", "msgGetTotalYesterdayMorning", 0},
-	{"dispatch_behind_bytes", "dispatchBehindBytes", 0},
-	{"dispatch_maxbuffer", "dispatchMaxBuffer", 0},
-	{"put_message_size_total", "putMessageSizeTotal", 0},
-	{"put_message_average_size", "putMessageAverageSize", 0},
-	{"putmessage_times_total", "putMessageTimesTotal", 0},
-	{"putmessage_entire_time_max", "putMessageEntireTimeMax", 0},
-	{"getmessage_entire_time_max", "getMessageEntireTimeMax", 0},
-	{"put_latency_99", "putLatency99", 0},
-	{"put_latency_999", "putLatency999", 0},
-	{"pagecache_lock_time_mills", "pageCacheLockTimeMills", 0},
-	{"remain_transientstore_buffer_numbs", "remainTransientStoreBufferNumbs", 0},
-	{"remain_howmanydata_toflush", "remainHowManyDataToFlush", 0},
-	{"earliest_message_timestamp", "earliestMessageTimeStamp", 0},
-	{"start_accept_sendrequest_time", "startAcceptSendRequestTimeStamp", 0},
-	{"commitlog_disk_ratio", "commitLogDiskRatio", 0},
-	{"consumequeue_disk_ratio", "consumeQueueDiskRatio", 0},
-	{"commitlog_maxoffset", "commitLogMaxOffset", 0},
-	{"commitlog_minoffset", "commitLogMinOffset", 0},
-	{"commitlogdir_capacity_total", "commitLogDirCapacity", 2}, // Total : 252.0 GiB, Free : 71.6 GiB.
-	{"commitlogdir_capacity_free", "commitLogDirCapacity", 6},
-	{"send_threadpool_queue_size", "sendThreadPoolQueueSize", 0},
-	{"send_threadpoolqueue_capacity", "sendThreadPoolQueueCapacity", 0},
-	{"send_threadpoolqueue_headwait_timemills", "sendThreadPoolQueueHeadWaitTimeMills", 0},
-	{"pull_threadpoolqueue_size", "pullThreadPoolQueueSize", 0},
-	{"pull_threadpoolqueue_capacity", "pullThreadPoolQueueCapacity", 0},
-	{"pull_threadpoolqueue_headwait_timemills", "pullThreadPoolQueueHeadWaitTimeMills", 0},
-	{"query_threadpoolqueue_size", "queryThreadPoolQueueSize", 0},
-	{"query_threadpool_queue_capacity", "queryThreadPoolQueueCapacity", 0},
-	{"query_threadpoolqueue_headwait_timemills", "queryThreadPoolQueueHeadWaitTimeMills", 0},
+func brokerRate(name string) collector {
+	return eachBroker(func(f *traffic.Figures, add sampler) {
+		add(statistic(f, name, "", "", math.NaN()), "cluster", f.Cluster, "brokerIP", f.Addr, "broker", f.Broker)
+	})
 }
 
-// writeTimes are the spans of the entry putMessageDistributeTime by the name of their metric.
-var writeTimes = map[string]string{
-	"0ms": "<=0ms", "0to10ms": "0~10ms", "10to50ms": "10~50ms", "50to100ms": "50~100ms", "100to200ms": "100~200ms", "200to500ms": "200~500ms",
-	"500to1s": "500ms~1s", "1to2s": "1~2s", "2to3s": "2~3s", "3to4s": "3~4s", "4to5s": "4~5s", "5to10s": "5~10s", "10stomore": "10s~",
-}
-
-// writesWithin returns how many messages of the last minute were written within a span of time, from
-// "[<=0ms]:75 [0~10ms]:59 …".
-func writesWithin(f *traffic.Figures, span string) float64 {
-	_, rest, ok := strings.Cut(f.Runtime.Table["putMessageDistributeTime"], "["+span+"]:")
-	count, _, _ := strings.Cut(rest, " ")
-	if n, err := strconv.ParseFloat(count, 64); ok && err == nil {
-		return n
-	}
-	return math.NaN()
-}
-
-func ofRuntime(name string, value func(*traffic.Figures) float64) family {
-	return family{"rocketmq_brokeruntime_" + name, gauge, func(f *traffic.Figures, add sampler) {
-		add(value(f), "cluster", f.Cluster, "brokerIP", f.Addr, "brokerHost", "", "des", f.Runtime.Table["brokerVersionDesc"],
-			"boottime", f.Runtime.Table["bootTimestamp"], "broker_version", f.Runtime.Table["brokerVersion"])
-	}}
-}
-
-func ofBroker(f *traffic.Figures) []string {
-	return []string{"cluster", f.Cluster, "brokerIP", f.Addr, "broker", f.Broker}
-}
-
-func inTotal(t *traffic.TopicFigures) float64 { return float64(t.InTotal) }
-
-// ofTopics has a sample for each topic with the prefix of retries; "" stands for normal topics.
-func ofTopics(prefix string, value func(*traffic.TopicFigures) float64) func(*traffic.Figures, sampler) {
-	return func(f *traffic.Figures, add sampler) {
-		for topic, t := range f.Topics {
-			isNormal := !strings.HasPrefix(topic, convert.RetryPrefix) && !strings.HasPrefix(topic, convert.DLQPrefix)
-			if isNormal == (prefix == "") && strings.HasPrefix(topic, prefix) {
-				add(value(&t), "cluster", f.Cluster, "broker", f.Broker, "topic", topic)
-			}
+func commitLogDiff(f *traffic.Figures, add sampler) {
+	for _, slave := range f.Slaves {
+		if f.Issue == nil && slave.BehindBytes != nil {
+			add(float64(*slave.BehindBytes), "cluster", f.Cluster, "brokerIP", slave.BrokerAddr, "broker", f.Broker)
 		}
 	}
 }
 
-// ofConsumers has a sample for each group and topic, with further labels.
-func ofConsumers(value func(*traffic.GroupFigures) float64, more ...string) func(*traffic.Figures, sampler) {
-	return func(f *traffic.Figures, add sampler) {
+func producerCount(f *traffic.Figures, add sampler) {
+	if f.Issue != nil {
+		return
+	}
+	for group, count := range f.Statistics.Producers {
+		add(float64(count), "cluster", f.Cluster, "broker", f.Broker, "group", group)
+	}
+}
+
+// ofTopics has a sample for each broker and topic of a type.
+func ofTopics(topicType string, value func(f *traffic.Figures, topic string) float64) collector {
+	return eachBroker(func(f *traffic.Figures, add sampler) {
+		for topic := range f.Topics {
+			if exporterType(topic) == topicType {
+				add(value(f, topic), "cluster", f.Cluster, "broker", f.Broker, "topic", topic)
+			}
+		}
+	})
+}
+
+func produceTPS(f *traffic.Figures, topic string) float64 {
+	return statistic(f, brokers.Produced, topic, "", f.Topics[topic].InPerSecond)
+}
+
+func produceBytes(f *traffic.Figures, topic string) float64 {
+	return statistic(f, brokers.BytesIn, topic, "", f.Topics[topic].InPerSecond)
+}
+
+func brokerOffset(f *traffic.Figures, topic string) float64 { return float64(f.Topics[topic].InTotal) }
+
+func dlqOffset(f *traffic.Figures, add sampler) {
+	for topic, t := range f.Topics {
+		if group, isDLQ := strings.CutPrefix(topic, convert.DLQPrefix); isDLQ {
+			add(float64(t.InTotal), "cluster", f.Cluster, "broker", f.Broker, "group", group)
+		}
+	}
+}
+
+func consumerLabels(f *traffic.Figures, topic, group string) []string {
+	return []string{"cluster", f.Cluster, "broker", f.Broker, "topic", topic, "group", group}
+}
+
+// ofConsumers has a sample for each broker, group and topic with consumer offsets.
+func ofConsumers(value func(*traffic.GroupFigures) float64) collector {
+	return eachBroker(func(f *traffic.Figures, add sampler) {
 		for i := range f.Groups {
 			g := &f.Groups[i]
-			add(value(g), append([]string{"cluster", f.Cluster, "broker", f.Broker, "topic", g.Topic, "group", g.Group}, more...)...)
+			add(value(g), consumerLabels(f, g.Topic, g.Group)...)
+		}
+	})
+}
+
+func consumerOffset(g *traffic.GroupFigures) float64 { return float64(g.Position) }
+
+// groupStatistic has a statistic for each broker, group and normal topic, also of broadcasting groups.
+func groupStatistic(name string) collector {
+	return func(s *scrape, add sampler) {
+		broadcasting := traffic.BroadcastingGroups(s.consumers)
+		for i := range s.brokers {
+			f := &s.brokers[i]
+			for _, g := range f.Groups {
+				if exporterType(g.Topic) == convert.TypeNormal && !slices.Contains(broadcasting[g.Topic], g.Group) {
+					add(statistic(f, name, g.Topic, g.Group, g.OutPerSecond), consumerLabels(f, g.Topic, g.Group)...)
+				}
+			}
+			for topic, groups := range broadcasting {
+				tps := math.NaN() // they have no offsets
+				if t, ok := f.Topics[topic]; ok && t.InPerSecond == 0 {
+					tps = 0
+				}
+				for _, group := range groups {
+					add(statistic(f, name, topic, group, tps), consumerLabels(f, topic, group)...)
+				}
+			}
 		}
 	}
 }
 
-// lag returns the lag of each group by broker, where the exporter has one sample for all: boards sum
-// them. The number of consumers is no label, because it would make a new series with each of them.
-func lag(retry bool) func(*traffic.GroupFigures) float64 {
-	return func(g *traffic.GroupFigures) float64 {
-		if g.Retry != retry {
-			return math.NaN()
+// consumerCount sorts the consumers in its labels, so that the series stays the same while they do.
+func consumerCount(s *scrape, add sampler) {
+	byID := func(a, b brokers.Client) int { return strings.Compare(a.ID, b.ID) }
+	for group, online := range s.consumers {
+		var addrs, ids []string
+		for _, client := range slices.SortedFunc(slices.Values(online.Clients), byID) {
+			addrs, ids = append(addrs, client.Addr), append(ids, client.ID)
 		}
-		return float64(g.Lag)
+		add(float64(len(ids)), "caddr", strings.Join(addrs, ","), "localaddr", strings.Join(ids, ","), "group", group)
+	}
+}
+
+// clustering is the label msgModel of groups that share their messages. Others have no lag.
+const clustering = "1"
+
+// groupDiff has the lag of each group on each topic of a type, summed over all brokers.
+func groupDiff(topicType string) collector {
+	type subscription struct{ group, topic string }
+	return func(s *scrape, add sampler) {
+		lags := make(map[subscription]int64)
+		for i := range s.brokers {
+			for _, g := range s.brokers[i].Groups {
+				if exporterType(g.Topic) == topicType {
+					lags[subscription{group: g.Group, topic: g.Topic}] += g.Lag
+				}
+			}
+		}
+		complete := make(map[string]bool, len(s.groups))
+		for i := range s.groups {
+			complete[s.groups[i].Group] = isComplete(&s.groups[i])
+		}
+		for sub, lag := range lags {
+			online := "" // unknown
+			if c := s.consumers[sub.group]; c != nil {
+				online = strconv.Itoa(len(c.Clients))
+			}
+			add(backlog(lag, complete[sub.group]),
+				"group", sub.group, "topic", sub.topic, "countOfOnlineConsumers", online, "msgModel", clustering)
+		}
 	}
 }

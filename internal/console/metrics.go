@@ -2,59 +2,95 @@ package console
 
 import (
 	"bufio"
+	"context"
+	"io"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"fingerpost/internal/convert"
+	"fingerpost/api"
+	"fingerpost/internal/brokers"
 	"fingerpost/internal/traffic"
 	"fingerpost/registry"
 )
 
-// family is a metric of brokers. It is written as text directly: through client_golang, 300 brokers
-// with 1,000 topics each would take hundreds of megabytes.
+// scrape is what one response of /metrics/brokers is made from.
+type scrape struct {
+	brokers   []traffic.Figures
+	groups    []api.ConsumerGroup
+	consumers map[string]*brokers.Connections // by group
+}
+
+// family is a metric. It is written as text directly: through client_golang, 300 brokers with
+// 1,000 topics each would take hundreds of megabytes.
 type family struct {
 	name, kind string
-	// samples calls add for each sample of a broker.
-	samples func(f *traffic.Figures, add sampler)
+	samples    collector
 }
+
+// collector calls add for each sample of a metric.
+type collector func(s *scrape, add sampler)
 
 // sampler adds a sample unless the value is NaN. The labels are names and values in turn.
 type sampler func(value float64, labels ...string)
 
-const (
-	gauge   = "gauge"
-	counter = "counter"
-)
+func gauge(name string, samples collector) family {
+	return family{name: name, kind: "gauge", samples: samples}
+}
 
-// Metrics returns the handler that serves the figures of brokers to Prometheus. The masters
-// that left are down.
+func counter(name string, samples collector) family {
+	return family{name: name, kind: "counter", samples: samples}
+}
+
+// eachBroker collects the samples of all brokers.
+func eachBroker(samples func(*traffic.Figures, sampler)) collector {
+	return func(s *scrape, add sampler) {
+		for i := range s.brokers {
+			samples(&s.brokers[i], add)
+		}
+	}
+}
+
+// Metrics returns the handler that serves the figures of brokers to Prometheus. left are the
+// masters that went offline.
 func (c *Console) Metrics(left []registry.MemberInfo) http.Handler {
-	families := brokerFamilies
+	families := nativeFamilies
 	if c.o.OldMetrics {
 		families = exporterFamilies()
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		figures := c.Figures(r.Context())
-		for _, l := range left {
+		s := c.scrape(r.Context(), left)
+		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+		_ = s.write(w, slices.Concat(healthFamilies, families)) // fails only if the client has gone
+	})
+}
+
+func (c *Console) scrape(ctx context.Context, left []registry.MemberInfo) *scrape {
+	ctx, stopWaiting := context.WithCancel(ctx)
+	figures := c.Figures(ctx)
+	stopWaiting() // a second wait for a slow broker would exceed the timeout of Prometheus
+	for _, l := range left {
+		isListed := slices.ContainsFunc(figures, func(f traffic.Figures) bool { return f.Broker == l.Name })
+		if !isListed {
 			figures = append(figures, traffic.Figures{Cluster: l.Cluster, Broker: l.Name, Addr: l.Addr, State: "unreachable"})
 		}
-		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-		out := bufio.NewWriterSize(w, 32<<10)
-		for _, f := range families {
-			_, _ = out.WriteString("# TYPE " + f.name + " " + f.kind + "\n") // Flush returns the error
-			for i := range figures {
-				f.samples(&figures[i], func(value float64, labels ...string) {
-					if !math.IsNaN(value) {
-						writeSample(out, f.name, value, labels)
-					}
-				})
+	}
+	return &scrape{brokers: figures, groups: c.Groups(ctx, nil), consumers: c.Consumers()}
+}
+
+func (s *scrape) write(w io.Writer, families []family) error {
+	out := bufio.NewWriterSize(w, 32<<10)
+	for _, f := range families {
+		_, _ = out.WriteString("# TYPE " + f.name + " " + f.kind + "\n") // Flush returns the error
+		f.samples(s, func(value float64, labels ...string) {
+			if !math.IsNaN(value) {
+				writeSample(out, f.name, value, labels)
 			}
-		}
-		_ = out.Flush() // the reader has gone
-	})
+		})
+	}
+	return out.Flush()
 }
 
 var escapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
@@ -72,70 +108,15 @@ func writeSample(out *bufio.Writer, name string, value float64, labels []string)
 	_ = out.WriteByte('\n')
 }
 
-// brokerFamilies have the names and labels with which brokers of 5.x export the same themselves.
-var brokerFamilies = []family{
-	{"rocketmq_broker_up", gauge, func(f *traffic.Figures, add sampler) { // ours: whether the broker answers
-		up := 0.0
-		switch f.State {
-		case "ok", "busy":
-			up = 1
-		case "waiting": // the first round of a large broker takes longer than a scrape
-			return
-		}
-		add(up, node(f)...)
-	}},
-	{"rocketmq_consumer_lag_messages", gauge, ofGroups(func(g *traffic.GroupFigures) float64 { return float64(g.Lag) })},
-	{"rocketmq_consumer_lag_latency_milliseconds", gauge, ofGroups(delay)},
-	{"rocketmq_messages_out_total", counter, ofGroups(func(g *traffic.GroupFigures) float64 { return float64(g.Position) })},
-	{"rocketmq_messages_in_total", counter, func(f *traffic.Figures, add sampler) {
-		for topic, t := range f.Topics {
-			add(float64(t.InTotal), node(f, "topic", topic, "is_system", "false")...)
-		}
-	}},
-	{"rocketmq_send_to_dlq_messages_total", counter, func(f *traffic.Figures, add sampler) {
-		for topic, t := range f.Topics {
-			if group, dead := strings.CutPrefix(topic, convert.DLQPrefix); dead {
-				add(float64(t.InTotal), node(f, "consumer_group", group, "topic", topic, "is_system", "false")...)
-			}
-		}
-	}},
-	{"rocketmq_storage_dispatch_behind_bytes", gauge, ofStorage("dispatchBehindBytes")},
-	{"rocketmq_storage_flush_behind_bytes", gauge, ofStorage("remainHowManyDataToFlush")},
-	{"rocketmq_storage_message_reserve_time_milliseconds", gauge, func(f *traffic.Figures, add sampler) {
-		if oldest := f.Runtime.Number(0, "earliestMessageTimeStamp"); oldest > 0 {
-			add(float64(time.Now().UnixMilli())-oldest, node(f, "storage_medium", "disk", "storage_type", "local")...)
-		}
-	}},
-	{"rocketmq_processor_watermark", gauge, func(f *traffic.Figures, add sampler) {
-		for processor, name := range map[string]string{"send": "send", "pull": "pull", "query_message": "query", "lite_pull": "litePull", "ack": "ack"} {
-			add(f.Runtime.Number(0, name+"ThreadPoolQueueSize"), node(f, "processor", processor)...)
-		}
-	}},
-}
-
-// node returns the labels of a broker and further ones.
-func node(f *traffic.Figures, more ...string) []string {
-	return append([]string{"cluster", f.Cluster, "node_type", "broker", "node_id", f.Broker}, more...)
-}
-
-func ofGroups(value func(*traffic.GroupFigures) float64) func(*traffic.Figures, sampler) {
-	return func(f *traffic.Figures, add sampler) {
-		for i := range f.Groups {
-			g := &f.Groups[i]
-			add(value(g), node(f, "consumer_group", g.Group, "topic", g.Topic, "is_retry", strconv.FormatBool(g.Retry), "is_system", "false")...)
-		}
-	}
-}
-
-func delay(g *traffic.GroupFigures) float64 {
-	if g.DelayMillis < 0 {
+// backlog returns a lag or a delay as a sample. One that is old or partial is kept, so that an alert
+// on it keeps firing, unless it is 0, which would claim that nothing waits.
+func backlog(n int64, isCurrent bool) float64 {
+	if n < 0 || n == 0 && !isCurrent {
 		return math.NaN()
 	}
-	return float64(g.DelayMillis)
+	return float64(n)
 }
 
-func ofStorage(name string) func(*traffic.Figures, sampler) {
-	return func(f *traffic.Figures, add sampler) {
-		add(f.Runtime.Number(0, name), node(f, "storage_medium", "disk", "storage_type", "local")...)
-	}
+func delayMillis(g *traffic.GroupFigures) float64 {
+	return backlog(g.DelayMillis, !g.Stale && g.Lag == 0)
 }

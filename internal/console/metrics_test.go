@@ -1,14 +1,14 @@
 package console
 
 import (
-	"bufio"
-	"fmt"
+	"cmp"
+	"maps"
 	"math"
-	"net/http"
-	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"fingerpost/internal/brokers"
 	"fingerpost/internal/traffic"
@@ -24,7 +24,7 @@ var figures = traffic.Figures{
 		"putMessageDistributeTime": "[<=0ms]:75 [0~10ms]:59 [10s~]:1", "earliestMessageTimeStamp": "-1", "sendThreadPoolQueueSize": "3",
 	}},
 	Topics: map[string]traffic.TopicFigures{
-		"Orders": {InTotal: 900, InPerSecond: 20}, "%RETRY%g": {InTotal: 4, InPerSecond: math.NaN()}, "%DLQ%g": {InTotal: 2},
+		"Orders": {InTotal: 900, Produced: 900, InPerSecond: 20}, "%RETRY%g": {InTotal: 4, InPerSecond: math.NaN()}, "%DLQ%g": {InTotal: 2, Produced: 2},
 	},
 	Groups: []traffic.GroupFigures{
 		{Group: "g", Topic: "%RETRY%g", Retry: true, Lag: 1, DelayMillis: -1, OutPerSecond: math.NaN()},
@@ -34,16 +34,8 @@ var figures = traffic.Figures{
 
 func write(families []family) string {
 	var b strings.Builder
-	out := bufio.NewWriter(&b)
-	for _, f := range families {
-		f.samples(&figures, func(value float64, labels ...string) {
-			if !math.IsNaN(value) {
-				writeSample(out, f.name, value, labels)
-			}
-		})
-	}
-	out.Flush()
-	return b.String()
+	_ = (&scrape{brokers: []traffic.Figures{figures}}).write(&b, families)
+	return regexp.MustCompile(`# TYPE.*`).ReplaceAllString(b.String(), "")
 }
 
 func TestMetrics(t *testing.T) {
@@ -55,7 +47,7 @@ func TestMetrics(t *testing.T) {
 		want []string
 		not  []string
 	}{
-		{write(brokerFamilies), []string{
+		{write(nativeFamilies), []string{
 			`rocketmq_consumer_lag_messages` + of + `consumer_group="g\"\\",topic="Orders",is_retry="false",is_system="false"} 5`,
 			`rocketmq_consumer_lag_messages` + of + `consumer_group="g",topic="%RETRY%g",is_retry="true",is_system="false"} 1`,
 			`rocketmq_consumer_lag_latency_milliseconds` + of + `consumer_group="g\"\\",topic="Orders",is_retry="false",is_system="false"} 120`,
@@ -67,14 +59,13 @@ func TestMetrics(t *testing.T) {
 		{write(exporterFamilies()), []string{
 			`rocketmq_producer_offset` + old + `} 900`, `rocketmq_producer_tps` + old + `} 20`,
 			`rocketmq_consumer_offset` + old + `,group="g\"\\"} 895`, `rocketmq_consumer_tps` + old + `,group="g\"\\"} 19`,
-			`rocketmq_group_diff` + old + `,group="g\"\\",msgModel="1"} 5`,
-			`rocketmq_group_retrydiff{cluster="C",broker="broker-a",topic="%RETRY%g",group="g",msgModel="1"} 1`,
+			`rocketmq_group_diff{group="g\"\\",topic="Orders",countOfOnlineConsumers="",msgModel="1"} 5`,
+			`rocketmq_group_retrydiff{group="g",topic="%RETRY%g",countOfOnlineConsumers="",msgModel="1"} 1`,
 			`rocketmq_topic_dlq_offset{cluster="C",broker="broker-a",group="g"} 2`,
-			`rocketmq_broker_tps{cluster="C",brokerIP="10.0.0.1:10911",broker="broker-a"} 5.6`,
 			`rocketmq_brokeruntime_put_tps10` + own + `7.4`, `rocketmq_brokeruntime_gettransfered_tps600` + own + `3.5`,
 			`rocketmq_brokeruntime_commitlogdir_capacity_free` + own + `76879914598.4`, `rocketmq_brokeruntime_commitlogdir_capacity_total` + own + `270582939648`,
 			`rocketmq_brokeruntime_pmdt_0to10ms` + own + `59`, `rocketmq_brokeruntime_pmdt_10stomore` + own + `1`,
-		}, []string{`rocketmq_producer_offset{cluster="C",broker="broker-a",topic="%`, "put_tps600", "pmdt_10to50ms"}},
+		}, []string{`rocketmq_producer_offset{cluster="C",broker="broker-a",topic="%`, "put_tps600", "rocketmq_broker_tps", "pmdt_10to50ms"}},
 	} {
 		for _, line := range c.want {
 			if !strings.Contains(c.text, line+"\n") {
@@ -92,26 +83,101 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-// A broker that left is down, not unknown.
+// A broker counts as down only once it has not answered.
+func TestUp(t *testing.T) {
+	for state, want := range map[string]float64{"ok": 1, "busy": 1, "denied": 0, "unreachable": 0, "waiting": absent} {
+		if got := brokerUp(&traffic.Figures{State: state}); cmp.Compare(got, want) != 0 {
+			t.Errorf("%s: %v, want %v", state, got, want)
+		}
+	}
+}
+
+// absent is the value of a series that must not exist.
+var absent = math.NaN()
+
+func checkSamples(t *testing.T, got, want map[string]float64) {
+	t.Helper()
+	for series, value := range want {
+		if v, exists := got[series]; exists == math.IsNaN(value) || exists && v != value {
+			t.Errorf("%s is %v (exists: %t), want %v", series, v, exists, value)
+		}
+	}
+}
+
+func TestDelayIsNotZeroWhileMessagesWait(t *testing.T) {
+	for _, g := range []traffic.GroupFigures{{Lag: 50}, {Lag: 30, DelayMillis: -1}, {Stale: true}} {
+		if got := delayMillis(&g); !math.IsNaN(got) {
+			t.Errorf("%+v has the delay %v", g, got)
+		}
+	}
+}
+
+const (
+	nodeB       = `{cluster="Shop",node_type="broker",node_id="broker-b"}`
+	stoppedDiff = `rocketmq_group_diff{group="stopped",topic="Orders",countOfOnlineConsumers="0",msgModel="1"}`
+	billingDiff = `rocketmq_group_diff{group="billing",topic="Orders",countOfOnlineConsumers="2",msgModel="1"}`
+)
+
+// A broker that left is down, not unknown, and has one series even if a master of its name is read.
 func TestBrokerThatLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, c := newWorld(t)
-		left := []registry.MemberInfo{{Cluster: "one", Name: "x"}}
-		w := httptest.NewRecorder()
-		c.Metrics(left).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/metrics/brokers", nil))
-		if got, want := w.Body.String(), "rocketmq_broker_up{cluster=\"one\",node_type=\"broker\",node_id=\"x\"} 0\n"; strings.Count(got, "{") != 1 || !strings.Contains(got, want) {
-			t.Errorf("got %s", got)
-		}
+		r := startReplay(t, false)
+		r.left = []registry.MemberInfo{{Cluster: "Shop", Name: "x"}, {Cluster: "Shop", Name: "broker-b"}}
+		checkSamples(t, r.scrape(), map[string]float64{
+			`rocketmq_broker_up{cluster="Shop",node_type="broker",node_id="x"}`: 0,
+			"rocketmq_broker_up" + nodeB:                                        1,
+		})
 	})
 }
 
-// A broker counts as down only once it has not answered.
-func TestUp(t *testing.T) {
-	for state, want := range map[string]string{"ok": "1", "busy": "1", "denied": "0", "unreachable": "0", "waiting": ""} {
-		got := ""
-		brokerFamilies[0].samples(&traffic.Figures{State: state}, func(up float64, _ ...string) { got += fmt.Sprint(up) })
-		if got != want {
-			t.Errorf("%s: %q, want %q", state, got, want)
+func TestMetricsWhileMasterIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplay(t, true)
+		before := r.after(time.Minute, func() { r.earlier = false })
+		during := r.after(5*time.Minute, func() { r.down = masterB })
+		checkSamples(t, during, map[string]float64{
+			"rocketmq_broker_up" + nodeB: 0,
+			stoppedDiff:                  before[stoppedDiff],
+			billingDiff:                  absent,
+
+			`rocketmq_console_group_complete{consumer_group="billing"}`:              0,
+			`rocketmq_console_group_lag_messages{consumer_group="billing"}`:          absent,
+			`rocketmq_console_group_delay_seconds{consumer_group="billing"}`:         absent,
+			`rocketmq_producer_tps{cluster="Shop",broker="broker-b",topic="Idle"}`:   absent,
+			`rocketmq_producer_count{cluster="Shop",broker="broker-b",group="shop"}`: absent,
+		})
+		if age := during["rocketmq_console_offsets_age_seconds"+nodeB]; age < 299 || age > 316 {
+			t.Errorf("after five minutes the offsets are %v s old", age)
 		}
-	}
+		checkSamples(t, r.after(20*time.Second, func() { r.down = "" }), map[string]float64{
+			"rocketmq_broker_up" + nodeB: 1,
+			billingDiff:                  0,
+		})
+	})
+}
+
+func TestMetricsWhileAccessIsDenied(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplay(t, true)
+		checkSamples(t, r.after(time.Minute, func() { r.earlier, r.denies = false, masterB }), map[string]float64{
+			"rocketmq_console_access_denied" + nodeB:       1,
+			"rocketmq_console_offsets_age_seconds" + nodeB: absent,
+			billingDiff: absent,
+
+			`rocketmq_console_group_complete{consumer_group="stopped"}`:     0,
+			`rocketmq_console_group_dlq_messages{consumer_group="failing"}`: absent,
+		})
+	})
+}
+
+func TestCountersStayWhenOffsetsFall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplay(t, false)
+		counters := r.after(20*time.Second, func() { r.earlier = false })
+		maps.DeleteFunc(counters, func(series string, _ float64) bool { return !strings.Contains(series, "_total{") })
+		if len(counters) == 0 {
+			t.Fatal("no counters")
+		}
+		checkSamples(t, r.after(time.Minute, func() { r.earlier = true }), counters)
+	})
 }

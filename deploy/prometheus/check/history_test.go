@@ -39,8 +39,13 @@ func (s scrape) add(value float64, grows bool, pairs ...string) {
 // scrapeOf scrapes a server as Prometheus does.
 func scrapeOf(t *testing.T, url string) scrape {
 	t.Helper()
+	return scrapeAt(t, url+"/metrics")
+}
+
+func scrapeAt(t *testing.T, url string) scrape {
+	t.Helper()
 	out := make(scrape)
-	resp, err := http.Get(url + "/metrics")
+	resp, err := http.Get(url)
 	if err != nil {
 		out.add(0, false, labels.MetricName, "up")
 		return out

@@ -37,7 +37,7 @@ func alerts(t *testing.T, file string) []rulefmt.Rule {
 
 func TestRulesAreWellFormed(t *testing.T) {
 	seen := make(map[string]bool)
-	for _, r := range alerts(t, rulesFile) {
+	for _, r := range append(alerts(t, rulesFile), alerts(t, consoleRules)...) {
 		switch {
 		case r.Alert == "" || seen[r.Alert]:
 			t.Errorf("the rule %q has no name of its own", r.Alert)

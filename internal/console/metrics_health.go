@@ -1,0 +1,97 @@
+package console
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/traffic"
+)
+
+// healthFamilies are the console's own metrics, served with either set of names: how far the figures
+// can be trusted, and the consumer groups as the dashboard lists them.
+var healthFamilies = []family{
+	gauge("rocketmq_broker_up", ofNodes(brokerUp)),
+	gauge("rocketmq_console_access_denied", ofNodes(accessDenied)),
+	gauge("rocketmq_console_offsets_age_seconds", ofNodes(offsetsAge)),
+	gauge("rocketmq_console_group_complete", ofGroups(groupComplete)),
+	gauge("rocketmq_console_group_lag_messages", ofGroups(groupLag)),
+	gauge("rocketmq_console_group_delay_seconds", ofGroups(groupDelay)),
+	gauge("rocketmq_console_group_dlq_messages", ofGroups(groupDLQ)),
+	gauge("rocketmq_console_group_attention", groupAttention),
+}
+
+func ofNodes(value func(*traffic.Figures) float64) collector {
+	return eachBroker(func(f *traffic.Figures, add sampler) { add(value(f), node(f)...) })
+}
+
+func ofGroups(value func(*api.ConsumerGroup) float64) collector {
+	return func(s *scrape, add sampler) {
+		for i := range s.groups {
+			add(value(&s.groups[i]), "consumer_group", s.groups[i].Group)
+		}
+	}
+}
+
+func oneIf(condition bool) float64 {
+	if condition {
+		return 1
+	}
+	return 0
+}
+
+func brokerUp(f *traffic.Figures) float64 {
+	if f.State == "waiting" { // the first round of a large broker takes longer than a scrape
+		return math.NaN()
+	}
+	return oneIf(f.State == "ok" || f.State == "busy")
+}
+
+func accessDenied(f *traffic.Figures) float64 {
+	if f.State == "waiting" || f.State == "unreachable" {
+		return math.NaN()
+	}
+	return oneIf(f.State == "denied")
+}
+
+func offsetsAge(f *traffic.Figures) float64 {
+	if f.ReadAt.IsZero() {
+		return math.NaN()
+	}
+	return time.Since(f.ReadAt).Round(time.Second).Seconds()
+}
+
+// isComplete reports whether the sums of a group have current figures of all its brokers.
+func isComplete(g *api.ConsumerGroup) bool { return !g.Stale && len(g.MissingBrokers) == 0 }
+
+func groupComplete(g *api.ConsumerGroup) float64 { return oneIf(isComplete(g)) }
+
+func groupLag(g *api.ConsumerGroup) float64 { return backlog(g.Lag, isComplete(g) && !g.LagUnknown) }
+
+func groupDelay(g *api.ConsumerGroup) float64 {
+	switch {
+	case g.DelayMillis != nil:
+		return float64(*g.DelayMillis) / 1000
+	case groupLag(g) == 0:
+		return 0
+	}
+	return math.NaN()
+}
+
+// groupDLQ has no partial sums: the messages of a broker that is read later would look like new ones.
+func groupDLQ(g *api.ConsumerGroup) float64 {
+	isPartial := slices.ContainsFunc(g.BrokerIssues, func(issue api.BrokerIssue) bool { return issue.Source == "none" })
+	if isPartial {
+		return math.NaN()
+	}
+	return backlog(g.DeadLetters, isComplete(g))
+}
+
+func groupAttention(s *scrape, add sampler) {
+	for i := range s.groups {
+		if g := &s.groups[i]; g.Attention != "" {
+			add(1, "consumer_group", g.Group, "reason", g.Attention)
+		}
+	}
+}
