@@ -45,7 +45,7 @@ var rooms = map[string]room{
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/javaopt", "internal/textfile", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
+		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
@@ -79,10 +79,19 @@ var rooms = map[string]room{
 	"internal/nstest": {ours: []string{"remoting/wire"}},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
-	"internal/mirror":  {ours: []string{"registry", "remoting/wire", "internal/convert", "internal/nsclient"}, tests: []string{"remoting", "internal/nstest"}, stdOnly: true},
+	"internal/mirror": {
+		ours:  []string{"registry", "api", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
+		tests: []string{"remoting", "internal/nstest"}, stdOnly: true,
+	},
 	"internal/traffic": {ours: []string{"registry", "api", "internal/brokers", "internal/convert"}},
+	"internal/console/topicplan": {
+		ours: []string{"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/lang"},
+	},
 	"internal/console": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/nsclient", "internal/traffic"},
+		ours: []string{
+			"internal/console/topicplan", "internal/lang",
+			"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/nsclient", "internal/traffic",
+		},
 		tests: []string{"internal/nstest"},
 	},
 	// Queries of the command line to running servers, over REST or remoting.

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// pathMistakes are parts of a path that were hardly meant to belong to it.
-var pathMistakes = []struct {
+// likelyMistakes are parts of a value that were hardly meant to belong to it.
+var likelyMistakes = []struct {
 	pattern *regexp.Regexp
 	cause   string
 }{
@@ -17,21 +17,24 @@ var pathMistakes = []struct {
 	{pattern: regexp.MustCompile(`^[A-Za-z]:[^/\\]`), cause: `a properties file needs / or \\ between directories`},
 }
 
-// pathKey matches the keys of settings whose values are paths.
-var pathKey = regexp.MustCompile(`(Path|File|Dir)$`)
+// freeTextKey matches the keys of paths and other settings whose syntax is not checked.
+var freeTextKey = regexp.MustCompile(`(Path|File|Dir|productEnvName|configBlackList|allowedHosts)$`)
 
-// warnOfDoubtfulPaths warns of paths that probably name another file than was meant. They are used as
-// Java reads them, because data may already be stored there.
-func (l *loader) warnOfDoubtfulPaths() {
+// warnOfDoubtfulValues warns of values that probably differ from what was meant. They are used as Java
+// reads them, because data may already be stored at such a path.
+func (l *loader) warnOfDoubtfulValues() {
 	for _, s := range settings {
 		v, given := l.given[s.Key]
-		if !given || !pathKey.MatchString(s.Key) {
+		if !given || !freeTextKey.MatchString(s.Key) {
 			continue
 		}
-		path := strings.TrimSpace(v.text)
-		for _, mistake := range pathMistakes {
-			if mistake.pattern.MatchString(path) {
-				l.warn("%s: %s is the path %q: %s", v.where, s.Key, path, mistake.cause)
+		text := strings.TrimSpace(v.text)
+		if s.Type() == "list" {
+			text = strings.Join(s.split(text), ",")
+		}
+		for _, mistake := range likelyMistakes {
+			if mistake.pattern.MatchString(text) {
+				l.warn("%s: %s is read as %q: %s", v.where, s.Key, text, mistake.cause)
 				break
 			}
 		}

@@ -84,7 +84,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	l.unknownVariables(src.Env)
 	l.javaOptions(src.Env)
 	l.warnWithoutEffect()
-	l.warnOfDoubtfulPaths()
+	l.warnOfDoubtfulValues()
 	for _, row := range settings {
 		if _, ok := l.given[row.Key]; !ok && src.Home == "" && strings.ContainsAny(row.Default, "~$") {
 			l.fail("%s has no default because the user's home directory is not known: set it, or HOME", row.Key)

@@ -56,7 +56,7 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 		return err
 	}
 	if partial {
-		return errors.New("some steps failed: repeat the command to repeat only those")
+		return errors.New("some steps failed: resolve the causes above, then repeat the command")
 	}
 	return nil
 }
