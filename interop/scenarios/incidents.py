@@ -6,6 +6,7 @@ import contextlib
 import copy
 import signal
 import time
+from collections.abc import Callable
 from typing import Any
 
 from console import Console
@@ -26,7 +27,7 @@ def incidents(report: Report, world: Any, version: str) -> None:
     if not world.args.fingerpost:
         report.say("left out: only Fingerpost has a console")
         return
-    scenes = [calm, failing_group]
+    scenes: list[Callable[[Cluster], None]] = [calm, failing_group]
     if world.args.set == "full":
         scenes += [hung_client, offsets_reset, slow_runtime_info, paused_master, access_denied]
     scenes += [namesrv_restart, killed_master]
