@@ -75,20 +75,28 @@ def offsets_reset(c: Cluster) -> None:
     def consumed() -> float:
         return float(c.metric("messages_out_total", consumer_group="slow", topic=FLOW))
 
-    for direction, timestamp in (("forward", "now"), ("back", "1")):
+    def reset(timestamp: str) -> None:
+        began = time.monotonic()
         groups, counts = [c.group("slow")], [consumed()]
-        c.section.admin("resetOffsetByTime", "-g", "slow", "-t", FLOW, "-s", timestamp)
-        seconds = 2 * ROUND  # clients apply a reset after 10 s
-        for _ in range(seconds):
-            time.sleep(1)
+
+        def observe() -> object:
             groups.append(c.group("slow"))
             counts.append(consumed())
-        noticed = groups[-1].get("offsetsResetAt") != groups[0].get("offsetsResetAt")
-        c.report.check(f"a reset {direction} is noticed", noticed, (groups[0], groups[-1]))
+            return groups[-1].get("offsetsResetAt")
+
+        c.section.admin("resetOffsetByTime", "-g", "slow", "-t", FLOW, "-s", timestamp)
+        c.expect(f"a reset to time {timestamp} is noticed", observe, lambda at: at != groups[0].get("offsetsResetAt"))
+        for _ in range(ROUND):  # the other broker is read later
+            time.sleep(1)
+            observe()
         wrong = [g for g in groups if g["state"] == "catching-up" or g.get("outPerSecond", 0) > SLOW_TPS]
         c.report.check("and not taken for consumption", not wrong, wrong)
         c.report.check("the counter only rises", counts == sorted(counts), counts)
-        c.report.check("by no more than was consumed", counts[-1] - counts[0] <= SLOW_TPS * seconds, counts)
+        most = SLOW_TPS * (time.monotonic() - began)
+        c.report.check("by no more than was consumed", counts[-1] - counts[0] <= most, counts)
+
+    reset("now")
+    reset("1")
 
 
 def slow_runtime_info(direct: Cluster) -> None:
