@@ -8,7 +8,7 @@
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more with new names, and
 says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
 failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
-console, incidents, grpc, spring, upgrade; --set chooses what and which versions.
+console, plans, incidents, grpc, spring, upgrade; --set chooses what and which versions.
 """
 import argparse
 import os
@@ -29,6 +29,7 @@ from ecosystem import grpc, prepare, spring
 from incidents import incidents
 from lists import lists
 from peers import peers
+from plans import plans
 from push import push
 from reach import reach
 from report import Report, Stop, lab
@@ -47,10 +48,10 @@ LIMIT = 900         # seconds for one try of one scenario, its waits for others 
 FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7"), (acting, "5.5.0"), (cluster, "5.3.3"), (acting, "5.3.3"), (cluster, "4.9.7"), (cluster, "4.8.0"),
         (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
-        (incidents, "4.9.7"), (incidents, "5.5.0"),
+        (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (incidents, "5.5.0"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
 CI = [(cluster, "5.5.0"), (acting, "5.5.0"), (rest, "5.5.0"), (warm, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (mixed, ("4.8.0", "5.3.3")),
-      (push, "5.5.0"), (console, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (swap, tuple(VERSIONS))]
+      (push, "5.5.0"), (console, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (swap, tuple(VERSIONS))]
 SETS = {"full": FULL, "ci": CI}
 
 
@@ -176,7 +177,7 @@ def main():
     if a.scenarios:
         plan = [(s, v) for s, v in plan if s.__name__ in a.scenarios.split(",")]
     if a.namesrv:
-        plan, a.overlap = [(s, v) for s, v in plan if s not in (swap, peers, rolling, lists, console, incidents, upgrade)], 1
+        plan, a.overlap = [(s, v) for s, v in plan if s not in (swap, peers, rolling, lists, console, plans, incidents, upgrade)], 1
     if not plan:
         parser.error("nothing to run: no scenario fits")
     versions = sorted({v for _, vs in plan for v in ([vs] if isinstance(vs, str) else vs)})
