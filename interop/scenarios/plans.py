@@ -47,17 +47,27 @@ class Bench:
     def create(self, broker: str, topic: str, code: int = PUT_TOPIC, body: bytes = b"", **fields: object) -> None:
         """Creates a topic as mqadmin does, and waits for its route."""
         defaults = {"readQueueNums": 8, "writeQueueNums": 8, "perm": 6, "topicSysFlag": 0, "order": "false"}
-        self.call(broker, code, body, topic=topic, defaultTopic="TBW102", topicFilterType="SINGLE_TAG", **(defaults | fields))
+        self.call(
+            broker, code, body, topic=topic, defaultTopic="TBW102", topicFilterType="SINGLE_TAG", **(defaults | fields)
+        )
         lab.wait_until(lambda: self.section.route(topic), REGISTERS)
 
     def config(self, broker: str, topic: str) -> Json:
         return dict(rmqwire.loose_json(self.call(broker, ALL_TOPICS)["body"])["topicConfigTable"].get(topic, {}))
 
     def send(self, broker: str, topic: str, count: int) -> None:
-        header = {"producerGroup": "shop", "defaultTopic": "TBW102", "defaultTopicQueueNums": 4, "sysFlag": 0, "flag": 0}
+        header = {
+            "producerGroup": "shop",
+            "defaultTopic": "TBW102",
+            "defaultTopicQueueNums": 4,
+            "sysFlag": 0,
+            "flag": 0,
+        }
         for _ in range(count):
             now = int(time.time() * 1000)
-            self.call(broker, SEND, b"order", topic=topic, queueId=LAST_QUEUE, bornTimestamp=now, properties="", **header)
+            self.call(
+                broker, SEND, b"order", topic=topic, queueId=LAST_QUEUE, bornTimestamp=now, properties="", **header
+            )
 
         def stored() -> bool:
             response = self.call(broker, MAX_OFFSET, topic=topic, queueId=LAST_QUEUE)
@@ -104,7 +114,9 @@ def plans(report: Report, world: Any, versions: tuple[str, str]) -> None:
             server.wait_ready()
         with Console(section, "console") as console:
             count = len(section.servers)
-            report.eventually("the console has all brokers", lambda: console.ask("/brokers")["total"] == count, REGISTERS, needed=True)
+            report.eventually(
+                "the console has all brokers", lambda: console.ask("/brokers")["total"] == count, REGISTERS, needed=True
+            )
             bench = Bench(section, console)
             bench.create("untimed", "Alone")
             for case in (shrink, settings, order, static, delete, wiped, offline):
@@ -141,7 +153,11 @@ def settings(b: Bench) -> None:
     b.refuses("put Fifo --message-type NORMAL", "message-type")
     b.refuses(f"put Typed --message-type FIFO --cluster {b.section.cluster}", "attributes-unsupported")
     result = b.run("put Fifo --queues 8 --create-only")
-    b.check("--create-only leaves a topic alone", "already exists" in str(result) and b.config("new", "Fifo") == original, result)
+    b.check(
+        "--create-only leaves a topic alone",
+        "already exists" in str(result) and b.config("new", "Fifo") == original,
+        result,
+    )
     b.create("old", "Template", perm=5)
     b.applies("put Template --perm rw")
     b.check("the inherit bit stays", b.config("old", "Template")["perm"] & 1)

@@ -1,7 +1,8 @@
 // The plan of a topic change, or its result: the findings, and before and after for each broker.
-import { html } from '../vendor/preact.js';
+
 import { comma, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
+import { html } from '../vendor/preact.js';
 import { Badge, Icon, Name } from './atoms.js';
 
 /**
