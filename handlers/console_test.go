@@ -95,7 +95,7 @@ func (*deniedConsole) Brokers(context.Context) []api.BrokerTraffic {
 func (*deniedConsole) Groups(context.Context, map[string][]string) []api.ConsumerGroup {
 	return []api.ConsumerGroup{
 		{Group: "new", State: "unknown", LagUnknown: true},
-		{Group: "pay", State: "failing", Stale: true, Attention: "failing", Reason: "consumption fails"},
+		{Group: "pay", State: "failing", Stale: true, Attention: "failing", Reason: "consumption\x1b\nfails"},
 	}
 }
 

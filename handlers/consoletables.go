@@ -2,10 +2,12 @@ package handlers
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"fingerpost/api"
 	"fingerpost/internal/texttable"
@@ -16,10 +18,10 @@ func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
 		"ONLINE", "MISSING-BROKERS", "AGE", "DATA", "ATTENTION")
 	for _, g := range groups {
 		tb.Row(g.Group, g.State, millis(g.CaughtUpInMillis), lagText(&g), millis(g.DelayMillis),
-			known(g.InPerSecond), known(g.OutPerSecond), g.Retrying, g.DeadLetters,
+			known(g.InPerSecond), known(g.OutPerSecond), countText(&g, g.Retrying), countText(&g, g.DeadLetters),
 			known(g.Clients), g.MissingBrokers, figureAge(g.ReadAt), completeness(&g), g.Attention)
 		if g.Reason != "" && g.Attention != "incomplete" { // the notes on brokers explain that
-			tb.Note("%s needs attention: %s", g.Group, g.Reason)
+			notef(tb, "%s needs attention: %s", g.Group, g.Reason)
 		}
 	}
 	return tb
@@ -39,21 +41,26 @@ func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
 		}
 	}
 	lag := cmp.Or(lagText(&g.ConsumerGroup), "unknown")
-	tb.Note("%s: %s, lag %s, %d waiting for a retry, %d dead letters", g.Group, g.State, lag, g.Retrying, g.DeadLetters)
+	notef(tb, "%s: %s, lag %s, %d waiting for a retry, %d dead letters", g.Group, g.State, lag, g.Retrying, g.DeadLetters)
 	if len(g.MissingBrokers) > 0 {
-		tb.Note("without %s", strings.Join(g.MissingBrokers, ", "))
+		notef(tb, "without %s", strings.Join(g.MissingBrokers, ", "))
 	}
 	if g.Reason != "" {
-		tb.Note("needs attention: %s", g.Reason)
+		notef(tb, "needs attention: %s", g.Reason)
 	}
 	if g.OffsetsResetAt != nil {
-		tb.Note("consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
+		notef(tb, "consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
 	}
 	noteIssues(tb, g.BrokerIssues)
 	for _, client := range g.Consumers {
-		tb.Note("online: %s at %s, %s %s", client.ClientID, client.Address, client.Language, client.Version)
+		notef(tb, "online: %s at %s, %s %s", client.ClientID, client.Address, client.Language, client.Version)
 	}
 	return tb
+}
+
+// notef adds a note that contains text of brokers or clients, which must stay on its line.
+func notef(tb *texttable.Table, format string, args ...any) {
+	tb.Note("%s", strings.Join(strings.FieldsFunc(fmt.Sprintf(format, args...), unicode.IsControl), " "))
 }
 
 // noteIssues adds a note for the first issue of each broker.
@@ -62,7 +69,7 @@ func noteIssues(tb *texttable.Table, issues []api.BrokerIssue) {
 	for _, issue := range issues {
 		if !noted[issue.BrokerName] {
 			noted[issue.BrokerName] = true
-			tb.Note("%s", issueText(issue))
+			notef(tb, "%s", issueText(issue))
 		}
 	}
 }
@@ -111,6 +118,14 @@ func lagText(g *api.ConsumerGroup) string {
 		return ""
 	}
 	return strconv.FormatInt(g.Lag, 10)
+}
+
+// countText formats a count, unless it is 0 because nothing of the group has been read.
+func countText(g *api.ConsumerGroup, n int64) string {
+	if n == 0 && g.ReadAt == nil && len(g.MissingBrokers) > 0 {
+		return ""
+	}
+	return strconv.FormatInt(n, 10)
 }
 
 func figureAge(readAt *api.Time) string {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"testing"
@@ -17,6 +18,7 @@ import (
 // lags in all, at 50 requests a second. After that, an operation is a list of groups and the figures
 // of a scrape. live-MB is the heap in use, sys-MB all that the process has taken from the system.
 func BenchmarkLargeCluster(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(15)) // as in fingerpost console
 	const brokerCount, topicCount = 300, 1000
 	broker := &fake{positions: brokers.Positions{}, ends: map[string][]brokers.QueueEnds{}, asked: map[string]int{}}
 	topics := registry.Topics{}

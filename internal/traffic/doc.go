@@ -8,7 +8,7 @@
 // While a master cannot be read, a slave is; without one the last values remain, marked as stale.
 //
 // Two kinds of groups have no positions on brokers: broadcasting ones, and those that have not
-// committed any yet. They are found by their retry topics. Consumers of a proxy
-// are not known to brokers, so a group that has only those counts as offline while it has nothing to
+// committed any yet. They are found by their retry topics. Consumers of a proxy are not known to
+// brokers, so a group that has only those counts as offline while it has nothing to
 // consume, unless it has retry topics of pop.
 package traffic
