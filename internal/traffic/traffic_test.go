@@ -365,7 +365,8 @@ func TestBrokersAndSlaves(t *testing.T) {
 			StartedAt: api.TimeOf(time.UnixMilli(1797491246627)), DiskUsed: new(0.71), DiskFree: "71.6 GiB",
 			InPerSecond: new(7.4), SendWaitMillis: new(int64(3)),
 			Slaves: []api.SlaveStatus{
-				{BrokerID: 1, BrokerAddr: "one:1", BehindBytes: new(int64(1000)), NoPositions: true,
+				{
+					BrokerID: 1, BrokerAddr: "one:1", BehindBytes: new(int64(1000)), NoPositions: true,
 					Version: "5.5.0", DiskUsed: new(0.4), ReadAt: got.Slaves[0].ReadAt,
 				},
 				{BrokerID: 2, BrokerAddr: "one:2", Error: "refused"},
