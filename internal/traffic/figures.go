@@ -26,10 +26,6 @@ type Figures struct {
 	Issue *api.BrokerIssue
 	// ReadAt is when offsets were last read, from the master or a slave; zero if never.
 	ReadAt time.Time
-	// Stale is whether neither the master nor a slave can be read.
-	Stale bool
-	// Unread is the number of its topics whose figures are missing or stale.
-	Unread int
 	// Statistics are empty while the master cannot be read.
 	Statistics Statistics
 	// Slaves are the slaves as last compared with the master.
@@ -45,8 +41,7 @@ type TopicFigures struct {
 	// Stale is whether these are last known values, System whether it is a system topic.
 	Stale, System bool
 	// InPerSecond is NaN until it has been read twice, and while it is stale.
-	InPerSecond    float64
-	BytesPerSecond float64
+	InPerSecond float64
 }
 
 // GroupFigures are how far a group is with a topic on one broker.
@@ -62,8 +57,7 @@ type GroupFigures struct {
 	// Stale is whether these are last known values.
 	Stale bool
 	// OutPerSecond is NaN like the rate in [TopicFigures].
-	OutPerSecond   float64
-	BytesPerSecond float64
+	OutPerSecond float64
 	// DelayMillis is the age of the oldest message not consumed yet, -1 if it is unknown.
 	DelayMillis int64
 }
@@ -83,11 +77,6 @@ func (w *Watcher) Figures(ctx context.Context) []Figures {
 		for _, b := range t.parts {
 			byName[b.broker].add(t, b)
 		}
-		for _, issue := range t.issues {
-			if f := byName[issue.BrokerName]; f != nil && issue.Source != fromSlave {
-				f.Unread++
-			}
-		}
 	})
 	return all
 }
@@ -96,7 +85,7 @@ func (w *Watcher) Figures(ctx context.Context) []Figures {
 func (v *view) brokerFigures(name string) Figures {
 	m, s, topics := v.masters[name], v.statuses[name], v.snapshot.BrokerTopicCount(name)
 	f := Figures{
-		Cluster: m.cluster, Broker: name, Addr: s.addr, State: s.state, Issue: s.issue(name), Stale: s.failed,
+		Cluster: m.cluster, Broker: name, Addr: s.addr, State: s.state, Issue: s.issue(name),
 		Slaves: s.slaves, Topics: make(map[string]TopicFigures, topics), Groups: make([]GroupFigures, 0, topics),
 	}
 	if s.readAt != 0 {
@@ -117,7 +106,6 @@ func (f *Figures) add(t *sum, b part) {
 	if b.stale {
 		topic.InPerSecond = unknown
 	}
-	topic.BytesPerSecond = f.Statistics.Value(brokers.BytesIn, t.name, "", b.in)
 	f.Topics[t.name] = topic
 	for _, c := range t.groups {
 		if p, ok := b.progressOf(c.group); ok {
@@ -125,7 +113,6 @@ func (f *Figures) add(t *sum, b part) {
 			f.Groups = append(f.Groups, GroupFigures{
 				Group: c.group, Topic: t.name, Retry: t.kind == convert.TypeRetry, Stale: p.stale, Lag: p.lag,
 				Position: position, Consumed: p.consumed, OutPerSecond: p.out, DelayMillis: int64(p.delay),
-				BytesPerSecond: f.Statistics.Value(brokers.BytesOut, t.name, c.group, p.out),
 			})
 		}
 	}

@@ -250,6 +250,23 @@ func TestOffsetReset(t *testing.T) {
 	}
 }
 
+// Push consumers fetch messages as they arrive, so deliveries alone do not prove consumption.
+func TestResetOfGroupThatPrefetches(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		one.delivered = 960
+		for i := range int64(4) {
+			one.orders(240*i, 30*i)
+			b.stay(roundInterval)
+		}
+		one.orders(960, 960)
+		b.stay(3 * roundInterval)
+		if g, f := b.group("g"), b.Figures(t.Context())[0]; g.OffsetsResetAt == nil || f.Groups[0].Consumed != 90 {
+			t.Errorf("got %+v, %+v", g.ConsumerGroup, f.Groups)
+		}
+	})
+}
+
 func TestDeniedAccess(t *testing.T) {
 	denial := answer(t, 16)
 	for _, kind := range []string{"positions", "ends"} {

@@ -23,7 +23,9 @@ const (
 type jump struct {
 	topic, group string
 	messages     int64
-	at           time.Time
+	// prefetched is how many messages clients fetch in a minute anyway, whether or not they consume them.
+	prefetched float64
+	at         time.Time
 }
 
 // compare derives rates and counters from the reading before, and returns the jumps, which it has not
@@ -54,7 +56,7 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 		case back > min(handful, forward): // a rebalance may take an offset back a little
 			p.resetAt = uint32(r.at / 1000)
 		case r.isJump(*p, before, forward, seconds):
-			jumps = append(jumps, jump{group: p.group.Value(), messages: forward, at: time.Now()})
+			jumps = append(jumps, jump{group: p.group.Value(), messages: forward, prefetched: r.in * time.Minute.Seconds(), at: time.Now()})
 		default:
 			p.consumed += forward
 			p.out = float64(forward) / seconds
@@ -129,12 +131,17 @@ func (r *reading) carryDelay(p *progress, old *reading, before progress) {
 func (m *master) noteJumps(topic string, jumps []jump) {
 	for _, j := range jumps[:min(len(jumps), maxJumps-len(m.jumps))] {
 		j.topic = topic
+		m.w.mu.Lock()
+		if conn := m.w.crews[j.group].conn; conn != nil && len(conn.Clients) == 0 {
+			j.prefetched = 0 // it was offline
+		}
+		m.w.mu.Unlock()
 		m.jumps = append(m.jumps, j)
 	}
 }
 
-// checkJumps counts a jump as consumption if the broker has delivered that many messages, and otherwise
-// as a reset.
+// checkJumps counts a jump as consumption if the broker has delivered that many more messages than
+// usual, and otherwise as a reset.
 func (m *master) checkJumps(ctx context.Context) error {
 	for range len(m.jumps) {
 		j := m.jumps[0]
@@ -142,7 +149,7 @@ func (m *master) checkJumps(ctx context.Context) error {
 		delivered, err := m.conn.Delivered(ctx, j.topic, j.group)
 		switch {
 		case err != nil: // it stays uncounted
-		case float64(delivered) >= deliveredShare*float64(j.messages):
+		case float64(delivered)-j.prefetched >= deliveredShare*float64(j.messages):
 			m.change(j.topic, j.group, func(p *progress) { p.consumed += j.messages })
 		case time.Since(j.at) < statisticsLag:
 			m.jumps = append(m.jumps, j)
