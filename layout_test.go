@@ -85,7 +85,8 @@ var rooms = map[string]room{
 	},
 	"internal/traffic": {ours: []string{"registry", "api", "internal/brokers", "internal/convert"}},
 	"internal/console/topicplan": {
-		ours: []string{"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/lang"},
+		ours:  []string{"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/lang"},
+		tests: []string{"internal/nsclient"},
 	},
 	"internal/console": {
 		ours: []string{
