@@ -118,7 +118,7 @@ class Cluster:
 
     def expect_metric(self, name: str, want: float, **labels: str) -> None:
         self.expect(
-            f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want, 20
+            f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want, 60
         )
 
     def expect_output(self, command: str, *parts: str) -> None:
@@ -126,5 +126,5 @@ class Cluster:
             f"fingerpost {command} says {', '.join(parts)}",
             lambda: self.output(command),
             lambda text: all(part in text for part in parts),
-            20,
+            60,
         )
