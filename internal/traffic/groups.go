@@ -3,6 +3,7 @@ package traffic
 import (
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,7 @@ type group struct {
 
 	in, out         float64
 	retries, deaths float64 // arrivals per second in its retry topics and its DLQ
+	failures        float64 // the known part of both
 	consumed        int64
 	at              int64
 	delay           float32
@@ -105,6 +107,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 		case t.kind == convert.TypeDLQ:
 			g := of(t, strings.TrimPrefix(t.name, convert.DLQPrefix))
 			g.DeadLetters, g.deaths, g.lastDeath = t.kept, t.in, t.last
+			g.addFailures(t)
 		case t.kind == convert.TypeRetry && len(t.groups) == 0:
 			unclaimed = append(unclaimed, t.unclaimed())
 		}
@@ -153,6 +156,7 @@ func (g *group) add(t *sum, c *consumption) {
 	if t.kind == convert.TypeRetry {
 		g.Retrying += c.lag
 		g.retries += t.in
+		g.addFailures(t)
 		g.pop = g.pop || t.name != convert.RetryPrefix+g.Group
 		return
 	}
@@ -166,6 +170,14 @@ func (g *group) add(t *sum, c *consumption) {
 	is := paceOf(c.freshLag, t.in, c.out)
 	if g.pace = max(g.pace, is); is == catchingUp {
 		g.left = max(g.left, float64(c.freshLag)/(c.out-t.in))
+	}
+}
+
+// addFailures adds the arrivals in a retry topic or DLQ. Recent ones at an unknown rate rule out fine.
+func (g *group) addFailures(t *sum) {
+	g.failures += t.inAtLeast
+	if math.IsNaN(t.in) && t.kept > handful && time.Since(time.Unix(int64(t.last), 0)) < time.Minute {
+		g.pace = max(g.pace, unsure)
 	}
 }
 

@@ -176,6 +176,22 @@ func TestGroupThatHasFailedEveryMessage(t *testing.T) {
 	})
 }
 
+func TestFailingGroupGetsRetryTopicOnAnotherBroker(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders", "%RETRY%g")
+		for i := range int64(4) {
+			one.orders(100*i, 100*i).topic("%RETRY%g", 100*i)
+			b.stay(roundInterval)
+		}
+		one.orders(400, 400).topic("%RETRY%g", 400)
+		b.add("two", 0, "%RETRY%g")
+		b.stay(time.Second)
+		if g := b.group("g"); g.State != "failing" {
+			t.Errorf("got %+v", g.ConsumerGroup)
+		}
+	})
+}
+
 func TestHungClient(t *testing.T) {
 	for _, hasOffset := range []bool{false, true} {
 		run(t, func(t *testing.T, b *bed) {

@@ -81,8 +81,7 @@ func (g *group) isOffline() bool {
 // isFailing reports whether at least half of the messages come back as retries or dead letters: of
 // those consumed now, or while that is unknown, of all that the group has ever consumed.
 func (g *group) isFailing() bool {
-	failures := orZero(g.retries) + orZero(g.deaths)
-	if failures > 0 && 2*failures >= g.out && g.begun {
+	if g.failures > 0 && 2*g.failures >= g.out && g.begun {
 		return true
 	}
 	succeeds := g.out > 0 && !math.IsNaN(g.deaths)

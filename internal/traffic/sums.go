@@ -52,6 +52,7 @@ type sum struct {
 	at         int64   // of the oldest reading
 	kept       int64   // messages on all brokers
 	in         float64 // without stale parts
+	inAtLeast  float64 // without parts whose rate is unknown
 	last       uint32
 	stale      bool
 	parts      []part // by broker
@@ -197,6 +198,7 @@ func (v *view) addBroker(t *sum, broker string) bool {
 		return true
 	}
 	t.in += r.in
+	t.inAtLeast += orZero(r.in)
 	if r.onSlave {
 		t.issues.add(s.topicIssue(broker, fromSlave, r))
 	}

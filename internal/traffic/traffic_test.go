@@ -331,7 +331,7 @@ func TestSlowBroker(t *testing.T) {
 		b.stay(30 * time.Minute)
 		one.count("all")
 		b.stay(20 * time.Minute)
-		if n := one.count("all"); n > 40+20+2*4 { // offsets every 30 s, runtime every minute, two topics at rest
+		if n := one.count("all"); n > 41+21+2*5 { // offsets every 30 s, runtime every minute, two topics at rest; both ends included
 			t.Errorf("a slow broker was asked %d times in 20 minutes", n)
 		}
 		if s := b.Brokers(t.Context())[0]; s.State != "busy" || s.Error != "an answer took 2s" {
