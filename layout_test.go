@@ -78,20 +78,20 @@ var rooms = map[string]room{
 	"internal/peers":  {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/nstest"}, stdOnly: true},
 	"internal/nstest": {ours: []string{"remoting/wire"}},
 	// The console: what other name servers have, and what brokers say about themselves.
-	"internal/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
-	"internal/mirror": {
+	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
+	"internal/console/mirror": {
 		ours:  []string{"registry", "api", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/nstest"}, stdOnly: true,
 	},
-	"internal/traffic": {ours: []string{"registry", "api", "internal/brokers", "internal/convert"}},
+	"internal/console/traffic": {ours: []string{"registry", "api", "internal/console/brokers", "internal/convert"}},
 	"internal/console/topicplan": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/lang"},
+		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/lang"},
 		tests: []string{"internal/nsclient"},
 	},
 	"internal/console": {
 		ours: []string{
 			"internal/console/topicplan", "internal/lang",
-			"registry", "api", "remoting/wire", "internal/brokers", "internal/convert", "internal/nsclient", "internal/traffic",
+			"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/nsclient", "internal/console/traffic",
 		},
 		tests: []string{"internal/nstest"},
 	},

@@ -10,9 +10,9 @@ import (
 	"log/slog"
 	"sync"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/console/traffic"
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/traffic"
 	"fingerpost/registry"
 )
 

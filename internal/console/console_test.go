@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/nstest"

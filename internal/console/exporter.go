@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/console/traffic"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/traffic"
 )
 
 // exporterFamilies have the names, labels and sums of RocketMQ Exporter, for existing dashboards and

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"fingerpost/internal/traffic"
+	"fingerpost/internal/console/traffic"
 )
 
 // runtimeFamilies are RocketMQ Exporter's metrics rocketmq_brokeruntime_*.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
-	"fingerpost/internal/traffic"
+	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/console/traffic"
 	"fingerpost/registry"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/traffic"
+	"fingerpost/internal/console/traffic"
 )
 
 // healthFamilies are the console's own metrics, served with either set of names: how far the figures

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/console/traffic"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/traffic"
 )
 
 // nativeFamilies have the names and labels with which brokers of 5.x export the same themselves.

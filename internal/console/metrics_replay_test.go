@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/nstest"
 	"fingerpost/registry"

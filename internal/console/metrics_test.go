@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/brokers"
-	"fingerpost/internal/traffic"
+	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/console/traffic"
 	"fingerpost/registry"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/nsclient"

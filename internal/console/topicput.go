@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/nsclient"
 	"fingerpost/registry"

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/nsclient"
 )

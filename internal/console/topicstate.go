@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/nsclient"
 	"fingerpost/registry"

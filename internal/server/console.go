@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	"fingerpost/config"
-	"fingerpost/internal/brokers"
 	"fingerpost/internal/console"
-	"fingerpost/internal/mirror"
+	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/console/mirror"
 	"fingerpost/internal/nsclient"
 )
 

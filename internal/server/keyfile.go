@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/reload"
 	"fingerpost/internal/textfile"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 )
 
 func (p *Plan) checkQueueCounts(b *Broker, after brokers.TopicConfig, static bool) {

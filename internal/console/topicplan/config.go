@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
 )
 

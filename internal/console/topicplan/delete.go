@@ -1,6 +1,6 @@
 package topicplan
 
-import "fingerpost/internal/brokers"
+import "fingerpost/internal/console/brokers"
 
 // Delete plans to delete a topic on all masters of its clusters.
 func Delete(state State, r Request) (*Plan, error) {

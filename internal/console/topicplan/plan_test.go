@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/convert"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"fingerpost/internal/mirror"
+	"fingerpost/internal/console/mirror"
 	"fingerpost/internal/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unique"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 )
 
 // unknown is a rate that has not been read twice. Sums with it are unknown too.

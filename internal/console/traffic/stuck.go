@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 )
 
 const (

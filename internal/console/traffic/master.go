@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/convert"
 	"fingerpost/registry"
 )

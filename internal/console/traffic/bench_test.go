@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
 )
 

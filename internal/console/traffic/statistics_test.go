@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/brokers"
+	"fingerpost/internal/console/brokers"
 )
 
 // countingSource reports 7 a second for every statistic.
