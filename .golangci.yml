@@ -115,9 +115,9 @@ linters:
     rules:
       # Tests compare exact sentinels and prepare states; what they assert is checked by
       # their assertions.
-      - path: _test\.go|internal/nstest/
+      - path: _test\.go|internal/testing/nstest/
         linters: [errcheck, errorlint, noctx, godot, usestdlibvars]
-      - path: internal/chaos/
+      - path: internal/testing/chaos/
         linters: [noctx]
       # A listener is opened once, at the start, where there is nothing to cancel yet.
       - linters: [noctx]
@@ -154,7 +154,7 @@ linters:
         linters: [bodyclose, gochecknoinits]
       # Stopping waits for as long as its settings say, the comparison of peers spares them,
       # and the chaos test looks again in a loop.
-      - path: internal/(server|peers|chaos)/
+      - path: internal/(server|peers|testing/chaos)/
         linters: [forbidigo]
         text: time\.Sleep
       # The commands print; that is what they are for.

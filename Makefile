@@ -59,16 +59,16 @@ compare: ## compare the speed with the Java NameServer and a plain echo server; 
 chaos: ## CHAOS_FRAMES (1000000) bad frames, then broken brokers for CHAOS_TIME (10m), all checked
 	CHAOS_FRAMES=$(or $(CHAOS_FRAMES),1000000) CHAOS_CORPUS=$(wildcard $(shell go env GOCACHE)/fuzz/fingerpost) \
 		go test -run '^TestMalformedFrames$$' -count 1 -timeout 0 -v ./remoting
-	go run ./internal/chaos chaos -time $(or $(CHAOS_TIME),10m) $(ARGS)
+	go run ./internal/testing/chaos chaos -time $(or $(CHAOS_TIME),10m) $(ARGS)
 
 crash: ## kill the server KILL_ROUNDS (500) times while it saves; no confirmed change may be lost
 	KILL_ROUNDS=$(or $(KILL_ROUNDS),500) go test -count=1 -timeout 1h -run '^TestKillRounds$$' -v ./cmd/fingerpost
 
 overload: ## 10000 idle connections, 500 brokers, an attack and a storm of lookups for OVERLOAD_TIME (3m)
-	go run ./internal/chaos overload -time $(or $(OVERLOAD_TIME),3m) $(ARGS)
+	go run ./internal/testing/chaos overload -time $(or $(OVERLOAD_TIME),3m) $(ARGS)
 
 soak: ## run a steady load for SOAK_TIME (1h); fails if memory, descriptors or goroutines grow
-	go run ./internal/chaos soak -time $(or $(SOAK_TIME),1h) $(ARGS)
+	go run ./internal/testing/chaos soak -time $(or $(SOAK_TIME),1h) $(ARGS)
 
 vuln: ## check the dependencies for known vulnerabilities; needs the network
 	bash .ci/vuln

@@ -34,13 +34,13 @@ var rooms = map[string]room{
 		stdOnly:  true,
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
-	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/nstest"}},
-	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/share"}, tests: []string{"internal/nstest", "internal/faultnet"}},
+	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
+	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/share"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
 		ours: []string{"registry", "api", "internal/convert", "internal/negotiate", "internal/watch"},
 		// Its tests run the real dashboard.
-		tests: []string{"static", "internal/nstest"},
+		tests: []string{"static", "internal/testing/nstest"},
 	},
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/javaopt", "internal/textfile", "internal/typo"}},
@@ -51,9 +51,9 @@ var rooms = map[string]room{
 	// Generates the API description from the handlers and their comments.
 	"openapi":        {stdOnly: true},
 	"openapi/gen":    {ours: []string{"api", "handlers"}},
-	"cmd/fingerpost": {joins: true, tests: []string{"internal/nstest"}},
+	"cmd/fingerpost": {joins: true, tests: []string{"internal/testing/nstest"}},
 	// The server, which the command and tests start.
-	"internal/server":  {joins: true, tests: []string{"internal/nstest"}},
+	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
 	"internal/auth":    {ours: []string{"internal/reload", "internal/share", "internal/textfile"}},
 	"internal/convert": {ours: []string{"registry", "api", "internal/lang", "remoting/wire"}, stdOnly: true},
@@ -62,26 +62,26 @@ var rooms = map[string]room{
 	// Whether everybody can write and read, and if not, why.
 	"internal/overview": {ours: []string{"registry", "api", "internal/convert", "internal/lang", "internal/texttable"}},
 	// A test program that runs the server; not part of the product.
-	"internal/chaos":    {ours: []string{"registry", "remoting", "remoting/wire", "internal/faultnet", "internal/nstest"}},
-	"internal/faultnet": {stdOnly: true}, // broken connections, for tests
-	"internal/kvfile":   {ours: []string{"internal/textfile"}, stdOnly: true},
-	"internal/textfile": {},              // the encodings of text files
-	"internal/addrlist": {stdOnly: true}, // lists of name servers
-	"internal/javaopt":  {stdOnly: true}, // system properties in JAVA_OPT
-	"internal/share":    {stdOnly: true}, // what each address uses
-	"internal/httpconn": {ours: []string{"internal/share"}, stdOnly: true},
-	"internal/reload":   {stdOnly: true}, // files that are read again when they change
-	"internal/lang":     {stdOnly: true}, // the Chinese of what the code says in English
+	"internal/testing/chaos":    {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
+	"internal/testing/faultnet": {stdOnly: true}, // broken connections, for tests
+	"internal/kvfile":           {ours: []string{"internal/textfile"}, stdOnly: true},
+	"internal/textfile":         {},              // the encodings of text files
+	"internal/addrlist":         {stdOnly: true}, // lists of name servers
+	"internal/javaopt":          {stdOnly: true}, // system properties in JAVA_OPT
+	"internal/share":            {stdOnly: true}, // what each address uses
+	"internal/httpconn":         {ours: []string{"internal/share"}, stdOnly: true},
+	"internal/reload":           {stdOnly: true}, // files that are read again when they change
+	"internal/lang":             {stdOnly: true}, // the Chinese of what the code says in English
 	// A client for other name servers; its tests use a real one.
-	"internal/nsclient": {ours: []string{"remoting/wire"}, tests: []string{"remoting", "registry", "internal/nstest"}, stdOnly: true},
+	"internal/nsclient": {ours: []string{"remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.
-	"internal/peers":  {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/nstest"}, stdOnly: true},
-	"internal/nstest": {ours: []string{"remoting/wire"}},
+	"internal/peers":          {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true},
+	"internal/testing/nstest": {ours: []string{"remoting/wire"}},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
 	"internal/console/mirror": {
 		ours:  []string{"registry", "api", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
-		tests: []string{"remoting", "internal/nstest"}, stdOnly: true,
+		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
 	},
 	"internal/console/traffic": {ours: []string{"registry", "api", "internal/console/brokers", "internal/convert"}},
 	"internal/console/topicplan": {
@@ -93,7 +93,7 @@ var rooms = map[string]room{
 			"internal/console/topicplan", "internal/lang",
 			"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/nsclient", "internal/console/traffic",
 		},
-		tests: []string{"internal/nstest"},
+		tests: []string{"internal/testing/nstest"},
 	},
 	// Queries of the command line to running servers, over REST or remoting.
 	"internal/cli": {ours: []string{
@@ -106,7 +106,7 @@ var rooms = map[string]room{
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
 	// Checks the program against the records of its releases.
-	"internal/testing/released": {tests: []string{"internal/nstest", "remoting/wire"}},
+	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
 	// Deprecated features. It never imports a package that serves a port.
 	"internal/legacy": {
 		ours: []string{
@@ -114,7 +114,7 @@ var rooms = map[string]room{
 			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/reload", "internal/share",
 			"internal/textfile", "internal/texttable", "internal/typo", "internal/watch",
 		},
-		tests: []string{"remoting", "internal/nstest"},
+		tests: []string{"remoting", "internal/testing/nstest"},
 	},
 }
 
@@ -123,7 +123,7 @@ var onlyIn = map[string]string{
 	"github.com/coder/websocket": "web/socket.go",
 }
 
-// testOnly are modules that only tests may use, and packages below internal/nstest.
+// testOnly are modules that only tests may use, and packages below internal/testing/nstest.
 var testOnly = []string{
 	"testing",
 	"github.com/google/go-cmp",
@@ -258,7 +258,7 @@ func (r room) allows(s source, ours string) bool {
 	case s.isTest() && slices.Contains(r.tests, ours):
 		return true
 	}
-	return r.joins && ours != "internal/nstest" && ours != "internal/faultnet"
+	return r.joins && ours != "internal/testing/nstest" && ours != "internal/testing/faultnet"
 }
 
 // isThirdParty reports whether a path belongs to another module: these begin with a domain.
@@ -311,7 +311,7 @@ func TestTimeZonesAreBuiltIn(t *testing.T) {
 
 func TestTestModulesStayInTests(t *testing.T) {
 	for _, s := range sources(t) {
-		if s.isTest() || s.dir == "internal/nstest" {
+		if s.isTest() || s.dir == "internal/testing/nstest" {
 			continue
 		}
 		for _, imp := range s.imports() {

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/faultnet"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/faultnet"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

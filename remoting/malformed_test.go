@@ -23,8 +23,8 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/faultnet"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/faultnet"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"
 )

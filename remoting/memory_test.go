@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

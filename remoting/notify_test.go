@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"
 )

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -19,7 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"fingerpost/api"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 

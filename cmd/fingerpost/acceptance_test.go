@@ -12,7 +12,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

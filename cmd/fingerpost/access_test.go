@@ -4,7 +4,7 @@ import (
 	"net"
 	"testing"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

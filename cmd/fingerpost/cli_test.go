@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // fixture is a server with two brokers, and the environment of a user of it.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // requireTools skips a test if a tool is missing. In CI the test fails.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // Two servers with the same brokers do not differ. Each difference is shown once, without its

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // TestDocs runs every block of commands in the English pages and expects each command to

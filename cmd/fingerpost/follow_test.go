@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // transcript reads the output of a running program in order.

@@ -17,7 +17,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/kvfile"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 func TestCommandsOverRemoting(t *testing.T) {

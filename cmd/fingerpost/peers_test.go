@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // A server is ready when it knows the brokers that its peers know. It reports what differs

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // asProgram is the environment variable that makes the test binary run as the program, in a

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // browserRequest is a request as browsers send it for a page: with Host, Origin and cookies.

@@ -15,7 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"fingerpost/config"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 func TestMain(m *testing.M) {

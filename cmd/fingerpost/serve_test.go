@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // startWatch runs `fingerpost watch` until ctx is done, and returns its output and exit status.

@@ -16,7 +16,7 @@ import (
 
 	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

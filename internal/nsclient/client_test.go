@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"

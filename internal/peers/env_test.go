@@ -15,8 +15,8 @@ import (
 	"go.uber.org/goleak"
 
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/nstest"
 	"fingerpost/internal/peers"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 const drainPath = "/api/v1/drain"

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"fingerpost/config"
-	"fingerpost/internal/nstest"
 	"fingerpost/internal/overview"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

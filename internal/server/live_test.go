@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"fingerpost/handlers"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"fingerpost/config"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

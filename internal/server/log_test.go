@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"fingerpost/config"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 

@@ -19,7 +19,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 )
 
 // nginxConfig is formatted with the address and the example. It compresses, as Debian's does.

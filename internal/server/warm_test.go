@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"fingerpost/config"
-	"fingerpost/internal/nstest"
 	"fingerpost/internal/overview"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"fingerpost/config"
-	"fingerpost/internal/nstest"
 	"fingerpost/internal/overview"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

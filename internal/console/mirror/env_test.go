@@ -17,7 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"fingerpost/internal/console/mirror"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"

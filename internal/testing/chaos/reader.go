@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

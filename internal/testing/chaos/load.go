@@ -14,8 +14,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"fingerpost/internal/faultnet"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/faultnet"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

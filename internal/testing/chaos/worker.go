@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"fingerpost/internal/faultnet"
-	"fingerpost/internal/nstest"
+	"fingerpost/internal/testing/faultnet"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 

@@ -1,9 +1,9 @@
 // Command chaos tests the server under the failures of a network of brokers and checks its
 // responses.
 //
-//	go run ./internal/chaos chaos     brokers that fail in every way, readers that check
-//	go run ./internal/chaos overload  idle connections, brokers, an attack and a storm of lookups
-//	go run ./internal/chaos soak      a steady load for hours, to find memory leaks and the like
+//	go run ./internal/testing/chaos chaos     brokers that fail in every way, readers that check
+//	go run ./internal/testing/chaos overload  idle connections, brokers, an attack and a storm of lookups
+//	go run ./internal/testing/chaos soak      a steady load for hours, to find memory leaks and the like
 //
 // chaos runs the server in its own process, to check the registry as well as the responses;
 // the other two start the program. Each prints one line at the end and exits with status 1
