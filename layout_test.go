@@ -35,7 +35,7 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/share"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/admission/share"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
 		ours: []string{"registry", "api", "internal/convert", "internal/negotiate", "internal/watch"},
@@ -45,7 +45,7 @@ var rooms = map[string]room{
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/javaopt", "internal/textfile", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/share", "internal/texttable", "internal/typo", "internal/watch"},
+		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
@@ -55,23 +55,23 @@ var rooms = map[string]room{
 	// The server, which the command and tests start.
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
-	"internal/auth":    {ours: []string{"internal/reload", "internal/share", "internal/textfile"}},
+	"internal/auth":    {ours: []string{"internal/reload", "internal/admission/share", "internal/textfile"}},
 	"internal/convert": {ours: []string{"registry", "api", "internal/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
 	// Whether everybody can write and read, and if not, why.
 	"internal/overview": {ours: []string{"registry", "api", "internal/convert", "internal/lang", "internal/texttable"}},
 	// A test program that runs the server; not part of the product.
-	"internal/testing/chaos":    {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
-	"internal/testing/faultnet": {stdOnly: true}, // broken connections, for tests
-	"internal/kvfile":           {ours: []string{"internal/textfile"}, stdOnly: true},
-	"internal/textfile":         {},              // the encodings of text files
-	"internal/addrlist":         {stdOnly: true}, // lists of name servers
-	"internal/javaopt":          {stdOnly: true}, // system properties in JAVA_OPT
-	"internal/share":            {stdOnly: true}, // what each address uses
-	"internal/httpconn":         {ours: []string{"internal/share"}, stdOnly: true},
-	"internal/reload":           {stdOnly: true}, // files that are read again when they change
-	"internal/lang":             {stdOnly: true}, // the Chinese of what the code says in English
+	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
+	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
+	"internal/kvfile":             {ours: []string{"internal/textfile"}, stdOnly: true},
+	"internal/textfile":           {},              // the encodings of text files
+	"internal/addrlist":           {stdOnly: true}, // lists of name servers
+	"internal/javaopt":            {stdOnly: true}, // system properties in JAVA_OPT
+	"internal/admission/share":    {stdOnly: true}, // what each address uses
+	"internal/admission/httpconn": {ours: []string{"internal/admission/share"}, stdOnly: true},
+	"internal/reload":             {stdOnly: true}, // files that are read again when they change
+	"internal/lang":               {stdOnly: true}, // the Chinese of what the code says in English
 	// A client for other name servers; its tests use a real one.
 	"internal/nsclient": {ours: []string{"remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.
@@ -111,7 +111,7 @@ var rooms = map[string]room{
 	"internal/legacy": {
 		ours: []string{
 			"registry", "api", "config", "remoting/wire", "internal/auth", "internal/convert", "internal/kvfile",
-			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/reload", "internal/share",
+			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/reload", "internal/admission/share",
 			"internal/textfile", "internal/texttable", "internal/typo", "internal/watch",
 		},
 		tests: []string{"remoting", "internal/testing/nstest"},

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/admission/httpconn"
+	"fingerpost/internal/admission/share"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/httpconn"
-	"fingerpost/internal/share"
 	"fingerpost/registry"
 )
 

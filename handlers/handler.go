@@ -13,8 +13,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
+	"fingerpost/internal/admission/share"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/share"
 	"fingerpost/internal/watch"
 )
 

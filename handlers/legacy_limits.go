@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 )
 
 // bodyLimit returns the maximum size of the request body: that of a deprecated setting, or else builtIn.

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"fingerpost/internal/admission/share"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/share"
 )
 
 // Callers with a valid credential wait for nobody else. What follows bounds what all others can use

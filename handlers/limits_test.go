@@ -17,7 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/httpconn"
+	"fingerpost/internal/admission/httpconn"
 	"fingerpost/registry"
 )
 

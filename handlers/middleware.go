@@ -9,8 +9,8 @@ import (
 	"runtime/debug"
 	"time"
 
+	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/httpconn"
 )
 
 // observe is the first middleware. It wraps the response writer in a [call], and counts and logs the request.

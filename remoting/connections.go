@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 	"fingerpost/remoting/wire"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"github.com/pires/go-proxyproto"
 
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 )
 
 // firstBytes must arrive before the protocol is detected, as in Java. Every valid first frame is

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 	"golang.org/x/time/rate"
 
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 )
 
 // ErrTooMany is returned for a password that was not checked, because too many others were tried

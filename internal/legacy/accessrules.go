@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"fingerpost/config"
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 	"fingerpost/remoting/wire"
 )
 

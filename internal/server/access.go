@@ -4,7 +4,7 @@ import (
 	"net/netip"
 
 	"fingerpost/config"
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 	"fingerpost/remoting"
 )
 

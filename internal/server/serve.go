@@ -20,9 +20,9 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/config"
+	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/console"
 	"fingerpost/internal/console/mirror"
-	"fingerpost/internal/httpconn"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/overview"

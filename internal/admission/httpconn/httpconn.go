@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 )
 
 const (

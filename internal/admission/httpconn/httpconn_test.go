@@ -23,7 +23,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/share"
+	"fingerpost/internal/admission/share"
 )
 
 // peer is the connection of a client, which can always send and receive.
