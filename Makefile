@@ -32,7 +32,7 @@ generate: ## regenerate the API description and the pages of settings
 module: ## rename the module everywhere, to publish it: NAME=github.com/you/fingerpost
 	old=$$(go list -m) && go mod edit -module $(NAME) && \
 		git grep -lz "\"$$old/" -- '*.go' | xargs -0 perl -pi -e "s|\"$$old/|\"$(NAME)/|g" && \
-		perl -pi -e "s|^module $$old\$$|module $(NAME)|; s|(module-path: \|prefix\()$$old|\$$1$(NAME)|" .golangci.yml apidiff.mod golangci.mod tools.mod && \
+		perl -pi -e "s|^module $$old\$$|module $(NAME)|; s|(module-path: \|prefix\()$$old|\$$1$(NAME)|" .golangci.yml internal/tools/*.mod && \
 		gofmt -w . && go vet ./...
 
 translations: ## list missing and unused Chinese translations

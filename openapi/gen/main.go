@@ -67,7 +67,7 @@ func runSwag(ctx context.Context, root string) (node, error) {
 	if err := os.WriteFile(filepath.Join(more, "more.go"), b.Bytes(), 0o600); err != nil {
 		return nil, err
 	}
-	cmd := exec.CommandContext(ctx, "go", "tool", "-modfile=tools.mod", "swag", "init", "--quiet", "--v3.1",
+	cmd := exec.CommandContext(ctx, "go", "tool", "-modfile=internal/tools/tools.mod", "swag", "init", "--quiet", "--v3.1",
 		"-g", "description.go", "-d", "handlers,api,"+more, "--outputTypes", "json", "-o", dir)
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
