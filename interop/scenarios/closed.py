@@ -87,6 +87,11 @@ def tls(report, world, version):
             server.stop()
 
 
+def perms(addr: str, topic: str) -> set[int]:
+    """Returns the permissions in the route of a topic."""
+    return {queues["perm"] for queues in lab.topic_route(addr, topic)["queueDatas"]}
+
+
 def acl(report, world, version):
     """An address list for admins: brokers and clients still work, mqadmin from elsewhere is refused."""
     if not ours(report, world):

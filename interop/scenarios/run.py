@@ -51,7 +51,7 @@ FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7")
         (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (incidents, "5.5.0"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
 CI = [(cluster, "5.5.0"), (acting, "5.5.0"), (rest, "5.5.0"), (warm, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (mixed, ("4.8.0", "5.3.3")),
-      (push, "5.5.0"), (console, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (swap, tuple(VERSIONS))]
+      (tls, "5.5.0"), (acl, "5.5.0"), (push, "5.5.0"), (console, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (swap, tuple(VERSIONS))]
 SETS = {"full": FULL, "ci": CI}
 
 
