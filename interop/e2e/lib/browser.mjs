@@ -54,6 +54,15 @@ export class Browser {
     // never resolves would block until the whole run is stopped, without a message.
     const evaluate = b.page.evaluate.bind(b.page);
     b.page.evaluate = (...args) => within(120_000, 'the page to answer', evaluate(...args));
+    // page.unroute passes pending requests on to the server, even while their handler still runs.
+    const route = b.page.route.bind(b.page);
+    b.page.route = (url, handler, options) => route(url, async (...args) => {
+      try {
+        await handler(...args);
+      } catch (error) {
+        if (!error.message.includes('Route is already handled')) throw error;
+      }
+    }, options);
     return b;
   }
 
