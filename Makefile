@@ -36,7 +36,7 @@ module: ## rename the module everywhere, to publish it: NAME=github.com/you/fing
 		gofmt -w . && go vet ./...
 
 translations: ## list missing and unused Chinese translations
-	go test -count=1 -v -run TestTranslations .
+	go test -count=1 -v -run TestTranslations ./internal/repocheck
 
 fuzz: ## run each fuzz function for FUZZTIME (30s)
 	FUZZTIME=$(or $(FUZZTIME),30s) bash .ci/fuzz

@@ -15,7 +15,7 @@ import (
 
 // TestDocs runs every block of commands in the English pages and expects each command to
 // succeed. A block that it must not run has a comment that names the test that runs it, or
-// the reason why none does. docs_test.go in the root checks that the Chinese pages have the
+// the reason why none does. internal/repocheck checks that the Chinese pages have the
 // same blocks.
 //
 //	<!-- run by TestCookbook -->

@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"os"
@@ -10,6 +10,7 @@ import (
 )
 
 func TestNoticeNamesEveryLinkedModule(t *testing.T) {
+	atRoot(t)
 	notice, err := os.ReadFile("NOTICE")
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"maps"
@@ -22,6 +22,7 @@ var (
 // TestCompatibilityPagesSayWhatIsRun compares the tables of scenarios with the plan of make
 // interop: the same names with the same versions.
 func TestCompatibilityPagesSayWhatIsRun(t *testing.T) {
+	atRoot(t)
 	text, err := os.ReadFile("interop/scenarios/run.py")
 	if err != nil {
 		t.Fatal(err)
@@ -63,6 +64,7 @@ func TestCompatibilityPagesSayWhatIsRun(t *testing.T) {
 // TestCompatibilityPagesNameTheGoClient compares the documented version of the Go client with
 // the one in go.mod.
 func TestCompatibilityPagesNameTheGoClient(t *testing.T) {
+	atRoot(t)
 	mod, err := os.ReadFile("interop/goclient/go.mod")
 	if err != nil {
 		t.Fatal(err)
@@ -85,6 +87,7 @@ func TestCompatibilityPagesNameTheGoClient(t *testing.T) {
 // TestCompatibilityPagesNameTheOtherClients compares the documented versions of the clients in
 // interop/clients with those that are downloaded.
 func TestCompatibilityPagesNameTheOtherClients(t *testing.T) {
+	atRoot(t)
 	for _, c := range []struct{ file, version, name string }{
 		{"grpc-java/pom.xml", `<artifactId>rocketmq-client-java</artifactId>\s+<version>(\S+)</version>`, "`rocketmq-client-java`"},
 		{"grpc-node/package.json", `"rocketmq-client-nodejs": "(\S+)"`, "`rocketmq-client-nodejs`"},

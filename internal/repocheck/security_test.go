@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"io/fs"
@@ -21,6 +21,7 @@ var (
 // TestSecurityPages checks that the tests, settings and scenarios that the security pages name
 // exist.
 func TestSecurityPages(t *testing.T) {
+	atRoot(t)
 	tests := map[string]bool{}
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(p, "_test.go") {

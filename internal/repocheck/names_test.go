@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"go/ast"
@@ -55,6 +55,7 @@ var qualified = regexp.MustCompile(`\b([A-Za-z]\w*)\.([A-Za-z]\w*)\b`)
 
 // TestCommentsNameWhatThereIs checks names such as plan.checkConflicts in comments.
 func TestCommentsNameWhatThereIs(t *testing.T) {
+	atRoot(t)
 	all := sources(t)
 	known := members(all)
 	for _, s := range all {
@@ -71,6 +72,7 @@ func TestCommentsNameWhatThereIs(t *testing.T) {
 
 // TestArchitectureNamesWhatThereIs checks the files, types and functions that the page names.
 func TestArchitectureNamesWhatThereIs(t *testing.T) {
+	atRoot(t)
 	var files []string
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && strings.HasPrefix(d.Name(), ".") && p != "." && p != ".ci" {

@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"io/fs"
@@ -122,6 +122,7 @@ func twin(name string) (string, bool) {
 }
 
 func TestEveryPageIsThereInBothLanguages(t *testing.T) {
+	atRoot(t)
 	all := pages(t)
 	twins := 0
 	for _, name := range all {
@@ -195,6 +196,7 @@ func commands(lines []string) []string {
 
 // TestIndexLinksEveryPage checks that the list of pages is complete, in both languages.
 func TestIndexLinksEveryPage(t *testing.T) {
+	atRoot(t)
 	for _, dir := range []string{"docs", "docs/zh-CN"} {
 		names, err := filepath.Glob(dir + "/*.md")
 		if err != nil {
@@ -210,6 +212,7 @@ func TestIndexLinksEveryPage(t *testing.T) {
 }
 
 func TestLinksResolve(t *testing.T) {
+	atRoot(t)
 	for _, name := range pages(t) {
 		p := readPage(t, name)
 		for _, link := range p.links {
@@ -253,6 +256,7 @@ func slug(text string) string {
 // TestReadmeOpensWithTheTwoCommands checks that the README begins with two commands that are
 // enough to start.
 func TestReadmeOpensWithTheTwoCommands(t *testing.T) {
+	atRoot(t)
 	for _, name := range []string{"README.md", "README.zh-CN.md"} {
 		p := readPage(t, name)
 		if len(p.blocks) == 0 {
@@ -267,6 +271,7 @@ func TestReadmeOpensWithTheTwoCommands(t *testing.T) {
 
 // TestReadmeNamesEveryDependency compares the table of modules with go.mod.
 func TestReadmeNamesEveryDependency(t *testing.T) {
+	atRoot(t)
 	mod, err := os.ReadFile("go.mod")
 	if err != nil {
 		t.Fatal(err)
@@ -304,6 +309,7 @@ var (
 
 // The log has the texts for which the page on problems explains what to do.
 func TestLoggedTexts(t *testing.T) {
+	atRoot(t)
 	code := ""
 	for _, s := range sources(t) {
 		if !s.isTest() {

@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"encoding/json"
@@ -20,6 +20,7 @@ import (
 // TestTranslations lists texts without Chinese, and translations of texts that no longer
 // exist. It does not fail, because not everybody who changes a text knows Chinese.
 func TestTranslations(t *testing.T) {
+	atRoot(t)
 	texts, code := dashboardTexts(t)
 	for _, p := range handlers.Problems() {
 		texts[p.Title], texts[p.Help] = true, true

@@ -1,6 +1,4 @@
-// Package fingerpost has only tests of the whole repository: of its layout here, and of its
-// documentation in docs_test.go.
-package fingerpost
+package repocheck
 
 import (
 	"fmt"
@@ -105,6 +103,7 @@ var rooms = map[string]room{
 	"internal/typo":      {stdOnly: true}, // how similar names are
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
+	"internal/repocheck": {tests: []string{"config", "handlers", "internal/lang", "static"}},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
 	// Deprecated features. It never imports a package that serves a port.
@@ -134,16 +133,6 @@ var testOnly = []string{
 
 // maxLines is the maximum length of a file.
 const maxLines = 450
-
-// module is the path of this module in go.mod.
-var module = func() string {
-	text, err := os.ReadFile("go.mod")
-	if err != nil {
-		panic(err)
-	}
-	first, _, _ := strings.Cut(string(text), "\n")
-	return strings.TrimPrefix(first, "module ")
-}()
 
 // source is one Go file of the module.
 type source struct {
@@ -225,6 +214,7 @@ func skipFolder(p, name string) error {
 }
 
 func TestImportsPointOneWay(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		row, ok := rooms[s.dir]
 		if !ok {
@@ -268,6 +258,7 @@ func isThirdParty(imp string) bool {
 }
 
 func TestEveryPackageHasARow(t *testing.T) {
+	atRoot(t)
 	seen := map[string]bool{".": true}
 	for _, s := range sources(t) {
 		if _, ok := rooms[s.dir]; !ok && !seen[s.dir] {
@@ -288,6 +279,7 @@ func TestEveryPackageHasARow(t *testing.T) {
 }
 
 func TestImportsOfOneFileOnly(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		for _, imp := range s.imports() {
 			for pkg, file := range onlyIn {
@@ -301,6 +293,7 @@ func TestImportsOfOneFileOnly(t *testing.T) {
 
 // The image has only the program, which would ignore TZ.
 func TestTimeZonesAreBuiltIn(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		if slices.Contains(s.imports(), "time/tzdata") && s.dir == "cmd/fingerpost" {
 			return
@@ -310,6 +303,7 @@ func TestTimeZonesAreBuiltIn(t *testing.T) {
 }
 
 func TestTestModulesStayInTests(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		if s.isTest() || s.dir == "internal/testing/nstest" {
 			continue
@@ -325,6 +319,7 @@ func TestTestModulesStayInTests(t *testing.T) {
 }
 
 func TestOnePackageComment(t *testing.T) {
+	atRoot(t)
 	comments := map[string][]string{}
 	for _, s := range sources(t) {
 		if s.isTest() {
@@ -345,6 +340,7 @@ func TestOnePackageComment(t *testing.T) {
 }
 
 func TestFilesHoldOneIdea(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		if s.isTest() || s.generated() {
 			continue
@@ -356,6 +352,7 @@ func TestFilesHoldOneIdea(t *testing.T) {
 }
 
 func TestExportedNamesAreDocumented(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		if s.isTest() || s.generated() || s.ast.Name.Name == "main" {
 			continue
@@ -414,6 +411,7 @@ func undocumented(t *testing.T, s source, d *ast.GenDecl) {
 // TestTestsDoNotSleepAndHope allows tests to sleep only in simulated time, or in a loop that
 // polls for a condition. A single sleep depends on the speed of the machine.
 func TestTestsDoNotSleepAndHope(t *testing.T) {
+	atRoot(t)
 	for _, s := range sources(t) {
 		if !s.isTest() || slices.Contains(s.imports(), "testing/synctest") {
 			continue

@@ -1,4 +1,4 @@
-package fingerpost
+package repocheck
 
 import (
 	"bytes"
@@ -73,6 +73,7 @@ const (
 
 // TestSettingsPages checks that the tables in the manual match the settings.
 func TestSettingsPages(t *testing.T) {
+	atRoot(t)
 	for file, l := range map[string]lang.Language{"docs/configuration.md": lang.English, "docs/zh-CN/configuration.md": lang.Chinese} {
 		was, err := os.ReadFile(file)
 		if err != nil {
@@ -98,6 +99,7 @@ func TestSettingsPages(t *testing.T) {
 
 // A deprecated setting is either read by the server or tagged as derived, which causes a warning.
 func TestDeprecatedSettingsAreRead(t *testing.T) {
+	atRoot(t)
 	selected := make(map[string]bool)
 	for _, pattern := range []string{"internal/server/*.go", "internal/legacy/*.go"} {
 		files, _ := filepath.Glob(pattern)
