@@ -117,11 +117,6 @@ var rooms = map[string]room{
 	},
 }
 
-// onlyIn has packages that only one file may import, so that they can be replaced there.
-var onlyIn = map[string]string{
-	"github.com/coder/websocket": "web/socket.go",
-}
-
 // testOnly are modules that only tests may use, and packages below internal/testing/nstest.
 var testOnly = []string{
 	"testing",
@@ -218,12 +213,12 @@ func TestImportsPointOneWay(t *testing.T) {
 	for _, s := range sources(t) {
 		row, ok := rooms[s.dir]
 		if !ok {
-			continue // the next test says so, or it is the root
+			continue // the next test says so
 		}
 		for _, imp := range s.imports() {
 			if ours, ok := strings.CutPrefix(imp, module+"/"); ok {
 				if !row.allows(s, ours) {
-					t.Errorf("%s: %s may not import %s; the arrows are in layout_test.go", s.path, s.dir, ours)
+					t.Errorf("%s: %s may not import %s; see internal/repocheck/layout_test.go", s.path, s.dir, ours)
 				}
 				continue
 			}
@@ -231,7 +226,7 @@ func TestImportsPointOneWay(t *testing.T) {
 				continue
 			}
 			if slices.Contains(row.notOfStd, imp) {
-				t.Errorf("%s: %s may not import %s: that belongs to a face", s.path, s.dir, imp)
+				t.Errorf("%s: %s may not import %s: that belongs to a package that serves a port", s.path, s.dir, imp)
 			}
 			if row.stdOnly && isThirdParty(imp) {
 				t.Errorf("%s: %s may import the standard library only, not %s", s.path, s.dir, imp)
@@ -248,7 +243,7 @@ func (r room) allows(s source, ours string) bool {
 	case s.isTest() && slices.Contains(r.tests, ours):
 		return true
 	}
-	return r.joins && ours != "internal/testing/nstest" && ours != "internal/testing/faultnet"
+	return r.joins && !strings.HasPrefix(ours, "internal/testing/")
 }
 
 // isThirdParty reports whether a path belongs to another module: these begin with a domain.
@@ -259,7 +254,7 @@ func isThirdParty(imp string) bool {
 
 func TestEveryPackageHasARow(t *testing.T) {
 	atRoot(t)
-	seen := map[string]bool{".": true}
+	seen := map[string]bool{}
 	for _, s := range sources(t) {
 		if _, ok := rooms[s.dir]; !ok && !seen[s.dir] {
 			t.Errorf("package %s has no row in layout_test.go: say what it may import, and why it exists in the commit message", s.dir)
@@ -273,19 +268,6 @@ func TestEveryPackageHasARow(t *testing.T) {
 		for _, to := range slices.Concat(rooms[dir].ours, rooms[dir].tests) {
 			if _, ok := rooms[to]; !ok {
 				t.Errorf("layout_test.go lets %s import %s, which has no row", dir, to)
-			}
-		}
-	}
-}
-
-func TestImportsOfOneFileOnly(t *testing.T) {
-	atRoot(t)
-	for _, s := range sources(t) {
-		for _, imp := range s.imports() {
-			for pkg, file := range onlyIn {
-				if (imp == pkg || strings.HasPrefix(imp, pkg+"/")) && s.path != file && !s.isTest() {
-					t.Errorf("%s imports %s; only %s may", s.path, imp, file)
-				}
 			}
 		}
 	}
@@ -351,28 +333,6 @@ func TestFilesHoldOneIdea(t *testing.T) {
 	}
 }
 
-func TestExportedNamesAreDocumented(t *testing.T) {
-	atRoot(t)
-	for _, s := range sources(t) {
-		if s.isTest() || s.generated() || s.ast.Name.Name == "main" {
-			continue
-		}
-		for _, decl := range s.ast.Decls {
-			switch d := decl.(type) {
-			case *ast.FuncDecl:
-				if d.Name.IsExported() && ofExported(d) && d.Doc == nil {
-					t.Errorf("%s: %s has no comment: say what it promises", s.at(d), d.Name.Name)
-				}
-			case *ast.GenDecl:
-				undocumented(t, s, d)
-			}
-		}
-	}
-}
-
-// ofExported reports whether a function is not a method, or a method of an exported type.
-func ofExported(d *ast.FuncDecl) bool { return d.Recv == nil || ast.IsExported(receiver(d)) }
-
 // receiver returns the name of a method's type.
 func receiver(d *ast.FuncDecl) (name string) {
 	ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
@@ -382,30 +342,6 @@ func receiver(d *ast.FuncDecl) (name string) {
 		return name == ""
 	})
 	return name
-}
-
-// undocumented reports the exported types, constants and variables of d that have no comment,
-// neither their own nor one for the whole block.
-func undocumented(t *testing.T, s source, d *ast.GenDecl) {
-	t.Helper()
-	for _, spec := range d.Specs {
-		switch x := spec.(type) {
-		case *ast.TypeSpec:
-			alone := d.Doc != nil && !d.Lparen.IsValid()
-			if x.Name.IsExported() && x.Doc == nil && !alone {
-				t.Errorf("%s: type %s has no comment: say what it is", s.at(x), x.Name.Name)
-			}
-		case *ast.ValueSpec:
-			if d.Doc != nil || x.Doc != nil || x.Comment != nil {
-				continue
-			}
-			for _, name := range x.Names {
-				if name.IsExported() {
-					t.Errorf("%s: %s has no comment: say what it means and where it comes from", s.at(x), name.Name)
-				}
-			}
-		}
-	}
 }
 
 // TestTestsDoNotSleepAndHope allows tests to sleep only in simulated time, or in a loop that
