@@ -36,6 +36,7 @@ type fake struct {
 	held      map[string][]brokers.Queue // by client
 	asked     map[string]int             // requests by kind
 	open      int                        // clients
+	nextRound func()                     // runs once on the master's goroutine, which alone may change its readings
 }
 
 func (f *fake) ask(ctx context.Context, kind, about string) error {
@@ -72,6 +73,10 @@ func (f *fake) Positions(ctx context.Context) (brokers.Positions, error) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.nextRound != nil {
+		f.nextRound()
+		f.nextRound = nil
+	}
 	all := brokers.Positions{}
 	for topic, groups := range f.positions {
 		all[topic] = slices.Clone(groups)
@@ -89,15 +94,24 @@ func (f *fake) AllEnds(ctx context.Context, topic string, _ int32) ([]brokers.Qu
 }
 
 func (f *fake) Delay(ctx context.Context, _, _ string) (time.Duration, error) {
-	return f.delay, f.ask(ctx, "delay", "")
+	err := f.ask(ctx, "delay", "")
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.delay, err
 }
 
 func (f *fake) Delivered(ctx context.Context, _, _ string) (int64, error) {
-	return f.delivered, f.ask(ctx, "delivered", "")
+	err := f.ask(ctx, "delivered", "")
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.delivered, err
 }
 
 func (f *fake) HeldQueues(ctx context.Context, _, _, clientID string) ([]brokers.Queue, error) {
-	return f.held[clientID], f.ask(ctx, "held", "")
+	err := f.ask(ctx, "held", "")
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.held[clientID], err
 }
 
 func (f *fake) Connections(ctx context.Context, group string) (*brokers.Connections, error) {

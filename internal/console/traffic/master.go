@@ -64,7 +64,8 @@ type master struct {
 	stats        statistics
 	slaves       sync.WaitGroup
 
-	mu      sync.Mutex // guards all changes of what others read
+	// Only the goroutine changes topics, so it reads them without the lock.
+	mu      sync.Mutex
 	status  status
 	topics  map[string]*reading
 	implied map[string][]string // by topic, the groups that consume it without an offset here

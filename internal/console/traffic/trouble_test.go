@@ -186,10 +186,13 @@ func TestClockSetBack(t *testing.T) {
 		one.commit("orders", "g", 100)
 		b.stay(time.Minute)
 		m := b.view().masters["one"]
-		r := *m.reading("orders")
-		r.at += time.Hour.Milliseconds()
-		r.next += uint32(time.Hour.Seconds())
-		m.put("orders", &r)
+		moveToFuture := func() {
+			r := *m.reading("orders")
+			r.at += time.Hour.Milliseconds()
+			r.next += uint32(time.Hour.Seconds())
+			m.put("orders", &r)
+		}
+		one.set(func() { one.nextRound = moveToFuture })
 		one.topic("orders", 5000)
 		b.stay(time.Minute)
 		if g := b.Groups(t.Context())[0]; g.Lag != 4900 || time.Until(g.ReadAt.Time) > 0 {
