@@ -29,6 +29,18 @@ export async function rewrite(page, url, change) {
   });
 }
 
+/** Runs in the page: changes the fragment, and resolves once the previous view is replaced. */
+function navigate(hash) {
+  const before = location.href;
+  location.hash = hash;
+  if (location.href === before) return undefined;
+  return new Promise((resolve) => {
+    const { port1, port2 } = new MessageChannel(); // a later task; tests may have stopped the timers
+    port1.onmessage = () => resolve();
+    addEventListener('hashchange', () => port2.postMessage(null), { once: true });
+  });
+}
+
 export class Browser {
   static async open(o = {}) {
     const b = new Browser();
@@ -69,7 +81,7 @@ export class Browser {
   /** Opens a view in the running page, or loads the page if it is not there yet. */
   async show(server, hash) {
     const url = server.base + '/ui/' + hash;
-    if (this.page.url().startsWith(server.base + '/ui/')) await this.page.evaluate((h) => { location.hash = h; }, hash);
+    if (this.page.url().startsWith(server.base + '/ui/')) await this.page.evaluate(navigate, hash);
     else await this.page.goto(url);
     await this.settled();
   }
