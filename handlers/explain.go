@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
 )
@@ -82,7 +83,7 @@ func (c *call) lost(topic, order string) []api.Note {
 		if i < 0 {
 			return nil
 		}
-		convert.Write(language(c.r), &left[i].Reason)
+		lang.Write(language(c.r), &left[i].Reason)
 		return &left[i]
 	}
 	for _, broker := range had {
@@ -103,7 +104,7 @@ func (c *call) lost(topic, order string) []api.Note {
 			case x.Op != registry.OpDeleted:
 			case i >= 0 && c.snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
 				reason := convert.Departure(&ch.Members[i], ch.Cause)
-				convert.Write(language(c.r), &reason)
+				lang.Write(language(c.r), &reason)
 				out = append(out, c.note("broker-left", "Broker %s had the topic and left at %s: %s.", x.Broker, api.TimeOf(ch.Time), reason.Text))
 			case i < 0:
 				out = append(out, c.note("topic-removed", "It was removed from broker %s at %s: %s by %s.", x.Broker, api.TimeOf(ch.Time), ch.Cause.Action, ch.Cause.Actor))

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/internal/peers"
 )
 
@@ -30,22 +30,22 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 		switch {
 		case p.State == peers.Unreachable:
 			x.Since = p.Since
-			x.What = convert.Say("The name server {peer} does not answer", "peer", p.Peer)
-			x.Effect = convert.Say("Clients go on with the others.")
-			x.Help = convert.Say("See whether it is up and can be reached from here.")
+			x.What = lang.Say("The name server {peer} does not answer", "peer", p.Peer)
+			x.Effect = lang.Say("Clients go on with the others.")
+			x.Help = lang.Say("See whether it is up and can be reached from here.")
 			if alone {
-				x.Level, x.Effect = "bad", convert.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
+				x.Level, x.Effect = "bad", lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
 		case p.Differences > 0:
 			var names []string
 			for _, d := range h.deps.Peers.Report(p.Peer).Items {
 				names = append(names, peers.Name(&d))
 			}
-			x.What = convert.Say("The name server {peer} differs in {names}", "peer", p.Peer, "names", convert.NamesOf(names, len(names)))
-			x.Effect = convert.Say("Its clients may not find what those of this server find.")
-			x.Help = convert.Say("Check that all brokers name both servers in namesrvAddr.")
+			x.What = lang.Say("The name server {peer} differs in {names}", "peer", p.Peer, "names", lang.NamesOf(names, len(names)))
+			x.Effect = lang.Say("Its clients may not find what those of this server find.")
+			x.Help = lang.Say("Check that all brokers name both servers in namesrvAddr.")
 			if p.ByKind[peers.KindBroker]+p.ByKind[peers.KindMember] == 0 {
-				x.Help = convert.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them: repeat it on the other.")
+				x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them: repeat it on the other.")
 			}
 		default:
 			continue
@@ -56,9 +56,9 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 		if full := h.deps.Console.FullDisks(); len(full) > 0 {
 			out = append(out, api.Incident{
 				ID: "disk/" + full[0], Level: "warn", Kind: "disk", BrokerNames: full,
-				What:   convert.Say("The disk is full on {broker}", "broker", convert.NamesOf(full, len(full))),
-				Effect: convert.Say("Messages sent there are refused. Producers go on with the topic's other brokers, if it has any."),
-				Help:   convert.Say("Make room there, or keep messages for a shorter time: set fileReservedTime."),
+				What:   lang.Say("The disk is full on {broker}", "broker", lang.NamesOf(full, len(full))),
+				Effect: lang.Say("Messages sent there are refused. Producers go on with the topic's other brokers, if it has any."),
+				Help:   lang.Say("Make room there, or keep messages for a shorter time: set fileReservedTime."),
 			})
 		}
 	}
@@ -67,13 +67,13 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			continue
 		}
 		if err := c.Run(); err != nil {
-			help := convert.Say("Read its log for the cause.")
+			help := lang.Say("Read its log for the cause.")
 			if c.Name == "certificates" { // the log has nothing about one that expires
-				help = convert.Say("Replace its file. No restart is needed.")
+				help = lang.Say("Replace its file. No restart is needed.")
 			}
 			out = append(out, api.Incident{
 				ID: "check/" + c.Name, Level: "warn", Kind: "check", BrokerNames: []string{},
-				What: convert.Say("This server needs attention"), Effect: convert.Say("{detail}", "detail", c.Name+": "+err.Error()), Help: help,
+				What: lang.Say("This server needs attention"), Effect: lang.Say("{detail}", "detail", c.Name+": "+err.Error()), Help: help,
 			})
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -70,7 +69,7 @@ func problemOf(err error) *problem {
 		p := problemOfKind(all[0])
 		for _, e := range all {
 			if e.Field != "" && len(p.errors) < maxErrors {
-				p.errors = append(p.errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), text{"%s", []any{convert.Say(e.Message, e.Args...)}}))
+				p.errors = append(p.errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), text{"%s", []any{lang.Say(e.Message, e.Args...)}}))
 			}
 		}
 		return p
@@ -87,7 +86,7 @@ func problemOfKind(e *registry.Error) *problem {
 		p.cause = e
 		return p
 	}
-	p.detail = say("%s.", convert.Say(e.Message, e.Args...))
+	p.detail = say("%s.", lang.Say(e.Message, e.Args...))
 	return p
 }
 

@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/internal/negotiate"
 )
@@ -25,7 +24,7 @@ func (t text) in(l lang.Language) string {
 		case text:
 			a = inner.in(l)
 		case api.Sentence: // of the registry
-			convert.Write(l, &inner)
+			lang.Write(l, &inner)
 			a = capital(inner.Text)
 		}
 		args[i] = a

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -45,7 +46,7 @@ func (v *View) Registration(l *registry.Live) api.Member {
 
 // GoneMember returns the last registration of a member that left.
 func (v *View) GoneMember(i *registry.MemberInfo, at time.Time, reason api.Sentence) api.Member {
-	Write(v.Language, &reason)
+	lang.Write(v.Language, &reason)
 	out := v.member(*i)
 	out.Role, out.State, out.WritePerm = roleOf(i.ID), StateGone, Granted
 	out.GoneSince, out.Reason = api.TimeOf(at), &reason

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"fingerpost/api"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -146,8 +147,8 @@ func peerChange(x *registry.PeerChange) api.Change {
 func memberCluster(x *registry.MemberChange) string { return cmp.Or(x.After, x.Before).Cluster }
 
 func (v *View) memberChange(x *registry.MemberChange) api.Change {
-	why := Say(x.Detail, x.Args...)
-	Write(v.Language, &why)
+	why := lang.Say(x.Detail, x.Args...)
+	lang.Write(v.Language, &why)
 	out := api.Change{
 		Kind: api.KindMember, Op: x.Op.String(), Cluster: memberCluster(x), BrokerName: x.Broker, BrokerID: &x.ID,
 		Code: x.Code, Detail: why.Text,

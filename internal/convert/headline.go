@@ -155,24 +155,24 @@ func union(a, b []string) []string {
 	return out
 }
 
-// Headline returns the story in sentences without their texts, which [Write] adds.
+// Headline returns the story in sentences without their texts, which [lang.Write] adds.
 func (s *Story) Headline() api.Headline {
 	e := s.event
 	out := api.Headline{Kind: e.kind}
 	switch {
 	case e.thing == "":
-		out.What = Say(e.one)
+		out.What = lang.Say(e.one)
 	case len(s.names) == 1:
-		out.What = Say(e.one, e.thing, s.names[0])
+		out.What = lang.Say(e.one, e.thing, s.names[0])
 	default:
-		out.What = Say(e.many, e.thing, NamesOf(s.names, len(s.names)), e.thing+"s", len(s.names))
+		out.What = lang.Say(e.many, e.thing, lang.NamesOf(s.names, len(s.names)), e.thing+"s", len(s.names))
 	}
 	detail := func(when bool, english string, values ...any) {
 		if when {
-			out.Detail = append(out.Detail, Say(english, values...))
+			out.Detail = append(out.Detail, lang.Say(english, values...))
 		}
 	}
-	detail(len(s.on) > 0, "on {broker}", "broker", NamesOf(s.on, len(s.on)))
+	detail(len(s.on) > 0, "on {broker}", "broker", lang.NamesOf(s.on, len(s.on)))
 	detail(s.addr != "", "{addr}", "addr", s.addr)
 	detail(s.topics > 0, "{topics}", "topics", s.topics)
 	out.Detail = append(out.Detail, s.why...)
@@ -193,8 +193,8 @@ func (v *View) Headline(c *registry.Change) *api.Headline {
 
 // WriteHeadline writes the texts of a headline as of a moment.
 func WriteHeadline(l lang.Language, now time.Time, h *api.Headline) {
-	WriteAt(l, now, &h.What)
+	lang.WriteAt(l, now, &h.What)
 	for i := range h.Detail {
-		WriteAt(l, now, &h.Detail[i])
+		lang.WriteAt(l, now, &h.Detail[i])
 	}
 }

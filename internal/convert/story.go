@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -52,12 +53,12 @@ var eventOf = map[string]map[registry.Op]*event{
 
 // LateStory returns the story of a broker that has sent no heartbeat for half of its timeout.
 func LateStory(broker string, last time.Time) *Story {
-	return &Story{event: brokerLate, names: []string{broker}, why: []api.Sentence{Say("last heard of at {at}", "at", last)}}
+	return &Story{event: brokerLate, names: []string{broker}, why: []api.Sentence{lang.Say("last heard of at {at}", "at", last)}}
 }
 
 // RestartStory returns the story of a broker to which writes had been stopped before a restart.
 func RestartStory(broker string) *Story {
-	return &Story{event: writesAllowed, names: []string{broker}, why: []api.Sentence{Say("the name server restarted")}}
+	return &Story{event: writesAllowed, names: []string{broker}, why: []api.Sentence{lang.Say("the name server restarted")}}
 }
 
 // byThemselves are the actions of brokers, services and the server.
@@ -131,9 +132,9 @@ func (t *teller) members() {
 		case info == nil:
 			info, why = m.Before, []api.Sentence{Departure(m, t.c.Cause)}
 		case m.Before != nil && m.Before.Addr != info.Addr:
-			why = []api.Sentence{Say("instead of {addr}", "addr", m.Before.Addr)}
+			why = []api.Sentence{lang.Say("instead of {addr}", "addr", m.Before.Addr)}
 		case m.Detail != "":
-			why = []api.Sentence{Say(m.Detail, m.Args...)}
+			why = []api.Sentence{lang.Say(m.Detail, m.Args...)}
 		}
 		s := t.tell(e, m.Broker, why...)
 		if s == nil {
@@ -194,17 +195,17 @@ const ActionMirror = "readNameServers"
 func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 	switch {
 	case m.Op == registry.OpExpired, cause.Action == "connectionIdle":
-		return Say("its heartbeats stopped")
+		return lang.Say("its heartbeats stopped")
 	case m.Op == registry.OpDisconnected:
-		return Say("its connection ended")
+		return lang.Say("its connection ended")
 	case m.Detail != "":
-		return Say(m.Detail, m.Args...)
+		return lang.Say(m.Detail, m.Args...)
 	case cause.Action == ActionMirror:
-		return Say("no name server has it any more")
+		return lang.Say("no name server has it any more")
 	case ByHand(cause):
-		return Say("it was removed by hand")
+		return lang.Say("it was removed by hand")
 	}
-	return Say("it was shut down")
+	return lang.Say("it was shut down")
 }
 
 // topics tells of topics if there is nothing more important. Those that brokers and consumers make
@@ -240,10 +241,10 @@ func (t *teller) topic(name string, x *registry.TopicChange) {
 	case x.Mapping:
 	case x.Before.WriteQueues != x.After.WriteQueues || x.Before.ReadQueues != x.After.ReadQueues:
 		e = queuesChanged
-		why = []api.Sentence{Say("{n} instead of {n2}", "n", int(x.After.WriteQueues), "n2", int(x.Before.WriteQueues))}
+		why = []api.Sentence{lang.Say("{n} instead of {n2}", "n", int(x.After.WriteQueues), "n2", int(x.Before.WriteQueues))}
 	case x.Before.Perm != x.After.Perm:
 		e = permChanged
-		why = []api.Sentence{Say("{perm} instead of {perm2}", "perm", PermText(x.After.Perm), "perm2", PermText(x.Before.Perm))}
+		why = []api.Sentence{lang.Say("{perm} instead of {perm2}", "perm", PermText(x.After.Perm), "perm2", PermText(x.Before.Perm))}
 	}
 	if s := t.tell(e, name, why...); s != nil && !slices.Contains(s.on, x.Broker) {
 		s.on = append(s.on, x.Broker)
@@ -253,7 +254,7 @@ func (t *teller) topic(name string, x *registry.TopicChange) {
 func (t *teller) peer(x *registry.PeerChange) {
 	var why []api.Sentence
 	if x.Detail != "" {
-		why = []api.Sentence{Say("{text}", "text", x.Detail)}
+		why = []api.Sentence{lang.Say("{text}", "text", x.Detail)}
 	}
 	if s := t.tell(eventOf[api.KindPeer][x.Op], x.Peer, why...); s != nil {
 		s.Serious = x.Op == registry.OpUnreachable || x.Op == registry.OpDiverged
@@ -266,7 +267,7 @@ func (t *teller) tables() {
 		if x.Namespace == registry.OrderNamespace {
 			var why []api.Sentence
 			if x.Op == registry.OpChanged && len(x.Before)+len(x.After) < 100 {
-				why = []api.Sentence{Say("{value} instead of {value2}", "value", x.After, "value2", x.Before)}
+				why = []api.Sentence{lang.Say("{value} instead of {value2}", "value", x.After, "value2", x.Before)}
 			}
 			t.tell(orderChanged, x.Key, why...)
 			continue
@@ -274,6 +275,6 @@ func (t *teller) tables() {
 		t.tell(eventOf[api.KindKV][x.Op], x.Namespace+"/"+x.Key)
 	}
 	for _, x := range t.c.Config {
-		t.tell(settingChanged, x.Key, Say("{value} instead of {value2}", "value", x.After, "value2", x.Before))
+		t.tell(settingChanged, x.Key, lang.Say("{value} instead of {value2}", "value", x.After, "value2", x.Before))
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -117,8 +116,8 @@ func (t conflictTable) addChange(change *registry.Change, m *registry.MemberChan
 }
 
 func conflictDetail(m *registry.MemberChange) string {
-	sentence := convert.Say(m.Detail, m.Args...)
-	convert.Write(lang.English, &sentence)
+	sentence := lang.Say(m.Detail, m.Args...)
+	lang.Write(lang.English, &sentence)
 	return sentence.Text
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 )
 
 // past is the answers of the last day: the first one whole, of each later one what was new.
@@ -215,12 +216,12 @@ func (p *past) trouble(since time.Time) []api.Trouble {
 		unwritable, unreadable := f.Reach.Unwritable(), f.Reach.Unreadable()
 		switch {
 		case unwritable > 0:
-			is, n, what = "unwritable", unwritable, convert.Say("{topics} not writable", "topics", unwritable)
+			is, n, what = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
 		case unreadable > 0:
-			is, n, what = "unreadable", unreadable, convert.Say("{topics} not readable", "topics", unreadable)
+			is, n, what = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
 		case len(stoppedNow) > 0:
 			names := slices.Sorted(maps.Keys(stoppedNow))
-			is, level, n, what = "stopped", warn, len(names), convert.Say("Writes to {broker} stopped", "broker", convert.NamesOf(names, len(names)))
+			is, level, n, what = "stopped", warn, len(names), lang.Say("Writes to {broker} stopped", "broker", lang.NamesOf(names, len(names)))
 		}
 		switch last := len(out) - 1; {
 		case is != "" && is == kind:

@@ -109,15 +109,15 @@ func (w *Watcher) At(now *Answer, l lang.Language, t time.Time) *Answer {
 // answerThen returns the sentence at the top for an earlier moment, and the one below.
 func answerThen(then, now *api.Overview) (answer, note api.Sentence) {
 	if len(then.Clusters) == 0 {
-		return convert.Say("At {at} no broker was registered.", "at", then.At.Time), note
+		return lang.Say("At {at} no broker was registered.", "at", then.At.Time), note
 	}
 	r := then.Reach
-	answer = convert.Say("At {at} every topic could be written to and read.", "at", then.At.Time)
+	answer = lang.Say("At {at} every topic could be written to and read.", "at", then.At.Time)
 	if n := r.Unwritable(); n > 0 {
-		answer = convert.Say("At {at} nobody could write to {topics}.", "at", then.At.Time, "topics", n)
+		answer = lang.Say("At {at} nobody could write to {topics}.", "at", then.At.Time, "topics", n)
 	}
 	if n := r.Unreadable(); n > 0 {
-		return answer, convert.Say("Consumers could not read {topics}.", "topics", n)
+		return answer, lang.Say("Consumers could not read {topics}.", "topics", n)
 	}
 	states := make(map[string]string)
 	for _, c := range now.Clusters {
@@ -134,9 +134,9 @@ func answerThen(then, now *api.Overview) (answer, note api.Sentence) {
 		}
 	}
 	if differ == nil {
-		return answer, convert.Say("All brokers were as they are now.")
+		return answer, lang.Say("All brokers were as they are now.")
 	}
-	return answer, convert.Say("Different now: {broker}.", "broker", all(differ))
+	return answer, lang.Say("Different now: {broker}.", "broker", all(differ))
 }
 
 // Timeline returns the last hour or the last day in steps.
@@ -145,7 +145,7 @@ func (w *Watcher) Timeline(l lang.Language, whole bool) api.Timeline {
 	var out api.Timeline
 	w.withMemory(func() { out = w.day.timeline(whole, now) })
 	for i := range out.Trouble {
-		convert.WriteAt(l, now, &out.Trouble[i].What)
+		lang.WriteAt(l, now, &out.Trouble[i].What)
 	}
 	return out
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -33,57 +33,57 @@ func (p *picture) incident(c *cause) api.Incident {
 	out.TopicNames = c.names
 	away := slices.Concat(left, masters)
 	slices.Sort(away)
-	out.Effect = convert.Say("No other broker takes writes for {topics}.", "topics", c.topics)
+	out.Effect = lang.Say("No other broker takes writes for {topics}.", "topics", c.topics)
 	switch {
 	case len(late) > 1:
 		out.Level, out.Kind = warn, silent
 		ends := func(b string) time.Time { return p.LiveOf(p.Group(b).Members[0]).ExpiresAt() }
 		first := slices.MinFunc(late, func(a, b string) int { return ends(a).Compare(ends(b)) })
-		out.What = convert.Say("{brokers} are silent: {broker}", "brokers", len(late), "broker", all(late))
-		out.Effect = convert.Say("In {left} the first is taken off. {topics} depend on them.", "left", ends(first), "topics", c.topics)
-		out.Help = convert.Say("See whether they are up and reach this server.")
+		out.What = lang.Say("{brokers} are silent: {broker}", "brokers", len(late), "broker", all(late))
+		out.Effect = lang.Say("In {left} the first is taken off. {topics} depend on them.", "left", ends(first), "topics", c.topics)
+		out.Help = lang.Say("See whether they are up and reach this server.")
 	case late != nil:
 		l := p.LiveOf(p.Group(late[0]).Members[0])
 		out.Level, out.Kind = warn, silent
-		out.What = convert.Say("{broker} has been silent for {for}", "broker", late[0], "for", l.LastSeen())
-		out.Effect = convert.Say("In {left} it is taken off. Then no broker takes writes for {topics}.", "left", l.ExpiresAt(), "topics", c.topics)
-		out.Help = convert.Say("See whether {host} is up and reaches this server.", "host", host(l.Addr))
+		out.What = lang.Say("{broker} has been silent for {for}", "broker", late[0], "for", l.LastSeen())
+		out.Effect = lang.Say("In {left} it is taken off. Then no broker takes writes for {topics}.", "left", l.ExpiresAt(), "topics", c.topics)
+		out.Help = lang.Say("See whether {host} is up and reaches this server.", "host", host(l.Addr))
 	case away != nil:
 		out.Kind = noMaster
 		switch {
 		case masters == nil && halted == nil:
 			out.Kind = gone
-			out.What = convert.Say("{broker} left", "broker", all(left))
+			out.What = lang.Say("{broker} left", "broker", all(left))
 		case masters == nil:
-			out.What = convert.Say("{broker} left while writes to {broker2} were stopped", "broker", all(left), "broker2", all(halted))
+			out.What = lang.Say("{broker} left while writes to {broker2} were stopped", "broker", all(left), "broker2", all(halted))
 		case halted != nil && len(away) == 1:
-			out.What = convert.Say("{broker} lost its master while writes to {broker2} were stopped", "broker", away[0], "broker2", all(halted))
+			out.What = lang.Say("{broker} lost its master while writes to {broker2} were stopped", "broker", away[0], "broker2", all(halted))
 		case halted != nil:
-			out.What = convert.Say("{broker} lost their masters while writes to {broker2} were stopped", "broker", all(away), "broker2", all(halted))
+			out.What = lang.Say("{broker} lost their masters while writes to {broker2} were stopped", "broker", all(away), "broker2", all(halted))
 		case len(away) == 1:
-			out.What = convert.Say("{broker} lost its master", "broker", away[0])
+			out.What = lang.Say("{broker} lost its master", "broker", away[0])
 		default:
-			out.What = convert.Say("{broker} lost their masters", "broker", all(away))
+			out.What = lang.Say("{broker} lost their masters", "broker", all(away))
 		}
 		out.Help = p.startAgain(away, halted)
 	case halted != nil:
 		out.Kind = stopped
-		out.What = convert.Say("Writes to {broker} are stopped", "broker", all(halted))
-		out.Help = convert.Say("Allow writes again.")
+		out.What = lang.Say("Writes to {broker} are stopped", "broker", all(halted))
+		out.Help = lang.Say("Allow writes again.")
 	case shut != nil:
 		out.Kind = stopped
-		out.What = convert.Say("Writes are closed by the configuration of {broker}", "broker", all(shut))
-		out.Help = convert.Say("Set brokerPermission=6 on it again.")
+		out.What = lang.Say("Writes are closed by the configuration of {broker}", "broker", all(shut))
+		out.Help = lang.Say("Set brokerPermission=6 on it again.")
 	default:
 		out.Kind = orderConf
-		out.What = convert.Say("An order configuration names queues that are missing on {broker}", "broker", all(misnamed))
-		out.Help = convert.Say("Correct the order configuration, or start the broker.")
+		out.What = lang.Say("An order configuration names queues that are missing on {broker}", "broker", all(misnamed))
+		out.Help = lang.Say("Correct the order configuration, or start the broker.")
 	}
 	switch {
 	case c.lost == c.topics:
-		out.Effect = convert.Say("Nobody can write or read {topics}.", "topics", c.topics)
+		out.Effect = lang.Say("Nobody can write or read {topics}.", "topics", c.topics)
 	case c.ordered == c.topics:
-		out.Effect = convert.Say("Producers go on sending there for {topics}, because the order configuration says so.", "topics", c.topics)
+		out.Effect = lang.Say("Producers go on sending there for {topics}, because the order configuration says so.", "topics", c.topics)
 	}
 	out.ID = out.Kind + "/" + out.BrokerNames[0]
 	return out
@@ -99,12 +99,12 @@ func (p *picture) startAgain(brokers, halted []string) api.Sentence {
 	}
 	slices.Sort(hosts)
 	if hosts = slices.Compact(hosts); hosts == nil {
-		return convert.Say("Start the master of {broker}.", "broker", all(brokers))
+		return lang.Say("Start the master of {broker}.", "broker", all(brokers))
 	}
 	if halted != nil {
-		return convert.Say("Start the broker on {host} again, or allow writes to {broker}.", "host", all(hosts), "broker", all(halted))
+		return lang.Say("Start the broker on {host} again, or allow writes to {broker}.", "host", all(hosts), "broker", all(halted))
 	}
-	return convert.Say("Start the broker on {host} again.", "host", all(hosts))
+	return lang.Say("Start the broker on {host} again.", "host", all(hosts))
 }
 
 // all returns names as a value of a sentence.
@@ -112,7 +112,7 @@ func all(names []string) any {
 	if len(names) == 1 {
 		return names[0]
 	}
-	return convert.NamesOf(names, len(names))
+	return lang.NamesOf(names, len(names))
 }
 
 func host(addr string) string {
@@ -128,33 +128,33 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	unwritable, unreadable := r.Unwritable(), r.Unreadable()
 	switch {
 	case len(o.Clusters) == 0:
-		return convert.Say("Ready. Waiting for the first broker."), convert.Say("It appears here by itself.")
+		return lang.Say("Ready. Waiting for the first broker."), lang.Say("It appears here by itself.")
 	case p.ReadyIn() > 0:
-		return convert.Say("Clients get no routes yet."), convert.Say("They do in {left}.", "left", p.Now.Add(p.ReadyIn()))
+		return lang.Say("Clients get no routes yet."), lang.Say("They do in {left}.", "left", p.Now.Add(p.ReadyIn()))
 	case unwritable == 0 && !slices.ContainsFunc(p.Groups(), (*registry.Group).HasMaster):
-		return convert.Say("No master is online."), note
+		return lang.Say("No master is online."), note
 	case unwritable == 0 && r.Topics == 0:
-		return convert.Say("Ready. There is no topic yet."), p.noSpare(o)
+		return lang.Say("Ready. There is no topic yet."), p.noSpare(o)
 	case unwritable == 0:
 		return allWell(), p.noSpare(o)
 	}
 	switch {
 	case unwritable == 1:
-		answer = convert.Say("{topics} has not been writable since {since}.", "topics", unwritable, "since", r.UnwritableSince.Time)
+		answer = lang.Say("{topics} has not been writable since {since}.", "topics", unwritable, "since", r.UnwritableSince.Time)
 	default:
-		answer = convert.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", r.UnwritableSince.Time)
+		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", r.UnwritableSince.Time)
 	}
 	onSlaves := slices.ContainsFunc(p.Groups(), func(g *registry.Group) bool { return !g.HasMaster() })
 	switch {
 	case unreadable == 0 && onSlaves: // by default they refuse consumers, which a name server cannot know
-		return answer, convert.Say("Consumers go on with the slaves if these have slaveReadEnable=true.")
+		return answer, lang.Say("Consumers go on with the slaves if these have slaveReadEnable=true.")
 	case unreadable == 0:
-		return answer, convert.Say("Consumers can still read all of them.")
+		return answer, lang.Say("Consumers can still read all of them.")
 	}
-	return answer, convert.Say("Consumers cannot read {topics}.", "topics", unreadable)
+	return answer, lang.Say("Consumers cannot read {topics}.", "topics", unreadable)
 }
 
-func allWell() api.Sentence { return convert.Say("Every topic can be written to and read.") }
+func allWell() api.Sentence { return lang.Say("Every topic can be written to and read.") }
 
 func hasMaster(set api.BrokerMap) bool { return set.State != noMaster && set.State != gone }
 
@@ -176,13 +176,13 @@ func (p *picture) noSpare(o *api.Overview) api.Sentence {
 	}
 	switch {
 	case down != nil:
-		return convert.Say("No master is online in {cluster}.", "cluster", all(down))
+		return lang.Say("No master is online in {cluster}.", "cluster", all(down))
 	case headless != nil:
-		return convert.Say("Without a master: {broker}. Other brokers take the writes.", "broker", all(headless))
+		return lang.Say("Without a master: {broker}. Other brokers take the writes.", "broker", all(headless))
 	case names == nil && o.Reach.ReadOnly == 0:
 		return api.Sentence{}
 	case names == nil:
-		return convert.Say("Read-only on purpose: {topics}.", "topics", o.Reach.ReadOnly)
+		return lang.Say("Read-only on purpose: {topics}.", "topics", o.Reach.ReadOnly)
 	}
-	return convert.Say("{broker} lost a slave. Nobody notices, but there is no spare.", "broker", all(names))
+	return lang.Say("{broker} lost a slave. Nobody notices, but there is no spare.", "broker", all(names))
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 )
 
 // Mirror reports on the name servers from which a registry is filled.
@@ -34,22 +34,22 @@ func (w *Watcher) describeMirror(o *api.Overview) {
 	}
 	switch {
 	case len(o.Clusters) == 0:
-		o.Answer = convert.Say("The name servers have no broker, or are being read.")
-		o.Note = convert.Say("Brokers appear here when their topics are known.")
+		o.Answer = lang.Say("The name servers have no broker, or are being read.")
+		o.Note = lang.Say("Brokers appear here when their topics are known.")
 		if len(o.Incidents) > 0 {
-			o.Answer = convert.Say("The brokers could not be read from the name servers.")
+			o.Answer = lang.Say("The brokers could not be read from the name servers.")
 		}
 	case slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Kind == "peer" && x.Level == bad }):
-		o.Answer, o.Note = convert.Say("No name server answers."), convert.Say("The brokers are shown as they were.")
+		o.Answer, o.Note = lang.Say("No name server answers."), lang.Say("The brokers are shown as they were.")
 	case len(awaited) > 0:
 		if o.Reach.Unwritable() == 0 {
-			o.Answer, o.Note = convert.Say("A name server is back."), convert.Say("The brokers are shown as they were.")
+			o.Answer, o.Note = lang.Say("A name server is back."), lang.Say("The brokers are shown as they were.")
 		}
 		o.Incidents = append(o.Incidents, api.Incident{
 			ID: "registering", Level: warn, Kind: "registering", BrokerNames: awaited,
-			What:   convert.Say("Waiting for {broker} to register again", "broker", all(awaited)),
-			Effect: convert.Say("Until then clients get incomplete routes, or none."),
-			Help:   convert.Say("Brokers register by themselves, every 30 s by default."),
+			What:   lang.Say("Waiting for {broker} to register again", "broker", all(awaited)),
+			Effect: lang.Say("Until then clients get incomplete routes, or none."),
+			Help:   lang.Say("Brokers register by themselves, every 30 s by default."),
 		})
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 )
 
@@ -27,8 +26,8 @@ func (a *Answer) WithoutTopicNames(l lang.Language) *Answer {
 		x := &out.Incidents[i]
 		x.TopicNames = nil
 		if x.Kind == "peer" && hasValue(x.What, "names") {
-			x.What = convert.Say("Peer {peer} differs", "peer", x.What.Values["peer"])
-			convert.Write(l, &x.What)
+			x.What = lang.Say("Peer {peer} differs", "peer", x.What.Values["peer"])
+			lang.Write(l, &x.What)
 		}
 	}
 	out.encode(a.Revision)

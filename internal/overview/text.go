@@ -57,8 +57,8 @@ func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
 	if x.Topics > len(x.TopicNames) {
 		names += ", …"
 	}
-	s := convert.Say("Affected topics: {names}", "names", names)
-	convert.Write(a.language, &s)
+	s := lang.Say("Affected topics: {names}", "names", names)
+	lang.Write(a.language, &s)
 	return s
 }
 
@@ -92,15 +92,15 @@ func (a *Answer) brokerTable() *texttable.Table {
 // write writes the texts of all sentences.
 func (a *Answer) write(l lang.Language) {
 	a.language = l
-	convert.WriteAt(l, a.At.Time, &a.Answer, &a.Note)
+	lang.WriteAt(l, a.At.Time, &a.Answer, &a.Note)
 	for i := range a.Incidents {
 		x := &a.Incidents[i]
-		convert.WriteAt(l, a.At.Time, &x.What, &x.Effect, &x.Help)
+		lang.WriteAt(l, a.At.Time, &x.What, &x.Effect, &x.Help)
 	}
 	for _, c := range a.Clusters {
 		for _, set := range c.Sets {
 			for i := range set.Members {
-				convert.WriteAt(l, a.At.Time, set.Members[i].Reason)
+				lang.WriteAt(l, a.At.Time, set.Members[i].Reason)
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 )
 
 // Kinds of incidents that are found by reading brokers.
@@ -61,10 +61,10 @@ func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
 	out := *a
 	for i := range added {
 		x := &added[i]
-		convert.Write(a.language, &x.What, &x.Effect, &x.Help)
+		lang.Write(a.language, &x.What, &x.Effect, &x.Help)
 		if x.Kind == brokerUnreachable && a.Answer.Template == allWell().Template {
-			out.Answer = convert.Say("Every topic has a route, but not every broker answers.")
-			convert.Write(a.language, &out.Answer)
+			out.Answer = lang.Say("Every topic has a route, but not every broker answers.")
+			lang.Write(a.language, &out.Answer)
 		}
 	}
 	out.Incidents = slices.Concat(a.Incidents, added)
@@ -98,23 +98,23 @@ func (t Traffic) brokerIncidents(withErrors bool) (out []api.Incident) {
 // brokerIncident describes brokers by the issue of the first. There is none for a master that went
 // offline, which the registry shows.
 func brokerIncident(issue api.BrokerIssue, names []string) (api.Incident, bool) {
-	x := api.Incident{Level: warn, BrokerNames: names, Effect: convert.Say("Lag and TPS may be stale or incomplete.")}
+	x := api.Incident{Level: warn, BrokerNames: names, Effect: lang.Say("Lag and TPS may be stale or incomplete.")}
 	if issue.Error != "" {
-		x.Effect = convert.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
+		x.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
 	}
 	switch issue.Cause {
 	case "unreachable":
 		x.Kind = brokerUnreachable
-		x.What = convert.Say("No response from {broker}", "broker", all(names))
-		x.Help = convert.Say("Check that the broker is running and that the console can reach its registered address.")
+		x.What = lang.Say("No response from {broker}", "broker", all(names))
+		x.Help = lang.Say("Check that the broker is running and that the console can reach its registered address.")
 	case "denied":
 		x.Kind = brokerDenied
-		x.What = convert.Say("Access denied by {broker}", "broker", all(names))
-		x.Help = convert.Say("Check the setting {setting}.", "setting", issue.Setting)
+		x.What = lang.Say("Access denied by {broker}", "broker", all(names))
+		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
 	case "busy", "waiting":
 		x.Kind = brokerBusy
-		x.What = convert.Say("Waiting for a response from {broker}", "broker", all(names))
-		x.Help = convert.Say("If this lasts, check the broker's load and GC pauses.")
+		x.What = lang.Say("Waiting for a response from {broker}", "broker", all(names))
+		x.Help = lang.Say("If this lasts, check the broker's load and GC pauses.")
 	default:
 		return x, false
 	}
@@ -139,13 +139,13 @@ func (t Traffic) groupIncidents(withNames bool) (out []api.Incident) {
 	}
 	x := api.Incident{
 		ID: groupKind, Level: warn, Kind: groupKind, BrokerNames: []string{},
-		What:   convert.Say("Consumer groups that need attention: {n}", "n", len(rest)),
-		Effect: convert.Say("Lag: {n}.", "n", lag),
-		Help:   convert.Say("See the list of consumer groups."),
+		What:   lang.Say("Consumer groups that need attention: {n}", "n", len(rest)),
+		Effect: lang.Say("Lag: {n}.", "n", lag),
+		Help:   lang.Say("See the list of consumer groups."),
 	}
 	if withNames {
 		x.Groups = names[:min(len(names), maxNames)]
-		x.What = convert.Say("{group} also need attention", "group", all(names))
+		x.What = lang.Say("{group} also need attention", "group", all(names))
 	}
 	return append(out, x)
 }
@@ -154,27 +154,27 @@ func groupIncident(g *api.ConsumerGroup) api.Incident {
 	x := api.Incident{
 		ID: groupKind + "/" + g.Group, Level: warn, Kind: groupKind,
 		BrokerNames: []string{}, Groups: []string{g.Group},
-		Effect: convert.Say("Lag: {n}.", "n", int(g.Lag)),
+		Effect: lang.Say("Lag: {n}.", "n", int(g.Lag)),
 	}
 	if g.Stale || len(g.MissingBrokers) > 0 {
-		x.Effect = convert.Say("Lag: {n} (stale or incomplete).", "n", int(g.Lag))
+		x.Effect = lang.Say("Lag: {n} (stale or incomplete).", "n", int(g.Lag))
 	}
 	switch g.Attention {
 	case "failing":
-		x.What = convert.Say("Group {group} fails to consume messages", "group", g.Group)
-		x.Effect = convert.Say("Waiting for a retry: {n}. Dead letters: {n2}.", "n", int(g.Retrying), "n2", int(g.DeadLetters))
-		x.Help = convert.Say("Look for errors in the consumers' logs.")
+		x.What = lang.Say("Group {group} fails to consume messages", "group", g.Group)
+		x.Effect = lang.Say("Waiting for a retry: {n}. Dead letters: {n2}.", "n", int(g.Retrying), "n2", int(g.DeadLetters))
+		x.Help = lang.Say("Look for errors in the consumers' logs.")
 	case "falling-behind":
-		x.What = convert.Say("Group {group} is falling behind", "group", g.Group)
-		x.Help = convert.Say("Add consumers, or find out what slows them down.")
+		x.What = lang.Say("Group {group} is falling behind", "group", g.Group)
+		x.Help = lang.Say("Add consumers, or find out what slows them down.")
 	case "offline":
-		x.What = convert.Say("Group {group} has no consumer online", "group", g.Group)
-		x.Help = convert.Say("Start its consumers, or delete the group if it is no longer used.")
+		x.What = lang.Say("Group {group} has no consumer online", "group", g.Group)
+		x.Help = lang.Say("Start its consumers, or delete the group if it is no longer used.")
 	default:
-		x.What = convert.Say("Group {group} has stuck queues", "group", g.Group)
-		x.Help = convert.Say("Take a thread dump of its consumers.")
+		x.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
+		x.Help = lang.Say("Take a thread dump of its consumers.")
 		if len(g.StuckHosts) > 0 {
-			x.Help = convert.Say("Take a thread dump of the consumer on {host}.", "host", all(g.StuckHosts))
+			x.Help = lang.Say("Take a thread dump of the consumer on {host}.", "host", all(g.StuckHosts))
 		}
 	}
 	return x

@@ -5,7 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -47,7 +47,7 @@ func (p *Plan) Refused() bool { return slices.ContainsFunc(p.Findings, p.Blocks)
 
 // report adds a finding about a broker, or about the whole topic for "".
 func (p *Plan) report(severity, code, broker, english string, values ...any) {
-	sentence := convert.Say(english, values...)
-	convert.Write(p.Language, &sentence)
+	sentence := lang.Say(english, values...)
+	lang.Write(p.Language, &sentence)
 	p.Findings = append(p.Findings, api.TopicFinding{Severity: severity, Code: code, BrokerName: broker, Detail: sentence.Text})
 }

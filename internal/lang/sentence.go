@@ -1,4 +1,4 @@
-package convert
+package lang
 
 import (
 	"fmt"
@@ -9,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -43,10 +42,10 @@ func NamesOf(names []string, total int) api.Names {
 }
 
 // Write writes the texts of sentences as of now. Some may be nil.
-func Write(l lang.Language, sentences ...*api.Sentence) { WriteAt(l, time.Now(), sentences...) }
+func Write(l Language, sentences ...*api.Sentence) { WriteAt(l, time.Now(), sentences...) }
 
 // WriteAt writes the texts of sentences as of a moment.
-func WriteAt(l lang.Language, now time.Time, sentences ...*api.Sentence) {
+func WriteAt(l Language, now time.Time, sentences ...*api.Sentence) {
 	for _, s := range sentences {
 		if s != nil {
 			s.Text = writer{l, now}.fill(s.Template, s.Values)
@@ -55,7 +54,7 @@ func WriteAt(l lang.Language, now time.Time, sentences ...*api.Sentence) {
 }
 
 type writer struct {
-	lang.Language
+	Language
 	now time.Time
 }
 
@@ -87,7 +86,7 @@ func (w writer) value(name string, v any) string {
 		switch {
 		case name != "topics" && name != "brokers":
 			return grouped(v)
-		case v == 1 && w.Language == lang.English:
+		case v == 1 && w.Language == English:
 			return "1 " + strings.TrimSuffix(name, "s")
 		}
 		return w.fill("{n} "+name, map[string]any{"n": v})

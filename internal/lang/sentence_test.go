@@ -1,11 +1,10 @@
-package convert
+package lang
 
 import (
 	"testing"
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
 )
 
 func TestSentences(t *testing.T) {
@@ -32,7 +31,7 @@ func TestSentences(t *testing.T) {
 		{Say("{broker} left", "broker", NamesOf([]string{"a", "b", "c"}, 3)), "a, b and 1 more left", "a、b 和另外 1 个已离线"},
 		{Say("{broker} left", "broker", "订单"), "订单 left", "订单已离线"},
 	} {
-		for l, want := range map[lang.Language]string{lang.English: x.en, lang.Chinese: x.zh} {
+		for l, want := range map[Language]string{English: x.en, Chinese: x.zh} {
 			if WriteAt(l, now, &x.s, nil); x.s.Text != want {
 				t.Errorf("%s: got %q, want %q", x.s.Template, x.s.Text, want)
 			}
