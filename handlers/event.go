@@ -10,6 +10,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/texttable"
 	"fingerpost/internal/watch"
 	"fingerpost/registry"
@@ -80,7 +81,7 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 		switch n := int(x.Number); {
 		case before != 0 && n >= before:
 		case len(out.Items) < limit:
-			set, _ := v.ChangeSet(x, f, convert.StreamLimit)
+			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
 			out.Items, last = append(out.Items, set), n
 		default:
 			out.Next = strconv.Itoa(last)
@@ -92,14 +93,14 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 			if set.Time.Before(since) {
 				break
 			}
-			if !f.Headline(set.Headline) || !c.by(set.Cause.Actor) || !c.selectsLegacy(set.Cause.Face, set.Cause.Action, set.Time.Time) {
+			if !headline.Matches(f, set.Headline) || !c.by(set.Cause.Actor) || !c.selectsLegacy(set.Cause.Face, set.Cause.Action, set.Time.Time) {
 				continue
 			}
 			out.Total++
 			switch n := -int(set.Time.UnixMicro()); {
 			case before < 0 && n <= before:
 			case len(out.Items) < limit:
-				convert.WriteHeadline(v.Language, time.Now(), set.Headline)
+				headline.Write(v.Language, time.Now(), set.Headline)
 				out.Items, last = append(out.Items, set), n
 			case out.Next == "":
 				out.Next = strconv.Itoa(last)
@@ -148,7 +149,7 @@ func (c *call) readEvents(tail registry.Tail, cursor *watch.Cursor, f *convert.F
 				out.Revision = out.Items[n-1].Revision
 				return out
 			}
-			set, _ := v.ChangeSet(x, f, convert.StreamLimit)
+			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
 			out.Items = append(out.Items, set)
 		}
 	}
@@ -247,7 +248,7 @@ func (h *Handler) getEvent(c *call) (reply, error) {
 	}
 	f.History = tail
 	var out api.EventPage
-	out.ChangeSet, _ = c.view().ChangeSet(changes[i], f, math.MaxInt)
+	out.ChangeSet, _ = headline.ChangeSet(c.view(), changes[i], f, math.MaxInt)
 	all, pg := numberedPage(c, out.Changes)
 	out.Changes, out.Total, out.Next = all, pg.Total, pg.Next
 	return reply{body: out}, nil

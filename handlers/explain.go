@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/lang"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
@@ -103,7 +104,7 @@ func (c *call) lost(topic, order string) []api.Note {
 			switch {
 			case x.Op != registry.OpDeleted:
 			case i >= 0 && c.snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
-				reason := convert.Departure(&ch.Members[i], ch.Cause)
+				reason := headline.Departure(&ch.Members[i], ch.Cause)
 				lang.Write(language(c.r), &reason)
 				out = append(out, c.note("broker-left", "Broker %s had the topic and left at %s: %s.", x.Broker, api.TimeOf(ch.Time), reason.Text))
 			case i < 0:

@@ -10,6 +10,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/texttable"
 )
 
@@ -80,7 +81,7 @@ func (c *call) eventsOldestFirst(f *convert.Filter) reply {
 		switch n := int(x.Number); {
 		case n <= last:
 		case len(out.Items) < limit:
-			set, _ := v.ChangeSet(x, f, convert.StreamLimit)
+			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
 			out.Items, last = append(out.Items, set), n
 		default:
 			out.Next = strconv.Itoa(last)

@@ -9,6 +9,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/registry"
 )
 
@@ -135,7 +136,7 @@ func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) []byte {
 	part := new(api.FeedChanges)
 	for _, c := range batch {
-		if set, ok := v.ChangeSet(c, f, convert.StreamLimit); ok {
+		if set, ok := headline.ChangeSet(v, c, f, convert.StreamLimit); ok {
 			part.Items = append(part.Items, set)
 		}
 	}

@@ -142,7 +142,7 @@ func TestTypesOfTopics(t *testing.T) {
 // a change are unordered.
 func kindsOf(v *View, c *registry.Change, f *Filter) string {
 	var out []string
-	set, _ := v.ChangeSet(c, f, math.MaxInt)
+	set, _ := v.Changes(c, f, math.MaxInt)
 	for _, x := range set.Changes {
 		out = append(out, x.Kind+x.BrokerName+x.Topic)
 	}
@@ -176,7 +176,7 @@ func TestFilters(t *testing.T) {
 			t.Errorf("%+v: passes %v", x.f, v.Passes(first, x.f))
 		}
 	}
-	set, ok := v.ChangeSet(first, &Filter{Kinds: []string{"topic"}}, 2)
+	set, ok := v.Changes(first, &Filter{Kinds: []string{"topic"}}, 2)
 	if !ok || !set.Truncated || len(set.Changes) != 2 || set.Counts["topic"] != 4 || set.Cause.RequestID != nil {
 		t.Errorf("got %+v", set)
 	}
@@ -311,7 +311,7 @@ kv created undo fingerpost kv delete ORDER_TOPIC_CONFIG T, nil to value:b:4
 kv changed undo fingerpost kv put n T 'it'\''s', value:it's to value:-
 kv deleted undo fingerpost kv put n -- -k v, value:v to nil`},
 	} {
-		set, _ := v.ChangeSet(c, &x.f, math.MaxInt)
+		set, _ := v.Changes(c, &x.f, math.MaxInt)
 		var got []string
 		for _, one := range set.Changes {
 			values := func(m map[string]any) string {
@@ -348,6 +348,25 @@ func TestChangesOfMembersShow(t *testing.T) {
 		was, is := differ(new(View).memberFields(&before), new(View).memberFields(&after))
 		if len(was)+len(is) == 0 && f.Name != "Name" && f.Name != "HasHA" { // the event has the name
 			t.Errorf("a change of %s does not show: add it to memberFields", f.Name)
+		}
+	}
+}
+
+func TestUndo(t *testing.T) {
+	for want, c := range map[string]registry.Change{
+		"fingerpost kv delete n k":                       {KV: []registry.KVChange{{Op: registry.OpCreated, Namespace: "n", Key: "k", After: "v"}}},
+		"fingerpost kv put n k 'a:4;b:4'":                {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", Before: "a:4;b:4", After: "v"}}},
+		`fingerpost kv put n %RETRY%k 'it'\''s'`:         {KV: []registry.KVChange{{Op: registry.OpDeleted, Namespace: "n", Key: "%RETRY%k", Before: "it's"}}},
+		"fingerpost kv put n k -- -5":                    {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", Before: "-5", After: "v"}}},
+		"fingerpost kv delete n -- -k":                   {KV: []registry.KVChange{{Op: registry.OpCreated, Namespace: "n", Key: "-k", After: "-v"}}},
+		"fingerpost kv put n k ''":                       {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", After: "v"}}},
+		"fingerpost config set orderMessageEnable=false": {Config: []registry.ConfigChange{{Key: "orderMessageEnable", Before: "false", After: "true"}}},
+		"fingerpost brokers restore a":                   {WritePerms: []registry.WritePermChange{{Op: registry.OpWiped, Broker: "a"}}},
+		"":                                               {KV: []registry.KVChange{{Op: registry.OpChanged, Key: "k", Before: strings.Repeat("x", 4000)}}},
+	} {
+		set, _ := (&View{Snapshot: registry.New(registry.Options{}).Snapshot()}).Changes(&c, nil, 1)
+		if got := set.Changes[0].Undo; got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

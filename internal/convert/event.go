@@ -17,20 +17,8 @@ import (
 // returns all.
 const StreamLimit = 200
 
-// ChangeSet returns the changes that match the filter, at most limit, and reports whether there
-// are any.
-func (v *View) ChangeSet(c *registry.Change, f *Filter, limit int) (api.ChangeSet, bool) {
-	out, ok := v.Changes(c, f, limit)
-	if !ok {
-		return out, false
-	}
-	if h := v.Headline(c); h != nil && (f == nil || f.mayShow(h)) {
-		out.Headline = h
-	}
-	return out, true
-}
-
-// Changes is [View.ChangeSet] without the headline.
+// Changes returns the changes that match the filter, at most limit, and reports whether there
+// are any. The set has no headline.
 func (v *View) Changes(c *registry.Change, f *Filter, limit int) (api.ChangeSet, bool) {
 	out := api.ChangeSet{
 		Revision: v.Revision(c.Revision), Time: api.TimeOf(c.Time), Cause: Cause(c.Cause),
@@ -75,7 +63,7 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 	return func(yield func(string, func() api.Change) bool) {
 		more := true
 		part := func(kind string, matches bool, build func() api.Change) {
-			if more && matches && f.kind(kind) {
+			if more && matches && f.WantsKind(kind) {
 				more = yield(kind, build)
 			}
 		}

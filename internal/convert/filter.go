@@ -51,12 +51,12 @@ func (f *Filter) MatchingMembers(s *registry.Snapshot, g *registry.Group) []regi
 }
 
 // WantsMembers reports whether Kinds includes members.
-func (f *Filter) WantsMembers() bool { return f.kind(api.KindMember) }
+func (f *Filter) WantsMembers() bool { return f.WantsKind(api.KindMember) }
 
 // MatchesWritePerm reports whether the write permission of a group matches. For a filter on topics,
 // it is part of their queues.
 func (f *Filter) MatchesWritePerm(g *registry.Group) bool {
-	return f.kind(api.KindWritePerm) && len(f.Topics) == 0 && f.broker(g.Name) && f.cluster(g.Cluster)
+	return f.WantsKind(api.KindWritePerm) && len(f.Topics) == 0 && f.broker(g.Name) && f.cluster(g.Cluster)
 }
 
 // MatchingQueues returns the queues that are on matching brokers.
@@ -72,7 +72,7 @@ func (f *Filter) queue(s *registry.Snapshot, q registry.QueueData) bool {
 func (f *Filter) MatchingTopics(s *registry.Snapshot) iter.Seq[*registry.Topic] {
 	onBroker := func(q registry.QueueData) bool { return f.queue(s, q) }
 	return func(yield func(*registry.Topic) bool) {
-		if !f.kind(api.KindTopic) {
+		if !f.WantsKind(api.KindTopic) {
 			return
 		}
 		for t := range f.namedTopics(s) {
@@ -101,57 +101,25 @@ func (f *Filter) namedTopics(s *registry.Snapshot) iter.Seq[*registry.Topic] {
 	}
 }
 
-func (f *Filter) kind(kind string) bool { return len(f.Kinds) == 0 || slices.Contains(f.Kinds, kind) }
+// WantsKind reports whether changes of a kind can match.
+func (f *Filter) WantsKind(kind string) bool {
+	return len(f.Kinds) == 0 || slices.Contains(f.Kinds, kind)
+}
 
 func (f *Filter) topic(name string) bool {
 	if f.HideTopics {
 		return slices.Contains(f.Topics, name)
 	}
-	return matches(f.Topics, name)
+	return MatchAny(f.Topics, name)
 }
 
-func (f *Filter) broker(name string) bool { return matches(f.Brokers, name) }
+func (f *Filter) broker(name string) bool { return MatchAny(f.Brokers, name) }
 
-func (f *Filter) cluster(name string) bool { return matches(f.Clusters, name) }
+func (f *Filter) cluster(name string) bool { return MatchAny(f.Clusters, name) }
 
-func matches(patterns []string, name string) bool {
+// MatchAny reports whether a name matches one of the patterns, or there are none.
+func MatchAny(patterns []string, name string) bool {
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool { return Match(p, name) })
-}
-
-// Headline reports whether a headline may tell of a matching change. It is all that is known of older
-// change sets: not their clusters, and only the first names. If it counts more brokers than it names,
-// each broker may be one of them.
-func (f *Filter) Headline(h *api.Headline) bool {
-	mentions := func(patterns []string, thing string) bool {
-		return len(patterns) == 0 || slices.ContainsFunc(slices.Concat([]api.Sentence{h.What}, h.Detail), func(s api.Sentence) bool {
-			switch v := s.Values[thing].(type) {
-			case string:
-				return matches(patterns, v)
-			case api.Names:
-				return v.More > 0 && thing == "broker" || slices.ContainsFunc(v.Names, func(n string) bool { return matches(patterns, n) })
-			}
-			return false
-		})
-	}
-	for _, e := range events {
-		if e.one == h.What.Template || e.many == h.What.Template {
-			return f.mayShow(h) && f.kind(e.of) && mentions(f.Topics, "topic") && mentions(f.Brokers, "broker") && len(f.Clusters) == 0
-		}
-	}
-	return false // of an earlier version
-}
-
-// mayShow reports whether a headline is free of hidden topic names.
-func (f *Filter) mayShow(h *api.Headline) bool {
-	if !f.HideTopics {
-		return true
-	}
-	if topic, ok := h.What.Values["topic"]; ok {
-		name, isSingle := topic.(string)
-		return isSingle && f.topic(name)
-	}
-	// The detail names what differs.
-	return h.What.Template != peerDiffers.one
 }
 
 // clusterOf is like cluster for a broker of the snapshot.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -66,12 +66,12 @@ func (d *day) add(c *registry.Change, s *registry.Snapshot) {
 		case m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST:
 			// A service that unregisters is not missed.
 		case m.After == nil:
-			d.leave(Left{*m.Before, c.Time, convert.Departure(m, c.Cause)})
+			d.leave(Left{*m.Before, c.Time, headline.Departure(m, c.Cause)})
 		default:
 			d.arrive(m, vacated, c.Time)
 		}
 	}
-	d.tell(convert.StoryOf(c), registry.FormatRevision(s.Epoch, c.Revision), c.Time, c.Cause)
+	d.tell(headline.StoryOf(c), registry.FormatRevision(s.Epoch, c.Revision), c.Time, c.Cause)
 	d.count(c)
 }
 

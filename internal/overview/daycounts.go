@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/registry"
 )
 
@@ -53,7 +53,7 @@ func (d *day) count(c *registry.Change) {
 			r.Topics += len(x.Topics)
 		}
 	}
-	if convert.ByHand(c.Cause) {
+	if headline.ByHand(c.Cause) {
 		r.ByHand++
 	}
 }

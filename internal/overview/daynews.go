@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/registry"
 )
 
@@ -23,12 +24,12 @@ const (
 type heading struct {
 	api.Headline
 	Cause api.Cause
-	story *convert.Story
+	story *headline.Story
 }
 
 // tell adds a story, or joins it to one of the last minute. A broker that leaves, comes and leaves
 // again has three headlines.
-func (d *day) tell(s *convert.Story, revision string, at time.Time, cause registry.Cause) {
+func (d *day) tell(s *headline.Story, revision string, at time.Time, cause registry.Cause) {
 	if s == nil || s.Minor {
 		return
 	}
@@ -57,7 +58,7 @@ func (d *day) tell(s *convert.Story, revision string, at time.Time, cause regist
 	}
 	h := heading{s.Headline(), convert.Cause(cause), s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
-	d.forgetRepeats(&h, convert.ByHand(cause))
+	d.forgetRepeats(&h, headline.ByHand(cause))
 	d.News = append(d.News, h)
 	if n := len(d.News) - maxHeadings; n > 0 {
 		d.News = slices.Delete(d.News, 0, n)

@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -61,7 +62,7 @@ func (w *Watcher) Remember(m *Memory) {
 		if w.registry.Snapshot().Wiped(broker) != nil {
 			continue // a warm restart has kept it
 		}
-		w.day.tell(convert.RestartStory(broker), registry.FormatRevision(w.registry.Epoch(), 0), time.Now(), registry.Cause{Face: "server"})
+		w.day.tell(headline.RestartStory(broker), registry.FormatRevision(w.registry.Epoch(), 0), time.Now(), registry.Cause{Face: "server"})
 	}
 }
 
@@ -73,7 +74,7 @@ func (w *Watcher) record() *Answer {
 	d := &w.day
 	late := d.Past.record(&a.Overview)
 	for _, s := range late {
-		d.tell(convert.LateStory(s.BrokerName, s.Since.Time), a.Revision, a.at, registry.Cause{Face: "server"})
+		d.tell(headline.LateStory(s.BrokerName, s.Since.Time), a.Revision, a.at, registry.Cause{Face: "server"})
 	}
 	d.judge(a.Incidents)
 	if s := w.registry.Snapshot(); !w.Mirrors || len(s.Groups()) > 0 { // else no name server has answered yet
@@ -81,9 +82,9 @@ func (w *Watcher) record() *Answer {
 	}
 	w.mu.Unlock()
 	for _, s := range late {
-		story := convert.LateStory(s.BrokerName, s.Since.Time)
+		story := headline.LateStory(s.BrokerName, s.Since.Time)
 		h := story.Headline()
-		convert.WriteHeadline(lang.English, a.at, &h)
+		headline.Write(lang.English, a.at, &h)
 		w.Log.Warn(h.What.Text, "event", story.Event(), "broker", s.BrokerName, "detail", h.Detail[0].Text) //nolint:sloglint // the headline is the message
 	}
 	return a

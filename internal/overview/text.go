@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/lang"
 	"fingerpost/internal/texttable"
 )
@@ -105,6 +106,6 @@ func (a *Answer) write(l lang.Language) {
 		}
 	}
 	for i := range a.News {
-		convert.WriteHeadline(l, a.At.Time, &a.News[i])
+		headline.Write(l, a.At.Time, &a.News[i])
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"strings"
 
-	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -41,7 +41,7 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 // logChange logs the headline of a change, which the history has too. The event names what happened
 // in the same words for every name, so that lines can be found and counted.
 func logChange(log *slog.Logger, c *registry.Change) {
-	s := convert.StoryOf(c)
+	s := headline.StoryOf(c)
 	if s == nil || s.Thing() == "setting" || s.Thing() == "" {
 		return // the start and the stop of the server have their own lines
 	}
@@ -56,7 +56,7 @@ func logChange(log *slog.Logger, c *registry.Change) {
 		return
 	}
 	h := s.Headline()
-	convert.WriteHeadline(lang.English, c.Time, &h)
+	headline.Write(lang.English, c.Time, &h)
 	var details []string
 	for _, d := range h.Detail {
 		details = append(details, d.Text)

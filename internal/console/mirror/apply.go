@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/convert"
+	"fingerpost/internal/headline"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -55,7 +55,7 @@ func (m *Mirror) cause() registry.Cause {
 	if !m.complete {
 		return registry.Cause{Face: "server", Action: "restore"}
 	}
-	return registry.Cause{Face: "server", Action: convert.ActionMirror}
+	return registry.Cause{Face: "server", Action: headline.ActionMirror}
 }
 
 // apply registers and unregisters members. read has the brokers whose topics were just read. New

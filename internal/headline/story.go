@@ -1,4 +1,4 @@
-package convert
+package headline
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -109,7 +110,7 @@ func (t *teller) members() {
 		m.came = m.came || x.Op == registry.OpCreated
 		m.left = m.left || x.Op == registry.OpDeleted
 		for _, topic := range x.Topics {
-			if IsNormal(topic) {
+			if convert.IsNormal(topic) {
 				m.count++
 			}
 		}
@@ -218,7 +219,7 @@ func (t *teller) topics() {
 	for _, normal := range []bool{true, false} {
 		for _, x := range t.c.Topics {
 			for _, topic := range x.Topics {
-				if IsNormal(topic) == normal {
+				if convert.IsNormal(topic) == normal {
 					t.topic(topic, x)
 				}
 			}
@@ -244,7 +245,7 @@ func (t *teller) topic(name string, x *registry.TopicChange) {
 		why = []api.Sentence{lang.Say("{n} instead of {n2}", "n", int(x.After.WriteQueues), "n2", int(x.Before.WriteQueues))}
 	case x.Before.Perm != x.After.Perm:
 		e = permChanged
-		why = []api.Sentence{lang.Say("{perm} instead of {perm2}", "perm", PermText(x.After.Perm), "perm2", PermText(x.Before.Perm))}
+		why = []api.Sentence{lang.Say("{perm} instead of {perm2}", "perm", convert.PermText(x.After.Perm), "perm2", convert.PermText(x.Before.Perm))}
 	}
 	if s := t.tell(e, name, why...); s != nil && !slices.Contains(s.on, x.Broker) {
 		s.on = append(s.on, x.Broker)

@@ -1,4 +1,4 @@
-package convert
+package headline
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -43,7 +44,7 @@ func textOf(l lang.Language, s *Story) string {
 		return "nothing"
 	}
 	h := s.Headline()
-	WriteHeadline(l, time.Now(), &h)
+	Write(l, time.Now(), &h)
 	parts := []string{h.What.Text}
 	for _, d := range h.Detail {
 		parts = append(parts, d.Text)
@@ -188,29 +189,10 @@ func TestHeadlineOfTruncatedSet(t *testing.T) {
 	}
 	n.register("a", 0, "a0", topics...)
 	changes, _ := n.History()
-	v := View{Snapshot: n.Snapshot(), Language: lang.Chinese}
-	set, _ := v.ChangeSet(changes[1], nil, 1)
+	v := convert.View{Snapshot: n.Snapshot(), Language: lang.Chinese}
+	set, _ := ChangeSet(&v, changes[1], nil, 1)
 	if !set.Truncated || set.Headline.What.Text != "新增 500 个 Topic：T0、T1 和另外 498 个" {
 		t.Errorf("%+v", set.Headline)
-	}
-}
-
-func TestUndo(t *testing.T) {
-	for want, c := range map[string]registry.Change{
-		"fingerpost kv delete n k":                       {KV: []registry.KVChange{{Op: registry.OpCreated, Namespace: "n", Key: "k", After: "v"}}},
-		"fingerpost kv put n k 'a:4;b:4'":                {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", Before: "a:4;b:4", After: "v"}}},
-		`fingerpost kv put n %RETRY%k 'it'\''s'`:         {KV: []registry.KVChange{{Op: registry.OpDeleted, Namespace: "n", Key: "%RETRY%k", Before: "it's"}}},
-		"fingerpost kv put n k -- -5":                    {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", Before: "-5", After: "v"}}},
-		"fingerpost kv delete n -- -k":                   {KV: []registry.KVChange{{Op: registry.OpCreated, Namespace: "n", Key: "-k", After: "-v"}}},
-		"fingerpost kv put n k ''":                       {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", After: "v"}}},
-		"fingerpost config set orderMessageEnable=false": {Config: []registry.ConfigChange{{Key: "orderMessageEnable", Before: "false", After: "true"}}},
-		"fingerpost brokers restore a":                   {WritePerms: []registry.WritePermChange{{Op: registry.OpWiped, Broker: "a"}}},
-		"":                                               {KV: []registry.KVChange{{Op: registry.OpChanged, Key: "k", Before: strings.Repeat("x", 4000)}}},
-	} {
-		set, _ := (&View{Snapshot: registry.New(registry.Options{}).Snapshot()}).ChangeSet(&c, nil, 1)
-		if got := set.Changes[0].Undo; got != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
 	}
 }
 
@@ -218,23 +200,23 @@ func TestUndo(t *testing.T) {
 func TestFilterOfHeadlines(t *testing.T) {
 	for _, x := range []struct {
 		story  Story
-		filter Filter
+		filter convert.Filter
 		want   bool
 	}{
-		{Story{event: brokerLeft, names: []string{"a"}}, Filter{Brokers: []string{"a"}, Kinds: []string{api.KindMember}}, true},
-		{Story{event: brokerLeft, names: []string{"a"}}, Filter{Brokers: []string{"b"}}, false},
-		{Story{event: brokerLeft, names: []string{"a"}}, Filter{Topics: []string{"a"}}, false},
-		{Story{event: brokerLeft, names: []string{"a", "b", "c"}}, Filter{Brokers: []string{"c"}}, true}, // one of "1 more"
-		{Story{event: topicCame, names: []string{"a", "b", "c"}}, Filter{Topics: []string{"x"}}, false},  // it may never have been
-		{Story{event: topicCame, names: []string{"T"}, on: []string{"a", "b"}}, Filter{Brokers: []string{"b"}, Topics: []string{"T*"}, Kinds: []string{api.KindTopic}}, true},
-		{Story{event: orderChanged, names: []string{"T"}}, Filter{Topics: []string{"T"}, Kinds: []string{api.KindKV}}, true},
-		{Story{event: writesStopped, names: []string{"a"}}, Filter{Kinds: []string{api.KindWritePerm}}, true},
-		{Story{event: writesStopped, names: []string{"a"}}, Filter{Kinds: []string{api.KindMember}}, false},
-		{Story{event: serverStarted}, Filter{Kinds: []string{api.KindServer}}, true},
-		{Story{event: serverStarted}, Filter{Brokers: []string{"a"}}, false},
+		{Story{event: brokerLeft, names: []string{"a"}}, convert.Filter{Brokers: []string{"a"}, Kinds: []string{api.KindMember}}, true},
+		{Story{event: brokerLeft, names: []string{"a"}}, convert.Filter{Brokers: []string{"b"}}, false},
+		{Story{event: brokerLeft, names: []string{"a"}}, convert.Filter{Topics: []string{"a"}}, false},
+		{Story{event: brokerLeft, names: []string{"a", "b", "c"}}, convert.Filter{Brokers: []string{"c"}}, true}, // one of "1 more"
+		{Story{event: topicCame, names: []string{"a", "b", "c"}}, convert.Filter{Topics: []string{"x"}}, false},  // it may never have been
+		{Story{event: topicCame, names: []string{"T"}, on: []string{"a", "b"}}, convert.Filter{Brokers: []string{"b"}, Topics: []string{"T*"}, Kinds: []string{api.KindTopic}}, true},
+		{Story{event: orderChanged, names: []string{"T"}}, convert.Filter{Topics: []string{"T"}, Kinds: []string{api.KindKV}}, true},
+		{Story{event: writesStopped, names: []string{"a"}}, convert.Filter{Kinds: []string{api.KindWritePerm}}, true},
+		{Story{event: writesStopped, names: []string{"a"}}, convert.Filter{Kinds: []string{api.KindMember}}, false},
+		{Story{event: serverStarted}, convert.Filter{Kinds: []string{api.KindServer}}, true},
+		{Story{event: serverStarted}, convert.Filter{Brokers: []string{"a"}}, false},
 	} {
 		h := x.story.Headline()
-		if got := x.filter.Headline(&h); got != x.want {
+		if got := Matches(&x.filter, &h); got != x.want {
 			t.Errorf("%+v with %+v: %v", x.story, x.filter, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package convert
+package headline
 
 import (
 	"slices"
@@ -6,7 +6,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/lang"
-	"fingerpost/registry"
 )
 
 // event is a kind of thing that happens.
@@ -180,19 +179,8 @@ func (s *Story) Headline() api.Headline {
 	return out
 }
 
-// Headline returns the headline of a change set, or nil if it has none.
-func (v *View) Headline(c *registry.Change) *api.Headline {
-	s := StoryOf(c)
-	if s == nil {
-		return nil
-	}
-	out := s.Headline()
-	WriteHeadline(v.Language, time.Now(), &out)
-	return &out
-}
-
-// WriteHeadline writes the texts of a headline as of a moment.
-func WriteHeadline(l lang.Language, now time.Time, h *api.Headline) {
+// Write writes the texts of a headline as of a moment.
+func Write(l lang.Language, now time.Time, h *api.Headline) {
 	lang.WriteAt(l, now, &h.What)
 	for i := range h.Detail {
 		lang.WriteAt(l, now, &h.Detail[i])

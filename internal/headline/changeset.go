@@ -1,0 +1,61 @@
+package headline
+
+import (
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/registry"
+)
+
+// ChangeSet is [convert.View.Changes] with the headline, if there is one that the filter may show.
+func ChangeSet(v *convert.View, c *registry.Change, f *convert.Filter, limit int) (api.ChangeSet, bool) {
+	out, ok := v.Changes(c, f, limit)
+	if !ok {
+		return out, false
+	}
+	if s := StoryOf(c); s != nil {
+		if h := s.Headline(); f == nil || mayShow(f, &h) {
+			Write(v.Language, time.Now(), &h)
+			out.Headline = &h
+		}
+	}
+	return out, true
+}
+
+// Matches reports whether a headline may tell of a matching change. It is all that is known of older
+// change sets: not their clusters, and only the first names. If it counts more brokers than it names,
+// each broker may be one of them.
+func Matches(f *convert.Filter, h *api.Headline) bool {
+	mentions := func(patterns []string, thing string) bool {
+		return len(patterns) == 0 || slices.ContainsFunc(slices.Concat([]api.Sentence{h.What}, h.Detail), func(s api.Sentence) bool {
+			switch v := s.Values[thing].(type) {
+			case string:
+				return convert.MatchAny(patterns, v)
+			case api.Names:
+				return v.More > 0 && thing == "broker" || slices.ContainsFunc(v.Names, func(n string) bool { return convert.MatchAny(patterns, n) })
+			}
+			return false
+		})
+	}
+	for _, e := range events {
+		if e.one == h.What.Template || e.many == h.What.Template {
+			return mayShow(f, h) && f.WantsKind(e.of) && mentions(f.Topics, "topic") && mentions(f.Brokers, "broker") && len(f.Clusters) == 0
+		}
+	}
+	return false // of an earlier version
+}
+
+// mayShow reports whether a headline is free of hidden topic names.
+func mayShow(f *convert.Filter, h *api.Headline) bool {
+	if !f.HideTopics {
+		return true
+	}
+	if topic, ok := h.What.Values["topic"]; ok {
+		name, isSingle := topic.(string)
+		return isSingle && slices.Contains(f.Topics, name)
+	}
+	// The detail names what differs.
+	return h.What.Template != peerDiffers.one
+}
