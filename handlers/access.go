@@ -111,9 +111,10 @@ func (c *call) authorize(need auth.Role) error {
 	case c.who.Role >= need:
 		return nil
 	case c.who.Name == auth.AnonymousName:
-		return newProblem("unauthenticated", "This operation requires the role %s. Sign in or send a token.", need)
+		return newProblem("unauthenticated", "This operation requires the role {role}. Sign in or send a token.", "role", need)
 	default:
-		return newProblem("forbidden", "This operation requires the role %s, and %s has the role %s.", need, c.who.Name, c.who.Role)
+		return newProblem("forbidden", "This operation requires the role {required}, and {user} has the role {role}.",
+			"required", need, "user", c.who.Name, "role", c.who.Role)
 	}
 }
 

@@ -78,7 +78,8 @@ func (h *Handler) beatMembers(c *call) (reply, error) {
 func (c *call) renewMember(m api.MemberBeat) (*api.Pulse, error) {
 	if !c.who.MayRegister(m.BrokerName) {
 		allowed := strings.Join(c.who.Brokers, ", ")
-		return nil, newProblem("forbidden", "%s may register brokers named %s, not %s.", c.who.Name, allowed, m.BrokerName)
+		return nil, newProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
+			"user", c.who.Name, "allowed", allowed, "broker", m.BrokerName)
 	}
 	l, err := c.h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, c.claim())
 	if err != nil {

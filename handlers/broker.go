@@ -23,7 +23,7 @@ func (c *call) group() (*registry.Group, error) {
 	for _, g := range c.snap.Groups() {
 		names = append(names, g.Name)
 	}
-	p := newProblem("broker-not-found", "No broker %s is registered.", name)
+	p := newProblem("broker-not-found", "No broker {broker} is registered.", "broker", name)
 	p.suggestions = nearest(name, names)
 	return nil, p
 }
@@ -50,7 +50,7 @@ func (c *call) goneMembers(v *convert.View) []api.Member {
 func (h *Handler) forgetBroker(c *call) (reply, error) {
 	name := c.param("brokerName")
 	if !h.deps.Overview.Forget(name) {
-		return reply{}, newProblem("broker-not-found", "No member of broker %s has left.", name)
+		return reply{}, newProblem("broker-not-found", "No member of broker {broker} has left.", "broker", name)
 	}
 	return reply{status: http.StatusNoContent}, nil
 }
@@ -191,5 +191,5 @@ func (h *Handler) getMember(c *call) (reply, error) {
 			return reply{body: member, etag: c.contentTag(memberVersion(c, c.snap), member)}, nil
 		}
 	}
-	return reply{}, newProblem("member-not-found", "Broker %s has no id %d.", g.Name, id)
+	return reply{}, newProblem("member-not-found", "Broker {broker} has no id {id}.", "broker", g.Name, "id", id)
 }

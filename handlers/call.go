@@ -11,6 +11,7 @@ import (
 	"fingerpost/internal/admission/share"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -107,8 +108,8 @@ func (c *call) cause() registry.Cause {
 }
 
 func malformedPath(name, english string, args ...any) *problem {
-	why := say(english, args...)
-	p := newProblem("malformed-path", "The path parameter %s %s.", name, why)
+	why := lang.Say(english, args...)
+	p := newProblem("malformed-path", "The path parameter {name} {reason}.", "name", name, "reason", why)
 	p.errors = []fieldError{{parameter: name, code: "malformed-path", detail: why}}
 	return p
 }

@@ -58,7 +58,7 @@ func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
 func (h *Handler) getCluster(c *call) (reply, error) {
 	name := c.param("cluster")
 	if c.snap.Clusters()[name] == nil {
-		p := newProblem("cluster-not-found", "No broker of cluster %s is registered.", strconv.Quote(name))
+		p := newProblem("cluster-not-found", "No broker of cluster {cluster} is registered.", "cluster", strconv.Quote(name))
 		p.suggestions = nearest(name, c.snap.ClusterNames())
 		return reply{}, p
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/lang"
 	"fingerpost/internal/texttable"
 )
 
@@ -67,7 +68,7 @@ func (h *Handler) patchConfig(c *call) (reply, error) {
 		case string, json.Number, bool:
 			values[k] = new(fmt.Sprint(v))
 		default:
-			bad = append(bad, fieldError{pointer: pointerTo(k), code: "wrong-type", detail: say("must be a string, a number, true, false or null")})
+			bad = append(bad, fieldError{pointer: pointerTo(k), code: "wrong-type", detail: lang.Say("must be a string, a number, true, false or null")})
 		}
 	}
 	if len(bad) > 0 {

@@ -154,9 +154,10 @@ func (h *Handler) getConsumerGroup(c *call) (reply, error) {
 		return reply{body: g, table: func() *texttable.Table { return queueTable(g) }}, nil
 	}
 	if issues := c.brokerIssues(); len(issues) > 0 {
-		return reply{}, newProblem("group-not-found", "Group %s was not found, but not all brokers can be read: %s", name, issueText(issues[0]))
+		return reply{}, newProblem("group-not-found", "Group {group} was not found, but not all brokers can be read: {reason}",
+			"group", name, "reason", issueText(issues[0]))
 	}
-	return reply{}, newProblem("group-not-found", "No broker knows positions or consumers of group %s.", name)
+	return reply{}, newProblem("group-not-found", "No broker knows positions or consumers of group {group}.", "group", name)
 }
 
 // listTopicTraffic lists the traffic of topics.

@@ -16,6 +16,8 @@ import (
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/transform"
+
+	"fingerpost/internal/lang"
 )
 
 const (
@@ -30,7 +32,8 @@ const (
 func decode[T any](c *call, limit int64) (v T, err error) {
 	contentType := c.r.Header.Get("Content-Type")
 	if t, _, _ := mime.ParseMediaType(contentType); t != "application/json" && t != "application/merge-patch+json" {
-		return v, newProblem("unsupported-media-type", "The content type must be application/json, not %s.", strconv.Quote(contentType))
+		return v, newProblem("unsupported-media-type", "The content type must be application/json, not {value}.",
+			"value", strconv.Quote(contentType))
 	}
 	body := http.MaxBytesReader(c.ResponseWriter, c.r.Body, c.bodyLimit(limit))
 	d := json.NewDecoder(transform.NewReader(skipBOM(body), encoding.UTF8Validator)) // else other bytes would become U+FFFD
@@ -64,23 +67,25 @@ func (c *call) bodyDeadline(t time.Time) error {
 // decodeProblem returns the problem for an error of decoding.
 func decodeProblem(err error) error {
 	if big, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return newProblem("body-too-large", "The body is larger than %d bytes.", big.Limit)
+		return newProblem("body-too-large", "The body is larger than {max} bytes.", "max", big.Limit)
 	}
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return wrongBody("validation-failed", []fieldError{{
 			pointer: pointerTo(strings.FieldsFunc(wrong.Field, func(r rune) bool { return r == '.' })...), code: "wrong-type",
 			// The path lacks the names of topics, so the position shows which one it is.
-			detail: say("must be %s, not %s, near byte %d", say(cmp.Or(jsonTypes[wrong.Type.Kind()], "an object")), wrong.Value, wrong.Offset),
+			detail: lang.Say("must be {type}, not {value}, near byte {position}",
+				"type", lang.Say(cmp.Or(jsonTypes[wrong.Type.Kind()], "an object")), "value", wrong.Value, "position", wrong.Offset),
 		}})
 	}
 	// encoding/json has no type for this error.
 	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
 		return wrongBody("unknown-field", []fieldError{{
-			pointer: pointerTo(strings.Trim(name, `"`)), code: "unknown-field", detail: say("is not a known field; see /openapi.json"),
+			pointer: pointerTo(strings.Trim(name, `"`)), code: "unknown-field", detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
 	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return newProblem("malformed-json", "The body is not valid JSON at byte %d: %s.", wrong.Offset, err)
+		return newProblem("malformed-json", "The body is not valid JSON at byte {position}: {reason}.",
+			"position", wrong.Offset, "reason", err)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return &problem{code: "request-timeout"}
@@ -95,9 +100,9 @@ func decodeProblem(err error) error {
 func wrongBody(code string, errs []fieldError) *problem {
 	where := any(*errs[0].pointer)
 	if where == "" {
-		where = say("The body")
+		where = lang.Say("The body")
 	}
-	return &problem{code: code, errors: errs, detail: say("%s %s.", where, errs[0].detail)}
+	return &problem{code: code, errors: errs, detail: lang.Say("{field} {reason}.", "field", where, "reason", errs[0].detail)}
 }
 
 // jsonTypes describes the JSON types of fields. All others are objects.

@@ -59,7 +59,7 @@ func (h *Handler) cancelDrain(c *call) (reply, error) {
 		return reply{}, err
 	}
 	if err := h.deps.Drain.Cancel(c.cause()); err != nil {
-		return reply{}, newProblem("conflict", "The remoting port cannot be reopened: %s.", err.Error())
+		return reply{}, newProblem("conflict", "The remoting port cannot be reopened: {reason}.", "reason", err.Error())
 	}
 	return h.getDrain(c)
 }

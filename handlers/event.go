@@ -60,7 +60,8 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 		return h.eventsAfter(c, f, revision)
 	}
 	if c.query.has("wait") { // else a loop that waits for changes would never wait
-		c.query.bad("wait", "needs-revision", "needs a revision in since, such as since=%s", c.revision(c.snap.Revision))
+		c.query.bad("wait", "needs-revision", "needs a revision in since, such as since={example}",
+			"example", c.revision(c.snap.Revision))
 	}
 	if c.query.one("sort") == "revision" {
 		return c.eventsOldestFirst(f), nil
@@ -122,7 +123,8 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 		tail := h.deps.Registry.Tail()
 		cursor := watch.NewCursor(tail, c.who.Name == auth.AnonymousName)
 		if reset := cursor.Rewind(tail, since); reset != "" {
-			return reply{}, newProblem("revision-compacted", "Not all changes since %s are in the history.", c.query.one("since"))
+			return reply{}, newProblem("revision-compacted", "Not all changes since {revision} are in the history.",
+				"revision", c.query.one("since"))
 		}
 		c.snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
 		out = c.readEvents(tail, cursor, f, limit)
@@ -202,7 +204,8 @@ func (q *query) time(name string) time.Time {
 	}
 	d, err := time.ParseDuration(v)
 	if err != nil || d < 0 {
-		q.bad(name, "not-a-time", "must be a time such as 2025-11-29T06:50:00Z, or a duration before now, such as 10m, not %s", strconv.Quote(v))
+		q.bad(name, "not-a-time", "must be a time such as 2025-11-29T06:50:00Z, or a duration before now, such as 10m, not {value}",
+			"value", strconv.Quote(v))
 	}
 	return time.Now().Add(-d)
 }
@@ -231,16 +234,17 @@ func (h *Handler) getEvent(c *call) (reply, error) {
 	}
 	revision, err := strconv.ParseUint(n, 10, 64)
 	if err != nil {
-		return reply{}, malformedPath("revision", "must be a revision such as %s", c.revision(c.snap.Revision))
+		return reply{}, malformedPath("revision", "must be a revision such as {example}", "example", c.revision(c.snap.Revision))
 	}
 	if epoch == c.snap.Epoch && revision > c.snap.Revision {
-		return reply{}, newProblem("event-not-found", "There is no revision %s yet; the current one is %s.", s, c.revision(c.snap.Revision))
+		return reply{}, newProblem("event-not-found", "There is no revision {revision} yet; the current one is {current}.",
+			"revision", s, "current", c.revision(c.snap.Revision))
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.snap.Epoch {
-		return reply{}, newProblem("revision-compacted", "The change set %s is no longer in the history.", s)
+		return reply{}, newProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", s)
 	}
 	f, err := c.changeFilter()
 	if err != nil {

@@ -41,7 +41,7 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 		out.Notes = c.noteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried", "The topic has an order configuration, but orderMessageEnable is off.")
 	}
 	in := c.snap.ReadyIn()
-	out.Notes = c.noteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another %s.", in)
+	out.Notes = c.noteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another {wait}.", "wait", in)
 	all := c.goneMembers(v)
 	gone := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(all), func(m api.Member) bool { return m.BrokerName != broker })
@@ -89,7 +89,8 @@ func (c *call) lost(topic, order string) []api.Note {
 	}
 	for _, broker := range had {
 		if l := lastOf(broker); l != nil && len(out) < maxErrors {
-			out = append(out, c.note("broker-left", "Broker %s had the topic and left at %s: %s.", broker, api.TimeOf(l.At), l.Reason.Text))
+			out = append(out, c.note("broker-left", "Broker {broker} had the topic and left at {timestamp}: {reason}.",
+				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 			seen[broker] = true
 		}
 	}
@@ -106,10 +107,13 @@ func (c *call) lost(topic, order string) []api.Note {
 			case i >= 0 && c.snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
 				reason := headline.Departure(&ch.Members[i], ch.Cause)
 				lang.Write(language(c.r), &reason)
-				out = append(out, c.note("broker-left", "Broker %s had the topic and left at %s: %s.", x.Broker, api.TimeOf(ch.Time), reason.Text))
+				out = append(out, c.note("broker-left", "Broker {broker} had the topic and left at {timestamp}: {reason}.",
+					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
 			case i < 0:
-				out = append(out, c.note("topic-removed", "It was removed from broker %s at %s: %s by %s.", x.Broker, api.TimeOf(ch.Time), ch.Cause.Action, ch.Cause.Actor))
-				out = c.noteIf(out, c.snap.Lists(x.Broker, topic), "still-listed", "Broker %s listed it in its latest registrations: it returns with the next one, unless it was deleted on the broker too.", x.Broker)
+				out = append(out, c.note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
+					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))
+				out = c.noteIf(out, c.snap.Lists(x.Broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: it returns with the next one, unless it was deleted on the broker too.",
+					"broker", x.Broker)
 			}
 		}
 	}
@@ -119,9 +123,11 @@ func (c *call) lost(topic, order string) []api.Note {
 			continue
 		}
 		if l := lastOf(broker); l != nil {
-			out = append(out, c.note("order-conf-broker-missing", "The order configuration names broker %s, which left at %s: %s.", broker, api.TimeOf(l.At), l.Reason.Text))
+			out = append(out, c.note("order-conf-broker-missing", "The order configuration names broker {broker}, which left at {timestamp}: {reason}.",
+				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 		} else {
-			out = append(out, c.note("order-conf-broker-missing", "The order configuration names broker %s, which is not registered.", broker))
+			out = append(out, c.note("order-conf-broker-missing", "The order configuration names broker {broker}, which is not registered.",
+				"broker", broker))
 		}
 	}
 	return out
@@ -147,13 +153,16 @@ func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.Queu
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
 	mayWrite := part.RegisteredPerm&registry.PermWrite != 0
-	out.Notes = c.noteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than %s, and its master is online.", zone)
-	out.Notes = c.noteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave %d is in the route with the id 0.", acting)
+	out.Notes = c.noteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
+		"zone", zone)
+	out.Notes = c.noteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
+		"id", acting)
 	out.Notes = c.noteIf(out.Notes, out.InRoute && acting == 0 && !g.HasMaster(), "no-master", "It has no master, so producers cannot write to it.")
 	out.Notes = c.noteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)), "zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
 	out.Notes = c.noteIf(out.Notes, out.WipedBy != nil && !q.Writable() && mayWrite, "write-perm-wiped",
-		"Its write permission was wiped by %s over %s, until its next changed registration.", wipe.Cause.Actor, wipe.Cause.Face)
+		"Its write permission was wiped by {actor} over {source}, until its next changed registration.",
+		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
 	out.Notes = c.noteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !mayWrite, "registered-read-only", "The broker registered the topic without write permission.")
 	out.Notes = c.noteIf(out.Notes, c.snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.noteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
@@ -171,5 +180,5 @@ func (c *call) noteIf(notes []api.Note, condition bool, code, english string, ar
 
 // note returns a note in the caller's language.
 func (c *call) note(code, english string, args ...any) api.Note {
-	return api.Note{Code: code, Detail: say(english, args...).in(language(c.r))}
+	return api.Note{Code: code, Detail: language(c.r).Text(english, args...)}
 }

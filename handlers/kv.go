@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"fingerpost/api"
+	"fingerpost/internal/lang"
 	"fingerpost/internal/texttable"
 	"fingerpost/registry"
 )
@@ -57,7 +58,7 @@ func (h *Handler) getNamespace(c *call) (reply, error) {
 	}
 	m, err := c.snap.KVNamespace(ns)
 	if err != nil {
-		p := newProblem("kv-not-found", "Namespace %s does not exist.", ns)
+		p := newProblem("kv-not-found", "Namespace {namespace} does not exist.", "namespace", ns)
 		p.suggestions = nearest(ns, c.snap.KVNamespaces())
 		return reply{}, p
 	}
@@ -96,7 +97,7 @@ func (h *Handler) getKey(c *call) (reply, error) {
 }
 
 func noKey(ns, key string) error {
-	return newProblem("kv-not-found", "Key %s does not exist in namespace %s.", key, ns)
+	return newProblem("kv-not-found", "Key {key} does not exist in namespace {namespace}.", "key", key, "namespace", ns)
 }
 
 // maxKVName is the maximum length of a namespace or key created by this API.
@@ -119,7 +120,7 @@ const maxKVName = 255
 func (h *Handler) putKey(c *call) (reply, error) {
 	ns, key := c.param("namespace"), c.param("key")
 	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVName {
-		return reply{}, malformedPath("key", "must be at most %d characters long, like the namespace", maxKVName)
+		return reply{}, malformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVName)
 	}
 	value, err := c.kvValue()
 	if err != nil {
@@ -158,7 +159,7 @@ func (c *call) checkOrder(ns, topic, value string) error {
 		return nil
 	}
 	wrong := func(code, english string, args ...any) error {
-		return wrongBody("validation-failed", []fieldError{{pointer: pointerTo("value"), code: code, detail: say(english, args...)}})
+		return wrongBody("validation-failed", []fieldError{{pointer: pointerTo("value"), code: code, detail: lang.Say(english, args...)}})
 	}
 	t, seen := c.snap.Topic(topic), make(map[string]bool)
 	for part := range strings.SplitSeq(strings.TrimSuffix(value, ";"), ";") {
@@ -169,13 +170,14 @@ func (c *call) checkOrder(ns, topic, value string) error {
 		}
 		seen[broker] = true
 		if c.snap.Group(broker) == nil {
-			return wrong("order-conf-broker-missing", "names the broker %s, which is not registered", broker)
+			return wrong("order-conf-broker-missing", "names the broker {broker}, which is not registered", "broker", broker)
 		}
 		if t == nil {
 			continue // it may come later
 		}
 		if q, _ := t.Queue(broker); int64(n) > int64(q.WriteQueues) { //nolint:gosec // at most 31 bits
-			return wrong("order-conf-queues", "names %d queues of the broker %s, which has only %d for the topic", n, broker, q.WriteQueues)
+			return wrong("order-conf-queues", "names {n} queues of the broker {broker}, which has only {max} for the topic",
+				"n", n, "broker", broker, "max", q.WriteQueues)
 		}
 	}
 	return nil

@@ -93,7 +93,7 @@ func (c *call) sendToPeers(w legacy.PeerWrite, notFound string) (out api.PeerRes
 
 func (c *call) peerProblem(o legacy.PeerOutcome, notFound string) *api.Problem {
 	refusal, refused := errors.AsType[*nsclient.Error](o.Err)
-	p := newProblem("peer-unreachable", "%s.", o.Err.Error())
+	p := newProblem("peer-unreachable", "{text}.", "text", o.Err.Error())
 	switch {
 	case errors.Is(o.Err, legacy.ErrNotOnPeer):
 		p = newProblem(notFound, "The peer does not have it.")

@@ -101,5 +101,5 @@ func (c *call) orderWarnings(refusal error) (*api.KVWarnings, error) {
 		return &api.KVWarnings{Warnings: []api.Note{}}, refusal
 	}
 	p := problemOf(refusal)
-	return &api.KVWarnings{Warnings: []api.Note{{Code: p.errors[0].code, Detail: p.detail.in(language(c.r))}}}, nil
+	return &api.KVWarnings{Warnings: []api.Note{{Code: p.errors[0].code, Detail: language(c.r).Format(p.detail)}}}, nil
 }

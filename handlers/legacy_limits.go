@@ -40,7 +40,7 @@ func (c *call) checkKVEntries(namespace, key string) error {
 		entries += len(keys)
 	}
 	if entries >= limit {
-		return newProblem("body-too-large", "The key-value table has reached its maximum of %d keys.", limit)
+		return newProblem("body-too-large", "The key-value table has reached its maximum of {max} keys.", "max", limit)
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func (c *call) limitWriteRate() error {
 func (c *call) limitHeartbeatBatch(n int) error {
 	limiter := c.h.deps.Legacy.Limits.Heartbeats
 	if limiter != nil && n > limiter.Burst() {
-		return newProblem("rate-limited", "A request may have %d heartbeats, not %d.", limiter.Burst(), n)
+		return newProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
 	}
 	return rateLimited(limiter.Take(c.who.Name, n-1))
 }
@@ -90,7 +90,7 @@ func rateLimited(wait time.Duration) error {
 	if wait == 0 {
 		return nil
 	}
-	p := newProblem("rate-limited", "The rate limit is exceeded. Try again in %s.", wait.Round(time.Second))
+	p := newProblem("rate-limited", "The rate limit is exceeded. Try again in {wait}.", "wait", wait.Round(time.Second))
 	p.retryAfter = wait
 	return p
 }

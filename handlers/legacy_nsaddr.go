@@ -3,6 +3,8 @@ package handlers
 import (
 	"strings"
 	"time"
+
+	"fingerpost/internal/lang"
 )
 
 // nameServersRetry is how long a client should wait if no name server is known.
@@ -50,5 +52,5 @@ func (h *Handler) nameServers(unit string) (reply, error) {
 	if h.notStopping() != nil {
 		return reply{}, &problem{code: "shutting-down", retryAfter: nameServersRetry}
 	}
-	return reply{}, &problem{code: "name-server-not-ready", detail: say("No name server address is known."), retryAfter: nameServersRetry}
+	return reply{}, &problem{code: "name-server-not-ready", detail: lang.Say("No name server address is known."), retryAfter: nameServersRetry}
 }

@@ -31,7 +31,7 @@ func (h *Handler) problemPage(c *call) (reply, error) {
 	name, l := c.param("code"), language(c.r)
 	row, ok := catalogue[name]
 	if !ok {
-		p := newProblem("no-such-endpoint", "There is no error code %s.", name)
+		p := newProblem("no-such-endpoint", "There is no error code {code}.", "code", name)
 		p.suggestions = nearest(name, sortedKeys(catalogue))
 		return reply{}, p
 	}

@@ -100,7 +100,7 @@ func (q *query) perm(name string) (perm int32) {
 	for _, letter := range strings.ToUpper(value) {
 		bit, known := bits[letter]
 		if !known {
-			q.bad(name, "not-a-perm", "must be a number or letters such as RW-, not %s", strconv.Quote(value))
+			q.bad(name, "not-a-perm", "must be a number or letters such as RW-, not {value}", "value", strconv.Quote(value))
 			break
 		}
 		perm |= bit

@@ -11,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -75,7 +76,7 @@ func (c *call) decodeMemberPatch() (*memberPatch, error) {
 		case name == "zoneName":
 			patch.removesZone = true
 		default:
-			wrong := fieldError{pointer: pointerTo(name), code: "not-removable", detail: say("cannot be removed")}
+			wrong := fieldError{pointer: pointerTo(name), code: "not-removable", detail: lang.Say("cannot be removed")}
 			return nil, wrongBody("validation-failed", []fieldError{wrong})
 		}
 	}

@@ -30,13 +30,14 @@ func (c *call) legacyRegistered(reg *registry.Registration, timeout time.Duratio
 func (c *call) registrationWarnings(reg *registry.Registration, timeout time.Duration) []api.Note {
 	host, _, _ := net.SplitHostPort(reg.Addr) // validated
 	notes := c.noteIf([]api.Note{}, timeout != reg.Timeout,
-		"ttl-clamped", "heartbeatTimeoutMillis is out of range; %d is used.", reg.Timeout.Milliseconds())
+		"ttl-clamped", "heartbeatTimeoutMillis is out of range; {value} is used.", "value", reg.Timeout.Milliseconds())
 	notes = c.noteIf(notes, host == "localhost" || net.ParseIP(host).IsLoopback(),
-		"loopback-address", "%s can be reached only from its own host.", reg.Addr)
+		"loopback-address", "{addr} can be reached only from its own host.", "addr", reg.Addr)
 	v := c.view()
 	for i := range reg.Topics {
 		if name := reg.Topics[i].Name; v.TopicType(name) == convert.TypeSystem {
-			notes = c.noteIf(notes, len(notes) < maxErrors, "topic-name-reserved", "%s is the name of a system topic.", name)
+			notes = c.noteIf(notes, len(notes) < maxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
+				"topic", name)
 		}
 	}
 	return notes

@@ -80,11 +80,12 @@ func (q *quota) take(c *call) (end func(), err error) {
 	var refused *problem
 	switch {
 	case q.open >= q.limit || !known && q.anonymous >= (q.limit+1)/2:
-		refused = newProblem("too-many-watchers", "The server has reached its maximum of %d such requests.", q.open)
+		refused = newProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.open)
 	case q.perAddress > 0 && q.from[from] >= q.perAddress:
-		refused = newProblem("too-many-watchers", "This address has reached its maximum of %d such requests.", q.perAddress)
+		refused = newProblem("too-many-watchers", "This address has reached its maximum of {max} such requests.", "max", q.perAddress)
 	case q.perAddress == 0 && !known && q.from[from] >= most:
-		refused = newProblem("too-many-watchers", "This address has reached its maximum of %d such requests without a credential.", most)
+		refused = newProblem("too-many-watchers", "This address has reached its maximum of {max} such requests without a credential.",
+			"max", most)
 	}
 	if refused != nil {
 		refused.retryAfter = 5 * time.Second

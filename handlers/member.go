@@ -13,6 +13,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -133,7 +134,8 @@ func (c *call) registeredMember(l *registry.Live) api.Member {
 // name.
 func (c *call) memberPath() (name string, id int64, err error) {
 	if name = c.param("brokerName"); !c.who.MayRegister(name) {
-		return "", 0, newProblem("forbidden", "%s may register brokers named %s, not %s.", c.who.Name, strings.Join(c.who.Brokers, ", "), name)
+		return "", 0, newProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
+			"user", c.who.Name, "allowed", strings.Join(c.who.Brokers, ", "), "broker", name)
 	}
 	id, err = c.memberID()
 	return name, id, err
@@ -147,7 +149,8 @@ func (c *call) mayServe(broker string, id int64, topics registry.Topics) error {
 		return nil
 	}
 	if id != 0 && !c.who.MayServe(" ") { // which only a pattern for all topics matches
-		return newProblem("forbidden", "%s may register the topics %s, and therefore only the id 0.", c.who.Name, strings.Join(c.who.Topics, ", "))
+		return newProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
+			"user", c.who.Name, "allowed", strings.Join(c.who.Topics, ", "))
 	}
 	names := make([]string, 0, len(topics))
 	for i := range topics {
@@ -160,7 +163,8 @@ func (c *call) mayServe(broker string, id int64, topics registry.Topics) error {
 	if i < 0 {
 		return nil
 	}
-	return newProblem("forbidden", "%s may register the topics %s, not %s.", c.who.Name, strings.Join(c.who.Topics, ", "), names[i])
+	return newProblem("forbidden", "{user} may register the topics {allowed}, not {topic}.",
+		"user", c.who.Name, "allowed", strings.Join(c.who.Topics, ", "), "topic", names[i])
 }
 
 // maxBrokerID is the largest integer that every JSON parser reads exactly.
@@ -173,7 +177,7 @@ func (c *call) memberID() (int64, error) {
 	}
 	id, err := strconv.ParseInt(c.param("brokerId"), 10, 64)
 	if err != nil || id < 0 || id > most {
-		return 0, malformedPath("brokerId", "must be an integer from 0 to %d", most)
+		return 0, malformedPath("brokerId", "must be an integer from 0 to {max}", "max", most)
 	}
 	return id, nil
 }
@@ -182,7 +186,7 @@ func (c *call) memberID() (int64, error) {
 func (c *call) adminOnly(param string) (bool, error) {
 	set := c.query.flag(param)
 	if set && c.who.Role < auth.Admin {
-		return false, newProblem("forbidden", "%s requires the role admin.", param)
+		return false, newProblem("forbidden", "{parameter} requires the role admin.", "parameter", param)
 	}
 	return set, nil
 }
@@ -195,7 +199,8 @@ func (c *call) claim() registry.Claim {
 // topicsOf makes the registry's form of a table of topics.
 func (c *call) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
 	if len(table) > c.topicLimit() {
-		return nil, newProblem("body-too-large", "A registration may have %d topics, not %d.", c.topicLimit(), len(table))
+		return nil, newProblem("body-too-large", "A registration may have {max} topics, not {value}.",
+			"max", c.topicLimit(), "value", len(table))
 	}
 	var bad []fieldError
 	topics := make(registry.Topics, 0, len(table))
@@ -215,7 +220,7 @@ func (c *call) topicsOf(table map[string]api.TopicConfig) (registry.Topics, erro
 }
 
 func noQueues(path ...string) fieldError {
-	return fieldError{pointer: pointerTo(path...), code: "no-queues", detail: say("must have at least one read queue or write queue")}
+	return fieldError{pointer: pointerTo(path...), code: "no-queues", detail: lang.Say("must have at least one read queue or write queue")}
 }
 
 func valueOr[T any](p *T, otherwise T) T {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"fingerpost/internal/lang"
 	"fingerpost/openapi"
 )
 
@@ -75,7 +76,7 @@ func (c *call) readParams() (err error) {
 // filter must not return everything.
 func parseQuery(raw string, params queryParams) (q query, err error) {
 	if q.values, err = url.ParseQuery(raw); err != nil {
-		return q, newProblem("malformed-query", "The query string is invalid: %s.", err)
+		return q, newProblem("malformed-query", "The query string is invalid: {reason}.", "reason", err)
 	}
 	var unknown []fieldError
 	for _, name := range sortedKeys(q.values) {
@@ -86,7 +87,8 @@ func parseQuery(raw string, params queryParams) (q query, err error) {
 		case name == "format":
 			q.word(name, "json", "text")
 		default:
-			unknown = append(unknown, fieldError{parameter: name, code: "unknown-parameter", detail: say("is not one of %s", params.names())})
+			unknown = append(unknown, fieldError{parameter: name, code: "unknown-parameter", detail: lang.Say("is not one of {allowed}",
+				"allowed", params.names())})
 		}
 	}
 	if len(unknown) > 0 {

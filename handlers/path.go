@@ -81,12 +81,12 @@ func (h *Handler) notFound(w http.ResponseWriter, r *http.Request) {
 	switch allow := h.allowedMethods(path); {
 	case allow != "":
 		w.Header().Set("Allow", allow)
-		c.fail(newProblem("method-not-allowed", "%s supports %s.", asSent, allow))
+		c.fail(newProblem("method-not-allowed", "{path} supports {methods}.", "path", asSent, "methods", allow))
 	case h.allowedMethods(path+"/") != "": // such as /ui
 		to := url.URL{Path: r.URL.Path + "/", RawQuery: r.URL.RawQuery}
 		http.Redirect(w, r, to.String(), http.StatusTemporaryRedirect)
 	default:
-		c.fail(newProblem("no-such-endpoint", "%s does not exist.", asSent))
+		c.fail(newProblem("no-such-endpoint", "{path} does not exist.", "path", asSent))
 	}
 }
 

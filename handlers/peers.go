@@ -49,7 +49,7 @@ func (c *call) peerReport() (*peers.Report, error) {
 	addr := c.param("peer")
 	r := c.h.deps.Peers.Report(addr)
 	if r == nil {
-		return nil, newProblem("peer-not-found", "The address %s is not a configured peer.", addr)
+		return nil, newProblem("peer-not-found", "The address {addr} is not a configured peer.", "addr", addr)
 	}
 	return r, nil
 }

@@ -16,7 +16,7 @@ import (
 // problem is an error response. Its code determines the status; see the catalogue in codes.go.
 type problem struct {
 	code        string
-	detail      text
+	detail      api.Sentence
 	errors      []fieldError
 	suggestions []string
 	retryAfter  time.Duration
@@ -31,19 +31,19 @@ type fieldError struct {
 	pointer   *string // in the body
 	parameter string  // or in the query or path
 	code      string
-	detail    text
+	detail    api.Sentence
 }
 
 // maxErrors is the maximum number of invalid fields in a response.
 const maxErrors = 50
 
-func (p *problem) Error() string { return p.code + ": " + p.detail.in(lang.English) }
+func (p *problem) Error() string { return p.code + ": " + lang.English.Format(p.detail) }
 
 func (p *problem) Unwrap() error { return p.cause }
 
-// newProblem returns a problem with a detail in English, which is a format if there are args.
+// newProblem returns a problem with a detail in English, with values as for [lang.Say].
 func newProblem(code, english string, args ...any) *problem {
-	return &problem{code: code, detail: say(english, args...)}
+	return &problem{code: code, detail: lang.Say(english, args...)}
 }
 
 // kinds maps the registry's error kinds to problem codes. An error with its own code keeps that
@@ -69,7 +69,7 @@ func problemOf(err error) *problem {
 		p := problemOfKind(all[0])
 		for _, e := range all {
 			if e.Field != "" && len(p.errors) < maxErrors {
-				p.errors = append(p.errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), text{"%s", []any{lang.Say(e.Message, e.Args...)}}))
+				p.errors = append(p.errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
 			}
 		}
 		return p
@@ -86,12 +86,12 @@ func problemOfKind(e *registry.Error) *problem {
 		p.cause = e
 		return p
 	}
-	p.detail = say("%s.", lang.Say(e.Message, e.Args...))
+	p.detail = lang.Say("{sentence}.", "sentence", e)
 	return p
 }
 
 // fieldProblem returns the error of a path parameter or a field of the body.
-func fieldProblem(field, code string, detail text) fieldError {
+func fieldProblem(field, code string, detail api.Sentence) fieldError {
 	switch field {
 	case "brokerName", "brokerId", "topic", "namespace", "key":
 		return fieldError{parameter: field, code: code, detail: detail}
@@ -114,14 +114,6 @@ func registryErrors(err error) []*registry.Error {
 	return nil
 }
 
-// capital begins a sentence with a capital letter.
-func capital(m string) string {
-	if first, _, _ := strings.Cut(m, " "); first != "" && !strings.ContainsFunc(first, func(r rune) bool { return r < 'a' || r > 'z' }) { // else a setting, a field or Chinese
-		m = strings.ToUpper(m[:1]) + m[1:]
-	}
-	return m
-}
-
 // pointerTo returns the JSON pointer (RFC 6901) to a field of the body, or to the whole body if
 // there are no names.
 func pointerTo(names ...string) *string {
@@ -138,14 +130,14 @@ var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
 func (p *problem) render(l lang.Language, id string) *api.Problem {
 	row := catalogue[p.code]
 	out := &api.Problem{
-		Type: "urn:problem:" + p.code, Title: l.Text(row.title), Status: row.status, Detail: p.detail.in(l), Help: l.Text(row.help),
+		Type: "urn:problem:" + p.code, Title: l.Text(row.title), Status: row.status, Detail: l.Format(p.detail), Help: l.Text(row.help),
 		Code: p.code, Errors: []api.FieldError{}, Suggestions: p.suggestions, RemotingCode: p.remotingCode(),
 	}
 	if id != "" {
 		out.Instance = "urn:request:" + id
 	}
 	for _, e := range p.errors[:min(len(p.errors), maxErrors)] {
-		out.Errors = append(out.Errors, api.FieldError{Pointer: e.pointer, Parameter: e.parameter, Code: e.code, Detail: e.detail.in(l)})
+		out.Errors = append(out.Errors, api.FieldError{Pointer: e.pointer, Parameter: e.parameter, Code: e.code, Detail: l.Format(e.detail)})
 	}
 	return out
 }

@@ -11,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 )
 
 // query is the query parameters of a request with the errors found in them, which are reported
@@ -21,7 +22,7 @@ type query struct {
 }
 
 func wrongParameters(code string, errs []fieldError) *problem {
-	return &problem{code: code, errors: errs, detail: say("%s %s.", errs[0].parameter, errs[0].detail)}
+	return &problem{code: code, errors: errs, detail: lang.Say("{field} {reason}.", "field", errs[0].parameter, "reason", errs[0].detail)}
 }
 
 // bad adds the first error in a parameter.
@@ -29,7 +30,7 @@ func (q *query) bad(name, code, english string, args ...any) {
 	if slices.ContainsFunc(q.errs, func(e fieldError) bool { return e.parameter == name }) {
 		return
 	}
-	q.errs = append(q.errs, fieldError{parameter: name, code: code, detail: say(english, args...)})
+	q.errs = append(q.errs, fieldError{parameter: name, code: code, detail: lang.Say(english, args...)})
 }
 
 // err returns the errors in the parameters read so far as one problem. Operations that change
@@ -66,7 +67,8 @@ func (q *query) number(name string, otherwise, least, most int) int {
 	}
 	n, err := strconv.Atoi(q.one(name))
 	if err != nil || n < least || n > most {
-		q.bad(name, "out-of-range", "must be an integer from %d to %d, not %s", least, most, strconv.Quote(q.one(name)))
+		q.bad(name, "out-of-range", "must be an integer from {min} to {max}, not {value}",
+			"min", least, "max", most, "value", strconv.Quote(q.one(name)))
 		return otherwise
 	}
 	return n
@@ -85,7 +87,8 @@ func (q *query) word(name string, words ...string) string {
 func (q *query) words(name string, words ...string) []string {
 	for _, v := range q.values[name] {
 		if !slices.Contains(words, v) {
-			q.bad(name, "not-one-of", "must be one of %s, not %s", strings.Join(words, ", "), strconv.Quote(v))
+			q.bad(name, "not-one-of", "must be one of {allowed}, not {value}",
+				"allowed", strings.Join(words, ", "), "value", strconv.Quote(v))
 		}
 	}
 	return q.values[name]
@@ -98,7 +101,8 @@ func (q *query) duration(name string, least, most time.Duration) time.Duration {
 	}
 	d, err := time.ParseDuration(q.one(name))
 	if err != nil || d < least || d > most {
-		q.bad(name, "out-of-range", "must be a duration from %s to %s, not %s", least, most, strconv.Quote(q.one(name)))
+		q.bad(name, "out-of-range", "must be a duration from {min} to {max}, not {value}",
+			"min", least, "max", most, "value", strconv.Quote(q.one(name)))
 		return 0
 	}
 	return d

@@ -49,7 +49,7 @@ func (c *call) notReady() error {
 	if in <= 0 {
 		return nil
 	}
-	p := newProblem("name-server-not-ready", "Routes are available in %s.", in)
+	p := newProblem("name-server-not-ready", "Routes are available in {wait}.", "wait", in)
 	p.retryAfter = in
 	return p
 }
@@ -125,7 +125,7 @@ func (h *Handler) listRoutes(c *call) (reply, error) {
 	var names []string
 	switch {
 	case len(asked) > maxBatchTopics:
-		return reply{}, newProblem("validation-failed", "At most %d topics can be requested at once.", maxBatchTopics)
+		return reply{}, newProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
 	case len(asked) > 0:
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(asked))) {
 			if c.snap.Topic(name) == nil {

@@ -12,7 +12,7 @@ import (
 // checkOrigin refuses requests that use another host name or come from a page of another origin.
 func (h *Handler) checkOrigin(r *http.Request) error {
 	if host := (&url.URL{Host: r.Host}).Hostname(); !h.isOwnHost(host) {
-		return newProblem("host-not-allowed", "This server does not accept the host name %s.", strconv.Quote(host))
+		return newProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
 	}
 	if h.origins.Check(r) != nil {
 		return newProblem("cross-origin-blocked", "The browser sent this request for a page of another origin.")

@@ -7,6 +7,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 	"fingerpost/internal/texttable"
 	"fingerpost/registry"
 )
@@ -173,9 +174,9 @@ func (c *call) topic() (*registry.Topic, error) {
 // noTopic returns the problem for a topic that no broker has. It says who had it, or else which
 // topic may be meant.
 func (c *call) noTopic(topic string) error {
-	p := newProblem("topic-not-found", "No registered broker has topic %s.", topic)
+	p := newProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)
 	if lost := c.lost(topic, ""); len(lost) > 0 {
-		p.detail = say("%s %s", p.detail, lost[0].Detail)
+		p.detail = lang.Say("{first} {second}", "first", p.detail, "second", lost[0].Detail)
 		return p
 	}
 	if c.mayList() != nil {
@@ -183,7 +184,7 @@ func (c *call) noTopic(topic string) error {
 	}
 	if near := nearest(topic, c.snap.TopicNames()); len(near) > 0 {
 		p.suggestions = near
-		p.detail = say("%s Did you mean %s?", p.detail, near[0])
+		p.detail = lang.Say("{text} Did you mean {name}?", "text", p.detail, "name", near[0])
 	}
 	return p
 }

@@ -70,7 +70,7 @@ func (h *Handler) deleteTopicOnBrokers(c *call) (reply, error) {
 }
 
 func malformedTopic() error {
-	return malformedPath("topic", "must consist of letters, digits and %% | _ -, with at most %d characters", maxTopic)
+	return malformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", maxTopic)
 }
 
 func (c *call) changeOnBrokers(r topicplan.Request) (reply, error) {

@@ -30,7 +30,8 @@ func (h *Handler) deleteTopic(c *call) (reply, error) {
 	}
 	cluster := c.query.one("cluster")
 	if c.query.has("cluster") && c.snap.Clusters()[cluster] == nil { // "" must not mean all
-		return reply{}, newProblem("cluster-not-found", "No broker of cluster %s is registered.", strconv.Quote(cluster))
+		return reply{}, newProblem("cluster-not-found", "No broker of cluster {cluster} is registered.",
+			"cluster", strconv.Quote(cluster))
 	}
 	out := c.snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
 	if !c.dry {
@@ -68,7 +69,8 @@ func (h *Handler) deleteTopicPart(c *call) (reply, error) {
 		}
 	}
 	if len(out.From) == 0 {
-		return reply{}, newProblem("topic-not-found", "Broker %s does not have topic %s.", g.Name, t.Name)
+		return reply{}, newProblem("topic-not-found", "Broker {broker} does not have topic {topic}.",
+			"broker", g.Name, "topic", t.Name)
 	}
 	return c.topicDeleted(t.Name, out, nil), nil // mqadmin deletes from whole clusters only
 }
@@ -95,7 +97,7 @@ func (c *call) topicDeleted(topic string, d registry.Deleted, deleteWith []strin
 		tb := texttable.New("TOPIC", "REMOVED-FROM", "MAY-RETURN-FROM")
 		tb.Row(topic, d.From, d.MayReturn)
 		for _, command := range deleteWith {
-			tb.Note("%s", language(c.r).Text("to delete it on the brokers too: %s", command))
+			tb.Note("%s", language(c.r).Text("to delete it on the brokers too: {command}", "command", command))
 		}
 		return tb
 	}}

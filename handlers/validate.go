@@ -14,7 +14,9 @@ import (
 
 	"github.com/go-playground/validator/v10"
 
+	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/lang"
 )
 
 // validation validates bodies by the tags of the API's types. Only syntax is checked here; the
@@ -108,29 +110,32 @@ func placeOf(namespace string) []string {
 var placeForm = regexp.MustCompile(`(?s)\[.*?\]|[^.[\]]+`)
 
 // ruleText describes the rule that a value breaks.
-func ruleText(e validator.FieldError) (code string, detail text) {
+func ruleText(e validator.FieldError) (code string, detail api.Sentence) {
 	value := fmt.Sprint(e.Value())
 	if e.Kind() == reflect.String {
 		value = strconv.Quote(strings.ToValidUTF8(value[:min(len(value), 64)], ""))
 	}
 	switch e.Tag() {
 	case "required":
-		return "required", say("is required")
+		return "required", lang.Say("is required")
 	case "min":
-		return "out-of-range", say("must be at least %s, not %s", e.Param(), value)
+		return "out-of-range", lang.Say("must be at least {min}, not {value}", "min", e.Param(), "value", value)
 	case "max":
 		if e.Kind() == reflect.String || e.Kind() == reflect.Map || e.Kind() == reflect.Slice {
-			return "too-long", say("must have at most %s entries or characters", e.Param())
+			return "too-long", lang.Say("must have at most {max} entries or characters", "max", e.Param())
 		}
-		return "out-of-range", say("must be at most %s, not %s", e.Param(), value)
+		return "out-of-range", lang.Say("must be at most {max}, not {value}", "max", e.Param(), "value", value)
 	case "oneof":
-		return "not-one-of", say("must be one of %s, not %s", strings.ReplaceAll(e.Param(), " ", ", "), value)
+		return "not-one-of", lang.Say("must be one of {allowed}, not {value}",
+			"allowed", strings.ReplaceAll(e.Param(), " ", ", "), "value", value)
 	case "brokeraddr":
-		return "not-an-address", say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not %s", value)
+		return "not-an-address", lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",
+			"value", value)
 	case "name":
-		return "not-a-name", say("must consist of printable characters without blanks and / ? #, not %s", value)
+		return "not-a-name", lang.Say("must consist of printable characters without blanks and / ? #, not {value}", "value", value)
 	case "topic":
-		return "not-a-topic", say("must consist of letters, digits and %% | _ -, with at most %d characters, or %d for retry and dead-letter topics; not %s", maxTopic, maxGroupTopic, value)
+		return "not-a-topic", lang.Say("must consist of letters, digits and % | _ -, with at most {max} characters, or {max2} for retry and dead-letter topics; not {value}",
+			"max", maxTopic, "max2", maxGroupTopic, "value", value)
 	}
-	return "not-printable", say("must not contain control characters, as in %s", value)
+	return "not-printable", lang.Say("must not contain control characters, as in {value}", "value", value)
 }

@@ -112,7 +112,7 @@ func (c *call) resumeAfter() *watch.Revision {
 	}
 	revision, ok := watch.ParseRevision(value)
 	if !ok {
-		c.query.bad(name, "not-a-revision", "must be a revision such as %s", c.revision(c.snap.Revision))
+		c.query.bad(name, "not-a-revision", "must be a revision such as {example}", "example", c.revision(c.snap.Revision))
 	}
 	return &revision
 }

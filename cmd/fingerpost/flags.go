@@ -51,12 +51,12 @@ func help(s *config.Setting, defaults *config.Config, l lang.Language) string {
 		more = append(more, r)
 	}
 	if d := s.Format(defaults); d != "" {
-		more = append(more, l.Text("default %s", d))
+		more = append(more, l.Text("default {value}", "value", d))
 	}
 	if len(more) == 0 {
-		return l.Text("%s.", text)
+		return l.Text("{text}.", "text", text)
 	}
-	return l.Text("%s (%s).", text, strings.Join(more, "; "))
+	return l.Text("{text} ({note}).", "text", text, "note", strings.Join(more, "; "))
 }
 
 // values returns the settings given on the command line, by key.

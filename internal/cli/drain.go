@@ -45,7 +45,7 @@ func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
 	l := Language(e.Vars)
 	for reported := -1; state.State == api.DrainDraining; {
 		if remaining := state.Connections.Clients(); remaining != reported {
-			fmt.Fprintln(e.Stderr, "fingerpost:", l.Text("draining; client connections left: %d", remaining))
+			fmt.Fprintln(e.Stderr, "fingerpost:", l.Text("draining; client connections left: {n}", "n", remaining))
 			reported = remaining
 		}
 		select {

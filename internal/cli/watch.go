@@ -67,7 +67,8 @@ func (c *Watch) Run(e *Env) error {
 			delay = minReconnectDelay
 		}
 		reason := strings.TrimPrefix(err.Error(), "api: ")
-		fmt.Fprintln(e.Stderr, "fingerpost:", Language(e.Vars).Text("disconnected from %s (%s); reconnecting in %s", addr, reason, delay))
+		fmt.Fprintln(e.Stderr, "fingerpost:", Language(e.Vars).Text("disconnected from {addr} ({reason}); reconnecting in {wait}",
+			"addr", addr, "reason", reason, "wait", delay))
 		select {
 		case <-time.After(delay):
 		case <-e.Ctx.Done():

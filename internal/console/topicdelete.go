@@ -20,7 +20,7 @@ func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers
 	steps := onBrokers(plan, func(s topicplan.Step) error { return c.deleteOnBroker(ctx, plan, s.Broker) })
 	var blocked error
 	if i := slices.IndexFunc(steps, hasFailed); i >= 0 { // that broker would register the topic again
-		blocked = errors.New(plan.Language.Text("not tried, because broker %s may still have the topic", steps[i].Name))
+		blocked = errors.New(plan.Language.Text("not tried, because broker {broker} may still have the topic", "broker", steps[i].Name))
 	}
 	return append(steps, parallel(servers, func(server *topicplan.Server) api.TopicStep {
 		step := api.TopicStep{Where: onNameServer, Addr: server.Addr, Action: remove, Result: planned}
@@ -39,7 +39,7 @@ func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers
 		switch {
 		case hasFailed(step):
 		case len(retryTopics) > 0:
-			step.Detail = plan.Language.Text("also deleted %s", strings.Join(retryTopics, ", "))
+			step.Detail = plan.Language.Text("also deleted {names}", "names", strings.Join(retryTopics, ", "))
 		case len(server.Queues) == 0 && !server.HasOrder:
 			step.Result = unchanged
 		}

@@ -127,7 +127,8 @@ func awaitRoute(ctx context.Context, client *nsclient.Client, plan *topicplan.Pl
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-late:
-			return errors.New(plan.Language.Text("it does not have this from %s yet; brokers register every 30 s", strings.Join(missing, ", ")))
+			return errors.New(plan.Language.Text("it does not have this from {names} yet; brokers register every 30 s",
+				"names", strings.Join(missing, ", ")))
 		case <-time.After(routePoll):
 		}
 	}

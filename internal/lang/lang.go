@@ -1,11 +1,11 @@
-// Package lang translates texts. Texts in the code are English, and the catalogue zh-CN.json
-// contains their Chinese translations. A text without a translation stays English.
+// Package lang translates and formats texts. Texts in the code are English templates with
+// placeholders such as {broker} (see [Say]), and the catalogue zh-CN.json contains their Chinese
+// translations. A text without a translation stays English.
 package lang
 
 import (
 	"embed"
 	"encoding/json"
-	"fmt"
 	"sync"
 )
 
@@ -43,18 +43,14 @@ func (l Language) String() string {
 	return "en"
 }
 
-// Text translates an English text. With args, the text is a format for [fmt.Sprintf].
-func (l Language) Text(english string, args ...any) string {
-	text := english
+// translate returns the template in this language.
+func (l Language) translate(template string) string {
 	if l == Chinese {
-		if t, ok := chinese()[english]; ok {
-			text = t
+		if t, ok := chinese()[template]; ok {
+			return t
 		}
 	}
-	if len(args) == 0 {
-		return text
-	}
-	return fmt.Sprintf(text, args...)
+	return template
 }
 
 // Has reports whether there is a translation of an English text.

@@ -13,10 +13,10 @@ import (
 var update = flag.Bool("update", false, "sort zh-CN.json")
 
 func TestTextFallsBackToEnglish(t *testing.T) {
-	if got := Chinese.Text("There is no %s.", "x"); got != "未找到 x。" {
+	if got := Chinese.Text("{text}.", "text", "x"); got != "x。" {
 		t.Error(got)
 	}
-	if got := Chinese.Text("Nobody translated %d.", 7); got != "Nobody translated 7." {
+	if got := Chinese.Text("Nobody translated {n}.", "n", 7); got != "Nobody translated 7." {
 		t.Error(got)
 	}
 	if got := English.Text("100% sure"); got != "100% sure" {

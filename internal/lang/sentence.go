@@ -14,11 +14,15 @@ import (
 
 // Say returns a sentence without its text, which depends on the reader: see [Write]. Names in
 // braces stand for the values, which follow as pairs of name and value. A value is a string, a
-// number, a time, a [registry.Error] or [api.Names]. Its name, after which a digit may follow, says how it is written:
+// number, a time, a sentence, a [registry.Error] or [api.Names]. Its name, after which a digit may
+// follow, says how it is written:
 //
 //	broker topic cluster peer    a name; the dashboard links to it
 //	topics brokers               a number with its noun, such as "3 topics"
 //	ago for left                 the time since a moment or until it, such as "18 min"
+//	timestamp                    a time in RFC 3339
+//	id min max value             a number without separators, as it would be typed
+//	sentence                     a text with its first letter in upper case
 //	anything else                as it is: a time as 03:12
 func Say(english string, values ...any) api.Sentence {
 	s := api.Sentence{Template: english}
@@ -33,6 +37,17 @@ func Say(english string, values ...any) api.Sentence {
 		s.Values[values[i].(string)] = v
 	}
 	return s
+}
+
+// Text translates a template and fills in its values, which are as for [Say].
+func (l Language) Text(english string, values ...any) string {
+	return l.Format(Say(english, values...))
+}
+
+// Format returns the text of a sentence as of now.
+func (l Language) Format(s api.Sentence) string {
+	Write(l, &s)
+	return s.Text
 }
 
 // NamesOf returns a value that names the first two of total names.
@@ -61,7 +76,10 @@ type writer struct {
 // fill translates a text and replaces the names in braces.
 func (w writer) fill(english string, values map[string]any) string {
 	var b strings.Builder
-	rest := w.Text(english)
+	rest := w.translate(english)
+	if len(values) == 0 {
+		return rest
+	}
 	for {
 		before, from, found := strings.Cut(rest, "{")
 		name, after, closed := strings.Cut(from, "}")
@@ -71,6 +89,9 @@ func (w writer) fill(english string, values map[string]any) string {
 		}
 		b.WriteString(before)
 		value := w.value(strings.TrimRight(name, "0123456789"), values[name])
+		if name == "sentence" {
+			value = capitalize(value)
+		}
 		b.WriteString(value)
 		rest = after
 		last, _ := utf8.DecodeLastRuneInString(value)
@@ -84,6 +105,8 @@ func (w writer) value(name string, v any) string {
 	switch v := v.(type) {
 	case int:
 		switch {
+		case name == "id" || name == "min" || name == "max" || name == "value":
+			return strconv.Itoa(v)
 		case name != "topics" && name != "brokers":
 			return grouped(v)
 		case v == 1 && w.Language == English:
@@ -92,6 +115,8 @@ func (w writer) value(name string, v any) string {
 		return w.fill("{n} "+name, map[string]any{"n": v})
 	case api.Time:
 		switch {
+		case name == "timestamp":
+			return v.String()
 		case name == "left":
 			return w.duration(max(0, v.Sub(w.now)))
 		case name == "ago" || name == "for":
@@ -100,6 +125,8 @@ func (w writer) value(name string, v any) string {
 			return v.Local().Format("01-02 15:04")
 		}
 		return v.Local().Format("15:04")
+	case api.Sentence:
+		return w.fill(v.Template, v.Values)
 	case *registry.Error:
 		return w.fill(v.Message, Say("", v.Args...).Values)
 	case api.Names:
@@ -126,6 +153,15 @@ func (w writer) duration(d time.Duration) string {
 		unit, size = "{n} min", time.Minute
 	}
 	return w.fill(unit, map[string]any{"n": int(d / size)})
+}
+
+// capitalize begins a sentence with a capital letter, unless its first word is an identifier.
+func capitalize(text string) string {
+	first, _, _ := strings.Cut(text, " ")
+	if first == "" || strings.ContainsFunc(first, func(r rune) bool { return r < 'a' || r > 'z' }) {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
 }
 
 // grouped formats a number with separators, such as 1,204.

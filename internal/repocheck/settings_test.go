@@ -54,7 +54,7 @@ func settingsTables(l lang.Language) string {
 		}
 		for _, name := range []string{s.Also, s.AlsoEnv} {
 			if name != "" {
-				meaning += l.Text("; also `%s`", name)
+				meaning += l.Text("; also `{name}`", "name", name)
 			}
 		}
 		fmt.Fprintf(rows[group], "| `%s` | %s | %s | %s |\n", s.Key, value, change, meaning)
