@@ -1,7 +1,7 @@
 # syntax=docker/dockerfile:1
 
-# The image holds one static program and an empty folder for its state: no shell, no
-# package manager, nothing to update but the program.
+# The image holds the static binary, its licences and an empty directory for its state. It has
+# no shell and no package manager.
 #
 #   docker build -t fingerpost .
 #   docker run -p 9876:9876 -v fingerpost:/data fingerpost
@@ -27,6 +27,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
     CGO_ENABLED=0 GOCACHE=/cache go build -trimpath -buildvcs=false \
       -ldflags "-s -w -X main.version=${VERSION} -X main.commit=${COMMIT}" \
       -o /out/fingerpost ./cmd/fingerpost && \
+    CGO_ENABLED=0 GOCACHE=/cache bash deploy/licenses.sh >/out/THIRD-PARTY-LICENSES && \
     mkdir /out/bin && ln -s /fingerpost /out/bin/sh && ln -s /fingerpost /out/mqnamesrv && \
     mkdir -m 1777 /out/data
 
@@ -42,8 +43,7 @@ COPY LICENSE NOTICE /
 # The program answers to "sh mqnamesrv" and "./mqnamesrv", so that this image can replace RocketMQ's. Any user may write
 # to /data, because manifests for those images choose their own.
 COPY --from=build /out /
-# The key-value file and the properties file lie below the home directory, as the peers
-# have it, and what is ours alone below the state directory: all of it on one volume.
+# One volume holds the files shared with the Java NameServer (below HOME) and Fingerpost's own state.
 ENV HOME=/data XDG_STATE_HOME=/data
 USER 65532:65532
 VOLUME /data
