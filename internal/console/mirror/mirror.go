@@ -88,6 +88,7 @@ func (m *Mirror) Run(ctx context.Context) {
 		case <-ctx.Done():
 		case <-tick.C:
 		case <-m.again:
+			m.setAt = time.Time{} // the order configuration changes with a topic
 			for _, s := range m.servers {
 				s.masters = nil // its topics are due
 			}
@@ -107,7 +108,7 @@ func (m *Mirror) Wait(ctx context.Context) {
 	}
 }
 
-// Refresh makes Run read all topics at once, because somebody has changed some.
+// Refresh makes Run read all topics and the order configuration at once.
 func (m *Mirror) Refresh() {
 	select {
 	case m.again <- struct{}{}:

@@ -368,9 +368,15 @@ func TestRefresh(t *testing.T) {
 		if b.reg.Snapshot().Topic("New") != nil {
 			t.Fatal("topics are read too often")
 		}
+		if _, _, err := x.PutKV(registry.OrderNamespace, "New", "a:4", registry.KVCondition{}, registry.Cause{}); err != nil {
+			t.Fatal(err)
+		}
 		b.Refresh()
 		b.wait(time.Second)
 		b.expect(x.Registry)
+		if got := b.reg.Snapshot().AllKV()[registry.OrderNamespace]["New"]; got != "a:4" {
+			t.Errorf("order configuration: got %q, want a:4", got)
+		}
 	})
 }
 
