@@ -123,6 +123,18 @@ func TestChangesFollowTheBrokers(t *testing.T) {
 	}
 }
 
+func TestDeletionWarnsOfLag(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, c := newWorld(t)
+		w.topics[brokerA]["T"], w.maxOffset = halfClosed, 52
+		out, err := c.DeleteTopic(t.Context(), "T", true)
+		warned := slices.ContainsFunc(out.Findings, func(f api.TopicFinding) bool { return f.Code == "unconsumed-messages" })
+		if err != nil || out.Refused || !warned {
+			t.Errorf("got %+v, %v; want a warning", out, err)
+		}
+	})
+}
+
 // No route lists broker z, so only the broker can tell that the topic exists.
 func TestOnlyOneCreates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

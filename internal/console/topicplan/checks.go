@@ -33,12 +33,7 @@ func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig) {
 	hidden := slices.DeleteFunc(slices.Clone(b.Queues), func(q brokers.QueueEnds) bool {
 		return q.QueueID < first || q.QueueID >= b.Config.ReadQueues
 	})
-	groups := slices.Clone(b.Offsets)
-	for _, name := range b.Subscribers {
-		if !slices.ContainsFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name }) {
-			groups = append(groups, brokers.GroupPositions{Group: name})
-		}
-	}
+	groups := b.groups()
 	if stored := unconsumed(hidden, brokers.GroupPositions{}); stored > 0 && len(groups) == 0 {
 		p.report(Risk, "unconsumed-messages", b.Name,
 			"Messages without a consumer offset would become unreadable: {n}. Stop writes to their queues first, and wait until they are consumed or expired.",

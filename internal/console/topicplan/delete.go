@@ -30,6 +30,7 @@ func Delete(state State, r Request) (*Plan, error) {
 			step.Unchanged = true
 		default:
 			p.checkWiped(b, true)
+			p.warnOfLag(b)
 			if b.before5() {
 				p.warnOfStaleOffsets(b)
 			}
@@ -37,4 +38,14 @@ func Delete(state State, r Request) (*Plan, error) {
 		p.Steps = append(p.Steps, step)
 	}
 	return p, nil
+}
+
+// warnOfLag names the groups that lose messages when the topic is deleted.
+func (p *Plan) warnOfLag(b *Broker) {
+	for _, g := range b.groups() {
+		if n := unconsumed(b.Queues, g); n > 0 {
+			p.report(Warning, "unconsumed-messages", b.Name,
+				"Messages that group {group} has not consumed are deleted with the topic: {n}.", "group", g.Group, "n", n)
+		}
+	}
 }

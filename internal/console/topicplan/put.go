@@ -40,7 +40,24 @@ func Put(state State, r Request) (*Plan, error) {
 		}
 	}
 	p.checkOrder(state.Servers)
+	p.warnOfMissing(state, holders)
 	return p, nil
+}
+
+// warnOfMissing names the brokers of the topic's clusters that lack it, if a request without targets
+// changes nothing. Repeating a partly failed creation would otherwise look like a success.
+func (p *Plan) warnOfMissing(state State, holders []*Broker) {
+	changes := slices.ContainsFunc(p.Steps, func(s Step) bool { return !s.Unchanged })
+	if changes || slices.ContainsFunc(state.Brokers, p.Selects) {
+		return
+	}
+	for _, b := range state.Brokers {
+		inCluster := slices.ContainsFunc(holders, func(h *Broker) bool { return h.Cluster == b.Cluster })
+		if inCluster && !b.holds() {
+			p.report(Warning, "topic-missing", b.Name,
+				"The topic is not on this broker. To create it there, specify the broker or its cluster.")
+		}
+	}
 }
 
 // selectTargets returns the named brokers, else those that have the topic, else all of the only

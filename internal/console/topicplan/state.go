@@ -2,6 +2,7 @@ package topicplan
 
 import (
 	"slices"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
@@ -40,7 +41,7 @@ func (r *Request) Selects(b *Broker) bool {
 // HidesQueues reports whether consumers lose access to queues of a broker with this configuration.
 // Only then does a plan need [Broker.Queues] and [Broker.Subscribers].
 func (r *Request) HidesQueues(before brokers.TopicConfig) bool {
-	return firstHidden(before, withSettings(before, r.Settings)) < before.ReadQueues
+	return r.Delete || firstHidden(before, withSettings(before, r.Settings)) < before.ReadQueues
 }
 
 // State is what brokers and name servers hold of a topic.
@@ -70,6 +71,18 @@ type Broker struct {
 
 // holds reports whether the broker has the topic, as far as is known.
 func (b *Broker) holds() bool { return b.Config != nil || b.Err != nil && b.Listed }
+
+// groups returns the consumer groups of the topic, with or without consumer offsets, sorted by name.
+func (b *Broker) groups() []brokers.GroupPositions {
+	groups := slices.Clone(b.Offsets)
+	for _, name := range b.Subscribers {
+		if !slices.ContainsFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name }) {
+			groups = append(groups, brokers.GroupPositions{Group: name})
+		}
+	}
+	slices.SortFunc(groups, func(x, y brokers.GroupPositions) int { return strings.Compare(x.Group, y.Group) })
+	return groups
+}
 
 func (b *Broker) before5() bool { return b.Version < wire.V5_0_0 }
 
