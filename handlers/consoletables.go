@@ -75,7 +75,7 @@ func noteIssues(tb *texttable.Table, issues []api.BrokerIssue) {
 }
 
 var issueCauses = map[string]string{
-	"waiting": "has not been read yet",
+	"waiting": "has topics that have not been read yet",
 	"denied":  "denies access",
 	"offline": "has no master online",
 	"refused": "refuses a request",
@@ -89,6 +89,8 @@ func issueText(issue api.BrokerIssue) string {
 	switch {
 	case issue.Source == "slave":
 		text += "; read from a slave"
+	case issue.Source == "none" && issue.Cause == "waiting":
+		text += "; their figures are missing"
 	case issue.Source == "none":
 		text += "; its figures are missing"
 	case issue.ReadAt != nil:

@@ -27,6 +27,8 @@ var bySeverity = []string{"failing", "stuck", "stuck-queues", "falling-behind", 
 type Traffic struct {
 	issues []api.BrokerIssue
 	groups []api.ConsumerGroup // the worst first
+	// unrated counts the groups with lag whose TPS is not known yet. Any of them may be stuck.
+	unrated int
 }
 
 // NewTraffic picks the brokers that cannot be read and the groups that need attention.
@@ -40,6 +42,9 @@ func NewTraffic(brokers []api.BrokerTraffic, groups []api.ConsumerGroup) Traffic
 	for i := range groups {
 		if slices.Contains(bySeverity, groups[i].Attention) {
 			t.groups = append(t.groups, groups[i])
+		}
+		if g := &groups[i]; g.State == "unknown" && g.Attention == "" && g.Lag > 0 {
+			t.unrated++
 		}
 	}
 	slices.SortStableFunc(t.groups, func(a, b api.ConsumerGroup) int {
@@ -55,10 +60,19 @@ func NewTraffic(brokers []api.BrokerTraffic, groups []api.ConsumerGroup) Traffic
 // names of groups, and the errors of brokers, which may name topics.
 func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
 	added := slices.Concat(t.brokerIncidents(mayList), t.groupIncidents(mayList))
-	if len(added) == 0 {
+	if len(added) == 0 && t.unrated == 0 {
 		return a
 	}
 	out := *a
+	if t.unrated > 0 {
+		// This is normal after an idle period, so it is an incident only if the note is taken.
+		if x := t.unratedIncident(); a.Note.Template == "" {
+			out.Note = x.What
+			lang.Write(a.language, &out.Note)
+		} else {
+			added = append(added, x)
+		}
+	}
 	for i := range added {
 		x := &added[i]
 		lang.Write(a.language, &x.What, &x.Effect, &x.Help)
@@ -67,7 +81,7 @@ func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
 			lang.Write(a.language, &out.Answer)
 		}
 	}
-	out.Incidents = slices.Concat(a.Incidents, added)
+	out.Incidents = append(slices.Clip(a.Incidents), added...)
 	out.encode(a.Revision)
 	return &out
 }
@@ -148,6 +162,15 @@ func (t Traffic) groupIncidents(withNames bool) (out []api.Incident) {
 		x.What = lang.Say("{group} also need attention", "group", all(names))
 	}
 	return append(out, x)
+}
+
+func (t Traffic) unratedIncident() api.Incident {
+	return api.Incident{
+		ID: "groups-unknown", Level: warn, Kind: groupKind, BrokerNames: []string{},
+		What:   lang.Say("Consumer groups with lag whose state is not known yet: {n}. Check again in 15 s.", "n", t.unrated),
+		Effect: lang.Say("Lag and TPS may be stale or incomplete."),
+		Help:   lang.Say("See the list of consumer groups."),
+	}
 }
 
 func groupIncident(g *api.ConsumerGroup) api.Incident {

@@ -61,6 +61,24 @@ func TestTrafficIncidents(t *testing.T) {
 	wantHidden(t, a, "svc-", "Secret", "10.9.9.9")
 }
 
+// After the first read of an idle console, a stuck group cannot be told from a healthy one.
+func TestUnratedGroups(t *testing.T) {
+	traffic := NewTraffic(nil, []api.ConsumerGroup{
+		{Group: "lagging", State: "unknown", Lag: 2763},
+		{Group: "empty", State: "unknown"},
+		{Group: "healthy", State: "fine", Lag: 3},
+	})
+	s := newScene(t, registry.Options{})
+	a := s.w.Now(lang.English).WithTraffic(traffic, true)
+	wantText(t, a, "not known yet: 1.")
+	if !strings.Contains(string(a.JSON), `"incidents":[]`) {
+		t.Errorf("want an empty list of incidents: %s", a.JSON)
+	}
+	s.leave("a", 0)
+	shared := s.w.Now(lang.English)
+	wantText(t, shared.WithTraffic(traffic, true), "not known yet: 1.", shared.Note.Text)
+}
+
 func TestAffectedTopics(t *testing.T) {
 	s := newScene(t, registry.Options{})
 	var many []string
