@@ -157,7 +157,7 @@ func (h *Handler) getConsumerGroup(c *call) (reply, error) {
 		return reply{}, newProblem("group-not-found", "Group {group} was not found, but not all brokers can be read: {reason}",
 			"group", name, "reason", issueText(issues[0]))
 	}
-	return reply{}, newProblem("group-not-found", "No broker knows positions or consumers of group {group}.", "group", name)
+	return reply{}, newProblem("group-not-found", "No broker has offsets or consumers for group {group}.", "group", name)
 }
 
 // listTopicTraffic lists the traffic of topics.

@@ -174,7 +174,7 @@ func TestTopicsEverywhere(t *testing.T) {
 		expect(put(api.TopicSettings{}, false), "clusterNames must have one of one, two")
 		expect(put(api.TopicSettings{BrokerNames: []string{"a", "x"}}, false), "no broker x is registered")
 		expect(put(api.TopicSettings{ReadQueueNums: new(int32(1)), WriteQueueNums: new(int32(2)), ClusterNames: []string{"one"}}, false),
-			"readQueueNums must not be smaller than writeQueueNums: nobody would read the other queues")
+			"readQueueNums must not be smaller than writeQueueNums: the extra queues would never be consumed")
 		expect(put(one, true), "false a/create/planned b/create/planned")
 		expect(put(api.TopicSettings{ClusterNames: []string{"one"}, ReadQueueNums: new(int32(2)), WriteQueueNums: new(int32(2))}, true), "false a/create/planned b/create/planned")
 		if w.asked != nil {

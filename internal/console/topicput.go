@@ -127,7 +127,7 @@ func awaitRoute(ctx context.Context, client *nsclient.Client, plan *topicplan.Pl
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-late:
-			return errors.New(plan.Language.Text("it does not have this from {names} yet; brokers register every 30 s",
+			return errors.New(plan.Language.Text("not yet registered by {names}; brokers register every 30 s",
 				"names", strings.Join(missing, ", ")))
 		case <-time.After(routePoll):
 		}

@@ -40,7 +40,7 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 
 // knownBrokers returns the registered and the offline brokers, sorted by name.
 func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicplan.Server) []*topicplan.Broker {
-	errOffline := errors.New(r.Language.Text("the broker is offline: repeat this when it is back, or forget the broker"))
+	errOffline := errors.New(r.Language.Text("the broker is offline: retry when it is back online, or forget the broker"))
 	byName := make(map[string]*topicplan.Broker)
 	for _, m := range r.Offline {
 		if byName[m.Name] == nil || m.ID == 0 {
@@ -50,7 +50,7 @@ func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicpla
 	for _, g := range s.GroupsForTools() {
 		b := &topicplan.Broker{Name: g.Name, Cluster: g.Cluster, Addr: g.Addr(0), Wiped: s.Wiped(g.Name) != nil}
 		if b.Addr == "" {
-			b.Err = errors.New(r.Language.Text("its master is away: repeat this when it is back"))
+			b.Err = errors.New(r.Language.Text("its master is offline: retry when it is back online"))
 		}
 		if t := s.Topic(r.Topic); t != nil {
 			_, b.Listed = t.Queue(g.Name)
@@ -68,7 +68,7 @@ func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicpla
 		if b := byName[name]; b != nil {
 			b.Listed = true
 		} else if s.Group(name) == nil {
-			err := errors.New(r.Language.Text("the console has no address of this broker: repeat this when it is listed"))
+			err := errors.New(r.Language.Text("the console has no address for this broker: retry when it is listed"))
 			byName[name] = &topicplan.Broker{Name: name, Listed: true, Offline: true, Err: err}
 		}
 	}

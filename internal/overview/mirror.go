@@ -34,22 +34,22 @@ func (w *Watcher) describeMirror(o *api.Overview) {
 	}
 	switch {
 	case len(o.Clusters) == 0:
-		o.Answer = lang.Say("The name servers have no broker, or are being read.")
+		o.Answer = lang.Say("The name servers have no brokers, or have not been read yet.")
 		o.Note = lang.Say("Brokers appear here when their topics are known.")
 		if len(o.Incidents) > 0 {
 			o.Answer = lang.Say("The brokers could not be read from the name servers.")
 		}
 	case slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Kind == "peer" && x.Level == bad }):
-		o.Answer, o.Note = lang.Say("No name server answers."), lang.Say("The brokers are shown as they were.")
+		o.Answer, o.Note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
 	case len(awaited) > 0:
 		if o.Reach.Unwritable() == 0 {
-			o.Answer, o.Note = lang.Say("A name server is back."), lang.Say("The brokers are shown as they were.")
+			o.Answer, o.Note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
 		}
 		o.Incidents = append(o.Incidents, api.Incident{
 			ID: "registering", Level: warn, Kind: "registering", BrokerNames: awaited,
 			What:   lang.Say("Waiting for {broker} to register again", "broker", all(awaited)),
 			Effect: lang.Say("Until then clients get incomplete routes, or none."),
-			Help:   lang.Say("Brokers register by themselves, every 30 s by default."),
+			Help:   lang.Say("Brokers register automatically, every 30 s by default."),
 		})
 	}
 }

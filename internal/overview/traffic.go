@@ -77,7 +77,7 @@ func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
 		x := &added[i]
 		lang.Write(a.language, &x.What, &x.Effect, &x.Help)
 		if x.Kind == brokerUnreachable && a.Answer.Template == allWell().Template {
-			out.Answer = lang.Say("Every topic has a route, but not every broker answers.")
+			out.Answer = lang.Say("All topics have routes, but some brokers are not responding.")
 			lang.Write(a.language, &out.Answer)
 		}
 	}
@@ -128,7 +128,7 @@ func brokerIncident(issue api.BrokerIssue, names []string) (api.Incident, bool) 
 	case "busy", "waiting":
 		x.Kind = brokerBusy
 		x.What = lang.Say("Waiting for a response from {broker}", "broker", all(names))
-		x.Help = lang.Say("If this lasts, check the broker's load and GC pauses.")
+		x.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
 	default:
 		return x, false
 	}
@@ -184,12 +184,12 @@ func groupIncident(g *api.ConsumerGroup) api.Incident {
 	}
 	switch g.Attention {
 	case "failing":
-		x.What = lang.Say("Group {group} fails to consume messages", "group", g.Group)
-		x.Effect = lang.Say("Waiting for a retry: {n}. Dead letters: {n2}.", "n", int(g.Retrying), "n2", int(g.DeadLetters))
+		x.What = lang.Say("Group {group} is failing to consume messages", "group", g.Group)
+		x.Effect = lang.Say("Pending retries: {n}. DLQ: {n2}.", "n", int(g.Retrying), "n2", int(g.DeadLetters))
 		x.Help = lang.Say("Look for errors in the consumers' logs.")
 	case "falling-behind":
 		x.What = lang.Say("Group {group} is falling behind", "group", g.Group)
-		x.Help = lang.Say("Add consumers, or find out what slows them down.")
+		x.Help = lang.Say("Add consumers, or investigate why they are slow.")
 	case "offline":
 		x.What = lang.Say("Group {group} has no consumer online", "group", g.Group)
 		x.Help = lang.Say("Start its consumers, or delete the group if it is no longer used.")

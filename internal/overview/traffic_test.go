@@ -47,9 +47,9 @@ func TestTrafficIncidents(t *testing.T) {
 	shared := newScene(t, registry.Options{}).w.Now(lang.English)
 	a := shared.WithTraffic(traffic, true)
 	wantText(t, a,
-		"not every broker answers", "No response from a and b",
+		"some brokers are not responding", "No response from a and b",
 		"Access denied by c", "no access to Secret", "console.keyFile",
-		"svc-fails fails", "Dead letters: 1,204", "svc-hung has stuck queues", "on 10.9.9.9",
+		"svc-fails is failing", "DLQ: 1,204", "svc-hung has stuck queues", "on 10.9.9.9",
 		"svc-slow is falling behind", "70 (stale", "svc-off and svc-idle also need attention",
 	)
 	wantHidden(t, a, "svc-healthy", "svc-partial", "unregistered")

@@ -10,7 +10,7 @@ import (
 func (p *Plan) checkQueueCounts(b *Broker, after brokers.TopicConfig, static bool) {
 	if after.ReadQueues < after.WriteQueues {
 		p.report(Error, "unread-queues", b.Name,
-			"The topic would have {write} write queues and only {read} read queues: nobody would read the others.",
+			"The topic would have {write} write queues and only {read} read queues: the extra queues would never be consumed.",
 			"write", after.WriteQueues, "read", after.ReadQueues)
 	}
 	if static {

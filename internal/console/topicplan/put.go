@@ -24,7 +24,7 @@ func Put(state State, r Request) (*Plan, error) {
 		return nil, err
 	}
 	if read, write := r.Settings.ReadQueueNums, r.Settings.WriteQueueNums; read != nil && write != nil && *read < *write {
-		return nil, registry.InvalidField("readQueueNums", "must not be smaller than writeQueueNums: nobody would read the other queues")
+		return nil, registry.InvalidField("readQueueNums", "must not be smaller than writeQueueNums: the extra queues would never be consumed")
 	}
 	p := &Plan{Request: r}
 	for _, b := range targets {
