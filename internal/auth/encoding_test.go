@@ -27,3 +27,14 @@ func TestNamesInGBK(t *testing.T) {
 		}
 	}
 }
+
+func TestLineEnds(t *testing.T) {
+	lines := []string{"# tokens", "a admin " + strings.Repeat("0", 64), "b admin " + strings.Repeat("1", 64), ""}
+	for _, end := range []string{"\n", "\r\n", "\r"} {
+		file := filepath.Join(t.TempDir(), "tokens")
+		put(t, file, strings.Join(lines, end))
+		if got, err := ListTokens(file); err != nil || len(got) != 2 || got[1].Name != "token:b" {
+			t.Errorf("%q: got %+v, %v", end, got, err)
+		}
+	}
+}

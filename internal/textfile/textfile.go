@@ -18,7 +18,8 @@ const (
 	maxSize       = 64 << 20
 )
 
-// Read returns the content of a file, converted by [Decode]. Errors name the file.
+// Read returns the content of a file, converted by [Decode]. If all its lines end in a lone CR, they
+// end in LF instead. Errors name the file.
 func Read(name string) (string, error) { return ReadAtMost(name, maxSize) }
 
 // ReadAtMost is [Read] for a file that must not be larger than limit bytes.
@@ -38,6 +39,9 @@ func ReadAtMost(name string, limit int) (string, error) {
 	text, err := Decode(data)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", name, err)
+	}
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
 	}
 	return text, nil
 }
