@@ -12,9 +12,9 @@ import (
 )
 
 // Decode parses the output of [Encode] or a file of the Java NameServer. Empty input is an empty
-// table; anything else must be a JSON object with a configTable. As in Java, it may have comments
-// and trailing commas, and numbers and booleans are taken as text. Null namespaces and values are
-// ignored. Without an error the table is not nil.
+// table; anything else must be a JSON object with a configTable. As in Java, it may have comments,
+// trailing commas, single quotes and unquoted keys, and numbers and booleans are taken as text. Null
+// namespaces and values are ignored. Without an error the table is not nil.
 func Decode(data []byte) (Table, error) {
 	text, err := standardJSON(data)
 	if err != nil {
@@ -67,16 +67,21 @@ func decodeValues(values map[string]json.RawMessage) (map[string]string, error) 
 	return texts, nil
 }
 
-// jsonString matches a string, even an unfinished one, so that nothing within it is taken for syntax.
-const jsonString = `"(?:[^"\\]|\\.)*"?`
+const (
+	// jsonString matches a string, even an unfinished one, so that nothing within it is taken for syntax.
+	jsonString   = `"(?:[^"\\]|\\.)*"?`
+	singleQuoted = `'(?:[^'\\]|\\.)*'`
+	comment      = `//[^\r\n]*|(?s:/\*.*?\*/)`
+	unquotedKey  = `[A-Za-z_]\w*\s*:`
+)
 
 var (
-	stringOrComment       = regexp.MustCompile(jsonString + `|//[^\r\n]*|(?s:/\*.*?\*/)`)
+	lenientToken          = regexp.MustCompile(jsonString + "|" + singleQuoted + "|" + comment + "|" + unquotedKey)
 	stringOrTrailingComma = regexp.MustCompile(`(` + jsonString + `)|,(\s*[}\]])`)
 )
 
-// standardJSON returns the text of a file without comments and trailing commas. Lines keep their
-// numbers.
+// standardJSON returns the text of a file without the extensions of Java's fastjson. Lines keep
+// their numbers.
 func standardJSON(data []byte) (string, error) {
 	text, err := textfile.Decode(data)
 	if err != nil {
@@ -86,13 +91,28 @@ func standardJSON(data []byte) (string, error) {
 	if json.Valid([]byte(text)) || !strings.Contains(text, "{") {
 		return text, nil
 	}
-	text = stringOrComment.ReplaceAllStringFunc(text, func(match string) string {
-		if match[0] == '"' {
-			return match
-		}
-		return " " + strings.Repeat("\n", strings.Count(match, "\n"))
-	})
+	text = lenientToken.ReplaceAllStringFunc(text, standardToken)
 	return stringOrTrailingComma.ReplaceAllString(text, "$1$2"), nil
+}
+
+// These change the escapes within a string to those of JSON.
+var (
+	fromDoubleQuotes = strings.NewReplacer(`\\`, `\\`, `\'`, `'`)
+	fromSingleQuotes = strings.NewReplacer(`\\`, `\\`, `\'`, `'`, `\"`, `\"`, `"`, `\"`)
+)
+
+// standardToken returns a match of lenientToken as JSON.
+func standardToken(token string) string {
+	lineEnds := strings.Repeat("\n", strings.Count(token, "\n"))
+	switch token[0] {
+	case '"':
+		return fromDoubleQuotes.Replace(token)
+	case '\'':
+		return `"` + fromSingleQuotes.Replace(token[1:len(token)-1]) + `"`
+	case '/':
+		return " " + lineEnds
+	}
+	return `"` + strings.TrimSpace(strings.TrimSuffix(token, ":")) + `":` + lineEnds
 }
 
 // withLine adds the line to an error of decoding text, unless the error is that the text ends early.
