@@ -88,12 +88,19 @@ func allSettings(store *config.Store) (text []byte) {
 		if item.Secret {
 			continue
 		}
-		if item.Key == "remotingProtection" && item.Source == config.FromDefault {
-			text = append(text, '#') // if it is given, it closes a port without lists; the default does not
+		if item.Source == config.FromDefault && differsIfGiven(item.Key, store.Current()) {
+			text = append(text, '#')
 		}
 		text = fmt.Appendf(text, "%s=%s\n", item.Key, item.Value)
 	}
 	return text
+}
+
+// differsIfGiven reports whether giving a setting turns something on, even with its default value.
+func differsIfGiven(key string, cfg *config.Config) bool {
+	closesPort := key == "remotingProtection"
+	detectsMassExpiry := strings.HasPrefix(key, "massExpiry.") && !cfg.Legacy.Forms // else it is on anyway
+	return closesPort || detectsMassExpiry
 }
 
 // configCmd is `fingerpost config show`.
