@@ -132,7 +132,7 @@ func (m *master) due(positions brokers.Positions) []question {
 	defer m.mu.Unlock()
 	m.forgetDeleted(v.Snapshot)
 	consuming := m.consuming()
-	var due []question
+	due := make([]question, 0, v.BrokerTopicCount(m.name))
 	for t, config := range v.BrokerTopics(m.name) {
 		q := question{topic: t.Name, readQueues: config.ReadQueues, old: m.topics[t.Name]}
 		q.reported = slices.DeleteFunc(positions[t.Name], func(g brokers.GroupPositions) bool { return isSystem(g.Group) })

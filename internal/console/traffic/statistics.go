@@ -3,15 +3,15 @@ package traffic
 import (
 	"cmp"
 	"context"
-	"maps"
 	"math"
 	"slices"
+	"sort"
 	"strings"
 	"sync/atomic"
 	"time"
+	"unique"
 
 	"fingerpost/internal/console/brokers"
-	"fingerpost/internal/convert"
 )
 
 const (
@@ -34,23 +34,70 @@ var _ statisticsSource = (*brokers.Broker)(nil)
 type Statistics struct {
 	// Producers is nil if unknown.
 	Producers brokers.Producers
-	values    map[statisticID]statistic // only where there was traffic lately
+	subjects  []subject // sorted; only those that had traffic lately
 }
 
-// statisticID names a statistic of the broker, of a topic, or of a group on a topic.
-type statisticID struct{ name, topic, group string }
+// subjectID names what statistics are about: a group on a topic, a topic, or with neither the broker.
+type subjectID struct{ topic, group string }
 
-type statistic struct {
-	value         float64 // NaN if unknown
-	asked, active uint32  // when it was requested and when offsets last moved, in seconds since 1970
+func (id subjectID) compare(other subjectID) int {
+	return cmp.Or(strings.Compare(id.topic, other.topic), strings.Compare(id.group, other.group))
+}
+
+// maxPerSubject is the largest number of statistics of one subject.
+const maxPerSubject = 3
+
+// names returns the statistics that are read of the subject. Unused places are empty.
+func (id subjectID) names() [maxPerSubject]string {
+	switch {
+	case id.group != "":
+		return [maxPerSubject]string{brokers.Pulled, brokers.BytesOut, brokers.SentBack}
+	case id.topic != "":
+		return [maxPerSubject]string{brokers.Produced, brokers.BytesIn}
+	}
+	return [maxPerSubject]string{brokers.MessagesIn, brokers.MessagesOut}
+}
+
+// subject has statistics in the order of [subjectID.names]. It is compact, because there may be
+// 600,000. Times are in seconds since 1970.
+type subject struct {
+	topic, group unique.Handle[string]
+	values       [maxPerSubject]float64 // NaN if unknown
+	asked        [maxPerSubject]uint32
+	active       uint32 // when its offsets last moved
+}
+
+func newSubject(id subjectID, now uint32) subject {
+	s := subject{topic: unique.Make(id.topic), group: unique.Make(id.group), active: now}
+	for i := range s.values {
+		s.values[i] = unknown
+	}
+	return s
+}
+
+func (s subject) id() subjectID { return subjectID{topic: s.topic.Value(), group: s.group.Value()} }
+
+func findSubject(sorted []subject, id subjectID) (int, bool) {
+	return slices.BinarySearchFunc(sorted, id, func(s subject, id subjectID) int { return s.id().compare(id) })
+}
+
+// find returns a statistic and when it was requested.
+func (s Statistics) find(name string, id subjectID) (value float64, asked time.Time, ok bool) {
+	names := id.names()
+	place := slices.Index(names[:], name)
+	i, ok := findSubject(s.subjects, id)
+	if !ok || place < 0 {
+		return unknown, time.Time{}, false
+	}
+	return s.subjects[i].values[place], time.Unix(int64(s.subjects[i].asked[place]), 0), true
 }
 
 // Value returns a statistic of the last minute: the sum of [brokers.SentBack], else the rate. tps is
 // the rate at which the offsets move. Statistics are only requested where they do, so one that was
 // not requested is 0 if tps is, and otherwise NaN.
 func (s Statistics) Value(name, topic, group string, tps float64) float64 {
-	if v, ok := s.values[statisticID{name: name, topic: topic, group: group}]; ok {
-		return v.value
+	if value, _, ok := s.find(name, subjectID{topic: topic, group: group}); ok {
+		return value
 	}
 	if tps == 0 {
 		return 0
@@ -61,15 +108,15 @@ func (s Statistics) Value(name, topic, group string, tps float64) float64 {
 // TPS returns the rate of [brokers.Produced] or [brokers.Pulled] if it was read lately, and otherwise
 // tps, the rate at which the offsets move.
 func (s Statistics) TPS(name, topic, group string, tps float64) float64 {
-	v := s.values[statisticID{name: name, topic: topic, group: group}]
-	if math.IsNaN(v.value) || time.Since(time.Unix(int64(v.asked), 0)) > 2*statisticInterval {
+	value, asked, _ := s.find(name, subjectID{topic: topic, group: group})
+	if math.IsNaN(value) || time.Since(asked) > 2*statisticInterval {
 		return tps
 	}
-	return v.value
+	return value
 }
 
-// key returns what the broker of a cluster calls the subject of the statistic.
-func (id statisticID) key(cluster string) string {
+// key returns what the broker of a cluster calls the subject.
+func (id subjectID) key(cluster string) string {
 	if id.group != "" {
 		return id.topic + "@" + id.group
 	}
@@ -94,7 +141,7 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 	}
 	now := uint32(time.Now().Unix())
 	next := s.snapshot()
-	next.values = activeStatistics(next.values, m, now)
+	next.subjects = activeSubjects(next.subjects, m, now)
 	defer s.current.Store(&next)
 
 	budget := maxStatistics
@@ -106,17 +153,18 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 			return err
 		}
 	}
-	due := dueStatistics(next.values, now)
-	for _, id := range due[:min(budget, len(due))] {
-		minute, err := source.LastMinute(ctx, id.name, id.key(m.cluster))
+	for _, due := range dueStatistics(next.subjects, now, budget) {
+		id := due.subject.id()
+		name := id.names()[due.place]
+		minute, err := source.LastMinute(ctx, name, id.key(m.cluster))
 		value := minute.PerSecond
 		switch {
 		case err != nil:
 			value = unknown
-		case id.name == brokers.SentBack:
+		case name == brokers.SentBack:
 			value = minute.Sum
 		}
-		next.values[id] = statistic{value: value, asked: now, active: next.values[id].active}
+		due.subject.values[due.place], due.subject.asked[due.place] = value, now
 		if !m.goesOn(err) {
 			return err
 		}
@@ -124,64 +172,71 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 	return nil
 }
 
-// activeStatistics returns a copy of old with the statistics of all topics and groups whose offsets
-// move, and without those that have been at rest for longer than a statistic looks back.
-func activeStatistics(old map[statisticID]statistic, m *master, now uint32) map[statisticID]statistic {
-	all := make(map[statisticID]statistic, len(old))
-	maps.Copy(all, old)
-	mark := func(id statisticID) {
-		v, ok := all[id]
-		if !ok {
-			v.value = unknown
-		}
-		v.active = now
-		all[id] = v
-	}
-	mark(statisticID{name: brokers.MessagesIn})
-	mark(statisticID{name: brokers.MessagesOut})
-	markGroup := func(topic, group string) {
-		for _, name := range []string{brokers.Pulled, brokers.BytesOut, brokers.SentBack} {
-			mark(statisticID{name: name, topic: topic, group: group})
+// activeSubjects returns a copy of old with all topics and groups whose offsets move, and without
+// those that have been at rest for longer than a statistic looks back.
+func activeSubjects(old []subject, m *master, now uint32) []subject {
+	all := slices.Clone(old)
+	var added []subject
+	mark := func(topic, group string) {
+		id := subjectID{topic: topic, group: group}
+		if i, ok := findSubject(all, id); ok {
+			all[i].active = now
+		} else {
+			added = append(added, newSubject(id, now))
 		}
 	}
+	mark("", "") // the broker
 	broadcasting := BroadcastingGroups(m.w.Consumers())
 	for topic, r := range m.topics {
-		if strings.HasPrefix(topic, convert.RetryPrefix) || strings.HasPrefix(topic, convert.DLQPrefix) {
+		if holdsFailures(topic) {
 			continue
 		}
 		if r.in > 0 {
-			mark(statisticID{name: brokers.BytesIn, topic: topic})
-			mark(statisticID{name: brokers.Produced, topic: topic})
+			mark(topic, "")
 			for _, group := range broadcasting[topic] { // brokers have no offsets of these
-				markGroup(topic, group)
+				mark(topic, group)
 			}
 		}
 		for _, p := range r.groups {
 			if p.out > 0 {
-				markGroup(topic, p.group.Value())
+				mark(topic, p.group.Value())
 			}
 		}
 	}
-	maps.DeleteFunc(all, func(_ statisticID, v statistic) bool {
-		return float64(now-v.active) > statisticInterval.Seconds()
-	})
-	return all
+	if len(added) > 0 {
+		all = slices.Concat(all, added)
+		slices.SortFunc(all, func(a, b subject) int { return a.id().compare(b.id()) })
+		all = slices.CompactFunc(all, func(a, b subject) bool { return a.id() == b.id() })
+	}
+	return slices.DeleteFunc(all, func(s subject) bool { return float64(now-s.active) > statisticInterval.Seconds() })
 }
 
-// dueStatistics returns the statistics to request: those of the whole broker, then the oldest.
-func dueStatistics(all map[statisticID]statistic, now uint32) []statisticID {
-	var ofBroker, others []statisticID
-	for id, v := range all {
-		switch {
-		case float64(now-v.asked) < statisticInterval.Seconds():
-		case id.topic == "":
-			ofBroker = append(ofBroker, id)
-		default:
-			others = append(others, id)
+// dueStatistic is a statistic to request, by its place in [subjectID.names].
+type dueStatistic struct {
+	subject *subject
+	place   int
+	rank    uint32 // the lowest comes first
+}
+
+// dueStatistics returns at most limit statistics to request: those of the whole broker, then the oldest.
+func dueStatistics(all []subject, now uint32, limit int) []dueStatistic {
+	due := make([]dueStatistic, 0, limit+1)
+	for i := range all {
+		s := &all[i]
+		for place, name := range s.id().names() {
+			if name == "" || float64(now-s.asked[place]) < statisticInterval.Seconds() {
+				continue
+			}
+			next := dueStatistic{subject: s, place: place, rank: s.asked[place]}
+			if s.topic.Value() == "" {
+				next.rank = 0
+			}
+			at := sort.Search(len(due), func(j int) bool { return due[j].rank > next.rank })
+			due = slices.Insert(due, at, next)
+			due = due[:min(limit, len(due))]
 		}
 	}
-	slices.SortFunc(others, func(a, b statisticID) int { return cmp.Compare(all[a].asked, all[b].asked) })
-	return append(ofBroker, others...)
+	return due
 }
 
 // BroadcastingGroups returns the broadcasting groups among [Watcher.Consumers] by topic.

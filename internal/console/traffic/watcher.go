@@ -32,7 +32,7 @@ type Options struct {
 	Registry *registry.Registry
 	// Connect returns a client for the broker at an address. It does not wait for it.
 	Connect func(addr string) Broker
-	// Sizes also asks for the bytes of topics and groups, which takes a request for each.
+	// Sizes also reads the [Statistics], such as message sizes, which takes a request for each.
 	Sizes bool
 	// Log is told when a broker can no longer be read, and when it can again. It may be nil.
 	Log *slog.Logger
