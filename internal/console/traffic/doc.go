@@ -11,4 +11,24 @@
 // committed any yet. They are found by their retry topics. Consumers of a proxy are not known to
 // brokers, so a group that has only those counts as offline while it has nothing to
 // consume, unless it has retry topics of pop.
+//
+// # Terms
+//
+// A position is a consumer offset, and the end of a queue is its broker offset. A rate that is unknown
+// is NaN, so that every sum with it is unknown too; it becomes nil in the API.
+//
+// # Adding a figure
+//
+// A figure takes these steps:
+//
+//  1. Package brokers sends the request. A new one is also a method of [Broker], and a step of
+//     master.askDetails with a bound for each round.
+//  2. A reading keeps it for one topic on one broker, its progress for one group (reading.go).
+//     Each is built anew, so reading.compare must carry over what is not read every time (rates.go).
+//     BenchmarkLargeCluster shows what a field costs.
+//  3. A sum adds up the brokers of a topic, its consumption those of one group (sums.go). Stale
+//     parts count for amounts, but not for rates.
+//  4. A group adds up its topics for the API (groups.go), and state.go judges it.
+//
+// Metrics by broker skip the last step and take [Figures].
 package traffic

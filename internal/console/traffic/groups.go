@@ -83,7 +83,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 	of := func(t *sum, name string) *group {
 		g := groups[name]
 		if g == nil {
-			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: v.crews[name].conn}
+			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: v.consumers[name].conn}
 			if !isSystem(name) {
 				groups[name] = g
 			}
@@ -125,7 +125,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 			g.add(t, &consumption{lag: t.kept})
 		}
 	}
-	for name, c := range v.crews {
+	for name, c := range v.consumers {
 		if c.conn != nil && c.conn.Broadcasting {
 			of(&sum{}, name) // it need not have a retry topic
 		}
@@ -205,7 +205,7 @@ func (g *group) finish() {
 		}
 	}
 	g.BrokerIssues, g.MissingBrokers = g.issues, g.issues.brokers(fromNowhere)
-	g.DelayMillis, g.ReadAt = some(int64(g.delay)), timeOf(g.at)
+	g.DelayMillis, g.ReadAt = ifPositive(int64(g.delay)), timeOf(g.at)
 	g.TopicCount, g.LagUnknown = len(g.topics), !g.begun
 	if g.begun && !g.Stale {
 		g.InPerSecond, g.OutPerSecond = known(g.in), known(g.out)
@@ -215,7 +215,7 @@ func (g *group) finish() {
 		g.OffsetsResetAt = api.TimeOf(reset)
 	}
 	state, left := g.state()
-	g.State, g.CaughtUpInMillis = state, some(left.Milliseconds())
+	g.State, g.CaughtUpInMillis = state, ifPositive(left.Milliseconds())
 	if state != paces[stuck] {
 		g.StuckQueues, g.stuckClients = 0, nil
 	}
@@ -236,7 +236,7 @@ func (g *group) finish() {
 // consumedTopic returns a topic with a group's positions in all queues.
 func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 	out := api.ConsumedTopic{
-		Topic: t.name, Type: convert.TypeNormal, Lag: c.lag, DelayMillis: some(int64(c.delay)), Queues: []api.ConsumedQueue{},
+		Topic: t.name, Type: convert.TypeNormal, Lag: c.lag, DelayMillis: ifPositive(int64(c.delay)), Queues: []api.ConsumedQueue{},
 	}
 	if !t.stale && !c.stale {
 		out.InPerSecond, out.OutPerSecond = known(t.in), known(c.out)

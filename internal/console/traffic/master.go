@@ -26,8 +26,8 @@ const (
 	// maxRound is how long positions are good for comparing them with ends that are read later. If
 	// there is more to ask, another round follows at once.
 	maxRound = 4 * time.Second
-	// maxTopics, maxDelays and maxCrews bound the requests of a round.
-	maxTopics, maxDelays, maxCrews = 200, 5, 100
+	// maxTopics, maxDelays and maxConsumerLists bound the requests of a round.
+	maxTopics, maxDelays, maxConsumerLists = 200, 5, 100
 )
 
 // longer returns the pause that follows one after which nothing had moved.
@@ -134,9 +134,9 @@ func (m *master) closeClients(keep *registry.Group) {
 	}
 }
 
-// goesOn notes how long the last response took, and reports whether to send more requests of its kind:
+// mayContinue notes how long the last response took, and reports whether to send more requests of its kind:
 // what a broker refuses or answers wrongly concerns this request alone, unless it is busy.
-func (m *master) goesOn(err error) bool {
+func (m *master) mayContinue(err error) bool {
 	now := time.Now()
 	if err == nil {
 		m.slowest = max(m.slowest, now.Sub(m.asked))
@@ -210,7 +210,7 @@ func (m *master) chooseSource(ctx context.Context, g *registry.Group) (brokers.P
 func (m *master) readPositions(ctx context.Context, addr string) (brokers.Positions, error) {
 	m.conn, m.asked = m.client(addr), time.Now()
 	positions, err := m.conn.Positions(ctx)
-	m.goesOn(err)
+	m.mayContinue(err)
 	if err == nil && m.source != addr {
 		m.source, m.resumedAt, m.runtimeAsked = addr, time.Now().UnixMilli(), time.Time{}
 	}
@@ -220,7 +220,7 @@ func (m *master) readPositions(ctx context.Context, addr string) (brokers.Positi
 // askDetails requests what adds to the offsets. A kind of request that fails leaves its own figures
 // unknown, and holds up no other unless the round's time is over.
 func (m *master) askDetails(ctx context.Context) {
-	steps := []func(context.Context) error{m.askCrews, m.askDelays}
+	steps := []func(context.Context) error{m.askConsumers, m.askDelays}
 	if !m.onSlave {
 		askStatistics := func(ctx context.Context) error { return m.stats.ask(ctx, m) }
 		steps = append(steps, m.checkJumps, askStatistics, m.askHolders)

@@ -12,8 +12,8 @@ import (
 	"fingerpost/registry"
 )
 
-// question is a topic whose ends are to be read.
-type question struct {
+// dueTopic is a topic whose ends are to be read.
+type dueTopic struct {
 	topic      string
 	readQueues int32
 	reported   []brokers.GroupPositions // by the source
@@ -37,7 +37,7 @@ func (m *master) readTopics(ctx context.Context, positions brokers.Positions) er
 		} else {
 			m.put(q.topic, m.failedReading(q, err))
 		}
-		if !m.goesOn(err) {
+		if !m.mayContinue(err) {
 			m.more = false
 			return err
 		}
@@ -45,7 +45,7 @@ func (m *master) readTopics(ctx context.Context, positions brokers.Positions) er
 	return nil
 }
 
-func (m *master) nextReading(q question, ends []brokers.QueueEnds) *reading {
+func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
 	r := newReading(q.groups, ends)
 	if m.onSlave {
 		r.markFromSlave(q.reported)
@@ -73,7 +73,7 @@ func holdsFailures(topic string) bool {
 
 // failedReading returns the last reading with the outcome of a request that failed. A topic that
 // keeps failing is not requested in every round.
-func (m *master) failedReading(q question, err error) *reading {
+func (m *master) failedReading(q dueTopic, err error) *reading {
 	r := *q.old
 	switch {
 	case brokers.NoTopic(err) && !m.onSlave:
@@ -126,15 +126,15 @@ func (m *master) change(topic, group string, f func(*progress)) {
 
 // due returns topics whose ends are to be read. Those that have waited longest come first, and of the
 // new ones those that are consumed.
-func (m *master) due(positions brokers.Positions) []question {
+func (m *master) due(positions brokers.Positions) []dueTopic {
 	v := convert.View{Snapshot: m.w.opts.Registry.Snapshot()}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.forgetDeleted(v.Snapshot)
 	consuming := m.consuming()
-	due := make([]question, 0, v.BrokerTopicCount(m.name))
+	due := make([]dueTopic, 0, v.BrokerTopicCount(m.name))
 	for t, config := range v.BrokerTopics(m.name) {
-		q := question{topic: t.Name, readQueues: config.ReadQueues, old: m.topics[t.Name]}
+		q := dueTopic{topic: t.Name, readQueues: config.ReadQueues, old: m.topics[t.Name]}
 		q.reported = slices.DeleteFunc(positions[t.Name], func(g brokers.GroupPositions) bool { return isSystem(g.Group) })
 		q.groups = withImplied(q.reported, m.implied[t.Name])
 		if m.onSlave && q.old != nil {
@@ -153,13 +153,13 @@ func (m *master) due(positions brokers.Positions) []question {
 			due = append(due, q)
 		}
 	}
-	slices.SortStableFunc(due, func(a, b question) int {
+	slices.SortStableFunc(due, func(a, b dueTopic) int {
 		return cmp.Or(cmp.Compare(a.old.next, b.old.next), cmp.Compare(min(1, len(b.groups)), min(1, len(a.groups))))
 	})
 	return slices.Clone(due[:min(maxTopics, len(due))]) // without the positions of the others
 }
 
-func (m *master) isDue(q question, consuming map[string]bool) bool {
+func (m *master) isDue(q dueTopic, consuming map[string]bool) bool {
 	clockSetBack := time.Now().UnixMilli() < q.old.at
 	if clockSetBack || m.began.Unix() >= int64(q.old.next) {
 		return true
@@ -231,7 +231,7 @@ func (m *master) askDelays(ctx context.Context) error {
 	for topic, r := range m.topics {
 		for i := range r.groups {
 			if p := &r.groups[i]; p.lag > 0 && now-p.delayAt >= 60 {
-				all = append(all, late{topic, min(catchingUp, paceOf(p.lag, r.in, p.out)), p})
+				all = append(all, late{topic: topic, pace: min(catchingUp, paceOf(p.lag, r.in, p.out)), progress: p})
 			}
 		}
 	}
@@ -245,7 +245,7 @@ func (m *master) askDelays(ctx context.Context) error {
 				p.delay = cmp.Or(float32(delay.Milliseconds()), -1) // messages wait, so 0 is not their age
 			}
 		})
-		if !m.goesOn(err) {
+		if !m.mayContinue(err) {
 			return err
 		}
 	}

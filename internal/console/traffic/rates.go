@@ -132,7 +132,7 @@ func (m *master) noteJumps(topic string, jumps []jump) {
 	for _, j := range jumps[:min(len(jumps), maxJumps-len(m.jumps))] {
 		j.topic = topic
 		m.w.mu.Lock()
-		if conn := m.w.crews[j.group].conn; conn != nil && len(conn.Clients) == 0 {
+		if conn := m.w.consumers[j.group].conn; conn != nil && len(conn.Clients) == 0 {
 			j.prefetched = 0 // it was offline
 		}
 		m.w.mu.Unlock()
@@ -156,7 +156,7 @@ func (m *master) checkJumps(ctx context.Context) error {
 		default:
 			m.change(j.topic, j.group, func(p *progress) { p.resetAt = uint32(j.at.Unix()) })
 		}
-		if !m.goesOn(err) {
+		if !m.mayContinue(err) {
 			return err
 		}
 	}

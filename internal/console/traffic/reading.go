@@ -95,8 +95,8 @@ func (r *reading) total(p progress) (sum int64, begun int) {
 	return sum, begun
 }
 
-// valid returns a group's position in a queue, noPosition if it has not begun or the number is absurd.
-func valid(g brokers.GroupPositions, queue int32) int64 {
+// validPosition returns a group's position in a queue, noPosition if it has not begun or the number is absurd.
+func validPosition(g brokers.GroupPositions, queue int32) int64 {
 	if p, ok := g.In(queue); ok && 0 <= p && p <= maxPosition {
 		return p
 	}
@@ -108,7 +108,7 @@ func (r *reading) moved(groups []brokers.GroupPositions) bool {
 	return len(groups) != len(r.groups) || slices.ContainsFunc(groups, func(g brokers.GroupPositions) bool {
 		at, ok := r.find(g.Group)
 		for i := 0; ok && i < len(r.queues); i++ {
-			ok = valid(g, r.queues[i].id) == r.position(r.groups[at], i)
+			ok = validPosition(g, r.queues[i].id) == r.position(r.groups[at], i)
 		}
 		return !ok
 	})
@@ -145,10 +145,10 @@ func (r *reading) maxGroups() int { return maxPositions / max(16, len(r.queues))
 // newProgress returns how far a group is. In a queue without an offset, all stored messages wait.
 func (r *reading) newProgress(g brokers.GroupPositions) progress {
 	p := progress{group: unique.Make(g.Group), out: unknown, implied: len(g.Queues) == 0}
-	if slices.ContainsFunc(r.queues, func(q queue) bool { return valid(g, q.id) != q.end }) {
+	if slices.ContainsFunc(r.queues, func(q queue) bool { return validPosition(g, q.id) != q.end }) {
 		p.positions = make([]int64, len(r.queues))
 		for i, q := range r.queues {
-			p.positions[i] = valid(g, q.id)
+			p.positions[i] = validPosition(g, q.id)
 			p.lag += q.lag(p.positions[i])
 		}
 	}

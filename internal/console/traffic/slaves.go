@@ -81,7 +81,7 @@ func (r *reading) markFromSlave(reported []brokers.GroupPositions) {
 		p := &r.groups[g]
 		at := indexOf(reported, p.group.Value())
 		for i, q := range r.queues {
-			isReported := at >= 0 && valid(reported[at], q.id) != noPosition
+			isReported := at >= 0 && validPosition(reported[at], q.id) != noPosition
 			p.stale = p.stale || !isReported && q.lag(r.position(*p, i)) > 0
 		}
 	}

@@ -149,7 +149,7 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 		budget--
 		s.producersAt = time.Now()
 		var err error
-		if next.Producers, err = source.Producers(ctx); !m.goesOn(err) {
+		if next.Producers, err = source.Producers(ctx); !m.mayContinue(err) {
 			return err
 		}
 	}
@@ -165,7 +165,7 @@ func (s *statistics) ask(ctx context.Context, m *master) error {
 			value = minute.Sum
 		}
 		due.subject.values[due.place], due.subject.asked[due.place] = value, now
-		if !m.goesOn(err) {
+		if !m.mayContinue(err) {
 			return err
 		}
 	}
@@ -257,8 +257,8 @@ func BroadcastingGroups(consumers map[string]*brokers.Connections) map[string][]
 func (w *Watcher) Consumers() map[string]*brokers.Connections {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	all := make(map[string]*brokers.Connections, len(w.crews))
-	for group, c := range w.crews {
+	all := make(map[string]*brokers.Connections, len(w.consumers))
+	for group, c := range w.consumers {
 		if c.conn != nil {
 			all[group] = c.conn
 		}

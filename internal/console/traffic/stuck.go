@@ -64,7 +64,7 @@ func (m *master) askHolders(ctx context.Context) error {
 func (w *Watcher) nextHolder(topic, group string) (holder, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	conn := w.crews[group].conn
+	conn := w.consumers[group].conn
 	if conn == nil || len(conn.Clients) < 2 || conn.Pop || !consumes(conn, topic) {
 		return holder{}, false
 	}
@@ -126,7 +126,7 @@ func (o owners) of(q brokers.Queue) []string {
 }
 
 func (v *view) owners(t *sum, group string) owners {
-	conn := v.crews[group].conn
+	conn := v.consumers[group].conn
 	if conn == nil {
 		return owners{}
 	}

@@ -16,19 +16,19 @@ import (
 
 // view is what is known at one moment.
 type view struct {
-	snapshot *registry.Snapshot
-	now      time.Time
-	masters  map[string]*master
-	statuses map[string]*status
-	crews    map[string]crew
-	holdings map[holder]holding
-	left     map[string][]string // offline brokers by topic
+	snapshot  *registry.Snapshot
+	now       time.Time
+	masters   map[string]*master
+	statuses  map[string]*status
+	consumers map[string]consumerList
+	holdings  map[holder]holding
+	left      map[string][]string // offline brokers by topic
 }
 
 func (w *Watcher) view() *view {
 	v := &view{snapshot: w.opts.Registry.Snapshot(), now: time.Now()}
 	w.mu.Lock()
-	v.masters, v.crews, v.holdings, v.left = w.masters, maps.Clone(w.crews), maps.Clone(w.holdings), w.left
+	v.masters, v.consumers, v.holdings, v.left = w.masters, maps.Clone(w.consumers), maps.Clone(w.holdings), w.left
 	w.mu.Unlock()
 	v.statuses = make(map[string]*status, len(v.masters))
 	for name, m := range v.masters {
@@ -108,7 +108,7 @@ func (v *view) sums(f func(*sum)) {
 		for _, group := range pushed[name] {
 			t.addGroup(group)
 		}
-		t.groups = slices.DeleteFunc(t.groups, func(c consumption) bool { return !consumes(v.crews[c.group].conn, name) })
+		t.groups = slices.DeleteFunc(t.groups, func(c consumption) bool { return !consumes(v.consumers[c.group].conn, name) })
 		for i := range t.groups {
 			v.sumGroup(&t, &t.groups[i])
 		}
@@ -146,7 +146,7 @@ func (v *view) offlineTopics() map[string][]string {
 // hang, whereas pull consumers may keep theirs elsewhere.
 func (v *view) pushSubscriptions() map[string][]string {
 	groups := make(map[string][]string)
-	for group, c := range v.crews {
+	for group, c := range v.consumers {
 		if c.conn != nil && c.conn.Push {
 			for _, topic := range c.conn.Topics {
 				groups[topic] = append(groups[topic], group)
@@ -282,8 +282,8 @@ func known(rate float64) *float64 {
 	return &rate
 }
 
-// some returns a number, or nil if there is nothing to tell.
-func some(n int64) *int64 {
+// ifPositive returns a number, or nil unless it is above 0.
+func ifPositive(n int64) *int64 {
 	if n <= 0 {
 		return nil
 	}

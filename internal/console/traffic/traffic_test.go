@@ -140,7 +140,7 @@ func TestBusyTopicHidesNoOther(t *testing.T) {
 	})
 }
 
-// TestDelayGrows checks that messages grow older between two questions about their age.
+// TestDelayGrows checks that messages grow older between two requests about their age.
 func TestDelayGrows(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")

@@ -45,7 +45,7 @@ func answer(t *testing.T, code int) error {
 
 func TestStatesOfBrokers(t *testing.T) {
 	for _, c := range []struct {
-		question string
+		dueTopic string
 		err      error
 		want     string
 	}{
@@ -67,7 +67,7 @@ func TestStatesOfBrokers(t *testing.T) {
 			b.stay(time.Minute)
 			one.topic("orders", 150)
 			one.commit("orders", "g", 20)
-			one.set(func() { one.errs[c.question] = c.err })
+			one.set(func() { one.errs[c.dueTopic] = c.err })
 			got := "ok"
 			for range 15 {
 				b.stay(5 * time.Second)
@@ -76,7 +76,7 @@ func TestStatesOfBrokers(t *testing.T) {
 				}
 			}
 			if got != c.want {
-				t.Errorf("%s: %v: the broker is %s, want %s", c.question, c.err, got, c.want)
+				t.Errorf("%s: %v: the broker is %s, want %s", c.dueTopic, c.err, got, c.want)
 			}
 		})
 	}

@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Broker answers questions, one at a time. It limits how long a request takes, and how many there
+// Broker sends requests to a broker, one at a time. It limits how long a request takes, and how many there
 // are in a second. [brokers.Broker] is one.
 type Broker interface {
 	Runtime(ctx context.Context) (*brokers.Runtime, error)
@@ -56,12 +56,12 @@ type Watcher struct {
 	wake    chan struct{}
 	history history
 
-	mu       sync.Mutex
-	wanted   time.Time          // when somebody was interested last
-	masters  map[string]*master // by broker name; replaced, never changed
-	crews    map[string]crew    // by consumer group
-	holdings map[holder]holding
-	left     map[string][]string // offline brokers by topic, as last passed by a caller
+	mu        sync.Mutex
+	wanted    time.Time               // when somebody was interested last
+	masters   map[string]*master      // by broker name; replaced, never changed
+	consumers map[string]consumerList // by consumer group
+	holdings  map[holder]holding
+	left      map[string][]string // offline brokers by topic, as last passed by a caller
 }
 
 // New returns a watcher.
@@ -69,7 +69,7 @@ func New(o Options) *Watcher {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	return &Watcher{
 		opts: o, wake: make(chan struct{}, 1), history: history{curves: make(map[string]*curve)},
-		crews: make(map[string]crew), holdings: make(map[holder]holding),
+		consumers: make(map[string]consumerList), holdings: make(map[holder]holding),
 	}
 }
 
@@ -126,12 +126,12 @@ func (w *Watcher) want(ctx context.Context) {
 func (w *Watcher) follow(ctx context.Context, running *sync.WaitGroup) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	maps.DeleteFunc(w.crews, func(_ string, c crew) bool { return time.Since(c.asked) > 2*maxPause }) // no broker has it
+	maps.DeleteFunc(w.consumers, func(_ string, c consumerList) bool { return time.Since(c.asked) > 2*maxPause }) // no broker has it
 	maps.DeleteFunc(w.holdings, func(_ holder, h holding) bool { return time.Since(h.asked) > maxPause })
 	if time.Since(w.wanted) >= interest {
 		w.drop(func(*master) bool { return true })
 		w.masters, w.left = nil, nil
-		clear(w.crews)
+		clear(w.consumers)
 		return
 	}
 	s := w.opts.Registry.Snapshot()

@@ -11,9 +11,9 @@ import (
 	"fingerpost/internal/convert"
 )
 
-// crew is who consumes for a group. Consumers connect to every broker of their topics, so one
+// consumerList is who consumes for a group. Consumers connect to every broker of their topics, so one
 // broker is asked for each group.
-type crew struct {
+type consumerList struct {
 	conn  *brokers.Connections // without retry topics; nil if no broker has answered
 	by    string               // the broker that answered
 	asked time.Time
@@ -21,17 +21,17 @@ type crew struct {
 }
 
 const (
-	// crewInterval is the time between two questions about a group that consumes.
-	crewInterval = time.Minute
+	// consumersInterval is the time between two requests about a group that consumes.
+	consumersInterval = time.Minute
 	// maxConsumers is the number of consumers and their topics that are remembered of all groups together.
 	maxConsumers = 200_000
 )
 
-// askCrews asks who consumes for the groups of this broker whose turn it is.
-func (m *master) askCrews(ctx context.Context) error {
+// askConsumers asks who consumes for the groups of this broker whose turn it is.
+func (m *master) askConsumers(ctx context.Context) error {
 	asked := 0
 	for group, moving := range m.groups() {
-		if asked == maxCrews {
+		if asked == maxConsumerLists {
 			m.more = true
 			break
 		}
@@ -42,25 +42,25 @@ func (m *master) askCrews(ctx context.Context) error {
 		conn, err := m.conn.Connections(ctx, group)
 		if err == nil {
 			conn.Topics = slices.DeleteFunc(conn.Topics, func(topic string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
-			m.w.keepCrew(group, crew{conn, m.name, time.Now(), len(conn.Clients) + len(conn.Topics)})
+			m.w.keepConsumers(group, consumerList{conn: conn, by: m.name, asked: time.Now(), size: len(conn.Clients) + len(conn.Topics)})
 		}
-		if !m.goesOn(err) {
+		if !m.mayContinue(err) {
 			return err
 		}
 	}
 	return nil
 }
 
-// keepCrew remembers who consumes for a group, unless brokers have told of absurdly many.
-func (w *Watcher) keepCrew(group string, c crew) {
+// keepConsumers remembers who consumes for a group, unless brokers have told of absurdly many.
+func (w *Watcher) keepConsumers(group string, c consumerList) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	n := c.size - w.crews[group].size
-	for _, other := range w.crews {
+	n := c.size - w.consumers[group].size
+	for _, other := range w.consumers {
 		n += other.size
 	}
 	if n <= maxConsumers {
-		w.crews[group] = c
+		w.consumers[group] = c
 	}
 }
 
@@ -92,18 +92,18 @@ func (m *master) groups() map[string]bool {
 func (w *Watcher) takeTurn(group, broker string, moving bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c, pause := w.crews[group], maxPause
+	c, pause := w.consumers[group], maxPause
 	if moving {
-		pause = crewInterval
+		pause = consumersInterval
 	}
 	if c.conn != nil && (c.by == broker) != (len(c.conn.Clients) > 0) {
-		pause += crewInterval
+		pause += consumersInterval
 	}
 	if time.Since(c.asked) < pause {
 		return false
 	}
 	c.asked = time.Now()
-	w.crews[group] = c
+	w.consumers[group] = c
 	return true
 }
 
