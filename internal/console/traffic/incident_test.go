@@ -354,3 +354,50 @@ func TestLagHistory(t *testing.T) {
 		}
 	})
 }
+
+func TestTPSFollowsTraffic(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		for _, step := range []struct {
+			tps    string
+			offset int64
+		}{{tps: "  "}, {tps: "0.0"}, {tps: "96.0", offset: 1440}, {tps: "0.0", offset: 1440}} {
+			one.orders(step.offset, step.offset).set(func() { one.runtime["putTps"] = step.tps })
+			b.stay(roundInterval - time.Second)
+			if got := b.Figures(t.Context())[0].Runtime.Table["putTps"]; got != step.tps {
+				t.Errorf("got TPS %q, want %q", got, step.tps)
+			}
+		}
+		b.stay(time.Minute)
+		one.count("runtime")
+		b.stay(5 * time.Minute)
+		if got := one.count("runtime"); got != 5 {
+			t.Errorf("%d requests in 5 minutes at rest, want 5", got)
+		}
+	})
+}
+
+func TestGroupWithoutConsumersIsNeverFine(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders").orders(105, 100).conns["g"] = nil
+		for _, want := range []string{"unknown", "offline"} {
+			if g := b.group("g"); g.State != want {
+				t.Errorf("got %s, want %s", g.State, want)
+			}
+			b.stay(roundInterval + time.Second)
+		}
+	})
+}
+
+func TestQueueStaysStuckOnSlave(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(500, 100)
+		b.add("one", 1, "orders").orders(500, 100)
+		b.stay(2 * time.Minute)
+		one.set(func() { one.hangs = true })
+		b.stay(25 * time.Second)
+		if g := b.group("g"); g.State != "stuck" || g.StuckQueues != 1 || g.BrokerIssues[0].Source != fromSlave {
+			t.Errorf("got %+v", g.ConsumerGroup)
+		}
+	})
+}

@@ -16,6 +16,8 @@ import (
 const (
 	roundInterval   = 15 * time.Second
 	runtimeInterval = time.Minute
+	// tpsWindow is the time over which a broker averages its TPS.
+	tpsWindow = 10 * time.Second
 	// maxPause is the longest pause between two requests about what does not move.
 	maxPause = 5 * time.Minute
 	// maxLagPause is the longest pause between two requests about a topic where messages wait.
@@ -178,7 +180,27 @@ func (m *master) round(ctx context.Context) {
 			runtime = m.askRuntime(ctx)
 		}
 		m.askSlaves(ctx, slavesOf(g), runtime)
+	} else if read && masterErr == nil && m.isTPSDue() {
+		m.askRuntime(ctx)
 	}
+}
+
+// isTPSDue reports whether the master's TPS may have changed since it was read. A request that failed
+// is not repeated early.
+func (m *master) isTPSDue() bool {
+	s := m.report()
+	if s.runtimeErr != nil || time.Since(time.UnixMilli(s.runtimeAt)) < tpsWindow {
+		return false
+	}
+	if _, sent := s.runtime.Table["putTps"]; sent && s.runtime.Number(0, "putTps") != 0 {
+		return true // also if it is blank, as just after the broker's start
+	}
+	for _, r := range m.topics {
+		if r.in > 0 || slices.ContainsFunc(r.groups, func(p progress) bool { return p.out > 0 }) {
+			return true
+		}
+	}
+	return false
 }
 
 // chooseSource returns the consumer offsets of the master, or else those of the first slave that

@@ -53,6 +53,7 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 		switch {
 		case !continuous || p.stale || before.stale:
 			p.consumed += max(0, forward-back)
+			r.trackIdle(p, old, before, 0) // a stuck queue stays so, but an outage does not make one
 		case back > min(handful, forward): // a rebalance may take an offset back a little
 			p.resetAt = uint32(r.at / 1000)
 		case r.isJump(*p, before, forward, seconds):

@@ -61,6 +61,8 @@ func (g *group) state() (state string, left time.Duration) {
 		return "offline", 0
 	case !g.begun || g.isIncomplete() && g.pace < unsure:
 		return "unknown", 0
+	case g.pace == fine && g.mayBeOffline():
+		return "unknown", 0
 	case g.pace == catchingUp:
 		left = time.Duration(min(g.left, maxLeft) * float64(time.Second))
 	}
@@ -76,6 +78,12 @@ func (g *group) isIncomplete() bool { return g.Stale || len(g.MissingBrokers) > 
 func (g *group) isOffline() bool {
 	justReset := math.IsNaN(g.out) && g.OffsetsResetAt != nil
 	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset)
+}
+
+// mayBeOffline reports whether messages wait, no consumer is connected, and only the next reading
+// will tell whether offsets move.
+func (g *group) mayBeOffline() bool {
+	return g.Lag > 0 && g.conn != nil && len(g.conn.Clients) == 0 && math.IsNaN(g.out)
 }
 
 // isFailing reports whether at least half of the messages come back as retries or dead letters: of
