@@ -36,14 +36,14 @@ var rooms = map[string]room{
 	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/admission/share"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
-		ours: []string{"registry", "api", "internal/convert", "internal/negotiate", "internal/watch"},
+		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/negotiate", "internal/watch"},
 		// Its tests run the real dashboard.
 		tests: []string{"static", "internal/testing/nstest"},
 	},
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/javaopt", "internal/textfile", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
+		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
@@ -58,7 +58,7 @@ var rooms = map[string]room{
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"registry", "api", "internal/convert", "internal/lang", "internal/texttable"}},
+	"internal/overview": {ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/lang", "internal/texttable"}},
 	// A test program that runs the server; not part of the product.
 	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
 	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
@@ -69,7 +69,8 @@ var rooms = map[string]room{
 	"internal/admission/share":    {stdOnly: true}, // what each address uses
 	"internal/admission/httpconn": {ours: []string{"internal/admission/share"}, stdOnly: true},
 	"internal/reload":             {stdOnly: true}, // files that are read again when they change
-	"internal/lang":               {stdOnly: true}, // the Chinese of what the code says in English
+	"internal/lang":               {ours: []string{"registry", "api"}, stdOnly: true},
+	"internal/headline":           {ours: []string{"registry", "api", "internal/convert", "internal/lang"}, stdOnly: true},
 	// A client for other name servers; its tests use a real one.
 	"internal/nsclient": {ours: []string{"remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.
@@ -78,7 +79,7 @@ var rooms = map[string]room{
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
 	"internal/console/mirror": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
+		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
 	},
 	"internal/console/traffic": {ours: []string{"registry", "api", "internal/console/brokers", "internal/convert"}},
