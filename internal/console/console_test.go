@@ -236,7 +236,7 @@ func TestNameServerWithoutTopic(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if last := out.Steps[2]; out.Done || last.Result != failed || !strings.Contains(last.Detail, "does not have this from z yet") {
+		if last := out.Steps[2]; out.Done || last.Result != failed || !strings.Contains(last.Detail, "not yet registered by z") {
 			t.Errorf("got %+v", out)
 		}
 	})
@@ -274,7 +274,7 @@ func TestMasterAway(t *testing.T) {
 			t.Fatal(err)
 		}
 		out, err := c.DeleteTopic(t.Context(), "T", false)
-		if err != nil || out.Done || !strings.Contains(out.Steps[1].Detail, "its master is away") || out.Steps[3].Result != failed {
+		if err != nil || out.Done || !strings.Contains(out.Steps[1].Detail, "its master is offline") || out.Steps[3].Result != failed {
 			t.Errorf("got %+v, %v", out, err)
 		}
 		if out, err = c.PutTopic(t.Context(), "T", api.TopicSettings{ClusterNames: []string{"one"}}, false); err != nil || out.Done || out.Steps[1].Result != failed {
