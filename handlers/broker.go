@@ -40,7 +40,7 @@ func (c *call) goneMembers(v *convert.View) []api.Member {
 // forgetBroker forgets the members of a broker that left.
 //
 //	@ID	forgetBroker
-//	@Summary	Forget the members of a broker that left
+//	@Summary	Forget the offline members of a broker
 //	@Description	They are no longer listed, and no longer make the server unhealthy. Without this they are forgotten when they are back, or after a day.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
@@ -50,7 +50,7 @@ func (c *call) goneMembers(v *convert.View) []api.Member {
 func (h *Handler) forgetBroker(c *call) (reply, error) {
 	name := c.param("brokerName")
 	if !h.deps.Overview.Forget(name) {
-		return reply{}, newProblem("broker-not-found", "No member of broker {broker} has left.", "broker", name)
+		return reply{}, newProblem("broker-not-found", "Broker {broker} has no offline members.", "broker", name)
 	}
 	return reply{status: http.StatusNoContent}, nil
 }

@@ -72,7 +72,7 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 }
 
 // orderFails says why a topic with writable queues is not writable.
-const orderFails = "Producers also choose queues that take no messages, because the order configuration names them."
+const orderFails = "The order configuration lists unwritable queues, and producers still select them."
 
 // lost returns notes about the brokers that no longer have a topic, and about those that its order
 // configuration names although they are not registered.
@@ -89,7 +89,7 @@ func (c *call) lost(topic, order string) []api.Note {
 	}
 	for _, broker := range had {
 		if l := lastOf(broker); l != nil && len(out) < maxErrors {
-			out = append(out, c.note("broker-left", "Broker {broker} had the topic and left at {timestamp}: {reason}.",
+			out = append(out, c.note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 			seen[broker] = true
 		}
@@ -107,12 +107,12 @@ func (c *call) lost(topic, order string) []api.Note {
 			case i >= 0 && c.snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
 				reason := headline.Departure(&ch.Members[i], ch.Cause)
 				lang.Write(language(c.r), &reason)
-				out = append(out, c.note("broker-left", "Broker {broker} had the topic and left at {timestamp}: {reason}.",
+				out = append(out, c.note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
 			case i < 0:
 				out = append(out, c.note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))
-				out = c.noteIf(out, c.snap.Lists(x.Broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: it returns with the next one, unless it was deleted on the broker too.",
+				out = c.noteIf(out, c.snap.Lists(x.Broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
 					"broker", x.Broker)
 			}
 		}
@@ -123,10 +123,10 @@ func (c *call) lost(topic, order string) []api.Note {
 			continue
 		}
 		if l := lastOf(broker); l != nil {
-			out = append(out, c.note("order-conf-broker-missing", "The order configuration names broker {broker}, which left at {timestamp}: {reason}.",
+			out = append(out, c.note("order-conf-broker-missing", "The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 		} else {
-			out = append(out, c.note("order-conf-broker-missing", "The order configuration names broker {broker}, which is not registered.",
+			out = append(out, c.note("order-conf-broker-missing", "The order configuration lists broker {broker}, which is not registered.",
 				"broker", broker))
 		}
 	}

@@ -58,7 +58,7 @@ func nobodyLeft(o *overview.Answer) error {
 	if len(names) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s left; brokers that are not back: %d", names[0], len(names))
+	return fmt.Errorf("%s went offline; offline brokers: %d", names[0], len(names))
 }
 
 func (h *Handler) notStopping() error {

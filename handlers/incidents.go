@@ -30,9 +30,9 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 		switch {
 		case p.State == peers.Unreachable:
 			x.Since = p.Since
-			x.What = lang.Say("The name server {peer} does not answer", "peer", p.Peer)
-			x.Effect = lang.Say("Clients go on with the others.")
-			x.Help = lang.Say("See whether it is up and can be reached from here.")
+			x.What = lang.Say("Name server {peer} is not responding", "peer", p.Peer)
+			x.Effect = lang.Say("Clients fail over to the other name servers.")
+			x.Help = lang.Say("Check that it is running and reachable from this server.")
 			if alone {
 				x.Level, x.Effect = "bad", lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
@@ -41,9 +41,9 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			for _, d := range h.deps.Peers.Report(p.Peer).Items {
 				names = append(names, peers.Name(&d))
 			}
-			x.What = lang.Say("The name server {peer} differs in {names}", "peer", p.Peer, "names", lang.NamesOf(names, len(names)))
-			x.Effect = lang.Say("Its clients may not find what those of this server find.")
-			x.Help = lang.Say("Check that all brokers name both servers in namesrvAddr.")
+			x.What = lang.Say("Name server {peer} is out of sync: {names}", "peer", p.Peer, "names", lang.NamesOf(names, len(names)))
+			x.Effect = lang.Say("Clients may get different routes from the two servers.")
+			x.Help = lang.Say("Check that all brokers list both servers in namesrvAddr.")
 			if p.ByKind[peers.KindBroker]+p.ByKind[peers.KindMember] == 0 {
 				x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them: repeat it on the other.")
 			}
@@ -57,8 +57,8 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			out = append(out, api.Incident{
 				ID: "disk/" + full[0], Level: "warn", Kind: "disk", BrokerNames: full,
 				What:   lang.Say("The disk is full on {broker}", "broker", lang.NamesOf(full, len(full))),
-				Effect: lang.Say("Messages sent there are refused. Producers go on with the topic's other brokers, if it has any."),
-				Help:   lang.Say("Make room there, or keep messages for a shorter time: set fileReservedTime."),
+				Effect: lang.Say("The broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
+				Help:   lang.Say("Free disk space, or shorten message retention with fileReservedTime."),
 			})
 		}
 	}
@@ -67,7 +67,7 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			continue
 		}
 		if err := c.Run(); err != nil {
-			help := lang.Say("Read its log for the cause.")
+			help := lang.Say("Check its log for the cause.")
 			if c.Name == "certificates" { // the log has nothing about one that expires
 				help = lang.Say("Replace its file. No restart is needed.")
 			}

@@ -3,7 +3,7 @@ package handlers
 // getOverview answers whether everybody can write and read.
 //
 //	@ID	getOverview
-//	@Summary	Whether everybody can write and read, and if not, why
+//	@Summary	Whether all topics are writable and readable, and if not, why
 //	@Description	The text form is made for terminals. The ETag ignores the revision.
 //	@Tags	overview
 //	@Param	at	query	string	false	"Describe this earlier moment: a time, or how long ago it was. Up to a day is kept."	example(10m)
@@ -32,7 +32,7 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 // getTimeline returns the last hour or day in steps.
 //
 //	@ID	getTimeline
-//	@Summary	Changes, lookups and trouble in the last hour or day
+//	@Summary	Changes, lookups and incidents in the last hour or day
 //	@Tags	overview
 //	@Param	span	query	string	false	"How much time: an hour in steps of 15 s, or a day in minutes."	enums(1h,24h) default(1h)
 //	@Success	200	{object}	api.Timeline	"the steps, oldest first"

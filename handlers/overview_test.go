@@ -94,8 +94,8 @@ func TestOverviewReportsTheServerItself(t *testing.T) {
 	for _, x := range o.Incidents {
 		got += x.ID + ": " + x.Effect.Text + " " + x.Help.Text + "\n"
 	}
-	if want := `peer/peer:9876: Its clients may not find what those of this server find. Check that all brokers name both servers in namesrvAddr.
-check/kv-persist: kv-persist: the disk is full Read its log for the cause.
+	if want := `peer/peer:9876: Clients may get different routes from the two servers. Check that all brokers list both servers in namesrvAddr.
+check/kv-persist: kv-persist: the disk is full Check its log for the cause.
 check/certificates: certificates: it expires Replace its file. No restart is needed.
 `; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
@@ -111,7 +111,7 @@ func TestOverviewHelpsWithPeers(t *testing.T) {
 	e.awaitPeer("reachable", 2)
 	var o api.Overview
 	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
-	if x := o.Incidents[0]; x.What.Text != "The name server peer:9876 differs in Deleted and Retired" || !strings.Contains(x.Help.Text, "deleteTopic") {
+	if x := o.Incidents[0]; x.What.Text != "Name server peer:9876 is out of sync: Deleted and Retired" || !strings.Contains(x.Help.Text, "deleteTopic") {
 		t.Error(x.What.Text, x.Help.Text)
 	}
 }
@@ -122,7 +122,7 @@ func TestOverviewOfAPeerThatIsDown(t *testing.T) {
 		e.awaitPeer("unreachable", 0)
 		var o api.Overview
 		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
-		if x := o.Incidents[0]; x.What.Text != "The name server peer:9876 does not answer" || x.Level != want || x.Since == nil {
+		if x := o.Incidents[0]; x.What.Text != "Name server peer:9876 is not responding" || x.Level != want || x.Since == nil {
 			t.Errorf("%+v", x)
 		}
 	}

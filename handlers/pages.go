@@ -11,7 +11,7 @@ import (
 // index redirects browsers to the dashboard and lists the operations for other clients.
 //
 //	@ID	index
-//	@Summary	The operations
+//	@Summary	Operations
 //	@Description	Redirects browsers to the dashboard.
 //	@Tags	server
 //	@Success	200	{string}	string	"the operations, one per line"

@@ -55,14 +55,14 @@ func (h *Handler) login(c *call) (reply, error) {
 // linkSession returns a link that signs in.
 //
 //	@ID	linkSession
-//	@Summary	Create a link that signs in
+//	@Summary	Create a sign-in link
 //	@Description	The link signs in as the caller, once, within five minutes.
 //	@Tags	server
 //	@Success	200	{object}	api.SignInLink	"the link"
 //	@Router	/api/v1/session/link [post]
 func (h *Handler) linkSession(c *call) (reply, error) {
 	if c.who.Role == auth.Viewer && c.who.Name == auth.AnonymousName {
-		return reply{}, newProblem("unauthenticated", "A link that signs in needs a token.")
+		return reply{}, newProblem("unauthenticated", "A sign-in link requires a token.")
 	}
 	base := h.deps.Site.ExternalURL
 	if base == "" {

@@ -270,7 +270,7 @@ func TestExplainRoute(t *testing.T) {
 	if len(l.Items) != 1 || len(l.Items[0].Members) != 2 || l.Items[0].Members[1].State != "gone" {
 		t.Errorf("state=all: %+v", l.Items)
 	}
-	if m := l.Items[0].Members[1]; m.GoneSince == nil || m.Reason == nil || m.Reason.Text != "it was shut down" {
+	if m := l.Items[0].Members[1]; m.GoneSince == nil || m.Reason == nil || m.Reason.Text != "shut down" {
 		t.Errorf("%+v", m)
 	}
 	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").ok(t, 204)
@@ -431,13 +431,13 @@ func TestExplainLostTopic(t *testing.T) {
 	e.broker("broker-b", 0, "10.0.0.2:10911", "Shared")
 	e.reg.DeleteTopic("T", "", registry.Cause{Action: "deleteTopicInNamesrv", Actor: "10.0.0.9:4711"})
 	if got, want := explain("T"), "topic-removed: It was removed from broker broker-a at TIME: deleteTopicInNamesrv by 10.0.0.9:4711.\n"+
-		"still-listed: Broker broker-a listed it in its latest registrations: it returns with the next one, unless it was deleted on the broker too.\n"; got != want {
+		"still-listed: Broker broker-a listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.\n"; got != want {
 		t.Errorf("a deleted topic:\n%s", got)
 	}
 	if _, err := e.reg.Unregister("DefaultCluster", "broker-a", "10.0.0.1:10911", 0, registry.Cause{Action: "unregisterBroker", Actor: "10.0.0.1:5"}); err != nil {
 		t.Fatal(err)
 	}
-	const left = "broker-left: Broker broker-a had the topic and left at TIME: it was shut down.\n"
+	const left = "broker-left: Broker broker-a had the topic and went offline at TIME: shut down.\n"
 	if got := explain("Shared"); got != left {
 		t.Errorf("a topic that another broker has:\n%s", got)
 	}
@@ -445,15 +445,15 @@ func TestExplainLostTopic(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := explain("Shared"), left+
-		"order-conf-broker-missing: The order configuration names broker broker-a, which left at TIME: it was shut down.\n"+
-		"order-conf-broker-missing: The order configuration names broker broker-c, which is not registered.\n"+
+		"order-conf-broker-missing: The order configuration lists broker broker-a, which went offline at TIME: shut down.\n"+
+		"order-conf-broker-missing: The order configuration lists broker broker-c, which is not registered.\n"+
 		"order-conf-not-carried: The topic has an order configuration, but orderMessageEnable is off.\n"; got != want {
 		t.Errorf("with an order configuration:\n%s", got)
 	}
 	if _, err := e.reg.Unregister("DefaultCluster", "broker-b", "10.0.0.2:10911", 0, registry.Cause{Action: "unregisterBroker", Actor: "10.0.0.2:5"}); err != nil {
 		t.Fatal(err)
 	}
-	if got := explain("Shared"); !strings.HasPrefix(got, left+"broker-left: Broker broker-b had the topic and left at TIME: it was shut down.\n") {
+	if got := explain("Shared"); !strings.HasPrefix(got, left+"broker-left: Broker broker-b had the topic and went offline at TIME: shut down.\n") {
 		t.Errorf("after the last broker:\n%s", got)
 	}
 	var x api.Explanation
@@ -463,14 +463,14 @@ func TestExplainLostTopic(t *testing.T) {
 	}
 	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).ok(t, 201)
 	e.admin("DELETE", "/api/v1/brokers/bridge/members/0", "").ok(t, 204)
-	if got, want := explain("Bridged"), "broker-left: Broker bridge had the topic and left at TIME: it was shut down.\n"; got != want {
+	if got, want := explain("Bridged"), "broker-left: Broker bridge had the topic and went offline at TIME: shut down.\n"; got != want {
 		t.Errorf("after the service that had it:\n%s", got)
 	}
 	e.get("/api/v1/topics/Never/route/explain").problem(t, 404, "topic-not-found")
 	e.broker("broker-d", 0, "10.0.0.4:10911", "Shared2")
 	for _, path := range []string{"", "/route"} {
 		p := e.get("/api/v1/topics/Shared"+path).problem(t, 404, "topic-not-found")
-		if got := stamp.ReplaceAllString(p.Detail, "TIME"); got != "No registered broker has topic Shared. Broker broker-a had the topic and left at TIME: it was shut down." {
+		if got := stamp.ReplaceAllString(p.Detail, "TIME"); got != "No registered broker has topic Shared. Broker broker-a had the topic and went offline at TIME: shut down." {
 			t.Errorf("%s: %s", path, got)
 		}
 	}

@@ -19,11 +19,11 @@ func (c Claim) check(l *Live, byRemoting string) *Error {
 	case l == nil:
 		return &Error{Kind: NotFound, Code: "member-not-found", Message: "no such member is registered"}
 	case l.Source == FromRemoting && !c.Force:
-		return conflict(byRemoting, "", "the place is held by the broker at {addr}, which registered over remoting", "addr", l.Addr)
+		return conflict(byRemoting, "", "the broker id is in use by {addr}, which registered over remoting", "addr", l.Addr)
 	case l.Source == FromREST && l.Owner != c.Owner && !c.Any:
-		return conflict(heldByOther, "", "the place is held by another principal")
+		return conflict(heldByOther, "", "the broker id belongs to another principal")
 	case c.Addr != "" && l.Addr != c.Addr:
-		return conflict(takenOver, "", "the place is held by the broker at {addr}", "addr", l.Addr)
+		return conflict(takenOver, "", "the broker id is in use by {addr}", "addr", l.Addr)
 	}
 	return nil
 }

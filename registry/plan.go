@@ -138,10 +138,10 @@ func (p *plan) checkConflicts() *Error {
 
 	case p.rival != nil && p.rival.Cluster == reg.Cluster && p.rival.Version.State > reg.Version.State &&
 		(rest || p.rival.Source == FromRemoting):
-		return conflict(staleState, "", "the place is held by {addr} with a higher state version", "addr", p.rival.Addr)
+		return conflict(staleState, "", "the broker id is in use by {addr} with a higher state version", "addr", p.rival.Addr)
 
 	case !rest && !reg.Saved && reg.Topics.single() && (group == nil || group.Addr(reg.ID) == ""):
-		return conflict(singleTopic, "", "a broker that is not registered yet may not begin with a single topic")
+		return conflict(singleTopic, "", "an unregistered broker cannot register a single topic")
 	}
 	return nil
 }
@@ -165,7 +165,7 @@ func (p *plan) findConflict() {
 	case p.rival != nil && p.before.group.Cluster != p.reg.Cluster:
 		p.clash = *conflict(inOtherCluster, "", "the broker name belonged to cluster {cluster}, and the id to {addr}", "cluster", p.before.group.Cluster, "addr", p.rival.Addr)
 	case p.rival != nil && p.own == nil && p.reg.Source == FromRemoting: // otherwise a change of role, or requested by the owner
-		p.clash = *conflict(placeTaken, "", "the place was held by {addr}", "addr", p.rival.Addr)
+		p.clash = *conflict(placeTaken, "", "the broker id was in use by {addr}", "addr", p.rival.Addr)
 	}
 }
 

@@ -292,7 +292,7 @@ func (d *draft) reportMember(l *Live, p *plan) {
 		return
 	case before.same(l) && ch.Detail == "":
 		// The last registration determines these, so members that disagree alternate.
-		ch.Detail = "it changed its filter servers, or its group's zone or acting flag"
+		ch.Detail = "filter servers, zone or acting master flag changed"
 	}
 	if before != nil {
 		ch.Before = new(before.MemberInfo)

@@ -70,7 +70,7 @@ type routeCache = atomic.Pointer[Route]
 
 var (
 	errTopicNotFound = &Error{Kind: TopicNotFound, Message: "no broker serves the topic"}
-	errNotReady      = &Error{Kind: NotReady, Message: "the registry still waits for its brokers"}
+	errNotReady      = &Error{Kind: NotReady, Message: "the name server is waiting for brokers to register"}
 )
 
 // Route returns the route of a topic. It fails with TopicNotFound, or with NotReady during the

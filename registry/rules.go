@@ -5,7 +5,7 @@ import "time"
 // Rules are the settings that apply to the registry. They are part of a [Snapshot]. The tags describe
 // them to the package config.
 type Rules struct {
-	SupportActingMaster               bool          `key:"supportActingMaster" java:"" live:"" doc:"let the slave with the lowest id stand in for a missing master in routes"`
+	SupportActingMaster               bool          `key:"supportActingMaster" java:"" live:"" doc:"list the slave with the lowest id as acting master in routes while the master is offline"`
 	OrderMessageEnable                bool          `key:"orderMessageEnable" java:"" live:"" doc:"include the order configuration of a topic in its route"`
 	ReturnOrderTopicConfigToBroker    bool          `key:"returnOrderTopicConfigToBroker" java:"" live:"" default:"true" doc:"send the order configuration of all topics to a broker that registers"`
 	DeleteTopicWithBrokerRegistration bool          `key:"deleteTopicWithBrokerRegistration" java:"" live:"" doc:"remove a topic from a broker when the broker's registration no longer lists it"`

@@ -197,7 +197,7 @@ func (s *Snapshot) Wiped(broker string) *Wipe { return s.table(broker).wipe }
 // AllTopics returns all topic names, or the error Disabled.
 func (s *Snapshot) AllTopics() ([]string, error) {
 	if !s.rules.EnableAllTopicList {
-		return nil, &Error{Kind: Disabled, Message: "the list of all topics is switched off (enableAllTopicList)"}
+		return nil, &Error{Kind: Disabled, Message: "listing all topics is disabled (enableAllTopicList)"}
 	}
 	return s.TopicNames(), nil
 }
@@ -219,7 +219,7 @@ func (s *Snapshot) UnitTopics(want func(flag int32) bool) ([]string, error) {
 
 func (s *Snapshot) listTopics(want func(*Topic) bool) ([]string, error) {
 	if !s.rules.EnableTopicList {
-		return nil, &Error{Kind: Disabled, Message: "topic lists are switched off (enableTopicList)"}
+		return nil, &Error{Kind: Disabled, Message: "topic lists are disabled (enableTopicList)"}
 	}
 	out := []string{}
 	for t := range s.topics.all() {

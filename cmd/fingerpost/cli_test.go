@@ -95,7 +95,7 @@ func TestCommands(t *testing.T) {
 		{"brokers wipe none", 3, []string{`none`}},
 		{"topics delete Archive --dry-run -o json", 0, []string{`"dryRun":true`}},
 		{"topics delete Archive", 0, []string{`(?s)Archive.*broker-a.*broker-a`}},
-		{"events --kind kv", 0, []string{`Order of OrderCreated changed +- +rest +putKV`}},
+		{"events --kind kv", 0, []string{`Order configuration of OrderCreated changed +- +rest +putKV`}},
 		{"events --kind nonsense", 1, []string{`nonsense|kind`}},
 		{"config get log.*", 0, []string{`log\.level +info +default`}},
 		{"config set log.level=ERROR --dry-run", 0, []string{`log\.level`}},

@@ -13,7 +13,7 @@ import (
 
 // consoleCmd is `fingerpost console`.
 type consoleCmd struct {
-	Namesrv []string `name:"namesrv" aliases:"namesrvAddr" short:"n" required:"" env:"NAMESRV_ADDR" sep:";" placeholder:"ADDR" help:"Name servers to show, of any kind."`
+	Namesrv []string `name:"namesrv" aliases:"namesrvAddr" short:"n" required:"" env:"NAMESRV_ADDR" sep:";" placeholder:"ADDR" help:"Name servers to monitor, Java or Fingerpost."`
 	settingsFlags
 }
 

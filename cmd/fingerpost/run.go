@@ -24,8 +24,8 @@ type app struct {
 type commands struct {
 	Serve      serveCmd      `cmd:"" default:"withargs" help:"Run the server (default)."`
 	Console    consoleCmd    `cmd:"" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
-	Status     cli.Overview  `cmd:"" help:"Show whether everybody can write and read, and if not, why."`
-	UI         cli.UI        `cmd:"" name:"ui" help:"Print a link to the dashboard that signs in, once, within five minutes."`
+	Status     cli.Overview  `cmd:"" help:"Show whether all topics are writable and readable, and if not, why."`
+	UI         cli.UI        `cmd:"" name:"ui" help:"Print a single-use sign-in link to the dashboard, valid for five minutes."`
 	Route      cli.Route     `cmd:"" help:"Show the route of a topic."`
 	Topics     cli.Topics    `cmd:"" help:"List, show and remove topics."`
 	Brokers    cli.Brokers   `cmd:"" help:"List brokers; wipe and restore their write permission."`

@@ -7,7 +7,7 @@ import (
 // serveCmd is `fingerpost serve`, and `fingerpost` alone.
 type serveCmd struct {
 	settingsFlags
-	Console         bool   `help:"Also ask brokers for traffic and consumer lag while somebody looks at them, as fingerpost console does."`
+	Console         bool   `help:"Also query brokers for TPS and consumer lag on demand, as fingerpost console does."`
 	PrintConfigItem bool   `name:"printConfigItem" aliases:"print-config-item" short:"p" help:"Print all settings as key=value and exit."`
 	NamesrvAddr     string `name:"namesrvAddr" aliases:"namesrv-addr" short:"n" placeholder:"ADDR" help:"Accepted because RocketMQ's start script passes it; has no effect."`
 }

@@ -49,7 +49,7 @@ func TestOverRemoting(t *testing.T) {
 	b.Topic("One", 4)
 	b.Topic("Two", 4)
 	must(t)(b.Register())
-	if l := p.stderr.Line(t, "broker-a came"); l["broker"] != "broker-a" || l["face"] != "remoting" {
+	if l := p.stderr.Line(t, "broker-a registered"); l["broker"] != "broker-a" || l["face"] != "remoting" {
 		t.Errorf("logged %v", l)
 	}
 	c := client(t, p)

@@ -55,8 +55,8 @@ type ListTopics struct {
 	Cluster  []string `help:"Only topics of these clusters."`
 	Broker   []string `help:"Only topics of these brokers."`
 	Type     []string `help:"Only these types: normal, retry, dlq, lmq, system, reply."`
-	Writable string   `enum:",true,false" default:"" help:"With true, only topics that producers can write to, with false those that they cannot, unless they were closed on purpose."`
-	Readable string   `enum:",true,false" default:"" help:"With true, only topics that consumers can read from, with false those that they cannot, unless they were closed on purpose."`
+	Writable string   `enum:",true,false" default:"" help:"true lists only writable topics; false lists unwritable ones, except those configured that way."`
+	Readable string   `enum:",true,false" default:"" help:"true lists only readable topics; false lists unreadable ones, except those configured that way."`
 	Limit    int      `help:"Maximum number of results; 0 lists all."`
 	Stale    bool     `hidden:""`
 	Source
@@ -137,7 +137,7 @@ type Brokers struct {
 	List    ListBrokers   `cmd:"" default:"withargs" help:"List brokers (default)."`
 	Wipe    WipeBroker    `cmd:"" help:"Wipe the write permission of a broker's topics, so that producers stop using the broker."`
 	Restore RestoreBroker `cmd:"" help:"Restore the write permission of a broker's topics."`
-	Forget  ForgetBroker  `cmd:"" help:"Forget a broker that left and will not return."`
+	Forget  ForgetBroker  `cmd:"" help:"Forget an offline broker that has been decommissioned."`
 }
 
 // ListBrokers is `fingerpost brokers list`.
@@ -264,7 +264,7 @@ type PutTopic struct {
 	Cluster []string `help:"Clusters that get a new topic; needed if there are several."`
 	Broker  []string `help:"Only these brokers. The default is those that have the topic, or all of the clusters."`
 	Queues  *int32   `help:"Number of queues on each broker, 8 for a new topic."`
-	Write   *int32   `name:"write-queues" help:"Number of queues for writing, if it differs: to have fewer queues, lower this first."`
+	Write   *int32   `name:"write-queues" help:"Number of write queues, if it differs. To reduce queues, lower this first."`
 	Perm    string   `enum:",rw,r,w,none" default:"" help:"Permission: rw, r, w or none; rw for a new topic."`
 	Message string   `name:"message-type" enum:",NORMAL,FIFO,DELAY,TRANSACTION" default:"" help:"Message type of a new topic, for brokers from 5.0 on: NORMAL, FIFO, DELAY or TRANSACTION."`
 	Create  bool     `name:"create-only" help:"Fail if any broker has the topic."`

@@ -14,7 +14,7 @@ import (
 type Drain struct {
 	Status bool `xor:"action" help:"Only show whether the server is in service."`
 	Cancel bool `xor:"action" help:"Put the server back into service."`
-	NoWait bool `help:"Do not wait until the clients have left."`
+	NoWait bool `help:"Do not wait for clients to disconnect."`
 	Server
 }
 
@@ -72,9 +72,9 @@ func drainTable(d *api.Drain, l lang.Language) *texttable.Table {
 	tb.Row(d.State, d.SinceAt, d.DeadlineAt, d.By, open.Broker, open.Client, open.Admin, open.Unknown)
 	switch d.State {
 	case api.DrainDrained:
-		tb.Note("%s", l.Text("clients have left: the process may be stopped"))
+		tb.Note("%s", l.Text("all clients have disconnected: the process may be stopped"))
 	case api.DrainDraining:
-		tb.Note("%s", l.Text("clients are leaving; to cancel: fingerpost drain --cancel"))
+		tb.Note("%s", l.Text("clients are disconnecting; to cancel: fingerpost drain --cancel"))
 	}
 	return tb
 }

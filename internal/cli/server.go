@@ -23,7 +23,7 @@ type Server struct {
 	URL        string        `name:"server" short:"s" placeholder:"URL" help:"URL of the server, or host:port. The default is FINGERPOST_SERVER, then the server configured on this machine."`
 	TokenFile  string        `placeholder:"FILE" help:"File with a token. The default is the token in FINGERPOST_TOKEN, then the file in FINGERPOST_TOKEN_FILE, then the administrator token of the server on this machine."`
 	ConfigFile string        `name:"configFile" aliases:"config-file" short:"c" placeholder:"FILE" help:"Properties file of the server on this machine, from which its address and the location of its token are read."`
-	CACert     string        `name:"ca-cert" placeholder:"FILE" help:"PEM file with authorities to trust in addition to the system's."`
+	CACert     string        `name:"ca-cert" placeholder:"FILE" help:"PEM file with CA certificates to trust in addition to the system's."`
 	Timeout    time.Duration `default:"10s" help:"How long to wait for a response."`
 	Form       string        `name:"output" short:"o" enum:"text,json" default:"text" help:"Output format: text or json."`
 }

@@ -60,36 +60,36 @@ func TestHeadlines(t *testing.T) {
 		do   func()
 		want string // of each change
 	}{
-		{"a broker", func() { n.register("a", 0, "10.0.0.1:1", "Paid", "Sent", "%RETRY%g") }, "a came · 10.0.0.1:1 · 2 topics"},
-		{"its slave", func() { n.register("a", 1, "10.0.0.2:1", "Paid", "Sent") }, "A slave of a came · 10.0.0.2:1"},
-		{"a topic", func() { n.register("a", 0, "10.0.0.1:1", "Paid", "Sent", "Lost") }, "Topic Lost came · on a"},
-		{"topics", func() { n.register("a", 0, "10.0.0.1:1", "T1", "T2", "T3", "%RETRY%h") }, "3 topics came: T1, T2 and 1 more · on a"},
-		{"a consumer", func() { n.register("a", 0, "10.0.0.1:1", "%RETRY%i", "T1") }, "Topic %RETRY%i came · on a"},
-		{"queues", func() { n.register("a", 0, "10.0.0.1:1", "T1:1234", "T2") }, "Queues of T1 changed · on a · 8 instead of 4"},
+		{"a broker", func() { n.register("a", 0, "10.0.0.1:1", "Paid", "Sent", "%RETRY%g") }, "a registered · 10.0.0.1:1 · 2 topics"},
+		{"its slave", func() { n.register("a", 1, "10.0.0.2:1", "Paid", "Sent") }, "Slave of a registered · 10.0.0.2:1"},
+		{"a topic", func() { n.register("a", 0, "10.0.0.1:1", "Paid", "Sent", "Lost") }, "Topic Lost created · on a"},
+		{"topics", func() { n.register("a", 0, "10.0.0.1:1", "T1", "T2", "T3", "%RETRY%h") }, "3 topics created: T1, T2 and 1 more · on a"},
+		{"a consumer", func() { n.register("a", 0, "10.0.0.1:1", "%RETRY%i", "T1") }, "Topic %RETRY%i created · on a"},
+		{"queues", func() { n.register("a", 0, "10.0.0.1:1", "T1:1234", "T2") }, "Queues of T1 changed · on a · from 4 to 8"},
 		{"no writes", func() { n.WipeWritePerm("a", lena) }, "Writes to a stopped · 11 topics · lena"},
 		{"writes again", func() { n.RestoreWritePerm("a", lena) }, "Writes to a are allowed again · 11 topics · lena"},
-		{"a deletion", func() { n.DeleteTopic("T1", "", lena) }, "Topic T1 was removed · on a · lena"},
-		{"a new master", func() { n.register("a", 0, "10.0.0.2:1", "Paid") }, "a has a new master · 10.0.0.2:1 · instead of 10.0.0.1:1"},
+		{"a deletion", func() { n.DeleteTopic("T1", "", lena) }, "Topic T1 removed · on a · lena"},
+		{"a new master", func() { n.register("a", 0, "10.0.0.2:1", "Paid") }, "a has a new master · 10.0.0.2:1 · previously 10.0.0.1:1"},
 		{"a lost master", func() {
 			_, _ = n.Unregister("c", "a", "10.0.0.2:1", 0, registry.Cause{Face: "remoting", Action: "unregisterBroker", Actor: "10.0.0.2:77"})
-		}, "a left · 10.0.0.2:1 · 5 topics · it was shut down"},
-		{"two", func() { n.register("b", 0, "b0", "Paid"); n.register("b", 1, "b1") }, "b came · b0 · 1 topic|A slave of b came · b1"},
-		{"one left", func() { _, _ = n.Remove("b", 0, registry.Claim{Force: true}, lena) }, "b lost its master · b0 · it was removed by hand · lena"},
-		{"back", func() { n.register("b", 0, "b0", "Paid") }, "The master of b came · b0"},
-		{"one fewer", func() { _, _ = n.Remove("b", 1, registry.Claim{Force: true}, lena) }, "b lost a slave · b1 · it was removed by hand · lena"},
-		{"a key", func() { _, _, _ = n.PutKV("n", "k", "hunter2", registry.KVCondition{}, lena) }, "Key n/k was added · lena"},
+		}, "a went offline · 10.0.0.2:1 · 5 topics · shut down"},
+		{"two", func() { n.register("b", 0, "b0", "Paid"); n.register("b", 1, "b1") }, "b registered · b0 · 1 topic|Slave of b registered · b1"},
+		{"one went offline", func() { _, _ = n.Remove("b", 0, registry.Claim{Force: true}, lena) }, "b lost its master · b0 · removed manually · lena"},
+		{"back", func() { n.register("b", 0, "b0", "Paid") }, "Master of b registered · b0"},
+		{"one fewer", func() { _, _ = n.Remove("b", 1, registry.Claim{Force: true}, lena) }, "b lost a slave · b1 · removed manually · lena"},
+		{"a key", func() { _, _, _ = n.PutKV("n", "k", "hunter2", registry.KVCondition{}, lena) }, "Key n/k added · lena"},
 		{"another value", func() { _, _, _ = n.PutKV("n", "k", "hunter3", registry.KVCondition{}, lena) }, "Key n/k changed · lena"},
-		{"no key", func() { _, _ = n.DeleteKV("n", "k", registry.KVCondition{}, lena) }, "Key n/k was removed · lena"},
-		{"an order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:4", registry.KVCondition{}, lena) }, "Order of Paid changed · lena"},
-		{"another order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:8", registry.KVCondition{}, lena) }, "Order of Paid changed · a:4;b:8 instead of a:4;b:4 · lena"},
-		{"a smaller order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4", registry.KVCondition{}, lena) }, "Order of Paid changed · a:4 instead of a:4;b:8 · lena"},
+		{"no key", func() { _, _ = n.DeleteKV("n", "k", registry.KVCondition{}, lena) }, "Key n/k removed · lena"},
+		{"an order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:4", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · lena"},
+		{"another order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:8", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · from a:4;b:4 to a:4;b:8 · lena"},
+		{"a smaller order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · from a:4;b:8 to a:4 · lena"},
 		{"a setting", func() {
 			n.SetRules(registry.Rules{}, []registry.ConfigChange{{Key: "k", Before: "1", After: "2"}}, lena)
-		}, "Setting k changed · 2 instead of 1 · lena"},
+		}, "Setting k changed · from 1 to 2 · lena"},
 		{"the server", func() { n.Report(registry.Change{Server: []registry.Op{registry.OpStarted}}) }, "The name server started"},
 		{"a peer", func() {
 			n.Report(registry.Change{Peers: []registry.PeerChange{{Op: registry.OpUnreachable, Peer: "p:1", Detail: "no route {x}"}}})
-		}, "Peer p:1 cannot be reached · no route {x}"},
+		}, "Peer p:1 is unreachable · no route {x}"},
 	} {
 		x.do()
 		var got []string
@@ -118,15 +118,15 @@ func TestStoriesJoin(t *testing.T) {
 				n.register("b", 0, "b0", "T")
 				n.register("b", 1, "b1")
 			},
-			"2 brokers came: a and b", "2 个 Broker 上线：a 和 b",
+			"2 brokers registered: a and b", "2 个 Broker 上线：a 和 b",
 		},
 		{
 			"a topic comes on both", func() { n.register("a", 0, "a0", "T", "New"); n.register("b", 0, "b0", "T", "New") },
-			"Topic New came · on a and b", "新增 Topic New · 位于 a 和 b",
+			"Topic New created · on a and b", "新增 Topic New · 位于 a 和 b",
 		},
 		{
 			"topics come on both", func() { n.register("a", 0, "a0", "T", "N1", "N2"); n.register("b", 0, "b0", "T", "N1", "N2", "N3") },
-			"3 topics came: N1, N2 and 1 more · on a and b", "新增 3 个 Topic：N1、N2 和另外 1 个 · 位于 a 和 b",
+			"3 topics created: N1, N2 and 1 more · on a and b", "新增 3 个 Topic：N1、N2 和另外 1 个 · 位于 a 和 b",
 		},
 		{
 			"queues of several change again and again", func() {
@@ -143,9 +143,9 @@ func TestStoriesJoin(t *testing.T) {
 				n.register("b", 0, "b9", "T")
 				n.register("b", 0, "b0", "T")
 			},
-			"b has a new address · b0 · instead of b9", "b 的地址已变更 · b0 · 原地址 b9",
+			"b has a new address · b0 · previously b9", "b 的地址已变更 · b0 · 原地址 b9",
 		},
-		{"a set leaves", func() { leave("a", 1); leave("a", 0) }, "a left · a0 · 4 topics · it was shut down", "a 已离线 · a0 · 4 个 Topic · Broker 已关闭"},
+		{"a set leaves", func() { leave("a", 1); leave("a", 0) }, "a went offline · a0 · 4 topics · shut down", "a 已离线 · a0 · 4 个 Topic · Broker 已关闭"},
 	} {
 		x.do()
 		all := n.stories()

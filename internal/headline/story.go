@@ -54,7 +54,7 @@ var eventOf = map[string]map[registry.Op]*event{
 
 // LateStory returns the story of a broker that has sent no heartbeat for half of its timeout.
 func LateStory(broker string, last time.Time) *Story {
-	return &Story{event: brokerLate, names: []string{broker}, why: []api.Sentence{lang.Say("last heard of at {at}", "at", last)}}
+	return &Story{event: brokerLate, names: []string{broker}, why: []api.Sentence{lang.Say("last heartbeat at {at}", "at", last)}}
 }
 
 // RestartStory returns the story of a broker to which writes had been stopped before a restart.
@@ -133,7 +133,7 @@ func (t *teller) members() {
 		case info == nil:
 			info, why = m.Before, []api.Sentence{Departure(m, t.c.Cause)}
 		case m.Before != nil && m.Before.Addr != info.Addr:
-			why = []api.Sentence{lang.Say("instead of {addr}", "addr", m.Before.Addr)}
+			why = []api.Sentence{lang.Say("previously {addr}", "addr", m.Before.Addr)}
 		case m.Detail != "":
 			why = []api.Sentence{lang.Say(m.Detail, m.Args...)}
 		}
@@ -196,17 +196,17 @@ const ActionMirror = "readNameServers"
 func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 	switch {
 	case m.Op == registry.OpExpired, cause.Action == "connectionIdle":
-		return lang.Say("its heartbeats stopped")
+		return lang.Say("heartbeat timed out")
 	case m.Op == registry.OpDisconnected:
-		return lang.Say("its connection ended")
+		return lang.Say("connection closed")
 	case m.Detail != "":
 		return lang.Say(m.Detail, m.Args...)
 	case cause.Action == ActionMirror:
-		return lang.Say("no name server has it any more")
+		return lang.Say("no longer registered with any name server")
 	case ByHand(cause):
-		return lang.Say("it was removed by hand")
+		return lang.Say("removed manually")
 	}
-	return lang.Say("it was shut down")
+	return lang.Say("shut down")
 }
 
 // topics tells of topics if there is nothing more important. Those that brokers and consumers make
@@ -242,10 +242,10 @@ func (t *teller) topic(name string, x *registry.TopicChange) {
 	case x.Mapping:
 	case x.Before.WriteQueues != x.After.WriteQueues || x.Before.ReadQueues != x.After.ReadQueues:
 		e = queuesChanged
-		why = []api.Sentence{lang.Say("{n} instead of {n2}", "n", int(x.After.WriteQueues), "n2", int(x.Before.WriteQueues))}
+		why = []api.Sentence{lang.Say("from {n2} to {n}", "n", int(x.After.WriteQueues), "n2", int(x.Before.WriteQueues))}
 	case x.Before.Perm != x.After.Perm:
 		e = permChanged
-		why = []api.Sentence{lang.Say("{perm} instead of {perm2}", "perm", convert.PermText(x.After.Perm), "perm2", convert.PermText(x.Before.Perm))}
+		why = []api.Sentence{lang.Say("from {perm2} to {perm}", "perm", convert.PermText(x.After.Perm), "perm2", convert.PermText(x.Before.Perm))}
 	}
 	if s := t.tell(e, name, why...); s != nil && !slices.Contains(s.on, x.Broker) {
 		s.on = append(s.on, x.Broker)
@@ -268,7 +268,7 @@ func (t *teller) tables() {
 		if x.Namespace == registry.OrderNamespace {
 			var why []api.Sentence
 			if x.Op == registry.OpChanged && len(x.Before)+len(x.After) < 100 {
-				why = []api.Sentence{lang.Say("{value} instead of {value2}", "value", x.After, "value2", x.Before)}
+				why = []api.Sentence{lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before)}
 			}
 			t.tell(orderChanged, x.Key, why...)
 			continue
@@ -276,6 +276,6 @@ func (t *teller) tables() {
 		t.tell(eventOf[api.KindKV][x.Op], x.Namespace+"/"+x.Key)
 	}
 	for _, x := range t.c.Config {
-		t.tell(settingChanged, x.Key, lang.Say("{value} instead of {value2}", "value", x.After, "value2", x.Before))
+		t.tell(settingChanged, x.Key, lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before))
 	}
 }

@@ -19,7 +19,8 @@ import (
 //
 //	broker topic cluster peer    a name; the dashboard links to it
 //	topics brokers               a number with its noun, such as "3 topics"
-//	ago for left                 the time since a moment or until it, such as "18 min"
+//	ago for                      the time since a moment, such as "18 min"
+//	left                         the time until a moment: "in 18 min", or "now"
 //	timestamp                    a time in RFC 3339
 //	id min max value             a number without separators, as it would be typed
 //	sentence                     a text with its first letter in upper case
@@ -117,8 +118,10 @@ func (w writer) value(name string, v any) string {
 		switch {
 		case name == "timestamp":
 			return v.String()
+		case name == "left" && v.Sub(w.now) < time.Second:
+			return w.translate("now")
 		case name == "left":
-			return w.duration(max(0, v.Sub(w.now)))
+			return w.fill("in {time}", map[string]any{"time": w.duration(v.Sub(w.now))})
 		case name == "ago" || name == "for":
 			return w.duration(w.now.Sub(v.Time).Abs())
 		case v.Local().Format(time.DateOnly) != w.now.Local().Format(time.DateOnly):

@@ -13,14 +13,14 @@ func TestSentences(t *testing.T) {
 		s      api.Sentence
 		en, zh string
 	}{
-		{Say("Every topic can be written to and read."), "Every topic can be written to and read.", "所有 Topic 都可读写。"},
+		{Say("All topics are writable and readable."), "All topics are writable and readable.", "所有 Topic 都可读写。"},
 		{Say("{a}", "a", 1234567), "1,234,567", "1,234,567"},
 		{Say("{a} {b}", "a", -123, "b", 1000), "-123 1,000", "-123 1,000"},
 		{Say("since {t}", "t", old), "since 03-04 05:06", "since 03-04 05:06"},
 		{Say("{topics}, {topics2} on {brokers}", "topics", 1, "topics2", 1204, "brokers", 0), "1 topic, 1,204 topics on 0 brokers", "1 个 Topic, 1,204 个 Topic on 0 个 Broker"},
 		{Say("{for}", "for", now.Add(-88*time.Second)), "88 s", "88 秒"},
-		{Say("{left}", "left", now.Add(18*time.Minute+50*time.Second)), "18 min", "18 分钟"},
-		{Say("{left}", "left", now.Add(-3*time.Second)), "0 s", "0 秒"}, // overdue
+		{Say("{left}", "left", now.Add(18*time.Minute+50*time.Second)), "in 18 min", "18 分钟后"},
+		{Say("{left}", "left", now.Add(-3*time.Second)), "now", "即将"}, // overdue
 		{Say("{ago}", "ago", now.Add(-47*time.Hour)), "47 h", "47 小时"},
 		{Say("{ago2}", "ago2", now.Add(-49*time.Hour)), "2 days", "2 天"},
 		{Say("{since}", "since", now), "13:05", "13:05"},
@@ -32,8 +32,8 @@ func TestSentences(t *testing.T) {
 		{Say("{names}", "names", NamesOf([]string{"a"}, 1)), "a", "a"},
 		{Say("{names}", "names", NamesOf([]string{"a", "b"}, 2)), "a and b", "a 和 b"},
 		{Say("{names}", "names", NamesOf([]string{"a", "{b}", "c"}, 6)), "a, {b} and 4 more", "a、{b} 和另外 4 个"},
-		{Say("{broker} left", "broker", NamesOf([]string{"a", "b", "c"}, 3)), "a, b and 1 more left", "a、b 和另外 1 个已离线"},
-		{Say("{broker} left", "broker", "订单"), "订单 left", "订单已离线"},
+		{Say("{broker} went offline", "broker", NamesOf([]string{"a", "b", "c"}, 3)), "a, b and 1 more went offline", "a、b 和另外 1 个已离线"},
+		{Say("{broker} went offline", "broker", "订单"), "订单 went offline", "订单已离线"},
 	} {
 		for l, want := range map[Language]string{English: x.en, Chinese: x.zh} {
 			if WriteAt(l, now, &x.s, nil); x.s.Text != want {

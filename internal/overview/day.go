@@ -115,7 +115,7 @@ func (d *day) arrive(m *registry.MemberChange, vacated map[string]int64, at time
 	if was != nil && was.Addr != is.Addr {
 		old := *was
 		old.ID = from
-		d.leave(Left{old, at, lang.Say("another broker took its place")})
+		d.leave(Left{old, at, lang.Say("replaced by another broker")})
 	}
 }
 
@@ -167,7 +167,7 @@ func (d *day) checkReturned(now time.Time, s *registry.Snapshot, topics goneTopi
 		return
 	}
 	for _, m := range d.awaited(s) {
-		d.leave(Left{m, d.At, lang.Say("it has not registered since the name server restarted")})
+		d.leave(Left{m, d.At, lang.Say("not registered since the name server restarted")})
 		if s.BrokerTopicCount(m.Name) == 0 && topics[m.Name] == nil {
 			topics[m.Name] = d.Topics[m.Name]
 		}

@@ -108,10 +108,10 @@ func TestLookingBack(t *testing.T) {
 			topics, writable     int
 			a, answer, note, top string
 		}{
-			{well, 5, 5, "well", "every topic could be written to and read.", "Different now: a and c.", "3 brokers came: a, b and 1 more"},
-			{broken, 5, 4, "no-master", "nobody could write to 1 topic.", "Different now: c.", "a lost its master"},
-			{well.Add(-time.Hour), 5, 5, "well", "every topic could be written to and read.", "Different now: a and c.", ""},
-			{time.Now().Add(time.Hour), 5, 3, "no-master", "", "", "c left"},
+			{well, 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", "3 brokers registered: a, b and 1 more"},
+			{broken, 5, 4, "no-master", "producers could not write to 1 topic.", "State changed since then: c.", "a lost its master"},
+			{well.Add(-time.Hour), 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", ""},
+			{time.Now().Add(time.Hour), 5, 3, "no-master", "", "", "c went offline"},
 		} {
 			a := s.w.At(s.w.Now(lang.English), lang.English, x.at)
 			if a.Reach.Topics != x.topics || a.Reach.Writable != x.writable || a.Clusters[0].Sets[0].State != x.a || len(a.Clusters[0].Sets) != 3 {
@@ -413,7 +413,7 @@ func TestWholeBrokersLeaveTogether(t *testing.T) {
 			s.leave(name, 1)
 			s.leave(name, 0)
 		}
-		if news := s.w.Now(lang.English).News; news[0].What.Text != "5 brokers left: a, b and 3 more" || news[1].Kind == "gone" {
+		if news := s.w.Now(lang.English).News; news[0].What.Text != "5 brokers went offline: a, b and 3 more" || news[1].Kind == "gone" {
 			t.Errorf("the last news is %s, before it %s", news[0].What.Text, news[1].What.Text)
 		}
 	})
@@ -428,7 +428,7 @@ func TestLastNewsIsFirst(t *testing.T) {
 		s.come("c", 0, "OnlyC", "New")
 		time.Sleep(20 * time.Second)
 		s.leave("b", 0)
-		if news := s.w.Now(lang.English).News; news[0].What.Text != "b lost its master" || news[1].What.Text != "Topic New came" || news[2].What.Text != "a lost its master" {
+		if news := s.w.Now(lang.English).News; news[0].What.Text != "b lost its master" || news[1].What.Text != "Topic New created" || news[2].What.Text != "a lost its master" {
 			t.Errorf("%+v", news[:3])
 		}
 	})

@@ -50,6 +50,7 @@ func (w *Watcher) Remember(m *Memory) {
 	if age := time.Since(m.At); age < 0 || age > dayLong {
 		return
 	}
+	m.updateTemplates()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	counts := w.day.Counts
@@ -113,9 +114,9 @@ func answerThen(then, now *api.Overview) (answer, note api.Sentence) {
 		return lang.Say("At {at} no broker was registered.", "at", then.At.Time), note
 	}
 	r := then.Reach
-	answer = lang.Say("At {at} every topic could be written to and read.", "at", then.At.Time)
+	answer = lang.Say("At {at} all topics were writable and readable.", "at", then.At.Time)
 	if n := r.Unwritable(); n > 0 {
-		answer = lang.Say("At {at} nobody could write to {topics}.", "at", then.At.Time, "topics", n)
+		answer = lang.Say("At {at} producers could not write to {topics}.", "at", then.At.Time, "topics", n)
 	}
 	if n := r.Unreadable(); n > 0 {
 		return answer, lang.Say("Consumers could not read {topics}.", "topics", n)
@@ -135,9 +136,9 @@ func answerThen(then, now *api.Overview) (answer, note api.Sentence) {
 		}
 	}
 	if differ == nil {
-		return answer, lang.Say("All brokers were as they are now.")
+		return answer, lang.Say("No broker was in a different state than now.")
 	}
-	return answer, lang.Say("Different now: {broker}.", "broker", all(differ))
+	return answer, lang.Say("State changed since then: {broker}.", "broker", all(differ))
 }
 
 // Timeline returns the last hour or the last day in steps.

@@ -33,29 +33,29 @@ func (p *picture) incident(c *cause) api.Incident {
 	out.TopicNames = c.names
 	away := slices.Concat(left, masters)
 	slices.Sort(away)
-	out.Effect = lang.Say("No other broker takes writes for {topics}.", "topics", c.topics)
+	out.Effect = lang.Say("No other broker accepts writes for {topics}.", "topics", c.topics)
 	switch {
 	case len(late) > 1:
 		out.Level, out.Kind = warn, silent
 		ends := func(b string) time.Time { return p.LiveOf(p.Group(b).Members[0]).ExpiresAt() }
 		first := slices.MinFunc(late, func(a, b string) int { return ends(a).Compare(ends(b)) })
-		out.What = lang.Say("{brokers} are silent: {broker}", "brokers", len(late), "broker", all(late))
-		out.Effect = lang.Say("In {left} the first is taken off. {topics} depend on them.", "left", ends(first), "topics", c.topics)
-		out.Help = lang.Say("See whether they are up and reach this server.")
+		out.What = lang.Say("No heartbeat from {brokers}: {broker}", "brokers", len(late), "broker", all(late))
+		out.Effect = lang.Say("The first is expiring {left}. At risk: {topics}.", "left", ends(first), "topics", c.topics)
+		out.Help = lang.Say("Check that they are running and can reach this server.")
 	case late != nil:
 		l := p.LiveOf(p.Group(late[0]).Members[0])
 		out.Level, out.Kind = warn, silent
-		out.What = lang.Say("{broker} has been silent for {for}", "broker", late[0], "for", l.LastSeen())
-		out.Effect = lang.Say("In {left} it is taken off. Then no broker takes writes for {topics}.", "left", l.ExpiresAt(), "topics", c.topics)
-		out.Help = lang.Say("See whether {host} is up and reaches this server.", "host", host(l.Addr))
+		out.What = lang.Say("No heartbeat from {broker} for {for}", "broker", late[0], "for", l.LastSeen())
+		out.Effect = lang.Say("Expiring {left}. That leaves {topics} without a writable broker.", "left", l.ExpiresAt(), "topics", c.topics)
+		out.Help = lang.Say("Check that {host} is up and can reach this server.", "host", host(l.Addr))
 	case away != nil:
 		out.Kind = noMaster
 		switch {
 		case masters == nil && halted == nil:
 			out.Kind = gone
-			out.What = lang.Say("{broker} left", "broker", all(left))
+			out.What = lang.Say("{broker} went offline", "broker", all(left))
 		case masters == nil:
-			out.What = lang.Say("{broker} left while writes to {broker2} were stopped", "broker", all(left), "broker2", all(halted))
+			out.What = lang.Say("{broker} went offline while writes to {broker2} were stopped", "broker", all(left), "broker2", all(halted))
 		case halted != nil && len(away) == 1:
 			out.What = lang.Say("{broker} lost its master while writes to {broker2} were stopped", "broker", away[0], "broker2", all(halted))
 		case halted != nil:
@@ -69,21 +69,21 @@ func (p *picture) incident(c *cause) api.Incident {
 	case halted != nil:
 		out.Kind = stopped
 		out.What = lang.Say("Writes to {broker} are stopped", "broker", all(halted))
-		out.Help = lang.Say("Allow writes again.")
+		out.Help = lang.Say("Restore the write permission.")
 	case shut != nil:
 		out.Kind = stopped
-		out.What = lang.Say("Writes are closed by the configuration of {broker}", "broker", all(shut))
-		out.Help = lang.Say("Set brokerPermission=6 on it again.")
+		out.What = lang.Say("Writes are disabled in the configuration of {broker}", "broker", all(shut))
+		out.Help = lang.Say("Set brokerPermission=6 on the broker.")
 	default:
 		out.Kind = orderConf
-		out.What = lang.Say("An order configuration names queues that are missing on {broker}", "broker", all(misnamed))
+		out.What = lang.Say("An order configuration lists queues that do not exist on {broker}", "broker", all(misnamed))
 		out.Help = lang.Say("Correct the order configuration, or start the broker.")
 	}
 	switch {
 	case c.lost == c.topics:
-		out.Effect = lang.Say("Nobody can write or read {topics}.", "topics", c.topics)
+		out.Effect = lang.Say("Clients can neither write to nor read {topics}.", "topics", c.topics)
 	case c.ordered == c.topics:
-		out.Effect = lang.Say("Producers go on sending there for {topics}, because the order configuration says so.", "topics", c.topics)
+		out.Effect = lang.Say("Producers still send there for {topics}, following the order configuration.", "topics", c.topics)
 	}
 	out.ID = out.Kind + "/" + out.BrokerNames[0]
 	return out
@@ -102,9 +102,9 @@ func (p *picture) startAgain(brokers, halted []string) api.Sentence {
 		return lang.Say("Start the master of {broker}.", "broker", all(brokers))
 	}
 	if halted != nil {
-		return lang.Say("Start the broker on {host} again, or allow writes to {broker}.", "host", all(hosts), "broker", all(halted))
+		return lang.Say("Restart the broker on {host}, or allow writes to {broker}.", "host", all(hosts), "broker", all(halted))
 	}
-	return lang.Say("Start the broker on {host} again.", "host", all(hosts))
+	return lang.Say("Restart the broker on {host}.", "host", all(hosts))
 }
 
 // all returns names as a value of a sentence.
@@ -128,13 +128,13 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	unwritable, unreadable := r.Unwritable(), r.Unreadable()
 	switch {
 	case len(o.Clusters) == 0:
-		return lang.Say("Ready. Waiting for the first broker."), lang.Say("It appears here by itself.")
+		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
 	case p.ReadyIn() > 0:
-		return lang.Say("Clients get no routes yet."), lang.Say("They do in {left}.", "left", p.Now.Add(p.ReadyIn()))
+		return lang.Say("Routes are not served yet."), lang.Say("Route service starts {left}.", "left", p.Now.Add(p.ReadyIn()))
 	case unwritable == 0 && !slices.ContainsFunc(p.Groups(), (*registry.Group).HasMaster):
 		return lang.Say("No master is online."), note
 	case unwritable == 0 && r.Topics == 0:
-		return lang.Say("Ready. There is no topic yet."), p.noSpare(o)
+		return lang.Say("Ready. No topics yet."), p.noSpare(o)
 	case unwritable == 0:
 		return allWell(), p.noSpare(o)
 	}
@@ -147,14 +147,14 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	onSlaves := slices.ContainsFunc(p.Groups(), func(g *registry.Group) bool { return !g.HasMaster() })
 	switch {
 	case unreadable == 0 && onSlaves: // by default they refuse consumers, which a name server cannot know
-		return answer, lang.Say("Consumers go on with the slaves if these have slaveReadEnable=true.")
+		return answer, lang.Say("Consumers fail over to slaves that have slaveReadEnable=true.")
 	case unreadable == 0:
 		return answer, lang.Say("Consumers can still read all of them.")
 	}
 	return answer, lang.Say("Consumers cannot read {topics}.", "topics", unreadable)
 }
 
-func allWell() api.Sentence { return lang.Say("Every topic can be written to and read.") }
+func allWell() api.Sentence { return lang.Say("All topics are writable and readable.") }
 
 func hasMaster(set api.BrokerMap) bool { return set.State != noMaster && set.State != gone }
 
@@ -178,11 +178,11 @@ func (p *picture) noSpare(o *api.Overview) api.Sentence {
 	case down != nil:
 		return lang.Say("No master is online in {cluster}.", "cluster", all(down))
 	case headless != nil:
-		return lang.Say("Without a master: {broker}. Other brokers take the writes.", "broker", all(headless))
+		return lang.Say("No master: {broker}. Writes go to other brokers.", "broker", all(headless))
 	case names == nil && o.Reach.ReadOnly == 0:
 		return api.Sentence{}
 	case names == nil:
-		return lang.Say("Read-only on purpose: {topics}.", "topics", o.Reach.ReadOnly)
+		return lang.Say("Configured as read-only: {topics}.", "topics", o.Reach.ReadOnly)
 	}
-	return lang.Say("{broker} lost a slave. Nobody notices, but there is no spare.", "broker", all(names))
+	return lang.Say("{broker} lost a slave. Clients are unaffected, but no replica remains.", "broker", all(names))
 }

@@ -122,13 +122,13 @@ func TestWhatIsWrongAndWhatHelps(t *testing.T) {
 		do         func(*scene)
 		what, help string // the beginning of the help
 	}{
-		{func(s *scene) { stop(s, "a") }, "Writes to a are stopped", "Allow writes again."},
-		{func(s *scene) { s.leave("a", 0) }, "a lost its master", "Start "},
-		{func(s *scene) { s.leave("a", 0); s.leave("b", 0) }, "a and b lost their masters", "Start "},
-		{func(s *scene) { s.leave("a", 0); stop(s, "b") }, "a lost its master while writes to b were stopped", "Start "},
-		{func(s *scene) { s.leave("c", 0) }, "c left", "Start "},
-		{func(s *scene) { s.come("c", 0, "-TBW102", "-c", "-%RETRY%g", "-OnlyC") }, "Writes are closed by the configuration of c", "Set brokerPermission=6"},
-		{func(s *scene) { s.come("a", 0, "OnlyA", "Ordered") }, "An order configuration names queues that are missing on b", "Correct "},
+		{func(s *scene) { stop(s, "a") }, "Writes to a are stopped", "Restore the write permission."},
+		{func(s *scene) { s.leave("a", 0) }, "a lost its master", "Restart "},
+		{func(s *scene) { s.leave("a", 0); s.leave("b", 0) }, "a and b lost their masters", "Restart "},
+		{func(s *scene) { s.leave("a", 0); stop(s, "b") }, "a lost its master while writes to b were stopped", "Restart "},
+		{func(s *scene) { s.leave("c", 0) }, "c went offline", "Restart "},
+		{func(s *scene) { s.come("c", 0, "-TBW102", "-c", "-%RETRY%g", "-OnlyC") }, "Writes are disabled in the configuration of c", "Set brokerPermission=6"},
+		{func(s *scene) { s.come("a", 0, "OnlyA", "Ordered") }, "An order configuration lists queues that do not exist on b", "Correct "},
 	} {
 		s := newOrderedScene(t, map[string]string{"Ordered": "a:4;b:4"})
 		x.do(s)
@@ -153,14 +153,14 @@ func TestManyCausesOfAKindAreOne(t *testing.T) {
 		}
 		time.Sleep(40 * time.Second)
 		a := s.want(11, 11, 11, "silent warn 6 d,e,f,g,h,i")
-		if x := a.Incidents[0]; x.What.Text != "6 brokers are silent: d, e and 4 more" || x.Effect.Text != "In 20 s the first is taken off. 6 topics depend on them." {
+		if x := a.Incidents[0]; x.What.Text != "6 brokers are silent: d, e and 4 more" || x.Effect.Text != "The first is expiring in 20 s. At risk: 6 topics." {
 			t.Errorf("%s. %s", x.What.Text, x.Effect.Text)
 		}
 		for _, name := range many {
 			s.leave(name, 0)
 		}
 		a = s.want(11, 5, 5, "gone bad 6 d,e,f,g,h,i")
-		if what := a.Incidents[0].What.Text; what != "d, e and 4 more left" {
+		if what := a.Incidents[0].What.Text; what != "d, e and 4 more went offline" {
 			t.Error(what)
 		}
 	})
@@ -175,7 +175,7 @@ func TestWhatHitsNobodyIsNoIncident(t *testing.T) {
 		}
 	}
 	s.leave("b", 1)
-	note("b lost a slave. Nobody notices, but there is no spare.")
+	note("b lost a slave. Clients are unaffected, but no replica remains.")
 	s.come("b", 0, "Both1", "Both2") // OnlyB is still here
 	s.DeleteTopic("OnlyB", "", registry.Cause{})
 	s.WipeWritePerm("b", registry.Cause{})
@@ -187,7 +187,7 @@ func TestWhatHitsNobodyIsNoIncident(t *testing.T) {
 		}
 		s.leave("b", 0)
 		s.want(4, 4, 4)
-		note("Without a master: b. Other brokers take the writes.")
+		note("No master: b. Writes go to other brokers.")
 	}
 }
 
@@ -238,7 +238,7 @@ func TestOnlyReadOnlyBrokersAreLeft(t *testing.T) {
 func TestClosedOnPurpose(t *testing.T) {
 	s := newScene(t, registry.Options{})
 	s.come("d", 0, "-Archive", "Open")
-	if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "Every topic can be written to and read." {
+	if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "All topics are writable and readable." {
 		t.Errorf("%+v: %s", a.Reach, a.Answer.Text)
 	}
 	s.come("e", 0, "-Archive", "Open")
@@ -340,7 +340,7 @@ func TestAnswerIsSharedAndFresh(t *testing.T) {
 	if err := json.Unmarshal(after.JSON, &got); err != nil || got.Revision != after.Revision || got.At == nil {
 		t.Errorf("%v in %s", err, after.JSON)
 	}
-	if text := string(a.Text()); !strings.HasPrefix(text, "Every topic can be written to and read.\n") {
+	if text := string(a.Text()); !strings.HasPrefix(text, "All topics are writable and readable.\n") {
 		t.Error(text)
 	}
 }
@@ -350,7 +350,7 @@ func TestMirrorOfNobody(t *testing.T) {
 	s := newScene(t, registry.Options{})
 	s.w.Mirrors = true
 	s.w.Report(func() []api.Incident { return []api.Incident{{Kind: "peer", Level: bad}} })
-	if a := s.w.Now(lang.English); a.Answer.Text != "No name server answers." || a.Note.Text != "The brokers are shown as they were." {
+	if a := s.w.Now(lang.English); a.Answer.Text != "No name server is responding." || a.Note.Text != "Showing the last known state of the brokers." {
 		t.Errorf("%s %s", a.Answer.Text, a.Note.Text)
 	}
 }
@@ -359,7 +359,7 @@ func TestMirrorOfNobody(t *testing.T) {
 // left. A change makes it count again.
 func BenchmarkAnswer(b *testing.B) {
 	b.Run("all there", func(b *testing.B) { benchmarkAnswer(b, false) })
-	b.Run("all left", func(b *testing.B) { benchmarkAnswer(b, true) })
+	b.Run("all went offline", func(b *testing.B) { benchmarkAnswer(b, true) })
 }
 
 func benchmarkAnswer(b *testing.B, left bool) {
@@ -397,7 +397,7 @@ func TestLateBrokerIsLogged(t *testing.T) {
 		time.Sleep(40 * time.Second)
 		s.w.record()
 		s.w.record()
-		if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, `level=WARN msg="c is late" event=brokerLate broker=c`) {
+		if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, `level=WARN msg="c missed heartbeats" event=brokerLate broker=c`) {
 			t.Errorf("the log is %q", got)
 		}
 	})
@@ -420,7 +420,7 @@ func TestSilentMaster(t *testing.T) {
 		time.Sleep(40 * time.Second)
 		beat("a", "b")
 		a := s.want(5, 5, 5, "silent warn 1 c")
-		if what, effect := a.Incidents[0].What.Text, a.Incidents[0].Effect.Text; what != "c has been silent for 40 s" || effect != "In 20 s it is taken off. Then no broker takes writes for 1 topic." {
+		if what, effect := a.Incidents[0].What.Text, a.Incidents[0].Effect.Text; what != "No heartbeat from c for 40 s" || effect != "Expiring in 20 s. That leaves 1 topic without a writable broker." {
 			t.Errorf("%s. %s", what, effect)
 		}
 		time.Sleep(40 * time.Second)

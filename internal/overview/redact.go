@@ -26,7 +26,7 @@ func (a *Answer) WithoutTopicNames(l lang.Language) *Answer {
 		x := &out.Incidents[i]
 		x.TopicNames = nil
 		if x.Kind == "peer" && hasValue(x.What, "names") {
-			x.What = lang.Say("Peer {peer} differs", "peer", x.What.Values["peer"])
+			x.What = lang.Say("Peer {peer} is out of sync", "peer", x.What.Values["peer"])
 			lang.Write(l, &x.What)
 		}
 	}

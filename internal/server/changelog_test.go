@@ -87,12 +87,12 @@ func TestNewsOfTroubleAreWarnings(t *testing.T) {
 		want   string
 		action string
 	}{
-		{registry.MemberChange{Op: registry.OpRejected, Broker: "b", ID: 1, After: gone, Code: "stale-state-version", Detail: "why"}, "WARN A registration of b was refused: 10.0.0.1:1, why stale-state-version", ""},
-		{registry.MemberChange{Op: registry.OpExpired, Broker: "c", Before: gone}, "WARN c lost its master: 10.0.0.1:1, its heartbeats stopped <nil>", ""},
-		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, its connection ended <nil>", ""},
-		{registry.MemberChange{Op: registry.OpDeleted, Broker: "d", ID: 1, Before: gone}, "INFO d lost a slave: 10.0.0.1:1, it was shut down <nil>", ""},
+		{registry.MemberChange{Op: registry.OpRejected, Broker: "b", ID: 1, After: gone, Code: "stale-state-version", Detail: "why"}, "WARN Registration of b rejected: 10.0.0.1:1, why stale-state-version", ""},
+		{registry.MemberChange{Op: registry.OpExpired, Broker: "c", Before: gone}, "WARN c lost its master: 10.0.0.1:1, heartbeat timed out <nil>", ""},
+		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, connection closed <nil>", ""},
+		{registry.MemberChange{Op: registry.OpDeleted, Broker: "d", ID: 1, Before: gone}, "INFO d lost a slave: 10.0.0.1:1, shut down <nil>", ""},
 		// A broker that hangs is silent until its connection is closed here.
-		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, its heartbeats stopped <nil>", "connectionIdle"},
+		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, heartbeat timed out <nil>", "connectionIdle"},
 	} {
 		lines := newsOf(t, func(reg *registry.Registry) {
 			reg.Report(registry.Change{Members: []registry.MemberChange{x.m}, Cause: registry.Cause{Action: x.action}})
@@ -168,7 +168,7 @@ func TestRefusalHasOneLine(t *testing.T) {
 	if resp, err := b.Register(); err == nil && resp.Code == 0 {
 		t.Fatal("a single topic is accepted")
 	}
-	log.Line(t, "A registration of b was refused")
+	log.Line(t, "Registration of b rejected")
 	if err := stop(); err != nil {
 		t.Error(err)
 	}

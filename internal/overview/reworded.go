@@ -1,0 +1,59 @@
+package overview
+
+import (
+	_ "embed"
+	"encoding/json"
+	"sync"
+
+	"fingerpost/api"
+)
+
+//go:embed reworded.json
+var rewordedJSON []byte
+
+// reworded maps the templates that earlier releases saved to the current ones. A template is the
+// key of its translation and identifies the event of a headline, so a saved one that is reworded
+// needs an entry, with the same placeholders.
+var reworded = sync.OnceValue(func() map[string]string {
+	var templates map[string]string
+	if err := json.Unmarshal(rewordedJSON, &templates); err != nil {
+		panic("overview: reworded.json: " + err.Error()) // embedded, and read by a test
+	}
+	return templates
+})
+
+// updateTemplates replaces the templates of earlier releases in all saved sentences.
+func (m *Memory) updateTemplates() {
+	for i := range m.Left {
+		updateTemplate(&m.Left[i].Reason)
+	}
+	for i := range m.News {
+		h := &m.News[i]
+		updateTemplate(&h.What)
+		for j := range h.Detail {
+			updateTemplate(&h.Detail[j])
+		}
+	}
+	for _, f := range m.Past.Frames {
+		for i := range f.Incidents {
+			x := &f.Incidents[i]
+			updateTemplate(&x.What)
+			updateTemplate(&x.Effect)
+			updateTemplate(&x.Help)
+		}
+		for _, set := range f.Sets {
+			for _, member := range set.Members {
+				updateTemplate(member.Reason)
+			}
+		}
+	}
+}
+
+func updateTemplate(s *api.Sentence) {
+	if s == nil {
+		return
+	}
+	if current, ok := reworded()[s.Template]; ok {
+		s.Template = current
+	}
+}

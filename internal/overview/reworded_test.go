@@ -1,0 +1,65 @@
+package overview
+
+import (
+	"bytes"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+)
+
+func TestRewordedTemplatesAreCurrent(t *testing.T) {
+	placeholder := regexp.MustCompile(`\{\w+\}`)
+	placeholders := func(template string) []string {
+		return slices.Sorted(slices.Values(placeholder.FindAllString(template, -1)))
+	}
+	for former, current := range reworded() {
+		if !lang.Chinese.Has(current) {
+			t.Errorf("%q is not in the catalogue", current)
+		}
+		if !slices.Equal(placeholders(former), placeholders(current)) {
+			t.Errorf("%q and %q differ in their placeholders", former, current)
+		}
+	}
+}
+
+func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.leave("c", 0)
+		time.Sleep(10 * time.Second)
+		saved, err := json.Marshal(s.w.Memory())
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		for former, current := range reworded() {
+			saved = bytes.ReplaceAll(saved, templateField(current), templateField(former))
+		}
+		if !bytes.Contains(saved, templateField("Nobody can write or read {topics}.")) {
+			s.t.Fatal("no incident was saved")
+		}
+		var m Memory
+		if err := json.Unmarshal(saved, &m); err != nil {
+			s.t.Fatal(err)
+		}
+
+		next := New(registry.New(registry.Options{}))
+		next.Remember(&m)
+		restored, err := json.Marshal(next.Memory())
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		for former, current := range reworded() {
+			got, want := bytes.Count(restored, templateField(current)), bytes.Count(saved, templateField(former))
+			if got != want {
+				s.t.Errorf("%q occurs %d times, want %d", current, got, want)
+			}
+		}
+	})
+}
+
+func templateField(template string) []byte { return []byte(`"template":` + strconv.Quote(template)) }
