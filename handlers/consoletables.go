@@ -63,12 +63,14 @@ func notef(tb *texttable.Table, format string, args ...any) {
 	tb.Note("%s", strings.Join(strings.FieldsFunc(fmt.Sprintf(format, args...), unicode.IsControl), " "))
 }
 
-// noteIssues adds a note for the first issue of each broker.
+// noteIssues adds a note for the first issue of each broker and source: while a slave is read, some
+// figures can still be stale.
 func noteIssues(tb *texttable.Table, issues []api.BrokerIssue) {
-	noted := make(map[string]bool)
+	type key struct{ broker, source string }
+	noted := make(map[key]bool)
 	for _, issue := range issues {
-		if !noted[issue.BrokerName] {
-			noted[issue.BrokerName] = true
+		if k := (key{broker: issue.BrokerName, source: issue.Source}); !noted[k] {
+			noted[k] = true
 			notef(tb, "%s", issueText(issue))
 		}
 	}
