@@ -7,6 +7,8 @@ import urllib.request
 import goclient
 from report import Section, lab, produced, received
 
+import rmqwire
+
 FOUND = 90          # seconds: a broker asks 10 s after its start at the earliest, and every minute
 
 
@@ -50,6 +52,8 @@ def discovery(report, world, version):
             report.eventually("the broker finds %s by the domain" % server.label, lambda: lab.broker_ids(server.addr, name), FOUND,
                               needed=True)
         s.probe.admin("updateTopic", "-c", s.cluster, "-t", topic, "-n", a.addr)
+        s.probe.close()     # mqadmin leaves -n in a system property, which clients prefer to the domain
+        s.probe = lab.Probe(version, told)
         report.eventually("a topic has a route at both",
                           lambda: lab.topic_route(a.addr, topic) and lab.topic_route(b.addr, topic), 30, needed=True)
         text = s.probe.run("produce", url, topic, 16, "j")[1]
@@ -61,6 +65,8 @@ def discovery(report, world, version):
         text = goclient.run(s, "consume", url, "gd_" + s.cluster, topic, 32, 60)
         report.check("and so does a Go consumer", received(text)[0] == 32, text)
         traffic = goclient.Traffic(s, s.probe, topic, "dd_" + s.cluster, 90, url)
+        # A Java client fails if it starts while a listed name server is down.
+        report.eventually("both clients have started", lambda: started(s.servers[("d", 0)].addr, "dd_" + s.cluster), 60, needed=True)
         report.eventually("clients are connected to either node", lambda: clients(a) + clients(b), 30)
         report.check("a node stops cleanly under them", a.stop())
         report.check("the broker is known at the one that stays", lab.broker_ids(b.addr, name))
@@ -71,6 +77,13 @@ def discovery(report, world, version):
         s.close()
         a.stop()
         b.stop()
+
+
+def started(broker: str, group: str) -> bool:
+    """Reports whether the Java producer and the Go consumer are connected to a broker."""
+    producers = rmqwire.call(broker, 204, {"producerGroup": "probe_producer"})
+    consumers = rmqwire.call(broker, 203, {"consumerGroup": "go" + group})
+    return producers["code"] == 0 and consumers["code"] == 0
 
 
 def clients(server):

@@ -50,7 +50,7 @@ def failing_group(c: Cluster) -> None:
     c.expect(
         "with dead letters and a reason", lambda: c.group("failing"), lambda g: g["deadLetters"] and g.get("reason")
     )
-    c.expect_output("status", "Group failing fails to consume")
+    c.expect_output("status", "Group failing is failing to consume")
     c.expect_metric("console_group_attention", 1, consumer_group="failing")
 
 
@@ -170,7 +170,7 @@ def namesrv_restart(c: Cluster) -> None:
         )
         status = c.output("status")
         c.report.check(
-            "fingerpost status agrees", ("No name server answers" in status) == (want == "unreachable"), status
+            "fingerpost status agrees", ("No name server is responding" in status) == (want == "unreachable"), status
         )
         c.expect("so does the list of peers", c.console.peers, lambda p: p[c.world.namesrv]["state"] == want, NOTICES)
 
