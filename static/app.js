@@ -8,7 +8,7 @@ import { firstDrawn } from './lib/paint.js';
 import { feed, store } from './lib/live.js';
 import { present } from './lib/overview.js';
 import { signedOut, whoami } from './lib/api.js';
-import { App } from './ui/shell.js';
+import { App } from './app/shell.js';
 import { startKeys } from './ui/keys.js';
 
 startRouter();

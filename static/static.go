@@ -5,5 +5,5 @@ import "embed"
 
 // FS contains index.html and everything it loads. Package web serves it.
 //
-//go:embed index.html *.css *.js lib ui views vendor/*.js vendor/LICENSE-*.txt
+//go:embed index.html *.css *.js app lib ui views vendor/*.js vendor/LICENSE-*.txt
 var FS embed.FS

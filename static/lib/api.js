@@ -12,7 +12,7 @@ export const base = new URL('../api/v1/', globalThis.document?.baseURI ?? 'http:
 export const signedOut = signal(false);
 
 /** Who we are: {principal, role}; null until known. */
-export const me = signal(null);
+export const me = signal(/** @type {import('./types.js').Identity|null} */ (null));
 
 /** An answer that was no success, as the server explained it. */
 export class Problem extends Error {
@@ -42,6 +42,7 @@ export const addressable = (name) => name !== '.' && name !== '..' && !/[/\u0000
  * @param {string} method
  * @param {string} address relative to the API's base
  * @param {{body?: any, type?: string, headers?: object, signal?: AbortSignal, text?: boolean}} [o]
+ * @returns {Promise<{status: number, body: any, etag: string|null}>}
  */
 export async function send(method, address, o = {}) {
   const headers = { Accept: o.text ? 'text/plain' : 'application/json', 'Accept-Language': document.documentElement.lang, ...o.headers };

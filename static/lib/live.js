@@ -83,7 +83,7 @@ effect(() => {
 });
 
 /** Short news: {text, aloud}; only for screen readers where `aloud` is set. */
-export const notice = signal(null);
+export const notice = signal(/** @type {{text: string, aloud: boolean}|null} */ (null));
 
 /** Says something once, in the corner of the page and in the live region. */
 export function say(text, aloud = false) {

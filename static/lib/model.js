@@ -72,6 +72,9 @@ export class Topic {
   }
 }
 
+/** The names of the flags that are set on a topic. */
+export const flagsOf = (topic) => ['order', 'unit', 'unitSub', 'mapping'].filter((flag) => topic[flag]);
+
 // Thousands of topics share one list of queues, so its sums are computed once.
 const sums = new WeakMap();
 

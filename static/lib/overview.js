@@ -9,7 +9,7 @@ import { route, setQuery } from './router.js';
 const pause = 1000; // between two answers, however much changes
 
 /** How things are; null until known. */
-export const present = signal(null);
+export const present = signal(/** @type {import('./types.js').Overview|null} */ (null));
 
 /** Why that could not be read, or null. */
 export const failure = signal(null);

@@ -19,8 +19,7 @@ function write(key, value) {
   } catch { /* as above */ }
 }
 
-/** @type {import('../vendor/preact.js').Signal<'light'|'dark'|'system'>} */
-export const theme = signal(read('theme') ?? 'system');
+export const theme = signal(/** @type {'light'|'dark'|'system'} */ (read('theme') ?? 'system'));
 
 /** Shows a theme and remembers it; "system" follows the operating system. */
 export function setTheme(value) {

@@ -38,10 +38,15 @@ export class Store {
 
     /** True once everything is here. */
     this.ready = signal(false);
-    for (const what of ['members', 'topics', 'names', 'events', 'kv', 'config']) this[what + 'Moved'] = signal(0);
+    this.membersMoved = signal(0);
+    this.topicsMoved = signal(0);
+    this.namesMoved = signal(0);
+    this.eventsMoved = signal(0);
+    this.kvMoved = signal(0);
+    this.configMoved = signal(0);
     this.revisionText = signal('');
     /** null, or how much waits: {since, count}. */
-    this.paused = signal(null);
+    this.paused = signal(/** @type {{since: number, count: number}|null} */ (null));
     /** Called when the feed has to be asked for a snapshot again. */
     this.onResync = () => {};
   }
@@ -244,7 +249,7 @@ export class Store {
     this.#timer = null;
   }
 
-  /** The cluster of each broker name. */
+  /** @returns {Map<string, string>} the cluster of each broker name */
   get clusterOf() {
     if (!this.#clusterOf) {
       this.#clusterOf = new Map();

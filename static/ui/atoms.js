@@ -183,3 +183,10 @@ export function Tabs({ label, now, tabs, to, query = {} }) {
   return html`<nav class="tabs" aria-label=${label}>${Object.entries(tabs).map(([id, text], i) => html`<a key=${id} href=${href(to, { ...query, tab: i === 0 ? '' : id })}
     aria-current=${id === now ? 'page' : undefined}>${text}</a>`)}</nav>`;
 }
+
+/**
+ * Returns an event handler that passes on the value of a form field.
+ * @param {(value: string) => void} handle
+ * @returns {(event: {target: HTMLInputElement}) => void}
+ */
+export const withValue = (handle) => (event) => handle(event.target.value);

@@ -3,7 +3,7 @@
 import { shortcuts } from '../lib/prefs.js';
 import { go } from '../lib/router.js';
 import { places, table } from '../lib/live.js';
-import { nextLanguage, togglePause, turnTheme } from './shell.js';
+import { nextLanguage, togglePause, nextTheme } from '../lib/controls.js';
 
 let pending = 0;
 
@@ -24,7 +24,7 @@ function key(e) {
     '/': () => document.getElementById('search')?.focus(),
     '?': () => dispatchEvent(new Event('fingerpost:help')),
     g: () => { pending = Date.now(); },
-    p: togglePause, t: turnTheme, l: nextLanguage,
+    p: togglePause, t: nextTheme, l: nextLanguage,
     j: () => table.current?.move(1), k: () => table.current?.move(-1),
     y: () => table.current?.copy(),
   }[e.key];

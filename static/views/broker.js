@@ -16,7 +16,7 @@ import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states
 import { DataTable } from '../ui/table.js';
 import { Filter } from '../ui/filters.js';
 import { Events } from '../ui/events.js';
-import { Lazy } from '../ui/shell.js';
+import { Lazy } from '../ui/lazy.js';
 
 const confirm = () => import('../ui/confirm.js');
 const health = () => import('../ui/health.js');

@@ -17,7 +17,7 @@ import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
 import { Filter, Select } from '../ui/filters.js';
-import { Lazy } from '../ui/shell.js';
+import { Lazy } from '../ui/lazy.js';
 
 const confirm = () => import('../ui/confirm.js');
 const name = (m) => m.brokerName + '\u0000' + String(m.brokerId).padStart(16, '0');

@@ -2,20 +2,21 @@
 import { html, useEffect, useState } from '../vendor/preact.js';
 import { gap, rich, number, t } from '../lib/i18n.js';
 import { signedOut } from '../lib/api.js';
-import { day, short, time, utc } from '../lib/format.js';
+import { short, time } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
 import { feed, readOnly, role, stale, traffic } from '../lib/live.js';
 import { failure, lookAt, moment, past, present, shown } from '../lib/overview.js';
 import { onScreen } from '../lib/paint.js';
 import { Affected } from '../ui/affected.js';
-import { Go, Icon } from '../ui/atoms.js';
+import { Icon } from '../ui/atoms.js';
 import { BrokerMap } from '../ui/map.js';
-import { Headline, Sentence } from '../ui/sentence.js';
-import { Lazy } from '../ui/shell.js';
+import { News } from '../ui/news.js';
+import { Sentence } from '../ui/sentence.js';
+import { Lazy } from '../ui/lazy.js';
 import { routesAreUncertain } from '../ui/sources.js';
 import { Failed, Loading } from '../ui/states.js';
 
-const firstSteps = () => import('./first.js');
+const firstSteps = () => import('./overview/first.js');
 const band = () => import('../ui/band.js');
 const throughput = () => import('../ui/throughput.js');
 const confirm = () => import('../ui/confirm.js');
@@ -98,11 +99,4 @@ function buttons(x, ask) {
   const gone = x.kind === 'gone' && x.brokerNames.length <= 2 ? x.brokerNames : [];
   return [...stopped.slice(0, 2).map((broker) => [broker, t('Allow writes to {broker}…', { broker }), act('restore', broker)]),
     ...gone.map((broker) => [broker, t('Forget {broker}…', { broker }), act('forget', broker)])];
-}
-
-/** Headlines, newest first, and the way to all of them. */
-export function News({ news, to = ['events'], query }) {
-  return html`<section class="card news" aria-labelledby="news"><header><h2 id="news">${t('What happened')}</h2><${Go} to=${to} query=${query} class="small">${t('All')}<//></header>
-    ${news.length === 0 ? html`<p class="body muted">${t('No changes')}</p>` : html`<ol>${news.slice(0, 8).map((x) => html`<li key=${x.revision + x.what.text} class=${x.level}>
-      <time datetime=${utc(Date.parse(x.time))}>${day(Date.parse(x.time), serverNow())}</time><${Headline} of=${x} /></li>`)}</ol>`}</section>`;
 }

@@ -1,0 +1,144 @@
+// The form that creates, changes and deletes a key.
+
+import { deleteKey } from '../../lib/actions.js';
+import { path as apiPath, curl } from '../../lib/api.js';
+import { t } from '../../lib/i18n.js';
+import { isAdmin, say } from '../../lib/live.js';
+import { go, href } from '../../lib/router.js';
+import { Code, Icon, Name, withValue } from '../../ui/atoms.js';
+import { Lazy } from '../../ui/lazy.js';
+import { Blank, Failed, Loading, Reread } from '../../ui/states.js';
+import { html, useState } from '../../vendor/preact.js';
+import { Conflict } from './conflict.js';
+import { OrderForm } from './order.js';
+import { sizeText, useDraft, useStoredValue } from './value.js';
+
+/** @typedef {import('./value.js').Version} Version */
+/** @typedef {ReturnType<typeof useDraft>} Draft */
+/** @typedef {{ns: string, name: string}} Key */
+
+const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
+
+const loadConfirm = () => import('../../ui/confirm.js');
+
+/** @param {Key} props */
+export function StoredKey({ ns, name }) {
+  const { stored, neverSet, error, reload } = useStoredValue(apiPath('kv', ns, name));
+  if (neverSet) return html`<${NotSet} name=${name} />`;
+  if (!stored) return error ? html`<${Failed} error=${error} onRetry=${reload} />` : html`<${Loading} lines=${3} />`;
+  // The editor stays whatever a later read returns: the user may be typing.
+  return html`${error && html`<${Reread} error=${error} onRetry=${reload} />`}
+    <${Editor} ns=${ns} name=${name} stored=${stored} reload=${reload} />`;
+}
+
+/** @param {Key & {stored?: Version, reload?: () => void}} props without stored, it creates a key */
+export function Editor({ ns, name, stored, reload }) {
+  const [key, setKey] = useState({ ns: ns || ORDER_NAMESPACE, name });
+  const [deletion, setDeletion] = useState(/** @type {ReturnType<typeof deleteKey>|null} */ (null));
+  const address = apiPath('kv', key.ns, key.name);
+  const draft = useDraft(address, stored, () => {
+    say(t('Saved {key}.', { key: key.name }));
+    if (stored) reload?.();
+    else go(['kv', key.ns, key.name]);
+  });
+  if (stored?.value === null && !draft.dirty) return html`<${NotSet} name=${name} />`;
+
+  /** @param {Event} event */
+  const submit = (event) => {
+    event.preventDefault();
+    draft.saveOver(draft.base);
+  };
+  /** @param {Partial<Key>} patch */
+  const rename = (patch) => {
+    setKey((last) => ({ ...last, ...patch }));
+    draft.setConflict(null);
+  };
+  /** @param {Version} theirs */
+  const takeTheirs = (theirs) => {
+    draft.resetTo(theirs);
+    if (theirs.value === null) go(['kv', key.ns]);
+    else if (!stored) go(['kv', key.ns, key.name]);
+  };
+  const admin = isAdmin.value;
+  const valueError = valueErrorOf(draft.error);
+  const actions = html`<${Actions} ns=${ns} address=${address} draft=${draft} stored=${stored}
+    onDelete=${() => setDeletion(deleteKey(ns, name, draft.base?.etag))} />`;
+  const confirmation = html`<${Lazy} load=${loadConfirm} ...${deletion}
+    onClose=${() => setDeletion(null)} onDone=${() => go(['kv', ns])} />`;
+  return html`<form class="card" onSubmit=${submit}>
+    <header>
+      <h2>${stored ? html`<${Name} of=${name} />` : t('New key')}</h2>
+      ${stored && html`<span class="faint mono small">${draft.base?.revision}</span>`}
+    </header>
+    <div class="body stack">
+      ${!stored && html`<${KeyFields} ...${key} onChange=${rename} />`}
+      ${key.ns === ORDER_NAMESPACE && html`<${OrderForm} text=${draft.text} onText=${draft.setText} admin=${admin} />`}
+      <${ValueField} draft=${draft} error=${valueError} />
+      <${Conflict} draft=${draft} stored=${stored} onTheirs=${takeTheirs} />
+      ${draft.error && !valueError && html`<${SaveError} error=${draft.error} />`}
+      ${admin && actions}
+    </div>
+    ${deletion && confirmation}
+  </form>`;
+}
+
+/** @param {{errors?: {pointer?: string, parameter?: string, detail: string}[]}|null} problem */
+function valueErrorOf(problem) {
+  return problem?.errors?.find((error) => (error.pointer ?? error.parameter ?? '').includes('value'))?.detail;
+}
+
+/** @param {{error: Error}} props */
+function SaveError({ error }) {
+  return html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span></p>`;
+}
+
+/** @param {{name: string}} props */
+function NotSet({ name }) {
+  return html`<div class="card">
+    <${Blank} icon="kv" title=${t('This key is not set')}
+      text=${t('{key} was removed, or never set.', { key: name })} />
+  </div>`;
+}
+
+/** @param {Key & {onChange: (patch: Partial<Key>) => void}} props */
+function KeyFields({ ns, name, onChange }) {
+  return html`<label class="field">
+      <span>${t('Namespace')}</span>
+      <input class="in mono" value=${ns} required maxlength="255"
+        onInput=${withValue((value) => onChange({ ns: value }))} />
+    </label>
+    <label class="field">
+      <span>${t('Key')}</span>
+      <input class="in mono" value=${name} required maxlength="255" autofocus
+        onInput=${withValue((value) => onChange({ name: value }))} />
+    </label>`;
+}
+
+/** @param {{draft: Draft, error?: string}} props */
+function ValueField({ draft, error }) {
+  return html`<label class="field">
+    <span>${t('Value')} <span class="hint">${sizeText(draft.text)}</span></span>
+    <textarea class="in" rows="5" value=${draft.text} readonly=${!isAdmin.value} spellcheck=${false}
+      onInput=${withValue(draft.setText)} aria-invalid=${error ? 'true' : undefined} />
+    ${error && html`<span class="err">${error}</span>`}
+  </label>`;
+}
+
+/** @param {{ns: string, address: string, draft: Draft, stored?: Version, onDelete: () => void}} props */
+function Actions({ ns, address, draft, stored, onDelete }) {
+  const command = curl('PUT', address, draft.text, stored ? {} : { 'If-None-Match': '*' });
+  const canSave = !draft.busy && !draft.conflict && (draft.dirty || !stored);
+  const undo =
+    stored && html`<button type="button" class="btn" onClick=${() => draft.resetTo(stored)}>${t('Undo')}</button>`;
+  return html`<p class="small muted">${t('This changes this server only. Repeat it on the other NameServers.')}</p>
+    <details>
+      <summary class="small muted">${t('The same as a command')}</summary>
+      <${Code} text=${command} label=${t('The same as a command')} />
+    </details>
+    <div class="row">
+      <button class="btn primary" disabled=${!canSave}>${t('Save')}</button>
+      ${draft.dirty && undo}
+      ${!stored && html`<a class="btn" href=${href(ns ? ['kv', ns] : ['kv'])}>${t('Cancel')}</a>`}
+      ${stored && html`<button type="button" class="btn danger" onClick=${onDelete}>${t('Delete')}…</button>`}
+    </div>`;
+}

@@ -1,0 +1,114 @@
+// Reads and writes the value of a key. Writes are conditional, so they never overwrite somebody else's change.
+
+import { Problem, send } from '../../lib/api.js';
+import { bytes } from '../../lib/format.js';
+import { store } from '../../lib/live.js';
+import { useEffect, useState } from '../../vendor/preact.js';
+
+/**
+ * A value on the server; null if the key is not set.
+ * @typedef {{value: string|null, etag?: string|null, revision?: string}} Version
+ */
+
+/** @param {string} value */
+export const sizeText = (value) => bytes(new TextEncoder().encode(value).length);
+
+/**
+ * @param {string} address
+ * @returns {Promise<Version>}
+ */
+async function readValue(address) {
+  try {
+    const { body, etag } = await send('GET', address);
+    return { value: body.value, etag, revision: body.revision };
+  } catch (error) {
+    if (error instanceof Problem && error.status === 404) return { value: null };
+    throw error;
+  }
+}
+
+/**
+ * Resolves to the saved version, or to the one that conflicts with it.
+ * @param {string} address
+ * @param {string} value
+ * @param {Version} [base] the version to replace; without one, the key must not exist
+ * @returns {Promise<{saved: boolean, version: Version}>}
+ */
+async function writeValue(address, value, base) {
+  const headers = base?.etag ? { 'If-Match': base.etag } : { 'If-None-Match': '*' };
+  try {
+    const { body, etag } = await send('PUT', address, { body: { value }, headers });
+    return { saved: true, version: { value, etag, revision: body.revision } };
+  } catch (error) {
+    if (error instanceof Problem && error.status === 412) return { saved: false, version: await readValue(address) };
+    throw error;
+  }
+}
+
+/**
+ * Follows a key on the server. The last version stays if a later read fails.
+ * @param {string} address
+ */
+export function useStoredValue(address) {
+  const [state, setState] = useState(/** @type {{stored?: Version, neverSet?: boolean, error?: Problem}} */ ({}));
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    let wanted = true;
+    readValue(address).then(
+      (stored) =>
+        wanted && setState((last) => (stored.value === null && !last.stored ? { neverSet: true } : { stored })),
+      (error) => wanted && setState((last) => ({ stored: last.stored, error })),
+    );
+    return () => {
+      wanted = false;
+    };
+  }, [address, attempt, store.kvMoved.value]);
+  return { ...state, reload: () => setAttempt(attempt + 1) };
+}
+
+/**
+ * The text being edited and the version it is based on. It follows the server until the user types.
+ * @param {string} address
+ * @param {Version|undefined} stored undefined for a new key
+ * @param {() => void} onSaved
+ */
+export function useDraft(address, stored, onSaved) {
+  const [text, setText] = useState(stored?.value ?? '');
+  const [base, setBase] = useState(stored);
+  const [conflict, setConflict] = useState(/** @type {Version|null} */ (null));
+  const [error, setError] = useState(/** @type {Problem|null} */ (null));
+  const [busy, setBusy] = useState(false);
+  const dirty = text !== (base?.value ?? '');
+  const outdated = stored !== undefined && stored.etag !== base?.etag;
+  useEffect(() => {
+    if (outdated && !dirty && stored.value !== null) {
+      setBase(stored);
+      setText(stored.value);
+    }
+  }, [stored?.etag]);
+
+  /** @param {Version} version */
+  const resetTo = (version) => {
+    setText(version.value ?? '');
+    setBase(version);
+    setConflict(null);
+  };
+
+  /** @param {Version} [replaced] */
+  const saveOver = async (replaced) => {
+    setBusy(true);
+    setError(null);
+    try {
+      const { saved, version } = await writeValue(address, text, replaced);
+      setConflict(saved ? null : version);
+      if (saved) {
+        setBase(version);
+        onSaved();
+      }
+    } catch (problem) {
+      setError(/** @type {Problem} */ (problem));
+    }
+    setBusy(false);
+  };
+  return { text, base, conflict, error, busy, dirty, outdated, setText, setConflict, resetTo, saveOver };
+}

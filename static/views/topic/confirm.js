@@ -1,0 +1,51 @@
+// Confirms an action on the topic page. A deletion shows the result of a dry run first.
+
+import { comma, gap, t } from '../../lib/i18n.js';
+import { go } from '../../lib/router.js';
+import { Code, Icon, Name } from '../../ui/atoms.js';
+import { Lazy } from '../../ui/lazy.js';
+import { html } from '../../vendor/preact.js';
+
+/**
+ * An action of lib/actions.js. Only deletions have `leaves`, which is true if the whole topic is deleted.
+ * @typedef {{title: string, leaves?: boolean}} Action
+ */
+
+const loadConfirm = () => import('../../ui/confirm.js');
+
+/** @param {string[]} names */
+const brokerList = (names) => names.map((name, i) => html`${i > 0 && comma()}<b><${Name} of=${name} /></b>`);
+
+/** @param {{brokers?: string[], commands?: string[]}} props */
+function MayReturn({ brokers, commands }) {
+  if (!brokers?.length) {
+    return html`<p class="muted">${t('No broker’s latest registration lists it, so it will not come back.')}</p>`;
+  }
+  return html`<p class="problem warn">
+      <${Icon} name="warn" />
+      <span>
+        ${t('Likely to bring it back:')}${gap()}${brokerList(brokers)}<br />
+        ${t('Their latest registration still lists it, so the next changed one brings it back.')}
+        ${commands && gap() + t('Delete it on the brokers first:')}
+      </span>
+    </p>
+    ${commands?.map((command) => html`<${Code} key=${command} text=${command} label=${t('Command')} />`)}`;
+}
+
+/** @param {{removedFrom?: string[], mayReturnFrom?: string[], deleteWith?: string[]}} dryRun */
+function previewDeletion(dryRun) {
+  const brokers = dryRun.removedFrom ?? [];
+  const n = brokers.length;
+  const summary = t(['It would be removed from {n} broker:', 'It would be removed from {n} brokers:'], { n });
+  return html`<div class="stack tight">
+    <p>${summary}${gap()}${brokerList(brokers)}</p>
+    <${MayReturn} brokers=${dryRun.mayReturnFrom} commands=${dryRun.deleteWith} />
+  </div>`;
+}
+
+/** @param {{action: Action, onClose: () => void}} props */
+export function ConfirmAction({ action, onClose }) {
+  const isDeletion = action.leaves !== undefined;
+  return html`<${Lazy} load=${loadConfirm} ...${action} preview=${isDeletion && previewDeletion}
+    onClose=${onClose} onDone=${() => action.leaves && go(['topics'])} />`;
+}

@@ -1,0 +1,36 @@
+// The page of a topic without a route: the likely reasons, and when it was last seen.
+
+import { t } from '../../lib/i18n.js';
+import { Go, When } from '../../ui/atoms.js';
+import { Blank } from '../../ui/states.js';
+import { html } from '../../vendor/preact.js';
+
+/** @typedef {import('../../lib/types.js').ChangeSet} ChangeSet */
+
+const possibleReasons = () => [
+  t('No broker has ever registered it.'),
+  t('All brokers that served it are gone.'),
+  t('It was deleted here.'),
+  t('The server has just started and its brokers have not registered yet.'),
+  t('The name is misspelled.'),
+];
+
+/** @param {{name: string, event?: ChangeSet}} props */
+function LastSeen({ name, event }) {
+  if (!event) return html`<p class="faint">${t('The history that is kept does not mention it.')}</p>`;
+  const link = html`<${Go} to=${['events']} query=${{ topic: name }}>${t('Events')}<//>`;
+  return html`<p>${t('It last appeared in a change at')} <${When} at=${event.time} /> · ${link}</p>`;
+}
+
+/** @param {{name: string, lastEvent?: ChangeSet, notes?: import('../../lib/types.js').Note[]}} props */
+export function MissingTopic({ name, lastEvent, notes }) {
+  const reasons = notes?.length ? notes.map((note) => note.detail) : possibleReasons();
+  return html`<div class="card">
+    <${Blank} icon="topics" title=${t('No broker serves this topic')}
+      text=${notes?.length ? '' : t('Possible reasons:')}>
+      <ul class="prose">${reasons.map((reason) => html`<li key=${reason}>${reason}</li>`)}</ul>
+      <${LastSeen} name=${name} event=${lastEvent} />
+      <${Go} to=${['topics']} query=${{ q: name }} class="btn">${t('Search for similar names')}<//>
+    <//>
+  </div>`;
+}

@@ -1,0 +1,201 @@
+// The columns of the topic list. Cells call components as plain functions, which is cheaper
+// when thousands of rows scroll by.
+
+import { caveat, isIncomplete, sumText } from '../../lib/figures.js';
+import { permText, rate } from '../../lib/format.js';
+import { number, t } from '../../lib/i18n.js';
+import { readOnly, store, useGroups } from '../../lib/live.js';
+import { flagsOf } from '../../lib/model.js';
+import { usableQueues } from '../../lib/queues.js';
+import { word } from '../../lib/words.js';
+import { Badge, Go, Name, Perm, When } from '../../ui/atoms.js';
+import { computed, html } from '../../vendor/preact.js';
+
+/** @typedef {import('../../lib/model.js').Topic} Topic */
+/** @typedef {import('./data.js').TopicTraffic} TopicTraffic */
+/**
+ * @typedef {object} Accessors
+ * @property {(topic: Topic) => string|number} value the sort key
+ * @property {(topic: Topic) => unknown} cell
+ * @property {(topic: Topic) => string|number} text the value in a CSV file
+ */
+/** @typedef {Omit<import('../../ui/table.js').Column, keyof Accessors> & Accessors} Column */
+
+const masters = computed(
+  () =>
+    new Set(
+      useGroups()
+        .filter((set) => set.hasMaster)
+        .map((set) => set.name),
+    ),
+);
+
+/**
+ * A badge for a permission that changed a moment ago.
+ * @param {Topic} topic
+ */
+function permChange(topic) {
+  const mark = store.marks.get(topic.name)?.change;
+  if (mark?.op !== 'changed' || mark.before?.perm === undefined || mark.after?.perm === undefined) return null;
+  return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
+}
+
+/**
+ * The queues that clients can use, and the total if that is more.
+ * @param {Topic} topic
+ */
+function queueCounts(topic) {
+  const { write, read } = usableQueues(topic.queues, masters.value);
+  /** @type {(n: number, all: number) => string} */
+  const count = (n, all) => (n === all ? number(n) : t('{n} (of {all})', { n, all }));
+  return `${count(write, topic.writeQueues)} / ${count(read, topic.readQueues)}`;
+}
+
+/** @param {TopicTraffic} [figures] */
+function largestLag(figures) {
+  if (!figures?.groups.length) return '–';
+  return html`<span title=${caveat(figures)}>${sumText(figures.largestLag, figures)}</span>`;
+}
+
+/**
+ * A file has no room for caveats, so an uncertain zero is left empty.
+ * @param {TopicTraffic} [figures]
+ */
+function exportedLag(figures) {
+  return !figures || (figures.largestLag === 0 && isIncomplete(figures)) ? '' : figures.largestLag;
+}
+
+/**
+ * @param {boolean} withTraffic whether the traffic columns need room too
+ * @param {Set<string>} unwritable
+ * @returns {Column[]}
+ */
+const routeColumns = (withTraffic, unwritable) => [
+  {
+    id: 'topic',
+    label: t('Topic'),
+    value: (topic) => topic.name,
+    cell: (topic) => Go({ to: ['topics', topic.name], query: undefined, children: Name({ of: topic.name }) }),
+    text: (topic) => topic.name,
+  },
+  {
+    id: 'type',
+    label: t('Type'),
+    width: '7rem',
+    room: 2,
+    value: (topic) => store.typeOf(topic.name),
+    cell: (topic) => word(store.typeOf(topic.name)),
+    text: (topic) => store.typeOf(topic.name),
+  },
+  {
+    id: 'message',
+    label: t('Message type'),
+    width: '8.75rem',
+    room: 2,
+    value: (topic) => topic.messageType,
+    cell: (topic) => topic.messageType || html`<span class="faint">NORMAL</span>`,
+    text: (topic) => topic.messageType || 'NORMAL',
+  },
+  {
+    id: 'clusters',
+    label: t('Clusters'),
+    width: '9.25rem',
+    room: 1,
+    value: (topic) => store.clustersOf(topic).join(),
+    cell: (topic) => Name({ of: store.clustersOf(topic).join(', ') }),
+    text: (topic) => store.clustersOf(topic).join(' '),
+  },
+  {
+    id: 'brokers',
+    label: t('Brokers'),
+    width: '5rem',
+    room: 1,
+    num: true,
+    value: (topic) => topic.queues.length,
+    cell: (topic) => number(topic.queues.length),
+    text: (topic) => topic.queues.length,
+  },
+  {
+    id: 'queues',
+    label: t('Queues (W / R)'),
+    width: '9rem',
+    room: withTraffic ? 1 : 0,
+    num: true,
+    value: (topic) => (unwritable.has(topic.name) ? -1 : topic.writeQueues),
+    cell: (topic) =>
+      unwritable.has(topic.name) ? html`<span class="badge bad">${t('not writable')}</span>` : queueCounts(topic),
+    text: (topic) => `${topic.writeQueues}/${topic.readQueues}`,
+  },
+  {
+    id: 'perm',
+    label: t('Permission'),
+    width: '8rem',
+    room: 1,
+    value: (topic) => topic.permText,
+    cell: (topic) => [Perm({ text: topic.permText, mixed: topic.permMixed }), permChange(topic)],
+    text: (topic) => topic.permText,
+  },
+  {
+    id: 'flags',
+    label: t('Flags'),
+    width: '5.5rem',
+    room: 2,
+    value: (topic) => Number(topic.order) + Number(topic.unit) + Number(topic.unitSub) + Number(topic.mapping),
+    cell: (topic) => flagsOf(topic).map((f) => html`<${Badge} key=${f}>${word(f)}<//>`),
+    text: (topic) => flagsOf(topic).join(' '),
+  },
+  {
+    id: 'updated',
+    label: t('Changed'),
+    width: '6.5rem',
+    room: withTraffic ? 2 : 1,
+    num: true,
+    value: (topic) => topic.updatedAt,
+    cell: (topic) => When({ at: topic.updatedAt }),
+    text: (topic) => new Date(topic.updatedAt).toISOString(),
+  },
+];
+
+/**
+ * @param {Map<string, TopicTraffic>} figures
+ * @returns {Column[]}
+ */
+const trafficColumns = (figures) => [
+  {
+    id: 'in',
+    label: t('Produce TPS'),
+    width: '7rem',
+    room: 1,
+    num: true,
+    value: (topic) => figures.get(topic.name)?.inPerSecond ?? -1,
+    cell: (topic) => rate(figures.get(topic.name)?.inPerSecond),
+    text: (topic) => figures.get(topic.name)?.inPerSecond ?? '',
+  },
+  {
+    id: 'groups',
+    label: t('Consumer groups'),
+    width: '11rem',
+    room: 2,
+    value: (topic) => figures.get(topic.name)?.groups.length ?? 0,
+    cell: (topic) => Name({ of: figures.get(topic.name)?.groups.join(', ') || '–' }),
+    text: (topic) => figures.get(topic.name)?.groups.join(' ') ?? '',
+  },
+  {
+    id: 'lag',
+    label: t('Largest lag'),
+    width: '6.5rem',
+    num: true,
+    value: (topic) => figures.get(topic.name)?.largestLag ?? -1,
+    cell: (topic) => largestLag(figures.get(topic.name)),
+    text: (topic) => exportedLag(figures.get(topic.name)),
+  },
+];
+
+/**
+ * @param {Map<string, TopicTraffic>|null} figures the traffic by topic, if brokers are polled
+ * @param {Set<string>} unwritable topics that cannot be written to, whatever their queues and permission say
+ */
+export function topicColumns(figures, unwritable) {
+  const columns = routeColumns(Boolean(figures), unwritable).filter(({ id }) => id !== 'updated' || !readOnly.value);
+  return figures ? [...columns, ...trafficColumns(figures)] : columns;
+}
