@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
-import { Browser } from './lib/browser.mjs';
+import { Browser, rewrite } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 
 test('counts', async (t) => {
@@ -40,6 +40,16 @@ test('counts', async (t) => {
     await browser.show(server, '#/topics/Orders');
     await shows('th.w', '4 queues on 1 broker');
     await shows('th.r', '8 queues on 2 brokers');
+  });
+
+  await t.test('the list follows an order configuration that routes carry', async () => {
+    await rewrite(page, '**/route/explain', (route) => ({
+      ...route,
+      orderConf: { ...route.orderConf, carried: true },
+    }));
+    await browser.show(server, '#/topics');
+    await server.call('PUT', 'kv/ORDER_TOPIC_CONFIG/Orders', { value: 'broker-a:1;broker-b:2' });
+    await shows('.dt tr', /Orders.*2 \(of 8\) \/ 8/); // broker-a has no master
   });
 
   await t.test('an incident names its topics', async () => {

@@ -83,6 +83,7 @@ test('a console', async (t) => {
   await t.test('what brokers say stands beside topics and brokers', async () => {
     await browser.show(server, '#/topics?q=OrderCreated');
     await main.getByText('90,112').waitFor();
+    assert.equal(await page.locator('.rev').count(), 0, 'a console shows no revision');
     await browser.show(server, '#/topics/OrderCreated');
     await main.getByText('90,112 messages behind').waitFor();
     await browser.show(server, '#/brokers/broker-a');
@@ -153,6 +154,11 @@ test('a console', async (t) => {
       await dialog.getByText('50 messages are not consumed.').waitFor();
       await dialog.locator('td b', { hasText: after }).waitFor();
       assert.ok(await submit.isDisabled());
+      const desktop = page.viewportSize();
+      await page.setViewportSize({ width: 390, height: 844 });
+      const plan = await dialog.locator('table').boundingBox();
+      assert.ok(plan.x + plan.width <= 390, 'the plan fits a phone');
+      await page.setViewportSize(desktop);
       assert.deepEqual(await browser.axe(), []);
       await dialog.getByRole('checkbox').check();
       await submit.click();

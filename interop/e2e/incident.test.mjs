@@ -172,6 +172,24 @@ test('a console during an incident', async (t) => {
     await shows('.facts', /Slave 1: disk used43%Slave 1: version4\.9\.7/);
   });
 
+  await t.test('broker names have room in the queues of a group', async () => {
+    await browser.show(server, '#/groups/coupons');
+    const { width } = await page.locator('.dt td', { hasText: 'broker-b' }).boundingBox();
+    assert.ok(width >= 192, `${width} px`);
+  });
+
+  await t.test('message types, lookups and unreported TPS are not made up', async () => {
+    await browser.show(server, '#/topics');
+    await shows('.dt', 'Orders');
+    assert.equal(await page.getByText('Message type').count(), 0);
+    const idle = { ...masters[0], inPerSecond: 0, outPerSecond: 0 };
+    const items = [idle, { ...idle, ...noRates, brokerName: 'broker-b' }];
+    await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { total: 2, items } }));
+    await browser.show(server, '#/');
+    await shows('.totals', /Produce TPS–Consume TPS–.*2 of 2/);
+    assert.doesNotMatch(await page.locator('.lanes').innerText(), /lookups/);
+  });
+
   await t.test('on a phone figures have labels', async () => {
     await page.setViewportSize({ width: 390, height: 844 });
     await browser.show(server, '#/groups');

@@ -93,6 +93,7 @@ function FeedStatus() {
 function DataSource() {
   const nameServers = present.value?.nameServers;
   if (nameServers) return html`<${NameServers} servers=${nameServers} />`;
+  if (traffic.value) return null;
   const revision = store.revisionText.value;
   return html`<span class="rev small faint mono nowrap" title=${t('Revision shown')}>${revision}</span>`;
 }

@@ -4,6 +4,7 @@ import { html, useMemo, useRef, useState } from '../vendor/preact.js';
 import { t } from '../lib/i18n.js';
 import { beat, serverNow } from '../lib/clock.js';
 import { short } from '../lib/format.js';
+import { readOnly } from '../lib/live.js';
 import { lookAt, moment, shown } from '../lib/overview.js';
 import { Sentence, textOf } from './sentence.js';
 import { useGet } from './states.js';
@@ -76,12 +77,14 @@ export default function Band() {
   return html`<section class="card band" aria-labelledby="band"><header><h2 id="band">${span === '1h' ? t('The last hour') : t('The last day')}</h2>
       <span class="chips" role="group" aria-labelledby="band">${[['1h', t('Hour')], ['24h', t('Day')]].map(([id, text]) => html`<button type="button" key=${id} class="chip" aria-pressed=${id === span} onClick=${() => setSpan(id)}>${text}</button>`)}</span>
       <p class="tip">${t('Drag to see the registry as it was')} <kbd>←</kbd> <kbd>→</kbd></p><b class="moment">${said}</b></header>
-    <div class="film"><ul class="lanes" aria-hidden="true"><li>${t('Trouble')}</li><li>${t('Brokers')}</li><li>${t('Topics')}</li><li>${t('By hand')}</li><li>${t('{n} lookups/s', { n: Math.round(line.lookups.at(-1) ?? 0) })}</li></ul>
+    <div class="film"><ul class="lanes" aria-hidden="true"><li>${t('Trouble')}</li><li>${t('Brokers')}</li><li>${t('Topics')}</li><li>${t('By hand')}</li>
+      ${!readOnly.value && html`<li>${t('{n} lookups/s', { n: Math.round(line.lookups.at(-1) ?? 0) })}</li>`}</ul>
       <div class="strip"><svg viewBox=${`0 0 ${steps} 90`} preserveAspectRatio="none" aria-hidden="true">
           ${line.kept > 0 && html`<rect class="span none" x="0" y="0" width=${line.kept} height="90" />`}
           ${drawing.marks.map((x) => html`<rect class=${'span soft ' + x.level} x=${x.x} y="18" width=${x.to - x.x} height="72" /><rect class=${'span ' + x.level} x=${x.x} y="1" width=${x.to - x.x} height="16" />`)}
           <path class="grid" d=${sixths.slice(1, 6).map((i) => `M${(i * steps) / 6} 18V90`).join('') + [18, 36, 54, 72, 90].map((y) => `M0 ${y}H${steps}`).join('')} />
-          <path class="traffic" d=${drawing.traffic} /><path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
+          ${!readOnly.value && html`<path class="traffic" d=${drawing.traffic} />`}
+          <path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
         ${kept > room() && html`<p class="mark none" style=${{ left: '0%' }}>${t('not kept')}</p>`}
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('nothing wrong')}</p>`}
         ${drawing.marks.map((x) => html`<p class=${'mark ' + x.level} style=${x.style}><${Sentence} of=${x.what} /></p>`)}

@@ -1,5 +1,5 @@
 // The console's totals on the overview: TPS, responding masters and consumer groups.
-import { sumText, totalTps, UNKNOWN } from '../lib/figures.js';
+import { isCurrent, sumText, totalTps, UNKNOWN } from '../lib/figures.js';
 import { rate } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
 import { html } from '../vendor/preact.js';
@@ -11,12 +11,17 @@ export default function Throughput() {
   const groups = useFigures('groups?attention=true&limit=1');
   const masters = brokers.error ? undefined : brokers.data?.items;
   const { produce, consume, counted } = totalTps(masters ?? []);
-  const bound = counted > 0 && counted < masters.length ? '≥ ' : '';
-  const reporting = masters ? t('{n} of {all}', { n: counted, all: masters.length }) : UNKNOWN;
+  const partial = counted < (masters?.length ?? 0);
+  /** @param {number} [sum] */
+  const tps = (sum) => {
+    if (!partial) return rate(sum);
+    return sum ? `≥ ${rate(sum)}` : UNKNOWN;
+  };
+  const reporting = masters ? t('{n} of {all}', { n: masters.filter(isCurrent).length, all: masters.length }) : UNKNOWN;
   const attention = groups.data && !groups.error ? sumText(groups.data.total, groups.data) : UNKNOWN;
   return html`<dl class="totals card">
-    <div><dt>${t('Produce TPS')}</dt><dd>${bound}${rate(produce)}</dd></div>
-    <div><dt>${t('Consume TPS')}</dt><dd>${bound}${rate(consume)}</dd></div>
+    <div><dt>${t('Produce TPS')}</dt><dd>${tps(produce)}</dd></div>
+    <div><dt>${t('Consume TPS')}</dt><dd>${tps(consume)}</dd></div>
     <div><dt><${Go} to=${['brokers']}>${t('Masters reporting')}<//></dt><dd>${reporting}</dd></div>
     <div>
       <dt><${Go} to=${['groups']} query=${{ state: 'look' }}>${t('Groups needing attention')}<//></dt>

@@ -96,8 +96,8 @@ function StepRow({ step, refused }) {
   return html`<tr>
     <td><span class="two">${where}<span class="mono small faint">${step.addr}</span></span></td>
     <td>${word(step.action)}</td>
-    <td><${Settings} config=${step.before} other=${step.after} /></td>
-    <td><${Settings} config=${step.after} other=${step.before} /></td>
+    <td data-label=${t('Before')}><${Settings} config=${step.before} other=${step.after} /></td>
+    <td data-label=${t('After')}><${Settings} config=${step.after} other=${step.before} /></td>
     <td>
       <${Badge} level=${level} icon=${icon}>${wasRefused ? t('refused') : word(step.result)}<//>
       ${!wasRefused && step.detail && html`<p class="small">${step.detail}</p>`}
@@ -112,7 +112,7 @@ export function TopicPlan({ plan }) {
     <p><b>${headline(plan)}</b></p>
     <${Findings} findings=${plan.findings ?? []} />
     <div class="card scroll" tabindex="0" role="region" aria-label=${t('Steps')}>
-      <table class="t top">
+      <table class="t top plan">
         <thead><tr>${columns.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
         <tbody>${plan.steps.map((step) => html`<${StepRow} step=${step} refused=${plan.refused} />`)}</tbody>
       </table>

@@ -51,8 +51,9 @@ export default function GroupPage({ path }) {
       <${BrokerIssues} issues=${g.brokerIssues} />
       ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('These figures are incomplete:')}${gap()}${caveat(g)}</span></p>`}
       <${Totals} g=${g} />
-      <div class="duo"><div class="stack">${g.state !== 'broadcasting' && html`<${LagCurve} samples=${g.lagHistory} />`}<${Topics} g=${g} /><${Queues} g=${g} /></div>
-        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${Commands} g=${g} /></div></div>`;
+      <div class="duo"><div class="stack">${g.state !== 'broadcasting' && html`<${LagCurve} samples=${g.lagHistory} />`}<${Topics} g=${g} /></div>
+        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${Commands} g=${g} /></div></div>
+      <${Queues} g=${g} />`;
   }}<//>`;
 }
 
@@ -84,7 +85,7 @@ function Queues({ g }) {
   const status = (q) => (q.stale ? html`<${Badge} level="warn">${t('stale')}<//>` : q.stuck && html`${stuckBadge()} <${Name} of=${q.clientId ?? ''} />`);
   const columns = [
     { id: 'topic', label: t('Topic'), value: (q) => q.topic, cell: (q) => html`<span class="two"><span class="cut"><${Name} of=${q.topic} /></span><small>${status(q)}</small></span>` },
-    { id: 'broker', label: t('Broker'), width: '7.5rem', value: (q) => q.brokerName, cell: (q) => html`<${Go} to=${['brokers', q.brokerName]}><${Name} of=${q.brokerName} /><//>` },
+    { id: 'broker', label: t('Broker'), value: (q) => q.brokerName, cell: (q) => html`<${Go} to=${['brokers', q.brokerName]}><${Name} of=${q.brokerName} /><//>` },
     { id: 'queue', label: t('Queue'), width: '4.5rem', num: true, value: (q) => q.queueId, cell: (q) => q.queueId },
     { id: 'lag', label: t('Lag'), width: '6.5rem', num: true, value: (q) => q.lag, cell: lag },
     { id: 'position', label: t('Consumer offset'), width: '8.5rem', room: 2, num: true, value: (q) => q.position ?? -1, cell: (q) => (q.position === undefined ? t('no offset') : number(q.position)) },

@@ -10,6 +10,7 @@ import { html } from '../vendor/preact.js';
 import { topicColumns } from './topics/columns.js';
 import { useSelection, useTopicTraffic, useUnwritable } from './topics/data.js';
 import { FilterBar } from './topics/filterbar.js';
+import { useOrders } from './topics/order.js';
 import { ColumnMenu, DownloadMenu, NewTopicButton, useHiddenColumns } from './topics/toolbar.js';
 
 /** @typedef {import('../lib/model.js').Topic} Topic */
@@ -31,6 +32,7 @@ export default function Topics() {
   const { q = '', type = '', cluster = '', broker = '', writable = '', sort = 'topic' } = route.value.query;
   const filters = { q, type, cluster, broker, writable };
   const figures = useTopicTraffic();
+  const orders = useOrders();
   const unwritable = useUnwritable(filters);
   const selection = useSelection(filters, unwritable.names);
   const { hidden, toggle } = useHiddenColumns(figures ? HIDDEN_WITH_TRAFFIC : []);
@@ -38,7 +40,7 @@ export default function Topics() {
   if (store.topicsHidden) return html`<${Head} title=${t('Topics')} /><${TopicsHidden} />`;
 
   const { rows, total } = selection;
-  const columns = topicColumns(figures, unwritable.names);
+  const columns = topicColumns(figures, unwritable.names, orders);
   const head = html`<${Head} title=${t('Topics')}
     text=${t('The topics that brokers have registered. Type to filter; start with re: for a regular expression.')}>
     ${ownsTopics.value && html`<${NewTopicButton} />`}

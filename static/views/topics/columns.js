@@ -12,6 +12,7 @@ import { Badge, Go, Name, Perm, When } from '../../ui/atoms.js';
 import { computed, html } from '../../vendor/preact.js';
 
 /** @typedef {import('../../lib/model.js').Topic} Topic */
+/** @typedef {import('./order.js').Orders} Orders */
 /** @typedef {import('./data.js').TopicTraffic} TopicTraffic */
 /**
  * @typedef {object} Accessors
@@ -20,6 +21,9 @@ import { computed, html } from '../../vendor/preact.js';
  * @property {(topic: Topic) => string|number} text the value in a CSV file
  */
 /** @typedef {Omit<import('../../ui/table.js').Column, keyof Accessors> & Accessors} Column */
+
+// A console that reads other name servers only sees their routes, which lack these.
+const NOT_IN_ROUTES = ['message', 'updated'];
 
 const masters = computed(
   () =>
@@ -43,11 +47,12 @@ function permChange(topic) {
 /**
  * The queues that clients can use, and the total if that is more.
  * @param {Topic} topic
+ * @param {Orders} orders
  */
-function queueCounts(topic) {
-  const { write, read } = usableQueues(topic.queues, masters.value);
+function queueCounts(topic, orders) {
+  const { write, read } = usableQueues(topic.queues, masters.value, orders.get(topic.name));
   /** @type {(n: number, all: number) => string} */
-  const count = (n, all) => (n === all ? number(n) : t('{n} (of {all})', { n, all }));
+  const count = (n, all) => (n >= all ? number(n) : t('{n} (of {all})', { n, all }));
   return `${count(write, topic.writeQueues)} / ${count(read, topic.readQueues)}`;
 }
 
@@ -68,9 +73,10 @@ function exportedLag(figures) {
 /**
  * @param {boolean} withTraffic whether the traffic columns need room too
  * @param {Set<string>} unwritable
+ * @param {Orders} orders
  * @returns {Column[]}
  */
-const routeColumns = (withTraffic, unwritable) => [
+const routeColumns = (withTraffic, unwritable, orders) => [
   {
     id: 'topic',
     label: t('Topic'),
@@ -123,7 +129,9 @@ const routeColumns = (withTraffic, unwritable) => [
     num: true,
     value: (topic) => (unwritable.has(topic.name) ? -1 : topic.writeQueues),
     cell: (topic) =>
-      unwritable.has(topic.name) ? html`<span class="badge bad">${t('not writable')}</span>` : queueCounts(topic),
+      unwritable.has(topic.name)
+        ? html`<span class="badge bad">${t('not writable')}</span>`
+        : queueCounts(topic, orders),
     text: (topic) => `${topic.writeQueues}/${topic.readQueues}`,
   },
   {
@@ -194,8 +202,11 @@ const trafficColumns = (figures) => [
 /**
  * @param {Map<string, TopicTraffic>|null} figures the traffic by topic, if brokers are polled
  * @param {Set<string>} unwritable topics that cannot be written to, whatever their queues and permission say
+ * @param {Orders} orders
  */
-export function topicColumns(figures, unwritable) {
-  const columns = routeColumns(Boolean(figures), unwritable).filter(({ id }) => id !== 'updated' || !readOnly.value);
+export function topicColumns(figures, unwritable, orders) {
+  const columns = routeColumns(Boolean(figures), unwritable, orders).filter(
+    ({ id }) => !(readOnly.value && NOT_IN_ROUTES.includes(id)),
+  );
   return figures ? [...columns, ...trafficColumns(figures)] : columns;
 }
