@@ -1,7 +1,6 @@
 // The top bar: search, the state of the feed, and the buttons for pause, language, theme and account.
 
 import { me, signedOut } from '../lib/api.js';
-import { nextLanguage, nextTheme, togglePause } from '../lib/controls.js';
 import { time } from '../lib/format.js';
 import { language, languages, t } from '../lib/i18n.js';
 import { feed, stale, store, traffic } from '../lib/live.js';
@@ -10,6 +9,7 @@ import { theme } from '../lib/prefs.js';
 import { href, route } from '../lib/router.js';
 import { word } from '../lib/words.js';
 import { Icon, Logo, withValue } from '../ui/atoms.js';
+import { nextLanguage, nextTheme, togglePause } from '../ui/keys.js';
 import { Lazy, useModule } from '../ui/lazy.js';
 import { NameServers, sourceWarning } from '../ui/sources.js';
 import { html, useEffect, useState } from '../vendor/preact.js';

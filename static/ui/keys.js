@@ -1,9 +1,29 @@
-// Single-key shortcuts. They are ignored in fields and dialogs, with a modifier, and when they
-// are switched off.
-import { shortcuts } from '../lib/prefs.js';
-import { go } from '../lib/router.js';
-import { places, table } from '../lib/live.js';
-import { nextLanguage, togglePause, nextTheme } from '../lib/controls.js';
+// Single-key shortcuts, and the switches that they share with buttons. Shortcuts are ignored in
+// fields and dialogs, with a modifier, and when they are switched off.
+import { holdClock, serverNow } from '../lib/clock.js';
+import { language, languages, setLanguage } from '../lib/i18n.js';
+import { setTheme, shortcuts, storeLanguage, theme } from '../lib/prefs.js';
+import { go, setQuery } from '../lib/router.js';
+import { places, store, table } from '../lib/live.js';
+
+export function togglePause() {
+  const pause = store.paused.peek() === null;
+  holdClock(pause);
+  if (pause) store.pause(serverNow());
+  else store.resume();
+}
+
+export function nextLanguage() {
+  const all = Object.keys(languages);
+  const lang = all[(all.indexOf(language.peek()) + 1) % all.length];
+  storeLanguage(lang);
+  setLanguage(lang);
+  setQuery({ lang });
+}
+
+const themeAfter = { system: 'light', light: 'dark', dark: 'system' };
+
+export const nextTheme = () => setTheme(themeAfter[theme.peek()]);
 
 let pending = 0;
 

@@ -1,7 +1,7 @@
 // Writes the server's sentences: names become links, and times are the reader's.
 import { html } from '../vendor/preact.js';
 import { number, rich, t } from '../lib/i18n.js';
-import { about, short, visible } from '../lib/format.js';
+import { about, day, short, utc, visible } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
 import { shownAt } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
@@ -67,4 +67,30 @@ const icons = { came: 'plus', gone: 'expired', late: 'late', changed: 'pencil', 
 export function Headline({ of }) {
   return html`<${Icon} name=${icons[of.kind] ?? 'info'} size="16" /><div><p><${Sentence} of=${of.what} links=${{}} /></p>
     ${of.detail?.length > 0 && html`<p class="who">${of.detail.map((d, i) => html`${i > 0 && ' · '}<${Sentence} of=${d} links=${{}} />`)}</p>`}</div>`;
+}
+
+/** @typedef {import('../lib/types.js').Headline & {revision: string, time: string}} NewsEntry */
+
+export const MAX_NEWS = 8;
+
+/** @param {{item: NewsEntry}} props */
+function NewsItem({ item }) {
+  const at = Date.parse(item.time);
+  return html`<li class=${item.level}>
+    <time datetime=${utc(at)}>${day(at, serverNow())}</time><${Headline} of=${item} />
+  </li>`;
+}
+
+/** @param {{news: NewsEntry[], to?: string[], query?: Record<string, string>}} props news is sorted newest first */
+export function News({ news, to = ['events'], query }) {
+  const items = news
+    .slice(0, MAX_NEWS)
+    .map((item) => html`<${NewsItem} key=${item.revision + item.what.text} item=${item} />`);
+  return html`<section class="card news" aria-labelledby="news">
+    <header>
+      <h2 id="news">${t('What happened')}</h2>
+      <${Go} to=${to} query=${query} class="small">${t('All')}<//>
+    </header>
+    ${items.length === 0 ? html`<p class="body muted">${t('No changes')}</p>` : html`<ol>${items}</ol>`}
+  </section>`;
 }

@@ -5,7 +5,7 @@ import { gap, language, languages, t } from '../lib/i18n.js';
 import { me, send, signedOut, whoami } from '../lib/api.js';
 import { feed } from '../lib/live.js';
 import { route, setQuery } from '../lib/router.js';
-import { nextLanguage } from '../lib/controls.js';
+import { nextLanguage } from '../ui/keys.js';
 import { Code, Logo } from '../ui/atoms.js';
 
 export default function Login() {

@@ -7,7 +7,7 @@ import { present } from '../../lib/overview.js';
 import { rowsOf } from '../../lib/signpost.js';
 import { Icon, Name } from '../../ui/atoms.js';
 import { Lazy } from '../../ui/lazy.js';
-import { MAX_NEWS, News } from '../../ui/news.js';
+import { MAX_NEWS, News } from '../../ui/sentence.js';
 import { Order, Signpost, Verdict } from '../../ui/signpost.js';
 import { useGet } from '../../ui/states.js';
 import { html, useMemo } from '../../vendor/preact.js';
