@@ -22,7 +22,7 @@ type Legacy struct {
 	ConfigAddresses []string      `key:"remoting.access.configAddresses" check:"network" doc:"addresses and networks that are listed for remoting.access.config"`
 	KeysFile        string        `key:"remoting.access.keysFile" doc:"file with the keys for signed requests, in the format of plain_acl.yml or tools.yml"`
 	ReplayWindow    time.Duration `key:"remoting.access.replayWindow" default:"1m" max:"1h" doc:"time during which a signed change is refused if another address repeats it; 0 allows repeats"`
-	ClientCAFile    string        `key:"http.tls.clientCAFile" needs:"http.tls.certFile" doc:"PEM file with the authorities that sign the certificates of HTTP clients"`
+	ClientCAFile    string        `key:"http.tls.clientCAFile" needs:"http.tls.certFile" doc:"PEM file with the CA certificates for verifying HTTP clients"`
 	CertRolesFile   string        `key:"auth.certRolesFile" needs:"http.tls.clientCAFile" doc:"file with the roles of client certificates"`
 
 	HandshakeTimeout         time.Duration `key:"tls.server.handshakeTimeout" builtin:"10s" min:"100ms" max:"10m" doc:"timeout of a TLS handshake or a PROXY header on the remoting port"`

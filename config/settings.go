@@ -11,7 +11,7 @@ import (
 type Config struct {
 	KVConfigPath    string `key:"kvConfigPath" java:"" default:"~/namesrv/kvConfig.json" doc:"file that holds the key-value table, in the Java NameServer's format"`
 	ConfigStorePath string `key:"configStorePath" java:"" default:"~/namesrv/namesrv.properties" env:"FINGERPOST_CONFIG_FILE" doc:"properties file that is read at the start, if it exists, and that keeps changes made while running"`
-	DataDir         string `key:"dataDir" default:"$XDG_STATE_HOME/fingerpost" doc:"directory for files of this server alone, such as the token made at the first start"`
+	DataDir         string `key:"dataDir" default:"$XDG_STATE_HOME/fingerpost" doc:"directory for this server's state, such as the token generated on the first start"`
 
 	ProductEnvName string        `key:"productEnvName" java:"" live:"" default:"center" doc:"name of the environment, shown in the dashboard"`
 	BindAddress    string        `key:"bindAddress" java:"" default:"0.0.0.0" doc:"address or host name that the remoting port binds to"`
@@ -71,7 +71,7 @@ type TLS struct {
 	Mode           string `key:"tls.server.mode" default:"permissive" enum:"disabled permissive enforcing" doc:"TLS on the remoting port; permissive accepts plain connections too"`
 	CertPath       string `key:"tls.server.certPath" needs:"tls.server.keyPath" doc:"PEM file with the certificate chain of the remoting port"`
 	KeyPath        string `key:"tls.server.keyPath" needs:"tls.server.certPath" doc:"PEM file with the private key of the remoting port"`
-	TrustCertPath  string `key:"tls.server.trustCertPath" doc:"PEM file with the authorities that sign the certificates of remoting clients"`
+	TrustCertPath  string `key:"tls.server.trustCertPath" doc:"PEM file with the CA certificates for verifying remoting clients"`
 	AuthClient     bool   `key:"tls.server.authClient" needs:"tls.server.trustCertPath" doc:"verify the certificates of remoting clients with tls.server.trustCertPath"`
 	NeedClientAuth string `key:"tls.server.need.client.auth" default:"none" enum:"none optional require" doc:"ask remoting clients for a certificate"`
 	MinVersion     string `key:"tls.server.minVersion" default:"1.2" enum:"1.2 1.3" doc:"lowest TLS version on the remoting port"`
@@ -85,7 +85,7 @@ type HTTP struct {
 	AllowedHosts    []string `key:"http.allowedHosts" doc:"host names that HTTP requests may use, in addition to localhost"`
 	CORSOrigins     []string `key:"http.corsOrigins" check:"origin" doc:"web origins that may call the REST API (CORS)"`
 	TrustedProxies  []string `key:"http.trustedProxies" check:"network" doc:"addresses and networks of reverse proxies whose X-Forwarded headers are trusted"`
-	InsecureNoAuth  bool     `key:"http.insecureNoAuth" doc:"let everybody do everything over HTTP; for test environments only"`
+	InsecureNoAuth  bool     `key:"http.insecureNoAuth" doc:"disable HTTP authentication; for test environments only"`
 	NSAddrListen    string   `key:"http.nsaddr.listen" check:"hostPort" doc:"address that serves the list of name servers to clients with a domain, without authentication; they use port 8080 by default"`
 	NSAddrSelf      string   `key:"http.nsaddr.self" check:"hostPort" doc:"address of this server in the list of name servers; by default the one that the remoting port binds to; needed if that is 0.0.0.0 and peers has only others"`
 	NSAddrAddresses []string `key:"http.nsaddr.addresses" check:"hostPort" doc:"name servers in the list; by default the peers and this server"`
@@ -107,8 +107,8 @@ type Auth struct {
 // Console are the settings of what asks brokers for their traffic.
 type Console struct {
 	KeyFile      string   `key:"console.keyFile" needs:"console.signTo" doc:"file with the key for reading from brokers with access control: accessKey and secretKey, as in mqadmin's tools.yml"`
-	AdminKeyFile string   `key:"console.adminKeyFile" needs:"console.signTo" doc:"the same with a key that may change topics; it is used for nothing else"`
-	SignTo       []string `key:"console.signTo" check:"network" doc:"addresses and networks of the brokers that get signed requests: whoever sees one can repeat it at every broker"`
+	AdminKeyFile string   `key:"console.adminKeyFile" needs:"console.signTo" doc:"like console.keyFile, with a key that may change topics; used only for that"`
+	SignTo       []string `key:"console.signTo" check:"network" doc:"addresses and networks of the brokers that get signed requests; a captured request can be replayed at any broker"`
 	TLS          string   `key:"console.tls" default:"off" enum:"off on unverified" doc:"TLS to brokers; unverified does not check their certificates"`
 	Metrics      string   `key:"console.metrics" default:"rocketmq" enum:"rocketmq exporter" doc:"names of the metrics at /metrics/brokers: those of RocketMQ 5 brokers, or of RocketMQ's exporter"`
 }

@@ -283,7 +283,7 @@ func (s *Setting) saveIn(file string, text *string) (string, error) {
 const fileHeader = "# Settings changed while the server ran. Others can be added and apply after a restart.\n"
 
 func unsaved(err error) error {
-	return &registry.Error{Kind: registry.Unsaved, Message: "the settings could not be saved and stand as before", Err: err}
+	return &registry.Error{Kind: registry.Unsaved, Message: "the settings could not be saved, nothing was changed", Err: err}
 }
 
 // Text returns the response to request 319: sorted lines of key=value, without escapes and
