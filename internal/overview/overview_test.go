@@ -107,7 +107,7 @@ func TestCausesThatActTogetherAreOne(t *testing.T) {
 	a := s.want(5, 1, 5, "no-master bad 4 a,b")
 	if x := a.Incidents[0]; len(x.Restorable) != 1 || x.Restorable[0] != "b" {
 		t.Errorf("restorable: %q", x.Restorable)
-	} else if !strings.HasSuffix(x.Help.Text, " again, or allow writes to b.") {
+	} else if !strings.HasSuffix(x.Help.Text, ", or allow writes to b.") {
 		t.Errorf("the help %q does not name both ways", x.Help.Text)
 	}
 	s.RestoreWritePerm("b", registry.Cause{})
@@ -153,7 +153,7 @@ func TestManyCausesOfAKindAreOne(t *testing.T) {
 		}
 		time.Sleep(40 * time.Second)
 		a := s.want(11, 11, 11, "silent warn 6 d,e,f,g,h,i")
-		if x := a.Incidents[0]; x.What.Text != "6 brokers are silent: d, e and 4 more" || x.Effect.Text != "The first is expiring in 20 s. At risk: 6 topics." {
+		if x := a.Incidents[0]; x.What.Text != "No heartbeat from 6 brokers: d, e and 4 more" || x.Effect.Text != "The first is expiring in 20 s. At risk: 6 topics." {
 			t.Errorf("%s. %s", x.What.Text, x.Effect.Text)
 		}
 		for _, name := range many {
