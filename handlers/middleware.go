@@ -165,6 +165,7 @@ func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		callOf(w).fail(newProblem("read-only", "This console shows other name servers. It can change topics on all brokers: PUT and DELETE of /api/v1/topics/{topic}/brokers."))
+		callOf(w).fail(newProblem("read-only",
+			"A console can only change topics on brokers: use fingerpost topics put or fingerpost topics delete --brokers (PUT or DELETE /api/v1/topics/{topic}/brokers)."))
 	})
 }

@@ -54,9 +54,9 @@ test('changes from the page', async (t) => {
   await t.test('somebody else was faster: take theirs', async () => {
     await page.getByLabel(/^Value/).fill('broker-a:5');
     await server.call('PUT', 'kv/ORDER_TOPIC_CONFIG/Later', { value: 'broker-a:9' });
-    await page.getByText('Somebody has changed this key').waitFor();
+    await page.getByText('This key was changed while').waitFor();
     await page.getByRole('button', { name: 'Save' }).click();
-    await page.getByText('Somebody else has saved this key').waitFor();
+    await page.getByText('Another user has changed this key').waitFor();
     assert.equal((await server.call('GET', 'kv/ORDER_TOPIC_CONFIG/Later')).value, 'broker-a:9', 'nothing was overwritten');
     assert.deepEqual(await browser.axe(), []);
     await page.locator('#keep-theirs').click();
@@ -66,7 +66,7 @@ test('changes from the page', async (t) => {
   await t.test('somebody else was faster: keep mine', async () => {
     await page.getByLabel(/^Value/).fill('broker-a:6');
     await server.call('PUT', 'kv/ORDER_TOPIC_CONFIG/Later', { value: 'broker-a:7' });
-    await page.getByText('Somebody has changed this key').waitFor();
+    await page.getByText('This key was changed while').waitFor();
     await page.getByRole('button', { name: 'Compare' }).click();
     await page.locator('#keep-mine').click();
     await until('my value', async () => (await server.call('GET', 'kv/ORDER_TOPIC_CONFIG/Later')).value === 'broker-a:6');
@@ -94,7 +94,7 @@ test('changes from the page', async (t) => {
     await dialog.getByRole('alert').waitFor();
     await dialog.getByLabel(/^Value/).fill('4000');
     await dialog.getByRole('button', { name: 'Check' }).click();
-    await dialog.getByText('takes effect at once').waitFor();
+    await dialog.getByText('take effect immediately').waitFor();
     assert.equal((await server.call('GET', 'config')).items.find((i) => i.key === 'scanNotActiveBrokerInterval').value, '5000', 'a check changes nothing');
     await dialog.getByRole('button', { name: 'Apply' }).click();
     await page.locator('main .dt').getByText('4000').waitFor();
@@ -104,7 +104,7 @@ test('changes from the page', async (t) => {
   await t.test('a topic, with what would come back', async () => {
     await browser.show(server, '#/topics/Keep');
     await page.locator('#delete-topic').click();
-    await page.locator('dialog').getByText('Likely to bring it back').waitFor();
+    await page.locator('dialog').getByText('Likely to register it again').waitFor();
     await page.locator('dialog input.in').fill('Keep');
     await page.locator('dialog .btn.danger').click();
     await page.waitForFunction(() => location.hash === '#/topics');

@@ -79,7 +79,7 @@ test('counts', async (t) => {
     await page.route('**/api/v1/events?*', (route) => route.fulfill({ json: { items } }));
     await browser.show(server, '#/events');
     await page.reload();
-    await shows('.event', 'broker-a was there at the start');
+    await shows('.event', 'broker-a existed at startup');
     await shows('.event', 'Initial state');
     await browser.quiet('counts');
   });

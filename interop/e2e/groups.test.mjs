@@ -58,7 +58,7 @@ test('a console', async (t) => {
     await main.getByText('4 min left').waitFor();
     await main.getByText('without broker-c').waitFor();
     await main.getByText(/^as of /).waitFor();
-    await page.getByRole('button', { name: /Needs attention|Need a look/ }).click();
+    await page.getByRole('button', { name: /Needs attention/ }).click();
     assert.deepEqual(await names(), ['coupon-svc', 'refund-svc', 'billing']);
     await main.getByRole('searchbox').fill('bill');
     assert.deepEqual(await names(), ['billing']);
@@ -72,7 +72,7 @@ test('a console', async (t) => {
 
   await t.test('one group, with the command for what is left out', async () => {
     await browser.show(server, '#/groups/order-svc');
-    await main.getByText('The group is catching up and will be done in 4 min.').waitFor();
+    await main.getByText('The group is catching up, with about 4 min to go.').waitFor();
     await main.getByText("sh bin/mqadmin resetOffsetByTime -n '10.0.0.1:9876;10.0.0.2:9876' -g order-svc -t OrderCreated -s now").waitFor();
     await main.getByText('10.0.0.33:51022 · JAVA · 5.5.0').waitFor();
     await browser.show(server, '#/groups/nobody');
@@ -109,13 +109,13 @@ test('a console', async (t) => {
     await dialog.getByLabel('Write queues').fill('4');
     await dialog.getByLabel('Message type').selectOption('FIFO');
     await dialog.getByRole('button', { name: 'Check' }).click();
-    await dialog.getByText('This would be done:').waitFor();
+    await dialog.getByText('Planned steps:').waitFor();
     assert.deepEqual(await browser.axe(), []);
     await dialog.getByRole('button', { name: 'Create' }).click();
     await dialog.getByText('connection refused').waitFor();
     assert.deepEqual(await browser.axe(), []);
     await dialog.getByRole('button', { name: 'Try again' }).click();
-    await dialog.getByText('Done everywhere.').waitFor();
+    await dialog.getByText('All steps completed.').waitFor();
     await dialog.getByRole('button', { name: 'Close' }).click();
     await dialog.waitFor({ state: 'detached' });
     const body = { writeQueueNums: 4, readQueueNums: 8, perm: 6, messageType: 'FIFO', clusterNames: ['DefaultCluster'] };
@@ -173,7 +173,7 @@ test('a console', async (t) => {
     await page.locator('#change-topic').click();
     await dialog.getByLabel('Permission').selectOption('read only');
     await dialog.getByRole('button', { name: 'Check' }).click();
-    await dialog.getByText('This would be done:').waitFor();
+    await dialog.getByText('Planned steps:').waitFor();
     await page.keyboard.press('Escape');
     assert.deepEqual(changes.splice(0), [{ method: 'PUT', topic: 'OrderCreated', dryRun: true, body: { perm: 4 } }]);
   });
@@ -186,7 +186,7 @@ test('a console', async (t) => {
     await dialog.getByLabel('Type OrderCreated to confirm').fill('OrderCreated');
     await button.click();
     await dialog.getByRole('button', { name: 'Try again' }).click();
-    await dialog.getByText('Done everywhere.').waitFor();
+    await dialog.getByText('All steps completed.').waitFor();
     await dialog.getByRole('button', { name: 'Close' }).click();
     await page.waitForFunction(() => location.hash === '#/topics');
     assert.deepEqual(changes.map((c) => [c.method, c.dryRun]), [['DELETE', true], ['DELETE', false], ['DELETE', false]]);

@@ -73,7 +73,7 @@ test('changes, a cut, a restart', async (t) => {
     await browser.quiet('so far');
     await pauses(100);
     await server.stop({ keep: true, signal: 'SIGKILL' });
-    await page.locator('.banner', { hasText: /No word from the server since/ }).waitFor();
+    await page.locator('.banner', { hasText: /No data from the server since/ }).waitFor();
     await page.locator('main[data-stale]').waitFor();
     assert.ok(await page.getByText('DefaultCluster').first().isVisible(), 'the last data stays');
     assert.match(await page.locator('.pill').innerText(), /Stale since/);
@@ -83,7 +83,7 @@ test('changes, a cut, a restart', async (t) => {
     });
     assert.equal(green, 0, 'no green light over stale data');
     await browser.show(server, '#/brokers');
-    await page.getByText('was live').first().waitFor();
+    await page.getByText('was online').first().waitFor();
     assert.deepEqual(await browser.axe(), []);
   });
 
@@ -262,7 +262,7 @@ test('a clock that is an hour off', async (t) => {
     Date.now = () => real() + 3_600_000;
   });
   await browser.show(server, '#/brokers');
-  await browser.page.locator('main .badge', { hasText: 'live' }).waitFor();
+  await browser.page.locator('main .badge', { hasText: 'online' }).waitFor();
   await browser.page.waitForFunction(() => /^(1m|\d+s)/.test(document.querySelector('main .left span')?.textContent ?? ''));
   assert.match(await browser.page.locator('.pill').innerText(), /Live/);
 });

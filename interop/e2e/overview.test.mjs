@@ -37,7 +37,7 @@ async function lookBack({ page }) {
     const now = await (await r.fetch({ url: r.request().url().replace(/\?.*/, '') })).json();
     await r.fulfill({ json: { ...now, past: true, at: moment, answer: { text: '', template: 'Looked at {name}', values: { name: moment } } } });
   });
-  const slider = page.getByRole('slider', { name: 'Moment shown' });
+  const slider = page.getByRole('slider', { name: 'Selected time' });
   await page.locator('.mark', { hasText: '7 topics not writable' }).waitFor();
   const shows = (step) => page.locator('h1.answer', { hasText: 'Looked at ' + at(step) }).waitFor();
   await page.setViewportSize({ width: 1280, height: 400 });
@@ -79,7 +79,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
   const tile = (name) => page.locator('.set', { hasText: name });
 
   await t.test('calm while all is well', async () => {
-    await answer('Every topic can be written to and read.');
+    await answer('All topics are writable and readable.');
     assert.equal(await page.locator('.incident, .set:is(.torn, .late, .shut)').count(), 0);
     assert.match(await page.locator('.reach').innerText(), /15 of 15[\s\S]*15 of 15/);
     assert.deepEqual(await browser.axe(), []);
@@ -110,8 +110,8 @@ test('a master is lost, writes stop, all is well again', async (t) => {
 
   await t.test('an earlier moment, from a link', async () => {
     await browser.show(server, '#/?at=' + new Date(calm).toISOString());
-    await answer('every topic could be written to and read');
-    await page.locator('.banner', { hasText: 'Nothing here can be changed' }).waitFor();
+    await answer('all topics were writable and readable');
+    await page.locator('.banner', { hasText: '(read-only)' }).waitFor();
     assert.match(await tile('trade-a').innerText(), /now without master/);
     assert.equal(await page.locator('.incident').count(), 0);
     assert.deepEqual(await browser.axe(), []);
@@ -193,7 +193,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
   });
 
   await t.test('when all are back', async () => {
-    await answer('Every topic can be written to and read.');
+    await answer('All topics are writable and readable.');
     await until('no card', async () => await page.locator('.incident').count() === 0);
   });
   await browser.quiet('the overview');
@@ -218,7 +218,7 @@ test('trouble is written out among many brokers', async (t) => {
   await rewrite(page, '**/api/v1/timeline?*', (line) => ({ ...line, trouble: [trouble(4, 'warn', 'Writes to one broker are stopped'), trouble(3, 'bad', '7 topics not writable')] }));
   await browser.show(server, '#/');
   fleet[8].stop();
-  await page.getByText('Without a master: log-14. Other brokers take the writes.').waitFor();
+  await page.getByText('No master: log-14. Writes go to other brokers.').waitFor();
   await page.locator('.mark.bad').waitFor();
   for (const width of [1440, 1024, 390]) {
     await page.setViewportSize({ width, height: 900 });
@@ -227,7 +227,7 @@ test('trouble is written out among many brokers', async (t) => {
     await page.locator('.set.torn .addr').waitFor();
     assert.deepEqual(await page.evaluate(() => [...document.querySelectorAll('.torn :is(b, .cut, .addr), .mark.bad')].filter((e) => e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0).map((e) => e.textContent)), [], `cut at ${width} pixels`);
   }
-  assert.deepEqual(await page.locator('.wall > li').evaluateAll((all) => all.filter((e) => e.offsetParent).map((e) => e.innerText.match(/log-14|29 are well/)?.[0])), ['log-14', '29 are well'], 'on a phone trouble does not hide among the others');
+  assert.deepEqual(await page.locator('.wall > li').evaluateAll((all) => all.filter((e) => e.offsetParent).map((e) => e.innerText.match(/log-14|29 healthy/)?.[0])), ['log-14', '29 healthy'], 'on a phone trouble does not hide among the others');
   await browser.quiet('many brokers');
 });
 

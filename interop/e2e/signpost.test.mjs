@@ -23,9 +23,9 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   const says = (text) => page.locator('.says', { hasText: text }).waitFor();
 
   await browser.show(server, '#/topics/OrderPaid');
-  await says('Can be written to and read.');
+  await says('Writable and readable.');
   fleet[0].stop();
-  await says('1 of 2 brokers takes no messages.');
+  await says('1 of 2 brokers is not writable.');
   await server.call('DELETE', 'brokers/trade-b/write-perm');
   await says('Not writable since');
   const row = (name) => page.locator('.post tbody tr', { hasText: name });
@@ -41,10 +41,10 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   await browser.show(server, '#/topics/OrderPaid');
   await row('trade-b').getByRole('button', { name: 'allow again…' }).click();
   await page.locator('dialog .btn.primary').click();
-  await says('1 of 2 brokers takes no messages.');
+  await says('1 of 2 brokers is not writable.');
 
   await browser.show(server, '#/topics/Closing');
-  await page.locator('.says:not(.bad)', { hasText: 'Can be written to, but not read.' }).waitFor();
+  await page.locator('.says:not(.bad)', { hasText: 'Writable, but not readable.' }).waitFor();
   fleet[3].stop();
   await browser.show(server, '#/topics/SoloSold');
   await says('Consumers cannot read it.');
@@ -90,7 +90,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   await browser.show(server, '#/brokers');
   await page.getByRole('button', { name: 'Forget solo…' }).click();
   await page.locator('dialog .btn.primary').click();
-  await page.locator('.toast', { hasText: 'solo is forgotten' }).waitFor();
+  await page.locator('.toast', { hasText: 'solo removed from the list' }).waitFor();
   assert.equal((await server.call('GET', 'brokers?state=gone')).items.length, 1);
   await browser.quiet('the signpost');
 });

@@ -67,7 +67,7 @@ test('trouble while a page is open', async (t) => {
     await page.getByRole('button', { name: 'Compare' }).click({ timeout: 5000 });
     await page.getByText('The key has been removed').waitFor();
     assert.equal(await text.inputValue({ timeout: 1000 }), 'half a sentence');
-    await page.getByRole('button', { name: 'Take theirs' }).click();
+    await page.getByRole('button', { name: 'Use the server’s value' }).click();
     await page.waitForFunction(() => location.hash === '#/kv/NS');
     await browser.show(server, '#/kv/NS/taken');
     await page.getByText('This key is not set').waitFor();
@@ -79,13 +79,13 @@ test('trouble while a page is open', async (t) => {
     const dialog = page.locator('dialog');
     await dialog.getByLabel(/^Value/).fill('4000');
     await dialog.getByRole('button', { name: 'Check' }).click();
-    await dialog.getByText('takes effect at once').waitFor();
+    await dialog.getByText('take effect immediately').waitFor();
     const reread = page.waitForResponse((r) => r.url().endsWith('/api/v1/config') && r.request().method() === 'GET');
     await server.call('PATCH', 'config', { scanNotActiveBrokerInterval: '6000' }, { 'Content-Type': 'application/merge-patch+json' });
     await reread;
     await page.waitForTimeout(500);
     await dialog.getByRole('button', { name: 'Apply' }).click();
-    await dialog.getByText('The settings have changed meanwhile').waitFor({ timeout: 5000 });
+    await dialog.getByText('Another user has changed the settings').waitFor({ timeout: 5000 });
     assert.equal((await server.call('GET', 'config')).items.find((i) => i.key === 'scanNotActiveBrokerInterval').value, '6000');
     await dialog.getByRole('button', { name: 'Check' }).click();
     await dialog.getByRole('button', { name: 'Apply' }).click();
@@ -172,7 +172,7 @@ test('trouble while a page is open', async (t) => {
     await browser.show(server, '#/api');
     await page.getByText('This page tries again when the server is back.').waitFor();
     server = await Server.start({ ...server.ports, dir: server.dir });
-    await page.getByText('Whether everybody can write and read, and if not, why').waitFor();
+    await page.getByText('Whether all topics are writable and readable, and if not, why').waitFor();
   });
   await browser.quiet('the end', /404|412|503|Failed to load resource|WebSocket connection|ERR_CONNECTION/);
 });

@@ -3,7 +3,7 @@
 import { tick } from '../lib/clock.js';
 import { duration, time } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
-import { feed, notice, say, stale } from '../lib/live.js';
+import { feed, notice, places, say, stale } from '../lib/live.js';
 import { present } from '../lib/overview.js';
 import { pages, route } from '../lib/router.js';
 import { Icon } from '../ui/atoms.js';
@@ -28,7 +28,7 @@ export function OutdatedBanner() {
   const since = { time: time(feed.lastWord.value), age: duration(Date.now() - feed.lastWord.value) };
   return html`<div class="banner bad">
     <${Icon} name="warn" />
-    <span>${t('No word from the server since {time}, {age} ago. What you see is how things stood then.', since)}</span>
+    <span>${t('No data from the server since {time}, {age} ago. Showing the last known state.', since)}</span>
     <button type="button" class="btn tiny" onClick=${() => feed.retry()}>${t('Try now')}</button>
   </div>`;
 }
@@ -62,7 +62,7 @@ export function Toast() {
 /** Puts the name of the page and the number of incidents in the window title. */
 export function WindowTitle() {
   const [id = 'overview', item] = route.value.path;
-  const page = t(pages.find((p) => p.id === id)?.text ?? 'There is no such page');
+  const page = t([...places.value, ...pages].find((p) => p.id === id)?.text ?? 'Page not found');
   const incidents = present.value?.incidents.filter((x) => x.level === 'bad').length;
   useEffect(() => {
     const title = [item, page, 'Fingerpost'].filter(Boolean).join(' · ');

@@ -41,7 +41,7 @@ function skipToContent(event) {
 }
 
 function NotFound() {
-  return html`<${Blank} page icon="search" title=${t('There is no such page')}
+  return html`<${Blank} page icon="search" title=${t('Page not found')}
     text=${t('The address may be incomplete.')}>
     <a class="btn" href=${href([])}>${t('Overview')}</a>
   <//>`;

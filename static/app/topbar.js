@@ -69,7 +69,7 @@ function describeFeed() {
   const paused = store.paused.value;
   if (paused) {
     const parts = [t('Paused since {time}', { time: time(paused.since) })];
-    if (paused.count > 0) parts.push(t(['{n} change waits', '{n} changes wait'], { n: paused.count }));
+    if (paused.count > 0) parts.push(t(['{n} change pending', '{n} changes pending'], { n: paused.count }));
     return { level: 'idle', icon: 'pause', label: parts.join(' · ') };
   }
   const status = feed.status.value;

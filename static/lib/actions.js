@@ -25,26 +25,26 @@ export const restore = (broker) => ({
 /** Take a broker that left off the lists. */
 export const forget = (broker) => ({
   title: t('Forget {broker}?', { broker }), action: t('Forget'),
-  text: t('For brokers that will not come back. The members of {broker} that left disappear from the lists, and topics that only they had no longer count as lost.', { broker }),
+  text: t('For decommissioned brokers. The offline members of {broker} are removed from the lists, and topics that only they served no longer count as unavailable.', { broker }),
   request: { method: 'DELETE', address: path('brokers', broker, 'gone') },
-  done: () => t('{broker} is forgotten', { broker }),
+  done: () => t('{broker} removed from the list', { broker }),
 });
 
 /** Take a topic out of the table, on every broker or on one. */
 export const deleteTopic = (topic, broker) => ({
   leaves: !broker, // the topic's page has nothing to show afterwards
   title: broker ? t('Delete {topic} of {broker}?', { topic, broker }) : t('Delete the topic {topic}?', { topic }), action: t('Delete'), danger: true, typed: topic, wide: true,
-  text: t('The topic is removed from the routes of this server, so producers and consumers no longer find it. Brokers are not told, and keep the topic and its messages.'),
+  text: t('The topic is removed from the routes of this server, so producers and consumers no longer find it. Brokers are not notified, and keep the topic and its messages.'),
   request: { method: 'DELETE', address: broker ? path('topics', topic, 'brokers', broker) : path('topics', topic) },
-  done: () => t('{topic} is deleted', { topic }),
+  done: () => t('{topic} deleted', { topic }),
 });
 
 /** Take out a member that registered over REST. */
 export const unregister = (member) => ({
   title: t('Unregister {name}?', { name: member.brokerName + '/' + member.brokerId }), action: t('Unregister'), danger: true, typed: member.brokerName,
-  text: t('The member at {addr} is removed from all routes of this server at once. If it still sends heartbeats, it registers again.', { addr: member.brokerAddr, n: member.topicCount ?? 0 }),
+  text: t('The member at {addr} is removed from all routes of this server immediately. If it still sends heartbeats, it registers again.', { addr: member.brokerAddr, n: member.topicCount ?? 0 }),
   request: { method: 'DELETE', address: path('brokers', member.brokerName, 'members', String(member.brokerId)) },
-  done: () => t('{name} is unregistered', { name: member.brokerName + '/' + member.brokerId }),
+  done: () => t('{name} unregistered', { name: member.brokerName + '/' + member.brokerId }),
 });
 
 /** Remove a key. */

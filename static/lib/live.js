@@ -67,7 +67,8 @@ export const isAdmin = computed(() => role.value === 'admin' && !readOnly.value)
 export const ownsTopics = computed(() => role.value === 'admin' && traffic.value);
 
 /** The pages that there are here. */
-export const places = computed(() => pages.filter(({ id }) => (id !== 'groups' || traffic.value) && (id !== 'connections' || !readOnly.value)));
+export const places = computed(() => pages.filter(({ id }) => (id !== 'groups' || traffic.value) && (id !== 'connections' || !readOnly.value))
+  .map((page) => (page.id === 'peers' && readOnly.value ? { ...page, text: 'Name servers' } : page)));
 
 // A session that ends, for example after hours without use, is not to be noticed only by missing
 // buttons.
@@ -78,7 +79,7 @@ effect(() => {
 });
 effect(() => {
   const now = me.value?.method;
-  if (method === 'session' && now === 'anonymous') say(t('Your session has ended. Sign in again to make changes.'));
+  if (method === 'session' && now === 'anonymous') say(t('Your session has expired. Sign in again to make changes.'));
   method = now ?? method;
 });
 

@@ -12,9 +12,9 @@ export default function Account({ onClose }) {
   const role = feed.hello.value?.role ?? who.role ?? 'none';
   const may = {
     none: t('You have to sign in to view anything.'),
-    viewer: t('You can view everything and change nothing.'),
+    viewer: t('You have read-only access.'),
     registrar: t('You can see everything and register brokers over REST.'),
-    console: ownsTopics.value ? t('You can view everything, and create, change and delete topics.') : t('You can view everything and change nothing.'),
+    console: ownsTopics.value ? t('You can view everything, and create, change and delete topics.') : t('You have read-only access.'),
     admin: t('You can view and change everything. Each change is logged with your name.'),
   }[readOnly.value && role !== 'none' ? 'console' : role];
   const leave = async () => {
@@ -34,7 +34,7 @@ export default function Account({ onClose }) {
   return html`<${Dialog} title=${t('Account')} onClose=${onClose}>
     <dl class="kv2"><dt>${t('Name')}</dt><dd>${who.principal ?? '–'}</dd><dt>${t('Role')}</dt><dd>${word(role)}</dd>
       <dt>${t('Signed in with')}</dt><dd>${who.method ? word(who.method) : '–'}</dd>
-      ${who.sessionEndsAt && html`<dt>${t('Session ends')}</dt><dd><${When} at=${who.sessionEndsAt} /></dd>`}</dl>
+      ${who.sessionEndsAt && html`<dt>${t('Session expires')}</dt><dd><${When} at=${who.sessionEndsAt} /></dd>`}</dl>
     <p class="muted">${may}</p>
     ${who.method === 'anonymous' && role === 'admin' && html`<p class="problem warn"><${Icon} name="warn" /><span>${t('Anyone who can reach this address can change everything.')}</span></p>`}
     <div class="actions"><button type="button" class="btn" autofocus onClick=${onClose}>${t('Close')}</button>

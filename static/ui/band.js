@@ -76,8 +76,8 @@ export default function Band() {
   const kept = (line.kept / steps) * 100;
   return html`<section class="card band" aria-labelledby="band"><header><h2 id="band">${span === '1h' ? t('The last hour') : t('The last day')}</h2>
       <span class="chips" role="group" aria-labelledby="band">${[['1h', t('Hour')], ['24h', t('Day')]].map(([id, text]) => html`<button type="button" key=${id} class="chip" aria-pressed=${id === span} onClick=${() => setSpan(id)}>${text}</button>`)}</span>
-      <p class="tip">${t('Drag to see the registry as it was')} <kbd>←</kbd> <kbd>→</kbd></p><b class="moment">${said}</b></header>
-    <div class="film"><ul class="lanes" aria-hidden="true"><li>${t('Trouble')}</li><li>${t('Brokers')}</li><li>${t('Topics')}</li><li>${t('By hand')}</li>
+      <p class="tip">${t('Drag to view an earlier state')} <kbd>←</kbd> <kbd>→</kbd></p><b class="moment">${said}</b></header>
+    <div class="film"><ul class="lanes" aria-hidden="true"><li>${t('Incidents')}</li><li>${t('Brokers')}</li><li>${t('Topics')}</li><li>${t('Manual changes')}</li>
       ${!readOnly.value && html`<li>${t('{n} lookups/s', { n: Math.round(line.lookups.at(-1) ?? 0) })}</li>`}</ul>
       <div class="strip"><svg viewBox=${`0 0 ${steps} 90`} preserveAspectRatio="none" aria-hidden="true">
           ${line.kept > 0 && html`<rect class="span none" x="0" y="0" width=${line.kept} height="90" />`}
@@ -85,9 +85,9 @@ export default function Band() {
           <path class="grid" d=${sixths.slice(1, 6).map((i) => `M${(i * steps) / 6} 18V90`).join('') + [18, 36, 54, 72, 90].map((y) => `M0 ${y}H${steps}`).join('')} />
           ${!readOnly.value && html`<path class="traffic" d=${drawing.traffic} />`}
           <path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
-        ${kept > room() && html`<p class="mark none" style=${{ left: '0%' }}>${t('not kept')}</p>`}
-        ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('nothing wrong')}</p>`}
+        ${kept > room() && html`<p class="mark none" style=${{ left: '0%' }}>${t('no data')}</p>`}
+        ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
         ${drawing.marks.map((x) => html`<p class=${'mark ' + x.level} style=${x.style}><${Sentence} of=${x.what} /></p>`)}
-        <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Moment shown')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key} /></div>
+        <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key} /></div>
       <ul class="axis" aria-hidden="true">${sixths.map((i) => html`<li key=${i}>${short(from + (i * steps * line.stepMillis) / 6, now).slice(-5)}</li>`)}</ul></div></section>`;
 }

@@ -54,7 +54,7 @@ export default function Confirm({ title, text, action, danger, typed, request, p
     ${!readOnly.value && html`<p class="small muted">${t('This changes this server only. Repeat it on the other NameServers.')}</p>`}
     ${typed && html`<label class="field"><span id=${id}>${rich('Type {name} to confirm', { name: html`<b class="mono">${typed}</b>` })}</span>
       <input class="in mono" value=${name} onInput=${(e) => setName(e.target.value)} autofocus autocomplete="off" spellcheck=${false} /></label>`}
-    <details><summary class="small muted">${t('The same as a command')}</summary><${Code} text=${curl(request.method, request.address, request.body, request.headers)} label=${t('The same as a command')} /></details>
+    <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(request.method, request.address, request.body, request.headers)} label=${t('Equivalent command')} /></details>
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span><b>${error.title || error.code}</b> ${error.message}${error.requestId && html` <span class="faint mono small">${error.requestId}</span>`}</span></p>`}
     <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${onClose}>${t('Cancel')}</button>
       <button class=${'btn primary' + (danger ? ' danger' : '')} disabled=${!ready}>${busy ? t('Working…') : action}</button></div><//>`;

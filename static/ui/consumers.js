@@ -12,9 +12,9 @@ export default function Consumers({ topic }) {
   return html`<section class="card" aria-labelledby="consumers"><header><h2 id="consumers">${t('Consumer groups')}</h2><${Go} to=${['groups']} class="small">${t('All')}<//></header>
     <div class="body stack tight"><${Got} from=${got} lines=${3}>${(r) => {
       const x = r.items.find((i) => i.topic === topic);
-      if (!x) return html`<p class="muted">${t('The brokers have not been asked about this topic yet.')}</p>`;
-      return html`<${BrokerIssues} issues=${x.brokerIssues} />${x.groups.length === 0 ? html`<p class="muted">${t('No consumer group is known.')}</p>`
+      if (!x) return html`<p class="muted">${t('The brokers have not been queried for this topic yet.')}</p>`;
+      return html`<${BrokerIssues} issues=${x.brokerIssues} />${x.groups.length === 0 ? html`<p class="muted">${t('No consumer groups found.')}</p>`
         : html`<ul class="stack tight">${x.groups.map((g) => html`<li key=${g} class="row"><${Go} to=${['groups', g]} class="grow"><${Name} of=${g} /><//>${g === x.laggingGroup && x.largestLag > 0 && t(['{n} message behind', '{n} messages behind'], { n: isIncomplete(x) ? sumText(x.largestLag, x) : x.largestLag })}</li>`)}</ul>`}
-        <p class="small muted">${x.inPerSecond !== undefined && t('{n} messages arrive per second.', { n: rate(x.inPerSecond) })}${x.lastMessageAt && html`${gap()}${rich('The last one came at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}${caveat(x) && html`<br />${caveat(x)}`}</p>`;
+        <p class="small muted">${x.inPerSecond !== undefined && t('Produce TPS: {n}.', { n: rate(x.inPerSecond) })}${x.lastMessageAt && html`${gap()}${rich('The latest was stored at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}${caveat(x) && html`<br />${caveat(x)}`}</p>`;
     }}<//></div></section>`;
 }

@@ -59,7 +59,7 @@ export function Events({ fixed = {}, want = {} }) {
     get(base + '&after=' + encodeURIComponent(next)).then(
       (r) => setPast((p) => (mine(p) ? { ...p, items: [...p.items, ...r.items], next: r.next, error: null } : p)), (err) => setPast((p) => (mine(p) ? { ...p, error: err } : p)));
   };
-  return html`<div class="stack tight">${shown.map((set) => (set.gap ? html`<p key=${'gap' + set.time} class="gap">${t('Some changes before {time} were missed; the lists were read again.', { time: time(Date.parse(set.time)) })}</p>`
+  return html`<div class="stack tight">${shown.map((set) => (set.gap ? html`<p key=${'gap' + set.time} class="gap">${t('Some changes before {time} were missed; the lists were reloaded.', { time: time(Date.parse(set.time)) })}</p>`
       : html`<${Set_} key=${keyOf(set)} set=${set} open=${open === set.revision} />`))}</div>
     ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${!items && html`<${Again} onRetry=${again} tiny />`}</p>`}
     ${(next || list.length > room) && html`<div class="row"><button type="button" class="btn" onClick=${older}>${t('Older changes')}</button></div>`}`;
@@ -70,7 +70,7 @@ function Set_({ set, open }) {
   const name = set.changes.find((c) => c.brokerName)?.brokerName ?? set.changes[0]?.key ?? set.changes[0]?.topic;
   // A click anywhere on the head expands it; the button is for the keyboard.
   const click = (e) => { if (!e.target.closest('a, button') && !getSelection().toString()) toggle(); };
-  return html`<article class=${open ? 'event open' : 'event'}><header onClick=${click}><${When} at=${set.time} />${set.headline ? html`<${Headline} of=${set.headline} />` : html`<${Icon} name="play" size="16" /><p>${name ? rich('{name} was there at the start', { name: html`<b><${Name} of=${name} /></b>` }) : t('Initial state')}</p>`}
+  return html`<article class=${open ? 'event open' : 'event'}><header onClick=${click}><${When} at=${set.time} />${set.headline ? html`<${Headline} of=${set.headline} />` : html`<${Icon} name="play" size="16" /><p>${name ? rich('{name} existed at startup', { name: html`<b><${Name} of=${name} /></b>` }) : t('Initial state')}</p>`}
       <span class="mono faint small">${set.revision}</span><button type="button" class="btn quiet icon tiny" aria-expanded=${open} aria-label=${t('Details of {revision}', { revision: set.revision })} onClick=${toggle}><${Icon} name=${open ? 'up' : 'down'} size="14" /></button></header>
     ${open && html`<${Opened} set=${set} />`}</article>`;
 }
@@ -82,12 +82,12 @@ function Opened({ set }) {
   const changes = all ? all.changes : set.changes;
   const more = () => get(address + '?limit=200' + (all?.next ? '&after=' + encodeURIComponent(all.next) : '')).then(
     (r) => setAll({ changes: [...(all?.changes ?? []), ...r.changes], next: r.next, total: r.total }), setError);
-  return html`<div class="body"><dl class="facts"><div><dt>${t('Revision')}</dt><dd class="mono">${set.revision}</dd></div><div><dt>${t('Face')}</dt><dd>${word(set.cause?.face)}</dd></div>
+  return html`<div class="body"><dl class="facts"><div><dt>${t('Revision')}</dt><dd class="mono">${set.revision}</dd></div><div><dt>${t('Source')}</dt><dd>${word(set.cause?.face)}</dd></div>
       <div><dt>${t('Action')}</dt><dd class="mono">${set.cause?.action || '–'}</dd></div><div><dt>${t('Actor')}</dt><dd class="mono">${set.cause?.actor || '–'}</dd></div>
       ${set.cause?.requestId && html`<div><dt>${t('Request')}</dt><dd class="mono">${set.cause.requestId}</dd></div>`}</dl>
     ${changes.map((c, i) => html`<${Change} key=${i} c=${c} />`)}
     ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span></p>`}
-    ${(set.truncated && !all || all?.next) && html`<div class="row"><button type="button" class="btn tiny" onClick=${more}>${t('More of this change')}</button><span class="faint small">${t('showing {shown} of {n}', { shown: changes.length, n: Object.values(set.counts).reduce((a, b) => a + b, 0) })}</span></div>`}
+    ${(set.truncated && !all || all?.next) && html`<div class="row"><button type="button" class="btn tiny" onClick=${more}>${t('Show more')}</button><span class="faint small">${t('showing {shown} of {n}', { shown: changes.length, n: Object.values(set.counts).reduce((a, b) => a + b, 0) })}</span></div>`}
     <details><summary class="small muted">JSON</summary><${Code} text=${JSON.stringify(set, null, 2)} label="JSON" /></details></div>`;
 }
 
@@ -99,7 +99,7 @@ function Change({ c }) {
       <span class="muted">${word(c.kind)}</span> <b><${Name} of=${name} /></b>${c.topicCount !== undefined && html`<span class="muted">${t(['{n} topic', '{n} topics'], { n: c.topicCount })}</span>`}</p>
     ${c.detail && html`<p class="muted">${c.code && html`<code>${c.code}</code> `}${visible(c.detail)}</p>`}
     ${rows.length > 0 && html`<table class="diff"><thead><tr><th scope="col">${t('Field')}</th><th scope="col">${t('Before')}</th><th scope="col">${t('After')}</th></tr></thead>
-      <tbody>${rows.map((r) => html`<tr key=${r.field}><th scope="row">${visible(r.field)}</th><td class=${r.before === null ? '' : 'was'}>${r.before === null ? html`<span class="faint">–</span>` : html`<del>− ${visible(r.before)}</del>${(c.kind === 'kv' || c.kind === 'config') && html` <${Copy} text=${r.before} label=${t('Copy the value before')} />`}`}</td>
+      <tbody>${rows.map((r) => html`<tr key=${r.field}><th scope="row">${visible(r.field)}</th><td class=${r.before === null ? '' : 'was'}>${r.before === null ? html`<span class="faint">–</span>` : html`<del>− ${visible(r.before)}</del>${(c.kind === 'kv' || c.kind === 'config') && html` <${Copy} text=${r.before} label=${t('Copy the previous value')} />`}`}</td>
         <td class=${r.after === null ? '' : 'now'}>${r.after === null ? html`<span class="faint">–</span>` : html`<ins>+ ${visible(r.after)}</ins>`}</td></tr>`)}</tbody></table>`}
-    ${c.undo && html`<p class="small muted">${t('This takes it back:')}</p><${Code} text=${c.undo} label=${t('This takes it back:')} />`}</div>`;
+    ${c.undo && html`<p class="small muted">${t('To undo:')}</p><${Code} text=${c.undo} label=${t('To undo:')} />`}</div>`;
 }

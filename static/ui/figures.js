@@ -27,7 +27,7 @@ export function useFigures(address) {
 function causeText(cause, brokers) {
   switch (cause) {
     case 'waiting':
-      return t('Waiting for the first response from {brokers}.', { brokers });
+      return t('Waiting for data from {brokers}.', { brokers });
     case 'busy':
       return t('Slow responses from {brokers}.', { brokers });
     case 'denied':
@@ -60,7 +60,7 @@ function Notice({ issues }) {
       <b>${causeText(cause, shortList(issues.map(({ brokerName }) => brokerName)))}</b>
       ${gap()}${sourceText(issues)}
       ${setting && gap() + t('Check the setting {setting}.', { setting })}
-      ${error && html`<span class="detail mono small">${error}</span>`}
+      ${error && cause !== 'offline' && html`<span class="detail mono small">${error}</span>`}
     </span>
   </p>`;
 }

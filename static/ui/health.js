@@ -12,9 +12,9 @@ const refusesAfter = 200; // milliseconds that a message waits until a broker re
 const outOfSync = 256 << 20; // bytes after which a master itself no longer counts on a slave
 
 const states = {
-  waiting: ['info', () => t('The broker is being asked.')],
-  busy: ['warn', () => t('The broker is slow or busy and is asked less often.')],
-  denied: ['warn', () => t('The broker requires a key, or another one.')],
+  waiting: ['info', () => t('Querying the broker.')],
+  busy: ['warn', () => t('The broker is slow or busy and is polled less often.')],
+  denied: ['warn', () => t('The broker requires a valid access key.')],
   unreachable: ['warn', () => t('The broker is not reachable from here. Clients may still reach it.')],
 };
 
@@ -34,21 +34,21 @@ export default function Health({ broker }) {
       ${b.issue && html`<${BrokerIssues} issues=${[b.issue]} />`}
       ${!current && b.readAt && html`<${Line} level="warn">${t('Disk usage and TPS of the master were last read at {time}.', { time: localTime(b.readAt) })}<//>`}
       ${state && html`<${Line} level=${state[0]}>${state[1]()}${b.error && html`${gap()}<span class="mono small">${b.error}</span>`}<//>`}
-      ${current && b.sendWaitMillis >= refusesAfter && html`<${Line} level="bad">${t('Messages wait for {time} ms to be written. From 200 ms on the broker refuses some.', { time: b.sendWaitMillis })}<//>`}
+      ${current && b.sendWaitMillis >= refusesAfter && html`<${Line} level="bad">${t('Send requests are queued for {time} ms. From 200 ms, the broker starts rejecting them.', { time: b.sendWaitMillis })}<//>`}
       ${b.slaves.map((s) => html`<${Slave} key=${s.brokerAddr} s=${s} />`)}
       ${[b, ...b.slaves].some((member) => member.readAt) && html`<dl class="facts card body">${fact(t('Disk used'), disk(b))}${fact(t('Version'), b.version)}
         ${fact(t('Produce TPS'), current ? rate(b.inPerSecond) : '–')}${fact(t('Consume TPS'), current ? rate(b.outPerSecond) : '–')}
         ${fact(t('Write latency'), b.writeMillis !== undefined && t('99% within {n} ms', { n: b.writeMillis }))}
         ${fact(t('Oldest message'), b.oldestMessageAt && t('{time} old', { time: about(serverNow() - Date.parse(b.oldestMessageAt)) }))}
         ${fact(t('Started'), b.startedAt && html`<${When} at=${b.startedAt} />`)}
-        ${b.slaves.map((s) => fact(t('Slave {id} is behind by', { id: s.brokerId }), s.behindBytes !== undefined && bytes(s.behindBytes)))}
+        ${b.slaves.map((s) => fact(t('Slave {id}: replication lag', { id: s.brokerId }), s.behindBytes !== undefined && bytes(s.behindBytes)))}
         ${b.slaves.map((s) => [fact(t('Slave {id}: disk used', { id: s.brokerId }), disk(s)), fact(t('Slave {id}: version', { id: s.brokerId }), s.version)])}</dl>`}</section>`;
   }}<//>`;
 }
 
 function Slave({ s }) {
   const id = s.brokerId;
-  if (s.error) return html`<${Line} level="warn">${t('Slave {id} does not respond.', { id })}${gap()}<span class="mono small">${s.error}</span><//>`;
-  return html`${s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no consumer offsets. If it became the master, consumers would begin anew: with the oldest message, or with the newest. Slaves of RocketMQ 5.5.0 have this fault.', { id })}<//>`}
-    ${s.behindBytes > outOfSync && html`<${Line} level="warn">${t('Slave {id} is far behind. If its master were lost, the latest messages would be too.', { id })}<//>`}`;
+  if (s.error) return html`<${Line} level="warn">${t('Slave {id} is not responding.', { id })}${gap()}<span class="mono small">${s.error}</span><//>`;
+  return html`${s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no consumer offsets. After a failover to it, consumers would restart from the earliest or latest offset. This is a bug in RocketMQ 5.5.0 slaves.', { id })}<//>`}
+    ${s.behindBytes > outOfSync && html`<${Line} level="warn">${t('Slave {id} has a high replication lag. Losing the master would lose the latest messages.', { id })}<//>`}`;
 }

@@ -16,11 +16,11 @@ const keys = [
 
 export default function Help({ onClose }) {
   const terms = [
-    [t('Route'), t('The brokers, addresses and queues of a topic. Clients ask for it every 30 s.')],
-    [t('Time left'), t('How long until a broker is removed unless a heartbeat comes: 120 s, unless the broker asks for another time.')],
+    [t('Route'), t('The brokers, addresses and queues of a topic. Clients refresh it every 30 s.')],
+    [t('Time left'), t('Time until a broker expires without a heartbeat. The timeout is 120 s unless the broker sets its own.')],
     [t('Late'), t('No heartbeat for more than half of the timeout.')],
-    [t('Writes stopped'), t('The write permission of a broker was taken away here, usually before maintenance. RocketMQ calls it wipeWritePerm.')],
-    [t('Acting master'), t('A slave that routes show as the master while there is none, so that consumers can go on.')],
+    [t('Writes stopped'), t('The write permission of a broker was revoked on this server (wipeWritePerm), usually before maintenance.')],
+    [t('Acting master'), t('A slave that routes list as the master while the master is offline, so that consumption continues.')],
     [t('Revision'), t('The number of changes since this server started. Revisions of two servers cannot be compared.')],
   ];
   return html`<${Dialog} title=${t('Help')} wide onClose=${onClose}>
@@ -28,7 +28,7 @@ export default function Help({ onClose }) {
       <dl class="kv2">${keys.map((k) => html`<dt key=${k.key}><kbd>${k.key}</kbd></dt><dd>${t(k.text)}</dd>`)}
         ${places.value.map((p) => html`<dt key=${p.id}><kbd>g</kbd> <kbd>${p.key}</kbd></dt><dd>${t(p.text)}</dd>`)}</dl>
       <label class="check"><input type="checkbox" checked=${shortcuts.value} onChange=${(e) => setShortcuts(e.target.checked)} /><span>${t('Use single-key shortcuts')}</span></label></section>
-    <section class="stack"><h3>${t('Terms')}</h3>
+    <section class="stack"><h3>${t('Glossary')}</h3>
       <dl class="stack">${terms.map(([term, meaning]) => html`<div key=${term}><dt><b>${term}</b></dt><dd class="muted">${meaning}</dd></div>`)}</dl></section></div>
     <${Server} />
     <div class="actions"><button class="btn" type="button" onClick=${onClose}>${t('Close')}</button></div><//>`;
@@ -38,5 +38,5 @@ export default function Help({ onClose }) {
 function Server() {
   const v = useGet('version').data;
   return v && html`<dl class="facts" aria-label=${t('This server')}><div><dt>${t('Version')}</dt><dd>${v.name} ${v.version} ${v.commit && v.commit !== 'unknown' && html`<span class="mono faint">${v.commit.slice(0, 8)}</span>`}</dd></div>
-    <div><dt>${t('Compatible with')}</dt><dd>Apache RocketMQ ${v.compatibility}</dd></div><div><dt>${t('Running for')}</dt><dd>${duration(serverNow() - Date.parse(v.startedAt))}</dd></div></dl>`;
+    <div><dt>${t('Compatible with')}</dt><dd>Apache RocketMQ ${v.compatibility}</dd></div><div><dt>${t('Uptime')}</dt><dd>${duration(serverNow() - Date.parse(v.startedAt))}</dd></div></dl>`;
 }

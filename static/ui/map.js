@@ -55,17 +55,17 @@ function Cluster({ cluster, form, steps, came, states }) {
       const now = states && (states.get(s.brokerName) ?? 'gone');
       return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} large=${form === 'large'} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === s.state ? null : now} came=${!states && came.has(s.brokerName)} />`;
     })}
-      ${(form === 'compact' || form === 'dense') && wrong < sets.length && html`<li class="calm"><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Icon} name="check" size="14" />${t(['{n} is well', '{n} are well'], { n: sets.length - wrong })}<//></li>`}</ul></section>`;
+      ${(form === 'compact' || form === 'dense') && wrong < sets.length && html`<li class="calm"><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Icon} name="check" size="14" />${t('{n} healthy', { n: sets.length - wrong })}<//></li>`}</ul></section>`;
 }
 
 /** What is wrong with a set, and since when. */
 export function trouble({ state, since }) {
   const at = since ? { since: short(Date.parse(since), serverNow()) } : null;
   switch (state) {
-    case 'late': return t('silent');
+    case 'late': return t('no heartbeat');
     case 'stopped': return at ? t('writes stopped {since}', at) : t('writes stopped');
     case 'no-master': return at ? t('no master since {since}', at) : t('no master');
-    case 'gone': return at ? t('gone since {since}', at) : t('gone');
+    case 'gone': return at ? t('offline since {since}', at) : t('offline');
   }
   return '';
 }
@@ -73,12 +73,12 @@ export function trouble({ state, since }) {
 /** How a set is now, if it was in another state at the moment that is shown. */
 function difference(state) {
   switch (state) {
-    case 'well': return t('now well');
+    case 'well': return t('now healthy');
     case 'late': return t('now late');
-    case 'stopped': return t('now without writes');
+    case 'stopped': return t('now write-disabled');
     case 'no-master': return t('now without master');
   }
-  return state && t('now gone');
+  return state && t('now offline');
 }
 
 // It is drawn again only if one of its properties is another one: see keep in lib/overview.js.
@@ -94,11 +94,11 @@ function Tile({ set, step, large, cut, now, came }) {
   return html`<li class=${`set s${step} ${shape}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} tabindex="-1">
     ${shape === 'torn' && html`<span class="piece" /><span class="bit" />`}<b><bdi><span class="unsaid">${visible(brokerName.slice(0, skipped))}</span>${visible(brokerName.slice(skipped))}</bdi></b>
     ${!large && html` <span class="ms">${members.map((m) => html`<${Glyph} key=${m.brokerId} ...${m} />`)}</span>`} <span class="n" aria-hidden="true">${t(['{n} topic', '{n} topics'], { n: set.topics })}</span>
-    ${(why || differs) && html` <span class="why">${state === 'stopped' && html`<${Icon} name="lock" size="12" />`}<span class="cut">${state === 'late' && ends ? rich('silent, {left} left', { left: html`<${Length} kind="left" at=${ends} />` }) : why}
+    ${(why || differs) && html` <span class="why">${state === 'stopped' && html`<${Icon} name="lock" size="12" />`}<span class="cut">${state === 'late' && ends ? rich('expiring {left}', { left: html`<${Length} kind="left" at=${ends} />` }) : why}
       ${why && differs && ' · '}${differs && html`<span class="now">${differs}</span>`}</span></span>`}
     ${large ? html` <span class="at">${members.map((m) => html`<span key=${m.brokerId}><${Glyph} ...${m} /><span class="mono cut">${m.brokerAddr}</span></span>`)}</span>`
       : lost && !differs && html` <span class="addr mono">${t('was {addr}', { addr: lost.brokerAddr })}</span>`}
-    <span class="sr"> ${!shape && members.some((m) => m.state === 'gone') && t('without its slave') + comma()}${t(['{n} topic', '{n} topics'], { n: set.topics })}</span></a></li>`;
+    <span class="sr"> ${!shape && members.some((m) => m.state === 'gone') && t('slave offline') + comma()}${t(['{n} topic', '{n} topics'], { n: set.topics })}</span></a></li>`;
 }
 
 function move(e) {

@@ -11,7 +11,7 @@ const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker', '{n
 const lengths = {
   ago: (at, now) => t('{time} ago', { time: about(now - at) }),
   for: (at, now) => about(now - at),
-  left: (at, now) => about(at - now),
+  left: (at, now) => (at - now < 1000 ? t('now') : t('in {time}', { time: about(at - now) })),
 };
 
 /** A length of time from or to a moment, counted each second. */
@@ -88,7 +88,7 @@ export function News({ news, to = ['events'], query }) {
     .map((item) => html`<${NewsItem} key=${item.revision + item.what.text} item=${item} />`);
   return html`<section class="card news" aria-labelledby="news">
     <header>
-      <h2 id="news">${t('What happened')}</h2>
+      <h2 id="news">${t('Recent events')}</h2>
       <${Go} to=${to} query=${query} class="small">${t('All')}<//>
     </header>
     ${items.length === 0 ? html`<p class="body muted">${t('No changes')}</p>` : html`<ol>${items}</ol>`}

@@ -18,8 +18,8 @@ const thickness = (queues) => 'q' + (widths.filter((n) => queues > n).length + 1
 function reason({ why, since }) {
   switch (why) {
     case 'stopped': case 'no-master': case 'gone': return trouble({ state: why, since });
-    case 'read-only': return t('read-only by its broker');
-    case 'write-only': return t('write-only by its broker');
+    case 'read-only': return t('read-only on the broker');
+    case 'write-only': return t('write-only on the broker');
     case 'not-ordered': return t('not in the order configuration');
   }
   return t('no queues');
@@ -48,7 +48,7 @@ function Arm({ side, row, dense, allow }) {
 function Sum({ rows, side, chosen }) {
   const { queues, brokers } = working(rows, side);
   if (queues === 0) return side === 'w' ? t('no writable queue') : t('no readable queue');
-  if (chosen > queues) return t('{n} of {all} queues work', { n: queues, all: chosen });
+  if (chosen > queues) return t('{n} of {all} queues available', { n: queues, all: chosen });
   return t('{queues} on {brokers}', { queues: t(['{n} queue', '{n} queues'], { n: queues }), brokers: t(['{n} broker', '{n} brokers'], { n: brokers }) });
 }
 
@@ -64,10 +64,10 @@ export function Signpost({ of, rows, allow }) {
       const { brokerName, clusterName } = row.brokers[0];
       const many = row.brokers.length > 1;
       return html`<tr role="row" key=${brokerName}><${Arm} side="w" row=${row} dense=${dense} allow=${allow} />
-        <th scope="row" role="rowheader"><span class="plate">${many ? html`<b>${t('{n} alike', { n: row.brokers.length })}</b>` : html`<${Go} to=${['brokers', brokerName]}><${Name} of=${brokerName} /><//>`}${!dense && html` <small><${Name} of=${clusterName} /></small>`}</span></th>
+        <th scope="row" role="rowheader"><span class="plate">${many ? html`<b>${t('{n} identical', { n: row.brokers.length })}</b>` : html`<${Go} to=${['brokers', brokerName]}><${Name} of=${brokerName} /><//>`}${!dense && html` <small><${Name} of=${clusterName} /></small>`}</span></th>
         <${Arm} side="r" row=${row} dense=${dense} /></tr>`;
     })}</tbody></table>
-    ${rows.filter((row) => row.brokers.length > 1).map((row) => html`<details class="alike" key=${row.brokers[0].brokerName} open><summary>${t('{n} alike', { n: row.brokers.length })}${row.w.state !== 'open' && ' · ' + reason(row.w)}</summary>
+    ${rows.filter((row) => row.brokers.length > 1).map((row) => html`<details class="alike" key=${row.brokers[0].brokerName} open><summary>${t('{n} identical', { n: row.brokers.length })}${row.w.state !== 'open' && ' · ' + reason(row.w)}</summary>
       <ul>${row.brokers.map((b) => html`<li key=${b.brokerName}><${Go} to=${['brokers', b.brokerName]}><${Name} of=${b.brokerName} /><//></li>`)}</ul></details>`)}`;
 }
 
@@ -82,8 +82,8 @@ export function Order({ of }) {
     if (!set) return t('No order configuration');
     if (!carried) return t('Clients do not get the order configuration, because orderMessageEnable is off.');
     if (!wrong) return html`${t('Order configuration')} <span class="mono">${value.length > 80 ? value.slice(0, 80) + '…' : value}</span>`;
-    if (found(wrong.broker) === 0) return rich('The order configuration names {broker}, so producers go on choosing it.', { broker });
-    return rich('The order configuration names {n} queues on {broker}, and {n2} take messages.', { broker, n: wrong.queues, n2: found(wrong.broker) });
+    if (found(wrong.broker) === 0) return rich('The order configuration lists {broker}, so producers still select it.', { broker });
+    return rich('The order configuration lists {n} queues on {broker}; writable: {n2}.', { broker, n: wrong.queues, n2: found(wrong.broker) });
   };
   return html`<div class=${wrong ? 'foot bad' : 'foot'}>${set && html`<${Icon} name=${wrong ? 'warn' : 'check'} size="14" />`}<span>${says()}</span>${edit}</div>`;
 }
@@ -101,12 +101,12 @@ function verdict(of, rows) {
   const shut = rows.filter(({ w }) => w.state !== 'open' && w.why !== 'not-ordered');
   const last = shut.map(({ w }) => w.since).filter(Boolean).sort().at(-1);
   const since = last && short(Date.parse(last), serverNow());
-  const note = read > 0 ? t('Consumers can read what is there.') : t('Consumers cannot read it.');
+  const note = read > 0 ? t('Consumers can read existing messages.') : t('Consumers cannot read it.');
   if (write === 0 && shut.length > 0 && shut.every(({ w }) => w.why === 'read-only')) return ['', t('Its brokers made it read-only.'), note];
   if (write === 0) return ['bad', since ? t('Not writable since {since}.', { since }) : t('Not writable.'), note];
   if (chosen > write) return ['bad', since ? t('Writes to {n} of {all} queues have failed since {since}.', { n: chosen - write, all: chosen, since }) : t('Writes to {n} of {all} queues fail.', { n: chosen - write, all: chosen }), note];
-  if (read === 0) return [rows.every(({ r }) => r.why === 'write-only') ? '' : 'bad', t('Can be written to, but not read.')];
+  if (read === 0) return [rows.every(({ r }) => r.why === 'write-only') ? '' : 'bad', t('Writable, but not readable.')];
   const n = shut.reduce((sum, row) => sum + row.brokers.length, 0);
-  if (n > 0) return ['warn', t('Can be written to and read.'), t(['{n} of {all} brokers takes no messages.', '{n} of {all} brokers take no messages.'], { n, all: of.brokers.length })];
-  return ['ok', t('Can be written to and read.'), of.brokers.length === 1 && t('It is on one broker alone.')];
+  if (n > 0) return ['warn', t('Writable and readable.'), t(['{n} of {all} brokers is not writable.', '{n} of {all} brokers are not writable.'], { n, all: of.brokers.length })];
+  return ['ok', t('Writable and readable.'), of.brokers.length === 1 && t('The topic is on a single broker.')];
 }

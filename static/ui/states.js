@@ -26,7 +26,7 @@ export function TopicsHidden() {
 /** No broker yet: the one line a broker needs. */
 export function NoBrokers() {
   const { data } = useGet(readOnly.value ? null : 'version');
-  if (readOnly.value) return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('The NameServers that this console reads have none, or do not answer: see the overview.')} />`;
+  if (readOnly.value) return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('The NameServers that this console reads have no brokers or are not responding. See the overview.')} />`;
   if (!data) return null;
   const address = data.addresses.remote ?? data.addresses.local;
   return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('Add this line to the configuration of a broker. The broker appears here within seconds of its start.')}>
@@ -54,8 +54,8 @@ export function Again({ onRetry, tiny }) {
 export function Failed({ error, page, onRetry }) {
   if (error.status === 403) return html`<${Blank} page=${page} icon="lock" title=${t('Your role does not allow this')} text=${error.message} />`;
   const absent = error.code === 'no-such-endpoint';
-  return html`<${Blank} page=${page} icon="warn" title=${absent ? t('Not available') : error.status === 0 ? t('The server cannot be reached') : error.title || t('That did not work')}
-    text=${absent ? t('This server does not provide this.') : error.status === 0 ? t('It may be restarting, or the network may be down. This page tries again when the server is back.') : error.message}>
+  return html`<${Blank} page=${page} icon="warn" title=${absent ? t('Not available') : error.status === 0 ? t('The server cannot be reached') : error.title || t('Request failed')}
+    text=${absent ? t('This server does not support this feature.') : error.status === 0 ? t('It may be restarting, or the network may be down. This page tries again when the server is back.') : error.message}>
     ${!absent && html`<p class="faint small">${error.code}${error.requestId && html` · <span class="mono">${error.requestId}</span>`}</p>`}
     ${!absent && onRetry && html`<${Again} onRetry=${onRetry} />`}<//>`;
 }
@@ -104,7 +104,7 @@ export function usePolled(address) {
 }
 
 /** Above what was read before: that reading it again failed. */
-export const Reread = ({ error, onRetry }) => html`<div class="banner" role="status"><${Icon} name="warn" /><span>${t('Reading it again failed. This is the previous result.')}${gap()}${error.message}</span><${Again} onRetry=${onRetry} tiny /></div>`;
+export const Reread = ({ error, onRetry }) => html`<div class="banner" role="status"><${Icon} name="warn" /><span>${t('Refresh failed. Showing the previous result.')}${gap()}${error.message}</span><${Again} onRetry=${onRetry} tiny /></div>`;
 
 /** The usual three answers of useGet, so that views only write the fourth. */
 export function Got({ from, children, lines }) {

@@ -74,9 +74,9 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
     setForce(false);
     setError(null);
   };
-  const queues = (id, label) => html`<label class="field"><span>${label}</span><input class="in" type="number" min="1" max="1024" value=${settings[id]} required=${!was} placeholder=${t('as it is')} onInput=${(e) => change({ [id]: e.target.value })} /></label>`;
+  const queues = (id, label) => html`<label class="field"><span>${label}</span><input class="in" type="number" min="1" max="1024" value=${settings[id]} required=${!was} placeholder=${t('no change')} onInput=${(e) => change({ [id]: e.target.value })} /></label>`;
   const choice = (id, label, options, text = (o) => o) => html`<label class="field"><span>${label}</span><select class="in" value=${settings[id]} onChange=${(e) => change({ [id]: e.target.value })}>
-    ${settings[id] === '' && html`<option value="">${t('as it is')}</option>`}${options.map((o) => html`<option key=${o} value=${o} selected=${o === settings[id]}>${text(o)}</option>`)}</select></label>`;
+    ${settings[id] === '' && html`<option value="">${t('no change')}</option>`}${options.map((o) => html`<option key=${o} value=${o} selected=${o === settings[id]}>${text(o)}</option>`)}</select></label>`;
   const title = remove ? t('Delete the topic {topic}?', { topic: name }) : was ? t('Change {key}', { key: name }) : t('New topic');
   const action = made ? (steps.done ? t('Close') : t('Try again')) : remove ? t('Delete') : !steps ? t('Check') : was ? t('Change') : t('Create');
   const next = () => (made && steps.done ? close() : run(!steps));
@@ -87,13 +87,13 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
         ${!was && clusters.length > 1 && choice('clusterNames', t('Cluster'), clusters)}
         ${queues('writeQueueNums', t('Write queues on each broker'))}${queues('readQueueNums', t('Read queues on each broker'))}
         ${choice('perm', t('Permission'), ['6', '4', '2', '0'], (p) => permText(Number(p)))}${!was && choice('messageType', t('Message type'), messageTypes)}</div></fieldset>
-        ${was && html`<p class="small muted">${t('To have fewer queues, lower the write queues first, and the read queues once the rest has been consumed.')}</p>`}`}
+        ${was && html`<p class="small muted">${t('To reduce queues, lower the write queues first, then the read queues once the backlog is consumed.')}</p>`}`}
     <div role="status">${steps ? html`<${TopicPlan} plan=${steps} />` : remove && !error && html`<${Loading} lines=${3} />`}</div>
     ${canForce && html`<label class="check"><input type="checkbox" checked=${force} onChange=${(e) => setForce(e.target.checked)} />
       <span>${t('Accept these risks and apply the change')}</span></label>`}
     ${remove && steps?.dryRun && html`<label class="field"><span>${rich('Type {name} to confirm', { name: html`<b class="mono">${name}</b>` })}</span>
       <input class="in mono" value=${sure} onInput=${(e) => setSure(e.target.value)} autocomplete="off" spellcheck=${false} /></label>`}
-    ${!made && name && html`<details><summary class="small muted">${t('The same as a command')}</summary><${Code} text=${curl(method, address(false), body)} label=${t('The same as a command')} /></details>`}
+    ${!made && name && html`<details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(method, address(false), body)} label=${t('Equivalent command')} /></details>`}
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span>${error.errors[0]?.detail ?? error.message}</span></p>`}
     <div class="actions">${!(made && steps.done) && html`<button type="button" class="btn" onClick=${close}>${made ? t('Close') : t('Cancel')}</button>`}
       <button class=${'btn primary' + (force || remove && !made ? ' danger' : '')} disabled=${busy || blocked || !made && (remove ? !steps || sure !== name : Object.keys(body).length === 0)}>${busy ? t('Working…') : action}</button></div><//>`;
@@ -104,5 +104,5 @@ function InUse({ topic }) {
   const x = useGet('traffic/topics?' + new URLSearchParams({ match: topic })).data?.items.find((i) => i.topic === topic);
   if (!x || x.groups.length === 0 && !x.lastMessageAt) return null;
   return html`<p class="problem warn"><${Icon} name="warn" /><span>${x.groups.length > 0 && t('Consumed by {groups}.', { groups: x.groups.slice(0, 5).join(comma()) + (x.groups.length > 5 ? '…' : '') })}
-    ${x.lastMessageAt && html`${gap()}${rich('The last message came at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}</span></p>`;
+    ${x.lastMessageAt && html`${gap()}${rich('Last message stored at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}</span></p>`;
 }

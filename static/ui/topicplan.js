@@ -35,7 +35,7 @@ const badges = { done: ['ok', 'check'], failed: ['bad', 'warn'], unchanged: ['']
 /** @param {number} perm */
 export function permText(perm) {
   if (perm & READ) return perm & WRITE ? t('read and write') : t('read only');
-  return perm & WRITE ? t('write only') : t('neither');
+  return perm & WRITE ? t('write only') : t('no access');
 }
 
 /** @param {Plan} plan */
@@ -43,8 +43,8 @@ function headline(plan) {
   const n = plan.steps.filter((s) => s.result === 'failed').length;
   if (plan.refused) return t('Refused. Nothing was changed.');
   if (plan.steps.every((s) => s.result === 'unchanged')) return t('Nothing to change.');
-  if (n === 0) return plan.dryRun ? t('This would be done:') : t('Done everywhere.');
-  if (plan.dryRun) return t(['{n} step cannot be done now.', '{n} steps cannot be done now.'], { n });
+  if (n === 0) return plan.dryRun ? t('Planned steps:') : t('All steps completed.');
+  if (plan.dryRun) return t(['{n} step is blocked.', '{n} steps are blocked.'], { n });
   return t(['{n} step failed. Retry applies only that.', '{n} steps failed. Retry applies only those.'], { n });
 }
 
@@ -81,9 +81,10 @@ function Findings({ findings }) {
   return [...new Set(findings.map((f) => f.detail))].map((detail) => {
     const alike = findings.filter((f) => f.detail === detail);
     const brokers = alike.flatMap((f) => f.brokerName ?? []).join(comma());
+    const heading = alike.length > 1 ? t('On each of {brokers}', { brokers }) : brokers;
     const level = alike.every((f) => f.severity === 'warning') ? 'warn' : 'bad';
     return html`<p key=${detail} class="problem ${level}">
-      <${Icon} name="warn" /><span class="two">${brokers && html`<b>${brokers}</b>`}<span>${detail}</span></span>
+      <${Icon} name="warn" /><span class="two">${brokers && html`<b>${heading}</b>`}<span>${detail}</span></span>
     </p>`;
   });
 }
@@ -107,7 +108,7 @@ function StepRow({ step, refused }) {
 
 /** @param {{plan: Plan}} props */
 export function TopicPlan({ plan }) {
-  const columns = [t('Where'), t('Step'), t('Before'), t('After'), t('Result')];
+  const columns = [t('Target'), t('Step'), t('Before'), t('After'), t('Result')];
   return html`<div class="stack tight">
     <p><b>${headline(plan)}</b></p>
     <${Findings} findings=${plan.findings ?? []} />

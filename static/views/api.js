@@ -24,13 +24,13 @@ export default function API() {
     send('GET', '../../openapi.json').then((r) => setState({ spec: r.body }), (error) => setState({ error }));
   }, [try_]);
   const tags = useMemo(() => (state.spec ? operations(state.spec) : []), [state.spec]);
-  const head = html`<${Head} title=${t('API')} text=${t('Every call, from the server’s own description.')}><a class="btn" href="../openapi.json" download><${Icon} name="download" size="16" />openapi.json</a><//>`;
+  const head = html`<${Head} title=${t('API')} text=${t('All operations, generated from the server’s OpenAPI description.')}><a class="btn" href="../openapi.json" download><${Icon} name="download" size="16" />openapi.json</a><//>`;
   if (state.error) return html`${head}<${Failed} error=${state.error} onRetry=${() => setTry(try_ + 1)} />`;
   if (!state.spec) return html`${head}<${Loading} />`;
   const m = matcher(q);
   const found = tags.map(([tag, list]) => [tag, list.filter((o) => m.test(o.path) || m.test(about(o)) || m.test(o.method))]).filter(([, list]) => list.length > 0);
   const total = tags.reduce((n, [, l]) => n + l.length, 0);
-  return html`${head}<div class="tools"><${Filter} value=${q} label=${t('Path or words')} onInput=${(v) => setQuery({ q: v })} /><span class="muted small">${t(['{n} call', '{n} calls'], { n: total })}</span></div>
+  return html`${head}<div class="tools"><${Filter} value=${q} label=${t('Path or keyword')} onInput=${(v) => setQuery({ q: v })} /><span class="muted small">${t(['{n} call', '{n} calls'], { n: total })}</span></div>
     ${found.length === 0 && html`<div class="card"><${NoMatch} total=${total} onClear=${() => setQuery({ q: '' })} /></div>`}
     ${found.map(([tag, list]) => html`<section key=${tag} class="stack tight"><h2>${tag}</h2>${list.map((o) => html`<${Operation} key=${o.id} spec=${state.spec} o=${o} open=${op === o.id} />`)}</section>`)}`;
 }
@@ -60,13 +60,13 @@ function Opened({ spec, o }) {
   };
   const shown = o.parameters.filter((p) => p.in === 'path' || p.in === 'query' || p.in === 'header');
   return html`<div class="body"><p>${o.op.description ?? ''}</p>
-    ${shown.length > 0 && html`<div class="scroll"><table class="t"><thead><tr><th scope="col">${t('Parameter')}</th><th scope="col">${t('In')}</th><th scope="col">${t('Type')}</th><th scope="col">${t('Value')}</th><th scope="col">${t('Meaning')}</th></tr></thead>
+    ${shown.length > 0 && html`<div class="scroll"><table class="t"><thead><tr><th scope="col">${t('Parameter')}</th><th scope="col">${t('In')}</th><th scope="col">${t('Type')}</th><th scope="col">${t('Value')}</th><th scope="col">${t('Description')}</th></tr></thead>
       <tbody>${shown.map((p) => html`<tr key=${p.in + p.name}><td><code>${p.name}</code>${p.required && html` <span class="faint">*</span>`}</td><td>${p.in}</td><td class="faint">${typeOf(spec, p.schema)}</td>
         <td>${p.in !== 'header' && html`<input class="in" aria-label=${p.name} value=${values[p.name] ?? ''} onInput=${(e) => setValues({ ...values, [p.name]: e.target.value })} />`}</td><td>${p.description ?? ''}</td></tr>`)}</tbody></table></div>`}
     ${body !== undefined && html`<label class="field"><span>${t('Body')} <span class="hint">${o.body.type}</span></span><textarea class="in" rows="8" spellcheck=${false} value=${body} onInput=${(e) => setBody(e.target.value)} /></label>`}
     <${Code} text=${curl(o.method, where, body && compact(body), body !== undefined ? { 'Content-Type': o.body.type } : {})} label="curl" />
     <div class="row">${reads && html`<button type="button" class="btn" onClick=${call}>${t('Send')}</button>`}
-      ${!reads && isAdmin.value && o.method !== 'GET' && (sure ? html`<button type="button" class="btn danger" onClick=${call}>${t('Really send {method}', { method: o.method })}</button><button type="button" class="btn" onClick=${() => setSure(false)}>${t('Cancel')}</button>` : html`<button type="button" class="btn" onClick=${() => setSure(true)}>${t('Send')}…</button>`)}</div>
+      ${!reads && isAdmin.value && o.method !== 'GET' && (sure ? html`<button type="button" class="btn danger" onClick=${call}>${t('Confirm {method}', { method: o.method })}</button><button type="button" class="btn" onClick=${() => setSure(false)}>${t('Cancel')}</button>` : html`<button type="button" class="btn" onClick=${() => setSure(true)}>${t('Send')}…</button>`)}</div>
     ${answer && html`<div role="status"><p class="small muted">${t('Response {status}', { status: answer.status })}</p><${Code} text=${answer.text.length > 20_000 ? answer.text.slice(0, 20_000) + '\n…' : answer.text || '–'} label=${t('Response {status}', { status: answer.status })} /></div>`}
     ${o.op['x-websocket'] && html`<${Messages} spec=${spec} of=${o.op['x-websocket']} />`}
     <h3>${t('Responses')}</h3><div class="scroll"><table class="t"><tbody>${Object.entries(o.op.responses ?? {}).map(([status, r]) => {
@@ -79,7 +79,7 @@ function Opened({ spec, o }) {
 function Messages({ spec, of }) {
   const title = t('Messages from the server');
   const s = deref(spec, of.sends);
-  return html`<h3>${title}</h3><p>${s.description ?? ''}</p><div class="scroll" tabindex="0" role="region" aria-label=${title}><table class="t top"><thead><tr><th scope="col">${t('Field')}</th><th scope="col">${t('Type')}</th><th scope="col">${t('Meaning')}</th></tr></thead>
+  return html`<h3>${title}</h3><p>${s.description ?? ''}</p><div class="scroll" tabindex="0" role="region" aria-label=${title}><table class="t top"><thead><tr><th scope="col">${t('Field')}</th><th scope="col">${t('Type')}</th><th scope="col">${t('Description')}</th></tr></thead>
       <tbody>${Object.entries(s.properties ?? {}).map(([name, p]) => html`<tr key=${name}><td><code>${name}</code>${s.required?.includes(name) && html` <span class="faint">*</span>`}</td><td class="faint">${typeOf(spec, p)}</td>
         <td>${p.description ?? deref(spec, p).description ?? ''}</td></tr>`)}</tbody></table></div>`;
 }

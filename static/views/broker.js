@@ -29,7 +29,7 @@ export default function BrokerPage({ path }) {
   if (!store.ready.value) return html`<${Loading} />`;
   const crumb = html`<a href=${href(['brokers'])}>${t('Brokers')}</a>`;
   if (!g) {
-    return html`<${Head} crumb=${crumb} title=${visible(name)} /><div class="card"><${Blank} icon="brokers" title=${t('Not registered')} text=${t('No member of this broker is registered. Its history is below, as far as it is kept.')}><${Go} class="btn" to=${['events']} query=${{ broker: name }}>${t('Events')}<//><//></div>
+    return html`<${Head} crumb=${crumb} title=${visible(name)} /><div class="card"><${Blank} icon="brokers" title=${t('Not registered')} text=${t('No member of this broker is registered. Its recent history is below.')}><${Go} class="btn" to=${['events']} query=${{ broker: name }}>${t('Events')}<//><//></div>
       <${Events} fixed=${{ broker: name }} />`;
   }
   const here = g.members.length > 0;
@@ -40,7 +40,7 @@ export default function BrokerPage({ path }) {
       ? html`<button type="button" class="btn primary" id="restore" onClick=${() => ask(restore(name))}>${t('Allow writes')}…</button>`
       : html`<button type="button" class="btn danger" id="wipe" onClick=${() => ask(wipe(name))}>${t('Stop writes')}…</button>`)}<//>
     <div class="row"><span class="muted"><${Name} of=${g.cluster} />${g.zone && ' · ' + g.zone} · ${t(['{n} topic', '{n} topics'], { n: g.topics })}</span>
-      ${!here ? html`<${Badge} level="bad" icon="expired">${t('gone')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
+      ${!here ? html`<${Badge} level="bad" icon="expired">${t('offline')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
     ${g.wipe && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker registers a changed configuration.')}</span></div>`}
     <${Tabs} label=${t('Views of this broker')} now=${now} to=${['brokers', name]} tabs=${tabs} />
@@ -87,7 +87,7 @@ function Topics({ g }) {
   }), [moved, g.name]);
   const rows = useMemo(() => { const m = matcher(q); return mine.filter((x) => m.test(x.name)); }, [mine, q]);
   if (store.topicsHidden) return html`<${TopicsHidden} />`;
-  if (mine.length === 0) return html`<div class="card"><${Blank} icon="topics" title=${t('No topics yet')} text=${t('This broker has registered none.')} /></div>`;
+  if (mine.length === 0) return html`<div class="card"><${Blank} icon="topics" title=${t('No topics yet')} text=${t('This broker has registered no topics.')} /></div>`;
   const columns = [
     { id: 'topic', label: t('Topic'), value: (x) => x.name, cell: (x) => html`<${Go} to=${['topics', x.name]}><${Name} of=${x.name} /><//>` },
     { id: 'write', label: t('Write queues'), width: '8rem', num: true, value: (x) => x.writeQueueNums, cell: (x) => x.writeQueueNums },

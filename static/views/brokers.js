@@ -44,7 +44,7 @@ const columns = (ask, flow) => [
   { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
   { id: 'role', label: t('Role'), width: '7rem', value: (m) => m.role, cell: (m) => html`<${Role} member=${m} />` },
   { id: 'address', label: t('Address'), value: (m) => m.brokerAddr, cell: (m) => html`<${Address} member=${m} />` },
-  { id: 'state', label: readOnly.value ? t('State') : t('State, and time left'), width: '18.5rem', value: (m) => m.rank + name(m), cell: (m) => html`<span class="state">${stateBadge(m)}<${Time} member=${m} />
+  { id: 'state', label: readOnly.value ? t('State') : t('State and expiry'), width: '18.5rem', value: (m) => m.rank + name(m), cell: (m) => html`<span class="state">${stateBadge(m)}<${Time} member=${m} />
     ${m.rank === 0 && role.value === 'admin' && html`<button type="button" class="btn quiet icon tiny" onClick=${() => ask(forget(m.brokerName))} aria-label=${t('Forget {broker}…', { broker: m.brokerName })} title=${t('Forget {broker}…', { broker: m.brokerName })}><${Icon} name="trash" size="14" /></button>`}</span>` },
   { id: 'topics', label: t('Topics'), width: '4.5rem', room: 1.5, num: true, value: (m) => m.topics, cell: (m) => number(m.topics) },
   ...(flow ? [
@@ -86,14 +86,14 @@ export default function Brokers() {
   const clusters = [...new Set(all.map((m) => m.clusterName))].sort();
   const chip = (id, text) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(groups[id].length)}</span></button>`;
   const now = columns(ask, traffic.value && flow);
-  return html`<${Head} title=${t('Brokers')} text=${gone > 0 ? t('{n} of {all} are here.', { n: all.length - gone, all: all.length }) : t('All brokers are registered.')} />
+  return html`<${Head} title=${t('Brokers')} text=${gone > 0 ? t('{n} of {all} brokers online.', { n: all.length - gone, all: all.length }) : t('All brokers online.')} />
     <div class="tools"><${Filter} value=${q} label=${t('Name or address')} onInput=${(v) => setQuery({ q: v })} />
-      <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Needs attention'))}${chip('gone', t('Gone'))}</div>
+      <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Needs attention'))}${chip('gone', t('Offline'))}</div>
       ${clusters.length > 1 && html`<${Select} name="cluster" value=${cluster} label=${t('Cluster')} options=${clusters} />`}</div>
     ${rows.length === 0 ? html`<div class="card"><${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', cluster: '', state: '' })} /></div>`
       : html`<${DataTable} label=${t('Brokers')} columns=${now} card=${card(now)} rows=${rows} rowKey=${memberKey} rowHref=${(m) => href(['brokers', m.brokerName])} total=${all.length}
         sort=${sort} onSort=${(s) => setQuery({ sort: s === 'state' ? '' : s })} view=${[q, cluster, state].join('\n')}
         copy=${(m) => m.brokerAddr} rowClass=${(m) => (m.rank === 0 ? 'away' : store.marks.has(memberKey(m)) ? 'marked' : '')} />`}
-    ${gone > 0 && html`<p class="small muted">${t('Who is gone stays here for a day, or until you forget it.')}</p>`}
+    ${gone > 0 && html`<p class="small muted">${t('Offline brokers stay listed for 24 h.')}</p>`}
     ${asked && html`<${Lazy} load=${confirm} ...${asked} onClose=${() => ask(null)} />`}`;
 }

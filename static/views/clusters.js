@@ -34,7 +34,7 @@ function Section({ name, list, by }) {
   const members = list.reduce((n, g) => n + g.members.length, 0);
   const bad = list.filter((g) => !g.hasMaster || g.clash).length;
   return html`<section class="stack"><div class="row"><h2><${Name} of=${name} /></h2><span class="muted small">${t('broker sets: {sets}, members: {members}', { sets: list.length, members })}</span>
-      ${bad > 0 ? html`<${Badge} level="bad" icon="warn">${t(['{n} needs a look', '{n} need a look'], { n: bad })}<//>` : ''}</div>
+      ${bad > 0 ? html`<${Badge} level="bad" icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
     <div class="sets">${list.map((g) => html`<${Box} key=${g.name} g=${g} by=${by} />`)}</div></section>`;
 }
 
@@ -43,7 +43,7 @@ function Box({ g, by }) {
   return html`<article class=${'setbox' + (broken ? ' broken' : '')}><div class="row"><h3 class="grow"><${Go} to=${['brokers', g.name]}><${Name} of=${g.name} /><//></h3>
       ${by === 'cluster' ? g.zone && html`<span class="small faint">${g.zone}</span>` : html`<span class="small faint"><${Name} of=${g.cluster} /></span>`}</div>
     <div class="row">${[...g.members, ...g.gone].map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
-    <div class="row small">${!g.hasMaster && html`<${Badge} level="bad" icon="warn">${g.members.length > 0 ? t('no master') : t('gone')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
+    <div class="row small">${!g.hasMaster && html`<${Badge} level="bad" icon="warn">${g.members.length > 0 ? t('no master') : t('offline')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}${g.wipe && html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>`}
       <span class="faint">${t(['{n} topic', '{n} topics'], { n: g.topics })}</span></div></article>`;
 }

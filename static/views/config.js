@@ -49,15 +49,15 @@ export default function Config() {
     { id: 'key', label: t('Key'), value: (x) => x.key, cell: (x) => html`<span class="two"><span class="mono">${x.key}</span><span class="small muted cut" title=${x.doc}>${x.doc}</span></span>` },
     { id: 'value', label: t('Value'), width: '16rem', room: 1, value: (x) => x.value, cell: (x) => html`<div class="mono wrap" title=${x.value}>${x.value === '' ? html`<span class="faint">${t('empty')}</span>` : x.value}</div>` },
     { id: 'act', label: html`<span class="sr">${t('Actions')}</span>`, width: '6rem', cell: (x) => (isAdmin.value && x.mutable ? html`<button type="button" class="btn tiny" onClick=${() => setEdit(x.key)} aria-label=${t('Change {key}', { key: x.key })}>${t('Change')}</button>` : '') },
-    { id: 'source', label: t('From'), width: '8rem', room: 1, value: (x) => x.source, cell: (x) => html`<${Badge} level=${x.source === 'default' ? '' : 'info'}>${word(x.source)}<//>` },
+    { id: 'source', label: t('Source'), width: '8rem', room: 1, value: (x) => x.source, cell: (x) => html`<${Badge} level=${x.source === 'default' ? '' : 'info'}>${word(x.source)}<//>` },
     { id: 'default', label: t('Default'), width: '9rem', room: 2, cell: (x) => html`<span class="mono faint" title=${x.default}>${x.default === '' ? '–' : x.default}</span>` },
-    { id: 'live', label: t('Takes effect'), width: '10.5rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('at once') : html`<span class="faint">${t('at the next start')}</span>`) },
+    { id: 'live', label: t('Takes effect'), width: '10.5rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('immediately') : html`<span class="faint">${t('at the next start')}</span>`) },
   ];
   const card = (x) => html`<div class="membercard"><span class="mono cut">${x.key}</span><span>${columns[2].cell(x)}</span><span class="mono small cut">${x.value || '–'}</span></div>`;
   // Changed settings come first.
   const first = { id: 'changed', value: (x) => (x.source === 'default' ? '1' : '0') + x.key };
-  return html`<${Head} title=${t('Configuration')} text=${readOnly.value ? t('Settings of this console. To change those of the NameServers, use mqadmin updateNamesrvConfig.') : t('Settings that the Java NameServer has too keep their names, so Apache’s documentation applies.')} />
-    <div class="tools"><${Filter} value=${q} label=${t('Key or meaning')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="show" value=${show} label=${t('Show')} options=${['changed', 'live']} text=${(x) => (x === 'changed' ? t('changed settings') : t('changeable at runtime'))} /></div>
+  return html`<${Head} title=${t('Configuration')} text=${readOnly.value ? t('Settings of this console. To change those of the NameServers, use mqadmin updateNamesrvConfig.') : t('Settings shared with the Java NameServer have the same names, so Apache’s documentation applies.')} />
+    <div class="tools"><${Filter} value=${q} label=${t('Key or description')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="show" value=${show} label=${t('Show')} options=${['changed', 'live']} text=${(x) => (x === 'changed' ? t('changed settings') : t('changeable at runtime'))} /></div>
     <${Got} from=${{ ...state, retry: () => setTry(try_ + 1) }}>${() => (rows.length === 0 ? html`<div class="card"><${NoMatch} total=${items.length} onClear=${() => setQuery({ q: '', show: '' })} /></div>`
       : html`<${DataTable} label=${t('Configuration')} tall columns=${columns} card=${card} rows=${sort === 'changed' ? [...rows].sort((a, b) => (first.value(a) < first.value(b) ? -1 : 1)) : rows} rowKey=${key} sort=${sort} total=${items.length}
         onSort=${(s) => setQuery({ sort: s })} view=${q + '\n' + show} copy=${(x) => x.key + '=' + x.value} />`)}<//>
@@ -98,7 +98,7 @@ function Edit({ item, etag, onClose, onDone }) {
     setChecked(null);
     setError(null);
   };
-  const valid = isLive(item) ? t('Valid. It takes effect at once and is saved.') : t('Valid. It is saved and takes effect at the next start.');
+  const valid = isLive(item) ? t('Valid. The value will be saved and take effect immediately.') : t('Valid. The value will be saved and take effect at the next start.');
   const choices = { bool: ['true', 'false'], words: item.range?.split(', ') }[item.type];
   const field = choices
     ? html`<select class="in" value=${value} autofocus onChange=${(e) => change(e.target.value)}>${choices.map((b) => html`<option key=${b} value=${b} selected=${b === value}>${b}</option>`)}</select>`
@@ -106,8 +106,8 @@ function Edit({ item, etag, onClose, onDone }) {
   return html`<${Dialog} title=${t('Change {key}', { key: item.key })} onClose=${onClose} onSubmit=${submit}>
     <p>${item.doc}</p><label class="field"><span>${t('Value')} <span class="hint">${item.range}</span></span>${field}</label>
     <p class="small muted row">${rich('Default: {value}', { value: html`<code>${item.default || '–'}</code>` })} <${Copy} text=${item.default} /></p>
-    ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('The settings have changed meanwhile. Look again, then check once more.') : wrong}</span></p>`}
-    ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('It has this value already.') : valid}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}
-    <details><summary class="small muted">${t('The same as a command')}</summary><${Code} text=${curl('PATCH', 'config', body, { 'Content-Type': 'application/merge-patch+json' })} label=${t('The same as a command')} /></details>
+    ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('Another user has changed the settings. Review them and check again.') : wrong}</span></p>`}
+    ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('The value is unchanged.') : valid}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}
+    <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl('PATCH', 'config', body, { 'Content-Type': 'application/merge-patch+json' })} label=${t('Equivalent command')} /></details>
     <div class="actions"><button type="button" class="btn" onClick=${onClose}>${t('Cancel')}</button><button class="btn primary" disabled=${busy || value === item.value}>${checked ? t('Apply') : t('Check')}</button></div><//>`;
 }

@@ -42,7 +42,7 @@ export default function Connections() {
     { id: 'since', label: t('Since'), width: '6rem', room: 2, num: true, value: (x) => x.firstSeenAt, cell: (x) => html`<${When} at=${x.firstSeenAt} />` },
   ];
   const card = (x) => html`<div class="membercard"><span class="mono cut">${x.remoteAddress}</span><span>${software(x)}</span><b class="cut">${x.brokers?.length ? html`<${Name} of=${x.brokers.join(', ')} />` : kindText(x.kind)}</b><span class="small faint">${x.lastSeenAt && html`<${Ago} at=${x.lastSeenAt} />`}</span></div>`;
-  return html`<${Head} title=${t('Connections')} text=${t('What is connected to the remoting port, and in which version.')} />
+  return html`<${Head} title=${t('Connections')} text=${t('Brokers, clients and tools connected to the remoting port, with their versions.')} />
     <${Got} from=${got}>${(r) => (r.items.length === 0 ? html`<div class="card"><${Blank} icon="connections" title=${t('No connections')} text=${t('Brokers, clients and tools appear here while they are connected.')} /></div>`
       : html`<div class="tools"><${Filter} value=${q} label=${t('Address or broker')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${kindText} />
           <div class="chips" role="group" aria-label=${t('Versions')}>${groups.slice(0, 6).map(([v, n]) => html`<button key=${v} type="button" class="chip" aria-pressed=${version === v} onClick=${() => setQuery({ version: version === v ? '' : v })}>${v}<span class="n">${number(n)}</span></button>`)}</div>

@@ -24,9 +24,9 @@ export default function EventsPage() {
       typed.current = {};
     }, 300);
   };
-  return html`<${Head} title=${t('Events')} text=${t('Everything that changed, who changed it, and the values before and after.')} />
+  return html`<${Head} title=${t('Events')} text=${t('All changes, with the actor and the values before and after.')} />
     <div class="tools narrow"><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${word} />
-      <${Select} name="face" value=${face} label=${t('Face')} options=${['remoting', 'rest', 'dashboard', 'server']} text=${word} />
+      <${Select} name="face" value=${face} label=${t('Source')} options=${['remoting', 'rest', 'dashboard', 'server']} text=${word} />
       <${Filter} value=${topic} label=${t('Topic')} onInput=${(v) => later({ topic: v })} /><${Filter} value=${broker} label=${t('Broker')} onInput=${(v) => later({ broker: v })} />
       <${Filter} value=${actor} label=${t('Actor')} onInput=${(v) => later({ actor: v })} /></div>
     <${Events} want=${{ kind, topic, broker, actor, face }} />`;

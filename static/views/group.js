@@ -16,19 +16,19 @@ import { LagCurve } from '../ui/lagcurve.js';
 
 /** The level of the sentence, the sentence, and what it means. */
 function verdict(g) {
-  const waits = g.lag > 0 && !isIncomplete(g) && t(['{n} message waits.', '{n} messages wait.'], { n: g.lag });
+  const waits = g.lag > 0 && !isIncomplete(g) && t(['Lag: {n} message.', 'Lag: {n} messages.'], { n: g.lag });
   const oldest = g.delayMillis > 0 && t('The oldest is {time} old.', { time: about(g.delayMillis) });
-  const flow = g.outPerSecond !== undefined && t('{in} messages arrive per second, {out} are consumed.', { in: rate(g.inPerSecond), out: rate(g.outPerSecond) });
+  const flow = g.outPerSecond !== undefined && t('Produce TPS: {in}. Consume TPS: {out}.', { in: rate(g.inPerSecond), out: rate(g.outPerSecond) });
   const reason = attentionReason(g) && t('{reason}.', { reason: attentionReason(g) });
   return {
     fine: ['ok', t('The group is healthy.')],
     failing: ['bad', t('Consumption is failing.'), reason, t('Check the logs of the consumers.')],
     'falling-behind': ['warn', t('The group is falling behind.'), waits, oldest, flow],
-    'catching-up': ['', g.caughtUpInMillis === undefined ? t('The group is catching up.') : t('The group is catching up and will be done in {time}.', { time: about(g.caughtUpInMillis) }), waits, oldest],
-    stuck: ['bad', t('Consumption is stuck.'), reason || t('Consumers are connected, but consume nothing.'), waits, oldest],
+    'catching-up': ['', g.caughtUpInMillis === undefined ? t('The group is catching up.') : t('The group is catching up, with about {time} to go.', { time: about(g.caughtUpInMillis) }), waits, oldest],
+    stuck: ['bad', t('Consumption is stuck.'), reason || t('Consumers are online, but their offsets are not advancing.'), waits, oldest],
     offline: [g.lag > 0 ? 'bad' : '', t('No consumer is connected.'), waits, oldest],
-    broadcasting: ['', t('The group broadcasts.'), t('Each consumer gets every message and keeps its own offsets, so brokers know no lag.')],
-    popping: ['', t('Messages are handed out (pop).'), t('The lag counts what was not handed out yet. Brokers do not say how much of the rest is done.')],
+    broadcasting: ['', t('The group consumes in broadcasting mode.'), t('Each consumer receives every message and stores its offsets locally, so brokers report no lag.')],
+    popping: ['', t('The group consumes in pop mode.'), t('The lag counts undelivered messages only. Brokers do not report how many are in flight.')],
     unknown: isIncomplete(g) ? ['warn', t('The state is unknown: data is stale or missing.')] : ['', t('The state is not known yet.'), waits],
   }[g.state];
 }
@@ -39,9 +39,9 @@ export default function GroupPage({ path }) {
   const name = path[1];
   const got = useFigures(at('groups', name));
   const head = html`<${Head} crumb=${html`<a href=${href(['groups'])}>${t('Consumer groups')}</a>`} title=${visible(name)}><${Copy} text=${name} label=${t('Copy the name')} /><//>`;
-  if (!got.data && !got.error) return html`${head}<p class="muted">${t('Asking the brokers. The first time this takes a few seconds.')}</p><${Loading} />`;
+  if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
   if (got.error?.code === 'group-not-found') {
-    return html`${head}<div class="card"><${Blank} icon="groups" title=${t('No broker knows this group')} text=${t('A consumer group appears here once it has consumed its first messages.')}>
+    return html`${head}<div class="card"><${Blank} icon="groups" title=${t('Group not found on any broker')} text=${t('A consumer group appears here once it has consumed its first messages.')}>
       ${got.error.suggestions.length > 0 && html`<p>${t('Did you mean')} ${got.error.suggestions.map((s) => html`<${Go} key=${s} to=${['groups', s]}>${s}<//> `)}</p>`}<//></div>`;
   }
   return html`${head}<${Got} from=${got}>${(g) => {
@@ -49,7 +49,7 @@ export default function GroupPage({ path }) {
     if (g.offsetsResetAt) notes.push(t('Consumer offsets were reset at {time}.', { time: localTime(g.offsetsResetAt) }));
     return html`<p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
       <${BrokerIssues} issues=${g.brokerIssues} />
-      ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('These figures are incomplete:')}${gap()}${caveat(g)}</span></p>`}
+      ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('Incomplete data:')}${gap()}${caveat(g)}</span></p>`}
       <${Totals} g=${g} />
       <div class="duo"><div class="stack">${g.state !== 'broadcasting' && html`<${LagCurve} samples=${g.lagHistory} />`}<${Topics} g=${g} /></div>
         <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${Commands} g=${g} /></div></div>
@@ -74,7 +74,7 @@ const topicName = (x) => html`<${Go} to=${['topics', x.topic]}><${Name} of=${x.t
 
 function Topics({ g }) {
   return html`<section class="card scroll" tabindex="0" role="region" aria-label=${t('Topics')}><table class="t"><thead><tr><th scope="col">${t('Topic')}</th><th scope="col" class="num">${t('Lag')}</th><th scope="col" class="num">${t('Delay')}</th><th scope="col" class="num spare">${t('Produce TPS')}</th><th scope="col" class="num spare">${t('Consume TPS')}</th></tr></thead>
-    <tbody>${g.topics.map((x) => html`<tr key=${x.topic}><td>${x.type === 'retry' ? t('Waiting for a retry') : topicName(x)}</td><td class="num">${lagText(g, x.lag)}</td><td class="num">${x.delayMillis > 0 ? about(x.delayMillis) : '–'}</td>
+    <tbody>${g.topics.map((x) => html`<tr key=${x.topic}><td>${x.type === 'retry' ? t('Pending retries') : topicName(x)}</td><td class="num">${lagText(g, x.lag)}</td><td class="num">${x.delayMillis > 0 ? about(x.delayMillis) : '–'}</td>
       <td class="num spare">${rate(x.inPerSecond)}</td><td class="num spare">${rate(x.outPerSecond)}</td></tr>`)}</tbody></table></section>`;
 }
 
@@ -111,6 +111,6 @@ function Commands({ g }) {
   if (!data || !topic || g.state === 'broadcasting') return null;
   const address = readOnly.value ? shellWord(data.items.map((p) => p.peer).join(';')) : data.addresses.remote ?? data.addresses.local;
   return html`<section class="card"><header><h2>${t('With mqadmin')}</h2></header><div class="body stack tight">
-    <p>${t('Skip all messages that wait:')}</p><${Code} text=${`sh bin/mqadmin resetOffsetByTime -n ${address} -g ${shellWord(g.group)} -t ${shellWord(topic)} -s now`} label=${t('Command')} />
+    <p>${t('Skip the entire backlog:')}</p><${Code} text=${`sh bin/mqadmin resetOffsetByTime -n ${address} -g ${shellWord(g.group)} -t ${shellWord(topic)} -s now`} label=${t('Command')} />
     ${g.deadLetters > 0 && html`<p>${t('Find a dead letter by its key:')}</p><${Code} text=${`sh bin/mqadmin queryMsgByKey -n ${address} -t ${shellWord('%DLQ%' + g.group)} -k KEY`} label=${t('Command')} />`}</div></section>`;
 }

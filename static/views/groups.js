@@ -78,8 +78,8 @@ export default function Groups() {
   }, [got.data, q, state]);
   const chip = (id, text, n) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(n)}</span></button>`;
   const now = columns();
-  const head = html`<${Head} title=${t('Consumer groups')} text=${t('How far consumers are behind. Brokers are asked while this page is open.')} />`;
-  if (!got.data && !got.error) return html`${head}<p class="muted">${t('Asking the brokers. The first time this takes a few seconds.')}</p><${Loading} />`;
+  const head = html`<${Head} title=${t('Consumer groups')} text=${t('Lag by consumer group. Brokers are queried while this page is open.')} />`;
+  if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
   return html`${head}<${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
     : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name, or re:pattern')} onInput=${(v) => setQuery({ q: v })} />
         <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'), all.length)}${chip('look', t('Needs attention'), look.length)}</div></div>

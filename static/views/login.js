@@ -43,11 +43,11 @@ export default function Login() {
   const wrong = error && !error.link ? { 'aria-invalid': 'true', 'aria-describedby': 'wrong' } : {};
   return html`<main class="login" id="main" tabindex="-1"><form class="card" onSubmit=${submit}>
     <div class="row"><${Logo} size="32" /><h1 class="grow">${t('Sign in')}</h1><button type="button" class="btn quiet" onClick=${nextLanguage}>${languages[language.value === 'en' ? 'zh-CN' : 'en']}</button></div>
-    <p class="muted">${optional ? t('Everybody may read here. To make changes, sign in.') : t('Sign in to view or change this NameServer.')}</p>
-    <section><h2>${t('With a link')}</h2><p class="small">${t('Run this where Fingerpost runs, and open the link that it prints:')}</p><${Code} text=${who?.linkCommand ?? 'fingerpost ui'} label=${t('Command')} /><p class="small muted">${t('It works once, for 5 minutes.')}</p></section>
-    <section><div class="chips" role="group" aria-label=${t('Way to sign in')}>${tab('token', t('With a token'))}${tab('password', t('With a password'))}</div>
+    <p class="muted">${optional ? t('Anonymous access is read-only. Sign in to make changes.') : t('Sign in to view or change this NameServer.')}</p>
+    <section><h2>${t('With a link')}</h2><p class="small">${t('Run this where Fingerpost runs, and open the link that it prints:')}</p><${Code} text=${who?.linkCommand ?? 'fingerpost ui'} label=${t('Command')} /><p class="small muted">${t('The link is single-use and expires in 5 minutes.')}</p></section>
+    <section><div class="chips" role="group" aria-label=${t('Sign-in method')}>${tab('token', t('With a token'))}${tab('password', t('With a password'))}</div>
     ${way === 'token' ? html`<input hidden name="username" autocomplete="username" value="token" /><label class="field"><span class="sr">${t('Token')}</span><input class="in mono" name="token" type="password" placeholder=${t('Token')} required autocomplete="current-password" ...${wrong} /></label>
-        <p class="small muted">${who?.tokenFile ? html`${t('It is in this file:')}${gap()}<code>${who.tokenFile}</code>` : t('When the server first started, it wrote a token to a file. Its log names the file.')}</p>`
+        <p class="small muted">${who?.tokenFile ? html`${t('The token is in this file:')}${gap()}<code>${who.tokenFile}</code>` : t('The server wrote a token to a file on its first start. The path is in its log.')}</p>`
       : html`<label class="field"><span>${t('User name')}</span><input class="in" name="name" required autofocus autocomplete="username" ...${wrong} /></label>
         <label class="field"><span>${t('Password')}</span><input class="in" name="password" type="password" required autocomplete="current-password" ...${wrong} /></label>`}</section>
     ${error && html`<p class="field" id="wrong" role="alert"><span class="err">${error.text}</span></p>`}

@@ -43,7 +43,7 @@ function Past() {
   }, []);
   const { error } = past.value ?? {};
   return html`<div class=${error ? 'banner bad' : 'banner past'}><${Icon} name=${error ? 'warn' : 'clock'} /><span>${error ? error.message
-    : rich('You are looking at {time}. Nothing here can be changed.', { time: html`<b>${short(moment.value, serverNow())}</b>` })}</span>
+    : rich('Viewing the state at {time} (read-only).', { time: html`<b>${short(moment.value, serverNow())}</b>` })}</span>
     <button type="button" class="btn tiny" id="back" onClick=${() => lookAt(null)}>${t('Back to now')}</button></div>`;
 }
 
@@ -56,8 +56,8 @@ function Verdict({ o }) {
   };
   return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class="answer" tabindex="-1">${stale.value && t('At {time}:', { time: time(feed.lastWord.value) }) + gap()}<${Sentence} of=${o.answer} /></h1>
       <div class="rest">${o.note.template && html`<p><${Sentence} of=${o.note} links=${{}} /></p>`}
-        ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as picture')}</button>`}</div></div>
-    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topics that work')}><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
+        ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as image')}</button>`}</div></div>
+    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
 }
 
 /** A pointed bar with a red end for what is missing, wide enough to be seen. */

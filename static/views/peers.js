@@ -13,6 +13,8 @@ import { Filter, Select } from '../ui/filters.js';
 import { Blank, Got, NoMatch, usePolled } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 
+const pageTitle = () => (readOnly.value ? t('Name servers') : t('Peers'));
+
 const kinds = ['broker', 'member', 'topic', 'route', 'kv'];
 const most = 10_000;
 
@@ -23,14 +25,14 @@ export default function Peers() {
 
 function Matrix() {
   const got = usePolled('peers');
-  return html`<${Head} title=${t('Peers')} text=${readOnly.value ? t('The NameServers that this console reads, compared with what it shows.') : t('The other NameServers, compared with this one.')} /><${Got} from=${got}>${(list) => {
+  return html`<${Head} title=${pageTitle()} text=${readOnly.value ? t('The NameServers that this console reads, compared with what it shows.') : t('The other NameServers, compared with this one.')} /><${Got} from=${got}>${(list) => {
     if (list.items.length === 0) return html`<div class="card"><${Blank} icon="peers" title=${t('No peers are configured')} text=${t('NameServers do not share data: each broker registers with all of them. Configure the addresses of the others to see how they differ from this one.')}><${Code} text="peers=10.0.0.2:9876;10.0.0.3:9876" label=${t('Example')} /><//></div>`;
-    return html`<div class="card scroll" tabindex="0" role="region" aria-label=${t('Peers')}><table class="t"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Software')}</th>
+    return html`<div class="card scroll" tabindex="0" role="region" aria-label=${pageTitle()}><table class="t"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Software')}</th>
       <th scope="col" class="num">${t('Brokers')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col">${t('Differences')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
       <tbody>${list.items.map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td><${PeerState} of=${p} /></td><td>${software(p)}</td>
         <td class="num">${known(p, p.brokerCount)}</td><td class="num">${known(p, p.memberCount)}</td><td class="num">${known(p, p.topicCount)}</td><td><${Differs} of=${p} /></td>
         <td class="num">${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</td></tr>`)}</tbody></table></div>
-      <p class="problem info"><${Icon} name="info" /><span>${t('Comparing changes nothing. A difference counts once it has been seen twice.')}</span></p>`;
+      <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}</span></p>`;
   }}<//>`;
 }
 
@@ -45,7 +47,7 @@ function PeerState({ of }) {
 
 function Differs({ of }) {
   if (of.state === 'self' || !of.checkedAt) return '–';
-  return html`<${Badge} level=${of.differences ? 'bad' : 'ok'} icon=${of.differences ? 'warn' : 'check'}>${of.differences ? t(['{n} difference', '{n} differences'], { n: of.differences }) : t('agrees')}<//>
+  return html`<${Badge} level=${of.differences ? 'bad' : 'ok'} icon=${of.differences ? 'warn' : 'check'}>${of.differences ? t(['{n} difference', '{n} differences'], { n: of.differences }) : t('in sync')}<//>
     ${of.pending > 0 && html` <span class="faint small">${t('{n} seen once', { n: of.pending })}</span>`}`;
 }
 
@@ -60,13 +62,13 @@ function Diff({ peer }) {
     { id: 'kind', label: t('Kind'), width: '8rem', value: (d) => kinds.indexOf(d.kind), cell: (d) => word(d.kind) },
     { id: 'subject', label: t('Name'), value: subject, cell: (d) => html`<${Subject} d=${d} />` },
     { id: 'difference', label: t('Difference'), width: '8rem', value: (d) => d.difference, cell: (d) => word(d.difference) },
-    { id: 'here', label: t('Here'), width: '12rem', value: (d) => JSON.stringify(d.here ?? ''), cell: (d) => html`<${Facts} of=${d} side="before" />` },
-    { id: 'there', label: t('There'), width: '12rem', value: (d) => JSON.stringify(d.there ?? ''), cell: (d) => html`<${Facts} of=${d} side="after" />` },
+    { id: 'here', label: t('This server'), width: '12rem', value: (d) => JSON.stringify(d.here ?? ''), cell: (d) => html`<${Facts} of=${d} side="before" />` },
+    { id: 'there', label: t('Peer'), width: '12rem', value: (d) => JSON.stringify(d.there ?? ''), cell: (d) => html`<${Facts} of=${d} side="after" />` },
     { id: 'since', label: t('Since'), width: '9rem', num: true, value: (d) => d.since, cell: (d) => html`<${When} at=${d.since} />` },
   ];
-  return html`<${Head} title=${peer} crumb=${html`<${Go} to=${['peers']}>${t('Peers')}<//>`} />
+  return html`<${Head} title=${peer} crumb=${html`<${Go} to=${['peers']}>${pageTitle()}<//>`} />
     <${Got} from=${got}>${(r) => html`<${Standing} p=${r.peer} />
-      ${r.total === 0 ? html`<div class="card"><${Blank} icon=${r.peer.checkedAt ? 'check' : 'peers'} title=${r.peer.checkedAt ? t('No differences') : t('Not compared yet')} text=${r.peer.checkedAt && r.peer.state !== 'self' ? t('Brokers, topics, routes and keys are the same here and there.') : ''} /></div>`
+      ${r.total === 0 ? html`<div class="card"><${Blank} icon=${r.peer.checkedAt ? 'check' : 'peers'} title=${r.peer.checkedAt ? t('No differences') : t('Not compared yet')} text=${r.peer.checkedAt && r.peer.state !== 'self' ? t('Brokers, topics, routes and keys are identical on both servers.') : ''} /></div>`
         : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${word} /></div>
           ${rows.length === 0 ? html`<div class="card"><${NoMatch} total=${r.total} onClear=${() => setQuery({ q: '', kind: '' })} /></div>`
             : html`<${DataTable} label=${t('Differences')} columns=${columns} rows=${rows} rowKey=${(d) => d.kind + '\n' + subject(d) + '\n' + d.difference} sort=${sort} total=${r.total} tall onSort=${(s) => setQuery({ sort: s === 'subject' ? '' : s })} view=${[q, kind].join('\n')} copy=${subject} />`}`}`}<//>`;
@@ -91,7 +93,7 @@ function Standing({ p }) {
     <div><dt>${t('Last compared')}</dt><dd>${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</dd></div>
     <div><dt>${t('Differences')}</dt><dd><${Differs} of=${p} /></dd></div></dl>
     ${p.lastError && html`<p class="problem bad"><${Icon} name="warn" /><span class="mono">${p.lastError}</span></p>`}
-    ${p.software === 'java' && html`<p class="problem info"><${Icon} name="info" /><span>${t('This peer is a Java NameServer. Only those key-value namespaces can be compared that this server has too.')}</span></p>`}
+    ${p.software === 'java' && html`<p class="problem info"><${Icon} name="info" /><span>${t('This peer is a Java NameServer. Only key-value namespaces that also exist on this server are compared.')}</span></p>`}
     ${p.notes.includes('topics-not-listed') && html`<p class="problem info"><${Icon} name="info" /><span>${t('This peer does not list its topics, so topics that only it has are not found.')}</span></p>`}
     ${p.notes.includes('truncated') && html`<p class="problem warn"><${Icon} name="warn" /><span>${t('There are more differences than shown.')}</span></p>`}`;
 }

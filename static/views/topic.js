@@ -51,8 +51,8 @@ export default function TopicPage({ path: [, name] }) {
   }
 
   const tabs = {
-    ...(hasPath && { signpost: t('Signpost') }),
-    ...(topic && { clients: t('For one client') }),
+    ...(hasPath && { signpost: t('Route') }),
+    ...(topic && { clients: t('Client view') }),
     history: t('History'),
     ...(topic && { raw: 'JSON' }),
   };
@@ -91,7 +91,7 @@ function PictureButton() {
     await copyPicture(/** @type {HTMLElement} */ (document.getElementById('main')), 'topic');
   };
   return html`<button type="button" class="btn" id="picture" onClick=${copy}>
-    <${Icon} name="copy" size="14" />${t('Copy picture')}
+    <${Icon} name="copy" size="14" />${t('Copy image')}
   </button>`;
 }
 

@@ -19,14 +19,14 @@ export function Conflict({ draft, stored, onTheirs }) {
   if (!bothChanged) return null;
   return html`<p class="problem warn" role="status">
     <${Icon} name="warn" />
-    <span>${t('Somebody has changed this key since you began.')}</span>
+    <span>${t('This key was changed while you were editing it.')}</span>
     <button type="button" class="btn tiny" onClick=${() => draft.setConflict(stored)}>${t('Compare')}</button>
   </p>`;
 }
 
 /** @param {{mine: string, theirs: Version, onMine: () => void, onTheirs: () => void}} props */
 function Comparison({ mine, theirs, onMine, onTheirs }) {
-  const title = t('Somebody else has saved this key meanwhile. Your value was not saved.');
+  const title = t('Another user has changed this key. Your value was not saved.');
   const theirValue =
     theirs.value === null
       ? html`<p>${t('The key has been removed.')}</p>`
@@ -43,11 +43,11 @@ function Comparison({ mine, theirs, onMine, onTheirs }) {
           <h3>${t('On the server')} <span class="faint mono small">${theirs.revision}</span></h3>
           ${theirValue}
         </div>
-        <div class="stack tight"><h3>${t('Yours')}</h3><${Code} text=${visible(mine)} label=${t('Yours')} /></div>
+        <div class="stack tight"><h3>${t('Your value')}</h3><${Code} text=${visible(mine)} label=${t('Your value')} /></div>
       </div>
       <div class="row">
         ${theirs.value !== null && overwrite}
-        <button type="button" class="btn" id="keep-theirs" onClick=${onTheirs}>${t('Take theirs')}</button>
+        <button type="button" class="btn" id="keep-theirs" onClick=${onTheirs}>${t('Use the server’s value')}</button>
       </div>
     </div>
   </section>`;

@@ -132,8 +132,8 @@ function Actions({ ns, address, draft, stored, onDelete }) {
     stored && html`<button type="button" class="btn" onClick=${() => draft.resetTo(stored)}>${t('Undo')}</button>`;
   return html`<p class="small muted">${t('This changes this server only. Repeat it on the other NameServers.')}</p>
     <details>
-      <summary class="small muted">${t('The same as a command')}</summary>
-      <${Code} text=${command} label=${t('The same as a command')} />
+      <summary class="small muted">${t('Equivalent command')}</summary>
+      <${Code} text=${command} label=${t('Equivalent command')} />
     </details>
     <div class="row">
       <button class="btn primary" disabled=${!canSave}>${t('Save')}</button>

@@ -33,7 +33,7 @@ function SignInStep() {
 }
 
 function EmptySignpost() {
-  return html`<svg class="bare" viewBox="0 0 300 330" role="img" aria-label=${t('A signpost without arms yet')}>
+  return html`<svg class="bare" viewBox="0 0 300 330" role="img" aria-label=${t('An empty route diagram')}>
     <path class="ground" d="M40 316h220" />
     <path class="pole" d="M143 26l7-12 7 12v290h-14z" />
     <path class="want" d="M157 52h112l16 20-16 20H157z" />
@@ -63,8 +63,8 @@ export default function FirstSteps() {
   return html`<div class="firstgrid">
     <ol class="steps card">
       <${Step} n="1" title=${t('Start a broker')}>
-        <div class="chips" role="group" aria-label=${t('Where the broker runs')}>${chips}</div>
-        ${!host.command && html`<p>${t('In the folder of RocketMQ:')}</p>`}
+        <div class="chips" role="group" aria-label=${t('Broker location')}>${chips}</div>
+        ${!host.command && html`<p>${t('In the RocketMQ directory:')}</p>`}
         <${Command} before=${host.command ?? 'sh bin/mqbroker -n '} address=${host.address} />
         ${!remote && html`<p class="small">${localOnly}</p>`}
       <//>

@@ -52,14 +52,14 @@ function ClientSettings({ zone, acting }) {
     <label class="row">
       <span class="small muted">${t('Zone')}</span>
       <select class="in" value=${zone} onChange=${onZone}>
-        <option value="">${t('not given')}</option>
+        <option value="">${t('not set')}</option>
         ${zones.map((name) => html`<option key=${name} value=${name} selected=${name === zone}>${name}</option>`)}
       </select>
     </label>
     <label class="row">
       <span class="small muted">${t('Acting master')}</span>
       <select class="in" value=${acting} onChange=${onActing}>
-        <option value="auto">${t('as clients get it')}</option>
+        <option value="auto">${t('as sent to clients')}</option>
         <option value="off" selected=${acting === 'off'}>${t('actual IDs')}</option>
       </select>
     </label>
@@ -72,7 +72,7 @@ function RouteTable({ brokerDatas, queueDatas }) {
     const queues = queueDatas.find((q) => q.brokerName === broker.brokerName);
     return html`<${BrokerRow} key=${broker.brokerName} broker=${broker} queues=${queues} />`;
   });
-  return html`<div class="card scroll" tabindex="0" role="region" aria-label=${t('For one client')}>
+  return html`<div class="card scroll" tabindex="0" role="region" aria-label=${t('Client view')}>
     <table class="t">
       <thead><tr>
         <th scope="col">${t('Broker')}</th>

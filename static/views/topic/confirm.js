@@ -19,13 +19,13 @@ const brokerList = (names) => names.map((name, i) => html`${i > 0 && comma()}<b>
 /** @param {{brokers?: string[], commands?: string[]}} props */
 function MayReturn({ brokers, commands }) {
   if (!brokers?.length) {
-    return html`<p class="muted">${t('No broker’s latest registration lists it, so it will not come back.')}</p>`;
+    return html`<p class="muted">${t('No broker’s latest registration lists it, so it will not be registered again.')}</p>`;
   }
   return html`<p class="problem warn">
       <${Icon} name="warn" />
       <span>
-        ${t('Likely to bring it back:')}${gap()}${brokerList(brokers)}<br />
-        ${t('Their latest registration still lists it, so the next changed one brings it back.')}
+        ${t('Likely to register it again:')}${gap()}${brokerList(brokers)}<br />
+        ${t('Their latest registration still lists it, so the next changed registration restores it.')}
         ${commands && gap() + t('Delete it on the brokers first:')}
       </span>
     </p>

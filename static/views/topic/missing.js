@@ -9,17 +9,17 @@ import { html } from '../../vendor/preact.js';
 
 const possibleReasons = () => [
   t('No broker has ever registered it.'),
-  t('All brokers that served it are gone.'),
-  t('It was deleted here.'),
+  t('All of its brokers are offline.'),
+  t('It was deleted on this server.'),
   t('The server has just started and its brokers have not registered yet.'),
   t('The name is misspelled.'),
 ];
 
 /** @param {{name: string, event?: ChangeSet}} props */
 function LastSeen({ name, event }) {
-  if (!event) return html`<p class="faint">${t('The history that is kept does not mention it.')}</p>`;
+  if (!event) return html`<p class="faint">${t('The retained history has no changes to this topic.')}</p>`;
   const link = html`<${Go} to=${['events']} query=${{ topic: name }}>${t('Events')}<//>`;
-  return html`<p>${t('It last appeared in a change at')} <${When} at=${event.time} /> · ${link}</p>`;
+  return html`<p>${t('Last changed at')} <${When} at=${event.time} /> · ${link}</p>`;
 }
 
 /** @param {{name: string, lastEvent?: ChangeSet, notes?: import('../../lib/types.js').Note[]}} props */

@@ -29,7 +29,7 @@ export function RouteTab({ explanation, onAction }) {
   return html`<${Verdict} of=${explanation} rows=${rows} />
     <div class="duo">
       <div class="stack">
-        <section class="card postcard" aria-label=${t('Signpost')}>
+        <section class="card postcard" aria-label=${t('Route')}>
           <${Signpost} of=${explanation} rows=${rows} allow=${isAdmin.value && allowWrites} />
           <${Order} of=${explanation} />
         </section>
