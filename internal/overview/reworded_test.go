@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/internal/lang"
@@ -32,6 +33,7 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 	inTime(t, func(s *scene) {
 		s.leave("c", 0)
 		time.Sleep(10 * time.Second)
+		synctest.Wait()
 		saved, err := json.Marshal(s.w.Memory())
 		if err != nil {
 			s.t.Fatal(err)

@@ -14,6 +14,7 @@ var namedPlaceholder = regexp.MustCompile(`\{(\w+)\}`)
 
 // TestPlaceholdersHaveValues does for translated templates what go vet does for format strings.
 func TestPlaceholdersHaveValues(t *testing.T) {
+	atRoot(t)
 	checked := 0
 	for _, s := range sources(t) {
 		for node := range ast.Preorder(s.ast) {
