@@ -23,8 +23,8 @@ func TestPlaceholdersHaveValues(t *testing.T) {
 				continue
 			}
 			i := slices.IndexFunc(call.Args, isTemplate)
-			if i < 0 || i == len(call.Args)-1 {
-				continue // without values, braces are text
+			if i < 0 || i == len(call.Args)-1 || called(call) == "fill" {
+				continue // without values, braces are text; fill takes a map
 			}
 			checked++
 			var names []string
