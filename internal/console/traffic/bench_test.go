@@ -45,7 +45,8 @@ func benchmarkScrape(b *testing.B, o Options) {
 	defer running.Wait()
 	defer cancel()
 
-	for slices.ContainsFunc(w.Figures(ctx), lacksRates) {
+	isUnread := func(f Figures) bool { return lacksRates(w, f.Broker) }
+	for slices.ContainsFunc(w.Figures(ctx), isUnread) {
 		time.Sleep(roundInterval)
 	}
 	for b.Loop() {
@@ -61,11 +62,17 @@ func benchmarkScrape(b *testing.B, o Options) {
 	b.ReportMetric(float64(m.Sys)/1e6, "sys-MB")
 }
 
-// lacksRates reports whether a topic of the broker has not been read twice.
-func lacksRates(f Figures) bool {
+// lacksRates reports whether a topic of the broker has not been read twice. Figures cannot tell,
+// because they omit the rates of stale topics.
+func lacksRates(w *Watcher, broker string) bool {
+	w.mu.Lock()
+	m := w.masters[broker]
+	w.mu.Unlock()
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	withRate := 0
-	for _, topic := range f.Topics {
-		if topic.InPerSecond > 0 {
+	for _, r := range m.topics {
+		if r.in > 0 {
 			withRate++
 		}
 	}
