@@ -39,33 +39,6 @@ type RouteBroker struct {
 	ActingID int64
 }
 
-// Memo caches encoded forms of an immutable value. Each user has its own slot. The bytes must not
-// be changed.
-type Memo struct {
-	slots [4]atomic.Pointer[[]byte]
-}
-
-// Encoded returns slot i (0 to 3), calling build if it is empty. Concurrent callers may each call
-// build but get the same bytes.
-func (m *Memo) Encoded(i int, build func() []byte) []byte {
-	if p := m.slots[i].Load(); p != nil {
-		return *p
-	}
-	b := build()
-	if m.slots[i].CompareAndSwap(nil, &b) {
-		return b
-	}
-	return *m.slots[i].Load()
-}
-
-// Peek returns slot i, or nil if it is empty.
-func (m *Memo) Peek(i int) []byte {
-	if p := m.slots[i].Load(); p != nil {
-		return *p
-	}
-	return nil
-}
-
 type routeCache = atomic.Pointer[Route]
 
 var (

@@ -14,6 +14,10 @@ type Rules struct {
 	EnableTopicList                   bool          `key:"enableTopicList" java:"" live:"" default:"true" doc:"answer requests for the topics of a cluster or a unit"`
 	NeedWaitForService                bool          `key:"needWaitForService" java:"" live:"" doc:"refuse route requests for the first waitSecondsForService seconds after the start"`
 	WaitForService                    time.Duration `key:"waitSecondsForService" java:"" live:"" default:"45" max:"2147483647" liveMax:"600" unit:"1s" doc:"seconds after the start during which route requests are refused, if needWaitForService is on; at most 600 count"`
+
+	// AdvertiseAddresses is not applied by the registry. It is here so that a change is a new revision
+	// of all routes.
+	AdvertiseAddresses string `key:"advertise.addresses" live:"" doc:"rules FROM=TO that replace broker addresses for the callers of advertise.listen and for advertise.clients"`
 }
 
 // DefaultRules returns the default rules.

@@ -105,6 +105,7 @@ var rooms = map[string]room{
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
 	"internal/repocheck": {tests: []string{"config", "handlers", "internal/lang", "static"}},
+	"internal/advertise": {ours: []string{"registry"}, stdOnly: true},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
 	// Deprecated features. It never imports a package that serves a port.

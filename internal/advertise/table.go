@@ -1,0 +1,126 @@
+package advertise
+
+import (
+	"slices"
+
+	"fingerpost/registry"
+)
+
+// Table has the advertised addresses of all brokers in a snapshot. It is immutable. A nil Table
+// stands for no rules: it leaves every address as it is.
+type Table struct {
+	entries []Entry
+	index   map[Broker]int
+}
+
+// Entry is a broker with its advertised address.
+type Entry struct {
+	Broker     Broker
+	Advertised Result
+	// Duplicate is whether a broker with another registered address has the same advertised one.
+	Duplicate bool
+}
+
+type tableKey struct{}
+
+// Of returns the table of a snapshot, or nil if it has no rules. The result is cached.
+func Of(s *registry.Snapshot) *Table {
+	text := s.Rules().AdvertiseAddresses
+	if text == "" {
+		return nil
+	}
+	return registry.Derived(s.GroupsMemo(), tableKey{}, func() *Table {
+		rules, _ := Parse(text) // package config refuses bad rules
+		return newTable(rules, s.Groups())
+	})
+}
+
+func newTable(rules Rules, groups []*registry.Group) *Table {
+	t := &Table{index: map[Broker]int{}}
+	owner := map[string]string{} // a registered address by advertised address
+	shared := map[string]bool{}
+	for _, g := range groups {
+		for _, m := range g.Members {
+			broker := Broker{Name: g.Name, ID: m.ID, Addr: m.Addr}
+			result := rules.Apply(broker)
+			if other, ok := owner[result.Addr]; ok && other != m.Addr {
+				shared[result.Addr] = true
+			}
+			owner[result.Addr] = m.Addr
+			t.index[broker] = len(t.entries)
+			t.entries = append(t.entries, Entry{Broker: broker, Advertised: result})
+		}
+	}
+	for i, e := range t.entries {
+		t.entries[i].Duplicate = shared[e.Advertised.Addr]
+	}
+	return t
+}
+
+// Entries returns all brokers, sorted by name and id. The slice is shared.
+func (t *Table) Entries() []Entry {
+	if t == nil {
+		return nil
+	}
+	return t.entries
+}
+
+// Entry returns the entry of a broker. One that is not in the snapshot keeps its address.
+func (t *Table) Entry(b Broker) Entry {
+	if t != nil {
+		if i, ok := t.index[b]; ok {
+			return t.entries[i]
+		}
+	}
+	return Entry{Broker: b, Advertised: Result{Addr: b.Addr}}
+}
+
+type routeKey struct{}
+
+// Route returns a route of the table's snapshot with advertised addresses. The result is cached.
+func (t *Table) Route(route *registry.Route) *registry.Route {
+	if t == nil {
+		return route
+	}
+	return registry.Derived(&route.Memo, routeKey{}, func() *registry.Route {
+		brokers := slices.Clone(route.Brokers)
+		for i, b := range brokers {
+			brokers[i].Addrs = t.members(b.Name, b.Addrs, b.ActingID)
+		}
+		return &registry.Route{
+			Brokers:   brokers,
+			Queues:    route.Queues,
+			OrderConf: route.OrderConf,
+			HasOrder:  route.HasOrder,
+			Mappings:  route.Mappings,
+			Revision:  route.Revision,
+		}
+	})
+}
+
+// Groups returns groups of the table's snapshot with advertised addresses.
+func (t *Table) Groups(groups []*registry.Group) []*registry.Group {
+	if t == nil {
+		return groups
+	}
+	out := make([]*registry.Group, len(groups))
+	for i, g := range groups {
+		advertised := *g
+		advertised.Members = t.members(g.Name, g.Members, 0)
+		out[i] = &advertised
+	}
+	return out
+}
+
+// members copies the members of a broker set. masterID is the own id of the one listed under id 0.
+func (t *Table) members(brokerName string, members []registry.Member, masterID int64) []registry.Member {
+	out := slices.Clone(members)
+	for i, m := range out {
+		broker := Broker{Name: brokerName, ID: m.ID, Addr: m.Addr}
+		if m.ID == 0 {
+			broker.ID = masterID
+		}
+		out[i].Addr = t.Entry(broker).Advertised.Addr
+	}
+	return out
+}
