@@ -12,7 +12,7 @@ import (
 // sentence that begins with the key.
 var checks = map[string]func(string) error{
 	"hostPort": hostPort, "webURL": webURL, "origin": origin, "network": network, "basePath": basePath,
-	"unitAddress": unitAddress,
+	"unitAddress": unitAddress, "advertiseRules": advertiseRules,
 }
 
 // hostPort checks an address: a host, which may be empty, and a port.

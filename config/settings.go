@@ -30,11 +30,12 @@ type Config struct {
 
 	WarmRestart bool `key:"warmRestart.enabled" nextStart:"" doc:"serve the routes known before a restart until the brokers register again"`
 
-	Remoting Remoting `group:"Remoting port"`
-	Access   Access   `group:"Remoting port"`
-	TLS      TLS      `group:"Remoting port"`
-	HTTP     HTTP     `group:"REST API and dashboard"`
-	Auth     Auth     `group:"REST API and dashboard"`
+	Remoting  Remoting  `group:"Remoting port"`
+	Access    Access    `group:"Remoting port"`
+	TLS       TLS       `group:"Remoting port"`
+	Advertise Advertise `group:"Advertised addresses"`
+	HTTP      HTTP      `group:"REST API and dashboard"`
+	Auth      Auth      `group:"REST API and dashboard"`
 
 	Peers    []string `key:"peers" check:"hostPort" doc:"remoting addresses of the other name servers, to compare with this one"`
 	PeersTLS string   `key:"peers.tls" default:"off" enum:"off on unverified" doc:"TLS to the other name servers; unverified does not check their certificates"`

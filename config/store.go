@@ -122,7 +122,8 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 // those that need a restart.
 func (s *Store) refusesRemotely(row *Setting) bool {
 	ignored := row.NextStart && (row.Deprecated || s.Current().Legacy.Forms)
-	return !row.Java && !row.Live && !ignored
+	redirectsClients := row.Key == "advertise.addresses"
+	return redirectsClients || !row.Java && !row.Live && !ignored
 }
 
 // isInvalidInert reports whether text is an invalid value of a setting without effect, which is no

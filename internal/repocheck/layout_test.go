@@ -41,7 +41,7 @@ var rooms = map[string]room{
 		tests: []string{"static", "internal/testing/nstest"},
 	},
 	"static": {stdOnly: true},
-	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/javaopt", "internal/textfile", "internal/typo"}},
+	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/advertise", "internal/javaopt", "internal/textfile", "internal/typo"}},
 	"handlers": {
 		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
