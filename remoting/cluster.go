@@ -3,23 +3,31 @@ package remoting
 import (
 	"maps"
 	"slices"
+	"strconv"
 
+	"fingerpost/internal/advertise"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
 
 // clusterInfo serves 106. Every 5.x broker sends it every 5 s and closes its connection if the
-// response takes longer than 3 s, so it is encoded only once per change. A peer that is a
-// Fingerpost also requests digests.
+// response takes longer than 3 s, so it is encoded only once per change. Another Fingerpost,
+// which compares or mirrors the registry, also requests digests; from then on its connection to
+// the main port gets registered addresses.
 func (c *conn) clusterInfo(req *wire.Command, a *answer) {
 	s := c.srv.Registry.Snapshot()
 	if req.Ext.Text(wire.FieldDigests).Present {
 		a.Ext.Set(wire.FieldEpoch, s.Epoch)
 		a.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
+		c.listing = notListed
 	}
-	a.Body = s.GroupsMemo().Encoded(int(wire.Legacy), func() []byte {
+	table, memo := c.advertised(s), s.GroupsMemo()
+	if table != nil {
+		memo = table.GroupsMemo()
+	}
+	a.Body = memo.Encoded(int(wire.Legacy), func() []byte {
 		var out wire.ClusterInfo
-		groups := s.GroupsForTools()
+		groups := table.Groups(s.GroupsForTools())
 		for _, g := range groups {
 			out.Brokers = append(out.Brokers, wire.BrokerData{
 				Addrs: addrs(g.Members), Name: g.Name, Cluster: g.Cluster, EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
@@ -46,9 +54,13 @@ func (c *conn) memberGroup(req *wire.Command, a *answer) {
 
 // systemTopics serves 304. Brokers create a topic named after each cluster and broker.
 func (c *conn) systemTopics(req *wire.Command, a *answer) {
+	advertised := c.advertised(c.srv.Registry.Snapshot()) != nil
 	var err error
-	a.Body, err = c.list(req, "", func(s *registry.Snapshot) ([]byte, error) {
+	a.Body, err = c.list(req, strconv.FormatBool(advertised), func(s *registry.Snapshot) ([]byte, error) {
 		groups := s.GroupsForTools()
+		if advertised {
+			groups = advertise.Of(s).Groups(groups)
+		}
 		clusters := registry.ClustersOf(groups)
 		out := wire.TopicList{Topics: slices.Sorted(maps.Keys(clusters))}
 		for _, g := range groups {

@@ -20,8 +20,9 @@ import (
 // conn is a connection. Its fields are used only by the goroutine that runs serve, except where
 // noted. It is the registry's Holder for the brokers that register over it.
 type conn struct {
-	srv *Server
-	id  uint64
+	srv  *Server
+	id   uint64
+	port port // never changes
 	// base is the accepted connection; any goroutine may close it or set deadlines. nc is
 	// base, or TLS over it. raw is base's descriptor if reads can wait without a buffer, nil
 	// over TLS and on systems that do not support it.
@@ -60,6 +61,8 @@ type conn struct {
 	recorded bool  // whether language and version are set
 
 	sampled time.Time // when a lookup was measured last
+
+	listing listing // decides about advertised addresses on the main port
 
 	counted       bool // whether it is in srv.perAddress; guarded by Server.mu
 	checkLookups  bool // whether the guard must see its lookups
@@ -306,7 +309,7 @@ func (c *conn) serveRequest(f wire.Frame) error {
 	switch {
 	case req.Version > wire.V5_3_1 && c.srv.stopping.Load():
 		a.refuse(wire.GoAway, "please go away")
-	case !c.allowed(r, &a), c.refusedAsBusy(r, &a):
+	case c.refusedByPort(r, &a), !c.allowed(r, &a), c.refusedAsBusy(r, &a):
 	default:
 		c.sender.Store(max(c.sender.Load(), uint32(r.from)))
 		c.answer(r, req, &a)

@@ -34,7 +34,7 @@ func (s *Server) makePlace() bool {
 func (s *Server) replaceable(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
 		rank := 0
-		if s.Access.namesBroker(c.addr) {
+		if c.port == mainPort && s.Access.namesBroker(c.addr) {
 			rank = 1
 		}
 		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.addr, Rank: rank, Active: c.lastUsed.Load()}) {

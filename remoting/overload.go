@@ -29,6 +29,8 @@ func (r Rank) String() string { return [ranks]string{"live", "brokers", "others"
 // for none. Any goroutine may ask about Clients.
 func (c *conn) rank(from Sender) Rank {
 	switch {
+	case c.port == clientPort:
+		return RankOthers
 	case !c.isBroker() && (from != Brokers || !c.srv.Access.ranksAsBroker(c.addr)):
 		return RankOthers
 	case c.srv.Registry.Holds(c):

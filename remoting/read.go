@@ -81,7 +81,7 @@ func (c *conn) readHeader(f wire.Frame) {
 		r := &requests[rowOf(c.cmd.Code)]
 		c.frameRank = c.rank(r.from)
 		c.forgetRequest()
-		if r.body && c.srv.Access.mayServe(r, c.addr) {
+		if r.body && c.port.serves(r) && c.srv.Access.mayServe(r, c.addr) {
 			return
 		}
 	}

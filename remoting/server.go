@@ -71,6 +71,9 @@ type Server struct {
 	TrustedProxies []netip.Prefix
 	// Access restricts requests by address.
 	Access Access
+	// AdvertiseTo are the networks whose clients get advertised broker addresses from Serve too.
+	// A broker's host is among them only if it is listed as a single address.
+	AdvertiseTo []netip.Prefix
 	// Stats are the server's counters.
 	Stats Stats
 
@@ -96,10 +99,10 @@ type Server struct {
 	wg           sync.WaitGroup
 	dial         func(ctx context.Context, addr string) (net.Conn, error) // to brokers, for notices
 
-	mu      sync.Mutex
-	ln      net.Listener
-	stopped bool
-	conns   map[*conn]struct{}
+	mu        sync.Mutex
+	listeners []net.Listener
+	stopped   bool
+	conns     map[*conn]struct{}
 	// perAddress counts connections if [Limits.PerAddress] is set.
 	perAddress map[netip.Addr]int
 }
@@ -133,7 +136,9 @@ func (s *Server) init() {
 
 // Serve accepts connections until Shutdown, after which it returns nil. Shutdown closes the
 // listener, even if it is called before Serve.
-func (s *Server) Serve(ln net.Listener) error {
+func (s *Server) Serve(ln net.Listener) error { return s.accept(ln, mainPort) }
+
+func (s *Server) accept(ln net.Listener, p port) error {
 	s.init()
 	s.mu.Lock()
 	if s.stopped {
@@ -141,20 +146,17 @@ func (s *Server) Serve(ln net.Listener) error {
 		ln.Close()
 		return nil
 	}
-	s.ln = ln
-	_, sub := s.Registry.Subscribe(noticeBacklog)
-	// Started under the lock, so that Shutdown waits for them.
-	s.wg.Go(func() { s.notifyLoop(sub) })
-	if s.Limits.OverloadDelay > 0 {
-		s.wg.Go(s.watchLoad)
+	if len(s.listeners) == 0 {
+		s.startTasks()
 	}
+	s.listeners = append(s.listeners, ln)
 	s.mu.Unlock()
 	for pause := time.Duration(0); ; {
 		nc, err := ln.Accept()
 		switch {
 		case err == nil:
 			pause = 0
-			s.startConn(nc)
+			s.startConn(nc, p)
 		case s.ctx.Err() != nil || s.isStopped():
 			return nil
 		case errors.Is(err, net.ErrClosed):
@@ -165,6 +167,15 @@ func (s *Server) Serve(ln net.Listener) error {
 			s.Log.Warn("accepting a connection failed", "err", err, "pause", pause)
 			sleep(s.ctx, pause)
 		}
+	}
+}
+
+// startTasks starts the background work. s.mu must be held, so that Shutdown waits for it.
+func (s *Server) startTasks() {
+	_, sub := s.Registry.Subscribe(noticeBacklog)
+	s.wg.Go(func() { s.notifyLoop(sub) })
+	if s.Limits.OverloadDelay > 0 {
+		s.wg.Go(s.watchLoad)
 	}
 }
 
@@ -183,12 +194,12 @@ const sendBuffer = 64 << 10
 const limitsConnections = "remoting.maxConnections, open files or memory"
 
 // startConn starts serving a connection. If there are too many, another one ends for it.
-func (s *Server) startConn(nc net.Conn) {
+func (s *Server) startConn(nc net.Conn, p port) {
 	if t, ok := nc.(*net.TCPConn); ok {
 		_ = t.SetWriteBuffer(sendBuffer) // else it has the default
 	}
 	now := time.Now()
-	c := &conn{srv: s, id: s.ids.Add(1), base: nc, nc: nc, peer: nc.RemoteAddr().String(), since: now, lastRead: now}
+	c := &conn{srv: s, id: s.ids.Add(1), port: p, base: nc, nc: nc, peer: nc.RemoteAddr().String(), since: now, lastRead: now}
 	c.claim.peer = c
 	c.remoteAddr.Store(new(c.peer))
 	c.lastUsed.Store(now.UnixMilli())
@@ -232,8 +243,8 @@ func (s *Server) StartLeaving() { s.stopping.Store(true) }
 // stopAccepting stops accepting connections. s.mu must be held.
 func (s *Server) stopAccepting() {
 	s.stopped = true
-	if s.ln != nil {
-		s.ln.Close()
+	for _, ln := range s.listeners {
+		ln.Close()
 	}
 }
 

@@ -40,6 +40,7 @@ func (c *conn) handlePrologue() error {
 			return err
 		}
 	}
+	c.listing = c.srv.listingOf(c.addr)
 	c.checkLookups = c.srv.Access.guardsLookups(c.addr)
 	if c.in.b[0] == tlsHandshake {
 		return c.startTLS()

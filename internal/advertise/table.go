@@ -1,6 +1,7 @@
 package advertise
 
 import (
+	"net/netip"
 	"slices"
 
 	"fingerpost/registry"
@@ -11,6 +12,8 @@ import (
 type Table struct {
 	entries []Entry
 	index   map[Broker]int
+	hosts   map[netip.Addr]bool // see HasBrokerAt
+	memo    registry.Memo
 }
 
 // Entry is a broker with its advertised address.
@@ -36,7 +39,7 @@ func Of(s *registry.Snapshot) *Table {
 }
 
 func newTable(rules Rules, groups []*registry.Group) *Table {
-	t := &Table{index: map[Broker]int{}}
+	t := &Table{index: map[Broker]int{}, hosts: map[netip.Addr]bool{}}
 	owner := map[string]string{} // a registered address by advertised address
 	shared := map[string]bool{}
 	for _, g := range groups {
@@ -47,6 +50,7 @@ func newTable(rules Rules, groups []*registry.Group) *Table {
 				shared[result.Addr] = true
 			}
 			owner[result.Addr] = m.Addr
+			t.addHost(m.Addr)
 			t.index[broker] = len(t.entries)
 			t.entries = append(t.entries, Entry{Broker: broker, Advertised: result})
 		}
@@ -56,6 +60,20 @@ func newTable(rules Rules, groups []*registry.Group) *Table {
 	}
 	return t
 }
+
+func (t *Table) addHost(addr string) {
+	registered, _ := parseRegistered(addr) // an invalid address has no host
+	if ip, err := netip.ParseAddr(registered.host); err == nil && !ip.IsLoopback() {
+		t.hosts[ip] = true
+	}
+}
+
+// HasBrokerAt reports whether a broker has registered this IP address. Loopback does not count,
+// because tunnels and port forwarders connect from there too.
+func (t *Table) HasBrokerAt(ip netip.Addr) bool { return t != nil && t.hosts[ip] }
+
+// GroupsMemo returns the cache for encoded forms of the advertised groups. t must not be nil.
+func (t *Table) GroupsMemo() *registry.Memo { return &t.memo }
 
 // Entries returns all brokers, sorted by name and id. The slice is shared.
 func (t *Table) Entries() []Entry {

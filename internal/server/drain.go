@@ -17,7 +17,7 @@ import (
 // drainer takes a running node out of service, and back. It implements [handlers.Drainer].
 type drainer struct {
 	remoting *remoting.Server
-	gate     *gate
+	gates    gates
 	settings func() *config.Config
 	leaving  *atomic.Bool // set while the node is out of service
 	log      *slog.Logger
@@ -72,12 +72,12 @@ func (d *drainer) Begin(cause registry.Cause) {
 	}
 }
 
-// run gives load balancers time to notice, shuts the port and closes the clients' connections.
+// run gives load balancers time to notice, shuts the ports and closes the clients' connections.
 func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 	if !sleep(ctx, cfg.ShutdownGrace) {
 		return
 	}
-	d.gate.shut()
+	d.gates.shut()
 	if busy := d.remoting.Drain(ctx, cfg.DrainTimeout); busy > 0 {
 		d.log.Warn("clients that were never idle were disconnected", "connections", busy, "setting", "drain.timeout")
 	}
@@ -89,7 +89,7 @@ func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 	}
 }
 
-// Cancel puts the node back into service. If the port cannot be reopened, the drain continues.
+// Cancel puts the node back into service. If a port cannot be reopened, the drain continues.
 func (d *drainer) Cancel(cause registry.Cause) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -99,11 +99,11 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 	if d.progress.Load() == nil {
 		return nil
 	}
-	if err := d.gate.open(); err != nil {
+	if err := d.gates.open(); err != nil {
 		return err
 	}
 	d.interrupt()
-	if err := d.gate.open(); err != nil { // run may have shut it just now
+	if err := d.gates.open(); err != nil { // run may have shut it just now
 		return err
 	}
 	d.progress.Store(nil)

@@ -85,3 +85,23 @@ func (g *gate) open() (err error) {
 	}
 	return err
 }
+
+// gates are the remoting ports, which are shut and opened together.
+type gates []*gate
+
+func (gs gates) shut() {
+	for _, g := range gs {
+		g.shut()
+	}
+}
+
+// open opens all gates or none.
+func (gs gates) open() error {
+	for _, g := range gs {
+		if err := g.open(); err != nil {
+			gs.shut()
+			return err
+		}
+	}
+	return nil
+}

@@ -1,8 +1,10 @@
 package server
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
+	"net"
 	"time"
 
 	"fingerpost/config"
@@ -29,6 +31,7 @@ func (n *node) newRemoting(cfg *config.Config) error {
 		Idle:       func() time.Duration { return n.store.Current().IdleTimeout },
 
 		TrustedProxies: prefixes(r.TrustedProxies),
+		AdvertiseTo:    prefixes(cfg.Advertise.Clients),
 		Access:         accessLists(&cfg.Access),
 	}
 	if err := n.applyLegacyRemoting(cfg); err != nil {
@@ -48,6 +51,19 @@ func (n *node) newRemoting(cfg *config.Config) error {
 	n.certificates = append(n.certificates, c)
 	n.remoting.TLS = c.files.Get
 	return nil
+}
+
+// serveRemoting serves the main port and, unless it is nil, the one of advertise.listen.
+func (n *node) serveRemoting(ln, advertised net.Listener) {
+	main := newGate(ln)
+	n.drainer = &drainer{remoting: n.remoting, gates: gates{main}, settings: n.store.Current, leaving: &n.leaving, log: n.log}
+	if advertised != nil {
+		second := newGate(advertised)
+		n.drainer.gates = append(n.drainer.gates, second)
+		stoppedWithMain := func(context.Context) error { return nil } // services stop in reverse order
+		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(second) }, stoppedWithMain)
+	}
+	n.startService("remoting", func() error { return n.remoting.Serve(main) }, n.remoting.Shutdown)
 }
 
 // clientAuth is which certificate clients must present, by tls.server.need.client.auth and

@@ -92,6 +92,7 @@ func Run(ctx context.Context, o Options) error {
 		setLevel(level, c.New)
 	})
 	n.store, n.log = store, log
+	n.warnOfAdvertise()
 	limitMemory(log)
 	if err := n.start(ctx); err != nil {
 		if ctx.Err() != nil {
@@ -129,6 +130,7 @@ type node struct {
 	massExpiry   *legacy.MassExpiry
 	nsaddrDNS    *legacy.DNSList // nil without http.nsaddr.dns
 	certificates []*certificate
+	advertisedAt string // address of the second remoting port, or ""
 
 	// failed receives the error of a service that ended unexpectedly.
 	failed chan error
@@ -154,9 +156,10 @@ func (n *node) start(ctx context.Context) error {
 	if !n.mirrors() {
 		ln, err = listen(ctx, listenAddr(cfg), "bindAddress or listenPort")
 	}
+	advertisedLn, advertisedErr := n.listenAdvertised(ctx, cfg)
 	n.httpConns = newHTTPConns(cfg)
 	httpLn, httpErr := n.listenHTTP(ctx, cfg)
-	if err := errors.Join(conflicts, err, httpErr); err != nil {
+	if err := errors.Join(conflicts, err, advertisedErr, httpErr); err != nil {
 		return err
 	}
 	if cfg.ListenPort == 0 && ln != nil {
@@ -180,9 +183,7 @@ func (n *node) start(ctx context.Context) error {
 	}
 	// Serve brokers first: creating the HTTP service takes longer than all of the above.
 	if ln != nil {
-		port := newGate(ln)
-		n.drainer = &drainer{remoting: n.remoting, gate: port, settings: n.store.Current, leaving: &n.leaving, log: n.log}
-		n.startService("remoting", func() error { return n.remoting.Serve(port) }, n.remoting.Shutdown)
+		n.serveRemoting(ln, advertisedLn)
 	}
 	if n.opts.Console {
 		if err := n.startConsole(cfg); err != nil {
@@ -224,7 +225,13 @@ func (n *node) announce() {
 	if n.http != nil {
 		where = append(where, "http", n.http.addr)
 	}
+	if n.advertisedAt != "" {
+		where = append(where, "advertise", n.advertisedAt)
+	}
 	n.log.Info("serving", append(where, "version", n.opts.Version.Version, "after", time.Since(n.began).Round(time.Millisecond))...)
+	if n.advertisedAt != "" {
+		n.log.Info("clients get advertised broker addresses at " + n.advertisedAt)
+	}
 	if n.http != nil {
 		n.log.Info("the dashboard is at " + n.http.url + web.Mount)
 		if isTerminal(n.opts.Log) { // a person reads this as it is written

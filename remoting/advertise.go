@@ -1,0 +1,92 @@
+package remoting
+
+import (
+	"bytes"
+	"net"
+	"net/netip"
+	"slices"
+
+	"fingerpost/internal/advertise"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// port is the listener that accepted a connection.
+type port uint8
+
+const (
+	mainPort   port = iota
+	clientPort      // see [Server.ServeAdvertised]
+)
+
+// serves reports whether a request may be sent to the port.
+func (p port) serves(r *request) bool {
+	return p == mainPort || r.code == wire.GetRouteInfoByTopic || r.code == wire.GetBrokerClusterInfo
+}
+
+// ServeAdvertised is like [Server.Serve] for an additional listener that serves only routes and
+// cluster info, with advertised broker addresses. All listeners share the server's limits.
+func (s *Server) ServeAdvertised(ln net.Listener) error { return s.accept(ln, clientPort) }
+
+const remarkClientPort = "refused by the name server: this port (advertise.listen) serves only routes and cluster info; " +
+	"brokers and admin tools must use the main port (listenPort)"
+
+// refusedByPort reports whether a request was sent to the wrong port. If so, a is the response.
+func (c *conn) refusedByPort(r *request, a *answer) bool {
+	if c.port.serves(r) {
+		return false
+	}
+	c.warn("request refused: this port serves only routes and cluster info", "request", r.name, "setting", "advertise.listen")
+	a.refuse(wire.NoPermission, remarkClientPort)
+	return true
+}
+
+// listing is how [Server.AdvertiseTo] covers a connection.
+type listing uint8
+
+const (
+	notListed listing = iota
+	listedByNetwork
+	listedByAddress
+)
+
+func (s *Server) listingOf(addr netip.Addr) listing {
+	switch {
+	case len(s.AdvertiseTo) == 0, !isIn(s.AdvertiseTo, addr):
+		return notListed
+	case slices.Contains(s.AdvertiseTo, netip.PrefixFrom(addr, addr.BitLen())):
+		return listedByAddress
+	}
+	return listedByNetwork
+}
+
+// advertised returns the addresses for this connection, or nil if it gets the registered ones.
+func (c *conn) advertised(s *registry.Snapshot) *advertise.Table {
+	if c.port == clientPort {
+		return advertise.Of(s)
+	}
+	if c.listing == notListed || c.isBroker() {
+		return nil
+	}
+	table := advertise.Of(s)
+	// A broker that has reconnected looks like a client until it registers again.
+	if c.listing == listedByNetwork && table.HasBrokerAt(c.addr) {
+		return nil
+	}
+	return table
+}
+
+const syncTopicPrefix = "rmq_sys_SYNC_BROKER_MEMBER_"
+
+// advertisedRoute returns the route of a topic with the addresses for this connection.
+func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *registry.Route) *registry.Route {
+	table := c.advertised(s)
+	if table == nil {
+		return route
+	}
+	// With this lookup a broker finds the other members of its set, even before it registers.
+	if c.port == mainPort && bytes.HasPrefix(topic, []byte(syncTopicPrefix)) {
+		return route
+	}
+	return table.Route(route)
+}
