@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"fingerpost/config"
-	"fingerpost/internal/addrlist"
 	"fingerpost/internal/cli"
 	"fingerpost/internal/javaopt"
 	"fingerpost/internal/server"
@@ -25,14 +24,9 @@ func ofConsole(s *config.Setting) bool {
 
 // Run runs a server that shows other name servers.
 func (c *consoleCmd) Run(a *app) error {
-	addrs := addrlist.Split(strings.Join(c.Namesrv, ";"))
-	if len(addrs) == 0 {
-		return cli.UsageError("--namesrv must name at least one name server, such as 10.0.0.1:9876")
-	}
-	for _, addr := range addrs {
-		if !addrlist.Valid(addr) {
-			return cli.UsageError("--namesrv: %q must be host:port, such as 10.0.0.1:9876", addr)
-		}
+	addrs, err := cli.NameServers(strings.Join(c.Namesrv, ";"))
+	if err != nil {
+		return err
 	}
 	settings := a.source(&c.settingsFlags)
 	settings.Env = javaopt.Without(settings.Env) // they are for the remoting port, which a console does not have

@@ -27,6 +27,7 @@ type commands struct {
 	Status     cli.Overview  `cmd:"" help:"Show whether all topics are writable and readable, and if not, why."`
 	UI         cli.UI        `cmd:"" name:"ui" help:"Print a single-use sign-in link to the dashboard, valid for five minutes."`
 	Route      cli.Route     `cmd:"" help:"Show the route of a topic."`
+	Check      cli.Check     `cmd:"" help:"Check whether the brokers of a topic are reachable from here; the exit status is 1 if not."`
 	Topics     cli.Topics    `cmd:"" help:"List, show and remove topics."`
 	Brokers    cli.Brokers   `cmd:"" help:"List brokers; wipe and restore their write permission."`
 	Clusters   cli.Clusters  `cmd:"" help:"List clusters with their size and health."`

@@ -16,6 +16,8 @@ type Node struct {
 	// Epoch identifies the process of a Fingerpost and is "" for other servers. If it is set,
 	// Topics is the digest of the server's topics.
 	Epoch, Topics string
+	// Advertised is whether the server gives this client advertised broker addresses.
+	Advertised bool
 }
 
 // Node returns all brokers and clusters, and what the server is (request 106).
@@ -30,7 +32,7 @@ func (c *Client) Node(ctx context.Context) (*Node, error) {
 	}
 	return &Node{
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
-		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value,
+		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text("fingerpostAdvertised").Present,
 	}, nil
 }
 

@@ -1,0 +1,139 @@
+// Package reach finds out whether a client on this machine can reach the brokers of a topic. It
+// works with Java and Fingerpost name servers, and sends only read requests.
+package reach
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/remoting/wire"
+)
+
+// Report is the outcome of a check. Its JSON is the output of `fingerpost check -o json`.
+type Report struct {
+	Topic       string       `json:"topic"`
+	NameServers []NameServer `json:"nameServers"`
+	// Brokers are those of all routes, sorted by name, id and address.
+	Brokers []Broker `json:"brokers"`
+}
+
+// Kind is the kind of a name server, on which the remedy for an unreachable broker depends. It is
+// empty if unknown.
+type Kind string
+
+// The kinds of name servers.
+const (
+	Java       Kind = "java"
+	Fingerpost Kind = "fingerpost"
+	// Advertising is a Fingerpost that gives this client advertised addresses.
+	Advertising Kind = "fingerpost-advertised"
+)
+
+// NameServer is the outcome of a route lookup.
+type NameServer struct {
+	Addr string `json:"address"`
+	Kind Kind   `json:"kind,omitempty"`
+	Outcome
+	route []Broker
+}
+
+// Broker is a broker in a route, with the outcome of a request to it.
+type Broker struct {
+	Name string `json:"brokerName"`
+	ID   int64  `json:"brokerId"`
+	Addr string `json:"address"`
+	Outcome
+	// VIP is the result for the VIP port, which is tried only if Addr responds.
+	VIP Result `json:"vip,omitempty"`
+	// Shared is whether another broker in the same route has Addr.
+	Shared bool `json:"sharedAddress"`
+	// Source is the kind of the first name server that returned Addr.
+	Source Kind `json:"-"`
+}
+
+// Usable reports whether clients can rely on reaching this broker at its address.
+func (b Broker) Usable() bool { return b.Result == OK && !b.Shared }
+
+// Check gets the route of a topic from each name server and tries every broker in the routes.
+func Check(ctx context.Context, nameServers []string, topic string, o nsclient.Options) Report {
+	report := Report{Topic: topic, NameServers: make([]NameServer, len(nameServers)), Brokers: []Broker{}}
+	concurrently(len(nameServers), func(i int) {
+		report.NameServers[i] = lookUp(ctx, nameServers[i], topic, o)
+	})
+	for _, server := range report.NameServers {
+		report.Brokers = append(report.Brokers, server.route...)
+	}
+	slices.SortStableFunc(report.Brokers, compareBrokers)
+	report.Brokers = slices.CompactFunc(report.Brokers, func(a, b Broker) bool { return compareBrokers(a, b) == 0 })
+	concurrently(len(report.Brokers), func(i int) { report.Brokers[i].probe(ctx, o) })
+	return report
+}
+
+func compareBrokers(a, b Broker) int {
+	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID), cmp.Compare(a.Addr, b.Addr))
+}
+
+// maxConnections is below the usual limits on open files.
+const maxConnections = 128
+
+func concurrently(n int, task func(i int)) {
+	var tasks sync.WaitGroup
+	slots := make(chan struct{}, maxConnections)
+	for i := range n {
+		slots <- struct{}{}
+		tasks.Go(func() {
+			task(i)
+			<-slots
+		})
+	}
+	tasks.Wait()
+}
+
+func lookUp(ctx context.Context, addr, topic string, o nsclient.Options) NameServer {
+	client, err := nsclient.Dial(ctx, addr, o)
+	if err != nil {
+		return NameServer{Addr: addr, Outcome: failure(dialResult(err), err)}
+	}
+	defer client.Close()
+	route, err := client.Route(ctx, topic)
+	if err != nil {
+		return NameServer{Addr: addr, Outcome: failure(lookupResult(err), err)}
+	}
+	kind := kindOf(ctx, client)
+	server := NameServer{Addr: addr, Kind: kind, Outcome: Outcome{Result: OK}, route: brokersOf(route, kind)}
+	if len(server.route) == 0 {
+		server.Result = NoRoute
+	}
+	return server
+}
+
+func kindOf(ctx context.Context, client *nsclient.Client) Kind {
+	node, err := client.Node(ctx)
+	switch {
+	case err != nil:
+		return ""
+	case node.Advertised:
+		return Advertising
+	case node.Epoch != "":
+		return Fingerpost
+	}
+	return Java
+}
+
+func brokersOf(route *wire.Route, source Kind) []Broker {
+	var brokers []Broker
+	uses := map[string]int{}
+	for _, group := range route.Brokers {
+		for _, member := range group.Addrs {
+			brokers = append(brokers, Broker{Name: group.Name, ID: member.ID, Addr: member.Addr, Source: source})
+			uses[member.Addr]++
+		}
+	}
+	for i := range brokers {
+		brokers[i].Shared = uses[brokers[i].Addr] > 1
+	}
+	return brokers
+}
