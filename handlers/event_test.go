@@ -192,7 +192,7 @@ func TestEventsOfTheDay(t *testing.T) {
 			break
 		}
 	}
-	want := "Key n/k changed token:admin, Key n/k was added token:admin, Key n/k changed user4, Key n/k changed user3, Key n/k changed user2, Key n/k changed user1, Key n/k was added user0"
+	want := "Key n/k changed token:admin, Key n/k added token:admin, Key n/k changed user4, Key n/k changed user3, Key n/k changed user2, Key n/k changed user1, Key n/k added user0"
 	if s := strings.Join(got, ", "); s != want {
 		t.Errorf("got %s", s)
 	}

@@ -45,7 +45,7 @@ func withSecretTopics(t *testing.T) *env {
 	t.Cleanup(func() { <-ended })
 	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		past := e.admin("GET", v1+"/overview?at=1s", "").String()
-		if strings.Contains(past, `"past":true`) && strings.Contains(past, "differs in") {
+		if strings.Contains(past, `"past":true`) && strings.Contains(past, "is out of sync:") {
 			return e
 		}
 		if time.Now().After(end) {

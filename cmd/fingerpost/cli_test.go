@@ -127,7 +127,7 @@ func TestCommandsShowWhoLeft(t *testing.T) {
 	for args, want := range map[string]string{
 		"brokers":             `broker-a +0 +master .* gone `,
 		"status":              `(?m)^\d\d-\d\d \d\d:\d\d  broker-a left$`, // the day too, because yesterday's are there
-		"topics show Archive": `broker-a had the topic and left at`,
+		"topics show Archive": `broker-a had the topic and went offline at`,
 	} {
 		if _, stdout, stderr := d.run(t, strings.Fields(args)...); !regexp.MustCompile(want).MatchString(stdout + stderr) {
 			t.Errorf("%s: no %s in\n%s%s", args, want, stdout, stderr)

@@ -65,7 +65,7 @@ func TestNews(t *testing.T) {
 			t.Errorf("%v", l)
 		}
 	}
-	want := "broker-a came, Key n/k was added, broker-a left"
+	want := "broker-a registered, Key n/k added, broker-a went offline"
 	if s := strings.Join(got, ", "); s != want {
 		t.Errorf("got %s, want %s", s, want)
 	}
@@ -114,7 +114,7 @@ func TestNewsOfConflicts(t *testing.T) {
 		}
 	})
 	last := lines[len(lines)-1]
-	if last["level"] != "WARN" || last["msg"] != "a has a new address" || last["detail"] != "@1, instead of @0" || last["code"] != "place-taken" {
+	if last["level"] != "WARN" || last["msg"] != "a has a new address" || last["detail"] != "@1, previously @0" || last["code"] != "place-taken" {
 		t.Errorf("%v", lines)
 	}
 }
@@ -172,7 +172,7 @@ func TestRefusalHasOneLine(t *testing.T) {
 	if err := stop(); err != nil {
 		t.Error(err)
 	}
-	if n := strings.Count(log.String(), "may not begin with a single topic"); n != 1 {
+	if n := strings.Count(log.String(), "cannot register a single topic"); n != 1 {
 		t.Errorf("%d lines:\n%s", n, log)
 	}
 }

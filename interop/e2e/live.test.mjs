@@ -59,7 +59,7 @@ test('changes, a cut, a restart', async (t) => {
     fleet[1].serve({ WhilePaused: {} });
     await fleet[1].register();
     await fleet[0].serve({ WhilePaused: {} }).register();
-    await page.getByText(/change(s)? wait/).waitFor();
+    await page.getByText(/change(s)? pending/).waitFor();
     assert.match(await page.locator('.pill').innerText(), /Paused since \d\d:\d\d:\d\d/);
     assert.deepEqual(await browser.dump(), before);
     await page.locator('#pause').click();
