@@ -29,7 +29,7 @@ test('names of any characters are text, and have an address', async (t) => {
     await browser.show(server, '#/topics?type=normal,retry');
     await page.locator('main tbody th a').nth(0).waitFor();
     const link = page.locator('main tbody th a').filter({ has: page.locator('bdi') }).and(page.locator(`a[href="${hrefOf(name).replaceAll('"', '\\"')}"]`));
-    await link.click();
+    await link.click({ position: { x: 2, y: 8 } }); // the middle of a long name is clipped
     await page.waitForFunction((n) => document.querySelector('main h1')?.textContent === n, visible(name));
     await page.locator('main table').getByText('broker<i>').first().waitFor();
   }
