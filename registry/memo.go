@@ -30,7 +30,7 @@ func (m *Memo) Peek(i int) []byte {
 	return nil
 }
 
-// maxDerived bounds the values in a memo, because clients choose some keys, such as zones.
+// maxDerived bounds the values in a memo. Keys must not come from requests, which could fill it.
 const maxDerived = 16
 
 // derivation is a node in an immutable list of cached values.

@@ -8,32 +8,52 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// serveLookup serves a request for a route in its usual form without decoding or allocating
-// anything. It returns false for any other request.
+// serveLookup is the fast path: it serves a request for a cached route without allocation. It
+// returns false for what it leaves to [conn.serveRequest], whose responses are the same.
 func (c *conn) serveLookup(f wire.Frame) bool {
-	var q wire.Lookup
-	if !c.recorded || c.checkLookups || c.srv.HeaderType != wire.JSONHeader || c.srv.stopping.Load() || !q.Read(f) {
+	var q lookup
+	if !c.recorded || c.checkLookups || c.srv.stopping.Load() || !q.decode(f) {
 		return false
 	}
 	c.last = int32(wire.GetRouteInfoByTopic)
 	if c.refuseClients && c.rank(Clients) == RankOthers {
-		c.out.b = c.srv.templates.busy.appendTo(c.out.b, &q, nil)
+		c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
 		c.batch.answers[resultBusy]++
 		c.refusedSome = true
 		return true
 	}
-	rt, err := c.srv.Registry.Snapshot().Route(q.Topic)
+	rt, err := c.route(q.topic)
 	if err != nil {
-		if registry.KindOf(err) != registry.TopicNotFound {
+		if registry.KindOf(err) != registry.TopicNotFound || needsEscapes(q.topic) {
 			return false
 		}
-		c.out.b = c.srv.templates.noRoute.appendTo(c.out.b, &q, nil)
+		c.out.b = c.srv.templates.noRoute.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
 		c.batch.answers[resultNotFound]++
 		return true
 	}
-	c.out.b = c.srv.templates.success.appendTo(c.out.b, &q, encodedRoute(rt, dialectOf(q.Version >= wire.V4_9_4)))
+	if len(rt.Brokers) > manyBrokers {
+		return false // the general path accounts for a large body, and does not copy it
+	}
+	if q.wantsZone() {
+		rt = routeForZone(rt, q.zone)
+	}
+	body := encodedRoute(rt, dialectOf(q.strictJSON || q.version >= wire.V4_9_4))
+	if len(body) >= directBody {
+		return false
+	}
+	c.out.b = c.srv.templates.success.appendTo(c.out.b, c.srv.HeaderType, &q, body)
 	c.batch.answers[resultOK]++
 	return true
+}
+
+// route returns the route of a topic with the addresses that this connection gets.
+func (c *conn) route(topic []byte) (*registry.Route, error) {
+	s := c.srv.Registry.Snapshot()
+	rt, err := s.Route(topic)
+	if err != nil {
+		return nil, err
+	}
+	return c.advertisedRoute(s, topic, rt), nil
 }
 
 func dialectOf(strict bool) wire.Dialect {
@@ -57,7 +77,7 @@ const manyBrokers = 256
 // routeOfTopic serves 105 with any header and fields, including the zone filter.
 func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 	topic := req.Ext.Text(wire.FieldTopic)
-	rt, err := c.srv.Registry.Snapshot().Route([]byte(topic.Value))
+	rt, err := c.route([]byte(topic.Value))
 	switch {
 	case err != nil && registry.KindOf(err) == registry.TopicNotFound:
 		a.fail(wire.TopicNotExist, remarkNoRoute+orNull(topic)+remarkNoRouteHelp)
@@ -73,8 +93,7 @@ func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 			c.refuse(a, errNoMemory)
 			return
 		}
-		a.Body = encodeRoute(rt.ForZone(zone), d)
-		return
+		rt = routeForZone(rt, []byte(zone))
 	}
 	a.Body = encodedRoute(rt, d)
 }

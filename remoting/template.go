@@ -8,38 +8,68 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// template is the JSON header of a response to a lookup, split where the opaque and, for some
-// responses, the topic in the remark are inserted. This makes lookups fast without a second
-// encoder.
-type template [][]byte
+// template is the frame of a response to a lookup in both header encodings, without a body. This
+// makes lookups fast without a second encoder.
+type template struct {
+	// json is split at the opaque and at the topic, if the remark has one.
+	json [][]byte
+	// binary is split at the topic only.
+	binary [][]byte
+}
 
-// Placeholders at which the header is split.
+// Placeholders at which the frame is split.
 const (
 	markOpaque = 1234554321
 	markTopic  = "@topic@"
 )
 
+// framePrefix is the size of the two lengths before a header.
+const framePrefix = 8
+
 func newTemplate(code wire.ResponseCode, remark string) template {
 	cmd := wire.Response(code, markOpaque)
 	cmd.Remark = remark
-	frame, _ := cmd.AppendTo(nil, wire.JSONHeader) // all parts are constants
-	header := bytes.Replace(frame[8:], strconv.AppendInt(nil, markOpaque, 10), []byte(markTopic), 1)
-	return bytes.Split(header, []byte(markTopic))
+	asJSON, _ := cmd.AppendTo(nil, wire.JSONHeader) // all parts are constants
+	asBinary, _ := cmd.AppendTo(nil, wire.BinaryHeader)
+	mark := []byte(markTopic)
+	asJSON = bytes.Replace(asJSON, strconv.AppendInt(nil, markOpaque, 10), mark, 1)
+	return template{json: bytes.Split(asJSON, mark), binary: bytes.Split(asBinary, mark)}
 }
 
-// appendTo appends the frame of a response.
-func (t template) appendTo(dst []byte, q *wire.Lookup, body []byte) []byte {
+// appendTo appends the frame of a response. A topic in the remark is not escaped.
+func (t *template) appendTo(dst []byte, encoding wire.HeaderType, q *lookup, body []byte) []byte {
 	start := len(dst)
-	dst = append(dst, 0, 0, 0, 0, 0, 0, 0, 0)
-	dst = append(dst, t[0]...)
-	dst = append(dst, q.Opaque...)
-	dst = append(dst, t[1]...)
-	if len(t) > 2 {
-		dst = append(dst, q.Topic...)
-		dst = append(dst, t[2]...)
+	if encoding == wire.BinaryHeader {
+		dst = appendAround(dst, t.binary, q.topic)
+		header := dst[start+framePrefix:]
+		binary.BigEndian.PutUint32(header[binaryOpaqueAt:], uint32(q.opaque))
+		binary.BigEndian.PutUint32(header[binaryRemarkSizeAt:], uint32(len(header)-binaryFieldsAt))
+	} else {
+		dst = append(dst, t.json[0]...)
+		dst = strconv.AppendInt(dst, int64(q.opaque), 10)
+		dst = appendAround(dst, t.json[1:], q.topic)
 	}
-	header := len(dst) - start - 8
-	binary.BigEndian.PutUint32(dst[start:], uint32(4+header+len(body)))
-	binary.BigEndian.PutUint32(dst[start+4:], uint32(header))
+	size := len(dst) - start - framePrefix
+	binary.BigEndian.PutUint32(dst[start:], uint32(4+size+len(body)))
+	binary.BigEndian.PutUint32(dst[start+4:], uint32(encoding)<<24|uint32(size))
 	return append(dst, body...)
+}
+
+// appendAround appends the parts with the topic between them.
+func appendAround(dst []byte, parts [][]byte, topic []byte) []byte {
+	dst = append(dst, parts[0]...)
+	for _, part := range parts[1:] {
+		dst = append(append(dst, topic...), part...)
+	}
+	return dst
+}
+
+// needsEscapes reports whether valid UTF-8 cannot be copied into a JSON string as it is.
+func needsEscapes(text []byte) bool {
+	for _, c := range text {
+		if c < ' ' || c == '"' || c == '\\' {
+			return true
+		}
+	}
+	return false
 }

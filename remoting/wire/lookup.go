@@ -5,8 +5,8 @@ import (
 	"math"
 )
 
-// Lookup is a request for a route (105) in the form that Java clients since 4.0 send. Nearly all
-// requests have it, so it is parsed without [Command.Decode], which takes ten times as long.
+// Lookup is a request for a route (105) in the form that Java clients since 4.0 send. It is
+// parsed without allocation; [Command.Decode] takes every form.
 type Lookup struct {
 	// Topic is never empty, and printable ASCII without escapes.
 	Topic []byte

@@ -1,0 +1,111 @@
+package remoting
+
+import (
+	"bytes"
+	"encoding/binary"
+	"unicode/utf8"
+
+	"fingerpost/remoting/wire"
+)
+
+// lookup is a request for a route (105), decoded without allocation. Its slices are parts of the
+// header.
+type lookup struct {
+	opaque  int32
+	version wire.Version
+	lookupFields
+}
+
+// lookupFields are the extension fields that select a route and its encoding.
+type lookupFields struct {
+	topic      []byte
+	zone       []byte
+	zoneMode   bool
+	strictJSON bool
+}
+
+// maxLookupHeader keeps a header within [wire.MaxFields]: a field takes at least six bytes.
+const maxLookupHeader = 6 * wire.MaxFields
+
+// decode reports whether f is a lookup that expects a response. It accepts a subset of what
+// [wire.Command.Decode] does, with the same result, and leaves all else to it, errors included.
+func (q *lookup) decode(f wire.Frame) bool {
+	var ok bool
+	switch {
+	case len(f.Header) > maxLookupHeader:
+		return false
+	case f.Type == wire.BinaryHeader:
+		ok = q.decodeBinary(f.Header)
+	default:
+		ok = q.decodeJSON(f.Header)
+	}
+	return ok && len(q.topic) > 0 && utf8.Valid(q.topic) && utf8.Valid(q.zone)
+}
+
+// set stores a field. Those that do not affect a route, such as an ACL signature, are ignored.
+func (f *lookupFields) set(name, value []byte) {
+	switch string(name) {
+	case wire.FieldTopic:
+		f.topic = value
+	case wire.FieldZoneName:
+		f.zone = value
+	case wire.FieldZoneMode:
+		f.zoneMode = bytes.EqualFold(value, []byte("true"))
+	case wire.FieldAcceptStrictJSON:
+		f.strictJSON = bytes.EqualFold(value, []byte("true"))
+	}
+}
+
+// wantsZone reports whether the route must be filtered by zone.
+func (f *lookupFields) wantsZone() bool { return f.zoneMode && len(bytes.TrimSpace(f.zone)) > 0 }
+
+// Offsets in a binary header. The last two hold if the remark is empty.
+const (
+	binaryVersionAt    = 3
+	binaryOpaqueAt     = 5
+	binaryFlagAt       = 9
+	binaryRemarkSizeAt = 13
+	binaryFieldsSizeAt = 17
+	binaryFieldsAt     = 21
+)
+
+func (q *lookup) decodeBinary(h []byte) bool {
+	if len(h) < binaryFieldsAt {
+		return false
+	}
+	order, fields := binary.BigEndian, h[binaryFieldsAt:]
+	isLookup := order.Uint16(h) == uint16(wire.GetRouteInfoByTopic) && order.Uint32(h[binaryFlagAt:]) == 0
+	hasRemark := order.Uint32(h[binaryRemarkSizeAt:]) != 0
+	if !isLookup || hasRemark || order.Uint32(h[binaryFieldsSizeAt:]) != uint32(len(fields)) {
+		return false
+	}
+	q.version = wire.Version(int16(order.Uint16(h[binaryVersionAt:])))
+	q.opaque = int32(order.Uint32(h[binaryOpaqueAt:]))
+	for len(fields) > 0 {
+		name, rest, hasName := cutSized(fields, 2)
+		value, rest, hasValue := cutSized(rest, 4)
+		if !hasName || !hasValue {
+			return false
+		}
+		if len(value) > 0 { // an empty value stands for null
+			q.set(name, value)
+		}
+		fields = rest
+	}
+	return true
+}
+
+// cutSized cuts a value off b, which begins with its size in width bytes.
+func cutSized(b []byte, width int) (value, rest []byte, ok bool) {
+	if len(b) < width {
+		return nil, nil, false
+	}
+	var size uint64
+	for _, digit := range b[:width] {
+		size = size<<8 | uint64(digit)
+	}
+	if b = b[width:]; size > uint64(len(b)) {
+		return nil, nil, false
+	}
+	return b[:size], b[size:], true
+}
