@@ -87,7 +87,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.instance }}: {{ $value }} brokers left and are not back
+            {{ $labels.instance }}: {{ $value }} brokers are offline
           dashboard: http://{{ $labels.instance }}/ui/#/brokers
           runbook_url: docs/monitoring.md#fingerpostbrokergone
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbrokergone
