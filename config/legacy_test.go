@@ -80,6 +80,9 @@ func TestPatchForTheNextStart(t *testing.T) {
 func TestSecuritySettingsCannotBePatched(t *testing.T) {
 	s, _ := open(t, "configBlackList=http.maxBody")
 	for _, row := range settings {
+		if row.Key == advertiseAddresses {
+			continue // administrators change the rules while running
+		}
 		if !securityKeys.MatchString(row.Key) && row.check == nil && row.Key != "http.maxBody" && row.Key != "legacy.forms" {
 			continue
 		}

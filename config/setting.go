@@ -79,7 +79,8 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 		}
 		tag := f.Tag.Get
 		s := &Setting{
-			Key: tag("key"), Doc: tag("doc"), Group: group, Default: tag("default"), Words: strings.Fields(tag("enum")),
+			Key: tag("key"), Doc: tag("doc"), Group: cmp.Or(tag("group"), group),
+			Default: tag("default"), Words: strings.Fields(tag("enum")),
 			Needs: tag("needs"), Also: tag("also"), AlsoEnv: tag("env"), check: checks[tag("check")], index: at,
 		}
 		if _, s.Java = f.Tag.Lookup("java"); s.Java {
@@ -299,7 +300,7 @@ const maxText = 4096
 // checkText checks a string, or an entry of a list.
 func (s *Setting) checkText(text string) error {
 	switch {
-	case len(text) > maxText:
+	case len(text) > maxText && s.Key != advertiseAddresses: // which has a limit of its own
 		return phrase("must not be longer than {n} bytes", "n", maxText)
 	case strings.ContainsFunc(text, unicode.IsControl):
 		// A line end would show as another setting in the answer to request 319.

@@ -74,6 +74,9 @@ func TestTagsAreComplete(t *testing.T) {
 // Settings with paths, addresses or permissions cannot be changed at run time.
 func TestProtectedSettingsAreClosed(t *testing.T) {
 	for _, s := range Settings() {
+		if s.Key == advertiseAddresses {
+			continue // see TestAdvertiseRulesAreNotChangedBy318
+		}
 		key := strings.ToLower(s.Key)
 		for _, part := range []string{"path", "file", "dir", "home", "listen", "address", "hosts", "origins", "prox", "url", "auth", "tls", "peers", "pprof", "metrics", "insecure", "blacklist", "remoteconfig"} {
 			if strings.Contains(key, part) && s.Live {

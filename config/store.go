@@ -122,7 +122,7 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 // those that need a restart.
 func (s *Store) refusesRemotely(row *Setting) bool {
 	ignored := row.NextStart && (row.Deprecated || s.Current().Legacy.Forms)
-	redirectsClients := row.Key == "advertise.addresses"
+	redirectsClients := row.Key == advertiseAddresses
 	return redirectsClients || !row.Java && !row.Live && !ignored
 }
 

@@ -17,7 +17,7 @@ type Rules struct {
 
 	// AdvertiseAddresses is not applied by the registry. It is here so that a change is a new revision
 	// of all routes.
-	AdvertiseAddresses string `key:"advertise.addresses" live:"" check:"advertiseRules" doc:"rules FROM=TO that replace broker addresses for the callers of advertise.listen and for advertise.clients"`
+	AdvertiseAddresses string `key:"advertise.addresses" group:"Advertised addresses" live:"" check:"advertiseRules" doc:"rules FROM=TO that replace broker addresses for the callers of advertise.listen and for advertise.clients"`
 }
 
 // DefaultRules returns the default rules.

@@ -60,20 +60,24 @@ func (s *Server) listingOf(addr netip.Addr) listing {
 	return listedByNetwork
 }
 
-// advertised returns the addresses for this connection, or nil if it gets the registered ones.
-func (c *conn) advertised(s *registry.Snapshot) *advertise.Table {
+// getsAdvertised reports whether the rules, if there are any, apply to this connection.
+func (c *conn) getsAdvertised(s *registry.Snapshot) bool {
 	if c.port == clientPort {
-		return advertise.Of(s)
+		return true
 	}
 	if c.listing == notListed || c.isBroker() {
-		return nil
+		return false
 	}
-	table := advertise.Of(s)
 	// A broker that has reconnected looks like a client until it registers again.
-	if c.listing == listedByNetwork && table.HasBrokerAt(c.addr) {
+	return c.listing == listedByAddress || !advertise.Of(s).HasBrokerAt(c.addr)
+}
+
+// advertised returns the addresses for this connection, or nil if it gets the registered ones.
+func (c *conn) advertised(s *registry.Snapshot) *advertise.Table {
+	if !c.getsAdvertised(s) {
 		return nil
 	}
-	return table
+	return advertise.Of(s)
 }
 
 const syncTopicPrefix = "rmq_sys_SYNC_BROKER_MEMBER_"

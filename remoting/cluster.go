@@ -19,6 +19,9 @@ func (c *conn) clusterInfo(req *wire.Command, a *answer) {
 	if req.Ext.Text(wire.FieldDigests).Present {
 		a.Ext.Set(wire.FieldEpoch, s.Epoch)
 		a.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
+		if c.getsAdvertised(s) {
+			a.Ext.Set(wire.FieldAdvertised, "true")
+		}
 		c.listing = notListed
 	}
 	table, memo := c.advertised(s), s.GroupsMemo()
@@ -54,7 +57,7 @@ func (c *conn) memberGroup(req *wire.Command, a *answer) {
 
 // systemTopics serves 304. Brokers create a topic named after each cluster and broker.
 func (c *conn) systemTopics(req *wire.Command, a *answer) {
-	advertised := c.advertised(c.srv.Registry.Snapshot()) != nil
+	advertised := c.getsAdvertised(c.srv.Registry.Snapshot())
 	var err error
 	a.Body, err = c.list(req, strconv.FormatBool(advertised), func(s *registry.Snapshot) ([]byte, error) {
 		groups := s.GroupsForTools()

@@ -14,10 +14,10 @@ type Guard interface {
 	Check(req *wire.Command, addr netip.Addr, peer string) (refusal string)
 }
 
-// guardsLookups reports whether the guard must see the lookups from an address.
+// guardsLookups reports whether the lookups from an address must pass the guard or a list.
 func (a *Access) guardsLookups(addr netip.Addr) bool {
 	if a.Guard == nil {
-		return false
+		return !a.lists(Clients, addr)
 	}
 	_, all := a.Guard.Screen(wire.GetRouteInfoByTopic, addr)
 	return !all

@@ -1,8 +1,6 @@
 package advertise
 
 import (
-	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"regexp"
@@ -21,7 +19,7 @@ func (e endpoint) String() string { return net.JoinHostPort(e.host, strconv.Itoa
 // parseEndpoint reads host or host:port. An IPv6 address needs brackets if a port follows.
 func parseEndpoint(text string) (endpoint, error) {
 	if strings.Contains(text, "://") {
-		return endpoint{}, errors.New("want host or host:port, not a URL")
+		return endpoint{}, invalid("expected host or host:port, not a URL")
 	}
 	if host, port, err := net.SplitHostPort(text); err == nil {
 		return newEndpoint(host, port)
@@ -35,7 +33,7 @@ func parseEndpoint(text string) (endpoint, error) {
 func parseRegistered(addr string) (endpoint, error) {
 	colon := strings.LastIndexByte(addr, ':')
 	if colon < 0 {
-		return endpoint{}, fmt.Errorf("%q has no port", addr)
+		return endpoint{}, invalid("{value} has no port", "value", quote(addr))
 	}
 	return newEndpoint(addr[:colon], addr[colon+1:])
 }
@@ -47,7 +45,7 @@ func newEndpoint(hostText, portText string) (endpoint, error) {
 	}
 	port, err := strconv.ParseUint(portText, 10, 16)
 	if err != nil || port == 0 {
-		return endpoint{}, fmt.Errorf("port %q is not a number from 1 to 65535", portText)
+		return endpoint{}, invalid("port {value} is not a number from 1 to 65535", "value", quote(portText))
 	}
 	return endpoint{host: host, port: uint16(port)}, nil
 }
@@ -68,11 +66,11 @@ func parseHost(text string) (string, error) {
 	numeric := strings.Trim(text, "0123456789.") == ""
 	switch {
 	case text == "":
-		return "", errors.New("the host is missing")
+		return "", invalid("the host is missing")
 	case strings.Contains(text, ":"):
-		return "", fmt.Errorf("%q is not an IPv6 address; with a port, write [2001:db8::1]:10911", text)
+		return "", invalid("{value} is not an IPv6 address; with a port, write [2001:db8::1]:10911", "value", quote(text))
 	case numeric, len(text) > maxHostName, !hostName.MatchString(text):
-		return "", fmt.Errorf("%q is neither a host name nor an IP address", text)
+		return "", invalid("{value} is neither a host name nor an IP address", "value", quote(text))
 	}
 	return strings.ToLower(text), nil
 }

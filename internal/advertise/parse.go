@@ -1,8 +1,6 @@
 package advertise
 
 import (
-	"errors"
-	"fmt"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -14,7 +12,7 @@ const MaxLength = 64 << 10
 // Parse reads rules of the form FROM=TO, separated by commas. The error names the first bad rule.
 func Parse(text string) (Rules, error) {
 	if len(text) > MaxLength {
-		return Rules{}, fmt.Errorf("the rules have %d bytes, more than %d", len(text), MaxLength)
+		return Rules{}, invalid("the rules are longer than {n} bytes", "n", MaxLength)
 	}
 	rules := Rules{bySource: map[source]rule{}}
 	for item := range strings.SplitSeq(text, ",") {
@@ -23,7 +21,7 @@ func Parse(text string) (Rules, error) {
 			continue
 		}
 		if err := rules.add(item); err != nil {
-			return Rules{}, fmt.Errorf("rule %q: %w", item, err)
+			return Rules{}, invalid("rule {rule}: {why}", "rule", quote(item), "why", err)
 		}
 	}
 	return rules, nil
@@ -31,19 +29,19 @@ func Parse(text string) (Rules, error) {
 
 func (r Rules) add(text string) error {
 	if strings.Count(text, "=") != 1 {
-		return errors.New(`want FROM=TO, with "," between rules`)
+		return invalid("expected FROM=TO, with commas between rules")
 	}
 	fromText, toText, _ := strings.Cut(text, "=")
 	from, err := parseSource(strings.TrimSpace(fromText))
 	if err != nil {
-		return fmt.Errorf("FROM: %w", err)
+		return invalid("in FROM, {why}", "why", err)
 	}
 	if earlier, ok := r.bySource[from]; ok {
-		return fmt.Errorf("rule %q has the same FROM", earlier.text)
+		return invalid("rule {rule} has the same FROM", "rule", quote(earlier.text))
 	}
 	added := rule{text: text, to: strings.TrimSpace(toText)}
 	if _, err := added.target("brokerName", 1); err != nil {
-		return fmt.Errorf("TO: %w", err)
+		return invalid("in TO, {why}", "why", err)
 	}
 	r.bySource[from] = added
 	return nil
@@ -54,10 +52,13 @@ func parseSource(text string) (source, error) {
 		return source{}, nil
 	}
 	if strings.Contains(text, "*") {
-		return source{}, errors.New("* must stand alone; patterns are not supported")
+		return source{}, invalid("* must stand alone; patterns are not supported")
+	}
+	if strings.ContainsAny(text, "{}") {
+		return source{}, invalid("placeholders are not supported")
 	}
 	if _, err := netip.ParsePrefix(text); err == nil {
-		return source{}, errors.New("networks are not supported; name each host, or use *")
+		return source{}, invalid("networks are not supported; name each host, or use *")
 	}
 	slash := strings.LastIndexByte(text, '/')
 	if slash < 0 {
@@ -67,7 +68,7 @@ func parseSource(text string) (source, error) {
 	name := strings.TrimSpace(text[:slash])
 	id, err := strconv.ParseInt(strings.TrimSpace(text[slash+1:]), 10, 64)
 	if err != nil || name == "" {
-		return source{}, errors.New("want brokerName/brokerId, such as broker-a/0")
+		return source{}, invalid("expected brokerName/brokerId, such as broker-a/0")
 	}
 	return source{brokerName: name, brokerID: id}, nil
 }

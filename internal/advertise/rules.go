@@ -1,8 +1,6 @@
 package advertise
 
 import (
-	"errors"
-	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -67,19 +65,34 @@ func (r Rules) Apply(b Broker) Result {
 	return Result{Addr: b.Addr}
 }
 
+// filterServer returns the advertised address of a broker's filter server. Only a rule for its
+// host:port can change its port: any other port in TO is the broker's.
+func (r Rules) filterServer(b Broker, addr string) string {
+	registered, err := parseRegistered(addr)
+	result := r.Apply(Broker{Name: b.Name, ID: b.ID, Addr: addr})
+	if err != nil || result.Addr == addr {
+		return addr
+	}
+	to, _ := parseRegistered(result.Addr) // rules yield valid addresses
+	if _, hasOwnRule := r.bySource[source{endpoint: registered}]; !hasOwnRule {
+		to.port = registered.port
+	}
+	return to.String()
+}
+
 // target returns TO with its placeholders filled in.
 func (r rule) target(brokerName string, brokerID int64) (endpoint, error) {
 	if strings.Contains(r.to, "{brokerName}") && !hostName.MatchString(brokerName) {
-		return endpoint{}, fmt.Errorf("broker name %q cannot be part of a host name", brokerName)
+		return endpoint{}, invalid("broker name {value} cannot be part of a host name", "value", quote(brokerName))
 	}
 	text := strings.ReplaceAll(r.to, "{brokerName}", brokerName)
 	text = strings.ReplaceAll(text, "{brokerId}", strconv.FormatInt(brokerID, 10))
 	if strings.ContainsAny(text, "{}") {
-		return endpoint{}, errors.New("unknown placeholder; use {brokerName} or {brokerId}")
+		return endpoint{}, invalid("unknown placeholder; use {name} or {id}", "name", "{brokerName}", "id", "{brokerId}")
 	}
 	to, err := parseEndpoint(text)
 	if err == nil && net.ParseIP(to.host).IsUnspecified() {
-		return endpoint{}, fmt.Errorf("clients cannot connect to %s", to.host)
+		return endpoint{}, invalid("clients cannot connect to {host}", "host", to.host)
 	}
 	return to, err
 }

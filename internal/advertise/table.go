@@ -10,6 +10,7 @@ import (
 // Table has the advertised addresses of all brokers in a snapshot. It is immutable. A nil Table
 // stands for no rules: it leaves every address as it is.
 type Table struct {
+	rules   Rules
 	entries []Entry
 	index   map[Broker]int
 	hosts   map[netip.Addr]bool // see HasBrokerAt
@@ -39,7 +40,7 @@ func Of(s *registry.Snapshot) *Table {
 }
 
 func newTable(rules Rules, groups []*registry.Group) *Table {
-	t := &Table{index: map[Broker]int{}, hosts: map[netip.Addr]bool{}}
+	t := &Table{rules: rules, index: map[Broker]int{}, hosts: map[netip.Addr]bool{}}
 	owner := map[string]string{} // a registered address by advertised address
 	shared := map[string]bool{}
 	for _, g := range groups {
@@ -139,6 +140,10 @@ func (t *Table) members(brokerName string, members []registry.Member, masterID i
 			broker.ID = masterID
 		}
 		out[i].Addr = t.Entry(broker).Advertised.Addr
+		out[i].Filters = slices.Clone(m.Filters)
+		for j, addr := range m.Filters {
+			out[i].Filters[j] = t.rules.filterServer(broker, addr)
+		}
 	}
 	return out
 }

@@ -43,6 +43,10 @@ const (
 	FieldTopicsDigest = "fingerpostTopicsDigest"
 )
 
+// FieldAdvertised is "true" in the response to a request with FieldDigests if the connection was
+// until then one of those that get advertised broker addresses.
+const FieldAdvertised = "fingerpostAdvertised"
+
 // BrokerIdentity are the fields that identify a broker in 103, 104, 322 and 904.
 type BrokerIdentity struct {
 	Cluster, Name, Addr Text

@@ -1,0 +1,53 @@
+package config
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"fingerpost/registry"
+)
+
+func TestAdvertiseRulesAreNotChangedBy318(t *testing.T) {
+	s, _ := open(t, "advertise.addresses=*=old")
+	for _, line := range []string{"advertise.addresses=*=new", "advertise.addresses=", "advertise.listen=:1", "advertise.clients=::1"} {
+		_, err := s.Update([]byte("orderMessageEnable=true\n"+line), cause)
+		if registry.KindOf(err) != registry.Denied || s.Version() != 1 {
+			t.Errorf("%s: %v, version %d", line, err, s.Version())
+		}
+	}
+}
+
+func TestAdvertiseRulesSurviveARestart(t *testing.T) {
+	var many strings.Builder
+	for i := range 500 {
+		fmt.Fprintf(&many, "broker-%d/0=[fd00::1]:%d, ", i, 30000+i)
+	}
+	rules := many.String() + "*={brokerName}.example"
+	s, file := open(t, "")
+	if _, err := s.Patch(map[string]*string{advertiseAddresses: &rules}, 0, false, cause); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Patch(map[string]*string{advertiseAddresses: new("a=b,c")}, 0, false, cause); err == nil {
+		t.Error("a bad rule was accepted")
+	}
+	if again, _ := open(t, string(file.text)); again.Current().AdvertiseAddresses != rules {
+		t.Errorf("after a restart: %.100q", again.Current().AdvertiseAddresses)
+	}
+}
+
+func TestBadAdvertiseRuleStopsTheStart(t *testing.T) {
+	src, _ := source("advertise.addresses = a=b,c=d:0")
+	const want = `line 1: advertise.addresses is invalid: rule "c=d:0": in TO, port "0" is not`
+	if _, _, err := Load(src); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAdvertiseSettingsAreOneGroup(t *testing.T) {
+	for _, s := range Settings() {
+		if strings.HasPrefix(s.Key, "advertise.") != (s.Group == "Advertised addresses") {
+			t.Errorf("%s is in the group %q", s.Key, s.Group)
+		}
+	}
+}
