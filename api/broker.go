@@ -93,11 +93,23 @@ type Member struct {
 	FilterServerList []string `json:"filterServerList,omitempty"`
 	// Revision is that of the last change of the registration.
 	Revision string `json:"revision" example:"k7f2mq3a.1790"`
+	// Advertised is absent unless advertise.addresses is set and the broker is online.
+	Advertised *AdvertisedAddress `json:"advertised,omitempty"`
 
 	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart and has not registered since.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Deprecated: Suspect is whether the broker is kept past its timeout because most brokers expired at once.
 	Suspect bool `json:"suspect,omitempty"`
+}
+
+// AdvertisedAddress is what the rules in advertise.addresses make of a broker's address.
+type AdvertisedAddress struct {
+	// Addr is the advertised address. Without a rule or with an error, it is the registered one.
+	Addr string `json:"addr" example:"mq.example.com:10911"`
+	// Rule is the rule that matches the broker, if any.
+	Rule string `json:"rule,omitempty" example:"*=mq.example.com"`
+	// Error is why the rule yields no address for this broker.
+	Error string `json:"error,omitempty"`
 }
 
 // Registered is the response to a registration.

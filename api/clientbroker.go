@@ -21,6 +21,12 @@ func (c *Client) ClusterInfo(ctx context.Context, o Read) (*ClusterInfo, error) 
 	return fetch[ClusterInfo](ctx, c, resource("cluster-info").reading(o))
 }
 
+// AdvertisedClusterInfo is like [Client.ClusterInfo] with advertised broker addresses.
+func (c *Client) AdvertisedClusterInfo(ctx context.Context, o Read) (*ClusterInfo, error) {
+	r := resource("cluster-info").withQuery(url.Values{"advertised": {"true"}})
+	return fetch[ClusterInfo](ctx, c, r.reading(o))
+}
+
 // BrokersOptions select a page of broker sets.
 type BrokersOptions struct {
 	List

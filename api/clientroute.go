@@ -13,11 +13,17 @@ type RouteOptions struct {
 	Zone string
 	// ActingMaster is "off" to show an acting master under its real id. The default is "auto".
 	ActingMaster string
+	// Advertised requests advertised broker addresses instead of registered ones.
+	Advertised bool
 }
 
 // Route returns the route of a topic.
 func (c *Client) Route(ctx context.Context, topic string, o RouteOptions) (*TopicRoute, error) {
-	q := url.Values{"zone": optional(o.Zone), "actingMaster": optional(o.ActingMaster)}
+	q := url.Values{
+		"zone":         optional(o.Zone),
+		"actingMaster": optional(o.ActingMaster),
+		"advertised":   optional(o.Advertised),
+	}
 	return fetch[TopicRoute](ctx, c, resource("topics", topic, "route").withQuery(q).reading(o.Read))
 }
 
@@ -29,11 +35,18 @@ type RoutesOptions struct {
 	Topics []string
 	// Zone and ActingMaster are as in [RouteOptions].
 	Zone, ActingMaster string
+	// Advertised requests advertised broker addresses instead of registered ones.
+	Advertised bool
 }
 
 // Routes returns several routes at one revision.
 func (c *Client) Routes(ctx context.Context, o RoutesOptions) (*RouteList, error) {
-	q := url.Values{"topic": o.Topics, "zone": optional(o.Zone), "actingMaster": optional(o.ActingMaster)}
+	q := url.Values{
+		"topic":        o.Topics,
+		"zone":         optional(o.Zone),
+		"actingMaster": optional(o.ActingMaster),
+		"advertised":   optional(o.Advertised),
+	}
 	r := resource("routes").withQuery(o.List.query(), o.TopicFilter.query(), q)
 	return fetch[RouteList](ctx, c, r.reading(o.Read))
 }

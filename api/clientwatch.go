@@ -23,14 +23,17 @@ type Watch struct {
 	Snapshot bool
 	// Quiet, if not 0, merges changes until there has been none for this long.
 	Quiet time.Duration
+	// Advertised requests advertised broker addresses, and an [ItemReset] when their rules change.
+	Advertised bool
 }
 
 func (w *Watch) request() request {
 	r := resource("watch").withQuery(w.query(), url.Values{
-		"format":   {"ndjson"},
-		"since":    optional(w.Since),
-		"snapshot": optional(w.Snapshot && w.Since == ""),
-		"quiet":    optional(max(w.Quiet, 0)),
+		"format":     {"ndjson"},
+		"since":      optional(w.Since),
+		"snapshot":   optional(w.Snapshot && w.Since == ""),
+		"quiet":      optional(max(w.Quiet, 0)),
+		"advertised": optional(w.Advertised),
 	})
 	r.accept = "application/x-ndjson"
 	return r

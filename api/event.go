@@ -93,6 +93,9 @@ const (
 	ResetRestarted = "restarted"
 	// ResetLagged means that the client read too slowly.
 	ResetLagged = "lagged"
+	// ResetReconfigured means that advertise.addresses has changed. Only watchers of advertised
+	// addresses get it.
+	ResetReconfigured = "reconfigured"
 )
 
 // WatchItem is an item of GET /watch: the data of a server-sent event, or a line of NDJSON. Event
@@ -105,7 +108,7 @@ type WatchItem struct {
 	Revision string `json:"revision" example:"k7f2mq3a.1843"`
 	Time     *Time  `json:"time" swaggertype:"string" format:"date-time"`
 	// Reason is the reason for a reset.
-	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged"`
+	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged,reconfigured"`
 	// Cause, Counts, Truncated and Changes are as in a change set.
 	Cause     *Cause         `json:"cause,omitempty"`
 	Counts    map[string]int `json:"counts,omitempty"`

@@ -30,6 +30,8 @@ type FeedRequest struct {
 	Since string `json:"since,omitempty" example:"k7f2mq3a.1842"`
 	// Snapshot requests the current state before any change. It overrides Since.
 	Snapshot bool `json:"snapshot,omitempty"`
+	// Advertised requests advertised addresses in brokerAddr, and a reset when their rules change.
+	Advertised bool `json:"advertised,omitempty"`
 }
 
 // FeedMessage is a message from the server on the websocket. Op determines which other fields are
@@ -52,7 +54,7 @@ type FeedMessage struct {
 	// Heard are the brokers that sent a heartbeat since the last bookmark.
 	Heard []FeedHeard `json:"heard,omitempty"`
 	// Reason is the reason for a reset.
-	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged"`
+	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged,reconfigured"`
 	// Problem is the reason for an error.
 	Problem *Problem `json:"problem,omitempty"`
 }

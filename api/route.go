@@ -130,4 +130,6 @@ type RouteQuery struct {
 	Zone *string `json:"zone,omitempty" validate:"omitempty,max=255"`
 	// ActingMaster is auto (the default) or off.
 	ActingMaster string `json:"actingMaster,omitempty" validate:"omitempty,oneof=auto off" enums:"auto,off"`
+	// Advertised requests advertised broker addresses, like the parameter of that name.
+	Advertised bool `json:"advertised,omitempty"`
 }

@@ -21,6 +21,7 @@ const maxBatchBody = 256 << 10
 //	@Description	For up to 1000 names, which may not fit into a URL. Topics that no broker has are in notFound.
 //	@Tags	routes
 //	@Param	body	body	api.RouteQuery	true	"the topics"
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.RouteList	"the routes"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes/query [post]
@@ -38,6 +39,9 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 	c.query.values["topic"] = body.Topics
 	c.query.values.Set("zone", valueOr(body.Zone, ""))
 	c.query.values.Set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
+	if body.Advertised {
+		c.query.values.Set("advertised", "true")
+	}
 	c.snap = h.deps.Registry.Snapshot()
 	rep, err := h.listRoutes(c)
 	rep.etag = c.tag(c.snap.Revision)

@@ -76,7 +76,13 @@ func (c *call) isRead() bool { return c.op.Method == http.MethodGet }
 
 // view returns the view from which the response is created.
 func (c *call) view() *convert.View {
-	return &convert.View{Snapshot: c.snap, Now: time.Now(), Language: language(c.r), LegacyForms: c.h.deps.Legacy.Forms}
+	return &convert.View{
+		Snapshot:    c.snap,
+		Now:         time.Now(),
+		Language:    language(c.r),
+		LegacyForms: c.h.deps.Legacy.Forms,
+		Advertised:  c.wantsAdvertised(),
+	}
 }
 
 // address returns the caller's address. That of a trusted proxy is replaced with the one before it

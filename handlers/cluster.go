@@ -87,6 +87,7 @@ func clusterMemberTable(v *convert.View, cluster api.Cluster) *texttable.Table {
 //	@Description	[106] In standard JSON. It also lists brokers that registered over REST without answersTools.
 //	@Tags	brokers
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.ClusterInfo	"the brokers and clusters"
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *call) (reply, error) {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
 	"fingerpost/internal/texttable"
@@ -48,6 +47,7 @@ func (c *call) changeFilter() (*convert.Filter, error) {
 //	@Param	since	query	string	false	"Only changes since this time, since this long ago, or after this revision. With a revision, the oldest comes first, and the status is 410 if the history does not have them all."	example(10m)
 //	@Param	topic	query	[]string	false	"Only these topics."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.EventList	"the change sets"
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events [get]
@@ -121,8 +121,12 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 			return reply{}, err
 		}
 		tail := h.deps.Registry.Tail()
-		cursor := watch.NewCursor(tail, c.who.Name == auth.AnonymousName)
-		if reset := cursor.Rewind(tail, since); reset != "" {
+		cursor := watch.NewCursor(tail, c.watcher())
+		switch reset := cursor.Rewind(tail, since); {
+		case reset == api.ResetReconfigured:
+			return reply{}, newProblem("revision-compacted", "The setting advertise.addresses has changed since {revision}.",
+				"revision", c.query.one("since"))
+		case reset != "":
 			return reply{}, newProblem("revision-compacted", "Not all changes since {revision} are in the history.",
 				"revision", c.query.one("since"))
 		}
@@ -222,6 +226,7 @@ func (q *query) time(name string) time.Time {
 //	@Param	kind	query	[]string	false	"Only these kinds of changes."	enums(member,topic,cluster,writePerm,kv,config,server,peer)
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Param	topic	query	[]string	false	"Only these topics."
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.EventPage	"the change set"
 //	@Failure	404	{object}	api.Problem	"event-not-found"
 //	@Failure	410	{object}	api.Problem	"revision-compacted"

@@ -167,6 +167,7 @@ func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.Queu
 	out.Notes = c.noteIf(out.Notes, c.snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.noteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
+	out.Notes = append(out.Notes, c.advertiseNotes(g)...)
 	return out
 }
 

@@ -13,6 +13,7 @@ import (
 //	@Summary	Changes over a websocket
 //	@Description	The subprotocol is namesrv.v1; the server sends each FeedMessage as a JSON text frame: hello, the current state, then every change. After a FeedRequest with the op subscribe, it sends only what the client has subscribed to.
 //	@Tags	changes
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	101	"The connection becomes a websocket."
 //	@Failure	426	{string}	string	"The request does not open a websocket."
 //	@x-websocket	{"subprotocol": "namesrv.v1", "sends": {"$ref": "#/components/schemas/FeedMessage"}, "receives": {"$ref": "#/components/schemas/FeedRequest"}}

@@ -72,7 +72,7 @@ func New(d Deps) (*Handler, error) {
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.deps.Overview.Report(h.ownIncidents)
 	h.hub = &hub{reg: d.Registry, waiting: make(map[string]map[chan struct{}]struct{})}
-	cursor := watch.NewCursor(d.Registry.Tail(), false)
+	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.router = h.routes()
 	h.ops = operationsOf(h.router)
 	h.unrouted = &endpoint{op: new(Operation), name: "none", metrics: h.metrics.of("none", "other")}

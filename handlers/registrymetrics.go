@@ -64,6 +64,7 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	Gauge(to, "clusters", "Clusters.", len(s.Clusters()))
 	Gauge(to, "broker_groups", "Broker sets.", len(s.Groups()))
 	collectBrokers(to, v)
+	collectAdvertised(to, s)
 	info := h.version(s)
 	Gauge(to, "build_info", "Always 1; the labels describe the running program.", 1,
 		"version", info.Version, "commit", info.Commit, "goversion", info.GoVersion, "compatibility", info.Compatibility)

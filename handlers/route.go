@@ -25,6 +25,7 @@ const (
 //	@Param	actingMaster	query	string	false	"With off, slaves that act as master have their own ids."	enums(auto,off) default(auto)
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Param	zone	query	string	false	"Return the route for clients in this zone."
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.TopicRoute	"the route"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
@@ -37,10 +38,11 @@ func (h *Handler) getRoute(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	rt := c.route(t)
+	registered := c.route(t)
+	rt := c.withRequestedAddresses(registered)
 	raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
 	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + c.snap.Epoch + "." + convert.Digest(raw) + `"`) })
-	return reply{raw: raw, etag: string(tag), table: func() *texttable.Table { return c.routeTable(t, rt) }}, nil
+	return reply{raw: raw, etag: string(tag), table: func() *texttable.Table { return c.routeTable(t, registered) }}, nil
 }
 
 // notReady returns a problem while routes are not available after the start.
@@ -71,15 +73,17 @@ func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Tabl
 	v := c.view()
 	expiry, about := c.routeHeadings(t.Name)
 	tb := texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", expiry)
+	shown := c.withRequestedAddresses(rt)
 	writable := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
 		writable += c.snap.WritableQueues(t, q)
 		g := v.Group(b.Name)
-		for _, m := range b.Addrs {
+		for j, m := range b.Addrs {
 			own := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
 			is := v.Member(g, g.Members[own])
-			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, m.Addr, is.State, expiresIn(is))
+			addr := shown.Brokers[i].Addrs[j].Addr
+			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, addr, is.State, expiresIn(is))
 		}
 	}
 	tb.Note("topic %s  writable queues %d", about, writable)
@@ -113,6 +117,7 @@ const (
 //	@Param	type	query	[]string	false	"Only these types of topics."	enums(normal,retry,dlq,lmq,system,reply)
 //	@Param	zone	query	string	false	"Return the route for clients in this zone."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.RouteList	"the routes"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
@@ -150,7 +155,7 @@ func (h *Handler) listRoutes(c *call) (reply, error) {
 			out.Next = out.Items[len(out.Items)-1].Topic
 			break
 		}
-		rt := c.route(c.snap.Topic(name))
+		rt := c.withRequestedAddresses(c.route(c.snap.Topic(name)))
 		parts += len(rt.Brokers)
 		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(rt)})
 	}

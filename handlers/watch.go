@@ -39,6 +39,7 @@ const (
 //	@Param	since	query	string	false	"The revision after which to resume."	format(revision)
 //	@Param	snapshot	query	boolean	false	"Send the current state at the start and after each reset. A bookmark ends it."
 //	@Param	topic	query	[]string	false	"Only these topics."
+//	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.WatchItem	"an endless stream of items"
 //	@Router	/api/v1/watch [get]
 func (h *Handler) watch(c *call) (reply, error) {
@@ -54,7 +55,7 @@ func (h *Handler) watch(c *call) (reply, error) {
 		Filter:      filter,
 		Language:    negotiate.Language(c.r),
 		LegacyForms: h.deps.Legacy.Forms,
-		Anonymous:   c.who.Name == auth.AnonymousName,
+		Watcher:     c.watcher(),
 		Since:       c.resumeAfter(),
 		Snapshot:    c.query.flag("snapshot"),
 		Quiet:       c.query.duration("quiet", time.Millisecond, maxQuiet),
@@ -87,6 +88,10 @@ func (h *Handler) watch(c *call) (reply, error) {
 	reason := stream.Run(ctx)
 	h.log.Debug("stream closed", "req_id", c.id, "reason", reason)
 	return reply{sent: true}, nil
+}
+
+func (c *call) watcher() watch.Watcher {
+	return watch.Watcher{Anonymous: c.who.Name == auth.AnonymousName, Advertised: c.wantsAdvertised()}
 }
 
 func (c *call) streamType() string {

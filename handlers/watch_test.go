@@ -49,11 +49,11 @@ func (e *env) openStream(query string, header http.Header) messages {
 	return func() (string, error) { return body.ReadString('\n') }
 }
 
-func (e *env) openSocket(header http.Header) messages {
+func (e *env) openSocket(query string, header http.Header) messages {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(e.t.Context(), time.Minute)
 	e.t.Cleanup(cancel)
-	conn, _, err := websocket.Dial(ctx, e.srv.URL+"/ws", &websocket.DialOptions{Subprotocols: []string{api.FeedProtocol}, HTTPHeader: header})
+	conn, _, err := websocket.Dial(ctx, e.srv.URL+"/ws?"+query, &websocket.DialOptions{Subprotocols: []string{api.FeedProtocol}, HTTPHeader: header})
 	if err != nil {
 		e.t.Fatal(err)
 	}
@@ -121,8 +121,8 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	e.broker("a", 0, "127.0.0.1:1", "Secret1", "Secret2")
 	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:4"}`).ok(t, 201)
 
-	stream, socket := e.openStream("snapshot", nil), e.openSocket(nil)
-	admin := e.openSocket(http.Header{"Authorization": {"Bearer " + e.token}})
+	stream, socket := e.openStream("snapshot", nil), e.openSocket("", nil)
+	admin := e.openSocket("", http.Header{"Authorization": {"Bearer " + e.token}})
 	admin.until(t, "Secret1")
 	got := stream.until(t, "bookmark") + socket.until(t, `"topicsHidden":true`)
 

@@ -30,6 +30,7 @@ type changesKey struct {
 	first      uint64 // number of the first change set
 	filter     string
 	hideTopics bool
+	advertised bool
 }
 
 type bookmarkKey struct {

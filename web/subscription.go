@@ -3,6 +3,7 @@ package web
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"fingerpost/api"
@@ -22,6 +23,7 @@ type subscription struct {
 	id         string
 	filter     *convert.Filter
 	filterKey  string // equal for equal filters
+	advertised bool
 	cursor     *watch.Cursor
 	bookmarkAt time.Time // of the round of its last bookmark
 }
@@ -91,11 +93,13 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		return s.refuse(r.ID, newProblem(http.StatusTooManyRequests, "too-many-watchers", detail))
 	}
 	tail := s.feed.opts.Registry.Tail()
+	advertised := r.Advertised || s.wantsAdvertised()
 	sub := &subscription{
 		id:         r.ID,
 		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
 		filterKey:  fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
-		cursor:     watch.NewCursor(tail, s.anonymous),
+		advertised: advertised,
+		cursor:     watch.NewCursor(tail, watch.Watcher{Anonymous: s.anonymous, Advertised: advertised}),
 		bookmarkAt: s.feed.round.Load().bookmarkAt,
 	}
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
@@ -125,12 +129,25 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	return nil
 }
 
+// wantsAdvertised reports whether the socket's URL requests advertised addresses for all subscriptions.
+func (s *socket) wantsAdvertised() bool {
+	values := s.r.URL.Query()["advertised"]
+	return slices.Contains(values, "true") || slices.Contains(values, "")
+}
+
+// view returns a snapshot as a subscription sees it.
+func (s *socket) view(sub *subscription, snap *registry.Snapshot) *convert.View {
+	v := s.feed.view(snap)
+	v.Advertised = sub.advertised
+	return v
+}
+
 // sendSnapshot creates each part in a turn and sends it outside of the turn.
 func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error {
 	if err := s.TakeTurn(); err != nil {
 		return err
 	}
-	for frame := range snapshotFrames(s.feed.view(snap), sub.filter) {
+	for frame := range snapshotFrames(s.view(sub, snap), sub.filter) {
 		s.EndTurn()
 		if sub.id == implicitID && s.explicit.Load() {
 			// The client has subscribed in the meantime and does not want the rest.
@@ -176,7 +193,7 @@ func (s *socket) advance(sub *subscription, r *round) error {
 
 func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Change) error {
 	sub.filter.History = r.tail
-	encode := func() []byte { return changesFrame(s.feed.view(r.tail.Snapshot), sub.filter, batch) }
+	encode := func() []byte { return changesFrame(s.view(sub, r.tail.Snapshot), sub.filter, batch) }
 	// Only the new changes without a filter cost the same for any number of clients.
 	inStep := batch[0].Number > r.previous
 	needsTurn := !inStep || !sub.filter.IsEmpty()
@@ -185,7 +202,12 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 			return err
 		}
 	}
-	key := changesKey{first: batch[0].Number, filter: sub.filterKey, hideTopics: sub.filter.HideTopics}
+	key := changesKey{
+		first:      batch[0].Number,
+		filter:     sub.filterKey,
+		hideTopics: sub.filter.HideTopics,
+		advertised: sub.advertised,
+	}
 	frame := r.shared(key, !needsTurn, encode)
 	if needsTurn {
 		s.EndTurn()
@@ -201,7 +223,7 @@ func (s *socket) sendBookmark(sub *subscription, r *round) error {
 	key := bookmarkKey{revision: sub.cursor.Revision(), heardSince: sub.bookmarkAt}
 	sub.bookmarkAt = r.bookmarkAt
 	encode := func() []byte {
-		return bookmarkFrame(s.feed.view(r.tail.Snapshot), sub.filter, key.revision, key.heardSince)
+		return bookmarkFrame(s.view(sub, r.tail.Snapshot), sub.filter, key.revision, key.heardSince)
 	}
 	if sub.filter.IsEmpty() {
 		return s.send(withID(r.shared(key, true, encode), sub.id))

@@ -27,6 +27,7 @@ const (
 func (v *View) Member(g *registry.Group, m registry.Member) api.Member {
 	out := v.Registration(v.LiveOf(m))
 	out.Role, out.FilterServerList = v.Role(g, m.ID), m.Filters
+	out.Advertised = v.advertisedAddress(g, m)
 	return out
 }
 
@@ -55,7 +56,7 @@ func (v *View) GoneMember(i *registry.MemberInfo, at time.Time, reason api.Sente
 
 func (v *View) member(i registry.MemberInfo) api.Member {
 	out := api.Member{
-		BrokerName: i.Name, BrokerID: i.ID, ClusterName: i.Cluster, BrokerAddr: i.Addr, HAServerAddr: i.HAAddr,
+		BrokerName: i.Name, BrokerID: i.ID, ClusterName: i.Cluster, BrokerAddr: v.brokerAddr(&i), HAServerAddr: i.HAAddr,
 		EnableActingMaster: i.Acting == registry.ActingOn, Source: i.Source.String(), Owner: i.Owner, AnswersTools: !i.Service,
 		DataVersion:            DataVersion(i.Version),
 		HeartbeatTimeoutMillis: i.Timeout.Milliseconds(), Language: i.Language, Version: v.version(wire.Version(i.PeerVersion)),

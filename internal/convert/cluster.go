@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"fingerpost/api"
+	"fingerpost/internal/advertise"
 	"fingerpost/registry"
 )
 
@@ -75,8 +76,12 @@ func (v *View) GroupProblems(g *registry.Group) []string {
 // ClusterInfo returns all brokers as RocketMQ's ClusterInfo. Unlike the response on the remoting
 // port, it includes brokers that do not answer RocketMQ's tools.
 func (v *View) ClusterInfo() api.ClusterInfo {
+	groups := v.Groups()
+	if v.Advertised {
+		groups = advertise.Of(v.Snapshot).Groups(groups)
+	}
 	brokers := make(map[string]api.BrokerData)
-	for _, g := range v.Groups() {
+	for _, g := range groups {
 		data := api.BrokerData{
 			BrokerAddrs:        make(map[string]string, len(g.Members)),
 			BrokerName:         g.Name,

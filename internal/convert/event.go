@@ -150,7 +150,7 @@ func (v *View) memberFields(i *registry.MemberInfo) map[string]any {
 		return nil
 	}
 	m := map[string]any{
-		"clusterName": i.Cluster, "brokerAddr": i.Addr, "brokerId": i.ID,
+		"clusterName": i.Cluster, "brokerAddr": v.brokerAddr(i), "brokerId": i.ID,
 		"enableActingMaster": i.Acting == registry.ActingOn, "heartbeatTimeoutMillis": i.Timeout.Milliseconds(),
 		"dataVersion": DataVersion(i.Version), "source": i.Source.String(), "answersTools": !i.Service,
 	}

@@ -18,6 +18,8 @@ type View struct {
 	Language lang.Language
 	// LegacyForms writes versions as the first release did.
 	LegacyForms bool
+	// Advertised puts advertised addresses in members, their changes and the cluster info.
+	Advertised bool
 }
 
 // Revision formats a revision of the snapshot's epoch.

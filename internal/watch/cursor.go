@@ -32,26 +32,36 @@ func ParseRevision(s string) (Revision, bool) {
 // String formats the revision for [ParseRevision].
 func (r Revision) String() string { return registry.FormatRevision(r.Epoch, r.Number) }
 
+// Watcher has the properties that make a watcher's state depend on settings.
+type Watcher struct {
+	// Anonymous is whether it has no credential.
+	Anonymous bool
+	// Advertised is whether it gets advertised addresses. It is then reset when their rules change.
+	Advertised bool
+}
+
 // Cursor is a watcher's position in the history. It must not be used concurrently.
 type Cursor struct {
-	anonymous   bool
-	hidesTopics bool
-	origin      uint64 // Tail.Last when the cursor was created or reset
-	position    uint64 // number of the last change set that was read
-	revision    Revision
+	watcher      Watcher
+	addressRules string // advertise.addresses when the cursor was created or reset
+	hidesTopics  bool
+	origin       uint64 // Tail.Last when the cursor was created or reset
+	position     uint64 // number of the last change set that was read
+	revision     Revision
 }
 
 // NewCursor returns a cursor at the end of the tail: it reads exactly what the tail's snapshot
-// does not contain. An anonymous watcher is one without a credential.
-func NewCursor(tail registry.Tail, anonymous bool) *Cursor {
+// does not contain.
+func NewCursor(tail registry.Tail, watcher Watcher) *Cursor {
 	rules := tail.Snapshot.Rules()
 	listsArePublic := rules.EnableAllTopicList && rules.EnableTopicList
 	return &Cursor{
-		anonymous:   anonymous,
-		hidesTopics: anonymous && !listsArePublic,
-		origin:      tail.Last,
-		position:    tail.Last,
-		revision:    Revision{Epoch: tail.Snapshot.Epoch, Number: tail.Snapshot.Revision},
+		watcher:      watcher,
+		addressRules: rules.AdvertiseAddresses,
+		hidesTopics:  watcher.Anonymous && !listsArePublic,
+		origin:       tail.Last,
+		position:     tail.Last,
+		revision:     Revision{Epoch: tail.Snapshot.Epoch, Number: tail.Snapshot.Revision},
 	}
 }
 
@@ -66,8 +76,11 @@ func (c *Cursor) Rewind(tail registry.Tail, to Revision) (reset string) {
 	}
 	first := sort.Search(len(tail.Changes), func(i int) bool { return tail.Changes[i].Revision > to.Number })
 	missed := tail.Changes[first:]
-	if c.anonymous && !c.hidesTopics && slices.ContainsFunc(missed, togglesTopicLists) {
+	if c.watcher.Anonymous && !c.hidesTopics && slices.ContainsFunc(missed, togglesTopicLists) {
 		return api.ResetCompacted // the watcher may lack topics that were hidden
+	}
+	if c.watcher.Advertised && slices.ContainsFunc(missed, changesAddressRules) {
+		return api.ResetReconfigured
 	}
 	c.position, c.revision = tail.Last-uint64(len(missed)), to
 	return ""
@@ -76,6 +89,12 @@ func (c *Cursor) Rewind(tail registry.Tail, to Revision) (reset string) {
 func togglesTopicLists(c *registry.Change) bool {
 	return slices.ContainsFunc(c.Config, func(setting registry.ConfigChange) bool {
 		return setting.Key == "enableTopicList" || setting.Key == "enableAllTopicList"
+	})
+}
+
+func changesAddressRules(c *registry.Change) bool {
+	return slices.ContainsFunc(c.Config, func(setting registry.ConfigChange) bool {
+		return setting.Key == "advertise.addresses"
 	})
 }
 
@@ -98,13 +117,16 @@ func (c *Cursor) Next(tail registry.Tail) (batch []*registry.Change, reset strin
 		return nil, ""
 	}
 	unread, kept := tail.Last-c.position, uint64(len(tail.Changes))
-	switch end := NewCursor(tail, c.anonymous); {
+	switch end := NewCursor(tail, c.watcher); {
 	case unread > kept:
 		*c = *end
 		return nil, api.ResetLagged
 	case end.hidesTopics != c.hidesTopics:
 		*c = *end
 		return nil, api.ResetCompacted
+	case c.watcher.Advertised && end.addressRules != c.addressRules:
+		*c = *end
+		return nil, api.ResetReconfigured
 	}
 	size := 0
 	for _, change := range tail.Changes[kept-unread:] {

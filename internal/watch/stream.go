@@ -36,12 +36,11 @@ type Stream struct {
 	Registry *registry.Registry
 	Metrics  *Metrics
 	Client   Client
+	Watcher  Watcher
 	Filter   *convert.Filter
 	Language lang.Language
 	// LegacyForms is as in [convert.View].
 	LegacyForms bool
-	// Anonymous is whether the client has no credential.
-	Anonymous bool
 	// Since is the revision after which the stream starts; nil is the current one.
 	Since *Revision
 	// Snapshot requests the current state at the start and after each reset.
@@ -94,7 +93,7 @@ func (s *Stream) Run(ctx context.Context) error {
 
 // start sends hello and, if needed, a reset and the snapshot.
 func (s *Stream) start(tail registry.Tail) error {
-	s.cursor = NewCursor(tail, s.Anonymous)
+	s.cursor = NewCursor(tail, s.Watcher)
 	s.Filter.HideTopics = s.cursor.HidesTopics()
 	s.Filter.Watching = true
 	s.merged.quiet = s.Quiet
@@ -228,5 +227,11 @@ func (s *Stream) send(item api.WatchItem) error {
 }
 
 func (s *Stream) view(tail registry.Tail) *convert.View {
-	return &convert.View{Snapshot: tail.Snapshot, Now: time.Now(), Language: s.Language, LegacyForms: s.LegacyForms}
+	return &convert.View{
+		Snapshot:    tail.Snapshot,
+		Now:         time.Now(),
+		Language:    s.Language,
+		LegacyForms: s.LegacyForms,
+		Advertised:  s.Watcher.Advertised,
+	}
 }

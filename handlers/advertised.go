@@ -1,0 +1,82 @@
+package handlers
+
+import (
+	"fmt"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"fingerpost/api"
+	"fingerpost/internal/advertise"
+	"fingerpost/registry"
+)
+
+// wantsAdvertised reports whether the caller has requested advertised addresses.
+func (c *call) wantsAdvertised() bool { return c.query.flag("advertised") }
+
+// withRequestedAddresses returns a route with advertised addresses if the caller wants them.
+func (c *call) withRequestedAddresses(rt *registry.Route) *registry.Route {
+	if !c.wantsAdvertised() {
+		return rt
+	}
+	return advertise.Of(c.snap).Route(rt)
+}
+
+// advertiseNotes explains which members of a group may be unreachable under their advertised addresses.
+func (c *call) advertiseNotes(g *registry.Group) []api.Note {
+	table := advertise.Of(c.snap)
+	if table == nil {
+		return nil
+	}
+	var notes []api.Note
+	for _, m := range g.Members {
+		e := table.Entry(advertise.Broker{Name: g.Name, ID: m.ID, Addr: m.Addr})
+		switch {
+		case e.Advertised.Rule == "":
+			notes = append(notes, c.note("advertise-no-rule",
+				"No rule matches {broker}, so its registered address {address} is advertised.",
+				"broker", nameAndID(e.Broker), "address", m.Addr))
+		case e.Advertised.Err != nil:
+			notes = append(notes, c.note("advertise-rule-failed",
+				"Rule {rule} yields no address for {broker}, so its registered address {address} is advertised: {error}.",
+				"rule", e.Advertised.Rule, "broker", nameAndID(e.Broker), "address", m.Addr, "error", e.Advertised.Err.Error()))
+		}
+		if other, ok := duplicateOf(table, e); ok {
+			notes = append(notes, c.note("advertise-duplicate",
+				"{broker} and {other} are both advertised as {address}, so requests can reach the wrong broker.",
+				"broker", nameAndID(e.Broker), "other", nameAndID(other), "address", e.Advertised.Addr))
+		}
+	}
+	return notes
+}
+
+// duplicateOf returns the first other broker with the same advertised address.
+func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, bool) {
+	if e.Duplicate {
+		for _, other := range table.Entries() {
+			if other.Advertised.Addr == e.Advertised.Addr && other.Broker.Addr != e.Broker.Addr {
+				return other.Broker, true
+			}
+		}
+	}
+	return advertise.Broker{}, false
+}
+
+// nameAndID names a broker as a rule would.
+func nameAndID(b advertise.Broker) string { return fmt.Sprintf("%s/%d", b.Name, b.ID) }
+
+// collectAdvertised exports the problems of advertised addresses, if there are rules.
+func collectAdvertised(to chan<- prometheus.Metric, s *registry.Snapshot) {
+	table := advertise.Of(s)
+	if table == nil {
+		return
+	}
+	brokers := map[string]int{"no-rule": 0, "rule-failed": 0, "duplicate": 0}
+	for _, e := range table.Entries() {
+		brokers["no-rule"] += OneIf(e.Advertised.Rule == "")
+		brokers["rule-failed"] += OneIf(e.Advertised.Err != nil)
+		brokers["duplicate"] += OneIf(e.Duplicate)
+	}
+	for reason, n := range brokers {
+		Gauge(to, "advertise_problems", "Brokers without an advertised address of their own, by reason.", n, "reason", reason)
+	}
+}

@@ -1,0 +1,29 @@
+package convert
+
+import (
+	"fingerpost/api"
+	"fingerpost/internal/advertise"
+	"fingerpost/registry"
+)
+
+// brokerAddr returns the address that the view shows for a broker, which need not be in the snapshot.
+func (v *View) brokerAddr(i *registry.MemberInfo) string {
+	if !v.Advertised {
+		return i.Addr
+	}
+	return advertise.RulesOf(v.Snapshot).Apply(advertise.Broker{Name: i.Name, ID: i.ID, Addr: i.Addr}).Addr
+}
+
+// advertisedAddress returns what the rules make of a member's address, or nil if there are no rules.
+func (v *View) advertisedAddress(g *registry.Group, m registry.Member) *api.AdvertisedAddress {
+	table := advertise.Of(v.Snapshot)
+	if table == nil {
+		return nil
+	}
+	result := table.Entry(advertise.Broker{Name: g.Name, ID: m.ID, Addr: m.Addr}).Advertised
+	out := &api.AdvertisedAddress{Addr: result.Addr, Rule: result.Rule}
+	if result.Err != nil {
+		out.Error = result.Err.Error()
+	}
+	return out
+}
