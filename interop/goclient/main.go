@@ -9,6 +9,7 @@
 //	consume-ordered NAMESRV GROUP TOPIC COUNT SECONDS    orderly, checking that each key's numbers only rise
 //	traffic         NAMESRV GROUP TOPIC SECONDS STOP     sends 20 messages a second and consumes them meanwhile, until
 //	                                                     there is a file STOP or the time is over
+//	scripted        NAMESRV NAME                         consumes, and sends what standard input says
 //	certificates    DIR                                  writes an authority and certificates of it for tests of TLS
 //
 // NAMESRV may be several addresses with semicolons between them, or, for those that send and consume, the URL of an
@@ -61,7 +62,10 @@ func run(args []string) error {
 		}
 		return n
 	}
-	need := map[string]int{"queues": 1, "topics": 0, "produce": 3, "ordered": 3, "consume": 4, "consume-ordered": 4, "traffic": 4}
+	need := map[string]int{
+		"queues": 1, "topics": 0, "produce": 3, "ordered": 3,
+		"consume": 4, "consume-ordered": 4, "traffic": 4, "scripted": 1,
+	}
 	n, known := need[command]
 	if !known || len(rest) != n {
 		return fmt.Errorf("no such command, or not its arguments: %s", strings.Join(args, " "))
@@ -69,6 +73,8 @@ func run(args []string) error {
 	switch command {
 	case "queues":
 		return queues(servers, rest[0])
+	case "scripted":
+		return scripted(servers, rest[0])
 	case "topics":
 		return topics(servers)
 	case "produce", "ordered":
