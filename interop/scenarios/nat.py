@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import sys
 from collections.abc import Callable
@@ -65,6 +66,7 @@ def main(prefix: str, folder: str, version: str, fingerpost: str, goclient: str)
             with_settings(report, cluster)
             clients = [cluster.start_client(name, namesrv) for name, namesrv in CLIENTS.items()]
             messages(report, clients)
+            message_ids(report, clients)
             failover(report, cluster, clients)
             leaked = [body for client in clients for body in client.received() if "/rolled-back/" in body]
             report.check("no client has received a rolled-back message", not leaked, leaked)
@@ -175,10 +177,20 @@ def messages(report: Report, clients: list[Client]) -> None:
         report.check(f"{client.name} has received the ordered messages in order", not disordered, disordered)
 
 
+def message_ids(report: Report, clients: list[Client]) -> None:
+    """A documented limit: an offset message id begins with the IPv4 address and port that its broker registered."""
+    ids = [message_id for client in clients for body, message_id in client.sent().items() if "/plain/" in body]
+    found = {f"{socket.inet_ntoa(bytes.fromhex(each[:8]))}:{int(each[8:16], 16)}" for each in ids}
+    report.check(
+        "offset message ids keep the inside addresses", found == {MASTER_A.port.inside, MASTER_B.port.inside}, found
+    )
+
+
 def failover(report: Report, cluster: Cluster, clients: list[Client]) -> None:
     for client in clients:
         client.command("suspend")
     expect_all(report, "the consumers are suspended", clients, lambda client: client.events("suspended"))
+    start = max_offset(MASTER_A)
     # A pull that is already waiting takes at most 32 of these.
     backlog = [body for client in clients for body in client.send("plain", MASTER_A.name, 20)]
     expect_sent(report, "a backlog builds up on one master", clients)
@@ -186,7 +198,7 @@ def failover(report: Report, cluster: Cluster, clients: list[Client]) -> None:
         report,
         "its slave replicates the backlog",
         lambda: (max_offset(MASTER_A), max_offset(SLAVE_A)),
-        lambda offsets: offsets[0] == offsets[1],
+        lambda offsets: offsets[0] == offsets[1] >= start + len(backlog),
     )
 
     cluster.kill(MASTER_A)
