@@ -1,0 +1,50 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"fingerpost/internal/lang"
+	"fingerpost/internal/reach"
+)
+
+func TestSuggestedRule(t *testing.T) {
+	for b, want := range map[reach.Broker]string{
+		{Name: "a", Addr: "10.0.0.1:10911"}:                         "10.0.0.1:10911",
+		{Name: "a", Addr: "fd00::1:10911"}:                          "[fd00::1]:10911",
+		{Name: "a", ID: 1, Addr: "mq:1", Source: reach.Advertising}: "a/1",
+		{Name: "a", Addr: "mq:1", Shared: true}:                     "a/0",
+		{Name: "a", Addr: "$(id):1"}:                                "a/0",
+		{Name: "*=other,a"}:                                         "FROM",
+		{Name: "a'; id; '"}:                                         "FROM",
+	} {
+		if got := suggestedRule(b); got != want+"=HOST:PORT" {
+			t.Errorf("%+v: %s, want FROM %s", b, got, want)
+		}
+	}
+}
+
+func TestCheckText(t *testing.T) {
+	const odd = "%s{reason}\x1b[2J\nforged"
+	failed := reach.Outcome{Result: reach.Unreachable, Detail: odd}
+	for kind, advice := range map[reach.Kind]string{
+		reach.Java:        "A Java NameServer",
+		reach.Fingerpost:  "gets the registered addresses",
+		reach.Advertising: "already gets advertised addresses",
+	} {
+		report := reach.Report{
+			NameServers: []reach.NameServer{{Addr: "ns:1", Outcome: failed}},
+			Brokers:     []reach.Broker{{Name: odd, Addr: odd, Outcome: failed, Source: kind}},
+		}
+		output := checkOutput{Report: report, Advice: checkAdvice(lang.English, report.Brokers)}
+		text := string(output.text(lang.English)) + lookupFailures(lang.English, report)
+		for _, want := range []string{advice, "brokerIP1", "advertise.addresses=", "connect: %s{reason}·[2J·forged"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s: no %q in\n%s", kind, want, text)
+			}
+		}
+		if strings.Contains(text, "\x1b") || strings.Contains(text, "\nforged") {
+			t.Errorf("%s: control characters in %q", kind, text)
+		}
+	}
+}
