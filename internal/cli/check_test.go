@@ -12,7 +12,7 @@ func TestSuggestedRule(t *testing.T) {
 	for b, want := range map[reach.Broker]string{
 		{Name: "a", Addr: "10.0.0.1:10911"}:                         "10.0.0.1:10911",
 		{Name: "a", Addr: "fd00::1:10911"}:                          "[fd00::1]:10911",
-		{Name: "a", ID: 1, Addr: "mq:1", Source: reach.Advertising}: "a/1",
+		{Name: "a", OwnID: 1, Addr: "mq:1", Source: reach.Advertising}: "a/1",
 		{Name: "a", Addr: "mq:1", Shared: true}:                     "a/0",
 		{Name: "a", Addr: "$(id):1"}:                                "a/0",
 		{Name: "*=other,a"}:                                         "FROM",

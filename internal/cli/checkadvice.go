@@ -65,7 +65,7 @@ var plainSource = regexp.MustCompile(`^[\pL\pN_.:/\[\]-]+$`)
 // suggestedRule returns a rule for a broker, with a placeholder for TO. It prefers the registered
 // address as FROM, because the id in a route changes with a failover.
 func suggestedRule(b reach.Broker) string {
-	sources := []string{b.DialAddr(), fmt.Sprintf("%s/%d", b.Name, b.ID)}
+	sources := []string{b.DialAddr(), fmt.Sprintf("%s/%d", b.Name, b.OwnID)}
 	if b.Source == reach.Advertising || b.Shared {
 		sources = sources[1:]
 	}

@@ -36,6 +36,11 @@ func (c *Client) Node(ctx context.Context) (*Node, error) {
 	}, nil
 }
 
+// ClusterInfo returns all brokers and clusters as a RocketMQ client gets them (request 106).
+func (c *Client) ClusterInfo(ctx context.Context) (*wire.ClusterInfo, error) {
+	return callAndDecode(ctx, c, wire.GetBrokerClusterInfo, nil, wire.DecodeClusterInfo)
+}
+
 // Topics returns the names of all topics in the server's order (request 206). It fails with an
 // [Error] if the server does not list them.
 func (c *Client) Topics(ctx context.Context) ([]string, error) {

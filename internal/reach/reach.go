@@ -50,6 +50,8 @@ type Broker struct {
 	VIP Result `json:"vip,omitempty"`
 	// Shared is whether another broker in the same route has Addr.
 	Shared bool `json:"sharedAddress"`
+	// OwnID is the id that rules match. It differs from ID for a slave that acts as master.
+	OwnID int64 `json:"-"`
 	// Source is the kind of the first name server that returned Addr.
 	Source Kind `json:"-"`
 }
@@ -102,8 +104,9 @@ func lookUp(ctx context.Context, addr, topic string, o nsclient.Options) NameSer
 	if err != nil {
 		return NameServer{Addr: addr, Outcome: failure(lookupResult(err), err)}
 	}
+	ids := ownIDs(ctx, client) // first, because kindOf can switch the connection to registered addresses
 	kind := kindOf(ctx, client)
-	server := NameServer{Addr: addr, Kind: kind, Outcome: Outcome{Result: OK}, route: brokersOf(route, kind)}
+	server := NameServer{Addr: addr, Kind: kind, Outcome: Outcome{Result: OK}, route: brokersOf(route, ids, kind)}
 	if len(server.route) == 0 {
 		server.Result = NoRoute
 	}
@@ -123,12 +126,30 @@ func kindOf(ctx context.Context, client *nsclient.Client) Kind {
 	return Java
 }
 
-func brokersOf(route *wire.Route, source Kind) []Broker {
+type brokerKey struct{ name, addr string }
+
+// ownIDs returns the lowest registered id for each name and address, or nil if they are unknown.
+func ownIDs(ctx context.Context, client *nsclient.Client) map[brokerKey]int64 {
+	info, err := client.ClusterInfo(ctx)
+	if err != nil {
+		return nil
+	}
+	ids := map[brokerKey]int64{}
+	for _, group := range info.Brokers {
+		for _, member := range slices.Backward(group.Addrs) {
+			ids[brokerKey{name: group.Name, addr: member.Addr}] = member.ID
+		}
+	}
+	return ids
+}
+
+func brokersOf(route *wire.Route, ids map[brokerKey]int64, source Kind) []Broker {
 	var brokers []Broker
 	uses := map[string]int{}
 	for _, group := range route.Brokers {
 		for _, member := range group.Addrs {
-			brokers = append(brokers, Broker{Name: group.Name, ID: member.ID, Addr: member.Addr, Source: source})
+			ownID := cmp.Or(member.ID, ids[brokerKey{name: group.Name, addr: member.Addr}])
+			brokers = append(brokers, Broker{Name: group.Name, ID: member.ID, OwnID: ownID, Addr: member.Addr, Source: source})
 			uses[member.Addr]++
 		}
 	}

@@ -152,6 +152,19 @@ func TestAddressSharedInALaterRoute(t *testing.T) {
 	}
 }
 
+func TestActingMasterKeepsItsOwnID(t *testing.T) {
+	withID := func(id int64) []wire.BrokerData {
+		return []wire.BrokerData{{Name: "a", Addrs: []wire.BrokerAddr{{ID: id, Addr: "a:9"}}}}
+	}
+	n := network{"ns:1": responding(wire.SystemError, map[wire.RequestCode][]byte{
+		wire.GetRouteInfoByTopic:  (&wire.Route{Brokers: withID(0)}).AppendJSON(nil, wire.Legacy),
+		wire.GetBrokerClusterInfo: (&wire.ClusterInfo{Brokers: withID(2)}).AppendJSON(nil),
+	})}
+	if got := n.check(t, "ns:1").Brokers[0]; got.ID != 0 || got.OwnID != 2 {
+		t.Errorf("%+v", got)
+	}
+}
+
 func FuzzDialAddr(f *testing.F) {
 	for _, addr := range []string{"a:9", "fd00::1:9", "[::1]:9", "a]b:9", ":"} {
 		f.Add(addr)
