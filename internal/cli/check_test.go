@@ -10,13 +10,13 @@ import (
 
 func TestSuggestedRule(t *testing.T) {
 	for b, want := range map[reach.Broker]string{
-		{Name: "a", Addr: "10.0.0.1:10911"}:                         "10.0.0.1:10911",
-		{Name: "a", Addr: "fd00::1:10911"}:                          "[fd00::1]:10911",
+		{Name: "a", Addr: "10.0.0.1:10911"}:                            "10.0.0.1:10911",
+		{Name: "a", Addr: "fd00::1:10911"}:                             "[fd00::1]:10911",
 		{Name: "a", OwnID: 1, Addr: "mq:1", Source: reach.Advertising}: "a/1",
-		{Name: "a", Addr: "mq:1", Shared: true}:                     "a/0",
-		{Name: "a", Addr: "$(id):1"}:                                "a/0",
-		{Name: "*=other,a"}:                                         "FROM",
-		{Name: "a'; id; '"}:                                         "FROM",
+		{Name: "a", Addr: "mq:1", Shared: true}:                        "a/0",
+		{Name: "a", Addr: "$(id):1"}:                                   "a/0",
+		{Name: "*=other,a"}:                                            "FROM",
+		{Name: "a'; id; '"}:                                            "FROM",
 	} {
 		if got := suggestedRule(b); got != want+"=HOST:PORT" {
 			t.Errorf("%+v: %s, want FROM %s", b, got, want)

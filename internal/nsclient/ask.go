@@ -32,7 +32,7 @@ func (c *Client) Node(ctx context.Context) (*Node, error) {
 	}
 	return &Node{
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
-		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text("fingerpostAdvertised").Present,
+		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
 	}, nil
 }
 
