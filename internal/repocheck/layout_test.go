@@ -351,7 +351,8 @@ func receiver(d *ast.FuncDecl) (name string) {
 func TestTestsDoNotSleepAndHope(t *testing.T) {
 	atRoot(t)
 	for _, s := range sources(t) {
-		if !s.isTest() || slices.Contains(s.imports(), "testing/synctest") {
+		isBenchmark := path.Base(s.path) == "bench_test.go" // its fakes take real time
+		if !s.isTest() || isBenchmark || slices.Contains(s.imports(), "testing/synctest") {
 			continue
 		}
 		var path []ast.Node

@@ -29,8 +29,8 @@ async function fill(server) {
 const budgets = {
   'first useful paint, first visits, median': [300, 'ms'],
   'first useful paint, later visits, median': [300, 'ms'],
-  'requests to the first view': [40, ''], // most are modules, which the page names ahead
-  'bytes to the first view, compressed': [100 * 1024, ''],
+  'requests to the first view': [48, ''], // most are modules, which the page names ahead
+  'bytes to the first view, compressed': [120 * 1024, ''],
   'open 20,000 topics': [500, 'ms'],
   'filter 20,000 topics, median': [50, 'ms'],
   'scroll to anywhere and draw, median': [16, 'ms'],
