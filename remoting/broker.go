@@ -164,7 +164,7 @@ func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (re
 }
 
 // maxReused is the number of topics up to which their memory is used again.
-const maxReused = 1 << 14
+const maxReused = 1 << 16
 
 // topicBuffers are the topics of earlier registrations, whose memory is used again.
 var topicBuffers sync.Pool
@@ -175,24 +175,46 @@ func registryTopics(from []wire.TopicConfig) registry.Topics {
 		buffer = &registry.Topics{} // not nil, which would leave the topics as they are
 	}
 	topics := slices.Grow((*buffer)[:0], len(from))[:len(from)]
-	// Most topics of a broker have the same attributes.
-	var last []wire.Field
-	text := ""
+	var attributes attributeTexts
 	for i := range from {
 		t := &from[i]
-		if !slices.Equal(t.Attributes, last) {
-			attributes := make(map[string]string, len(t.Attributes))
-			for _, f := range t.Attributes {
-				attributes[f.Name] = f.Value
-			}
-			last, text = t.Attributes, registry.FormatAttributes(attributes)
-		}
 		topics[i] = registry.Listed{Name: t.Name, Config: registry.TopicConfig{
 			QueueSpec: registry.QueueSpec{ReadQueues: t.ReadQueues, WriteQueues: t.WriteQueues, Perm: t.Perm, SysFlag: t.SysFlag},
-			Order:     t.Order, MultiTag: t.MultiTag, Attributes: text,
+			Order:     t.Order, MultiTag: t.MultiTag, Attributes: attributes.format(t.Attributes),
 		}}
 	}
 	return topics
+}
+
+// attributeTexts are the attributes that were formatted last. The topics of a broker have only a few
+// different ones.
+type attributeTexts struct {
+	recent [8]attributeText
+	next   int
+}
+
+type attributeText struct {
+	fields []wire.Field
+	text   string
+}
+
+func (a *attributeTexts) format(fields []wire.Field) string {
+	if len(fields) == 0 {
+		return ""
+	}
+	for i := range a.recent {
+		if slices.Equal(a.recent[i].fields, fields) {
+			return a.recent[i].text
+		}
+	}
+	byName := make(map[string]string, len(fields))
+	for _, f := range fields {
+		byName[f.Name] = f.Value
+	}
+	text := registry.FormatAttributes(byName)
+	a.recent[a.next] = attributeText{fields: fields, text: text}
+	a.next = (a.next + 1) % len(a.recent)
+	return text
 }
 
 // maxTimeout is the longest timeout of heartbeats. Longer ones are mistakes, or keep false brokers in

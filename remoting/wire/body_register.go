@@ -94,13 +94,15 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int
 	return b, nil
 }
 
+// maxReusedTopics is the number of topics up to which their memory is used again. More are rare.
+const maxReusedTopics = 1 << 16
+
 // topicBuffers are the topics of released bodies.
 var topicBuffers = sync.Pool{New: func() any { return new([]TopicConfig) }}
 
 // Release empties b, so that the next registration can use the memory of Topics.
 func (b *RegisterBody) Release() {
-	const most = 1 << 14 // larger ones are rare
-	if cap(b.Topics) <= most {
+	if cap(b.Topics) <= maxReusedTopics {
 		clear(b.Topics)
 		*b = RegisterBody{Topics: b.Topics}
 		topicBuffers.Put(&b.Topics)

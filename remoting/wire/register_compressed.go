@@ -1,14 +1,13 @@
 package wire
 
 import (
-	"bytes"
 	"cmp"
-	"compress/zlib"
 	"encoding/binary"
-	"io"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 const (
@@ -38,28 +37,20 @@ func isZlib(b []byte) bool {
 //	M × length, bytes   a mapping, JSON; its topic field is its name
 func (b *RegisterBody) inflate(body []byte, v Version, limits *Limits) error {
 	most := min(cmp.Or(limits.Inflated, maxInflated), minInflated+inflatedPerByte*len(body))
-	var text strings.Builder
-	text.Grow(min(most, 8*len(body)))
-	stream, err := zlib.NewReader(bytes.NewReader(body))
-	if err == nil {
-		_, err = io.Copy(&text, io.LimitReader(stream, int64(most)+1))
-	}
-	r := &entryReader{rest: text.String()}
-	r.entries, r.maxTopics = text.Len(), limits.topics()
+	text, err := inflateText(body, most)
+	r := &entryReader{rest: text}
+	r.entries, r.maxTopics = len(text), limits.topics()
 	switch {
+	case errors.Is(err, errInflatedTooLarge):
+		r.overLimit("bytes when inflated", most)
 	case err != nil:
 		r.Fail("the compressed body is damaged: " + err.Error())
-	case text.Len() > most:
-		r.overLimit("bytes when inflated", most)
 	}
 	r.entry(func() { b.DataVersion.read(&r.Reader) })
-	likely := text.Len() / 64
-	b.Topics = slices.Grow(b.Topics, likely)
-	seen := make(map[string]bool, likely)
-	r.each(func() { b.readTopicText(&r.Reader, seen) })
+	b.readTopicTexts(r)
 	r.entry(func() { b.readFilterServers(&r.Reader) })
 	if v >= V5_0_0 && r.rest != "" {
-		r.each(func() { b.readMapping(&r.Reader, "") })
+		r.each(r.number(), func() { b.readMapping(&r.Reader, "") })
 	}
 	return r.result("register body")
 }
@@ -95,9 +86,8 @@ func (r *entryReader) entry(read func()) {
 	r.end()
 }
 
-// each reads a count and that many entries.
-func (r *entryReader) each(read func()) {
-	n := r.number()
+// each reads n entries.
+func (r *entryReader) each(n int, read func()) {
 	if n < 0 {
 		r.Fail("negative count in the compressed body")
 	}
@@ -106,21 +96,81 @@ func (r *entryReader) each(read func()) {
 	}
 }
 
-// readTopicText reads a topic in text form. Its words are separated by single blanks, so a name
-// with a blank is refused, and so is a name that was there before: brokers send each topic once.
-// Like in Java, invalid attributes and additional words are ignored.
-func (b *RegisterBody) readTopicText(r *Reader, seen map[string]bool) {
-	rest := r.s
+// nameSets are empty sets of topic names, whose memory is used again.
+var nameSets sync.Pool
+
+// readTopicTexts reads a count and that many topics in text form. Their words are separated by
+// single blanks, so a name with a blank is refused, and so is a name that was there before: brokers
+// send each topic once.
+func (b *RegisterBody) readTopicTexts(r *entryReader) {
+	const shortEntry = 32 // bytes; bounds the memory that a false count reserves
+	count := r.number()
+	likely := max(0, min(count, r.maxTopics, len(r.rest)/shortEntry))
+	b.Topics = slices.Grow(b.Topics, likely)
+	names, ok := nameSets.Get().(map[string]struct{})
+	if !ok {
+		names = make(map[string]struct{}, likely)
+	}
+	var known knownSettings
+	r.each(count, func() {
+		name, settings, _ := strings.Cut(r.s, " ")
+		t := known.read(&r.Reader, settings)
+		t.Name = name
+		before := len(names)
+		if names[name] = struct{}{}; len(names) == before {
+			r.Fail("a topic appears twice")
+		}
+		b.addTopic(&r.Reader, t)
+	})
+	if max(likely, len(names)) <= maxReusedTopics {
+		clear(names)
+		nameSets.Put(names)
+	}
+}
+
+// topicSettings is what follows the name of a topic in text form.
+type topicSettings struct {
+	text       string
+	attributes string // a part of text
+	config     TopicConfig
+}
+
+// knownSettings are the settings that were parsed last. The topics of a broker have only a few
+// different ones.
+type knownSettings struct {
+	recent [8]topicSettings
+	parsed int
+}
+
+// read returns the settings in text, and leaves r where parsing them does.
+func (k *knownSettings) read(r *Reader, text string) TopicConfig {
+	for i := range min(k.parsed, len(k.recent)) {
+		if s := &k.recent[i]; s.text == text {
+			r.s = cmp.Or(s.attributes, r.s)
+			r.i = len(r.s)
+			return s.config
+		}
+	}
+	s := parseTopicSettings(r, text)
+	k.recent[k.parsed%len(k.recent)] = s
+	k.parsed++
+	return s.config
+}
+
+// parseTopicSettings ignores invalid attributes and additional words, like Java.
+func parseTopicSettings(r *Reader, text string) topicSettings {
+	rest := text
 	word := func() (first string) {
 		first, rest, _ = strings.Cut(rest, " ")
 		return first
 	}
-	t := TopicConfig{Name: word()}
+	var t TopicConfig
 	numbers := [3]string{word(), word(), word()}
-	filter := word()
-	if attributes := word(); attributes != "" {
+	filter, attributes := word(), word()
+	if attributes != "" {
 		r.s = attributes
-		if t.Attributes = r.fields(nil); r.err != nil {
+		// Topics share the list, so appending to it must make a copy.
+		if t.Attributes = slices.Clip(r.fields(nil)); r.err != nil {
 			t.Attributes, r.err = nil, nil
 		}
 	}
@@ -135,9 +185,5 @@ func (b *RegisterBody) readTopicText(r *Reader, seen map[string]bool) {
 	if t.MultiTag = filter == multiTag; !t.MultiTag && filter != singleTag {
 		r.Fail("unknown filter type")
 	}
-	if seen[t.Name] {
-		r.Fail("a topic appears twice")
-	}
-	seen[t.Name] = true
-	b.addTopic(r, t)
+	return topicSettings{text: text, attributes: attributes, config: t}
 }

@@ -1,0 +1,90 @@
+package wire
+
+import (
+	"bytes"
+	"compress/zlib"
+	"errors"
+	"io"
+	"strings"
+	"sync"
+)
+
+const (
+	blockSize = 32 << 10
+	// maxBuffered is how much of a stream is kept before its size is known: about 150,000 topics.
+	maxBuffered = 8 << 20
+)
+
+var errInflatedTooLarge = errors.New("the inflated stream is too large")
+
+// inflateText returns the content of a zlib stream, or errInflatedTooLarge if it exceeds limit
+// bytes. Content beyond maxBuffered is only counted at first, and inflated again if it is within
+// the limit, so a refused stream needs little memory.
+func inflateText(body []byte, limit int) (string, error) {
+	var buffer blockBuffer
+	defer buffer.release()
+	if err := inflateTo(&buffer, body, limit); err != nil {
+		return "", err
+	}
+	var text strings.Builder
+	text.Grow(buffer.size)
+	if buffer.size > maxBuffered {
+		err := inflateTo(&text, body, limit)
+		return text.String(), err
+	}
+	for _, b := range buffer.blocks {
+		text.Write(b[:min(blockSize, buffer.size-text.Len())])
+	}
+	return text.String(), nil
+}
+
+// inflateTo writes the content of a zlib stream to w, and stops one byte past the limit.
+func inflateTo(w io.Writer, body []byte, limit int) error {
+	stream, err := zlib.NewReader(bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	scratch := freeBlocks.Get().(*block)
+	defer freeBlocks.Put(scratch)
+	size, err := io.CopyBuffer(w, io.LimitReader(stream, int64(limit)+1), scratch[:])
+	if err == nil && size > int64(limit) {
+		return errInflatedTooLarge
+	}
+	return err
+}
+
+type block [blockSize]byte
+
+var freeBlocks = sync.Pool{New: func() any { return new(block) }}
+
+// blockBuffer keeps the first maxBuffered bytes that are written to it, and counts all of them.
+type blockBuffer struct {
+	blocks []*block
+	size   int
+}
+
+func (b *blockBuffer) Write(p []byte) (int, error) {
+	rest := p
+	for len(rest) > 0 && b.size < maxBuffered {
+		offset := b.size % blockSize
+		if offset == 0 {
+			b.blocks = append(b.blocks, freeBlocks.Get().(*block))
+		}
+		n := copy(b.blocks[len(b.blocks)-1][offset:], rest)
+		b.size += n
+		rest = rest[n:]
+	}
+	b.size += len(rest)
+	return len(p), nil
+}
+
+// release makes the blocks available again, except after an unusually large stream: pooled memory
+// counts as in use.
+func (b *blockBuffer) release() {
+	if b.size > maxBuffered {
+		return
+	}
+	for _, used := range b.blocks {
+		freeBlocks.Put(used)
+	}
+}
