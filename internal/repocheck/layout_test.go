@@ -33,7 +33,7 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/admission/share"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/advertise", "internal/admission/share"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/negotiate", "internal/watch"},
@@ -43,7 +43,7 @@ var rooms = map[string]room{
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/advertise", "internal/javaopt", "internal/textfile", "internal/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
+		ours:  []string{"registry", "api", "internal/advertise", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
@@ -54,7 +54,7 @@ var rooms = map[string]room{
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
 	"internal/auth":    {ours: []string{"internal/reload", "internal/admission/share", "internal/textfile"}},
-	"internal/convert": {ours: []string{"registry", "api", "internal/lang", "remoting/wire"}, stdOnly: true},
+	"internal/convert": {ours: []string{"registry", "api", "internal/advertise", "internal/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
 	// Whether everybody can write and read, and if not, why.
@@ -96,7 +96,7 @@ var rooms = map[string]room{
 	},
 	// Queries of the command line to running servers, over REST or remoting.
 	"internal/cli": {ours: []string{
-		"api", "registry", "internal/auth", "internal/convert", "remoting/wire",
+		"api", "registry", "internal/advertise", "internal/reach", "internal/auth", "internal/convert", "remoting/wire",
 		"internal/lang", "internal/nsclient", "internal/peers", "internal/texttable", "internal/addrlist", "internal/textfile",
 	}},
 	// Text tables, for text responses of the API and for the command line.
@@ -105,6 +105,7 @@ var rooms = map[string]room{
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
 	"internal/repocheck": {tests: []string{"config", "handlers", "internal/lang", "static"}},
+	"internal/reach":     {ours: []string{"internal/nsclient", "remoting/wire"}},
 	"internal/advertise": {ours: []string{"registry"}, stdOnly: true},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
