@@ -4,11 +4,11 @@
 # Maven for the jars.
 #
 #   compare.sh quick           start, lookups and registrations at one size, 3 rounds: some minutes
-#   compare.sh full            start, lookups, idle connections, registrations, losses and both at once, small and large,
-#                              5 rounds: less than half an hour
+#   compare.sh full [FLAGS]    start, memory, lookups with each header and advertised, registrations, losses, both at
+#                              once and idle connections, 3 rounds: about ten minutes
 #   compare.sh run FLAGS...    nscompare with these flags (nscompare -h)
 #
-# OUT=DIR is where the JSON lines and tables go (default: a new temporary directory), PORT=28100 the first port,
+# OUT=DIR is where the JSON lines and Markdown tables go (default: a new temporary directory), PORT=28100 the first port,
 # JAVA_LIB=DIR the jars if they are already somewhere.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -24,11 +24,12 @@ fi
 echo "results: $out"
 ours="fingerpost=$out/bin/fingerpost --listen-port {port} --bind-address 127.0.0.1 --http-listen 127.0.0.1:0"
 ours="$ours --kv-config-path {home}/kv.json --config-store-path {home}/ns.properties --data-dir {home}/data --log-level warn"
+ours="$ours --advertise-listen 127.0.0.1:{port2} --advertise-addresses *={brokerName}"
 measure() {
 	name=$1
 	shift
 	"$out/bin/nscompare" -java-lib "$JAVA_LIB" -server "$ours" -rawecho "$out/bin/rawecho" -port "${PORT:-28100}" \
-		-out "$out/$name.jsonl" "$@" 2>&1 | tee -a "$out/$name.txt"
+		-out "$out/$name.jsonl" "$@" | tee -a "$out/$name.md"
 }
 mode=${1:-quick}
 [ $# -eq 0 ] || shift
@@ -37,14 +38,13 @@ quick)
 	measure quick -sizes 20x2000 -plan startup,route,reg -rounds 3 -duration 1s -jit 5s
 	;;
 full)
-	set -- -rounds 5 -duration "${DURATION:-600ms}" -warmup 300ms -jit "${JIT:-8s}" -quiet-wait 2s -echo net
-	measure startup "$@" -sizes 3x100 -plan startup
-	# Each large size beside a small one with bodies of the same length.
-	measure route "$@" -sizes 3x100,20x2000,50x100,50x10000 -plan route,miss
-	measure broad "$@" -sizes 10x100,10x50000 -plan route -match "c16 i32"
-	measure idle "$@" -sizes 3x100 -plan idle -rounds 1 -duration 10s -jit 0s
-	measure reg "$@" -sizes 20x2000,10x50000 -plan reg,loss
-	measure mixed "$@" -sizes 50x10000 -plan mixed -duration 2s
+	set -- -rounds 3 -duration "${DURATION:-1s}" -warmup 300ms -jit "${JIT:-6s}" -quiet-wait 500ms -echo net "$@"
+	measure full "$@" -sizes 3x100 -plan startup
+	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16'
+	measure full "$@" -sizes 20x2000 -plan reg -match x1 -jit 0s
+	measure full "$@" -sizes 50x10000 -plan route,reg,loss,mixed \
+		-match '^route c16|^register changed .* x1|brokers lost|no reg|every 5s|1000/s.*nonstop all'
+	measure full "$@" -sizes 3x100 -plan idle -rounds 1 -duration "${DURATION:-10s}" -jit 0s
 	;;
 run)
 	measure run "$@"

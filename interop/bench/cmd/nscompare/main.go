@@ -1,4 +1,4 @@
-// nscompare measures several NameServers (and the rawecho limit) side by side:
+// nscompare measures several NameServers (and the rawecho baseline) side by side:
 // all servers of a dataset size run at once, every measurement goes round the
 // servers in rotating order, and medians over the rounds are tabled with the
 // ratio to a reference server.
@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -42,7 +43,7 @@ var (
 	sizes     = flag.String("sizes", "3x100,20x2000", "comma list of BROKERSxTOPICS")
 	queues    = flag.Int("queues", 8, "queues per topic")
 	slaves    = flag.Int("slaves", 0, "slaves per master")
-	plans     = flag.String("plan", "route,miss,other,reg", "comma list: startup, route, miss, open, other, reg, mixed, loss, churn, idle")
+	plans     = flag.String("plan", "route,clients,miss,other,reg", "comma list: startup, route, clients, miss, open, other, reg, mixed, loss, churn, idle")
 	rounds    = flag.Int("rounds", 3, "rounds per measurement")
 	duration  = flag.Duration("duration", 2*time.Second, "measured time per round")
 	warmup    = flag.Duration("warmup", 400*time.Millisecond, "unmeasured time before each")
@@ -56,13 +57,15 @@ var (
 	every     = flag.Int("verify-every", 4096, "full verification of one in so many route responses")
 	idleN     = flag.Int("idle-conns", 10000, "connections of the idle plan")
 	rates     = flag.String("rates", "2000,20000", "open-loop rates of the open plan")
-	match     = flag.String("match", "", "only cells whose label contains this")
+	match     = flag.String("match", "", "only cells whose label matches this regular expression")
 )
 
 func main() {
 	debug.SetGCPercent(400)
-	flag.Var(&servers, "server", "name=command; {port}, {home} and {size} are replaced (repeatable)")
+	flag.Var(&servers, "server", "name=command; {port}, {port2} (advertised), {home} and {size} are replaced (repeatable)")
 	flag.Parse()
+	selected, err := regexp.Compile(*match)
+	must(err)
 	var all []*server
 	if *javaLib != "" {
 		all = append(all, javaServer(*javaLib, *javaHeap))
@@ -106,7 +109,7 @@ func main() {
 		if _, err := fmt.Sscanf(sz, "%dx%d", &b, &t); err != nil {
 			fatal(fmt.Errorf("size %q: %v", sz, err))
 		}
-		if cells := plan(want, b); len(cells) > 0 {
+		if cells := plan(want, selected, b); len(cells) > 0 {
 			if err := size(all, b, t, cells, tmp, sink); err != nil {
 				stopAll(all)
 				fatal(err)
@@ -118,6 +121,7 @@ func main() {
 // size measures every cell of one dataset size on all servers.
 func size(all []*server, b, t int, cells []cell, tmp string, sink io.Writer) error {
 	ds := proto.Dataset{Cluster: "BenchCluster", Brokers: b, Slaves: *slaves, Topics: t, Queues: *queues, ChangeTopics: 1}
+	ds.Zoned = slices.ContainsFunc(cells, func(c cell) bool { return c.spec.Client == proto.ZoneClient })
 	bodies := &load.Bodies{}
 	fmt.Printf("\n## %d brokers x %d topics, %d queues\n\n", b, t, *queues)
 	bodyLen := 512
@@ -136,7 +140,7 @@ func size(all []*server, b, t int, cells []cell, tmp string, sink io.Writer) err
 			return err
 		}
 		p0, _ := procstat.Read(s.pid())
-		cl, err := load.Seed(load.Target{Name: s.name, Addr: s.addr, Pid: s.pid()}, ds, bodies, load.SeedOpt{Version: proto.VersionV550, Concurrency: 4, NoVerify: s.raw})
+		cl, err := load.Seed(s.target(), ds, bodies, load.SeedOpt{Version: proto.VersionV550, Concurrency: 4, NoVerify: s.raw})
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "nscompare: %s cannot be seeded at %dx%d: %v\n", s.name, b, t, err)
 			s.stop()
@@ -177,7 +181,7 @@ func size(all []*server, b, t int, cells []cell, tmp string, sink io.Writer) err
 				spec := c.spec
 				spec.NoVerify = s.raw
 				if r == 0 {
-					spec.Warmup += time.Second
+					spec.Warmup += min(time.Second, 4*spec.Warmup)
 				}
 				waitQuiet()
 				x, err := clusters[s].Run(spec)
@@ -217,7 +221,7 @@ func size(all []*server, b, t int, cells []cell, tmp string, sink io.Writer) err
 func reseed(s *server, ds proto.Dataset, bodies *load.Bodies, old *load.Cluster) (*load.Cluster, error) {
 	old.Close()
 	time.Sleep(500 * time.Millisecond)
-	return load.Seed(load.Target{Name: s.name, Addr: s.addr, Pid: s.pid()}, ds, bodies, load.SeedOpt{Version: proto.VersionV550, Concurrency: 4, NoVerify: s.raw})
+	return load.Seed(s.target(), ds, bodies, load.SeedOpt{Version: proto.VersionV550, Concurrency: 4, NoVerify: s.raw})
 }
 
 // waitQuiet waits until the machine is nearly idle.

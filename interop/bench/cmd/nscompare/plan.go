@@ -2,16 +2,17 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"fingerpost/interop/bench/internal/load"
 	"fingerpost/interop/bench/internal/proto"
 )
 
-func plan(want []string, brokers int) []cell {
+func plan(want []string, selected *regexp.Regexp, brokers int) []cell {
 	var cs []cell
 	add := func(label string, raw bool, s load.Spec) {
-		if *match != "" && !strings.Contains(label, *match) {
+		if !selected.MatchString(label) {
 			return
 		}
 		s.Threads, s.Duration, s.Warmup, s.VerifyEvery = *threads, *duration, *warmup, *every
@@ -28,6 +29,16 @@ func plan(want []string, brokers int) []cell {
 					add(fmt.Sprintf("route c%d i%d", c, i), true, load.Spec{Scenario: "route", Conns: c, Inflight: i})
 				}
 			}
+		case "clients":
+			pipelined := func(name string, s load.Spec) {
+				s.Scenario, s.Conns, s.Inflight = "route", 16, 32
+				add("route "+name+" c16 i32", true, s)
+			}
+			pipelined("go-header", load.Spec{Client: proto.GoClient})
+			pipelined("acl-header", load.Spec{Client: proto.ACLClient})
+			pipelined("zone-header", load.Spec{Client: proto.ZoneClient})
+			pipelined("binary-header", load.Spec{Ser: proto.ROCKETMQ})
+			pipelined("advertised", load.Spec{Advertised: true})
 		case "miss":
 			add("miss c16 i32", false, load.Spec{Scenario: "miss", Conns: 16, Inflight: 32})
 		case "open":
@@ -37,7 +48,6 @@ func plan(want []string, brokers int) []cell {
 				add(fmt.Sprintf("route open %s/s c64", r), true, load.Spec{Scenario: "route", Conns: 64, Inflight: 64, Rate: v})
 			}
 		case "other":
-			add("route binary-header c16 i32", true, load.Spec{Scenario: "route", Conns: 16, Inflight: 32, Ser: proto.ROCKETMQ})
 			add("route legacy-json c16 i32", false, load.Spec{Scenario: "route", Conns: 16, Inflight: 32, Version: proto.VersionV493})
 			add("route-standard-json v4.9.3 c16 i32", false, load.Spec{Scenario: "route-standard-json", Conns: 16, Inflight: 32, Version: proto.VersionV493})
 			add("heartbeat c16 i32", false, load.Spec{Scenario: "heartbeat", Conns: 16, Inflight: 32})

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"fingerpost/interop/bench/internal/load"
 	"fingerpost/interop/bench/internal/proto"
 )
 
@@ -28,6 +29,7 @@ type server struct {
 	cmd      *exec.Cmd
 	exited   chan struct{}
 	addr     string
+	addr2    string // the advertised port, if the command has {port2}
 	openMS   float64
 	answerMS float64
 	bad      map[string]bool // cells that failed at this size
@@ -72,6 +74,13 @@ func javaServer(lib, heap string) *server {
 
 func (s *server) pid() int { return s.cmd.Process.Pid }
 
+func (s *server) target() load.Target {
+	return load.Target{Name: s.name, Addr: s.addr, Pid: s.pid(), AdvertisedAddr: s.addr2}
+}
+
+// secondPortOffset is the distance from {port} to {port2}.
+const secondPortOffset = 25
+
 func (s *server) start(port int, tmp string, size int) error {
 	h := home(tmp, s.name, port)
 	if s.prep != nil {
@@ -79,10 +88,14 @@ func (s *server) start(port int, tmp string, size int) error {
 			return err
 		}
 	}
-	rep := strings.NewReplacer("{port}", strconv.Itoa(port), "{home}", h, "{size}", strconv.Itoa(size))
+	port2 := strconv.Itoa(port + secondPortOffset)
+	rep := strings.NewReplacer("{port}", strconv.Itoa(port), "{port2}", port2, "{home}", h, "{size}", strconv.Itoa(size))
 	var argv []string
 	for _, a := range s.argv {
 		argv = append(argv, rep.Replace(a))
+		if strings.Contains(a, "{port2}") {
+			s.addr2 = "127.0.0.1:" + port2
+		}
 	}
 	s.addr = fmt.Sprintf("127.0.0.1:%d", port)
 	if c, err := net.Dial("tcp", s.addr); err == nil {

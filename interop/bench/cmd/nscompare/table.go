@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
+	"strings"
 
 	"fingerpost/interop/bench/internal/load"
 )
@@ -20,79 +22,140 @@ func med(v []float64) float64 {
 	return (v[len(v)/2-1] + v[len(v)/2]) / 2
 }
 
+// table prints Markdown with a row for each measurement and server.
 type table struct {
 	servers []*server
 	ref     string
+	echo    string // the first raw echo
 }
 
-func newTable(s []*server, ref string) *table {
-	t := &table{s, ref}
-	fmt.Println("Per server: requests/s (ratio to " + ref + ") · p50/p99/p999 µs · server CPU µs per request (ratio) · RSS MB · spread min–max of requests/s · other cores busy")
-	fmt.Println()
+func newTable(servers []*server, ref string) *table {
+	t := &table{servers: servers, ref: ref}
+	if i := slices.IndexFunc(servers, func(s *server) bool { return s.raw }); i >= 0 {
+		t.echo = servers[i].name
+	}
+	headings := []string{
+		"measurement", "server", "requests/s", "min–max", "× " + ref, "× echo", "CPU µs", "CPU × " + ref,
+		"p50 / p99 / p99.9 µs", "RSS MB", "client CPU µs", "bytes in → out", "other cores", "notes",
+	}
+	printRow(headings...)
+	fmt.Println(strings.Repeat("|---", len(headings)) + "|")
 	return t
 }
 
-func (t *table) row(label string, res map[string][]*load.Result) {
-	col := func(name string, f func(*load.Result) float64) []float64 {
-		var v []float64
-		for _, r := range res[name] {
-			v = append(v, f(r))
-		}
-		return v
+func printRow(cells ...string) { fmt.Println("| " + strings.Join(cells, " | ") + " |") }
+
+// results are the rounds of one measurement on one server.
+type results []*load.Result
+
+// figure selects a number from a round.
+type figure func(*load.Result) float64
+
+func throughput(r *load.Result) float64 { return r.Throughput }
+func serverCPU(r *load.Result) float64  { return r.ServerCPUus }
+
+func (rs results) values(f figure) []float64 {
+	values := make([]float64, len(rs))
+	for i, r := range rs {
+		values[i] = f(r)
 	}
-	thr := func(r *load.Result) float64 { return r.Throughput }
-	cpu := func(r *load.Result) float64 { return r.ServerCPUus }
-	refT, refC := med(col(t.ref, thr)), med(col(t.ref, cpu))
-	fmt.Printf("%s\n", label)
+	return values
+}
+
+// medians formats the medians of figures.
+func (rs results) medians(format string, figures ...figure) string {
+	args := make([]any, len(figures))
+	for i, f := range figures {
+		args[i] = med(rs.values(f))
+	}
+	return fmt.Sprintf(format, args...)
+}
+
+// ratio formats the ratio of two medians, or a dash if one was not measured.
+func (rs results) ratio(base results, f figure) string {
+	own, other := med(rs.values(f)), med(base.values(f))
+	if own == 0 || other == 0 {
+		return "–"
+	}
+	return fmt.Sprintf("%.3f", own/other)
+}
+
+func (t *table) row(label string, byServer map[string][]*load.Result) {
+	ref, echo := byServer[t.ref], byServer[t.echo]
 	for _, s := range t.servers {
-		rs := res[s.name]
+		rs := results(byServer[s.name])
+		if s.bad[label] || s.lost {
+			printRow(label, s.name, "FAILED")
+			continue
+		}
 		if len(rs) == 0 {
 			continue
 		}
-		tv := col(s.name, thr)
-		m, c := med(tv), med(col(s.name, cpu))
-		g := func(f func(*load.Result) float64) float64 { return med(col(s.name, f)) }
-		fmt.Printf("  %-10s %9.0f/s", s.name, m)
-		if refT > 0 {
-			fmt.Printf(" (%5.2fx)", m/refT)
-		}
-		fmt.Printf(" · %6.0f/%7.0f/%7.0f", g(func(r *load.Result) float64 { return r.P50US }), g(func(r *load.Result) float64 { return r.P99US }), g(func(r *load.Result) float64 { return r.P999US }))
-		fmt.Printf(" · cpu %8.2f", c)
-		if c > 0 && refC > 0 {
-			fmt.Printf(" (%.3fx)", c/refC)
-		}
-		fmt.Printf(" · rss %5.0f · %.0f–%.0f · other %.2f", g(func(r *load.Result) float64 { return r.RSSMB }), slices.Min(tv), slices.Max(tv), g(func(r *load.Result) float64 { return r.OtherCores }))
-		fmt.Printf(" · client cpu %.2f · %0.f→%.0f B", g(func(r *load.Result) float64 { return r.ClientCPUus }), g(func(r *load.Result) float64 { return r.ReqBytes }), g(func(r *load.Result) float64 { return r.RespBytes }))
-		if rs[0].Reg != nil {
-			fmt.Printf(" · reg %.1f/s mean %.1f p99 %.1f ms", g(func(r *load.Result) float64 { return r.Reg.Throughput }), g(func(r *load.Result) float64 { return r.Reg.MeanMS }), g(func(r *load.Result) float64 { return r.Reg.P99MS }))
-		}
-		if rs[0].Loss != nil {
-			fmt.Printf(" · routes right after p50 %.1f max %.1f ms", g(func(r *load.Result) float64 { return r.Loss.CorrectP50MS }), g(func(r *load.Result) float64 { return r.Loss.CorrectMaxMS }))
-		}
-		if rs[0].Rate > 0 {
-			fmt.Printf(" · longest %.0f µs", g(func(r *load.Result) float64 { return r.MaxUS }))
-		}
-		if rs[0].Scenario == "idle" {
-			fmt.Printf(" · rss before %.0f", g(func(r *load.Result) float64 { return r.RSSBeforeMB }))
-		}
-		var wrong, unsent uint64
-		first := ""
-		for _, r := range rs {
-			wrong += r.Wrong + r.Timeouts + r.DeadConns
-			unsent += r.Unsent
-			for _, n := range r.BadCodes {
-				wrong += n
-			}
-			if first == "" {
-				first = r.FirstErr
-			}
-		}
-		if wrong > 0 {
-			fmt.Printf(" · ERRORS %d (%s)", wrong, first)
-		}
-		if unsent > 0 {
-			fmt.Printf(" · never sent %d", unsent)
-		}
-		fmt.Println()
+		rates := rs.values(throughput)
+		printRow(label, s.name,
+			rs.medians("%.0f", throughput),
+			fmt.Sprintf("%.0f–%.0f", slices.Min(rates), slices.Max(rates)),
+			rs.ratio(ref, throughput),
+			rs.ratio(echo, throughput),
+			rs.medians("%.2f", serverCPU),
+			rs.ratio(ref, serverCPU),
+			rs.medians("%.0f / %.0f / %.0f",
+				func(r *load.Result) float64 { return r.P50US },
+				func(r *load.Result) float64 { return r.P99US },
+				func(r *load.Result) float64 { return r.P999US }),
+			rs.medians("%.0f", func(r *load.Result) float64 { return r.RSSMB }),
+			rs.medians("%.2f", func(r *load.Result) float64 { return r.ClientCPUus }),
+			rs.medians("%.0f → %.0f",
+				func(r *load.Result) float64 { return r.ReqBytes },
+				func(r *load.Result) float64 { return r.RespBytes }),
+			rs.medians("%.2f", func(r *load.Result) float64 { return r.OtherCores }),
+			strings.Join(append(rs.details(), rs.failures()...), "; "),
+		)
 	}
+}
+
+// details returns the figures that only some scenarios have.
+func (rs results) details() (notes []string) {
+	if rs[0].Reg != nil {
+		notes = append(notes, rs.medians("registrations %.1f/s, mean %.1f, p99 %.1f ms",
+			func(r *load.Result) float64 { return r.Reg.Throughput },
+			func(r *load.Result) float64 { return r.Reg.MeanMS },
+			func(r *load.Result) float64 { return r.Reg.P99MS }))
+	}
+	if rs[0].Loss != nil {
+		notes = append(notes, rs.medians("routes correct after p50 %.1f, max %.1f ms",
+			func(r *load.Result) float64 { return r.Loss.CorrectP50MS },
+			func(r *load.Result) float64 { return r.Loss.CorrectMaxMS }))
+	}
+	if rs[0].Rate > 0 {
+		notes = append(notes, rs.medians("longest %.0f µs", func(r *load.Result) float64 { return r.MaxUS }))
+	}
+	if rs[0].Scenario == "idle" {
+		notes = append(notes, rs.medians("RSS before %.0f MB", func(r *load.Result) float64 { return r.RSSBeforeMB }))
+	}
+	return notes
+}
+
+// failures sums up what went wrong in all rounds.
+func (rs results) failures() (notes []string) {
+	var wrong, unsent uint64
+	first := ""
+	for _, r := range rs {
+		wrong += r.Wrong + r.Timeouts + r.DeadConns
+		for _, n := range r.BadCodes {
+			wrong += n
+		}
+		if r.Reg != nil {
+			wrong += r.Reg.Errors
+		}
+		unsent += r.Unsent
+		first = cmp.Or(first, r.FirstErr)
+	}
+	if wrong > 0 {
+		notes = append(notes, fmt.Sprintf("ERRORS %d %q", wrong, first))
+	}
+	if unsent > 0 {
+		notes = append(notes, fmt.Sprintf("never sent %d", unsent))
+	}
+	return notes
 }

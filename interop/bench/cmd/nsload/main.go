@@ -3,6 +3,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -27,6 +28,8 @@ func main() {
 		rate      = flag.Float64("rate", 0, "open loop: total requests per second, Poisson arrivals, latency from the intended time; 0 = closed loop")
 		scenario  = flag.String("scenario", "route", "comma list: route, route-standard-json, miss, heartbeat, register, register-changed, first, mixed, loss, churn, idle")
 		serialize = flag.String("serialize", "json", "header serialization of requests: json or rocketmq")
+		client    = flag.String("client", "java", "header of lookups in route, miss, mixed and loss: java, acl, zone or go")
+		outside   = flag.String("advertised", "", "send those lookups to this advertise.listen address; the rule must be *={brokerName}")
 		version   = flag.Int("version", proto.VersionV550, "MQVersion ordinal in requests (399 = 4.9.3 asks for legacy route JSON)")
 		brokers   = flag.Int("brokers", 3, "master brokers")
 		slaves    = flag.Int("slaves", 0, "slaves per master")
@@ -48,8 +51,16 @@ func main() {
 	if err != nil {
 		fatal(err)
 	}
+	kind, err := proto.ParseClient(*client)
+	if err != nil {
+		fatal(err)
+	}
+	if kind == proto.GoClient && ser != proto.JSON {
+		fatal(errors.New("-client go needs -serialize json"))
+	}
 	ds := proto.Dataset{Cluster: "BenchCluster", Brokers: *brokers, Slaves: *slaves, Topics: *topics, Queues: *queues, ChangeTopics: min(*changeT, *topics)}
-	t := load.Target{Name: *addr, Addr: *addr, Pid: *pid}
+	ds.Zoned = kind == proto.ZoneClient
+	t := load.Target{Name: *addr, Addr: *addr, Pid: *pid, AdvertisedAddr: *outside}
 	var cl *load.Cluster
 	cl, err = load.Seed(t, ds, nil, load.SeedOpt{Ser: ser, Version: *version, Compressed: *compress, Concurrency: 4, NoVerify: *noseed})
 	if err != nil {
@@ -64,6 +75,7 @@ func main() {
 		r, err := cl.Run(load.Spec{
 			Scenario: sc, Conns: *conns, Inflight: *inflight, Threads: *threads, Duration: *duration, Warmup: *warmup, Rate: *rate,
 			Ser: ser, Version: *version, VerifyEvery: *every, NoVerify: *noseed, Compressed: *compress,
+			Client: kind, Advertised: *outside != "",
 			RegConcurrency: *regConc, RegRate: *regRate, RegChanged: *regChange, ChurnTopics: *churnT, ChurnMax: *churnMax,
 		})
 		if err != nil {

@@ -109,7 +109,7 @@ func Seed(t Target, ds proto.Dataset, bodies *Bodies, o SeedOpt) (*Cluster, erro
 	cl.wg.Add(1)
 	go cl.keepalive()
 	if !o.NoVerify {
-		if _, err := cl.check("route", proto.JSON, proto.VersionV550, 40, false); err != nil {
+		if _, err := cl.check(Spec{Scenario: "route", Version: proto.VersionV550}, 40, false); err != nil {
 			cl.Close()
 			return nil, err
 		}
@@ -252,14 +252,25 @@ func (cl *Cluster) RegisterBytes(ser proto.Serialize, compressed bool) int {
 
 func (cl *Cluster) standard(scenario string) bool { return scenario == "route-standard-json" }
 
+// lookups returns where the lookups of a measurement go, and the dataset as they see it.
+func (cl *Cluster) lookups(s Spec) (addr string, ds proto.Dataset) {
+	addr, ds = cl.Addr, cl.DS
+	ds.Client = s.Client
+	if s.Advertised && cl.AdvertisedAddr != "" {
+		addr, ds.Advertised = cl.AdvertisedAddr, true
+	}
+	return addr, ds
+}
+
 // check verifies n routes in full and returns the body length they share.
-func (cl *Cluster) check(scenario string, ser proto.Serialize, version, n int, allowAlt bool) (int, error) {
-	c, err := net.DialTimeout("tcp", cl.Addr, 10*time.Second)
+func (cl *Cluster) check(s Spec, n int, allowAlt bool) (int, error) {
+	addr, ds := cl.lookups(s)
+	c, err := net.DialTimeout("tcp", addr, 10*time.Second)
 	if err != nil {
 		return 0, err
 	}
 	defer c.Close()
-	f, off := cl.DS.RouteFrame(ser, version, cl.standard(scenario), false)
+	f, off := ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), false)
 	length := -1
 	for k := 0; k < n; k++ {
 		t := rand.IntN(cl.DS.Topics)
@@ -277,7 +288,7 @@ func (cl *Cluster) check(scenario string, ser proto.Serialize, version, n int, a
 		if r.Code != 0 {
 			return 0, fmt.Errorf("route of %s: code %d", cl.DS.Topic(t), r.Code)
 		}
-		if err := cl.DS.VerifyRoute(body, t, allowAlt); err != nil {
+		if err := ds.VerifyRoute(body, t, allowAlt); err != nil {
 			return 0, fmt.Errorf("route of %s: %w", cl.DS.Topic(t), err)
 		}
 		if length >= 0 && len(body) != length {
@@ -285,7 +296,7 @@ func (cl *Cluster) check(scenario string, ser proto.Serialize, version, n int, a
 		}
 		length = len(body)
 	}
-	f, _ = cl.DS.RouteFrame(ser, version, cl.standard(scenario), true)
+	f, _ = ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), true)
 	r, _, err := roundtrip(c, f, proto.OpaqueBase+uint32(n), 20*time.Second)
 	if err != nil {
 		return 0, fmt.Errorf("route of an absent topic: %w", err)
@@ -298,5 +309,5 @@ func (cl *Cluster) check(scenario string, ser proto.Serialize, version, n int, a
 
 // RouteBodyLen is the length of the route bodies of a mode.
 func (cl *Cluster) RouteBodyLen(scenario string, ser proto.Serialize, version int) (int, error) {
-	return cl.check(scenario, ser, version, 3, true)
+	return cl.check(Spec{Scenario: scenario, Ser: ser, Version: version}, 3, true)
 }

@@ -13,6 +13,8 @@ type Target struct {
 	Name string
 	Addr string
 	Pid  int
+	// AdvertisedAddr is the port with advertised addresses, if the server has one.
+	AdvertisedAddr string
 }
 
 // Spec is one measurement.
@@ -26,6 +28,9 @@ type Spec struct {
 	Rate     float64 // total requests per second; 0 = closed loop
 	Ser      proto.Serialize
 	Version  int
+
+	Client     proto.Client // whose header lookups have
+	Advertised bool         // lookups go to Target.AdvertisedAddr, if there is one
 
 	VerifyEvery int
 	NoVerify    bool // the server does not speak the protocol (rawecho)

@@ -139,7 +139,7 @@ func (cl *Cluster) runRegister(s Spec, r *Result) error {
 	}
 	win.fill(r, cl.Pid)
 	if !s.NoVerify {
-		if _, err := cl.check("route", proto.JSON, proto.VersionV550, 10, true); err != nil {
+		if _, err := cl.check(Spec{Scenario: "route", Version: proto.VersionV550}, 10, true); err != nil {
 			return fmt.Errorf("after registering: %w", err)
 		}
 	}

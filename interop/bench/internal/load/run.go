@@ -93,6 +93,7 @@ func (cl *Cluster) Run(s Spec) (*Result, error) {
 }
 
 func (cl *Cluster) runRequests(s Spec, r *Result) error {
+	addr, ds := cl.lookups(s)
 	g := &gen{ser: s.Ser, topics: cl.DS.Topics}
 	cfg := workerCfg{inflight: s.Inflight, gen: g, wantBody: -1, drain: int64(10 * time.Second)}
 	switch s.Scenario {
@@ -105,15 +106,15 @@ func (cl *Cluster) runRequests(s Spec, r *Result) error {
 			cfg.wantBody = -1
 		}
 	case "miss":
-		g.tmpl, g.topicOff = cl.DS.RouteFrame(s.Ser, s.Version, false, true)
+		g.tmpl, g.topicOff = ds.RouteFrame(s.Ser, s.Version, false, true)
 		g.topics = 9_000_000
 		if !s.NoVerify {
 			cfg.wantCode = proto.RespTopicNotExist
 		}
 	default:
-		g.tmpl, g.topicOff = cl.DS.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), false)
+		g.tmpl, g.topicOff = ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), false)
 		if !s.NoVerify {
-			n, err := cl.check(s.Scenario, s.Ser, s.Version, 5, true)
+			n, err := cl.check(s, 5, true)
 			if err != nil {
 				return err
 			}
@@ -121,11 +122,11 @@ func (cl *Cluster) runRequests(s Spec, r *Result) error {
 				cfg.wantBody = n
 				cfg.every = uint64(s.VerifyEvery)
 			}
-			cfg.verify = func(body []byte, topic int) error { return cl.DS.VerifyRoute(body, topic, true) }
+			cfg.verify = func(body []byte, topic int) error { return ds.VerifyRoute(body, topic, true) }
 		}
 	}
 	var err error
-	if cfg.sa, err = sockaddr(cl.Addr); err != nil {
+	if cfg.sa, err = sockaddr(addr); err != nil {
 		return err
 	}
 	n := max(1, min(s.Threads, s.Conns))
