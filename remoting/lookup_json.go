@@ -10,30 +10,45 @@ import (
 // decodeJSON decodes a header in compact JSON without escapes, whose members may be in any order.
 func (q *lookup) decodeJSON(h []byte) bool {
 	s := headerScanner{header: h}
-	if !s.skip("{") || bytes.IndexByte(h, '\\') >= 0 {
+	if !s.skip('{') || bytes.IndexByte(h, '\\') >= 0 {
 		return false
 	}
 	isLookup := false
-	for more := true; more; more = s.skip(",") {
-		switch {
-		case s.skip(`"code":105`):
+	for more := true; more; more = s.skip(',') {
+		switch s.initial() { // no two members begin with the same letter
+		case 'c':
+			s.literal(`"code":105`)
 			isLookup = true
-		case s.skip(`"extFields":{`):
+		case 'e':
+			s.literal(`"extFields":{`)
 			q.lookupFields = lookupFields{}
 			s.fields(&q.lookupFields)
-		case s.skip(`"opaque":`):
-			q.opaque = s.number()
-		case s.skip(`"version":`):
-			q.version = wire.Version(s.number())
-		case s.skip(`"flag":0`), s.skip(`"serializeTypeCurrentRPC":"JSON"`), s.skip(`"remark":null`):
-		case s.skip(`"language":`), s.skip(`"remark":`):
+		case 'f':
+			s.literal(`"flag":0`)
+		case 'l':
+			s.literal(`"language":`)
 			s.text()
+		case 'o':
+			s.literal(`"opaque":`)
+			q.opaque = s.number()
+		case 'r':
+			s.literal(`"remark":`)
+			if s.skip('"') {
+				s.expect('"')
+			} else {
+				s.literal("null")
+			}
+		case 's':
+			s.literal(`"serializeTypeCurrentRPC":"JSON"`)
+		case 'v':
+			s.literal(`"version":`)
+			q.version = wire.Version(s.number())
 		default:
 			return false
 		}
 	}
-	s.expect("}")
-	s.skip("\n") // some JSON encoders end with it
+	s.expect('}')
+	s.skip('\n') // some JSON encoders end with it
 	return isLookup && !s.failed && s.at == len(h)
 }
 
@@ -44,34 +59,50 @@ type headerScanner struct {
 	failed bool
 }
 
-// skip consumes token if it comes next. It is inlined, so a constant is compared a word at a time.
-func (s *headerScanner) skip(token string) bool {
-	rest := s.header[s.at:]
-	if len(rest) < len(token) || string(rest[:len(token)]) != token {
+// initial returns the first letter of the quoted name that comes next.
+func (s *headerScanner) initial() byte {
+	if s.at+1 >= len(s.header) {
+		return 0
+	}
+	return s.header[s.at+1]
+}
+
+// skip consumes c if it comes next.
+func (s *headerScanner) skip(c byte) bool {
+	if s.at >= len(s.header) || s.header[s.at] != c {
 		return false
 	}
-	s.at += len(token)
+	s.at++
 	return true
 }
 
-func (s *headerScanner) expect(token string) {
-	if !s.skip(token) {
+func (s *headerScanner) expect(c byte) {
+	if !s.skip(c) {
 		s.failed = true
 	}
 }
 
+func (s *headerScanner) literal(want string) {
+	end := s.at + len(want)
+	if end > len(s.header) || string(s.header[s.at:end]) != want {
+		s.failed = true
+		return
+	}
+	s.at = end
+}
+
 // fields reads an object of strings after its opening brace.
 func (s *headerScanner) fields(into *lookupFields) {
-	for more := true; more; more = s.skip(",") {
+	for more := true; more; more = s.skip(',') {
 		name := s.text()
-		s.expect(":")
+		s.expect(':')
 		into.set(name, s.text())
 	}
-	s.expect("}")
+	s.expect('}')
 }
 
 func (s *headerScanner) text() []byte {
-	s.expect(`"`)
+	s.expect('"')
 	rest := s.header[s.at:]
 	end := bytes.IndexByte(rest, '"')
 	if end < 0 {
@@ -84,7 +115,7 @@ func (s *headerScanner) text() []byte {
 
 func (s *headerScanner) number() int32 {
 	const maxDigits = 10
-	negative := s.skip("-")
+	negative := s.skip('-')
 	n, digits := int64(0), 0
 	for _, c := range s.header[s.at:] {
 		if c < '0' || c > '9' {
