@@ -41,7 +41,7 @@ full)
 	set -- -rounds 3 -duration "${DURATION:-1s}" -warmup 300ms -jit "${JIT:-6s}" -quiet-wait 500ms -echo net "$@"
 	measure full "$@" -sizes 3x100 -plan startup
 	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16'
-	measure full "$@" -sizes 20x2000 -plan reg -match x1 -jit 0s
+	measure full "$@" -sizes 20x2000 -plan reg,loss -match 'x1|brokers lost'
 	measure full "$@" -sizes 50x10000 -plan route,reg,loss,mixed \
 		-match '^route c16|^register changed .* x1|brokers lost|no reg|every 5s|1000/s.*nonstop all'
 	measure full "$@" -sizes 3x100 -plan idle -rounds 1 -duration "${DURATION:-10s}" -jit 0s
