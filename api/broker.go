@@ -109,7 +109,7 @@ type AdvertisedAddress struct {
 	// Rule is the rule that matches the broker, if any.
 	Rule string `json:"rule,omitempty" example:"*=mq.example.com"`
 	// Error is why the rule yields no address for this broker.
-	Error string `json:"error,omitempty"`
+	Error *Sentence `json:"error,omitempty"`
 }
 
 // Registered is the response to a registration.

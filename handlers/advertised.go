@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
+	"fingerpost/internal/convert"
 	"fingerpost/registry"
 )
 
@@ -38,7 +39,8 @@ func (c *call) advertiseNotes(g *registry.Group) []api.Note {
 		case e.Advertised.Err != nil:
 			notes = append(notes, c.note("advertise-rule-failed",
 				"Rule {rule} yields no address for {broker}, so its registered address {address} is advertised: {error}.",
-				"rule", e.Advertised.Rule, "broker", nameAndID(e.Broker), "address", m.Addr, "error", e.Advertised.Err.Error()))
+				"rule", e.Advertised.Rule, "broker", nameAndID(e.Broker), "address", m.Addr,
+				"error", convert.RuleError(e.Advertised.Err)))
 		}
 		if other, ok := duplicateOf(table, e); ok {
 			notes = append(notes, c.note("advertise-duplicate",

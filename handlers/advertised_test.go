@@ -165,6 +165,10 @@ func TestAdvertiseProblems(t *testing.T) {
 		"twin1":    "twin1:1 as same:1 advertise-duplicate",
 		"twin2":    "twin2:1 as same:1 advertise-duplicate",
 	})
+	const cause = `broker name "bad@name" cannot be part of a host name`
+	if bad := explanation.Brokers[0]; bad.Members[0].Advertised.Error.Text != cause || !strings.Contains(bad.Notes[0].Detail, cause) {
+		t.Errorf("the cause is missing in %s", encodeJSON(bad))
+	}
 	expectEqual(t, "metric", counts(), map[string]float64{"no-rule": 1, "rule-failed": 1, "duplicate": 2})
 }
 

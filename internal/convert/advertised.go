@@ -1,8 +1,11 @@
 package convert
 
 import (
+	"errors"
+
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
+	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
 
@@ -23,7 +26,16 @@ func (v *View) advertisedAddress(g *registry.Group, m registry.Member) *api.Adve
 	result := table.Entry(advertise.Broker{Name: g.Name, ID: m.ID, Addr: m.Addr}).Advertised
 	out := &api.AdvertisedAddress{Addr: result.Addr, Rule: result.Rule}
 	if result.Err != nil {
-		out.Error = result.Err.Error()
+		out.Error = new(RuleError(result.Err))
+		lang.Write(v.Language, out.Error)
 	}
 	return out
+}
+
+// RuleError returns why a rule yields no address, as a sentence that can be translated.
+func RuleError(err error) api.Sentence {
+	if e, ok := errors.AsType[*registry.Error](err); ok {
+		return lang.Say(e.Message, e.Args...)
+	}
+	return api.Sentence{Template: err.Error()}
 }
