@@ -55,6 +55,12 @@ const sets = computed(() => {
 /** The broker sets with counts of topics; made anew only when the store moved. */
 export const useGroups = () => sets.value;
 
+/** Whether advertise.addresses is set and there are brokers to apply it to. */
+export const advertising = computed(() => {
+  store.membersMoved.value;
+  return [...store.members.values()].some((member) => member.advertised);
+});
+
 /** Whether brokers are asked for traffic here, and whether this only shows other name servers. */
 export const traffic = computed(() => Boolean(me.value?.traffic));
 export const readOnly = computed(() => Boolean(me.value?.readOnly));

@@ -153,8 +153,8 @@ export class Store {
         return this.#moved('members');
       case 'kv': return this.#moved('kv');
       case 'config':
-        // This rule decides whether a slave is shown as acting master.
-        if (c.key === 'supportActingMaster') this.onResync('rules');
+        // These settings decide the roles and the advertised addresses of members.
+        if (c.key === 'supportActingMaster' || c.key === 'advertise.addresses') this.onResync('rules');
         return this.#moved('config');
     }
   }

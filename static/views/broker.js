@@ -7,9 +7,10 @@ import { forget, restore, unregister, wipe } from '../lib/actions.js';
 import { matcher } from '../lib/find.js';
 import { permText, visible } from '../lib/format.js';
 import { path as at, curl } from '../lib/api.js';
-import { isAdmin, readOnly, role, store, traffic } from '../lib/live.js';
+import { advertising, isAdmin, readOnly, role, store, traffic } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
+import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { Sentence } from '../ui/sentence.js';
 import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
@@ -43,6 +44,7 @@ export default function BrokerPage({ path }) {
       ${!here ? html`<${Badge} level="bad" icon="expired">${t('offline')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
     ${g.wipe && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker registers a changed configuration.')}</span></div>`}
+    <${AdvertiseWarning} brokerName=${name} />
     <${Tabs} label=${t('Views of this broker')} now=${now} to=${['brokers', name]} tabs=${tabs} />
     ${now === 'members' && traffic.value && html`<${Lazy} load=${health} broker=${name} />`}
     ${now === 'members' && html`<${Members} g=${g} ask=${ask} />`}
@@ -61,6 +63,10 @@ function Members({ g, ask }) {
     [t('Time left'), (m) => html`<${Time} member=${m} />${m.reason && html`<br /><span class="small muted"><${Sentence} of=${m.reason} /></span>`}`, g.gone.length === 0],
     [t('Role'), (m) => html`<${Role} member=${m} />`],
     [t('Address'), (m) => html`<${Address} member=${m} />`],
+    ...(advertising.value ? [
+      [t('Advertised address'), (m) => html`<${AdvertisedAddress} member=${m} />`],
+      [t('Matching rule'), (m) => html`<${AdvertiseRule} member=${m} />`],
+    ] : []),
     [t('HA address'), (m) => (m.haServerAddr ? html`<span class="mono">${m.haServerAddr}</span>` : '–'), true],
     [t('Cluster'), (m) => html`<${Name} of=${m.clusterName} />`],
     [t('Zone'), (m) => m.zoneName || '–'],

@@ -9,9 +9,11 @@ import { isCurrent } from '../lib/figures.js';
 import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
 import { percent, rate } from '../lib/format.js';
-import { readOnly, role, store, traffic } from '../lib/live.js';
+import { hasAddressProblem } from '../lib/advertised.js';
+import { advertising, readOnly, role, store, traffic } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
+import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
@@ -44,6 +46,14 @@ const columns = (ask, flow) => [
   { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
   { id: 'role', label: t('Role'), width: '7rem', value: (m) => m.role, cell: (m) => html`<${Role} member=${m} />` },
   { id: 'address', label: t('Address'), value: (m) => m.brokerAddr, cell: (m) => html`<${Address} member=${m} />` },
+  advertising.value && {
+    id: 'advertised',
+    label: t('Advertised address'),
+    width: flow ? undefined : '17rem',
+    room: 2,
+    value: (m) => m.advertised?.addr ?? '',
+    cell: (m) => html`<${AdvertisedAddress} member=${m} />`,
+  },
   { id: 'state', label: readOnly.value ? t('State') : t('State and expiry'), width: '18.5rem', value: (m) => m.rank + name(m), cell: (m) => html`<span class="state">${stateBadge(m)}<${Time} member=${m} />
     ${m.rank === 0 && role.value === 'admin' && html`<button type="button" class="btn quiet icon tiny" onClick=${() => ask(forget(m.brokerName))} aria-label=${t('Forget {broker}…', { broker: m.brokerName })} title=${t('Forget {broker}…', { broker: m.brokerName })}><${Icon} name="trash" size="14" /></button>`}</span>` },
   { id: 'topics', label: t('Topics'), width: '4.5rem', room: 1.5, num: true, value: (m) => m.topics, cell: (m) => number(m.topics) },
@@ -51,13 +61,13 @@ const columns = (ask, flow) => [
     { id: 'disk', label: t('Disk'), width: '5rem', room: 2, num: true, value: (m) => flow(m)?.diskUsed ?? -1, cell: (m) => disk(flow(m)) },
     { id: 'in', label: t('Produce TPS'), width: '7rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
   ] : []),
-  !flow && { id: 'zone', label: t('Zone'), width: '6.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
-  { id: 'version', label: t('Version'), width: '6rem', room: 2, value: (m) => m.version ?? '', cell: (m) => m.version || flow && flow(m)?.version || (m.source === 'rest' ? 'REST' : none) },
+  !flow && !advertising.value && { id: 'zone', label: t('Zone'), width: '6.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
+  !advertising.value && { id: 'version', label: t('Version'), width: '6rem', room: 2, value: (m) => m.version ?? '', cell: (m) => m.version || flow && flow(m)?.version || (m.source === 'rest' ? 'REST' : none) },
 ].filter(Boolean);
 
 /** The same on a phone, where a row has no room for columns. */
 const card = (all) => (m) => {
-  const [broker, role, address, state] = all.map((c) => c.cell(m));
+  const [broker, role, address, state] = all.filter((c) => !c.room).map((c) => c.cell(m));
   return html`<div class="membercard"><span class="cut">${broker}</span>${role}<span>${address}</span><span class="small faint">${t(['{n} topic', '{n} topics'], { n: m.topics })}</span>${state}</div>`;
 };
 
@@ -75,10 +85,10 @@ export default function Brokers() {
     const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' || flow(m)?.problem ? 1 : g.wipe ? 2 : 3);
     return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem })));
   }, [sets, flow]);
-  const groups = { '': all, look: all.filter((m) => m.rank < 3), gone: all.filter((m) => m.rank === 0) };
+  const groups = { '': all, look: all.filter((m) => m.rank < 3 || hasAddressProblem(m)), gone: all.filter((m) => m.rank === 0) };
   const rows = useMemo(() => {
     const m = matcher(q);
-    return (groups[state] ?? all).filter((x) => (!cluster || x.clusterName === cluster) && [x.brokerName, x.brokerAddr, x.clusterName, x.zoneName ?? '', x.version ?? ''].some(m.test));
+    return (groups[state] ?? all).filter((x) => (!cluster || x.clusterName === cluster) && [x.brokerName, x.brokerAddr, x.advertised?.addr ?? '', x.clusterName, x.zoneName ?? '', x.version ?? ''].some(m.test));
   }, [all, q, cluster, state]);
   if (!store.ready.value) return html`<${Loading} />`;
   if (all.length === 0) return html`<${Head} title=${t('Brokers')} /><div class="card"><${NoBrokers} /></div>`;
@@ -87,6 +97,7 @@ export default function Brokers() {
   const chip = (id, text) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(groups[id].length)}</span></button>`;
   const now = columns(ask, traffic.value && flow);
   return html`<${Head} title=${t('Brokers')} text=${gone > 0 ? t('{n} of {all} brokers online.', { n: all.length - gone, all: all.length }) : t('All brokers online.')} />
+    <${AdvertiseWarning} />
     <div class="tools"><${Filter} value=${q} label=${t('Name or address')} onInput=${(v) => setQuery({ q: v })} />
       <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Needs attention'))}${chip('gone', t('Offline'))}</div>
       ${clusters.length > 1 && html`<${Select} name="cluster" value=${cluster} label=${t('Cluster')} options=${clusters} />`}</div>

@@ -7,7 +7,7 @@ import { route, setQuery } from '../lib/router.js';
 import { curl, send } from '../lib/api.js';
 import { matcher } from '../lib/find.js';
 import { isAdmin, readOnly, say, store } from '../lib/live.js';
-import { Badge, Code, Copy, Head, Icon } from '../ui/atoms.js';
+import { Badge, Code, Copy, Head, Icon, withValue } from '../ui/atoms.js';
 import { Got, NoMatch } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 import { Filter, Select } from '../ui/filters.js';
@@ -64,6 +64,23 @@ export default function Config() {
     ${items.some((x) => x.key === edit) && html`<${Edit} item=${items.find((x) => x.key === edit)} etag=${state.etag} onClose=${() => setEdit(null)} onDone=${() => setTry(try_ + 1)} />`}`;
 }
 
+/**
+ * Edits the comma-separated rules of advertise.addresses, one per line.
+ * @param {{initial: string, invalid: boolean, onChange: (rules: string) => void}} props
+ */
+function RulesField({ initial, invalid, onChange }) {
+  /** @param {string} text */
+  const split = (text) => text.split(/[,\n]/).map((rule) => rule.trim()).filter(Boolean);
+  const [lines, setLines] = useState(split(initial).join('\n'));
+  const onInput = withValue((text) => {
+    setLines(text);
+    onChange(split(text).join(','));
+  });
+  return html`<textarea class="in" rows="6" value=${lines} autofocus spellcheck=${false} onInput=${onInput}
+      aria-invalid=${invalid ? 'true' : undefined} aria-describedby=${invalid ? 'config-wrong' : undefined} />
+    <span class="hint">${t('One rule per line, such as {example}', { example: 'broker-a/0=mq.example.com:30911' })}</span>`;
+}
+
 function Edit({ item, etag, onClose, onDone }) {
   const [value, setValue] = useState(item.value);
   const [error, setError] = useState(null);
@@ -100,11 +117,13 @@ function Edit({ item, etag, onClose, onDone }) {
   };
   const valid = isLive(item) ? t('Valid. The value will be saved and take effect immediately.') : t('Valid. The value will be saved and take effect at the next start.');
   const choices = { bool: ['true', 'false'], words: item.range?.split(', ') }[item.type];
+  const rulesField = item.key === 'advertise.addresses' &&
+    html`<${RulesField} initial=${item.value} invalid=${Boolean(error)} onChange=${change} />`;
   const field = choices
     ? html`<select class="in" value=${value} autofocus onChange=${(e) => change(e.target.value)}>${choices.map((b) => html`<option key=${b} value=${b} selected=${b === value}>${b}</option>`)}</select>`
     : html`<input class="in mono" value=${value} autofocus spellcheck=${false} autocomplete="off" onInput=${(e) => change(e.target.value)} aria-invalid=${error ? 'true' : undefined} aria-describedby=${error ? 'config-wrong' : undefined} />`;
   return html`<${Dialog} title=${t('Change {key}', { key: item.key })} onClose=${onClose} onSubmit=${submit}>
-    <p>${item.doc}</p><label class="field"><span>${t('Value')} <span class="hint">${item.range}</span></span>${field}</label>
+    <p>${item.doc}</p><label class="field"><span>${t('Value')} <span class="hint">${item.range}</span></span>${rulesField || field}</label>
     <p class="small muted row">${rich('Default: {value}', { value: html`<code>${item.default || '–'}</code>` })} <${Copy} text=${item.default} /></p>
     ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('Another user has changed the settings. Review them and check again.') : wrong}</span></p>`}
     ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('The value is unchanged.') : valid}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}

@@ -4,7 +4,7 @@ import { gap, rich, number, t } from '../lib/i18n.js';
 import { signedOut } from '../lib/api.js';
 import { short, time } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
-import { feed, readOnly, role, stale, traffic } from '../lib/live.js';
+import { advertising, feed, readOnly, role, stale, traffic } from '../lib/live.js';
 import { failure, lookAt, moment, past, present, shown } from '../lib/overview.js';
 import { onScreen } from '../lib/paint.js';
 import { Affected } from '../ui/affected.js';
@@ -19,6 +19,7 @@ const firstSteps = () => import('./overview/first.js');
 const band = () => import('../ui/band.js');
 const throughput = () => import('../ui/throughput.js');
 const confirm = () => import('../ui/confirm.js');
+const advertiseWarning = () => import('../ui/advertised.js');
 const most = 6; // incidents that are shown at once
 
 export function Overview() {
@@ -29,6 +30,7 @@ export function Overview() {
   const map = onScreen.value && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />
     ${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}
+    ${advertising.value && !o.past && html`<${Lazy} load=${advertiseWarning} />`}
     ${traffic.value && !o.past && html`<${Lazy} load=${throughput} />`}
     ${onScreen.value && (sets > 120 ? html`${map}<${News} news=${o.news} />` : html`<div class="duo">${map}<${News} news=${o.news} /></div>`)}
     ${o.oldest && html`<${Lazy} load=${band} />`}`;

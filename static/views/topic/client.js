@@ -3,7 +3,7 @@
 import { addressable, path as apiPath, curl } from '../../lib/api.js';
 import { permText } from '../../lib/format.js';
 import { t } from '../../lib/i18n.js';
-import { store } from '../../lib/live.js';
+import { advertising, store } from '../../lib/live.js';
 import { route, setQuery } from '../../lib/router.js';
 import { Code, Name, Perm, withValue } from '../../ui/atoms.js';
 import { Got, useGet } from '../../ui/states.js';
@@ -18,19 +18,21 @@ const EMPTY_ROUTE = { brokerDatas: [], queueDatas: [] };
 
 /** @param {{topic: import('../../lib/model.js').Topic}} props */
 export function ClientTab({ topic }) {
-  const { zone = '', acting = 'auto' } = route.value.query;
+  const { zone = '', acting = 'auto', advertised = '' } = route.value.query;
   // A name that cannot be a path segment is looked up in the list of routes, which has no explanation.
   const hasPath = addressable(topic.name);
   const params = new URLSearchParams({
     ...(!hasPath && { topic: topic.name }),
     ...(zone && { zone }),
     ...(acting !== 'auto' && { actingMaster: acting }),
+    ...(advertised && { advertised }),
   }).toString();
   const query = params && `?${params}`;
   const resource = hasPath ? apiPath('topics', topic.name, 'route') : 'routes';
   const deps = [topic, store.membersMoved.value];
   const response = useGet(resource + query, deps);
-  const explanation = useGet(hasPath ? `${resource}/explain${query}` : null, deps).data;
+  const zoneQuery = zone && `?${new URLSearchParams({ zone })}`;
+  const explanation = useGet(hasPath ? `${resource}/explain${zoneQuery}` : null, deps).data;
   const data = hasPath ? response.data : response.data && (response.data.items[0]?.route ?? EMPTY_ROUTE);
   /** @param {RouteData} routeData */
   const show = (routeData) => html`<${RouteTable} ...${routeData} />
@@ -63,7 +65,19 @@ function ClientSettings({ zone, acting }) {
         <option value="off" selected=${acting === 'off'}>${t('actual IDs')}</option>
       </select>
     </label>
+    ${advertising.value && html`<${AddressChoice} />`}
   </div>`;
+}
+
+function AddressChoice() {
+  const { advertised = '' } = route.value.query;
+  return html`<label class="row">
+    <span class="small muted">${t('Address')}</span>
+    <select class="in" value=${advertised} onChange=${withValue((value) => setQuery({ advertised: value }))}>
+      <option value="">${t('Registered address')}</option>
+      <option value="true" selected=${advertised === 'true'}>${t('Advertised address')}</option>
+    </select>
+  </label>`;
 }
 
 /** @param {RouteData} props */
@@ -108,7 +122,7 @@ function Notes({ explanation }) {
   const ofTopic = explanation.notes.map((note) => html`<li key=${note.code}>${note.detail}</li>`);
   const ofBrokers = explanation.brokers.flatMap(({ brokerName, notes }) =>
     notes.map(
-      (note) => html`<li key=${brokerName + note.code}><b><${Name} of=${brokerName} /></b> ${note.detail}</li>`,
+      (note) => html`<li key=${brokerName + note.detail}><b><${Name} of=${brokerName} /></b> ${note.detail}</li>`,
     ),
   );
   if (ofTopic.length === 0 && ofBrokers.length === 0) return null;
