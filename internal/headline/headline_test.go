@@ -86,6 +86,9 @@ func TestHeadlines(t *testing.T) {
 		{"a setting", func() {
 			n.SetRules(registry.Rules{}, []registry.ConfigChange{{Key: "k", Before: "1", After: "2"}}, lena)
 		}, "Setting k changed · from 1 to 2 · lena"},
+		{"address rules", func() {
+			n.SetRules(registry.Rules{}, []registry.ConfigChange{{Key: "advertise.addresses", After: "*=outer"}}, lena)
+		}, "Setting advertise.addresses changed · lena"},
 		{"the server", func() { n.Report(registry.Change{Server: []registry.Op{registry.OpStarted}}) }, "The name server started"},
 		{"a peer", func() {
 			n.Report(registry.Change{Peers: []registry.PeerChange{{Op: registry.OpUnreachable, Peer: "p:1", Detail: "no route {x}"}}})

@@ -276,6 +276,10 @@ func (t *teller) tables() {
 		t.tell(eventOf[api.KindKV][x.Op], x.Namespace+"/"+x.Key)
 	}
 	for _, x := range t.c.Config {
+		if x.Key == "advertise.addresses" { // up to 64 KiB, too long for a headline
+			t.tell(settingChanged, x.Key)
+			continue
+		}
 		t.tell(settingChanged, x.Key, lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before))
 	}
 }
