@@ -32,12 +32,22 @@ func newSettingFlags(l lang.Language, shown func(*config.Setting) bool) any {
 			kind = reflect.TypeFor[*bool]()
 			tag += ` negatable:""`
 		}
+		if isRepeatable(s) {
+			kind = reflect.TypeFor[[]string]()
+			tag += ` sep:"none"`
+		}
 		if s.Deprecated || !shown(s) {
 			tag += ` hidden:""`
 		}
 		fields[i] = reflect.StructField{Name: "F" + strconv.Itoa(i), Type: kind, Tag: reflect.StructTag(tag)}
 	}
 	return reflect.New(reflect.StructOf(fields)).Interface()
+}
+
+// isRepeatable reports whether the values of a repeated flag add up. Of other flags the last one
+// counts, which scripts may rely on.
+func isRepeatable(s *config.Setting) bool {
+	return s.Key == "advertise.addresses" || s.Key == "advertise.clients"
 }
 
 // help returns a setting's line in the help: its meaning, its values and its default.
@@ -65,7 +75,11 @@ func (f *settingsFlags) values() map[string]string {
 	for _, plugin := range f.Plugins {
 		v := reflect.ValueOf(plugin).Elem()
 		for i, s := range config.Settings() {
-			if p := v.Field(i); !p.IsNil() {
+			switch p := v.Field(i); {
+			case p.IsNil():
+			case isRepeatable(s):
+				given[s.Key] = strings.Join(p.Interface().([]string), ",")
+			default:
 				given[s.Key] = fmt.Sprint(p.Elem())
 			}
 		}
