@@ -1,6 +1,10 @@
 package config
 
-import "fingerpost/internal/advertise"
+import (
+	"strings"
+
+	"fingerpost/internal/advertise"
+)
 
 // Advertise says who gets advertised broker addresses. The rules are in registry.Rules.
 type Advertise struct {
@@ -17,4 +21,9 @@ func advertiseRules(text string) error {
 		return phrase("is invalid: {why}", "why", err)
 	}
 	return nil
+}
+
+// onOneLine replaces the line breaks and tabs of rules, as in a YAML block, with spaces.
+func onOneLine(rules string) string {
+	return strings.NewReplacer("\r\n", " ", "\n", " ", "\t", " ").Replace(rules)
 }

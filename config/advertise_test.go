@@ -51,3 +51,29 @@ func TestAdvertiseSettingsAreOneGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestAdvertiseRulesMaySpanLines(t *testing.T) {
+	s, _ := open(t, "")
+	if _, err := s.Patch(map[string]*string{advertiseAddresses: new("a=x,\r\nb=y,\nc\t=z\n")}, 0, false, cause); err != nil {
+		t.Fatal(err)
+	}
+	if text := string(s.Text()); !strings.Contains(text, "advertise.addresses=a=x, b=y, c =z\n") {
+		t.Errorf("request 319 gets %q", text)
+	}
+}
+
+func TestRepeatedListIsReported(t *testing.T) {
+	for file, want := range map[string]bool{
+		"advertise.addresses=a=x\nadvertise.addresses=b=y": true,
+		"advertise.addresses=a=x\nadvertise.addresses=a=x": false,
+		"peers=a:1\npeers=b:1":                             true,
+		"peers=\npeers=b:1":                                false,
+		"listenPort=1\nlistenPort=2":                       false,
+	} {
+		src, _ := source(file)
+		_, warnings, err := Load(src)
+		if got := strings.Contains(strings.Join(warnings, "\n"), "line 1: to use both"); got != want || err != nil {
+			t.Errorf("%q: %q, %v", file, warnings, err)
+		}
+	}
+}

@@ -195,7 +195,18 @@ func (l *loader) file(f File, path string) {
 		if key == "configStorePath" {
 			continue // changes are saved in the file that was read
 		}
-		l.add(l.given, key, value{p.value, FromFile, where})
+		v := value{text: p.value, origin: FromFile, where: where}
+		l.warnOfRepeatedList(key, v)
+		l.add(l.given, key, v)
+	}
+}
+
+// warnOfRepeatedList warns of a line that replaces a list, which its author may have meant to extend.
+func (l *loader) warnOfRepeatedList(key string, v value) {
+	row, known := Find(key)
+	isList := known && (row.Type() == "list" || key == advertiseAddresses)
+	if earlier := l.given[key]; isList && earlier.text != "" && earlier.text != v.text {
+		l.warn("%s: %s replaces the value from %s: to use both, join them with a comma", v.where, key, earlier.where)
 	}
 }
 

@@ -238,6 +238,9 @@ func (s *Setting) parse(c *Config, text string) error {
 		}
 		reflect.ValueOf(p).Elem().SetInt(n * int64(max(s.Unit, 1)))
 	case *string:
+		if s.Key == advertiseAddresses {
+			text = onOneLine(text)
+		}
 		*p = text
 		if i := slices.IndexFunc(s.Words, func(w string) bool { return strings.EqualFold(w, text) }); i >= 0 {
 			*p = s.Words[i]
