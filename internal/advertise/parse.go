@@ -27,7 +27,17 @@ func Parse(text string) (Rules, error) {
 	return rules, nil
 }
 
+// asciiFor has the punctuation that a Chinese input method types in place of that of rules.
+var asciiFor = map[rune]string{
+	'，': ",", '；': ",", '：': ":", '＝': "=", '。': ".", '．': ".", '／': "/", '＊': "*", '｛': "{", '｝': "}",
+}
+
 func (r Rules) add(text string) error {
+	for _, c := range text {
+		if ascii, ok := asciiFor[c]; ok {
+			return invalid("{value} is a full-width character; use {ascii}", "value", quote(string(c)), "ascii", quote(ascii))
+		}
+	}
 	if strings.Count(text, "=") != 1 {
 		return invalid("expected FROM=TO, with commas between rules")
 	}

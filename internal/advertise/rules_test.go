@@ -48,7 +48,10 @@ func TestBrokerKeepsItsAddressIfTheRuleYieldsNone(t *testing.T) {
 var badRules = map[string]string{
 	"127.0.0.1":        "expected FROM=TO",
 	"a=b;c=d":          "commas between rules",
-	"a=b，c=d":          "commas between rules",
+	"a=b，c=d":          `"，" is a full-width character; use ","`,
+	"a=b：1":            `use ":"`,
+	"a＝b":              `use "="`,
+	"，a/0=b":           "full-width",
 	"=x":               "in FROM, the host is missing",
 	"a=:10911":         "in TO, the host is missing",
 	"a=10911":          "neither a host name nor an IP address",
