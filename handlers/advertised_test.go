@@ -181,5 +181,7 @@ func TestSocketURLRequestsAdvertisedAddresses(t *testing.T) {
 	})
 	e.broker("a", 0, innerAddr, "T")
 	e.advertise("*=outer")
-	e.openSocket("advertised=true", nil).until(t, `"brokerAddr":"outer:10911"`)
+	for _, query := range []string{"advertised", "advertised=true", "advertised=True", "advertised=1"} {
+		e.openSocket(query, nil).until(t, `"brokerAddr":"outer:10911"`)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"fingerpost/api"
@@ -132,7 +133,7 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 // wantsAdvertised reports whether the socket's URL requests advertised addresses for all subscriptions.
 func (s *socket) wantsAdvertised() bool {
 	values := s.r.URL.Query()["advertised"]
-	return slices.Contains(values, "true") || slices.Contains(values, "")
+	return slices.ContainsFunc(values, func(v string) bool { return v == "" || v == "1" || strings.EqualFold(v, "true") })
 }
 
 // view returns a snapshot as a subscription sees it.
