@@ -13,11 +13,11 @@ func exampleValue(s *config.Setting) string {
 	switch s.Key {
 	case "http.externalURL", "http.corsOrigins":
 		return "https://x.example"
-	case "http.trustedProxies", "remoting.trustedProxies", "console.signTo":
+	case "http.trustedProxies", "remoting.trustedProxies", "console.signTo", "advertise.clients":
 		return "10.0.0.0/8"
-	case "http.listen", "http.nsaddr.listen", "http.nsaddr.self", "http.nsaddr.dns":
+	case "http.listen", "http.nsaddr.listen", "http.nsaddr.self", "http.nsaddr.dns", "advertise.listen":
 		return "127.0.0.1:1"
-	case "http.nsaddr.units":
+	case "http.nsaddr.units", "advertise.addresses":
 		return "east=127.0.0.1:1"
 	case "remoting.frameMaxLength":
 		return "777777"
