@@ -5,7 +5,7 @@
 #
 #   compare.sh quick           start, lookups and registrations at one size, 3 rounds: some minutes
 #   compare.sh full [FLAGS]    start, memory, lookups with each header and advertised, registrations, losses, both at
-#                              once and idle connections, 3 rounds: about ten minutes
+#                              once and idle connections: about ten minutes
 #   compare.sh run FLAGS...    nscompare with these flags (nscompare -h)
 #
 # OUT=DIR is where the JSON lines and Markdown tables go (default: a new temporary directory), PORT=28100 the first port,
@@ -40,7 +40,9 @@ quick)
 full)
 	set -- -rounds 3 -duration "${DURATION:-1s}" -warmup 300ms -jit "${JIT:-6s}" -quiet-wait 500ms -echo net "$@"
 	measure full "$@" -sizes 3x100 -plan startup
-	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16'
+	# Many short rounds, because a virtual machine's speed drifts; a long warm-up for Java's JIT compiler.
+	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16' \
+		-rounds 11 -duration "${DURATION:-400ms}" -warmup 100ms -jit "${JIT:-25s}" -quiet-wait 1ms
 	measure full "$@" -sizes 20x2000 -plan reg,loss -match 'x1|brokers lost'
 	measure full "$@" -sizes 50x10000 -plan route,reg,loss,mixed \
 		-match '^route c16|^register changed .* x1|brokers lost|no reg|every 5s|1000/s.*nonstop all'
