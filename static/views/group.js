@@ -111,6 +111,6 @@ function Commands({ g }) {
   if (!data || !topic || g.state === 'broadcasting') return null;
   const address = readOnly.value ? shellWord(data.items.map((p) => p.peer).join(';')) : data.addresses.remote ?? data.addresses.local;
   return html`<section class="card"><header><h2>${t('With mqadmin')}</h2></header><div class="body stack tight">
-    <p>${t('Skip the entire backlog:')}</p><${Code} text=${`sh bin/mqadmin resetOffsetByTime -n ${address} -g ${shellWord(g.group)} -t ${shellWord(topic)} -s now`} label=${t('Command')} />
-    ${g.deadLetters > 0 && html`<p>${t('Find a dead letter by its key:')}</p><${Code} text=${`sh bin/mqadmin queryMsgByKey -n ${address} -t ${shellWord('%DLQ%' + g.group)} -k KEY`} label=${t('Command')} />`}</div></section>`;
+    <p>${t('Skip the entire backlog:')}</p><${Code} text=${`sh bin/mqadmin resetOffsetByTime -n ${address} -g ${shellWord(g.group)} -t ${shellWord(topic)} -s now`} label=${t('Skip the entire backlog:')} />
+    ${g.deadLetters > 0 && html`<p>${t('Find a dead letter by its key:')}</p><${Code} text=${`sh bin/mqadmin queryMsgByKey -n ${address} -t ${shellWord('%DLQ%' + g.group)} -k KEY`} label=${t('Find a dead letter by its key:')} />`}</div></section>`;
 }

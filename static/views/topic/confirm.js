@@ -29,7 +29,7 @@ function MayReturn({ brokers, commands }) {
         ${commands && gap() + t('Delete it on the brokers first:')}
       </span>
     </p>
-    ${commands?.map((command) => html`<${Code} key=${command} text=${command} label=${t('Command')} />`)}`;
+    ${commands?.map((command) => html`<${Code} key=${command} text=${command} label=${command} />`)}`;
 }
 
 /** @param {{removedFrom?: string[], mayReturnFrom?: string[], deleteWith?: string[]}} dryRun */
