@@ -225,6 +225,20 @@ func TestHungClient(t *testing.T) {
 	}
 }
 
+func TestHungClientIsNamedThroughASlave(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders")
+		slave := b.add("one", 1).orders(600, 100)
+		slave.held = map[string][]brokers.Queue{"10.0.0.2@b": {{Broker: "one"}}}
+		slave.conns["g"].Clients = []brokers.Client{{ID: "10.0.0.1@a"}, {ID: "10.0.0.2@b"}}
+		b.remove("one")
+		b.stay(3 * time.Minute)
+		if g := b.group("g"); g.State != "stuck" || !slices.Equal(g.StuckHosts, []string{"10.0.0.2"}) {
+			t.Errorf("got %+v", g.ConsumerGroup)
+		}
+	})
+}
+
 func TestOnlyClientHangsFromItsFirstMessage(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders", "%RETRY%g")

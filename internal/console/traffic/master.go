@@ -245,8 +245,9 @@ func (m *master) askDetails(ctx context.Context) {
 	steps := []func(context.Context) error{m.askConsumers, m.askDelays}
 	if !m.onSlave {
 		askStatistics := func(ctx context.Context) error { return m.stats.ask(ctx, m) }
-		steps = append(steps, m.checkJumps, askStatistics, m.askHolders)
+		steps = append(steps, m.checkJumps, askStatistics)
 	}
+	steps = append(steps, m.askHolders)
 	for _, ask := range steps {
 		if err := ask(ctx); brokers.Busy(err) || err != nil && time.Since(m.began) >= maxSlowRound {
 			m.more = false

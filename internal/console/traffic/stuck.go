@@ -35,7 +35,7 @@ func (m *master) askHolders(ctx context.Context) error {
 	asked := 0
 	for topic, r := range m.topics {
 		for _, p := range r.groups {
-			if p.lag <= handful || r.idleLag(p, stuckAfter) == 0 {
+			if p.stale || p.lag <= handful || r.idleLag(p, stuckAfter) == 0 {
 				continue
 			}
 			for {
