@@ -336,17 +336,6 @@ func TestFilesHoldOneIdea(t *testing.T) {
 	}
 }
 
-// receiver returns the name of a method's type.
-func receiver(d *ast.FuncDecl) (name string) {
-	ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
-		if x, ok := n.(*ast.Ident); ok && name == "" {
-			name = x.Name // type parameters follow
-		}
-		return name == ""
-	})
-	return name
-}
-
 // TestTestsDoNotSleepAndHope allows tests to sleep only in simulated time, or in a loop that
 // polls for a condition. A single sleep depends on the speed of the machine.
 func TestTestsDoNotSleepAndHope(t *testing.T) {

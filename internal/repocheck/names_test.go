@@ -14,6 +14,17 @@ import (
 	"fingerpost/config"
 )
 
+// receiver returns the name of a method's type.
+func receiver(d *ast.FuncDecl) (name string) {
+	ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
+		if x, ok := n.(*ast.Ident); ok && name == "" {
+			name = x.Name // type parameters follow
+		}
+		return name == ""
+	})
+	return name
+}
+
 // members returns the methods and fields of all types, by folder and type. Functions have the type "".
 func members(all []source) map[string]map[string]bool {
 	out := make(map[string]map[string]bool)
