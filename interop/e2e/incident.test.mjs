@@ -7,7 +7,7 @@ import { Server } from './lib/server.mjs';
 
 const ago = (seconds) => new Date(Date.now() - seconds * 1000).toISOString();
 const noRates = { inPerSecond: undefined, outPerSecond: undefined };
-const fromSlave = { brokerName: 'broker-a', source: 'slave', cause: 'offline' };
+const fromSlave = { brokerName: 'broker-a', source: 'slave', cause: 'offline', error: 'no master is registered' };
 const lastRead = { brokerName: 'broker-b', source: 'last-read', cause: 'unreachable', readAt: ago(35) };
 const denied = { brokerName: 'broker-c', source: 'none', cause: 'denied', setting: 'console.keyFile', error: 'no key' };
 const incomplete = { state: 'unknown', attention: 'incomplete', ...noRates };
@@ -140,6 +140,7 @@ test('a console during an incident', async (t) => {
     await shows('.pill.warn', 'Partial data');
     await browser.show(server, '#/groups/fraud');
     await shows('.problem', 'No master online for broker-a. Offsets are read from a slave.');
+    assert.equal(await page.getByText(fromSlave.error).count(), 0, 'the cause is not repeated');
     assert.equal(await page.locator('.totals dd').first().innerText(), '2,569');
     await shows('.says', 'Consumer offsets were reset at');
     await shows('.pill.ok', 'Live');
@@ -188,6 +189,14 @@ test('a console during an incident', async (t) => {
     await browser.show(server, '#/');
     await shows('.totals', /Produce TPS–Consume TPS–.*2 of 2/);
     assert.doesNotMatch(await page.locator('.lanes').innerText(), /lookups/);
+  });
+
+  await t.test('a broker that has not been read yet is no warning', async () => {
+    const brokerIssues = [{ brokerName: 'broker-a', source: 'none', cause: 'waiting' }];
+    const json = detailOf({ ...healthy, group: 'young', brokerIssues });
+    await page.route('**/api/v1/groups/young', (route) => route.fulfill({ json }));
+    await browser.show(server, '#/groups/young');
+    await shows('.problem.info', 'Waiting for data from broker-a.');
   });
 
   await t.test('on a phone figures have labels', async () => {

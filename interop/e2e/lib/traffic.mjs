@@ -52,7 +52,7 @@ function refusal({ topic, dryRun, body }) {
   const detail = '50 messages are not consumed.';
   return {
     topic, dryRun, done: false, refused: true,
-    findings: [{ severity: 'risk', code: 'unconsumed-messages', brokerName: 'broker-a', detail }],
+    findings: ['broker-a', 'broker-b'].map((brokerName) => ({ severity: 'risk', code: 'unconsumed-messages', brokerName, detail })),
     steps: [{ where: 'broker', name: 'broker-a', addr: '10.0.0.21:10911', action: 'change', result: 'failed', detail, before, after: { ...before, ...body } }],
   };
 }
