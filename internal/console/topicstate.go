@@ -5,9 +5,11 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/nsclient"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -35,7 +37,16 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 		}
 		return b
 	})
-	return topicplan.State{Brokers: known, Servers: servers}
+	return topicplan.State{Brokers: known, Servers: servers, System: isSystemTopic(s, r.Topic)}
+}
+
+// isSystemTopic reports whether brokers reserve a name. That includes the reply topic of each cluster.
+func isSystemTopic(s *registry.Snapshot, topic string) bool {
+	if cluster, ok := strings.CutSuffix(topic, "_REPLY_TOPIC"); ok {
+		return s.Clusters()[cluster] != nil
+	}
+	types := convert.View{Snapshot: s}
+	return types.TopicType(topic) == convert.TypeSystem
 }
 
 // knownBrokers returns the registered and the offline brokers, sorted by name.

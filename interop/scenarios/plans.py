@@ -119,7 +119,7 @@ def plans(report: Report, world: Any, versions: tuple[str, str]) -> None:
             )
             bench = Bench(section, console)
             bench.create("untimed", "Alone")
-            for case in (shrink, settings, order, static, delete, wiped, offline):
+            for case in (shrink, settings, order, static, system, delete, wiped, offline):
                 case(bench)
     finally:
         for server in section.servers.values():
@@ -179,6 +179,15 @@ def static(b: Bench) -> None:
     mapping = {"topic": "Static", "bname": name, "epoch": 1, "totalQueues": len(queues), "hostedQueues": queues}
     b.create("new", "Static", PUT_STATIC, json.dumps(mapping).encode())
     b.refuses("put Static --queues 2", "static-topic")
+
+
+def system(b: Bench) -> None:
+    for topic in ("SELF_TEST_TOPIC", b.section.cluster, b.section.cluster + "_REPLY_TOPIC"):
+        command = f"put {topic} --queues 32"
+        codes = [finding["code"] for finding in b.run(command + " --dry-run").get("findings", [])]
+        b.check(f"a dry run warns that {topic} is a system topic", codes == ["system-topic"], codes)
+        results = {step["result"] for step in b.run(command)["steps"] if step["where"] == "broker"}
+        b.check("and all brokers refuse the change", results == {"failed"}, results)
 
 
 def delete(b: Bench) -> None:

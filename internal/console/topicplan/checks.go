@@ -109,3 +109,12 @@ func (p *Plan) warnOfStaleOffsets(b *Broker) {
 		"The consumer offsets of {groups} survive the deletion of the topic. Reset them, or messages of a new topic with this name are skipped.",
 		"groups", strings.Join(groups, ", "))
 }
+
+// warnOfSystemTopic predicts the refusal of brokers. It is no error, because 5.x can be configured
+// to accept the change.
+func (p *Plan) warnOfSystemTopic(state State) {
+	if state.System && p.changes() {
+		p.report(Warning, "system-topic", "",
+			"This is a system topic. By default, brokers refuse to change or delete it.")
+	}
+}

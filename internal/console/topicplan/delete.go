@@ -37,6 +37,7 @@ func Delete(state State, r Request) (*Plan, error) {
 		}
 		p.Steps = append(p.Steps, step)
 	}
+	p.warnOfSystemTopic(state)
 	return p, nil
 }
 

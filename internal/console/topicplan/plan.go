@@ -45,6 +45,11 @@ func (p *Plan) Blocks(f api.TopicFinding) bool {
 // Refused reports whether no step may be applied.
 func (p *Plan) Refused() bool { return slices.ContainsFunc(p.Findings, p.Blocks) }
 
+// changes reports whether any broker is not yet as requested.
+func (p *Plan) changes() bool {
+	return slices.ContainsFunc(p.Steps, func(s Step) bool { return !s.Unchanged })
+}
+
 // report adds a finding about a broker, or about the whole topic for "".
 func (p *Plan) report(severity, code, broker, english string, values ...any) {
 	sentence := lang.Say(english, values...)

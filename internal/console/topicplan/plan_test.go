@@ -137,6 +137,20 @@ func TestPlans(t *testing.T) {
 	expect("delete wiped", remove, "risk writes-stopped", holder("a", wiped))
 }
 
+func TestSystemTopic(t *testing.T) {
+	state := State{Brokers: []*Broker{holder("a")}, System: true}
+	readOnly := Request{Settings: api.TopicSettings{Perm: new(int32(4))}}
+	for want, got := range map[string]string{
+		"a 8/8 4 NORMAL, warning system-topic": summary(Put(state, readOnly)),
+		"a deleted, warning system-topic":      summary(Delete(state, Request{Delete: true})),
+		"a unchanged":                          summary(Put(state, Request{})),
+	} {
+		if got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
 func TestOrder(t *testing.T) {
 	state := State{Brokers: []*Broker{holder("a"), holder("b", absent)}, Servers: []*Server{{Order: "a:8"}, {Err: errDown}}}
 	p, err := Put(state, Request{Settings: api.TopicSettings{ClusterNames: []string{"C"}, WriteQueueNums: new(int32(4))}})

@@ -41,14 +41,14 @@ func Put(state State, r Request) (*Plan, error) {
 	}
 	p.checkOrder(state.Servers)
 	p.warnOfMissing(state, holders)
+	p.warnOfSystemTopic(state)
 	return p, nil
 }
 
 // warnOfMissing names the brokers of the topic's clusters that lack it, if a request without targets
 // changes nothing. Repeating a partly failed creation would otherwise look like a success.
 func (p *Plan) warnOfMissing(state State, holders []*Broker) {
-	changes := slices.ContainsFunc(p.Steps, func(s Step) bool { return !s.Unchanged })
-	if changes || slices.ContainsFunc(state.Brokers, p.Selects) {
+	if p.changes() || slices.ContainsFunc(state.Brokers, p.Selects) {
 		return
 	}
 	for _, b := range state.Brokers {

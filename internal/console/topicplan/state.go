@@ -48,6 +48,8 @@ func (r *Request) HidesQueues(before brokers.TopicConfig) bool {
 type State struct {
 	Brokers []*Broker // sorted by name
 	Servers []*Server
+	// System is whether brokers reserve the name of the topic for themselves.
+	System bool
 }
 
 // Broker is the state of a topic on one master.
