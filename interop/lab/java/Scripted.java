@@ -58,6 +58,7 @@ public class Scripted {
 
     private static void configure(ClientConfig client) {
         client.setNamesrvAddr(namesrv);
+        client.setMqClientApiTimeout(30_000); // a cold JVM on a busy machine can miss the default of 3 s
         client.setPollNameServerInterval(3000);
         client.setHeartbeatBrokerInterval(3000);
     }

@@ -8,6 +8,8 @@ import org.apache.rocketmq.common.message.Message;
 
 /** Sends about 20 messages a second to a healthy group and three in trouble. Arguments: NAMESRV TOPIC. */
 public class Workload {
+    /** A cold JVM on a busy machine can miss the default of 3 s. */
+    private static final int API_TIMEOUT_MILLIS = 30_000;
     private static String namesrv;
     private static String topic;
 
@@ -22,6 +24,7 @@ public class Workload {
 
         DefaultMQProducer producer = new DefaultMQProducer("workload");
         producer.setNamesrvAddr(namesrv);
+        producer.setMqClientApiTimeout(API_TIMEOUT_MILLIS);
         producer.start();
         while (true) {
             try {
@@ -37,6 +40,7 @@ public class Workload {
             throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
         consumer.setNamesrvAddr(namesrv);
+        consumer.setMqClientApiTimeout(API_TIMEOUT_MILLIS);
         consumer.setInstanceName(instance);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeThreadMin(1);
