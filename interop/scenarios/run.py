@@ -11,6 +11,7 @@ failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused,
 console, plans, incidents, nat, grpc, spring, upgrade; --set chooses what and which versions.
 """
 import argparse
+import inspect
 import os
 import pathlib
 import shutil
@@ -44,6 +45,8 @@ from warm import warm
 
 VERSIONS = ["4.8.0", "4.9.7", "5.3.3", "5.5.0"]
 LIMIT = 900         # seconds for one try of one scenario, its waits for others not counted
+# Each try takes 100 ports. All must be below 32768, from where Linux picks the ports of outgoing connections.
+PORT_BASE = 21000
 
 # The plan: (scenario, argument). Scenarios that wait let the next one start.
 FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7"), (acting, "5.5.0"), (cluster, "5.3.3"), (acting, "5.3.3"), (cluster, "4.9.7"), (cluster, "4.8.0"),
@@ -51,6 +54,8 @@ FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7")
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
         (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"), (incidents, "5.5.0"), (nat, "4.9.7"), (nat, "5.5.0"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
+# Those that wait come last, or one of them would keep its brokers running beside all the others.
+FULL.sort(key=lambda entry: inspect.isgeneratorfunction(entry[0]))
 CI = [(cluster, "5.5.0"), (acting, "5.5.0"), (rest, "5.5.0"), (warm, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (mixed, ("4.8.0", "5.3.3")),
       (tls, "5.5.0"), (acl, "5.5.0"), (push, "5.5.0"), (console, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"),
       (nat, "5.5.0"), (swap, tuple(VERSIONS))]
@@ -169,7 +174,7 @@ def main():
     parser.add_argument("--scenarios", help="only these, with commas between")
     parser.add_argument("--overlap", type=int, default=2, help="scenarios that may wait while others run (default %(default)s)")
     parser.add_argument("--once", action="store_true", help="no second try")
-    parser.add_argument("--port-base", type=int, default=29100, help="servers take free ports from here up")
+    parser.add_argument("--port-base", type=int, default=PORT_BASE, help="servers take free ports from here up")
     parser.add_argument("--work", metavar="DIR", help="keep the servers' folders, logs in them, here")
     a = parser.parse_args()
     plan = SETS[a.set]
