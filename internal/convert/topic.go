@@ -44,8 +44,11 @@ func (v *View) TopicType(name string) string {
 	return TypeSystem
 }
 
-// IsNormal reports whether a topic is one of applications, as far as its name alone tells.
-func IsNormal(name string) bool { return typeByName(name) == TypeNormal }
+// IsNormal reports whether a topic of a broker is one of applications, as far as the names tell.
+// cluster is "" if it is unknown.
+func IsNormal(topic, broker, cluster string) bool {
+	return topic != broker && topic != cluster && typeByName(topic) == TypeNormal
+}
 
 func typeByName(name string) string {
 	switch name {

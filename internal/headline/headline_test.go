@@ -224,3 +224,22 @@ func TestFilterOfHeadlines(t *testing.T) {
 		}
 	}
 }
+
+func TestTopicsNamedAfterBrokerAndClusterDoNotCount(t *testing.T) {
+	n := &news{Registry: registry.New(registry.Options{}), t: t}
+	n.register("a", 0, "a0", "Paid", "a", "c")
+	_, _ = n.Unregister("c", "a", "a0", 0, registry.Cause{})
+	n.register("b", 0, "b0")
+	n.register("b", 0, "b0", "Paid", "b")
+	stories := n.stories()
+	for i, want := range []string{
+		"a registered · a0 · 1 topic",
+		"a went offline · a0 · 1 topic · shut down",
+		"b registered · b0",
+		"Topic Paid created · on b",
+	} {
+		if got := textOf(lang.English, stories[i]); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package headline
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -104,18 +105,7 @@ func (t *teller) members() {
 	if len(t.c.Members) == 0 {
 		return
 	}
-	moves := make(map[string]topicMoves)
-	for _, x := range t.c.Topics {
-		m := moves[x.Broker]
-		m.came = m.came || x.Op == registry.OpCreated
-		m.left = m.left || x.Op == registry.OpDeleted
-		for _, topic := range x.Topics {
-			if convert.IsNormal(topic) {
-				m.count++
-			}
-		}
-		moves[x.Broker] = m
-	}
+	moves := movesByBroker(t.c)
 	moved := make(map[string]bool) // addresses that had another id
 	for i := range t.c.Members {
 		m := &t.c.Members[i]
@@ -157,6 +147,26 @@ func (t *teller) members() {
 type topicMoves struct {
 	came, left bool // whether the broker got its first topics, or lost all
 	count      int  // without those that brokers and consumers make for themselves
+}
+
+func movesByBroker(c *registry.Change) map[string]topicMoves {
+	clusterOf := make(map[string]string)
+	for _, m := range c.Members {
+		clusterOf[m.Broker] = cmp.Or(m.After, m.Before).Cluster
+	}
+	moves := make(map[string]topicMoves)
+	for _, x := range c.Topics {
+		m := moves[x.Broker]
+		m.came = m.came || x.Op == registry.OpCreated
+		m.left = m.left || x.Op == registry.OpDeleted
+		for _, topic := range x.Topics {
+			if convert.IsNormal(topic, x.Broker, clusterOf[x.Broker]) {
+				m.count++
+			}
+		}
+		moves[x.Broker] = m
+	}
+	return moves
 }
 
 // memberEvent returns what the change of a member means.
@@ -219,7 +229,7 @@ func (t *teller) topics() {
 	for _, normal := range []bool{true, false} {
 		for _, x := range t.c.Topics {
 			for _, topic := range x.Topics {
-				if convert.IsNormal(topic) == normal {
+				if convert.IsNormal(topic, x.Broker, "") == normal {
 					t.topic(topic, x)
 				}
 			}

@@ -48,7 +48,7 @@ func (g goneTopics) add(c *registry.Change, before, s *registry.Snapshot, delete
 			}
 			topics = slices.Grow(topics, min(len(x.Topics), room))
 			for _, t := range x.Topics {
-				if t == m.Broker || t == m.Before.Cluster || !convert.IsNormal(t) || len(t) > maxTopicName || len(topics) == room {
+				if !convert.IsNormal(t, m.Broker, m.Before.Cluster) || len(t) > maxTopicName || len(topics) == room {
 					continue
 				}
 				delete(deleted, t) // it was there again
