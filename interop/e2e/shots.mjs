@@ -1,4 +1,4 @@
-// Makes the pictures of the documents, 1280 by 920, from the real program with the demo
+// Makes the pictures of the documents, 1280 by 960, from the real program with the demo
 // data. They are looked at by people, not compared by a test.
 //   FINGERPOST=…/fingerpost node shots.mjs ../../docs/images
 //   FINGERPOST=…/fingerpost node shots.mjs shots overview      one page in many sizes, to look at
@@ -59,7 +59,7 @@ try {
     const { page } = browser;
     await browser.signIn(server);
     await anHour(page);
-    for (const { name, view, locale = 'en', width = 1280, height = 920, colorScheme = 'light' } of process.argv[3] ? all.filter((x) => x.name.startsWith(process.argv[3])) : documents) {
+    for (const { name, view, locale = 'en', width = 1280, height = 960, colorScheme = 'light' } of process.argv[3] ? all.filter((x) => x.name.startsWith(process.argv[3])) : documents) {
       await page.setViewportSize({ width, height });
       await page.emulateMedia({ colorScheme });
       await browser.show(server, view + '?lang=' + locale);
