@@ -152,7 +152,7 @@ test('a console', async (t) => {
       await submit.click();
       await dialog.getByText(refused).waitFor();
       await dialog.getByText('50 messages are not consumed.').waitFor();
-      await dialog.getByText(/On each of broker-a, broker-b|broker-b 上均有/).waitFor();
+      await dialog.getByText(/On each of broker-a, broker-b|broker-a、broker-b 各自/).waitFor();
       await dialog.locator('td b', { hasText: after }).waitFor();
       assert.ok(await submit.isDisabled());
       const desktop = page.viewportSize();
