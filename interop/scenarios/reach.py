@@ -84,7 +84,8 @@ def reach(report, world, version):
             s.broker("c", 0, s.ports[2], exact, namesrv=elsewhere.addr).wait_ready()
             report.eventually("two brokers register", lambda: s.ids("a") and s.ids("b"), 60, needed=True)
             s.admin("updateTopic", "-c", s.cluster, "-t", both)
-            s.admin("updateTopic", "-c", s.cluster, "-t", ordered, "-o", "true")
+            # With two queues each, the probe's four keys reach both brokers, whichever mqadmin lists first.
+            s.admin("updateTopic", "-c", s.cluster, "-t", ordered, "-o", "true", "-r", "2", "-w", "2")
             s.admin("updateTopic", "-b", s.servers[("a", 0)].addr, "-t", a)
             s.admin("updateTopic", "-b", s.servers[("b", 0)].addr, "-t", b)
             report.eventually("with their topics", lambda: all(s.route(t) for t in topics[:4]), 30, needed=True)
