@@ -6,8 +6,9 @@ from report import PROMPT, SLAVE_COPIES, Section, lab, log_end, produced, receiv
 
 def switch(report, world, version):
     if lab.is_five(version):
-        return by_controller(report, world, version)
-    return by_hand(report, world, version)
+        yield from by_controller(report, world, version)
+    else:
+        by_hand(report, world, version)
 
 
 def addresses(s, **ids):
