@@ -95,11 +95,30 @@ type Member struct {
 	Revision string `json:"revision" example:"k7f2mq3a.1790"`
 	// Advertised is absent unless advertise.addresses is set and the broker is online.
 	Advertised *AdvertisedAddress `json:"advertised,omitempty"`
+	// Suspended is whether the broker has stopped responding to probes. Routes leave it out, unless
+	// all brokers of the topic are suspended.
+	Suspended bool `json:"suspended,omitempty"`
+	// Probe is absent unless brokerProbe.timeout is set and the broker's probes have a result.
+	Probe *Probe `json:"probe,omitempty"`
 
 	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart and has not registered since.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Deprecated: Suspect is whether the broker is kept past its timeout because most brokers expired at once.
 	Suspect bool `json:"suspect,omitempty"`
+}
+
+// Probe is what the probes of a broker have shown.
+type Probe struct {
+	// State is responding, suspended or unreachable: the broker cannot be probed, and stays in routes.
+	State string `json:"state" enums:"responding,suspended,unreachable" example:"suspended"`
+	// Since is when the state began.
+	Since *Time `json:"since" swaggertype:"string" format:"date-time"`
+	// Code and Reason say why the broker is suspended or unreachable. The codes are no-response,
+	// no-connection, rejected, address-not-allowed and too-many-brokers. More may be added.
+	Code   string    `json:"code,omitempty" example:"no-response"`
+	Reason *Sentence `json:"reason,omitempty"`
+	// Detail is the error of the last probe, in English.
+	Detail string `json:"detail,omitempty" example:"connection refused"`
 }
 
 // AdvertisedAddress is what the rules in advertise.addresses make of a broker's address.

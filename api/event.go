@@ -71,7 +71,8 @@ type Change struct {
 	// Undo is the command that sets a key or a setting to its value before, or allows writes
 	// again.
 	Undo string `json:"undo,omitempty" example:"fingerpost kv put ORDER_TOPIC_CONFIG PayDone 'broker-a:4'"`
-	// Code and Detail describe a rejection, a conflict, or the differences from a peer.
+	// Code and Detail describe a rejection, a conflict, or the differences from a peer. A member that
+	// probes have changed has the code suspended, resumed, unreachable or reachable.
 	Code   string `json:"code,omitempty" example:"stale-state-version"`
 	Detail string `json:"detail,omitempty"`
 }

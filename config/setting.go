@@ -153,9 +153,14 @@ func (s *Setting) Range() string {
 		return "true/false"
 	case s.Max == 0:
 		return ""
+	case s.zeroIsOff():
+		return s.Default + ", " + s.number(s.Min) + "–" + s.number(s.Max)
 	}
 	return s.number(s.Min) + "–" + s.number(s.Max)
 }
+
+// zeroIsOff reports whether the setting is a time that is off by default, and has a minimum otherwise.
+func (s *Setting) zeroIsOff() bool { return s.Default == "0s" && s.Min > 0 }
 
 // number formats a number in the setting's syntax.
 func (s *Setting) number(n int64) string {
@@ -233,7 +238,8 @@ func (s *Setting) parse(c *Config, text string) error {
 		}
 	case *int, *time.Duration:
 		n, err := s.parseNumber(text)
-		if err != nil || n < s.Min || n > s.Max {
+		isOff := n == 0 && s.zeroIsOff()
+		if err != nil || n < s.Min && !isOff || n > s.Max {
 			return s.wrong(text)
 		}
 		reflect.ValueOf(p).Elem().SetInt(n * int64(max(s.Unit, 1)))

@@ -87,7 +87,7 @@ func (d routeDigests) of(s *registry.Snapshot, topic string) string {
 	if t == nil {
 		return ""
 	}
-	route := s.RouteOf(t)
+	route := s.RegisteredRoute(t)
 	if d[route] == "" {
 		d[route] = legacy.RouteDigest(route)
 	}

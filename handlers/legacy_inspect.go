@@ -118,7 +118,7 @@ func (h *Handler) getDigest(c *call) (reply, error) {
 func listRouteDigests(c *call) (reply, error) {
 	items := make([]api.TopicDigest, 0, c.snap.TopicCount())
 	for _, name := range c.snap.TopicNames() {
-		items = append(items, api.TopicDigest{Topic: name, Digest: legacy.RouteDigest(c.snap.RouteOf(c.snap.Topic(name)))})
+		items = append(items, api.TopicDigest{Topic: name, Digest: legacy.RouteDigest(c.snap.RegisteredRoute(c.snap.Topic(name)))})
 	}
 	choseForm := c.query.has("format") || c.r.Header.Get("Accept") == "application/json"
 	if c.wantsLines() || !choseForm {

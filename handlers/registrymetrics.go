@@ -64,6 +64,7 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	Gauge(to, "clusters", "Clusters.", len(s.Clusters()))
 	Gauge(to, "broker_groups", "Broker sets.", len(s.Groups()))
 	collectBrokers(to, v)
+	collectProbes(to, s)
 	collectAdvertised(to, s)
 	info := h.version(s)
 	Gauge(to, "build_info", "Always 1; the labels describe the running program.", 1,
@@ -102,6 +103,24 @@ func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", late)
 	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", silence.Seconds())
 	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wiped)
+}
+
+func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {
+	states, unreachable := make(map[registry.ProbeState]int), make(map[string]int)
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			probe := s.LiveOf(m).Probe
+			states[probe.State]++
+			if probe.State == registry.ProbeUnreachable {
+				unreachable[probe.Reason]++
+			}
+		}
+	}
+	Gauge(to, "responding_brokers", "Brokers that respond to probes.", states[registry.ProbeResponding])
+	Gauge(to, "suspended_brokers", "Brokers that are suspended because they stopped responding to probes.", states[registry.ProbeSuspended])
+	for _, reason := range registry.ProbeReasons() {
+		Gauge(to, "unreachable_brokers", "Brokers that cannot be probed and stay in routes, by reason.", unreachable[reason], "reason", reason)
+	}
 }
 
 // collectPeers exports the latest reports on peers, so metrics and API agree. This server and peers

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -75,6 +76,8 @@ type Member struct {
 	Filters []string
 	// Service is that of the registration.
 	Service bool
+	// Suspended is whether the member has stopped responding to probes: see [Snapshot.LeavesOut].
+	Suspended bool
 }
 
 // Addr returns the address of the member with this id, or "".
@@ -100,7 +103,8 @@ func (g *Group) place(cluster, addr string) int {
 func (g *Group) equal(o *Group) bool {
 	return g.Zone == o.Zone && g.HasZone == o.HasZone && g.Acting == o.Acting &&
 		slices.EqualFunc(g.Members, o.Members, func(a, b Member) bool {
-			return a.ID == b.ID && a.Addr == b.Addr && a.Cluster == b.Cluster && a.Service == b.Service && slices.Equal(a.Filters, b.Filters)
+			return a.ID == b.ID && a.Addr == b.Addr && a.Cluster == b.Cluster && a.Service == b.Service &&
+				a.Suspended == b.Suspended && slices.Equal(a.Filters, b.Filters)
 		})
 }
 
@@ -147,12 +151,16 @@ type MemberInfo struct {
 	// PeerVersion is the broker's version number, 0 if unknown, and Language its language.
 	PeerVersion int
 	Language    string
+	// Probe is what probes have shown of the member. It is ignored in a registration.
+	Probe ProbeStatus
 }
 
 // Live is a member's registration at one revision. It is immutable except for the lease. If
 // another address takes the member's id, the Live remains until it expires, as in Java.
 type Live struct {
 	MemberInfo
+	// From is that of the last registration.
+	From netip.Addr
 	// Registered is when the address registered first since it was last removed.
 	Registered time.Time
 	// Revision is that of the last change of the MemberInfo.

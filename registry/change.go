@@ -43,12 +43,15 @@ const (
 	OpServing
 	OpMassExpiry
 	OpMassExpiryOver
+	OpSuspended
+	OpResumed
 )
 
 var opNames = [...]string{
 	"created", "changed", "deleted", "expired", "disconnected", "rejected", "ownerChanged",
 	"wiped", "restored", "diverged", "converged", "started", "stopping",
 	"unreachable", "reachable", "draining", "serving", "massExpiry", "massExpiryOver",
+	"suspended", "resumed",
 }
 
 // String returns the name in the API, such as "ownerChanged".
@@ -135,7 +138,7 @@ func (c *Change) recordPlacements(before, after *Snapshot) {
 }
 
 // MemberChange is the change of a member. Before is nil for a new member, After for a removed
-// one. For a rejected registration, After is the registration.
+// one. For a rejected registration, After is the registration. See also [MemberChange.OfProbe].
 type MemberChange struct {
 	Op            Op
 	Broker        string
@@ -210,7 +213,7 @@ func (c *Change) empty() bool {
 
 // bytes estimates the memory that keeping the change needs.
 func (c *Change) bytes() int {
-	n := 320 + 96*len(c.Topics) + 480*len(c.Members) + 64*(len(c.Clusters)+len(c.WritePerms)) + 256*(len(c.Config)+len(c.Server)+len(c.Peers))
+	n := 320 + 96*len(c.Topics) + 640*len(c.Members) + 64*(len(c.Clusters)+len(c.WritePerms)) + 256*(len(c.Config)+len(c.Server)+len(c.Peers))
 	n += 64 * len(c.placements)
 	for _, x := range c.Topics {
 		n += 16 * len(x.Topics)
@@ -225,7 +228,7 @@ func (c *Change) bytes() int {
 		n += len(m.Detail)
 		for _, i := range []*MemberInfo{m.Before, m.After} {
 			if i != nil {
-				n += len(i.Cluster) + len(i.Name) + len(i.Addr) + len(i.HAAddr) + len(i.Zone)
+				n += len(i.Cluster) + len(i.Name) + len(i.Addr) + len(i.HAAddr) + len(i.Zone) + len(i.Probe.Detail)
 			}
 		}
 	}

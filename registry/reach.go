@@ -27,7 +27,19 @@ func (s *Snapshot) Writable(t *Topic) bool {
 
 // Readable reports whether consumers can read from a topic.
 func (s *Snapshot) Readable(t *Topic) bool {
-	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return q.ReadableQueues() > 0 })
+	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return q.ReadableQueues() > 0 && s.InRoute(t, q.Broker) })
+}
+
+// InRoute reports whether the route of a topic has a member of one of the topic's brokers.
+func (s *Snapshot) InRoute(t *Topic, broker string) bool {
+	return !s.groups.get(broker).allSuspended() || s.staysWhole(t)
+}
+
+// masterInRoute reports whether the route of a topic has the master of one of the topic's brokers.
+func (s *Snapshot) masterInRoute(t *Topic, broker string) bool {
+	g := s.groups.get(broker)
+	i, found := g.at(0)
+	return found && !s.LeavesOut(t, g.Members[i])
 }
 
 // WritableQueues returns how many queues of a topic on a broker producers can write to.
@@ -36,7 +48,7 @@ func (s *Snapshot) WritableQueues(t *Topic, q QueueData) int {
 		_, working := s.orderedQueues(t, order, q.Broker)
 		return working
 	}
-	if !q.Writable() || !s.groups.get(q.Broker).HasMaster() {
+	if !q.Writable() || !s.masterInRoute(t, q.Broker) {
 		return 0
 	}
 	return int(max(0, q.WriteQueues))
@@ -72,7 +84,7 @@ func (s *Snapshot) orderedQueues(t *Topic, order, broker string) (chosen, workin
 		}
 		chosen += n
 		registered, _ := s.Registered(name, t.Name)
-		if q := t.layout.find(name); q != nil && s.groups.get(name).HasMaster() && registered.Writable() {
+		if q := t.layout.find(name); q != nil && s.masterInRoute(t, name) && registered.Writable() {
 			working += min(n, int(max(q.ReadQueues, q.WriteQueues)))
 		}
 	}

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"hash/maphash"
+	"net/netip"
 	"slices"
 	"strconv"
 	"time"
@@ -14,6 +15,8 @@ const DefaultTimeout = 120 * time.Second
 // Registration is a broker's registration.
 type Registration struct {
 	MemberInfo
+	// From is the host that sent a registration over remoting. Print must depend on it.
+	From netip.Addr
 	// Topics is nil for a registration that does not change the topics.
 	Topics Topics
 	// Replace removes all other topics from the broker at once.
@@ -144,7 +147,7 @@ func (r *Registry) Reaffirm(cluster, addr string, print Fingerprint, h Holder) (
 }
 
 // unchanged reports whether everything that l's registration depends on is unchanged since it was
-// last compared.
+// last compared. A suspension changes the group, so the next registration is not a repeat.
 func (s *Snapshot) unchanged(l *Live) bool {
 	b, g := l.basis, s.groups.get(l.Name)
 	return b.rules == s.rules && g != nil && g.Revision == l.group && (!l.counts || b.table == s.tables.get(l.Name))
@@ -251,13 +254,15 @@ func (d *draft) newLive(p *plan) *Live {
 	now := d.reg.now()
 	l := &Live{
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), print: p.reg.Print, k: p.key, h: hashString(p.key),
-		listing: p.listing, counts: p.counts, saved: p.reg.Saved,
+		listing: p.listing, counts: p.counts, saved: p.reg.Saved, From: p.reg.From,
 		basis: basis{table: d.next.tables.get(p.reg.Name), rules: d.next.rules}, group: d.next.groups.get(p.reg.Name).Revision,
 		lease: &lease{pauses: d.reg.pauses},
 	}
+	l.Probe = ProbeStatus{}
 	if p.live != nil {
 		l.lease, l.Registered = p.live.lease, p.live.Registered
-		if p.live.same(l) {
+		l.Probe = p.live.probeStatusAfter(l, now)
+		if p.live.same(l) && !p.live.Suspended() {
 			l.Revision = p.live.Revision
 		}
 	}
@@ -288,6 +293,8 @@ func (d *draft) reportMember(l *Live, p *plan) {
 		ch.Op = OpCreated
 	case before.Owner != l.Owner:
 		ch.Op = OpOwnerChanged
+	case before.same(l) && before.Suspended():
+		ch.Op = OpResumed
 	case before.same(l) && p.group == p.before.group:
 		return
 	case before.same(l) && ch.Detail == "":
@@ -339,6 +346,6 @@ func (d *draft) addMinIDChange(n MinIDChange, g *Group) {
 // some brokers send a new one with each registration.
 func (l *Live) same(o *Live) bool {
 	i := l.MemberInfo
-	i.Version = o.Version
+	i.Version, i.Probe = o.Version, o.Probe
 	return i == o.MemberInfo
 }

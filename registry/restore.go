@@ -42,6 +42,7 @@ func (s *Snapshot) Image() *Image {
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			x := ImageMember{MemberInfo: s.LiveOf(m).MemberInfo, Filters: m.Filters}
+			x.Probe = ProbeStatus{}
 			if tab := s.tables.get(g.Name); tab != nil && m.ID == g.smallest() {
 				x.Wipe, x.Overrides = tab.wipe, s.overrides(tab)
 				for l := range tab.topics.all() {

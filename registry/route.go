@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -8,8 +9,8 @@ import (
 
 // Route is the route of a topic for one state of the registry. It is immutable and shared.
 type Route struct {
-	// Brokers are the groups that have the topic, sorted by name. Each has at least one
-	// address. They have the same names as Queues.
+	// Brokers are the groups that have the topic, sorted by name, without the members that
+	// [Snapshot.LeavesOut]. Each has at least one address. They have the same names as Queues.
 	Brokers []RouteBroker
 	// Queues are sorted by broker name.
 	Queues []QueueData
@@ -24,7 +25,8 @@ type Route struct {
 	// Memo caches encoded forms of the route.
 	Memo Memo
 
-	view *viewID // for which it was built
+	view       *viewID // for which it was built
+	registered *Route  // with the suspended members, nil if none is left out
 }
 
 // RouteBroker is a broker group in a route.
@@ -74,6 +76,27 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 	return rt
 }
 
+// RegisteredRoute is [Snapshot.RouteOf] as if nobody were suspended.
+func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
+
+// Registered returns the route with the suspended members that it leaves out.
+func (r *Route) Registered() *Route { return cmp.Or(r.registered, r) }
+
+// WithAddrs returns a copy of the route in which each group has the members that addrs returns for it.
+func (r *Route) WithAddrs(addrs func(RouteBroker) []Member) *Route {
+	out := &Route{
+		Brokers: slices.Clone(r.Brokers), Queues: r.Queues, OrderConf: r.OrderConf, HasOrder: r.HasOrder,
+		Mappings: r.Mappings, Revision: r.Revision,
+	}
+	for i, b := range r.Brokers {
+		out.Brokers[i].Addrs = addrs(b)
+	}
+	if r.registered != nil {
+		out.registered = r.registered.WithAddrs(addrs)
+	}
+	return out
+}
+
 // RouteWithoutActing returns the route of a topic with the true ids of all members.
 func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 	if !s.rules.SupportActingMaster {
@@ -85,7 +108,7 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 // hasOwnRoute reports whether the topic's route depends on more than its layout and the groups.
 func (s *Snapshot) hasOwnRoute(t *Topic) bool {
 	_, ordered := s.orderOf(t.Name)
-	return ordered || t.mappings != nil || s.rules.SupportActingMaster && isSyncTopic(t.Name)
+	return ordered || t.mappings != nil || isSyncTopic(t.Name)
 }
 
 func (s *Snapshot) orderOf(topic string) (KVEntry, bool) {
@@ -111,7 +134,14 @@ func (s *Snapshot) buildRoute(t *Topic, acting bool) *Route {
 		rt.Brokers = append(rt.Brokers, b)
 		rt.Revision = max(rt.Revision, g.Revision)
 	}
+	if slices.ContainsFunc(rt.Brokers, RouteBroker.hasSuspended) && !s.staysWhole(t) {
+		return rt.withoutSuspended()
+	}
 	return rt
+}
+
+func (b RouteBroker) hasMaster() bool {
+	return slices.ContainsFunc(b.Addrs, func(m Member) bool { return m.ID == 0 })
 }
 
 // showActingMaster gives the slave with the smallest id the id 0. Negative ids belong to
@@ -127,16 +157,18 @@ func (b *RouteBroker) showActingMaster() {
 }
 
 // ForZone returns the route for clients in a zone: the groups in the zone, ignoring case, and
-// groups without a master. The result is not cached.
+// groups without a master. If all of them are suspended, they stay. The result is not cached.
 func (r *Route) ForZone(zone string) *Route {
 	out := &Route{OrderConf: r.OrderConf, HasOrder: r.HasOrder, Mappings: r.Mappings, Revision: r.Revision}
 	for i, b := range r.Brokers {
-		master := slices.ContainsFunc(b.Addrs, func(m Member) bool { return m.ID == 0 })
-		if master && !(b.HasZone && strings.EqualFold(b.Zone, zone)) {
+		if b.hasMaster() && !(b.HasZone && strings.EqualFold(b.Zone, zone)) {
 			continue
 		}
 		out.Brokers = append(out.Brokers, b)
 		out.Queues = append(out.Queues, r.Queues[i])
+	}
+	if len(out.Brokers) == 0 && r.registered != nil {
+		return r.registered.ForZone(zone)
 	}
 	return out
 }

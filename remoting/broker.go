@@ -47,7 +47,7 @@ func (c *conn) registerBroker(req *wire.Command, a *answer) {
 			a.refuse(wire.SystemError, err.Error())
 			return
 		}
-		reg.Print = print
+		reg.Print, reg.From = print, c.addr
 		res, err = c.srv.Registry.Register(reg, c, c.cause("registerBroker"))
 		if cap(reg.Topics) <= maxReused { // the registry has its own
 			clear(reg.Topics)
@@ -99,8 +99,8 @@ func (c *conn) refuseRegistration(a *answer, err error) {
 	c.refuse(a, err)
 }
 
-// fingerprint returns a hash of the fields and the body of a registration. If its CRC is among the
-// fields, and therefore right, the start of the body is enough: it has the data version.
+// fingerprint returns a hash of the sender, the fields and the body of a registration. If its CRC is
+// among the fields, and therefore right, the start of the body is enough: it has the data version.
 func (c *conn) fingerprint(req *wire.Command, r *wire.RegisterBrokerHeader) registry.Fingerprint {
 	var h maphash.Hash
 	h.SetSeed(c.srv.seed)
@@ -111,6 +111,7 @@ func (c *conn) fingerprint(req *wire.Command, r *wire.RegisterBrokerHeader) regi
 		h.WriteByte(0)
 	}
 	maphash.WriteComparable(&h, [2]int32{int32(req.Language), int32(req.Version)})
+	maphash.WriteComparable(&h, c.addr.As16())
 	body := req.Body
 	if r.BodyCRC.Value != 0 {
 		body = body[:min(len(body), 4<<10)]

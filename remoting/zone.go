@@ -44,7 +44,7 @@ func routeForZone(rt *registry.Route, zone []byte) *registry.Route {
 
 func newZoneRoutes(rt *registry.Route) *zoneRoutes {
 	cache := &zoneRoutes{}
-	for _, b := range rt.Brokers {
+	for _, b := range rt.Registered().Brokers {
 		if !b.HasZone || cache.index([]byte(b.Zone)) >= 0 {
 			continue
 		}

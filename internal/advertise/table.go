@@ -102,18 +102,7 @@ func (t *Table) Route(route *registry.Route) *registry.Route {
 		return route
 	}
 	return registry.Derived(&route.Memo, routeKey{}, func() *registry.Route {
-		brokers := slices.Clone(route.Brokers)
-		for i, b := range brokers {
-			brokers[i].Addrs = t.members(b.Name, b.Addrs, b.ActingID)
-		}
-		return &registry.Route{
-			Brokers:   brokers,
-			Queues:    route.Queues,
-			OrderConf: route.OrderConf,
-			HasOrder:  route.HasOrder,
-			Mappings:  route.Mappings,
-			Revision:  route.Revision,
-		}
+		return route.WithAddrs(func(b registry.RouteBroker) []registry.Member { return t.members(b.Name, b.Addrs, b.ActingID) })
 	})
 }
 

@@ -37,6 +37,7 @@ func (v *View) Registration(l *registry.Live) api.Member {
 	out.Role = roleOf(l.ID)
 	out.State, out.LeftMillis = v.State(l)
 	out.Unconfirmed, out.Suspect = l.Unconfirmed(), l.Suspect(v.Now)
+	out.Suspended, out.Probe = l.Suspended(), v.probe(l.Probe)
 	out.LastUpdateTimestamp = l.LastSeen().UnixMilli()
 	out.ExpiresAt, out.RegisteredAt = api.TimeOf(l.ExpiresAt()), api.TimeOf(l.Registered)
 	out.TopicCount = v.BrokerTopicCount(l.Name)

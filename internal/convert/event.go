@@ -142,6 +142,13 @@ func (v *View) memberChange(x *registry.MemberChange) api.Change {
 		Code: x.Code, Detail: why.Text,
 	}
 	out.Before, out.After = differ(v.memberFields(x.Before), v.memberFields(x.After))
+	if x.Before != nil && x.After != nil && x.Before.Suspended() != x.After.Suspended() {
+		// Also if it is false, for programs that only merge After into their copy.
+		out.Before["suspended"], out.After["suspended"] = x.Before.Suspended(), x.After.Suspended()
+	}
+	if x.OfProbe() {
+		v.describeProbe(&out, x)
+	}
 	return out
 }
 
@@ -158,6 +165,9 @@ func (v *View) memberFields(i *registry.MemberInfo) map[string]any {
 		if s != "" {
 			m[k] = s
 		}
+	}
+	if i.Suspended() {
+		m["suspended"] = true
 	}
 	if i.HasZone {
 		m["zoneName"] = i.Zone
