@@ -12,6 +12,8 @@ import (
 //	           master serves consumers, but takes no messages.
 //	to read    queues with read permission, from any member of the broker's group
 //
+// A suspended member serves nobody, even in a route that keeps it.
+//
 // Producers of an ordered topic choose among the queues that its order configuration names if the
 // route has it. They go on choosing those of a broker without a master, and these sends fail.
 
@@ -27,19 +29,13 @@ func (s *Snapshot) Writable(t *Topic) bool {
 
 // Readable reports whether consumers can read from a topic.
 func (s *Snapshot) Readable(t *Topic) bool {
-	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return q.ReadableQueues() > 0 && s.InRoute(t, q.Broker) })
+	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return q.ReadableQueues() > 0 && !s.groups.get(q.Broker).allSuspended() })
 }
 
-// InRoute reports whether the route of a topic has a member of one of the topic's brokers.
-func (s *Snapshot) InRoute(t *Topic, broker string) bool {
-	return !s.groups.get(broker).allSuspended() || s.staysWhole(t)
-}
-
-// masterInRoute reports whether the route of a topic has the master of one of the topic's brokers.
-func (s *Snapshot) masterInRoute(t *Topic, broker string) bool {
-	g := s.groups.get(broker)
+// hasWorkingMaster reports whether the group has a master that is not suspended.
+func (g *Group) hasWorkingMaster() bool {
 	i, found := g.at(0)
-	return found && !s.LeavesOut(t, g.Members[i])
+	return found && !g.Members[i].Suspended
 }
 
 // WritableQueues returns how many queues of a topic on a broker producers can write to.
@@ -48,7 +44,7 @@ func (s *Snapshot) WritableQueues(t *Topic, q QueueData) int {
 		_, working := s.orderedQueues(t, order, q.Broker)
 		return working
 	}
-	if !q.Writable() || !s.masterInRoute(t, q.Broker) {
+	if !q.Writable() || !s.groups.get(q.Broker).hasWorkingMaster() {
 		return 0
 	}
 	return int(max(0, q.WriteQueues))
@@ -84,7 +80,7 @@ func (s *Snapshot) orderedQueues(t *Topic, order, broker string) (chosen, workin
 		}
 		chosen += n
 		registered, _ := s.Registered(name, t.Name)
-		if q := t.layout.find(name); q != nil && s.masterInRoute(t, name) && registered.Writable() {
+		if q := t.layout.find(name); q != nil && s.groups.get(name).hasWorkingMaster() && registered.Writable() {
 			working += min(n, int(max(q.ReadQueues, q.WriteQueues)))
 		}
 	}

@@ -153,6 +153,11 @@ func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 // LeavesOut reports whether the route of a topic leaves out a member of one of its brokers.
 func (s *Snapshot) LeavesOut(t *Topic, m Member) bool { return m.Suspended && !s.staysWhole(t) }
 
+// InRoute reports whether the route of a topic has a member of one of the topic's brokers.
+func (s *Snapshot) InRoute(t *Topic, broker string) bool {
+	return !s.groups.get(broker).allSuspended() || s.staysWhole(t)
+}
+
 // staysWhole reports whether the route of a topic keeps its suspended members: if it has no others,
 // or if brokers read the members of their group from it.
 func (s *Snapshot) staysWhole(t *Topic) bool {

@@ -76,6 +76,8 @@ var rooms = map[string]room{
 	// Compares this registry with those of other name servers; its tests use several real ones.
 	"internal/peers":          {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true},
 	"internal/testing/nstest": {ours: []string{"remoting/wire"}},
+	// Finds the brokers that have stopped responding.
+	"internal/brokerprobe": {ours: []string{"registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
 	"internal/console/mirror": {

@@ -7,6 +7,7 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
 	"fingerpost/config"
+	"fingerpost/internal/brokerprobe"
 	"fingerpost/remoting"
 )
 
@@ -42,6 +43,7 @@ func connectionLimits(cfg *config.Config, files int) (remoting, http int) {
 	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != "disabled" {
 		each *= 2
 	}
+	files -= probedBrokers(cfg, files) * brokerprobe.ConnectionsPerBroker
 	usable := max(files-spareFiles-files/64, files/2)
 	usable = int(min(int64(usable), debug.SetMemoryLimit(-1)/2/each))
 	http = min(usable/8, maxHTTPConnections)

@@ -181,6 +181,9 @@ func (n *node) start(ctx context.Context) error {
 	if err := n.watchPeers(cfg); err != nil {
 		return err
 	}
+	if err := n.probeBrokers(cfg); err != nil {
+		return err
+	}
 	// Serve brokers first: creating the HTTP service takes longer than all of the above.
 	if ln != nil {
 		n.serveRemoting(ln, advertisedLn)

@@ -1,0 +1,176 @@
+package brokerprobe
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"fingerpost/registry"
+)
+
+const (
+	// probesPerTimeout is such that a broker may pause for more than half of the timeout.
+	probesPerTimeout = 4
+	// checksPerProbe determines how soon after the timeout a broker is suspended.
+	checksPerProbe = 5
+	// ConnectionsPerBroker is how many connections to one broker are open at most.
+	ConnectionsPerBroker = 2
+)
+
+var cause = registry.Cause{Face: "server", Action: "probe"}
+
+// Options configure [Run].
+type Options struct {
+	Registry *registry.Registry
+	// Timeout is the time without a response after which a broker is suspended.
+	Timeout time.Duration
+	// Allowed are the networks in which a broker is probed even if it registered from another host.
+	Allowed []netip.Prefix
+	// MaxBrokers is how many brokers are probed at most. One host may have registered half of them.
+	MaxBrokers int
+	// TLS returns the configuration for brokers that reject plain connections.
+	TLS func() *tls.Config
+
+	// Tests replace the network.
+	dial    func(ctx context.Context, network, addr string) (net.Conn, error)
+	resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
+}
+
+// prober probes the members of a registry.
+type prober struct {
+	Options
+	workers sync.WaitGroup
+
+	// These belong to the goroutine of Run.
+	targets map[memberKey]*target
+	perHost map[netip.Addr]int // number of targets by the host that registered them
+	running time.Time          // see evidence
+
+	// mu guards what targets have found. It is held until the registry has the results, so that a
+	// suspension cannot overtake a later response.
+	mu sync.Mutex
+}
+
+type memberKey struct{ cluster, addr string }
+
+// Run probes the members that registered over remoting until ctx ends.
+func Run(ctx context.Context, o Options) {
+	p := newProber(o)
+	defer p.workers.Wait()
+	tick := time.NewTicker(o.Timeout / probesPerTimeout / checksPerProbe)
+	defer tick.Stop()
+	for n, last := 0, time.Now(); ; n++ {
+		now := time.Now()
+		if wasPaused(last, now, o.Timeout) {
+			p.running = now
+		}
+		last = now
+		if n%checksPerProbe == 0 {
+			p.startRound(ctx)
+		}
+		p.check(now)
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+func newProber(o Options) *prober {
+	if o.dial == nil {
+		o.dial = new(net.Dialer).DialContext
+	}
+	if o.resolve == nil {
+		o.resolve = net.DefaultResolver.LookupNetIP
+	}
+	return &prober{Options: o, targets: make(map[memberKey]*target), perHost: make(map[netip.Addr]int), running: time.Now()}
+}
+
+// startRound makes the targets those of the registry, and lets each send a probe.
+func (p *prober) startRound(ctx context.Context) {
+	s := p.Registry.Snapshot()
+	p.dropTargets(s)
+	p.addTargets(ctx, s)
+	for _, t := range p.targets {
+		signal(t.due)
+	}
+}
+
+func (p *prober) dropTargets(s *registry.Snapshot) {
+	for key, t := range p.targets {
+		if l := t.in(s); l != nil && s.Placed(l) {
+			continue
+		}
+		t.stop()
+		delete(p.targets, key)
+		if p.perHost[t.member.From]--; p.perHost[t.member.From] == 0 {
+			delete(p.perHost, t.member.From)
+		}
+	}
+}
+
+func (p *prober) addTargets(ctx context.Context, s *registry.Snapshot) {
+	var surplus []registry.ProbeResult
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			key := memberKey{cluster: m.Cluster, addr: m.Addr}
+			if p.targets[key] != nil {
+				continue
+			}
+			switch l := s.LiveOf(m); {
+			case !l.From.IsValid(): // registered over REST, or restored
+			case len(p.targets) < p.MaxBrokers && p.perHost[l.From] < p.MaxBrokers/2:
+				p.targets[key] = p.startTarget(ctx, l)
+				p.perHost[l.From]++
+			case l.Probe.State == registry.ProbePending:
+				surplus = append(surplus, registry.ProbeResult{Of: l, State: registry.ProbeUnreachable, Reason: registry.ProbeTooMany})
+			}
+		}
+	}
+	p.report(surplus...)
+}
+
+// check reports the brokers that have been silent for the timeout.
+func (p *prober) check(now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	s := p.Registry.Snapshot()
+	var results []registry.ProbeResult
+	for _, t := range p.targets {
+		if now.Sub(t.heard) < p.Timeout/2 {
+			continue
+		}
+		l := t.in(s)
+		if l == nil {
+			continue
+		}
+		e := evidence{state: l.Probe.State, since: l.Probe.Since, heard: t.heard, running: p.running, failed: t.failure != nil}
+		state, why := e.verdict(now, p.Timeout), t.lastFailure()
+		hasNewReason := state == registry.ProbeUnreachable && e.failed && why.reason != l.Probe.Reason
+		switch {
+		case state != e.state || hasNewReason:
+			results = append(results, registry.ProbeResult{Of: l, State: state, Reason: why.reason, Detail: why.detail})
+		case state == registry.ProbeResponding:
+			t.doubleCheck()
+		}
+	}
+	p.report(results...)
+}
+
+func (p *prober) report(results ...registry.ProbeResult) {
+	if len(results) > 0 {
+		p.Registry.SetProbeResults(results, cause)
+	}
+}
+
+// signal wakes the receiver of a channel with room for one value.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,42 @@
+package server
+
+import (
+	"context"
+	"fmt"
+
+	"fingerpost/config"
+	"fingerpost/internal/brokerprobe"
+	"fingerpost/remoting"
+)
+
+// maxProbedBrokers bounds what a stranger who registers very many brokers makes the probes cost.
+const maxProbedBrokers = 4096
+
+// probedBrokers returns how many brokers a process with that many file descriptors probes at most.
+func probedBrokers(cfg *config.Config, files int) int {
+	if cfg.BrokerProbeTimeout == 0 {
+		return 0
+	}
+	return min(maxProbedBrokers, files/4/brokerprobe.ConnectionsPerBroker)
+}
+
+// probeBrokers starts the probes if brokerProbe.timeout is set. A mirror has no brokers of its own.
+func (n *node) probeBrokers(cfg *config.Config) error {
+	if cfg.BrokerProbeTimeout == 0 || n.mirrors() {
+		return nil
+	}
+	// A probe contains no secret, and nothing in its response is used.
+	secure, err := n.clientTLS(cfg, "unverified")
+	if err != nil {
+		return fmt.Errorf("TLS to brokers: %w", err)
+	}
+	o := brokerprobe.Options{
+		Registry:   n.registry,
+		Timeout:    cfg.BrokerProbeTimeout,
+		Allowed:    accessLists(&cfg.Access).Lists[remoting.Brokers],
+		MaxBrokers: probedBrokers(cfg, maxFiles()),
+		TLS:        secure,
+	}
+	n.startTask("the probes of brokers", func(ctx context.Context) { brokerprobe.Run(ctx, o) })
+	return nil
+}
