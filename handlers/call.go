@@ -35,6 +35,8 @@ type call struct {
 	text    bool        // a text response was requested
 	result  string      // code of the problem, if there was one
 
+	confirmed bool // whether a peer has said what this server, which is behind, cannot know
+
 	status int          // 0 until the header is written
 	turn   *share.Queue // where it has a turn, see TakeTurn
 	waited bool         // whether it was a watch or a long poll

@@ -89,7 +89,15 @@ func clusterMemberTable(v *convert.View, cluster api.Cluster) *texttable.Table {
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.ClusterInfo	"the brokers and clusters"
+//	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *call) (reply, error) {
-	return reply{body: c.view().ClusterInfo()}, nil
+	groups, err := c.peerGroups()
+	if err != nil {
+		return reply{}, err
+	}
+	if groups == nil {
+		groups = c.snap.Groups()
+	}
+	return reply{body: c.view().ClusterInfoOf(groups)}, nil
 }

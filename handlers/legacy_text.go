@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"fmt"
 	"strings"
 
 	"fingerpost/api"
@@ -48,7 +49,7 @@ func (c *call) routeHeadings(topic string) (expiry, about string) {
 	if !c.h.deps.Legacy.Forms {
 		return "EXPIRES-IN", texttable.Cell(topic)
 	}
-	return "LEFT", texttable.Cell(topic) + "  revision " + c.revision(c.snap.Revision) + "  digest " + routeDigests{}.of(c.snap, topic)[:6]
+	return "LEFT", texttable.Cell(topic) + "  revision " + c.revision(c.snap.Revision) + "  digest " + fmt.Sprintf("%.6s", routeDigests{}.of(c.snap, topic))
 }
 
 func legacyWritePermTable(out api.WritePermChanged) *texttable.Table {

@@ -31,18 +31,30 @@ const (
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/topics/{topic}/route [get]
 func (h *Handler) getRoute(c *call) (reply, error) {
-	if err := c.notReady(); err != nil {
-		return reply{}, err
-	}
-	t, err := c.topic()
+	name := c.param("topic")
+	fetched, err := c.peerRoute(name)
 	if err != nil {
 		return reply{}, err
 	}
+	if fetched != nil {
+		rt := c.withRequestedAddresses(fetched)
+		return c.routeReply(rt, func() *texttable.Table { return c.peerRouteTable(name, rt) }), nil
+	}
+	if err := c.notReady(); err != nil {
+		return reply{}, err
+	}
+	t := c.snap.Topic(name)
+	if t == nil {
+		return reply{}, c.noTopic(name)
+	}
 	registered := c.route(t)
-	rt := c.withRequestedAddresses(registered)
+	return c.routeReply(c.withRequestedAddresses(registered), func() *texttable.Table { return c.routeTable(t, registered) }), nil
+}
+
+func (c *call) routeReply(rt *registry.Route, table func() *texttable.Table) reply {
 	raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
 	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + c.snap.Epoch + "." + convert.Digest(raw) + `"`) })
-	return reply{raw: raw, etag: string(tag), table: func() *texttable.Table { return c.routeTable(t, registered) }}, nil
+	return reply{raw: raw, etag: string(tag), table: table}
 }
 
 // notReady returns a problem while routes are not available after the start.
@@ -58,21 +70,33 @@ func (c *call) notReady() error {
 
 // route returns a topic's route as selected by the query.
 func (c *call) route(t *registry.Topic) *registry.Route {
-	rt := c.snap.RouteOf(t)
-	if c.query.word("actingMaster", "auto", "off") == "off" {
-		rt = c.snap.RouteWithoutActing(t)
+	if c.wantsTrueIDs() {
+		return c.forZone(c.snap.RouteWithoutActing(t))
 	}
+	return c.forZone(c.snap.RouteOf(t))
+}
+
+// wantsTrueIDs reports whether slaves that act as master are to have their own ids.
+func (c *call) wantsTrueIDs() bool { return c.query.word("actingMaster", "auto", "off") == "off" }
+
+// forZone returns a route for the zone that the query names, if it does.
+func (c *call) forZone(rt *registry.Route) *registry.Route {
 	if zone := c.query.one("zone"); zone != "" {
-		rt = rt.ForZone(zone)
+		return rt.ForZone(zone)
 	}
 	return rt
+}
+
+// newRouteTable returns a table for a route, and how its note names the topic.
+func (c *call) newRouteTable(topic string) (tb *texttable.Table, about string) {
+	expiry, about := c.routeHeadings(topic)
+	return texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", expiry), about
 }
 
 // routeTable returns a table with one line per address.
 func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Table {
 	v := c.view()
-	expiry, about := c.routeHeadings(t.Name)
-	tb := texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", expiry)
+	tb, about := c.newRouteTable(t.Name)
 	shown := c.withRequestedAddresses(rt)
 	writable := 0
 	for i, b := range rt.Brokers {
@@ -126,38 +150,65 @@ func (h *Handler) listRoutes(c *call) (reply, error) {
 	if err := c.notReady(); err != nil {
 		return reply{}, err
 	}
-	asked, missing := c.query.all("topic"), []string{}
-	var names []string
-	switch {
-	case len(asked) > maxBatchTopics:
-		return reply{}, newProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
-	case len(asked) > 0:
-		for _, name := range slices.Compact(slices.Sorted(slices.Values(asked))) {
-			if c.snap.Topic(name) == nil {
-				missing = append(missing, name)
-			} else if c.matchesLegacy(name) {
-				names = append(names, name)
-			}
-		}
-	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type", "prefix", "q"}, c.query.has):
-		return reply{}, newProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
-	default:
-		if err := c.mayList(); err != nil {
-			return reply{}, err
-		}
-		names = c.topics()
+	found, err := c.selectRoutes()
+	if err != nil {
+		return reply{}, err
 	}
-	names, pg := page(c, names, self)
-	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: missing}
+	names, pg := page(c, found.names, self)
+	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: found.missing}
 	parts := 0
 	for _, name := range names {
 		if parts >= maxRouteParts && c.isRead() { // POST has no pages, and at most maxBatchTopics names
 			out.Next = out.Items[len(out.Items)-1].Topic
 			break
 		}
-		rt := c.withRequestedAddresses(c.route(c.snap.Topic(name)))
+		rt := found.routes[name]
+		if rt == nil {
+			rt = c.route(c.snap.Topic(name))
+		}
 		parts += len(rt.Brokers)
-		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(rt)})
+		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(c.withRequestedAddresses(rt))})
 	}
 	return reply{body: out}, nil
+}
+
+// selection is the topics whose routes were requested.
+type selection struct {
+	names, missing []string
+	routes         map[string]*registry.Route // those that a peer has supplied
+}
+
+// selectRoutes returns the topics that the query names or filters.
+func (c *call) selectRoutes() (selection, error) {
+	switch asked := c.query.all("topic"); {
+	case len(asked) > maxBatchTopics:
+		return selection{}, newProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
+	case len(asked) > 0:
+		return c.selectByName(slices.Compact(slices.Sorted(slices.Values(asked))))
+	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type", "prefix", "q"}, c.query.has):
+		return selection{}, newProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
+	}
+	if err := c.mayList(); err != nil {
+		return selection{}, err
+	}
+	if c.h.deps.Peers.Behind() {
+		return selection{}, behindProblem()
+	}
+	return selection{names: c.topics(), missing: []string{}}, nil
+}
+
+func (c *call) selectByName(asked []string) (selection, error) {
+	routes, err := c.peerRoutes(asked)
+	if err != nil {
+		return selection{}, err
+	}
+	found := selection{missing: []string{}, routes: routes}
+	for _, name := range asked {
+		if routes[name] == nil && c.snap.Topic(name) == nil {
+			found.missing = append(found.missing, name)
+		} else if c.matchesLegacy(name) {
+			found.names = append(found.names, name)
+		}
+	}
+	return found, nil
 }

@@ -54,7 +54,7 @@ func (c *call) respond(handle handlerFunc) {
 	rep, err := handle(c)
 	switch {
 	case err != nil:
-		c.fail(err)
+		c.fail(c.unlessBehind(err))
 	case !rep.sent:
 		c.answer(rep)
 	}

@@ -150,8 +150,14 @@ func (c *call) waitForChange(topic string, isOld func(etag string) bool, read fu
 		if rep, err = read(); err != nil || !isOld(rep.etag) {
 			return rep, err
 		}
+		var askPeer <-chan time.Time
+		if c.h.deps.Peers.MayBeBehind() {
+			askPeer = time.After(peerPollInterval)
+		}
 		select {
 		case <-changed:
+			continue
+		case <-askPeer:
 			continue
 		case <-timer.C:
 		case <-c.r.Context().Done():

@@ -68,8 +68,11 @@ func (c *conn) getsAdvertised(s *registry.Snapshot) bool {
 	if c.listing == notListed || c.isBroker() {
 		return false
 	}
+	if c.listing == listedByAddress {
+		return true
+	}
 	// A broker that has reconnected looks like a client until it registers again.
-	return c.listing == listedByAddress || !advertise.Of(s).HasBrokerAt(c.addr)
+	return !advertise.Of(s).HasBrokerAt(c.addr) && !advertise.HasBrokerAt(c.srv.Peers.BrokersAhead(), c.addr)
 }
 
 // advertised returns the addresses for this connection, or nil if it gets the registered ones.

@@ -11,37 +11,57 @@ import (
 )
 
 // clusterInfo serves 106. Every 5.x broker sends it every 5 s and closes its connection if the
-// response takes longer than 3 s, so it is encoded only once per change. Another Fingerpost,
-// which compares or mirrors the registry, also requests digests; from then on its connection to
-// the main port gets registered addresses.
+// response takes longer than 3 s, so it is encoded only once per change.
 func (c *conn) clusterInfo(req *wire.Command, a *answer) {
 	s := c.srv.Registry.Snapshot()
+	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
-		a.Ext.Set(wire.FieldEpoch, s.Epoch)
-		a.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
-		if c.getsAdvertised(s) {
-			a.Ext.Set(wire.FieldAdvertised, "true")
-		}
-		c.listing = notListed
+		withServices = c.greetPeer(s, req, a)
 	}
 	table, memo := c.advertised(s), s.GroupsMemo()
 	if table != nil {
 		memo = table.GroupsMemo()
 	}
-	a.Body = memo.Encoded(int(wire.Legacy), func() []byte {
-		var out wire.ClusterInfo
-		groups := table.Groups(s.GroupsForTools())
-		for _, g := range groups {
-			out.Brokers = append(out.Brokers, wire.BrokerData{
-				Addrs: addrs(g.Members), Name: g.Name, Cluster: g.Cluster, EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
-			})
-		}
-		clusters := registry.ClustersOf(groups)
-		for _, name := range slices.Sorted(maps.Keys(clusters)) {
-			out.Clusters = append(out.Clusters, wire.Cluster{Name: name, Brokers: clusters[name]})
-		}
-		return out.AppendJSON(nil)
-	})
+	if groups := c.peerGroups(); groups != nil && c.mayBuild() {
+		a.Body = encodeClusterInfo(table.Groups(groups))
+		return
+	}
+	if withServices {
+		a.Body = registry.Derived(memo, withServicesKey{}, func() []byte { return encodeClusterInfo(table.Groups(s.Groups())) })
+		return
+	}
+	a.Body = memo.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(table.Groups(s.GroupsForTools())) })
+}
+
+type withServicesKey struct{}
+
+// greetPeer adds digests to the response for another Fingerpost, and reports whether that wants services
+// to be listed. From then on its connection to the main port gets registered addresses.
+func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, a *answer) (withServices bool) {
+	a.Ext.Set(wire.FieldEpoch, s.Epoch)
+	a.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
+	if c.getsAdvertised(s) {
+		a.Ext.Set(wire.FieldAdvertised, "true")
+	}
+	c.listing, c.role = notListed, roleOf(req)
+	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
+		a.Ext.Set(wire.FieldPeer, "true")
+	}
+	return withServices
+}
+
+func encodeClusterInfo(groups []*registry.Group) []byte {
+	var out wire.ClusterInfo
+	for _, g := range groups {
+		out.Brokers = append(out.Brokers, wire.BrokerData{
+			Addrs: addrs(g.Members), Name: g.Name, Cluster: g.Cluster, EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
+		})
+	}
+	clusters := registry.ClustersOf(groups)
+	for _, name := range slices.Sorted(maps.Keys(clusters)) {
+		out.Clusters = append(out.Clusters, wire.Cluster{Name: name, Brokers: clusters[name]})
+	}
+	return out.AppendJSON(nil)
 }
 
 // memberGroup serves 901. The response repeats the requested cluster without checking it and has

@@ -63,6 +63,7 @@ type conn struct {
 	sampled time.Time // when a lookup was measured last
 
 	listing listing // decides about advertised addresses on the main port
+	role    role
 
 	counted       bool // whether it is in srv.perAddress; guarded by Server.mu
 	checkLookups  bool // whether the guard must see its lookups

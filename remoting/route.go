@@ -22,6 +22,9 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 		c.refusedSome = true
 		return true
 	}
+	if c.asksPeer() {
+		return false
+	}
 	rt, err := c.route(q.topic)
 	if err != nil {
 		if registry.KindOf(err) != registry.TopicNotFound || needsEscapes(q.topic) {
@@ -56,6 +59,14 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
+// routeFromPeerOrHere is like route, but prefers a peer's route while this server is behind.
+func (c *conn) routeFromPeerOrHere(topic []byte) (*registry.Route, error) {
+	if rt := c.peerRoute(topic); rt != nil {
+		return c.advertisedRoute(c.srv.Registry.Snapshot(), topic, rt), nil
+	}
+	return c.route(topic)
+}
+
 func dialectOf(strict bool) wire.Dialect {
 	if strict {
 		return wire.Strict
@@ -77,7 +88,7 @@ const manyBrokers = 256
 // routeOfTopic serves 105 with any header and fields, including the zone filter.
 func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 	topic := req.Ext.Text(wire.FieldTopic)
-	rt, err := c.route([]byte(topic.Value))
+	rt, err := c.routeFromPeerOrHere([]byte(topic.Value))
 	switch {
 	case err != nil && registry.KindOf(err) == registry.TopicNotFound:
 		a.fail(wire.TopicNotExist, remarkNoRoute+orNull(topic)+remarkNoRouteHelp)

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -74,6 +75,8 @@ type Server struct {
 	// AdvertiseTo are the networks whose clients get advertised broker addresses from Serve too.
 	// A broker's host is among them only if it is listed as a single address.
 	AdvertiseTo []netip.Prefix
+	// Peers supplies routes and cluster info while this server is behind. It may be nil.
+	Peers *peers.Watcher
 	// Stats are the server's counters.
 	Stats Stats
 

@@ -27,6 +27,9 @@ type FeedOptions struct {
 	// Origins are additional web origins, such as https://ns.example.com, whose pages may open
 	// the feed. The request's own host is always allowed.
 	Origins []string
+	// Behind reports whether the server is behind its peers. Subscribers then wait for their snapshots. It
+	// may be nil.
+	Behind func() bool
 	// Version and Assets are sent to pages.
 	Version, Assets string
 	// Log receives debug messages about sockets; the default discards them.

@@ -27,6 +27,8 @@ type subscription struct {
 	advertised bool
 	cursor     *watch.Cursor
 	bookmarkAt time.Time // of the round of its last bookmark
+	// held is whether its snapshot waits until the server is ready. Until then it gets nothing.
+	held bool
 }
 
 // write sends hello, and then responses and changes until the socket ends. Only its goroutine uses
@@ -41,7 +43,15 @@ func (s *socket) write() error {
 	for err == nil {
 		current := s.feed.round.Load()
 		wake := current.over
+		var recheck <-chan time.Time
 		for _, sub := range s.subscriptions {
+			if err := s.release(sub); err != nil {
+				return err
+			}
+			if sub.held {
+				recheck = time.After(watch.ReadyInterval)
+				continue
+			}
 			if err := s.advance(sub, current); err != nil {
 				return err
 			}
@@ -51,6 +61,7 @@ func (s *socket) write() error {
 		}
 		select {
 		case <-wake:
+		case <-recheck:
 		case r := <-s.requests:
 			err = s.respond(r)
 		case <-s.ctx.Done():
@@ -115,6 +126,10 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		}
 	}
 	if r.Snapshot {
+		// The dashboard shows the state of this server, above all when that is incomplete.
+		if sub.held = sub.id != implicitID && !s.feed.ready(); sub.held {
+			return nil
+		}
 		return s.sendSnapshot(sub, tail.Snapshot)
 	}
 	if r.Since == "" {
@@ -128,6 +143,20 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		return s.sendReset(sub, reset)
 	}
 	return nil
+}
+
+func (f *Feed) ready() bool { return watch.Ready(f.opts.Registry, f.opts.Behind) }
+
+// release sends a snapshot that was held back, once the server is ready.
+func (s *socket) release(sub *subscription) error {
+	if !sub.held || !s.feed.ready() {
+		return nil
+	}
+	tail := s.feed.opts.Registry.Tail()
+	sub.held = false
+	sub.cursor = watch.NewCursor(tail, watch.Watcher{Anonymous: s.anonymous, Advertised: sub.advertised})
+	sub.filter.HideTopics = sub.cursor.HidesTopics()
+	return s.sendSnapshot(sub, tail.Snapshot)
 }
 
 // wantsAdvertised reports whether the socket's URL requests advertised addresses for all subscriptions.

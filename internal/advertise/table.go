@@ -51,7 +51,9 @@ func newTable(rules Rules, groups []*registry.Group) *Table {
 				shared[result.Addr] = true
 			}
 			owner[result.Addr] = m.Addr
-			t.addHost(m.Addr)
+			if ip, ok := hostOf(m.Addr); ok {
+				t.hosts[ip] = true
+			}
 			t.index[broker] = len(t.entries)
 			t.entries = append(t.entries, Entry{Broker: broker, Advertised: result})
 		}
@@ -62,11 +64,23 @@ func newTable(rules Rules, groups []*registry.Group) *Table {
 	return t
 }
 
-func (t *Table) addHost(addr string) {
+// hostOf returns the IP address of a registered address, unless it has none or that is loopback.
+func hostOf(addr string) (netip.Addr, bool) {
 	registered, _ := parseRegistered(addr) // an invalid address has no host
-	if ip, err := netip.ParseAddr(registered.host); err == nil && !ip.IsLoopback() {
-		t.hosts[ip] = true
+	ip, err := netip.ParseAddr(registered.host)
+	return ip, err == nil && !ip.IsLoopback()
+}
+
+// HasBrokerAt is [Table.HasBrokerAt] for the brokers of a peer.
+func HasBrokerAt(groups []*registry.Group, ip netip.Addr) bool {
+	for _, g := range groups {
+		for _, m := range g.Members {
+			if host, ok := hostOf(m.Addr); ok && host == ip {
+				return true
+			}
+		}
 	}
+	return false
 }
 
 // HasBrokerAt reports whether a broker has registered this IP address. Loopback does not count,
@@ -96,7 +110,7 @@ func (t *Table) Entry(b Broker) Entry {
 
 type routeKey struct{}
 
-// Route returns a route of the table's snapshot with advertised addresses. The result is cached.
+// Route returns a route of the table's snapshot, or of a peer, with advertised addresses. The result is cached.
 func (t *Table) Route(route *registry.Route) *registry.Route {
 	if t == nil {
 		return route
@@ -106,7 +120,7 @@ func (t *Table) Route(route *registry.Route) *registry.Route {
 	})
 }
 
-// Groups returns groups of the table's snapshot with advertised addresses.
+// Groups returns groups of the table's snapshot, or of a peer, with advertised addresses.
 func (t *Table) Groups(groups []*registry.Group) []*registry.Group {
 	if t == nil {
 		return groups
@@ -120,6 +134,14 @@ func (t *Table) Groups(groups []*registry.Group) []*registry.Group {
 	return out
 }
 
+// address returns the advertised address of any broker.
+func (t *Table) address(b Broker) string {
+	if i, ok := t.index[b]; ok {
+		return t.entries[i].Advertised.Addr
+	}
+	return t.rules.Apply(b).Addr
+}
+
 // members copies the members of a broker set. masterID is the own id of the one listed under id 0.
 func (t *Table) members(brokerName string, members []registry.Member, masterID int64) []registry.Member {
 	out := slices.Clone(members)
@@ -128,7 +150,7 @@ func (t *Table) members(brokerName string, members []registry.Member, masterID i
 		if m.ID == 0 {
 			broker.ID = masterID
 		}
-		out[i].Addr = t.Entry(broker).Advertised.Addr
+		out[i].Addr = t.address(broker)
 		out[i].Filters = slices.Clone(m.Filters)
 		for j, addr := range m.Filters {
 			out[i].Filters[j] = t.rules.filterServer(broker, addr)

@@ -75,8 +75,10 @@ func (v *View) GroupProblems(g *registry.Group) []string {
 
 // ClusterInfo returns all brokers as RocketMQ's ClusterInfo. Unlike the response on the remoting
 // port, it includes brokers that do not answer RocketMQ's tools.
-func (v *View) ClusterInfo() api.ClusterInfo {
-	groups := v.Groups()
+func (v *View) ClusterInfo() api.ClusterInfo { return v.ClusterInfoOf(v.Groups()) }
+
+// ClusterInfoOf is like [View.ClusterInfo] for the brokers of a peer.
+func (v *View) ClusterInfoOf(groups []*registry.Group) api.ClusterInfo {
 	if v.Advertised {
 		groups = advertise.Of(v.Snapshot).Groups(groups)
 	}
@@ -96,5 +98,5 @@ func (v *View) ClusterInfo() api.ClusterInfo {
 		}
 		brokers[g.Name] = data
 	}
-	return api.ClusterInfo{BrokerAddrTable: brokers, ClusterAddrTable: v.Clusters()}
+	return api.ClusterInfo{BrokerAddrTable: brokers, ClusterAddrTable: registry.ClustersOf(groups)}
 }

@@ -18,11 +18,27 @@ type Node struct {
 	Epoch, Topics string
 	// Advertised is whether the server gives this client advertised broker addresses.
 	Advertised bool
+	// Services is whether the brokers that do not answer tools are listed too.
+	Services bool
 }
 
 // Node returns all brokers and clusters, and what the server is (request 106).
-func (c *Client) Node(ctx context.Context) (*Node, error) {
-	resp, err := c.Call(ctx, wire.GetBrokerClusterInfo, wire.Fields{{Name: wire.FieldDigests, Value: "true"}}, nil)
+// From then on, a Fingerpost answers the connection from its own registry, with suspended brokers.
+func (c *Client) Node(ctx context.Context) (*Node, error) { return c.node(ctx) }
+
+// NodeWithServices is like [Client.Node], and asks a Fingerpost to list services too.
+func (c *Client) NodeWithServices(ctx context.Context) (*Node, error) {
+	return c.node(ctx, wire.Field{Name: wire.FieldPeer, Value: wire.PeerCompares})
+}
+
+// NodeForFetching is like [Client.NodeWithServices], but later routes leave out suspended brokers.
+func (c *Client) NodeForFetching(ctx context.Context) (*Node, error) {
+	return c.node(ctx, wire.Field{Name: wire.FieldPeer, Value: wire.PeerFetches})
+}
+
+func (c *Client) node(ctx context.Context, fields ...wire.Field) (*Node, error) {
+	fields = append(fields, wire.Field{Name: wire.FieldDigests, Value: "true"})
+	resp, err := c.Call(ctx, wire.GetBrokerClusterInfo, fields, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -33,6 +49,7 @@ func (c *Client) Node(ctx context.Context) (*Node, error) {
 	return &Node{
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
 		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
+		Services: resp.Ext.Text(wire.FieldPeer).Present,
 	}, nil
 }
 

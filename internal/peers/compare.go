@@ -10,7 +10,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/nsclient"
-	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
 
@@ -18,6 +17,7 @@ import (
 // request that it refuses returns an [nsclient.Error].
 type Server interface {
 	Node(ctx context.Context) (*nsclient.Node, error)
+	NodeWithServices(ctx context.Context) (*nsclient.Node, error)
 	Topics(ctx context.Context) ([]string, error)
 	Route(ctx context.Context, topic string) (*wire.Route, error)
 	KVList(ctx context.Context, namespace string) ([]wire.Field, error)
@@ -50,19 +50,23 @@ func Compare(ctx context.Context, here, there Server, namespaces []string) (*Com
 
 // compareAtRate is Compare with at most rate requests for routes per second.
 func compareAtRate(ctx context.Context, here, there Server, namespaces []string, rate int) (*Comparison, error) {
-	local, err := here.Node(ctx)
+	local, err := here.NodeWithServices(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c := &Comparison{routePause: time.Second / time.Duration(rate)}
-	if c.Node, err = there.Node(ctx); err != nil {
+	if c.Node, err = nodeOf(ctx, there, local.Services); err != nil {
 		return nil, err
 	}
 	if local.Epoch != "" && local.Epoch == c.Node.Epoch {
 		return c, ErrSame
 	}
 	if own, ok := here.(localServer); ok {
-		local.ClusterInfo = own.brokers(addresses(c.Node))
+		local.ClusterInfo = own.brokers(listedBy(c.Node))
+	} else if local.Services && !c.Node.Services {
+		if local, err = here.Node(ctx); err != nil {
+			return nil, err
+		}
 	}
 	both := c.brokers(local.ClusterInfo)
 	equal := local.Topics != "" && local.Topics == c.Node.Topics
@@ -78,6 +82,14 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 		return cmp.Or(cmp.Compare(slices.Index(Kinds, x.Kind), slices.Index(Kinds, y.Kind)), cmp.Compare(Name(&x), Name(&y)))
 	})
 	return c, nil
+}
+
+// nodeOf returns a server's brokers, with or without services.
+func nodeOf(ctx context.Context, s Server, services bool) (*nsclient.Node, error) {
+	if services {
+		return s.NodeWithServices(ctx)
+	}
+	return s.Node(ctx)
 }
 
 // brokers compares brokers and their members, and returns the names of the brokers that both
@@ -218,74 +230,4 @@ func (c *Comparison) keys(ctx context.Context, here, there Server, namespace str
 	}
 	c.add(t)
 	return nil
-}
-
-// localServer implements [Server] for this process.
-type localServer struct{ registry *registry.Registry }
-
-func (o localServer) Node(context.Context) (*nsclient.Node, error) {
-	s := o.registry.Snapshot()
-	return &nsclient.Node{ClusterInfo: o.brokers(nil), Epoch: s.Epoch, Topics: s.TopicsDigest()}, nil
-}
-
-// brokers returns the brokers to compare with a peer that lists these addresses. A service is
-// included only if the peer lists it: most servers leave services out of request 106.
-func (o localServer) brokers(listed map[string]bool) *wire.ClusterInfo {
-	info := new(wire.ClusterInfo)
-	for _, g := range o.registry.Snapshot().Groups() {
-		b := wire.BrokerData{Name: g.Name, Cluster: g.Cluster, Zone: g.Zone, EnableActingMaster: g.Acting}
-		for _, m := range g.Members {
-			if !m.Service || listed[m.Addr] {
-				b.Addrs = append(b.Addrs, wire.BrokerAddr{ID: m.ID, Addr: m.Addr})
-			}
-		}
-		if len(b.Addrs) > 0 {
-			info.Brokers = append(info.Brokers, b)
-		}
-	}
-	return info
-}
-
-// addresses returns the addresses of all members that a server lists.
-func addresses(n *nsclient.Node) map[string]bool {
-	listed := make(map[string]bool)
-	for _, b := range n.Brokers {
-		for _, a := range b.Addrs {
-			listed[a.Addr] = true
-		}
-	}
-	return listed
-}
-
-func (o localServer) Topics(context.Context) ([]string, error) {
-	return o.registry.Snapshot().TopicNames(), nil
-}
-
-func (o localServer) Route(_ context.Context, topic string) (*wire.Route, error) {
-	t := o.registry.Snapshot().Topic(topic)
-	if t == nil {
-		return nil, &nsclient.Error{Code: wire.TopicNotExist}
-	}
-	out := new(wire.Route)
-	for _, q := range t.Queues() {
-		out.Queues = append(out.Queues, wire.QueueData{
-			Broker: q.Broker, ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag,
-		})
-	}
-	for _, m := range t.Mappings() {
-		out.Mappings = append(out.Mappings, wire.TopicMapping{Broker: m.Broker, Epoch: m.Epoch, TotalQueues: m.TotalQueues})
-	}
-	return out, nil
-}
-
-func (o localServer) KVList(_ context.Context, namespace string) ([]wire.Field, error) {
-	table, err := o.registry.Snapshot().KVNamespace(namespace)
-	if err != nil {
-		return nil, &nsclient.Error{Code: wire.QueryNotFound}
-	}
-	var out []wire.Field
-	for k, e := range table {
-		out = append(out, wire.Field{Name: k, Value: e.Value})
-	}
-	return out, nil
 }

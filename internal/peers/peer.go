@@ -21,6 +21,9 @@ type peer struct {
 	last     atomic.Pointer[Report]
 	requests chan chan struct{}   // from [Watcher.Check]
 	seen     map[string]time.Time // when differences were first found, if the last comparison found them too
+
+	inventory atomic.Pointer[inventory] // nil until the peer has answered or failed
+	pool      *pool
 }
 
 // checkInterval is the time after which a peer is at least asked for its brokers. It is compared at
@@ -69,7 +72,7 @@ func (p *peer) isAsBefore(ctx context.Context) bool {
 		return false
 	}
 	defer func() { _ = client.Close() }() // the response has been read
-	node, err := client.Node(ctx)
+	node, err := nodeOf(ctx, client, !p.w.opts.Mirror)
 	return err == nil && members(node.ClusterInfo) == p.last.Load().MemberCount
 }
 
@@ -101,6 +104,9 @@ func (p *peer) compareOnce(ctx context.Context) time.Duration {
 		r.CheckedAt = api.TimeOf(now)
 		r.TookMillis = now.Sub(began).Milliseconds()
 		r.describe(c)
+		if !p.w.MayBeBehind() { // else the last poll is newer
+			p.note(c.Node)
+		}
 		p.confirm(&r, c, now)
 		if r.Pending > 0 {
 			wait = p.w.opts.Recheck
@@ -126,7 +132,8 @@ func (p *peer) compare(ctx context.Context) (*Comparison, error) {
 	if !slices.Contains(namespaces, registry.OrderNamespace) {
 		namespaces = append(namespaces, registry.OrderNamespace)
 	}
-	return compareAtRate(ctx, localServer{p.w.opts.Registry}, client, namespaces, p.w.opts.RoutesPerSecond)
+	local := localServer{registry: p.w.opts.Registry, services: !p.w.opts.Mirror}
+	return compareAtRate(ctx, local, client, namespaces, p.w.opts.RoutesPerSecond)
 }
 
 // maxNamespaces is the maximum number of namespaces to compare.
@@ -145,7 +152,7 @@ func (r *Report) describe(c *Comparison) {
 		r.Software = "java"
 	}
 	r.BrokerCount, r.MemberCount, r.TopicCount, r.Notes = len(c.Node.Brokers), members(c.Node.ClusterInfo), c.Topics, append([]string{}, c.Notes...)
-	r.ClusterCount, r.listed = len(c.Node.Clusters), addresses(c.Node)
+	r.ClusterCount = len(c.Node.Clusters)
 	r.RoutesAsked, r.RoutesTotal = c.routesAsked, c.routesTotal
 	if c.routesAsked == c.routesTotal {
 		r.RoutesCheckedAt = r.CheckedAt

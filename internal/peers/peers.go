@@ -5,6 +5,9 @@
 // [Compare] compares two servers once. A [Watcher] compares this server with its peers repeatedly
 // and changes nothing. It confirms a difference after [Options.Recheck], because brokers register
 // with one server after another.
+//
+// While this server is behind its peers, the watcher also fetches routes and brokers for its callers
+// from one of them. It keeps none of the routes.
 package peers
 
 import (
@@ -15,6 +18,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/singleflight"
 
 	"fingerpost/api"
 	"fingerpost/internal/nsclient"
@@ -37,6 +42,8 @@ type Options struct {
 	WarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
+	// Mirror is whether Registry is a copy of the peers. It then has no services and is never behind.
+	Mirror bool
 }
 
 // Watcher compares this server with its peers while Run runs. Its methods may be called
@@ -46,6 +53,9 @@ type Watcher struct {
 	began  time.Time
 	peers  []*peer // sorted by address
 	caught atomic.Bool
+
+	polled  chan struct{} // closed when each peer has been polled once
+	flights singleflight.Group
 }
 
 // New returns a watcher.
@@ -54,10 +64,11 @@ func New(o Options) *Watcher {
 	o.Recheck = cmp.Or(o.Recheck, min(o.Interval, 10*time.Second))
 	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, routesPerSecond)
 	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
-	w := &Watcher{opts: o, began: time.Now()}
+	w := &Watcher{opts: o, began: time.Now(), polled: make(chan struct{})}
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(o.Addrs))) {
 		p := &peer{w: w, addr: addr, requests: make(chan chan struct{})}
 		p.last.Store(&Report{Peer: api.Peer{Peer: addr, State: Unknown, Since: api.TimeOf(w.began), ByKind: map[string]int{}, Notes: []string{}}})
+		p.pool = newPool(p.dialForFetching)
 		w.peers = append(w.peers, p)
 	}
 	return w
@@ -65,10 +76,16 @@ func New(o Options) *Watcher {
 
 // Run compares all peers until ctx ends. A slow peer does not delay the others.
 func (w *Watcher) Run(ctx context.Context) {
-	var wg sync.WaitGroup
+	var wg, firstPolls sync.WaitGroup
 	for _, p := range w.peers {
 		wg.Go(func() { p.run(ctx) })
+		if !w.opts.Mirror {
+			firstPolls.Add(1)
+			wg.Go(func() { p.poll(ctx, firstPolls.Done) })
+		}
 	}
+	firstPolls.Wait()
+	close(w.polled)
 	wg.Wait()
 }
 
@@ -144,8 +161,6 @@ func (w *Watcher) List() []api.Peer {
 type Report struct {
 	api.Peer
 	Items []api.PeerDifference
-
-	listed map[string]bool // the addresses of its members
 }
 
 // Report returns the latest report on a peer, nil if addr is not a peer.
@@ -166,29 +181,6 @@ func (w *Watcher) find(addr string) *peer {
 		}
 	}
 	return nil
-}
-
-// CaughtUp returns nil once this server has as many brokers as the peer with the most, no peer is
-// reachable, or the warm-up has passed. From then on it always returns nil.
-func (w *Watcher) CaughtUp() error {
-	if w == nil || len(w.peers) == 0 || w.caught.Load() {
-		return nil
-	}
-	var behind error
-	most := 0
-	for _, p := range w.peers {
-		r := p.last.Load()
-		have := members(localServer{w.opts.Registry}.brokers(r.listed))
-		if (r.State == Unknown || have < r.MemberCount) && r.MemberCount >= most {
-			most = r.MemberCount
-			behind = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", have, most)
-		}
-	}
-	if behind == nil || time.Since(w.began) >= *w.opts.WarmUp {
-		w.caught.Store(true)
-		return nil
-	}
-	return behind
 }
 
 // Agree returns an error that names a peer with confirmed differences.

@@ -113,6 +113,7 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	dashboard := web.NewDashboard(static.FS, lang.Files)
 	o := web.FeedOptions{
 		Registry: n.registry, Version: n.opts.Version.Version, Assets: dashboard.Version(), Log: n.log.With("face", "dashboard"),
+		Behind:       n.peers.Behind,
 		Origins:      originPatterns(cfg.HTTP.ExternalURL),
 		Authenticate: func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) },
 

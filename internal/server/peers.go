@@ -29,6 +29,7 @@ func (n *node) watchPeers(cfg *config.Config) error {
 	o := peers.Options{
 		Registry: n.registry, Addrs: cfg.Peers,
 		Interval: cfg.Legacy.PeersInterval, RoutesPerSecond: cfg.Legacy.PeersRoutesPerSecond, WarmUp: &cfg.Legacy.PeersWarmUp,
+		Mirror: n.mirrors(),
 	}
 	if n.mirrors() {
 		o.Addrs, o.Interval, o.Recheck = n.opts.Mirror, cmp.Or(o.Interval, mirrorInterval), mirrorRecheck
@@ -42,6 +43,7 @@ func (n *node) watchPeers(cfg *config.Config) error {
 	}
 	o.Client = nsclient.Options{TLS: secure}
 	n.peers = peers.New(o)
+	n.remoting.Peers = n.peers
 	n.startTask("the comparison with peers", n.peers.Run)
 	return nil
 }

@@ -39,6 +39,8 @@ type Stream struct {
 	Watcher  Watcher
 	Filter   *convert.Filter
 	Language lang.Language
+	// Behind is as for [Ready].
+	Behind func() bool
 	// LegacyForms is as in [convert.View].
 	LegacyForms bool
 	// Since is the revision after which the stream starts; nil is the current one.
@@ -61,7 +63,7 @@ func (s *Stream) Run(ctx context.Context) error {
 	ready := make(chan struct{})
 	close(ready)
 
-	err := s.start(s.Registry.Tail())
+	err := s.start(ctx, s.Registry.Tail())
 	for err == nil {
 		tail := s.Registry.Tail()
 		changed := tail.Changed
@@ -73,7 +75,7 @@ func (s *Stream) Run(ctx context.Context) error {
 		}
 		select {
 		case <-changed:
-			err = s.sendBatch(s.Registry.Tail())
+			err = s.sendBatch(ctx, s.Registry.Tail())
 		case <-s.merged.due:
 			err = s.sendMerged()
 		case <-bookmarks.C:
@@ -92,7 +94,7 @@ func (s *Stream) Run(ctx context.Context) error {
 }
 
 // start sends hello and, if needed, a reset and the snapshot.
-func (s *Stream) start(tail registry.Tail) error {
+func (s *Stream) start(ctx context.Context, tail registry.Tail) error {
 	s.cursor = NewCursor(tail, s.Watcher)
 	s.Filter.HideTopics = s.cursor.HidesTopics()
 	s.Filter.Watching = true
@@ -107,28 +109,28 @@ func (s *Stream) start(tail registry.Tail) error {
 		return err
 	}
 	if reset != "" {
-		return s.sendReset(tail, reset)
+		return s.sendReset(ctx, tail, reset)
 	}
 	if !s.Snapshot {
 		return nil
 	}
 	// Missed changes precede the snapshot, which contains them.
 	for s.cursor.Behind(tail) {
-		if err := s.sendBatch(tail); err != nil {
+		if err := s.sendBatch(ctx, tail); err != nil {
 			return err
 		}
 	}
 	if err := s.sendMerged(); err != nil {
 		return err
 	}
-	return s.sendSnapshot(tail)
+	return s.sendSnapshot(ctx, tail)
 }
 
 // sendBatch sends or merges the next change sets.
-func (s *Stream) sendBatch(tail registry.Tail) error {
+func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
 	batch, reset := s.cursor.Next(tail)
 	if reset != "" {
-		return s.sendReset(tail, reset)
+		return s.sendReset(ctx, tail, reset)
 	}
 	limit := convert.StreamLimit
 	if s.Quiet > 0 {
@@ -182,18 +184,26 @@ func (s *Stream) sendMerged() error {
 	return s.Client.Send(item.Revision, &item)
 }
 
-func (s *Stream) sendReset(tail registry.Tail, reason string) error {
+func (s *Stream) sendReset(ctx context.Context, tail registry.Tail, reason string) error {
 	s.Metrics.CountReset(reason)
 	s.Filter.HideTopics = s.cursor.HidesTopics()
 	s.merged.take() // obsolete
 	if err := s.send(api.WatchItem{Event: api.ItemReset, Reason: reason}); err != nil || !s.Snapshot {
 		return err
 	}
-	return s.sendSnapshot(tail)
+	return s.sendSnapshot(ctx, tail)
 }
 
 // sendSnapshot sends the state in parts, and then a bookmark.
-func (s *Stream) sendSnapshot(tail registry.Tail) error {
+func (s *Stream) sendSnapshot(ctx context.Context, tail registry.Tail) error {
+	if !Ready(s.Registry, s.Behind) {
+		if err := s.awaitReady(ctx); err != nil {
+			return err
+		}
+		tail = s.Registry.Tail()
+		s.cursor = NewCursor(tail, s.Watcher)
+		s.Filter.HideTopics = s.cursor.HidesTopics()
+	}
 	if err := s.Client.TakeTurn(); err != nil {
 		return err
 	}
@@ -218,6 +228,24 @@ func (s *Stream) sendSnapshot(tail registry.Tail) error {
 		}
 	}
 	return s.send(api.WatchItem{Event: api.ItemBookmark})
+}
+
+// awaitReady sends nothing until the server is ready, not even bookmarks, which would end the snapshot.
+func (s *Stream) awaitReady(ctx context.Context) error {
+	if err := s.Client.Flush(); err != nil {
+		return err
+	}
+	for !Ready(s.Registry, s.Behind) {
+		select {
+		case <-time.After(ReadyInterval):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	if !s.Client.Authorized() {
+		return errUnauthorized
+	}
+	return nil
 }
 
 // send sends an item with the cursor's revision and the current time.

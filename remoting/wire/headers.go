@@ -47,6 +47,14 @@ const (
 // until then one of those that get advertised broker addresses.
 const FieldAdvertised = "fingerpostAdvertised"
 
+// FieldPeer is what a Fingerpost uses a connection for: PeerCompares or PeerFetches. If a request has it
+// and FieldDigests, the response has it too and also lists the brokers that do not answer tools.
+const (
+	FieldPeer    = "fingerpostPeer"
+	PeerCompares = "compare"
+	PeerFetches  = "fetch"
+)
+
 // BrokerIdentity are the fields that identify a broker in 103, 104, 322 and 904.
 type BrokerIdentity struct {
 	Cluster, Name, Addr Text

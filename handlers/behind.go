@@ -1,0 +1,127 @@
+package handlers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"fingerpost/internal/convert"
+	"fingerpost/internal/texttable"
+	"fingerpost/registry"
+)
+
+// A server that is behind its peers fetches routes and cluster info from one of them, and never says
+// on its own authority that a topic or broker does not exist.
+
+const (
+	// peerPollInterval is how often a long poll repeats its read while the answer may come from a peer.
+	peerPollInterval = time.Second
+	// peerBatchTimeout is how long the routes of one request may take to fetch.
+	peerBatchTimeout = 10 * time.Second
+)
+
+// missingFromRegistry are the problems that a server which is behind cannot know to be true.
+var missingFromRegistry = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
+
+func behindProblem() *problem {
+	p := newProblem("name-server-not-ready", "This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
+	p.retryAfter = time.Second
+	return p
+}
+
+// unlessBehind replaces the error of a read that found nothing, if this server is behind and no peer has
+// confirmed it.
+func (c *call) unlessBehind(err error) error {
+	if c.confirmed || !c.isRead() || !slices.Contains(missingFromRegistry, problemOf(err).code) || !c.h.deps.Peers.Behind() {
+		return err
+	}
+	return behindProblem()
+}
+
+// outsideTurn runs a request to a peer, during which others may have the caller's turn.
+func outsideTurn[T any](c *call, fetch func() (T, error)) (T, error) {
+	hadTurn := c.turn != nil
+	c.EndTurn()
+	result, err := fetch()
+	if hadTurn && err == nil {
+		err = c.TakeTurn()
+	}
+	c.snap = c.h.deps.Registry.Snapshot()
+	return result, err
+}
+
+// peerRoute returns a peer's route as selected by the query. It returns nil if this server's registry
+// decides, and fails if no peer answers for a topic that is unknown here.
+func (c *call) peerRoute(topic string) (*registry.Route, error) {
+	if !c.h.deps.Peers.Behind() {
+		return nil, nil
+	}
+	rt, err := outsideTurn(c, func() (*registry.Route, error) { return c.h.deps.Peers.Route(topic) })
+	c.confirmed = err == nil
+	switch {
+	case err != nil && c.snap.Topic(topic) == nil:
+		return nil, behindProblem()
+	case rt == nil:
+		return nil, nil
+	case c.wantsTrueIDs():
+		rt = withoutActing(rt)
+	}
+	return c.forZone(rt), nil
+}
+
+// peerRoutes is peerRoute for several topics.
+func (c *call) peerRoutes(topics []string) (map[string]*registry.Route, error) {
+	if !c.h.deps.Peers.Behind() {
+		return nil, nil
+	}
+	routes := make(map[string]*registry.Route, len(topics))
+	began := time.Now()
+	for _, topic := range topics {
+		if time.Since(began) > peerBatchTimeout || c.r.Context().Err() != nil {
+			return nil, behindProblem()
+		}
+		var err error
+		if routes[topic], err = c.peerRoute(topic); err != nil {
+			return nil, err
+		}
+	}
+	return routes, nil
+}
+
+// peerGroups is like peerRoute for all brokers.
+func (c *call) peerGroups() ([]*registry.Group, error) {
+	if !c.h.deps.Peers.Behind() {
+		return nil, nil
+	}
+	groups, err := outsideTurn(c, c.h.deps.Peers.Groups)
+	if err != nil && len(c.snap.Groups()) == 0 {
+		return nil, behindProblem()
+	}
+	return groups, nil
+}
+
+// withoutActing returns a route in which slaves that act as master have their own ids.
+func withoutActing(rt *registry.Route) *registry.Route {
+	brokers := slices.Clone(rt.Brokers)
+	for i, b := range brokers {
+		addrs := slices.Clone(b.Addrs)
+		for j, m := range addrs {
+			addrs[j].ID = cmp.Or(m.ID, b.ActingID)
+		}
+		brokers[i].Addrs, brokers[i].ActingID = addrs, 0
+	}
+	return &registry.Route{Brokers: brokers, Queues: rt.Queues, OrderConf: rt.OrderConf, HasOrder: rt.HasOrder, Mappings: rt.Mappings}
+}
+
+// peerRouteTable is routeTable for a peer's route, which does not tell the state of brokers.
+func (c *call) peerRouteTable(topic string, rt *registry.Route) *texttable.Table {
+	tb, about := c.newRouteTable(topic)
+	for i, b := range rt.Brokers {
+		q := rt.Queues[i]
+		for _, m := range b.Addrs {
+			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, "", m.Addr, "", "")
+		}
+	}
+	tb.Note("topic %s  fetched from a peer", about)
+	return tb
+}
