@@ -102,15 +102,13 @@ func (c *call) peerGroups() ([]*registry.Group, error) {
 
 // withoutActing returns a route in which slaves that act as master have their own ids.
 func withoutActing(rt *registry.Route) *registry.Route {
-	brokers := slices.Clone(rt.Brokers)
-	for i, b := range brokers {
+	return rt.WithAddrs(func(b registry.RouteBroker) []registry.Member {
 		addrs := slices.Clone(b.Addrs)
-		for j, m := range addrs {
-			addrs[j].ID = cmp.Or(m.ID, b.ActingID)
+		for i, m := range addrs {
+			addrs[i].ID = cmp.Or(m.ID, b.ActingID)
 		}
-		brokers[i].Addrs, brokers[i].ActingID = addrs, 0
-	}
-	return &registry.Route{Brokers: brokers, Queues: rt.Queues, OrderConf: rt.OrderConf, HasOrder: rt.HasOrder, Mappings: rt.Mappings}
+		return addrs
+	})
 }
 
 // peerRouteTable is routeTable for a peer's route, which does not tell the state of brokers.

@@ -56,6 +56,9 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.role == comparing {
+		rt = rt.Registered()
+	}
 	return c.advertisedRoute(s, topic, rt), nil
 }
 

@@ -32,6 +32,7 @@ type set struct {
 	nodes map[string]*node
 
 	versions int64
+	fetches  bool // whether nodes that are behind answer from a peer; watch them before anybody connects
 }
 
 // node is a name server of a set.
@@ -39,6 +40,7 @@ type node struct {
 	set  *set
 	addr string
 	reg  *registry.Registry
+	srv  *remoting.Server
 	ln   *nstest.Pipes
 	stop func()
 
@@ -63,6 +65,7 @@ func (s *set) start(addr string) *node {
 		asked: make(map[wire.RequestCode]int),
 	}
 	srv := &remoting.Server{Registry: n.reg, Settings: n, Log: slog.New(slog.DiscardHandler)}
+	n.srv = srv
 	done := make(chan error, 1)
 	go func() { done <- srv.Serve(n.ln) }()
 	n.stop = sync.OnceFunc(func() {
@@ -175,6 +178,9 @@ func (s *set) watch(at string, change func(*peers.Options)) *peers.Watcher {
 		change(&o)
 	}
 	w := peers.New(o)
+	if s.fetches {
+		n.srv.Peers = w
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() { w.Run(ctx) })
@@ -187,6 +193,7 @@ type broker struct {
 	name    string
 	id      int64
 	addr    string
+	service bool
 	cluster string   // "c" unless set
 	topics  []string // "name" with 4 queues, or "name:queues"
 }
@@ -199,7 +206,7 @@ func (s *set) register(b broker, with ...string) {
 	}
 	for _, a := range with {
 		reg := registry.Registration{MemberInfo: registry.MemberInfo{
-			Cluster: b.cluster, Name: b.name, ID: b.id, Addr: b.addr, Timeout: 24 * time.Hour, Source: registry.FromREST,
+			Cluster: b.cluster, Name: b.name, ID: b.id, Addr: b.addr, Timeout: 24 * time.Hour, Source: registry.FromREST, Service: b.service,
 			Version: registry.DataVersion{Counter: s.version()},
 		}, Replace: true, Topics: registry.Topics{}}
 		for _, t := range b.topics {
@@ -254,4 +261,26 @@ func (s *set) put(addr, ns, key, value string) {
 	if _, _, err := s.nodes[addr].reg.PutKV(ns, key, value, registry.KVCondition{}, registry.Cause{}); err != nil {
 		s.t.Fatal(err)
 	}
+}
+
+func (s *set) dialSlowly(ctx context.Context, network, addr string) (net.Conn, error) {
+	conn, err := s.dial(ctx, network, addr)
+	if err != nil {
+		return nil, err
+	}
+	return slowConn{conn}, nil
+}
+
+// advertisedClient connects to a node's port for advertised addresses.
+func (s *set) advertisedClient(addr string) *nsclient.Client {
+	s.t.Helper()
+	ln := nstest.NewPipes()
+	go func() { _ = s.nodes[addr].srv.ServeAdvertised(ln) }()
+	dial := func(context.Context, string, string) (net.Conn, error) { return ln.Dial() }
+	c, err := nsclient.Dial(s.t.Context(), addr, nsclient.Options{Dial: dial})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.t.Cleanup(func() { _ = c.Close() })
+	return c
 }

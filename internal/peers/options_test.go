@@ -74,6 +74,7 @@ func TestServicesThatAPeerLists(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSet(t, "a:1", "b:1")
+		s.nodes["b:1"].java = true // it does not say that it lists services
 		addService := func(name, addr string) {
 			member := registry.MemberInfo{Cluster: "c", Name: name, Addr: addr, Timeout: time.Hour, Source: registry.FromREST, Service: true}
 			if _, err := s.nodes["a:1"].reg.Register(registry.Registration{MemberInfo: member, Replace: true}, nil, registry.Cause{}); err != nil {

@@ -37,6 +37,9 @@ func TestEqualNodes(t *testing.T) {
 				s.register(brokerA, "a:1", "b:1", "c:1")
 				s.register(brokerB, "c:1", "b:1", "a:1")
 				w := s.watch("a:1", nil)
+				time.Sleep(time.Second)
+				s.nodes["b:1"].requests(wire.GetBrokerClusterInfo) // with those of the start
+				s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
 				time.Sleep(10 * interval)
 				for _, st := range w.List() {
 					if st.State != peers.Reachable || st.Differences != 0 || st.Pending != 0 || st.BrokerCount != 2 || st.MemberCount != 2 || *st.TopicCount != 3 || st.LastError != "" {

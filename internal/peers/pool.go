@@ -49,12 +49,14 @@ func (p *pool) do(ctx context.Context, timeout time.Duration, request func(conte
 	return err
 }
 
+// take returns the connection that has been idle for the longest time, or a new one. Polls thus use all
+// of them in turn, and the peer closes none as idle.
 func (p *pool) take(ctx context.Context) (*nsclient.Client, error) {
 	p.mu.Lock()
-	if last := len(p.idle) - 1; last >= 0 {
+	if len(p.idle) > 0 {
 		defer p.mu.Unlock()
-		client := p.idle[last]
-		p.idle = p.idle[:last]
+		client := p.idle[0]
+		p.idle = p.idle[1:]
 		return client, nil
 	}
 	p.mu.Unlock()

@@ -1,0 +1,107 @@
+package handlers
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+)
+
+// put registers broker-a with the peer.
+func (p *peer) put(t *testing.T, queues int32) {
+	t.Helper()
+	reg := registry.Registration{Replace: true, Topics: registry.Topics{}, MemberInfo: registry.MemberInfo{
+		Cluster: "DefaultCluster", Name: "broker-a", Addr: "127.0.0.1:1", Timeout: time.Hour, Source: registry.FromREST,
+	}}
+	reg.Topics.Add("Orders", registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: queues, WriteQueues: queues, Perm: 6}})
+	if _, err := p.reg.Register(reg, nil, registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// newEnvBehind returns an empty server whose peer has a broker with the topic Orders.
+func newEnvBehind(t *testing.T) (*env, *peer) {
+	t.Helper()
+	p := new(peer)
+	e := newEnv(t, withPeer(t, p))
+	p.put(t, 8)
+	e.await("/api/v1/topics/Orders/route", http.StatusOK)
+	return e, p
+}
+
+// await repeats a read until it has a status. On a busy machine a peer may miss its second to answer.
+func (e *env) await(path string, status int, headers ...string) *answer {
+	e.t.Helper()
+	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		if a := e.get(path, headers...); a.StatusCode == status || time.Now().After(end) {
+			return a.ok(e.t, status)
+		}
+	}
+}
+
+func TestReadsOfAServerThatIsBehind(t *testing.T) {
+	e, p := newEnvBehind(t)
+	for path, want := range map[string]string{
+		"/topics/Orders/route":             `"0":"127.0.0.1:1"`,
+		"/topics/Orders/route?format=text": "fetched from a peer",
+		"/topics/Orders/route?zone=far":    `"brokerDatas":[]`,
+		"/routes?topic=Orders&topic=Typo":  `"notFound":["Typo"]`,
+		"/cluster-info":                    `"DefaultCluster":["broker-a"]`,
+	} {
+		if a := e.await(v1+path, http.StatusOK); !strings.Contains(string(a.body), want) {
+			t.Errorf("%s lacks %s: %s", path, want, a)
+		}
+	}
+	e.await(v1+"/topics/Typo/route", http.StatusNotFound).problem(t, http.StatusNotFound, "topic-not-found")
+	notReady := func(paths ...string) {
+		t.Helper()
+		for _, path := range paths {
+			a := e.get(v1 + path)
+			if a.problem(t, http.StatusServiceUnavailable, "name-server-not-ready"); a.Header.Get("Retry-After") == "" {
+				t.Errorf("%s: no Retry-After", path)
+			}
+		}
+	}
+	notReady("/topics/Orders", "/topics/Orders/route/explain", "/routes?match=O*",
+		"/brokers/broker-a", "/brokers/broker-a/members/0", "/clusters/DefaultCluster")
+	// This is how a broker learns that it must register again.
+	e.admin(http.MethodPost, v1+"/brokers/broker-a/members/0/heartbeat", "{}").problem(t, http.StatusNotFound, "member-not-found")
+
+	p.mu.Lock()
+	p.down = true
+	for _, c := range p.conns {
+		_ = c.Close()
+	}
+	p.mu.Unlock()
+	notReady("/topics/Orders/route", "/topics/Typo/route", "/routes?topic=Orders", "/cluster-info")
+	e.admin(http.MethodPost, v1+"/routes/query", `{"topics":["Orders"]}`).problem(t, http.StatusServiceUnavailable, "name-server-not-ready")
+}
+
+func TestLongPollFollowsThePeer(t *testing.T) {
+	e, p := newEnvBehind(t)
+	etag := e.await(v1+"/topics/Orders/route", http.StatusOK).Header.Get("ETag")
+	go func() {
+		for e.h.waits.count() == 0 && t.Context().Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+		p.put(t, 16)
+	}()
+	var route api.TopicRoute
+	e.await(v1+"/topics/Orders/route?wait=20s", http.StatusOK, "If-None-Match", etag).into(t, &route)
+	if got := route.QueueDatas[0].WriteQueueNums; got != 16 {
+		t.Errorf("%d queues", got)
+	}
+}
+
+func TestStreamHoldsItsSnapshotBack(t *testing.T) {
+	e, _ := newEnvBehind(t)
+	stream := e.openStream("snapshot&kind=topic&topic=Orders", http.Header{"Accept": {typeNDJSON}})
+	stream.until(t, "hello")
+	e.broker("broker-a", 0, "127.0.0.1:1", "Orders")
+	if got := stream.until(t, "bookmark"); !strings.HasPrefix(got, `{"event":"snapshot"`) || !strings.Contains(got, "Orders") {
+		t.Errorf("got:\n%s", got)
+	}
+}

@@ -1,0 +1,339 @@
+package peers_test
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/internal/peers"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// inSet runs a test with three nodes that answer from a peer while they are behind.
+func inSet(t *testing.T, test func(*testing.T, *set)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSet(t, "a:1", "b:1", "c:1")
+		s.fetches = true
+		test(t, s)
+	})
+}
+
+// client connects to a node as a producer does.
+func (s *set) client(addr string) *nsclient.Client {
+	s.t.Helper()
+	c, err := nsclient.Dial(s.t.Context(), addr, nsclient.Options{Dial: s.dial})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.t.Cleanup(func() { _ = c.Close() })
+	return c
+}
+
+// wantRoute looks up a topic and compares the addresses in its route; "" stands for code 17.
+func wantRoute(t *testing.T, c *nsclient.Client, topic, want string) {
+	t.Helper()
+	route, err := c.Route(t.Context(), topic)
+	if err != nil && !nsclient.Is(err, wire.TopicNotExist) {
+		t.Fatal(err)
+	}
+	var got []string
+	if err == nil {
+		got = addresses(route.Brokers)
+	}
+	if strings.Join(got, " ") != want {
+		t.Errorf("the route of %s has %q, want %q", topic, got, want)
+	}
+}
+
+func wantBrokers(t *testing.T, c *nsclient.Client, want string) {
+	t.Helper()
+	info, err := c.ClusterInfo(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Join(addresses(info.Brokers), " "); got != want {
+		t.Errorf("the cluster info has %q, want %q", got, want)
+	}
+}
+
+func addresses(brokers []wire.BrokerData) (out []string) {
+	for _, b := range brokers {
+		for _, a := range b.Addrs {
+			out = append(out, a.Addr)
+		}
+	}
+	return out
+}
+
+func (s *set) remove(b broker, from ...string) {
+	s.t.Helper()
+	for _, addr := range from {
+		if _, err := s.nodes[addr].reg.Remove(b.name, b.id, registry.Claim{Force: true}, registry.Cause{}); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+// freeze makes a node accept connections and never respond.
+func (s *set) freeze(addr string) {
+	s.nodes[addr].change(func(n *node) { n.odd = func(c net.Conn) { _, _ = io.Copy(io.Discard, c) } })
+	s.nodes[addr].stop()
+}
+
+const bothAddrs = "10.0.0.1:10911 10.0.0.2:10911"
+
+func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
+	for _, java := range []bool{false, true} {
+		t.Run(fmt.Sprintf("java=%v", java), func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.nodes["c:1"].java = java
+				s.register(brokerA, "b:1", "c:1")
+				s.register(brokerB, "c:1")
+				w := s.watch("a:1", nil)
+				c := s.client("a:1")
+				wantRoute(t, c, "A", brokerA.addr) // before any peer has been polled
+				synctest.Wait()
+				wantRoute(t, c, "Both", bothAddrs)
+				wantRoute(t, c, "Unknown", "")
+				wantBrokers(t, c, bothAddrs)
+				if addr, members := w.Ahead(); addr != "c:1" || members != 2 {
+					t.Errorf("ahead: %s with %d", addr, members)
+				}
+				if n := s.nodes["a:1"].reg.Snapshot().TopicCount(); n != 0 {
+					t.Errorf("%d topics were copied", n)
+				}
+
+				s.register(brokerA, "a:1")
+				wantRoute(t, c, "Both", bothAddrs)
+				s.register(brokerB, "a:1")
+				s.nodes["c:1"].requests(wire.GetRouteInfoByTopic)
+				wantRoute(t, c, "Both", bothAddrs)
+				if n := s.nodes["c:1"].requests(wire.GetRouteInfoByTopic); n > 0 || w.Behind() {
+					t.Errorf("%d routes were fetched after catching up", n)
+				}
+			})
+		})
+	}
+}
+
+func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "a:1", "b:1")
+		s.register(brokerB, "a:1", "b:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(5 * time.Minute)
+		c := s.client("a:1")
+		s.remove(brokerB, "a:1")
+		wantRoute(t, c, "Both", brokerA.addr)
+		s.remove(brokerA, "a:1")
+		wantRoute(t, c, "Both", bothAddrs)
+		if err := w.CaughtUp(); err != nil {
+			t.Errorf("brokers must still reach it, but it is not ready: %v", err)
+		}
+
+		s.remove(brokerA, "b:1")
+		s.remove(brokerB, "b:1")
+		time.Sleep(2 * time.Second)
+		if w.Behind() {
+			t.Error("behind peers without brokers")
+		}
+	})
+}
+
+func TestOneHopOnly(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "c:1")
+		s.watch("b:1", func(o *peers.Options) { o.Addrs = []string{"c:1"} })
+		w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
+		synctest.Wait()
+		wantRoute(t, s.client("b:1"), "A", brokerA.addr)
+		wantRoute(t, s.client("a:1"), "A", "")
+		if w.Behind() {
+			t.Error("it counts the brokers of its peer's peer")
+		}
+
+		comparing := s.client("b:1")
+		if _, err := comparing.Node(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		wantRoute(t, comparing, "A", "")
+
+		asBroker := s.client("b:1")
+		if _, err := asBroker.Call(t.Context(), wire.GetBrokerMemberGroup, nil, nil); err != nil {
+			t.Fatal(err)
+		}
+		wantRoute(t, asBroker, "A", "")
+		wantBrokers(t, asBroker, "")
+	})
+}
+
+func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "a:1", "b:1", "c:1")
+		s.register(brokerB, "b:1")
+		w := s.watch("a:1", func(o *peers.Options) { o.WarmUp = new(time.Second) })
+		time.Sleep(10 * time.Second)
+		s.freeze("b:1")
+		s.remove(brokerA, "a:1")
+		c := s.client("a:1")
+		for _, want := range []time.Duration{time.Second, 0} {
+			began := time.Now()
+			wantRoute(t, c, "Both", brokerA.addr)
+			if took := time.Since(began); took != want {
+				t.Errorf("the lookup took %s, want %s", took, want)
+			}
+		}
+
+		s.freeze("c:1")
+		time.Sleep(time.Hour)
+		wantRoute(t, s.client("a:1"), "Both", "")
+		if _, err := w.Route("Both"); !errors.Is(err, peers.ErrNoAnswer) {
+			t.Errorf("a node that is cut off from brokers and peers returns %v", err)
+		}
+	})
+}
+
+// slowConn delays each request.
+type slowConn struct{ net.Conn }
+
+func (c slowConn) Write(b []byte) (int, error) {
+	time.Sleep(100 * time.Millisecond)
+	return c.Conn.Write(b)
+}
+
+func TestCallersShareAFetchAndWaitForTwoSecondsAtMost(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", func(o *peers.Options) { o.Client.Dial = s.dialSlowly })
+		time.Sleep(5 * time.Second)
+		askAll := func(topic func(int) string) (took time.Duration, fetched int) {
+			s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
+			began := time.Now()
+			var wg sync.WaitGroup
+			for i := range 1000 {
+				wg.Go(func() { _, _ = w.Route(topic(i)) })
+			}
+			wg.Wait()
+			return time.Since(began), s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
+		}
+		if _, fetched := askAll(func(int) string { return "A" }); fetched != 1 {
+			t.Errorf("one topic was fetched %d times", fetched)
+		}
+		if took, _ := askAll(func(i int) string { return fmt.Sprint(i) }); took > 2*time.Second+100*time.Millisecond {
+			t.Errorf("callers waited for %s", took)
+		}
+		if route, err := w.Route("A"); route == nil {
+			t.Errorf("many callers made the peer look dead: %v", err)
+		}
+
+		time.Sleep(10*time.Minute + 50*time.Millisecond) // the peer closes idle connections
+		if _, fetched := askAll(func(i int) string { return fmt.Sprint(i % 8) }); fetched != 8 {
+			t.Errorf("%d of 8 topics were fetched after a quiet time", fetched)
+		}
+	})
+}
+
+func TestOwnRulesApplyToAPeersRoute(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		s.register(broker{name: "local", addr: "10.0.0.9:1", topics: []string{"OnlyHere", "X"}}, "a:1")
+		s.register(brokerB, "b:1")
+		for addr, text := range map[string]string{"a:1": "broker-a/0=mine:1", "b:1": "*=theirs"} {
+			rules := s.nodes[addr].reg.Snapshot().Rules()
+			rules.AdvertiseAddresses = text
+			s.nodes[addr].reg.SetRules(rules, nil, registry.Cause{})
+		}
+		s.watch("a:1", nil)
+		wantRoute(t, s.client("a:1"), "Both", bothAddrs)
+		wantRoute(t, s.client("a:1"), "OnlyHere", "10.0.0.9:1")
+		outside := s.advertisedClient("a:1")
+		wantRoute(t, outside, "Both", "mine:1 10.0.0.2:10911")
+		wantBrokers(t, outside, "mine:1 10.0.0.2:10911")
+	})
+}
+
+func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
+		s.register(bridge, "b:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(interval)
+		if got := found(t, w, "b:1"); got != "broker bridge only-there" || w.CaughtUp() == nil {
+			t.Errorf("found %q; caught up: %v", got, w.CaughtUp())
+		}
+		c := s.client("a:1")
+		wantRoute(t, c, "S", bridge.addr)
+		wantBrokers(t, c, "") // tools would wait for it
+
+		s.register(bridge, "a:1")
+		time.Sleep(most)
+		if got := found(t, w, "b:1"); got != "" || w.Behind() {
+			t.Errorf("found %q; behind: %v", got, w.Behind())
+		}
+		s.nodes["b:1"].change(func(n *node) { n.java = true })
+		if got, err := peers.Compare(t.Context(), s.client("a:1"), s.client("b:1"), nil); err != nil || len(got.Differences) > 0 {
+			t.Errorf("with a server that lists no services: %+v, %v", got, err)
+		}
+	})
+}
+
+func TestWarmRestartIsBehindIfTopicsHaveChanged(t *testing.T) {
+	for _, changed := range []bool{false, true} {
+		t.Run(fmt.Sprintf("changed=%v", changed), func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, "a:1", "b:1")
+				saved := s.nodes["a:1"].reg.Snapshot().Image()
+				s.restart("a:1")
+				if err := s.nodes["a:1"].reg.Restore(saved, registry.Cause{}); err != nil {
+					t.Fatal(err)
+				}
+				grown := brokerA
+				grown.topics = []string{"A", "Both", "New"}
+				if changed {
+					s.register(grown, "b:1")
+				}
+				w := s.watch("a:1", nil)
+				synctest.Wait()
+				if w.Behind() != changed {
+					t.Errorf("behind: %v", w.Behind())
+				}
+				if changed {
+					wantRoute(t, s.client("a:1"), "New", brokerA.addr)
+				}
+				if s.register(grown, "a:1"); w.Behind() {
+					t.Error("still behind after the registration")
+				}
+			})
+		})
+	}
+}
+
+func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1", "c:1")
+		s.register(brokerB, "b:1", "c:1")
+		reg := s.nodes["b:1"].reg
+		frozen := reg.Snapshot().Member("broker-b", 0)
+		reg.SetProbeResults([]registry.ProbeResult{
+			{Of: frozen, State: registry.ProbeResponding},
+			{Of: frozen, State: registry.ProbeSuspended, Reason: registry.ProbeNoResponse},
+		}, registry.Cause{})
+		s.register(broker{name: "broker-c", addr: "10.0.0.3:1", topics: []string{"C", "D"}}, "c:1") // so that routes are compared
+		s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
+		w := s.watch("c:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
+		wantRoute(t, s.client("a:1"), "Both", brokerA.addr)
+		time.Sleep(interval)
+		if got := found(t, w, "b:1"); got != "broker broker-c only-here" {
+			t.Errorf("found %q", got)
+		}
+	})
+}

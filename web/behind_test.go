@@ -1,0 +1,36 @@
+package web
+
+import (
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/api"
+)
+
+func TestSubscribersWaitForTheirSnapshot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var behind atomic.Bool
+		behind.Store(true)
+		e := newEnv(t, FeedOptions{RequireSubscribe: true, Behind: behind.Load})
+		defer e.close()
+		c := e.dial()
+		c.subscribe(api.FeedRequest{ID: "s", Snapshot: true})
+		time.Sleep(2 * bookmarkInterval)
+		put(t, e.reg, "a", 2, 8, 1)
+		time.Sleep(time.Second)
+		behind.Store(false)
+		if m, err := c.read(); err != nil || m.Op != opSnapshot || len(m.Members) != 1 {
+			t.Errorf("the first message is %+v, %v", m, err)
+		}
+	})
+}
+
+func TestDashboardShowsAServerThatIsBehind(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{Behind: func() bool { return true }})
+		defer e.close()
+		e.dial().want(opSnapshot)
+	})
+}
