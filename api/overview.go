@@ -20,8 +20,10 @@ type Names struct {
 // Reach counts the topics that producers can write to and consumers can read from. A topic is
 // writable if at least one broker with a master has writable queues of it, and readable if at
 // least one broker has readable queues of it. An ordered topic is writable if that is true for all
-// brokers that its order configuration names. Topics of brokers that left are counted until those
-// are forgotten; topics that brokers make for themselves are not.
+// brokers that its order configuration names. A suspended broker serves nobody, even if a route keeps
+// it. Topics of brokers that left are counted until those are forgotten; topics that brokers make for
+// themselves are not. No topics are counted while clients get the routes of a peer, which an incident
+// of the kind behind says.
 type Reach struct {
 	Topics   int `json:"topics" example:"5139"`
 	Writable int `json:"writable" example:"3935"`
@@ -54,7 +56,7 @@ type Overview struct {
 	Answer Sentence `json:"answer"`
 	Note   Sentence `json:"note"`
 	Reach  Reach    `json:"reach"`
-	// Incidents has one entry for each cause, the worst first. Nothing that hits nobody is listed.
+	// Incidents has one entry for each cause, the worst first.
 	Incidents []Incident `json:"incidents"`
 	// Clusters are sorted by name.
 	Clusters []ClusterMap `json:"clusters"`
@@ -81,9 +83,9 @@ type Incident struct {
 	ID string `json:"id" example:"no-master/trade-a"`
 	// Level is bad if somebody cannot write or read now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
-	// Kind is no-master, writes-stopped, silent, gone, order-conf, disk, peer or check; in a
-	// console also registering, group, broker-unreachable, broker-denied or broker-busy. More may be
-	// added.
+	// Kind is no-master, writes-stopped, silent, gone, order-conf, suspended, unprobed, behind, disk,
+	// peer or check; in a console also registering, group, broker-unreachable, broker-denied or
+	// broker-busy. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`
@@ -113,8 +115,9 @@ type ClusterMap struct {
 // forgets them.
 type BrokerMap struct {
 	BrokerName string `json:"brokerName" example:"trade-a"`
-	// State is well, late, stopped (its write permission is wiped), no-master or gone.
-	State string `json:"state" enums:"well,late,stopped,no-master,gone" example:"no-master"`
+	// State is well, late, stopped (its write permission is wiped), suspended (its master is),
+	// no-master or gone.
+	State string `json:"state" enums:"well,late,stopped,suspended,no-master,gone" example:"no-master"`
 	// Since is when it got into this state.
 	Since *Time `json:"since,omitempty" swaggertype:"string" format:"date-time"`
 	// Topics is the number of its topics.
@@ -128,9 +131,9 @@ type BrokerOnMap struct {
 	BrokerAddr string `json:"brokerAddr" example:"10.8.0.11:10911"`
 	// Role is master, slave or actingMaster.
 	Role string `json:"role" enums:"master,slave,actingMaster" example:"master"`
-	// State is live, late or gone.
-	State string `json:"state" enums:"live,late,gone" example:"gone"`
-	// Since is when it left, and Reason why.
+	// State is live, late, suspended or gone.
+	State string `json:"state" enums:"live,late,suspended,gone" example:"gone"`
+	// Since is when it left or was suspended, and Reason why.
 	Since  *Time     `json:"since,omitempty" swaggertype:"string" format:"date-time"`
 	Reason *Sentence `json:"reason,omitempty"`
 	// ExpiresAt is when a broker that is late is removed.

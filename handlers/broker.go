@@ -137,11 +137,22 @@ func memberTable(sets ...api.BrokerSet) *texttable.Table {
 	tb := texttable.New("BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION")
 	for _, s := range sets {
 		for _, m := range s.Members {
-			tb.Row(m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, m.State,
+			tb.Row(m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, stateText(m),
 				expiresIn(m), m.TopicCount, m.WritePerm, m.Version)
+			if p := m.Probe; p != nil && p.Reason != nil {
+				tb.Note("%s/%d  %s since %s: %s", texttable.Cell(m.BrokerName), m.BrokerID, p.State, p.Since, p.Reason.Text)
+			}
 		}
 	}
 	return tb
+}
+
+// stateText returns the state of a member for a table, in which a suspension matters most.
+func stateText(m api.Member) string {
+	if m.Suspended {
+		return m.Probe.State
+	}
+	return m.State
 }
 
 // getBroker returns a broker set.

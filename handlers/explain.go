@@ -16,7 +16,7 @@ import (
 //
 //	@ID	explainRoute
 //	@Summary	Explain a route
-//	@Description	For each broker: whether the route contains it, what it registered, who wiped its write permission, and which brokers were removed recently. The notes also say which brokers had the topic before, and why they no longer have it.
+//	@Description	For each broker: whether the route contains it, whether it is suspended, what it registered, who wiped its write permission, and which brokers were removed recently. The notes also say which brokers had the topic before, and why they no longer have it.
 //	@Tags	routes
 //	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
 //	@Param	zone	query	string	false	"Return the route for clients in this zone."
@@ -42,6 +42,8 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 	}
 	in := c.snap.ReadyIn()
 	out.Notes = c.noteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another {wait}.", "wait", in)
+	peer := h.routeSource()
+	out.Notes = c.noteIf(out.Notes, peer != "", "behind", "Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
 	all := c.goneMembers(v)
 	gone := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(all), func(m api.Member) bool { return m.BrokerName != broker })
@@ -59,7 +61,7 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 		b := c.explainBroker(v, t, q, route, zone)
 		b.Gone = gone(q.Broker)
 		if b.InRoute {
-			b.WritableQueues, b.ReadableQueues = c.snap.WritableQueues(t, q), q.ReadableQueues()
+			b.WritableQueues, b.ReadableQueues = c.snap.WritableQueues(t, q), c.readableQueues(q)
 			out.WritableQueues += b.WritableQueues
 			out.ReadableQueues += b.ReadableQueues
 		}
@@ -141,9 +143,10 @@ func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.Queu
 		ReadQueueNums: q.ReadQueues, WriteQueueNums: q.WriteQueues, Members: v.BrokerSet(g).Members, Notes: []api.Note{},
 	}
 	acting := int64(0)
+	var inRoute []registry.Member
 	i := slices.IndexFunc(route.Brokers, func(b registry.RouteBroker) bool { return b.Name == g.Name })
 	if out.InRoute = i >= 0; out.InRoute {
-		acting = route.Brokers[i].ActingID
+		acting, inRoute = route.Brokers[i].ActingID, route.Brokers[i].Addrs
 	}
 	if acting != 0 {
 		out.ActingMasterID = &acting
@@ -153,7 +156,7 @@ func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.Queu
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
 	mayWrite := part.RegisteredPerm&registry.PermWrite != 0
-	out.Notes = c.noteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
+	out.Notes = c.noteIf(out.Notes, !out.InRoute && c.snap.InRoute(t, g.Name), "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
 	out.Notes = c.noteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
 		"id", acting)
@@ -167,8 +170,41 @@ func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.Queu
 	out.Notes = c.noteIf(out.Notes, c.snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.noteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
+	out.Notes = append(out.Notes, c.probeNotes(g, inRoute)...)
 	out.Notes = append(out.Notes, c.advertiseNotes(g)...)
 	return out
+}
+
+// probeNotes returns a note for each member that is suspended or cannot be probed. inRoute are the
+// members that the route contains.
+func (c *call) probeNotes(g *registry.Group, inRoute []registry.Member) (notes []api.Note) {
+	for _, m := range g.Members {
+		probe := c.snap.LiveOf(m).Probe
+		if probe.Reason == "" {
+			continue
+		}
+		reason := convert.ProbeReason(probe.Reason)
+		lang.Write(language(c.r), &reason)
+		values := []any{"id", m.ID, "timestamp", api.TimeOf(probe.Since), "reason", reason.Text}
+		switch {
+		case !m.Suspended:
+			notes = append(notes, c.note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
+		case slices.ContainsFunc(inRoute, func(x registry.Member) bool { return x.Addr == m.Addr }):
+			notes = append(notes, c.note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route keeps it for lack of another broker.", values...))
+		default:
+			notes = append(notes, c.note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route leaves it out.", values...))
+		}
+	}
+	return notes
+}
+
+// readableQueues returns how many queues on a broker consumers can read from: none if all its members
+// are suspended.
+func (c *call) readableQueues(q registry.QueueData) int {
+	if !slices.ContainsFunc(c.snap.Group(q.Broker).Members, func(m registry.Member) bool { return !m.Suspended }) {
+		return 0
+	}
+	return q.ReadableQueues()
 }
 
 // noteIf appends a note if the condition holds.

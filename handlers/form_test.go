@@ -117,7 +117,7 @@ func TestProbes(t *testing.T) {
 		t.Errorf("got %s", a)
 	}
 	bad = errors.New("the disk is full")
-	if a := e.get("/healthz?verbose").ok(t, 503); string(a.body) != "[+] serving ok\n[+] not-stopping ok\n[+] not-draining ok\n[+] warmed-up ok\n[+] reaper ok\n[+] kv-loaded ok\n[-] kv-persist failed: the disk is full\n[+] topics ok\n[+] brokers ok\nfailing\n" {
+	if a := e.get("/healthz?verbose").ok(t, 503); string(a.body) != "[+] serving ok\n[+] not-stopping ok\n[+] not-draining ok\n[+] warmed-up ok\n[+] has-brokers ok\n[+] reaper ok\n[+] kv-loaded ok\n[-] kv-persist failed: the disk is full\n[+] topics ok\n[+] brokers ok\nfailing\n" {
 		t.Errorf("got %s", a)
 	}
 	if a := e.get("/healthz").ok(t, 503); string(a.body) != "[-] kv-persist failed: the disk is full\nfailing\n" {

@@ -71,6 +71,7 @@ func New(d Deps) (*Handler, error) {
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.deps.Overview.Report(h.ownIncidents)
+	h.deps.Overview.SetRouteSource(h.routeSource)
 	h.hub = &hub{reg: d.Registry, waiting: make(map[string]map[chan struct{}]struct{})}
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.router = h.routes()

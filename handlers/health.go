@@ -19,7 +19,7 @@ type result struct {
 // aboutCluster reports whether the check is about brokers or peers. Restarting this node does not
 // repair those.
 func (r result) aboutCluster() bool {
-	return r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
+	return r.name == "has-brokers" || r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
 }
 
 // probe runs the checks of a probe. Healthy includes all others.
@@ -31,17 +31,29 @@ func (h *Handler) probe(p Probe) []result {
 		run("not-draining", h.notDraining())
 		run("warmed-up", h.warmedUp())
 	}
+	var o *overview.Answer
+	if p == Healthy {
+		o = h.deps.Overview.Recent()
+		run("has-brokers", hasBrokers(o)) // before the checks that fail because of it
+	}
 	for _, c := range h.deps.Checks {
 		if c.Probe == p || p == Healthy {
 			run(c.Name, c.Run())
 		}
 	}
 	if p == Healthy {
-		o := h.deps.Overview.Recent()
 		run("topics", topicsWork(o))
 		run("brokers", nobodyLeft(o))
 	}
 	return out
+}
+
+// hasBrokers returns an error if this node has no broker, although it had some or a peer has.
+func hasBrokers(o *overview.Answer) error {
+	if !o.NoBrokers {
+		return nil
+	}
+	return errors.New(o.Answer.Text)
 }
 
 // topicsWork returns an error if clients cannot use some topics.
@@ -106,7 +118,7 @@ func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
 //	@ID	healthz
 //	@Summary	The cluster and this node: fails if an operator should act
 //	@Description	For alerts, never for restarts or load balancers: when a broker goes offline, it fails on all nodes.
-//	@Description	The checks topics, brokers and peers-agree are about the cluster, the others about this node. With format=json the body is JSON with status and checks.
+//	@Description	The checks has-brokers, topics, brokers and peers-agree are about the cluster, the others about this node. With format=json the body is JSON with status and checks.
 //	@Tags	probes
 //	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
 //	@Success	200	{object}	api.Health	"all checks pass"
@@ -147,7 +159,7 @@ func (c *call) health(p Probe) (reply, error) {
 }
 
 // clusterNote is for those who would restart a node because a broker is offline.
-const clusterNote = "# The checks topics, brokers and peers-agree are about the cluster. For this node, use /livez and /readyz.\n"
+const clusterNote = "# The checks has-brokers, topics, brokers and peers-agree are about the cluster. For this node, use /livez and /readyz.\n"
 
 // healthText returns a line for each check, and the status as the last line.
 func healthText(h api.Health, clusterFails bool) []byte {

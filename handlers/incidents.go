@@ -20,6 +20,15 @@ func (h *Handler) peerStates() []api.Peer {
 	return all
 }
 
+// routeSource returns the peer whose routes clients get, or "" if they get those of this server.
+func (h *Handler) routeSource() string {
+	if h.deps.Mirrored || !h.deps.Peers.Behind() {
+		return ""
+	}
+	addr, _ := h.deps.Peers.Ahead()
+	return addr
+}
+
 // ownIncidents returns what is wrong with this server, its peers and the disks of brokers, for the
 // overview.
 func (h *Handler) ownIncidents() (out []api.Incident) {

@@ -10,16 +10,21 @@ import (
 
 func TestClusterTroubleFailsOnlyHealthz(t *testing.T) {
 	var differs error
+	comeAndLeave := func(e *env) {
+		member := registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:1"}
+		e.reg.Register(registry.Registration{MemberInfo: member}, nil, registry.Cause{})
+		e.reg.Unregister(member.Cluster, member.Name, member.Addr, 0, registry.Cause{})
+	}
 	for check, cause := range map[string]func(*env){
 		"peers-agree": func(*env) { differs = errors.New("a peer differs") },
 		"topics": func(e *env) {
 			e.admin("PUT", memberPath, bridge).ok(t, 201)
 			e.reg.WipeWritePerm("bridge-1", registry.Cause{})
 		},
+		"has-brokers": comeAndLeave,
 		"brokers": func(e *env) {
-			member := registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:1"}
-			e.reg.Register(registry.Registration{MemberInfo: member}, nil, registry.Cause{})
-			e.reg.Unregister(member.Cluster, member.Name, member.Addr, 0, registry.Cause{})
+			e.admin("PUT", memberPath, bridge).ok(t, 201)
+			comeAndLeave(e)
 		},
 	} {
 		differs = nil

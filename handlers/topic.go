@@ -155,7 +155,7 @@ func (h *Handler) getTopic(c *call) (reply, error) {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
-			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(q.ReadableQueues() > 0, c.snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
+			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(c.readableQueues(q) > 0, c.snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
 		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, out.MessageType, out.UpdatedAt)
 		return tb

@@ -124,6 +124,8 @@ func (t *teller) members() {
 			info, why = m.Before, []api.Sentence{Departure(m, t.c.Cause)}
 		case m.Before != nil && m.Before.Addr != info.Addr:
 			why = []api.Sentence{lang.Say("previously {addr}", "addr", m.Before.Addr)}
+		case m.OfProbe() && info.Probe.Reason != "":
+			why = []api.Sentence{convert.ProbeReason(info.Probe.Reason)}
 		case m.Detail != "":
 			why = []api.Sentence{lang.Say(m.Detail, m.Args...)}
 		}
@@ -139,6 +141,7 @@ func (t *teller) members() {
 		}
 		s.Minor = e == brokerChanged && m.ID != 0
 		s.Serious = s.Serious || m.Op == registry.OpRejected || m.Op == registry.OpOwnerChanged || m.Conflict() ||
+			m.Op == registry.OpSuspended || m.Op == registry.OpUnreachable ||
 			m.Op == registry.OpExpired || m.Op == registry.OpDisconnected || m.After == nil && t.c.Cause.Action == ActionMirror
 	}
 }
@@ -177,6 +180,14 @@ func memberEvent(m *registry.MemberChange, topics topicMoves) *event {
 		return refused
 	case m.Op == registry.OpOwnerChanged:
 		return newOwner
+	case m.Op == registry.OpSuspended && m.ID == 0:
+		return masterSuspended
+	case m.Op == registry.OpSuspended:
+		return slaveSuspended
+	case m.Op == registry.OpUnreachable:
+		return brokerUnreachable
+	case m.Op == registry.OpReachable:
+		return brokerReachable
 	case m.Code == "broker-in-other-cluster":
 		return twoClusters
 	case a == nil && topics.left:
@@ -195,6 +206,8 @@ func memberEvent(m *registry.MemberChange, topics topicMoves) *event {
 		return newMaster
 	case a.Addr != b.Addr:
 		return newAddress
+	case b.Suspended() && !a.Suspended():
+		return brokerResumed
 	}
 	return brokerChanged
 }

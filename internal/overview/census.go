@@ -43,7 +43,8 @@ const (
 	closed    = "closed"         // by its own setting brokerPermission
 	orderConf = "order-conf"     // the order configuration names it, but it has no such queues
 	gone      = "gone"
-	silent    = "silent" // not a block yet
+	suspended = "suspended" // its master is
+	silent    = "silent"    // not a block yet
 )
 
 func count(v *convert.View) *census {
@@ -93,6 +94,7 @@ func (c *census) add(v *convert.View, a *alike) {
 		a.blocks = c.blocksOf(v, a.Topic)
 	}
 	readable := v.Readable(a.Topic)
+	writeOnly := !slices.ContainsFunc(a.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 	in := []*api.Reach{&c.all}
 	for _, q := range a.Queues() {
 		c.topics[q.Broker] += a.n
@@ -114,10 +116,11 @@ func (c *census) add(v *convert.View, a *alike) {
 		case len(a.blocks) == 0:
 			r.ReadOnly += a.n
 		}
-		if readable {
+		switch {
+		case readable:
 			r.Readable += a.n
-		} else {
-			r.WriteOnly += a.n // every registered broker has a member that serves consumers
+		case writeOnly:
+			r.WriteOnly += a.n
 		}
 	}
 }
@@ -142,6 +145,8 @@ func (c *census) blocksOf(v *convert.View, t *registry.Topic) (out []block) {
 			return c.orderBlocks(v, t)
 		case !g.HasMaster():
 			out = append(out, block{g.Name, noMaster})
+		case masterIsSuspended(g):
+			out = append(out, block{g.Name, suspended})
 		case v.Wiped(g.Name) != nil:
 			out = append(out, block{g.Name, stopped})
 		default:
@@ -164,6 +169,8 @@ func (c *census) orderBlocks(v *convert.View, t *registry.Topic) (out []block) {
 		case chosen <= 0, has && v.WritableQueues(t, q) >= chosen:
 		case has && !v.Group(broker).HasMaster():
 			out = append(out, block{broker, noMaster})
+		case has && masterIsSuspended(v.Group(broker)):
+			out = append(out, block{broker, suspended})
 		case has && !c.open[broker] && v.WritableQueues(t, q) == 0:
 			out = append(out, block{broker, closed})
 		default:

@@ -60,7 +60,7 @@ func (d *day) add(c *registry.Change, s *registry.Snapshot) {
 	vacated := make(map[string]int64) // old ids of addresses that have a new one
 	for i := range c.Members {
 		switch m := &c.Members[i]; {
-		case m.Op == registry.OpRejected:
+		case m.Op == registry.OpRejected, m.OfProbe():
 		case m.After == nil && m.Code == "address-moved":
 			vacated[m.Before.Addr] = m.ID
 		case m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST:

@@ -214,7 +214,9 @@ func (p *past) trouble(since time.Time) []api.Trouble {
 		}
 		is, level, n, what := "", bad, 0, api.Sentence{}
 		unwritable, unreadable := f.Reach.Unwritable(), f.Reach.Unreadable()
-		switch {
+		switch peer := routeSourceOf(f.Incidents); {
+		case peer != "":
+			is, level, what = behind, warn, lang.Say("Routes from {peer}", "peer", peer)
 		case unwritable > 0:
 			is, n, what = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
 		case unreadable > 0:

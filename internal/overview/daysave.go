@@ -110,6 +110,9 @@ func (w *Watcher) At(now *Answer, l lang.Language, t time.Time) *Answer {
 
 // answerThen returns the sentence at the top for an earlier moment, and the one below.
 func answerThen(then, now *api.Overview) (answer, note api.Sentence) {
+	if peer := routeSourceOf(then.Incidents); peer != "" {
+		return lang.Say("At {at} this name server served routes from {peer}.", "at", then.At.Time, "peer", peer), note
+	}
 	if len(then.Clusters) == 0 {
 		return lang.Say("At {at} no broker was registered.", "at", then.At.Time), note
 	}

@@ -66,6 +66,8 @@ func (p *picture) incident(c *cause) api.Incident {
 			out.What = lang.Say("{broker} lost their masters", "broker", all(away))
 		}
 		out.Help = p.startAgain(away, halted)
+	case with(suspended) != nil:
+		p.describeSuspended(&out, with(suspended))
 	case halted != nil:
 		out.Kind = stopped
 		out.What = lang.Say("Writes to {broker} are stopped", "broker", all(halted))
@@ -144,7 +146,7 @@ func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
 	default:
 		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", r.UnwritableSince.Time)
 	}
-	onSlaves := slices.ContainsFunc(p.Groups(), func(g *registry.Group) bool { return !g.HasMaster() })
+	onSlaves := slices.ContainsFunc(p.Groups(), func(g *registry.Group) bool { return !g.HasMaster() || masterIsSuspended(g) })
 	switch {
 	case unreadable == 0 && onSlaves: // by default they refuse consumers, which a name server cannot know
 		return answer, lang.Say("Consumers fail over to slaves that have slaveReadEnable=true.")

@@ -51,13 +51,18 @@ func newPicture(v *convert.View, c *census, left []Left, topics goneTopics, miss
 func (p *picture) overview() api.Overview {
 	causes := p.causes()
 	out := api.Overview{At: api.TimeOf(p.Now), Reach: p.reach("", &p.census.all), Incidents: []api.Incident{}, Clusters: p.clusters()}
+	told := make(map[string]bool) // brokers whose suspended master an incident names
 	for _, c := range causes {
 		x := p.incident(c)
+		for broker, kind := range c.blocks {
+			told[broker] = told[broker] || kind == suspended && x.Kind == suspended
+		}
 		out.Incidents = append(out.Incidents, x)
 		if x.Level == bad {
 			earliest(&out.Reach.UnwritableSince, x.Since)
 		}
 	}
+	out.Incidents = append(out.Incidents, p.probeIncidents(told)...)
 	slices.SortFunc(out.Incidents, func(a, b api.Incident) int {
 		return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.Topics, a.Topics), cmp.Compare(a.ID, b.ID)) // bad is before warn
 	})
@@ -283,6 +288,8 @@ func (p *picture) since(broker, kind string) time.Time {
 	switch g, l := p.Group(broker), p.last[broker]; {
 	case kind == stopped && p.Wiped(broker) != nil:
 		return p.Wiped(broker).At
+	case kind == suspended:
+		return p.Snapshot.Member(broker, 0).Probe.Since
 	case kind == silent && g != nil:
 		return p.LiveOf(g.Members[0]).LastSeen()
 	case l != nil && (kind == noMaster || kind == gone):
@@ -324,6 +331,9 @@ func (p *picture) set(g *registry.Group) api.BrokerMap {
 				out.State, out.Since = x.State, api.TimeOf(p.since(g.Name, silent))
 			}
 		}
+		if x.Suspended {
+			on.State, on.Since, on.Reason = suspended, x.Probe.Since, x.Probe.Reason
+		}
 		if x.Source == registry.FromREST.String() {
 			on.Version = "REST"
 		}
@@ -331,6 +341,9 @@ func (p *picture) set(g *registry.Group) api.BrokerMap {
 	}
 	if p.Wiped(g.Name) != nil {
 		out.State, out.Since = "stopped", api.TimeOf(p.since(g.Name, stopped))
+	}
+	if masterIsSuspended(g) {
+		out.State, out.Since = suspended, api.TimeOf(p.since(g.Name, suspended))
 	}
 	if !g.HasMaster() {
 		out.State, out.Since = noMaster, api.TimeOf(p.since(g.Name, noMaster))

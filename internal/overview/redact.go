@@ -25,7 +25,7 @@ func (a *Answer) WithoutTopicNames(l lang.Language) *Answer {
 	for i := range out.Incidents {
 		x := &out.Incidents[i]
 		x.TopicNames = nil
-		if x.Kind == "peer" && hasValue(x.What, "names") {
+		if isOutOfSync(x) {
 			x.What = lang.Say("Peer {peer} is out of sync", "peer", x.What.Values["peer"])
 			lang.Write(l, &x.What)
 		}

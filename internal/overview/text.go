@@ -2,6 +2,7 @@ package overview
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -31,7 +32,7 @@ func (a *Answer) Text() []byte {
 			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + "\n")
 		}
 	}
-	if len(a.Clusters) > 0 {
+	if len(a.Clusters) > 0 && routeSourceOf(a.Incidents) == "" { // else the counts are unknown
 		b.WriteByte('\n')
 		b.Write(a.clusterTable().Bytes())
 	}
@@ -79,8 +80,8 @@ func (a *Answer) brokerTable() *texttable.Table {
 			for _, m := range set.Members {
 				if set.State != well || m.State != convert.StateLive {
 					since := ""
-					if set.Since != nil {
-						since = set.Since.Local().Format("01-02 15:04")
+					if at := cmp.Or(set.Since, m.Since); at != nil {
+						since = at.Local().Format("01-02 15:04")
 					}
 					t.Row(set.BrokerName, set.State, since, set.Topics, m.BrokerID, m.BrokerAddr, m.State)
 				}

@@ -101,8 +101,8 @@ func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
 	alone := &scene{Registry: registry.New(registry.Options{}), t: t}
 	alone.w = New(alone.Registry)
 	for want, s := range map[string]*scene{
-		"No master is online in Small.": newScene(t, registry.Options{}),
-		"No master is online.":          alone,
+		"No master is online in Small.":              newScene(t, registry.Options{}),
+		"This name server has lost all its brokers.": alone,
 	} {
 		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: dayLong}
 		if _, err := s.Register(registry.Registration{MemberInfo: only}, nil, registry.Cause{}); err != nil {

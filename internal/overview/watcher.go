@@ -60,9 +60,10 @@ type Watcher struct {
 	// before is the state when changes were last taken in.
 	before *registry.Snapshot
 
-	answering sync.Mutex            // guards the answers
-	answers   [2]*Answer            // by language
-	others    func() []api.Incident // see Report
+	answering   sync.Mutex            // guards the answers
+	answers     [2]*Answer            // by language
+	others      func() []api.Incident // see Report
+	routeSource func() string         // see SetRouteSource
 }
 
 // Answer is an overview in one language. All readers share it.
@@ -72,6 +73,8 @@ type Answer struct {
 	// quotes.
 	JSON []byte
 	ETag string
+	// NoBrokers is whether no broker is registered, although some were or a peer has some.
+	NoBrokers bool
 
 	language lang.Language
 	at       time.Time
@@ -84,6 +87,7 @@ func New(r *registry.Registry) *Watcher {
 	gob.Register(api.Time{}) // values of sentences
 	gob.Register(api.Names{})
 	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), gone: make(goneTopics), deleted: make(map[string]bool), day: newDay(time.Now())}
+	w.routeSource = func() string { return "" }
 	w.before, w.sub = r.Subscribe(changeBuffer)
 	return w
 }
@@ -277,6 +281,8 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 	}
 	if w.Mirrors {
 		w.describeMirror(&a.Overview)
+	} else {
+		w.describeNode(a, len(s.Groups()) == 0)
 	}
 	a.write(l)
 	a.encode(v.CurrentRevision())

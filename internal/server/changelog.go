@@ -70,6 +70,9 @@ func logChange(log *slog.Logger, c *registry.Change) {
 	if len(c.Members) > 0 && c.Members[0].Code != "" {
 		attrs = append(attrs, "code", c.Members[0].Code)
 	}
+	if len(c.Members) == 1 && c.Members[0].OfProbe() && c.Members[0].After.Probe.Detail != "" {
+		attrs = append(attrs, "err", c.Members[0].After.Probe.Detail)
+	}
 	withCause(log.With("revision", c.Revision), c.Cause).Log(context.Background(), level, h.What.Text, attrs...)
 }
 

@@ -18,9 +18,9 @@ function Count({ n = 0 }) {
 function BrokerCount() {
   const sets = present.value?.clusters.flatMap((cluster) => cluster.sets) ?? [];
   const members = sets.flatMap((set) => set.members);
-  const degraded = sets.some((set) => set.state === 'no-master' || set.state === 'gone');
+  const degraded = sets.some((set) => ['suspended', 'no-master', 'gone'].includes(set.state));
   if (!degraded || members.length === 0) return html`<${Count} n=${members.length} />`;
-  const online = members.filter((member) => member.state !== 'gone');
+  const online = members.filter((member) => member.state !== 'gone' && member.state !== 'suspended');
   return html`<span class="count bad">
     <${Icon} name="warn" size="12" />${number(online.length)}/${number(members.length)}
   </span>`;

@@ -119,11 +119,12 @@ export class Staged {
   }
 }
 
-/** live, late (more than half of its time is over), expired or gone, at a moment. */
+/** live, late (more than half of its time is over), suspended, expired or gone, at a moment. */
 export function stateOf(member, now) {
   if (member.state === 'gone') return 'gone';
   const left = member.heartbeatTimeoutMillis - (now - member.lastUpdateTimestamp);
   if (left < 0) return 'expired';
+  if (member.suspended) return 'suspended';
   return left < member.heartbeatTimeoutMillis / 2 ? 'late' : 'live';
 }
 
@@ -150,6 +151,8 @@ export function groups(store, counts) {
     g.members.sort((a, b) => a.brokerId - b.brokerId);
     g.cluster = g.members[0].clusterName;
     g.hasMaster = g.members.some((m) => m.brokerId === 0);
+    g.masterSuspended = g.members.some((m) => m.brokerId === 0 && m.suspended);
+    g.allSuspended = g.members.every((m) => m.suspended);
     g.acting = g.hasMaster ? null : g.members.find((m) => m.brokerId > 0 && m.role === 'actingMaster') ?? null;
     g.clash = g.members.some((m) => m.clusterName !== g.cluster);
   }

@@ -22,6 +22,7 @@ function writes(b, order) {
     const member = b.gone.find((m) => m.brokerId === 0) ?? (b.members.length === 0 ? b.gone[0] : undefined);
     return { state: 'off', why: b.members.length === 0 ? 'gone' : 'no-master', queues, member, since: member?.goneSince };
   }
+  if (master.suspended) return { state: 'off', why: 'suspended', queues, member: master, since: master.probe.since };
   const shut = { state: 'shut', queues, member: master };
   if (order && queues === 0) return { ...shut, why: 'not-ordered' };
   if (!(b.registeredPerm & 2)) return { ...shut, why: 'read-only' };
@@ -30,7 +31,9 @@ function writes(b, order) {
 
 /** What consumers get from a broker. @returns {Arm} */
 function reads(b) {
-  const member = b.members.find((m) => m.brokerId === 0) ?? b.members.find((m) => m.role === 'actingMaster') ?? b.members[0];
+  const responding = b.members.filter((m) => !m.suspended);
+  const member = responding.find((m) => m.brokerId === 0) ?? responding.find((m) => m.role === 'actingMaster') ?? responding[0] ?? b.members[0];
+  if (member?.suspended) return { state: 'off', why: 'suspended', queues: 0, member, since: member.probe.since };
   if (!member) return { state: 'off', why: 'gone', queues: 0, member: b.gone[0], since: b.gone[0]?.goneSince };
   if (b.readableQueues > 0) return { state: 'open', queues: b.readableQueues, member };
   return { state: 'shut', why: b.perm & 4 ? 'no-queues' : 'write-only', queues: b.readQueueNums, member };

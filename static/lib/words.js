@@ -18,6 +18,7 @@ const words = {
   actingMaster: 'acting',
   live: 'online',
   late: 'late',
+  suspended: 'suspended',
   expired: 'expired',
   gone: 'offline',
   // States of consumer groups

@@ -69,13 +69,13 @@ export function Logo({ size = 26 }) {
     <path d="M14.5 3h3v26h-3z" opacity="0.55" /><path d="M17.5 5.5H26l4 3.75-4 3.75h-8.5zM14.5 15H6l-4 3.75L6 22.5h8.5z" /></svg>`;
 }
 
-const levels = { live: 'fine', late: 'warn', expired: 'bad', gone: 'bad' };
+const levels = { live: 'fine', late: 'warn', suspended: 'warn', expired: 'bad', gone: 'bad' };
 
 /** A state as shape and word. Over stale data it says what was, not what is. */
 export function State({ member }) {
   const state = stateOf(member, asOf());
   if (stale.value) return html`<span class="badge"><${Icon} name="ring" size="12" />${t('was {state}', { state: word(state) })}</span>`;
-  return html`<span class=${'badge ' + levels[state]}><${Icon} name=${state === 'gone' ? 'expired' : state} size="12" />${word(state)}</span>`;
+  return html`<span class=${'badge ' + levels[state]}><${Icon} name=${{ gone: 'expired', suspended: 'pause' }[state] ?? state} size="12" />${word(state)}</span>`;
 }
 
 /** A word with a level and, unless it is plain, a picture. */
@@ -169,7 +169,7 @@ export function Glyph({ role, state = 'live', label, size = 12 }) {
   const fill = state === 'late' ? inside.late : inside[role];
   const away = state === 'gone' || state === 'expired';
   return html`<svg class=${'g ' + state} viewBox="0 0 12 12" width=${size} height=${size} role=${label && 'img'} aria-label=${label} aria-hidden=${label ? undefined : 'true'} fill="none" stroke="currentColor" stroke-width="1.6">
-    ${away ? html`<path d="M2 2l8 8M10 2l-8 8" stroke-width="2" stroke-linecap="round" />` : html`<path d=${square} />${fill && html`<path d=${fill} fill="currentColor" stroke="none" />`}`}</svg>`;
+    ${state === 'suspended' ? html`<path d="M3.5 2v8M8.5 2v8" stroke-width="2.4" stroke-linecap="round" />` : away ? html`<path d="M2 2l8 8M10 2l-8 8" stroke-width="2" stroke-linecap="round" />` : html`<path d=${square} />${fill && html`<path d=${fill} fill="currentColor" stroke="none" />`}`}</svg>`;
 }
 
 /** The head of a view. */

@@ -97,7 +97,7 @@ function Change({ c }) {
   const rows = fields(c);
   return html`<div><p class="row"><${Badge} level=${{ created: 'ok', restored: 'ok', deleted: 'bad', expired: 'bad', disconnected: 'bad', rejected: 'bad', wiped: 'warn' }[c.op] ?? 'info'}>${word(c.op)}<//>
       <span class="muted">${word(c.kind)}</span> <b><${Name} of=${name} /></b>${c.topicCount !== undefined && html`<span class="muted">${t(['{n} topic', '{n} topics'], { n: c.topicCount })}</span>`}</p>
-    ${c.detail && html`<p class="muted">${c.code && html`<code>${c.code}</code> `}${visible(c.detail)}</p>`}
+    ${(c.detail || c.code) && html`<p class="muted">${c.code && html`<code>${c.code}</code> `}${visible(c.detail ?? '')}</p>`}
     ${rows.length > 0 && html`<table class="diff"><thead><tr><th scope="col">${t('Field')}</th><th scope="col">${t('Before')}</th><th scope="col">${t('After')}</th></tr></thead>
       <tbody>${rows.map((r) => html`<tr key=${r.field}><th scope="row">${visible(r.field)}</th><td class=${r.before === null ? '' : 'was'}>${r.before === null ? html`<span class="faint">–</span>` : html`<del>− ${visible(r.before)}</del>${(c.kind === 'kv' || c.kind === 'config') && html` <${Copy} text=${r.before} label=${t('Copy the previous value')} />`}`}</td>
         <td class=${r.after === null ? '' : 'now'}>${r.after === null ? html`<span class="faint">–</span>` : html`<ins>+ ${visible(r.after)}</ins>`}</td></tr>`)}</tbody></table>`}

@@ -8,9 +8,10 @@ import { sharedStart, short, visible } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
 import { Glyph, Go, Icon, Name } from './atoms.js';
 import { Length } from './sentence.js';
+import { isBehind } from './sources.js';
 
 const formOf = (sets) => (sets <= 6 ? 'large' : sets <= 24 ? 'roomy' : sets <= 120 ? 'compact' : 'dense');
-const shapes = { late: 'late', stopped: 'shut', 'no-master': 'torn', gone: 'torn' };
+const shapes = { late: 'late', stopped: 'shut', suspended: 'late', 'no-master': 'torn', gone: 'torn' };
 const manyInTrouble = 24;
 
 // The widths by name, in five steps by the number of topics, and who came since they were last
@@ -34,13 +35,13 @@ export function BrokerMap({ overview, present }) {
   const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, s.state])));
   return html`<section class=${'card map ' + form + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
       <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span><span>${t('wider: more topics')}</span></p></header>
-    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${c} form=${form} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
+    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${c} counted=${!isBehind(overview)} form=${form} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
 }
 
 // On a phone with many sets only trouble is.
 const drawn = (a) => a.offsetParent !== null;
 
-function Cluster({ cluster, form, steps, came, states }) {
+function Cluster({ cluster, counted, form, steps, came, states }) {
   const wall = useRef(null);
   // One tab stop for all tiles; the arrows move it. Looking for it before the paint would lay out the page twice.
   useEffect(() => {
@@ -48,9 +49,10 @@ function Cluster({ cluster, form, steps, came, states }) {
   });
   const { sets } = cluster;
   const start = form === 'dense' ? sharedStart(sets.map((s) => s.brokerName)) : '';
+  const setCount = t(['{n} broker set', '{n} broker sets'], { n: sets.length });
   const wrong = sets.filter((s) => s.state !== 'well').length;
   return html`<section><h3><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Name} of=${cluster.clusterName} /><//>
-      <small>${t('{sets}, {topics}', { sets: t(['{n} broker set', '{n} broker sets'], { n: sets.length }), topics: t(['{n} topic', '{n} topics'], { n: cluster.reach.topics }) })}${start && ` · ${start}…`}</small></h3>
+      <small>${counted ? t('{sets}, {topics}', { sets: setCount, topics: t(['{n} topic', '{n} topics'], { n: cluster.reach.topics }) }) : setCount}${start && ` · ${start}…`}</small></h3>
     <ul class=${wrong > manyInTrouble ? 'wall worst' : 'wall'} ref=${wall} onKeyDown=${move}>${sets.map((s) => {
       const now = states && (states.get(s.brokerName) ?? 'gone');
       return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} large=${form === 'large'} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === s.state ? null : now} came=${!states && came.has(s.brokerName)} />`;
@@ -64,6 +66,7 @@ export function trouble({ state, since }) {
   switch (state) {
     case 'late': return t('no heartbeat');
     case 'stopped': return at ? t('writes stopped {since}', at) : t('writes stopped');
+    case 'suspended': return at ? t('suspended since {since}', at) : t('suspended');
     case 'no-master': return at ? t('no master since {since}', at) : t('no master');
     case 'gone': return at ? t('offline since {since}', at) : t('offline');
   }
@@ -76,6 +79,7 @@ function difference(state) {
     case 'well': return t('now healthy');
     case 'late': return t('now late');
     case 'stopped': return t('now write-disabled');
+    case 'suspended': return t('now suspended');
     case 'no-master': return t('now without master');
   }
   return state && t('now offline');
@@ -98,7 +102,7 @@ function Tile({ set, step, large, cut, now, came }) {
       ${why && differs && ' · '}${differs && html`<span class="now">${differs}</span>`}</span></span>`}
     ${large ? html` <span class="at">${members.map((m) => html`<span key=${m.brokerId}><${Glyph} ...${m} /><span class="mono cut">${m.brokerAddr}</span></span>`)}</span>`
       : lost && !differs && html` <span class="addr mono">${t('was {addr}', { addr: lost.brokerAddr })}</span>`}
-    <span class="sr"> ${!shape && members.some((m) => m.state === 'gone') && t('slave offline') + comma()}${t(['{n} topic', '{n} topics'], { n: set.topics })}</span></a></li>`;
+    <span class="sr"> ${!shape && members.some((m) => m.state === 'gone') && t('slave offline') + comma()}${!shape && members.some((m) => m.state === 'suspended') && t('slave suspended') + comma()}${t(['{n} topic', '{n} topics'], { n: set.topics })}</span></a></li>`;
 }
 
 function move(e) {

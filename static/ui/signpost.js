@@ -17,7 +17,7 @@ const thickness = (queues) => 'q' + (widths.filter((n) => queues > n).length + 1
 /** Why a board does not point. */
 function reason({ why, since }) {
   switch (why) {
-    case 'stopped': case 'no-master': case 'gone': return trouble({ state: why, since });
+    case 'stopped': case 'suspended': case 'no-master': case 'gone': return trouble({ state: why, since });
     case 'read-only': return t('read-only on the broker');
     case 'write-only': return t('write-only on the broker');
     case 'not-ordered': return t('not in the order configuration');
@@ -26,10 +26,11 @@ function reason({ why, since }) {
 }
 
 /** Who answers, or who did. */
-function Where({ side, arm, dense, allow }) {
+function Where({ side, arm, kept, dense, allow }) {
   const { state, why, member, by } = arm;
   if (why === 'stopped') return html`${by && t('by {actor}', { actor: by })}${allow && html` <button type="button" onClick=${allow}>${t('allow again…')}</button>`}`;
   if (!member) return null;
+  if (why === 'suspended') return kept ? t('kept in the route') : member.brokerAddr;
   if (state === 'off') return side === 'r' ? member.reason && textOf(member.reason) : dense ? member.brokerAddr : t('was {addr}', { addr: member.brokerAddr });
   const role = member.brokerId === 0 ? '' : word(member.role);
   return html`${role ? t('{addr} ({role})', { addr: member.brokerAddr, role }) : member.brokerAddr}${member.state === 'late' && ' · ' + word('late')}`;
@@ -41,7 +42,7 @@ function Arm({ side, row, dense, allow }) {
   const queues = arm.queues * n;
   return html`<td role="cell" class=${`arm ${side} ${arm.state} ${thickness(queues)}`}><div>${arm.state === 'off' && html`<i class="piece" aria-hidden="true" /><i class="bit" aria-hidden="true" />`}
     <p>${arm.state === 'open' ? html`<span>${rich(['{b} queue', '{b} queues'], { n: queues, b: html`<b>${number(queues)}</b>` })}</span>` : html`<${Icon} name=${arm.state === 'off' ? 'expired' : 'lock'} size="14" /><b>${reason(arm)}</b>`}</p>
-    <p class="addr">${n === 1 ? html`<${Where} side=${side} arm=${arm} dense=${dense} allow=${allow && (() => allow(row.brokers[0].brokerName))} />` : arm.state === 'open' && t('{n} on each', { n: arm.queues })}</p></div></td>`;
+    <p class="addr">${n === 1 ? html`<${Where} side=${side} arm=${arm} kept=${side === 'r' && row.brokers[0].inRoute} dense=${dense} allow=${allow && (() => allow(row.brokers[0].brokerName))} />` : arm.state === 'open' && t('{n} on each', { n: arm.queues })}</p></div></td>`;
 }
 
 /** How much works for one side, in words. */

@@ -1,4 +1,4 @@
-// What the header says about the sources of a console's data: name servers and brokers.
+// What the header says about the sources of the data: other name servers and, in a console, brokers.
 import { time } from '../lib/format.js';
 import { comma, t } from '../lib/i18n.js';
 import { html, signal, useLayoutEffect } from '../vendor/preact.js';
@@ -34,6 +34,12 @@ const isDown = (server) => server.state === 'unreachable';
 export const routesAreStale = (overview) => overview?.nameServers?.every(isDown) ?? false;
 
 /**
+ * Whether clients get the routes of a peer instead of those shown.
+ * @param {Overview|null} overview
+ */
+export const isBehind = (overview) => overview?.incidents.some(({ kind }) => kind === 'behind') ?? false;
+
+/**
  * Whether a topic that has a route may nevertheless not work.
  * @param {Overview} overview
  */
@@ -54,6 +60,7 @@ export function sourceWarning(overview) {
     const lostAt = Math.max(...nameServers.map(({ since = '' }) => Date.parse(since)));
     return { level: 'bad', label: lostAt ? t('Stale since {time}', { time: time(lostAt) }) : t('stale') };
   }
+  if (isBehind(overview)) return { level: 'warn', label: t('Routes from a peer') };
   const incomplete = incompleteParts.value > 0 || incidents.some(({ kind }) => kind === 'registering');
   return incomplete ? { level: 'warn', label: t('Partial data') } : null;
 }

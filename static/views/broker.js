@@ -12,6 +12,7 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
+import { ProbeWarnings } from '../ui/probe.js';
 import { Sentence } from '../ui/sentence.js';
 import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
@@ -44,6 +45,7 @@ export default function BrokerPage({ path }) {
       ${!here ? html`<${Badge} level="bad" icon="expired">${t('offline')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
     ${g.wipe && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker registers a changed configuration.')}</span></div>`}
+    <${ProbeWarnings} members=${g.members} />
     <${AdvertiseWarning} brokerName=${name} />
     <${Tabs} label=${t('Views of this broker')} now=${now} to=${['brokers', name]} tabs=${tabs} />
     ${now === 'members' && traffic.value && html`<${Lazy} load=${health} broker=${name} />`}

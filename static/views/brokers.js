@@ -37,8 +37,11 @@ function figuresByAddress(master) {
 
 const disk = ({ diskUsed, stale } = {}) => (stale && diskUsed !== undefined ? '≈ ' : '') + percent(diskUsed);
 
+const unprobed = (m) => m.probe?.state === 'unreachable';
+
 function stateBadge(m) {
   if (m.problem) return html`<${Badge} level="warn" icon="warn">${word(m.problem)}<//>`;
+  if (unprobed(m) && m.rank === 3) return html`<${Badge} level="warn" icon="help">${t('not probed')}<//>`;
   return m.rank === 2 ? html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>` : html`<${State} member=${m} />`;
 }
 
@@ -85,7 +88,7 @@ export default function Brokers() {
     const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' || flow(m)?.problem ? 1 : g.wipe ? 2 : 3);
     return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem })));
   }, [sets, flow]);
-  const groups = { '': all, look: all.filter((m) => m.rank < 3 || hasAddressProblem(m)), gone: all.filter((m) => m.rank === 0) };
+  const groups = { '': all, look: all.filter((m) => m.rank < 3 || unprobed(m) || hasAddressProblem(m)), gone: all.filter((m) => m.rank === 0) };
   const rows = useMemo(() => {
     const m = matcher(q);
     return (groups[state] ?? all).filter((x) => (!cluster || x.clusterName === cluster) && [x.brokerName, x.brokerAddr, x.advertised?.addr ?? '', x.clusterName, x.zoneName ?? '', x.version ?? ''].some(m.test));
@@ -93,10 +96,11 @@ export default function Brokers() {
   if (!store.ready.value) return html`<${Loading} />`;
   if (all.length === 0) return html`<${Head} title=${t('Brokers')} /><div class="card"><${NoBrokers} /></div>`;
   const gone = groups.gone.length;
+  const away = gone + all.filter((m) => m.suspended).length;
   const clusters = [...new Set(all.map((m) => m.clusterName))].sort();
   const chip = (id, text) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(groups[id].length)}</span></button>`;
   const now = columns(ask, traffic.value && flow);
-  return html`<${Head} title=${t('Brokers')} text=${gone > 0 ? t('{n} of {all} brokers online.', { n: all.length - gone, all: all.length }) : t('All brokers online.')} />
+  return html`<${Head} title=${t('Brokers')} text=${away > 0 ? t('{n} of {all} brokers online.', { n: all.length - away, all: all.length }) : t('All brokers online.')} />
     <${AdvertiseWarning} />
     <div class="tools"><${Filter} value=${q} label=${t('Name or address')} onInput=${(v) => setQuery({ q: v })} />
       <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Needs attention'))}${chip('gone', t('Offline'))}</div>

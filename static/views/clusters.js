@@ -32,7 +32,7 @@ export default function Clusters() {
 
 function Section({ name, list, by }) {
   const members = list.reduce((n, g) => n + g.members.length, 0);
-  const bad = list.filter((g) => !g.hasMaster || g.clash).length;
+  const bad = list.filter((g) => !g.hasMaster || g.masterSuspended || g.clash).length;
   return html`<section class="stack"><div class="row"><h2><${Name} of=${name} /></h2><span class="muted small">${t('broker sets: {sets}, members: {members}', { sets: list.length, members })}</span>
       ${bad > 0 ? html`<${Badge} level="bad" icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
     <div class="sets">${list.map((g) => html`<${Box} key=${g.name} g=${g} by=${by} />`)}</div></section>`;
@@ -44,7 +44,7 @@ function Box({ g, by }) {
       ${by === 'cluster' ? g.zone && html`<span class="small faint">${g.zone}</span>` : html`<span class="small faint"><${Name} of=${g.cluster} /></span>`}</div>
     <div class="row">${[...g.members, ...g.gone].map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
     <div class="row small">${!g.hasMaster && html`<${Badge} level="bad" icon="warn">${g.members.length > 0 ? t('no master') : t('offline')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
-      ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}${g.wipe && html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>`}
+      ${g.masterSuspended && html`<${Badge} level="warn" icon="pause">${t('master suspended')}<//>`}${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}${g.wipe && html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>`}
       <span class="faint">${t(['{n} topic', '{n} topics'], { n: g.topics })}</span></div></article>`;
 }
 

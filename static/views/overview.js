@@ -12,7 +12,7 @@ import { Icon } from '../ui/atoms.js';
 import { BrokerMap } from '../ui/map.js';
 import { News, Sentence } from '../ui/sentence.js';
 import { Lazy } from '../ui/lazy.js';
-import { routesAreUncertain } from '../ui/sources.js';
+import { isBehind, routesAreUncertain } from '../ui/sources.js';
 import { Failed, Loading } from '../ui/states.js';
 
 const firstSteps = () => import('./overview/first.js');
@@ -25,7 +25,7 @@ const most = 6; // incidents that are shown at once
 export function Overview() {
   const o = shown.value;
   if (!o) return failure.value ? html`<${Failed} page error=${failure.value} />` : html`<${Loading} lines=${10} />`;
-  if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${readOnly.value ? o.incidents.length > 0 && html`<${Incidents} o=${o} />` : html`<${Lazy} load=${firstSteps} />`}`;
+  if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${readOnly.value || isBehind(o) ? o.incidents.length > 0 && html`<${Incidents} o=${o} />` : html`<${Lazy} load=${firstSteps} />`}`;
   const sets = o.clusters.reduce((n, c) => n + c.sets.length, 0);
   const map = onScreen.value && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />

@@ -19,6 +19,14 @@ test('a board points where clients can go', () => {
   assert.deepEqual(look(broker('a', { writableQueues: 0 }), { carried: true, value: 'b:4' }), ['shut', 'not-ordered', 'open', undefined]);
 });
 
+test('a suspended member serves nobody', () => {
+  const suspended = { ...master, suspended: true, probe: { since: '2025-12-09T03:12:00Z' } };
+  const withSlave = broker('a', { writableQueues: 0, members: [suspended, slave] });
+  assert.deepEqual(look(withSlave), ['off', 'suspended', 'open', undefined]);
+  assert.equal(rowsOf({ brokers: [withSlave], orderConf: {} })[0].r.member, slave);
+  assert.deepEqual(look(broker('a', { writableQueues: 0, readableQueues: 0, members: [suspended] })), ['off', 'suspended', 'off', 'suspended']);
+});
+
 test('of many brokers those unlike the others come first', () => {
   const all = Array.from({ length: 57 }, (_, i) => broker('b' + i));
   const rows = rowsOf({ orderConf: {}, brokers: [...all, broker('few', { writableQueues: 4, readableQueues: 4 }), headless('torn'), left] });

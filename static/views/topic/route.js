@@ -26,7 +26,11 @@ export function RouteTab({ explanation, onAction }) {
   const unlisted = brokers.filter((b) => b.notes.some((note) => note.code === 'unlisted')).map((b) => b.brokerName);
   /** @param {string} broker */
   const allowWrites = (broker) => onAction(restore(broker));
-  return html`<${Verdict} of=${explanation} rows=${rows} />
+  const behind = explanation.notes.find((note) => note.code === 'behind');
+  const verdict = behind
+    ? html`<p class="says warn"><${Icon} name="warn" /><span><b>${behind.detail}</b></span></p>`
+    : html`<${Verdict} of=${explanation} rows=${rows} />`;
+  return html`${verdict}
     <div class="duo">
       <div class="stack">
         <section class="card postcard" aria-label=${t('Route')}>

@@ -25,14 +25,13 @@ import { computed, html } from '../../vendor/preact.js';
 // A console that reads other name servers only sees their routes, which lack these.
 const NOT_IN_ROUTES = ['message', 'updated'];
 
-const masters = computed(
-  () =>
-    new Set(
-      useGroups()
-        .filter((set) => set.hasMaster)
-        .map((set) => set.name),
-    ),
-);
+const brokers = computed(() => {
+  const sets = useGroups();
+  return {
+    masters: new Set(sets.filter((set) => set.hasMaster && !set.masterSuspended).map((set) => set.name)),
+    suspended: new Set(sets.filter((set) => set.allSuspended).map((set) => set.name)),
+  };
+});
 
 /**
  * A badge for a permission that changed a moment ago.
@@ -50,7 +49,7 @@ function permChange(topic) {
  * @param {Orders} orders
  */
 function queueCounts(topic, orders) {
-  const { write, read } = usableQueues(topic.queues, masters.value, orders.get(topic.name));
+  const { write, read } = usableQueues(topic.queues, brokers.value, orders.get(topic.name));
   /** @type {(n: number, all: number) => string} */
   const count = (n, all) => (n >= all ? number(n) : t('{n} (of {all})', { n, all }));
   return `${count(write, topic.writeQueues)} / ${count(read, topic.readQueues)}`;

@@ -1,0 +1,74 @@
+package overview
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/lang"
+)
+
+// behind is the kind of the incident that lasts while clients get their routes from a peer.
+const behind = "behind"
+
+// SetRouteSource makes later overviews call f, which returns the peer whose routes clients get, or ""
+// if they get those of the registry. f must not call the watcher.
+func (w *Watcher) SetRouteSource(f func() string) {
+	w.answering.Lock()
+	defer w.answering.Unlock()
+	w.routeSource = f
+}
+
+// describeNode replaces the answer if this name server has lost all its brokers, or serves the routes
+// of a peer.
+func (w *Watcher) describeNode(a *Answer, empty bool) {
+	peer := w.routeSource()
+	hadBrokers := len(a.Clusters) > 0
+	a.NoBrokers = empty && (hadBrokers || peer != "")
+	switch {
+	case peer != "":
+		describeBehind(&a.Overview, peer, empty)
+	case a.NoBrokers && a.Reach.Unwritable() > 0:
+		a.Answer, a.Note = lostAllBrokers(), a.Answer
+	case a.NoBrokers:
+		a.Answer, a.Note = lostAllBrokers(), api.Sentence{}
+	}
+}
+
+func lostAllBrokers() api.Sentence { return lang.Say("This name server has lost all its brokers.") }
+
+// describeBehind removes what the registry suggests about clients, because they do not get its routes.
+func describeBehind(o *api.Overview, peer string, empty bool) {
+	x := api.Incident{
+		ID: behind, Level: warn, Kind: behind, BrokerNames: []string{},
+		What:   lang.Say("Not all brokers have registered here yet"),
+		Effect: lang.Say("Clients get the routes of {peer}. Whether topics are writable is known only there.", "peer", peer),
+		Help:   lang.Say("Brokers register automatically, every 30 s by default."),
+	}
+	o.Answer = lang.Say("This name server is catching up and serves routes from {peer}.", "peer", peer)
+	if empty {
+		o.Answer = lang.Say("This name server has no brokers and serves routes from {peer}.", "peer", peer)
+		x.What = lang.Say("No broker is registered here")
+		x.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")
+	}
+	o.Note, o.Reach = api.Sentence{}, api.Reach{}
+	for i := range o.Clusters {
+		o.Clusters[i].Reach = api.Reach{}
+	}
+	o.Incidents = slices.DeleteFunc(o.Incidents, func(other api.Incident) bool {
+		return other.Topics > 0 || isOutOfSync(&other)
+	})
+	o.Incidents = slices.Insert(o.Incidents, 0, x)
+}
+
+func isOutOfSync(x *api.Incident) bool { return x.Kind == "peer" && hasValue(x.What, "names") }
+
+// routeSourceOf returns the peer whose routes clients got during these incidents, or "".
+func routeSourceOf(incidents []api.Incident) string {
+	for i := range incidents {
+		if x := &incidents[i]; x.Kind == behind {
+			peer, _ := x.Effect.Values["peer"].(string)
+			return peer
+		}
+	}
+	return ""
+}

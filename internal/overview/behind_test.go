@@ -1,0 +1,95 @@
+package overview
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+)
+
+const peerAhead = "ns2:9876"
+
+func (s *scene) loseAll() {
+	s.t.Helper()
+	for _, g := range s.Snapshot().Groups() {
+		for _, m := range g.Members {
+			s.leave(g.Name, m.ID)
+		}
+	}
+}
+
+func TestLosingAllBrokers(t *testing.T) {
+	s := newScene(t, registry.Options{})
+	s.loseAll()
+	a := s.want(5, 0, 0, "gone bad 4 a,b", "gone bad 1 c")
+	if !a.NoBrokers || a.Answer.Text != "This name server has lost all its brokers." {
+		t.Errorf("NoBrokers is %t with the answer %q", a.NoBrokers, a.Answer.Text)
+	}
+	if !strings.HasPrefix(a.Note.Text, "5 topics have not been writable since ") {
+		t.Errorf("the note is %q", a.Note.Text)
+	}
+	s.come("c", 0, "OnlyC")
+	if s.w.Now(lang.English).NoBrokers {
+		t.Error("NoBrokers is true with a broker")
+	}
+}
+
+func TestNewNodeHasLostNothing(t *testing.T) {
+	w := New(registry.New(registry.Options{}))
+	if a := w.Now(lang.English); a.NoBrokers {
+		t.Errorf("NoBrokers is true with the answer %q", a.Answer.Text)
+	}
+}
+
+func TestBehindClaimsNothingAboutTopics(t *testing.T) {
+	for _, c := range []struct {
+		do        func(*scene)
+		answer    string
+		noBrokers bool
+	}{
+		{do: (*scene).loseAll, answer: "This name server has no brokers and serves routes from ns2:9876.", noBrokers: true},
+		{do: func(s *scene) { s.leave("a", 0) }, answer: "This name server is catching up and serves routes from ns2:9876."},
+	} {
+		s := newScene(t, registry.Options{})
+		s.w.SetRouteSource(func() string { return peerAhead })
+		s.w.Report(func() []api.Incident {
+			outOfSync := lang.Say("Name server {peer} is out of sync: {names}", "peer", peerAhead, "names", "a")
+			return []api.Incident{{Kind: "peer", Level: warn, What: outOfSync}, {Kind: "check", Level: warn}}
+		})
+		c.do(s)
+		a := s.want(0, 0, 0, "behind warn 0 ", "check warn 0 ")
+		if a.Answer.Text != c.answer || a.NoBrokers != c.noBrokers {
+			t.Errorf("NoBrokers is %t with the answer %q, want %t and %q", a.NoBrokers, a.Answer.Text, c.noBrokers, c.answer)
+		}
+		if text := string(a.Text()); strings.Contains(text, "WRITABLE") {
+			t.Errorf("the text has counts of topics:\n%s", text)
+		}
+	}
+}
+
+func TestBehindIsRemembered(t *testing.T) {
+	inTime(t, func(s *scene) {
+		var source atomic.Value
+		source.Store(peerAhead)
+		s.w.SetRouteSource(func() string { return source.Load().(string) })
+		s.loseAll()
+		time.Sleep(time.Minute)
+		then := time.Now()
+		source.Store("")
+		s.come("c", 0, "OnlyC")
+		time.Sleep(time.Minute)
+
+		past := s.w.At(s.w.Now(lang.English), lang.English, then)
+		if !strings.HasSuffix(past.Answer.Text, " this name server served routes from ns2:9876.") {
+			s.t.Errorf("the earlier answer is %q", past.Answer.Text)
+		}
+		trouble := s.w.Timeline(lang.English, false).Trouble
+		if len(trouble) == 0 || trouble[0].What.Text != "Routes from ns2:9876" || trouble[0].Level != warn {
+			s.t.Errorf("the trouble is %+v", trouble)
+		}
+	})
+}

@@ -1,0 +1,42 @@
+// What the page of a broker set says about members that are suspended or cannot be probed.
+import { gap, rich, t } from '../lib/i18n.js';
+import { html } from '../vendor/preact.js';
+import { Icon, When } from './atoms.js';
+import { textOf } from './sentence.js';
+
+/**
+ * @typedef {object} Probe
+ * @property {string} state
+ * @property {string} since
+ * @property {import('../lib/types.js').Sentence} [reason]
+ * @property {string} [detail]
+ */
+/** @typedef {{brokerId: number, probe?: Probe}} Member */
+
+/** @param {{id: number, probe: Probe, reason: string}} props */
+function ProbeWarning({ id, probe, reason }) {
+  const values = { id: String(id), since: html`<${When} at=${probe.since} />`, reason };
+  const [what, effect] =
+    probe.state === 'suspended'
+      ? [
+          rich('Member {id} has been suspended since {since}: {reason}.', values),
+          t('Routes leave it out, unless all brokers of the topic are suspended.'),
+        ]
+      : [
+          rich('Member {id} cannot be probed: {reason}.', values),
+          t('A broker that is not probed stays in routes when it hangs, until it expires.'),
+        ];
+  return html`<p class="problem warn">
+    <${Icon} name="warn" />
+    <span>${what}${gap()}${effect}${probe.detail && html`<br /><span class="mono small">${probe.detail}</span>`}</span>
+  </p>`;
+}
+
+/** @param {{members: Member[]}} props */
+export function ProbeWarnings({ members }) {
+  return members.map(
+    ({ brokerId, probe }) =>
+      probe?.reason &&
+      html`<${ProbeWarning} key=${brokerId} id=${brokerId} probe=${probe} reason=${textOf(probe.reason)} />`,
+  );
+}
