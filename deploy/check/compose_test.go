@@ -48,6 +48,9 @@ func TestCompose(t *testing.T) {
 		if got := *s.Environment["FINGERPOST_PEERS"]; got != "ns1:9876;ns2:9876;ns3:9876" {
 			t.Errorf("%s has the peers %s", name, got)
 		}
+		if got := s.Environment["FINGERPOST_BROKER_PROBE_TIMEOUT"]; got == nil || *got != "10s" {
+			t.Errorf("%s does not probe brokers", name)
+		}
 		if len(s.Volumes) != 1 || s.Volumes[0].Target != "/data" || s.Volumes[0].Source != name {
 			t.Errorf("%s keeps its state in %+v", name, s.Volumes)
 		}

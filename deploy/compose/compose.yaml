@@ -24,6 +24,10 @@ x-nameserver: &nameserver
     FINGERPOST_HTTP_LISTEN: 0.0.0.0:8876
     FINGERPOST_AUTH_ANONYMOUS_ROLE: viewer
     FINGERPOST_PEERS: ns1:9876;ns2:9876;ns3:9876
+    # A broker that stops responding leaves the routes after this time. The one below registers
+    # 127.0.0.1 from another container, so the nodes report that they cannot probe it. Without
+    # brokerIP1 in broker.conf they can, but clients outside then need nat/compose.yaml.
+    FINGERPOST_BROKER_PROBE_TIMEOUT: 10s
     FINGERPOST_HTTP_NSADDR_LISTEN: 0.0.0.0:8080
 
 services:

@@ -14,6 +14,10 @@ data:
   FINGERPOST_NEED_WAIT_FOR_SERVICE: "true"
   # A restarted node answers at once with its previous data: see docs/production.md.
   FINGERPOST_WARM_RESTART_ENABLED: "true"
+  # A broker that stops responding leaves the routes after this time. If brokers register another
+  # address than their pod's, such as a Service's, list it and the pods' network in
+  # FINGERPOST_REMOTING_ACCESS_BROKER_ADDRESSES: see docs/security.md.
+  FINGERPOST_BROKER_PROBE_TIMEOUT: 10s
   # A terminating node keeps answering for this time, while it receives no new connections.
   FINGERPOST_SHUTDOWN_GRACE: 5s
   FINGERPOST_PEERS: fingerpost-0.fingerpost:9876;fingerpost-1.fingerpost:9876;fingerpost-2.fingerpost:9876

@@ -102,6 +102,30 @@ groups:
             {{ $labels.instance }}: the heartbeats of {{ $value }} brokers are late
           runbook_url: docs/monitoring.md#fingerpostbrokerslate
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbrokerslate
+      - alert: FingerpostBrokersSuspended
+        expr: >-
+          rocketmq_namesrv_suspended_brokers > 0
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: {{ $value }} brokers are suspended because they do not respond
+          dashboard: http://{{ $labels.instance }}/ui/
+          runbook_url: docs/monitoring.md#fingerpostbrokerssuspended
+          runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbrokerssuspended
+      - alert: FingerpostBrokersNotProbed
+        expr: >-
+          rocketmq_namesrv_unreachable_brokers > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: {{ $value }} brokers cannot be probed ({{ $labels.reason }})
+          dashboard: http://{{ $labels.instance }}/ui/
+          runbook_url: docs/monitoring.md#fingerpostbrokersnotprobed
+          runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbrokersnotprobed
       - alert: FingerpostTopicsNotWritable
         expr: >-
           rocketmq_namesrv_unwritable_topics > 0

@@ -81,6 +81,14 @@ var faults = map[string]fault{
 		s.member("a", 0, "10.0.0.1:10911", soon)
 		s.shows("late_brokers 1")
 	}},
+	"FingerpostBrokersSuspended": {args: probing, before: func(s *server) { s.freeze = respondingBroker(s) }, fault: func(s *server) {
+		s.freeze()
+		s.shows("suspended_brokers 1")
+	}},
+	"FingerpostBrokersNotProbed": {args: probing, fault: func(s *server) {
+		registers(s, "127.0.0.2:10911") // not the host that it registers from
+		s.shows(`unreachable_brokers{reason="address-not-allowed"} 1`)
+	}},
 	"FingerpostAccessDenied": {args: []string{"--remoting-access-admin-addresses", "192.0.2.1"}, fault: func(s *server) {
 		answered(s.t, s.send(request(205, `"brokerName":"a"`)))
 		s.shows(`access_denied_total{class="admin",reason="unlisted",sender="admin"} 1`)

@@ -26,9 +26,10 @@ type server struct {
 	cmd           *exec.Cmd
 
 	// What a fault keeps from its beginning.
-	other *server
-	conn  net.Conn
-	key   *ecdsa.PrivateKey
+	other  *server
+	conn   net.Conn
+	key    *ecdsa.PrivateKey
+	freeze func()
 }
 
 // start runs the program until the test ends, as a fault wants it.

@@ -1,0 +1,72 @@
+package handlers
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+)
+
+// withProbedBrokers returns a server at which broker a is suspended and b cannot be probed.
+func withProbedBrokers(t *testing.T) *env {
+	t.Helper()
+	e := newEnv(t)
+	e.register(registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:1", Zone: "east", HasZone: true}, "Both", "OnlyA")
+	e.register(registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:2", Zone: "west", HasZone: true}, "Both")
+	a, b := e.reg.Snapshot().Member("a", 0), e.reg.Snapshot().Member("b", 0)
+	e.reg.SetProbeResults([]registry.ProbeResult{
+		{Of: a, State: registry.ProbeResponding},
+		{Of: a, State: registry.ProbeSuspended, Reason: registry.ProbeNoResponse},
+		{Of: b, State: registry.ProbeUnreachable, Reason: registry.ProbeNoConnection},
+	}, registry.Cause{})
+	return e
+}
+
+func TestExplainNamesSuspensions(t *testing.T) {
+	e := withProbedBrokers(t)
+	for path, want := range map[string][]string{
+		"Both/route/explain":            {"a out unusable: suspended", "b in usable: member-unreachable"},
+		"Both/route/explain?zone=west":  {"a out unusable: suspended", "b in usable: member-unreachable"},
+		"Both/route/explain?zone=east":  {"a in unusable: suspended-in-route", "b out unusable: zone-filtered member-unreachable"},
+		"OnlyA/route/explain":           {"a in unusable: suspended-in-route"},
+		"OnlyA/route/explain?zone=west": {"a out unusable: zone-filtered suspended"},
+	} {
+		var explanation api.Explanation
+		e.get(v1+"/topics/"+path).ok(t, 200).into(t, &explanation)
+		var got []string
+		for _, b := range explanation.Brokers {
+			place, use := "out", "unusable"
+			if b.InRoute {
+				place = "in"
+			}
+			if b.WritableQueues+b.ReadableQueues > 0 {
+				use = "usable"
+			}
+			var codes []string
+			for _, note := range b.Notes {
+				codes = append(codes, note.Code)
+			}
+			got = append(got, fmt.Sprintf("%s %s %s: %s", b.BrokerName, place, use, strings.Join(codes, " ")))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", path, got, want)
+		}
+	}
+}
+
+func TestTablesNameSuspensions(t *testing.T) {
+	e := withProbedBrokers(t)
+	for path, want := range map[string]string{
+		"/brokers?format=text":               `(?s)remoting +suspended .*# a/0  suspended since \S+: it does not respond.*# b/0  unreachable since \S+: the name server cannot connect`,
+		"/topics?writable=false&format=text": `OnlyA`,
+		"/topics?readable=false&format=text": `OnlyA`,
+	} {
+		if body := e.get(v1+path).ok(t, 200).body; !regexp.MustCompile(want).Match(body) {
+			t.Errorf("%s does not match %s:\n%s", path, want, body)
+		}
+	}
+}

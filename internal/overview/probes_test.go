@@ -1,0 +1,118 @@
+package overview
+
+import (
+	"bytes"
+	"encoding/gob"
+	"testing"
+	"time"
+
+	"fingerpost/internal/lang"
+	"fingerpost/registry"
+)
+
+func (s *scene) probed(name string, id int64, state registry.ProbeState, reason string) {
+	result := registry.ProbeResult{Of: s.Snapshot().Member(name, id), State: state, Reason: reason}
+	s.SetProbeResults([]registry.ProbeResult{result}, registry.Cause{Face: "server", Action: "probe"})
+}
+
+func (s *scene) suspend(name string, id int64) {
+	s.probed(name, id, registry.ProbeResponding, "")
+	s.probed(name, id, registry.ProbeSuspended, registry.ProbeNoResponse)
+}
+
+func TestReachUnderSuspension(t *testing.T) {
+	for name, c := range map[string]struct {
+		do                 func(*scene)
+		writable, readable int
+		incidents          []string
+		text               string
+	}{
+		"a slave": {
+			do: func(s *scene) { s.suspend("a", 1) }, writable: 5, readable: 5,
+			incidents: []string{"suspended warn 0 a"}, text: "A slave of a is suspended",
+		},
+		"a master with a slave": {
+			do: func(s *scene) { s.suspend("a", 0) }, writable: 4, readable: 5,
+			incidents: []string{"suspended bad 1 a"}, text: "Consumers fail over to slaves",
+		},
+		"a master and its slave": {
+			do: func(s *scene) { s.suspend("a", 0); s.suspend("a", 1) }, writable: 4, readable: 4,
+			incidents: []string{"suspended bad 1 a", "suspended warn 0 a"}, text: "Consumers cannot read 1 topic.",
+		},
+		"the only broker, which the route keeps": {
+			do: func(s *scene) { s.suspend("c", 0) }, writable: 4, readable: 4,
+			incidents: []string{"suspended bad 1 c"}, text: "No response from 10.0.0.c:0",
+		},
+		"two masters": {
+			do: func(s *scene) { s.suspend("a", 0); s.suspend("b", 0) }, writable: 1, readable: 5,
+			incidents: []string{"suspended bad 4 a,b"}, text: "The masters of a and b are suspended",
+		},
+		"a master whose topics others have": {
+			do: func(s *scene) { s.come("d", 0, "OnlyC"); s.suspend("c", 0) }, writable: 5, readable: 5,
+			incidents: []string{"suspended warn 0 c"}, text: "All topics are writable and readable.",
+		},
+		"a master while another is offline": {
+			do: func(s *scene) { s.leave("a", 0); s.suspend("b", 0) }, writable: 1, readable: 5,
+			incidents: []string{"no-master bad 4 a,b", "suspended warn 0 b"}, text: "The master of b is suspended",
+		},
+		"a master that responds again": {
+			do: func(s *scene) { s.suspend("c", 0); s.probed("c", 0, registry.ProbeResponding, "") }, writable: 5, readable: 5,
+			text: "c is no longer suspended",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, registry.Options{})
+			c.do(s)
+			a := s.want(5, c.writable, c.readable, c.incidents...)
+			if got := a.Reach.Unwritable() + a.Reach.Unreadable(); got != 10-c.writable-c.readable {
+				t.Errorf("a suspension counts as closed on purpose: %+v", a.Reach)
+			}
+			wantText(t, a, c.text)
+		})
+	}
+}
+
+func TestOrderedTopicNeedsItsSuspendedMaster(t *testing.T) {
+	s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"})
+	s.suspend("a", 0)
+	s.want(5, 3, 5, "suspended bad 2 a")
+}
+
+func TestBrokersThatCannotBeProbed(t *testing.T) {
+	helps := make(map[string]bool)
+	for _, reason := range registry.ProbeReasons() {
+		s := newScene(t, registry.Options{})
+		s.probed("a", 0, registry.ProbeUnreachable, reason)
+		s.probed("a", 1, registry.ProbeUnreachable, reason)
+		s.probed("c", 0, registry.ProbeUnreachable, reason)
+		a := s.want(5, 5, 5, "unprobed warn 0 a,c")
+		wantText(t, a, "a and c cannot be probed")
+		helps[a.Incidents[0].Help.Template] = true
+	}
+	if len(helps) != len(registry.ProbeReasons()) {
+		t.Errorf("reasons share their help: %v", helps)
+	}
+}
+
+func TestSuspensionIsRememberedAfterRestart(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.suspend("c", 0)
+		time.Sleep(time.Minute)
+		then := time.Now()
+		s.leave("c", 0)
+		time.Sleep(time.Minute)
+
+		var saved bytes.Buffer
+		if err := gob.NewEncoder(&saved).Encode(s.w.Memory()); err != nil {
+			s.t.Fatal(err)
+		}
+		var m Memory
+		if err := gob.NewDecoder(&saved).Decode(&m); err != nil {
+			s.t.Fatal(err)
+		}
+		next := New(registry.New(registry.Options{}))
+		next.Remember(&m)
+		past := next.At(next.Now(lang.English), lang.English, then)
+		wantText(s.t, past, "could not write to 1 topic", "The master of c is suspended", "10.0.0.c:0  suspended")
+	})
+}
