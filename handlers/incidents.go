@@ -22,9 +22,6 @@ func (h *Handler) peerStates() []api.Peer {
 
 // routeSource returns the peer whose routes clients get, or "" if they get those of this server.
 func (h *Handler) routeSource() string {
-	if h.deps.Mirrored || !h.deps.Peers.Behind() {
-		return ""
-	}
 	addr, _ := h.deps.Peers.Ahead()
 	return addr
 }

@@ -94,7 +94,7 @@ func unprobedIncident(reason string, members []*registry.Live) api.Incident {
 	x.Effect = lang.Say("A broker that is not probed stays in routes when it hangs, until it expires.")
 	switch reason {
 	case registry.ProbeNotAllowed:
-		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, add it to remoting.access.brokerAddresses.", "addr", addrs)
+		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.", "addr", addrs)
 	case registry.ProbeNoConnection:
 		x.Help = lang.Say("This server cannot connect to {addr}: check firewalls and network policies.", "addr", addrs)
 	case registry.ProbeRejected:

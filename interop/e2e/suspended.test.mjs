@@ -26,7 +26,7 @@ test('a suspended broker', async (t) => {
 
   await browser.show(server, '#/');
   await page.getByRole('heading', { name: 'b cannot be probed' }).waitFor();
-  await page.getByText('add it to remoting.access.brokerAddresses').waitFor();
+  await page.getByText('list it in remoting.access.brokerAddresses').waitFor();
   await responder.responded;
 
   await browser.show(server, '#/brokers/a');
