@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"fingerpost/api"
 	"fingerpost/registry"
@@ -15,8 +16,8 @@ import (
 func withProbedBrokers(t *testing.T) *env {
 	t.Helper()
 	e := newEnv(t)
-	e.register(registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:1", Zone: "east", HasZone: true}, "Both", "OnlyA")
-	e.register(registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:2", Zone: "west", HasZone: true}, "Both")
+	e.register(registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:1", Zone: "east", HasZone: true, Timeout: time.Hour}, "Both", "OnlyA")
+	e.register(registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:2", Zone: "west", HasZone: true, Timeout: time.Hour}, "Both")
 	a, b := e.reg.Snapshot().Member("a", 0), e.reg.Snapshot().Member("b", 0)
 	e.reg.SetProbeResults([]registry.ProbeResult{
 		{Of: a, State: registry.ProbeResponding},

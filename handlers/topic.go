@@ -8,6 +8,7 @@ import (
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
+	"fingerpost/internal/overview"
 	"fingerpost/internal/texttable"
 	"fingerpost/registry"
 )
@@ -38,7 +39,9 @@ func (c *call) topics() []string {
 			return false
 		case t == nil:
 			return had
-		case c.query.has("readable") && !readable, c.query.has("writable") && !writable && lost[name] == nil && c.h.deps.Overview.Closed(v, t):
+		case c.query.has("readable") && overview.WriteOnly(t):
+			return false // on purpose
+		case c.query.has("writable") && !writable && lost[name] == nil && c.h.deps.Overview.Closed(v, t):
 			return false // on purpose
 		}
 		// In the overview a topic counts for the clusters that still have it.

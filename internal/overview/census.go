@@ -94,7 +94,6 @@ func (c *census) add(v *convert.View, a *alike) {
 		a.blocks = c.blocksOf(v, a.Topic)
 	}
 	readable := v.Readable(a.Topic)
-	writeOnly := !slices.ContainsFunc(a.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 	in := []*api.Reach{&c.all}
 	for _, q := range a.Queues() {
 		c.topics[q.Broker] += a.n
@@ -119,10 +118,15 @@ func (c *census) add(v *convert.View, a *alike) {
 		switch {
 		case readable:
 			r.Readable += a.n
-		case writeOnly:
+		case WriteOnly(a.Topic):
 			r.WriteOnly += a.n
 		}
 	}
+}
+
+// WriteOnly reports whether the brokers of a topic have closed it for consumers.
+func WriteOnly(t *registry.Topic) bool {
+	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 }
 
 // takesWrites reports whether a broker registered a topic with queues for producers.

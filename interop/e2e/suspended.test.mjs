@@ -19,7 +19,7 @@ test('a suspended broker', async (t) => {
   const responder = await Responder.start();
   t.after(() => responder.stop());
   await register('a', responder.addr, { Both: {}, OnlyA: {} });
-  await register('b', '127.0.0.2:10911', { Both: {} }); // not the host that it registers from
+  await register('b', '127.0.0.2:10911', { Both: {}, OnlyB: {} }); // not the host that it registers from
   const browser = await Browser.open({});
   t.after(() => browser.close());
   const { page } = browser;
