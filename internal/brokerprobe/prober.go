@@ -45,9 +45,11 @@ type prober struct {
 	workers sync.WaitGroup
 
 	// These belong to the goroutine of Run.
-	targets map[memberKey]*target
-	perHost map[netip.Addr]int // number of targets by the host that registered them
-	running time.Time          // see evidence
+	targets  map[memberKey]*target
+	perHost  map[netip.Addr]int // number of targets by the host that registered them
+	running  time.Time          // see evidence
+	lastTick time.Time
+	ticks    uint64
 
 	// mu guards what targets have found. It is held until the registry has the results, so that a
 	// suspension cannot overtake a later response.
@@ -60,24 +62,32 @@ type memberKey struct{ cluster, addr string }
 func Run(ctx context.Context, o Options) {
 	p := newProber(o)
 	defer p.workers.Wait()
-	tick := time.NewTicker(o.Timeout / probesPerTimeout / checksPerProbe)
-	defer tick.Stop()
-	for n, last := 0, time.Now(); ; n++ {
-		now := time.Now()
-		if wasPaused(last, now, o.Timeout) {
-			p.running = now
-		}
-		last = now
-		if n%checksPerProbe == 0 {
-			p.startRound(ctx)
-		}
-		p.check(now)
+	ticker := time.NewTicker(p.checkInterval())
+	defer ticker.Stop()
+	for {
+		p.tick(ctx)
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-ticker.C:
 		}
 	}
+}
+
+func (p *prober) checkInterval() time.Duration { return p.Timeout / probesPerTimeout / checksPerProbe }
+
+// tick checks the brokers, and starts a round of probes if one is due.
+func (p *prober) tick(ctx context.Context) {
+	now := time.Now()
+	if wasPaused(p.lastTick, now, p.Timeout) {
+		p.running = now
+	}
+	if p.ticks%checksPerProbe == 0 {
+		p.startRound(ctx)
+	}
+	p.check(now)
+	p.lastTick = now
+	p.ticks++
 }
 
 func newProber(o Options) *prober {
@@ -87,7 +97,7 @@ func newProber(o Options) *prober {
 	if o.resolve == nil {
 		o.resolve = net.DefaultResolver.LookupNetIP
 	}
-	return &prober{Options: o, targets: make(map[memberKey]*target), perHost: make(map[netip.Addr]int), running: time.Now()}
+	return &prober{Options: o, targets: make(map[memberKey]*target), perHost: make(map[netip.Addr]int)}
 }
 
 // startRound makes the targets those of the registry, and lets each send a probe.

@@ -1,0 +1,236 @@
+package brokerprobe
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+const (
+	timeout  = 10 * time.Second
+	interval = timeout / probesPerTimeout
+)
+
+// bed is a registry whose brokers are on a network in memory, in simulated time.
+type bed struct {
+	*testing.T
+	Options
+	mu      sync.Mutex
+	brokers map[string]*fakeBroker // by the address that is dialled
+	dialled []string
+}
+
+// inBed runs a test in simulated time.
+func inBed(t *testing.T, test func(*bed)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		b := &bed{T: t, brokers: make(map[string]*fakeBroker)}
+		b.Options = Options{
+			Registry: registry.New(registry.Options{}), Timeout: timeout, MaxBrokers: 100, dial: b.connect,
+			TLS:     func() *tls.Config { return &tls.Config{InsecureSkipVerify: true} },
+			resolve: func(context.Context, string, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
+		}
+		test(b)
+	})
+}
+
+// start probes until the test ends.
+func (b *bed) start() {
+	var wg sync.WaitGroup
+	wg.Go(func() { Run(b.Context(), b.Options) })
+	b.Cleanup(wg.Wait)
+	synctest.Wait()
+}
+
+func (b *bed) pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func register(tb testing.TB, r *registry.Registry, name, addr, from string) {
+	tb.Helper()
+	reg := registry.Registration{
+		MemberInfo: registry.MemberInfo{Cluster: "c", Name: name, Addr: addr, Timeout: time.Hour},
+		From:       netip.MustParseAddr(from),
+	}
+	if _, err := r.Register(reg, nil, registry.Cause{}); err != nil {
+		tb.Fatal(err)
+	}
+}
+
+// listen adds a broker to the network.
+func (b *bed) listen(addr string) *fakeBroker {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.brokers[addr] = &fakeBroker{ctx: b.Context()}
+	return b.brokers[addr]
+}
+
+// brokerA adds the broker a, and registers it.
+func (b *bed) brokerA() *fakeBroker {
+	b.registerA()
+	return b.listen("127.0.0.1:10911")
+}
+
+func (b *bed) registerA() { register(b, b.Registry, "a", "127.0.0.1:10911", "127.0.0.1") }
+
+func (b *bed) connect(_ context.Context, _, addr string) (net.Conn, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.dialled = append(b.dialled, addr)
+	broker := b.brokers[addr]
+	if broker == nil {
+		return nil, errors.New("connection refused")
+	}
+	ours, theirs := net.Pipe()
+	go broker.serve(theirs)
+	return ours, nil
+}
+
+func (b *bed) dials() []string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.dialled)
+}
+
+func (b *bed) want(name string, state registry.ProbeState, reason string) {
+	b.Helper()
+	if got := b.Registry.Snapshot().Member(name, 0).Probe; got.State != state || got.Reason != reason {
+		b.Errorf("%s is %v (%s: %s), want %v (%s)", name, got.State, got.Reason, got.Detail, state, reason)
+	}
+}
+
+// keepsRevision fails if the registry reports a change while f runs.
+func (b *bed) keepsRevision(f func()) {
+	b.Helper()
+	before := b.Registry.Snapshot().Revision
+	f()
+	if after := b.Registry.Snapshot().Revision; after != before {
+		b.Errorf("the registry has changed %d times", after-before)
+	}
+}
+
+// fakeBroker responds to probes.
+type fakeBroker struct {
+	ctx context.Context
+	// These are set before the probes start.
+	tls   *tls.Config // if it enforces TLS
+	reply []byte      // if it is not success
+
+	mu       sync.Mutex
+	thawed   chan struct{} // nil unless it is frozen
+	delay    time.Duration
+	accepted int
+	dropped  int // connections up to this number lose what is sent
+	open     int
+	probes   int
+}
+
+func response(code wire.ResponseCode, body []byte) []byte {
+	resp := wire.Response(code, 0)
+	resp.Body = body
+	out, _ := resp.AppendTo(nil, wire.JSONHeader)
+	return out
+}
+
+func (f *fakeBroker) with(do func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	do()
+}
+
+func (f *fakeBroker) freeze() { f.with(func() { f.thawed = make(chan struct{}) }) }
+
+func (f *fakeBroker) thaw() {
+	f.with(func() {
+		close(f.thawed)
+		f.thawed = nil
+	})
+}
+
+func (f *fakeBroker) serve(base net.Conn) {
+	var number int
+	f.with(func() {
+		f.accepted++
+		f.open++
+		number = f.accepted
+	})
+	defer f.with(func() { f.open-- })
+	defer base.Close()
+	c := base
+	if f.tls != nil {
+		c = tls.Server(base, f.tls)
+	}
+	for f.receive(c) {
+		var thawed chan struct{}
+		var delay time.Duration
+		var isDropped bool
+		f.with(func() {
+			f.probes++
+			thawed, delay, isDropped = f.thawed, f.delay, number <= f.dropped
+		})
+		if isDropped || !f.await(thawed, delay) {
+			continue
+		}
+		reply := f.reply
+		if reply == nil {
+			reply = response(wire.Success, nil)
+		}
+		if _, err := c.Write(reply); err != nil {
+			return
+		}
+	}
+}
+
+// receive reads a request and reports whether it is a probe.
+func (f *fakeBroker) receive(c net.Conn) bool {
+	var req wire.Command
+	frame, err := wire.ReadFrame(c, 1<<10)
+	return err == nil && req.Decode(frame) == nil && req.Code == 30 && req.Ext.Text("topic").Value == "TBW102"
+}
+
+// await waits until the broker may respond, and returns false if the test ends before.
+func (f *fakeBroker) await(thawed chan struct{}, delay time.Duration) bool {
+	if thawed != nil {
+		select {
+		case <-thawed:
+		case <-f.ctx.Done():
+			return false
+		}
+	}
+	select {
+	case <-time.After(delay):
+		return true
+	case <-f.ctx.Done():
+		return false
+	}
+}
+
+// serverTLS returns a configuration with a self-signed certificate.
+func serverTLS(tb testing.TB) *tls.Config {
+	tb.Helper()
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	cert := new(x509.Certificate)
+	der, err := x509.CreateCertificate(rand.Reader, cert, cert, key.Public(), key)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
+}

@@ -1,0 +1,300 @@
+package brokerprobe
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+func TestFrozenBrokerIsSuspendedUntilItResponds(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		b.pass(time.Minute)
+		b.want("a", responding, "")
+		a.with(func() {
+			if a.accepted != 1 || a.probes != 25 {
+				b.Errorf("%d probes over %d connections", a.probes, a.accepted)
+			}
+		})
+		a.freeze()
+		b.pass(timeout - time.Millisecond)
+		b.want("a", responding, "")
+		b.pass(time.Millisecond)
+		b.want("a", suspended, registry.ProbeNoResponse)
+		b.keepsRevision(func() { b.pass(time.Minute + time.Second) })
+		a.thaw()
+		b.pass(0)
+		b.want("a", responding, "")
+	})
+}
+
+func TestRegistrationEndsASuspensionForGood(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		a.freeze()
+		b.pass(2 * timeout)
+		b.want("a", suspended, registry.ProbeNoResponse)
+		b.registerA()
+		b.want("a", pending, "")
+		b.pass(time.Minute)
+		b.want("a", unreachable, registry.ProbeNoResponse)
+
+		a.thaw()
+		b.pass(time.Minute)
+		b.want("a", responding, "")
+		a.freeze()
+		b.pass(timeout + interval)
+		b.want("a", suspended, registry.ProbeNoResponse)
+	})
+}
+
+func TestLivingBrokerIsNotSuspended(t *testing.T) {
+	for name, trouble := range map[string]func(*bed, *fakeBroker){
+		"pause of half the timeout": func(b *bed, a *fakeBroker) {
+			a.freeze()
+			b.pass(timeout / 2)
+			a.thaw()
+		},
+		"slow responses":              func(_ *bed, a *fakeBroker) { a.with(func() { a.delay = timeout * 7 / 10 }) },
+		"connection dropped silently": func(_ *bed, a *fakeBroker) { a.with(func() { a.dropped = a.accepted }) },
+	} {
+		for phase := time.Duration(0); phase < interval; phase += interval / 7 {
+			t.Run(fmt.Sprint(name, " after ", phase), func(t *testing.T) {
+				inBed(t, func(b *bed) {
+					a := b.brokerA()
+					b.start()
+					b.pass(phase)
+					b.keepsRevision(func() {
+						trouble(b, a)
+						b.pass(time.Minute)
+					})
+					b.want("a", responding, "")
+				})
+			})
+		}
+	}
+}
+
+func TestPausedProcessSuspendsNobody(t *testing.T) {
+	for _, pause := range []time.Duration{timeout / 3, time.Hour} {
+		inBed(t, func(b *bed) {
+			a := b.brokerA()
+			p := newProber(b.Options)
+			b.Cleanup(p.workers.Wait)
+			run := func(d time.Duration) {
+				for range d / p.checkInterval() {
+					p.tick(b.Context())
+					b.pass(p.checkInterval())
+				}
+			}
+			run(timeout)
+			a.freeze()
+			run(timeout / 2)
+			b.pass(pause)
+			run(timeout)
+			b.want("a", responding, "")
+			run(interval)
+			b.want("a", suspended, registry.ProbeNoResponse)
+		})
+	}
+}
+
+func TestWhatCountsAsAResponse(t *testing.T) {
+	for name, x := range map[string]struct {
+		reply []byte
+		want  registry.ProbeState
+	}{
+		"denial":         {response(wire.NoPermission, nil), responding},
+		"echo":           {request, unreachable},
+		"other protocol": {[]byte("HTTP/1.1 400 Bad Request\r\n\r\n"), unreachable},
+		"too large":      {response(wire.Success, make([]byte, maxResponse)), unreachable},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBed(t, func(b *bed) {
+				b.brokerA().reply = x.reply
+				b.start()
+				b.pass(time.Hour)
+				if x.want == responding {
+					b.want("a", responding, "")
+					return
+				}
+				b.want("a", unreachable, registry.ProbeRejected)
+				if n := len(b.dials()); n > 40 {
+					b.Errorf("%d connections in an hour", n)
+				}
+			})
+		})
+	}
+}
+
+func TestBrokerThatEnforcesTLS(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		a.tls = serverTLS(b)
+		b.start()
+		b.pass(time.Minute)
+		b.want("a", responding, "")
+		a.with(func() { a.dropped = a.accepted })
+		b.pass(time.Minute)
+		b.want("a", responding, "")
+		// One plain attempt, the first connection, two double checks and the new connection.
+		if n := len(b.dials()); n > 5 {
+			b.Errorf("%d connections", n)
+		}
+	})
+}
+
+func TestBrokerThatCannotBeReachedStays(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.registerA()
+		b.start()
+		b.pass(timeout)
+		b.want("a", unreachable, registry.ProbeNoConnection)
+		b.keepsRevision(func() {
+			b.pass(time.Hour)
+			b.registerA()
+		})
+		b.listen("127.0.0.1:10911")
+		b.pass(maxBackoff + interval)
+		b.want("a", responding, "")
+	})
+}
+
+func TestWhereProbesGo(t *testing.T) {
+	names := map[string][]netip.Addr{
+		"own":   {netip.MustParseAddr("127.0.0.9"), netip.MustParseAddr("::ffff:127.0.0.2")},
+		"other": {netip.MustParseAddr("127.0.0.9")},
+	}
+	for _, x := range []struct{ addr, from, allowed, dialled, reason string }{
+		{addr: "127.0.0.2:1", from: "127.0.0.2", dialled: "127.0.0.2:1"},
+		{addr: "127.0.0.2:1", from: "::ffff:127.0.0.2", dialled: "127.0.0.2:1"},
+		{addr: "0:0:0:0:0:0:0:1:10911", from: "::1", dialled: "[::1]:10911"},
+		{addr: "[::1]:10911", from: "::1", dialled: "[::1]:10911"},
+		{addr: "own:1", from: "127.0.0.2", dialled: "127.0.0.2:1"},
+		{addr: "127.0.0.9:1", from: "127.0.0.2", allowed: "127.0.0.8/30", dialled: "127.0.0.9:1"},
+		{addr: "127.0.0.9:1", from: "127.0.0.2", allowed: "127.0.0.0/30", reason: registry.ProbeNotAllowed},
+		{addr: "127.0.0.9:1", from: "127.0.0.2", reason: registry.ProbeNotAllowed},
+		{addr: "other:1", from: "127.0.0.2", reason: registry.ProbeNotAllowed},
+		{addr: "0.0.0.0:1", from: "127.0.0.2", allowed: "0.0.0.0/0", reason: registry.ProbeNotAllowed},
+		{addr: "unknown:1", from: "127.0.0.2", reason: registry.ProbeNoConnection},
+		{addr: ":1", from: "127.0.0.2", reason: registry.ProbeNoConnection},
+		{addr: "127.0.0.2", from: "127.0.0.2", reason: registry.ProbeNoConnection},
+		{addr: "127.0.0.2:ssh", from: "127.0.0.2", reason: registry.ProbeNoConnection},
+	} {
+		t.Run(x.addr, func(t *testing.T) {
+			inBed(t, func(b *bed) {
+				unknown := b.resolve
+				b.resolve = func(ctx context.Context, network, host string) ([]netip.Addr, error) {
+					if ips := names[host]; ips != nil {
+						return ips, nil
+					}
+					return unknown(ctx, network, host)
+				}
+				if x.allowed != "" {
+					b.Allowed = []netip.Prefix{netip.MustParsePrefix(x.allowed)}
+				}
+				register(b, b.Registry, "a", x.addr, x.from)
+				state, want := unreachable, []string(nil)
+				if x.dialled != "" {
+					b.listen(x.dialled)
+					state, want = responding, []string{x.dialled}
+				}
+				b.start()
+				b.pass(timeout)
+				b.want("a", state, x.reason)
+				if got := b.dials(); !slices.Equal(got, want) {
+					b.Errorf("dialled %v, want %v", got, want)
+				}
+			})
+		})
+	}
+}
+
+func TestProbesEndWithTheRegistration(t *testing.T) {
+	for name, end := range map[string]func(*bed){
+		"unregistered": func(b *bed) {
+			if _, err := b.Registry.Unregister("c", "a", "127.0.0.1:10911", 0, registry.Cause{}); err != nil {
+				b.Fatal(err)
+			}
+		},
+		"replaced":               func(b *bed) { register(b, b.Registry, "a", "127.0.0.2:10911", "127.0.0.2") },
+		"sent from another host": func(b *bed) { register(b, b.Registry, "a", "127.0.0.1:10911", "127.0.0.2") },
+		"taken over through REST": func(b *bed) {
+			info := registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:10911", Source: registry.FromREST}
+			if _, err := b.Registry.Register(registry.Registration{MemberInfo: info, Takeover: true}, nil, registry.Cause{}); err != nil {
+				b.Fatal(err)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBed(t, func(b *bed) {
+				a := b.brokerA()
+				b.start()
+				end(b)
+				b.pass(time.Minute)
+				a.with(func() {
+					if a.open != 0 || a.probes != 1 {
+						b.Errorf("%d open connections, %d probes", a.open, a.probes)
+					}
+				})
+				if l := b.Registry.Snapshot().Member("a", 0); l != nil && l.Suspended() {
+					b.Error("it is suspended")
+				}
+			})
+		})
+	}
+}
+
+func TestOneHostCannotTakeAllProbes(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.MaxBrokers = 4
+		add := func(name, host string, port int) {
+			addr := fmt.Sprint(host, ":", port)
+			b.listen(addr)
+			register(b, b.Registry, name, addr, host)
+			b.pass(interval)
+		}
+		b.start()
+		for i := 1; i <= 9; i++ {
+			add(fmt.Sprint("stranger", i), "127.0.0.9", i)
+		}
+		add("a", "127.0.0.1", 1)
+		add("b", "127.0.0.2", 1)
+		add("c", "127.0.0.3", 1)
+		b.want("stranger2", responding, "")
+		b.want("stranger3", unreachable, registry.ProbeTooMany)
+		b.want("b", responding, "")
+		b.want("c", unreachable, registry.ProbeTooMany)
+		if got := b.dials(); len(got) != b.MaxBrokers {
+			b.Errorf("dialled %v", got)
+		}
+		if _, err := b.Registry.Unregister("c", "b", "127.0.0.2:1", 0, registry.Cause{}); err != nil {
+			b.Fatal(err)
+		}
+		b.pass(interval)
+		b.want("c", responding, "")
+	})
+}
+
+func FuzzSplitAddr(f *testing.F) {
+	for _, addr := range []string{"a:1", "[::1]:1", "::1:10911", ":", "a:65536", "10911"} {
+		f.Add(addr)
+	}
+	f.Fuzz(func(t *testing.T, addr string) {
+		host, port, err := splitAddr(addr)
+		if err != nil {
+			return
+		}
+		if h, p, err := splitAddr(fmt.Sprint(host, ":", port)); h != host || p != port || err != nil {
+			t.Errorf("%q is %q and %d, and then %q and %d: %v", addr, host, port, h, p, err)
+		}
+	})
+}
