@@ -70,6 +70,18 @@ func BenchmarkRouteHit(b *testing.B) {
 	})
 }
 
+// BenchmarkRouteHitSuspended is BenchmarkRouteHit while a broker is suspended.
+func BenchmarkRouteHitSuspended(b *testing.B) {
+	forSizes(b, func(b *testing.B, f *field) {
+		f.suspend("b1", 0)
+		for i := 0; b.Loop(); i += 7919 {
+			if _, err := f.Snapshot().Route(f.wire[i%len(f.wire)]); err != nil {
+				b.Fatal(err)
+			}
+		}
+	})
+}
+
 // BenchmarkRouteMiss looks up unknown topics.
 func BenchmarkRouteMiss(b *testing.B) {
 	forSizes(b, func(b *testing.B, f *field) {

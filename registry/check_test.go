@@ -97,7 +97,7 @@ func (c *checker) groups() {
 			l := c.s.LiveOf(m)
 			if l == nil {
 				c.Errorf("group %s: nothing is registered for %v", g.Name, m)
-			} else if l.Name != g.Name || l.ID != m.ID || l.Addr != m.Addr || l.Cluster != m.Cluster {
+			} else if l.Name != g.Name || l.ID != m.ID || l.Addr != m.Addr || l.Cluster != m.Cluster || l.Suspended() != m.Suspended {
 				c.Errorf("group %s: %v registered as %+v", g.Name, m, l.MemberInfo)
 			}
 			if m.Filters != nil && len(m.Filters) == 0 {

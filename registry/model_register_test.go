@@ -92,6 +92,7 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	counts := reg.given && (in.ID == 0 || acts)
 
 	next := &modelLive{info: in, counts: counts, seen: m.now, conn: reg.conn}
+	next.info.Probe = m.probeAfterRegistration(live)
 	returned := own == nil || !own.counts || own.info.ID != in.ID || own.info.Acting != in.Acting
 	if own != nil {
 		next.listed, next.round, next.since, next.began, next.owes = own.listed, own.round, own.since, own.began, own.owes

@@ -8,7 +8,7 @@ import (
 )
 
 // model is a simple implementation of the registry: maps that are changed in place, without
-// sharing or caches. It has neither revisions nor routes.
+// sharing or caches. It has no revisions.
 type model struct {
 	rules     Rules
 	now       time.Duration // since the start, as are the next ones

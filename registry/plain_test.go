@@ -154,9 +154,13 @@ func toldOf(s *Snapshot) *told {
 	return k
 }
 
-// versionless returns a registration without its data version, whose changes are not told.
+// versionless returns a registration without its data version, whose changes are not told. Nor
+// is the first response to a probe.
 func versionless(i MemberInfo) MemberInfo {
 	i.Version = DataVersion{}
+	if i.Probe.State == ProbePending || i.Probe.State == ProbeResponding {
+		i.Probe = ProbeStatus{}
+	}
 	return i
 }
 

@@ -27,6 +27,7 @@ func TestAgainstModel(t *testing.T) {
 			"release":    p.releaseOne,
 			"sweep":      p.sweepSome,
 			"heartbeat":  p.heartbeat,
+			"probe":      p.probe,
 			"perms":      p.perms,
 			"delete":     p.delete,
 			"declare":    p.declare,
@@ -89,6 +90,7 @@ var exported = cmp.AllowUnexported(modelPart{}, liveID{}, memberID{}, partID{}, 
 func (p *pair) compare(t *rapid.T) {
 	s := p.Snapshot()
 	p.same(t, "state", p.m.plain(), plainOf(s))
+	p.compareRoutes(t)
 	p.notices()
 	for _, c := range p.heard {
 		for _, wrong := range p.told.hear(c) {

@@ -341,7 +341,11 @@ func TestChangesOfMembersShow(t *testing.T) {
 		case reflect.Uint8:
 			v.SetUint(2)
 		case reflect.Struct:
-			v.Field(0).SetInt(1)
+			if f.Name == "Probe" {
+				after.Probe.State = registry.ProbeSuspended
+			} else {
+				v.Field(0).SetInt(1)
+			}
 		default:
 			v.SetInt(int64(time.Second))
 		}

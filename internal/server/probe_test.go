@@ -1,0 +1,133 @@
+package server
+
+import (
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"fingerpost/config"
+	"fingerpost/internal/testing/nstest"
+	"fingerpost/remoting/wire"
+)
+
+// probedBroker is a master with the topic T that responds to probes unless it is silent.
+type probedBroker struct {
+	*nstest.Broker
+	silent   atomic.Bool
+	accepted atomic.Int64
+}
+
+func (s *liveServer) probedBroker(name, zone string) *probedBroker {
+	s.t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	s.must(err)
+	b := new(probedBroker)
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for {
+			c, err := ln.Accept()
+			if err != nil {
+				return
+			}
+			b.accepted.Add(1)
+			wg.Go(func() { b.serve(c) })
+		}
+	})
+	s.t.Cleanup(func() {
+		_ = s.stop() // closes the connections
+		ln.Close()
+		wg.Wait()
+	})
+	b.Broker = nstest.StartBroker(s.t, s.remoting, nstest.BrokerConfig{Cluster: "c", Name: name, Addr: ln.Addr().String(), Zone: wire.TextOf(zone)})
+	b.Topic("T", 4)
+	b.Topic("U", 4)
+	_, err = nstest.Must(b.Register())
+	s.must(err)
+	return b
+}
+
+func (b *probedBroker) serve(c net.Conn) {
+	defer c.Close()
+	denial, _ := wire.Response(wire.NoPermission, 0).AppendTo(nil, wire.JSONHeader)
+	for {
+		if _, err := wire.ReadFrame(c, 0); err != nil {
+			return
+		}
+		if !b.silent.Load() {
+			_, _ = c.Write(denial)
+		}
+	}
+}
+
+// tells reports whether the response to a request contains the broker's address.
+func (s *liveServer) tells(b *probedBroker, code wire.RequestCode, fields ...wire.Field) bool {
+	s.t.Helper()
+	resp, err := nstest.Must(s.dial().Call(code, fields, nil))
+	s.must(err)
+	return strings.Contains(string(resp.Body), `"`+b.Addr()+`"`)
+}
+
+func TestSilentBrokerLeavesTheRoutes(t *testing.T) {
+	t.Parallel()
+	s := startLive(t, map[string]string{"brokerProbe.timeout": "3s"})
+	a, b := s.probedBroker("a", "east"), s.probedBroker("b", "west")
+	topic := wire.Field{Name: wire.FieldTopic, Value: "T"}
+	s.awaitMetrics("responding_brokers 2")
+
+	a.silent.Store(true)
+	s.awaitMetrics("suspended_brokers 1")
+	if s.tells(a, wire.GetRouteInfoByTopic, topic) || !s.tells(b, wire.GetRouteInfoByTopic, topic) {
+		t.Error("the route must have only b")
+	}
+	if body := s.request("GET", "/api/v1/topics/T/route", "", http.StatusOK); strings.Contains(body, a.Addr()) {
+		t.Errorf("the route over REST has a: %s", body)
+	}
+	inZone := func(zone string) []wire.Field {
+		return []wire.Field{topic, {Name: wire.FieldZoneMode, Value: "true"}, {Name: wire.FieldZoneName, Value: zone}}
+	}
+	if !s.tells(a, wire.GetRouteInfoByTopic, inZone("east")...) || s.tells(a, wire.GetRouteInfoByTopic, inZone("north")...) {
+		t.Error("a must stay in the route of its zone, which has no other broker, and only there")
+	}
+	if !s.tells(a, wire.GetBrokerClusterInfo) {
+		t.Error("the cluster info lacks a")
+	}
+	s.await("/api/v1/brokers/a", `"suspended":true`)
+
+	_, err := nstest.Must(a.Register())
+	s.must(err)
+	if !s.tells(a, wire.GetRouteInfoByTopic, topic) {
+		t.Error("the registration has not brought a back")
+	}
+	s.awaitMetrics(`unreachable_brokers{reason="no-response"} 1`, "suspended_brokers 0")
+}
+
+func TestNoProbesWithoutTheSetting(t *testing.T) {
+	t.Parallel()
+	off := startLive(t, nil)
+	spared := off.probedBroker("a", "")
+	// Several rounds of a server with the setting show that there was time for one.
+	on := startLive(t, map[string]string{"brokerProbe.timeout": "1s"})
+	probed := on.probedBroker("a", "")
+	on.awaitMetrics("responding_brokers 1")
+	probed.silent.Store(true)
+	on.awaitMetrics("suspended_brokers 1")
+	if n := spared.accepted.Load(); n != 0 {
+		t.Errorf("%d connections to the broker", n)
+	}
+	if body := off.request("GET", "/api/v1/brokers/a", "", http.StatusOK); strings.Contains(body, `"probe"`) {
+		t.Errorf("the broker has a probe: %s", body)
+	}
+}
+
+func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
+	cfg := &config.Config{BrokerProbeTimeout: 1}
+	for _, files := range []int{256, 1024, 65_536} {
+		remoting, http := connectionLimits(cfg, files)
+		if used := remoting + http + 2*probedBrokers(cfg, files); used > files-spareFiles {
+			t.Errorf("%d of %d file descriptors may be used", used, files)
+		}
+	}
+}
