@@ -69,6 +69,7 @@ type conn struct {
 	checkLookups  bool // whether the guard must see its lookups
 	refuseClients bool // refuse requests that are not a broker's
 	refusedSome   bool // whether a request was refused
+	refusedBefore bool // whether it has been paused after a refusal
 
 	// The following may be read by any goroutine.
 	since      time.Time
@@ -247,8 +248,7 @@ func (c *conn) serveBuffered() error {
 	if err := c.flush(); err != nil {
 		return err
 	}
-	c.delayAfterRefusal()
-	return nil
+	return c.afterRefusal()
 }
 
 // compactInput moves the remaining input to the start of the buffer, or frees the buffer.

@@ -56,8 +56,11 @@ func (s *Server) dismissIdle() (clients int) {
 	return clients
 }
 
-// dismissible reports whether the connection can be closed now: Dismiss has selected it, no
-// broker has registered over it, and no request has started to arrive.
-func (c *conn) dismissible() bool {
-	return c.dismissed.Load() && !c.isBroker() && (c.in == nil || len(c.in.b) == 0)
+// dismissible reports whether Dismiss has selected the connection and it can be closed now.
+func (c *conn) dismissible() bool { return c.dismissed.Load() && c.clientBetweenRequests() }
+
+// clientBetweenRequests reports whether no broker has registered over the connection and no
+// request has started to arrive.
+func (c *conn) clientBetweenRequests() bool {
+	return !c.isBroker() && (c.in == nil || len(c.in.b) == 0)
 }

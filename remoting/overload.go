@@ -2,6 +2,8 @@ package remoting
 
 import (
 	"context"
+	"crypto/tls"
+	"io"
 	"runtime"
 	"runtime/metrics"
 	"slices"
@@ -40,7 +42,8 @@ func (c *conn) rank(from Sender) Rank {
 }
 
 // When requests wait too long for a processor, those of the last rank get response code 2, which
-// is cheap, and their connections are not read for a moment. Brokers are served as usual.
+// is cheap. Their connections are not read for a moment, and closed after the next refusal.
+// Brokers are served as usual.
 
 const (
 	// loadInterval is the time between two checks of the load.
@@ -113,14 +116,46 @@ func (c *conn) refusedAsBusy(r *request, a *answer) bool {
 	return true
 }
 
-// delayAfterRefusal pauses after refused requests. What the client sends meanwhile remains in the
-// system's buffers.
-func (c *conn) delayAfterRefusal() {
-	if c.refusedSome {
-		c.refusedSome = false
-		c.returnBuffers()
-		sleep(c.srv.ctx, c.srv.Limits.OverloadDelay)
+// afterRefusal follows the responses to refused requests. The first time it pauses, and what the
+// client sends meanwhile remains in the system's buffers. The second time it ends the connection,
+// because a Java client keeps its name server until then. The pause keeps clients from reconnecting
+// in a tight loop, and lets a broker whose first request was a client's register.
+func (c *conn) afterRefusal() error {
+	if !c.refusedSome {
+		return nil
 	}
+	c.refusedSome = false
+	c.returnBuffers()
+	if c.refusedBefore && c.clientBetweenRequests() {
+		c.linger()
+		return io.EOF
+	}
+	c.refusedBefore = true
+	sleep(c.srv.ctx, c.srv.Limits.OverloadDelay)
+	return nil
+}
+
+const (
+	// lingerTime and lingerBytes limit the wait for a client to close its side.
+	lingerTime  = time.Second
+	lingerBytes = 1 << 20
+)
+
+// halfCloser is a connection that can end its output and still be read.
+type halfCloser interface{ CloseWrite() error }
+
+// linger ends the output and discards the input until the peer closes too. Closing a socket with
+// unread input would reset it, and the peer could lose the responses.
+func (c *conn) linger() {
+	if secure, ok := c.nc.(*tls.Conn); ok {
+		_ = secure.CloseWrite() // after an error, the end of the socket tells the peer
+	}
+	socket, ok := c.base.(halfCloser)
+	if !ok || socket.CloseWrite() != nil {
+		return
+	}
+	c.base.SetReadDeadline(time.Now().Add(lingerTime))
+	_, _ = io.CopyN(io.Discard, c.base, lingerBytes) // the connection ends either way
 }
 
 // longBody is the size in bytes from which the decoding of a registration is limited, and

@@ -2,11 +2,15 @@ package remoting_test
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -76,16 +80,24 @@ func TestOverloadTurnsClientsAway(t *testing.T) {
 			known := b.client(h)
 			succeed(t, known, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			load.turn(true)
+			if resp := call(t, known, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil); resp.Code != int32(wire.SystemBusy) {
+				t.Errorf("a lookup: %s", said(resp))
+			}
 			if !b.srv.Overloaded() {
 				t.Error("the server does not say that it is overloaded")
 			}
 			before := b.dump()
-			turned := uint64(0)
+			turned := uint64(1)
 			for _, c := range codeCases {
 				if remoting.Senders[c.code] == remoting.Brokers {
 					continue
 				}
-				for _, client := range []*nstest.Client{known, b.client(h)} {
+				// A connection's first lookup takes the general path, later ones the fast path.
+				used := b.client(h)
+				load.turn(false)
+				succeed(t, used, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
+				load.turn(true)
+				for _, client := range []*nstest.Client{used, b.client(h)} {
 					resp := call(t, client, c.code, c.ext, []byte(c.body))
 					if said(resp) != `2 "[OVERLOAD]system busy, start flow control for a while"` {
 						t.Errorf("%v: %s", c.code, said(resp))
@@ -144,11 +156,93 @@ func TestTurnedAwayHaveToWait(t *testing.T) {
 		if took := time.Since(began); took != delay {
 			t.Errorf("the next came after %s, want %s", took, delay)
 		}
+		if _, err := c.Receive(); !errors.Is(err, io.EOF) {
+			t.Errorf("after the second refusal: %v, want the end of the connection", err)
+		}
 	})
 }
 
+// alwaysOverloaded runs a server on loopback that refuses all clients.
+func alwaysOverloaded(t *testing.T) *bed {
+	t.Helper()
+	var load valve
+	load.over.Store(true)
+	b := startTCP(t, load.change())
+	for began := time.Now(); !b.srv.Overloaded(); time.Sleep(remoting.LoadEvery) {
+		if time.Since(began) > patience {
+			t.Fatal("the server is not overloaded")
+		}
+	}
+	return b
+}
+
+// A client that has sent more than the server reads gets its responses and a regular end, not a reset.
+func TestRefusedClientIsClosedWithoutReset(t *testing.T) {
+	c := alwaysOverloaded(t).client(wire.JSONHeader)
+	call(t, c, wire.GetBrokerClusterInfo, nil, nil)
+	// The server's next read, of 16 KiB, ends between two requests and leaves the others.
+	const frameSize, requests = 256, 80
+	lookup := wire.Request(wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
+	frame, err := lookup.AppendTo(nil, wire.JSONHeader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lookup.Body = make([]byte, frameSize-len(frame))
+	if err := c.Send(slices.Repeat([]*wire.Command{lookup}, requests)...); err != nil {
+		t.Fatal(err)
+	}
+	responses := 0
+	resp, err := c.Receive()
+	for ; err == nil; resp, err = c.Receive() {
+		if resp.Code != int32(wire.SystemBusy) {
+			t.Fatal(said(resp))
+		}
+		responses++
+	}
+	if !errors.Is(err, io.EOF) || responses == 0 {
+		t.Errorf("%d responses to %d requests, then %v; want some, then a regular end", responses, requests, err)
+	}
+}
+
+// A broker may begin a connection with requests that clients send too.
+func TestRefusedBrokerStaysConnected(t *testing.T) {
+	r := one("b9", "a9:1")
+	r.topics = topics("T8", "T9")
+	clusters, err := wire.Request(wire.GetBrokerClusterInfo, nil, nil).AppendTo(nil, wire.JSONHeader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	registration, err := wire.Request(wire.RegisterBroker, r.ext(), r.body()).AppendTo(nil, wire.JSONHeader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// All of the registration, or its beginning, arrives with the second refused request.
+	for _, cut := range []int{len(registration), 10} {
+		synctest.Test(t, func(t *testing.T) {
+			var load valve
+			c := startPipes(t, load.change()).client(wire.JSONHeader)
+			load.turn(true)
+			exchange := func(send []byte, want wire.ResponseCode) {
+				t.Helper()
+				if len(send) > 0 {
+					if err := c.Write(send); err != nil {
+						t.Fatal(err)
+					}
+				}
+				if resp, err := c.Receive(); err != nil || resp.Code != int32(want) {
+					t.Fatalf("%v, %v; want %v", resp, err, want)
+				}
+			}
+			exchange(clusters, wire.SystemBusy)
+			exchange(slices.Concat(clusters, registration[:cut]), wire.SystemBusy)
+			exchange(registration[cut:], wire.Success)
+			exchange(clusters, wire.Success)
+		})
+	}
+}
+
 // Many clients at once on a real port: each request is answered, with a route or with code 2,
-// and no heartbeat is missed.
+// until a refused client is closed, and no heartbeat is missed.
 func TestStampede(t *testing.T) {
 	b := startTCP(t, limits(func(l *remoting.Limits) { l.OverloadDelay = time.Millisecond }))
 	const brokers, clients, rounds, batch = 10, 300, 10, 16
@@ -179,9 +273,11 @@ func TestStampede(t *testing.T) {
 	var asking sync.WaitGroup
 	var mu sync.Mutex
 	got := map[int32]int{}
+	var unasked atomic.Int64 // requests that closed clients had left
 	for range clients {
 		c := b.client(wire.JSONHeader)
 		asking.Go(func() {
+			answered, refused := 0, false
 			for range rounds {
 				var all []*wire.Command
 				for i := range batch {
@@ -193,10 +289,16 @@ func TestStampede(t *testing.T) {
 				}
 				for range batch {
 					resp, err := c.Receive()
+					if refused && (errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)) {
+						unasked.Add(int64(rounds*batch - answered))
+						return
+					}
 					if err != nil {
 						t.Error(err)
 						return
 					}
+					answered++
+					refused = resp.Code == int32(wire.SystemBusy)
 					mu.Lock()
 					got[resp.Code]++
 					mu.Unlock()
@@ -207,7 +309,7 @@ func TestStampede(t *testing.T) {
 	asking.Wait()
 	close(stop)
 	beats.Wait()
-	if n := got[0] + got[int32(wire.SystemBusy)]; n != clients*rounds*batch {
+	if n := got[0] + got[int32(wire.SystemBusy)] + int(unasked.Load()); n != clients*rounds*batch {
 		t.Errorf("answers by code: %v", got)
 	}
 	if n := b.busy(); n != uint64(got[int32(wire.SystemBusy)]) {

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"fingerpost/internal/testing/faultnet"
@@ -55,22 +56,36 @@ func under(out io.Writer, work func(*load) (bool, error)) (ok bool, err error) {
 	return ok, errors.Join(err, l.child.stop())
 }
 
+// errSentAway is the end of a connection over which requests were refused as busy.
+var errSentAway = errors.New("closed by the overloaded server")
+
+func (l *load) dial() (*nstest.Client, error) {
+	c, err := nstest.Dial(l.child.addr, wire.JSONHeader)
+	if err == nil {
+		c.Timeout = patience
+	}
+	return c, err
+}
+
 // each calls f repeatedly with a separate connection until the load ends, and waits for pause
-// between calls.
+// between calls. A client that was sent away connects again.
 func (l *load) each(pause time.Duration, f func(c *nstest.Client, n int) error) {
 	l.group.Go(func() {
-		c, err := nstest.Dial(l.child.addr, wire.JSONHeader)
-		if err == nil {
-			defer c.Close()
-			c.Timeout = patience
-		}
+		c, err := l.dial()
 		for n := 0; err == nil && l.ctx.Err() == nil; n++ {
-			if err = f(c, n); err == nil && pause > 0 {
+			if err = f(c, n); errors.Is(err, errSentAway) {
+				c.Close()
+				c, err = l.dial()
+			}
+			if err == nil && pause > 0 {
 				select {
 				case <-time.After(pause):
 				case <-l.ctx.Done():
 				}
 			}
+		}
+		if c != nil {
+			c.Close()
 		}
 		if err != nil && l.ctx.Err() == nil {
 			select {
@@ -193,8 +208,21 @@ func register(c *nstest.Client, g *group, s statement) error {
 	return err
 }
 
-// lookUp requests routes over this many connections at once.
-func (l *load) lookUp(c *nstest.Client, n, depth int) error {
+// lookups returns a client for each that requests depth routes at once, beginning with this topic.
+func (l *load) lookups(first, depth int) func(*nstest.Client, int) error {
+	refused := false // whether the last response was code 2
+	return func(c *nstest.Client, n int) error {
+		err := l.lookUp(c, first+n, depth, &refused)
+		closed := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+		if closed && refused {
+			refused = false
+			return errSentAway
+		}
+		return err
+	}
+}
+
+func (l *load) lookUp(c *nstest.Client, n, depth int, refused *bool) error {
 	batch := make([]*wire.Command, depth)
 	for i := range batch {
 		batch[i] = &wire.Command{
@@ -210,6 +238,7 @@ func (l *load) lookUp(c *nstest.Client, n, depth int) error {
 		if err != nil {
 			return err
 		}
+		*refused = resp.Code == int32(wire.SystemBusy)
 		switch wire.ResponseCode(resp.Code) {
 		case wire.Success:
 			l.routes.Add(1)
@@ -277,15 +306,16 @@ func storm(out io.Writer, server string, lasts time.Duration, idle int) error {
 	defer stop()
 	l := &load{child: &child{addr: server}, ctx: ctx, failed: make(chan error, 1)}
 	for i := range idle {
+		lookUp := l.lookups(i, 1)
 		l.each(50*time.Second, func(c *nstest.Client, n int) error {
 			if n == 0 {
 				l.open.Add(1)
 			}
-			return l.lookUp(c, i+n, 1)
+			return lookUp(c, n)
 		})
 	}
 	for i := range 200 {
-		l.each(0, func(c *nstest.Client, n int) error { return l.lookUp(c, i+n, 16) })
+		l.each(0, l.lookups(i, 16))
 	}
 	l.group.Wait()
 	fmt.Fprintln(out, l.open.Load(), l.routes.Load(), l.busy.Load())
@@ -304,7 +334,7 @@ func soak(l *load, lasts time.Duration) (bool, error) {
 	const samples = 60
 	l.brokers(100, 30*time.Second)
 	for i := range 20 {
-		l.each(100*time.Millisecond, func(c *nstest.Client, n int) error { return l.lookUp(c, i+n, 1) })
+		l.each(100*time.Millisecond, l.lookups(i, 1))
 	}
 	l.each(100*time.Millisecond, func(_ *nstest.Client, n int) error {
 		c, err := nstest.Dial(l.child.addr, wire.JSONHeader)
