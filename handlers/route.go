@@ -107,7 +107,7 @@ func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Tabl
 			own := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
 			is := v.Member(g, g.Members[own])
 			addr := shown.Brokers[i].Addrs[j].Addr
-			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, addr, is.State, expiresIn(is))
+			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, addr, stateText(is), expiresIn(is))
 		}
 	}
 	tb.Note("topic %s  writable queues %d", about, writable)
