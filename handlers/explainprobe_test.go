@@ -71,3 +71,13 @@ func TestTablesNameSuspensions(t *testing.T) {
 		}
 	}
 }
+
+func TestSuspensionFailsOnlyHealthz(t *testing.T) {
+	e := withProbedBrokers(t)
+	e.get(v1+"/overview").ok(t, 200) // which /healthz may otherwise lag behind
+	e.get("/readyz").ok(t, 200)
+	const want = "[-] brokers failed: a at 127.0.0.1:1 is suspended; suspended brokers: 1\n"
+	if a := e.get("/healthz?verbose").ok(t, 503); !strings.Contains(string(a.body), want) {
+		t.Errorf("/healthz returned %s", a)
+	}
+}

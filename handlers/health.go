@@ -43,7 +43,7 @@ func (h *Handler) probe(p Probe) []result {
 	}
 	if p == Healthy {
 		run("topics", topicsWork(o))
-		run("brokers", nobodyLeft(o))
+		run("brokers", nobodyIsMissing(o))
 	}
 	return out
 }
@@ -64,13 +64,15 @@ func topicsWork(o *overview.Answer) error {
 	return errors.New(o.Answer.Text)
 }
 
-// nobodyLeft returns an error if brokers left and are not back.
-func nobodyLeft(o *overview.Answer) error {
-	names := o.Gone()
-	if len(names) == 0 {
-		return nil
+// nobodyIsMissing returns an error if brokers left and are not back, or are suspended.
+func nobodyIsMissing(o *overview.Answer) error {
+	if names := o.Gone(); len(names) > 0 {
+		return fmt.Errorf("%s went offline; offline brokers: %d", names[0], len(names))
 	}
-	return fmt.Errorf("%s went offline; offline brokers: %d", names[0], len(names))
+	if names := o.Suspended(); len(names) > 0 {
+		return fmt.Errorf("%s is suspended; suspended brokers: %d", names[0], len(names))
+	}
+	return nil
 }
 
 func (h *Handler) notStopping() error {

@@ -15,6 +15,9 @@ func masterIsSuspended(g *registry.Group) bool {
 	return slices.ContainsFunc(g.Members, func(m registry.Member) bool { return m.ID == 0 && m.Suspended })
 }
 
+// Suspended returns the names and addresses of all suspended brokers.
+func (a *Answer) Suspended() []string { return a.membersIn(suspended) }
+
 // probeIncidents returns an incident for the suspended members, except the masters of the brokers in
 // told, and one for each reason why members cannot be probed.
 func (p *picture) probeIncidents(told map[string]bool) (out []api.Incident) {
@@ -56,12 +59,12 @@ func warningAbout(id, kind string, members []*registry.Live) (x api.Incident, ad
 
 func suspendedIncident(members []*registry.Live) api.Incident {
 	x, addrs := warningAbout(suspended, suspended, members)
-	x.Effect = lang.Say("Routes leave it out until it responds to probes or registers again.")
+	x.Effect = lang.Say("Routes that have other brokers leave it out until it responds or registers again.")
 	x.Help = checkSilent(addrs)
 	switch first := members[0]; {
 	case len(members) > 1:
 		x.What = lang.Say("{brokers} are suspended: {broker}", "brokers", len(members), "broker", all(x.BrokerNames))
-		x.Effect = lang.Say("Routes leave them out until they respond to probes or register again.")
+		x.Effect = lang.Say("Routes that have other brokers leave them out until they respond or register again.")
 	case first.ID == 0:
 		x.What = lang.Say("The master of {broker} is suspended", "broker", first.Name)
 	default:

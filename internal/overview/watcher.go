@@ -294,11 +294,13 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 const maxNews = 20
 
 // Gone returns the names and addresses of all brokers that left and are not back.
-func (a *Answer) Gone() (out []string) {
+func (a *Answer) Gone() []string { return a.membersIn(gone) }
+
+func (a *Answer) membersIn(state string) (out []string) {
 	for _, c := range a.Clusters {
 		for _, set := range c.Sets {
 			for _, m := range set.Members {
-				if m.State == gone {
+				if m.State == state {
 					out = append(out, set.BrokerName+" at "+m.BrokerAddr)
 				}
 			}
