@@ -1,6 +1,7 @@
 package server
 
 import (
+	"io"
 	"net"
 	"net/http"
 	"strings"
@@ -129,5 +130,60 @@ func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
 		if used := remoting + http + 2*probedBrokers(cfg, files); used > files-spareFiles {
 			t.Errorf("%d of %d file descriptors may be used", used, files)
 		}
+	}
+}
+
+// The same bytes from another host are no repeated registration.
+func TestProbesGoOnlyToTheHostBehindAProxy(t *testing.T) {
+	t.Parallel()
+	s := startLive(t, map[string]string{"brokerProbe.timeout": "1s", "remoting.trustedProxies": "127.0.0.1"})
+	a := s.probedBroker("a", "")
+	registerFrom := func(host string) {
+		c, err := net.Dial("tcp", s.remoting)
+		s.must(err)
+		t.Cleanup(func() { c.Close() })
+		_, err = io.WriteString(c, "PROXY TCP4 "+host+" 127.0.0.1 1 2\r\n")
+		s.must(err)
+		client := nstest.NewClient(c, wire.JSONHeader)
+		client.Version = wire.V5_5_0
+		fields := nstest.RegisterFields(&wire.RegisterBrokerHeader{Broker: a.Identity()})
+		_, err = nstest.Must(client.Call(wire.RegisterBroker, fields, nstest.RegisterJSON(&a.Body)))
+		s.must(err)
+	}
+	registerFrom("127.0.0.1")
+	s.awaitMetrics("responding_brokers 1")
+	registerFrom("127.0.0.2")
+	s.awaitMetrics(`unreachable_brokers{reason="address-not-allowed"} 1`)
+}
+
+func TestLongPollLearnsOfASuspension(t *testing.T) {
+	t.Parallel()
+	s := startLive(t, map[string]string{"brokerProbe.timeout": "3s"})
+	a := s.probedBroker("a", "")
+	s.probedBroker("b", "")
+	s.awaitMetrics("responding_brokers 2")
+	poll := func(etag string) (body, newETag string) {
+		req, err := http.NewRequestWithContext(t.Context(), "GET", s.url+"/api/v1/topics/T/route?wait=60s", nil)
+		s.must(err)
+		req.Close = true
+		if etag != "" {
+			req.Header.Set("If-None-Match", etag)
+		}
+		resp, err := http.DefaultClient.Do(req)
+		s.must(err)
+		defer resp.Body.Close()
+		text, err := io.ReadAll(resp.Body)
+		s.must(err)
+		return string(text), resp.Header.Get("ETag")
+	}
+	_, etag := poll("")
+	a.silent.Store(true)
+	body, etag := poll(etag)
+	if body == "" || strings.Contains(body, a.Addr()) {
+		t.Fatalf("the route after the suspension is %q", body)
+	}
+	a.silent.Store(false)
+	if body, _ = poll(etag); !strings.Contains(body, a.Addr()) {
+		t.Errorf("the route after the response is %q", body)
 	}
 }
