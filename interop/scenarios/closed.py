@@ -2,11 +2,18 @@
 import re
 import subprocess
 
-from report import Section, lab, produced, received
+from peers import Api
+from report import Report, Section, lab, produced, received
 
 import rmqwire
 
 NO_PERMISSION = 16
+GET_MAX_OFFSET = 30
+PROBING = {"brokerProbe.timeout": "10s"}
+BROKER_ACL = {
+    "authenticationEnabled": "true",
+    "authenticationMetadataProvider": "org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider",
+}
 
 
 def ours(report, world):
@@ -25,6 +32,17 @@ def refuses(addr, code, ext=None):
         return "closed"
 
 
+def expect_probe(report: Report, label: str, server: lab.Server, broker: str, state: str, code: str = "") -> None:
+    """Checks the result of a node's probes of a master."""
+    api = Api(server)
+
+    def result() -> tuple[str, str]:
+        probe = api.ask("/brokers/%s/members/0" % broker).get("probe", {})
+        return probe.get("state", ""), probe.get("code", "")
+
+    report.eventually(label, lambda: result() == (state, code), 45, result)
+
+
 def tls(report, world, version):
     """One broker, one client and one admin tool with tls.enable, on a node that enforces it and on one that permits it."""
     if not ours(report, world):
@@ -40,7 +58,7 @@ def tls(report, world, version):
     def node(word, settings):
         port = lab.free_ports(1, world.port_base + 50 + 10 * len(nodes))[0]
         nodes.append(world.new_server(word, port, settings=dict({
-            "listenPort": port, "bindAddress": lab.LOOPBACK, "kvConfigPath": "kvConfig.json", "tls.server.mode": word}, **settings)))
+            "listenPort": port, "bindAddress": lab.LOOPBACK, "kvConfigPath": "kvConfig.json", "tls.server.mode": word}, **PROBING, **settings)))
         return nodes[-1].addr
 
     def secure(name):
@@ -78,6 +96,17 @@ def tls(report, world, version):
         report.check("a client without TLS sends through the node that permits it", produced(text)[:2] == (4, 0), text)
         s.servers[("a", 0)].stop()
         report.eventually("the stopped broker is gone", lambda: not lab.broker_ids(permissive, name), 30)
+
+        disabled, strict = node("disabled", {}), s.cluster + "-b"
+        # Unless told otherwise, a broker that enforces TLS also registers with TLS.
+        enforced = dict(known, **{"tls.server.mode": "enforcing", "tls.enable": "false", "tls.test.mode.enable": "false",
+                                  "tls.server.certPath": pems / "broker.pem", "tls.server.keyPath": pems / "broker.key"})
+        s.broker("b", 0, s.ports[0], jvm=["-D%s=%s" % item for item in enforced.items()],
+                 namesrv="%s;%s" % (permissive, disabled)).wait_ready()
+        expect_probe(report, "a broker that requires client certificates responds to the probes of a node with one",
+                     nodes[1], strict, "responding")
+        expect_probe(report, "a node without one says that its probes are rejected", nodes[2], strict, "unreachable", "rejected")
+        report.check("and keeps the broker in its routes", lab.topic_route(disabled, strict))
     finally:
         probe.close()
         stranger.close()
@@ -99,7 +128,7 @@ def acl(report, world, version):
     port = lab.free_ports(1, world.port_base + 50)[0]
     server, s = world.new_server("protected", port, settings={
         "listenPort": port, "bindAddress": lab.LOOPBACK, "kvConfigPath": "kvConfig.json",
-        "remoting.access.brokerAddresses": lab.LOOPBACK, "remoting.access.adminAddresses": "192.0.2.1"}), None
+        "remoting.access.brokerAddresses": lab.LOOPBACK, "remoting.access.adminAddresses": "192.0.2.1", **PROBING}), None
     try:
         s = Section(report, world, version, "acl", 1)
         addr, name = server.addr, s.cluster + "-a"
@@ -120,6 +149,13 @@ def acl(report, world, version):
         report.check("the topic is still there", lab.topic_route(addr, topic))
         s.servers[("a", 0)].stop()
         report.eventually("the broker unregisters", lambda: not lab.broker_ids(addr, name), 30)
+
+        guarded = s.cluster + "-b"
+        broker = s.broker("b", 0, s.ports[0], BROKER_ACL, namesrv=addr)
+        broker.wait_ready()
+        expect_probe(report, "a broker with ACL responds to probes", server, guarded, "responding")
+        code = refuses(broker.addr, GET_MAX_OFFSET, {"topic": "TBW102", "queueId": 0})
+        report.check("although it denies them", code == NO_PERMISSION, code)
     finally:
         if s:
             s.close()
