@@ -4,6 +4,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/api"
@@ -78,10 +79,12 @@ func TestBehindIsRemembered(t *testing.T) {
 		s.w.SetRouteSource(func() string { return source.Load().(string) })
 		s.loseAll()
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		then := time.Now()
 		source.Store("")
 		s.come("c", 0, "OnlyC")
 		time.Sleep(time.Minute)
+		synctest.Wait()
 
 		past := s.w.At(s.w.Now(lang.English), lang.English, then)
 		if !strings.HasSuffix(past.Answer.Text, " this name server served routes from ns2:9876.") {

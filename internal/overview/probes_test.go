@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/internal/lang"
@@ -98,9 +99,11 @@ func TestSuspensionIsRememberedAfterRestart(t *testing.T) {
 	inTime(t, func(s *scene) {
 		s.suspend("c", 0)
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		then := time.Now()
 		s.leave("c", 0)
 		time.Sleep(time.Minute)
+		synctest.Wait()
 
 		var saved bytes.Buffer
 		if err := gob.NewEncoder(&saved).Encode(s.w.Memory()); err != nil {
