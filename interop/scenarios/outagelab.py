@@ -1,0 +1,221 @@
+"""The cluster of the outage scenarios: brokers that register with two nodes of ours and, to compare, two of Java."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import pathlib
+import signal
+import urllib.request
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
+
+from report import Report, Stop, lab
+from senders import Send, Senders, failed
+
+# isort: split
+from link import Link
+
+TOPIC = "Orders"
+QUEUES = 4  # of the topic on each broker
+PROBE_TIMEOUT = 10  # seconds
+PATIENCE = 120  # seconds for a start, or a step that clients repeat only after 30
+JAVA_VERSION = "5.5.0"  # of the Java name servers
+
+
+class Timing(NamedTuple):
+    """In seconds."""
+
+    register_period: int
+    client_timeout: int
+
+
+STOCK = Timing(register_period=30, client_timeout=3)
+TOLERANT = Timing(register_period=10, client_timeout=30)  # for checks that must hold on a busy machine
+
+
+class Broker(NamedTuple):
+    name: str
+    id: int
+
+
+MASTER_A = Broker(name="broker-a", id=0)
+MASTER_B = Broker(name="broker-b", id=0)
+SLAVE_B = Broker(name="broker-b", id=1)
+
+
+class Node:
+    """A Java name server. Clients connect to addr, and brokers through link."""
+
+    def __init__(self, folder: pathlib.Path, port: int, cleanup: contextlib.ExitStack) -> None:
+        self.folder = folder / f"node-{port}"
+        self.port = port
+        self.addr = f"{lab.LOOPBACK}:{port}"
+        self.cleanup = cleanup
+        self.link = cleanup.enter_context(Link(port + 1, self.addr))
+
+    def launch(self) -> Any:
+        return lab.start_namesrv(JAVA_VERSION, self.port, self.folder)
+
+    def start(self) -> None:
+        self.server = self.launch()
+        self.cleanup.callback(self.server.kill)
+        self.server.wait_ready()
+
+    def routed(self) -> set[Broker]:
+        """Returns the brokers in the topic's route."""
+        route = lab.topic_route(self.addr, TOPIC) or {"brokerDatas": []}
+        return {
+            Broker(name=data["brokerName"], id=int(broker_id))
+            for data in route["brokerDatas"]
+            for broker_id in data["brokerAddrs"]
+        }
+
+    def registered(self) -> int:
+        """Returns the number of brokers that are registered with this node itself."""
+        return sum(len(data["brokerAddrs"]) for data in lab.cluster_info(self.addr)["brokerAddrTable"].values())
+
+
+class OurNode(Node):
+    """Fingerpost, with the settings that production.md recommends against outages."""
+
+    binary: str
+    peers: str
+
+    @property
+    def http(self) -> str:
+        return f"{lab.LOOPBACK}:{self.port - 2}"
+
+    def launch(self) -> Any:
+        self.folder.mkdir(exist_ok=True)
+        settings = {
+            "bindAddress": lab.LOOPBACK,
+            "listenPort": self.port,
+            "http.listen": self.http,
+            "dataDir": "data",
+            "kvConfigPath": "kvConfig.json",
+            "peers": self.peers,
+            "brokerProbe.timeout": f"{PROBE_TIMEOUT}s",
+        }
+        lab.write_properties(self.folder / lab.NAMESRV_FILE, settings)
+        return lab.Server("fingerpost", [self.binary, "-c", lab.NAMESRV_FILE], self.folder, self.addr, False)
+
+    def registered(self) -> int:
+        # Not by request 106, which a node that is behind passes on to its peer.
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(f"http://{self.http}/api/v1/brokers", timeout=PATIENCE) as response:
+            return sum(len(group["members"]) for group in json.load(response)["items"])
+
+
+class Pair(NamedTuple):
+    """The name servers of some clients. Outages of a name server hit the first."""
+
+    label: str
+    first: Node
+    second: Node
+
+    @property
+    def nodes(self) -> tuple[Node, Node]:
+        return self.first, self.second
+
+    @property
+    def addresses(self) -> str:
+        return f"{self.first.addr};{self.second.addr}"
+
+
+class Cluster:
+    """Starts servers and clients, which cleanup stops."""
+
+    def __init__(self, report: Report, world: Any, version: str, cleanup: contextlib.ExitStack) -> None:
+        if not world.args.fingerpost:
+            raise Stop("only Fingerpost probes brokers and asks its peers")
+        world.stop()
+        self.report = report
+        self.world = world
+        self.version = version
+        self.cleanup = cleanup
+        self.ports = iter(lab.free_ports(7, world.port_base))
+        self.brokers: dict[Broker, Any] = {}
+        self.ours = self.start_ours()
+        self.pairs = [self.ours]
+
+    def start_ours(self) -> Pair:
+        first, second = (OurNode(self.world.root, next(self.ports), self.cleanup) for _ in range(2))
+        pair = Pair(label="Fingerpost", first=first, second=second)
+        for node in (first, second):
+            node.binary = os.path.abspath(self.world.args.fingerpost)
+            node.peers = pair.addresses
+            node.start()
+        return pair
+
+    def add_java(self) -> None:
+        first, second = (Node(self.world.root, next(self.ports), self.cleanup) for _ in range(2))
+        first.start()
+        second.start()
+        self.pairs.append(Pair(label="Java", first=first, second=second))
+
+    def start(self, brokers: list[Broker], timing: Timing) -> None:
+        """Starts the brokers and the clients' JVM, and returns when messages reach both masters."""
+        for broker in brokers:
+            self.start_broker(broker, timing)
+        self.senders = Senders(self.version, self.world.root / "senders", TOPIC, timing.client_timeout)
+        self.cleanup.callback(self.senders.close)
+        self.expect_registered("the brokers register with every node")
+        self.expect("messages reach both masters", self.reaches_both_masters)
+
+    def start_broker(self, broker: Broker, timing: Timing) -> None:
+        folder = self.world.root / f"{broker.name}-{broker.id}"
+        # With the topic in its store, a slave need not wait a minute to copy it.
+        topic = {"topicName": TOPIC, "readQueueNums": QUEUES, "writeQueueNums": QUEUES, "perm": 6}
+        config = folder / "store" / "config"
+        config.mkdir(parents=True)
+        (config / "topics.json").write_text(json.dumps({"topicConfigTable": {TOPIC: topic}}))
+        settings = {"registerNameServerPeriod": timing.register_period * 1000, "autoCreateTopicEnable": "false"}
+        links = ";".join(node.link.addr for pair in self.pairs for node in pair.nodes)
+        server = lab.start_broker(
+            self.version, links, broker.name, "outage", broker.id, next(self.ports), folder, settings
+        )
+        self.cleanup.callback(server.kill)
+        self.brokers[broker] = server
+
+    def reaches_both_masters(self) -> bool:
+        sends = self.batch("warm-up", self.ours.addresses, 16)
+        return not failed(sends) and {send.detail for send in sends} == {MASTER_A.name, MASTER_B.name}
+
+    def batch(self, label: str, namesrv: str, count: int) -> list[Send]:
+        """Sends with a new Java producer."""
+        before = len(self.senders.sends(label))
+        self.senders.command(f"batch {label} {namesrv} {count}")
+        if not lab.wait_until(lambda: len(self.senders.sends(label)) == before + count, PATIENCE)[0]:
+            self.report.need(f"the producer {label} ends", False, self.senders.tail())
+        return self.senders.sends(label)[before:]
+
+    def expect(self, name: str, holds: Callable[[], object], state: Callable[[], object] | None = None) -> None:
+        self.report.eventually(name, holds, PATIENCE, state or self.senders.tail, needed=True)
+
+    def expect_registered(self, name: str) -> None:
+        nodes = [node for pair in self.pairs for node in pair.nodes]
+        self.expect(
+            name,
+            lambda: all(
+                node.registered() == len(self.brokers) and node.routed() == set(self.brokers) for node in nodes
+            ),
+            lambda: [(node.addr, node.registered(), node.routed()) for node in nodes],
+        )
+
+    def our_routes_lack(self, *absent: Broker) -> bool:
+        """Reports whether both of our nodes route to exactly the other brokers."""
+        return all(node.routed() == set(self.brokers) - set(absent) for node in self.ours.nodes)
+
+    def our_routes(self) -> list[set[Broker]]:
+        return [node.routed() for node in self.ours.nodes]
+
+    @contextlib.contextmanager
+    def frozen(self, broker: Broker) -> Iterator[None]:
+        """Stops the broker's process. Its connections stay open, as when its machine dies."""
+        os.kill(self.brokers[broker].pid, signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            os.kill(self.brokers[broker].pid, signal.SIGCONT)

@@ -1,0 +1,23 @@
+"""The scenarios frozen and empty in short: one set of brokers, no Java name servers, and no bounds on times."""
+
+from __future__ import annotations
+
+import contextlib
+from typing import Any
+
+from empty import cold, cut_off
+from frozen import master_with_slave, start_consumer
+from outagelab import MASTER_A, MASTER_B, SLAVE_B, TOLERANT, Cluster
+from report import Report
+
+ROUNDS = 3  # of new producers
+
+
+def outages(report: Report, world: Any, version: str) -> None:
+    with contextlib.ExitStack() as cleanup:
+        cluster = Cluster(report, world, version, cleanup)
+        cluster.start([MASTER_A, MASTER_B, SLAVE_B], TOLERANT)
+        start_consumer(cluster)
+        cold(cluster, ROUNDS)
+        cut_off(cluster, ROUNDS)
+        master_with_slave(cluster)
