@@ -61,6 +61,7 @@ def short_pause(cluster: Cluster) -> None:
     def is_whole_for(seconds: float) -> bool:
         return not lab.wait_until(lambda: not cluster.our_routes_lack(), seconds)[0]
 
+    cluster.expect_responding()
     with cluster.frozen(MASTER_A):
         whole_during = is_whole_for(PROBE_TIMEOUT / 2)
     whole_after = is_whole_for(PROBE_TIMEOUT)
@@ -122,6 +123,7 @@ def master_with_slave(cluster: Cluster) -> None:
     cluster.expect("the consumer pauses", lambda: "suspended" in senders.log.read_text(errors="replace"))
     backlog = cluster.batch("backlog", cluster.ours.addresses, BACKLOG)
     cluster.expect("the slave has copied the backlog", lambda: slave_is_in_step(cluster))
+    cluster.expect_responding()
     with cluster.frozen(MASTER_B):
         expect_suspension(cluster)
         unread = senders.missing([send.body for send in backlog if send.detail == MASTER_B.name])
@@ -140,8 +142,8 @@ def expect_suspension(cluster: Cluster) -> None:
         lambda: cluster.our_routes_lack(MASTER_B),
         cluster.our_routes,
     )
-    registered = [node.registered() for node in cluster.ours.nodes]
-    cluster.report.check("it has not expired", set(registered) == {len(cluster.brokers)}, registered)
+    states = [node.probe_states() for node in cluster.our_nodes]
+    cluster.report.check("it stays registered, as suspended", all("suspended" in each for each in states), states)
 
 
 def slave_is_in_step(cluster: Cluster) -> bool:

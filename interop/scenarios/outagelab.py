@@ -101,11 +101,17 @@ class OurNode(Node):
         lab.write_properties(self.folder / lab.NAMESRV_FILE, settings)
         return lab.Server("fingerpost", [self.binary, "-c", lab.NAMESRV_FILE], self.folder, self.addr, False)
 
-    def registered(self) -> int:
-        # Not by request 106, which a node that is behind passes on to its peer.
+    def members(self) -> list[dict[str, Any]]:
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with direct.open(f"http://{self.http}/api/v1/brokers", timeout=PATIENCE) as response:
-            return sum(len(group["members"]) for group in json.load(response)["items"])
+            return [member for group in json.load(response)["items"] for member in group["members"]]
+
+    def registered(self) -> int:
+        # Not by request 106, which a node that is behind passes on to its peer.
+        return len(self.members())
+
+    def probe_states(self) -> list[str]:
+        return [member.get("probe", {}).get("state", "unknown") for member in self.members()]
 
 
 class Pair(NamedTuple):
@@ -137,13 +143,14 @@ class Cluster:
         self.cleanup = cleanup
         self.ports = iter(lab.free_ports(7, world.port_base))
         self.brokers: dict[Broker, Any] = {}
+        self.our_nodes = [OurNode(world.root, next(self.ports), cleanup) for _ in range(2)]
         self.ours = self.start_ours()
         self.pairs = [self.ours]
 
     def start_ours(self) -> Pair:
-        first, second = (OurNode(self.world.root, next(self.ports), self.cleanup) for _ in range(2))
+        first, second = self.our_nodes
         pair = Pair(label="Fingerpost", first=first, second=second)
-        for node in (first, second):
+        for node in self.our_nodes:
             node.binary = os.path.abspath(self.world.args.fingerpost)
             node.peers = pair.addresses
             node.start()
@@ -202,6 +209,14 @@ class Cluster:
                 node.registered() == len(self.brokers) and node.routed() == set(self.brokers) for node in nodes
             ),
             lambda: [(node.addr, node.registered(), node.routed()) for node in nodes],
+        )
+
+    def expect_responding(self) -> None:
+        """Only a broker that has responded to a probe can be suspended."""
+        self.expect(
+            "every broker responds to the probes",
+            lambda: all(node.probe_states() == ["responding"] * len(self.brokers) for node in self.our_nodes),
+            lambda: [node.probe_states() for node in self.our_nodes],
         )
 
     def our_routes_lack(self, *absent: Broker) -> bool:
