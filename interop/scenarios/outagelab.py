@@ -194,9 +194,12 @@ class Cluster:
         """Sends with a new Java producer."""
         before = len(self.senders.sends(label))
         self.senders.command(f"batch {label} {namesrv} {count}")
-        if not lab.wait_until(lambda: len(self.senders.sends(label)) == before + count, PATIENCE)[0]:
-            self.report.need(f"the producer {label} ends", False, self.senders.tail())
-        return self.senders.sends(label)[before:]
+        sends: list[Send] = []
+        while len(sends) < count:  # as long as it makes progress, however busy the machine is
+            if not lab.wait_until(lambda: len(self.senders.sends(label)) > before + len(sends), PATIENCE)[0]:
+                self.report.need(f"the producer {label} ends", False, self.senders.tail())
+            sends[:] = self.senders.sends(label)[before:]
+        return sends
 
     def expect(self, name: str, holds: Callable[[], object], state: Callable[[], object] | None = None) -> None:
         self.report.eventually(name, holds, PATIENCE, state or self.senders.tail, needed=True)
