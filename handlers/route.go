@@ -53,7 +53,7 @@ func (h *Handler) getRoute(c *call) (reply, error) {
 
 func (c *call) routeReply(rt *registry.Route, table func() *texttable.Table) reply {
 	raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
-	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + c.snap.Epoch + "." + convert.Digest(raw) + `"`) })
+	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + convert.Digest(raw) + `"`) })
 	return reply{raw: raw, etag: string(tag), table: table}
 }
 
