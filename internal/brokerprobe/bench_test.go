@@ -102,7 +102,7 @@ func playBrokers(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		fmt.Println("broker", ln.Addr())
+		fmt.Fprintln(os.Stdout, "broker", ln.Addr())
 		go func() {
 			for c, err := ln.Accept(); err == nil; c, err = ln.Accept() {
 				go serve(c)

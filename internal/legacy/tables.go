@@ -117,6 +117,9 @@ func explanationTable(e api.Explanation) *texttable.Table {
 	for _, b := range e.Brokers {
 		var members, codes []string
 		for _, m := range slices.Concat(b.Members, b.Gone) {
+			if m.Suspended {
+				m.State = "suspended"
+			}
 			members = append(members, fmt.Sprintf("%d:%s", m.BrokerID, m.State))
 		}
 		for _, note := range b.Notes {

@@ -2,7 +2,9 @@ package peers
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"fingerpost/internal/nsclient"
@@ -49,8 +51,8 @@ func (p *peer) noteFailure() {
 	p.inventory.Store(&failed)
 }
 
-// poll keeps the inventory current while this server may be behind, until ctx ends. At other times the
-// comparisons do. It calls polled after the first attempt.
+// poll keeps the inventory current until ctx ends, while this server may be behind or the peer is empty.
+// At other times the comparisons do. It calls polled after the first attempt.
 func (p *peer) poll(ctx context.Context, polled func()) {
 	defer p.pool.close()
 	p.pollOnce(ctx)
@@ -61,7 +63,9 @@ func (p *peer) poll(ctx context.Context, polled func()) {
 			return
 		case <-time.After(pollInterval):
 		}
-		if p.w.MayBeBehind() && !p.inventory.Load().self {
+		in := p.inventory.Load()
+		isEmpty := in.serves && in.members == 0
+		if p.w.MayBeBehind() && !in.self || isEmpty {
 			p.pollOnce(ctx)
 		} else {
 			p.pool.closeIdle()
@@ -70,6 +74,7 @@ func (p *peer) poll(ctx context.Context, polled func()) {
 }
 
 func (p *peer) pollOnce(ctx context.Context) {
+	before := p.inventory.Load()
 	err := p.pool.do(ctx, nsclient.DefaultTimeout, func(ctx context.Context, client *nsclient.Client) error {
 		node, err := client.NodeForFetching(ctx)
 		if err == nil {
@@ -79,6 +84,13 @@ func (p *peer) pollOnce(ctx context.Context) {
 	})
 	if err != nil {
 		p.noteFailure()
+		return
+	}
+	if isBack := before != nil && !before.serves; isBack && p.last.Load().State == Unreachable {
+		select {
+		case p.requests <- make(chan struct{}): // so that it is not reported as unreachable while it supplies routes
+		default: // a comparison is under way
+		}
 	}
 }
 
@@ -112,52 +124,69 @@ func (in *inventory) isAheadOf(s *registry.Snapshot) bool {
 	return in != nil && in.members > in.matched(s)
 }
 
-// CaughtUp returns nil once this server has as many brokers as the peer with the most, no peer is
-// reachable, or the warm-up has passed. From then on it always returns nil.
+// CaughtUp returns nil once this server has as many brokers as the peer with the most, no peer has been
+// reached, or the warm-up has passed. From then on it always returns nil.
 func (w *Watcher) CaughtUp() error {
 	if w == nil || w.caught.Load() {
 		return nil
 	}
 	s := w.opts.Registry.Snapshot()
-	waiting, have, most := false, 0, 0
+	var waiting error
+	most := 0
 	for _, p := range w.peers {
 		switch in := p.inventory.Load(); {
-		case in == nil:
-			waiting = true
-		case in.members > most && in.isAheadOf(s):
-			waiting, have, most = true, in.matched(s), in.members
+		case in == nil && waiting == nil:
+			waiting = errPeersUnknown
+		case in.isAheadOf(s) && in.members > most:
+			most = in.members
+			waiting = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", in.matched(s), most)
 		}
 	}
-	if waiting && time.Since(w.began) < *w.opts.WarmUp {
-		return fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", have, most)
+	if waiting != nil && time.Since(w.began) < *w.opts.WarmUp {
+		return waiting
 	}
 	w.caught.Store(true)
 	return nil
 }
+
+var errPeersUnknown = errors.New("catching up: a peer has not answered yet")
 
 // MayBeBehind reports whether [Watcher.Behind] is true, or can become so without a change of the registry.
 func (w *Watcher) MayBeBehind() bool {
 	if w == nil || w.opts.Mirror {
 		return false
 	}
-	return w.CaughtUp() != nil || len(w.opts.Registry.Snapshot().Groups()) == 0
+	return w.isRefilling() || w.CaughtUp() != nil
 }
 
-// Behind reports whether callers should get routes from a peer: from the start until this server has
-// caught up, and whenever it has no broker while a peer had some when it last answered.
-func (w *Watcher) Behind() bool {
-	if !w.MayBeBehind() {
-		return false
-	}
-	if !w.caught.Load() {
+// isRefilling reports whether this server has no broker, or has been catching up since it had none. Like
+// the start, that lasts for the warm-up at most. Otherwise the first broker to return would take the
+// routes of all others away.
+func (w *Watcher) isRefilling() bool {
+	s := w.opts.Registry.Snapshot()
+	if len(s.Groups()) == 0 {
+		w.emptyAt.Store(new(time.Now()))
 		return true
 	}
-	for _, p := range w.peers {
-		if in := p.inventory.Load(); in != nil && in.members > 0 {
-			return true
-		}
+	emptyAt := w.emptyAt.Load()
+	if emptyAt == nil {
+		return false
 	}
+	if w.hasPeerAhead(s) && time.Since(*emptyAt) < *w.opts.WarmUp {
+		return true
+	}
+	w.emptyAt.CompareAndSwap(emptyAt, nil)
 	return false
+}
+
+func (w *Watcher) hasPeerAhead(s *registry.Snapshot) bool {
+	return slices.ContainsFunc(w.peers, func(p *peer) bool { return p.inventory.Load().isAheadOf(s) })
+}
+
+// Behind reports whether callers should get routes from a peer: from the start, and from whenever this
+// server has no broker while a peer has some, until it has caught up.
+func (w *Watcher) Behind() bool {
+	return w.MayBeBehind() && (w.CaughtUp() != nil || w.hasPeerAhead(w.opts.Registry.Snapshot()))
 }
 
 // Ahead returns the peer that routes are fetched from, and the number of its members. The address is ""

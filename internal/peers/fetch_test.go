@@ -140,11 +140,41 @@ func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
 			t.Errorf("brokers must still reach it, but it is not ready: %v", err)
 		}
 
-		s.remove(brokerA, "b:1")
+		s.register(brokerA, "a:1")
+		wantRoute(t, c, "B", brokerB.addr) // the first broker to return does not end it
+		time.Sleep(time.Minute)
+		wantRoute(t, c, "B", "") // one that never returns is a difference
+
+		s.remove(brokerA, "a:1", "b:1")
 		s.remove(brokerB, "b:1")
 		time.Sleep(2 * time.Second)
 		if w.Behind() {
 			t.Error("behind peers without brokers")
+		}
+	})
+}
+
+func TestPeersThatWereEmptyAreKnownToHaveBrokers(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.watch("a:1", nil)
+		time.Sleep(1500 * time.Millisecond)
+		s.register(brokerA, "a:1", "b:1")
+		time.Sleep(time.Second)
+		s.remove(brokerA, "a:1")
+		wantRoute(t, s.client("a:1"), "A", brokerA.addr)
+	})
+}
+
+func TestPeerThatSuppliesRoutesIsNotReportedUnreachable(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		s.nodes["b:1"].change(func(n *node) { n.down = true })
+		w := s.watch("a:1", nil)
+		time.Sleep(1500 * time.Millisecond)
+		s.nodes["b:1"].change(func(n *node) { n.down = false })
+		time.Sleep(time.Second)
+		if addr, _ := w.Ahead(); addr != "b:1" || w.Report(addr).State != peers.Reachable {
+			t.Errorf("routes come from %q; the peers are %+v", addr, w.List())
 		}
 	})
 }

@@ -53,6 +53,8 @@ type Watcher struct {
 	began  time.Time
 	peers  []*peer // sorted by address
 	caught atomic.Bool
+	// emptyAt is when this server last had no broker, nil if it has caught up since.
+	emptyAt atomic.Pointer[time.Time]
 
 	polled  chan struct{} // closed when each peer has been polled once
 	flights singleflight.Group

@@ -225,7 +225,9 @@ func TestCatchingUp(t *testing.T) {
 				s.register(broker{name: fmt.Sprintf("broker-%d", i), addr: fmt.Sprintf("10.0.0.%d:1", i), topics: []string{"A", "B"}}, "b:1")
 			}
 			w := s.watch("a:1", nil)
-			want(t, w, 0, 0, false) // no peer has been compared
+			if w.CaughtUp() == nil {
+				t.Error("caught up before the peers have answered")
+			}
 			synctest.Wait()
 			want(t, w, 0, 3, false)
 			for i := range 2 {

@@ -169,7 +169,7 @@ func TestLongPollLearnsOfASuspension(t *testing.T) {
 		if etag != "" {
 			req.Header.Set("If-None-Match", etag)
 		}
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := (&http.Client{Timeout: 2 * time.Minute}).Do(req)
 		s.must(err)
 		defer resp.Body.Close()
 		text, err := io.ReadAll(resp.Body)
