@@ -71,9 +71,7 @@ def short_pause(cluster: Cluster) -> None:
 def measure(cluster: Cluster) -> None:
     """Freezes the master that has no slave, and counts the sends of the producers."""
     report, senders = cluster.report, cluster.senders
-    # Java counts from the last registration, so the middle between two is its average case.
-    since_registration = time.monotonic() - cluster.ours.first.link.registered[MASTER_A.name]
-    time.sleep((STOCK.register_period / 2 - since_registration) % STOCK.register_period)
+    cluster.expect("the master is midway between two registrations", lambda: is_midway(cluster))
     began = time.time()
     with cluster.frozen(MASTER_A):
         left_route = watch_routes(cluster)
@@ -96,6 +94,12 @@ def measure(cluster: Cluster) -> None:
     ours, java = (len(failed(sends(pair, DEFAULT_POLL))) for pair in cluster.pairs)
     figures = f"{ours} and {java}"
     report.check("at most a third as many sends fail as with Java", java > 0 and 3 * ours <= java, figures, figures)
+
+
+def is_midway(cluster: Cluster) -> bool:
+    """Java counts from the last registration, so the middle of the period is its average case."""
+    since_registration = time.monotonic() - cluster.ours.first.link.registered[MASTER_A.name]
+    return 0 <= since_registration - STOCK.register_period / 2 < 1
 
 
 def watch_routes(cluster: Cluster) -> dict[str, float]:
