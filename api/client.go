@@ -35,8 +35,9 @@ type Options struct {
 // DefaultMaxBody is the default of [Options.MaxBody].
 const DefaultMaxBody = 64 << 20
 
-// Client is a client of one server. It may be used concurrently. Each method sends one request,
-// and only [Client.KeepAlive] retries. [Get] and [Send] access resources that have no method.
+// Client is a client of one server; [Nodes] is one of several. It may be used concurrently. Only
+// [Client.KeepAlive] repeats a request that has failed. [Get] and [Send] access resources that have
+// no method.
 //
 // If the server refuses a request, the error is a *[Problem]. Any other error means that there
 // was no response, so a change may or may not have been made. Every change can be repeated.
@@ -45,6 +46,8 @@ type Client struct {
 	opts   Options
 	http   *http.Client
 	fanout bool // see OnPeersToo
+
+	timeout time.Duration // how long the server may be silent; 0 is forever
 }
 
 // New returns a client of the server at a URL such as "http://127.0.0.1:8876". It sends no
@@ -123,6 +126,21 @@ var ErrPartial = errors.New("api: some steps failed")
 // CodeForeignAnswer is the code of the [Problem] for a response that does not come from the API
 // but from another program or a proxy.
 const CodeForeignAnswer = "foreign-answer"
+
+// isTemporary reports whether an error may go away if the request is sent later or to another node.
+func isTemporary(err error) bool {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.Code == CodeForeignAnswer || p.Status == http.StatusRequestTimeout ||
+			p.Status == http.StatusTooManyRequests || p.Status >= http.StatusInternalServerError
+	}
+	return err != nil && !errors.Is(err, ErrUnchanged) && !errors.Is(err, ErrPartial) && !errors.Is(err, errInvalidSegment)
+}
+
+// hasCode reports whether an error is a problem with this code.
+func hasCode(err error, code string) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && p.Code == code
+}
 
 // maxProblem bounds how much of an error's body is read.
 const maxProblem = 1 << 20

@@ -24,7 +24,7 @@ type Read struct {
 	// State, if not nil, is updated by the read. If it is already current, the error is
 	// [ErrUnchanged].
 	State *State
-	// Wait is o long the server waits for a change from State, at most 5 minutes.
+	// Wait is how long the server waits for a change from State, at most 5 minutes.
 	Wait time.Duration
 }
 

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 )
 
 // request describes an HTTP request to the server.
@@ -28,6 +29,8 @@ type request struct {
 	createOnly bool // the resource must not exist yet
 	outsideAPI bool // the path is not below /api/v1
 	probe      bool // 503 is a result, not an error
+
+	maxSilence time.Duration // how long a stream may be silent
 }
 
 // resource returns a GET request for a path below /api/v1.
@@ -145,7 +148,7 @@ func (c *Client) send(ctx context.Context, r request) (*http.Response, error) {
 	}
 	r.setHeaders(req.Header)
 	c.identify(req)
-	resp, err := c.http.Do(req)
+	resp, err := c.roundTrip(req, r)
 	if err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}

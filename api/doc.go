@@ -1,4 +1,5 @@
-// Package api defines the types of the REST API, and a client.
+// Package api defines the types of the REST API, and clients: [Client] for one server, and
+// [Nodes] for the name servers of a cluster.
 //
 // # Compatibility
 //

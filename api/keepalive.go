@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	"iter"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
@@ -29,57 +30,81 @@ type KeepAliveEvent struct {
 	Err error
 	// Next is the time until the next request.
 	Next time.Duration
+	// Node is the base URL of the server.
+	Node string
 }
 
 const (
-	minBackoff        = time.Second
-	maxBackoff        = 15 * time.Second
-	requestTimeout    = 10 * time.Second
-	unregisterTimeout = 5 * time.Second
+	minBackoff = time.Second
+	maxBackoff = 15 * time.Second
+
+	heartbeatsPerTimeout = 3
+	requestTimeout       = 10 * time.Second
+	unregisterTimeout    = 5 * time.Second
 )
 
 // KeepAlive registers a broker and sends heartbeats at the interval that the server requests. It
-// registers again if the server has lost the broker or has another version of its topics, and
-// retries temporary failures after 1 to 15 seconds. Name servers do not share registrations, so
-// call it for each of them.
+// registers again if the server has lost the broker or has another version of its topics. It retries
+// temporary failures and responses that are not from the API after 1 to 15 seconds, or as the server
+// asks, but at the latest when the next heartbeat is due. Name servers do not share registrations:
+// for several, use [Nodes.KeepAlive].
 //
 // When ctx is done, it unregisters the broker and returns the result of that. It returns earlier
 // with a *[Problem] if the registration or the credential is invalid, or with the status 409 if
 // another broker has taken over.
 func (c *Client) KeepAlive(ctx context.Context, k KeepAlive) error {
-	l := lease{KeepAlive: k, client: c}
-	for ctx.Err() == nil {
-		event := l.renew(ctx)
-		if ctx.Err() != nil {
-			break
-		}
-		if event.Err == nil {
-			l.backoff = 0
-		} else {
-			delay, retry := l.retryDelay(event.Err)
-			if !retry {
-				return event.Err
-			}
-			event.Next = delay
+	l := newLease(c, k)
+	for event, refused := range l.renewals(ctx) {
+		if refused {
+			return event.Err
 		}
 		if k.Notify != nil {
 			k.Notify(event)
-		}
-		select {
-		case <-time.After(event.Next):
-		case <-ctx.Done():
 		}
 	}
 	return l.unregister(context.WithoutCancel(ctx))
 }
 
-// lease is the state of a running KeepAlive.
+// lease is the state of a running KeepAlive on one server.
 type lease struct {
 	KeepAlive
 	client     *Client
 	registered bool
-	version    *DataVersion // of the registered topics; nil if the registration has none
+	version    *DataVersion  // of the registered topics; nil if the registration has none
+	interval   time.Duration // between heartbeats
 	backoff    time.Duration
+}
+
+func newLease(c *Client, k KeepAlive) *lease {
+	l := &lease{KeepAlive: k, client: c, interval: maxBackoff}
+	if timeout := k.Registration.HeartbeatTimeoutMillis; timeout != nil {
+		l.setInterval(*timeout / heartbeatsPerTimeout) // until the server names one
+	}
+	return l
+}
+
+// renewals sends each request when it is due, until ctx is done. It yields the result, and whether
+// that is a refusal, which the same request would get again.
+func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
+	return func(yield func(KeepAliveEvent, bool) bool) {
+		for ctx.Err() == nil {
+			began := time.Now()
+			event, refused := l.renew(ctx), false
+			event.Node = l.client.base
+			switch {
+			case event.Err == nil:
+				l.backoff = 0
+			case l.registered && isNotFound(event.Err):
+				l.registered = false
+			default:
+				event.Next, refused = l.retryDelay(event.Err, time.Since(began)), !isTemporary(event.Err)
+			}
+			if ctx.Err() != nil || !yield(event, refused) {
+				return
+			}
+			sleep(ctx, event.Next)
+		}
+	}
 }
 
 // renew sends the request that is due.
@@ -101,7 +126,8 @@ func (l *lease) register(ctx context.Context) KeepAliveEvent {
 	if l.Registration.TopicConfigTable != nil {
 		l.version = new(resp.DataVersion)
 	}
-	return KeepAliveEvent{Registered: resp, Next: jittered(resp.NextHeartbeatMillis)}
+	l.setInterval(resp.NextHeartbeatMillis)
+	return KeepAliveEvent{Registered: resp, Next: jittered(l.interval)}
 }
 
 func (l *lease) heartbeat(ctx context.Context) KeepAliveEvent {
@@ -113,7 +139,12 @@ func (l *lease) heartbeat(ctx context.Context) KeepAliveEvent {
 		l.registered = false
 		return KeepAliveEvent{Pulse: pulse}
 	}
-	return KeepAliveEvent{Pulse: pulse, Next: jittered(pulse.NextHeartbeatMillis)}
+	l.setInterval(pulse.NextHeartbeatMillis)
+	return KeepAliveEvent{Pulse: pulse, Next: jittered(l.interval)}
+}
+
+func (l *lease) setInterval(millis int64) {
+	l.interval = max(time.Duration(millis)*time.Millisecond, minBackoff)
 }
 
 // unregister removes the broker, unless it is already gone or replaced.
@@ -122,7 +153,7 @@ func (l *lease) unregister(ctx context.Context) error {
 	defer cancel()
 	r := memberResource(l.BrokerName, l.BrokerID).writing(http.MethodDelete, Write{})
 	err := l.client.do(ctx, l.withAddress(r), nil)
-	if p, ok := errors.AsType[*Problem](err); ok && (p.Status == http.StatusNotFound || p.Code == "member-taken-over") {
+	if isNotFound(err) || hasCode(err, "member-taken-over") {
 		return nil
 	}
 	return err
@@ -133,29 +164,24 @@ func (l *lease) withAddress(r request) request {
 	return r.withQuery(url.Values{"brokerAddr": {l.Registration.BrokerAddr}})
 }
 
-// retryDelay records a failure, and returns whether and when to send the next request.
-func (l *lease) retryDelay(err error) (delay time.Duration, retry bool) {
-	if errors.Is(err, errInvalidSegment) {
-		return 0, false
-	}
-	if p, ok := errors.AsType[*Problem](err); ok {
-		if p.Status == http.StatusNotFound && l.registered {
-			l.registered = false
-			return 0, true
-		}
-		temporary := p.Status == http.StatusRequestTimeout || p.Status == http.StatusTooManyRequests ||
-			p.Status >= http.StatusInternalServerError
-		if !temporary {
-			return 0, false
-		}
-		delay = p.RetryAfter
-	}
+// retryDelay records a failure, and returns when to send the next request. The time that the failed
+// one took counts toward the interval.
+func (l *lease) retryDelay(err error, took time.Duration) time.Duration {
 	l.backoff = min(max(minBackoff, 2*l.backoff), maxBackoff)
-	return max(delay, l.backoff), true
+	delay := l.backoff
+	if p, ok := errors.AsType[*Problem](err); ok {
+		delay = max(delay, p.RetryAfter)
+	}
+	return min(delay, max(l.interval-took, 0))
+}
+
+// isNotFound reports whether the server itself, and not a proxy, has answered 404.
+func isNotFound(err error) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && p.Status == http.StatusNotFound && p.Code != CodeForeignAnswer
 }
 
 // jittered varies an interval by up to 10%, so that brokers that start together spread out.
-func jittered(millis int64) time.Duration {
-	interval := max(time.Duration(millis)*time.Millisecond, minBackoff)
+func jittered(interval time.Duration) time.Duration {
 	return interval - interval/10 + rand.N(interval/5)
 }

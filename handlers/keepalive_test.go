@@ -142,7 +142,7 @@ func TestKeepAliveBacksOff(t *testing.T) {
 			expectEqual(t, "error after the outage", (<-k.events).Err, nil)
 		}
 		k.transport.overloaded.Store(true)
-		expectEqual(t, "delay with Retry-After", (<-k.events).Next, 40*time.Second)
+		expectEqual(t, "delay with a Retry-After beyond the next heartbeat", (<-k.events).Next, 20*time.Second)
 	})
 }
 

@@ -92,10 +92,14 @@ func (c *Watch) checkFlags() error {
 	return nil
 }
 
-// isPermanent reports whether the server would refuse the same request again.
+// isPermanent reports whether the server would refuse the same request again. A proxy's answer
+// says nothing about that: some answer 404 while the server restarts.
 func isPermanent(err error) bool {
 	p, ok := errors.AsType[*api.Problem](err)
-	return ok && p.Status/100 == 4 && p.Status != http.StatusTooManyRequests && p.Status != http.StatusRequestTimeout
+	if !ok || p.Code == api.CodeForeignAnswer {
+		return false
+	}
+	return p.Status/100 == 4 && p.Status != http.StatusTooManyRequests && p.Status != http.StatusRequestTimeout
 }
 
 var errOutput = errors.New("write the output")

@@ -1,0 +1,155 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// nodeTimeout is how long a node may be silent before a read moves on. A node that is behind needs
+// up to 2 seconds to ask its peers.
+const nodeTimeout = 5 * time.Second
+
+// Nodes is a client of several name servers that serve the same brokers. It may be used
+// concurrently.
+type Nodes struct {
+	clients   []*Client
+	preferred atomic.Int64 // the index of the node that a read asks first
+}
+
+// NewNodes returns a client of the servers at URLs such as "http://10.0.0.1:8876", each of which is
+// one node and not a load balancer. The options apply to all of them. It sends no request.
+func NewNodes(baseURLs []string, o Options) (*Nodes, error) {
+	if len(baseURLs) == 0 {
+		return nil, errors.New("api: there must be at least one base URL")
+	}
+	n := new(Nodes)
+	for i, baseURL := range baseURLs {
+		c, err := New(baseURL, o)
+		if err != nil {
+			return nil, fmt.Errorf("node %d of %d: %w", i+1, len(baseURLs), err)
+		}
+		if slices.ContainsFunc(n.clients, func(other *Client) bool { return other.base == c.base }) {
+			return nil, fmt.Errorf("api: the base URL %s is given twice", c.base)
+		}
+		n.clients = append(n.clients, c)
+	}
+	return n, nil
+}
+
+// CloseIdleConnections closes unused connections.
+func (n *Nodes) CloseIdleConnections() {
+	for _, c := range n.clients {
+		c.CloseIdleConnections()
+	}
+}
+
+// Read calls read with the client of one node, and read returns that client's error:
+//
+//	var topics *api.TopicList
+//	err := nodes.Read(ctx, func(c *api.Client) (err error) {
+//		topics, err = c.Topics(ctx, api.TopicsOptions{})
+//		return err
+//	})
+//
+// It calls read again with the next node if there is no response for 5 seconds beyond a read's
+// Wait, if the response is not from the API, or if its status is 408, 429 or at least 500. If that
+// happens on all nodes, the error contains that of each. Later reads begin with the node that
+// answered.
+func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
+	var failures []error
+	for _, i := range n.order(int(n.preferred.Load())) {
+		err := read(n.reader(i))
+		if !isTemporary(err) {
+			n.preferred.Store(int64(i))
+			return err
+		}
+		if !errors.Is(ctx.Err(), context.Canceled) {
+			// Otherwise callers with a deadline below nodeTimeout would never get past a paused node.
+			n.preferred.CompareAndSwap(int64(i), int64((i+1)%len(n.clients)))
+		}
+		failures = append(failures, n.named(i, err))
+		if ctx.Err() != nil {
+			break
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// KeepAlive is [Client.KeepAlive] on all nodes at once. They do not wait for each other, except
+// that calls of k.Notify never overlap.
+//
+// When ctx is done, it unregisters the broker from all nodes, and the error names those where that
+// failed. It returns earlier, also after unregistering, if more than half of the nodes refuse the
+// broker, as when another has taken over. Until then it reports a refusal to k.Notify and tries again.
+func (n *Nodes) KeepAlive(ctx context.Context, k KeepAlive) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var (
+		mu       sync.Mutex // guards refusals and verdict, and is held during k.Notify
+		refusals = make(map[int]error)
+		verdict  error
+	)
+	observe := func(node int, event KeepAliveEvent, refused bool) {
+		mu.Lock()
+		defer mu.Unlock()
+		delete(refusals, node)
+		if refused {
+			refusals[node] = n.named(node, event.Err)
+		}
+		if verdict == nil && len(refusals) > len(n.clients)/2 {
+			for i := range n.clients {
+				verdict = errors.Join(verdict, refusals[i])
+			}
+			stop()
+		}
+		if verdict == nil && k.Notify != nil {
+			k.Notify(event)
+		}
+	}
+
+	failures := make([]error, len(n.clients))
+	var running sync.WaitGroup
+	for i, c := range n.clients {
+		running.Go(func() {
+			l := newLease(c, k)
+			for event, refused := range l.renewals(ctx) {
+				observe(i, event, refused)
+			}
+			failures[i] = n.named(i, l.unregister(context.WithoutCancel(ctx)))
+		})
+	}
+	running.Wait()
+	if verdict != nil {
+		return verdict
+	}
+	return errors.Join(failures...)
+}
+
+// order returns the indexes of all nodes, beginning with first.
+func (n *Nodes) order(first int) []int {
+	indexes := make([]int, len(n.clients))
+	for i := range indexes {
+		indexes[i] = (first + i) % len(indexes)
+	}
+	return indexes
+}
+
+// reader returns a client of a node that gives up after nodeTimeout.
+func (n *Nodes) reader(node int) *Client {
+	c := *n.clients[node]
+	c.timeout = nodeTimeout
+	return &c
+}
+
+// named adds the node's URL to an error, unless that is nil.
+func (n *Nodes) named(node int, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", n.clients[node].base, err)
+}
