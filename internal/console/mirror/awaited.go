@@ -46,9 +46,4 @@ func (a *awaited) update(registered map[string]*wire.BrokerData) {
 	}
 }
 
-func (a *awaited) has(broker string, member wire.BrokerAddr) bool {
-	b := a.brokers[broker]
-	return b != nil && slices.Contains(b.Addrs, member)
-}
-
 func (a *awaited) names() []string { return slices.Sorted(maps.Keys(a.brokers)) }

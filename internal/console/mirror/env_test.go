@@ -38,6 +38,7 @@ type nameServer struct {
 	odd      string           // a topic whose route is refused
 	asked    map[wire.RequestCode]int
 	open     []net.Conn
+	next     *nameServer // the process that has taken over the address
 }
 
 func serve(t *testing.T) *nameServer {
@@ -77,6 +78,23 @@ func (n *nameServer) set(f func(*nameServer)) {
 		}
 		n.open = nil
 	}
+}
+
+// restart ends the server, and returns an empty one at its address.
+func (n *nameServer) restart(t *testing.T) *nameServer {
+	next := serve(t)
+	n.set(func(n *nameServer) { n.down, n.next, next.java = true, next, n.java })
+	return next
+}
+
+// current returns the process that has the server's address.
+func (n *nameServer) current() *nameServer {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.next != nil {
+		return n.next.current()
+	}
+	return n
 }
 
 // requests returns the number of requests since the last call.
@@ -141,7 +159,7 @@ func startEvery(t *testing.T, interval time.Duration, servers ...*nameServer) *b
 		o.Addrs, byAddr[addr] = append(o.Addrs, addr), n
 	}
 	o.Client.Dial = func(_ context.Context, _, addr string) (net.Conn, error) {
-		n := byAddr[addr]
+		n := byAddr[addr].current()
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		if n.down {

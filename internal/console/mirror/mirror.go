@@ -26,7 +26,8 @@ import (
 type Options struct {
 	// Registry gets the brokers. Nothing else may register any with it.
 	Registry *registry.Registry
-	// Addrs are the remoting addresses of the name servers. If they disagree, the first is right.
+	// Addrs are the remoting addresses of the name servers. If they disagree, the one that has run
+	// the longest is right, and of equals the first.
 	Addrs []string
 	// Client configures the connections to them.
 	Client nsclient.Options
@@ -59,6 +60,7 @@ type Mirror struct {
 	problem  atomic.Pointer[error] // see Ready
 	status   atomic.Pointer[status]
 	awaited  awaited
+	senior   *server // of those that answered last, the one that has run the longest
 }
 
 // New returns a mirror.
@@ -153,48 +155,6 @@ func (m *Mirror) report(ctx context.Context) {
 	m.problem.Store(&problem)
 }
 
-// server is a name server.
-type server struct {
-	addr   string
-	client *nsclient.Client // nil without a connection
-	// node is the last answer about the brokers, or nil, and err why there is none.
-	node *nsclient.Node
-	err  error
-	// reconnected is whether the last reading needed a new connection, as it does after a restart.
-	reconnected bool
-
-	// The last reading of topics: the masters that had them, the digest before it, when it ended and
-	// how long it took. topicsErr is why there is none.
-	masters   map[string]wire.BrokerAddr
-	digest    string
-	topicsAt  time.Time
-	took      time.Duration
-	topicsErr error
-}
-
-func (s *server) close() {
-	if s.client != nil {
-		_ = s.client.Close() // nothing is sent any more
-		s.client = nil
-	}
-}
-
-// read reads the brokers. The server may have closed an old connection, so a new one is tried too.
-func (s *server) read(ctx context.Context, o nsclient.Options) {
-	for isNew := false; !isNew; s.close() {
-		if isNew = s.client == nil; isNew {
-			if s.client, s.err = nsclient.Dial(ctx, s.addr, o); s.err != nil {
-				s.node = nil
-				return
-			}
-		}
-		if s.node, s.err = s.client.Node(ctx); s.err == nil {
-			s.reconnected = isNew
-			return
-		}
-	}
-}
-
 // readBrokers reads the brokers of all servers and applies them. If no server answers, they stay as
 // they are.
 func (m *Mirror) readBrokers(ctx context.Context) {
@@ -203,9 +163,15 @@ func (m *Mirror) readBrokers(ctx context.Context) {
 		wg.Go(func() { s.read(ctx, m.Client) })
 	}
 	wg.Wait()
+	first := m.readAt.IsZero()
 	m.readAt = time.Now()
 	if ctx.Err() != nil {
 		return
+	}
+	for _, s := range m.servers {
+		if s.node != nil {
+			s.noteAnswer(m.brokers, m.readAt, first)
+		}
 	}
 	if slices.ContainsFunc(m.servers, func(s *server) bool { return s.node != nil }) {
 		m.mergeBrokers()
@@ -219,15 +185,19 @@ func (m *Mirror) readBrokers(ctx context.Context) {
 // mergeBrokers sets m.brokers to those of the servers that answered, and the awaited ones.
 func (m *Mirror) mergeBrokers() {
 	var listed []wire.BrokerData
+	var senior *server
 	stayedUp := false
-	for _, s := range m.servers {
+	for _, s := range m.byUptime() {
 		if s.node != nil {
+			senior = cmp.Or(senior, s)
 			listed = append(listed, s.node.Brokers...)
 			stayedUp = stayedUp || !s.reconnected
 		}
 	}
+	onlyFreshRemain := senior != m.senior && senior.isFresh()
+	m.senior = senior
 	// A wait is not extended, or a proxy that closes connections would keep brokers listed forever.
-	if !stayedUp && len(m.awaited.brokers) == 0 {
+	if (!stayedUp || onlyFreshRemain) && len(m.awaited.brokers) == 0 {
 		m.awaited = await(m.brokers)
 	}
 	m.awaited.update(union(listed))
@@ -237,11 +207,12 @@ func (m *Mirror) mergeBrokers() {
 	m.brokers = union(listed)
 }
 
-// readTopics reads the topics of each broker from the first server that has it, if they may have
-// changed, and applies them.
+// readTopics reads the topics of each broker from the longest running server that has it, if they may
+// have changed, and applies them.
 func (m *Mirror) readTopics(ctx context.Context) {
 	done := make(map[string]bool)
-	for _, s := range m.servers {
+	servers := m.byUptime()
+	for i, s := range servers {
 		masters := m.masters(s)
 		maps.DeleteFunc(masters, func(name string, _ wire.BrokerAddr) bool { return done[name] })
 		if len(masters) == 0 {
@@ -259,23 +230,37 @@ func (m *Mirror) readTopics(ctx context.Context) {
 			} else if err != nil {
 				continue // the next server may have them
 			}
+			s.bare = bareBrokers(read, masters, servers[i+1:])
+			maps.DeleteFunc(read, func(name string, _ *topics) bool { return s.bare[name] })
 			if m.apply(read); err == nil {
 				s.masters, s.digest, s.topicsAt, s.took = maps.Clone(masters), digest, time.Now(), time.Since(began)
-				maps.DeleteFunc(s.masters, func(name string, _ wire.BrokerAddr) bool { return read[name] == nil })
+				maps.DeleteFunc(s.masters, func(name string, _ wire.BrokerAddr) bool { return read[name] == nil && !s.bare[name] })
 			}
 		}
 		for name := range masters {
-			done[name] = true
+			done[name] = !s.bare[name]
 		}
 	}
 }
 
-// masters returns the masters of the brokers that a server has.
+// bareBrokers returns the brokers that were read without topics, and that one of the other servers has too.
+// A restarted server gets no topics from a slave whose master is down.
+func bareBrokers(read map[string]*topics, masters map[string]wire.BrokerAddr, others []*server) map[string]bool {
+	bare := make(map[string]bool)
+	for name, t := range read {
+		if len(t.list) == 0 {
+			bare[name] = slices.ContainsFunc(others, func(s *server) bool { return s.hasTopicsOf(name, masters[name]) })
+		}
+	}
+	return bare
+}
+
+// masters returns the masters of the brokers whose topics a server has.
 func (m *Mirror) masters(s *server) map[string]wire.BrokerAddr {
 	out := make(map[string]wire.BrokerAddr)
 	if s.node != nil {
 		for _, b := range s.node.Brokers {
-			if all := m.brokers[b.Name]; all != nil && !m.awaited.has(b.Name, master(all)) {
+			if all := m.brokers[b.Name]; all != nil && s.hasTopicsOf(b.Name, master(all)) {
 				out[b.Name] = master(all)
 			}
 		}
@@ -359,20 +344,32 @@ func isAnswer(err error) bool {
 	return unreadable || nsclient.Refused(err)
 }
 
-// readSettings copies what else routes depend on from the first server that tells it.
+// readSettings copies what else routes depend on: the rules from the longest running server that tells
+// them, and the order configuration from the first of them that has any. Brokers do not register it, so a
+// server that started without its files never gets it back.
 func (m *Mirror) readSettings(ctx context.Context) {
-	for _, s := range m.servers {
-		if s.node == nil || time.Since(m.setAt) < refresh {
+	if time.Since(m.setAt) < refresh {
+		return
+	}
+	var order []wire.Field
+	answered := false
+	for _, s := range m.byUptime() {
+		if s.node == nil || len(order) > 0 {
 			continue
 		}
-		order, err := s.client.KVList(ctx, registry.OrderNamespace)
+		entries, err := s.client.KVList(ctx, registry.OrderNamespace)
 		if err != nil && !nsclient.Is(err, wire.QueryNotFound) {
 			continue
 		}
-		m.setOrder(order)
-		if resp, err := s.client.Call(ctx, wire.GetNamesrvConfig, nil, nil); err == nil { // some servers refuse it
-			m.setRules(string(resp.Body))
+		if !answered {
+			if resp, err := s.client.Call(ctx, wire.GetNamesrvConfig, nil, nil); err == nil { // some servers refuse it
+				m.setRules(string(resp.Body))
+			}
 		}
+		order, answered = entries, true
+	}
+	if answered {
+		m.setOrder(order)
 		m.setAt = time.Now()
 	}
 }
