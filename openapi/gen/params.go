@@ -31,6 +31,7 @@ func addConditions(op node, method, path, role string) {
 	case method == "get" && hasETag:
 		addHeader("If-None-Match", "The ETag of the last response, or *. With the parameter wait, the response is delayed until the ETag changes.")
 		responses["304"] = node{"description": "nothing has changed"}
+		object(responses, "200", "headers")["ETag"] = node{"description": "Identifies this content. Send it as If-None-Match.", "schema": text}
 	case method != "get" && (role == "registrar" || role == "admin"):
 		addHeader("If-Match", "The ETag that the resource must still have, or * if it must exist.")
 		addHeader("If-None-Match", "* if the resource must not exist yet.")
