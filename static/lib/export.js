@@ -1,7 +1,7 @@
 // Saves a list as a file.
 
 const cell = (v) => {
-  let s = String(v);
+  let s = String(v ?? '');
   // Spreadsheets execute cells that begin like a formula.
   if (/^[=+\-@\t\r]/.test(s)) s = "'" + s;
   return /[",\n\r]/.test(s) ? '"' + s.replaceAll('"', '""') + '"' : s;

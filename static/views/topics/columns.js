@@ -2,7 +2,7 @@
 // when thousands of rows scroll by.
 
 import { caveat, isIncomplete, sumText } from '../../lib/figures.js';
-import { permText, rate } from '../../lib/format.js';
+import { permText, rate, utc } from '../../lib/format.js';
 import { number, t } from '../../lib/i18n.js';
 import { readOnly, store, useGroups } from '../../lib/live.js';
 import { flagsOf } from '../../lib/model.js';
@@ -32,6 +32,12 @@ const brokers = computed(() => {
     suspended: new Set(sets.filter((set) => set.allSuspended).map((set) => set.name)),
   };
 });
+
+/**
+ * Only brokers know the message type and permission of a topic.
+ * @param {Topic} topic
+ */
+const isOffline = (topic) => topic.queues.length === 0;
 
 /**
  * A badge for a permission that changed a moment ago.
@@ -98,8 +104,8 @@ const routeColumns = (withTraffic, unwritable, orders) => [
     width: '8.75rem',
     room: 2,
     value: (topic) => topic.messageType,
-    cell: (topic) => topic.messageType || html`<span class="faint">NORMAL</span>`,
-    text: (topic) => topic.messageType || 'NORMAL',
+    cell: (topic) => topic.messageType || html`<span class="faint">${isOffline(topic) ? '–' : 'NORMAL'}</span>`,
+    text: (topic) => (isOffline(topic) ? '' : topic.messageType || 'NORMAL'),
   },
   {
     id: 'clusters',
@@ -139,8 +145,9 @@ const routeColumns = (withTraffic, unwritable, orders) => [
     width: '8rem',
     room: 1,
     value: (topic) => topic.permText,
-    cell: (topic) => [Perm({ text: topic.permText, mixed: topic.permMixed }), permChange(topic)],
-    text: (topic) => topic.permText,
+    cell: (topic) =>
+      isOffline(topic) ? '–' : [Perm({ text: topic.permText, mixed: topic.permMixed }), permChange(topic)],
+    text: (topic) => (isOffline(topic) ? '' : topic.permText),
   },
   {
     id: 'flags',
@@ -159,7 +166,7 @@ const routeColumns = (withTraffic, unwritable, orders) => [
     num: true,
     value: (topic) => topic.updatedAt,
     cell: (topic) => When({ at: topic.updatedAt }),
-    text: (topic) => new Date(topic.updatedAt).toISOString(),
+    text: (topic) => (topic.updatedAt ? utc(topic.updatedAt) : ''),
   },
 ];
 
