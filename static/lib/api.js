@@ -32,10 +32,38 @@ export class Problem extends Error {
 export const path = (...segments) => segments.map(encodeURIComponent).join('/');
 
 /**
+ * Whether browsers remove a name from a path, even if it is escaped.
+ * @param {string} name
+ */
+export const isDotSegment = (name) => name === '.' || name === '..';
+
+/**
+ * Resolves an address without removing dot segments, except those at its start.
+ * @param {string} address relative to the API's base
+ */
+function locate(address) {
+  const rest = address.replace(/^(\.\.\/)+/, '');
+  const root = new URL(address.slice(0, address.length - rest.length), base).href;
+  const hasDots = rest.split('?')[0].split('/').some(isDotSegment);
+  return { url: hasDots ? root + rest : new URL(address, base).href, hasDots };
+}
+
+/**
+ * The URL of a request. It refuses one that the browser would send to another resource, such as
+ * kv/../drain, the key "drain" in the namespace "..".
+ * @param {string} address relative to the API's base
+ */
+export function urlOf(address) {
+  const { url, hasDots } = locate(address);
+  if (!hasDots) return url;
+  throw new Problem(400, { code: 'malformed-path', detail: t('A browser cannot send the names “.” and “..”. Use curl instead.') });
+}
+
+/**
  * Whether a name can be a segment of a path. A few that peers may register cannot; those
  * are asked for by query, where there is such a form.
  */
-export const addressable = (name) => name !== '.' && name !== '..' && !/[/\u0000-\u001f\u007f]/.test(name);
+export const addressable = (name) => !isDotSegment(name) && !/[/\u0000-\u001f\u007f]/.test(name);
 
 /**
  * Sends a request. Resolves to {status, body, etag}; rejects with a Problem.
@@ -51,9 +79,10 @@ export async function send(method, address, o = {}) {
     headers['Content-Type'] = o.type ?? 'application/json';
     body = typeof o.body === 'string' && o.type === 'text/plain' ? o.body : JSON.stringify(o.body);
   }
+  const url = urlOf(address);
   let res;
   try {
-    res = await fetch(new URL(address, base), { method, headers, body, signal: o.signal, credentials: 'same-origin' });
+    res = await fetch(url, { method, headers, body, signal: o.signal, credentials: 'same-origin' });
   } catch (err) {
     if (err.name === 'AbortError') throw err;
     throw new Problem(0, { detail: t('The server cannot be reached') });
@@ -122,7 +151,8 @@ export const shellWord = (s) => /^[\w@%+=:,./-]+$/.test(s) ? s : `'${s.replaceAl
  * from the file that "fingerpost curlrc" writes.
  */
 export function curl(method, address, body, headers = {}) {
-  const words = ['curl'];
+  const { url, hasDots } = locate(address);
+  const words = hasDots ? ['curl', '--path-as-is'] : ['curl'];
   if (method !== 'GET') words.push('-K', '~/.fingerpost.curlrc', '-X', method);
   for (const [k, v] of Object.entries(headers)) words.push('-H', shellWord(`${k}: ${v}`));
   if (body !== undefined) {
@@ -130,6 +160,6 @@ export function curl(method, address, body, headers = {}) {
     if (!headers['Content-Type']) words.push('-H', shellWord('Content-Type: ' + (typeof body === 'string' ? 'text/plain' : 'application/json')));
     words.push('--data-binary', shellWord(text));
   }
-  words.push(shellWord(new URL(address, base).href));
+  words.push(shellWord(url));
   return words.join(' ');
 }

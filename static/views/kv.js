@@ -1,11 +1,13 @@
 // The key-value table: the namespaces, beside the keys of one or the editor of a key.
 
+import { isDotSegment } from '../lib/api.js';
 import { t } from '../lib/i18n.js';
 import { isAdmin, readOnly, store } from '../lib/live.js';
 import { href, route } from '../lib/router.js';
 import { Go, Head, Icon, Name } from '../ui/atoms.js';
 import { Blank, Got, useGet } from '../ui/states.js';
 import { html } from '../vendor/preact.js';
+import { ReadOnlyKey } from './kv/dots.js';
 import { Editor, StoredKey } from './kv/editor.js';
 import { KeyList } from './kv/keys.js';
 
@@ -59,5 +61,6 @@ function Content({ ns, name }) {
   if (query.add && isAdmin.value) return html`<${Editor} key="new" ns=${ns ?? ''} name=${query.name ?? ''} />`;
   if (ns === undefined) return html`<div class="card"><${Blank} icon="kv" title=${t('Choose a namespace')} /></div>`;
   if (name === undefined) return html`<${KeyList} ns=${ns} />`;
+  if ([ns, name].some(isDotSegment)) return html`<${ReadOnlyKey} ns=${ns} name=${name} />`;
   return html`<${StoredKey} key=${JSON.stringify([ns, name])} ns=${ns} name=${name} />`;
 }

@@ -1,14 +1,13 @@
 // The keys of one namespace, with a filter.
 
-import { path as apiPath } from '../../lib/api.js';
 import { matcher } from '../../lib/find.js';
 import { t } from '../../lib/i18n.js';
-import { store } from '../../lib/live.js';
 import { route, setQuery } from '../../lib/router.js';
 import { Go, Name } from '../../ui/atoms.js';
 import { Filter } from '../../ui/filters.js';
-import { Blank, Got, useGet } from '../../ui/states.js';
+import { Blank, Got } from '../../ui/states.js';
 import { html } from '../../vendor/preact.js';
+import { useNamespace } from './dots.js';
 import { sizeText } from './value.js';
 
 const MAX_ROWS = 500;
@@ -49,7 +48,7 @@ function KeyTable({ ns, entries }) {
 /** @param {{ns: string}} props */
 export function KeyList({ ns }) {
   const { q = '' } = route.value.query;
-  const response = useGet(apiPath('kv', ns), [store.kvMoved.value]);
+  const response = useNamespace(ns);
   /** @param {{table: Record<string, string>}} body */
   const show = (body) => {
     const all = Object.entries(body.table);
