@@ -51,24 +51,24 @@ export function example(spec, schema, depth = 0) {
 }
 
 /**
+ * Escapes a path parameter. The description tells users to write % as %25 and / as %2F, so a value
+ * in which every % begins one of these is already escaped; %RETRY%25g is not.
+ * @param {string} value
+ */
+function segment(value) {
+  const isEscaped = !/%(?!25|2F)/i.test(value);
+  return encodeURIComponent(isEscaped ? decodeURIComponent(value) : value);
+}
+
+/**
  * The address of a call with values put in, relative to the server.
  * @param {{path: string, parameters: any[]}} o
  * @param {Record<string, string>} values
  */
 export function address(o, values) {
-  const path = o.path.replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(values[name] ?? '') || '{' + name + '}');
+  const path = o.path.replace(/\{(\w+)\}/g, (_, name) => segment(values[name] ?? '') || '{' + name + '}');
   const query = new URLSearchParams();
   for (const p of o.parameters) if (p.in === 'query' && values[p.name]) query.set(p.name, values[p.name]);
   const tail = query.toString();
   return path.replace(/^\//, '') + (tail ? '?' + tail : '');
-}
-
-/** Schema as one line: "string", "integer ≥ 0", "one of a, b". */
-export function typeOf(spec, schema) {
-  const s = deref(spec, schema);
-  if (s.enum) return s.enum.join(' | ');
-  const type = Array.isArray(s.type) ? s.type.join(' | ') : s.type ?? (s.properties ? 'object' : '');
-  if (type === 'array') return typeOf(spec, s.items ?? {}) + '[]';
-  const bounds = [s.minimum !== undefined && '≥ ' + s.minimum, s.maximum !== undefined && '≤ ' + s.maximum, s.maxLength !== undefined && '≤ ' + s.maxLength, s.format].filter(Boolean);
-  return [type, ...bounds].join(' ');
 }

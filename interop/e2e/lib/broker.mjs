@@ -4,7 +4,7 @@ import net from 'node:net';
 import zlib from 'node:zlib';
 import { within } from './wait.mjs';
 
-const codes = { registerBroker: 103, route: 105, unregisterBroker: 104, declareTopic: 217, heartbeat: 904 };
+const codes = { putKey: 100, registerBroker: 103, route: 105, unregisterBroker: 104, declareTopic: 217, heartbeat: 904 };
 const v5_5_0 = 513; // the version number of its headers
 
 export class Broker {
@@ -107,6 +107,11 @@ export class Broker {
   /** Requests a route as a client does. */
   lookup(topic) {
     return this.#call(codes.route, { topic, acceptStandardJsonOnly: 'true' });
+  }
+
+  /** Sets a key as mqadmin does, whatever its name. */
+  putKey(namespace, key, value) {
+    return this.#call(codes.putKey, { namespace, key, value });
   }
 
   unregister() {

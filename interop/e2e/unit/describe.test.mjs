@@ -1,7 +1,7 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
 import { fields } from '../../../static/lib/describe.js';
-import { address, example, operations, typeOf } from '../../../static/lib/openapi.js';
+import { address, example, operations } from '../../../static/lib/openapi.js';
 import { curl, path } from '../../../static/lib/api.js';
 
 test('fields stand side by side', () => {
@@ -24,8 +24,6 @@ test('a description is read', () => {
   const e = example(spec, put.body.schema);
   assert.equal(e.n, 8);
   assert.deepEqual(e.list, ['a']);
-  assert.equal(typeOf(spec, spec.components.schemas.T.properties.n), 'integer ≥ 0');
-  assert.equal(typeOf(spec, spec.components.schemas.T.properties.list), 'a | b[]');
 });
 
 test('command lines survive any name', () => {
