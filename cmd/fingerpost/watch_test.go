@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"fingerpost/internal/testing/nstest"
@@ -66,5 +68,22 @@ func TestWatchCommandFailsWithoutAFirstStream(t *testing.T) {
 	status, _, stderr = runCommand(t, t.TempDir(), nil, "watch", "--server", closed.url(t))
 	if status != 4 || !strings.Contains(stderr, "--token-file") {
 		t.Errorf("without a token: exit status %d: %s", status, stderr)
+	}
+}
+
+func TestWatchCommandOutlastsAProxyWithoutItsServer(t *testing.T) {
+	t.Parallel()
+	var requests atomic.Int32
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if requests.Add(1) == 2 {
+			http.NotFound(w, r)
+			return
+		}
+		fmt.Fprintln(w, `{"event":"change","revision":"a.1"}`)
+	}))
+	defer proxy.Close()
+	status, _, stderr := runCommand(t, t.TempDir(), nil, "watch", "--server", proxy.URL, "--count", "2")
+	if status != 0 || !strings.Contains(stderr, "404") {
+		t.Errorf("exit status %d: %s", status, stderr)
 	}
 }

@@ -1,0 +1,138 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// follow follows the topic T. It returns the route in memory, and the notifications since they were
+// last read.
+func (c *fakeCluster) follow(ctx context.Context) (current, notified func() string) {
+	calls := make(chan string, 1000)
+	route := c.Follow(ctx, Follow{
+		Topics: []string{"T", "T"},
+		Notify: func(_ string, route *TopicRoute, err error) { calls <- describe(route, err) },
+	})
+	return func() string { return describe(route("T")) }, func() string {
+		synctest.Wait()
+		var all []string
+		for len(calls) > 0 {
+			all = append(all, <-calls)
+		}
+		return strings.Join(all, "; ")
+	}
+}
+
+func TestFollowMovesOn(t *testing.T) {
+	forEachOutage(t, func(t *testing.T, c *fakeCluster, outage fault) {
+		current, notified := c.follow(t.Context())
+		expect(t, "first route", current(), "1")
+		c.fail(0, outage)
+		c.changeAll(func(s *fakeState) { s.queues = 2 })
+		time.Sleep(11 * time.Second)
+		expect(t, "from the next node", current(), "2")
+		c.changeAll(func(s *fakeState) { s.queues = 3 })
+		time.Sleep(2 * fakeLatency)
+		expect(t, "notifications", notified(), "1; 2; 3")
+	})
+}
+
+func TestFollowKeepsTheRouteWhileNoNodeAnswers(t *testing.T) {
+	forEachOutage(t, func(t *testing.T, c *fakeCluster, outage fault) {
+		c.changeAll(func(s *fakeState) { s.fault = outage })
+		current, notified := c.follow(t.Context())
+		expect(t, "before any answer", current(), "no answer")
+		for range 2 {
+			c.fail(2, healthy)
+			time.Sleep(20 * time.Second)
+			c.fail(2, outage)
+			time.Sleep(2 * time.Minute)
+			expect(t, "during the outage", current(), "1")
+		}
+		expect(t, "notifications", notified(), "no answer; 1; 1, no answer; 1; 1, no answer")
+	})
+}
+
+func TestFollowDropsARouteThatNoNodeHas(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		current, notified := c.follow(t.Context())
+		expect(t, "first route", current(), "1")
+		c.change(0, func(s *fakeState) { s.queues = 0 })
+		c.fail(1, dead)
+		time.Sleep(time.Minute)
+		expect(t, "while one node has it", notified(), "1")
+		c.change(2, func(s *fakeState) { s.queues = 0 })
+		time.Sleep(time.Minute)
+		expect(t, "when none has it", current(), "not found")
+		c.change(0, func(s *fakeState) { s.queues = 1 })
+		time.Sleep(6 * time.Second)
+		expect(t, "notifications", notified(), "not found; 1")
+	})
+}
+
+func TestFollowWithoutAResult(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.changeAll(func(s *fakeState) { s.fault = paused })
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		route := c.Follow(ctx, Follow{Topics: []string{"T"}})
+		expect(t, "a topic that is not followed", describe(route("U")), "no answer")
+		expect(t, "after the end", describe(route("T")), "no answer")
+	})
+}
+
+// A proxy that answers at once with some JSON is neither believed nor flooded.
+func TestFollowThroughABrokenProxy(t *testing.T) {
+	for body, want := range map[string]string{`{"status":"ok"}`: "no answer", `{"queueDatas":[{"writeQueueNums":1}]}`: "1"} {
+		synctest.Test(t, func(t *testing.T) {
+			requests := make(chan struct{}, 100)
+			nodes, err := NewNodes([]string{"http://0"}, Options{HTTP: &http.Client{Transport: transport(func(*http.Request) io.Reader {
+				requests <- struct{}{}
+				return strings.NewReader(body)
+			})}})
+			expect(t, "error", err, nil)
+			route := nodes.Follow(t.Context(), Follow{Topics: []string{"T"}})
+			time.Sleep(time.Minute)
+			expect(t, body, describe(route("T")), want)
+			expect(t, "about one request per second", len(requests) < 65, true)
+		})
+	}
+}
+
+// Either all nodes fail, or one fails and another restarts empty. The route never goes missing,
+// and it is current soon after the nodes have recovered.
+func TestFollowThroughRandomFaults(t *testing.T) {
+	for seed := range uint64(20) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				random := rand.New(rand.NewPCG(seed, 0))
+				c := newFakeCluster(t)
+				current, notified := c.follow(t.Context())
+				expect(t, "first route", current(), "1")
+				for queues := int32(2); queues < 8; queues++ {
+					if allFail := random.IntN(3) == 0; allFail {
+						c.changeAll(func(s *fakeState) { s.fault = outages[random.IntN(len(outages))] })
+					} else {
+						node := random.IntN(3)
+						c.fail(node, outages[random.IntN(len(outages))])
+						c.change((node+1)%3, func(s *fakeState) { s.queues = 0 })
+					}
+					time.Sleep(time.Duration(random.IntN(30_000)) * time.Millisecond)
+					c.changeAll(func(s *fakeState) { s.fault, s.queues = healthy, queues })
+					time.Sleep(6 * time.Second)
+					expect(t, "after the recovery", current(), fmt.Sprint(queues))
+				}
+				expect(t, "reported as missing", strings.Contains(notified(), "not found"), false)
+			})
+		})
+	}
+}

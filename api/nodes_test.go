@@ -1,0 +1,149 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// forEachOutage runs a test in simulated time for each way in which a node can be unavailable.
+func forEachOutage(t *testing.T, test func(*testing.T, *fakeCluster, fault)) {
+	t.Helper()
+	for _, outage := range outages {
+		t.Run(string(outage), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { test(t, newFakeCluster(t), outage) })
+		})
+	}
+}
+
+func (c *fakeCluster) readRoute(ctx context.Context, o Read) (*TopicRoute, error) {
+	var route *TopicRoute
+	err := c.Read(ctx, func(c *Client) (err error) {
+		route, err = c.Route(ctx, "T", RouteOptions{Read: o})
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return route, nil
+}
+
+func (c *fakeCluster) registrations() string {
+	return fmt.Sprint(c.state(0).registered, c.state(1).registered, c.state(2).registered)
+}
+
+func TestNewNodesRefusesBadLists(t *testing.T) {
+	for want, urls := range map[string][]string{
+		"at least one": nil,
+		"node 2 of 2":  {"http://a", "b:8876"},
+		"given twice":  {"http://a", "http://a/"},
+	} {
+		if _, err := NewNodes(urls, Options{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", urls, err, want)
+		}
+	}
+}
+
+func TestReadMovesOn(t *testing.T) {
+	forEachOutage(t, func(t *testing.T, c *fakeCluster, outage fault) {
+		c.fail(0, outage)
+		began := time.Now()
+		for range 3 {
+			expect(t, "route", describe(c.readRoute(t.Context(), Read{})), "1")
+		}
+		expect(t, "in time", time.Since(began) < 6*time.Second, true)
+		expect(t, "requests to the failed node", c.state(0).requests, 1)
+
+		c.changeAll(func(s *fakeState) { s.fault = outage })
+		_, err := c.readRoute(t.Context(), Read{})
+		for _, node := range c.clients {
+			expect(t, "the error names "+node.base, strings.Contains(err.Error(), node.base+": "), true)
+		}
+	})
+}
+
+func TestReadAcceptsAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		_, err := c.readRoute(t.Context(), Read{State: &State{ETag: `"1"`}, Wait: time.Minute})
+		expect(t, "a long poll", errors.Is(err, ErrUnchanged), true)
+		c.change(0, func(s *fakeState) { s.queues = 0 })
+		expect(t, "a refusal", describe(c.readRoute(t.Context(), Read{})), "not found")
+		expect(t, "requests to the next node", c.state(1).requests, 0)
+	})
+}
+
+func TestReadWithShortDeadlinesGetsPastAPausedNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.fail(0, paused)
+		for _, want := range []string{"no answer", "1"} {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			expect(t, "route", describe(c.readRoute(ctx, Read{})), want)
+			cancel()
+		}
+	})
+}
+
+func TestKeepAliveReturnsByTheNextHeartbeat(t *testing.T) {
+	forEachOutage(t, func(t *testing.T, c *fakeCluster, outage fault) {
+		c.fail(0, outage) // the interval is not known from a response yet
+		stop, result := keepAlive(t, c.KeepAlive, nil)
+		for length := time.Second; length < time.Minute; length += 3100 * time.Millisecond {
+			c.change(0, func(s *fakeState) { s.fault, s.registered = outage, false })
+			time.Sleep(length)
+			expect(t, "during the outage", c.registrations(), "false true true")
+			c.fail(0, healthy)
+			time.Sleep(fakeBeat + fakeBeat/10)
+			expect(t, fmt.Sprint("after an outage of ", length), c.registrations(), "true true true")
+		}
+		c.fail(1, outage)
+		stop()
+		err := <-result
+		expect(t, "at the end", c.registrations(), "false true false")
+		if outage != proxyPage { // a removal has no body that could show it
+			expect(t, "the error names the node", err != nil && strings.HasPrefix(err.Error(), "http://1: "), true)
+		}
+	})
+}
+
+func TestKeepAliveOfOneNodeOutlastsOutages(t *testing.T) {
+	forEachOutage(t, func(t *testing.T, c *fakeCluster, outage fault) {
+		stop, result := keepAlive(t, c.clients[0].KeepAlive, nil)
+		time.Sleep(time.Second)
+		c.change(0, func(s *fakeState) { s.fault, s.registered = outage, false })
+		time.Sleep(time.Minute)
+		c.fail(0, healthy)
+		time.Sleep(fakeBeat + fakeBeat/10)
+		expect(t, "after the outage", c.registrations(), "true false false")
+		stop()
+		expect(t, "result", <-result, nil)
+	})
+}
+
+func TestKeepAliveEndsWhenMostNodesRefuse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.fail(0, wrongToken)
+		refusing := make(chan string, 100)
+		_, result := keepAlive(t, c.KeepAlive, func(event KeepAliveEvent) {
+			if event.Err != nil {
+				refusing <- event.Node
+			}
+		})
+		time.Sleep(time.Minute)
+		expect(t, "the reported node", <-refusing, "http://0")
+		c.fail(0, healthy)
+		time.Sleep(2 * fakeBeat)
+		c.fail(1, takenOver)
+		time.Sleep(time.Minute)
+		expect(t, "with one refusal at a time", c.registrations(), "true true true")
+		c.fail(2, takenOver)
+		expect(t, "taken over", hasCode(<-result, "member-taken-over"), true)
+		expect(t, "still on the other node", c.state(0).registered, false)
+	})
+}
