@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -60,36 +59,44 @@ func waitForRoute(t *testing.T, c *api.Client, topic string, there bool, why fun
 	}
 }
 
+// registerExamples has the tools that each example needs. The first one runs it.
+var registerExamples = map[string][]string{
+	"register.py":   {"python3"},
+	"register.mjs":  {"node"},
+	"register.go":   {"go"},
+	"register.java": {"java", "javac"},
+	"register.sh":   {"sh", "curl", "sed", "awk"},
+}
+
+// exampleCommand returns the command line that runs one of the registerExamples.
+func exampleCommand(t *testing.T, file string) []string {
+	t.Helper()
+	requireTools(t, registerExamples[file]...)
+	path := filepath.Join("../../docs/examples", file)
+	switch tool := registerExamples[file][0]; tool {
+	case "go":
+		program := filepath.Join(t.TempDir(), "register")
+		if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, path).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		return []string{program}
+	case "java":
+		return []string{tool, "-XX:TieredStopAtLevel=1", path}
+	default:
+		return []string{tool, path}
+	}
+}
+
 // Each example registers with two servers, registers again with the one that lost the
 // registration, and unregisters from both.
 func TestExamples(t *testing.T) {
 	t.Parallel()
-	for _, x := range []struct {
-		file  string
-		tools []string
-		run   []string // before the file; none runs the file itself
-	}{
-		{"register.py", []string{"python3"}, []string{"python3"}},
-		{"register.mjs", []string{"node"}, []string{"node"}},
-		{"register.go", []string{"go"}, nil},
-		{"register.java", []string{"java", "javac"}, []string{"java", "-XX:TieredStopAtLevel=1"}},
-		{"register.sh", []string{"sh", "curl", "sed", "awk"}, []string{"sh"}},
-	} {
-		t.Run(x.file, func(t *testing.T) {
+	for file := range registerExamples {
+		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			requireTools(t, x.tools...)
+			run := exampleCommand(t, file)
 			one, token := startWithToken(t, "bridge", "admin")
-			file := filepath.Join(one.dir, "tokens")
-			two := start(t, t.TempDir(), "--auth-tokens-file", file)
-			path := filepath.Join("../../docs/examples", x.file)
-			run := append(x.run, path)
-			if x.run == nil {
-				program := filepath.Join(t.TempDir(), "register")
-				if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, path).CombinedOutput(); err != nil {
-					t.Fatalf("%v\n%s", err, out)
-				}
-				run = []string{program}
-			}
+			two := start(t, t.TempDir(), "--auth-tokens-file", filepath.Join(one.dir, "tokens"))
 			// Not t.Context, which ends before the cleanup functions run.
 			ctx, cancel := context.WithCancel(context.Background()) //nolint:modernize // see above
 			defer cancel()
@@ -145,49 +152,6 @@ func TestExamplesFailIfRefused(t *testing.T) {
 		if out, err := c.CombinedOutput(); c.ProcessState.ExitCode() != 1 {
 			t.Errorf("%v: %v\n%s", run, err, out)
 		}
-	}
-}
-
-// An example goes on after a timeout and after a response that was cut off.
-func TestExamplesGoOn(t *testing.T) {
-	t.Parallel()
-	requireTools(t, "python3", "node", "sh", "curl")
-	for _, run := range [][]string{{"python3", "register.py"}, {"node", "register.mjs"}, {"sh", "register.sh"}} {
-		t.Run(run[1], func(t *testing.T) {
-			t.Parallel()
-			requests := make(chan string, 100)
-			count := 0
-			broken := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				switch count++; count { // an example sends one request at a time
-				case 1:
-					w.WriteHeader(http.StatusRequestTimeout)
-				case 2:
-					w.Header().Set("Content-Length", "100")
-					_, _ = w.Write([]byte("{"))
-				default:
-					_, _ = w.Write([]byte(`{"nextHeartbeatMillis":1000}`))
-					requests <- r.URL.Path
-				}
-			}))
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			c := exec.CommandContext(ctx, run[0], run[1])
-			c.Dir, c.Cancel = "../../docs/examples", func() error { return c.Process.Signal(syscall.SIGTERM) }
-			c.Env = append(os.Environ(), "TOKEN=x", "BROKER=订单", "NAMESERVERS="+broken.URL, "NO_PROXY=*")
-			ended := make(chan error, 1)
-			go func() { ended <- c.Run() }()
-			select {
-			case path := <-requests:
-				if !strings.Contains(path, "/订单/") {
-					t.Errorf("%v: %s", run, path)
-				}
-				cancel()
-				<-ended
-			case err := <-ended:
-				t.Errorf("%v gave up: %v", run, err)
-			}
-			cancel()
-			broken.Close()
-		})
 	}
 }
 

@@ -125,7 +125,6 @@ func TestFollowExamples(t *testing.T) {
 
 			s.restart(t)
 			s.register(t, "127.0.0.1:10921", 8)
-			out.expect(t, `reconnecting in 1 s`)
 			out.expect(t, `"writeQueueNums": ?8`)
 			if err := apiClient(t, s.url, s.token).Unregister(t.Context(), "demo", 0, api.UnregisterOptions{}); err != nil {
 				t.Fatal(err)

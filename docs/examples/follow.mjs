@@ -1,89 +1,83 @@
 // Prints the route of a topic, and again whenever it changes. See README.md.
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const SERVERS = (process.env.NAMESERVERS || 'http://127.0.0.1:8876').trim().split(/\s+/);
-const IDLE_MILLIS = 45_000; // the server sends a bookmark every 15 s
-const MAX_DELAY_SECONDS = 15;
-const headers = new Headers();
-if (process.env.TOKEN) headers.set('Authorization', `Bearer ${process.env.TOKEN}`);
+const TOKEN = process.env.TOKEN;
+const TOKEN_FILE = TOKEN ? '' : process.env.TOKEN_FILE;
+const WAIT_SECONDS = 5; // of a long poll
+const TIMEOUT_SECONDS = 5; // in addition
 
-/** An error that a retry cannot fix, such as a wrong token. */
-class PermanentError extends Error {}
+/** @returns {Record<string, string>} */
+function authorization() {
+  const token = TOKEN_FILE ? readFileSync(TOKEN_FILE, 'utf8').trim() : TOKEN;
+  return token ? { Authorization: `Bearer ${token}` } : {};
+}
 
 /**
+ * Returns for topic-not-found, exits if a retry cannot help, and otherwise throws.
+ * @param {string} server
  * @param {Response} response
- * @returns {Promise<Error>}
  */
-async function errorOf(response) {
-  const message = `${response.status} ${(await response.text()).trim()}`;
-  const temporary = response.status >= 500 || [408, 429].includes(response.status);
-  return temporary ? new Error(message) : new PermanentError(message);
+async function checkRefusal(server, response) {
+  const { status } = response;
+  const body = await response.text();
+  if (body.includes('"urn:problem:topic-not-found"')) return;
+  const fromNameServer = body.includes('"urn:problem:');
+  const temporary = status >= 500 || [408, 429].includes(status) || (status === 401 && TOKEN_FILE);
+  if (fromNameServer && !temporary) fail(`${server}: ${body}`);
+  throw new Error(`status ${status}`);
 }
 
 /**
- * Returns the route of a topic, or null if no broker has it.
+ * Yields the route and each change of it. Ends if the server does not have the topic.
  * @param {string} server
  * @param {string} topic
- * @param {AbortSignal} signal
- * @returns {Promise<unknown>}
- */
-async function lookUp(server, topic, signal) {
-  const response = await fetch(`${server}/api/v1/topics/${encodeURIComponent(topic)}/route`, { headers, signal });
-  if (response.ok) return response.json();
-  const error = await errorOf(response);
-  if (response.status === 404) return null;
-  throw error;
-}
-
-/**
- * Yields the route whenever it may have changed, until the stream ends.
- * @param {string} server
- * @param {string} topic
- * @returns {AsyncGenerator<unknown>}
+ * @returns {AsyncGenerator<object>}
  */
 async function* routes(server, topic) {
-  const connection = new AbortController();
-  const idle = setTimeout(() => connection.abort(), IDLE_MILLIS);
-  try {
-    const url = `${server}/api/v1/watch?format=ndjson&topic=${encodeURIComponent(topic)}`;
-    const response = await fetch(url, { headers, signal: connection.signal });
-    if (!response.ok || !response.body) throw await errorOf(response);
-    // The first line arrives as soon as the watch is in place, so no change is missed.
-    const stream = response.body.getReader();
-    while (!(await stream.read()).done) {
-      idle.refresh();
-      yield await lookUp(server, topic, AbortSignal.timeout(IDLE_MILLIS));
+  const url = `${server}/api/v1/topics/${encodeURIComponent(topic)}/route`;
+  let etag = '';
+  for (;;) {
+    const headers = authorization();
+    if (etag) headers['If-None-Match'] = etag;
+    const signal = AbortSignal.timeout(1000 * (TIMEOUT_SECONDS + (etag ? WAIT_SECONDS : 0)));
+    const response = await fetch(etag ? `${url}?wait=${WAIT_SECONDS}s` : url, { headers, signal });
+    if (response.ok) {
+      const route = await response.json();
+      etag = response.headers.get('ETag') ?? '';
+      if (!etag || !route?.queueDatas) throw new Error('the response is not a route');
+      yield route;
+    } else if (!etag || response.status !== 304) {
+      return await checkRefusal(server, response);
     }
-  } finally {
-    clearTimeout(idle);
-    connection.abort();
+    await sleep(100); // nodes behind a balancer that disagree answer every long poll at once
   }
 }
 
 /**
- * Prints each new route. After a failure it continues with the next server.
+ * Yields routes from one server after the other, and null if none of those that answer has the topic.
  * @param {string} topic
+ * @returns {AsyncGenerator<object | null>}
  */
-async function follow(topic) {
-  let printed = '';
-  let delay = 1;
-  for (let attempt = 0; ; attempt++) {
-    const server = SERVERS[attempt % SERVERS.length];
-    let reason = 'the stream ended';
+async function* follow(topic) {
+  let [tried, notFound] = [0, false]; // since the last route
+  for (let next = 0; ; next++) {
+    const server = SERVERS[next % SERVERS.length];
     try {
       for await (const route of routes(server, topic)) {
-        delay = 1;
-        const line = JSON.stringify(route);
-        if (line !== printed) console.log(line);
-        printed = line;
+        [tried, notFound] = [0, false];
+        yield route;
       }
+      notFound = true;
     } catch (error) {
-      if (error instanceof PermanentError) fail(`${server}: ${error.message}`);
-      reason = String((error instanceof Error && error.cause) || error);
+      console.error(`${server}: ${(error instanceof Error && error.cause) || error}`);
     }
-    console.error(`${server}: ${reason}; reconnecting in ${delay} s`);
-    await sleep(delay * 1000);
-    delay = Math.min(2 * delay, MAX_DELAY_SECONDS);
+    if (++tried === SERVERS.length) {
+      if (notFound) yield null;
+      [tried, notFound] = [0, false];
+      await sleep(1000);
+    }
   }
 }
 
@@ -94,4 +88,9 @@ function fail(message) {
 }
 
 if (process.argv.length !== 3) fail('usage: node follow.mjs TOPIC');
-await follow(process.argv[2]);
+let printed = '';
+for await (const route of follow(process.argv[2])) {
+  const line = JSON.stringify(route);
+  if (line !== printed) console.log(line);
+  printed = line;
+}

@@ -9,69 +9,79 @@ import os
 import sys
 import time
 from collections.abc import Iterator
-from http.client import HTTPException, HTTPResponse
+from http.client import HTTPException
+from pathlib import Path
 from urllib.error import HTTPError
 from urllib.parse import quote
 from urllib.request import Request, urlopen
 
 SERVERS = (os.environ.get("NAMESERVERS") or "http://127.0.0.1:8876").split()
 TOKEN = os.environ.get("TOKEN")
-IDLE_SECONDS = 45  # the server sends a bookmark every 15 s
-MAX_DELAY_SECONDS = 15
+TOKEN_FILE = None if TOKEN else os.environ.get("TOKEN_FILE")
+WAIT_SECONDS = 5  # of a long poll
+TIMEOUT_SECONDS = 5  # in addition
 
 
-def get(url: str) -> HTTPResponse:
-    headers = {"Authorization": f"Bearer {TOKEN}"} if TOKEN else {}
-    response: HTTPResponse = urlopen(Request(url, headers=headers), timeout=IDLE_SECONDS)
-    return response
+def authorization() -> dict[str, str]:
+    token = Path(TOKEN_FILE).read_text().strip() if TOKEN_FILE else TOKEN
+    return {"Authorization": f"Bearer {token}"} if token else {}
 
 
-def look_up(server: str, topic: str) -> object:
-    """Returns the route of a topic, or None if no broker has it."""
-    try:
-        with get(f"{server}/api/v1/topics/{quote(topic, safe='')}/route") as response:
-            return json.load(response)
-    except HTTPError as error:
-        if error.code == 404:
-            return None
-        raise
+def check_refusal(server: str, error: HTTPError) -> None:
+    """Returns for topic-not-found, exits if a retry cannot help, and otherwise raises the error."""
+    body = error.read().decode(errors="replace")
+    if '"urn:problem:topic-not-found"' in body:
+        return
+    from_name_server = '"urn:problem:' in body
+    temporary = error.code >= 500 or error.code in (408, 429) or (error.code == 401 and TOKEN_FILE)
+    if from_name_server and not temporary:
+        sys.exit(f"{server}: {body}")
+    raise error
 
 
 def routes(server: str, topic: str) -> Iterator[object]:
-    """Yields the route whenever it may have changed, until the stream ends."""
-    with get(f"{server}/api/v1/watch?format=ndjson&topic={quote(topic, safe='')}") as stream:
-        # The first line arrives as soon as the watch is in place, so no change is missed.
-        for _line in stream:
-            yield look_up(server, topic)
+    """Yields the route and each change of it. Ends if the server does not have the topic."""
+    url, etag = f"{server}/api/v1/topics/{quote(topic, safe='')}/route", ""
+    while True:
+        request, timeout = Request(url, headers=authorization()), TIMEOUT_SECONDS
+        if etag:
+            request.full_url += f"?wait={WAIT_SECONDS}s"
+            request.add_header("If-None-Match", etag)
+            timeout += WAIT_SECONDS
+        try:
+            with urlopen(request, timeout=timeout) as response:
+                route, etag = json.load(response), response.headers["ETag"]
+            if not (etag and isinstance(route, dict) and "queueDatas" in route):
+                raise ValueError("the response is not a route")
+            yield route
+        except HTTPError as error:
+            if not (etag and error.code == 304):
+                return check_refusal(server, error)
+        time.sleep(0.1)  # nodes behind a balancer that disagree answer every long poll at once
 
 
-def follow(topic: str) -> None:
-    """Prints each new route. After a failure it continues with the next server."""
-    printed, delay = "", 1
+def follow(topic: str) -> Iterator[object]:
+    """Yields routes from one server after the other, and None if none of those that answer has the topic."""
+    tried, not_found = 0, False  # since the last route
     for server in itertools.cycle(SERVERS):
-        reason = "the stream ended"
         try:
             for route in routes(server, topic):
-                delay = 1
-                line = json.dumps(route)
-                if line != printed:
-                    print(line, flush=True)
-                    printed = line
-        except BrokenPipeError:  # the reader of the output has exited
-            return
-        except HTTPError as error:
-            if error.code < 500 and error.code not in (408, 429):
-                sys.exit(f"{server}: {error.read().decode()}")
-            reason = str(error)
-        except (OSError, HTTPException, json.JSONDecodeError) as error:
-            reason = str(error)
-        print(f"{server}: {reason}; reconnecting in {delay} s", file=sys.stderr)
-        time.sleep(delay)
-        delay = min(2 * delay, MAX_DELAY_SECONDS)
+                tried, not_found = 0, False
+                yield route
+            not_found = True
+        except (OSError, HTTPException, ValueError) as error:
+            print(f"{server}: {error}", file=sys.stderr)
+        tried += 1
+        if tried == len(SERVERS):
+            if not_found:
+                yield None
+            tried, not_found = 0, False
+            time.sleep(1)
 
 
 if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit("usage: python3 follow.py TOPIC")
-    with contextlib.suppress(KeyboardInterrupt):
-        follow(sys.argv[1])
+    with contextlib.suppress(KeyboardInterrupt, BrokenPipeError):
+        for line, _repeats in itertools.groupby(map(json.dumps, follow(sys.argv[1]))):
+            print(line, flush=True)

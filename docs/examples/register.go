@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -25,10 +27,14 @@ var (
 	place     = "/api/v1/brokers/" + env("BROKER", "bridge-1") + "/members/0"
 	address   = env("ADDRESS", "127.0.0.1:10911")
 	mine      = "?brokerAddr=" + address // another program may have registered the name since
+	ttl, _    = strconv.Atoi(env("TTL", "60000"))
+	maxDelay  = max(1, min(15, ttl/3000)) // seconds; no longer than between heartbeats
 	statement = fmt.Sprintf(`{"clusterName":"DefaultCluster","brokerAddr":%q,"heartbeatTimeoutMillis":%s,
 		"topicConfigTable":{"Bridged":{"readQueueNums":4,"writeQueueNums":4}}}`, address, env("TTL", "60000"))
-	client = http.Client{Timeout: 10 * time.Second}
-	token  = os.Getenv("TOKEN")
+	client    = http.Client{Timeout: 10 * time.Second}
+	token     = os.Getenv("TOKEN")
+	state     = env("XDG_STATE_HOME", os.Getenv("HOME")+"/.local/state")
+	tokenFile = env("TOKEN_FILE", state+"/fingerpost/admin-token")
 )
 
 func env(name, otherwise string) string {
@@ -38,13 +44,26 @@ func env(name, otherwise string) string {
 	return otherwise
 }
 
+// currentToken reads the file each time, so that the token can be rotated.
+func currentToken() (string, error) {
+	if token != "" {
+		return token, nil
+	}
+	text, err := os.ReadFile(tokenFile)
+	return strings.TrimSpace(string(text)), err
+}
+
 // ask sends a request. It returns the status and the body of the answer.
 func ask(ctx context.Context, method, url, body string) (int, []byte, error) {
 	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
 		return 0, nil, err
 	}
-	req.Header.Set("Authorization", "Bearer "+token)
+	bearer, err := currentToken()
+	if err != nil {
+		return 0, nil, err
+	}
+	req.Header.Set("Authorization", "Bearer "+bearer)
 	req.Header.Set("Content-Type", "application/json")
 	resp, err := client.Do(req)
 	if err != nil {
@@ -56,33 +75,36 @@ func ask(ctx context.Context, method, url, body string) (int, []byte, error) {
 }
 
 func keep(ctx context.Context, server string) {
-	known, failures := false, 0
+	known, delay := false, 1
 	for ctx.Err() == nil {
 		method, path, body := "PUT", place, statement
 		if known {
 			method, path, body = "POST", place+"/heartbeat"+mine, ""
 		}
 		status, answer, err := ask(ctx, method, server+path, body)
-		wait := time.Second * time.Duration(min(1<<min(failures, 4), 15))
+		var next struct{ NextHeartbeatMillis float64 }
+		accepted := status < 300 && json.Unmarshal(answer, &next) == nil && next.NextHeartbeatMillis > 0
+		fromNameServer := bytes.Contains(answer, []byte(`"urn:problem:`)) // a proxy can send any status
+		temporary := status >= 500 || status == 408 || status == 429 || (status == 401 && token == "")
+		wait := time.Duration(delay) * time.Second
 		switch {
-		case err == nil && status < 300:
-			var next struct{ NextHeartbeatMillis float64 }
-			_ = json.Unmarshal(answer, &next) // the server's own
+		case accepted:
 			if !known {
 				fmt.Println(server, "registered")
 			}
-			known, failures = true, 0
+			known, delay = true, 1
 			wait = time.Duration(next.NextHeartbeatMillis * (0.9 + rand.Float64()/5) * 1e6)
-		case err == nil && status == 404 && known: // forgotten, or restarted: register again
+		case fromNameServer && status == 404 && known: // forgotten, or restarted: register again
+			fmt.Println(server, "has lost the registration")
 			known = false
 			continue
-		case err == nil && status < 500 && status != 408 && status != 429: // 409: another has the place
+		case fromNameServer && !temporary: // 409: another has the place
 			fmt.Println(server, string(answer))
 			refused.Store(true)
 			return
-		default:
-			fmt.Println(server, err, string(answer))
-			failures++
+		case ctx.Err() == nil:
+			fmt.Printf("%s %v; retrying in %d s\n", server, cmp.Or(err, fmt.Errorf("status %d", status)), delay)
+			delay = min(2*delay, maxDelay)
 		}
 		select {
 		case <-time.After(wait):
@@ -95,16 +117,12 @@ func keep(ctx context.Context, server string) {
 }
 
 func main() {
+	if _, err := currentToken(); err != nil {
+		fmt.Fprintf(os.Stderr, "cannot read %s: set TOKEN or TOKEN_FILE\n", tokenFile)
+		os.Exit(1)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if token == "" {
-		text, err := os.ReadFile(os.Getenv("HOME") + "/.local/state/fingerpost/admin-token")
-		if err != nil {
-			fmt.Println("set TOKEN to a token that may register brokers:", err)
-			os.Exit(1) //nolint:gocritic // nothing is left for stop to do
-		}
-		token = strings.TrimSpace(string(text))
-	}
 	var all sync.WaitGroup
 	for _, server := range servers {
 		all.Go(func() { keep(ctx, server) })

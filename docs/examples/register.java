@@ -25,14 +25,20 @@ class Register {
     static final Pattern NEXT = Pattern.compile("\"nextHeartbeatMillis\":(\\d+)");
     static final HttpClient CLIENT = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
     static final CountDownLatch OVER = new CountDownLatch(1);
+    // Seconds; no longer than between heartbeats.
+    static final int MAX_DELAY = Math.max(1, Math.min(15, Integer.parseInt(env("TTL", "60000")) / 3000));
+    static final String TOKEN = env("TOKEN", "");
+    static final String STATE = env("XDG_STATE_HOME", env("HOME", System.getProperty("user.home")) + "/.local/state");
+    static final Path TOKEN_FILE = Path.of(env("TOKEN_FILE", STATE + "/fingerpost/admin-token"));
     static volatile boolean refused;
-    static String token = System.getenv("TOKEN");
 
     static String env(String name, String otherwise) {
-        return System.getenv().getOrDefault(name, otherwise);
+        String value = System.getenv(name);
+        return value == null || value.isEmpty() ? otherwise : value;
     }
 
     static HttpResponse<String> ask(String method, String url, String body) throws IOException, InterruptedException {
+        String token = TOKEN.isEmpty() ? Files.readString(TOKEN_FILE).trim() : TOKEN;
         return CLIENT.send(HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(10))
             .header("Authorization", "Bearer " + token).header("Content-Type", "application/json")
             .method(method, HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString());
@@ -40,33 +46,41 @@ class Register {
 
     static void keep(String server) throws InterruptedException {
         boolean known = false;
-        int failures = 0;
+        int delay = 1;
         while (OVER.getCount() > 0) {
+            String reason;
             try {
                 HttpResponse<String> answer = known ? ask("POST", server + PLACE + "/heartbeat" + MINE, "") : ask("PUT", server + PLACE, STATEMENT);
                 Matcher next = NEXT.matcher(answer.body());
-                if (answer.statusCode() < 300 && next.find()) {
+                int status = answer.statusCode();
+                if (status < 300 && next.find()) {
                     if (!known) {
                         System.out.println(server + " registered");
                     }
                     known = true;
-                    failures = 0;
+                    delay = 1;
                     OVER.await((long) (Long.parseLong(next.group(1)) * ThreadLocalRandom.current().nextDouble(0.9, 1.1)), TimeUnit.MILLISECONDS);
                     continue;
                 }
-                if (answer.statusCode() == 404 && known) { // forgotten, or restarted: register again
+                boolean fromNameServer = answer.body().contains("\"urn:problem:"); // a proxy can send any status
+                if (fromNameServer && status == 404 && known) { // forgotten, or restarted: register again
+                    System.out.println(server + " has lost the registration");
                     known = false;
                     continue;
                 }
-                System.out.println(server + " " + answer.body());
-                if (answer.statusCode() < 500 && answer.statusCode() != 408 && answer.statusCode() != 429) {
+                boolean temporary = status >= 500 || status == 408 || status == 429 || (status == 401 && TOKEN.isEmpty());
+                if (fromNameServer && !temporary) {
+                    System.out.println(server + " " + answer.body().trim());
                     refused = true;
                     return; // 409: another has the place
                 }
+                reason = "status " + status;
             } catch (IOException failure) {
-                System.out.println(server + " " + failure);
+                reason = failure.toString();
             }
-            OVER.await(Math.min(1 << Math.min(failures++, 4), 15), TimeUnit.SECONDS);
+            System.out.println(server + " " + reason + "; retrying in " + delay + " s");
+            OVER.await(delay, TimeUnit.SECONDS);
+            delay = Math.min(2 * delay, MAX_DELAY);
         }
         try {
             ask("DELETE", server + PLACE + MINE, "");
@@ -75,12 +89,13 @@ class Register {
         }
     }
 
-    public static void main(String[] args) throws InterruptedException, IOException {
-        if (token == null) {
-            token = Files.readString(Path.of(System.getProperty("user.home"), ".local/state/fingerpost/admin-token")).trim();
+    public static void main(String[] args) throws InterruptedException {
+        if (TOKEN.isEmpty() && !Files.isReadable(TOKEN_FILE)) {
+            System.err.println("cannot read " + TOKEN_FILE + ": set TOKEN or TOKEN_FILE");
+            System.exit(1);
         }
         List<Thread> threads = new ArrayList<>();
-        for (String server : env("NAMESERVERS", "http://127.0.0.1:8876").split(" ")) {
+        for (String server : env("NAMESERVERS", "http://127.0.0.1:8876").trim().split("\\s+")) {
             Thread thread = new Thread(() -> {
                 try {
                     keep(server);

@@ -1,10 +1,16 @@
 // Keeps a broker registered at every name server until it is told to end. See README.md.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 
-const { NAMESERVERS = "http://127.0.0.1:8876", BROKER = "bridge-1", ADDRESS = "127.0.0.1:10911", TTL = "60000" } = process.env;
-const token = process.env.TOKEN || readFileSync(`${homedir()}/.local/state/fingerpost/admin-token`, "utf8").trim();
+const { NAMESERVERS, TOKEN, BROKER = "bridge-1", ADDRESS = "127.0.0.1:10911", TTL = "60000" } = process.env;
+const state = process.env.XDG_STATE_HOME || `${homedir()}/.local/state`;
+const tokenFile = process.env.TOKEN_FILE || `${state}/fingerpost/admin-token`;
+if (!TOKEN && !existsSync(tokenFile)) {
+  console.error(`cannot read ${tokenFile}: set TOKEN or TOKEN_FILE`);
+  process.exit(1);
+}
+const maxDelay = Math.max(1, Math.min(15, Math.floor(TTL / 3000))); // seconds; no longer than between heartbeats
 const place = `/api/v1/brokers/${encodeURIComponent(BROKER)}/members/0`;
 const mine = `?brokerAddr=${ADDRESS}`; // another program may have registered the name since
 const statement = {
@@ -17,42 +23,51 @@ const over = new AbortController();
 for (const end of ["SIGINT", "SIGTERM"]) process.once(end, () => over.abort());
 const wait = (millis) => pause(millis, null, { signal: over.signal }).catch(() => {});
 
-const ask = (server, method, path, body) =>
+const ask = async (server, method, path, body) =>
   fetch(server + path, {
     method,
-    headers: { Authorization: `Bearer ${token}`, "Content-Type": "application/json" },
+    headers: { Authorization: `Bearer ${TOKEN || readFileSync(tokenFile, "utf8").trim()}`, "Content-Type": "application/json" },
     body: body && JSON.stringify(body),
     signal: AbortSignal.timeout(10000),
   });
 
 async function keep(server) {
-  let known = false, failures = 0;
+  let known = false, delay = 1;
   while (!over.signal.aborted) {
+    let reason;
     try {
       const answer = await (known ? ask(server, "POST", `${place}/heartbeat${mine}`) : ask(server, "PUT", place, statement));
-      if (answer.ok) {
+      const { status } = answer;
+      const body = (await answer.text()).trim();
+      if (answer.ok && body.includes('"nextHeartbeatMillis":')) {
+        const interval = JSON.parse(body).nextHeartbeatMillis;
         if (!known) console.log(server, "registered");
         known = true;
-        failures = 0;
-        await wait((await answer.json()).nextHeartbeatMillis * (0.9 + Math.random() / 5));
+        delay = 1;
+        await wait(interval * (0.9 + Math.random() / 5));
         continue;
       }
-      const why = await answer.text();
-      if (answer.status === 404 && known) { // forgotten, or restarted: register again
+      const fromNameServer = body.includes('"urn:problem:'); // a proxy can send any status
+      if (fromNameServer && status === 404 && known) { // forgotten, or restarted: register again
+        console.log(server, "has lost the registration");
         known = false;
         continue;
       }
-      console.log(server, why);
-      if (answer.status < 500 && ![408, 429].includes(answer.status)) { // 409: another has the place
+      const temporary = status >= 500 || [408, 429].includes(status) || (status === 401 && !TOKEN);
+      if (fromNameServer && !temporary) { // 409: another has the place
+        console.log(server, body);
         process.exitCode = 1;
         return;
       }
+      reason = `status ${status}`;
     } catch (failure) {
-      console.log(server, String(failure.cause ?? failure));
+      reason = failure.cause ?? failure;
     }
-    await wait(1000 * Math.min(2 ** failures++, 15));
+    console.log(server, `${reason}; retrying in ${delay} s`);
+    await wait(1000 * delay);
+    delay = Math.min(2 * delay, maxDelay);
   }
   await ask(server, "DELETE", place + mine).catch((failure) => console.log(server, String(failure)));
 }
 
-await Promise.all(NAMESERVERS.split(" ").map(keep));
+await Promise.all((NAMESERVERS || "http://127.0.0.1:8876").trim().split(/\s+/).map(keep));

@@ -2,6 +2,7 @@
 import http.client
 import json
 import os
+import pathlib
 import random
 import signal
 import sys
@@ -10,7 +11,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-SERVERS = os.environ.get("NAMESERVERS", "http://127.0.0.1:8876").split()
+SERVERS = (os.environ.get("NAMESERVERS") or "http://127.0.0.1:8876").split()
 PLACE = "/api/v1/brokers/" + urllib.parse.quote(os.environ.get("BROKER", "bridge-1"), "") + "/members/0"
 ADDRESS = os.environ.get("ADDRESS", "127.0.0.1:10911")
 MINE = "?brokerAddr=" + ADDRESS  # another program may have registered the name since
@@ -20,47 +21,64 @@ STATEMENT = {
     "heartbeatTimeoutMillis": int(os.environ.get("TTL", "60000")),
     "topicConfigTable": {"Bridged": {"readQueueNums": 4, "writeQueueNums": 4}},
 }
-try:
-    TOKEN = os.environ.get("TOKEN") or open(os.path.expanduser("~/.local/state/fingerpost/admin-token")).read().strip()
-except OSError as missing:
-    sys.exit("set TOKEN to a token that may register brokers: %s" % missing)
+MAX_DELAY = max(1, min(15, STATEMENT["heartbeatTimeoutMillis"] // 3000))  # seconds; no longer than between heartbeats
+TOKEN = os.environ.get("TOKEN")
+STATE = os.environ.get("XDG_STATE_HOME") or os.path.expanduser("~/.local/state")
+TOKEN_FILE = pathlib.Path(os.environ.get("TOKEN_FILE") or STATE + "/fingerpost/admin-token")
+if not TOKEN and not os.access(TOKEN_FILE, os.R_OK):
+    sys.exit("cannot read %s: set TOKEN or TOKEN_FILE" % TOKEN_FILE)
 over = threading.Event()
 refused = []  # servers that another broker or a wrong token keeps this one out of
 
 
 def ask(server, method, path, body=None):
-    headers = {"Authorization": "Bearer " + TOKEN, "Content-Type": "application/json"}
+    token = TOKEN or TOKEN_FILE.read_text().strip()
+    headers = {"Authorization": "Bearer " + token, "Content-Type": "application/json"}
     data = json.dumps(body).encode() if body else None
-    with urllib.request.urlopen(urllib.request.Request(server + path, data, headers, method=method), timeout=10) as answer:
-        return json.loads(answer.read() or "{}")
+    try:
+        answer = urllib.request.urlopen(urllib.request.Request(server + path, data, headers, method=method), timeout=10)
+    except urllib.error.HTTPError as refusal:
+        answer = refusal
+    with answer:
+        return answer.getcode(), answer.read().decode(errors="replace").strip()
+
+
+def say(server, text):
+    print("%s %s\n" % (server, text), end="", flush=True)  # one write, so that threads do not mix their lines
 
 
 def keep(server):
-    known, failures = False, 0
+    known, delay = False, 1
     while not over.is_set():
         try:
-            answer = ask(server, "POST", PLACE + "/heartbeat" + MINE) if known else ask(server, "PUT", PLACE, STATEMENT)
-            if not known:
-                print(server, "registered", flush=True)
-            known, failures = True, 0
-            over.wait(answer["nextHeartbeatMillis"] / 1000 * random.uniform(0.9, 1.1))
-            continue
-        except urllib.error.HTTPError as refusal:
-            if refusal.code == 404 and known:  # forgotten, or restarted: register again
+            status, body = ask(server, "POST", PLACE + "/heartbeat" + MINE) if known else ask(server, "PUT", PLACE, STATEMENT)
+            if status < 300 and '"nextHeartbeatMillis":' in body:
+                interval = json.loads(body)["nextHeartbeatMillis"] / 1000
+                if not known:
+                    say(server, "registered")
+                known, delay = True, 1
+                over.wait(interval * random.uniform(0.9, 1.1))
+                continue
+            from_name_server = '"urn:problem:' in body  # a proxy can send any status
+            if from_name_server and status == 404 and known:  # forgotten, or restarted: register again
+                say(server, "has lost the registration")
                 known = False
                 continue
-            if refusal.code < 500 and refusal.code not in (408, 429):  # 409: another has the place
-                print(server, refusal.read().decode(), flush=True)
+            temporary = status >= 500 or status in (408, 429) or (status == 401 and not TOKEN)
+            if from_name_server and not temporary:  # 409: another has the place
+                say(server, body)
                 refused.append(server)
                 return
+            reason = "status %d" % status
         except (OSError, http.client.HTTPException, ValueError) as failure:  # the latter two: a broken answer
-            print(server, failure, flush=True)
-        over.wait(min(2 ** failures, 15))
-        failures += 1
+            reason = failure
+        say(server, "%s; retrying in %d s" % (reason, delay))
+        over.wait(delay)
+        delay = min(2 * delay, MAX_DELAY)
     try:
         ask(server, "DELETE", PLACE + MINE)
-    except OSError as failure:
-        print(server, failure, flush=True)
+    except (OSError, http.client.HTTPException) as failure:
+        say(server, failure)
 
 
 for end in signal.SIGINT, signal.SIGTERM:

@@ -1,6 +1,12 @@
 #!/bin/sh
 # Keeps a broker registered at every name server until it is told to end. See README.md.
-: "${TOKEN:=$(cat ~/.local/state/fingerpost/admin-token)}"
+: "${TOKEN_FILE:=${XDG_STATE_HOME:-$HOME/.local/state}/fingerpost/admin-token}"
+if [ -z "$TOKEN" ] && [ ! -r "$TOKEN_FILE" ]; then
+  echo "cannot read $TOKEN_FILE: set TOKEN or TOKEN_FILE" >&2
+  exit 1
+fi
+max_delay=$((${TTL:-60000} / 3000)) # seconds; no longer than between heartbeats
+max_delay=$((max_delay > 15 ? 15 : max_delay < 1 ? 1 : max_delay))
 place=/api/v1/brokers/${BROKER:-bridge-1}/members/0
 address=${ADDRESS:-127.0.0.1:10911}
 mine="?brokerAddr=$address" # another program may have registered the name since
@@ -10,13 +16,13 @@ statement='{"clusterName":"DefaultCluster","brokerAddr":"'$address'","heartbeatT
 # ask METHOD URL [BODY] prints the answer and, after a blank, its status. The token stays
 # out of the list of processes.
 ask() {
-  printf 'header = "Authorization: Bearer %s"\nheader = "Content-Type: application/json"\n' "$TOKEN" |
+  printf 'header = "Authorization: Bearer %s"\nheader = "Content-Type: application/json"\n' "${TOKEN:-$(cat "$TOKEN_FILE")}" |
     curl -gsK - -m 10 -w ' %{http_code}' -X "$1" "$2" --data-binary "${3-}"
 }
 
 # keep SERVER
 keep() {
-  known='' failures=1
+  known='' delay=1
   trap 'ask DELETE "$1$place$mine" >/dev/null; exit 0' TERM
   while :; do
     if [ -n "$known" ]; then
@@ -24,22 +30,32 @@ keep() {
     else
       answer=$(ask PUT "$1$place" "$statement")
     fi
-    case ${answer##* }/$known in
-      2*)
+    code=${answer##* }
+    millis=$(printf %s "$answer" | sed -n 's/.*"nextHeartbeatMillis":\([0-9][0-9]*\)[,}].*/\1/p')
+    case $code/$known/$answer in
+      2*) [ -n "$millis" ] && outcome=ok || outcome=retry ;;
+      408/* | 429/* | 5*) outcome=retry ;;
+      401/*'"urn:problem:'*) [ -n "$TOKEN" ] && outcome=refused || outcome=retry ;;
+      404/yes/*'"urn:problem:'*) outcome=lost ;;
+      *'"urn:problem:'*) outcome=refused ;;
+      *) outcome=retry ;; # no response, or a proxy's, which can have any status
+    esac
+    case $outcome in
+      ok)
         [ -n "$known" ] || echo "$1 registered"
-        known=yes failures=1
-        millis=$(printf %s "$answer" | sed -n 's/.*"nextHeartbeatMillis":\([0-9]*\).*/\1/p')
+        known=yes delay=1
         pause=$(awk -v m="$millis" 'BEGIN { srand(); print m / 1000 * (0.9 + rand() / 5) }')
         ;;
-      404/yes) # forgotten, or restarted: register again
+      lost) # forgotten, or restarted: register again
+        echo "$1 has lost the registration"
         known=''
         continue
         ;;
-      000/* | 408/* | 429/* | 5*)
-        echo "$1 $answer"
-        pause=$failures failures=$((failures * 2 > 15 ? 15 : failures * 2))
+      retry)
+        echo "$1 status $code; retrying in $delay s"
+        pause=$delay delay=$((delay * 2 > max_delay ? max_delay : delay * 2))
         ;;
-      *) # 409: another has the place
+      refused) # 409: another has the place
         echo "$1 $answer"
         exit 1
         ;;
