@@ -149,7 +149,7 @@ func TestLegacyPlainValues(t *testing.T) {
 func TestLegacyMemberDryRun(t *testing.T) {
 	e := formsEnv(t, false)
 	before := e.reg.Snapshot().Revision
-	e.admin("PUT", v1+"/brokers/b/members/0?dryRun", strings.Replace(formsBridge, "Fifo", "New", 1)).ok(t, 200).containsAll(t,
+	e.admin("PUT", v1+"/brokers/b/members/0?dryRun", strings.Replace(formsBridge, "Fifo", "rmq_sys_new", 1)).ok(t, 200).containsAll(t,
 		`"topics":{"created":1,"changed":0,"removed":1,"unchanged":1}`, `"heartbeatTimeoutMillis":86400000`,
 		"ttl-clamped", "loopback-address", "topic-name-reserved")
 	e.admin("PUT", v1+"/brokers/b/members/1?dryRun", strings.Replace(formsBridge, "0.1:1", "0.1:2", 1)).ok(t, 200).containsAll(t,
@@ -176,7 +176,7 @@ func TestLegacyFormsSetting(t *testing.T) {
 			"GET topics/a%2Fb":                        {"topic-not-found", "malformed-path"},
 			"GET topics/%2E%2E":                       {"topic-not-found", "malformed-path"},
 			"GET kv/n/a%2Fb":                          {"kv-not-found", "kv-not-found"},
-			"GET topics/RMQ_SYS_mine":                 {`"type":"system"`, `"type":"normal"`},
+			"GET topics/RMQ_SYS_mine":                 {`"type":"normal"`, `"type":"normal"`},
 			"GET brokers?format=text":                 {"STATE EXPIRES-IN", "STATE LEFT"},
 			"GET clusters/C?format=text":              {"STATE EXPIRES-IN", "STATE LEFT"},
 			"GET topics/Orders/route?format=text":     {"STATE EXPIRES-IN", "STATE LEFT"},

@@ -122,7 +122,7 @@ func TestTypesOfTopics(t *testing.T) {
 	v := view(server(t))
 	for name, want := range map[string]string{
 		"Orders": TypeNormal, "%RETRY%g": TypeRetry, "%DLQ%g": TypeDLQ, "%LMQ%x": TypeLMQ, "TBW102": TypeSystem, "rmq_sys_SYNC_BROKER_MEMBER_b": TypeSystem,
-		"b\\a": TypeSystem, "C\"1": TypeSystem, "DefaultCluster_REPLY_TOPIC": TypeReply, "RMQ_SYS_TRACE_TOPIC": TypeSystem, "RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC": TypeSystem, "retry": TypeNormal,
+		"b\\a": TypeSystem, "C\"1": TypeSystem, "DefaultCluster_REPLY_TOPIC": TypeReply, "RMQ_SYS_TRACE_TOPIC": TypeSystem, "RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC": TypeSystem, "RMQ_SYS_orders": TypeNormal, "retry": TypeNormal,
 	} {
 		if got := v.TopicType(name); got != want {
 			t.Errorf("%s is %s", name, got)

@@ -33,13 +33,3 @@ var underscores = strings.NewReplacer(".", "_", "-", "_")
 func (v *View) hasUnconfirmed(g *registry.Group) bool {
 	return slices.ContainsFunc(g.Members, func(m registry.Member) bool { return v.LiveOf(m).Unconfirmed() })
 }
-
-// onlyLooksLikeSystem reports whether a name has the prefix of RocketMQ's system topics but is not one of them.
-func onlyLooksLikeSystem(topic string) bool {
-	rest, hasPrefix := strings.CutPrefix(topic, "RMQ_SYS_")
-	switch rest {
-	case "TRACE_TOPIC", "TRANS_HALF_TOPIC", "TRANS_OP_HALF_TOPIC", "ROCKSDB_TRANS_HALF_TOPIC", "ROCKSDB_TRANS_OP_HALF_TOPIC":
-		return false
-	}
-	return hasPrefix && typeByName(topic) == TypeSystem
-}

@@ -35,9 +35,6 @@ const (
 // TopicType returns the type of a topic. Brokers also create topics named after clusters and
 // brokers for themselves.
 func (v *View) TopicType(name string) string {
-	if v.LegacyForms && onlyLooksLikeSystem(name) {
-		return TypeNormal
-	}
 	if t := typeByName(name); t != TypeNormal || v.Group(name) == nil && v.Clusters()[name] == nil {
 		return t
 	}
@@ -52,7 +49,10 @@ func IsNormal(topic, broker, cluster string) bool {
 
 func typeByName(name string) string {
 	switch name {
-	case "TBW102", "SCHEDULE_TOPIC_XXXX", "BenchmarkTest", "TRANS_CHECK_MAX_TIME_TOPIC", "SELF_TEST_TOPIC", "OFFSET_MOVED_EVENT", "CHECKPOINT_TOPIC":
+	case "TBW102", "SCHEDULE_TOPIC_XXXX", "BenchmarkTest", "TRANS_CHECK_MAX_TIME_TOPIC", "SELF_TEST_TOPIC", "OFFSET_MOVED_EVENT", "CHECKPOINT_TOPIC",
+		// Unlike rmq_sys_, this prefix is not reserved: applications may use it.
+		"RMQ_SYS_TRACE_TOPIC", "RMQ_SYS_TRANS_HALF_TOPIC", "RMQ_SYS_TRANS_OP_HALF_TOPIC",
+		"RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC", "RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC":
 		return TypeSystem
 	}
 	switch {
@@ -64,7 +64,7 @@ func typeByName(name string) string {
 		return TypeLMQ
 	case strings.HasSuffix(name, "_REPLY_TOPIC"):
 		return TypeReply
-	case strings.HasPrefix(name, "rmq_sys_"), strings.HasPrefix(name, "RMQ_SYS_"):
+	case strings.HasPrefix(name, "rmq_sys_"):
 		return TypeSystem
 	}
 	return TypeNormal

@@ -4,6 +4,7 @@ import { permText } from './format.js';
 // Topics and groups that RocketMQ reserves. Brokers register them automatically.
 const systemNames = new Set([
   'TBW102', 'SCHEDULE_TOPIC_XXXX', 'BenchmarkTest', 'TRANS_CHECK_MAX_TIME_TOPIC', 'SELF_TEST_TOPIC', 'OFFSET_MOVED_EVENT', 'CHECKPOINT_TOPIC',
+  'RMQ_SYS_TRACE_TOPIC', 'RMQ_SYS_TRANS_HALF_TOPIC', 'RMQ_SYS_TRANS_OP_HALF_TOPIC', 'RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC', 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC',
 ]);
 
 /** The types in the order in which chips show them. */
@@ -22,7 +23,7 @@ export function typeOf(name, isPeer) {
     if (name.startsWith('%LMQ%')) return 'lmq';
   }
   if (name.endsWith('_REPLY_TOPIC')) return 'reply';
-  if (systemNames.has(name) || /^(rmq_sys|RMQ_SYS)_/.test(name) || isPeer(name)) return 'system';
+  if (systemNames.has(name) || name.startsWith('rmq_sys_') || isPeer(name)) return 'system';
   return 'normal';
 }
 
