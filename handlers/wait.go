@@ -22,6 +22,8 @@ type hub struct {
 	mu      sync.Mutex
 	waiting map[string]map[chan struct{}]struct{} // by topic
 
+	total int // of requests in waiting
+
 	woken uint64 // number of woken requests, for tests; guarded by mu
 }
 
@@ -55,6 +57,7 @@ func (h *hub) add(topic string) chan struct{} {
 		h.waiting[topic] = make(map[chan struct{}]struct{})
 	}
 	h.waiting[topic][w] = struct{}{}
+	h.total++
 	return w
 }
 
@@ -62,9 +65,33 @@ func (h *hub) remove(topic string, w chan struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	delete(h.waiting[topic], w)
+	h.total--
 	if len(h.waiting[topic]) == 0 {
 		delete(h.waiting, topic)
 	}
+}
+
+// Some responses change without a revision: a broker becomes late, a topic is no longer listed, an offline broker is
+// forgotten. So long polls also repeat their read from time to time.
+const (
+	// minRecheck is the time between two such reads unless there are many long polls.
+	minRecheck = time.Second
+	// recheckShare limits these reads to one part in this many of a processor's time.
+	recheckShare = 20
+	// wakeCost is about what it takes to wake a request.
+	wakeCost = 50 * time.Microsecond
+)
+
+// recheckAfter returns when a long poll repeats a read that took this long. Those of single topics are cheap and can be
+// very many, so they do not slow down those of lists.
+func (h *hub) recheckAfter(topic string, took time.Duration) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	alike := len(h.waiting[anyChange])
+	if topic != anyChange {
+		alike = h.total - alike
+	}
+	return max(minRecheck, (took+wakeCost)*time.Duration(alike*recheckShare))
 }
 
 // notify wakes the requests that a change may concern; nil concerns all.
@@ -124,7 +151,7 @@ const (
 )
 
 // waitForChange returns the result of read. With the parameter wait, it calls read again after
-// each change of the topic's route until the ETag is not old any more or the time is over.
+// each change of the topic's route, from time to time, and at the end, until the ETag is not old any more.
 // A random part is added to the time, so that requests that arrived together do not all return
 // together.
 func (c *call) waitForChange(topic string, isOld func(etag string) bool, read func() (reply, error)) (reply, error) {
@@ -144,25 +171,26 @@ func (c *call) waitForChange(topic string, isOld func(etag string) bool, read fu
 	defer timer.Stop()
 	changed := c.h.hub.add(topic)
 	defer c.h.hub.remove(topic, changed)
-	for {
+	for isOver := false; ; {
 		// Read after subscribing, so that no change is missed.
+		began := time.Now()
 		c.snap = c.h.deps.Registry.Snapshot()
-		if rep, err = read(); err != nil || !isOld(rep.etag) {
+		if rep, err = read(); err != nil || !isOld(rep.etag) || isOver {
 			return rep, err
 		}
-		var askPeer <-chan time.Time
+		recheck := c.h.hub.recheckAfter(topic, time.Since(began))
 		if c.h.deps.Peers.MayBeBehind() {
-			askPeer = time.After(peerPollInterval)
+			recheck = peerPollInterval
 		}
 		select {
 		case <-changed:
-			continue
-		case <-askPeer:
-			continue
+		case <-time.After(recheck):
 		case <-timer.C:
-		case <-c.r.Context().Done():
+			isOver = true
 		case <-c.h.ctx.Done():
+			isOver = true
+		case <-c.r.Context().Done():
+			return rep, nil
 		}
-		return rep, nil
 	}
 }
