@@ -44,8 +44,12 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 	}
 	c.snap = h.deps.Registry.Snapshot()
 	rep, err := h.listRoutes(c)
-	rep.etag = c.tag(c.snap.Revision)
-	return rep, err
+	if err != nil {
+		return reply{}, err
+	}
+	rep = c.tagged(rep)
+	rep.etag = c.contentTag("", rep.body)
+	return rep, nil
 }
 
 // beatMembers renews several registrations.

@@ -25,11 +25,24 @@ func opaque(etag string) string { return strings.Trim(strings.TrimPrefix(etag, "
 // has reports whether the caller already has the state with this ETag. Without one there is
 // nothing, which a caller has who sends none.
 func (c *call) has(etag string) bool {
-	have := c.tagsIn(ifNoneMatch)
 	if etag == "" {
-		return len(have) == 0
+		return len(c.tagsIn(ifNoneMatch)) == 0
 	}
-	return slices.ContainsFunc(have, func(tag string) bool { return tag == anyTag || opaque(tag) == opaque(c.formTag(etag)) })
+	return c.names(ifNoneMatch, etag)
+}
+
+// names reports whether a header has the ETag of the requested form, or *.
+func (c *call) names(name, etag string) bool {
+	return slices.ContainsFunc(c.tagsIn(name), func(tag string) bool { return tag == anyTag || opaque(tag) == opaque(c.formTag(etag)) })
+}
+
+// excludes reports whether the If-Match of a read asks for another state than the one with this ETag.
+func (c *call) excludes(etag string) bool {
+	return etag != "" && c.isRead() && c.r.Header.Get(ifMatch) != "" && !c.names(ifMatch, etag)
+}
+
+func notCurrent() *problem {
+	return newProblem("precondition-failed", "If-Match does not have the current ETag of the resource.")
 }
 
 // longPoll implements the parameter wait, which the annotations of the read must declare. With If-None-Match, the
@@ -41,7 +54,8 @@ func longPoll(read handlerFunc) handlerFunc {
 		}
 		topic := c.param("topic") // anyChange, unless the resource belongs to one topic
 		var missing error
-		rep, err := c.waitForChange(topic, c.has, func() (reply, error) {
+		isOld := func(etag string) bool { return c.has(etag) && !c.excludes(etag) }
+		rep, err := c.waitForChange(topic, isOld, func() (reply, error) {
 			if topic == anyChange { // every change wakes all of these, and lists can be long
 				if err := c.TakeTurn(); err != nil {
 					return reply{}, err
@@ -73,21 +87,21 @@ func (c *call) checkPreconditions(s *registry.Snapshot) error {
 	if !c.isConditionalWrite() {
 		return nil
 	}
-	return c.checkVersion(c.target(c, s))
+	return c.checkVersion(c.target(c, s), c.targetRevision(s))
 }
 
-// checkVersion is like checkPreconditions for the version of the target.
-func (c *call) checkVersion(version string) error {
+// checkVersion is like checkPreconditions for the version of the target, and its revision if it has one.
+func (c *call) checkVersion(version, revision string) error {
 	isCurrent := func(tag string) bool {
 		tagged, _, _ := strings.Cut(opaque(tag), "-")
-		return version != "" && (tag == anyTag || tagged == version)
+		return version != "" && (tag == anyTag || tagged == version || revision != "" && tagged == revision)
 	}
 	mustMatch := c.r.Header.Get(ifMatch) != ""
 	switch {
 	case mustMatch && version == "":
 		return newProblem("precondition-failed", "If-Match requires that the resource exists, and it does not.")
 	case mustMatch && !slices.ContainsFunc(c.tagsIn(ifMatch), isCurrent):
-		return newProblem("precondition-failed", "If-Match does not have the current ETag of the resource.")
+		return notCurrent()
 	case slices.ContainsFunc(c.tagsIn(ifNoneMatch), isCurrent):
 		return newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
 	}
@@ -119,5 +133,5 @@ func (c *call) configCondition() (uint64, error) {
 		return 0, nil
 	}
 	version := c.h.deps.Settings.Version()
-	return version, c.checkVersion(c.revision(version))
+	return version, c.checkVersion(c.revision(version), "")
 }

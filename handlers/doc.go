@@ -9,7 +9,7 @@
 // # Reading
 //
 // A request reads one snapshot of the registry, so its response is consistent and belongs to the
-// revision that it names. etag.go gives it its ETag.
+// revision that it names. etag.go gives it its ETag, and version.go has the part of it that writes compare.
 //
 // # Conditions
 //

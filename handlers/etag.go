@@ -1,91 +1,30 @@
 package handlers
 
 import (
-	"hash/maphash"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/registry"
 )
 
-// An ETag is "VERSION[-DIGEST][-text-LANGUAGE]". Reads compare all of it. Writes compare only the version, so the
-// ETag of any form of a resource serves in If-Match.
+// An ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". Reads compare all of it. Writes compare only the version, so the
+// ETag of any form of a resource serves in If-Match. Both parts depend on content alone, so that a caller can take
+// an ETag from one server to another.
 
-// versionFunc returns the version of the resource that a request names, or "" if it does not exist. It may run under
-// the registry's lock.
-type versionFunc func(*call, *registry.Snapshot) string
-
-func topicVersion(c *call, s *registry.Snapshot) string {
-	if t := s.Topic(c.param("topic")); t != nil {
-		return c.revision(t.Revision)
-	}
-	return ""
-}
-
-func memberVersion(c *call, s *registry.Snapshot) string {
-	id, err := c.memberID()
-	m := s.Member(c.param("brokerName"), id)
-	if m == nil || err != nil {
-		return ""
-	}
-	return c.versionWithTopics(s, m.Name, m.Revision, maphash.Comparable(tagSeed, m.Version))
-}
-
-// versionWithTopics returns a version of a revision, a hash and a broker's topics, which have revisions of their own.
-func (c *call) versionWithTopics(s *registry.Snapshot, broker string, revision, hash uint64) string {
-	type part struct {
-		topic  string
-		queues registry.QueueData
-	}
-	for t := range s.BrokerTopics(broker) { // in no particular order
-		queues, _ := t.Queue(broker)
-		hash += maphash.Comparable(tagSeed, part{topic: t.Name, queues: queues})
-	}
-	return c.revision(revision) + "." + strconv.FormatUint(hash, 36)
-}
-
-// tagSeed differs between processes, like the epoch in every version.
-var tagSeed = maphash.MakeSeed()
-
-func brokerVersion(c *call, s *registry.Snapshot) string {
-	g := s.Group(c.param("brokerName"))
-	if g == nil {
-		return ""
-	}
-	revision := g.Revision
-	for _, m := range g.Members {
-		revision = max(revision, s.LiveOf(m).Revision)
-	}
-	if wipe := s.Wiped(g.Name); wipe != nil {
-		revision = max(revision, wipe.Revision)
-	}
-	return c.versionWithTopics(s, g.Name, revision, 0)
-}
-
-func keyVersion(c *call, s *registry.Snapshot) string {
-	if e, ok := s.KV(c.param("namespace"), c.param("key")); ok {
-		return c.revision(e.Revision)
-	}
-	return ""
-}
-
-func configVersion(c *call, _ *registry.Snapshot) string {
-	return c.revision(c.h.deps.Settings.Version())
-}
-
-// tag returns the strong ETag of a resource whose content changes only with this revision.
+// tag returns the strong ETag of a resource of this process, whose content changes only with this revision.
 func (c *call) tag(revision uint64) string { return `"` + c.revision(revision) + `"` }
 
-// contentTag returns the ETag of a response body. It is weak, because it ignores what changes while the resource stays
+// keyTag returns the ETag of the key that the request names, when it has this value.
+func (c *call) keyTag(value string) string { return `W/"` + c.versionOfValue(value) + `"` }
+
+// contentTag returns the ETag of a response body. It is weak, because it ignores what differs while the resource is
 // the same. A resource that cannot be written has no version.
 func (c *call) contentTag(version string, body any) string {
-	digest := convert.Digest(encodeJSON(stableState(body)))
+	digest := convert.Digest(encodeJSON(c.stableState(body)))
 	if version == "" {
-		return `W/"` + c.snap.Epoch + "." + digest + `"`
+		return `W/"` + digest + `"`
 	}
 	return `W/"` + version + "-" + digest + `"`
 }
@@ -114,53 +53,70 @@ func (c *call) formTag(etag string) string {
 
 func isWeak(etag string) bool { return strings.HasPrefix(etag, "W/") }
 
-// stableState returns a copy of a response body without the times of heartbeats and the revision of the whole registry.
-func stableState(body any) any {
+// stableState returns a copy of a response body without what each server has of its own: revisions, and the times at
+// which it learned something.
+func (c *call) stableState(body any) any {
 	switch b := body.(type) {
 	case api.Member:
-		return stableMember(b)
+		return c.stableMember(b)
 	case api.BrokerSet:
-		return stableBrokerSet(b)
+		return c.stableBrokerSet(b)
 	case api.BrokerList:
-		b.Revision, b.Items = "", mapped(b.Items, stableBrokerSet)
+		b.Items = mapped(b.Items, c.stableBrokerSet)
+		body = b
+	case api.Topic:
+		b.TopicSummary = stableTopic(b.TopicSummary)
 		return b
+	case api.TopicList:
+		b.Items = mapped(b.Items, stableTopic)
+		body = b
 	case api.Explanation:
-		b.Revision, b.Brokers = "", slices.Clone(b.Brokers)
+		b.Brokers = slices.Clone(b.Brokers)
 		for i := range b.Brokers {
-			b.Brokers[i].Members = mapped(b.Brokers[i].Members, stableMember)
+			b.Brokers[i].Members = mapped(b.Brokers[i].Members, c.stableMember)
 		}
-		return b
-	case api.KVTable:
-		return b.Table
+		body = b
 	}
-	return withoutPageRevision(body)
+	return withoutRevision(body)
 }
 
-func stableMember(m api.Member) api.Member {
+func (c *call) stableMember(m api.Member) api.Member {
 	m.LastUpdateTimestamp, m.ExpiresAt, m.LeftMillis = 0, nil, 0
+	m.Revision, m.RegisteredAt, m.GoneSince = "", nil, nil
+	if m.Probe != nil {
+		m.Probe = &api.Probe{State: m.Probe.State, Code: m.Probe.Code, Reason: m.Probe.Reason}
+	}
+	if l := c.snap.Live(m.ClusterName, m.BrokerAddr); l == nil || l.KeepsVersion() {
+		m.DataVersion = api.DataVersion{StateVersion: m.DataVersion.StateVersion}
+	}
 	return m
 }
 
-func stableBrokerSet(s api.BrokerSet) api.BrokerSet {
-	s.Members = mapped(s.Members, stableMember)
+func (c *call) stableBrokerSet(s api.BrokerSet) api.BrokerSet {
+	s.Digest = "" // it covers data versions that this server has counted
+	s.Revision, s.Members = "", mapped(s.Members, c.stableMember)
 	return s
 }
 
-// withoutPageRevision returns a copy of a list without its revision, and any other body as it is.
-func withoutPageRevision(body any) any {
-	v := reflect.ValueOf(body)
-	isList := v.Kind() == reflect.Struct && v.FieldByName("Items").IsValid() && v.FieldByName("Revision").IsValid()
-	if !isList {
-		return body
-	}
-	list := reflect.New(v.Type()).Elem()
-	list.Set(v)
-	list.FieldByName("Revision").SetZero()
-	return list.Interface()
+func stableTopic(t api.TopicSummary) api.TopicSummary {
+	t.Revision, t.UpdatedAt = "", nil
+	return t
 }
 
-func mapped[T any](all []T, f func(T) T) []T {
-	out := make([]T, len(all))
+// withoutRevision returns a copy of a body without its field Revision, or the body if it has none.
+func withoutRevision(body any) any {
+	v := reflect.ValueOf(body)
+	if v.Kind() != reflect.Struct || !v.FieldByName("Revision").IsValid() {
+		return body
+	}
+	stable := reflect.New(v.Type()).Elem()
+	stable.Set(v)
+	stable.FieldByName("Revision").SetZero()
+	return stable.Interface()
+}
+
+func mapped[T, U any](all []T, f func(T) U) []U {
+	out := make([]U, len(all))
 	for i, x := range all {
 		out[i] = f(x)
 	}

@@ -123,7 +123,7 @@ func listRouteDigests(c *call) (reply, error) {
 	choseForm := c.query.has("format") || c.r.Header.Get("Accept") == "application/json"
 	if c.wantsLines() || !choseForm {
 		rep := linesReply(items)
-		rep.etag = c.tag(c.snap.Revision)
+		rep.etag = `"` + convert.Digest(rep.raw) + `"`
 		return rep, nil
 	}
 	return reply{body: items, table: func() *texttable.Table {

@@ -35,9 +35,6 @@ func TestRouteOfTopic(t *testing.T) {
 	if b := e.get("/api/v1/topics/OrderCreated/route", "If-None-Match", tag); b.StatusCode != http.StatusNotModified || len(b.body) != 0 {
 		t.Errorf("with its own ETag %s: %s", tag, b)
 	}
-	if b := e.get("/api/v1/topics/OrderCreated/route", "If-None-Match", strings.Replace(tag, e.reg.Epoch(), "otherone", 1)); b.StatusCode != 200 {
-		t.Errorf("with the ETag of another process: %s", b)
-	}
 	for _, path := range []string{"/api/v1/topics/%25RETRY%25order-svc/route", "/api/v1/topics/%25RETRY%25order%2Dsvc/route"} {
 		if b := e.get(path).ok(t, 200); string(b.body) != want {
 			t.Errorf("%s: %s", path, b)

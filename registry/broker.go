@@ -169,14 +169,15 @@ type Live struct {
 	listing
 	// owes is whether the next registration must be compared even if it repeats the last one,
 	// which did not name all topics that the broker has or had.
-	owes   bool
-	counts bool   // whether its topics are those of the group
-	saved  bool   // whether it has not registered since a restart
-	basis  basis  // state at the last comparison, without the group, which would stay in memory
-	group  uint64 // revision of the group then
-	lease  *lease
-	k      string
-	h      uint64
+	owes         bool
+	counts       bool   // whether its topics are those of the group
+	saved        bool   // whether it has not registered since a restart
+	keepsVersion bool   // KeepVersion of the last registration
+	basis        basis  // state at the last comparison, without the group, which would stay in memory
+	group        uint64 // revision of the group then
+	lease        *lease
+	k            string
+	h            uint64
 }
 
 func (l *Live) key() string  { return l.k }
@@ -195,6 +196,9 @@ func (l *Live) LastSeen() time.Time {
 func (l *Live) ExpiresAt() time.Time {
 	return latest(l.LastSeen(), l.lease.excusedUntil()).Add(l.Timeout)
 }
+
+// KeepsVersion reports whether the last registration had no data version, so that this registry counts one itself.
+func (l *Live) KeepsVersion() bool { return l.keepsVersion }
 
 // Lists reports whether the broker's latest registrations contain the topic. It returns false for
 // a slave of a live master, whose topics are ignored. It searches the whole list.
