@@ -20,6 +20,9 @@ import (
 //	@x-role	"viewer"
 //	@Router	/ws [get]
 func (h *Handler) feed(c *call) (reply, error) {
+	if err := c.checkFeedParams(); err != nil {
+		return reply{}, err
+	}
 	end, err := h.beginWatch(c, &h.openSockets)
 	if err != nil {
 		return reply{}, err
@@ -27,6 +30,18 @@ func (h *Handler) feed(c *call) (reply, error) {
 	defer end()
 	h.deps.Feed.ServeHTTP(c, c.r)
 	return reply{sent: true}, nil
+}
+
+// checkFeedParams checks the parameters that the feed declares. Others are ignored, as a page may add its own.
+func (c *call) checkFeedParams() error {
+	q := query{values: c.r.URL.Query()}
+	for _, name := range sortedKeys(c.params) {
+		if q.has(name) {
+			q.respell(name, c.params[name])
+			q.check(name, c.params[name])
+		}
+	}
+	return q.err()
 }
 
 // beginWatch admits a websocket or a stream, and counts it in open until end is called.

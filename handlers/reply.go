@@ -43,6 +43,10 @@ func (c *call) answer(rep reply) {
 		c.setRevision()
 		rep = c.tagged(rep)
 	}
+	if c.excludes(rep.etag) {
+		c.fail(notCurrent())
+		return
+	}
 	rep = c.legacyReply(rep)
 	hd["Vary"] = append(hd["Vary"], negotiated)
 	// After a 304 for a weak ETag, a browser would show the old times of heartbeats.
@@ -200,6 +204,9 @@ func (c *call) fail(err error) {
 	}
 	if c.snap != nil {
 		c.setRevision()
+	}
+	if c.postponeStream(p) {
+		return
 	}
 	if c.h.deps.Legacy.Forms {
 		c.sendLegacyProblem(p.render(l, c.id))

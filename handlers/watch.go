@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"fingerpost/api"
@@ -26,7 +27,7 @@ const (
 //
 //	@ID	watch
 //	@Summary	Changes as a stream
-//	@Description	Server-sent events, or one JSON object per line. The stream begins with hello and has a bookmark every 15 s. A reset means that changes were lost, so the state must be read again. The websocket at /ws carries the same change sets.
+//	@Description	Server-sent events, or one JSON object per line. The stream begins with hello and has a bookmark every 15 s. A reset means that changes were lost, so the state must be read again. With the header Accept: text/event-stream, a server that is busy or stopping responds with 200 and only the field retry. The websocket at /ws carries the same change sets.
 //	@Tags	changes
 //	@Produce	text/event-stream,application/x-ndjson
 //	@Param	Last-Event-ID	header	string	false	"The revision after which to resume, as an EventSource sends it. It overrides since."	format(revision)
@@ -89,6 +90,23 @@ func (h *Handler) watch(c *call) (reply, error) {
 	reason := stream.Run(ctx)
 	h.log.Debug("stream closed", "req_id", c.id, "reason", reason)
 	return reply{sent: true}, nil
+}
+
+// temporaryRefusals are the problems of a stream that end without the caller doing anything.
+var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overloaded"}
+
+// postponeStream tells an EventSource when to try again, and reports whether it did. Any status but 200 would close it
+// for good. Other callers do not send its header Accept, and get the problem.
+func (c *call) postponeStream(p *problem) bool {
+	if c.op.Pattern != v1+"/watch" || !slices.Contains(temporaryRefusals, p.code) {
+		return false
+	}
+	if c.r.Header.Get("Accept") != typeEventStream || c.r.URL.Query().Get("format") == "ndjson" {
+		return false
+	}
+	// No empty line follows: it would end an event without an id, after which the caller may forget where to resume.
+	c.send(http.StatusOK, []string{typeEventStream}, fmt.Appendf(nil, ": %s\nretry: %d\n", p.code, p.retryAfter.Milliseconds()))
+	return true
 }
 
 func (c *call) watcher() watch.Watcher {

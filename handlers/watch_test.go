@@ -153,3 +153,32 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	socket.until(t, `"op":"reset"`)
 	e.get(v1+since).problem(t, 410, "revision-compacted")
 }
+
+func TestAnEventSourceIsToldWhenToTryAgain(t *testing.T) {
+	e := newEnv(t, func(d *Deps) { d.MaxWatchers = 1 })
+	postponed := func(want string) {
+		t.Helper()
+		a := e.get(v1+"/watch", "Accept", typeEventStream).ok(t, 200)
+		expectEqual(t, "response", a.Header.Get("Content-Type")+"\n"+string(a.body), typeEventStream+"\n"+want)
+	}
+	e.openStream("", nil).until(t, "hello")
+	postponed(": too-many-watchers\nretry: 5000\n")
+	e.get(v1+"/watch", "Accept", "*/*").problem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch", "Accept", typeNDJSON).problem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch?format=ndjson", "Accept", typeEventStream).problem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch?kind=banana", "Accept", typeEventStream).problem(t, 400, "validation-failed")
+	e.h.Close()
+	postponed(": shutting-down\nretry: 2000\n")
+}
+
+func TestTheWebsocketChecksItsParameter(t *testing.T) {
+	e := newEnv(t, func(d *Deps) {
+		d.Feed = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUpgradeRequired) })
+	})
+	for _, query := range []string{"advertised=yes", "advertised=true&advertised=false"} {
+		e.get("/ws?"+query).problem(t, 400, "validation-failed")
+	}
+	for _, query := range []string{"advertised", "advertised=1", "advertised=FALSE", "dashboard"} {
+		e.get("/ws?"+query).ok(t, http.StatusUpgradeRequired)
+	}
+}

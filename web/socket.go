@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unicode/utf8"
 
 	"github.com/coder/websocket"
 	"golang.org/x/time/rate"
@@ -29,6 +30,7 @@ const (
 var (
 	goingAway    = websocket.CloseError{Code: websocket.StatusGoingAway, Reason: "the server is stopping"}
 	sessionEnded = websocket.CloseError{Code: websocket.StatusPolicyViolation, Reason: "the session has ended or its role has changed"}
+	invalidText  = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
 )
 
 // ServeHTTP opens a socket and returns when it is closed.
@@ -136,9 +138,12 @@ func (s *socket) read() error {
 	requestLimit := rate.NewLimiter(requestsPerSecond, requestBurst)
 	snapshotLimit := rate.NewLimiter(rate.Every(time.Second), 10)
 	for {
-		_, text, err := s.conn.Read(context.Background())
+		kind, text, err := s.conn.Read(context.Background())
 		if err != nil {
 			return err
+		}
+		if kind == websocket.MessageText && !utf8.Valid(text) {
+			return invalidText // RFC 6455, section 8.1
 		}
 		r, limit := parseRequest(text), requestLimit
 		switch {

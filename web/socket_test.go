@@ -229,3 +229,17 @@ func TestMessageTooLarge(t *testing.T) {
 		}
 	})
 }
+
+func TestTextThatIsNotUTF8ClosesTheSocket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{RequireSubscribe: true})
+		defer e.close()
+		c := e.dial()
+		if err := c.Write(t.Context(), websocket.MessageText, []byte("{\"op\":\"ping\",\"id\":\"\xff\"}")); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.wantClose(); got.Code != websocket.StatusInvalidFramePayloadData {
+			t.Errorf("closed with %v", got)
+		}
+	})
+}
