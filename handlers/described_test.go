@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strings"
 	"sync"
@@ -43,8 +44,9 @@ func (e *env) described(req *http.Request, a *answer) {
 		e.t.Fatal(err)
 	}
 	at := e.h.findEndpoint(req.Method, canonicalPath(req.URL))
-	if at == nil || e.h.deps.Site.BasePath != "" || req.URL.Query().Has("format") || !isOwn()[at.op.key()] {
-		return // no such operation, the other form, or a stand-in for what others serve
+	isOtherForm := req.URL.Query().Has("format") && req.URL.Query().Get("format") != "text"
+	if at == nil || e.h.deps.Site.BasePath != "" || isOtherForm || !isOwn()[at.op.key()] {
+		return // no such operation, a form of earlier releases, or a stand-in for what others serve
 	}
 	method, path := at.op.Method, at.op.Pattern
 	item := doc.Paths.Value(path)
@@ -109,5 +111,32 @@ func TestEveryCodeIsDescribed(t *testing.T) {
 		if !strings.Contains(text, code+" (") {
 			t.Errorf("no answer is described to be %s", code)
 		}
+	}
+}
+
+func TestDurationsAndTimesAreDescribedWithTheirLimits(t *testing.T) {
+	doc, err := description()
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := newEnv(t)
+	values := strings.Fields(`0 0s 0.5ms 1ms 499ms 500ms 0.4s 0.5s 1.5s 30s 60s 61s 1m0s 1m30s 300s 301s 300000ms 300001ms 5m 5m0s 5m1s 1h -5s
+		banana 2025-11-29 2025-11-29T06:50:00Z 2025-11-29T06:50:00.123+08:00 2025-13-29T06:50:00Z 2025-11-29T06:50:00 earlier.7`)
+	for _, x := range [][2]string{{"/kv", "wait"}, {"/watch", "quiet"}, {"/overview", "at"}, {"/events", "since"}, {"/events", "until"}} {
+		path, name := v1+x[0], x[1]
+		schema := doc.Paths.Value(path).Get.Parameters.GetByInAndName("query", name).Schema.Value
+		for _, value := range values {
+			status := e.do("HEAD", path+"?"+name+"="+url.QueryEscape(value), "").StatusCode
+			if isDescribed := schema.VisitJSON(value) == nil; isDescribed == (status == http.StatusBadRequest) {
+				t.Errorf("%s?%s=%s: the status is %d, and the schema says %t", path, name, value, status, isDescribed)
+			}
+		}
+	}
+}
+
+func TestTheRootOfTheAPIIsTheIndex(t *testing.T) {
+	e := newEnv(t)
+	for _, path := range []string{v1, v1 + "/"} {
+		expectEqual(t, path, string(e.get(path).ok(t, 200).body), string(e.get("/").body))
 	}
 }

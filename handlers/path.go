@@ -26,11 +26,15 @@ func (h *Handler) routePath(next http.Handler) http.Handler {
 }
 
 // belowBase returns a path without the base path. It refuses empty segments, which chi would take for parameters.
+// The root of the API is another name of the index.
 func (h *Handler) belowBase(path string) (string, bool) {
 	if h.isNameServerList(path) {
 		return path, true
 	}
 	path, ok := strings.CutPrefix(path, h.deps.Site.BasePath)
+	if path == v1 || path == v1+"/" {
+		path = "/"
+	}
 	return path, ok && strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
 }
 

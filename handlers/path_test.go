@@ -30,9 +30,10 @@ func TestNamesAreDecodedOnce(t *testing.T) {
 // An unset shell variable must not turn a request into one for something larger.
 func TestEmptySegmentsNameNothing(t *testing.T) {
 	e := newEnv(t, withConsole)
-	for _, path := range []string{"", "/", "/kv//k", "/kv/n/", "/kv/n/k/", "/topics/T/", "/topics/T/brokers/", "/topics//brokers"} {
+	for _, path := range []string{"/kv//k", "/kv/n/", "/kv/n/k/", "/topics/T/", "/topics/T/brokers/", "/topics//brokers"} {
 		e.admin("DELETE", v1+path, "").problem(t, 404, "no-such-endpoint")
 	}
+	e.admin("DELETE", v1+"/", "").problem(t, 405, "method-not-allowed")
 }
 
 func TestInsideAnotherRouter(t *testing.T) {

@@ -32,8 +32,9 @@ func finish(doc node, src *sources) (node, error) {
 			op["security"] = security(role)
 			finishParams(op)
 			addConditions(op, method, path, role)
-			finishContent(op)
+			finishContent(op, path)
 			addLegacyParams(op, path)
+			boundParams(op)
 		}
 	}
 	addRouteDigests(paths)
@@ -54,7 +55,7 @@ func liftExtensions(op node) {
 }
 
 // finishContent completes the request body and the responses of an operation.
-func finishContent(op node) {
+func finishContent(op node, path string) {
 	if body, ok := op["requestBody"].(node); ok {
 		finishBody(body)
 	}
@@ -72,10 +73,21 @@ func finishContent(op node) {
 			object(r, "content")["text/plain"] = node{"schema": text} // the default of probes
 		case status >= "400":
 			responses[status] = problemResponse(r["description"].(string))
+		case !strings.HasSuffix(path, ".json"):
+			object(r, "content")["text/plain"] = node{"schema": text}
 		}
 	}
 	responses["default"] = ref("responses", "refused")
+	if slices.Contains(servedByOthers, path) {
+		responses["default"] = node{"description": "Any other error.", "content": node{
+			"application/problem+json": node{"schema": ref("schemas", "Problem")},
+			"text/plain":               node{"schema": text},
+		}}
+	}
 }
+
+// servedByOthers are the paths whose handlers are of other packages, which report errors as text.
+var servedByOthers = []string{"/ws", "/ui/", "/metrics", "/metrics/brokers", "/debug/pprof/", "/openapi.json", "/swagger/doc.json"}
 
 // finishStreams describes streams as text, with the schema of their items in an extension.
 func finishStreams(content node) {

@@ -19,6 +19,24 @@ func finishParams(op node) {
 	}
 }
 
+// boundParams describes durations and times with their limits, for which a schema has nothing but patterns.
+func boundParams(op node) {
+	all, _ := op["parameters"].([]any)
+	for _, p := range all {
+		name, schema := p.(node)["name"], object(p.(node), "schema")
+		switch {
+		case name == "wait":
+			schema["pattern"] = waitPattern
+		case name == "quiet":
+			schema["pattern"] = quietPattern
+		case name == "at", name == "until":
+			schema["pattern"] = "^(" + timeOrAge + ")?$"
+		case name == "since" && op["operationId"] == "listEvents":
+			schema["pattern"] = "^(" + timeOrAge + `|[a-z0-9]+\.[0-9]{1,18})?$`
+		}
+	}
+}
+
 // addConditions describes the conditional requests that all reads and all writes support.
 func addConditions(op node, method, path, role string) {
 	addHeader := func(name, description string) {

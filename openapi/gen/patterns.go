@@ -15,6 +15,21 @@ var patterns = map[string]string{
 	"go-duration": `^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`,
 }
 
+const (
+	fraction = `(\.[0-9]{1,9})?`
+	// waitPattern is the durations from 500ms to 5m, as people and Go write them.
+	waitPattern = `^(([5-9][0-9]{2}|[1-9][0-9]{3,4}|[12][0-9]{5}|300000)ms|0\.[5-9][0-9]{0,8}s|([1-9][0-9]?|[12][0-9]{2})` + fraction + `s|300s` +
+		`|[1-4]m([1-5]?[0-9]` + fraction + `s)?|5m(0s)?)$`
+	// quietPattern is those from 1ms to 1m.
+	quietPattern = `^(([1-9][0-9]{0,3}|[1-5][0-9]{4})` + fraction + `ms|60000ms|0\.0{0,2}[1-9][0-9]{0,6}s|([1-9]|[1-5][0-9])` + fraction + `s|60s|1m(0s)?)$`
+
+	datePattern  = `[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])`
+	clockPattern = `([01][0-9]|2[0-3]):[0-5][0-9]`
+	// timeOrAge is a time of RFC 3339, or a duration before now.
+	timeOrAge = datePattern + `T` + clockPattern + `:[0-5][0-9]` + fraction + `(Z|[+-]` + clockPattern + `)` +
+		`|0|([0-9]{1,5}` + fraction + `h|[0-9]{1,7}` + fraction + `(ms|s|m)){1,4}`
+)
+
 // addRules adds the rules of a validate tag that swag ignores: our own, and those for maps and their elements.
 func addRules(schema node, rules []string) {
 	container := schema
