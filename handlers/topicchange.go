@@ -102,6 +102,9 @@ func (c *call) planOnBrokers(ctx context.Context, planner topicPlanner, r topicp
 		}
 	}
 	out, err := planner.ChangeTopic(ctx, r)
+	if r.Delete && out.Done {
+		c.h.deps.Overview.TopicDeleted(r.Topic, "")
+	}
 	if err != nil && mustBeAbsent && problemOf(err).kind == registry.Conflict {
 		return out, newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
 	}

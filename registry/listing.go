@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -92,6 +93,17 @@ func (l listing) reorder(s *Snapshot, ts Topics, before []*Listed) (listing, ind
 func (s *Snapshot) complete(l *listing, t *Topic, now time.Time) bool {
 	since := latest(latest(l.since, s.reg.pauses.excusedUntil()), time.UnixMilli(t.ChangedMillis))
 	return now.Sub(since) >= fullRound
+}
+
+// ListedTopics yields the topics for which [Live.Lists] is true.
+func (l *Live) ListedTopics() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, t := range l.topics {
+			if !l.counts || !yield(t.Name) {
+				return
+			}
+		}
+	}
 }
 
 // Unlisted reports whether a broker no longer registers a topic that it still has here.

@@ -77,6 +77,9 @@ type Server struct {
 	AdvertiseTo []netip.Prefix
 	// Peers supplies routes and cluster info while this server is behind. It may be nil.
 	Peers *peers.Watcher
+	// TopicDeleted, if not nil, is called after each request to delete a topic, even one without a route.
+	// cluster is "" for all.
+	TopicDeleted func(topic, cluster string)
 	// Stats are the server's counters.
 	Stats Stats
 

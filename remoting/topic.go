@@ -48,7 +48,11 @@ func (c *conn) topicList(req *wire.Command, a *answer, arg string, names func(*r
 
 // deleteTopic serves 216. The response is success even if the topic does not exist.
 func (c *conn) deleteTopic(req *wire.Command, a *answer) {
-	c.srv.Registry.DeleteTopic(req.Ext.Text(wire.FieldTopic).Value, req.Ext.Text(wire.FieldClusterName).Value, c.cause("deleteTopic"))
+	topic, cluster := req.Ext.Text(wire.FieldTopic).Value, req.Ext.Text(wire.FieldClusterName).Value
+	c.srv.Registry.DeleteTopic(topic, cluster, c.cause("deleteTopic"))
+	if c.srv.TopicDeleted != nil {
+		c.srv.TopicDeleted(topic, cluster)
+	}
 }
 
 // registerTopic serves 217. Brokers that are not registered are ignored, and the response is

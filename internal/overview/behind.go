@@ -18,8 +18,20 @@ func (w *Watcher) SetRouteSource(f func() string) {
 	w.routeSource = f
 }
 
-// describeNode replaces the answer if this name server has lost all its brokers, or serves the routes
-// of a peer.
+// Peers compares a name server with the others.
+type Peers interface {
+	// Behind reports whether this name server may lack brokers that they have.
+	Behind() bool
+}
+
+// SetPeers tells later overviews that this name server has peers. p must not call the watcher.
+func (w *Watcher) SetPeers(p Peers) {
+	w.answering.Lock()
+	defer w.answering.Unlock()
+	w.peers = p
+}
+
+// describeNode replaces the answer if this name server has lost all its brokers, or is behind its peers.
 func (w *Watcher) describeNode(a *Answer, empty bool) {
 	peer := w.routeSource()
 	hadBrokers := len(a.Clusters) > 0
@@ -31,7 +43,22 @@ func (w *Watcher) describeNode(a *Answer, empty bool) {
 		a.Answer, a.Note = lostAllBrokers(), a.Answer
 	case a.NoBrokers:
 		a.Answer, a.Note = lostAllBrokers(), api.Sentence{}
+	case w.peers != nil && w.peers.Behind():
+		describeBehindAlone(&a.Overview)
 	}
+}
+
+// describeBehindAlone says that this name server may lack brokers, and cannot get their routes from a peer.
+func describeBehindAlone(o *api.Overview) {
+	if o.Reach.Unwritable() == 0 {
+		o.Answer, o.Note = lang.Say("This name server may lack brokers, and no peer supplies their routes."), api.Sentence{}
+	}
+	o.Incidents = append(o.Incidents, api.Incident{
+		ID: behind, Level: warn, Kind: behind, BrokerNames: []string{},
+		What:   lang.Say("Not all brokers have registered here yet"),
+		Effect: lang.Say("Until then clients get incomplete routes, or none."),
+		Help:   lang.Say("Check that the peers are running. Brokers register automatically, every 30 s by default."),
+	})
 }
 
 func lostAllBrokers() api.Sentence { return lang.Say("This name server has lost all its brokers.") }

@@ -96,3 +96,37 @@ func TestBehindIsRemembered(t *testing.T) {
 		}
 	})
 }
+
+// peersAhead is whether peers are ahead.
+type peersAhead bool
+
+func (p peersAhead) Behind() bool { return bool(p) }
+
+func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
+	s := &scene{Registry: registry.New(registry.Options{}), t: t}
+	s.w = New(s.Registry)
+	s.w.SetPeers(peersAhead(true))
+	const want = "This name server may lack brokers, and no peer supplies their routes."
+	if a := s.want(0, 0, 0, "behind warn 0 "); a.Answer.Text != want {
+		t.Errorf("without brokers the answer is %q", a.Answer.Text)
+	}
+	s.come("c", 0, "OnlyC")
+	if a := s.want(1, 1, 1, "behind warn 0 "); a.Answer.Text != want {
+		t.Errorf("with a broker the answer is %q", a.Answer.Text)
+	}
+}
+
+func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {
+	for advice, setUp := range map[string]func(*Watcher){
+		"permission.\n  fingerpost brokers restore c\n\n":    func(*Watcher) {},
+		"fingerpost brokers restore c --all-servers\n\n":     func(w *Watcher) { w.SetPeers(peersAhead(false)) },
+		"with mqadmin addWritePerm on all name servers.\n\n": func(w *Watcher) { w.Mirrors = true },
+	} {
+		s := newScene(t, registry.Options{})
+		setUp(s.w)
+		s.WipeWritePerm("c", registry.Cause{})
+		if text := string(s.w.Now(lang.English).Text()); !strings.Contains(text, advice) {
+			t.Errorf("no %q in\n%s", advice, text)
+		}
+	}
+}

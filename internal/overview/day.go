@@ -36,6 +36,8 @@ type Memory struct {
 	News   []heading           // oldest first
 	Counts counts
 	Past   past
+	// Expected is the topics that masters had when they left, and have not registered since.
+	Expected expectedTopics
 	// Members were registered At, when the last process ended.
 	Members []registry.MemberInfo
 	Wiped   []string // brokers to which writes were stopped

@@ -141,7 +141,7 @@ func TestTimeline(t *testing.T) {
 		time.Sleep(time.Minute)
 		s.leave("b", 0)
 		time.Sleep(time.Minute)
-		s.come("b", 0)
+		s.come("b", 0, "OnlyB", "Both1", "Both2")
 		s.RestoreWritePerm("a", registry.Cause{Face: "dashboard", Actor: "lena"})
 		time.Sleep(time.Minute)
 		for whole, step := range map[bool]int{false: 4, true: 1} {

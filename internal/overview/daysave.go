@@ -20,6 +20,8 @@ func (w *Watcher) Memory() *Memory {
 	w.catchUp()
 	m := w.day.Memory
 	m.At, m.Left, m.News, m.Members = time.Now(), w.day.left(), slices.Clone(m.News), w.day.awaited(s)
+	w.settleExpected()
+	m.Expected = w.expected.clone()
 	m.Topics = w.gone.withRegistered(&convert.View{Snapshot: s})
 	for _, x := range m.Members {
 		if m.Topics[x.Name] == nil {
@@ -59,6 +61,8 @@ func (w *Watcher) Remember(m *Memory) {
 		w.day.Counts = counts
 	}
 	maps.Copy(w.gone, m.Topics)
+	maps.Copy(w.expected, expectedOf(m))
+	w.day.Expected = nil
 	for _, broker := range m.Wiped {
 		if w.registry.Snapshot().Wiped(broker) != nil {
 			continue // a warm restart has kept it

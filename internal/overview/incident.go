@@ -66,6 +66,8 @@ func (p *picture) incident(c *cause) api.Incident {
 			out.What = lang.Say("{broker} lost their masters", "broker", all(away))
 		}
 		out.Help = p.startAgain(away, halted)
+	case with(missingTopics) != nil:
+		describeMissingTopics(&out)
 	case with(suspended) != nil:
 		p.describeSuspended(&out, with(suspended))
 	case halted != nil:

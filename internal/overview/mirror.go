@@ -32,6 +32,13 @@ func (w *Watcher) describeMirror(o *api.Overview) {
 	if m := w.mirror.Load(); m != nil {
 		o.NameServers, awaited = (*m).NameServers(), (*m).Awaited()
 	}
+	for i := range o.Incidents { // a console cannot restore a write permission
+		x := &o.Incidents[i]
+		if x.Kind == stopped && x.Restorable != nil {
+			x.Help = lang.Say("Restore the write permission with mqadmin addWritePerm on all name servers.")
+		}
+		x.Restorable = nil
+	}
 	switch {
 	case len(o.Clusters) == 0:
 		o.Answer = lang.Say("The name servers have no brokers, or have not been read yet.")

@@ -61,7 +61,7 @@ func (s *scene) come(name string, id int64, topics ...string) {
 		}
 		reg.Topics.Add(strings.TrimPrefix(t, "-"), registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: own}})
 	}
-	if _, err := s.Register(reg, nil, registry.Cause{Face: "remoting"}); err != nil {
+	if _, err := s.Register(reg, nil, registry.Cause{Face: "remoting", Action: "registerBroker"}); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -203,7 +203,7 @@ func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
 	s.w.Forget("c")
 	s.want(4, 0, 3, "no-master bad 4 a,b")
 	s.come("a", 0, "Both1", "Both2") // without OnlyA
-	s.want(3, 2, 3, "writes-stopped bad 1 b")
+	s.want(4, 2, 3, "missing-topics bad 1 a", "writes-stopped bad 1 b")
 }
 
 // Who deletes a topic does not miss it, also if one of its brokers has left.

@@ -23,17 +23,21 @@ type picture struct {
 	last   map[string]*Left    // of each broker: its master if that left, else who left last
 	had    map[string]int      // number of topics of brokers that left
 	gone   map[string][]string // see Watcher.missing
+	missed map[string][]string // see expectedTopics.missed
 	// before is since when brokers kept clients from some topic in the last picture, began in this one.
 	before, began map[string]time.Time
 	// lost is the number of topics whose brokers all left, muted of those that now only consumers can
 	// use; both by cluster, with "" for all.
 	lost, muted map[string]int
+	// notWritable and notReadable are, likewise, the topics whose routes promise more than their brokers have.
+	notWritable, notReadable map[string]int
 }
 
 func newPicture(v *convert.View, c *census, left []Left, topics goneTopics, missing map[string][]string, before map[string]time.Time) *picture {
 	p := &picture{
 		View: v, census: c, left: left, last: make(map[string]*Left), had: make(map[string]int), gone: missing,
 		before: before, began: make(map[string]time.Time), lost: make(map[string]int), muted: make(map[string]int),
+		notWritable: make(map[string]int), notReadable: make(map[string]int),
 	}
 	for i := range left {
 		l := &left[i]
@@ -77,6 +81,8 @@ func (p *picture) reach(cluster string, registered *api.Reach) (r api.Reach) {
 	}
 	r.Topics += p.lost[cluster]
 	r.ReadOnly -= p.muted[cluster]
+	r.Writable -= p.notWritable[cluster]
+	r.Readable -= p.notReadable[cluster]
 	return r
 }
 
@@ -170,7 +176,7 @@ func (p *picture) causes() (causes []*cause) {
 			causes = append(causes, c)
 		}
 	}
-	return together(append(causes, p.silent()...))
+	return together(slices.Concat(causes, p.returnedWithout(), p.silent()))
 }
 
 // addTopic counts a topic in each of its clusters, and in all.

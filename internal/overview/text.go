@@ -23,13 +23,22 @@ func (a *Answer) Text() []byte {
 			}
 		}
 	}
+	where := ""
+	if a.hasPeers {
+		where = " --all-servers"
+	}
 	line("", a.Answer, a.Note)
 	for _, x := range a.Incidents {
 		b.WriteByte('\n')
 		line("", x.What)
 		line("  ", x.Effect, a.affectedTopics(&x), x.Help)
 		for _, broker := range x.Restorable {
-			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + "\n")
+			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + where + "\n")
+		}
+		if x.Kind == missingTopics && !a.Past {
+			for _, broker := range x.BrokerNames {
+				b.WriteString("  fingerpost brokers forget " + texttable.Cell(broker) + "\n")
+			}
 		}
 	}
 	if len(a.Clusters) > 0 && routeSourceOf(a.Incidents) == "" { // else the counts are unknown

@@ -51,10 +51,11 @@ type Watcher struct {
 	counted  atomic.Pointer[census]
 	mirror   atomic.Pointer[Mirror]
 
-	mu   sync.Mutex // guards the memory of what happened
-	sub  *registry.Subscription
-	day  day
-	gone goneTopics
+	mu       sync.Mutex // guards the memory of what happened
+	sub      *registry.Subscription
+	day      day
+	gone     goneTopics
+	expected expectedTopics
 	// deleted is topics that gone may still have.
 	deleted map[string]bool
 	// before is the state when changes were last taken in.
@@ -64,6 +65,7 @@ type Watcher struct {
 	answers     [2]*Answer            // by language
 	others      func() []api.Incident // see Report
 	routeSource func() string         // see SetRouteSource
+	peers       Peers                 // see SetPeers
 }
 
 // Answer is an overview in one language. All readers share it.
@@ -77,6 +79,7 @@ type Answer struct {
 	NoBrokers bool
 
 	language lang.Language
+	hasPeers bool
 	at       time.Time
 	took     time.Duration
 	revision uint64
@@ -87,6 +90,7 @@ func New(r *registry.Registry) *Watcher {
 	gob.Register(api.Time{}) // values of sentences
 	gob.Register(api.Names{})
 	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), gone: make(goneTopics), deleted: make(map[string]bool), day: newDay(time.Now())}
+	w.expected = make(expectedTopics)
 	w.routeSource = func() string { return "" }
 	w.before, w.sub = r.Subscribe(changeBuffer)
 	return w
@@ -156,6 +160,7 @@ func (w *Watcher) follow() {
 			}
 			s := w.registry.Snapshot() // not before, which may be older than the change
 			w.gone.add(c, w.before, s, w.deleted)
+			w.expected.add(c, w.before, s)
 			w.day.add(c, s)
 		default:
 			w.before = before
@@ -171,16 +176,21 @@ func (w *Watcher) Report(f func() []api.Incident) {
 	w.others = f
 }
 
-// Lost returns, for each topic that is not writable since brokers left that had it, those brokers.
+// Lost returns, for each topic that is not writable since brokers left that had it, or came back
+// without it, those brokers.
 func (w *Watcher) Lost() map[string][]string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.catchUp()
-	return w.missing(w.registry.Snapshot())
+	w.settleExpected()
+	s := w.registry.Snapshot()
+	lost := w.expected.missed(s)
+	maps.Copy(lost, w.missing(s))
+	return lost
 }
 
-// missing is Lost for a snapshot. After a restart, topics of brokers that have yet to return are not
-// missing.
+// missing is Lost for a snapshot and the brokers that are away. After a restart, topics of brokers that
+// have yet to return are not missing.
 func (w *Watcher) missing(s *registry.Snapshot) map[string][]string {
 	out := w.gone.byTopic(s, func(name string, closed bool) bool {
 		t := s.Topic(name)
@@ -194,13 +204,16 @@ func (w *Watcher) missing(s *registry.Snapshot) map[string][]string {
 	return out
 }
 
-// Forget removes the members of a broker that left, and reports whether there were any.
+// Forget removes the members of a broker that left and the topics that it came back without, and reports
+// whether there were any.
 func (w *Watcher) Forget(broker string) bool {
 	known := false
 	w.withMemory(func() {
+		w.settleExpected()
 		n := len(w.day.Left)
 		w.day.Left = slices.DeleteFunc(w.day.Left, func(l Left) bool { return l.Name == broker })
-		known = len(w.day.Left) < n
+		known = len(w.day.Left) < n || len(w.expected[broker].Topics) > 0
+		delete(w.expected, broker)
 		delete(w.gone, broker)
 	})
 	w.answering.Lock()
@@ -266,9 +279,11 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 		left := w.day.left()
 		w.gone.keep(left)
 		p = newPicture(v, w.census(v), left, w.gone, w.missing(s), w.day.Began)
+		w.settleExpected()
+		p.missed = w.expected.missed(s)
 		news, oldest = w.day.news(began, maxNews), w.day.Past.oldest()
 	})
-	a := &Answer{Overview: p.overview(), at: began, revision: s.Revision}
+	a := &Answer{Overview: p.overview(), at: began, revision: s.Revision, hasPeers: w.peers != nil}
 	w.withMemory(func() {
 		if !w.day.due.IsZero() { // brokers may have yet to return
 			maps.Copy(p.began, w.day.Began)

@@ -172,6 +172,7 @@ func (n *node) start(ctx context.Context) error {
 	if err := n.listenDiscovery(ctx, cfg); err != nil {
 		return err
 	}
+	n.remoting.TopicDeleted = n.overview.TopicDeleted
 	n.overview.Lookups = n.remoting.Stats.Lookups
 	n.startTask("the overview", n.overview.Run)
 	n.startTask("the log of changes", func(ctx context.Context) { logChanges(ctx, n.registry, n.log) })
@@ -180,6 +181,9 @@ func (n *node) start(ctx context.Context) error {
 	n.startTask("the check for expired brokers", n.sweeper.run)
 	if err := n.watchPeers(cfg); err != nil {
 		return err
+	}
+	if n.peers != nil && !n.mirrors() {
+		n.overview.SetPeers(n.peers)
 	}
 	if err := n.probeBrokers(cfg); err != nil {
 		return err

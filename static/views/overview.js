@@ -98,6 +98,22 @@ function buttons(x, ask) {
   const stopped = readOnly.value ? [] : x.restorable ?? [];
   if (role.value !== 'admin') return stopped.length > 0 ? [['', t('Sign in…'), () => { signedOut.value = true; }]] : [];
   const gone = x.kind === 'gone' && x.brokerNames.length <= 2 ? x.brokerNames : [];
+  const lacking = x.kind === 'missing-topics' && x.brokerNames.length <= 2 ? x.brokerNames : [];
   return [...stopped.slice(0, 2).map((broker) => [broker, t('Allow writes to {broker}…', { broker }), act('restore', broker)]),
-    ...gone.map((broker) => [broker, t('Forget {broker}…', { broker }), act('forget', broker)])];
+    ...gone.map((broker) => [broker, t('Forget {broker}…', { broker }), act('forget', broker)]),
+    ...lacking.map((broker) => [broker, t('Forget the topics of {broker}…', { broker }), async () => ask(await forgetTopics(broker))])];
+}
+
+/**
+ * Forgetting a broker, worded for one that came back without topics.
+ * @param {string} broker
+ */
+async function forgetTopics(broker) {
+  const { forget } = await import('../lib/actions.js');
+  return {
+    ...forget(broker),
+    title: t('Forget the missing topics of {broker}?', { broker }),
+    text: t('The topics that {broker} came back without no longer count as unavailable. Its offline members are removed from the lists too.', { broker }),
+    done: () => t('The missing topics of {broker} are forgotten', { broker }),
+  };
 }
