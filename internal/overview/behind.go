@@ -54,7 +54,7 @@ func describeBehindAlone(o *api.Overview) {
 		o.Answer, o.Note = lang.Say("This name server may lack brokers, and no peer supplies their routes."), api.Sentence{}
 	}
 	o.Incidents = append(o.Incidents, api.Incident{
-		ID: behind, Level: warn, Kind: behind, BrokerNames: []string{},
+		ID: registering, Level: warn, Kind: registering, BrokerNames: []string{},
 		What:   lang.Say("Not all brokers have registered here yet"),
 		Effect: lang.Say("Until then clients get incomplete routes, or none."),
 		Help:   lang.Say("Check that the peers are running. Brokers register automatically, every 30 s by default."),

@@ -107,11 +107,11 @@ func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
 	s.w = New(s.Registry)
 	s.w.SetPeers(peersAhead(true))
 	const want = "This name server may lack brokers, and no peer supplies their routes."
-	if a := s.want(0, 0, 0, "behind warn 0 "); a.Answer.Text != want {
+	if a := s.want(0, 0, 0, "registering warn 0 "); a.Answer.Text != want {
 		t.Errorf("without brokers the answer is %q", a.Answer.Text)
 	}
 	s.come("c", 0, "OnlyC")
-	if a := s.want(1, 1, 1, "behind warn 0 "); a.Answer.Text != want {
+	if a := s.want(1, 1, 1, "registering warn 0 "); a.Answer.Text != want {
 		t.Errorf("with a broker the answer is %q", a.Answer.Text)
 	}
 }

@@ -7,6 +7,9 @@ import (
 	"fingerpost/internal/lang"
 )
 
+// registering is the kind of the incident that lasts while brokers have yet to register after a restart.
+const registering = "registering"
+
 // Mirror reports on the name servers from which a registry is filled.
 type Mirror interface {
 	NameServers() []api.NameServer
@@ -53,7 +56,7 @@ func (w *Watcher) describeMirror(o *api.Overview) {
 			o.Answer, o.Note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
 		}
 		o.Incidents = append(o.Incidents, api.Incident{
-			ID: "registering", Level: warn, Kind: "registering", BrokerNames: awaited,
+			ID: registering, Level: warn, Kind: registering, BrokerNames: awaited,
 			What:   lang.Say("Waiting for {broker} to register again", "broker", all(awaited)),
 			Effect: lang.Say("Until then clients get incomplete routes, or none."),
 			Help:   lang.Say("Brokers register automatically, every 30 s by default."),

@@ -25,7 +25,7 @@ const most = 6; // incidents that are shown at once
 export function Overview() {
   const o = shown.value;
   if (!o) return failure.value ? html`<${Failed} page error=${failure.value} />` : html`<${Loading} lines=${10} />`;
-  if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${readOnly.value || isBehind(o) ? o.incidents.length > 0 && html`<${Incidents} o=${o} />` : html`<${Lazy} load=${firstSteps} />`}`;
+  if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${readOnly.value || isBehind(o) || routesAreUncertain(o) ? o.incidents.length > 0 && html`<${Incidents} o=${o} />` : html`<${Lazy} load=${firstSteps} />`}`;
   const sets = o.clusters.reduce((n, c) => n + c.sets.length, 0);
   const map = onScreen.value && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />
