@@ -321,7 +321,12 @@ func (w *world) compare() {
 	same("writable=false", list("writable=false"), unwritable)
 	same("readable=false", list("readable=false"), unreadable)
 	same("counts", []int{o.Reach.Unwritable(), o.Reach.Unreadable()}, []int{len(unwritable), len(unreadable)})
-	said, _ := o.Answer.Values["topics"].(float64)
+	sentence := o.Answer
+	if sentence.Text == "This name server has lost all its brokers." {
+		same("brokers", len(w.reg.Snapshot().Groups()), 0)
+		sentence = o.Note
+	}
+	said, _ := sentence.Values["topics"].(float64)
 	same("the sentence", said, len(unwritable))
 	inIncidents := 0
 	for _, x := range o.Incidents {
