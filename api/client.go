@@ -45,7 +45,7 @@ type Client struct {
 	base   string // without a slash at the end
 	opts   Options
 	http   *http.Client
-	fanout bool // see OnPeersToo
+	fanout fanoutMode
 
 	timeout time.Duration // how long the server may be silent; 0 is forever
 }

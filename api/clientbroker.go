@@ -65,8 +65,8 @@ func (c *Client) WritePerm(ctx context.Context, name string) (*WritePerm, error)
 
 // WipeWritePerm makes a broker's topics read-only, until it registers changed topics.
 func (c *Client) WipeWritePerm(ctx context.Context, name string, e Effect) (*WritePermChanged, error) {
-	r := c.withFanout(resource("brokers", name, "write-perm").writing(http.MethodDelete, Write{Effect: e}))
-	return fetch[WritePermChanged](ctx, c, r)
+	r := resource("brokers", name, "write-perm").writing(http.MethodDelete, Write{Effect: e})
+	return changeWithFanout[WritePermChanged](ctx, c, r)
 }
 
 // The modes of [Client.RestoreWritePerm].
@@ -80,5 +80,5 @@ const (
 // RestoreWritePerm restores the write permission of a broker's topics.
 func (c *Client) RestoreWritePerm(ctx context.Context, name, mode string, e Effect) (*WritePermChanged, error) {
 	r := resource("brokers", name, "write-perm").withQuery(url.Values{"mode": optional(mode)})
-	return fetch[WritePermChanged](ctx, c, c.withFanout(r.writing(http.MethodPut, Write{Effect: e})))
+	return changeWithFanout[WritePermChanged](ctx, c, r.writing(http.MethodPut, Write{Effect: e}))
 }

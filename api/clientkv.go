@@ -29,20 +29,20 @@ type KVWrite struct {
 
 // PutKV sets a key. The server saves it before it responds.
 func (c *Client) PutKV(ctx context.Context, namespace, key, value string, o KVWrite) (*KVSet, error) {
-	r := c.withFanout(resource("kv", namespace, key).withBody(KVPut{Value: &value}).writing(http.MethodPut, o.Write))
+	r := resource("kv", namespace, key).withBody(KVPut{Value: &value}).writing(http.MethodPut, o.Write)
 	r.createOnly = o.Create
-	return fetch[KVSet](ctx, c, r)
+	return changeWithFanout[KVSet](ctx, c, r)
 }
 
 // DeleteKV deletes a key.
 func (c *Client) DeleteKV(ctx context.Context, namespace, key string, o Write) error {
 	r := resource("kv", namespace, key).writing(http.MethodDelete, o)
-	if !c.fanout {
+	if c.fanout == noFanout {
 		return c.do(ctx, r, nil)
 	}
-	out, err := fetch[KVDeleted](ctx, c, c.withFanout(r))
-	if failed := out.Failed(); err == nil && len(failed) > 0 {
-		return &PeersFailed{failed}
+	out, err := changeWithFanout[KVDeleted](ctx, c, r)
+	if failed := out.Failed(); c.fanout == fanoutWithResults && len(failed) > 0 {
+		return &PeersFailed{Failed: failed}
 	}
 	return err
 }

@@ -52,7 +52,7 @@ func (c *Client) Topic(ctx context.Context, topic string, o Read) (*Topic, error
 // brokers that may register it again.
 func (c *Client) DeleteTopic(ctx context.Context, topic, cluster string, e Effect) (*TopicDeleted, error) {
 	r := resource("topics", topic).withQuery(url.Values{"cluster": optional(cluster)})
-	return fetch[TopicDeleted](ctx, c, c.withFanout(r.writing(http.MethodDelete, Write{Effect: e})))
+	return changeWithFanout[TopicDeleted](ctx, c, r.writing(http.MethodDelete, Write{Effect: e}))
 }
 
 // DeleteTopicPart removes one broker from the route of a topic.

@@ -84,8 +84,8 @@ type Incident struct {
 	// Level is bad if somebody cannot write or read now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
 	// Kind is no-master, writes-stopped, silent, gone, order-conf, suspended, unprobed, behind, disk,
-	// peer or check; in a console also registering, group, broker-unreachable, broker-denied or
-	// broker-busy. More may be added.
+	// partly-stopped, peer or check; in a console also registering, group, broker-unreachable,
+	// broker-denied or broker-busy. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`

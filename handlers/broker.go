@@ -103,7 +103,7 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 		out.Items = append(out.Items, sets[n])
 	}
 	return reply{body: out, table: func() *texttable.Table {
-		tb := memberTable(out.Items...)
+		tb := c.notePartialWipes(memberTable(out.Items...), out.Items...)
 		noteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
@@ -172,7 +172,8 @@ func (h *Handler) getBroker(c *call) (reply, error) {
 		return reply{}, err
 	}
 	set := c.view().BrokerSet(g)
-	return reply{body: set, version: brokerVersion(c, c.snap), table: func() *texttable.Table { return memberTable(set) }}, nil
+	table := func() *texttable.Table { return c.notePartialWipes(memberTable(set), set) }
+	return reply{body: set, version: brokerVersion(c, c.snap), table: table}, nil
 }
 
 // getMember returns a broker.

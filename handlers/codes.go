@@ -55,8 +55,8 @@ var catalogue = map[string]code{
 	"not-saved":               {http.StatusServiceUnavailable, "The change could not be saved", "Check the log and the disk, then repeat the request."},
 	"internal-error":          {http.StatusInternalServerError, "Internal error", "Report the error with the request id in instance."},
 
-	// These occur only in the results of the deprecated parameter fanout.
-	"peer-unreachable": {http.StatusServiceUnavailable, "The peer is unreachable", "Repeat the change on the peer when it is reachable."},
-	"peer-no-answer":   {http.StatusGatewayTimeout, "The peer did not respond", "Check whether the peer has made the change."},
+	// These occur only in the results of the parameter fanout.
+	"peer-unreachable": {http.StatusServiceUnavailable, "The peer is unreachable", "Repeat the change when the peer is reachable."},
+	"peer-no-answer":   {http.StatusGatewayTimeout, "The peer did not respond", "The peer may have made the change. Repeat it to be sure."},
 	"peer-refused":     {http.StatusBadGateway, "The peer refused the change", "Check that the peer accepts admin requests from this server."},
 }

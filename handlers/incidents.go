@@ -42,7 +42,7 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			if alone {
 				x.Level, x.Effect = "bad", lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
-		case p.Differences > 0:
+		case p.Differences > 0 && !h.onlyPartialWipes(h.deps.Peers.Report(p.Peer).Items):
 			var names []string
 			for _, d := range h.deps.Peers.Report(p.Peer).Items {
 				names = append(names, peers.Name(&d))
@@ -58,6 +58,7 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 		}
 		out = append(out, x)
 	}
+	out = append(out, h.partialWipeIncidents()...)
 	if h.deps.Console != nil {
 		if full := h.deps.Console.FullDisks(); len(full) > 0 {
 			out = append(out, api.Incident{

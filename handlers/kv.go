@@ -113,6 +113,7 @@ const maxKVName = 255
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	maxlength(255) example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	api.KVPut	true	"the value"
+//	@Param	fanout	query	string	false	"peers makes the change on all peers too. Check results: the status is 200 even if some have failed."	enums(none,peers)
 //	@Success	200	{object}	api.KVSet	"the key existed"
 //	@Success	201	{object}	api.KVSet	"the key was created"
 //	@Failure	503	{object}	api.Problem	"not-saved"
@@ -192,7 +193,8 @@ func (c *call) checkOrder(ns, topic, value string) error {
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
-//	@Success	200	{object}	api.KVDeleted	"only with the deprecated parameter fanout=peers"
+//	@Param	fanout	query	string	false	"peers makes the change on all peers too. Check results: the status is 200 even if some have failed."	enums(none,peers)
+//	@Success	200	{object}	api.KVDeleted	"only with fanout=peers"
 //	@Success	204	"the key was deleted"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Failure	503	{object}	api.Problem	"not-saved"

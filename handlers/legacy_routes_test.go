@@ -3,7 +3,6 @@ package handlers
 //lint:file-ignore SA1019 These are the tests of the deprecated methods.
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -188,44 +187,6 @@ func TestConflictsAreListed(t *testing.T) {
 	} {
 		expectEqual(t, kind, list(kind), []string{want})
 	}
-}
-
-func TestFanout(t *testing.T) {
-	p := new(peer)
-	e := newEnv(t, withPeer(t, p, "unreachable:9876"))
-	c, ctx := e.client().OnPeersToo(), t.Context()
-	e.broker("a", 0, "10.0.0.1:10911", "%RETRY%g")
-	dry := worked(c.WipeWritePerm(ctx, "a", api.DryRun))(t).Results
-	expectEqual(t, "codes", []string{dry[0].Problem.Code, dry[1].Problem.Code}, []string{"broker-not-found", "peer-unreachable"})
-
-	there := &env{t: t, reg: p.reg}
-	there.broker("a", 0, "10.0.0.1:10911", "%RETRY%g")
-	there.register(registry.MemberInfo{Cluster: "Other", Name: "b", Addr: "10.0.0.2:10911", Timeout: hung}, "%RETRY%g")
-	before := p.reg.Snapshot().Revision
-	expectEqual(t, "dry run", worked(c.DeleteTopic(ctx, "%RETRY%g", "", api.DryRun))(t).Results[0].Status, 200)
-	e.admin("PUT", v1+"/kv/n/k?fanout=peers", `{"value":"v"}`, ifMatch, "*").problem(t, 412, "precondition-failed")
-	expectEqual(t, "revision of the peer", p.reg.Snapshot().Revision, before)
-
-	expectEqual(t, "topics", worked(c.WipeWritePerm(ctx, "a", api.Apply))(t).Results[0].TopicCount, new(2))
-	expectEqual(t, "wiped", p.reg.Snapshot().Wiped("a") != nil, true)
-	text := e.admin("PUT", v1+"/brokers/a/write-perm?fanout=peers&format=text", "").ok(t, 200).String()
-	expectEqual(t, text, strings.Contains(text, "peer unreachable:9876 503"), true)
-	expectEqual(t, "restored", p.reg.Snapshot().Wiped("a"), nil)
-
-	worked(c.DeleteTopic(ctx, "%RETRY%g", "DefaultCluster", api.Apply))(t)
-	expectEqual(t, "remaining broker", p.reg.Snapshot().Topic("%RETRY%g").Queues()[0].Broker, "b")
-
-	worked(c.PutKV(ctx, "n", "a/b", "v", api.KVWrite{}))(t)
-	expectEqual(t, "keys", p.reg.Snapshot().AllKV()["n"], map[string]string{"a/b": "v"})
-	_, partly := errors.AsType[*api.PeersFailed](c.DeleteKV(ctx, "n", "a/b", api.Write{}))
-	expectEqual(t, "failed on a peer", partly, true)
-	expectEqual(t, "keys", len(p.reg.Snapshot().AllKV()["n"]), 0)
-}
-
-func TestFanoutWithoutPeersChangesNothing(t *testing.T) {
-	e := newEnv(t)
-	e.admin("PUT", v1+"/kv/n/k?fanout=peers", `{"value":"v"}`).problem(t, 400, "validation-failed")
-	e.get(v1+"/kv/n/k").problem(t, 404, "kv-not-found")
 }
 
 func TestCheckPeerAndFilterDifferences(t *testing.T) {

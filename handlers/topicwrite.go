@@ -20,6 +20,7 @@ import (
 //	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
 //	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	fanout	query	string	false	"peers makes the change on all peers too. Check results: the status is 200 even if some have failed."	enums(none,peers)
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"
 //	@Failure	404	{object}	api.Problem	"topic-not-found, cluster-not-found"
 //	@Router	/api/v1/topics/{topic} [delete]
@@ -86,6 +87,11 @@ func (c *call) deleteWith(topic string, brokers []string) (commands []string) {
 	}
 	slices.Sort(commands)
 	return slices.Compact(commands)
+}
+
+// nothingDeleted is the reply for a topic that only peers have.
+func (c *call) nothingDeleted() reply {
+	return c.topicDeleted(c.param("topic"), registry.Deleted{From: []string{}, Revision: c.snap.Revision}, nil)
 }
 
 func (c *call) topicDeleted(topic string, d registry.Deleted, deleteWith []string) reply {

@@ -15,6 +15,7 @@ import (
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
+//	@Param	fanout	query	string	false	"peers makes the change on all peers too. Check results: the status is 200 even if some have failed."	enums(none,peers)
 //	@Success	200	{object}	api.WritePermChanged	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [delete]
@@ -32,6 +33,7 @@ func (h *Handler) wipeWritePerm(c *call) (reply, error) {
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	mode	query	string	false	"previous restores the registered permissions, rw makes all topics readable and writable."	enums(previous,rw) default(previous)
+//	@Param	fanout	query	string	false	"peers makes the change on all peers too. Check results: the status is 200 even if some have failed."	enums(none,peers)
 //	@Success	200	{object}	api.WritePermChanged	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [put]
@@ -55,7 +57,14 @@ func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool, err
 		}
 	}
 	c.snap = c.h.deps.Registry.Snapshot()
-	out := api.WritePermChanged{BrokerName: g.Name, WritePerm: perm, TopicCount: topics, DryRun: c.dry, Revision: c.revision(c.snap.Revision)}
+	return c.writePermChanged(perm, topics), nil
+}
+
+func (c *call) writePermChanged(perm string, topics int) reply {
+	out := api.WritePermChanged{
+		BrokerName: c.param("brokerName"), WritePerm: perm, TopicCount: topics,
+		DryRun: c.dry, Revision: c.revision(c.snap.Revision),
+	}
 	return reply{body: out, table: func() *texttable.Table {
 		if c.h.deps.Legacy.Forms {
 			return legacyWritePermTable(out)
@@ -66,5 +75,5 @@ func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool, err
 			tb.Note("%s", language(c.r).Text("until the next changed registration of the broker"))
 		}
 		return tb
-	}}, nil
+	}}
 }

@@ -100,7 +100,7 @@ type DeleteTopic struct {
 	Cluster *string `xor:"where" help:"Delete the topic only from the brokers of this cluster."`
 	Brokers bool    `xor:"where" help:"Delete it on all brokers too, with its messages, and on all name servers. Needs a console."`
 	Force   bool    `help:"With --brokers, delete the topic despite the risks for which this was refused."`
-	Change
+	PeerChange
 }
 
 // Run removes a topic.
@@ -163,7 +163,7 @@ func (c *ListBrokers) Run(e *Env) error {
 // WipeBroker is `fingerpost brokers wipe`.
 type WipeBroker struct {
 	Broker string `arg:"" help:"The broker's name."`
-	Change
+	PeerChange
 }
 
 // Run wipes the write permission.
@@ -175,7 +175,7 @@ func (c *WipeBroker) Run(e *Env) error {
 type RestoreBroker struct {
 	Broker string `arg:"" help:"The broker's name."`
 	Mode   string `enum:"previous,rw" default:"previous" help:"previous restores the permission that the broker registered for each topic; rw makes every topic readable and writable, as the Java server does."`
-	Change
+	PeerChange
 }
 
 // Run restores the write permission.
@@ -342,11 +342,14 @@ type PutKV struct {
 	kvKey
 	Value  string `arg:"" help:"The value."`
 	Create bool   `hidden:""`
-	Change
+	PeerChange
 }
 
 // Run sets a key.
 func (c *PutKV) Run(e *Env) error {
+	if c.Create && c.AllServers {
+		return UsageError("--create cannot be used with --all-servers")
+	}
 	if c.Create {
 		return c.create(e)
 	}
@@ -356,12 +359,12 @@ func (c *PutKV) Run(e *Env) error {
 // DeleteKV is `fingerpost kv delete`.
 type DeleteKV struct {
 	kvKey
-	Change
+	PeerChange
 }
 
-// Run removes a key. As text, it prints nothing.
+// Run removes a key. As text, it prints nothing for one server.
 func (c *DeleteKV) Run(e *Env) error {
-	if err := c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key); err != nil {
+	if err := c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key); err != nil || c.AllServers {
 		return err
 	}
 	deleted := map[string]any{"namespace": c.Namespace, "key": c.Key, "dryRun": c.DryRun}

@@ -8,6 +8,8 @@
 //
 // While this server is behind its peers, the watcher also fetches routes and brokers for its callers
 // from one of them. It keeps none of the routes.
+//
+// Only [Watcher.FanOut] changes peers, for an operator.
 package peers
 
 import (
@@ -58,6 +60,9 @@ type Watcher struct {
 
 	polled  chan struct{} // closed when each peer has been polled once
 	flights singleflight.Group
+
+	partialWipes atomic.Pointer[[]PartialWipe]
+	wipesDue     atomic.Bool
 }
 
 // New returns a watcher.

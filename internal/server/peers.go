@@ -45,6 +45,7 @@ func (n *node) watchPeers(cfg *config.Config) error {
 	n.peers = peers.New(o)
 	n.remoting.Peers = n.peers
 	n.startTask("the comparison with peers", n.peers.Run)
+	n.startTask("the comparison of write permissions", n.peers.WatchWipes)
 	return nil
 }
 

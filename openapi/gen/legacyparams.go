@@ -56,8 +56,6 @@ func legacyParams(operationID string) []legacyParam {
 		return []legacyParam{flagParam("raw", "Return only the value. Use format=text.")}
 	case "putMember", "deleteMember":
 		return []legacyParam{flagParam("dryRun", "Return what would change, without changing it.")}
-	case "putKey", "deleteKey", "deleteTopic", "wipeWritePerm", "restoreWritePerm":
-		return []legacyParam{textParam("fanout", "With peers, make the change on all peers too.", "none", "peers")}
 	}
 	return nil
 }

@@ -1,0 +1,21 @@
+package main
+
+import "testing"
+
+func TestAllServers(t *testing.T) {
+	t.Parallel()
+	peer := start(t, t.TempDir())
+	addr := peer.remoting(t)
+	d := newFixture(t, "--peers="+addr)
+
+	d.expect(t, "kv put n k v --all-servers", 0, `(?s)this server +ok.*`+addr+` +ok`)
+	d.expect(t, "kv delete n k", 0, `^$`)
+	d.expect(t, "kv delete n k --all-servers --dry-run", 0, `nothing was changed`)
+	d.expect(t, "kv delete n k --all-servers -o json", 0, `"status": ?200`)
+	d.expect(t, "kv delete n k --all-servers", 3, `does not exist`)
+	d.expect(t, "brokers wipe broker-a --all-servers", 1, `(?s)broker-not-found.*failed on `+addr)
+
+	peer.end(t)
+	d.expect(t, "brokers restore broker-a --all-servers", 1, `(?s)peer-unreachable.*failed on `+addr)
+	d.expect(t, "topics delete Unknown --all-servers -o json", 1, `failed on `+addr)
+}

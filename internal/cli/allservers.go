@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"fingerpost/api"
+	"fingerpost/internal/lang"
+	"fingerpost/internal/texttable"
+)
+
+// PeerChange are the flags of commands whose change the server can pass on to its peers.
+type PeerChange struct {
+	Change
+	AllServers bool `name:"all-servers" help:"Make the change on the server's peers too, and fail unless it reaches all of them."`
+}
+
+// peerResponse is what matters here of the responses to such changes.
+type peerResponse struct {
+	api.PeerResults
+	TopicCount *int     `json:"topicCount"`
+	DeleteWith []string `json:"deleteWith"`
+}
+
+func (c *PeerChange) send(e *Env, method string, query url.Values, body any, path ...string) error {
+	if !c.AllServers {
+		return c.Change.send(e, method, query, body, path...)
+	}
+	query.Set("fanout", "peers")
+	if c.DryRun {
+		query.Set("dryRun", "true")
+	}
+	server := c.Server
+	server.Form = "json" // the exit status depends on the results
+	text, err := server.fetch(e, method, query, body, path...)
+	if err != nil {
+		return err
+	}
+	var response peerResponse
+	if err := json.Unmarshal(text, &response); err != nil {
+		return fmt.Errorf("the response cannot be read: %w", err)
+	}
+	l := Language(e.Vars)
+	if c.Form != "json" {
+		text = response.table(l, c.DryRun).Bytes()
+	}
+	if err := c.print(e, text); err != nil {
+		return err
+	}
+	failure, failed := errors.AsType[*api.PeersFailed](response.Err())
+	if !failed {
+		return nil
+	}
+	var names []string
+	for _, r := range failure.Failed {
+		names = append(names, texttable.Cell(r.Peer))
+	}
+	return errors.New(l.Text("failed on {names}: resolve the causes above, then repeat the command", "names", strings.Join(names, ", ")))
+}
+
+// table returns a line for each name server.
+func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
+	tb := texttable.New("SERVER", "RESULT", "TOPICS", "DETAIL")
+	results := r.Results
+	if !slices.ContainsFunc(results, func(x api.PeerResult) bool { return x.Self }) {
+		results = slices.Insert(results, 0, api.PeerResult{Self: true, TopicCount: r.TopicCount})
+	}
+	for _, x := range results {
+		name := x.Peer
+		if x.Self {
+			name = l.Text("this server")
+		}
+		problem := cmp.Or(x.Problem, &api.Problem{Code: "ok"})
+		tb.Row(name, problem.Code, x.TopicCount, problem.Detail)
+	}
+	for _, command := range r.DeleteWith {
+		tb.Note("%s", l.Text("to delete it on the brokers too: {command}", "command", command))
+	}
+	if dryRun {
+		tb.Note("%s", l.Text("dry run: nothing was changed"))
+	}
+	return tb
+}
