@@ -10,7 +10,7 @@ const topicsOf = (broker) => useGroups().find((g) => g.name === broker)?.topics 
 export const wipe = (broker) => ({
   title: t('Stop writes to {broker}?', { broker }), action: t('Stop writes'), danger: true, typed: broker,
   text: t('Topics that become read-only here: {n}. Producers notice within about 30 s. This lasts until {broker} registers a changed configuration. The broker keeps running, and consumers are not affected.', { n: topicsOf(broker), broker }),
-  request: { method: 'DELETE', address: path('brokers', broker, 'write-perm') },
+  request: { method: 'DELETE', address: path('brokers', broker, 'write-perm') }, fanout: true,
   done: (r) => t(['Writes to {broker} are stopped: {n} topic', 'Writes to {broker} are stopped: {n} topics'], { broker, n: r.topicCount }),
 });
 
@@ -18,7 +18,7 @@ export const wipe = (broker) => ({
 export const restore = (broker) => ({
   title: t('Allow writes to {broker} again?', { broker }), action: t('Allow writes'),
   text: t('Topics that get back the permission last registered by {broker}: {n}. Producers notice within about 30 s.', { n: topicsOf(broker), broker }),
-  request: { method: 'PUT', address: path('brokers', broker, 'write-perm') },
+  request: { method: 'PUT', address: path('brokers', broker, 'write-perm') }, fanout: true,
   done: (r) => t(['Writes to {broker} are allowed again: {n} topic', 'Writes to {broker} are allowed again: {n} topics'], { broker, n: r.topicCount }),
 });
 
@@ -34,8 +34,8 @@ export const forget = (broker) => ({
 export const deleteTopic = (topic, broker) => ({
   leaves: !broker, // the topic's page has nothing to show afterwards
   title: broker ? t('Delete {topic} of {broker}?', { topic, broker }) : t('Delete the topic {topic}?', { topic }), action: t('Delete'), danger: true, typed: topic, wide: true,
-  text: t('The topic is removed from the routes of this server, so producers and consumers no longer find it. Brokers are not notified, and keep the topic and its messages.'),
-  request: { method: 'DELETE', address: broker ? path('topics', topic, 'brokers', broker) : path('topics', topic) },
+  text: t('The topic is removed from the routes, so producers and consumers no longer find it. Brokers are not notified, and keep the topic and its messages.'),
+  request: { method: 'DELETE', address: broker ? path('topics', topic, 'brokers', broker) : path('topics', topic) }, fanout: !broker,
   done: () => t('{topic} deleted', { topic }),
 });
 
@@ -50,7 +50,7 @@ export const unregister = (member) => ({
 /** Remove a key. */
 export const deleteKey = (ns, key, etag) => ({
   title: t('Remove the key {key}?', { key }), action: t('Delete'), danger: true, typed: key,
-  text: t('The key is removed from the namespace {ns} of this server, in memory and on disk.', { ns }),
-  request: { method: 'DELETE', address: path('kv', ns, key), headers: etag ? { 'If-Match': etag } : {} },
+  text: t('The key is removed from the namespace {ns}, in memory and on disk.', { ns }),
+  request: { method: 'DELETE', address: path('kv', ns, key), headers: etag ? { 'If-Match': etag } : {} }, fanout: true,
   done: () => t('Removed {key}', { key }),
 });

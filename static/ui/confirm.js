@@ -5,6 +5,7 @@ import { rich, t } from '../lib/i18n.js';
 import { curl, send } from '../lib/api.js';
 import { Dialog } from './dialog.js';
 import { readOnly, say } from '../lib/live.js';
+import { AllServers, showResults, useAllServers } from './allservers.js';
 import { Code, Icon } from './atoms.js';
 import { Loading } from './states.js';
 
@@ -16,32 +17,36 @@ import { Loading } from './states.js';
  * @param {boolean} [p.danger]
  * @param {string} [p.typed] what has to be typed before the button works
  * @param {{method: string, address: string, body?: any, headers?: object}} p.request
+ * @param {boolean} [p.fanout] whether the request can go to all name servers
  * @param {(result: any) => any} [p.preview] draws the outcome of a dry run, which is made first
  * @param {(result: any) => string} p.done what is said afterwards
  * @param {() => void} p.onClose
  * @param {(result: any) => void} [p.onDone]
  */
-export default function Confirm({ title, text, action, danger, typed, request, preview, done, onClose, onDone, wide }) {
+export default function Confirm({ title, text, action, danger, typed, request, fanout, preview, done, onClose, onDone, wide }) {
   const [name, setName] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState(null);
   const [dry, setDry] = useState(preview ? null : {});
   const id = useId();
+  const servers = useAllServers(Boolean(fanout));
+  const chosen = { ...request, address: servers.extend(request.address) };
   useEffect(() => {
     if (!preview) return;
     const address = request.address + (request.address.includes('?') ? '&' : '?') + 'dryRun=true';
     send(request.method, address, { body: request.body, headers: request.headers }).then((r) => setDry(r.body ?? {}), setError);
   }, []);
-  const ready = dry !== null && (!typed || name === typed) && !busy;
+  const ready = dry !== null && servers.ready && (!typed || name === typed) && !busy;
   const submit = async () => {
     if (!ready) return;
     setBusy(true);
     setError(null);
     try {
-      const { body } = await send(request.method, request.address, { body: request.body, headers: request.headers });
+      const response = await send(request.method, chosen.address, { body: request.body, headers: request.headers });
       // The view below may have been closed, so the message is not shown in the dialog.
-      say(done(body));
-      onDone?.(body);
+      if (servers.checked) showResults(done(response.body), chosen, response);
+      else say(done(response.body));
+      onDone?.(response.body);
       onClose();
     } catch (err) {
       setError(err);
@@ -51,10 +56,10 @@ export default function Confirm({ title, text, action, danger, typed, request, p
   return html`<${Dialog} title=${title} onClose=${onClose} onSubmit=${submit} wide=${wide}>
     <div class="prose stack">${text}</div>
     ${preview && (dry ? preview(dry) : !error && html`<${Loading} lines=${2} />`)}
-    ${!readOnly.value && html`<p class="small muted">${t('This changes this server only. Repeat it on the other NameServers.')}</p>`}
+    ${!readOnly.value && html`<${AllServers} choice=${servers} />`}
     ${typed && html`<label class="field"><span id=${id}>${rich('Type {name} to confirm', { name: html`<b class="mono">${typed}</b>` })}</span>
       <input class="in mono" value=${name} onInput=${(e) => setName(e.target.value)} autofocus autocomplete="off" spellcheck=${false} /></label>`}
-    <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(request.method, request.address, request.body, request.headers)} label=${t('Equivalent command')} /></details>
+    <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(request.method, chosen.address, request.body, request.headers)} label=${t('Equivalent command')} /></details>
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span><b>${error.title || error.code}</b> ${error.message}${error.requestId && html` <span class="faint mono small">${error.requestId}</span>`}</span></p>`}
     <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${onClose}>${t('Cancel')}</button>
       <button class=${'btn primary' + (danger ? ' danger' : '')} disabled=${!ready}>${busy ? t('Working…') : action}</button></div><//>`;

@@ -12,6 +12,7 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
+import { PartialWipe, partialWipeOf } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
 import { Sentence } from '../ui/sentence.js';
 import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
@@ -35,16 +36,17 @@ export default function BrokerPage({ path }) {
       <${Events} fixed=${{ broker: name }} />`;
   }
   const here = g.members.length > 0;
+  const partial = partialWipeOf(name);
   const tabs = { members: t('Members'), ...(here && { topics: t('Topics') }), history: t('History'), ...(here && { raw: 'JSON' }) };
   const now = tab in tabs ? tab : 'members';
   return html`<${Head} crumb=${crumb} title=${visible(name)}>${role.value === 'admin' && g.gone.length > 0 && html`<button type="button" class="btn" id="forget" onClick=${() => ask(forget(name))}>${t('Forget')}…</button>`}
-    ${isAdmin.value && here && (g.wipe
-      ? html`<button type="button" class="btn primary" id="restore" onClick=${() => ask(restore(name))}>${t('Allow writes')}…</button>`
-      : html`<button type="button" class="btn danger" id="wipe" onClick=${() => ask(wipe(name))}>${t('Stop writes')}…</button>`)}<//>
+    ${isAdmin.value && here && (g.wipe || partial) && html`<button type="button" class="btn primary" id="restore" onClick=${() => ask(restore(name))}>${t('Allow writes')}…</button>`}
+    ${isAdmin.value && here && (!g.wipe || partial) && html`<button type="button" class="btn danger" id="wipe" onClick=${() => ask(wipe(name))}>${t('Stop writes')}…</button>`}<//>
     <div class="row"><span class="muted"><${Name} of=${g.cluster} />${g.zone && ' · ' + g.zone} · ${t(['{n} topic', '{n} topics'], { n: g.topics })}</span>
       ${!here ? html`<${Badge} level="bad" icon="expired">${t('offline')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
-    ${g.wipe && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker registers a changed configuration.')}</span></div>`}
+    ${partial && html`<${PartialWipe} incident=${partial} />`}
+    ${g.wipe && !partial && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker registers a changed configuration.')}</span></div>`}
     <${ProbeWarnings} members=${g.members} />
     <${AdvertiseWarning} brokerName=${name} />
     <${Tabs} label=${t('Views of this broker')} now=${now} to=${['brokers', name]} tabs=${tabs} />

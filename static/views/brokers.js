@@ -15,6 +15,7 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
+import { partialWipeOf, StoppedBadge } from '../ui/partialwipe.js';
 import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
@@ -42,7 +43,7 @@ const unprobed = (m) => m.probe?.state === 'unreachable';
 function stateBadge(m) {
   if (m.problem) return html`<${Badge} level="warn" icon="warn">${word(m.problem)}<//>`;
   if (unprobed(m) && m.rank === 3) return html`<${Badge} level="warn" icon="help">${t('not probed')}<//>`;
-  return m.rank === 2 ? html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>` : html`<${State} member=${m} />`;
+  return m.rank === 2 ? html`<${StoppedBadge} broker=${m.brokerName} />` : html`<${State} member=${m} />`;
 }
 
 const columns = (ask, flow) => [
@@ -85,7 +86,7 @@ export default function Brokers() {
   }, [masters]);
   const all = useMemo(() => {
     const now = serverNow();
-    const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' || flow(m)?.problem ? 1 : g.wipe ? 2 : 3);
+    const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' || flow(m)?.problem ? 1 : g.wipe || partialWipeOf(g.name) ? 2 : 3);
     return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem })));
   }, [sets, flow]);
   const groups = { '': all, look: all.filter((m) => m.rank < 3 || unprobed(m) || hasAddressProblem(m)), gone: all.filter((m) => m.rank === 0) };

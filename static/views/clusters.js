@@ -9,6 +9,7 @@ import { asOf, readOnly, store } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Glyph, Go, Head, Name, State } from '../ui/atoms.js';
 import { Address, Time } from '../ui/member.js';
+import { partialWipeOf, StoppedBadge } from '../ui/partialwipe.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 
 export default function Clusters() {
@@ -44,7 +45,7 @@ function Box({ g, by }) {
       ${by === 'cluster' ? g.zone && html`<span class="small faint">${g.zone}</span>` : html`<span class="small faint"><${Name} of=${g.cluster} /></span>`}</div>
     <div class="row">${[...g.members, ...g.gone].map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
     <div class="row small">${!g.hasMaster && html`<${Badge} level="bad" icon="warn">${g.members.length > 0 ? t('no master') : t('offline')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
-      ${g.masterSuspended && html`<${Badge} level="warn" icon="pause">${t('master suspended')}<//>`}${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}${g.wipe && html`<${Badge} level="warn" icon="lock">${t('writes stopped')}<//>`}
+      ${g.masterSuspended && html`<${Badge} level="warn" icon="pause">${t('master suspended')}<//>`}${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}${(g.wipe || partialWipeOf(g.name)) && html`<${StoppedBadge} broker=${g.name} />`}
       <span class="faint">${t(['{n} topic', '{n} topics'], { n: g.topics })}</span></div></article>`;
 }
 

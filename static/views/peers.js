@@ -10,6 +10,7 @@ import { readOnly } from '../lib/live.js';
 import { route, setQuery } from '../lib/router.js';
 import { Ago, Badge, Code, Go, Head, Icon, Name, When } from '../ui/atoms.js';
 import { Filter, Select } from '../ui/filters.js';
+import { PartialWipe, partialWipes } from '../ui/partialwipe.js';
 import { Blank, Got, NoMatch, usePolled } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 
@@ -27,7 +28,7 @@ function Matrix() {
   const got = usePolled('peers');
   return html`<${Head} title=${pageTitle()} text=${readOnly.value ? t('The NameServers that this console reads, compared with what it shows.') : t('The other NameServers, compared with this one.')} /><${Got} from=${got}>${(list) => {
     if (list.items.length === 0) return html`<div class="card"><${Blank} icon="peers" title=${t('No peers are configured')} text=${t('NameServers do not share data: each broker registers with all of them. Configure the addresses of the others to see how they differ from this one.')}><${Code} text="peers=10.0.0.2:9876;10.0.0.3:9876" label=${t('Example')} /><//></div>`;
-    return html`<div class="card scroll" tabindex="0" role="region" aria-label=${pageTitle()}><table class="t"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Software')}</th>
+    return html`${partialWipes().map((x) => html`<${PartialWipe} key=${x.id} incident=${x} />`)}<div class="card scroll" tabindex="0" role="region" aria-label=${pageTitle()}><table class="t"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Software')}</th>
       <th scope="col" class="num">${t('Brokers')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col">${t('Differences')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
       <tbody>${list.items.map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td><${PeerState} of=${p} /></td><td>${software(p)}</td>
         <td class="num">${known(p, p.brokerCount)}</td><td class="num">${known(p, p.memberCount)}</td><td class="num">${known(p, p.topicCount)}</td><td><${Differs} of=${p} /></td>
@@ -47,6 +48,7 @@ function PeerState({ of }) {
 
 function Differs({ of }) {
   if (of.state === 'self' || !of.checkedAt) return '–';
+  if (!of.differences && partialWipes().length > 0) return html`<${Badge} level="warn" icon="lock">${t('writes partly stopped')}<//>`;
   return html`<${Badge} level=${of.differences ? 'bad' : 'ok'} icon=${of.differences ? 'warn' : 'check'}>${of.differences ? t(['{n} difference', '{n} differences'], { n: of.differences }) : t('in sync')}<//>
     ${of.pending > 0 && html` <span class="faint small">${t('{n} seen once', { n: of.pending })}</span>`}`;
 }

@@ -3,8 +3,9 @@
 import { deleteKey } from '../../lib/actions.js';
 import { path as apiPath, curl } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
-import { isAdmin, say } from '../../lib/live.js';
+import { isAdmin } from '../../lib/live.js';
 import { go, href } from '../../lib/router.js';
+import { AllServers, useAllServers } from '../../ui/allservers.js';
 import { Code, Icon, Name, withValue } from '../../ui/atoms.js';
 import { Lazy } from '../../ui/lazy.js';
 import { Blank, Failed, Loading, Reread } from '../../ui/states.js';
@@ -15,6 +16,7 @@ import { sizeText, useDraft, useStoredValue } from './value.js';
 
 /** @typedef {import('./value.js').Version} Version */
 /** @typedef {ReturnType<typeof useDraft>} Draft */
+/** @typedef {import('../../ui/allservers.js').Choice} Choice */
 /** @typedef {{ns: string, name: string}} Key */
 
 const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
@@ -36,8 +38,8 @@ export function Editor({ ns, name, stored, reload }) {
   const [key, setKey] = useState({ ns: ns || ORDER_NAMESPACE, name });
   const [deletion, setDeletion] = useState(/** @type {ReturnType<typeof deleteKey>|null} */ (null));
   const address = apiPath('kv', key.ns, key.name);
-  const draft = useDraft(address, stored, () => {
-    say(t('Saved {key}.', { key: key.name }));
+  const servers = useAllServers(isAdmin.value);
+  const draft = useDraft({ name: key.name, address, servers }, stored, () => {
     if (stored) reload?.();
     else go(['kv', key.ns, key.name]);
   });
@@ -61,7 +63,7 @@ export function Editor({ ns, name, stored, reload }) {
   };
   const admin = isAdmin.value;
   const valueError = valueErrorOf(draft.error);
-  const actions = html`<${Actions} ns=${ns} address=${address} draft=${draft} stored=${stored}
+  const actions = html`<${Actions} ns=${ns} address=${address} draft=${draft} stored=${stored} servers=${servers}
     onDelete=${() => setDeletion(deleteKey(ns, name, draft.base?.etag))} />`;
   const confirmation = html`<${Lazy} load=${loadConfirm} ...${deletion}
     onClose=${() => setDeletion(null)} onDone=${() => go(['kv', ns])} />`;
@@ -124,13 +126,14 @@ function ValueField({ draft, error }) {
   </label>`;
 }
 
-/** @param {{ns: string, address: string, draft: Draft, stored?: Version, onDelete: () => void}} props */
-function Actions({ ns, address, draft, stored, onDelete }) {
-  const command = curl('PUT', address, draft.text, stored ? {} : { 'If-None-Match': '*' });
-  const canSave = !draft.busy && !draft.conflict && (draft.dirty || !stored);
+/** @param {{ns: string, address: string, draft: Draft, stored?: Version, servers: Choice, onDelete: () => void}} props */
+function Actions({ ns, address, draft, stored, servers, onDelete }) {
+  const command = curl('PUT', servers.extend(address), draft.text, stored ? {} : { 'If-None-Match': '*' });
+  const mayChange = draft.dirty || !stored || servers.checked; // a peer may lack the value
+  const canSave = servers.ready && !draft.busy && !draft.conflict && mayChange;
   const undo =
     stored && html`<button type="button" class="btn" onClick=${() => draft.resetTo(stored)}>${t('Undo')}</button>`;
-  return html`<p class="small muted">${t('This changes this server only. Repeat it on the other NameServers.')}</p>
+  return html`<${AllServers} choice=${servers} />
     <details>
       <summary class="small muted">${t('Equivalent command')}</summary>
       <${Code} text=${command} label=${t('Equivalent command')} />

@@ -2,13 +2,17 @@
 
 import { Problem, send } from '../../lib/api.js';
 import { bytes } from '../../lib/format.js';
-import { store } from '../../lib/live.js';
+import { t } from '../../lib/i18n.js';
+import { say, store } from '../../lib/live.js';
+import { showResults } from '../../ui/allservers.js';
 import { useEffect, useState } from '../../vendor/preact.js';
 
 /**
  * A value on the server; null if the key is not set.
  * @typedef {{value: string|null, etag?: string|null, revision?: string}} Version
  */
+
+/** @typedef {{name: string, address: string, servers: import('../../ui/allservers.js').Choice}} Target */
 
 /** @param {string} value */
 export const sizeText = (value) => bytes(new TextEncoder().encode(value).length);
@@ -29,16 +33,21 @@ async function readValue(address) {
 
 /**
  * Resolves to the saved version, or to the one that conflicts with it.
- * @param {string} address
+ * @param {Target} target
  * @param {string} value
  * @param {Version} [base] the version to replace; without one, the key must not exist
  * @returns {Promise<{saved: boolean, version: Version}>}
  */
-async function writeValue(address, value, base) {
+async function writeValue({ name, address, servers }, value, base) {
+  /** @type {Record<string, string>} */
   const headers = base?.etag ? { 'If-Match': base.etag } : { 'If-None-Match': '*' };
+  const request = { method: 'PUT', address: servers.extend(address), body: { value }, headers };
   try {
-    const { body, etag } = await send('PUT', address, { body: { value }, headers });
-    return { saved: true, version: { value, etag, revision: body.revision } };
+    const response = await send(request.method, request.address, request);
+    const news = t('Saved {key}.', { key: name });
+    if (servers.checked) showResults(news, request, response);
+    else say(news);
+    return { saved: true, version: { value, etag: response.etag, revision: response.body.revision } };
   } catch (error) {
     if (error instanceof Problem && error.status === 412) return { saved: false, version: await readValue(address) };
     throw error;
@@ -68,11 +77,11 @@ export function useStoredValue(address) {
 
 /**
  * The text being edited and the version it is based on. It follows the server until the user types.
- * @param {string} address
+ * @param {Target} target
  * @param {Version|undefined} stored undefined for a new key
  * @param {() => void} onSaved
  */
-export function useDraft(address, stored, onSaved) {
+export function useDraft(target, stored, onSaved) {
   const [text, setText] = useState(stored?.value ?? '');
   const [base, setBase] = useState(stored);
   const [conflict, setConflict] = useState(/** @type {Version|null} */ (null));
@@ -99,7 +108,7 @@ export function useDraft(address, stored, onSaved) {
     setBusy(true);
     setError(null);
     try {
-      const { saved, version } = await writeValue(address, text, replaced);
+      const { saved, version } = await writeValue(target, text, replaced);
       setConflict(saved ? null : version);
       if (saved) {
         setBase(version);
