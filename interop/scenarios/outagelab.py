@@ -143,6 +143,7 @@ class Cluster:
         self.cleanup = cleanup
         self.ports = iter(lab.free_ports(7, world.port_base))
         self.brokers: dict[Broker, Any] = {}
+        self.broker_ports: dict[Broker, int] = {}
         self.our_nodes = [OurNode(world.root, next(self.ports), cleanup) for _ in range(2)]
         self.ours = self.start_ours()
         self.pairs = [self.ours]
@@ -150,11 +151,17 @@ class Cluster:
     def start_ours(self) -> Pair:
         first, second = self.our_nodes
         pair = Pair(label="Fingerpost", first=first, second=second)
+        self.start_with_peers(pair.addresses)
+        return pair
+
+    def start_with_peers(self, addresses: str) -> None:
         for node in self.our_nodes:
             node.binary = os.path.abspath(self.world.args.fingerpost)
-            node.peers = pair.addresses
+            node.peers = addresses
             node.start()
-        return pair
+
+    def all_nodes(self) -> list[Node]:
+        return [node for pair in self.pairs for node in pair.nodes]
 
     def add_java(self) -> None:
         first, second = (Node(self.world.root, next(self.ports), self.cleanup) for _ in range(2))
@@ -172,17 +179,23 @@ class Cluster:
         self.expect("messages reach both masters", self.reaches_both_masters)
 
     def start_broker(self, broker: Broker, timing: Timing) -> None:
-        folder = self.world.root / f"{broker.name}-{broker.id}"
         # With the topic in its store, a slave need not wait a minute to copy it.
         topic = {"topicName": TOPIC, "readQueueNums": QUEUES, "writeQueueNums": QUEUES, "perm": 6}
-        config = folder / "store" / "config"
+        config = self.folder_of(broker) / "store" / "config"
         config.mkdir(parents=True)
         (config / "topics.json").write_text(json.dumps({"topicConfigTable": {TOPIC: topic}}))
+        self.broker_ports[broker] = next(self.ports)
+        self.launch_broker(broker, timing)
+
+    def folder_of(self, broker: Broker) -> pathlib.Path:
+        return pathlib.Path(self.world.root, f"{broker.name}-{broker.id}")
+
+    def launch_broker(self, broker: Broker, timing: Timing) -> None:
+        """Starts a broker's process, also again after a stop."""
         settings = {"registerNameServerPeriod": timing.register_period * 1000, "autoCreateTopicEnable": "false"}
-        links = ";".join(node.link.addr for pair in self.pairs for node in pair.nodes)
-        server = lab.start_broker(
-            self.version, links, broker.name, "outage", broker.id, next(self.ports), folder, settings
-        )
+        links = ";".join(node.link.addr for node in self.all_nodes())
+        port, folder = self.broker_ports[broker], self.folder_of(broker)
+        server = lab.start_broker(self.version, links, broker.name, "outage", broker.id, port, folder, settings)
         self.cleanup.callback(server.kill)
         self.brokers[broker] = server
 
@@ -205,7 +218,7 @@ class Cluster:
         self.report.eventually(name, holds, PATIENCE, state or self.senders.tail, needed=True)
 
     def expect_registered(self, name: str) -> None:
-        nodes = [node for pair in self.pairs for node in pair.nodes]
+        nodes = self.all_nodes()
         self.expect(
             name,
             lambda: all(
