@@ -92,7 +92,7 @@ func (h *Handler) getKey(c *call) (reply, error) {
 	}
 	return reply{
 		body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.revision(e.Revision)},
-		etag: c.tag(e.Revision), plain: func() []byte { return []byte(e.Value) },
+		etag: c.keyTag(e.Value), plain: func() []byte { return []byte(e.Value) },
 	}, nil
 }
 
@@ -143,7 +143,7 @@ func (h *Handler) putKey(c *call) (reply, error) {
 		return reply{}, err
 	}
 	c.snap = h.deps.Registry.Snapshot()
-	rep := reply{etag: c.tag(e.Revision), body: api.KVSet{
+	rep := reply{etag: c.keyTag(value), body: api.KVSet{
 		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.revision(e.Revision)},
 		Created: created, DryRun: c.dry, KVWarnings: warnings,
 	}}
