@@ -83,9 +83,9 @@ type Incident struct {
 	ID string `json:"id" example:"no-master/trade-a"`
 	// Level is bad if somebody cannot write or read now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
-	// Kind is no-master, writes-stopped, silent, gone, order-conf, suspended, unprobed, behind, disk,
-	// partly-stopped, peer or check; in a console also registering, group, broker-unreachable,
-	// broker-denied or broker-busy. More may be added.
+	// Kind is no-master, writes-stopped, silent, gone, missing-topics, order-conf, suspended, unprobed,
+	// behind, registering, disk, partly-stopped, peer or check; in a console also group,
+	// broker-unreachable, broker-denied or broker-busy. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`

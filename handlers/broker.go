@@ -41,7 +41,7 @@ func (c *call) goneMembers(v *convert.View) []api.Member {
 //
 //	@ID	forgetBroker
 //	@Summary	Forget the offline members of a broker
-//	@Description	They are no longer listed, and no longer make the server unhealthy. Without this they are forgotten when they are back, or after a day.
+//	@Description	They are no longer listed, and no longer make the server unhealthy. Without this they are forgotten when they are back, or after a day. Topics that the broker came back without are forgotten too.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Success	204	"they are forgotten"

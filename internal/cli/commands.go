@@ -137,7 +137,7 @@ type Brokers struct {
 	List    ListBrokers   `cmd:"" default:"withargs" help:"List brokers (default)."`
 	Wipe    WipeBroker    `cmd:"" help:"Wipe the write permission of a broker's topics, so that producers stop using the broker."`
 	Restore RestoreBroker `cmd:"" help:"Restore the write permission of a broker's topics."`
-	Forget  ForgetBroker  `cmd:"" help:"Forget an offline broker that has been decommissioned."`
+	Forget  ForgetBroker  `cmd:"" help:"Forget an offline broker that has been decommissioned, or the topics that a broker came back without."`
 }
 
 // ListBrokers is `fingerpost brokers list`.
