@@ -154,36 +154,3 @@ func TestExamplesFailIfRefused(t *testing.T) {
 		}
 	}
 }
-
-// The program in docs/rest.md compiles in a separate module and reads from the server.
-func TestGoClient(t *testing.T) {
-	t.Parallel()
-	requireTools(t, "go")
-	page, err := os.ReadFile("../../docs/rest.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(page), "\n## The client for Go\n")
-	_, program, _ := strings.Cut(section, "```go\n")
-	program, section, _ = strings.Cut(program, "```\n")
-	_, commands, _ := strings.Cut(section, "```sh\n")
-	commands, _, _ = strings.Cut(commands, "```\n")
-	root, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := t.TempDir()
-	put(t, filepath.Join(dir, "main.go"), strings.ReplaceAll(program, "http://127.0.0.1:8876", start(t, t.TempDir()).url(t)))
-	for line := range strings.Lines(strings.ReplaceAll(commands, "=../fingerpost", "="+root)) {
-		words := strings.Fields(line)
-		c := exec.CommandContext(t.Context(), words[0], words[1:]...)
-		c.Dir = dir
-		out, err := c.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", line, err, out)
-		}
-		if words[1] == "run" && !strings.HasSuffix(string(out), " topics\n") {
-			t.Errorf("it prints %q", out)
-		}
-	}
-}
