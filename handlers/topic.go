@@ -27,6 +27,9 @@ func (c *call) topics() []string {
 		for _, l := range c.h.deps.Overview.Left() {
 			clusterOf[l.Name] = l.Cluster
 		}
+		for _, g := range c.snap.Groups() { // some came back without topics
+			clusterOf[g.Name] = g.Cluster
+		}
 	}
 	served := func(broker, cluster string) bool {
 		return (len(brokers) == 0 || slices.Contains(brokers, broker)) && (len(clusters) == 0 || slices.Contains(clusters, cluster))
