@@ -12,7 +12,12 @@ test('changes on all name servers', async (t) => {
   const server = await Server.start({ flags: ['--peers', peer.remoting] });
   t.after(() => server.stop());
   for (const node of [server, peer]) {
-    const broker = new Broker(node.remoting, { cluster: 'c', name: 'a', addr: '127.0.0.2:10911', timeoutMillis: 600_000 });
+    const broker = new Broker(node.remoting, {
+      cluster: 'c',
+      name: 'a',
+      addr: '127.0.0.2:10911',
+      timeoutMillis: 600_000,
+    });
     t.after(() => broker.stop());
     await broker.serve({ Keep: {}, Drop: {} }).register();
   }
@@ -35,7 +40,10 @@ test('changes on all name servers', async (t) => {
   /** Presses a button and checks the request, which interop/scenarios/maintenance.py sends to real brokers. */
   const expectRequest = async (name, method) => {
     const [request] = await Promise.all([page.waitForRequest(/write-perm/), press(name)]);
-    assert.equal(`${request.method()} ${request.url()}`, `${method} ${server.base}/api/v1/brokers/a/write-perm?fanout=peers`);
+    assert.equal(
+      `${request.method()} ${request.url()}`,
+      `${method} ${server.base}/api/v1/brokers/a/write-perm?fanout=peers`,
+    );
   };
 
   await t.test('writes are stopped and allowed on both', async () => {

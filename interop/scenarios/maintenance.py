@@ -1,4 +1,4 @@
-"""An operator stops the writes to a broker on all name servers, one of them Java, restarts it, and allows them again."""
+"""An operator stops writes to a broker on all name servers, one of them Java, restarts it, and allows them again."""
 
 from __future__ import annotations
 
@@ -39,7 +39,9 @@ class Dashboard:
 
     def __init__(self, node: OurNode) -> None:
         self.origin = f"http://{node.http}"
-        self.browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+        self.browser = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor()
+        )
         self.send("POST", "session", {"token": (node.folder / "data" / "admin-token").read_text().strip()})
 
     def send(self, method: str, path: str, body: object = None) -> Any:
@@ -114,7 +116,9 @@ def allow_writes(cluster: MixedCluster, dashboard: Dashboard, when: str) -> None
 def change(cluster: MixedCluster, dashboard: Dashboard, name: str, writable: bool) -> None:
     response = dashboard.send("PUT" if writable else "DELETE", f"brokers/{MASTER_B.name}/write-perm?fanout=peers")
     statuses = {result["peer"]: result["status"] for result in response["results"]}
-    cluster.report.need(f"{name} succeeds on both peers", statuses == {n.addr: 200 for n in cluster.nodes[1:]}, response)
+    cluster.report.need(
+        f"{name} succeeds on both peers", statuses == {n.addr: 200 for n in cluster.nodes[1:]}, response
+    )
     found = [is_writable(node) for node in cluster.nodes]
     cluster.report.need(f"{name} shows in the routes of all nodes", found == [writable] * len(found), found)
 

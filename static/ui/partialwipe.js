@@ -11,7 +11,9 @@ import { Sentence } from './sentence.js';
 
 /** @returns {Incident[]} */
 export function partialWipes() {
-  const incidents = /** @type {(Incident & {kind: string})[]} */ (/** @type {unknown} */ (present.value?.incidents ?? []));
+  const incidents = /** @type {(Incident & {kind: string})[]} */ (
+    /** @type {unknown} */ (present.value?.incidents ?? [])
+  );
   return incidents.filter(({ kind }) => kind === 'partly-stopped');
 }
 
