@@ -213,7 +213,7 @@ func freePort(t *testing.T) string {
 	return ln.Addr().String()
 }
 
-// After a server was killed and restarted, ETags of the old process do not match.
+// After a server was killed and restarted, the ETags of equal content still match, and that of the settings does not.
 func TestKilledAndStartedAgain(t *testing.T) {
 	// Not parallel: another test could take the port that this one has closed.
 	dir, addr := t.TempDir(), freePort(t)
@@ -245,7 +245,7 @@ func TestKilledAndStartedAgain(t *testing.T) {
 	_, p = process(t, dir, "--http-listen="+addr)
 	p.remoting(t)
 	noError(api.Send[api.Registered](ctx, c, http.MethodPut, nil, reg, bridgePath...))(t)
-	if got := read(); fmt.Sprint(got) != "[200 200 200]" {
+	if got := read(); fmt.Sprint(got) != "[304 304 200]" {
 		t.Errorf("with ETags of the old process: %v", got)
 	}
 	if kv := noError(api.Get[api.KVEntry](ctx, c, nil, "kv", "n", "k"))(t); kv.Value != "v" {
