@@ -158,7 +158,7 @@ func TestPartialWipe(t *testing.T) {
 	p.reg.WipeWritePerm("a", registry.Cause{})
 	x := await(1)[0]
 	expectEqual(t, "values", x.What.Values, map[string]any{"broker": "a", "n": 1, "all": 2})
-	expectEqual(t, "arguments", x.Help.Values["arguments"], any("a --all-servers"))
+	expectEqual(t, "command", x.Help.Values["command2"], any("fingerpost brokers restore a --all-servers"))
 	text := e.get(v1+"/brokers?format=text").ok(t, 200).String()
 	expectEqual(t, text, strings.Contains(text, "Writes to a are stopped on 1 of 2 name servers"), true)
 	e.awaitPeer("reachable", 2)
@@ -187,5 +187,5 @@ func TestPartialWipeInConsole(t *testing.T) {
 	second.reg.WipeWritePerm("a", registry.Cause{})
 	x := watchWipes(t, e.h)(1)[0]
 	expectEqual(t, "values", x.What.Values, map[string]any{"broker": "a", "n": 1, "all": 2})
-	expectEqual(t, "arguments", x.Help.Values["arguments"], any("-b a -n '"+second.addr+";"+first.addr+"'"))
+	expectEqual(t, "command", x.Help.Values["command2"], any("mqadmin addWritePerm -b a -n '"+second.addr+";"+first.addr+"'"))
 }

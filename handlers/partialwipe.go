@@ -35,13 +35,15 @@ func describePartialWipe(wipe peers.PartialWipe) api.Sentence {
 // partialWipeHelp names commands that work here: a console changes no name server.
 func (h *Handler) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
-	if !h.deps.Mirrored {
-		return lang.Say("Stop or allow writes on all name servers: on the broker's page, or with fingerpost brokers wipe or restore {arguments}",
-			"arguments", broker+" --all-servers")
+	arguments := broker + " --all-servers"
+	stop, allow := "fingerpost brokers wipe ", "fingerpost brokers restore "
+	if h.deps.Mirrored {
+		servers := strings.Join(slices.Concat(wipe.Wiped, wipe.Writable), ";")
+		arguments = "-b " + broker + " -n " + convert.ShellWord(servers)
+		stop, allow = "mqadmin wipeWritePerm ", "mqadmin addWritePerm "
 	}
-	servers := strings.Join(slices.Concat(wipe.Wiped, wipe.Writable), ";")
-	return lang.Say("Stop or allow writes on all name servers: mqadmin wipeWritePerm or addWritePerm {arguments}",
-		"arguments", "-b "+broker+" -n "+convert.ShellWord(servers))
+	return lang.Say("Run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
+		"command", stop+arguments, "command2", allow+arguments)
 }
 
 // onlyPartialWipes reports whether partial wipes explain all differences from a peer.

@@ -8,7 +8,7 @@ import { Dialog } from './dialog.js';
 import { useGet } from './states.js';
 
 /** @typedef {{method: string, address: string, body?: unknown, headers?: Record<string, string>}} Request */
-/** @typedef {{peer: string, self?: boolean, problem?: {detail?: string, help?: string}}} Result */
+/** @typedef {{peer: string, self?: boolean, problem?: {detail?: string}}} Result */
 /** @typedef {{body: {results?: Result[]}, etag: string|null}} Response */
 /** @typedef {ReturnType<typeof useAllServers>} Choice */
 
@@ -92,7 +92,7 @@ function ResultRow({ result }) {
     : html`<${Badge} level="ok" icon="check">${t('done')}<//>`;
   return html`<tr>
     <th scope="row" class=${result.self ? 'nowrap' : 'mono nowrap'}>${nameOf(result)}</th>
-    <td style=${{ whiteSpace: 'normal', overflowWrap: 'anywhere' }}>${outcome}</td>
+    <td style=${{ whiteSpace: 'normal', overflowWrap: 'anywhere', paddingBlock: 'var(--s2)' }}>${outcome}</td>
   </tr>`;
 }
 
