@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/internal/lang"
@@ -44,6 +45,7 @@ func TestBrokerThatReturnsEmptyKeepsTheIncidentOpen(t *testing.T) {
 		time.Sleep(time.Minute)
 		s.come("c", 0)
 		time.Sleep(25 * time.Hour)
+		synctest.Wait()
 		a := s.want(5, 4, 4, "missing-topics bad 1 c")
 		if !a.Reach.UnwritableSince.Equal(left) {
 			s.t.Errorf("since %v, want %v", a.Reach.UnwritableSince, left)
