@@ -19,7 +19,7 @@ func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error)
 	wait, _ := time.ParseDuration(r.query.Get("wait")) // 0 unless it is a long poll
 	wait = max(wait+wait/20, 0)                        // the server adds up to 5%
 	resp, err := within(cmp.Or(c.timeout, r.maxSilence)+wait, cancel, func() (*http.Response, error) {
-		return c.http.Do(req.WithContext(ctx)) //nolint:bodyclose // the caller closes it
+		return c.http.Do(req.WithContext(ctx))
 	})
 	if err != nil {
 		cancel()
