@@ -86,6 +86,7 @@ test('search, open, stop writes, allow writes', async (t) => {
     assert.equal((await server.call('GET', `brokers/${name}`)).writePerm, 'granted', 'the wrong name does nothing');
     await page.keyboard.press('Control+A');
     await page.keyboard.type(name);
+    await page.locator('dialog[open] .btn.primary:enabled').waitFor();
     await page.keyboard.press('Enter');
     await page.locator('dialog').waitFor({ state: 'detached' });
     await until('the wipe', async () => (await server.call('GET', `brokers/${name}`)).writePerm === 'wiped');
@@ -96,7 +97,7 @@ test('search, open, stop writes, allow writes', async (t) => {
   await t.test('allow writes', async () => {
     await tabTo(page, 'the button', (f) => f.id === 'restore');
     await page.keyboard.press('Enter');
-    await page.locator('dialog[open]').waitFor();
+    await page.locator('dialog[open] .btn.primary:enabled').waitFor();
     await tabTo(page, 'the action', (f) => f.text === 'Allow writes', 12);
     await page.keyboard.press('Enter');
     await page.locator('#wipe').waitFor();
