@@ -197,6 +197,7 @@ func (w *world) delete(*machine) {
 		w.register(b)
 	}
 	w.reg.DeleteTopic(topic, "", registry.Cause{})
+	w.overview.TopicDeleted(topic, "") // as the remoting port does
 }
 
 func (w *world) order(*machine) {

@@ -187,6 +187,9 @@ func (e expectedTopics) clone() expectedTopics {
 // expectedOf returns what an earlier process expected. If it did not save that, it is the topics of the
 // masters that had left.
 func expectedOf(m *Memory) expectedTopics {
+	if m.Expected != nil { // gob tells an empty map from none
+		return m.Expected.clone()
+	}
 	out := make(expectedTopics)
 	for _, l := range m.Left {
 		if l.ID != 0 || l.Source == registry.FromREST {
@@ -199,7 +202,6 @@ func expectedOf(m *Memory) expectedTopics {
 		}
 		out[l.Name] = expectation{Cluster: l.Cluster, Topics: topics}
 	}
-	maps.Copy(out, m.Expected.clone())
 	return out
 }
 
