@@ -147,7 +147,8 @@ func TestFollowExamplesFailOverUntilRefused(t *testing.T) {
 			t.Parallel()
 			c := followCommand(t, file, servers, "wrong")
 			out, err := c.CombinedOutput()
-			if c.ProcessState.ExitCode() != 1 || !regexp.MustCompile(`503.*\n.*unauthenticated`).Match(out) {
+			movedOn := strings.Contains(string(out), unavailable.URL+": ") && strings.Contains(string(out), "unauthenticated")
+			if c.ProcessState.ExitCode() != 1 || !movedOn {
 				t.Errorf("%v\n%s", err, out)
 			}
 		})

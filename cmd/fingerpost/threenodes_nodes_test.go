@@ -1,0 +1,213 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/auth"
+	"fingerpost/internal/testing/nstest"
+)
+
+// nodeTrio is three processes that are each other's peers.
+type nodeTrio struct {
+	t     *testing.T
+	host  string
+	warm  bool
+	nodes []*trioNode
+
+	token, tokensFile string
+}
+
+type trioNode struct {
+	remoting, http, url string
+	dir                 string
+	client              *api.Client
+
+	starts  int
+	process *exec.Cmd
+	log     *nstest.Output
+}
+
+func startTrio(t *testing.T, warm bool) *nodeTrio {
+	t.Helper()
+	c := &nodeTrio{
+		t: t,
+		// A loopback address of its own, where no other test takes a port while its node is down.
+		host:       fmt.Sprintf("127.%d.%d.%d", 1+rand.N(254), rand.N(256), 1+rand.N(254)),
+		warm:       warm,
+		token:      auth.NewToken(),
+		tokensFile: filepath.Join(t.TempDir(), "tokens"),
+	}
+	line, err := auth.TokenLine(c.token, "test", "admin", nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	put(t, c.tokensFile, line+"\n")
+	for addrs := range slices.Chunk(c.freeAddresses(6), 2) {
+		n := &trioNode{remoting: addrs[0], http: addrs[1], url: "http://" + addrs[1], dir: t.TempDir()}
+		n.client = apiClient(t, n.url, c.token)
+		c.nodes = append(c.nodes, n)
+	}
+	for _, n := range c.nodes {
+		c.start(n)
+	}
+	return c
+}
+
+func (c *nodeTrio) freeAddresses(count int) []string {
+	listeners, addrs := make([]net.Listener, count), make([]string, count)
+	for i := range listeners {
+		var err error
+		if listeners[i], err = net.Listen("tcp", c.host+":0"); err != nil {
+			c.t.Fatal(err)
+		}
+		addrs[i] = listeners[i].Addr().String()
+	}
+	for _, ln := range listeners {
+		ln.Close()
+	}
+	// A child process that another test is starting holds copies of the sockets until its exec.
+	for _, addr := range addrs {
+		c.await(addr+" to be closed", func() bool {
+			conn, err := net.Dial("tcp", addr)
+			if err == nil {
+				conn.Close()
+			}
+			return err != nil
+		})
+	}
+	return addrs
+}
+
+func (c *nodeTrio) start(n *trioNode) {
+	var peers []string
+	for _, peer := range c.nodes {
+		peers = append(peers, peer.remoting)
+	}
+	_, port, _ := net.SplitHostPort(n.remoting)
+	cmd, p := process(c.t, n.dir, "--bind-address="+c.host, "--listen-port="+port, "--http-listen="+n.http,
+		"--http-allowed-hosts="+c.host, "--peers="+strings.Join(peers, ";"), "--auth-tokens-file="+c.tokensFile,
+		fmt.Sprint("--warm-restart-enabled=", c.warm),
+		// However slow the machine is, no broker expires and no node stops waiting for one.
+		"--scan-not-active-broker-interval=600000", "--peers-warm-up=10m")
+	n.process, n.log = cmd, p.stderr
+	n.starts++
+	n.client.CloseIdleConnections()
+	logOnFailure(c.t, fmt.Sprintf("start %d of %s", n.starts, n.url), n.log)
+	c.await(n.url+" to serve", func() bool { return strings.Contains(n.log.String(), `"msg":"serving"`) })
+}
+
+func (c *nodeTrio) urls() []string {
+	var urls []string
+	for _, n := range c.nodes {
+		urls = append(urls, n.url)
+	}
+	return urls
+}
+
+func (c *nodeTrio) nodeAfter(n *trioNode) *trioNode {
+	return c.nodes[(slices.Index(c.nodes, n)+1)%len(c.nodes)]
+}
+
+func (c *nodeTrio) await(what string, done func() bool) {
+	c.t.Helper()
+	for deadline := time.Now().Add(90 * time.Second); !done(); time.Sleep(25 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			c.t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+func (n *trioNode) signal(t *testing.T, signal syscall.Signal) {
+	t.Helper()
+	if err := n.process.Process.Signal(signal); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (n *trioNode) end(t *testing.T, signal syscall.Signal) {
+	t.Helper()
+	n.signal(t, signal)
+	if err := n.process.Wait(); err != nil && signal != syscall.SIGKILL {
+		t.Errorf("%s ended with %v", n.url, err)
+	}
+	if strings.Contains(n.log.String(), "DATA RACE") {
+		t.Errorf("%s has a data race", n.url)
+	}
+}
+
+func logOnFailure(t *testing.T, name string, out *nstest.Output) {
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("%s:\n%s", name, out)
+		}
+	})
+}
+
+// balancerConfig is formatted with the nodes and the address. It is plain round robin: with
+// max_fails=0, nginx does not avoid a node that has just started.
+const balancerConfig = `daemon off;
+master_process off;
+pid nginx.pid;
+events {}
+http {
+    access_log off;
+    client_body_temp_path temp;
+    proxy_temp_path temp;
+    fastcgi_temp_path temp;
+    uwsgi_temp_path temp;
+    scgi_temp_path temp;
+    upstream nodes {
+        server %s max_fails=0;
+        server %s max_fails=0;
+        server %s max_fails=0;
+    }
+    server {
+        listen %s;
+        location / {
+            proxy_pass http://nodes;
+            proxy_http_version 1.1;
+            proxy_set_header Host $http_host;
+        }
+    }
+}
+`
+
+// nginxProgram also looks where Debian installs it, which only root has on its PATH.
+func nginxProgram() string {
+	if program, err := exec.LookPath("/usr/sbin/nginx"); err == nil {
+		return program
+	}
+	return "nginx"
+}
+
+// startNginx returns the URL of a balancer in front of the nodes.
+func (c *nodeTrio) startNginx() string {
+	dir, addr, log := c.t.TempDir(), c.freeAddresses(1)[0], nstest.NewOutput()
+	put(c.t, filepath.Join(dir, "nginx.conf"), fmt.Sprintf(balancerConfig, c.nodes[0].http, c.nodes[1].http, c.nodes[2].http, addr))
+	nginx := exec.CommandContext(c.t.Context(), nginxProgram(), "-p", dir, "-c", "nginx.conf", "-e", "stderr")
+	nginx.Stderr = log
+	startUntilCleanup(c.t, nginx)
+	logOnFailure(c.t, "nginx", log)
+	return "http://" + addr
+}
+
+// startUntilCleanup starts a command whose context ends with the test, or earlier.
+func startUntilCleanup(t *testing.T, c *exec.Cmd) {
+	t.Helper()
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Wait() })
+}
