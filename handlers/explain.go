@@ -111,6 +111,9 @@ func (c *call) lost(topic, order string) []api.Note {
 				lang.Write(language(c.r), &reason)
 				out = append(out, c.note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
+			case i >= 0 && ch.Members[i].After == nil: // first, because nothing will bring the topic back
+				out = slices.Insert(out, 0, c.note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
+					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time)))
 			case i < 0:
 				out = append(out, c.note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))

@@ -23,7 +23,8 @@ type peerAction struct {
 	deletes bool
 }
 
-// peerActions are the writes with the parameter fanout, by action.
+// peerActions are the writes with the parameter fanout, by action. Each request must honour all path
+// parameters of its operation: request 216 ignores a broker's name, and would delete the topic from all brokers.
 var peerActions = map[string]peerAction{
 	"wipeWritePerm":    {code: wire.WipeWritePermOfBroker, notFound: "broker-not-found"},
 	"restoreWritePerm": {code: wire.AddWritePermOfBroker, notFound: "broker-not-found"},

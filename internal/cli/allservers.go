@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/lang"
 	"fingerpost/internal/texttable"
 )
@@ -25,6 +26,7 @@ type peerResponse struct {
 	api.PeerResults
 	TopicCount *int     `json:"topicCount"`
 	DeleteWith []string `json:"deleteWith"`
+	WritePerm  string   `json:"writePerm"`
 }
 
 func (c *PeerChange) send(e *Env, method string, query url.Values, body any, path ...string) error {
@@ -77,6 +79,9 @@ func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
 		}
 		problem := cmp.Or(x.Problem, &api.Problem{Code: "ok"})
 		tb.Row(name, problem.Code, x.TopicCount, problem.Detail)
+	}
+	if r.WritePerm == convert.Wiped {
+		tb.Note("%s", l.Text("until the next changed registration of the broker"))
 	}
 	for _, command := range r.DeleteWith {
 		tb.Note("%s", l.Text("to delete it on the brokers too: {command}", "command", command))
