@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"fingerpost/config"
 	"fingerpost/internal/testing/nstest"
