@@ -58,6 +58,11 @@ func (e *env) described(req *http.Request, a *answer) {
 	if a.StatusCode == http.StatusNotModified && (op.Responses.Value("304") == nil || op.Parameters.GetByInAndName("header", "If-None-Match") == nil) {
 		e.t.Errorf("%s %s does not describe If-None-Match and 304", method, path)
 	}
+	if r := op.Responses.Status(a.StatusCode); strings.HasPrefix(a.Header.Get("Content-Type"), "text/plain") && r != nil {
+		if r.Value.Content["text/plain"] == nil && r.Value.Extensions["x-content"] == nil {
+			e.t.Errorf("%s %s does not describe its text form", method, path)
+		}
+	}
 	options := &openapi3filter.Options{IncludeResponseStatus: true, MultiError: true}
 	// In the description, tables, pages and streams are strings.
 	options.ExcludeResponseBody = strings.HasPrefix(a.Header.Get("Content-Type"), "text/")

@@ -74,7 +74,8 @@ func finishContent(op node, path string) {
 		case status >= "400":
 			responses[status] = problemResponse(r["description"].(string))
 		case !strings.HasSuffix(path, ".json"):
-			object(r, "content")["text/plain"] = node{"schema": text}
+			// In content, a second media type makes generated clients return every response as a string.
+			r["x-content"] = node{"text/plain": node{"schema": text}}
 		}
 	}
 	responses["default"] = ref("responses", "refused")
