@@ -217,37 +217,3 @@ func withImplied(groups []brokers.GroupPositions, implied []string) []brokers.Gr
 func indexOf(groups []brokers.GroupPositions, name string) int {
 	return slices.IndexFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name })
 }
-
-// askDelays asks how old the messages are that wait, first where more do than is usual, and there
-// first where this was asked longest ago.
-func (m *master) askDelays(ctx context.Context) error {
-	type late struct {
-		topic string
-		pace
-		*progress
-	}
-	var all []late
-	now := uint32(time.Now().Unix())
-	for topic, r := range m.topics {
-		for i := range r.groups {
-			if p := &r.groups[i]; p.lag > 0 && now-p.delayAt >= 60 {
-				all = append(all, late{topic: topic, pace: min(catchingUp, paceOf(p.lag, r.in, p.out)), progress: p})
-			}
-		}
-	}
-	slices.SortFunc(all, func(a, b late) int {
-		return cmp.Or(cmp.Compare(b.pace, a.pace), cmp.Compare(a.delayAt, b.delayAt), cmp.Compare(b.lag, a.lag))
-	})
-	for _, q := range all[:min(maxDelays, len(all))] {
-		delay, err := m.conn.Delay(ctx, q.topic, q.group.Value())
-		m.change(q.topic, q.group.Value(), func(p *progress) {
-			if p.delayAt = now; err == nil {
-				p.delay = cmp.Or(float32(delay.Milliseconds()), -1) // messages wait, so 0 is not their age
-			}
-		})
-		if !m.mayContinue(err) {
-			return err
-		}
-	}
-	return nil
-}

@@ -118,17 +118,6 @@ func (p progress) idleFor(i int) time.Duration {
 	return time.Duration(p.idle[i]) * time.Second
 }
 
-// carryDelay keeps the age of the oldest message until it is requested again.
-func (r *reading) carryDelay(p *progress, old *reading, before progress) {
-	if p.lag == 0 || r.at/1000-int64(before.delayAt) >= int64(maxPause.Seconds()) {
-		return
-	}
-	p.delay, p.delayAt = before.delay, before.delayAt
-	if p.delay > 0 && p.out == 0 { // what is not consumed grows older
-		p.delay += float32(max(0, r.at-max(old.at, 1000*int64(p.delayAt))))
-	}
-}
-
 func (m *master) noteJumps(topic string, jumps []jump) {
 	for _, j := range jumps[:min(len(jumps), maxJumps-len(m.jumps))] {
 		j.topic = topic

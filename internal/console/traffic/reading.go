@@ -67,6 +67,7 @@ type progress struct {
 	delay     float32 // in milliseconds, -1 if unknown
 	delayAt   uint32  // when delay was asked for, in seconds since 1970
 	resetAt   uint32  // when the offsets were last reset, likewise
+	advanced  bool    // whether the oldest waiting message may have changed since delayAt
 	implied   bool    // whether the group has no offset at all here
 	stale     bool    // whether the offsets are older than the reading
 }
