@@ -1,6 +1,6 @@
 // Describes the age and completeness of figures that were read from brokers.
 import { serverNow } from './clock.js';
-import { visible, when } from './format.js';
+import { rate, visible, when } from './format.js';
 import { comma, number, t } from './i18n.js';
 
 /**
@@ -74,6 +74,16 @@ export function sumText(sum, figures) {
   if (!isIncomplete(figures)) return number(sum);
   if (sum === 0) return UNKNOWN;
   return `${figures.stale ? '≈' : '≥'} ${number(sum)}`;
+}
+
+/**
+ * A TPS summed over brokers: "≥" marks one that lacks a broker. Zero is only shown if it is certain.
+ * @param {number|undefined} sum
+ * @param {Figures} figures
+ */
+export function rateText(sum, figures) {
+  if (!isIncomplete(figures)) return rate(sum);
+  return sum ? `≥ ${rate(sum)}` : UNKNOWN;
 }
 
 /**

@@ -24,8 +24,8 @@ func (w *Watcher) Topics(ctx context.Context, left map[string][]string) []api.To
 			MissingBrokers: t.issues.brokers(fromNowhere), BrokerIssues: t.issues, Stale: t.stale,
 			LastMessageAt: timeOf(int64(t.last) * 1000), ReadAt: timeOf(t.at),
 		}
-		if t.at != 0 && !t.stale {
-			row.InPerSecond = known(t.in)
+		if t.at != 0 {
+			row.InPerSecond = knownPart(t.in, t.stale)
 		}
 		for _, g := range t.groups {
 			row.Stale = row.Stale || g.stale

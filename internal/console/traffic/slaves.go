@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"fingerpost/api"
@@ -22,34 +23,48 @@ func slavesOf(g *registry.Group) []registry.Member {
 // askSlaves compares the slaves with the master, whose figures are from just now, or nil. It does not
 // wait for them.
 func (m *master) askSlaves(ctx context.Context, slaves []registry.Member, ofMaster *brokers.Runtime) {
-	all, clients := make([]api.SlaveStatus, len(slaves)), make([]Broker, len(slaves))
+	all, clients, last := make([]api.SlaveStatus, len(slaves)), make([]Broker, len(slaves)), m.report().slaves
 	for i, slave := range slaves {
 		all[i], clients[i] = api.SlaveStatus{BrokerID: slave.ID, BrokerAddr: slave.Addr}, m.client(slave.Addr)
+		if at := slices.IndexFunc(last, func(s api.SlaveStatus) bool { return s.BrokerAddr == slave.Addr }); at >= 0 {
+			all[i] = last[at]
+			all[i].BrokerID = slave.ID
+		}
 	}
 	ofMaster = cmp.Or(ofMaster, &brokers.Runtime{})
 	hasPositions := m.hasPositions
 	m.slaves.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, runtimeInterval/2)
 		defer cancel()
+		var asking sync.WaitGroup
 		for i, client := range clients {
-			s := &all[i]
-			own, err := client.Runtime(ctx)
-			if err == nil {
-				s.Version, s.ReadAt = own.Version, api.TimeOf(time.Now())
-				s.DiskUsed, s.DiskFree = figure(own, "commitLogDiskRatio"), own.DiskFree()
-				if has, ends := figure(own, "commitLogMaxOffset"), figure(ofMaster, "commitLogMaxOffset"); has != nil && ends != nil {
-					s.BehindBytes = new(max(0, int64(*ends-*has)))
-				}
-				var positions brokers.Positions
-				positions, err = client.Positions(ctx)
-				s.NoPositions = hasPositions && err == nil && len(positions) == 0
-			}
-			if err != nil {
-				s.Error = err.Error()
-			}
+			asking.Go(func() { all[i] = askSlave(ctx, client, all[i], ofMaster, hasPositions) })
 		}
+		asking.Wait()
 		m.update(func(s *status) { s.slaves = all })
 	})
+}
+
+// askSlave returns the status that follows s. A slave that responds to either request is alive, and
+// keeps the figures that it did not send, with the time at which they were read.
+func askSlave(ctx context.Context, client Broker, s api.SlaveStatus, ofMaster *brokers.Runtime, masterHasPositions bool) api.SlaveStatus {
+	s.BehindBytes, s.Error = nil, ""
+	own, runtimeErr := client.Runtime(ctx)
+	if runtimeErr == nil {
+		s.Version, s.ReadAt = own.Version, api.TimeOf(time.Now())
+		s.DiskUsed, s.DiskFree = figure(own, "commitLogDiskRatio"), own.DiskFree()
+		if has, ends := figure(own, "commitLogMaxOffset"), figure(ofMaster, "commitLogMaxOffset"); has != nil && ends != nil {
+			s.BehindBytes = new(max(0, int64(*ends-*has)))
+		}
+	}
+	positions, err := client.Positions(ctx)
+	if err == nil {
+		s.NoPositions = masterHasPositions && len(positions) == 0
+	}
+	if err != nil && runtimeErr != nil && stateOf(err) != busy {
+		return api.SlaveStatus{BrokerID: s.BrokerID, BrokerAddr: s.BrokerAddr, Error: err.Error()}
+	}
+	return s
 }
 
 // complete adds the last known consumer offsets to those of a slave. A slave of 5.5.0 has only those

@@ -282,6 +282,27 @@ func known(rate float64) *float64 {
 	return &rate
 }
 
+// knownPart returns a sum of rates like [known]. If it lacks stale parts, it is a lower bound, and
+// so says nothing when it is 0.
+func knownPart(rate float64, stale bool) *float64 {
+	if stale && rate == 0 {
+		return nil
+	}
+	return known(rate)
+}
+
+// withholding returns the brokers that respond, and yet leave out figures. A master that cannot be
+// read at all is reported once, not for each of its groups.
+func (v *view) withholding(all issues) (names []string) {
+	for _, issue := range all {
+		s := v.statuses[issue.BrokerName]
+		if s != nil && s.readsMaster() && issue.Source != fromSlave && issue.Cause != waiting {
+			names = append(names, issue.BrokerName)
+		}
+	}
+	return names
+}
+
 // ifPositive returns a number, or nil unless it is above 0.
 func ifPositive(n int64) *int64 {
 	if n <= 0 {

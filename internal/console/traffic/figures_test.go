@@ -1,0 +1,42 @@
+package traffic
+
+import (
+	"errors"
+	"testing"
+	"time"
+)
+
+func TestSlaveWithSlowRuntime(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders").orders(100, 100)
+		slave := b.add("one", 1).orders(100, 100)
+		slave.set(func() { slave.runtime["commitLogDiskRatio"] = "0.5" })
+		b.stay(10 * time.Second)
+		slave.set(func() { slave.hangsOn = "runtime" })
+		b.stay(3 * time.Minute)
+		s := b.Brokers(t.Context())[0].Slaves[0]
+		if s.Error != "" || s.DiskUsed == nil || s.BehindBytes != nil || time.Since(s.ReadAt.Time) < 3*time.Minute {
+			t.Errorf("a live slave: %+v", s)
+		}
+		slave.set(func() { slave.hangs = true })
+		b.stay(2 * time.Minute)
+		if s := b.Brokers(t.Context())[0].Slaves[0]; s.Error == "" || s.DiskUsed != nil {
+			t.Errorf("a dead slave: %+v", s)
+		}
+	})
+}
+
+func TestOneOfTwoMastersIsDead(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one, two := b.add("one", 0, "orders").orders(0, 0), b.add("two", 0, "orders").orders(100, 100)
+		b.stay(time.Second)
+		two.set(func() { two.err = errors.New("connection refused") })
+		for i := range int64(8) {
+			one.orders(150*(i+1), 150*(i+1))
+			b.stay(roundInterval)
+		}
+		if topic := b.Topics(t.Context())[0]; !topic.Stale || topic.InPerSecond == nil || *topic.InPerSecond < 9 {
+			t.Errorf("want the TPS of the live master, marked stale: %+v", topic)
+		}
+	})
+}
