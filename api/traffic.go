@@ -8,8 +8,8 @@ type ConsumerGroup struct {
 	Group string `json:"group" example:"order-svc"`
 	// State is fine; falling-behind, catching-up or stuck if messages wait; offline if no consumer
 	// is connected; broadcasting if each consumer has its own positions; popping if the positions
-	// only say what was handed out; failing if it keeps up only because it sends most messages back;
-	// or unknown.
+	// only say what was handed out; failing if it sends most messages back or loses some, as Attention
+	// tells; or unknown.
 	State string `json:"state" enums:"fine,falling-behind,catching-up,stuck,offline,broadcasting,popping,unknown,failing" example:"catching-up"`
 	// CaughtUpInMillis is the time until no message waits, if the group is catching up.
 	CaughtUpInMillis *int64 `json:"caughtUpInMillis,omitempty" example:"240000"`
@@ -41,7 +41,9 @@ type ConsumerGroup struct {
 	BrokerIssues []BrokerIssue `json:"brokerIssues,omitempty"`
 	// Attention is why the group needs attention; absent if it does not. Offline means that
 	// messages wait and no consumer is connected, incomplete that a part is missing or stale.
-	Attention string `json:"attention,omitempty" enums:"failing,stuck,stuck-queues,falling-behind,offline,incomplete" example:"failing"`
+	// Messages are lost with subscriptions-differ (between its clients), offset-ahead (of the
+	// broker offset) and dead-letters (new ones in the last ten minutes).
+	Attention string `json:"attention,omitempty" enums:"failing,stuck,stuck-queues,falling-behind,offline,incomplete,subscriptions-differ,offset-ahead,dead-letters" example:"failing"`
 	// Reason explains Attention in English.
 	Reason string `json:"reason,omitempty" example:"consumption fails: 4.0 retries/s, 3.9 dead letters/s"`
 	// RetriesPerSecond and DeadLettersPerSecond are how many messages arrive in the group's retry
@@ -134,6 +136,9 @@ type Consumer struct {
 	Version  string `json:"version,omitempty" example:"5.5.0"`
 	// Stuck is whether it holds a stuck queue.
 	Stuck bool `json:"stuck,omitempty"`
+	// Subscription is its filter for up to four topics in which the group's clients differ, "-" where
+	// it does not subscribe. It is absent while they agree, or if the client could not be asked.
+	Subscription string `json:"subscription,omitempty" example:"OrderCreated: paid || shipped"`
 }
 
 // TopicTraffic is the traffic of a topic, summed over all brokers.

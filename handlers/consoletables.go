@@ -36,6 +36,8 @@ func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
 				state = "stale"
 			} else if q.Stuck {
 				state = "stuck"
+			} else if g.Attention == "offset-ahead" && q.Position != nil && *q.Position > q.End {
+				state = "ahead"
 			}
 			tb.Row(t.Topic, q.BrokerName, q.QueueID, known(q.Position), q.End, q.Lag, state, q.ClientID)
 		}
@@ -48,12 +50,18 @@ func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
 	if g.Reason != "" {
 		notef(tb, "needs attention: %s", g.Reason)
 	}
+	if g.StuckQueues > 0 {
+		notef(tb, "to see the first message that waits: mqadmin queryMsgByOffset -t TOPIC -b BROKER -i QUEUE -o POSITION")
+	}
 	if g.OffsetsResetAt != nil {
 		notef(tb, "consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
 	}
 	noteIssues(tb, g.BrokerIssues)
 	for _, client := range g.Consumers {
 		notef(tb, "online: %s at %s, %s %s", client.ClientID, client.Address, client.Language, client.Version)
+		if client.Subscription != "" {
+			notef(tb, "%s subscribes to %s", client.ClientID, client.Subscription)
+		}
 	}
 	return tb
 }

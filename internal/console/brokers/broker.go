@@ -106,7 +106,7 @@ func (b *Broker) call(ctx context.Context, code wire.RequestCode, ext wire.Field
 		return nil, err
 	}
 	key := b.opts.key()
-	if b.signs && key.Access != "" {
+	if b.signs && key.Access != "" && code != getRunningInfo {
 		ext = key.sign(ext)
 	}
 	resp, err := b.client.Call(ctx, code, ext, nil)

@@ -22,7 +22,7 @@ func FuzzAnswers(f *testing.F) {
 		var d delay
 		for _, read := range []func(*wire.Reader){
 			(&Runtime{Table: map[string]string{}}).read, Positions{}.read, new(ends).read, d.read,
-			new(heldQueues).read, new(Connections).read, new(TopicConfig).read, topics{}.read,
+			new(heldQueues).read, new(Connections).read, new(TopicConfig).read, topics{}.read, Subscriptions{}.read,
 		} {
 			_ = wire.Decode(body, "body", read)
 		}

@@ -18,11 +18,37 @@ type consumerList struct {
 	by    string               // the broker that answered
 	asked time.Time
 	size  int // number of consumers and topics
+
+	// emptySince is when brokers began to report no consumers, and vanished whether there were some before.
+	emptySince time.Time
+	vanished   bool
+
+	// Both maps are replaced, never changed.
+	subscribers map[brokers.Client]subscriber
+	differences map[string]string // by client ID, its subscriptions where they differ; nil if all agree
 }
+
+func (c *consumerList) clientCount() int {
+	if c.conn == nil {
+		return 0
+	}
+	return len(c.conn.Clients)
+}
+
+// isUnconfirmed reports whether the list may be empty only because the broker has just started.
+func (c *consumerList) isUnconfirmed() bool {
+	return !c.emptySince.IsZero() && c.asked.Sub(c.emptySince) < reconnectTime
+}
+
+// mayReconnect reports whether consumers that were connected may be about to come back.
+func (c *consumerList) mayReconnect() bool { return c.vanished && c.isUnconfirmed() }
 
 const (
 	// consumersInterval is the time between two requests about a group that consumes.
 	consumersInterval = time.Minute
+	// reconnectTime is how long idle consumers may take to return to a broker that has restarted: they
+	// read routes and send heartbeats every 30 s. Meanwhile the broker is asked after reconnectInterval.
+	reconnectTime, reconnectInterval = 75 * time.Second, 25 * time.Second
 	// maxConsumers is the number of consumers and their topics that are remembered of all groups together.
 	maxConsumers = 200_000
 )
@@ -42,19 +68,36 @@ func (m *master) askConsumers(ctx context.Context) error {
 		conn, err := m.conn.Connections(ctx, group)
 		if err == nil {
 			conn.Topics = slices.DeleteFunc(conn.Topics, func(topic string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
-			m.w.keepConsumers(group, consumerList{conn: conn, by: m.name, asked: time.Now(), size: len(conn.Clients) + len(conn.Topics)})
+			m.w.keepConsumers(group, m.name, conn)
 		}
 		if !m.mayContinue(err) {
 			return err
 		}
 	}
-	return nil
+	return m.askSubscriptions(ctx)
 }
 
-// keepConsumers remembers who consumes for a group, unless brokers have told of absurdly many.
-func (w *Watcher) keepConsumers(group string, c consumerList) {
+// keepConsumers remembers who consumes for a group according to a broker.
+func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	old := w.consumers[group]
+	c := consumerList{conn: conn, by: broker, asked: time.Now()}
+	if len(conn.Clients) == 0 {
+		c.emptySince, c.vanished = old.emptySince, old.vanished
+		if c.emptySince.IsZero() {
+			c.emptySince, c.vanished = c.asked, old.clientCount() > 0
+		}
+	}
+	if c.mayReconnect() { // or the offsets of topics that it gave up would count again
+		conn.Topics, conn.Broadcasting = old.conn.Topics, old.conn.Broadcasting
+	}
+	c.setSubscribers(old.subscribers)
+	w.keepIfRoom(group, c)
+}
+
+// keepIfRoom stores a list, unless brokers have told of absurdly many consumers. The caller holds w.mu.
+func (w *Watcher) keepIfRoom(group string, c consumerList) {
 	n := c.size - w.consumers[group].size
 	for _, other := range w.consumers {
 		n += other.size
@@ -99,6 +142,11 @@ func (w *Watcher) takeTurn(group, broker string, moving bool) bool {
 	if c.conn != nil && (c.by == broker) != (len(c.conn.Clients) > 0) {
 		pause += consumersInterval
 	}
+	if c.mayReconnect() {
+		pause = reconnectInterval
+	} else if c.isUnconfirmed() {
+		pause = min(pause, reconnectTime)
+	}
 	if time.Since(c.asked) < pause {
 		return false
 	}
@@ -119,8 +167,11 @@ func retriedBy(topic string, consumes func(group, topic string) bool) string {
 	return name
 }
 
-// isSystem reports whether brokers or tools use a group for themselves.
+// isSystem reports whether brokers, proxies or tools use a group for themselves.
 func isSystem(group string) bool {
-	return slices.Contains([]string{"TOOLS_CONSUMER", "FILTERSRV_CONSUMER", "SELF_TEST_C_GROUP", "CID_ONS-HTTP-PROXY"}, group) ||
-		strings.HasPrefix(group, "CID_ONSAPI_") || strings.HasPrefix(group, "CID_RMQ_SYS_")
+	switch group {
+	case "TOOLS_CONSUMER", "FILTERSRV_CONSUMER", "SELF_TEST_C_GROUP", "CID_ONS-HTTP-PROXY", "CID_DefaultHeartBeatSyncerTopic":
+		return true
+	}
+	return strings.HasPrefix(group, "CID_ONSAPI_") || strings.HasPrefix(group, "CID_RMQ_SYS_")
 }

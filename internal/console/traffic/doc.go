@@ -12,6 +12,8 @@
 // brokers, so a group that has only those counts as offline while it has nothing to
 // consume, unless it has retry topics of pop.
 //
+// Brokers keep one subscription for a whole group, so its clients are asked for theirs (subscriptions.go).
+//
 // # Terms
 //
 // A position is a consumer offset, and the end of a queue is its broker offset. A rate that is unknown

@@ -33,6 +33,10 @@ type group struct {
 	resetAt         uint32
 	lastDeath       uint32
 	stuckClients    map[string]bool // by ID
+
+	mayReconnect bool              // whether its consumers have vanished only just now
+	differences  map[string]string // as in consumerList
+	queuesAhead  int               // where the consumer offset is beyond the end
 }
 
 // Groups returns all consumer groups, sorted by name. left has the brokers that left by topic.
@@ -59,7 +63,7 @@ func (w *Watcher) Group(ctx context.Context, name string, left map[string][]stri
 	}
 	w.history.record(g)
 	d.ConsumerGroup, d.LagHistory = g.ConsumerGroup, w.history.of(name)
-	if g.StuckQueues == 0 { // offline or popping
+	if g.StuckQueues == 0 { // its state is another one
 		for _, t := range d.Topics {
 			for i := range t.Queues {
 				t.Queues[i].Stuck, t.Queues[i].ClientID = false, ""
@@ -70,6 +74,7 @@ func (w *Watcher) Group(ctx context.Context, name string, left map[string][]stri
 		for _, c := range g.conn.Clients {
 			d.Consumers = append(d.Consumers, api.Consumer{
 				ClientID: c.ID, Address: c.Addr, Language: c.Language, Version: c.Version, Stuck: g.stuckClients[c.ID],
+				Subscription: g.differences[c.ID],
 			})
 		}
 	}
@@ -83,7 +88,8 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 	of := func(t *sum, name string) *group {
 		g := groups[name]
 		if g == nil {
-			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: v.consumers[name].conn}
+			c := v.consumers[name]
+			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: c.conn, mayReconnect: c.mayReconnect(), differences: c.differences}
 			if !isSystem(name) {
 				groups[name] = g
 			}
@@ -98,6 +104,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 			c := &t.groups[i]
 			g := of(t, c.group)
 			g.add(t, c)
+			g.queuesAhead += t.queuesAhead(c.group)
 			if queues := t.stuckQueues(c); queues != nil {
 				g.addStuck(queues, v.owners(t, c.group))
 			}
@@ -147,6 +154,23 @@ func (t *sum) unclaimed() sum {
 		}
 	}
 	return c
+}
+
+// queuesAhead counts the queues in which a group's offset is beyond the end, as after the topic was
+// created anew. A slave does not count, because it may get offsets sooner than messages.
+func (t *sum) queuesAhead(group string) (n int) {
+	for _, b := range t.parts {
+		at, found := b.find(group)
+		if !found || b.onSlave {
+			continue
+		}
+		for i, position := range b.groups[at].positions {
+			if position > b.queues[i].end {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 // add adds how far the group is with a topic.
@@ -219,7 +243,7 @@ func (g *group) finish() {
 	if state != paces[stuck] {
 		g.StuckQueues, g.stuckClients = 0, nil
 	}
-	if g.conn != nil {
+	if g.conn != nil && !g.awaitsConsumers() {
 		g.Clients = new(len(g.conn.Clients))
 		g.TopicCount = max(g.TopicCount, len(g.conn.Topics))
 		for _, c := range g.conn.Clients {

@@ -144,14 +144,14 @@ func TestOfflineBrokerCountsUntilForgotten(t *testing.T) {
 }
 
 func TestFailingGroup(t *testing.T) {
-	for _, topic := range []string{"%DLQ%g", "%RETRY%g"} {
+	for topic, withFewFailures := range map[string]string{"%DLQ%g": "dead-letters", "%RETRY%g": ""} {
 		run(t, func(t *testing.T, b *bed) {
 			one := b.add("one", 0, "orders", topic)
 			var sent, failed int64
 			for _, phase := range []struct {
 				percent int64
 				want    string
-			}{{0, ""}, {100, "failing"}, {1, ""}} {
+			}{{0, ""}, {100, "failing"}, {1, withFewFailures}} {
 				for range 5 {
 					sent, failed = sent+100, failed+phase.percent
 					one.orders(sent, sent).topic(topic, failed)

@@ -15,6 +15,8 @@ const (
 	handful = 10
 	// usual is how many seconds of traffic may wait: consumers commit every 5 s.
 	usual = 10
+	// recentDeath is for how long after its last message a DLQ counts as growing.
+	recentDeath = 10 * time.Minute
 )
 
 // pace is how a group keeps up with a topic. The worst one is that of the group, so that a busy topic
@@ -50,15 +52,23 @@ func paceOf(lag int64, in, out float64) pace {
 
 // state returns the state of a group, and for one that catches up how long that takes.
 func (g *group) state() (state string, left time.Duration) {
+	pops := g.pop || g.conn != nil && g.conn.Pop
+	losesMessages := g.queuesAhead > 0 || g.hasNewDeadLetters()
 	switch {
 	case g.conn != nil && g.conn.Broadcasting:
 		return "broadcasting", 0
-	case g.isFailing() && g.pace != stuck && !g.isOffline():
+	case g.awaitsConsumers():
+		return "unknown", 0
+	case g.differences != nil: // which also makes queues look stuck
 		return "failing", 0
-	case g.pop || g.conn != nil && g.conn.Pop:
-		return "popping", 0
-	case g.isOffline():
+	case g.isOffline() && (g.Lag > 0 || !pops): // idle consumers of a proxy cannot be seen
 		return "offline", 0
+	case g.isFailing() && g.pace != stuck:
+		return "failing", 0
+	case losesMessages && g.pace < fallingBehind && !g.mayBeOffline():
+		return "failing", 0
+	case pops && g.pace < fallingBehind:
+		return "popping", 0
 	case !g.begun || g.isIncomplete() && g.pace < unsure:
 		return "unknown", 0
 	case g.pace == fine && g.mayBeOffline():
@@ -78,6 +88,14 @@ func (g *group) isIncomplete() bool { return g.Stale || len(g.MissingBrokers) > 
 func (g *group) isOffline() bool {
 	justReset := math.IsNaN(g.out) && g.OffsetsResetAt != nil
 	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset)
+}
+
+// awaitsConsumers reports whether an idle group may lack consumers only because a broker has restarted.
+func (g *group) awaitsConsumers() bool { return g.mayReconnect && g.Lag == 0 && orZero(g.out) == 0 }
+
+// hasNewDeadLetters reports whether the group's DLQ grows.
+func (g *group) hasNewDeadLetters() bool {
+	return g.deaths > 0 || g.DeadLetters > 0 && time.Since(time.Unix(int64(g.lastDeath), 0)) < recentDeath
 }
 
 // mayBeOffline reports whether messages wait, no consumer is connected, and only the next reading
@@ -107,7 +125,12 @@ func orZero(rate float64) float64 {
 // attention returns why a group needs attention, as a code and in words, or "" if it does not.
 func (g *group) attention() (code, reason string) {
 	switch {
-	case g.State == "failing":
+	case g.differences != nil:
+		return "subscriptions-differ", "clients subscribe differently, so messages are skipped: " + nameDifferences(g.differences)
+	case g.queuesAhead > 0:
+		return "offset-ahead", fmt.Sprintf(
+			"the consumer offset is ahead of the broker offset in %d of its queues, so messages may be skipped", g.queuesAhead)
+	case g.State == "failing" && g.isFailing():
 		reason = fmt.Sprintf("consumption fails: %d dead letters", g.DeadLetters)
 		if g.retries > 0 {
 			reason += fmt.Sprintf(", %.1f retries/s", g.retries)
@@ -126,6 +149,8 @@ func (g *group) attention() (code, reason string) {
 		return g.State, "messages arrive faster than they are consumed"
 	case g.State == "offline" && g.Lag > 0:
 		return g.State, "messages wait and no consumer is online"
+	case g.hasNewDeadLetters():
+		return "dead-letters", fmt.Sprintf("the DLQ grows: %d dead letters", g.DeadLetters)
 	case g.State != "broadcasting" && slices.ContainsFunc(g.issues, hidesFigures):
 		return "incomplete", "no current figures from " + strings.Join(g.issues.brokers(fromLastRead, fromNowhere), ", ")
 	}
