@@ -81,7 +81,7 @@ type NameServer struct {
 type Incident struct {
 	// ID identifies the incident while it lasts.
 	ID string `json:"id" example:"no-master/trade-a"`
-	// Level is bad if somebody cannot write or read now, and warn if that is about to happen.
+	// Level is bad if somebody cannot write, read or consume now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
 	// Kind is no-master, writes-stopped, silent, gone, missing-topics, order-conf, suspended, unprobed,
 	// behind, registering, disk, partly-stopped, peer or check; in a console also group,

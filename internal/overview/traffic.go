@@ -19,12 +19,23 @@ const (
 // maxGroupIncidents is the number of groups that get an incident of their own.
 const maxGroupIncidents = 3
 
-// bySeverity lists why groups need attention, the worst first. Incomplete figures are left out,
-// because their broker is reported.
-var bySeverity = []string{"failing", "stuck", "stuck-queues", "falling-behind", "offline"}
+// Why groups need attention, the worst first. The list of groups shows the severe ones in red too.
+var (
+	severe     = []string{"subscriptions-differ", "offset-ahead", "failing", "stuck", "stuck-queues", "offline"}
+	bySeverity = slices.Concat(severe, []string{"falling-behind", "dead-letters", "incomplete"})
+)
 
-// Traffic is the trouble that a console has found by reading brokers.
+func groupLevel(g *api.ConsumerGroup) string {
+	if slices.Contains(severe, g.Attention) {
+		return bad
+	}
+	return warn
+}
+
+// Traffic is the trouble that a console has found by reading brokers. The zero value is that of a
+// server without a console.
 type Traffic struct {
+	read   bool
 	issues []api.BrokerIssue
 	groups []api.ConsumerGroup // the worst first
 	// unrated counts the groups with lag whose TPS is not known yet. Any of them may be stuck.
@@ -33,7 +44,7 @@ type Traffic struct {
 
 // NewTraffic picks the brokers that cannot be read and the groups that need attention.
 func NewTraffic(brokers []api.BrokerTraffic, groups []api.ConsumerGroup) Traffic {
-	var t Traffic
+	t := Traffic{read: true}
 	for i := range brokers {
 		if issue := brokers[i].Issue; issue != nil {
 			t.issues = append(t.issues, *issue)
@@ -59,10 +70,10 @@ func NewTraffic(brokers []api.BrokerTraffic, groups []api.ConsumerGroup) Traffic
 // WithTraffic returns the overview with the incidents of t. Unless mayList is set it leaves out the
 // names of groups, and the errors of brokers, which may name topics.
 func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
-	added := slices.Concat(t.brokerIncidents(mayList), t.groupIncidents(mayList))
-	if len(added) == 0 && t.unrated == 0 {
+	if !t.read {
 		return a
 	}
+	added := slices.Concat(t.brokerIncidents(mayList), t.groupIncidents(mayList))
 	out := *a
 	if t.unrated > 0 {
 		// This is normal after an idle period, so it is an incident only if the note is taken.
@@ -76,14 +87,45 @@ func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
 	for i := range added {
 		x := &added[i]
 		lang.Write(a.language, &x.What, &x.Effect, &x.Help)
-		if x.Kind == brokerUnreachable && a.Answer.Template == allWell().Template {
-			out.Answer = lang.Say("All topics have routes, but some brokers are not responding.")
-			lang.Write(a.language, &out.Answer)
-		}
 	}
 	out.Incidents = append(slices.Clip(a.Incidents), added...)
+	if len(added) > 0 {
+		badFirst := []string{bad, warn}
+		slices.SortStableFunc(out.Incidents, func(x, y api.Incident) int {
+			return cmp.Compare(slices.Index(badFirst, x.Level), slices.Index(badFirst, y.Level))
+		})
+	}
+	if a.Answer.Template == allWell().Template {
+		out.Answer = routesAnswer(countBrokers(out.Incidents), len(t.groups))
+		lang.Write(a.language, &out.Answer)
+	}
 	out.encode(a.Revision)
 	return &out
+}
+
+// routesAnswer is a console's headline while all topics have routes. It promises no more than that: a
+// broker may reject every message for a reason that it does not report.
+func routesAnswer(brokers, groups int) api.Sentence {
+	switch {
+	case brokers > 0 && groups > 0:
+		return lang.Say("All topics have routes. Brokers that need attention: {n}. Consumer groups: {n2}.", "n", brokers, "n2", groups)
+	case brokers > 0:
+		return lang.Say("All topics have routes. Brokers that need attention: {n}.", "n", brokers)
+	case groups > 0:
+		return lang.Say("All topics have routes. Consumer groups that need attention: {n}.", "n", groups)
+	}
+	return lang.Say("All topics have routes.")
+}
+
+// countBrokers returns how many brokers the incidents concern.
+func countBrokers(incidents []api.Incident) int {
+	names := make(map[string]bool)
+	for i := range incidents {
+		for _, name := range incidents[i].BrokerNames {
+			names[name] = true
+		}
+	}
+	return len(names)
 }
 
 // brokerIncidents returns one incident for all brokers with the same cause.
@@ -129,6 +171,10 @@ func brokerIncident(issue api.BrokerIssue, names []string) (api.Incident, bool) 
 		x.Kind = brokerBusy
 		x.What = lang.Say("Waiting for a response from {broker}", "broker", all(names))
 		x.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
+		if issue.Setting != "" {
+			x.What = lang.Say("The response of {broker} is too large", "broker", all(names))
+			x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
+		}
 	default:
 		return x, false
 	}
@@ -152,7 +198,7 @@ func (t Traffic) groupIncidents(withNames bool) (out []api.Incident) {
 		lag += int(rest[i].Lag)
 	}
 	x := api.Incident{
-		ID: groupKind, Level: warn, Kind: groupKind, BrokerNames: []string{},
+		ID: groupKind, Level: groupLevel(&rest[0]), Kind: groupKind, BrokerNames: []string{},
 		What:   lang.Say("Consumer groups that need attention: {n}", "n", len(rest)),
 		Effect: lang.Say("Lag: {n}.", "n", lag),
 		Help:   lang.Say("See the list of consumer groups."),
@@ -175,7 +221,7 @@ func (t Traffic) unratedIncident() api.Incident {
 
 func groupIncident(g *api.ConsumerGroup) api.Incident {
 	x := api.Incident{
-		ID: groupKind + "/" + g.Group, Level: warn, Kind: groupKind,
+		ID: groupKind + "/" + g.Group, Level: groupLevel(g), Kind: groupKind,
 		BrokerNames: []string{}, Groups: []string{g.Group},
 		Effect: lang.Say("Lag: {n}.", "n", int(g.Lag)),
 	}
@@ -183,8 +229,22 @@ func groupIncident(g *api.ConsumerGroup) api.Incident {
 		x.Effect = lang.Say("Lag: {n} (stale or incomplete).", "n", int(g.Lag))
 	}
 	switch g.Attention {
-	case "failing":
+	case "subscriptions-differ":
+		x.What = lang.Say("The clients of group {group} have different subscriptions", "group", g.Group)
+		x.Effect = lang.Say("Messages are skipped without being consumed.")
+		x.Help = lang.Say("Give all clients the same topics and tags, or use separate groups.")
+	case "offset-ahead":
+		x.What = lang.Say("The offsets of group {group} are ahead of the broker's", "group", g.Group)
+		x.Effect = lang.Say("New messages may be skipped.")
+		x.Help = lang.Say("If the topic was recreated, reset the group's offsets to the start.")
+	case "incomplete":
+		x.What = lang.Say("A broker does not report all figures of group {group}", "group", g.Group)
+		x.Help = lang.Say("The group's page names the broker and the cause.")
+	case "failing", "dead-letters":
 		x.What = lang.Say("Group {group} is failing to consume messages", "group", g.Group)
+		if g.Attention == "dead-letters" {
+			x.What = lang.Say("The DLQ of group {group} is growing", "group", g.Group)
+		}
 		x.Effect = lang.Say("Pending retries: {n}. DLQ: {n2}.", "n", int(g.Retrying), "n2", int(g.DeadLetters))
 		x.Help = lang.Say("Look for errors in the consumers' logs.")
 	case "falling-behind":

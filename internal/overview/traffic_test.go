@@ -37,7 +37,7 @@ func TestTrafficIncidents(t *testing.T) {
 		{Issue: &api.BrokerIssue{BrokerName: "unregistered", Cause: "offline"}},
 	}, []api.ConsumerGroup{
 		{Group: "svc-healthy"},
-		{Group: "svc-partial", Attention: "incomplete"},
+		{Group: "svc-partial", State: "unknown", Stale: true},
 		{Group: "svc-idle", Attention: "offline", Lag: 1},
 		{Group: "svc-off", Attention: "offline", Lag: 9000},
 		{Group: "svc-slow", Attention: "falling-behind", Lag: 70, Stale: true},
@@ -47,10 +47,10 @@ func TestTrafficIncidents(t *testing.T) {
 	shared := newScene(t, registry.Options{}).w.Now(lang.English)
 	a := shared.WithTraffic(traffic, true)
 	wantText(t, a,
-		"some brokers are not responding", "No response from a and b",
+		"All topics have routes. Brokers that need attention: 3. Consumer groups: 5.", "No response from a and b",
 		"Access denied by c", "no access to Secret", "console.keyFile",
 		"svc-fails is failing", "DLQ: 1,204", "svc-hung has stuck queues", "on 10.9.9.9",
-		"svc-slow is falling behind", "70 (stale", "svc-off and svc-idle also need attention",
+		"svc-off has no consumer online", "svc-idle and svc-slow also need attention",
 	)
 	wantHidden(t, a, "svc-healthy", "svc-partial", "unregistered")
 	if a.ETag == shared.ETag || len(shared.Incidents) > 0 {
@@ -59,6 +59,33 @@ func TestTrafficIncidents(t *testing.T) {
 	a = shared.WithTraffic(traffic, false)
 	wantText(t, a, "need attention: 5", "console.keyFile")
 	wantHidden(t, a, "svc-", "Secret", "10.9.9.9")
+}
+
+func TestHeadlineOfConsole(t *testing.T) {
+	shared := newScene(t, registry.Options{}).w.Now(lang.English)
+	if shared.WithTraffic(Traffic{}, true) != shared {
+		t.Error("the overview changes without a console")
+	}
+	wantText(t, shared.WithTraffic(NewTraffic(nil, nil), true), "All topics have routes.\n")
+	dead := []api.BrokerTraffic{{Issue: &api.BrokerIssue{BrokerName: "a", Cause: "unreachable"}}}
+	wantText(t, shared.WithTraffic(NewTraffic(dead, nil), true), "All topics have routes. Brokers that need attention: 1.\n")
+	for _, c := range []struct{ attention, level, text string }{
+		{attention: "subscriptions-differ", level: bad, text: "different subscriptions"},
+		{attention: "offset-ahead", level: bad, text: "may be skipped"},
+		{attention: "failing", level: bad, text: "is failing"},
+		{attention: "stuck", level: bad, text: "stuck queues"},
+		{attention: "offline", level: bad, text: "no consumer online"},
+		{attention: "falling-behind", level: warn, text: "is falling behind"},
+		{attention: "dead-letters", level: warn, text: "is growing"},
+		{attention: "incomplete", level: warn, text: "70 (stale"},
+	} {
+		groups := []api.ConsumerGroup{{Group: "g", Attention: c.attention, Lag: 70, Stale: true}}
+		a := shared.WithTraffic(NewTraffic(nil, groups), true)
+		wantText(t, a, "All topics have routes. Consumer groups that need attention: 1.", c.text)
+		if got := a.Incidents[0].Level; got != c.level {
+			t.Errorf("%s is %s, want %s", c.attention, got, c.level)
+		}
+	}
 }
 
 // After the first read of an idle console, a stuck group cannot be told from a healthy one.

@@ -31,6 +31,7 @@ export const UNKNOWN = '–';
 const MAX_NAMES = 2;
 // Idle topics are read every five minutes.
 const MAX_AGE_MILLIS = 360_000;
+const MAX_SLAVE_AGE_MILLIS = 120_000;
 
 /** @param {string[]} names */
 export function shortList(names) {
@@ -99,6 +100,12 @@ export function lagText(group, lag = group.lag) {
  * @param {BrokerTraffic} broker
  */
 export const isCurrent = ({ state, stale }) => !stale && (state === 'ok' || state === 'busy');
+
+/**
+ * Whether the figures of a slave are older than its last request, which is made once a minute.
+ * @param {{readAt?: string}} slave
+ */
+export const isOutdated = ({ readAt }) => readAt !== undefined && serverNow() - Date.parse(readAt) > MAX_SLAVE_AGE_MILLIS;
 
 /**
  * Sums the TPS of the masters whose figures are current. Without any, the sums are undefined.

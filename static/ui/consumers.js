@@ -1,8 +1,7 @@
 // The card on a topic's page: who consumes it and how far behind.
 import { html } from '../vendor/preact.js';
 import { gap, number, rich, t } from '../lib/i18n.js';
-import { rate } from '../lib/format.js';
-import { caveat, isIncomplete, sumText } from '../lib/figures.js';
+import { caveat, isIncomplete, rateText, sumText } from '../lib/figures.js';
 import { Go, Name, When } from './atoms.js';
 import { BrokerIssues, useFigures } from './figures.js';
 import { Got } from './states.js';
@@ -15,6 +14,6 @@ export default function Consumers({ topic }) {
       if (!x) return html`<p class="muted">${t('The brokers have not been queried for this topic yet.')}</p>`;
       return html`<${BrokerIssues} issues=${x.brokerIssues} />${x.groups.length === 0 ? html`<p class="muted">${t('No consumer groups found.')}</p>`
         : html`<ul class="stack tight">${x.groups.map((g) => html`<li key=${g} class="row"><${Go} to=${['groups', g]} class="grow"><${Name} of=${g} /><//>${g === x.laggingGroup && x.largestLag > 0 && t(['{n} message behind', '{n} messages behind'], { n: isIncomplete(x) ? sumText(x.largestLag, x) : x.largestLag })}</li>`)}</ul>`}
-        <p class="small muted">${x.inPerSecond !== undefined && t('Produce TPS: {n}.', { n: rate(x.inPerSecond) })}${x.lastMessageAt && html`${gap()}${rich('The latest was stored at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}${caveat(x) && html`<br />${caveat(x)}`}</p>`;
+        <p class="small muted">${x.inPerSecond !== undefined && t('Produce TPS: {n}.', { n: rateText(x.inPerSecond, x) })}${x.lastMessageAt && html`${gap()}${rich('The latest was stored at {time}.', { time: html`<${When} at=${x.lastMessageAt} />` })}`}${caveat(x) && html`<br />${caveat(x)}`}</p>`;
     }}<//></div></section>`;
 }

@@ -21,10 +21,11 @@ export function useFigures(address) {
 }
 
 /**
- * @param {string} cause
+ * @param {BrokerIssue} issue
  * @param {string} brokers
  */
-function causeText(cause, brokers) {
+function causeText({ cause, setting }, brokers) {
+  if (setting === 'remoting.frameMaxLength') return t('The response of {brokers} is too large.', { brokers });
   switch (cause) {
     case 'waiting':
       return t('Waiting for data from {brokers}.', { brokers });
@@ -57,7 +58,7 @@ function Notice({ issues }) {
   return html`<p class=${`problem ${level}`}>
     <${Icon} name=${level} />
     <span>
-      <b>${causeText(cause, shortList(issues.map(({ brokerName }) => brokerName)))}</b>
+      <b>${causeText(issues[0], shortList(issues.map(({ brokerName }) => brokerName)))}</b>
       ${gap()}${sourceText(issues)}
       ${setting && gap() + t('Check the setting {setting}.', { setting })}
       ${error && cause !== 'offline' && html`<span class="detail mono small">${error}</span>`}

@@ -3,7 +3,7 @@ import { html } from '../vendor/preact.js';
 import { gap, t } from '../lib/i18n.js';
 import { serverNow } from '../lib/clock.js';
 import { about, bytes, percent, rate } from '../lib/format.js';
-import { isCurrent, localTime } from '../lib/figures.js';
+import { isCurrent, isOutdated, localTime } from '../lib/figures.js';
 import { Icon, When } from './atoms.js';
 import { BrokerIssues, useFigures } from './figures.js';
 import { Got } from './states.js';
@@ -21,6 +21,9 @@ const states = {
 const Line = ({ level, children }) => html`<p class=${'problem ' + level}><${Icon} name=${level === 'info' ? 'info' : 'warn'} /><span>${children}</span></p>`;
 
 const disk = ({ diskUsed, diskFree }) => diskUsed !== undefined && percent(diskUsed) + (diskFree ? ' · ' + t('{size} free', { size: diskFree }) : '');
+
+/** @param {{readAt: string}} slave */
+const asOf = (slave) => (isOutdated(slave) ? ` · ${t('as of {time}', { time: localTime(slave.readAt) })}` : '');
 
 export default function Health({ broker }) {
   const got = useFigures('traffic/brokers');
@@ -42,7 +45,7 @@ export default function Health({ broker }) {
         ${fact(t('Oldest message'), b.oldestMessageAt && t('{time} old', { time: about(serverNow() - Date.parse(b.oldestMessageAt)) }))}
         ${fact(t('Started'), b.startedAt && html`<${When} at=${b.startedAt} />`)}
         ${b.slaves.map((s) => fact(t('Slave {id}: replication lag', { id: s.brokerId }), s.behindBytes !== undefined && bytes(s.behindBytes)))}
-        ${b.slaves.map((s) => [fact(t('Slave {id}: disk used', { id: s.brokerId }), disk(s)), fact(t('Slave {id}: version', { id: s.brokerId }), s.version)])}</dl>`}</section>`;
+        ${b.slaves.map((s) => [fact(t('Slave {id}: disk used', { id: s.brokerId }), disk(s) && disk(s) + asOf(s)), fact(t('Slave {id}: version', { id: s.brokerId }), s.version)])}</dl>`}</section>`;
   }}<//>`;
 }
 

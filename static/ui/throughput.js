@@ -1,6 +1,5 @@
 // The console's totals on the overview: TPS, responding masters and consumer groups.
-import { isCurrent, sumText, totalTps, UNKNOWN } from '../lib/figures.js';
-import { rate } from '../lib/format.js';
+import { rateText, sumText, totalTps, UNKNOWN } from '../lib/figures.js';
 import { t } from '../lib/i18n.js';
 import { html } from '../vendor/preact.js';
 import { Go } from './atoms.js';
@@ -13,11 +12,8 @@ export default function Throughput() {
   const { produce, consume, counted } = totalTps(masters ?? []);
   const partial = counted < (masters?.length ?? 0);
   /** @param {number} [sum] */
-  const tps = (sum) => {
-    if (!partial) return rate(sum);
-    return sum ? `≥ ${rate(sum)}` : UNKNOWN;
-  };
-  const reporting = masters ? t('{n} of {all}', { n: masters.filter(isCurrent).length, all: masters.length }) : UNKNOWN;
+  const tps = (sum) => rateText(sum, { stale: partial });
+  const reporting = masters ? t('{n} of {all}', { n: counted, all: masters.length }) : UNKNOWN;
   const attention = groups.data && !groups.error ? sumText(groups.data.total, groups.data) : UNKNOWN;
   return html`<dl class="totals card">
     <div><dt>${t('Produce TPS')}</dt><dd>${tps(produce)}</dd></div>

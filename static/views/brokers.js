@@ -5,7 +5,7 @@ import { href, route, setQuery } from '../lib/router.js';
 import { serverNow } from '../lib/clock.js';
 import { forget } from '../lib/actions.js';
 import { memberKey, stateOf } from '../lib/model.js';
-import { isCurrent } from '../lib/figures.js';
+import { isCurrent, isOutdated } from '../lib/figures.js';
 import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
 import { percent, rate } from '../lib/format.js';
@@ -32,7 +32,7 @@ function figuresByAddress(master) {
   const problem = ['denied', 'unreachable', 'busy'].includes(master.state) && master.state;
   return [
     [master.brokerAddr, { ...master, stale, problem, inPerSecond: stale ? undefined : master.inPerSecond }],
-    ...master.slaves.map((slave) => [slave.brokerAddr, { ...slave, problem: slave.error && (problem === 'denied' ? problem : 'unreachable') }]),
+    ...master.slaves.map((slave) => [slave.brokerAddr, { ...slave, stale: isOutdated(slave), problem: slave.error && (problem === 'denied' ? problem : 'unreachable') }]),
   ];
 }
 

@@ -114,6 +114,9 @@ func (b *Broker) call(ctx context.Context, code wire.RequestCode, ext wire.Field
 	if err != nil && !nsclient.Refused(err) || nsclient.Is(err, wire.GoAway) {
 		b.disconnect()
 	}
+	if TooLarge(err) {
+		err = fmt.Errorf("%w; raise remoting.frameMaxLength", err)
+	}
 	if Denied(err) && key.Access != "" && !b.signs {
 		err = fmt.Errorf("%w (%w)", err, ErrUnsigned)
 	}
@@ -141,7 +144,13 @@ const notOnline wire.ResponseCode = 206
 // Answered reports whether the broker answered, but refused or sent what cannot be read. Other
 // questions may succeed.
 func Answered(err error) bool {
-	return nsclient.Refused(err) || errors.Is(err, errAnswer)
+	return nsclient.Refused(err) || errors.Is(err, errAnswer) || TooLarge(err)
+}
+
+// TooLarge reports whether the broker's answer exceeds the frame limit.
+func TooLarge(err error) bool {
+	e, ok := errors.AsType[*wire.FrameError](err)
+	return ok && e.OverLimit
 }
 
 // Denied reports whether the broker wants a key, or one with more rights.

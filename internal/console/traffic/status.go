@@ -109,13 +109,15 @@ func stateOf(err error) string {
 	return unreachable
 }
 
-// settingFor returns the setting to check after a denial, and "" after other errors.
+// settingFor returns the setting to check after a denial or an answer that is too large, and otherwise "".
 func settingFor(err error) string {
 	switch {
 	case errors.Is(err, brokers.ErrUnsigned):
 		return "console.signTo"
 	case brokers.Denied(err):
 		return "console.keyFile"
+	case brokers.TooLarge(err):
+		return "remoting.frameMaxLength"
 	}
 	return ""
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { curve } from '../../../static/lib/curve.js';
-import { caveat, lagText, sumText, totalTps } from '../../../static/lib/figures.js';
+import { caveat, lagText, rateText, sumText, totalTps } from '../../../static/lib/figures.js';
 import { usableQueues } from '../../../static/lib/queues.js';
 
 test('uncertain sums are marked, and never zero', () => {
@@ -12,6 +12,12 @@ test('uncertain sums are marked, and never zero', () => {
   assert.deepEqual(both({ missingBrokers: ['a'] }), ['–', '≥ 2,263']);
   assert.equal(lagText({ state: 'offline', lag: 0, lagUnknown: true }), '–');
   assert.equal(caveat({ missingBrokers: ['a', 'b', 'c'] }), 'without a, b and 1 more');
+});
+
+test('a TPS without a broker is a lower bound', () => {
+  const all = (figures) => [undefined, 0, 1200].map((sum) => rateText(sum, figures));
+  assert.deepEqual(all({}), ['–', '0', '1,200']);
+  assert.deepEqual(all({ stale: true }), ['–', '–', '≥ 1,200']);
 });
 
 test('TPS is unknown without a current master', () => {
