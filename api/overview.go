@@ -73,7 +73,7 @@ type NameServer struct {
 	State string `json:"state" enums:"unknown,reachable,unreachable" example:"reachable"`
 	// Since is when the state began.
 	Since *Time `json:"since,omitempty" swaggertype:"string" format:"date-time"`
-	// Error says why it is unreachable.
+	// Error says why it is unreachable, or why its topics cannot be read.
 	Error string `json:"error,omitempty" example:"connection refused"`
 }
 
@@ -84,8 +84,8 @@ type Incident struct {
 	// Level is bad if somebody cannot write, read or consume now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
 	// Kind is no-master, writes-stopped, silent, gone, missing-topics, order-conf, suspended, unprobed,
-	// behind, registering, disk, partly-stopped, peer or check; in a console also group,
-	// broker-unreachable, broker-denied or broker-busy. More may be added.
+	// behind, registering, disk, partly-stopped, advertise, controller, peer or check; in a console also
+	// group, topics-unread, broker-unreachable, broker-denied or broker-busy. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`

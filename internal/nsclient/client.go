@@ -33,16 +33,19 @@ type Options struct {
 	TLS func() *tls.Config
 	// Dial connects; nil uses TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
+	// MaxFrame is the maximum size of a response in bytes; 0 is [wire.DefaultMaxFrame].
+	MaxFrame int
 }
 
 // Client is a connection to a name server, for one request at a time. After an error that is not an
 // [Error] it is closed: dial again.
 type Client struct {
-	addr    string
-	timeout time.Duration
-	conn    net.Conn
-	r       *bufio.Reader
-	opaque  int32
+	addr     string
+	timeout  time.Duration
+	maxFrame int
+	conn     net.Conn
+	r        *bufio.Reader
+	opaque   int32
 }
 
 // Dial connects to the name server at addr, a host and a port. With TLS, the first request does the
@@ -64,7 +67,7 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 		secure.ServerName, _, _ = net.SplitHostPort(addr) // valid, because dial succeeded
 		conn = tls.Client(conn, secure)
 	}
-	return &Client{addr: addr, timeout: timeout, conn: conn, r: bufio.NewReader(conn)}, nil
+	return &Client{addr: addr, timeout: timeout, maxFrame: o.MaxFrame, conn: conn, r: bufio.NewReader(conn)}, nil
 }
 
 // Close closes the connection and ends a request in progress.
@@ -141,7 +144,7 @@ func (c *Client) exchange(code wire.RequestCode, ext wire.Fields, body []byte) (
 	if _, err = c.conn.Write(out); err != nil {
 		return nil, err
 	}
-	frame, err := wire.ReadFrame(c.r, 0)
+	frame, err := wire.ReadFrame(c.r, c.maxFrame)
 	if err != nil {
 		return nil, err
 	}

@@ -20,10 +20,12 @@ func (n *node) startConsole(cfg *config.Config) error {
 	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		return err
 	}
+	maxFrame := cfg.Remoting.FrameMaxLength
+	toBrokers := nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame}
 	o := console.Options{
 		Registry: n.registry, OldMetrics: cfg.Console.Metrics == "exporter",
-		Server:          nsclient.Options{TLS: servers},
-		Broker:          brokers.Options{Options: nsclient.Options{TLS: brokerTLS}, CurrentKey: key, SignTo: prefixes(cfg.Console.SignTo)},
+		Server:          nsclient.Options{TLS: servers, MaxFrame: maxFrame},
+		Broker:          brokers.Options{Options: toBrokers, CurrentKey: key, SignTo: prefixes(cfg.Console.SignTo)},
 		CurrentAdminKey: adminKey,
 		Log:             n.log.With("face", "console"),
 		Servers: func() []string {
@@ -34,7 +36,9 @@ func (n *node) startConsole(cfg *config.Config) error {
 		},
 	}
 	if n.mirrors() {
-		n.mirror = mirror.New(mirror.Options{Registry: n.registry, Addrs: n.opts.Mirror, Client: nsclient.Options{TLS: o.Server.TLS, Timeout: mirrorTimeout}, Log: n.log.With("face", "mirror")})
+		client := o.Server
+		client.Timeout = mirrorTimeout
+		n.mirror = mirror.New(mirror.Options{Registry: n.registry, Addrs: n.opts.Mirror, Client: client, Log: n.log.With("face", "mirror")})
 		n.startTask("mirroring name servers", n.mirror.Run)
 		o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
 	}

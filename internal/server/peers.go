@@ -41,7 +41,7 @@ func (n *node) watchPeers(cfg *config.Config) error {
 	if err != nil {
 		return fmt.Errorf("TLS to peers: %w", err)
 	}
-	o.Client = nsclient.Options{TLS: secure}
+	o.Client = nsclient.Options{TLS: secure, MaxFrame: cfg.Remoting.FrameMaxLength}
 	n.peers = peers.New(o)
 	n.remoting.Peers = n.peers
 	n.startTask("the comparison with peers", n.peers.Run)

@@ -144,7 +144,7 @@ const notOnline wire.ResponseCode = 206
 // Answered reports whether the broker answered, but refused or sent what cannot be read. Other
 // questions may succeed.
 func Answered(err error) bool {
-	return nsclient.Refused(err) || errors.Is(err, errAnswer) || TooLarge(err)
+	return nsclient.Refused(err) || errors.Is(err, errAnswer)
 }
 
 // TooLarge reports whether the broker's answer exceeds the frame limit.

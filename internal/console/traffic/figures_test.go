@@ -26,6 +26,18 @@ func TestSlaveWithSlowRuntime(t *testing.T) {
 	})
 }
 
+func TestOffsetsOverTheFrameLimit(t *testing.T) {
+	tooLarge := answerWithin(t, 0, 16)
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		one.set(func() { one.errs["positions"] = tooLarge })
+		s := b.Brokers(t.Context())[0]
+		if s.State != "busy" || s.Issue.Setting != "remoting.frameMaxLength" {
+			t.Errorf("a broker that has answered: %+v, %+v", s, s.Issue)
+		}
+	})
+}
+
 func TestOneOfTwoMastersIsDead(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one, two := b.add("one", 0, "orders").orders(0, 0), b.add("two", 0, "orders").orders(100, 100)

@@ -103,7 +103,7 @@ func stateOf(err error) string {
 		return responding
 	case brokers.Denied(err):
 		return denied
-	case errors.Is(err, errSlow), brokers.Answered(err):
+	case errors.Is(err, errSlow), brokers.Answered(err), brokers.TooLarge(err):
 		return busy
 	}
 	return unreachable

@@ -20,9 +20,13 @@ import (
 )
 
 // answer returns the error of a broker that answers with a code and a body that is no JSON.
-func answer(t *testing.T, code int) error {
+func answer(t *testing.T, code int) error { return answerWithin(t, code, 0) }
+
+// answerWithin is like answer, with a limit for the frame.
+func answerWithin(t *testing.T, code, maxFrame int) error {
 	client, server := net.Pipe()
 	var o brokers.Options
+	o.MaxFrame = maxFrame
 	o.Dial = func(context.Context, string, string) (net.Conn, error) { return client, nil }
 	b := brokers.New("a:1", o)
 	defer b.Close()
@@ -37,7 +41,7 @@ func answer(t *testing.T, code int) error {
 		server.Write(append(append(frame, header...), '?'))
 	}()
 	_, err := b.Positions(t.Context())
-	if err == nil || !brokers.Answered(err) {
+	if !brokers.Answered(err) && !brokers.TooLarge(err) {
 		t.Fatalf("got %v, want an error that the broker answered", err)
 	}
 	return err
