@@ -2,36 +2,108 @@ package javaopt
 
 import (
 	"maps"
+	"regexp"
 	"strings"
+	"unicode"
 )
 
 // variables are read by the JVM and by RocketMQ's start scripts, in this order.
-var variables = []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "JAVA_OPT", "JAVA_OPT_EXT", "_JAVA_OPTIONS"}
+var variables = []struct {
+	name  string
+	split func(text string) []string
+}{
+	{name: "JAVA_TOOL_OPTIONS", split: jvmOptions},
+	{name: "JDK_JAVA_OPTIONS", split: jvmOptions},
+	{name: "JAVA_OPT", split: scriptOptions},
+	{name: "JAVA_OPT_EXT", split: scriptOptions},
+	{name: "_JAVA_OPTIONS", split: jvmOptions},
+}
+
+const quotes = `"'`
 
 // Property is an option -DKey=Value in an environment variable.
 type Property struct{ Variable, Key, Value string }
 
-// Properties returns the system properties in the order in which Java applies them. Options end at
-// every space, as in the scripts. Quotes, which Compose and env files leave in a value, are dropped.
+// Properties returns the system properties in the order in which Java applies them.
 func Properties(env map[string]string) []Property {
-	const quotes = `"'`
 	var all []Property
 	for _, variable := range variables {
-		for option := range strings.FieldsSeq(env[variable]) {
-			if property, ok := strings.CutPrefix(strings.Trim(option, quotes), "-D"); ok {
+		for _, option := range variable.split(env[variable.name]) {
+			if property, ok := strings.CutPrefix(option, "-D"); ok {
 				key, value, _ := strings.Cut(property, "=")
-				all = append(all, Property{Variable: variable, Key: strings.Trim(key, quotes), Value: strings.Trim(value, quotes)})
+				all = append(all, Property{Variable: variable.name, Key: key, Value: value})
 			}
 		}
 	}
 	return all
 }
 
+// jvmOptions splits a variable that the JVM reads. Two mistakes must not hide an option: a quote that is
+// not closed, and quotes around all options, which Compose and env files leave in a value.
+func jvmOptions(text string) []string {
+	options, closed := splitQuoted(text)
+	allQuoted := len(options) == 1 && strings.IndexAny(strings.TrimSpace(text), quotes) == 0
+	if !closed || allQuoted {
+		return scriptOptions(text)
+	}
+	return options
+}
+
+// optionStart matches the beginning of a further option.
+var optionStart = regexp.MustCompile(`\s["']*-`)
+
+// scriptOptions splits a variable of the start scripts. Their shell ignores quotes, so quotes never
+// join two options. Within an option they keep spaces, as on Windows.
+func scriptOptions(text string) (options []string) {
+	for text != "" {
+		end := len(text)
+		if next := optionStart.FindStringIndex(text); next != nil {
+			end = next[0] + 1
+		}
+		words, closed := splitQuoted(text[:end])
+		if !closed {
+			words = splitUnquoted(text[:end])
+		}
+		options, text = append(options, words...), text[end:]
+	}
+	return options
+}
+
+// splitQuoted splits text as the JVM does: at spaces outside of single or double quotes. Quotes may
+// begin anywhere and are removed; there are no escapes.
+func splitQuoted(text string) (words []string, closed bool) {
+	var word strings.Builder
+	var open rune
+	for _, c := range text + " " {
+		switch {
+		case open != 0 && c == open:
+			open = 0
+		case open == 0 && strings.ContainsRune(quotes, c):
+			open = c
+		case open != 0 || !unicode.IsSpace(c):
+			word.WriteRune(c)
+		case word.Len() > 0:
+			words = append(words, word.String())
+			word.Reset()
+		}
+	}
+	return words, open == 0
+}
+
+// splitUnquoted splits text at every space, and drops quotes around a word or its value.
+func splitUnquoted(text string) (words []string) {
+	for word := range strings.FieldsSeq(text) {
+		key, value, _ := strings.Cut(word, "=")
+		words = append(words, strings.Trim(key, quotes)+"="+strings.Trim(value, quotes))
+	}
+	return words
+}
+
 // Without returns a copy of the environment without Java options.
 func Without(env map[string]string) map[string]string {
 	env = maps.Clone(env)
 	for _, variable := range variables {
-		delete(env, variable)
+		delete(env, variable.name)
 	}
 	return env
 }
