@@ -12,6 +12,8 @@ const olderTable = `{"configTable":{"n":{"k":"older"}}}`
 func TestEditedTableIsNeverReplaced(t *testing.T) {
 	for _, c := range []struct{ text, want, fail string }{
 		{text: "{\"configTable\":{\"n\":{\"k\":\"\xb6\xa9\xb5\xa5\"}}}", want: "订单"},
+		{text: "{\"configTable\":{\"n\":{\"k\":\"\xd3\x86\x86\xce\"}}}", want: "訂單"},
+		{text: "{\"configTable\":{\"n\":{\"k\":\"\xd7\xb4\xcc\xac\"}}}", want: "\u05f4\u032c"}, // 状态 in GBK, but also UTF-8
 		{text: "\xff\xfe" + strings.Join(strings.Split(`{"configTable":{"n":{"k":"v"}}}`, ""), "\x00") + "\x00", want: "v"},
 		{text: "{\"configTable\":{\"n\":{\"k\":\"a,}\",\n},},}", want: "a,}"},
 		{text: "// \"\n" + `{"configTable":{"n":{"k":"\"http://a", /* c */}}} // c`, want: `"http://a`},

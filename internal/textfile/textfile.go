@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/traditionalchinese"
 	"golang.org/x/text/encoding/unicode"
 )
 
@@ -99,7 +100,7 @@ func FromGBK(text string) (string, bool) {
 }
 
 // mostlyCommonChinese reports whether at least half of the two-byte characters are punctuation or
-// level 1 characters of GB2312. Western text is often valid GBK too, but yields rare characters.
+// frequent characters, simplified or traditional. Western text is often valid GBK too, but yields rare characters.
 func mostlyCommonChinese(text string) bool {
 	common, rare := 0, 0
 	for i := 0; i+1 < len(text); i++ {
@@ -109,12 +110,23 @@ func mostlyCommonChinese(text string) bool {
 			continue
 		case lead >= 0xa1 && lead <= 0xd7 && trail >= 0xa1:
 			common++
+		case isCommonTraditional(text[i : i+2]):
+			if trail >= utf8.RuneSelf { // else it may as well be a Western pair such as "ég"
+				common++
+			}
 		default:
 			rare++
 		}
 		i++
 	}
 	return common > 0 && common >= rare
+}
+
+// isCommonTraditional reports whether a character in GBK is among the frequent characters of Big5.
+func isCommonTraditional(gbk string) bool {
+	character, _ := simplifiedchinese.GBK.NewDecoder().String(gbk)
+	big5, err := traditionalchinese.Big5.NewEncoder().String(character)
+	return err == nil && big5 >= "\xa4\x40" && big5 <= "\xc6\x7e"
 }
 
 // CheckUTF8 returns an error that names the first line that is not UTF-8.

@@ -39,7 +39,7 @@ func TestFromGBK(t *testing.T) {
 	if got, ok := FromGBK("a=\xb6\xa9\xb5\xa5\xd7\xe9"); !ok || got != "a=订单组" {
 		t.Errorf("got %q, %v", got, ok)
 	}
-	for _, other := range []string{"订单", "M\xfcller", "Gr\xf6\xdfe", "\xb6\xa9\xb5"} {
+	for _, other := range []string{"订单", "\xe9gal", "a\xe7\xe3o", "\xef\xf0\xe8\xe2\xe5\xf2", "M\xfcller", "Gr\xf6\xdfe", "\xb6\xa9\xb5"} {
 		if got, ok := FromGBK(other); ok || got != other {
 			t.Errorf("%q was taken for the GBK of %q", other, got)
 		}
