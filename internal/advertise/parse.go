@@ -9,6 +9,9 @@ import (
 // MaxLength is the maximum size of all rules, in bytes.
 const MaxLength = 64 << 10
 
+// quotes are what a shell, an env file or a word processor may leave around the rules.
+const quotes = `"'“”‘’`
+
 // Parse reads rules of the form FROM=TO, separated by commas. The error names the first bad rule.
 func Parse(text string) (Rules, error) {
 	if len(text) > MaxLength {
@@ -21,6 +24,9 @@ func Parse(text string) (Rules, error) {
 			continue
 		}
 		if err := rules.add(item); err != nil {
+			if strings.Trim(item, quotes) != item {
+				err = invalid("quotes are part of the value; remove them, or in Windows' cmd use double quotes")
+			}
 			return Rules{}, invalid("rule {rule}: {why}", "rule", quote(item), "why", err)
 		}
 	}
