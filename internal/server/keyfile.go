@@ -36,6 +36,10 @@ func readKey(file string, log *slog.Logger) (brokers.Key, error) {
 	}
 	key, err := parseKey(text)
 	if err == nil {
+		for _, field := range convertedByJava(text) {
+			log.Warn("mqadmin reads this unquoted value as a number or boolean, and may sign with other text than this server; "+
+				"put the value that the brokers have in quotes", "file", file, "field", field)
+		}
 		return key, nil
 	}
 	if key, ok := parseKeyLines(text); ok {
@@ -69,6 +73,29 @@ func parseKey(text string) (brokers.Key, error) {
 		return brokers.Key{}, errors.New("it has no value for secretKey")
 	}
 	return brokers.Key{Access: file.Access, Secret: file.Secret}, nil
+}
+
+var (
+	// yaml11Value matches the numbers and booleans of YAML 1.1.
+	yaml11Value = regexp.MustCompile(`^[-+]?(0b[01_]+|0x[\da-fA-F_]+|(\d[\d_]*(:[0-5]?\d)*(\.[\d_]*)?|\.[\d_]+)([eE][-+]?\d+)?)$|` +
+		`^(?i:yes|no|on|off|true|false)$`)
+	// keptByJava matches those that Java prints as they were written.
+	keptByJava = regexp.MustCompile(`^(0|-?[1-9]\d*|true|false)$`)
+)
+
+// convertedByJava returns the fields of a key file whose text mqadmin, which reads YAML 1.1, may change:
+// 012345670 becomes 2739128.
+func convertedByJava(text string) (fields []string) {
+	text, _ = textfile.FromGBK(text)
+	var file map[string]yaml.Node
+	_ = yaml.Unmarshal([]byte(text), &file) // it has been parsed before
+	for _, field := range []string{"accessKey", "secretKey"} {
+		node := file[field]
+		if unquoted := node.Style == 0; unquoted && yaml11Value.MatchString(node.Value) && !keptByJava.MatchString(node.Value) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
 }
 
 var (

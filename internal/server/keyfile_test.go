@@ -73,3 +73,21 @@ func FuzzParseKey(f *testing.F) {
 		}
 	})
 }
+
+func TestKeyThatMqadminReadsDifferently(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "tools.yml")
+	for secret, want := range map[string]bool{
+		"012345670": true, "0x1F2E3D4C": true, "1234_5678": true, "+12345678": true, "12:34:56": true, "123456e7": true, "1234.50": true,
+		"12345678": false, "'012345670'": false, `"0x1F2E3D4C"`: false, "!!str 012345670": false, "0123abcd": false,
+	} {
+		put(t, file, "accessKey: a\nsecretKey: "+secret)
+		var log strings.Builder
+		key, err := readKey(file, slog.New(slog.NewTextHandler(&log, nil)))
+		if err != nil || !strings.Contains(secret, key.Secret) {
+			t.Fatalf("%s: got %q, %v", secret, key, err)
+		}
+		if strings.Contains(log.String(), "field=secretKey") != want || strings.Contains(strings.ReplaceAll(log.String(), file, ""), "="+key.Secret) {
+			t.Errorf("%s: logged %q, want a warning without the secret: %v", secret, log.String(), want)
+		}
+	}
+}
