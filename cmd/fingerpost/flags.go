@@ -60,7 +60,7 @@ func help(s *config.Setting, defaults *config.Config, l lang.Language) string {
 	if r := s.Range(); len(s.Words) > 0 {
 		more = append(more, r)
 	}
-	if d := s.Format(defaults); d != "" {
+	if d := s.Format(defaults); d != "" && !differsIfGiven(s.Key, defaults) {
 		more = append(more, l.Text("default {value}", "value", d))
 	}
 	if len(more) == 0 {

@@ -120,7 +120,8 @@ func (c *configCmd) Run(a *app) error {
 	}
 	tb := texttable.New("KEY", "VALUE", "SOURCE", "WHERE")
 	for _, it := range store.Items() {
-		if c.All || it.Value != it.Default {
+		turnsOn := it.Source != config.FromDefault && differsIfGiven(it.Key, store.Current())
+		if c.All || turnsOn || it.Value != it.Default {
 			tb.Row(it.Key, it.Value, it.Source, store.Where(it.Key))
 		}
 	}

@@ -36,6 +36,7 @@ type AccessGuard struct {
 	accounts *reload.Files[map[string]account] // nil without remoting.access.keysFile, which signed modes require
 	replays  replayCache
 	log      *slog.Logger
+	noLists  bool // only remotingProtection=on is set
 	denied   [accessClasses][denials]atomic.Uint64
 }
 
@@ -45,6 +46,7 @@ func NewAccessGuard(c *config.Config, log *slog.Logger) (*AccessGuard, error) {
 		return nil, nil
 	}
 	g := &AccessGuard{rules: effectiveRules(c), replays: replayCache{window: c.Legacy.ReplayWindow}, log: log}
+	g.noLists = !usesDeprecatedAccess(c)
 	if c.Legacy.KeysFile != "" {
 		var err error
 		if g.accounts, err = openAccounts(c.Legacy.KeysFile, log); err != nil {
@@ -109,6 +111,9 @@ func (g *AccessGuard) Check(req *wire.Command, addr netip.Addr, peer string) (re
 func (g *AccessGuard) remedy(class accessClass, why denial) string {
 	switch why {
 	case deniedClosed:
+		if g.noLists {
+			return withoutLists
+		}
 		return fmt.Sprintf("requests of the class %s are closed; see %s", class, class.setting())
 	case deniedUnlisted:
 		return fmt.Sprintf("your address is not in %sAddresses", class.setting())

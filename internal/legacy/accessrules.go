@@ -97,12 +97,20 @@ func configuredRules(c *config.Config) [accessClasses]accessRule {
 
 // needsAccessRules reports whether the settings ask for more than plain address lists can do.
 func needsAccessRules(c *config.Config) bool {
+	return usesDeprecatedAccess(c) || explicitlyProtected(c) && len(c.Access.Brokers)+len(c.Access.Admins) == 0
+}
+
+// usesDeprecatedAccess reports whether a deprecated setting affects the access rules.
+func usesDeprecatedAccess(c *config.Config) bool {
 	rules := configuredRules(c)
 	hasMode := slices.ContainsFunc(rules[:], func(r accessRule) bool { return r.mode != accessAuto })
 	hasOldList := len(c.Legacy.ClientAddresses)+len(c.Legacy.ConfigAddresses) > 0
-	protectedWithoutLists := explicitlyProtected(c) && len(c.Access.Brokers)+len(c.Access.Admins) == 0
-	return c.Legacy.Forms || c.Legacy.KeysFile != "" || hasMode || hasOldList || protectedWithoutLists
+	return c.Legacy.Forms || c.Legacy.KeysFile != "" || hasMode || hasOldList
 }
+
+// withoutLists explains the refusals of a server that has remotingProtection=on and no other access setting.
+const withoutLists = "remotingProtection=on without an address list refuses all requests of brokers and administrators; " +
+	"set remoting.access.brokerAddresses and remoting.access.adminAddresses, or remove remotingProtection"
 
 // effectiveRules returns the rules with the mode auto resolved.
 func effectiveRules(c *config.Config) [accessClasses]accessRule {
@@ -145,8 +153,10 @@ func strictestMode(hasKeys, hasList bool) string {
 // AccessWarnings describes where the access settings may not do what their author expects.
 func AccessWarnings(c *config.Config) []string {
 	switch {
-	case needsAccessRules(c):
+	case usesDeprecatedAccess(c):
 		return ruleWarnings(c)
+	case needsAccessRules(c):
+		return []string{withoutLists}
 	case explicitlyProtected(c):
 		return listWarnings(&c.Access)
 	}
@@ -156,7 +166,7 @@ func AccessWarnings(c *config.Config) []string {
 // listWarnings names what plain address lists leave open and release 437f1f9 closed.
 func listWarnings(lists *config.Access) []string {
 	const format = "%s, which release 437f1f9 refused with these settings; to refuse it, set %s; " +
-		"to accept it, remove remotingProtection=on, which is the default"
+		"to accept it, remove remotingProtection=on; the lists still apply"
 	var warnings []string
 	if len(lists.Brokers) == 0 {
 		warnings = append(warnings, fmt.Sprintf(format, "every address can register brokers",

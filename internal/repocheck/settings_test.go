@@ -39,7 +39,9 @@ func settingsTables(l lang.Language) string {
 			groups = append(groups, group)
 		}
 		value := l.Text("empty")
-		if v := s.Format(&defaults); v != "" {
+		if s.Key == "remotingProtection" { // giving its default value changes what it does
+			value = l.Text("unset")
+		} else if v := s.Format(&defaults); v != "" {
 			value = "`" + v + "`"
 		}
 		change := l.Text("restart")
