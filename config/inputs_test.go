@@ -80,12 +80,17 @@ func TestJavaOptions(t *testing.T) {
 		{file: certificate + "tls.server.mode=enforcing", ext: permissive, want: "enforcing", message: "line 3 also sets it"},
 		{ext: enforcing + tlsFile("a", certificate+"tls.server.mode=disabled\ntls.test.mode.enable=false"), want: "enforcing"},
 		{ext: tlsFile("b", "tls.server.authClient=yes"), want: "refused", message: "b line 1: tls.server.authClient"},
-		{ext: notOfThisMachine + ".missing", want: "permissive", message: "does not exist"},
+		{ext: notOfThisMachine + ".missing", want: "refused", message: "does not exist"},
 		{ext: "-Dtls.config.file=" + dir, want: "refused", message: tlsFileKey},
 		{ext: "-Duser.home=/opt", want: "permissive", message: "set HOME"},
 		{ext: "-DlistenPort=1", want: "permissive", message: "set FINGERPOST_LISTEN_PORT"},
 		{ext: "-Dtls.server.keyPassword=hidden", want: "permissive", message: "without a password"},
-		{ext: "-Dtls.ciphers=hidden", want: "permissive", message: "tls.ciphers"},
+		{ext: "-Dtls.client.keyPassword=hidden", want: "permissive", message: "tls.client.keyPassword"},
+		{ext: "-Dpeers.tls=on", want: "refused", message: "set FINGERPOST_PEERS_TLS"},
+		{file: certificate, opt: enforcing, ext: "-Dtls.server.mode=", want: "refused", message: "emptied"},
+		{file: certificate, ext: tlsFile("c", "tls.server.mode=enforcing"), want: "enforcing", message: "does not read the mode from this file"},
+		{ext: enforcing + tlsFile("d", certificate), want: "enforcing", message: "certPath applies, although Java ignores it"},
+		{file: certificate, ext: enforcing + " -Dtls.server.need.client.auth=require", want: "enforcing", message: "auth applies, although"},
 	} {
 		got, messages := loaded(tlsModeKey, c.file, "JAVA_OPT="+c.opt+notOfThisMachine, "JAVA_OPT_EXT="+c.ext)
 		if got != c.want || !says(messages, c.message) || strings.Contains(messages, "hidden") {

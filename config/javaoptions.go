@@ -15,23 +15,22 @@ import (
 )
 
 const (
-	tlsModeKey = "tls.server.mode"
-	tlsFileKey = "tls.config.file"
+	tlsModeKey       = "tls.server.mode"
+	tlsFileKey       = "tls.config.file"
+	tlsCertKey       = "tls.server.certPath"
+	tlsClientAuthKey = "tls.server.need.client.auth"
+	tlsProtocolsKey  = "tls.protocols"
+	tlsCiphersKey    = "tls.ciphers"
+	tlsTestModeKey   = "tls.test.mode.enable"
 	// defaultTLSFile is the tls.config.file of the Java NameServer if its options name none.
 	defaultTLSFile = "/etc/rocketmq/tls.properties"
 )
 
 var (
 	// systemSetting matches the settings that the Java NameServer takes from system properties.
-	systemSetting = regexp.MustCompile(`^(tls\.server\.|rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
+	systemSetting = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
 	// rocketMQProperty matches the system properties that are meant for RocketMQ, not for the JVM.
 	rocketMQProperty = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
-	// strictValues are the values of Java options that no other source may weaken.
-	strictValues = map[string]string{
-		tlsModeKey:                    "enforcing",
-		"tls.server.authClient":       "true",
-		"tls.server.need.client.auth": "require",
-	}
 )
 
 // javaOptions adds the system properties in the variables of RocketMQ's start scripts, and the file
@@ -41,9 +40,9 @@ func (l *loader) javaOptions(env map[string]string) {
 	usesTLS := false
 	for _, p := range javaopt.Properties(env) {
 		key, v := mainKey(p.Key), value{text: p.Value, origin: FromEnv, where: p.Variable}
-		l.refuseWeakening(key, options[key], v)
+		l.noteTLS(key, v)
 		options[key] = v
-		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.server.")
+		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemSetting.MatchString(key)
 	}
 	if usesTLS {
 		l.tlsFile(options)
@@ -51,6 +50,7 @@ func (l *loader) javaOptions(env map[string]string) {
 	for _, key := range slices.Sorted(maps.Keys(options)) {
 		l.javaOption(key, options[key])
 	}
+	l.warnOfTestMode(options)
 }
 
 // javaOption uses a system property, or warns that it has no effect. Messages leave out its value,
@@ -59,14 +59,13 @@ func (l *loader) javaOption(key string, v value) {
 	row, known := Find(key)
 	other, overridden := l.given[key]
 	switch {
-	case key == tlsFileKey, key == "tls.test.mode.enable" && v.is("false"), v.is(""):
+	case key == tlsFileKey, key == tlsTestModeKey && v.is("false"), v.is(""):
 	case known && !systemSetting.MatchString(key):
 		l.warn("%s: %s has no effect there, as in Java: set %s", v.where, key, row.Env())
 	case known && !overridden:
 		l.given[key] = v
 	case known:
-		l.refuseWeakening(key, v, other)
-		if !v.is(other.text) {
+		if !v.is(other.text) && !tlsGuards[key].trust { // checkTLSDemands warns of those
 			l.warn("%s: %s has no effect because %s also sets it", v.where, key, other.where)
 		}
 	case missing[key] != "":
@@ -78,22 +77,29 @@ func (l *loader) javaOption(key string, v value) {
 	}
 }
 
-// refuseWeakening fails if a Java option demands protection and the value that takes precedence does not.
-func (l *loader) refuseWeakening(key string, option, winner value) {
-	if strict, ok := strictValues[key]; ok && option.is(strict) && !winner.is(strict) {
-		l.fail("%s has %s=%s, but %s has %s: remove one of them", option.where, key, strict, winner.where, quote(winner.text))
+// warnOfTestMode warns of options that apply here, but that Java ignores in its test mode, which is on by default.
+func (l *loader) warnOfTestMode(options values) {
+	if options[tlsTestModeKey].is("false") {
+		return
+	}
+	for _, key := range []string{tlsClientAuthKey, tlsCertKey} {
+		if v := options[key]; !v.is("") && !v.is("none") && v == l.given[key] {
+			l.warn("%s: %s applies, although Java ignores it without %s=false: check the certificates of brokers and clients, "+
+				"and add that setting", v.where, key, tlsTestModeKey)
+			return
+		}
 	}
 }
 
 // tlsFile adds the server's settings in tls.config.file to the options. As in Java, they take
-// precedence over all options but the mode, and the file need not exist.
+// precedence over all options but the mode, and the default file need not exist.
 func (l *loader) tlsFile(options values) {
 	named := options[tlsFileKey]
 	path := cmp.Or(named.text, defaultTLSFile)
 	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if named.text != "" {
-			l.warn("%s: %s names %s, which does not exist", named.where, tlsFileKey, path)
+			l.fail("%s: %s names %s, which does not exist: correct or remove the option", named.where, tlsFileKey, path)
 		}
 		return
 	}
@@ -103,10 +109,16 @@ func (l *loader) tlsFile(options values) {
 	}
 	_, hasMode := options[tlsModeKey]
 	for _, p := range l.properties(path, []byte(text)) {
-		if strings.HasPrefix(p.key, "tls.client.") || p.key == tlsModeKey && hasMode {
-			continue
+		v := value{text: p.value, origin: FromEnv, where: fmt.Sprintf("%s line %d", path, p.line)}
+		l.noteTLS(p.key, v)
+		if !strings.HasPrefix(p.key, "tls.client.") && (p.key != tlsModeKey || !hasMode) {
+			options[p.key] = v
 		}
-		options[p.key] = value{text: p.value, origin: FromEnv, where: fmt.Sprintf("%s line %d", path, p.line)}
+	}
+	_, setElsewhere := l.given[tlsModeKey]
+	if mode := options[tlsModeKey]; !hasMode && !setElsewhere && (mode.is("enforcing") || mode.is("disabled")) {
+		l.warn("%s: %s=%s applies, although Java does not read the mode from this file and stays permissive: "+
+			"check that brokers and clients can connect, and set it with -D", mode.where, tlsModeKey, strings.TrimSpace(mode.text))
 	}
 }
 

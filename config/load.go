@@ -83,6 +83,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	maps.Copy(l.given, l.overrides)
 	l.unknownVariables(src.Env)
 	l.javaOptions(src.Env)
+	l.checkTLSDemands()
 	l.warnWithoutEffect()
 	l.warnOfDoubtfulValues()
 	for _, row := range settings {
@@ -91,6 +92,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 		}
 	}
 	cfg, errs := build(defaults, l.given)
+	l.checkTLS(cfg.TLS)
 	if l.errs = append(l.errs, errs...); len(l.errs) > 0 {
 		return nil, l.warnings, errors.Join(l.errs...)
 	}
@@ -101,7 +103,8 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 
 // loader collects the values that Load finds.
 type loader struct {
-	given, overrides values // overrides are from flags and variables
+	given, overrides values     // overrides are from flags and variables
+	tlsValues        []tlsValue // from all sources, including those that were replaced
 	warnings         []string
 	errs             []error
 }
@@ -114,6 +117,7 @@ func (l *loader) warn(format string, a ...any) {
 
 // add adds a value under its key.
 func (l *loader) add(into values, key string, v value) {
+	l.noteTLS(key, v)
 	row, known := Find(key)
 	switch {
 	case known && row.optional() && strings.TrimSpace(v.text) == "":
@@ -270,9 +274,6 @@ func build(defaults Config, given values) (*Config, []error) {
 		if other, ok := Find(s.Needs); ok && v != "" && v != "false" && other.Format(&c) == "" {
 			errs = append(errs, fmt.Errorf("%s: %s needs %s", given[s.Key].where, s.Key, s.Needs))
 		}
-	}
-	if c.TLS.Mode == "enforcing" && c.TLS.CertPath == "" {
-		errs = append(errs, fmt.Errorf("%s: tls.server.mode=enforcing needs tls.server.certPath", given["tls.server.mode"].where))
 	}
 	return &c, append(errs, checkAccessModes(&c)...)
 }

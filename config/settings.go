@@ -66,7 +66,7 @@ type Remoting struct {
 type Access struct {
 	Brokers    []string `key:"remoting.access.brokerAddresses" check:"network" doc:"addresses and networks from which brokers may register; empty means everywhere"`
 	Admins     []string `key:"remoting.access.adminAddresses" check:"network" doc:"addresses and networks from which mqadmin and consoles may send requests; empty means those of remoting.access.brokerAddresses"`
-	Protection string   `key:"remotingProtection" default:"on" enum:"off log on" doc:"what to do with requests from addresses that remoting.access does not list: refuse (on), only log, or ignore the lists (off)"`
+	Protection string   `key:"remotingProtection" default:"on" enum:"off log on" doc:"requests from addresses that remoting.access does not list are refused if this is unset or on, only logged with log, and served with off; on without any list refuses all brokers and administrators"`
 }
 
 // TLS are the TLS settings of the remoting port.
@@ -78,6 +78,8 @@ type TLS struct {
 	AuthClient     bool   `key:"tls.server.authClient" needs:"tls.server.trustCertPath" doc:"verify the certificates of remoting clients with tls.server.trustCertPath"`
 	NeedClientAuth string `key:"tls.server.need.client.auth" default:"none" enum:"none optional require" doc:"ask remoting clients for a certificate"`
 	MinVersion     string `key:"tls.server.minVersion" default:"1.2" enum:"1.2 1.3" doc:"lowest TLS version on the remoting port"`
+	Protocols      string `key:"tls.protocols" doc:"TLS versions on the remoting port, such as TLSv1.2,TLSv1.3; empty means both"`
+	Ciphers        string `key:"tls.ciphers" doc:"cipher suites on the remoting port, by Java's or OpenSSL's names, separated by commas; empty means all secure ones"`
 }
 
 // HTTP are the settings of the REST API and the dashboard.

@@ -1,10 +1,13 @@
 package server
 
 import (
+	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"time"
 
 	"fingerpost/internal/reload"
@@ -18,7 +21,7 @@ type certificate struct {
 	files *reload.Files[*tls.Config]
 }
 
-// tlsVersions are the values of tls.server.minVersion and http.tls.minVersion.
+// tlsVersions are the values of http.tls.minVersion.
 var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
 
 // newCertificate reads a certificate and its key and, if trust is not empty, the authorities that
@@ -31,6 +34,9 @@ func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, 
 		if err != nil {
 			return nil, fmt.Errorf("certificate %s with key %s: %w", cert, key, err)
 		}
+		if err := checkSuites(conf, pair); err != nil {
+			return nil, fmt.Errorf("certificate %s: %w", cert, err)
+		}
 		conf.Certificates = []tls.Certificate{pair}
 		if trust != "" {
 			conf.ClientCAs, err = certPool(trust)
@@ -39,6 +45,23 @@ func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, 
 	}
 	files, err := reload.New("the certificate of "+face, log, read, cert, key, trust)
 	return &certificate{face, cert, files}, err
+}
+
+// checkSuites returns an error if no handshake is possible with this key: in TLS 1.2, each cipher suite
+// needs one kind of key.
+func checkSuites(conf *tls.Config, pair tls.Certificate) error {
+	if conf.CipherSuites == nil || conf.MaxVersion != tls.VersionTLS12 {
+		return nil
+	}
+	kind := "ECDSA"
+	if _, isRSA := pair.PrivateKey.(*rsa.PrivateKey); isRSA {
+		kind = "RSA"
+	}
+	fits := func(id uint16) bool { return strings.Contains(tls.CipherSuiteName(id), "_"+kind+"_") }
+	if !slices.ContainsFunc(conf.CipherSuites, fits) {
+		return fmt.Errorf("tls.ciphers has no cipher suite for its key: add one such as TLS_ECDHE_%s_WITH_AES_128_GCM_SHA256", kind)
+	}
+	return nil
 }
 
 func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {

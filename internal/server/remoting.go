@@ -43,7 +43,8 @@ func (n *node) newRemoting(cfg *config.Config) error {
 	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == "disabled" {
 		return nil
 	}
-	base := &tls.Config{MinVersion: tlsVersions[cfg.TLS.MinVersion], ClientAuth: clientAuth[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
+	base := &tls.Config{ClientAuth: clientAuth[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
+	cfg.TLS.Restrict(base)
 	c, err := newCertificate(faceRemoting, n.log, base, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
 	if err != nil {
 		return fmt.Errorf("TLS on the remoting port: %w", err)

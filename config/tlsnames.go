@@ -1,0 +1,119 @@
+package config
+
+import (
+	"crypto/tls"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// selection is what tls.protocols or tls.ciphers names.
+type selection struct {
+	ids         []uint16 // what the server offers of it; everything for an empty list
+	unsupported []string // names that the server does not offer
+	invalid     []string // entries that are no names, such as OpenSSL's "HIGH" or "!aNULL"
+	example     string   // a name for messages
+}
+
+// offer is a TLS version or cipher suite of this server.
+type offer struct {
+	id    uint16
+	names []string
+}
+
+var (
+	offeredProtocols = []offer{
+		{id: tls.VersionTLS13, names: []string{"TLSv1.3"}},
+		{id: tls.VersionTLS12, names: []string{"TLSv1.2"}},
+	}
+	oldProtocol = regexp.MustCompile(`(?i)^(SSLv2(Hello)?|SSLv3|TLSv1(\.[01])?)$`)
+
+	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
+	// offeredSuites are the suites that Go considers secure.
+	offeredSuites = []offer{
+		suite(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
+		suite(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
+		suite(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
+		suite(tls.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, "ECDHE-RSA-AES128-SHA"),
+		suite(tls.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA, "ECDHE-RSA-AES256-SHA"),
+		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, "ECDHE-ECDSA-AES128-GCM-SHA256"),
+		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, "ECDHE-ECDSA-AES256-GCM-SHA384"),
+		suite(tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-ECDSA-CHACHA20-POLY1305"),
+		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, "ECDHE-ECDSA-AES128-SHA"),
+		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, "ECDHE-ECDSA-AES256-SHA"),
+		suite(tls.TLS_AES_128_GCM_SHA256, "AEAD-AES128-GCM-SHA256"),
+		suite(tls.TLS_AES_256_GCM_SHA384, "AEAD-AES256-GCM-SHA384"),
+		suite(tls.TLS_CHACHA20_POLY1305_SHA256, "AEAD-CHACHA20-POLY1305-SHA256"),
+	}
+	suiteName = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
+)
+
+// suite returns a cipher suite with the names that Netty takes: the standard one, the same beginning
+// with SSL_, and that of OpenSSL or BoringSSL.
+func suite(id uint16, openSSL string) offer {
+	standard := tls.CipherSuiteName(id)
+	return offer{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSL}}
+}
+
+func protocolsOf(list string) selection { return selectFrom(offeredProtocols, oldProtocol, list) }
+
+func suitesOf(list string) selection { return selectFrom(offeredSuites, suiteName, list) }
+
+// selectFrom parses a list of names. otherName matches those that exist but are not offered.
+func selectFrom(offers []offer, otherName *regexp.Regexp, list string) selection {
+	s := selection{example: offers[0].names[0]}
+	if list == "" {
+		for _, o := range offers {
+			s.ids = append(s.ids, o.id)
+		}
+	}
+	isSeparator := func(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
+	for name := range strings.FieldsFuncSeq(list, isSeparator) {
+		isName := func(other string) bool { return strings.EqualFold(name, other) }
+		switch i := slices.IndexFunc(offers, func(o offer) bool { return slices.ContainsFunc(o.names, isName) }); {
+		case i >= 0:
+			s.ids = append(s.ids, offers[i].id)
+		case otherName.MatchString(name):
+			s.unsupported = append(s.unsupported, name)
+		default:
+			s.invalid = append(s.invalid, name)
+		}
+	}
+	return s
+}
+
+// versions returns the TLS versions that both tls.protocols and tls.server.minVersion allow.
+func (t TLS) versions() []uint16 {
+	return slices.DeleteFunc(protocolsOf(t.Protocols).ids, func(version uint16) bool {
+		return version == tls.VersionTLS12 && t.MinVersion == "1.3"
+	})
+}
+
+func hasTLS13(versions []uint16) bool { return slices.Contains(versions, tls.VersionTLS13) }
+
+// withSuites returns those of the versions that can be served with nothing but these suites. Go always
+// enables every suite of TLS 1.3.
+func withSuites(versions, suites []uint16) []uint16 {
+	lacksOneOf13 := slices.ContainsFunc(tls13Suites, func(id uint16) bool { return !slices.Contains(suites, id) })
+	hasOneOf12 := slices.ContainsFunc(suites, func(id uint16) bool { return !slices.Contains(tls13Suites, id) })
+	return slices.DeleteFunc(slices.Clone(versions), func(version uint16) bool {
+		if version == tls.VersionTLS13 {
+			return lacksOneOf13
+		}
+		return !hasOneOf12
+	})
+}
+
+// Restrict sets the versions and cipher suites of conf to those that the settings allow. If they allow
+// none, which [Load] refuses, every handshake fails.
+func (t TLS) Restrict(conf *tls.Config) {
+	suites := suitesOf(t.Ciphers).ids
+	conf.MinVersion, conf.MaxVersion = tls.VersionTLS13, tls.VersionTLS12
+	for _, version := range withSuites(t.versions(), suites) {
+		conf.MinVersion, conf.MaxVersion = min(conf.MinVersion, version), max(conf.MaxVersion, version)
+	}
+	if t.Ciphers != "" {
+		conf.CipherSuites = suites
+	}
+}
