@@ -21,6 +21,10 @@ func exampleValue(s *config.Setting) string {
 		return "east=127.0.0.1:1"
 	case "remoting.frameMaxLength":
 		return "777777"
+	case "tls.protocols":
+		return "TLSv1.3"
+	case "tls.ciphers":
+		return "TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256"
 	case "massExpiry.share":
 		return "77"
 	}
