@@ -18,7 +18,7 @@ type ConsumerGroup struct {
 	// DelayMillis is the age of the oldest message not consumed yet.
 	DelayMillis *int64 `json:"delayMillis,omitempty" example:"95000"`
 	// InPerSecond is how many messages arrive for the group, OutPerSecond how many it consumes.
-	// They are absent until they have been read twice.
+	// They are absent until they have been read twice, and leave out parts that are stale or missing.
 	InPerSecond  *float64 `json:"inPerSecond,omitempty" example:"120.4"`
 	OutPerSecond *float64 `json:"outPerSecond,omitempty" example:"310.2"`
 	// Retrying is the number of messages that wait for another attempt, DeadLetters of those
@@ -40,7 +40,7 @@ type ConsumerGroup struct {
 	// BrokerIssues are the brokers whose part is missing, stale or read from a slave.
 	BrokerIssues []BrokerIssue `json:"brokerIssues,omitempty"`
 	// Attention is why the group needs attention; absent if it does not. Offline means that
-	// messages wait and no consumer is connected, incomplete that a part is missing or stale.
+	// messages wait and no consumer is connected, incomplete that a broker responds but leaves out a part.
 	// Messages are lost with subscriptions-differ (between its clients), offset-ahead (of the
 	// broker offset) and dead-letters (new ones in the last ten minutes).
 	Attention string `json:"attention,omitempty" enums:"failing,stuck,stuck-queues,falling-behind,offline,incomplete,subscriptions-differ,offset-ahead,dead-letters" example:"failing"`
@@ -56,6 +56,8 @@ type ConsumerGroup struct {
 	StuckHosts  []string `json:"stuckHosts,omitempty" example:"10.0.0.31"`
 	// OffsetsResetAt is when consumer offsets were last seen to jump, within the last hour.
 	OffsetsResetAt *Time `json:"offsetsResetAt,omitempty" swaggertype:"string" format:"date-time"`
+	// LagReadAt is when the oldest part of Lag was read. Idle retry topics and DLQs are read less often.
+	LagReadAt *Time `json:"lagReadAt,omitempty" swaggertype:"string" format:"date-time"`
 }
 
 // BrokerIssue says why the figures of a broker do not come fresh from its master.
@@ -144,7 +146,8 @@ type Consumer struct {
 // TopicTraffic is the traffic of a topic, summed over all brokers.
 type TopicTraffic struct {
 	Topic string `json:"topic" example:"OrderCreated"`
-	// InPerSecond is how many messages arrive; absent until it has been read twice.
+	// InPerSecond is how many messages arrive; absent until it has been read twice. It leaves out parts
+	// that are stale or missing.
 	InPerSecond *float64 `json:"inPerSecond,omitempty" example:"120.4"`
 	// Groups are the consumer groups of the topic, sorted.
 	Groups []string `json:"groups" example:"order-svc,billing"`

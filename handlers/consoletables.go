@@ -19,7 +19,7 @@ func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
 	for _, g := range groups {
 		tb.Row(g.Group, g.State, millis(g.CaughtUpInMillis), lagText(&g), millis(g.DelayMillis),
 			known(g.InPerSecond), known(g.OutPerSecond), countText(&g, g.Retrying), countText(&g, g.DeadLetters),
-			known(g.Clients), g.MissingBrokers, figureAge(g.ReadAt), completeness(&g), g.Attention)
+			known(g.Clients), g.MissingBrokers, groupAge(&g), completeness(&g), g.Attention)
 		if g.Reason != "" && g.Attention != "incomplete" { // the notes on brokers explain that
 			notef(tb, "%s needs attention: %s", g.Group, g.Reason)
 		}
@@ -138,6 +138,14 @@ func countText(g *api.ConsumerGroup, n int64) string {
 		return ""
 	}
 	return strconv.FormatInt(n, 10)
+}
+
+// groupAge returns the age of a group's lag, or of its oldest figure if a part is stale.
+func groupAge(g *api.ConsumerGroup) string {
+	if g.Stale || g.LagReadAt == nil {
+		return figureAge(g.ReadAt)
+	}
+	return figureAge(g.LagReadAt)
 }
 
 func figureAge(readAt *api.Time) string {

@@ -19,7 +19,10 @@ type consoleCmd struct {
 // ofConsole reports whether a setting has an effect on a console.
 func ofConsole(s *config.Setting) bool {
 	part, _, _ := strings.Cut(s.Key, ".")
-	return slices.Contains([]string{"http", "auth", "console", "log", "dataDir"}, part) && !strings.HasPrefix(s.Key, "http.nsaddr.") || s.Key == "peers.tls"
+	if s.Key == "peers.tls" || s.Key == "remoting.frameMaxLength" {
+		return true
+	}
+	return slices.Contains([]string{"http", "auth", "console", "log", "dataDir"}, part) && !strings.HasPrefix(s.Key, "http.nsaddr.")
 }
 
 // Run runs a server that shows other name servers.

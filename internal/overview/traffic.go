@@ -54,7 +54,7 @@ func NewTraffic(brokers []api.BrokerTraffic, groups []api.ConsumerGroup) Traffic
 		if slices.Contains(bySeverity, groups[i].Attention) {
 			t.groups = append(t.groups, groups[i])
 		}
-		if g := &groups[i]; g.State == "unknown" && g.Attention == "" && g.Lag > 0 {
+		if isUnrated(&groups[i]) {
 			t.unrated++
 		}
 	}
@@ -65,6 +65,12 @@ func NewTraffic(brokers []api.BrokerTraffic, groups []api.ConsumerGroup) Traffic
 		)
 	})
 	return t
+}
+
+// isUnrated reports whether a group has lag, and the next reading will tell its state.
+func isUnrated(g *api.ConsumerGroup) bool {
+	lasts := func(issue api.BrokerIssue) bool { return issue.Source != "slave" && issue.Cause != "waiting" }
+	return g.State == "unknown" && g.Attention == "" && g.Lag > 0 && !slices.ContainsFunc(g.BrokerIssues, lasts)
 }
 
 // WithTraffic returns the overview with the incidents of t. Unless mayList is set it leaves out the

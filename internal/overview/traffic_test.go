@@ -92,6 +92,7 @@ func TestHeadlineOfConsole(t *testing.T) {
 func TestUnratedGroups(t *testing.T) {
 	traffic := NewTraffic(nil, []api.ConsumerGroup{
 		{Group: "lagging", State: "unknown", Lag: 2763},
+		{Group: "on-dead-broker", State: "unknown", Lag: 5, BrokerIssues: []api.BrokerIssue{{Source: "last-read", Cause: "unreachable"}}},
 		{Group: "empty", State: "unknown"},
 		{Group: "healthy", State: "fine", Lag: 3},
 	})

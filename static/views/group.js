@@ -4,9 +4,9 @@ import { html } from '../vendor/preact.js';
 import { gap, number, t } from '../lib/i18n.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { path as at, shellWord } from '../lib/api.js';
-import { about, rate, visible } from '../lib/format.js';
+import { about, visible } from '../lib/format.js';
 import { attentionReason } from '../lib/attention.js';
-import { caveat, isIncomplete, lagText, localTime, sumText } from '../lib/figures.js';
+import { caveat, isIncomplete, lagText, localTime, rateText, sumText } from '../lib/figures.js';
 import { readOnly } from '../lib/live.js';
 import { Badge, Code, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
@@ -18,7 +18,7 @@ import { LagCurve } from '../ui/lagcurve.js';
 function verdict(g) {
   const waits = g.lag > 0 && !isIncomplete(g) && t(['Lag: {n} message.', 'Lag: {n} messages.'], { n: g.lag });
   const oldest = g.delayMillis > 0 && t('The oldest is {time} old.', { time: about(g.delayMillis) });
-  const flow = g.outPerSecond !== undefined && t('Produce TPS: {in}. Consume TPS: {out}.', { in: rate(g.inPerSecond), out: rate(g.outPerSecond) });
+  const flow = g.outPerSecond !== undefined && t('Produce TPS: {in}. Consume TPS: {out}.', { in: rateText(g.inPerSecond, g), out: rateText(g.outPerSecond, g) });
   const reason = attentionReason(g) && t('{reason}.', { reason: attentionReason(g) });
   return {
     fine: ['ok', t('The group is healthy.')],
@@ -60,8 +60,8 @@ export default function GroupPage({ path }) {
 function Totals({ g }) {
   const totals = [
     [t('Lag'), lagText(g)],
-    [t('Produce TPS'), rate(g.inPerSecond)],
-    [t('Consume TPS'), rate(g.outPerSecond)],
+    [t('Produce TPS'), rateText(g.inPerSecond, g)],
+    [t('Consume TPS'), rateText(g.outPerSecond, g)],
     [t('Retrying'), sumText(g.retrying, g)],
     [t('DLQ'), sumText(g.deadLetters, g)],
   ];
@@ -75,7 +75,7 @@ const topicName = (x) => html`<${Go} to=${['topics', x.topic]}><${Name} of=${x.t
 function Topics({ g }) {
   return html`<section class="card scroll" tabindex="0" role="region" aria-label=${t('Topics')}><table class="t"><thead><tr><th scope="col">${t('Topic')}</th><th scope="col" class="num">${t('Lag')}</th><th scope="col" class="num">${t('Delay')}</th><th scope="col" class="num spare">${t('Produce TPS')}</th><th scope="col" class="num spare">${t('Consume TPS')}</th></tr></thead>
     <tbody>${g.topics.map((x) => html`<tr key=${x.topic}><td>${x.type === 'retry' ? t('Pending retries') : topicName(x)}</td><td class="num">${lagText(g, x.lag)}</td><td class="num">${x.delayMillis > 0 ? about(x.delayMillis) : '–'}</td>
-      <td class="num spare">${rate(x.inPerSecond)}</td><td class="num spare">${rate(x.outPerSecond)}</td></tr>`)}</tbody></table></section>`;
+      <td class="num spare">${rateText(x.inPerSecond, g)}</td><td class="num spare">${rateText(x.outPerSecond, g)}</td></tr>`)}</tbody></table></section>`;
 }
 
 function Queues({ g }) {

@@ -4,9 +4,9 @@ import { number, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { attentionReason } from '../lib/attention.js';
-import { caveat, lagText, sumText } from '../lib/figures.js';
+import { caveat, lagText, rateText, sumText } from '../lib/figures.js';
 import { matcher } from '../lib/find.js';
-import { about, rate } from '../lib/format.js';
+import { about } from '../lib/format.js';
 import { Badge, Go, Head, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
@@ -41,8 +41,8 @@ const columns = () => [
   { id: 'state', label: t('State'), width: '15rem', value: (g) => String(rank(g)).padStart(2, '0') + String(1e15 - g.lag).padStart(16, '0'), cell: (g) => withNote(html`<${GroupState} of=${g} />`, attentionReason(g)) },
   { id: 'lag', label: t('Lag'), width: '7.5rem', num: true, value: (g) => g.lag, cell: (g) => lagText(g) },
   { id: 'delay', label: t('Delay'), width: '5rem', num: true, value: (g) => g.delayMillis ?? 0, cell: delayOf },
-  { id: 'in', label: t('Produce TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.inPerSecond ?? -1, cell: (g) => rate(g.inPerSecond) },
-  { id: 'out', label: t('Consume TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.outPerSecond ?? -1, cell: (g) => rate(g.outPerSecond) },
+  { id: 'in', label: t('Produce TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.inPerSecond ?? -1, cell: (g) => rateText(g.inPerSecond, g) },
+  { id: 'out', label: t('Consume TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.outPerSecond ?? -1, cell: (g) => rateText(g.outPerSecond, g) },
   { id: 'retry', label: t('Retrying'), width: '5.5rem', room: 2, num: true, value: (g) => g.retrying, cell: (g) => sumText(g.retrying, g) },
   { id: 'dead', label: t('DLQ'), width: '5.5rem', room: 1, num: true, value: (g) => g.deadLetters, cell: (g) => sumText(g.deadLetters, g) },
   { id: 'online', label: t('Clients'), width: '4.75rem', room: 2, num: true, value: (g) => g.clients ?? -1, cell: (g) => g.clients ?? '–' },
@@ -51,7 +51,7 @@ const columns = () => [
 /** The same on a phone, where a row has no room for columns. */
 const card = (g) => html`<div class="membercard">${link(g)}<span>${t('Lag')} ${lagText(g)}</span>
   <span><${GroupState} of=${g} /></span><span class="small faint">${t('Delay')} ${delayOf(g)}</span>
-  <span class="small faint cut">${t('Produce TPS')} ${rate(g.inPerSecond)} · ${t('Consume TPS')} ${rate(g.outPerSecond)}</span>
+  <span class="small faint cut">${t('Produce TPS')} ${rateText(g.inPerSecond, g)} · ${t('Consume TPS')} ${rateText(g.outPerSecond, g)}</span>
   <span class="small faint">${t('DLQ')} ${sumText(g.deadLetters, g)}</span>
   <span class="small whole cut">${[attentionReason(g), caveat(g)].filter(Boolean).join(' · ')}</span></div>`;
 

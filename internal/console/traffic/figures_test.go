@@ -50,5 +50,42 @@ func TestOneOfTwoMastersIsDead(t *testing.T) {
 		if topic := b.Topics(t.Context())[0]; !topic.Stale || topic.InPerSecond == nil || *topic.InPerSecond < 9 {
 			t.Errorf("want the TPS of the live master, marked stale: %+v", topic)
 		}
+		if g := b.group("g"); !g.Stale || g.Attention != "" || g.OutPerSecond == nil || *g.OutPerSecond < 9 {
+			t.Errorf("want a stale group that needs no attention, with a TPS: %+v", g.ConsumerGroup)
+		}
+	})
+}
+
+// No finding of the broker explains why figures are missing, so the group needs attention.
+func TestWithheldTopic(t *testing.T) {
+	denial := answer(t, 16)
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(100, 100)
+		one.set(func() { one.errs["orders"] = denial })
+		b.stay(time.Minute)
+		if g := b.group("g"); g.Attention != "incomplete" {
+			t.Errorf("got %+v", g.ConsumerGroup)
+		}
+	})
+}
+
+func TestAgeOfLagBesideIdleRetryTopic(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders", "%RETRY%g")
+		one.topic("%RETRY%g", 0)
+		one.commit("%RETRY%g", "g", 0)
+		var oldest time.Duration
+		for i := range int64(40) {
+			one.orders(100*i+5, 100*i)
+			b.stay(roundInterval)
+			g := b.group("g")
+			if age := time.Since(g.LagReadAt.Time); age > roundInterval+time.Second {
+				t.Fatalf("the lag is %s old", age)
+			}
+			oldest = max(oldest, time.Since(g.ReadAt.Time))
+		}
+		if oldest < 2*time.Minute {
+			t.Errorf("the retry topic was never older than %s", oldest)
+		}
 	})
 }

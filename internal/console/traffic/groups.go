@@ -16,19 +16,21 @@ import (
 // group is a consumer group while it is summed up.
 type group struct {
 	api.ConsumerGroup
-	conn   *brokers.Connections // nil if unknown
-	pop    bool                 // whether it has retry topics of pop
-	begun  bool                 // whether its lag is known for any topic
-	topics []string
-	issues issues
-	pace   pace
-	left   float64 // seconds until it has caught up
+	conn       *brokers.Connections // nil if unknown
+	pop        bool                 // whether it has retry topics of pop
+	begun      bool                 // whether its lag is known for any topic
+	topics     []string
+	issues     issues
+	withheldBy []string // brokers that respond, and yet leave out figures
+	pace       pace
+	left       float64 // seconds until it has caught up
 
 	in, out         float64
 	retries, deaths float64 // arrivals per second in its retry topics and its DLQ
 	failures        float64 // the known part of both
 	consumed        int64
 	at              int64
+	lagAt           int64 // when the oldest part of the lag was read
 	delay           float32
 	resetAt         uint32
 	lastDeath       uint32
@@ -138,6 +140,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 		}
 	}
 	for _, g := range groups {
+		g.withheldBy = v.withholding(g.issues)
 		g.finish()
 	}
 	return groups
@@ -185,6 +188,7 @@ func (g *group) add(t *sum, c *consumption) {
 		return
 	}
 	g.topics = append(g.topics, t.name)
+	g.lagAt = older(g.lagAt, t.at)
 	g.begun = g.begun || c.read
 	g.Lag += c.lag
 	g.consumed += c.consumed
@@ -231,9 +235,10 @@ func (g *group) finish() {
 	g.BrokerIssues, g.MissingBrokers = g.issues, g.issues.brokers(fromNowhere)
 	g.DelayMillis, g.ReadAt = ifPositive(int64(g.delay)), timeOf(g.at)
 	g.TopicCount, g.LagUnknown = len(g.topics), !g.begun
-	if g.begun && !g.Stale {
-		g.InPerSecond, g.OutPerSecond = known(g.in), known(g.out)
-		g.RetriesPerSecond, g.DeadLettersPerSecond = known(g.retries), known(g.deaths)
+	g.LagReadAt = timeOf(g.lagAt)
+	if g.begun {
+		g.InPerSecond, g.OutPerSecond = knownPart(g.in, g.Stale), knownPart(g.out, g.Stale)
+		g.RetriesPerSecond, g.DeadLettersPerSecond = knownPart(g.retries, g.Stale), knownPart(g.deaths, g.Stale)
 	}
 	if reset := time.Unix(int64(g.resetAt), 0); time.Since(reset) < historyLength {
 		g.OffsetsResetAt = api.TimeOf(reset)
@@ -262,9 +267,8 @@ func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 	out := api.ConsumedTopic{
 		Topic: t.name, Type: convert.TypeNormal, Lag: c.lag, DelayMillis: ifPositive(int64(c.delay)), Queues: []api.ConsumedQueue{},
 	}
-	if !t.stale && !c.stale {
-		out.InPerSecond, out.OutPerSecond = known(t.in), known(c.out)
-	}
+	stale := t.stale || c.stale
+	out.InPerSecond, out.OutPerSecond = knownPart(t.in, stale), knownPart(c.out, stale)
 	if t.kind == convert.TypeRetry {
 		out.Type = t.kind
 	}

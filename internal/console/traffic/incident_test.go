@@ -64,7 +64,7 @@ func TestStoppedMaster(t *testing.T) {
 			b.stay(10*time.Minute + time.Second)
 			one.set(func() { one.hangs = true })
 			b.stay(outage)
-			if g := b.group("g"); !g.Stale || g.Lag != 5 || g.State != "unknown" || g.Attention != "incomplete" || g.OutPerSecond != nil {
+			if g := b.group("g"); !g.Stale || g.Lag != 5 || g.State != "unknown" || g.Attention != "" || g.OutPerSecond != nil {
 				t.Errorf("stopped: %+v", g.ConsumerGroup)
 			}
 			one.orders(900, 100).set(func() { one.hangs = false })

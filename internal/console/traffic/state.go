@@ -3,11 +3,8 @@ package traffic
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"time"
-
-	"fingerpost/api"
 )
 
 const (
@@ -151,13 +148,8 @@ func (g *group) attention() (code, reason string) {
 		return g.State, "messages wait and no consumer is online"
 	case g.hasNewDeadLetters():
 		return "dead-letters", fmt.Sprintf("the DLQ grows: %d dead letters", g.DeadLetters)
-	case g.State != "broadcasting" && slices.ContainsFunc(g.issues, hidesFigures):
-		return "incomplete", "no current figures from " + strings.Join(g.issues.brokers(fromLastRead, fromNowhere), ", ")
+	case g.State != "broadcasting" && len(g.withheldBy) > 0:
+		return "incomplete", "no current figures from " + strings.Join(g.withheldBy, ", ")
 	}
 	return "", ""
-}
-
-// hidesFigures reports whether an issue leaves figures out, other than those just about to be read.
-func hidesFigures(issue api.BrokerIssue) bool {
-	return issue.Source != fromSlave && issue.Cause != waiting
 }
