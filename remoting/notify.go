@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"fingerpost/internal/addrlist"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -79,7 +80,7 @@ func (s *Server) deliver(addr string, n *delivery, notice wire.MinBrokerIDChange
 	if err != nil {
 		return err
 	}
-	nc, err := s.dial(s.ctx, addr)
+	nc, err := s.dial(s.ctx, addrlist.Standard(addr))
 	if err != nil {
 		return err
 	}

@@ -355,3 +355,22 @@ func TestStopDoesNotWaitForNotices(t *testing.T) {
 		ended(t, c)
 	})
 }
+
+// Java writes IPv6 addresses without brackets.
+func TestNoticeReachesIPv6Broker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		world := newBrokers()
+		b := startPipes(t, withNotices(), with(func(s *remoting.Server) { s.SetDial(world.dial) }))
+		defer world.wait()
+		r := broker{cluster: "c", name: "b", id: 1, addr: "::1:10921", topics: topics("T", "U"), counter: 1}
+		r.register(t, b.client(wire.JSONHeader))
+		r.id, r.addr = 0, "::1:10911"
+		r.register(t, b.client(wire.JSONHeader))
+		synctest.Wait()
+		world.mu.Lock()
+		defer world.mu.Unlock()
+		if got := world.heard["[::1]:10921"]; len(got) != 1 || got[0].MinBrokerAddr != "::1:10911" {
+			t.Errorf("notices by dialled address: %+v", world.heard)
+		}
+	})
+}

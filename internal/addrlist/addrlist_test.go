@@ -9,13 +9,13 @@ import (
 func TestSplit(t *testing.T) {
 	for _, list := range []string{
 		"a:1;[::1]:2", "a:1,[::1]:2", "a:1;;[::1]:2;", " a:1\r\n[::1]:2\r", "a:1；[::1]:2",
-		"http://a:1;http://[::1]:2/", `"a:1;[::1]:2"`, "'a:1', '[::1]:2'",
+		"http://a:1;http://[::1]:2/", `"a:1;[::1]:2"`, "'a:1', '[::1]:2'", "a:1;::1:2", "a:1;http://::1:2",
 	} {
 		if got := Split(list); !slices.Equal(got, []string{"a:1", "[::1]:2"}) {
 			t.Errorf("%q: got %q", list, got)
 		}
 	}
-	for _, wrong := range []string{"a", "a:", "a:65536", "https://a:1", "http://a", "http://a:8080/rocketmq/nsaddr"} {
+	for _, wrong := range []string{"a", "a:", "a:65536", "fd00::1", "https://a:1", "http://a", "http://a:8080/rocketmq/nsaddr"} {
 		if got := Split(wrong); !slices.Equal(got, []string{wrong}) || Valid(wrong) {
 			t.Errorf("%q is accepted as %q", wrong, got)
 		}

@@ -1,2 +1,3 @@
-// Package addrlist parses lists of name server addresses, for flags, variables and settings alike.
+// Package addrlist parses RocketMQ's addresses: those that brokers register, and lists of name servers in
+// flags, variables and settings.
 package addrlist

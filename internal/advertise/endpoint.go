@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"fingerpost/internal/addrlist"
 )
 
 // endpoint is an address in canonical form. The port is 0 if there is none.
@@ -28,14 +30,13 @@ func parseEndpoint(text string) (endpoint, error) {
 	return endpoint{host: host}, err
 }
 
-// parseRegistered reads a broker's address as RocketMQ does: the port follows the last colon, so an
-// IPv6 address may lack brackets.
+// parseRegistered reads a broker's address, in which an IPv6 address may lack brackets.
 func parseRegistered(addr string) (endpoint, error) {
-	colon := strings.LastIndexByte(addr, ':')
-	if colon < 0 {
+	host, port, found := addrlist.Cut(addr)
+	if !found {
 		return endpoint{}, invalid("{value} has no port", "value", quote(addr))
 	}
-	return newEndpoint(addr[:colon], addr[colon+1:])
+	return newEndpoint(host, port)
 }
 
 func newEndpoint(hostText, portText string) (endpoint, error) {

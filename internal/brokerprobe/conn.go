@@ -5,23 +5,23 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/netip"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"fingerpost/internal/addrlist"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
 
 const (
-	// getMaxOffset is the request that serves as a probe. Brokers serve it from memory and do not log it.
-	getMaxOffset wire.RequestCode = 30
+	// GetMaxOffset is the request that serves as a probe. Brokers serve it from memory and do not log it.
+	// Name servers do not support it.
+	GetMaxOffset wire.RequestCode = 30
 	// maxResponse bounds a response in bytes. Those of brokers fit into readBuffer.
 	maxResponse = 16 << 10
 	readBuffer  = 512
@@ -29,9 +29,14 @@ const (
 	maxDetail = 200
 )
 
+// Fields returns the header of a probe.
+func Fields() wire.Fields {
+	return wire.Fields{{Name: wire.FieldTopic, Value: "TBW102"}, {Name: "queueId", Value: "0"}}
+}
+
 // request is the encoded probe. A connection has one at a time, so all have the same id.
 var request = func() []byte {
-	req := wire.Request(getMaxOffset, wire.Fields{{Name: wire.FieldTopic, Value: "TBW102"}, {Name: "queueId", Value: "0"}}, nil)
+	req := wire.Request(GetMaxOffset, Fields(), nil)
 	req.Language = wire.Go
 	out, _ := req.AppendTo(nil, wire.JSONHeader) // fails only for large commands
 	return out
@@ -149,7 +154,7 @@ func readResponse(r io.Reader) error {
 func (p *prober) dialBroker(ctx context.Context, l *registry.Live) (net.Conn, *failure) {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
-	host, port, err := splitAddr(l.Addr)
+	host, port, err := addrlist.Parse(l.Addr)
 	if err != nil {
 		return nil, newFailure(registry.ProbeNoConnection, err)
 	}
@@ -185,15 +190,4 @@ func (p *prober) mayConnect(ip, from netip.Addr) bool {
 		return false
 	}
 	return ip == from.Unmap().WithZone("") || slices.ContainsFunc(p.Allowed, func(n netip.Prefix) bool { return n.Contains(ip) })
-}
-
-// splitAddr splits host:port at the last colon, because Java writes IPv6 addresses without brackets.
-func splitAddr(addr string) (host string, port uint16, err error) {
-	colon := strings.LastIndexByte(addr, ':')
-	host = strings.Trim(addr[:max(colon, 0)], "[]")
-	n, err := strconv.ParseUint(addr[colon+1:], 10, 16)
-	if host == "" || err != nil || n == 0 {
-		return "", 0, fmt.Errorf("%q is not host:port", addr)
-	}
-	return host, uint16(n), nil
 }

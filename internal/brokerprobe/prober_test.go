@@ -283,18 +283,3 @@ func TestOneHostCannotTakeAllProbes(t *testing.T) {
 		b.want("c", responding, "")
 	})
 }
-
-func FuzzSplitAddr(f *testing.F) {
-	for _, addr := range []string{"a:1", "[::1]:1", "::1:10911", ":", "a:65536", "10911"} {
-		f.Add(addr)
-	}
-	f.Fuzz(func(t *testing.T, addr string) {
-		host, port, err := splitAddr(addr)
-		if err != nil {
-			return
-		}
-		if h, p, err := splitAddr(fmt.Sprint(host, ":", port)); h != host || p != port || err != nil {
-			t.Errorf("%q is %q and %d, and then %q and %d: %v", addr, host, port, h, p, err)
-		}
-	})
-}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"net"
 	"strings"
 	"time"
 
@@ -16,7 +15,7 @@ func dialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client,
 	if addrs := addrlist.Split(addr); len(addrs) == 1 {
 		addr = addrs[0]
 	}
-	if _, _, err := net.SplitHostPort(addr); err != nil {
+	if !addrlist.Valid(addr) {
 		return nil, UsageError("%q is not an address such as 127.0.0.1:9876", addr)
 	}
 	client, err := nsclient.Dial(e.Ctx, addr, nsclient.Options{Timeout: timeout})

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/addrlist"
 	"fingerpost/remoting/wire"
 )
 
@@ -48,8 +49,8 @@ type Client struct {
 	opaque   int32
 }
 
-// Dial connects to the name server at addr, a host and a port. With TLS, the first request does the
-// handshake.
+// Dial connects to the name server at addr, a host and a port as RocketMQ writes them. With TLS, the
+// first request does the handshake.
 func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	timeout := cmp.Or(o.Timeout, DefaultTimeout)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -58,13 +59,13 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	if dial == nil {
 		dial = new(net.Dialer).DialContext
 	}
-	conn, err := dial(ctx, "tcp", addr)
+	conn, err := dial(ctx, "tcp", addrlist.Standard(addr))
 	if err != nil {
 		return nil, err
 	}
 	if o.TLS != nil {
 		secure := o.TLS().Clone()
-		secure.ServerName, _, _ = net.SplitHostPort(addr) // valid, because dial succeeded
+		secure.ServerName, _, _ = addrlist.Cut(addr)
 		conn = tls.Client(conn, secure)
 	}
 	return &Client{addr: addr, timeout: timeout, maxFrame: o.MaxFrame, conn: conn, r: bufio.NewReader(conn)}, nil

@@ -33,7 +33,7 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/negotiate", "internal/watch"},
@@ -58,13 +58,13 @@ var rooms = map[string]room{
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/lang", "internal/texttable"}},
+	"internal/overview": {ours: []string{"registry", "api", "internal/addrlist", "internal/headline", "internal/convert", "internal/lang", "internal/texttable"}},
 	// A test program that runs the server; not part of the product.
 	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
 	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
 	"internal/kvfile":             {ours: []string{"internal/textfile"}, stdOnly: true},
 	"internal/textfile":           {},              // the encodings of text files
-	"internal/addrlist":           {stdOnly: true}, // lists of name servers
+	"internal/addrlist":           {stdOnly: true}, // RocketMQ's addresses
 	"internal/javaopt":            {stdOnly: true}, // system properties in JAVA_OPT
 	"internal/admission/share":    {stdOnly: true}, // what each address uses
 	"internal/admission/httpconn": {ours: []string{"internal/admission/share"}, stdOnly: true},
@@ -72,19 +72,19 @@ var rooms = map[string]room{
 	"internal/lang":               {ours: []string{"registry", "api"}, stdOnly: true},
 	"internal/headline":           {ours: []string{"registry", "api", "internal/convert", "internal/lang"}, stdOnly: true},
 	// A client for other name servers; its tests use a real one.
-	"internal/nsclient": {ours: []string{"remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
+	"internal/nsclient": {ours: []string{"internal/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.
 	"internal/peers":          {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/testing/nstest"}},
 	"internal/testing/nstest": {ours: []string{"remoting/wire"}},
 	// Finds the brokers that have stopped responding.
-	"internal/brokerprobe": {ours: []string{"registry", "remoting/wire"}, stdOnly: true},
+	"internal/brokerprobe": {ours: []string{"internal/addrlist", "registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
 	"internal/console/mirror": {
 		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
 	},
-	"internal/console/traffic": {ours: []string{"registry", "api", "internal/console/brokers", "internal/convert"}},
+	"internal/console/traffic": {ours: []string{"registry", "api", "internal/addrlist", "internal/console/brokers", "internal/convert"}},
 	"internal/console/topicplan": {
 		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/lang"},
 		tests: []string{"internal/nsclient"},
@@ -107,8 +107,8 @@ var rooms = map[string]room{
 	// The form of an HTTP response, by the Accept headers.
 	"internal/negotiate": {ours: []string{"internal/lang"}},
 	"internal/repocheck": {tests: []string{"config", "handlers", "internal/lang", "static"}},
-	"internal/reach":     {ours: []string{"internal/nsclient", "remoting/wire"}},
-	"internal/advertise": {ours: []string{"registry"}, stdOnly: true},
+	"internal/reach":     {ours: []string{"internal/addrlist", "internal/brokerprobe", "internal/nsclient", "remoting/wire"}},
+	"internal/advertise": {ours: []string{"internal/addrlist", "registry"}, stdOnly: true},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
 	// Deprecated features. It never imports a package that serves a port.
