@@ -48,3 +48,14 @@ func TestCheckText(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckTextOfAProxy(t *testing.T) {
+	for result, want := range map[reach.Result]string{reach.OK: "leads to a RocketMQ proxy", reach.Refused: "remotingAccessAddr"} {
+		brokers := []reach.Broker{{Name: "a", Addr: "proxy:8080", Outcome: reach.Outcome{Result: result}, Source: reach.Proxy}}
+		output := checkOutput{Report: reach.Report{Brokers: brokers}, Advice: checkAdvice(lang.English, brokers)}
+		text := string(output.text(lang.English))
+		if !strings.Contains(text, want) || strings.Contains(text, "brokerIP1") || strings.Contains(text, "All brokers") {
+			t.Errorf("%s: want %q and nothing about brokers in\n%s", result, want, text)
+		}
+	}
+}

@@ -14,17 +14,22 @@ import (
 // checkAdvice returns what would make the unusable brokers reachable, as lines of text.
 func checkAdvice(l lang.Language, brokers []reach.Broker) []string {
 	rules := map[reach.Kind][]string{}
+	lines := []string{}
 	for _, b := range brokers {
 		// Another address does not help with a certificate.
 		if b.Usable() || b.Result == reach.TLSFailure {
 			continue
 		}
+		if b.Source == reach.Proxy {
+			lines = []string{l.Text("The route comes from a RocketMQ proxy. Set its remotingAccessAddr to a host that is reachable from here.")}
+			continue
+		}
 		rules[b.Source] = append(rules[b.Source], suggestedRule(b))
 	}
 	if len(rules) == 0 {
-		return []string{}
+		return lines
 	}
-	lines := []string{l.Text("Check that each broker is running and has its own HOST:PORT that is reachable from here.")}
+	lines = append(lines, l.Text("Check that each broker is running and has its own HOST:PORT that is reachable from here."))
 	for _, kind := range []reach.Kind{reach.Advertising, reach.Fingerpost, reach.Java, ""} {
 		if len(rules[kind]) > 0 {
 			setting := "  advertise.addresses=" + strings.Join(slices.Compact(rules[kind]), ",")

@@ -21,10 +21,11 @@ func (o checkOutput) text(l lang.Language) []byte {
 			table.Note("%s", texttable.Cell(text))
 		}
 	}
-	allUsable := true
+	allUsable, proxied := true, false
 	for _, b := range o.Brokers {
 		table.Row(b.Name, b.ID, b.Addr, b.Result, b.VIP)
 		allUsable = allUsable && b.Usable()
+		proxied = proxied || b.Source == reach.Proxy
 		if b.Result != reach.OK {
 			note(b.Addr + ": " + describeFailure(l, b.Outcome))
 		}
@@ -35,7 +36,10 @@ func (o checkOutput) text(l lang.Language) []byte {
 			note(b.VIPAddr() + ": " + l.Text("The VIP port is unreachable. Only clients with vipChannelEnabled=true need it."))
 		}
 	}
-	if allUsable {
+	switch {
+	case allUsable && proxied:
+		note(l.Text("The route leads to a RocketMQ proxy, which is reachable from here. The brokers behind it were not checked."))
+	case allUsable:
 		note(l.Text("All brokers in the route are reachable from here."))
 	}
 	for _, line := range o.Advice {

@@ -30,6 +30,8 @@ const (
 	Fingerpost Kind = "fingerpost"
 	// Advertising is a Fingerpost that gives this client advertised addresses.
 	Advertising Kind = "fingerpost-advertised"
+	// Proxy is the remoting port of a RocketMQ proxy. Its routes have its own address for every broker.
+	Proxy Kind = "proxy"
 )
 
 // NameServer is the outcome of a route lookup.
@@ -48,7 +50,7 @@ type Broker struct {
 	Outcome
 	// VIP is the result for the VIP port, which is tried only if Addr responds.
 	VIP Result `json:"vip,omitempty"`
-	// Shared is whether another broker in the same route has Addr.
+	// Shared is whether another broker in the same route has Addr, unless that is a proxy's.
 	Shared bool `json:"sharedAddress"`
 	// OwnID is the id that rules match. It differs from ID for a slave that acts as master.
 	OwnID int64 `json:"-"`
@@ -113,9 +115,12 @@ func lookUp(ctx context.Context, addr, topic string, o nsclient.Options) NameSer
 	return server
 }
 
+// kindOf returns the kind of a server that has returned a route. Only a proxy has no cluster info.
 func kindOf(ctx context.Context, client *nsclient.Client) Kind {
 	node, err := client.Node(ctx)
 	switch {
+	case nsclient.Is(err, wire.RequestCodeNotSupported):
+		return Proxy
 	case err != nil:
 		return ""
 	case node.Advertised:
@@ -154,7 +159,7 @@ func brokersOf(route *wire.Route, ids map[brokerKey]int64, source Kind) []Broker
 		}
 	}
 	for i := range brokers {
-		brokers[i].Shared = uses[brokers[i].Addr] > 1
+		brokers[i].Shared = uses[brokers[i].Addr] > 1 && source != Proxy
 	}
 	return brokers
 }

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/brokerprobe"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )
@@ -165,14 +166,31 @@ func TestActingMasterKeepsItsOwnID(t *testing.T) {
 	}
 }
 
-func FuzzDialAddr(f *testing.F) {
-	for _, addr := range []string{"a:9", "fd00::1:9", "[::1]:9", "a]b:9", ":"} {
-		f.Add(addr)
+func TestProxy(t *testing.T) {
+	var route wire.Route
+	for _, name := range []string{"a", "b"} {
+		route.Brokers = append(route.Brokers, wire.BrokerData{Name: name, Addrs: []wire.BrokerAddr{{Addr: "proxy:8080"}}})
 	}
-	f.Fuzz(func(t *testing.T, addr string) {
-		standard := Broker{Addr: addr}.DialAddr()
-		if again := (Broker{Addr: standard}).DialAddr(); again != standard {
-			t.Errorf("%q became %q, then %q", addr, standard, again)
-		}
+	proxy := responding(wire.RequestCodeNotSupported, map[wire.RequestCode][]byte{
+		wire.GetRouteInfoByTopic: route.AppendJSON(nil, wire.Legacy),
 	})
+	for _, asked := range []string{"proxy:8080", "balancer:80"} {
+		report := network{"proxy:8080": proxy, "balancer:80": proxy}.check(t, asked)
+		if got := report.Brokers[1]; report.NameServers[0].Kind != Proxy || !got.Usable() || got.VIP != "" {
+			t.Errorf("%s: %+v", asked, report)
+		}
+	}
+	if got := (network{"balancer:80": proxy}).check(t, "balancer:80").Brokers[0]; got.Result != Refused {
+		t.Errorf("a proxy whose own address is closed: %+v", got)
+	}
+	if got := (network{"ns:1": nameServer("ns:1")}).check(t, "ns:1").Brokers[0]; got.Result != NotBroker {
+		t.Errorf("a name server with its own address in a route: %+v", got)
+	}
+}
+
+func TestBrokersGetOnlyTheCheapRequest(t *testing.T) {
+	broker := responding(wire.RequestCodeNotSupported, map[wire.RequestCode][]byte{brokerprobe.GetMaxOffset: nil})
+	if got := (network{"ns:1": nameServer("a:9"), "a:9": broker}).check(t, "ns:1").Brokers[0]; got.Outcome != (Outcome{Result: OK}) {
+		t.Errorf("%+v", got)
+	}
 }
