@@ -24,8 +24,9 @@ var (
 
 // arguments returns the arguments of a command line. Containers start RocketMQ's name server with
 // "sh mqnamesrv", "./mqnamesrv" or "nameserver". The image has no shell, but links to this program
-// named sh and mqnamesrv, so that only the image's name must be replaced.
-func arguments(line []string, warnings io.Writer) ([]string, error) {
+// named sh and mqnamesrv, so that only the image's name must be replaced. asJava is whether the line is
+// one of these.
+func arguments(line []string, warnings io.Writer) (args []string, asJava bool, err error) {
 	words := line
 	if name(line[0]) != "mqnamesrv" && name(line[0]) != "sh" {
 		words = line[1:]
@@ -39,12 +40,13 @@ func arguments(line []string, warnings io.Writer) ([]string, error) {
 	}
 	switch {
 	case len(words) > 0 && (name(words[0]) == "mqnamesrv" || words[0] == "nameserver"):
-		return withoutAssignments(words[1:], warnings)
+		args, err = withoutAssignments(words[1:], warnings)
+		return args, true, err
 	case needsShell:
-		return nil, cli.UsageError(`there is no shell, and only the name server can be started: ` +
+		return nil, false, cli.UsageError(`there is no shell, and only the name server can be started: ` +
 			`write "sh mqnamesrv" with its flags, or ["/fingerpost", "health"] for a health check`)
 	}
-	return line[1:], nil
+	return line[1:], false, nil
 }
 
 // scriptWords returns the words of a script that is one simple command, and nil for any other.

@@ -37,7 +37,10 @@ func TestArguments(t *testing.T) {
 			line = append(line, c.script)
 		}
 		var warnings strings.Builder
-		args, err := arguments(line, &warnings)
+		args, asJava, err := arguments(line, &warnings)
+		if want := strings.Contains(c.line+c.script, "names"); err == nil && asJava != want {
+			t.Errorf("%q: started as the Java NameServer: %t", line, asJava)
+		}
 		got, message := strings.Join(args, " "), warnings.String()
 		if err != nil {
 			got, message = "refused", err.Error()
@@ -51,7 +54,7 @@ func TestArguments(t *testing.T) {
 func FuzzArguments(f *testing.F) {
 	f.Add("cd bin && sh mqnamesrv a=b -c 'f'")
 	f.Fuzz(func(t *testing.T, script string) {
-		_, err := arguments([]string{"sh", "-c", script}, io.Discard)
+		_, _, err := arguments([]string{"sh", "-c", script}, io.Discard)
 		if err == nil && !strings.Contains(script, "mqnamesrv") && !strings.Contains(script, "nameserver") {
 			t.Error("a script for another program starts the server")
 		}

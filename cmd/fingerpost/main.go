@@ -18,10 +18,12 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // so that a second signal ends the process
-	args, err := arguments(os.Args, os.Stderr)
+	args, asJava, err := arguments(os.Args, os.Stderr)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "fingerpost:", err)
 		os.Exit(cli.Status(err))
 	}
-	os.Exit(run(ctx, args, os.Environ(), os.Stdout, os.Stderr))
+	a := newApp(ctx, os.Environ(), os.Stdout, os.Stderr)
+	a.asJava = asJava
+	os.Exit(a.run(args))
 }

@@ -18,6 +18,7 @@ type app struct {
 	ctx            context.Context
 	env            map[string]string
 	stdout, stderr io.Writer
+	asJava         bool // see arguments
 }
 
 // commands is the command line.
@@ -54,20 +55,24 @@ type configCmds struct {
 
 const description = "A name server compatible with Apache RocketMQ: brokers and clients on the remoting port, a REST API and a live dashboard over HTTP.\n\nSettings come from a properties file with the keys of RocketMQ's NameServer, from environment variables and from the command line: the setting http.listen is FINGERPOST_HTTP_LISTEN and --http-listen. \"fingerpost -c FILE\" reads a file, \"fingerpost serve --help\" lists all settings."
 
-// run runs a command and returns the exit status. A server runs until ctx ends, and logs the
-// cause of ctx.
-func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) int {
+func newApp(ctx context.Context, environ []string, stdout, stderr io.Writer) *app {
 	env := make(map[string]string)
 	for _, variable := range environ {
 		name, value, _ := strings.Cut(variable, "=")
 		env[name] = value
 	}
-	err := dispatch(&app{ctx, env, stdout, stderr}, args)
+	return &app{ctx: ctx, env: env, stdout: stdout, stderr: stderr}
+}
+
+// run runs a command and returns the exit status. A server runs until ctx ends, and logs the
+// cause of ctx.
+func (a *app) run(args []string) int {
+	err := dispatch(a, args)
 	if err == nil {
 		return cli.OK
 	}
 	for line := range strings.Lines(err.Error()) { // none if the command has reported its result
-		fmt.Fprintf(stderr, "fingerpost: %s\n", strings.TrimSuffix(line, "\n"))
+		fmt.Fprintf(a.stderr, "fingerpost: %s\n", strings.TrimSuffix(line, "\n"))
 	}
 	return cli.Status(err)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -317,4 +318,9 @@ func TestConfigCommand(t *testing.T) {
 	if n := strings.Count(stdout, "\n") - 1; status != 0 || n != len(config.Settings()) {
 		t.Errorf("exit status %d, %d settings of %d", status, n, len(config.Settings()))
 	}
+}
+
+// run runs a command line in this process, and returns its exit status.
+func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) int {
+	return newApp(ctx, environ, stdout, stderr).run(args)
 }

@@ -22,7 +22,11 @@ func (s *serveCmd) Run(a *app) error {
 		_, err = a.stdout.Write(allSettings(store))
 		return err
 	}
-	return server.Run(a.ctx, server.Options{
+	options := server.Options{
 		Settings: a.source(&s.settingsFlags), Log: a.stderr, Version: apiVersion(), Console: s.Console,
-	})
+	}
+	if a.asJava {
+		options.BootLine = a.stdout
+	}
+	return server.Run(a.ctx, options)
 }

@@ -47,6 +47,8 @@ type Options struct {
 	Settings config.Source
 	// Log receives the log.
 	Log io.Writer
+	// BootLine, unless nil, receives the line that the Java NameServer prints once it serves.
+	BootLine io.Writer
 	// Version is what the server reports about itself.
 	Version api.Version
 	// Console asks brokers for their traffic while somebody looks at it.
@@ -211,6 +213,7 @@ func (n *node) start(ctx context.Context) error {
 	}
 	n.reportServer("start", registry.OpStarted)
 	n.announce()
+	n.printBootLine()
 	n.notifyReady()
 	return nil
 }
@@ -246,6 +249,14 @@ func (n *node) announce() {
 				n.log.Info("to sign in there, open this within 5 minutes: " + link)
 			}
 		}
+	}
+}
+
+// printBootLine prints the line for which Testcontainers and start scripts wait.
+func (n *node) printBootLine() {
+	if cfg := n.store.Current(); n.opts.BootLine != nil {
+		fmt.Fprintf(n.opts.BootLine, "The Name Server boot success. serializeType=%s, address %s:%d\n",
+			cfg.Remoting.SerializeType, cfg.BindAddress, cfg.ListenPort)
 	}
 }
 
