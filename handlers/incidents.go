@@ -62,6 +62,7 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 		out = append(out, x)
 	}
 	out = append(out, h.partialWipeIncidents()...)
+	out = append(out, h.setupIncidents()...)
 	if h.deps.Console != nil {
 		if full := h.deps.Console.FullDisks(); len(full) > 0 {
 			out = append(out, api.Incident{

@@ -10,6 +10,9 @@ import (
 // registering is the kind of the incident that lasts while brokers have yet to register after a restart.
 const registering = "registering"
 
+// topicsUnread is the kind of the incident that lasts while no name server tells a console the topics.
+const topicsUnread = "topics-unread"
+
 // Mirror reports on the name servers from which a registry is filled.
 type Mirror interface {
 	NameServers() []api.NameServer
@@ -42,6 +45,7 @@ func (w *Watcher) describeMirror(o *api.Overview) {
 		}
 		x.Restorable = nil
 	}
+	describeUnreadTopics(o)
 	switch {
 	case len(o.Clusters) == 0:
 		o.Answer = lang.Say("The name servers have no brokers, or have not been read yet.")
@@ -62,4 +66,23 @@ func (w *Watcher) describeMirror(o *api.Overview) {
 			Help:   lang.Say("Brokers register automatically, every 30 s by default."),
 		})
 	}
+}
+
+// describeUnreadTopics says that topics are unknown, where the registry suggests that there are none or that
+// they all work.
+func describeUnreadTopics(o *api.Overview) {
+	i := slices.IndexFunc(o.NameServers, func(s api.NameServer) bool { return s.State == "reachable" && s.Error != "" })
+	if i < 0 {
+		return
+	}
+	if o.Reach.Unwritable() == 0 {
+		o.Answer, o.Note = lang.Say("The topics could not be read from the name servers."), api.Sentence{}
+	}
+	server := o.NameServers[i]
+	o.Incidents = append(o.Incidents, api.Incident{
+		ID: topicsUnread, Level: warn, Kind: topicsUnread, BrokerNames: []string{},
+		What:   lang.Say("Reading the topics from {peer} failed: {detail}", "peer", server.Address, "detail", server.Error),
+		Effect: lang.Say("The topics shown here are incomplete or out of date."),
+		Help:   lang.Say("Check that the name server has enableAllTopicList=true, and that this console uses its main port and may list topics."),
+	})
 }

@@ -12,6 +12,7 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
+import { NoTopicsYet } from '../ui/notopics.js';
 import { PartialWipe, partialWipeOf } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
 import { Sentence } from '../ui/sentence.js';
@@ -97,7 +98,7 @@ function Topics({ g }) {
   }), [moved, g.name]);
   const rows = useMemo(() => { const m = matcher(q); return mine.filter((x) => m.test(x.name)); }, [mine, q]);
   if (store.topicsHidden) return html`<${TopicsHidden} />`;
-  if (mine.length === 0) return html`<div class="card"><${Blank} icon="topics" title=${t('No topics yet')} text=${t('This broker has registered no topics.')} /></div>`;
+  if (mine.length === 0) return html`<div class="card"><${NoTopicsYet} text=${t('This broker has registered no topics.')} /></div>`;
   const columns = [
     { id: 'topic', label: t('Topic'), value: (x) => x.name, cell: (x) => html`<${Go} to=${['topics', x.name]}><${Name} of=${x.name} /><//>` },
     { id: 'write', label: t('Write queues'), width: '8rem', num: true, value: (x) => x.writeQueueNums, cell: (x) => x.writeQueueNums },

@@ -4,6 +4,7 @@ import { t } from '../lib/i18n.js';
 import { ownsTopics, store } from '../lib/live.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { Head } from '../ui/atoms.js';
+import { NoTopicsYet } from '../ui/notopics.js';
 import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 import { html } from '../vendor/preact.js';
@@ -65,8 +66,7 @@ export default function Topics() {
 /** @param {{hasBrokers: boolean}} props */
 function NoTopics({ hasBrokers }) {
   if (!hasBrokers) return html`<${NoBrokers} />`;
-  return html`<${Blank} icon="topics" title=${t('No topics yet')}
-    text=${t('Brokers are registered, but none has registered a topic.')} />`;
+  return html`<${NoTopicsYet} text=${t('Brokers are registered, but none has registered a topic.')} />`;
 }
 
 /** @param {{filters: import('./topics/data.js').Filters, total: number}} props */

@@ -47,20 +47,21 @@ const (
 // Mirror reads name servers while Run runs, which alone uses its fields except the atomic ones.
 type Mirror struct {
 	Options
-	servers  []*server
-	brokers  map[string]*wire.BrokerData // of all servers
-	members  []registry.MemberInfo       // registered ones, sorted by name and id
-	readAt   time.Time                   // when the brokers were read
-	setAt    time.Time                   // when the settings were read
-	complete bool                        // whether all brokers have been registered with their topics
-	faults   int                         // number of servers that do not answer
-	again    chan struct{}               // see Refresh
-	read     chan struct{}               // closed by hasRead after the first reading
-	hasRead  func()
-	problem  atomic.Pointer[error] // see Ready
-	status   atomic.Pointer[status]
-	awaited  awaited
-	senior   *server // of those that answered last, the one that has run the longest
+	servers     []*server
+	brokers     map[string]*wire.BrokerData // of all servers
+	members     []registry.MemberInfo       // registered ones, sorted by name and id
+	readAt      time.Time                   // when the brokers were read
+	setAt       time.Time                   // when the settings were read
+	complete    bool                        // whether all brokers have been registered with their topics
+	faults      int                         // number of servers that do not answer
+	again       chan struct{}               // see Refresh
+	read        chan struct{}               // closed by hasRead after the first reading
+	hasRead     func()
+	problem     atomic.Pointer[error] // see Ready
+	status      atomic.Pointer[status]
+	awaited     awaited
+	lacksTopics bool    // whether the topics of some broker could be read from no server
+	senior      *server // of those that answered last, the one that has run the longest
 }
 
 // New returns a mirror.
@@ -210,7 +211,7 @@ func (m *Mirror) mergeBrokers() {
 // readTopics reads the topics of each broker from the longest running server that has it, if they may
 // have changed, and applies them.
 func (m *Mirror) readTopics(ctx context.Context) {
-	done := make(map[string]bool)
+	done, unread := make(map[string]bool), make(map[string]bool)
 	servers := m.byUptime()
 	for i, s := range servers {
 		masters := m.masters(s)
@@ -223,6 +224,11 @@ func (m *Mirror) readTopics(ctx context.Context) {
 			began, digest := time.Now(), s.node.Topics
 			read, err := m.readRoutes(ctx, s, masters)
 			s.masters, s.topicsErr = nil, err
+			if err != nil {
+				for name := range masters {
+					unread[name] = true
+				}
+			}
 			if nsclient.Refused(err) {
 				for _, t := range read {
 					t.list = nil // the brokers are shown without
@@ -239,7 +245,14 @@ func (m *Mirror) readTopics(ctx context.Context) {
 		}
 		for name := range masters {
 			done[name] = !s.bare[name]
+			if s.topicsErr == nil {
+				delete(unread, name)
+			}
 		}
+	}
+	if ctx.Err() == nil {
+		m.lacksTopics = len(unread) > 0
+		m.publishStatus()
 	}
 }
 

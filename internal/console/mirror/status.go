@@ -31,6 +31,9 @@ func (m *Mirror) publishStatus() {
 			state.State, state.Error = peers.Unreachable, s.err.Error()
 		case s.node != nil:
 			state.State = peers.Reachable
+			if m.lacksTopics && s.topicsErr != nil {
+				state.Error = s.topicsErr.Error()
+			}
 		}
 		if old != nil && old.servers[i].State == state.State {
 			state.Since = old.servers[i].Since

@@ -2,11 +2,13 @@ package mirror_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"fingerpost/registry"
+	"fingerpost/remoting/wire"
 )
 
 func TestOnlyNameServerRestarts(t *testing.T) {
@@ -47,4 +49,24 @@ func TestOnlyNameServerRestarts(t *testing.T) {
 			t.Errorf("still awaiting %q", got)
 		}
 	})
+}
+
+func TestUnreadTopicsAreReported(t *testing.T) {
+	for _, request := range []wire.RequestCode{wire.GetAllTopicListFromNamesrv, wire.GetRouteInfoByTopic} {
+		synctest.Test(t, func(t *testing.T) {
+			x, y := serve(t), serve(t)
+			register(t, "a/0", registry.ActingOff, system+"T:4:6", x, y)
+			x.refuses, y.refuses = request, request
+			b := start(t, x, y)
+			if got := b.NameServers()[1]; got.State != "reachable" || !strings.Contains(got.Error, "9999") {
+				t.Errorf("both refuse request %d: %+v", request, got)
+			}
+			y.set(func(n *nameServer) { n.refuses = 0 })
+			b.wait(5 * time.Second)
+			b.expect(y.Registry)
+			if got := b.NameServers(); got[0].Error != "" || got[1].Error != "" {
+				t.Errorf("one serves request %d: %+v", request, got)
+			}
+		})
+	}
 }

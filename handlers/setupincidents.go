@@ -1,0 +1,62 @@
+package handlers
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/advertise"
+	"fingerpost/internal/lang"
+)
+
+// setupIncidents returns what the settings of this server ask for, and clients or brokers do not get.
+func (h *Handler) setupIncidents() []api.Incident {
+	if h.deps.Mirrored { // a console serves neither
+		return nil
+	}
+	out := advertiseIncidents(advertise.Of(h.deps.Registry.Snapshot()))
+	if slices.ContainsFunc(h.deps.Settings.Items(), asksForController) {
+		out = append(out, api.Incident{
+			ID: "controller", Level: "warn", Kind: "controller", BrokerNames: []string{},
+			What:   lang.Say("enableControllerInNamesrv is set, but this server has no controller"),
+			Effect: lang.Say("Brokers that rely on it cannot start or elect a new master."),
+			Help:   lang.Say("Run RocketMQ's controller as a separate process, then set enableControllerInNamesrv=false."),
+		})
+	}
+	return out
+}
+
+func asksForController(item api.ConfigItem) bool {
+	return item.Key == "enableControllerInNamesrv" && item.Value == "true"
+}
+
+// advertiseIncidents returns an incident for each reason why brokers have no advertised address of their own.
+func advertiseIncidents(table *advertise.Table) (out []api.Incident) {
+	var duplicate, failed, unmatched []string
+	for _, e := range table.Entries() {
+		if e.Duplicate {
+			duplicate = append(duplicate, e.Broker.Name)
+		}
+		switch {
+		case e.Advertised.Err != nil:
+			failed = append(failed, e.Broker.Name)
+		case e.Advertised.Rule == "":
+			unmatched = append(unmatched, e.Broker.Name)
+		}
+	}
+	add := func(reason string, names []string, what, effect api.Sentence) {
+		if len(names) > 0 {
+			out = append(out, api.Incident{
+				ID: "advertise/" + reason, Level: "warn", Kind: "advertise", BrokerNames: names, What: what, Effect: effect,
+				Help: lang.Say("Give each broker its own address in advertise.addresses, then run fingerpost check where the clients run."),
+			})
+		}
+	}
+	duplicate, failed, unmatched = slices.Compact(duplicate), slices.Compact(failed), slices.Compact(unmatched)
+	listed := func(names []string) any { return lang.NamesOf(names, len(names)) }
+	registered := lang.Say("Outside clients get the registered address, which they may be unable to reach.")
+	add("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", listed(duplicate)),
+		lang.Say("Requests of outside clients can reach the wrong broker."))
+	add("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}", "broker", listed(failed)), registered)
+	add("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}", "broker", listed(unmatched)), registered)
+	return out
+}
