@@ -17,6 +17,8 @@ import (
 const (
 	eventsTopic = "Events"
 	ordersTopic = "Orders"
+	// orderedRetries is how often an ordered message is retried before it is returned to its broker.
+	orderedRetries = 2
 )
 
 // scripted is the Go client of scenarios/scripted.py, which describes its input and output.
@@ -53,13 +55,17 @@ func scripted(servers primitive.NamesrvAddr, name string) error {
 
 func subscribe(servers primitive.NamesrvAddr, name, topic string) (rocketmq.PushConsumer, error) {
 	group := name + "-" + topic
-	c, err := rocketmq.NewPushConsumer(
+	options := []consumer.Option{
 		findByConsumer(servers),
 		consumer.WithGroupName(group),
 		consumer.WithInstance(group),
 		consumer.WithConsumerOrder(topic == ordersTopic),
 		consumer.WithConsumeFromWhere(consumer.ConsumeFromFirstOffset),
-	)
+	}
+	if topic == ordersTopic {
+		options = append(options, consumer.WithMaxReconsumeTimes(orderedRetries))
+	}
+	c, err := rocketmq.NewPushConsumer(options...)
 	if err != nil {
 		return nil, err
 	}
@@ -71,6 +77,10 @@ func subscribe(servers primitive.NamesrvAddr, name, topic string) (rocketmq.Push
 
 func printReceived(_ context.Context, messages ...*primitive.MessageExt) (consumer.ConsumeResult, error) {
 	for _, m := range messages {
+		if m.GetTags() == "failing" {
+			fmt.Println("failed", string(m.Body))
+			return consumer.SuspendCurrentQueueAMoment, nil
+		}
 		redelivered := m.GetProperty(primitive.PropertyRetryTopic) != ""
 		if m.GetTags() == "retried" && !redelivered {
 			return consumer.ConsumeRetryLater, nil
@@ -116,7 +126,7 @@ func (s *sender) sendUntilStored(kind, broker, body string) {
 
 func (s *sender) send(kind, broker, body string) (*primitive.SendResult, error) {
 	topic := eventsTopic
-	if kind == "ordered" {
+	if kind == "ordered" || kind == "failing" {
 		topic = ordersTopic
 	}
 	m := primitive.NewMessage(topic, []byte(body)).WithTag(kind)

@@ -52,11 +52,11 @@ def nat(report: Report, world: Any, version: str) -> None:
             report.check("network namespaces are available", False, reason)
         return
     arguments = [report.prefix, str(world.root), version, os.path.abspath(world.args.fingerpost), str(world.goclient)]
-    subprocess.run(netns.isolated(sys.executable, __file__, *arguments), check=True)
+    subprocess.run(netns.isolated(sys.executable, __file__, world.args.set, *arguments), check=True)
     report.passed, report.failures = json.loads((world.root / RESULT).read_text())
 
 
-def main(prefix: str, folder: str, version: str, fingerpost: str, goclient: str) -> None:
+def main(scenario_set: str, prefix: str, folder: str, version: str, fingerpost: str, goclient: str) -> None:
     report, root = Report(prefix), pathlib.Path(folder)
     try:
         with contextlib.ExitStack() as cleanup:
@@ -67,6 +67,8 @@ def main(prefix: str, folder: str, version: str, fingerpost: str, goclient: str)
             clients = [cluster.start_client(name, namesrv) for name, namesrv in CLIENTS.items()]
             messages(report, clients)
             message_ids(report, clients)
+            if scenario_set == "full":
+                failing_ordered_message(report, clients)
             failover(report, cluster, clients)
             leaked = [body for client in clients for body in client.received() if "/rolled-back/" in body]
             report.check("no client has received a rolled-back message", not leaked, leaked)
@@ -184,6 +186,28 @@ def message_ids(report: Report, clients: list[Client]) -> None:
     report.check(
         "offset message ids keep the inside addresses", found == {MASTER_A.port.inside, MASTER_B.port.inside}, found
     )
+
+
+def failing_ordered_message(report: Report, clients: list[Client]) -> None:
+    """A documented limit: the Go client v2.1.2 returns such a message to the address that its broker registered."""
+    by_name = {client.name: client for client in clients}
+    inside, outside = by_name["go-inside"], by_name["go-outside"]
+    inside.send("failing", MASTER_B.name, 1)
+    following = inside.send("ordered", MASTER_B.name, 1)
+    expect_all(
+        report,
+        "inside, the Go client gives up a failing ordered message and receives the next",
+        [inside],
+        lambda client: not client.missing(following),
+    )
+    tries = len(inside.events("failed"))
+    expect_all(
+        report,
+        f"outside, it tries that message more than twice as often as the {tries} times inside",
+        [outside],
+        lambda client: len(client.events("failed")) > 2 * tries,
+    )
+    report.check("and does not receive the next", outside.missing(following) == following, outside.tail())
 
 
 def failover(report: Report, cluster: Cluster, clients: list[Client]) -> None:

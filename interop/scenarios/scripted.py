@@ -11,7 +11,8 @@ each message. It reads one command a line:
 KIND is one of:
 
     plain         an ordinary message
-    ordered       goes to ORDERS; all others go to EVENTS
+    ordered       goes to ORDERS; all others but the next go to EVENTS
+    failing       Go only: goes to ORDERS; consumers refuse it, print "failed BODY", and give up after two retries
     retried       consumers refuse it until the broker redelivers it through their retry topic
     committed     a transaction that is committed at once, and never by the broker's check
     checked       a transaction that is committed only when the broker checks its state
