@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
+	"fingerpost/internal/overview"
 	"fingerpost/registry"
 )
 
@@ -60,6 +61,7 @@ func TestOverviewNamesMissingController(t *testing.T) {
 
 func TestOverviewSaysThatTopicsAreUnread(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
+		d.Overview = overview.New(d.Registry)
 		d.Mirrored, d.Overview.Mirrors = true, true
 		d.Overview.SetMirror(fakeMirror{{Address: "ns:1", State: "reachable", Error: "request 206: disable"}})
 		member := registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:10911"}

@@ -3,7 +3,7 @@
 import { t } from '../lib/i18n.js';
 import { present } from '../lib/overview.js';
 import { html } from '../vendor/preact.js';
-import { Sentence } from './sentence.js';
+import { textOf } from './sentence.js';
 import { Blank } from './states.js';
 
 /**
@@ -14,5 +14,5 @@ export function NoTopicsYet({ text }) {
   const unread = present.value?.incidents.find(({ kind }) => kind === 'topics-unread');
   if (!unread) return html`<${Blank} icon="topics" title=${t('No topics yet')} text=${text} />`;
   return html`<${Blank} icon="warn" title=${t('The topics could not be read from the name servers.')}
-    text=${html`<${Sentence} of=${unread.what} />`} />`;
+    text=${textOf(unread.what)} />`;
 }
