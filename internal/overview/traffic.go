@@ -114,7 +114,7 @@ func (a *Answer) WithTraffic(t Traffic, mayList bool) *Answer {
 func routesAnswer(brokers, groups int) api.Sentence {
 	switch {
 	case brokers > 0 && groups > 0:
-		return lang.Say("All topics have routes. Brokers that need attention: {n}. Consumer groups: {n2}.", "n", brokers, "n2", groups)
+		return lang.Say("All topics have routes. Needing attention: {brokers}, and {n} of the consumer groups.", "brokers", brokers, "n", groups)
 	case brokers > 0:
 		return lang.Say("All topics have routes. Brokers that need attention: {n}.", "n", brokers)
 	case groups > 0:
@@ -261,9 +261,10 @@ func groupIncident(g *api.ConsumerGroup) api.Incident {
 		x.Help = lang.Say("Start its consumers, or delete the group if it is no longer used.")
 	default:
 		x.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
-		x.Help = lang.Say("Take a thread dump of its consumers.")
+		x.Help = lang.Say("Look at the waiting message (see the group's page), or take a thread dump of its consumers.")
 		if len(g.StuckHosts) > 0 {
-			x.Help = lang.Say("Take a thread dump of the consumer on {host}.", "host", all(g.StuckHosts))
+			x.Help = lang.Say("Look at the waiting message (see the group's page), or take a thread dump on {host}.",
+				"host", all(g.StuckHosts))
 		}
 	}
 	return x

@@ -47,7 +47,7 @@ func TestTrafficIncidents(t *testing.T) {
 	shared := newScene(t, registry.Options{}).w.Now(lang.English)
 	a := shared.WithTraffic(traffic, true)
 	wantText(t, a,
-		"All topics have routes. Brokers that need attention: 3. Consumer groups: 5.", "No response from a and b",
+		"All topics have routes. Needing attention: 3 brokers, and 5 of the consumer groups.", "No response from a and b",
 		"Access denied by c", "no access to Secret", "console.keyFile",
 		"svc-fails is failing", "DLQ: 1,204", "svc-hung has stuck queues", "on 10.9.9.9",
 		"svc-off has no consumer online", "svc-idle and svc-slow also need attention",
