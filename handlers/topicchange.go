@@ -93,6 +93,7 @@ func (c *call) planOnBrokers(ctx context.Context, planner topicPlanner, r topicp
 	mustBeAbsent := slices.Contains(c.tagsIn(ifNoneMatch), anyTag)
 	r.CreateOnly = r.CreateOnly || mustBeAbsent
 	r.DryRun, r.Force, r.Language = c.dry, c.query.flag("force"), language(c.r)
+	r.Cause = c.cause()
 	r.OfflineHolders = c.h.deps.Overview.LeftWith(r.Topic)
 	for _, left := range c.h.deps.Overview.Left() {
 		if left.Service {

@@ -162,6 +162,7 @@ func (s *Subscription) end() {
 }
 
 func (r *Registry) emit(c *Change) {
+	r.attribute(c)
 	r.history.add(c)
 	r.history.publish(r.Snapshot())
 	r.counts.count(c)

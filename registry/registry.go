@@ -43,6 +43,7 @@ type Registry struct {
 	counts    Counts
 	refusals  map[uint64]time.Time // time of the last report, by hash
 	subs      map[*Subscription]struct{}
+	expected  []*expected // see Expect
 	pauses    *pauses
 	due       time.Time     // when the process is expected to show that it runs
 	lastPause time.Time     // end of the last pause

@@ -266,7 +266,7 @@ type PutTopic struct {
 	Queues  *int32   `help:"Number of queues on each broker, 8 for a new topic."`
 	Write   *int32   `name:"write-queues" help:"Number of write queues, if it differs. To reduce queues, lower this first."`
 	Perm    string   `enum:",rw,r,w,none" default:"" help:"Permission: rw, r, w or none; rw for a new topic."`
-	Message string   `name:"message-type" enum:",NORMAL,FIFO,DELAY,TRANSACTION" default:"" help:"Message type of a new topic, for brokers from 5.0 on: NORMAL, FIFO, DELAY or TRANSACTION."`
+	Message string   `name:"message-type" enum:",NORMAL,FIFO,DELAY,TRANSACTION,PRIORITY,LITE,MIXED" default:"" help:"Message type of a new topic, for brokers from 5.0 on: NORMAL, FIFO, DELAY, TRANSACTION, PRIORITY, LITE or MIXED."`
 	Create  bool     `name:"create-only" help:"Fail if any broker has the topic."`
 	Force   bool     `help:"Apply the change despite the risks for which it was refused."`
 	Change

@@ -97,6 +97,8 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 		resp.Ext.Set("value", w.order)
 	case 206:
 		resp.Body = []byte(`{"topicList":["%RETRY%G_T","%RETRY%G+T","%RETRY%other_T"]}`)
+	case 201, 203:
+		resp.Body = []byte(`{}`)
 	case 300:
 		resp.Body = []byte(`{"groupList":["G"]}`)
 	case 43:

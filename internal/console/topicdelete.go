@@ -17,10 +17,14 @@ import (
 
 // applyDelete deletes a topic on the brokers, then on the name servers, which brokers do not tell.
 func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers []*topicplan.Server) []api.TopicStep {
-	steps := onBrokers(plan, func(s topicplan.Step) error { return c.deleteOnBroker(ctx, plan, s.Broker) })
+	steps := c.onBrokers(plan, func(s topicplan.Step) error { return c.deleteOnBroker(ctx, plan, s.Broker) })
 	var blocked error
 	if i := slices.IndexFunc(steps, hasFailed); i >= 0 { // that broker would register the topic again
 		blocked = errors.New(plan.Language.Text("not tried, because broker {broker} may still have the topic", "broker", steps[i].Name))
+	}
+	hasOrder := slices.ContainsFunc(servers, func(s *topicplan.Server) bool { return s.HasOrder })
+	if hasOrder && blocked == nil && !plan.DryRun {
+		c.expectOrder(plan, "")
 	}
 	return append(steps, parallel(servers, func(server *topicplan.Server) api.TopicStep {
 		step := api.TopicStep{Where: onNameServer, Addr: server.Addr, Action: remove, Result: planned}

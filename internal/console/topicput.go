@@ -25,7 +25,7 @@ const (
 
 // applyPut changes the brokers, then the order configuration, and checks the routes.
 func (c *Console) applyPut(ctx context.Context, plan *topicplan.Plan, servers []*topicplan.Server) []api.TopicStep {
-	steps := onBrokers(plan, func(s topicplan.Step) error { return c.putOnBroker(ctx, plan, s) })
+	steps := c.onBrokers(plan, func(s topicplan.Step) error { return c.putOnBroker(ctx, plan, s) })
 	var applied []topicplan.Step
 	for i, s := range plan.Steps {
 		if !hasFailed(steps[i]) {
@@ -97,11 +97,13 @@ func (c *Console) putOrder(ctx context.Context, plan *topicplan.Plan, server *to
 	if plan.DryRun {
 		return step
 	}
+	cancel := c.expectOrder(plan, order)
 	err := c.onServer(ctx, server.Addr, func(client *nsclient.Client) error {
 		_, err := client.Call(ctx, wire.PutKVConfig, append(orderKey(plan.Topic), wire.Field{Name: wire.FieldValue, Value: order}), nil)
 		return err
 	})
 	if err != nil {
+		cancel()
 		err = fmt.Errorf("%s: %w", step.Detail, err)
 	}
 	return withResult(step, err)

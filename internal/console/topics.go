@@ -91,13 +91,18 @@ func (c *Console) lockTopic(ctx context.Context, topic string) (unlock func(), e
 }
 
 // onBrokers calls apply for the steps that change something, except in a dry run.
-func onBrokers(plan *topicplan.Plan, apply func(topicplan.Step) error) []api.TopicStep {
+func (c *Console) onBrokers(plan *topicplan.Plan, apply func(topicplan.Step) error) []api.TopicStep {
 	return parallel(plan.Steps, func(s topicplan.Step) api.TopicStep {
 		step := plannedStep(plan, s)
 		if plan.DryRun || step.Result != planned {
 			return step
 		}
-		return withResult(step, apply(s))
+		cancel := c.expectStep(plan, s)
+		err := apply(s)
+		if err != nil {
+			cancel()
+		}
+		return withResult(step, err)
 	})
 }
 

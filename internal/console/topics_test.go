@@ -21,6 +21,19 @@ const (
 	deleted    = "true a/delete/done b/delete/unchanged n1/delete/done n2/delete/done"
 )
 
+// responds replaces the bodies of responses, by request code.
+func responds(bodies map[int32]string) func(*world, *wire.Command, *wire.Command) {
+	return func(_ *world, req, resp *wire.Command) {
+		if body, ok := bodies[req.Code]; ok {
+			resp.Body = []byte(body)
+		}
+	}
+}
+
+func withRetryTopic(w *world) {
+	w.topics[brokerA]["%RETRY%G_T"], w.ends = halfClosed, `{"queueId":0}:{"minOffset":0,"maxOffset":5}`
+}
+
 func TestChangesFollowTheBrokers(t *testing.T) {
 	four := new(int32(4))
 	shrink := topicplan.Request{Settings: api.TopicSettings{ReadQueueNums: four}}
@@ -65,6 +78,52 @@ func TestChangesFollowTheBrokers(t *testing.T) {
 		"wiped on one name server": {
 			request: shrink, prepare: func(w *world) { w.stale = map[string]string{"n2:9876": `"perm":4`} },
 			want: "false a/change/failed", detail: "Writes to this broker are stopped", keepsConfig: true,
+		},
+		"the broker's own permission": {
+			request: shrink, prepare: func(w *world) {
+				w.stale = map[string]string{"n2:9876": `"readQueueNums":4,"writeQueueNums":4,"perm":4`}
+			},
+			after: responds(map[int32]string{26: "secret=1\r\nbrokerPermission=4\r\n"}),
+			want:  "true a/change/done" + checked,
+		},
+		"wiped although the broker permits writes": {
+			request: shrink, prepare: func(w *world) { w.stale = map[string]string{"n2:9876": `"perm":4`} },
+			after: responds(map[int32]string{26: "oldbrokerPermission=4\nbrokerPermission=6\n"}),
+			want:  "false a/change/failed", detail: "Writes to this broker are stopped", keepsConfig: true,
+		},
+		"5.3.3 lists the topic as a group": {
+			request: shrink, prepare: func(w *world) { w.maxOffset = 2 },
+			after: responds(map[int32]string{300: `{"groupList":["G","T"]}`}),
+			want:  "true a/change/done" + checked,
+		},
+		"5.3.3 hides a broadcasting group": {
+			request: shrink, prepare: func(w *world) { w.maxOffset = 2 },
+			after: func(w *world, req, resp *wire.Command) {
+				responds(map[int32]string{300: `{"groupList":["G","T"]}`, 201: `{"subscriptionGroupTable":{"G":{},"all":{}}}`})(w, req, resp)
+				if req.Code == 203 && req.Ext.Text("consumerGroup").Value == "all" {
+					resp.Body = []byte(`{"subscriptionTable":{"T":{}}}`)
+				}
+			},
+			want: "false a/change/failed", detail: "group all has not consumed", keepsConfig: true,
+		},
+		"the retry topic of its own group": {
+			request: topicplan.Request{Delete: true}, prepare: withRetryTopic,
+			after: responds(map[int32]string{43: `{"offsetTable":{"T@G":{0:1},"%RETRY%G_T@G":{0:1}}}`}),
+			want:  deleted,
+		},
+		"the retry topic of a group without offsets": {
+			request: topicplan.Request{Delete: true}, prepare: withRetryTopic,
+			after: responds(map[int32]string{201: `{"subscriptionGroupTable":{"G":{},"G_T":{}}}`}),
+			want:  "false a/delete/failed b/delete/unchanged", detail: "G_T. Retries that are due and would be lost: 5.", keepsConfig: true,
+		},
+		"the retry topic of a group with offsets": {
+			request: topicplan.Request{Delete: true}, prepare: withRetryTopic,
+			after: responds(map[int32]string{43: `{"offsetTable":{"T@G":{0:1},"%RETRY%G_T@G_T":{0:2}}}`}),
+			want:  "false a/delete/failed b/delete/unchanged", detail: "would be lost: 3.", keepsConfig: true,
+		},
+		"a retry topic whose group cannot be read": {
+			request: topicplan.Request{Delete: true}, prepare: withRetryTopic, after: responds(map[int32]string{201: "{"}),
+			want: "false a/delete/failed b/delete/unchanged", detail: "cannot be checked", keepsConfig: true,
 		},
 		"order configuration": {
 			request: topicplan.Request{Settings: api.TopicSettings{WriteQueueNums: new(int32(2))}}, prepare: func(w *world) { w.order = "a:4" },

@@ -32,8 +32,9 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 	known = parallel(known, func(b *topicplan.Broker) *topicplan.Broker {
 		concerned := len(clusters) == 0 || clusters[b.Cluster] || r.Selects(b) || r.CreateOnly
 		if concerned && b.Err == nil {
-			b.Err = c.readBroker(ctx, r, b)
-			b.Wiped = b.Wiped || routeWithholdsWrites(b, servers)
+			b.Err = c.readBroker(ctx, r, servers, b)
+			closed := b.Wiped || routeWithholdsWrites(b, servers)
+			b.Wiped = closed && !c.refusesWrites(ctx, b)
 		}
 		return b
 	})
@@ -100,18 +101,35 @@ func routeWithholdsWrites(b *topicplan.Broker, servers []*topicplan.Server) bool
 	return slices.ContainsFunc(servers, func(s *topicplan.Server) bool { return slices.ContainsFunc(s.Queues, closed) })
 }
 
-func (c *Console) readBroker(ctx context.Context, r topicplan.Request, into *topicplan.Broker) (err error) {
+// refusesWrites reports whether a broker's own brokerPermission is known to forbid writes. No
+// registration restores them then.
+func (c *Console) refusesWrites(ctx context.Context, target *topicplan.Broker) bool {
+	if target.Err != nil {
+		return false
+	}
+	b := brokers.New(target.Addr, c.o.Broker)
+	defer b.Close()
+	perm, err := b.Permission(ctx)
+	return err == nil && perm&registry.PermWrite == 0
+}
+
+func (c *Console) readBroker(ctx context.Context, r topicplan.Request, servers []*topicplan.Server, into *topicplan.Broker) (err error) {
 	b := brokers.New(into.Addr, c.o.Broker)
 	defer b.Close()
 	if into.TopicState, err = b.TopicState(ctx, r.Topic); err != nil {
 		return err
 	}
-	if into.Config == nil || !r.HidesQueues(*into.Config) {
+	if into.Config == nil || !r.NeedsQueues(*into.Config, servers) {
 		return nil
 	}
-	if into.Subscribers, err = b.TopicGroups(ctx, r.Topic); err != nil {
+	if r.Delete {
+		into.RetryTopics = b.RetryTopics(ctx, r.Topic, into.TopicState)
+	}
+	subscribers, complete, err := b.Subscribers(ctx, r.Topic, into.TopicState)
+	if err != nil {
 		return err
 	}
+	into.Subscribers, into.MoreSubscribers = subscribers, !complete
 	into.Queues, err = b.AllEnds(ctx, r.Topic, into.Config.ReadQueues)
 	return err
 }

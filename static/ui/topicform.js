@@ -10,7 +10,7 @@ import { Code, Icon, When } from './atoms.js';
 import { Loading, useGet } from './states.js';
 import { permText, TopicPlan } from './topicplan.js';
 
-const messageTypes = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION'];
+const messageTypes = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'LITE', 'MIXED'];
 
 /** What the form begins with. A value in which the brokers differ is empty and stays as it is. */
 function settingsOf(topic, clusters) {

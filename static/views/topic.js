@@ -80,7 +80,9 @@ const isPending = (request) => !request.data && !request.error;
 
 /** @param {{name: string, topic?: Topic}} props */
 function Badges({ name, topic }) {
-  return html`<${Badge}>${word(store.typeOf(name))}<//>
+  // "normal" only says that the name is not a special one, but would be read as the message type.
+  const type = store.typeOf(name);
+  return html`${type !== 'normal' && html`<${Badge}>${word(type)}<//>`}
     ${topic?.messageType && html`<${Badge}>${topic.messageType}<//>`}
     ${topic && flagsOf(topic).map((flag) => html`<${Badge} key=${flag}>${word(flag)}<//>`)}`;
 }

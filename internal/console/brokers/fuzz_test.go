@@ -23,8 +23,12 @@ func FuzzAnswers(f *testing.F) {
 		for _, read := range []func(*wire.Reader){
 			(&Runtime{Table: map[string]string{}}).read, Positions{}.read, new(ends).read, d.read,
 			new(heldQueues).read, new(Connections).read, new(TopicConfig).read, topics{}.read, Subscriptions{}.read,
+			new(groupList).read, new(groupList).readTable,
 		} {
 			_ = wire.Decode(body, "body", read)
+		}
+		if perm, _ := permissionIn(body); perm < 0 {
+			t.Errorf("permission %d", perm)
 		}
 		if d < 0 || d > maxDelay {
 			t.Errorf("delay %d", d)

@@ -11,8 +11,6 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-const getTopicGroups wire.RequestCode = 300
-
 // TopicState is what a broker holds of a topic.
 type TopicState struct {
 	Version wire.Version
@@ -22,6 +20,8 @@ type TopicState struct {
 	Static bool
 	// Offsets are the consumer offsets, which can outlive the topic.
 	Offsets []GroupPositions
+
+	all Positions // of all topics
 }
 
 // TopicState returns a topic's configuration and consumer offsets.
@@ -31,7 +31,7 @@ func (b *Broker) TopicState(ctx context.Context, name string) (state TopicState,
 	}
 	offsets := Positions{}
 	state.Version, err = b.ask(ctx, getPositions, nil, offsets.read)
-	state.Offsets = offsets[name]
+	state.Offsets, state.all = offsets[name], offsets
 	return state, err
 }
 
@@ -63,21 +63,6 @@ func (b *Broker) topicConfig(ctx context.Context, name string) (config *TopicCon
 		return nil, false, err
 	}
 	return config, static, nil
-}
-
-// TopicGroups returns the groups that have consumer offsets of a topic, or are online and
-// subscribe to it (request 300).
-func (b *Broker) TopicGroups(ctx context.Context, name string) ([]string, error) {
-	var groups []string
-	_, err := b.ask(ctx, getTopicGroups, fields("topic", name), func(r *wire.Reader) {
-		r.Object("groupList", func() {
-			r.Each(func(string) {
-				group, _ := r.Text()
-				groups = append(groups, group)
-			})
-		})
-	})
-	return groups, err
 }
 
 // topics are all topics of a broker by name.

@@ -34,7 +34,7 @@ func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig) {
 		return q.QueueID < first || q.QueueID >= b.Config.ReadQueues
 	})
 	groups := b.groups()
-	if stored := unconsumed(hidden, brokers.GroupPositions{}); stored > 0 && len(groups) == 0 {
+	if stored := storedIn(hidden); stored > 0 && len(groups) == 0 {
 		p.report(Risk, "unconsumed-messages", b.Name,
 			"Messages without a consumer offset would become unreadable: {n}. Stop writes to their queues first, and wait until they are consumed or expired.",
 			"n", stored)
@@ -46,6 +46,33 @@ func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig) {
 				"group", g.Group, "n", n)
 		}
 	}
+	p.warnOfMoreSubscribers(b, hidden)
+}
+
+// warnOfMoreSubscribers reports that groups which the broker did not name may lose messages of queues.
+func (p *Plan) warnOfMoreSubscribers(b *Broker, queues []brokers.QueueEnds) {
+	if b.MoreSubscribers && storedIn(queues) > 0 {
+		p.report(Warning, "consumption-unknown", b.Name,
+			"The broker does not name all online groups of the topic. Check those without consumer offsets, such as broadcasting groups.")
+	}
+}
+
+func storedIn(queues []brokers.QueueEnds) int64 { return unconsumed(queues, brokers.GroupPositions{}) }
+
+// waiting counts the stored messages that at least one group has not consumed; all without a group.
+func waiting(queues []brokers.QueueEnds, groups []brokers.GroupPositions) int64 {
+	if len(groups) == 0 {
+		return storedIn(queues)
+	}
+	var n int64
+	for queue := range slices.Chunk(queues, 1) {
+		var most int64
+		for _, g := range groups {
+			most = max(most, unconsumed(queue, g))
+		}
+		n += most
+	}
+	return n
 }
 
 // unconsumed counts the stored messages that the consumer offsets of a group do not cover.
@@ -67,14 +94,9 @@ func (p *Plan) checkPendingMessages(b *Broker, after brokers.TopicConfig) {
 	if after.ReadQueues >= b.Config.ReadQueues {
 		return
 	}
-	var severity string
-	switch b.Config.Attributes[typeAttribute] {
-	case "DELAY", "TRANSACTION", "MIXED":
+	severity := Warning
+	if expectsPending(*b.Config) {
 		severity = Risk
-	case "", "UNSPECIFIED":
-		severity = Warning
-	default:
-		return
 	}
 	p.report(severity, "pending-messages", b.Name,
 		"Delayed messages and open transactions, if there are any, still arrive in the removed queues and are unreadable there.")

@@ -3,6 +3,7 @@ package topicplan
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
@@ -12,6 +13,9 @@ import (
 const (
 	typeAttribute = "message.type"
 	normalType    = "NORMAL"
+	fifoType      = "FIFO"
+	liteType      = "LITE"
+	priorityType  = "PRIORITY"
 	defaultQueues = 8
 )
 
@@ -32,6 +36,20 @@ func sameQueues(a, b brokers.TopicConfig) bool {
 }
 
 func writable(c brokers.TopicConfig) bool { return c.Perm&registry.PermWrite != 0 }
+
+// openQueues returns the number of queues that producers choose from; c is nil without the topic.
+func openQueues(c *brokers.TopicConfig) int32 {
+	if c == nil || !writable(*c) {
+		return 0
+	}
+	return c.WriteQueues
+}
+
+// expectsPending reports whether a topic is meant for delayed messages or transactions. Only proxies
+// enforce the type, so other topics can have them too.
+func expectsPending(c brokers.TopicConfig) bool {
+	return slices.Contains([]string{"DELAY", "TRANSACTION", "MIXED"}, MessageType(c))
+}
 
 // effectiveAttributes returns the attributes without the default message type.
 func effectiveAttributes(c brokers.TopicConfig) map[string]string {

@@ -1,6 +1,11 @@
 package topicplan
 
-import "fingerpost/internal/console/brokers"
+import (
+	"slices"
+	"strings"
+
+	"fingerpost/internal/console/brokers"
+)
 
 // Delete plans to delete a topic on all masters of its clusters.
 func Delete(state State, r Request) (*Plan, error) {
@@ -22,31 +27,83 @@ func Delete(state State, r Request) (*Plan, error) {
 		step := Step{Broker: b}
 		switch {
 		case brokers.Answered(b.Err): // the admin key may work where the key for reads does not
-			p.report(Warning, "settings-unknown", b.Name, "The topic cannot be read on this broker: {error}", "error", b.Err.Error())
+			p.report(Warning, "settings-unknown", b.Name,
+				"The topic cannot be read on this broker, so the messages and retry topics that are deleted with it are unknown: {error}",
+				"error", b.Err.Error())
 			p.checkWiped(b, true)
+			p.checkRetryTopics(b) // those that were read before the error
 		case b.Err != nil:
 			step.Err = b.Err
 		case b.Config == nil:
 			step.Unchanged = true
 		default:
 			p.checkWiped(b, true)
-			p.warnOfLag(b)
+			p.warnOfMessages(b)
+			p.checkRetryTopics(b)
 			if b.before5() {
 				p.warnOfStaleOffsets(b)
 			}
 		}
 		p.Steps = append(p.Steps, step)
 	}
+	p.warnOfOrderEntries(state.Servers)
 	p.warnOfSystemTopic(state)
 	return p, nil
 }
 
-// warnOfLag names the groups that lose messages when the topic is deleted.
-func (p *Plan) warnOfLag(b *Broker) {
-	for _, g := range b.groups() {
+// warnOfMessages names the messages that are lost with the topic.
+func (p *Plan) warnOfMessages(b *Broker) {
+	groups, stored := b.groups(), storedIn(b.Queues)
+	switch {
+	case MessageType(*b.Config) == liteType: // its groups have their offsets in light queues
+		p.report(Warning, "consumption-unknown", b.Name,
+			"It is unknown which messages of a LITE topic are consumed. Stored messages that are deleted with it: {n}.", "n", stored)
+	case len(groups) == 0 && stored > 0:
+		p.report(Warning, "unconsumed-messages", b.Name,
+			"No group has a consumer offset. Stored messages that are deleted with the topic: {n}.", "n", stored)
+	}
+	for _, g := range groups {
 		if n := unconsumed(b.Queues, g); n > 0 {
 			p.report(Warning, "unconsumed-messages", b.Name,
 				"Messages that group {group} has not consumed are deleted with the topic: {n}.", "group", g.Group, "n", n)
+		}
+	}
+	p.warnOfMoreSubscribers(b, b.Queues)
+	if expectsPending(*b.Config) {
+		p.report(Warning, "pending-messages", b.Name,
+			"Delayed messages and open transactions, if there are any, are not counted and can no longer be consumed.")
+	}
+}
+
+// checkRetryTopics names the retry topics that the broker deletes too. It goes by their names alone,
+// so it also deletes those of groups that never read the topic.
+func (p *Plan) checkRetryTopics(b *Broker) {
+	for _, retry := range b.RetryTopics {
+		switch {
+		case retry.Err != nil:
+			p.report(Risk, "retry-topic", b.Name,
+				"The broker also deletes {topic}, which may hold the retries of another group and cannot be checked: {error}",
+				"topic", retry.Name, "error", retry.Err.Error())
+		case len(retry.Others) > 0:
+			p.report(Risk, "retry-topic", b.Name,
+				"The broker also deletes {topic}, which holds the retries of another group: {groups}. Retries that are due and would be lost: {n}.",
+				"topic", retry.Name, "groups", strings.Join(retry.Others, ", "),
+				"n", waiting(retry.Queues, withGroups(retry.Offsets, retry.Others)))
+		default:
+			p.report(Warning, "retry-topic", b.Name,
+				"The broker also deletes {topic}, the pop retry topic of group {group}. Unconsumed retries in it: {n}.",
+				"topic", retry.Name, "group", retry.Group, "n", waiting(retry.Queues, retry.Offsets))
+		}
+	}
+}
+
+// warnOfOrderEntries names the order configuration, which is deleted too.
+func (p *Plan) warnOfOrderEntries(servers []*Server) {
+	var named []string
+	for _, s := range servers {
+		if s.Order != "" && !slices.Contains(named, s.Order) {
+			named = append(named, s.Order)
+			p.report(Warning, "order-config", "", "The topic's entry in ORDER_TOPIC_CONFIG is deleted too: {value}", "value", s.Order)
 		}
 	}
 }

@@ -38,7 +38,8 @@ func entryOf(entries []string, broker string) int {
 }
 
 // checkOrder reports what the steps mean for producers of ordered messages.
-func (p *Plan) checkOrder(servers []*Server) {
+func (p *Plan) checkOrder(servers []*Server, holders []*Broker) {
+	isFIFO := slices.ContainsFunc(holders, func(h *Broker) bool { return h.Config != nil && MessageType(*h.Config) == fifoType })
 	remaps := slices.ContainsFunc(servers, func(s *Server) bool { return p.Order(s.Order, p.Steps) != s.Order })
 	mayHaveEntry := remaps
 	for _, s := range p.Steps {
@@ -48,8 +49,8 @@ func (p *Plan) checkOrder(servers []*Server) {
 		before := s.Broker.Config
 		if before == nil || before.WriteQueues != s.After.WriteQueues {
 			mayHaveEntry = mayHaveEntry || s.After.Order
-			remaps = remaps || before != nil && MessageType(*before) == "FIFO"
 		}
+		remaps = remaps || isFIFO && openQueues(before) != openQueues(s.After)
 		lists := func(server *Server) bool { return entryOf(strings.Split(server.Order, ";"), s.Broker.Name) >= 0 }
 		if !writable(*s.After) && slices.ContainsFunc(servers, lists) {
 			p.report(Warning, "order-config", s.Broker.Name,
@@ -57,8 +58,7 @@ func (p *Plan) checkOrder(servers []*Server) {
 		}
 	}
 	if remaps {
-		p.report(Warning, "message-order", "",
-			"Sharding keys move to other queues, so new messages can overtake those that are not consumed yet.")
+		p.warnOfOvertaking(holders)
 	}
 	for _, s := range servers {
 		p.warnOfUnlisted(s)
@@ -67,6 +67,23 @@ func (p *Plan) checkOrder(servers []*Server) {
 				"Name server {addr} cannot be read, so its ORDER_TOPIC_CONFIG would keep the old queues.", "addr", s.Addr)
 		}
 	}
+}
+
+// warnOfOvertaking counts the messages that new ones can overtake. They wait on all brokers, not only
+// on those that change.
+func (p *Plan) warnOfOvertaking(holders []*Broker) {
+	var n int64
+	for _, h := range holders {
+		if h.Err != nil {
+			p.report(Warning, "message-order", "",
+				"Sharding keys move to other queues, so new messages can overtake those that are not consumed yet. Their number is unknown, because {broker} cannot be read.",
+				"broker", h.Name)
+			return
+		}
+		n += waiting(h.Queues, h.groups())
+	}
+	p.report(Warning, "message-order", "",
+		"Sharding keys move to other queues, so new messages can overtake those that are not consumed yet. Messages that wait now: {n}.", "n", n)
 }
 
 // warnOfUnlisted names the writable brokers that an entry omits, on purpose or after a failed update.

@@ -3,6 +3,7 @@ package topicplan
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,17 @@ func static(b *Broker)     { b.Static = true }
 func wiped(b *Broker)      { b.Wiped = true }
 func subscribed(b *Broker) { b.Subscribers = []string{"G", "new"} }
 func stored(b *Broker)     { b.Queues = []brokers.QueueEnds{{QueueID: 7, Min: 10, Max: 50}} }
+
+func lite(b *Broker)          { typed(liteType)(b) }
+func unnamedGroups(b *Broker) { b.MoreSubscribers = true }
+
+// retries gives the broker a retry topic with 5 messages that is deleted too.
+func retries(err error, others ...string) func(*Broker) {
+	return func(b *Broker) {
+		queues := []brokers.QueueEnds{{Max: 5}}
+		b.RetryTopics = []brokers.RetryTopic{{Name: "%RETRY%G_T", Group: "G", Others: others, Queues: queues, Err: err}}
+	}
+}
 
 func perm(p int32) func(*Broker) { return func(b *Broker) { b.Config.Perm = p } }
 
@@ -91,30 +103,36 @@ func TestPlans(t *testing.T) {
 			t.Errorf("%s:\ngot  %s\nwant %s", name, got, want)
 		}
 	}
-	const unconsumed = "risk unconsumed-messages"
+	const pending, hides = "warning pending-messages", "risk unconsumed-messages"
+	const unconsumed = hides + ", " + pending
 	normal, fifo := typed("NORMAL"), typed("FIFO")
 
-	expect("consumed", shrink, "a 4/4 6 NORMAL", holder("a", normal, stored, offset(50)))
-	expect("lag", shrink, unconsumed, holder("a", normal, stored, offset(49)), holder("b", normal))
+	expect("consumed", shrink, "a 4/4 6 NORMAL, "+pending, holder("a", normal, stored, offset(50)))
+	expect("lag", shrink, unconsumed+", "+pending, holder("a", normal, stored, offset(49)), holder("b", normal))
 	expect("no offset", shrink, unconsumed, holder("a", normal, stored))
 	expect("offset past the end", shrink, unconsumed, holder("a", normal, stored, offset(51)))
 	expect("second group without offset", shrink, unconsumed, holder("a", normal, stored, offset(50), subscribed))
-	expect("read permission", permit(2), unconsumed, holder("a", stored))
+	expect("read permission", permit(2), hides, holder("a", stored))
 	expect("forced", Request{Settings: shrink.Settings, Force: true}, "a 4/4 6 NORMAL, "+unconsumed, holder("a", normal, stored))
-	expect("cannot be forced", Request{Settings: api.TopicSettings{ReadQueueNums: four}, Force: true}, "error unread-queues", holder("a", normal))
+	expect("cannot be forced", Request{Settings: api.TopicSettings{ReadQueueNums: four}, Force: true}, "error unread-queues, "+pending, holder("a", normal))
 	expect("delay", shrink, "risk pending-messages", holder("a", typed("DELAY")))
 	expect("transaction", shrink, "risk pending-messages", holder("a", typed("TRANSACTION")))
 	expect("untyped", shrink, "a 4/4 6 NORMAL, warning pending-messages", holder("a", old))
-	expect("fifo", shrink, "a 4/4 6 FIFO, warning message-order", holder("a", fifo))
-	expect("static", shrink, "risk static-topic", holder("a", normal, static))
+	expect("fifo", shrink, "a 4/4 6 FIFO, "+pending+", warning message-order", holder("a", fifo))
+	expect("static", shrink, "risk static-topic, "+pending, holder("a", normal, static))
 	expect("static permission", permit(4), "a 8/8 4 NORMAL", holder("a", static))
 
 	expect("extend", extend, "b 8/8 4 FIFO", holder("a", fifo, perm(4)), empty)
+	expect("extend fifo", extend, "b 8/8 6 FIFO, warning message-order", holder("a", fifo), empty)
+	expect("close fifo", permit(4), "a 8/8 4 FIFO, warning message-order", holder("a", fifo))
+	expect("new fifo", retype("FIFO"), "b 8/8 6 FIFO", empty)
+	expect("new lite", retype("LITE"), "b 8/8 6 LITE", empty)
+	expect("lite on 5.3.3", retype("LITE"), "risk attributes-unsupported", holder("a", absent, func(b *Broker) { b.Version = lastWithoutNewTypes }))
 	expect("extend mixed versions", extend, "b 8/8 6 NORMAL", holder("a", normal), empty, holder("c", old))
 	expect("extend disagreeing", extend, "risk settings-differ", holder("a", perm(4)), empty, holder("c"))
 	expect("extend offline", extend, "risk settings-unknown", holder("a", offline), empty)
 	expect("extend static", extend, "risk static-topic", holder("a", static), empty)
-	expect("extend to 4.x", extend, "risk attributes-unsupported", holder("a", fifo), holder("b", absent, old))
+	expect("extend to 4.x", extend, "risk attributes-unsupported, warning message-order", holder("a", fifo), holder("b", absent, old))
 
 	expect("type change", retype("NORMAL"), "risk message-type", holder("a", fifo))
 	expect("fifo on 4.x", retype("FIFO"), "risk attributes-unsupported", holder("a", absent, old))
@@ -123,7 +141,7 @@ func TestPlans(t *testing.T) {
 	expect("inherit bit", permit(6), "a unchanged", holder("a", perm(7)))
 	expect("offline holder", permit(6), "a fails", holder("a", offline), empty)
 	expect("offline bystander", Request{}, "b 8/8 6 NORMAL, warning broker-offline", holder("a", absent, offline), empty)
-	expect("wiped", shrink, "risk writes-stopped", holder("a", normal, wiped))
+	expect("wiped", shrink, pending+", risk writes-stopped", holder("a", normal, wiped))
 	expect("repeat a partial creation", Request{}, "a unchanged, warning topic-missing", holder("a"), empty)
 	expect("repeat on a named broker", extend, "b unchanged", holder("a", absent), holder("b"))
 	expect("create again", Request{}, "a 8/8 6 NORMAL, warning stale-offsets", holder("a", absent, old, offset(20)))
@@ -132,6 +150,13 @@ func TestPlans(t *testing.T) {
 	expect("delete on 5.x", remove, "a deleted, b unchanged", holder("a", offset(20)), empty)
 	expect("delete with lag", remove, "a deleted, warning unconsumed-messages", holder("a", stored, offset(49)))
 	expect("delete without lag", remove, "a deleted", holder("a", stored, offset(50)))
+	expect("delete without a group", remove, "a deleted, warning unconsumed-messages", holder("a", stored))
+	expect("delete lite", remove, "a deleted, warning consumption-unknown", holder("a", stored, lite))
+	expect("delete with unnamed groups", remove, "a deleted, warning consumption-unknown", holder("a", stored, offset(50), unnamedGroups))
+	expect("delete delay", remove, "a deleted, "+pending, holder("a", typed("DELAY")))
+	expect("delete own retries", remove, "a deleted, warning retry-topic", holder("a", retries(nil)))
+	expect("delete others' retries", remove, "risk retry-topic", holder("a", retries(nil, "G_T")))
+	expect("delete unknown retries", remove, "risk retry-topic", holder("a", retries(errDown)))
 	expect("delete offline", remove, "a fails, b deleted", holder("a", offline), holder("b"))
 	expect("delete with only the admin key", remove, "a deleted, warning settings-unknown", holder("a", denied))
 	expect("delete wiped", remove, "risk writes-stopped", holder("a", wiped))
@@ -169,4 +194,31 @@ func TestOrder(t *testing.T) {
 	if got := summary(Put(state, Request{})); got != "a unchanged, b unchanged, warning order-config" {
 		t.Errorf("with a broker that the entry omits: %s", got)
 	}
+}
+
+func TestOvertakenMessagesAreCounted(t *testing.T) {
+	extend := Request{Settings: api.TopicSettings{BrokerNames: []string{"b"}}}
+	first := holder("a", typed("FIFO"), stored, offset(45))
+	for want, other := range map[string]*Broker{
+		"wait now: 45.":             holder("c", typed("FIFO"), stored),
+		"because c cannot be read.": holder("c", offline),
+	} {
+		p, err := Put(State{Brokers: []*Broker{first, holder("b", absent), other}}, extend)
+		if err != nil || !hasFinding(p, "", "message-order", want) {
+			t.Errorf("got %+v, %v; want %s", p, err, want)
+		}
+	}
+}
+
+func TestDeletionNamesTheOrderConfiguration(t *testing.T) {
+	state := State{Brokers: []*Broker{holder("a")}, Servers: []*Server{{Order: "a:8"}, {Order: "a:8"}, {}}}
+	if got := summary(Delete(state, Request{Delete: true})); got != "a deleted, warning order-config" {
+		t.Error(got)
+	}
+}
+
+func hasFinding(p *Plan, broker, code, text string) bool {
+	return slices.ContainsFunc(p.Findings, func(f api.TopicFinding) bool {
+		return f.BrokerName == broker && f.Code == code && strings.Contains(f.Detail, text)
+	})
 }

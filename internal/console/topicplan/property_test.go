@@ -1,6 +1,7 @@
 package topicplan
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"reflect"
@@ -14,7 +15,7 @@ func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values
 
 func randomBroker(r *rand.Rand, name string) *Broker {
 	plain := func(*Broker) {}
-	b := holder(name, perm(oneOf[int32](r, 6, 6, 6, 7, 4, 2)), oneOf(r, plain, plain, old, typed("NORMAL"), typed("FIFO"), typed("DELAY")))
+	b := holder(name, perm(oneOf[int32](r, 6, 6, 6, 7, 4, 2)), oneOf(r, plain, plain, old, typed("NORMAL"), typed("FIFO"), typed("DELAY"), lite))
 	c := b.Config
 	c.ReadQueues = 1 + r.Int32N(4)
 	c.WriteQueues = 1 + r.Int32N(c.ReadQueues)
@@ -34,10 +35,29 @@ func randomBroker(r *rand.Rand, name string) *Broker {
 		}
 		if g.Queues != nil {
 			b.Offsets = append(b.Offsets, g)
+			if b.Version != version4 && r.IntN(3) == 0 {
+				b.RetryTopics = append(b.RetryTopics, randomRetryTopic(r, group))
+			}
 		}
 	}
 	oneOf(r, plain, plain, plain, plain, absent, absent, absent, offline)(b)
+	if b.Config == nil {
+		b.RetryTopics = nil
+	}
 	return b
+}
+
+// randomRetryTopic returns a topic with the name of a group's pop retry topic. Its user may be another.
+func randomRetryTopic(r *rand.Rand, group string) brokers.RetryTopic {
+	end, user := r.Int64N(4), oneOf(r, group, group, group+"_T")
+	retry := brokers.RetryTopic{Name: "%RETRY%" + group + "_T", Group: group, Queues: []brokers.QueueEnds{{Max: end}}}
+	if user != group {
+		retry.Others = []string{user}
+	}
+	if r.IntN(2) == 0 {
+		retry.Offsets = []brokers.GroupPositions{{Group: user, Queues: []brokers.Position{{Next: r.Int64N(end + 1)}}}}
+	}
+	return retry
 }
 
 func randomCase(seed uint64) (State, Request) {
@@ -125,6 +145,10 @@ func TestAcceptedPlansLoseNothing(t *testing.T) {
 				if waitingAfter < waiting || allAfter < all && !request.HidesQueues(*before) {
 					t.Fatalf("seed %d: %+v to %+v hides messages", seed, *before, after)
 				}
+				// A delayed message can be on its way to any queue, whatever the type of the topic.
+				if after.ReadQueues < before.ReadQueues && !hasFinding(p, s.Broker.Name, "pending-messages", "") {
+					t.Fatalf("seed %d: %+v to %+v says nothing of delayed messages", seed, *before, after)
+				}
 				if allAfter < all {
 					shrunk++
 				}
@@ -138,5 +162,53 @@ func TestAcceptedPlansLoseNothing(t *testing.T) {
 	}
 	if shrunk < 50 || extended < 50 {
 		t.Errorf("too few accepted cases: %d hide consumed messages, %d extend the topic", shrunk, extended)
+	}
+}
+
+// A deletion names every unconsumed message and every retry topic that goes with it. It needs the
+// override exactly if another group loses its retry topic.
+func TestDeletionsNameEverything(t *testing.T) {
+	var withoutGroup, ownRetries, refused int
+	for seed := range uint64(5_000) {
+		state, _ := randomCase(seed)
+		p, err := Delete(state, Request{Topic: "T", Delete: true})
+		if err != nil {
+			continue
+		}
+		harmsOthers := false
+		for _, b := range state.where(func(b *Broker) bool { return b.Config != nil }) {
+			everything := brokers.TopicConfig{ReadQueues: b.Config.ReadQueues, Perm: 4}
+			_, lost := readable(b, everything)
+			named := hasFinding(p, b.Name, "unconsumed-messages", "")
+			if MessageType(*b.Config) == liteType {
+				if !hasFinding(p, b.Name, "consumption-unknown", "") {
+					t.Fatalf("seed %d: %s has a LITE topic: %+v", seed, b.Name, p.Findings)
+				}
+			} else if named != (lost > 0) {
+				t.Fatalf("seed %d: %s loses %d messages: %+v", seed, b.Name, lost, p.Findings)
+			}
+			if lost > 0 && len(b.Subscribers) == 0 {
+				withoutGroup++
+			}
+			for _, retry := range b.RetryTopics {
+				_, backlog := readable(&Broker{Queues: retry.Queues, TopicState: brokers.TopicState{Offsets: retry.Offsets}}, everything)
+				if !hasFinding(p, b.Name, "retry-topic", retry.Name) || !hasFinding(p, b.Name, "retry-topic", fmt.Sprintf(": %d.", backlog)) {
+					t.Fatalf("seed %d: %s loses %d retries in %s: %+v", seed, b.Name, backlog, retry.Name, p.Findings)
+				}
+				if retry.Others == nil {
+					ownRetries++
+				}
+				harmsOthers = harmsOthers || retry.Others != nil
+			}
+		}
+		if p.Refused() != harmsOthers {
+			t.Fatalf("seed %d: refused is %t: %+v", seed, p.Refused(), p.Findings)
+		}
+		if harmsOthers {
+			refused++
+		}
+	}
+	if min(withoutGroup, ownRetries, refused) < 50 {
+		t.Errorf("too few cases: %d without a group, %d with own retries, %d refused", withoutGroup, ownRetries, refused)
 	}
 }

@@ -6,7 +6,11 @@ import (
 
 	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
+	"fingerpost/remoting/wire"
 )
+
+// lastWithoutNewTypes is 5.3.3, which knows neither LITE nor PRIORITY.
+const lastWithoutNewTypes wire.Version = 479
 
 // Put plans to create or change a topic. Errors are of the type [*registry.Error], with the kind
 // Conflict if the topic exists although the request is create-only.
@@ -39,7 +43,7 @@ func Put(state State, r Request) (*Plan, error) {
 			p.change(b)
 		}
 	}
-	p.checkOrder(state.Servers)
+	p.checkOrder(state.Servers, holders)
 	p.warnOfMissing(state, holders)
 	p.warnOfSystemTopic(state)
 	return p, nil
@@ -159,6 +163,10 @@ func (p *Plan) change(b *Broker) {
 // supported returns the part of a configuration that the broker can store.
 func (p *Plan) supported(b *Broker, c brokers.TopicConfig) brokers.TopicConfig {
 	if !b.before5() {
+		if kind := MessageType(c); b.Version <= lastWithoutNewTypes && (kind == liteType || kind == priorityType) {
+			p.report(Risk, "attributes-unsupported", b.Name,
+				"The broker is too old for the message type {type}, and refuses the change.", "type", kind)
+		}
 		return c
 	}
 	if len(effectiveAttributes(c)) > 0 {

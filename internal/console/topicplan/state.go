@@ -22,6 +22,8 @@ type Request struct {
 	// Force overrides findings with the severity [Risk].
 	Force  bool
 	DryRun bool
+	// Cause is who asks, for the history.
+	Cause registry.Cause
 	// Language is that of the findings.
 	Language lang.Language
 	// Offline are the members that left the routes. OfflineHolders names the brokers that left with
@@ -39,9 +41,15 @@ func (r *Request) Selects(b *Broker) bool {
 }
 
 // HidesQueues reports whether consumers lose access to queues of a broker with this configuration.
-// Only then does a plan need [Broker.Queues] and [Broker.Subscribers].
 func (r *Request) HidesQueues(before brokers.TopicConfig) bool {
 	return r.Delete || firstHidden(before, withSettings(before, r.Settings)) < before.ReadQueues
+}
+
+// NeedsQueues reports whether a plan needs [Broker.Queues] and [Broker.Subscribers] of a broker with
+// this configuration.
+func (r *Request) NeedsQueues(before brokers.TopicConfig, servers []*Server) bool {
+	hasOrder := slices.ContainsFunc(servers, func(s *Server) bool { return s.Order != "" })
+	return r.HidesQueues(before) || hasOrder || MessageType(before) == fifoType
 }
 
 // State is what brokers and name servers hold of a topic.
@@ -59,7 +67,7 @@ type Broker struct {
 	Listed bool
 	// Offline is whether the whole broker set has left the routes.
 	Offline bool
-	// Wiped is whether name servers withhold its write permission.
+	// Wiped is whether name servers withhold a write permission that the broker itself grants.
 	Wiped bool
 	// Err is why the fields below are unknown.
 	Err error
@@ -69,15 +77,22 @@ type Broker struct {
 	Queues []brokers.QueueEnds
 	// Subscribers are the consumer groups of the topic, including those without consumer offsets.
 	Subscribers []string
+	// MoreSubscribers is whether Subscribers may lack online groups.
+	MoreSubscribers bool
+	// RetryTopics are deleted along with the topic.
+	RetryTopics []brokers.RetryTopic
 }
 
 // holds reports whether the broker has the topic, as far as is known.
 func (b *Broker) holds() bool { return b.Config != nil || b.Err != nil && b.Listed }
 
 // groups returns the consumer groups of the topic, with or without consumer offsets, sorted by name.
-func (b *Broker) groups() []brokers.GroupPositions {
-	groups := slices.Clone(b.Offsets)
-	for _, name := range b.Subscribers {
+func (b *Broker) groups() []brokers.GroupPositions { return withGroups(b.Offsets, b.Subscribers) }
+
+// withGroups adds the named groups that have no offsets, and sorts all by name.
+func withGroups(offsets []brokers.GroupPositions, names []string) []brokers.GroupPositions {
+	groups := slices.Clone(offsets)
+	for _, name := range names {
 		if !slices.ContainsFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name }) {
 			groups = append(groups, brokers.GroupPositions{Group: name})
 		}
