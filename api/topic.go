@@ -5,7 +5,8 @@ type TopicSummary struct {
 	Topic string `json:"topic" example:"%RETRY%order-svc"`
 	// Type is normal, retry, dlq, lmq, system or reply, derived from the name.
 	Type string `json:"type" enums:"normal,retry,dlq,lmq,system,reply" example:"retry"`
-	// MessageType is the registered attribute message.type, NORMAL by default.
+	// MessageType is the registered attribute message.type, NORMAL by default. It is empty where it
+	// is unknown, as in a console that reads other name servers.
 	MessageType string `json:"messageType" example:"NORMAL"`
 	// Clusters are the clusters that have the topic, sorted.
 	Clusters    []string `json:"clusters" example:"DefaultCluster"`

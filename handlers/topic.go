@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -103,7 +104,9 @@ func (h *Handler) listTopics(c *call) (reply, error) {
 	out := api.TopicList{Page: pg, Items: make([]api.TopicSummary, 0, len(names))}
 	for _, n := range names {
 		if t := v.Snapshot.Topic(n); t != nil {
-			out.Items = append(out.Items, v.TopicSummary(t))
+			summary := v.TopicSummary(t)
+			h.omitUnknownType(&summary)
+			out.Items = append(out.Items, summary)
 		} else { // its brokers left
 			out.Items = append(out.Items, api.TopicSummary{Topic: n, Type: convert.TypeNormal, Clusters: []string{}, PermText: convert.PermText(0), Revision: out.Revision})
 		}
@@ -120,6 +123,13 @@ func (h *Handler) listTopics(c *call) (reply, error) {
 		noteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
+}
+
+// omitUnknownType clears the message type in a console that reads other name servers: routes do not have it.
+func (h *Handler) omitUnknownType(t *api.TopicSummary) {
+	if h.deps.Mirrored {
+		t.MessageType = ""
+	}
 }
 
 // works returns what clients can do with a topic.
@@ -157,13 +167,14 @@ func (h *Handler) getTopic(c *call) (reply, error) {
 		return reply{}, err
 	}
 	out := c.view().Topic(t)
+	h.omitUnknownType(&out.TopicSummary)
 	return reply{body: out, version: topicVersion(c, c.snap), table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
 			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(c.readableQueues(q) > 0, c.snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
-		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, out.MessageType, out.UpdatedAt)
+		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
 		return tb
 	}}, nil
 }
