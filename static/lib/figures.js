@@ -105,7 +105,8 @@ export const isCurrent = ({ state, stale }) => !stale && (state === 'ok' || stat
  * Whether the figures of a slave are older than its last request, which is made once a minute.
  * @param {{readAt?: string}} slave
  */
-export const isOutdated = ({ readAt }) => readAt !== undefined && serverNow() - Date.parse(readAt) > MAX_SLAVE_AGE_MILLIS;
+export const isOutdated = ({ readAt }) =>
+  readAt !== undefined && serverNow() - Date.parse(readAt) > MAX_SLAVE_AGE_MILLIS;
 
 /**
  * Sums the TPS of the masters whose figures are current. Without any, the sums are undefined.
