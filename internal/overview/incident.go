@@ -2,11 +2,11 @@ package overview
 
 import (
 	"maps"
-	"net"
 	"slices"
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/addrlist"
 	"fingerpost/internal/lang"
 	"fingerpost/registry"
 )
@@ -47,7 +47,7 @@ func (p *picture) incident(c *cause) api.Incident {
 		out.Level, out.Kind = warn, silent
 		out.What = lang.Say("No heartbeat from {broker} for {for}", "broker", late[0], "for", l.LastSeen())
 		out.Effect = lang.Say("Expiring {left}. That leaves {topics} without a writable broker.", "left", l.ExpiresAt(), "topics", c.topics)
-		out.Help = lang.Say("Check that {host} is up and can reach this server.", "host", host(l.Addr))
+		out.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(l.Addr))
 	case away != nil:
 		out.Kind = noMaster
 		switch {
@@ -98,7 +98,7 @@ func (p *picture) startAgain(brokers, halted []string) api.Sentence {
 	var hosts []string
 	for _, b := range brokers {
 		if l := p.last[b]; l != nil {
-			hosts = append(hosts, host(l.Addr))
+			hosts = append(hosts, addrlist.Host(l.Addr))
 		}
 	}
 	slices.Sort(hosts)
@@ -117,13 +117,6 @@ func all(names []string) any {
 		return names[0]
 	}
 	return lang.NamesOf(names, len(names))
-}
-
-func host(addr string) string {
-	if h, _, err := net.SplitHostPort(addr); err == nil {
-		return h
-	}
-	return addr
 }
 
 // answer returns the sentence at the top and the one below.
