@@ -179,6 +179,35 @@ test('a console during an incident', async (t) => {
     assert.ok(width >= 192, `${width} px`);
   });
 
+  await t.test('a stuck group is offered its message, and a skip that says what is lost', async () => {
+    await browser.show(server, '#/groups/coupons');
+    await shows('.code', 'queryMsgByOffset -n 10.0.0.9:9876 -t Orders -b broker-b -i 0 -o 0');
+    await shows('.problem.warn', /never consume the messages that wait in Orders.*Messages lost: 900,/);
+    await shows('.code', 'resetOffsetByTime -n 10.0.0.9:9876 -g coupons -t Orders -s now');
+  });
+
+  await t.test('groups that lose messages say how', async () => {
+    const losses = [
+      { attention: 'subscriptions-differ', note: 'subscriptions differ', says: 'have different subscriptions' },
+      { attention: 'offset-ahead', note: 'offset ahead', says: 'New messages may be skipped' },
+      { attention: 'dead-letters', note: 'DLQ is growing', says: 'The DLQ is growing' },
+    ];
+    const items = losses.map(({ attention }) => ({ ...healthy, group: attention, state: 'failing', attention }));
+    const isList = (url) => url.pathname + url.search === '/api/v1/groups?limit=10000';
+    await page.route(isList, (route) => route.fulfill({ json: { total: items.length, items } }));
+    await browser.show(server, '#/groups?state=look');
+    for (const { note } of losses) await shows('.dt', note);
+    await page.unroute(isList);
+    const consumers = [{ clientId: 'a', address: '10.0.0.31:51022', subscription: 'Orders: <A>' }];
+    for (const [i, { attention, says }] of losses.entries()) {
+      const json = { ...detailOf(items[i]), consumers };
+      await page.route(`**/api/v1/groups/${attention}`, (route) => route.fulfill({ json }));
+      await browser.show(server, `#/groups/${attention}`);
+      await shows('.says', says);
+      await shows('li', 'Subscription: Orders: <A>');
+    }
+  });
+
   await t.test('message types, lookups and unreported TPS are not made up', async () => {
     await browser.show(server, '#/topics');
     await shows('.dt', 'Orders');

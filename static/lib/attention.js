@@ -14,6 +14,9 @@ import { t } from './i18n.js';
 
 /** @param {Group} group */
 export function attentionReason({ attention, retriesPerSecond, deadLettersPerSecond, stuckQueues, stuckHosts = [] }) {
+  if (attention === 'subscriptions-differ') return t('subscriptions differ');
+  if (attention === 'offset-ahead') return t('offset ahead');
+  if (attention === 'dead-letters') return t('DLQ is growing');
   if (attention === 'failing') {
     const rates = [
       retriesPerSecond && t('{n} retries/s', { n: rate(retriesPerSecond) }),

@@ -3,15 +3,15 @@
 import { html } from '../vendor/preact.js';
 import { gap, number, t } from '../lib/i18n.js';
 import { href, route, setQuery } from '../lib/router.js';
-import { path as at, shellWord } from '../lib/api.js';
+import { path as at } from '../lib/api.js';
 import { about, visible } from '../lib/format.js';
 import { attentionReason } from '../lib/attention.js';
 import { caveat, isIncomplete, lagText, localTime, rateText, sumText } from '../lib/figures.js';
-import { readOnly } from '../lib/live.js';
-import { Badge, Code, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
+import { Badge, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
-import { Blank, Got, Loading, useGet } from '../ui/states.js';
+import { Blank, Got, Loading } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
+import { GroupCommands } from '../ui/groupcommands.js';
 import { LagCurve } from '../ui/lagcurve.js';
 
 /** The level of the sentence, the sentence, and what it means. */
@@ -20,7 +20,12 @@ function verdict(g) {
   const oldest = g.delayMillis > 0 && t('The oldest is {time} old.', { time: about(g.delayMillis) });
   const flow = g.outPerSecond !== undefined && t('Produce TPS: {in}. Consume TPS: {out}.', { in: rateText(g.inPerSecond, g), out: rateText(g.outPerSecond, g) });
   const reason = attentionReason(g) && t('{reason}.', { reason: attentionReason(g) });
-  return {
+  const loss = {
+    'subscriptions-differ': ['bad', t('The clients have different subscriptions.'), t('Messages are skipped without being consumed. Give all clients the same topics and tags, or use separate groups.')],
+    'offset-ahead': ['bad', t('A consumer offset is ahead of the broker offset.'), t('New messages may be skipped. This happens when a topic is recreated or a broker loses messages.')],
+    'dead-letters': ['warn', t('The DLQ is growing.'), t('Dead letters are not delivered again.'), t('Check the logs of the consumers.')],
+  }[g.attention];
+  return loss ?? {
     fine: ['ok', t('The group is healthy.')],
     failing: ['bad', t('Consumption is failing.'), reason, t('Check the logs of the consumers.')],
     'falling-behind': ['warn', t('The group is falling behind.'), waits, oldest, flow],
@@ -52,7 +57,7 @@ export default function GroupPage({ path }) {
       ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('Incomplete data:')}${gap()}${caveat(g)}</span></p>`}
       <${Totals} g=${g} />
       <div class="duo"><div class="stack">${g.state !== 'broadcasting' && html`<${LagCurve} samples=${g.lagHistory} />`}<${Topics} g=${g} /></div>
-        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${Commands} g=${g} /></div></div>
+        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${GroupCommands} group=${g} /></div></div>
       <${Queues} g=${g} />`;
   }}<//>`;
 }
@@ -71,10 +76,12 @@ function Totals({ g }) {
 const stuckBadge = () => html`<${Badge} level="bad" icon="pause">${t('stuck')}<//>`;
 
 const topicName = (x) => html`<${Go} to=${['topics', x.topic]}><${Name} of=${x.topic} /><//>`;
+// A group in pop mode has one retry topic for each of its topics.
+const retryName = (x) => html`<span class="two">${t('Pending retries')}<small><${Name} of=${x.topic} /></small></span>`;
 
 function Topics({ g }) {
   return html`<section class="card scroll" tabindex="0" role="region" aria-label=${t('Topics')}><table class="t"><thead><tr><th scope="col">${t('Topic')}</th><th scope="col" class="num">${t('Lag')}</th><th scope="col" class="num">${t('Delay')}</th><th scope="col" class="num spare">${t('Produce TPS')}</th><th scope="col" class="num spare">${t('Consume TPS')}</th></tr></thead>
-    <tbody>${g.topics.map((x) => html`<tr key=${x.topic}><td>${x.type === 'retry' ? t('Pending retries') : topicName(x)}</td><td class="num">${lagText(g, x.lag)}</td><td class="num">${x.delayMillis > 0 ? about(x.delayMillis) : '–'}</td>
+    <tbody>${g.topics.map((x) => html`<tr key=${x.topic}><td>${x.type === 'retry' ? retryName(x) : topicName(x)}</td><td class="num">${lagText(g, x.lag)}</td><td class="num">${x.delayMillis > 0 ? about(x.delayMillis) : '–'}</td>
       <td class="num spare">${rateText(x.inPerSecond, g)}</td><td class="num spare">${rateText(x.outPerSecond, g)}</td></tr>`)}</tbody></table></section>`;
 }
 
@@ -82,7 +89,8 @@ function Queues({ g }) {
   const { sort = '-lag' } = route.value.query;
   const rows = g.topics.flatMap((x) => x.queues.map((q) => ({ ...q, topic: x.topic, type: x.type })));
   const lag = (q) => lagText({ ...q, state: g.state });
-  const status = (q) => (q.stale ? html`<${Badge} level="warn">${t('stale')}<//>` : q.stuck && html`${stuckBadge()} <${Name} of=${q.clientId ?? ''} />`);
+  const isAhead = (q) => g.attention === 'offset-ahead' && q.position > q.end;
+  const status = (q) => (isAhead(q) ? html`<${Badge} level="bad">${t('offset ahead')}<//>` : q.stale ? html`<${Badge} level="warn">${t('stale')}<//>` : q.stuck && html`${stuckBadge()} <${Name} of=${q.clientId ?? ''} />`);
   const columns = [
     { id: 'topic', label: t('Topic'), value: (q) => q.topic, cell: (q) => html`<span class="two"><span class="cut"><${Name} of=${q.topic} /></span><small>${status(q)}</small></span>` },
     { id: 'broker', label: t('Broker'), value: (q) => q.brokerName, cell: (q) => html`<${Go} to=${['brokers', q.brokerName]}><${Name} of=${q.brokerName} /><//>` },
@@ -92,7 +100,7 @@ function Queues({ g }) {
     { id: 'end', label: t('Broker offset'), width: '7.5rem', room: 2, num: true, value: (q) => q.end, cell: (q) => number(q.end) },
   ];
   const card = (q) => html`<div class="membercard"><span class="cut">${columns[0].cell(q)}</span><span>${t('Lag')} ${lag(q)}</span><span class="small">${columns[1].cell(q)}</span><span class="small faint">${t('Queue')} ${q.queueId}</span></div>`;
-  return html`<section class="stack tight"><h2>${t('Queues')}</h2><div class="tallbox short"><${DataTable} label=${t('Queues')} columns=${columns} card=${card} tall=${rows.some((q) => q.stale || q.stuck)} rows=${rows} rowKey=${(q) => [q.topic, q.brokerName, q.queueId].join('\n')}
+  return html`<section class="stack tight"><h2>${t('Queues')}</h2><div class="tallbox short"><${DataTable} label=${t('Queues')} columns=${columns} card=${card} tall=${rows.some((q) => q.stale || q.stuck || isAhead(q))} rows=${rows} rowKey=${(q) => [q.topic, q.brokerName, q.queueId].join('\n')}
     sort=${sort} onSort=${(s) => setQuery({ sort: s === '-lag' ? '' : s })} /></div></section>`;
 }
 
@@ -100,17 +108,6 @@ function Online({ consumers, known }) {
   const empty = known ? t('No consumer is connected to the brokers. Those that use gRPC connect to a proxy and are not listed.') : t('Unknown while brokers cannot be read.');
   return html`<section class="card"><header><h2>${t('Clients')}</h2><span class="faint small">${known ? number(consumers.length) : '–'}</span></header>
     ${consumers.length === 0 ? html`<p class="body muted">${empty}</p>`
-      : html`<ul class="body stack tight">${consumers.map((c) => html`<li key=${c.clientId}><span class="mono"><${Name} of=${c.clientId} /></span> ${c.stuck && stuckBadge()}<br /><span class="small faint">${[c.address, c.language, c.version].filter(Boolean).join(' · ')}</span></li>`)}</ul>`}</section>`;
-}
-
-// What this page does not do, as lines for Apache's tool.
-function Commands({ g }) {
-  // A console is no name server itself: it lists those that it reads as its peers.
-  const { data } = useGet(readOnly.value ? 'peers' : 'version');
-  const topic = g.topics.filter((x) => x.type === 'normal').sort((a, b) => b.lag - a.lag)[0]?.topic;
-  if (!data || !topic || g.state === 'broadcasting') return null;
-  const address = readOnly.value ? shellWord(data.items.map((p) => p.peer).join(';')) : data.addresses.remote ?? data.addresses.local;
-  return html`<section class="card"><header><h2>${t('With mqadmin')}</h2></header><div class="body stack tight">
-    <p>${t('Skip the entire backlog:')}</p><${Code} text=${`sh bin/mqadmin resetOffsetByTime -n ${address} -g ${shellWord(g.group)} -t ${shellWord(topic)} -s now`} label=${t('Skip the entire backlog:')} />
-    ${g.deadLetters > 0 && html`<p>${t('Find a dead letter by its key:')}</p><${Code} text=${`sh bin/mqadmin queryMsgByKey -n ${address} -t ${shellWord('%DLQ%' + g.group)} -k KEY`} label=${t('Find a dead letter by its key:')} />`}</div></section>`;
+      : html`<ul class="body stack tight">${consumers.map((c) => html`<li key=${c.clientId}><span class="mono"><${Name} of=${c.clientId} /></span> ${c.stuck && stuckBadge()}<br /><span class="small faint">${[c.address, c.language, c.version].filter(Boolean).join(' · ')}</span>
+        ${c.subscription && html`<p class="small">${t('Subscription:')}${gap()}<span class="mono"><${Name} of=${c.subscription} /></span></p>`}</li>`)}</ul>`}</section>`;
 }

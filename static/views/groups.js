@@ -15,8 +15,9 @@ import { Filter } from '../ui/filters.js';
 
 // Level and picture of each state, the worst first. Those from catching-up on need no action.
 const looks = {
+  'subscriptions-differ': ['bad', 'warn'], 'offset-ahead': ['bad', 'warn'],
   failing: ['bad', 'warn'], stuck: ['bad', 'pause'], 'stuck-queues': ['bad', 'pause'], offline: ['bad', 'expired'],
-  'falling-behind': ['warn', 'warn'], incomplete: ['warn', 'ring'], 'catching-up': ['info', 'late'],
+  'dead-letters': ['warn', 'warn'], 'falling-behind': ['warn', 'warn'], incomplete: ['warn', 'ring'], 'catching-up': ['info', 'late'],
   unknown: ['', 'ring'], fine: ['fine', 'live'], broadcasting: ['', 'ring'], popping: ['', 'ring'], left: ['', 'expired'],
 };
 // A group without consumers for which nothing waits is most likely left over.

@@ -2,10 +2,10 @@ package traffic
 
 import (
 	"context"
-	"net"
 	"strings"
 	"time"
 
+	"fingerpost/internal/addrlist"
 	"fingerpost/internal/console/brokers"
 )
 
@@ -159,8 +159,5 @@ func hostOf(c brokers.Client) string {
 	if host, _, ok := strings.Cut(c.ID, "@"); ok && host != "" {
 		return host
 	}
-	if host, _, err := net.SplitHostPort(c.Addr); err == nil {
-		return host
-	}
-	return c.Addr
+	return addrlist.Host(c.Addr)
 }
