@@ -1,8 +1,8 @@
 // The columns of the topic list. Cells call components as plain functions, which is cheaper
 // when thousands of rows scroll by.
 
-import { caveat, isIncomplete, sumText } from '../../lib/figures.js';
-import { permText, rate, utc } from '../../lib/format.js';
+import { caveat, isIncomplete, rateText, sumText } from '../../lib/figures.js';
+import { permText, utc } from '../../lib/format.js';
 import { number, t } from '../../lib/i18n.js';
 import { readOnly, store, useGroups } from '../../lib/live.js';
 import { flagsOf } from '../../lib/model.js';
@@ -182,7 +182,7 @@ const trafficColumns = (figures) => [
     room: 1,
     num: true,
     value: (topic) => figures.get(topic.name)?.inPerSecond ?? -1,
-    cell: (topic) => rate(figures.get(topic.name)?.inPerSecond),
+    cell: (topic) => rateText(figures.get(topic.name)?.inPerSecond, figures.get(topic.name) ?? {}),
     text: (topic) => figures.get(topic.name)?.inPerSecond ?? '',
   },
   {
