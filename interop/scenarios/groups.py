@@ -163,7 +163,8 @@ def broker_restart(c: GroupCluster) -> None:
 
     c.report.check("mqadmin finds the client again", lab.wait_until(is_connected, SETTLES, every=5)[0])
     c.expect(f"group {group} is fine after the restart", observe, lambda state: state == "fine")
-    c.report.check("and was never offline", "offline" not in states, states, ", ".join(dict.fromkeys(states)))
+    seen = ", ".join(dict.fromkeys(states))
+    c.report.check("and was never offline", "offline" not in states, seen, seen)
     c.expect_group(group, state="fine", clients=1, attention=None)
 
 
