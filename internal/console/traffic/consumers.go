@@ -123,7 +123,7 @@ func (m *master) groups() map[string]bool {
 		}
 		for _, p := range r.groups {
 			name := p.group.Value()
-			moving[name] = moving[name] || p.out != 0 || p.lag > handful
+			moving[name] = moving[name] || p.out != 0 || p.lag > 0
 		}
 	}
 	maps.DeleteFunc(moving, func(name string, _ bool) bool { return isSystem(name) })

@@ -197,3 +197,13 @@ func TestGroupOfProxiesIsNotListed(t *testing.T) {
 		}
 	})
 }
+
+func TestDeadConsumerOfQuietTopicIsNoticedSoon(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(103, 100)
+		b.stay(30 * time.Second)
+		one.set(func() { one.conns["g"] = nil })
+		b.stay(90 * time.Second)
+		b.wantGroup("offline", "offline")
+	})
+}
