@@ -74,8 +74,7 @@ func finishContent(op node, path string) {
 		case status >= "400":
 			responses[status] = problemResponse(r["description"].(string))
 		case !strings.HasSuffix(path, ".json"):
-			// In content, a second media type makes generated clients return every response as a string.
-			r["x-content"] = node{"text/plain": node{"schema": text}}
+			r["x-content"] = textForm()
 		}
 	}
 	responses["default"] = ref("responses", "refused")
@@ -86,6 +85,10 @@ func finishContent(op node, path string) {
 		}}
 	}
 }
+
+// textForm is the extension x-content of a response that also has a text form. In content, a second media
+// type makes generated clients return every response as a string.
+func textForm() node { return node{"text/plain": node{"schema": text}} }
 
 // servedByOthers are the paths whose handlers are of other packages, which report errors as text.
 var servedByOthers = []string{"/ws", "/ui/", "/metrics", "/metrics/brokers", "/debug/pprof/", "/openapi.json", "/swagger/doc.json"}
@@ -107,7 +110,11 @@ func problemResponse(codes string) node {
 			lines = append(lines, p.Code+": "+p.Title+".")
 		}
 	}
-	return node{"description": strings.Join(lines, " "), "content": node{"application/problem+json": node{"schema": ref("schemas", "Problem")}}}
+	return node{
+		"description": strings.Join(lines, " "),
+		"content":     node{"application/problem+json": node{"schema": ref("schemas", "Problem")}},
+		"x-content":   textForm(),
+	}
 }
 
 // security returns the credentials that a role accepts. Viewers may need none, depending on the
@@ -167,5 +174,6 @@ func addGeneral(doc node) {
 	object(c, "responses")["refused"] = node{
 		"description": "Any other error. The codes are " + strings.Join(codes, ", ") + ".",
 		"content":     node{"application/problem+json": node{"schema": ref("schemas", "Problem")}},
+		"x-content":   textForm(),
 	}
 }
