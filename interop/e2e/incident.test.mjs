@@ -216,7 +216,7 @@ test('a console during an incident', async (t) => {
     const items = [idle, { ...idle, ...noRates, brokerName: 'broker-b' }];
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { total: 2, items } }));
     await browser.show(server, '#/');
-    await shows('.totals', /Produce TPS–Consume TPS–.*2 of 2/);
+    await shows('.totals', /Produce TPS–Consume TPS–.*1 of 2/);
     assert.doesNotMatch(await page.locator('.lanes').innerText(), /lookups/);
   });
 
