@@ -1,9 +1,10 @@
 // Commands of mqadmin for what the page of a consumer group does not do.
-import { html } from '../vendor/preact.js';
+
 import { shellWord } from '../lib/api.js';
 import { visible } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
 import { readOnly } from '../lib/live.js';
+import { html } from '../vendor/preact.js';
 import { Code, Icon } from './atoms.js';
 import { useGet } from './states.js';
 
