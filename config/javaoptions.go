@@ -38,14 +38,23 @@ var (
 func (l *loader) javaOptions(env map[string]string) {
 	options := make(values)
 	usesTLS := false
+	var tlsFiles []string
 	for _, p := range javaopt.Properties(env) {
 		key, v := mainKey(p.Key), value{text: p.Value, origin: FromEnv, where: p.Variable}
 		l.noteTLS(key, v)
 		options[key] = v
+		if key == tlsFileKey {
+			tlsFiles = append(tlsFiles, v.text)
+		}
 		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemSetting.MatchString(key)
 	}
 	if usesTLS {
 		l.tlsFile(options)
+	}
+	for _, path := range tlsFiles {
+		if path != options[tlsFileKey].text {
+			l.noteReplacedTLSFile(path)
+		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(options)) {
 		l.javaOption(key, options[key])
@@ -70,6 +79,8 @@ func (l *loader) javaOption(key string, v value) {
 		}
 	case missing[key] != "":
 		l.warn("%s: %s is set, but %s", v.where, key, missing[key])
+	case key == "jdk.tls.server.protocols", key == "jdk.tls.server.cipherSuites":
+		l.warn("%s: %s has no effect on this server: set %s or %s", v.where, key, tlsProtocolsKey, tlsCiphersKey)
 	case key == "user.home":
 		l.warn("%s: user.home has no effect: set HOME, or kvConfigPath and configStorePath", v.where)
 	case rocketMQProperty.MatchString(key):
@@ -119,6 +130,18 @@ func (l *loader) tlsFile(options values) {
 	if mode := options[tlsModeKey]; !hasMode && !setElsewhere && (mode.is("enforcing") || mode.is("disabled")) {
 		l.warn("%s: %s=%s applies, although Java does not read the mode from this file and stays permissive: "+
 			"check that brokers and clients can connect, and set it with -D", mode.where, tlsModeKey, strings.TrimSpace(mode.text))
+	}
+}
+
+// noteReplacedTLSFile keeps the demands of a tls.config.file that a later option has replaced. Java does not
+// open such a file, so it need not be readable.
+func (l *loader) noteReplacedTLSFile(path string) {
+	text, err := textfile.Read(path)
+	if err != nil {
+		return
+	}
+	for _, p := range l.properties(path, []byte(text)) {
+		l.noteTLS(p.key, value{text: p.value, origin: FromEnv, where: fmt.Sprintf("%s line %d", path, p.line)})
 	}
 }
 

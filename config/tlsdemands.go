@@ -99,6 +99,10 @@ func (l *loader) checkTLS(t TLS) {
 		l.warn("%s: %s=require does not apply to plain connections, which %s=%s accepts: set it to enforcing",
 			where(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
 	}
+	if t.NeedClientAuth == "require" && !t.AuthClient {
+		l.warn("%s: %s=require accepts any certificate, as in Java: set tls.server.authClient=true to verify them",
+			where(tlsClientAuthKey), tlsClientAuthKey)
+	}
 	l.checkHandshake(t)
 }
 

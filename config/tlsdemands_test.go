@@ -157,6 +157,34 @@ func TestDemandsThatCannotBeMet(t *testing.T) {
 }
 
 // Whatever the lists are, a handshake uses nothing that they leave out.
+func TestSecondTLSFileDoesNotWeakenTheFirst(t *testing.T) {
+	const pair = "tls.test.mode.enable=false\ntls.server.certPath=c\ntls.server.keyPath=k\n"
+	strict, other := filepath.Join(t.TempDir(), "strict"), filepath.Join(t.TempDir(), "other")
+	for path, text := range map[string]string{strict: pair + "tls.server.need.client.auth=require\n", other: pair} {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	load := func(first, second string) ([]string, error) {
+		src, _ := source("", `JAVA_TOOL_OPTIONS=-Dtls.server.mode=enforcing -Djdk.tls.server.protocols=TLSv1.3 -Dtls.config.file="`+first+`"`)
+		src.Env["JDK_JAVA_OPTIONS"] = `-Dtls.config.file="` + second + `"`
+		_, warnings, err := Load(src)
+		return warnings, err
+	}
+	if _, err := load(strict, other); err == nil || !strings.Contains(err.Error(), strict+" line 4") {
+		t.Errorf("the error is %v", err)
+	}
+	warnings, err := load(other, strict)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"accepts any certificate", "jdk.tls.server.protocols has no effect"} {
+		if !strings.Contains(strings.Join(warnings, "\n"), want) {
+			t.Errorf("%q is not among the warnings %q", want, warnings)
+		}
+	}
+}
+
 func FuzzTLSLists(f *testing.F) {
 	f.Add("TLSv1.2, TLSv1.3", gcm128+":TLS_AES_128_GCM_SHA256")
 	f.Add("TLSv1", "HIGH")
