@@ -79,7 +79,7 @@ export async function send(method, address, o = {}) {
     headers['Content-Type'] = o.type ?? 'application/json';
     body = typeof o.body === 'string' && o.type === 'text/plain' ? o.body : JSON.stringify(o.body);
   }
-  const url = urlOf(address);
+  const url = new URL(urlOf(address));
   let res;
   try {
     res = await fetch(url, { method, headers, body, signal: o.signal, credentials: 'same-origin' });
