@@ -205,6 +205,7 @@ def consumed(b: Bench) -> None:
     b.create("new", "Consumed")
     b.send("new", "Consumed", 3)
     b.commit("new", "Consumed", 3)
+    b.admin_shows("Consumed", 3)
     b.applies("put Consumed --write-queues 6")
     with b.consumer("new", "Consumed", GROUP):
         b.applies("put Consumed --queues 6")
@@ -223,6 +224,7 @@ def delayed(b: Bench) -> None:
     b.create("new", "Plain2", attributes="+message.type=NORMAL")
     b.send("new", "Plain2", 1, properties="DELAY\x011\x02")
     b.section.report.eventually("a NORMAL topic gets a delayed message", lambda: b.end("new", "Plain2") == 1, REGISTERS)
+    b.admin_shows("Plain2", 1)
 
 
 def fifo(b: Bench) -> None:
