@@ -10,6 +10,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/cli"
+	"fingerpost/internal/fileperm"
 	"fingerpost/internal/server"
 )
 
@@ -103,9 +104,13 @@ func dispatch(a *app, args []string) error {
 	case err != nil:
 		return cli.UsageError("%w (see fingerpost --help)", err)
 	}
-	return parsed.Run(a, &cli.Env{
+	err = parsed.Run(a, &cli.Env{
 		Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local, OldForms: a.oldForms,
 	})
+	if command := parsed.Command(); command == "serve" || command == "console" {
+		return fileperm.ForServer(err)
+	}
+	return fileperm.ForCommand(err)
 }
 
 // local returns how to reach the server configured on this machine.

@@ -64,6 +64,7 @@ var rooms = map[string]room{
 	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
 	"internal/kvfile":             {ours: []string{"internal/textfile"}, stdOnly: true},
 	"internal/textfile":           {},              // the encodings of text files
+	"internal/fileperm":           {stdOnly: true}, // why access to a file was denied
 	"internal/addrlist":           {stdOnly: true}, // RocketMQ's addresses
 	"internal/javaopt":            {stdOnly: true}, // system properties in JAVA_OPT
 	"internal/admission/share":    {stdOnly: true}, // what each address uses

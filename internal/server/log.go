@@ -12,6 +12,7 @@ import (
 	"golang.org/x/term"
 
 	"fingerpost/config"
+	"fingerpost/internal/fileperm"
 )
 
 // newLog returns the log. Its format is that of log.format; "auto" is text on a terminal and JSON
@@ -23,7 +24,12 @@ func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logg
 	w = output{w, make(chan struct{}, 1)}
 	var h slog.Handler
 	if c.LogFormat == "text" || c.LogFormat == "auto" && terminal {
-		h = tint.NewTextHandler(w, &tint.Options{Level: level, TimeFormat: time.StampMilli, NoColor: os.Getenv("NO_COLOR") != "" || !terminal})
+		h = tint.NewTextHandler(w, &tint.Options{
+			Level:       level,
+			TimeFormat:  time.StampMilli,
+			NoColor:     os.Getenv("NO_COLOR") != "" || !terminal,
+			ReplaceAttr: readable,
+		})
 	} else {
 		h = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: readable})
 	}
@@ -80,10 +86,16 @@ func isTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// readable formats durations as "1.5s"; the JSON handler would write nanoseconds.
+// readable formats durations as "1.5s", for which the JSON handler would write nanoseconds, and explains
+// permission errors.
 func readable(_ []string, a slog.Attr) slog.Attr {
-	if a.Value.Kind() == slog.KindDuration {
+	switch a.Value.Kind() {
+	case slog.KindDuration:
 		a.Value = slog.StringValue(a.Value.Duration().String())
+	case slog.KindAny:
+		if err, ok := a.Value.Any().(error); ok {
+			a.Value = slog.AnyValue(fileperm.ForServer(err))
+		}
 	}
 	return a
 }
