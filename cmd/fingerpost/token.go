@@ -119,7 +119,8 @@ func (c *newTokenCmd) Run(a *app) error {
 	if text != "" && !strings.HasSuffix(text, "\n") {
 		text += "\n"
 	}
-	if err := kvfile.New(path, nil, nil).Save([]byte(text + line + "\n")); err != nil {
+	// The server usually runs as another user, and the hash of a random token is no secret.
+	if err := kvfile.NewPublic(path).Save([]byte(text + line + "\n")); err != nil {
 		return err
 	}
 	if c.Role == auth.Registrar.String() && len(c.Brokers) > 0 && len(c.Topics) == 0 {

@@ -30,6 +30,9 @@ func TestTokens(t *testing.T) {
 	if b, err := os.ReadFile(file); err != nil || strings.Contains(string(b), ops) || strings.Count(string(b), "\n") != 2 {
 		t.Errorf("the file holds %q, %v", b, err)
 	}
+	if info, err := os.Stat(file); err != nil || info.Mode().Perm()&0o044 != 0o044 {
+		t.Errorf("a server that runs as another user cannot read the file: %v, %v", info, err)
+	}
 	for _, c := range []struct {
 		args []string
 		want string

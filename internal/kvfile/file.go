@@ -19,7 +19,8 @@ type File struct {
 	path  string
 	fs    FS
 	check func([]byte) error
-	max   int // size beyond which the content cannot grow, 0 if it can
+	mode  fs.FileMode // of a new file
+	max   int         // size beyond which the content cannot grow, 0 if it can
 	// known are the hashes of the content that was last loaded or saved, and of what was to replace
 	// it. They are 0 before that.
 	known [2]uint64
@@ -34,7 +35,14 @@ func New(path string, fsys FS, check func([]byte) error) *File {
 	if fsys == nil {
 		fsys = OS{}
 	}
-	return &File{path: path, fs: fsys, check: check}
+	return &File{path: path, fs: fsys, check: check, mode: 0o640}
+}
+
+// NewPublic returns a file without secrets, which every user can read if Save creates it.
+func NewPublic(path string) *File {
+	f := New(path, nil, nil)
+	f.mode = 0o644
+	return f
 }
 
 // Path returns the path of the file.
@@ -95,7 +103,7 @@ func describe(missing, broken error) string {
 // content is the backup; after any other error the previous content is unchanged. Broken content is
 // kept under another name with ".broken" instead. Save creates missing directories. It keeps the
 // file's permissions and, if the process may set them, its owner and group. A new file is readable
-// by its owner and group (0640), because settings may contain secrets.
+// only by its owner and group (0640), because settings may contain secrets, unless it is from [NewPublic].
 func (f *File) Save(data []byte) error {
 	err := f.save(data)
 	if errors.Is(err, syscall.EBUSY) {
@@ -162,7 +170,7 @@ func (f *File) replace(name string, data []byte) error {
 	if err != nil {
 		return err
 	}
-	mode := fs.FileMode(0o640)
+	mode := f.mode
 	if old, err := f.fs.Stat(f.path); err == nil {
 		mode = old.Mode().Perm()
 		keepOwner(t, old)
