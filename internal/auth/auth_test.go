@@ -89,11 +89,20 @@ func TestAdminTokenIsMadeOnce(t *testing.T) {
 func TestAdminTokenThatIsNoSecret(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "admin-token")
 	put(t, file, NewToken()+"\n")
-	if err := os.Chmod(file, 0o644); err != nil {
+	if err := os.Chmod(file, 0o660); err != nil { // as fsGroup does in Kubernetes
 		t.Fatal(err)
 	}
-	if _, err := New(Options{AdminTokenFile: file}); err == nil || !strings.Contains(err.Error(), "chmod 600") {
-		t.Errorf("got %v", err)
+	if _, err := ReadToken(file); err == nil || !strings.Contains(err.Error(), "chmod 600") {
+		t.Errorf("a command: %v", err)
+	}
+	var log strings.Builder
+	k, err := New(Options{AdminTokenFile: file, Log: slog.New(slog.NewTextHandler(&log, nil))})
+	if err != nil || !strings.Contains(log.String(), "mode=0660") {
+		t.Fatalf("the server: %v, logged %q", err, &log)
+	}
+	token, err := ReadToken(file)
+	if _, refused := k.Bearer(token); err != nil || refused != nil {
+		t.Errorf("after the repair: %v, %v", err, refused)
 	}
 	put(t, file, "x\n")
 	if err := os.Chmod(file, 0o600); err != nil {

@@ -34,7 +34,7 @@ type Authenticator struct {
 }
 
 // New reads the files. It fails if a named file is missing or invalid, or if other users can read
-// the administrator token.
+// the administrator token and its mode cannot be repaired.
 func New(o Options) (*Authenticator, error) {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	read := func() (*tables, error) { return readTables(&o) }

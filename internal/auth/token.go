@@ -49,6 +49,11 @@ func adminToken(file string, log *slog.Logger) (string, error) {
 			return "", err
 		}
 	}
+	// Kubernetes opens all files of a volume to its fsGroup. Only the file's owner can undo that.
+	if info, err := os.Stat(file); err == nil && openToOthers(info) && os.Chmod(file, 0o600) == nil {
+		log.Warn("other users could read the administrator token, so its mode was set to 0600; to replace the token, delete the file and restart",
+			"file", file, "mode", fmt.Sprintf("%04o", info.Mode().Perm()))
+	}
 	token, err := ReadToken(file)
 	if err == nil && len(token) < 16 {
 		err = fmt.Errorf("%s contains no token that is long enough: delete the file to get a new one", file)
@@ -70,6 +75,11 @@ func Write(file, text string, move func(from, to string) error) error {
 	return move(tmp.Name(), file)
 }
 
+// openToOthers reports whether users other than its owner have access to a file.
+func openToOthers(info fs.FileInfo) bool {
+	return runtime.GOOS != "windows" && info.Mode().IsRegular() && info.Mode().Perm()&0o077 != 0
+}
+
 const maxTokenFile = 64 << 10
 
 // ReadToken returns the token in a file that contains nothing else. It refuses a file that other users
@@ -79,7 +89,7 @@ func ReadToken(file string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the token: %w", err)
 	}
-	if runtime.GOOS != "windows" && info.Mode().IsRegular() && info.Mode().Perm()&0o077 != 0 {
+	if openToOthers(info) {
 		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, file)
 	}
 	if info.Size() > maxTokenFile {
