@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -66,5 +67,31 @@ func TestBadAddressLists(t *testing.T) {
 		if status != 1 || stdout != "" || !strings.Contains(stderr, want) {
 			t.Errorf("%s: exit status %d, %s%s", arg, status, stdout, stderr)
 		}
+	}
+}
+
+// The shipped manifests and Compose file give all nodes the same peers, and no http.nsaddr.self.
+func TestDrainingNodeLeavesTheAddressList(t *testing.T) {
+	// Not parallel: another test could take the port that this one has closed.
+	other := start(t, t.TempDir()).remoting(t)
+	_, port, _ := net.SplitHostPort(freePort(t))
+	self := "localhost:" + port // not the address that it binds to
+	d := newFixture(t, "--listen-port="+port, "--http-nsaddr-listen=127.0.0.1:0", "--peers="+self+";"+other)
+	list := func() string {
+		_, body := get(t, "http://"+d.server.stderr.Line(t, "serving the list of name servers")["addr"].(string)+"/rocketmq/nsaddr", "")
+		return body
+	}
+	isSelf := func() bool {
+		_, body := get(t, d.base+"/api/v1/peers", "")
+		return strings.Contains(body, `"state":"self"`)
+	}
+	waitFor(t, isSelf)
+	d.expect(t, "drain", 0, `drained`)
+	if got := list(); got != other || !isSelf() {
+		t.Errorf("drained: the list is %q, want %q; it recognizes itself: %v", got, other, isSelf())
+	}
+	d.expect(t, "drain --cancel", 0, `serving`)
+	if got := list(); !strings.Contains(got, self) {
+		t.Errorf("back in service: the list is %q", got)
 	}
 }

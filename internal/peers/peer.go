@@ -94,8 +94,10 @@ func (p *peer) compareOnce(ctx context.Context) time.Duration {
 	r := *old
 	r.LastError = ""
 	state, wait := Reachable, p.w.opts.Interval
+	// This server cannot reach itself while it drains.
+	stillSelf := err != nil && old.State == Self
 	switch {
-	case errors.Is(err, ErrSame):
+	case errors.Is(err, ErrSame), stillSelf:
 		state, r.Software = Self, fingerpost
 	case err != nil:
 		state, wait = Unreachable, p.w.opts.Recheck

@@ -164,6 +164,16 @@ func (w *Watcher) List() []api.Peer {
 	return out
 }
 
+// OwnAddrs returns the addresses in the list of peers that belong to this server.
+func (w *Watcher) OwnAddrs() (own []string) {
+	for _, p := range w.List() {
+		if p.State == Self {
+			own = append(own, p.Peer)
+		}
+	}
+	return own
+}
+
 // Report is a peer with its confirmed differences, sorted. It must not be changed.
 type Report struct {
 	api.Peer

@@ -161,6 +161,11 @@ func TestSelf(t *testing.T) {
 		if got := found(t, w, "a:1"); got != "" {
 			t.Errorf("differs from itself: %s", got)
 		}
+		s.freeze("a:1") // as during a drain, it cannot reach itself
+		time.Sleep(3 * interval)
+		if got := w.OwnAddrs(); len(got) != 1 || got[0] != "a:1" {
+			t.Errorf("its own addresses are %q: %+v", got, w.List())
+		}
 	})
 }
 

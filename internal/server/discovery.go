@@ -28,7 +28,7 @@ func ownAddrs(cfg *config.Config) (own []string) {
 }
 
 // nameServers returns the addresses of all name servers, separated by semicolons. A server that
-// stops does not name itself.
+// drains or stops does not name itself.
 func (n *node) nameServers() string { return n.nameServersFor("") }
 
 // nameServersFor is nameServers for the clients of a unit, which may be "".
@@ -51,6 +51,7 @@ func (n *node) nameServersFor(unit string) string {
 		}
 	}
 	if n.leaving.Load() {
+		own = append(own, n.peers.OwnAddrs()...)
 		list = slices.DeleteFunc(slices.Clone(list), isOwn)
 	}
 	return strings.Join(list, ";")
