@@ -118,7 +118,7 @@ func explainProblem(p *api.Problem, addr string) error {
 	status := Failed
 	switch {
 	case p.Status == http.StatusUnauthorized:
-		status, text = Denied, sentence+l.Text("; pass a token with FINGERPOST_TOKEN or --token-file, or on the server's machine its settings with -c")
+		status, text = Denied, sentence+l.Text("; pass a token with FINGERPOST_TOKEN or --token-file. If the server has no tokens file or users file, -c with its settings finds its admin token")
 	case p.Code == "forbidden":
 		status = Denied
 	case p.Code == api.CodeForeignAnswer:
