@@ -21,9 +21,11 @@ contents:
   - {src: fingerpost, dst: /usr/bin/fingerpost}
   - {src: fingerpost.service, dst: /usr/lib/systemd/system/fingerpost.service}
   - {src: fingerpost-console.service, dst: /usr/lib/systemd/system/fingerpost-console.service}
-  # Upgrades keep the administrator's changes to these files.
-  - {src: console.properties, dst: /etc/fingerpost/console.properties, type: config|noreplace}
-  - {src: fingerpost.properties, dst: /etc/fingerpost/fingerpost.properties, type: config|noreplace}
+  # Not conffiles: the server writes its settings, so dpkg would prompt at each upgrade. postinst
+  # copies these templates if the files are missing.
+  - {dst: /etc/fingerpost, type: dir}
+  - {src: console.properties, dst: /usr/share/fingerpost/console.properties}
+  - {src: fingerpost.properties, dst: /usr/share/fingerpost/fingerpost.properties}
   - {src: completions/fingerpost.bash, dst: /usr/share/bash-completion/completions/fingerpost}
   - {src: completions/fingerpost.zsh, dst: /usr/share/zsh/vendor-completions/_fingerpost}
   - {src: completions/fingerpost.fish, dst: /usr/share/fish/vendor_completions.d/fingerpost.fish}
