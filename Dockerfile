@@ -1,20 +1,14 @@
-# syntax=docker/dockerfile:1
-
 # The image holds the static binary, its licences and an empty directory for its state. It has
 # no shell and no package manager.
 #
 #   docker build -t fingerpost .
 #   docker run -p 9876:9876 -v fingerpost:/data fingerpost
 #
-# Brokers and clients can use port 9876 at once. HTTP can be reached from outside of the
-# container only with an address to listen on and credentials:
-#
-#   docker run -p 9876:9876 -p 8876:8876 -v fingerpost:/data \
-#     -v ./tokens:/etc/fingerpost/tokens:ro \
-#     -e FINGERPOST_HTTP_LISTEN=0.0.0.0:8876 \
-#     -e FINGERPOST_AUTH_TOKENS_FILE=/etc/fingerpost/tokens fingerpost
+# Brokers and clients can use port 9876 at once. docs/install.md shows how to open the dashboard
+# and the REST API, which need a token.
 
-FROM golang:1.26 AS build
+# Go compiles for other platforms itself, which is much faster than emulating them.
+FROM --platform=$BUILDPLATFORM golang:1.26 AS build
 # A mirror for Go modules, such as https://mirror.example.com,direct.
 ARG GOPROXY
 WORKDIR /src
@@ -23,11 +17,13 @@ RUN --mount=type=cache,target=/go/pkg/mod go mod download
 COPY . .
 ARG VERSION=dev
 ARG COMMIT=unknown
+ARG TARGETARCH
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
-    CGO_ENABLED=0 GOCACHE=/cache go build -trimpath -buildvcs=false \
+    export CGO_ENABLED=0 GOCACHE=/cache GOARCH=${TARGETARCH} && \
+    go build -trimpath -buildvcs=false \
       -ldflags "-s -w -X main.version=${VERSION} -X main.commit=${COMMIT}" \
       -o /out/fingerpost ./cmd/fingerpost && \
-    CGO_ENABLED=0 GOCACHE=/cache bash deploy/licenses.sh >/out/THIRD-PARTY-LICENSES && \
+    bash deploy/licenses.sh >/out/THIRD-PARTY-LICENSES && \
     mkdir /out/bin && ln -s /fingerpost /out/bin/sh && ln -s /fingerpost /out/mqnamesrv && \
     mkdir -m 1777 /out/data
 

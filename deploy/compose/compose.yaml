@@ -1,58 +1,72 @@
-# Three name servers, a broker, the console, Prometheus and Grafana, to try things out on one machine:
+# Three name servers, a broker, the console, Prometheus and Grafana, to try things out on one machine.
+# It builds the image, so run it in a clone of the repository:
 #
-#   docker compose -f deploy/compose/compose.yaml up
+#   docker compose -f deploy/compose/compose.yaml up -d --build
 #
-# Clients on this machine: namesrvAddr=localhost:9876;localhost:9877;localhost:9878
+# Clients on this machine: namesrvAddr=127.0.0.1:9876;127.0.0.1:9877;127.0.0.1:9878
 # Dashboards: http://localhost:8876/ui/ and the same on 8877 and 8878
 # Console with consumer lag: http://localhost:8879/ui/
 # Prometheus with the alerts: http://localhost:9090/alerts
 # Grafana with the dashboard: http://localhost:3000/d/fingerpost
 #
-# Anybody on this machine may read over HTTP. A change needs the token that a node makes at
-# its first start, or a link that signs in: docker compose exec ns1 /fingerpost ui
+# All ports are published on 127.0.0.1 only. Anybody on this machine may read over HTTP. For a
+# change, sign in with the link that a node or the console prints:
+#
+#   docker compose -f deploy/compose/compose.yaml exec ns2 /fingerpost ui
 name: fingerpost
 
-x-nameserver: &nameserver
+x-fingerpost: &fingerpost
   image: fingerpost:dev
-  build:
-    context: ../..
+  pull_policy: never # ns1 builds it
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  environment: &settings
-    FINGERPOST_HTTP_LISTEN: 0.0.0.0:8876
-    FINGERPOST_AUTH_ANONYMOUS_ROLE: viewer
-    FINGERPOST_PEERS: ns1:9876;ns2:9876;ns3:9876
-    # A broker that stops responding leaves the routes after this time. The one below registers
-    # 127.0.0.1 from another container, so the nodes report that they cannot probe it. Without
-    # brokerIP1 in broker.conf they can, but clients outside then need nat/compose.yaml.
-    FINGERPOST_BROKER_PROBE_TIMEOUT: 10s
-    FINGERPOST_HTTP_NSADDR_LISTEN: 0.0.0.0:8080
+
+# brokerProbe.timeout is not set: the broker registers 127.0.0.1 for clients on this machine, and
+# the nodes cannot reach it there. nat/compose.yaml has brokers that are probed.
+x-settings: &settings
+  FINGERPOST_HTTP_LISTEN: 0.0.0.0:8876
+  FINGERPOST_AUTH_ANONYMOUS_ROLE: viewer
+  FINGERPOST_PEERS: ns1:9876;ns2:9876;ns3:9876
+  FINGERPOST_HTTP_NSADDR_LISTEN: 0.0.0.0:8080
 
 services:
   ns1:
-    <<: *nameserver
-    ports: ["9876:9876", "127.0.0.1:8876:8876"]
+    <<: *fingerpost
+    build:
+      context: ../..
+      args: [GOPROXY]
+    environment:
+      <<: *settings
+      FINGERPOST_HTTP_EXTERNAL_URL: http://localhost:8876
+    ports: ["127.0.0.1:9876:9876", "127.0.0.1:8876:8876"]
     volumes: ["ns1:/data"]
   ns2:
-    <<: *nameserver
-    ports: ["9877:9876", "127.0.0.1:8877:8876"]
+    <<: *fingerpost
+    environment:
+      <<: *settings
+      FINGERPOST_HTTP_EXTERNAL_URL: http://localhost:8877
+    ports: ["127.0.0.1:9877:9876", "127.0.0.1:8877:8876"]
     volumes: ["ns2:/data"]
   ns3:
-    <<: *nameserver
-    ports: ["9878:9876", "127.0.0.1:8878:8876"]
+    <<: *fingerpost
+    environment:
+      <<: *settings
+      FINGERPOST_HTTP_EXTERNAL_URL: http://localhost:8878
+    ports: ["127.0.0.1:9878:9876", "127.0.0.1:8878:8876"]
     volumes: ["ns3:/data"]
 
   console:
-    <<: *nameserver
+    <<: *fingerpost
     command: [console]
     environment:
       NAMESRV_ADDR: ns1:9876;ns2:9876;ns3:9876
       FINGERPOST_HTTP_LISTEN: 0.0.0.0:8876
+      FINGERPOST_HTTP_EXTERNAL_URL: http://localhost:8879
       FINGERPOST_AUTH_ANONYMOUS_ROLE: viewer
     # 10909 and 10911 are the broker's.
-    ports: ["127.0.0.1:8879:8876", "10909:10909", "10911:10911"]
+    ports: ["127.0.0.1:8879:8876", "127.0.0.1:10909:10909", "127.0.0.1:10911:10911"]
     volumes: ["console:/data"]
 
   broker:

@@ -1,5 +1,4 @@
-# kubectl apply -k deploy/kubernetes
-# To change something make an overlay with this folder as its base; docs/install.md has one.
+# Three name servers. Apply them through an overlay that names your image; docs/install.md has one.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

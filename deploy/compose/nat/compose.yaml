@@ -1,6 +1,7 @@
-# Two brokers for clients both in containers and on the host (see docs/nat.md):
+# Two brokers for clients both in containers and on the host (see docs/nat.md). It builds the image, so
+# run it in a clone of the repository:
 #
-#   docker compose -f deploy/compose/nat/compose.yaml up
+#   docker compose -f deploy/compose/nat/compose.yaml up -d --build
 #
 # Clients in containers: namesrvAddr=namesrv:9876
 # Clients on the host:   namesrvAddr=127.0.0.1:9877
@@ -20,6 +21,7 @@ services:
     image: fingerpost:dev
     build:
       context: ../../..
+      args: [GOPROXY]
     restart: unless-stopped
     read_only: true
     cap_drop: [ALL]

@@ -1,4 +1,4 @@
-# kubectl apply -k deploy/kubernetes/console
+# Apply this through an overlay that names your image; docs/install.md has one.
 # The console works with any name servers, Java or Fingerpost: list them in NAMESRV_ADDR.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
