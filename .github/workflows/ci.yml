@@ -1,4 +1,4 @@
-# Runs what stands between a change and the main branch; .ci/run says what that is.
+# Checks each change with .ci/run. A tag such as v1.0.0 that passes is published.
 name: ci
 on:
   push:
@@ -19,6 +19,7 @@ jobs:
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/*.sum"
+      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes' API server
       # Steps install packages and make users, and HOME is where caches lie.
       - run: sudo --preserve-env=HOME,PATH,CI env "PATH=$PATH" .ci/run
         env:
@@ -36,18 +37,45 @@ jobs:
     if: github.ref_type == 'tag'
     needs: [run, vuln]
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
+    permissions:
+      contents: write # the release and its files
+      packages: write # the image
+    env:
+      TAG: ${{ github.ref_name }}
     steps:
       - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - uses: actions/setup-go@v5
         with:
           go-version: stable # the one that vuln checked
           cache: false
-      - run: make release
-        env:
-          VERSION: ${{ github.ref_name }}
-      - uses: actions/upload-artifact@v4
+      - name: Build the archives, packages and checksums
+        run: VERSION=$TAG make release
+      - uses: docker/setup-buildx-action@v3
+      - uses: docker/login-action@v3
         with:
-          name: release
-          path: dist/
-          if-no-files-found: error
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ github.token }}
+      - name: Push the image
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}
+          tags=(--tag "$image:${TAG#v}")
+          [[ $TAG == *-* ]] || tags+=(--tag "$image:latest")
+          docker buildx build --push --platform linux/amd64,linux/arm64 "${tags[@]}" \
+            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+            --build-arg "VERSION=${TAG#v}" --build-arg "COMMIT=$(git rev-parse --short=12 HEAD)" .
+      # The release may exist: GitHub's form creates it together with the tag.
+      - name: Attach the files to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          options=(--verify-tag --title "$TAG" --notes "See CHANGELOG.md.")
+          [[ $TAG != *-* ]] || options+=(--prerelease)
+          if gh release view "$TAG" >/dev/null 2>&1; then
+            gh release upload "$TAG" --clobber dist/*
+          else
+            gh release create "$TAG" "${options[@]}" dist/*
+          fi
