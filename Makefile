@@ -6,7 +6,7 @@ COMMIT  ?= $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS  = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 
 .DEFAULT_GOAL := help
-.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare chaos overload soak crash vuln check image release released record
+.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare chaos overload soak crash vuln check image release rehearsal released record
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -81,6 +81,9 @@ image: ## build the container image fingerpost:VERSION
 
 release: ## build the release files in dist/: archives, Debian packages, checksums
 	bash deploy/release dist
+
+rehearsal: ## try the package, the image and Compose in a qemu guest with systemd and Docker; needs root
+	bash deploy/check/rehearsal/run.sh
 
 released: ## check the Go API against each release, and run old clients against this server; needs the git history
 	bash .ci/run apidiff released

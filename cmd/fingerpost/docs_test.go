@@ -20,6 +20,10 @@ import (
 //
 //	<!-- run by TestCookbook -->
 //	<!-- not run: needs a broker; scenario cluster -->
+//
+// The scripts in deploy/check take blocks from the pages by name:
+//
+//	<!-- run by deploy/check: debian -->
 
 // shellBlock is a block of commands in a page.
 type shellBlock struct {
@@ -29,7 +33,7 @@ type shellBlock struct {
 }
 
 var (
-	runBy  = regexp.MustCompile(`^run by (Test\w+)$`)
+	runBy  = regexp.MustCompile(`^run by (?:(Test\w+)|deploy/check: ([a-z-]+))$`)
 	notRun = regexp.MustCompile(`^not run: (.+)$`)
 	// reasons are the valid reasons for not running a block.
 	reasons = regexp.MustCompile(`^(?:needs (?:Docker|Kubernetes|systemd|root|other hosts|the network|make|a build|a browser)|needs (?:a broker|a Java NameServer); scenario (\w+))$`)
@@ -97,14 +101,17 @@ func comment(line string) string {
 
 func TestEveryBlockIsRunOrSaysWhyNot(t *testing.T) {
 	t.Parallel()
-	scenarios, tests := interopScenarios(t), testNames(t)
+	scenarios, tests, deployed := interopScenarios(t), testNames(t), deployBlocks(t)
 	blocks := 0
 	for _, name := range docPages(t) {
 		for _, b := range shellBlocks(t, name) {
 			blocks++
 			if m := runBy.FindStringSubmatch(b.mark); m != nil {
-				if !slices.Contains(tests, m[1]) {
+				if m[1] != "" && !slices.Contains(tests, m[1]) {
 					t.Errorf("%s: there is no test %s in this package", b.at, m[1])
+				}
+				if m[2] != "" && !slices.Contains(deployed, m[2]) {
+					t.Errorf("%s: no script in deploy/check runs the block %s", b.at, m[2])
 				}
 				continue
 			}
@@ -140,6 +147,23 @@ func interopScenarios(t *testing.T) (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// deployBlocks returns the names of the blocks that the scripts in deploy/check run.
+func deployBlocks(t *testing.T) (names []string) {
+	t.Helper()
+	scripts, _ := filepath.Glob("../../deploy/check/*.sh") // the patterns are valid
+	nested, _ := filepath.Glob("../../deploy/check/*/*.sh")
+	for _, script := range slices.Concat(scripts, nested) {
+		text, err := os.ReadFile(script)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`\b(?:block|follow) ([a-z-]+)`).FindAllStringSubmatch(string(text), -1) {
+			names = append(names, m[1])
+		}
+	}
+	return names
 }
 
 // testNames returns the names of the tests in this package.

@@ -11,6 +11,8 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 )
 
+var composeFiles = []string{"../compose/compose.yaml", "../compose/nat/compose.yaml"}
+
 func read(t *testing.T, name string) []byte {
 	t.Helper()
 	b, err := os.ReadFile(name)
@@ -48,19 +50,14 @@ func TestCompose(t *testing.T) {
 		if got := *s.Environment["FINGERPOST_PEERS"]; got != "ns1:9876;ns2:9876;ns3:9876" {
 			t.Errorf("%s has the peers %s", name, got)
 		}
-		if got := s.Environment["FINGERPOST_BROKER_PROBE_TIMEOUT"]; got == nil || *got != "10s" {
-			t.Errorf("%s does not probe brokers", name)
+		if s.Environment["FINGERPOST_BROKER_PROBE_TIMEOUT"] != nil {
+			t.Errorf("%s would warn that it cannot probe the broker at 127.0.0.1", name)
 		}
 		if len(s.Volumes) != 1 || s.Volumes[0].Target != "/data" || s.Volumes[0].Source != name {
 			t.Errorf("%s keeps its state in %+v", name, s.Volumes)
 		}
 		if !s.ReadOnly || !slices.Equal(s.CapDrop, []string{"ALL"}) {
 			t.Errorf("%s may do more than it needs", name)
-		}
-		for _, port := range s.Ports {
-			if port.Target == 8876 && port.HostIP != "127.0.0.1" {
-				t.Errorf("%s shows HTTP without a credential to the network", name)
-			}
 		}
 	}
 	for name, s := range p.Services {
@@ -98,12 +95,32 @@ func equalSets(a, b []string) bool {
 	return slices.Equal(a, b)
 }
 
-// The Dockerfile has everything that the compose file expects of the image.
-func TestDockerfileServesAsComposeSays(t *testing.T) {
-	text := string(read(t, "../../Dockerfile"))
-	for _, want := range []string{"VOLUME /data\n", "EXPOSE 9876 8876\n", "USER 65532:65532\n", "ln -s /fingerpost /out/bin/sh ", "ln -s /fingerpost /out/mqnamesrv ", `HEALTHCHECK `, "FROM scratch\n"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("the Dockerfile has no %q", want)
+// The brokers have no ACL, and anybody who reaches a name server may register one.
+func TestNothingIsPublishedToTheNetwork(t *testing.T) {
+	for _, file := range composeFiles {
+		for name, s := range load(t, file).Services {
+			for _, port := range s.Ports {
+				if port.HostIP != "127.0.0.1" {
+					t.Errorf("%s: %s publishes port %s on %q", file, name, port.Published, port.HostIP)
+				}
+			}
+		}
+	}
+}
+
+// fingerpost ui prints a link with http.externalURL, or else with the port inside the container.
+func TestSignInLinksNameThePublishedPort(t *testing.T) {
+	for _, file := range composeFiles {
+		for name, s := range load(t, file).Services {
+			link := "http://localhost:8876"
+			if external := s.Environment["FINGERPOST_HTTP_EXTERNAL_URL"]; external != nil {
+				link = *external
+			}
+			for _, port := range s.Ports {
+				if port.Target == 8876 && link != "http://localhost:"+port.Published {
+					t.Errorf("%s: %s is published on port %s, but its links begin with %s", file, name, port.Published, link)
+				}
+			}
 		}
 	}
 }

@@ -1,4 +1,6 @@
-// Package check tests the files under deploy with the libraries of the programs that read
-// them: the manifests with the types of Kubernetes, the compose file with its specification.
-// It is a separate module, because these libraries are many times the size of the server.
+// Package check tests the Compose files, with the library of docker compose, and the systemd units.
+// It is a separate module, so that the server does not depend on that library.
+//
+// The scripts beside it install and run the package, the image and the manifests: docs/install.md
+// lists what each of them tests.
 package check

@@ -1,0 +1,78 @@
+# What the checks need of the machine that runs CI: tools, a Debian system, and the packages of releases.
+# shellcheck shell=bash
+# shellcheck source=lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/fingerpost-ci
+mkdir -p "$cache"
+
+skip() {
+  echo "SKIPPED: $1" >&2
+  [ "${CI:-}" != true ] || exit 1
+  exit 3 # what .ci/run counts as skipped
+}
+
+needs() {
+  local command
+  for command; do command -v "$command" >/dev/null || skip "$command is not installed"; done
+}
+
+needs_root() { [ "$EUID" -eq 0 ] || skip "$(basename "$0") needs root"; }
+
+# isolated COMMAND... runs a command with only loopback. Its processes and mounts end with it.
+isolated() {
+  unshare --net --mount --pid --fork --kill-child --mount-proc bash -c 'ip link set lo up && "$@"; exit' isolated "$@"
+}
+
+# conda_tools puts Kubernetes, etcd and actionlint on the PATH, and installs them the first time.
+conda_tools() {
+  local packages=(kubernetes-server=1.34 kubernetes-client=1.34 etcd=3 actionlint=1.7)
+  local prefix
+  prefix=$cache/conda-$(cksum <<<"${packages[*]}" | cut -d ' ' -f 1)
+  if [ ! -e "$prefix/complete" ]; then
+    needs micromamba
+    rm -rf "$prefix"
+    micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "${packages[@]}"
+    touch "$prefix/complete"
+  fi
+  PATH=$prefix/bin:$PATH
+}
+
+# unpack_debian DIRECTORY creates a small Debian system with apt, sudo and curl.
+unpack_debian() {
+  local archive=$cache/debian-bookworm.tar
+  if [ ! -e "$archive" ]; then
+    mmdebstrap --quiet --variant=apt --include=curl,sudo,passwd --format=tar bookworm "$archive.part"
+    mv "$archive.part" "$archive"
+  fi
+  mkdir -p "$1"
+  tar -xpf "$archive" --numeric-owner -C "$1"
+}
+
+# golang_standin DIRECTORY creates the root of an image that stands in for golang. The caller adds Go at
+# /usr/local/go, a module proxy at /modules, and a build cache at /gocache, which saves minutes.
+golang_standin() {
+  unpack_debian "$1"
+  printf '#!/bin/sh\nGOCACHE=/gocache GOPATH=/go GOTOOLCHAIN=local exec /usr/local/go/bin/go "$@"\n' >"$1/usr/local/bin/go"
+  chmod 755 "$1/usr/local/bin/go"
+}
+
+# copy_released_packages DIRECTORY copies the Debian package of each recorded release, which that
+# release's own tools build once.
+copy_released_packages() {
+  local record release source arch
+  arch=$(go env GOARCH)
+  mkdir -p "$1"
+  for record in "$root"/internal/testing/released/testdata/*/; do
+    release=$(basename "$record")
+    source=$(bash "$root/.ci/build-release" "$release")
+    if [ ! -e "$source/dist/SHA256SUMS" ]; then
+      rm -rf "$source/dist"
+      if [ -d "$source/deploy/release" ]; then # a Go program in the first release
+        go run -C "$source" ./deploy/release -version 0.1.0 -commit "$release" -time 1 -targets "linux/$arch"
+      else
+        VERSION=0.1.0 COMMIT=$release SOURCE_DATE_EPOCH=1 "$source/deploy/release" "$source/dist" "linux/$arch"
+      fi >"$source/dist.log" 2>&1 || fail "the package of $release: $(cat "$source/dist.log")"
+    fi
+    cp "$source"/dist/*.deb "$1/$release.deb"
+  done
+}
