@@ -255,7 +255,7 @@ func (s *Server) stopAccepting() {
 }
 
 // Shutdown stops accepting connections and waits until every connection has finished the requests
-// it has read. When ctx ends, it closes the remaining connections and returns an error.
+// it has read. When ctx ends, it closes the remaining connections, and returns an error if there were any.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.init()
 	s.mu.Lock()
@@ -283,6 +283,9 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 	s.mu.Unlock()
 	<-done
+	if n == 0 {
+		return nil
+	}
 	return fmt.Errorf("%d remoting connections were interrupted: %w", n, ctx.Err())
 }
 

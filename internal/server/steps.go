@@ -18,7 +18,10 @@ type step struct {
 }
 
 // stopMargin is how long a step may take after the deadline, to close what it was waiting for.
-const stopMargin = time.Second
+const (
+	stopMargin   = time.Second
+	marginSlices = 20
+)
 
 // add adds a step.
 func (s *steps) add(name string, stop func(context.Context) error) {
@@ -49,10 +52,18 @@ func (st step) run(ctx context.Context) error {
 		return err
 	case <-ctx.Done():
 	}
-	select {
-	case err := <-done:
-		return err
-	case <-time.After(stopMargin):
-		return errHung
+	return awaitMargin(done, time.After)
+}
+
+// awaitMargin waits for a step's result for stopMargin. That passes in slices, so that a time in which the
+// process got no CPU counts as only one of them.
+func awaitMargin(done <-chan error, after func(time.Duration) <-chan time.Time) error {
+	for range marginSlices {
+		select {
+		case err := <-done:
+			return err
+		case <-after(stopMargin / marginSlices):
+		}
 	}
+	return errHung
 }

@@ -61,3 +61,20 @@ func TestStepThatHangs(t *testing.T) {
 		close(release)
 	})
 }
+
+// A process that gets no CPU for a while wakes with its timer expired, before its step could run.
+func TestPauseIsNoHang(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		done, paused := make(chan error, 1), false
+		time.AfterFunc(stopMargin/2, func() { done <- nil })
+		after := func(d time.Duration) <-chan time.Time {
+			if !paused {
+				paused, d = true, 0
+			}
+			return time.After(d)
+		}
+		if err := awaitMargin(done, after); err != nil {
+			t.Error(err)
+		}
+	})
+}
