@@ -19,6 +19,7 @@ x-fingerpost: &fingerpost
   image: fingerpost:dev
   pull_policy: never # ns1 builds it
   restart: unless-stopped
+  stop_grace_period: 30s # a stop waits up to 20 s for clients and the disk
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

@@ -2,7 +2,7 @@
 # Runs the parts of the rehearsal in the guest of run.sh. All of them run, even after a failure.
 # shellcheck source=../lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-export PATIENCE=900 POLL=3 BUILDKIT_PROGRESS=quiet COMPOSE_PROGRESS=quiet GOPROXY=file:///modules
+export PATIENCE=600 POLL=3 BUILDKIT_PROGRESS=quiet GOPROXY=file:///modules
 
 # standin TAG INSTRUCTION... makes an image from the root with the JRE and Prometheus.
 standin() { printf '%s\n' 'FROM services' "${@:2}" | docker build --quiet --tag "$1" - >/dev/null; }
@@ -32,7 +32,7 @@ for part; do
     container) script=container.sh && import_golang ;;
     compose) script=rehearsal/compose.sh && import_golang && import_services ;;
   esac
-  if ! bash "$root/deploy/check/$script"; then
+  if ! bash "$root/deploy/check/$script" 2>&1 | cat; then # programs would animate the serial terminal
     failed+=("$part")
     sudo journalctl --no-pager --lines 20 --unit fingerpost
     # Free the ports for the next part.

@@ -37,7 +37,7 @@ StandardOutput=file:/dev/ttyS1
 [Install]
 WantedBy=multi-user.target
 END
-chroot "$guest" systemctl --quiet enable rehearsal
+ln -s ../rehearsal.service "$guest/etc/systemd/system/multi-user.target.wants/"
 
 check 'the source and the release files'
 mkdir "$guest/src"
