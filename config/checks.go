@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 )
 
 // checks are the checks of the syntax of values, by the tag in [Config]. Each error continues a

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // fileText returns the text of a properties file.

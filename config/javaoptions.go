@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"fingerpost/internal/javaopt"
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/javaopt"
+	"fingerpost/internal/input/textfile"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"fingerpost/internal/typo"
+	"fingerpost/internal/text/typo"
 )
 
 // securityKeys matches the settings without which the server may be more open than intended.

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"fingerpost/internal/typo"
+	"fingerpost/internal/text/typo"
 )
 
 // EnvPrefix is the prefix of this program's environment variables.

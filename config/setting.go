@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 	"fingerpost/registry"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"fingerpost/internal/convert"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

@@ -11,7 +11,7 @@ import (
 	"fingerpost/internal/admission/share"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

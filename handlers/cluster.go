@@ -6,7 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // listClusters returns the clusters.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 // getConfig returns the settings.

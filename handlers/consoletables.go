@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"fingerpost/api"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 func groupTable(groups ...api.ConsumerGroup) *texttable.Table {

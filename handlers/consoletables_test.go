@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 func TestNotesNameEachSourceOnce(t *testing.T) {

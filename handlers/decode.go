@@ -17,7 +17,7 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/transform"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"fingerpost/api"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

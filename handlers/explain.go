@@ -7,8 +7,8 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/overview"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -10,7 +10,7 @@ import (
 	"fingerpost/internal/convert"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/remoting/wire"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/peers"
+	"fingerpost/internal/text/lang"
 )
 
 // peerStates returns the peers. A mirror reads them more often than they are compared, so its states

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

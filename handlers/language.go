@@ -3,8 +3,8 @@ package handlers
 import (
 	"net/http"
 
-	"fingerpost/internal/lang"
-	"fingerpost/internal/negotiate"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/negotiate"
 )
 
 // language returns the language of the response.

@@ -7,8 +7,8 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/legacy"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

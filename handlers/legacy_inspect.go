@@ -7,7 +7,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/legacy"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // listBrokerTopics returns the topics of a broker.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // nameServersRetry is how long a client should wait if no name server is known.

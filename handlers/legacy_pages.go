@@ -6,7 +6,7 @@ import (
 	"html"
 
 	"fingerpost/api"
-	"fingerpost/internal/negotiate"
+	"fingerpost/internal/text/negotiate"
 	"fingerpost/openapi"
 )
 

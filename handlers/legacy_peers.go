@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 const peerCheckTimeout = 30 * time.Second

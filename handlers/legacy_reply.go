@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"fingerpost/internal/negotiate"
+	"fingerpost/internal/text/negotiate"
 )
 
 // legacyReply sets the deprecated headers, and applies legacy.forms and the deprecated parameters that shape a body.

@@ -11,7 +11,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // sortedPage is like [page] in the order of the deprecated parameter sort.

@@ -7,7 +7,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/legacy"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // withLegacyText gives a reply the text form of the first release if it has none, or if legacy.forms is on.

@@ -13,7 +13,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"fingerpost/internal/negotiate"
+	"fingerpost/internal/text/negotiate"
 )
 
 // index redirects browsers to the dashboard and lists the operations for other clients.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 )
 

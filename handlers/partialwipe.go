@@ -6,9 +6,9 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/peers"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 // partialWipeIncidents returns an incident for each broker whose writes are stopped on some name servers only.

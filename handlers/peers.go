@@ -3,7 +3,7 @@ package handlers
 import (
 	"fingerpost/api"
 	"fingerpost/internal/peers"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // maxNoted is the maximum number of differences named below the table of peers, for each.

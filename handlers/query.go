@@ -11,7 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // query is the query parameters of a request with the errors found in them, which are reported

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/negotiate"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/negotiate"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // setupIncidents returns what the settings of this server ask for, and clients or brokers do not get.

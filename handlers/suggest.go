@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"fingerpost/internal/typo"
+	"fingerpost/internal/text/typo"
 )
 
 const (

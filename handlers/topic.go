@@ -8,9 +8,9 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/overview"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

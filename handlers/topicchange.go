@@ -10,7 +10,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

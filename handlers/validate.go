@@ -16,7 +16,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // validation validates bodies by the tags of the API's types. Only syntax is checked here; the

@@ -10,7 +10,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/negotiate"
+	"fingerpost/internal/text/negotiate"
 	"fingerpost/internal/watch"
 )
 

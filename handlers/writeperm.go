@@ -3,7 +3,7 @@ package handlers
 import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

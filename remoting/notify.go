@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"fingerpost/internal/negotiate"
+	"fingerpost/internal/text/negotiate"
 )
 
 // Mount is the path below which the dashboard is served. A reverse proxy may add a prefix,

@@ -6,7 +6,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/cli"
-	"fingerpost/internal/javaopt"
+	"fingerpost/internal/input/javaopt"
 	"fingerpost/internal/server"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"fingerpost/config"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // settingsFlags are the flags of commands that read settings.

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/alecthomas/kong"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // translate translates the help of a command, its arguments and its subcommands.

@@ -10,7 +10,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/cli"
-	"fingerpost/internal/fileperm"
+	"fingerpost/internal/input/fileperm"
 	"fingerpost/internal/server"
 )
 

@@ -14,8 +14,8 @@ import (
 	"fingerpost/api"
 	"fingerpost/config"
 	"fingerpost/internal/cli"
-	"fingerpost/internal/javaopt"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/input/javaopt"
+	"fingerpost/internal/text/texttable"
 )
 
 // readOnly is the settings' file for all commands but serve: only the server repairs and saves

@@ -11,9 +11,9 @@ import (
 	"github.com/gofrs/flock"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/input/textfile"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/server"
-	"fingerpost/internal/textfile"
 )
 
 // curlrcCmd is `fingerpost curlrc`. With its output in a file for curl -K, the token appears

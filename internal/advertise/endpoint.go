@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 )
 
 // endpoint is an address in canonical form. The port is 0 if there is none.

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
-	"fingerpost/internal/reload"
+	"fingerpost/internal/input/reload"
 )
 
 func put(t *testing.T, file, text string) {

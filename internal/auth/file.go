@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // entry is a line of one of the files.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"fingerpost/internal/reload"
+	"fingerpost/internal/input/reload"
 )
 
 // Options configure an [Authenticator].

@@ -12,7 +12,7 @@ import (
 	"runtime"
 	"strings"
 
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // NewToken returns a token with 256 random bits.

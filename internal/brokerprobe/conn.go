@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"fingerpost/internal/lang"
 	"fingerpost/internal/reach"
+	"fingerpost/internal/text/lang"
 )
 
 func TestSuggestedRule(t *testing.T) {

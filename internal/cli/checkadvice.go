@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"fingerpost/internal/advertise"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/reach"
+	"fingerpost/internal/text/lang"
 )
 
 // checkAdvice returns what would make the unusable brokers reachable, as lines of text.

@@ -3,9 +3,9 @@ package cli
 import (
 	"strings"
 
-	"fingerpost/internal/lang"
 	"fingerpost/internal/reach"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 // text returns the table of brokers with the findings and the advice below it.

@@ -8,7 +8,7 @@ import (
 
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 // Drain is `fingerpost drain`.

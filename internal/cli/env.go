@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // Environment variables that the commands read, and the server does not.

@@ -7,7 +7,7 @@ import (
 	"net/url"
 
 	"fingerpost/api"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // legacyEventFilters are the hidden filters of `fingerpost events`.

@@ -9,7 +9,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/peers"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // legacyDiffFlags are the hidden flags of `fingerpost diff`. A token is sent to both servers.

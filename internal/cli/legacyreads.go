@@ -14,7 +14,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/nsclient"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"io"
 
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // result is output that a command formats itself, instead of printing a response.

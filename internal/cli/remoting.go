@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )

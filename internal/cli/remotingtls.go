@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"fmt"
 
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // remotingTLS are the flags for TLS to remoting ports. The modes are those of peers.tls.

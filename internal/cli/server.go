@@ -15,7 +15,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // Server are the flags of commands that use the REST API.

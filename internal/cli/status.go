@@ -14,8 +14,8 @@ import (
 	"syscall"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
 	"fingerpost/internal/nsclient"
+	"fingerpost/internal/text/lang"
 	"fingerpost/remoting/wire"
 )
 

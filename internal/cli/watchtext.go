@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // itemText returns the lines for an item of a watch: one per change, and comments that start with #.

@@ -8,7 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/console/topicplan"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

@@ -5,7 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

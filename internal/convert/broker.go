@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

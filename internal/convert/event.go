@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )

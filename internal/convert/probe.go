@@ -2,7 +2,7 @@ package convert
 
 import (
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"time"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // event is a kind of thing that happens.

@@ -3,7 +3,7 @@ package headline
 import (
 	"testing"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

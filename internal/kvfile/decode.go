@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // Decode parses the output of [Encode] or a file of the Java NameServer. Empty input is an empty

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/textfile"
 )
 
 // Table is the key-value table: namespace, key, value.

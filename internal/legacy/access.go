@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 
 	"fingerpost/config"
-	"fingerpost/internal/reload"
+	"fingerpost/internal/input/reload"
 	"fingerpost/remoting/wire"
 )
 

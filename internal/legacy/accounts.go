@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"fingerpost/internal/reload"
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/reload"
+	"fingerpost/internal/input/textfile"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/texttable"
 )
 
 // Table returns the text form that a response body had in the first release, or nil if that is the current one.

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/addrlist"
+	"fingerpost/internal/input/addrlist"
 	"fingerpost/remoting/wire"
 )
 

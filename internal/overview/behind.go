@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // behind is the kind of the incident that lasts while clients get their routes from a peer.

@@ -8,7 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // past is the answers of the last day: the first one whole, of each later one what was new.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/addrlist"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/input/addrlist"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // registering is the kind of the incident that lasts while brokers have yet to register after a restart.

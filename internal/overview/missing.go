@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

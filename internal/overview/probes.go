@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // WithoutTopicNames returns a copy for callers who may not list topics. l is the language of a.

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

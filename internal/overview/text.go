@@ -9,8 +9,8 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
-	"fingerpost/internal/lang"
-	"fingerpost/internal/texttable"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 // Text returns the overview for a terminal: the answer, why, and the clusters and brokers.

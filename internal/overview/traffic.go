@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // Kinds of incidents that are found by reading brokers.

@@ -5,8 +5,8 @@ import (
 	"net"
 	"strconv"
 
-	"fingerpost/internal/addrlist"
 	"fingerpost/internal/brokerprobe"
+	"fingerpost/internal/input/addrlist"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )

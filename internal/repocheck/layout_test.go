@@ -33,17 +33,17 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true},
 	"web": {
-		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/negotiate", "internal/watch"},
+		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/text/negotiate", "internal/watch"},
 		// Its tests run the real dashboard.
 		tests: []string{"static", "internal/testing/nstest"},
 	},
 	"static": {stdOnly: true},
-	"config": {ours: []string{"registry", "api", "internal/addrlist", "internal/advertise", "internal/javaopt", "internal/textfile", "internal/typo"}},
+	"config": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/advertise", "internal/input/javaopt", "internal/input/textfile", "internal/text/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/advertise", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/lang", "internal/legacy", "internal/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/texttable", "internal/typo", "internal/watch"},
+		ours:  []string{"registry", "api", "internal/advertise", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/text/lang", "internal/legacy", "internal/text/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/text/texttable", "internal/text/typo", "internal/watch"},
 		tests: []string{"remoting", "web"}, // as peers, and the feed
 	},
 	// Generates the API description from the handlers and their comments.
@@ -53,46 +53,46 @@ var rooms = map[string]room{
 	// The server, which the command and tests start.
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
-	"internal/auth":    {ours: []string{"internal/reload", "internal/admission/share", "internal/textfile"}},
-	"internal/convert": {ours: []string{"registry", "api", "internal/advertise", "internal/lang", "remoting/wire"}, stdOnly: true},
+	"internal/auth":    {ours: []string{"internal/input/reload", "internal/admission/share", "internal/input/textfile"}},
+	"internal/convert": {ours: []string{"registry", "api", "internal/advertise", "internal/text/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
-	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/lang"}},
+	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"registry", "api", "internal/addrlist", "internal/headline", "internal/convert", "internal/lang", "internal/texttable"}},
+	"internal/overview": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
 	// A test program that runs the server; not part of the product.
 	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
 	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
-	"internal/kvfile":             {ours: []string{"internal/textfile"}, stdOnly: true},
-	"internal/textfile":           {},              // the encodings of text files
-	"internal/fileperm":           {stdOnly: true}, // why access to a file was denied
-	"internal/addrlist":           {stdOnly: true}, // RocketMQ's addresses
-	"internal/javaopt":            {stdOnly: true}, // system properties in JAVA_OPT
+	"internal/kvfile":             {ours: []string{"internal/input/textfile"}, stdOnly: true},
+	"internal/input/textfile":     {},              // the encodings of text files
+	"internal/input/fileperm":     {stdOnly: true}, // why access to a file was denied
+	"internal/input/addrlist":     {stdOnly: true}, // RocketMQ's addresses
+	"internal/input/javaopt":      {stdOnly: true}, // system properties in JAVA_OPT
 	"internal/admission/share":    {stdOnly: true}, // what each address uses
 	"internal/admission/httpconn": {ours: []string{"internal/admission/share"}, stdOnly: true},
-	"internal/reload":             {stdOnly: true}, // files that are read again when they change
-	"internal/lang":               {ours: []string{"registry", "api"}, stdOnly: true},
-	"internal/headline":           {ours: []string{"registry", "api", "internal/convert", "internal/lang"}, stdOnly: true},
+	"internal/input/reload":       {stdOnly: true}, // files that are read again when they change
+	"internal/text/lang":          {ours: []string{"registry", "api"}, stdOnly: true},
+	"internal/headline":           {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}, stdOnly: true},
 	// A client for other name servers; its tests use a real one.
-	"internal/nsclient": {ours: []string{"internal/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
+	"internal/nsclient": {ours: []string{"internal/input/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.
 	"internal/peers":          {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/testing/nstest"}},
 	"internal/testing/nstest": {ours: []string{"remoting/wire"}},
 	// Finds the brokers that have stopped responding.
-	"internal/brokerprobe": {ours: []string{"internal/addrlist", "registry", "remoting/wire"}, stdOnly: true},
+	"internal/brokerprobe": {ours: []string{"internal/input/addrlist", "registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
 	"internal/console/mirror": {
 		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
 	},
-	"internal/console/traffic": {ours: []string{"registry", "api", "internal/addrlist", "internal/console/brokers", "internal/convert"}},
+	"internal/console/traffic": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/console/brokers", "internal/convert"}},
 	"internal/console/topicplan": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/lang"},
+		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/text/lang"},
 		tests: []string{"internal/nsclient"},
 	},
 	"internal/console": {
 		ours: []string{
-			"internal/console/topicplan", "internal/lang",
+			"internal/console/topicplan", "internal/text/lang",
 			"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/nsclient", "internal/console/traffic",
 		},
 		tests: []string{"internal/testing/nstest"},
@@ -100,24 +100,24 @@ var rooms = map[string]room{
 	// Queries of the command line to running servers, over REST or remoting.
 	"internal/cli": {ours: []string{
 		"api", "registry", "internal/advertise", "internal/reach", "internal/auth", "internal/convert", "remoting/wire",
-		"internal/lang", "internal/nsclient", "internal/peers", "internal/texttable", "internal/addrlist", "internal/textfile",
+		"internal/text/lang", "internal/nsclient", "internal/peers", "internal/text/texttable", "internal/input/addrlist", "internal/input/textfile",
 	}},
 	// Text tables, for text responses of the API and for the command line.
-	"internal/texttable": {},
-	"internal/typo":      {stdOnly: true}, // how similar names are
+	"internal/text/texttable": {},
+	"internal/text/typo":      {stdOnly: true}, // how similar names are
 	// The form of an HTTP response, by the Accept headers.
-	"internal/negotiate": {ours: []string{"internal/lang"}},
-	"internal/repocheck": {tests: []string{"config", "handlers", "internal/lang", "static"}},
-	"internal/reach":     {ours: []string{"internal/addrlist", "internal/brokerprobe", "internal/nsclient", "remoting/wire"}},
-	"internal/advertise": {ours: []string{"internal/addrlist", "registry"}, stdOnly: true},
+	"internal/text/negotiate": {ours: []string{"internal/text/lang"}},
+	"internal/repocheck":      {tests: []string{"config", "handlers", "internal/text/lang", "static"}},
+	"internal/reach":          {ours: []string{"internal/input/addrlist", "internal/brokerprobe", "internal/nsclient", "remoting/wire"}},
+	"internal/advertise":      {ours: []string{"internal/input/addrlist", "registry"}, stdOnly: true},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
 	// Deprecated features. It never imports a package that serves a port.
 	"internal/legacy": {
 		ours: []string{
 			"registry", "api", "config", "remoting/wire", "internal/auth", "internal/convert", "internal/kvfile",
-			"internal/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/reload", "internal/admission/share",
-			"internal/textfile", "internal/texttable", "internal/typo", "internal/watch",
+			"internal/text/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/input/reload", "internal/admission/share",
+			"internal/input/textfile", "internal/text/texttable", "internal/text/typo", "internal/watch",
 		},
 		tests: []string{"remoting", "internal/testing/nstest"},
 	},

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 var namedPlaceholder = regexp.MustCompile(`\{(\w+)\}`)

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"fingerpost/config"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 //go:generate go test . -run TestSettingsPages -update

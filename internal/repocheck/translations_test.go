@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"fingerpost/handlers"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/static"
 )
 
@@ -70,18 +70,18 @@ func TestTranslations(t *testing.T) {
 	}
 	for text := range texts {
 		if text != "" && !lang.Chinese.Has(text) {
-			t.Logf("internal/lang/zh-CN.json lacks %q", text)
+			t.Logf("internal/text/lang/zh-CN.json lacks %q", text)
 		}
 	}
 	var catalogue map[string]string
 	if b, err := lang.Files.ReadFile("zh-CN.json"); err != nil || json.Unmarshal(b, &catalogue) != nil {
-		t.Fatal("internal/lang/zh-CN.json cannot be read")
+		t.Fatal("internal/text/lang/zh-CN.json cannot be read")
 	}
 	for text := range catalogue {
 		// Errors in the code begin with a lower-case letter and have no full stop.
 		core := strconv.Quote(strings.TrimSuffix(text[1:], "."))
 		if !texts[text] && !strings.Contains(code, core[1:len(core)-1]) {
-			t.Logf("internal/lang/zh-CN.json has %q, which is used nowhere", text)
+			t.Logf("internal/text/lang/zh-CN.json has %q, which is used nowhere", text)
 		}
 	}
 }

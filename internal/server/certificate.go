@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/reload"
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/reload"
+	"fingerpost/internal/input/textfile"
 )
 
 // certificate is the certificate of a port. It is read again when its files change.

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"fingerpost/config"
-	"fingerpost/internal/reload"
+	"fingerpost/internal/input/reload"
 )
 
 // newPair writes a certificate of that name and its key.

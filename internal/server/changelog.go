@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"fingerpost/internal/headline"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

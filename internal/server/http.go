@@ -22,7 +22,7 @@ import (
 	"fingerpost/handlers"
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 	"fingerpost/static"
 	"fingerpost/web"

@@ -10,8 +10,8 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"fingerpost/internal/console/brokers"
-	"fingerpost/internal/reload"
-	"fingerpost/internal/textfile"
+	"fingerpost/internal/input/reload"
+	"fingerpost/internal/input/textfile"
 )
 
 const maxKeyFile = 1 << 20

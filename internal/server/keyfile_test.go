@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"fingerpost/internal/console/brokers"
-	"fingerpost/internal/reload"
+	"fingerpost/internal/input/reload"
 )
 
 func TestReadKey(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/term"
 
 	"fingerpost/config"
-	"fingerpost/internal/fileperm"
+	"fingerpost/internal/input/fileperm"
 )
 
 // newLog returns the log. Its format is that of log.format; "auto" is text on a terminal and JSON

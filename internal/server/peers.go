@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"fingerpost/config"
+	"fingerpost/internal/input/reload"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
-	"fingerpost/internal/reload"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 

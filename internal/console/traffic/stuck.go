@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"fingerpost/internal/addrlist"
 	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/input/addrlist"
 )
 
 const (

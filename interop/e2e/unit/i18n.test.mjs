@@ -6,7 +6,7 @@ import { gap, number, pick, rich, t, use } from '../../../static/lib/i18n.js';
 import { duration } from '../../../static/lib/format.js';
 import { word } from '../../../static/lib/words.js';
 
-const chinese = JSON.parse(readFileSync(path.resolve(import.meta.dirname, '../../../internal/lang/zh-CN.json'), 'utf8'));
+const chinese = JSON.parse(readFileSync(path.resolve(import.meta.dirname, '../../../internal/text/lang/zh-CN.json'), 'utf8'));
 const topics = ['{n} topic', '{n} topics'];
 
 test('English is what the code says, with values put in', () => {

@@ -38,7 +38,7 @@ func TestCatalogueIsSorted(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if catalogue, _ := Files.ReadFile("zh-CN.json"); !bytes.Equal(sorted.Bytes(), catalogue) {
-		t.Error("zh-CN.json is not sorted, or has a text twice: run go test ./internal/lang -update")
+		t.Error("zh-CN.json is not sorted, or has a text twice: run go test ./internal/text/lang -update")
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-openapi/runtime/server-middleware/negotiate/header"
 
-	"fingerpost/internal/lang"
+	"fingerpost/internal/text/lang"
 )
 
 // ContentType returns the media type that the caller prefers. The first offer is the default.
