@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"net/http"
 	"strings"
 	"time"
@@ -13,27 +12,15 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// sessionCookie is the name of the cookie that carries a session, without its port.
-const sessionCookie = "fingerpost_session"
-
-// cookieName returns the name of the session's cookie. It contains the port, because browsers send
-// cookies to all ports of a host, and several servers may be forwarded to localhost.
-func cookieName(r *http.Request) string {
-	if _, port, _ := net.SplitHostPort(r.Host); port != "" {
-		return sessionCookie + "_" + port
-	}
-	return sessionCookie
-}
-
 // identify authenticates the caller. An invalid credential is refused even if the operation needs
 // none.
 func (c *call) identify() (err error) {
 	if header := c.r.Header["Authorization"]; len(header) > 0 && header[0] != "" {
-		c.who, err = c.h.authorization(c, header[0])
+		c.who, err = c.authorization(header[0])
 		return err
 	}
 	if c.r.TLS != nil && len(c.r.TLS.VerifiedChains) > 0 {
-		if who, ok := c.h.deps.Auth.Certificate(c.r.TLS.PeerCertificates[0]); ok {
+		if who, ok := c.srv.opts.auth.Certificate(c.r.TLS.PeerCertificates[0]); ok {
 			c.who = who
 			return nil
 		}
@@ -41,37 +28,37 @@ func (c *call) identify() (err error) {
 	if c.r.Header["Cookie"] != nil {
 		if cookie, err := c.r.Cookie(cookieName(c.r)); err == nil {
 			var ok bool
-			if c.who, c.ends, ok = c.h.sessions.Lookup(cookie.Value); ok {
+			if c.who, c.ends, ok = c.srv.sessions.Lookup(cookie.Value); ok {
 				return nil
 			}
 		}
 	}
-	c.who = c.h.anonymous
+	c.who = c.srv.anonymous
 	return nil
 }
 
 // authorization checks the credential in an Authorization header.
-func (h *Handler) authorization(c *call, header string) (auth.Principal, error) {
+func (c *call) authorization(header string) (auth.Principal, error) {
 	scheme, rest, _ := strings.Cut(header, " ")
 	var who auth.Principal
 	err := auth.ErrUnknown
 	switch {
 	case strings.EqualFold(scheme, "Bearer"):
-		who, err = h.deps.Auth.Bearer(strings.TrimSpace(rest))
+		who, err = c.srv.opts.auth.Bearer(strings.TrimSpace(rest))
 	case strings.EqualFold(scheme, "Basic"):
 		if name, password, ok := c.r.BasicAuth(); ok {
-			if err := c.checkFailedLogins(); err != nil {
+			if err := c.checkLoginRate(false); err != nil {
 				return who, err
 			}
-			who, err = h.deps.Auth.Password(c.r.Context(), c.address(), name, password)
+			who, err = c.srv.opts.auth.Password(c.r.Context(), c.address(), name, password)
 		}
 	}
-	return who, h.credentialProblem(c, strings.ToLower(scheme), err)
+	return who, c.credentialProblem(strings.ToLower(scheme), err)
 }
 
 // credentialProblem returns the problem for an error of authentication. It counts and logs invalid
 // credentials.
-func (h *Handler) credentialProblem(c *call, scheme string, err error) error {
+func (c *call) credentialProblem(scheme string, err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -87,18 +74,28 @@ func (h *Handler) credentialProblem(c *call, scheme string, err error) error {
 	default:
 		scheme = "other"
 	}
-	h.metrics.authFailures.WithLabelValues(scheme).Inc()
-	h.log.Warn("invalid credential", "scheme", scheme, "addr", c.r.RemoteAddr, "req_id", c.id)
-	if err := c.countFailedLogin(); err != nil {
+	c.srv.metrics.authFailures.WithLabelValues(scheme).Inc()
+	c.srv.opts.log.Warn("invalid credential", "scheme", scheme, "addr", c.r.RemoteAddr, "req_id", c.id)
+	if err := c.checkLoginRate(true); err != nil {
 		return err
 	}
 	return newProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }
 
-// Authenticate returns the caller's role, for handlers such as the feed that check it repeatedly. ok
-// is false for an invalid credential or a caller without a role.
-func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
-	c := &call{h: h, r: r}
+// checkLoginRate applies [limits.loginDelay]. Valid tokens are always accepted: they cannot be guessed, and nobody must
+// be able to lock out others at the same address.
+func (c *call) checkLoginRate(failed bool) error {
+	delay := c.srv.opts.limits.loginDelay
+	isRecheck := c.ResponseWriter == nil || c.waited // of a watch that is already open
+	if delay == nil || isRecheck {
+		return nil
+	}
+	return rateLimited(delay(c.address(), failed))
+}
+
+// Authenticate returns the role of a request's credential. ok is false if that is invalid or has no role.
+func (s *server) Authenticate(r *http.Request) (role string, ok bool) {
+	c := &call{srv: s, r: r}
 	if err := c.identify(); err != nil || c.who.Role == auth.None {
 		return "", false
 	}
@@ -119,19 +116,19 @@ func (c *call) authorize(need auth.Role) error {
 }
 
 // audit logs an attempt to change something, whether it succeeded or not.
-func (h *Handler) audit(c *call) {
+func (c *call) audit() {
 	level := slog.LevelInfo
-	if c.op.action == actionHeartbeat {
+	if c.op.frequent {
 		level = slog.LevelDebug
 	}
-	if !h.log.Enabled(context.Background(), level) {
+	if !c.srv.opts.log.Enabled(context.Background(), level) {
 		return
 	}
 	var named []string
 	for _, value := range c.pathParams() {
 		named = append(named, value)
 	}
-	h.log.LogAttrs(context.Background(), level, "audit",
+	c.srv.opts.log.LogAttrs(context.Background(), level, "audit",
 		slog.String("action", c.op.action), slog.String("subject", cmp.Or(c.subject, strings.Join(named, "/"))),
 		slog.String("result", cmp.Or(c.result, "ok")), slog.Int("status", c.status),
 		slog.String("principal", c.who.Name), slog.String("role", c.who.Role.String()), slog.String("addr", c.address().String()),

@@ -12,18 +12,18 @@ import (
 )
 
 // wantsAdvertised reports whether the caller has requested advertised addresses.
-func (c *call) wantsAdvertised() bool { return c.query.flag("advertised") }
+func wantsAdvertised(c *call) bool { return c.query.flag("advertised") }
 
 // withRequestedAddresses returns a route with advertised addresses if the caller wants them.
-func (c *call) withRequestedAddresses(rt *registry.Route) *registry.Route {
-	if !c.wantsAdvertised() {
+func withRequestedAddresses(c *call, rt *registry.Route) *registry.Route {
+	if !wantsAdvertised(c) {
 		return rt
 	}
 	return advertise.Of(c.snap).Route(rt)
 }
 
 // advertiseNotes explains which members of a group may be unreachable under their advertised addresses.
-func (c *call) advertiseNotes(g *registry.Group) []api.Note {
+func advertiseNotes(c *call, g *registry.Group) []api.Note {
 	table := advertise.Of(c.snap)
 	if table == nil {
 		return nil

@@ -25,7 +25,7 @@ func (e *env) advertise(text string) {
 func (e *env) getWaiting(change func(), path string, headers ...string) *answer {
 	done := make(chan *answer, 1)
 	go func() { done <- e.get(path+"&wait=20s", headers...) }()
-	for e.h.waits.count() == 0 && len(done) == 0 {
+	for e.h.server.Load().LongPolls == 0 && len(done) == 0 {
 		time.Sleep(time.Millisecond)
 	}
 	change()

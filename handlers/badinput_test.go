@@ -164,12 +164,11 @@ func TestTypesOfBodies(t *testing.T) {
 // The server does not wait for ever for a body, and least for that of a caller without a
 // credential.
 func TestBodyThatDoesNotCome(t *testing.T) {
-	e := newEnv(t)
-	for request, timeout := range map[string]time.Duration{
-		"PUT /api/v1/brokers/b/members/0 HTTP/1.1\r\nAuthorization: Bearer " + e.token: 60 * time.Millisecond,
-		"POST /api/v1/session HTTP/1.1": time.Minute / 100,
+	e := newEnv(t, func(d *Deps) { d.Legacy.Limits.BodyTimeout = 100 * time.Millisecond })
+	for _, request := range []string{
+		"PUT /api/v1/brokers/b/members/0 HTTP/1.1\r\nAuthorization: Bearer " + e.token,
+		"POST /api/v1/session HTTP/1.1",
 	} {
-		e.h.bodyTimeout = timeout
 		conn, err := net.Dial("tcp", e.srv.Listener.Addr().String())
 		if err != nil {
 			t.Fatal(err)

@@ -3,7 +3,6 @@ package handlers
 import (
 	"cmp"
 	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 
@@ -33,23 +32,16 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 	if err := c.TakeTurn(); err != nil {
 		return reply{}, err
 	}
-	if c.query.values == nil {
-		c.query.values = make(url.Values)
-	}
-	c.query.values["topic"] = body.Topics
-	c.query.values.Set("zone", valueOr(body.Zone, ""))
-	c.query.values.Set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
+	c.query.set("topic", body.Topics...)
+	c.query.set("zone", valueOr(body.Zone, ""))
+	c.query.set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
 	if body.Advertised {
-		c.query.values.Set("advertised", "true")
+		c.query.set("advertised", "true")
 	}
-	c.snap = h.deps.Registry.Snapshot()
+	c.Refresh()
 	rep, err := h.listRoutes(c)
-	if err != nil {
-		return reply{}, err
-	}
-	rep = c.tagged(rep)
-	rep.etag = c.contentTag("", rep.body)
-	return rep, nil
+	rep.readOnly = true
+	return rep, err
 }
 
 // beatMembers renews several registrations.
@@ -67,14 +59,11 @@ func (h *Handler) beatMembers(c *call) (reply, error) {
 		return reply{}, err
 	}
 	c.subject = strconv.Itoa(len(body.Members)) + " members"
-	if err := c.limitHeartbeatBatch(len(body.Members)); err != nil {
-		return reply{}, err
-	}
 	out := api.BeatResults{Revision: c.revision(c.snap.Revision)}
 	for _, m := range body.Members {
 		result := api.BeatResult{BrokerName: m.BrokerName, BrokerID: *m.BrokerID, Status: http.StatusOK}
-		if result.Pulse, err = c.renewMember(m); err != nil {
-			result.Problem = problemOf(err).render(language(c.r), c.id)
+		if result.Pulse, err = h.renewMember(c, m); err != nil {
+			result.Problem = problemOf(err).render(c.Language(), c.id)
 			result.Status = result.Problem.Status
 		}
 		out.Items = append(out.Items, result)
@@ -83,17 +72,17 @@ func (h *Handler) beatMembers(c *call) (reply, error) {
 }
 
 // renewMember handles one heartbeat.
-func (c *call) renewMember(m api.MemberBeat) (*api.Pulse, error) {
+func (h *Handler) renewMember(c *call, m api.MemberBeat) (*api.Pulse, error) {
 	if !c.who.MayRegister(m.BrokerName) {
 		allowed := strings.Join(c.who.Brokers, ", ")
 		return nil, newProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.who.Name, "allowed", allowed, "broker", m.BrokerName)
 	}
-	l, err := c.h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, c.claim())
+	l, err := h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, claim(c))
 	if err != nil {
 		return nil, err
 	}
-	c.h.metrics.heartbeats.Inc()
+	h.metrics.heartbeats.Inc()
 	version := convert.DataVersion(l.Version)
 	return &api.Pulse{
 		NextHeartbeatMillis: nextHeartbeat(l.Timeout),

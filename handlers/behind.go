@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -29,49 +30,51 @@ func behindProblem() *problem {
 	return p
 }
 
+// confirmedError is the error of a read for which a peer has found nothing either.
+type confirmedError struct{ error }
+
+func (e confirmedError) Unwrap() error { return e.error }
+
 // unlessBehind replaces the error of a read that found nothing, if this server is behind and no peer has
 // confirmed it.
-func (c *call) unlessBehind(err error) error {
-	if c.confirmed || !c.isRead() || !slices.Contains(missingFromRegistry, problemOf(err).code) || !c.h.deps.Peers.Behind() {
-		return err
+func (h *Handler) unlessBehind(c *call, err error) error {
+	_, confirmed := errors.AsType[confirmedError](err)
+	foundNothing := c.isRead() && slices.Contains(missingFromRegistry, problemOf(err).code)
+	if foundNothing && !confirmed && h.deps.Peers.Behind() {
+		return behindProblem()
 	}
-	return behindProblem()
+	return err
 }
 
-// outsideTurn runs a request to a peer, during which others may have the caller's turn.
-func outsideTurn[T any](c *call, fetch func() (T, error)) (T, error) {
-	hadTurn := c.turn != nil
-	c.EndTurn()
-	result, err := fetch()
-	if hadTurn && err == nil {
-		err = c.TakeTurn()
+// pollInterval returns how often long polls repeat their read while the answer may come from a peer, else 0.
+func (h *Handler) pollInterval() time.Duration {
+	if h.deps.Peers.MayBeBehind() {
+		return peerPollInterval
 	}
-	c.snap = c.h.deps.Registry.Snapshot()
-	return result, err
+	return 0
 }
 
 // peerRoute returns a peer's route as selected by the query. It returns nil if this server's registry
-// decides, and fails if no peer answers for a topic that is unknown here.
-func (c *call) peerRoute(topic string) (*registry.Route, error) {
-	if !c.h.deps.Peers.Behind() {
-		return nil, nil
+// decides, and fails if no peer answers for a topic that is unknown here. answered is whether a peer did.
+func (h *Handler) peerRoute(c *call, topic string) (rt *registry.Route, answered bool, err error) {
+	if !h.deps.Peers.Behind() {
+		return nil, false, nil
 	}
-	rt, err := outsideTurn(c, func() (*registry.Route, error) { return c.h.deps.Peers.Route(topic) })
-	c.confirmed = err == nil
+	rt, err = outsideTurn(c, func() (*registry.Route, error) { return h.deps.Peers.Route(topic) })
 	switch {
 	case err != nil && c.snap.Topic(topic) == nil:
-		return nil, behindProblem()
+		return nil, false, behindProblem()
 	case rt == nil:
-		return nil, nil
-	case c.wantsTrueIDs():
+		return nil, err == nil, nil
+	case wantsTrueIDs(c):
 		rt = withoutActing(rt)
 	}
-	return c.forZone(rt), nil
+	return forZone(c, rt), true, nil
 }
 
 // peerRoutes is peerRoute for several topics.
-func (c *call) peerRoutes(topics []string) (map[string]*registry.Route, error) {
-	if !c.h.deps.Peers.Behind() {
+func (h *Handler) peerRoutes(c *call, topics []string) (map[string]*registry.Route, error) {
+	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
 	routes := make(map[string]*registry.Route, len(topics))
@@ -81,7 +84,7 @@ func (c *call) peerRoutes(topics []string) (map[string]*registry.Route, error) {
 			return nil, behindProblem()
 		}
 		var err error
-		if routes[topic], err = c.peerRoute(topic); err != nil {
+		if routes[topic], _, err = h.peerRoute(c, topic); err != nil {
 			return nil, err
 		}
 	}
@@ -89,11 +92,11 @@ func (c *call) peerRoutes(topics []string) (map[string]*registry.Route, error) {
 }
 
 // peerGroups is like peerRoute for all brokers.
-func (c *call) peerGroups() ([]*registry.Group, error) {
-	if !c.h.deps.Peers.Behind() {
+func (h *Handler) peerGroups(c *call) ([]*registry.Group, error) {
+	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	groups, err := outsideTurn(c, c.h.deps.Peers.Groups)
+	groups, err := outsideTurn(c, h.deps.Peers.Groups)
 	if err != nil && len(c.snap.Groups()) == 0 {
 		return nil, behindProblem()
 	}
@@ -112,14 +115,14 @@ func withoutActing(rt *registry.Route) *registry.Route {
 }
 
 // peerRouteTable is routeTable for a peer's route, which does not tell the state of brokers.
-func (c *call) peerRouteTable(topic string, rt *registry.Route) *texttable.Table {
-	tb, about := c.newRouteTable(topic)
+func peerRouteTable(c *call, topic string, rt *registry.Route) *texttable.Table {
+	tb := newRouteTable()
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
 		for _, m := range b.Addrs {
 			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, "", m.Addr, "", "")
 		}
 	}
-	tb.Note("topic %s  fetched from a peer", about)
+	tb.Note("topic %s  fetched from a peer", texttable.Cell(topic))
 	return tb
 }

@@ -84,7 +84,7 @@ func TestLongPollFollowsThePeer(t *testing.T) {
 	e, p := newEnvBehind(t)
 	etag := e.await(v1+"/topics/Orders/route", http.StatusOK).Header.Get("ETag")
 	go func() {
-		for e.h.waits.count() == 0 && t.Context().Err() == nil {
+		for e.h.server.Load().LongPolls == 0 && t.Context().Err() == nil {
 			time.Sleep(time.Millisecond)
 		}
 		p.put(t, 16)

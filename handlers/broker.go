@@ -13,8 +13,8 @@ import (
 	"fingerpost/registry"
 )
 
-// group returns the broker group named in the path.
-func (c *call) group() (*registry.Group, error) {
+// findBroker returns the broker group named in the path.
+func findBroker(c *call) (*registry.Group, error) {
 	name := c.param("brokerName")
 	if g := c.snap.Group(name); g != nil {
 		return g, nil
@@ -29,9 +29,9 @@ func (c *call) group() (*registry.Group, error) {
 }
 
 // goneMembers returns the members that left within the last day and are not back.
-func (c *call) goneMembers(v *convert.View) []api.Member {
+func (h *Handler) goneMembers(c *call, v *convert.View) []api.Member {
 	out := []api.Member{}
-	for _, l := range c.h.deps.Overview.Left() {
+	for _, l := range h.deps.Overview.Left() {
 		out = append(out, v.GoneMember(&l.MemberInfo, l.At, l.Reason))
 	}
 	return out
@@ -75,12 +75,12 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 	states := c.query.words("state", "live", "late", "gone", "all")
 	sources := c.query.words("source", "remoting", "rest")
 	fits := func(m api.Member) bool {
-		return c.matches(m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
+		return matches(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
 			(len(zones) == 0 || m.ZoneName != nil && slices.ContainsFunc(zones, func(z string) bool { return strings.EqualFold(z, *m.ZoneName) })) &&
 			(len(sources) == 0 || slices.Contains(sources, m.Source)) &&
 			(len(states) == 0 || slices.Contains(states, m.State) || slices.Contains(states, "all"))
 	}
-	v := c.view()
+	v := h.view(c)
 	sets := make(map[string]api.BrokerSet)
 	for _, g := range c.snap.Groups() {
 		set := v.BrokerSet(g)
@@ -90,7 +90,7 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 		}
 	}
 	if slices.Contains(states, "all") || slices.Contains(states, convert.StateGone) {
-		for _, m := range c.goneMembers(v) {
+		for _, m := range h.goneMembers(c, v) {
 			if fits(m) {
 				addGone(sets, m)
 			}
@@ -103,7 +103,7 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 		out.Items = append(out.Items, sets[n])
 	}
 	return reply{body: out, table: func() *texttable.Table {
-		tb := c.notePartialWipes(memberTable(out.Items...), out.Items...)
+		tb := h.notePartialWipes(c, memberTable(out.Items...), out.Items...)
 		noteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
@@ -167,13 +167,13 @@ func stateText(m api.Member) string {
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName} [get]
 func (h *Handler) getBroker(c *call) (reply, error) {
-	g, err := c.group()
+	g, err := findBroker(c)
 	if err != nil {
 		return reply{}, err
 	}
-	set := c.view().BrokerSet(g)
-	table := func() *texttable.Table { return c.notePartialWipes(memberTable(set), set) }
-	return reply{body: set, version: brokerVersion(c, c.snap), table: table}, nil
+	set := h.view(c).BrokerSet(g)
+	table := func() *texttable.Table { return h.notePartialWipes(c, memberTable(set), set) }
+	return reply{body: set, version: brokerVersion(c, c.snap).digest, table: table}, nil
 }
 
 // getMember returns a broker.
@@ -189,18 +189,18 @@ func (h *Handler) getBroker(c *call) (reply, error) {
 //	@Failure	404	{object}	api.Problem	"broker-not-found, member-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [get]
 func (h *Handler) getMember(c *call) (reply, error) {
-	g, err := c.group()
+	g, err := findBroker(c)
 	if err != nil {
 		return reply{}, err
 	}
-	id, err := c.memberID()
+	id, err := memberID(c)
 	if err != nil {
 		return reply{}, err
 	}
 	for _, m := range g.Members {
 		if m.ID == id {
-			member := c.view().Member(g, m)
-			return reply{body: member, etag: c.contentTag(memberVersion(c, c.snap), member)}, nil
+			member := h.view(c).Member(g, m)
+			return reply{body: member, etag: c.contentTag(memberVersion(c, c.snap).digest, member)}, nil
 		}
 	}
 	return reply{}, newProblem("member-not-found", "Broker {broker} has no id {id}.", "broker", g.Name, "id", id)

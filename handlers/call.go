@@ -1,17 +1,19 @@
 package handlers
 
 import (
+	"context"
 	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
+	"fingerpost/api"
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/admission/share"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/negotiate"
 	"fingerpost/registry"
 )
 
@@ -19,28 +21,44 @@ import (
 // can share what they know without context values. It must not be used concurrently.
 type call struct {
 	http.ResponseWriter
-	h *Handler
-	r *http.Request
-	*endpoint
+	r  *http.Request
+	op *operation
+	// id identifies the request in the log and in problems.
 	id    string
 	began time.Time
 
-	who     auth.Principal
-	ends    time.Time // expiry of the session, if who has one
-	snap    *registry.Snapshot
-	query   query
-	target  versionFunc // of what is changed, for If-Match
-	subject string      // what is changed, for the audit log, if the path does not say it
-	dry     bool        // dryRun was requested
-	text    bool        // a text response was requested
-	result  string      // code of the problem, if there was one
+	// who is the caller, and ends the expiry of their session, if they have one.
+	who  auth.Principal
+	ends time.Time
+	// snap is the state that the response describes. A handler that changes something refreshes it.
+	snap  *registry.Snapshot
+	query query
+	// dry is whether the request has dryRun, text whether it asks for the text form.
+	dry, text bool
+	// subject says in the audit log what is changed, if the path does not.
+	subject string
+	// overrides are set by the operation's hook.
+	overrides overrides
 
-	confirmed bool // whether a peer has said what this server, which is behind, cannot know
-
+	srv    *server
+	target versionFunc  // of what is changed, for If-Match
+	result string       // code of the problem, if there was one
 	status int          // 0 until the header is written
 	turn   *share.Queue // where it has a turn, see TakeTurn
 	waited bool         // whether it was a watch or a long poll
 }
+
+// Server returns the server that received the request.
+func (c *call) Server() *server { return c.srv }
+
+// Status returns the status of the response, 0 before it is written.
+func (c *call) Status() int { return c.status }
+
+// Language returns the language of the response.
+func (c *call) Language() lang.Language { return negotiate.Language(c.r) }
+
+// Refresh makes the call describe the current state.
+func (c *call) Refresh() { c.snap = c.srv.opts.snapshot() }
 
 // Unwrap implements the interface of [http.ResponseController].
 func (c *call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
@@ -76,17 +94,6 @@ func (c *call) Write(b []byte) (int, error) {
 // isRead reports whether the method is GET or HEAD.
 func (c *call) isRead() bool { return c.op.Method == http.MethodGet }
 
-// view returns the view from which the response is created.
-func (c *call) view() *convert.View {
-	return &convert.View{
-		Snapshot:    c.snap,
-		Now:         time.Now(),
-		Language:    language(c.r),
-		LegacyForms: c.h.deps.Legacy.Forms,
-		Advertised:  c.wantsAdvertised(),
-	}
-}
-
 // address returns the caller's address. That of a trusted proxy is replaced with the one before it
 // in X-Forwarded-For.
 func (c *call) address() netip.Addr {
@@ -98,7 +105,7 @@ func (c *call) address() netip.Addr {
 	}
 	for _, hop := range slices.Backward(strings.Split(strings.Join(forwarded, ","), ",")) {
 		before, err := netip.ParseAddr(strings.TrimSpace(hop))
-		if err != nil || !slices.ContainsFunc(c.h.deps.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+		if err != nil || !slices.ContainsFunc(c.srv.opts.site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			break
 		}
 		addr = before.Unmap().WithZone("")
@@ -115,9 +122,34 @@ func (c *call) cause() registry.Cause {
 	return registry.Cause{Face: face, Action: c.op.action, Actor: c.who.Name, RequestID: c.id}
 }
 
-func malformedPath(name, english string, args ...any) *problem {
-	why := lang.Say(english, args...)
-	p := newProblem("malformed-path", "The path parameter {name} {reason}.", "name", name, "reason", why)
-	p.errors = []fieldError{{parameter: name, code: "malformed-path", detail: why}}
-	return p
+// untilClose returns a context that ends with the request, and when the handler is closed.
+func (c *call) untilClose() (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(c.r.Context())
+	stop := context.AfterFunc(c.srv.ctx, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+// copyBuffer is the size of the buffer through which net/http sends a file.
+const copyBuffer = 32 << 10
+
+// delegate lets a handler of another package respond.
+func (c *call) delegate(next http.Handler) (reply, error) {
+	c.whileUnread(copyBuffer, func() { http.StripPrefix(c.srv.opts.site.BasePath, next).ServeHTTP(c, c.r) })
+	return reply{sent: true}, nil
+}
+
+// noteIf appends a note if the condition holds.
+func (c *call) noteIf(notes []api.Note, condition bool, code, english string, args ...any) []api.Note {
+	if condition {
+		notes = append(notes, c.note(code, english, args...))
+	}
+	return notes
+}
+
+// note returns a note in the caller's language.
+func (c *call) note(code, english string, args ...any) api.Note {
+	return api.Note{Code: code, Detail: c.Language().Text(english, args...)}
 }

@@ -22,9 +22,9 @@ import (
 //	@Success	200	{object}	api.ClusterList	"the clusters"
 //	@Router	/api/v1/clusters [get]
 func (h *Handler) listClusters(c *call) (reply, error) {
-	matching := slices.DeleteFunc(c.snap.ClusterNames(), func(name string) bool { return !c.matches(name) })
+	matching := slices.DeleteFunc(c.snap.ClusterNames(), func(name string) bool { return !matches(c, name) })
 	names, pg := page(c, matching, self)
-	v := c.view()
+	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
 		clusters = append(clusters, v.Cluster(name))
@@ -62,7 +62,7 @@ func (h *Handler) getCluster(c *call) (reply, error) {
 		p.suggestions = nearest(name, c.snap.ClusterNames())
 		return reply{}, p
 	}
-	v := c.view()
+	v := h.view(c)
 	cluster := v.Cluster(name)
 	return reply{body: cluster, table: func() *texttable.Table { return clusterMemberTable(v, cluster) }}, nil
 }
@@ -92,12 +92,12 @@ func clusterMemberTable(v *convert.View, cluster api.Cluster) *texttable.Table {
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *call) (reply, error) {
-	groups, err := c.peerGroups()
+	groups, err := h.peerGroups(c)
 	if err != nil {
 		return reply{}, err
 	}
 	if groups == nil {
 		groups = c.snap.Groups()
 	}
-	return reply{body: c.view().ClusterInfoOf(groups)}, nil
+	return reply{body: h.view(c).ClusterInfoOf(groups)}, nil
 }

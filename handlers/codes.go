@@ -1,6 +1,10 @@
 package handlers
 
-import "net/http"
+import (
+	"net/http"
+
+	"fingerpost/api"
+)
 
 // code is the meaning of a problem's code, and what to do.
 type code struct {
@@ -59,4 +63,14 @@ var catalogue = map[string]code{
 	"peer-unreachable": {http.StatusServiceUnavailable, "The peer is unreachable", "Repeat the change when the peer is reachable."},
 	"peer-no-answer":   {http.StatusGatewayTimeout, "The peer did not respond", "The peer may have made the change. Repeat it to be sure."},
 	"peer-refused":     {http.StatusBadGateway, "The peer refused the change", "Check that the peer accepts admin requests from this server."},
+}
+
+// Problems returns what all codes mean, in English, sorted by code.
+func Problems() []api.Problem {
+	var out []api.Problem
+	for _, c := range sortedKeys(catalogue) {
+		row := catalogue[c]
+		out = append(out, api.Problem{Code: c, Status: row.status, Title: row.title, Help: row.help})
+	}
+	return out
 }

@@ -1,7 +1,6 @@
 package handlers
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 
@@ -22,9 +21,9 @@ func (c *call) tagsIn(name string) []string { return header.ParseList(c.r.Header
 // opaque returns an ETag without W/, which proxies add when they compress, and without quotes, which shells remove.
 func opaque(etag string) string { return strings.Trim(strings.TrimPrefix(etag, "W/"), `"`) }
 
-// has reports whether the caller already has the state with this ETag. Without one there is
-// nothing, which a caller has who sends none.
-func (c *call) has(etag string) bool {
+// hasCached reports whether If-None-Match names this ETag. A missing resource has the ETag "", which
+// matches a request without the header: a long poll then waits for the resource to appear.
+func (c *call) hasCached(etag string) bool {
 	if etag == "" {
 		return len(c.tagsIn(ifNoneMatch)) == 0
 	}
@@ -36,8 +35,8 @@ func (c *call) names(name, etag string) bool {
 	return slices.ContainsFunc(c.tagsIn(name), func(tag string) bool { return tag == anyTag || opaque(tag) == opaque(c.formTag(etag)) })
 }
 
-// excludes reports whether the If-Match of a read asks for another state than the one with this ETag.
-func (c *call) excludes(etag string) bool {
+// failsIfMatch reports whether a read has an If-Match header that does not name this ETag.
+func (c *call) failsIfMatch(etag string) bool {
 	return etag != "" && c.isRead() && c.r.Header.Get(ifMatch) != "" && !c.names(ifMatch, etag)
 }
 
@@ -45,36 +44,25 @@ func notCurrent() *problem {
 	return newProblem("precondition-failed", "If-Match does not have the current ETag of the resource.")
 }
 
-// longPoll implements the parameter wait, which the annotations of the read must declare. With If-None-Match, the
-// response is delayed until the resource has another ETag; without it, until the resource exists.
-func longPoll(read handlerFunc) handlerFunc {
-	return func(c *call) (reply, error) {
-		if !c.query.has("wait") {
-			return read(c)
-		}
-		topic := c.param("topic") // anyChange, unless the resource belongs to one topic
-		var missing error
-		isOld := func(etag string) bool { return c.has(etag) && !c.excludes(etag) }
-		rep, err := c.waitForChange(topic, isOld, func() (reply, error) {
-			if topic == anyChange { // every change wakes all of these, and lists can be long
-				if err := c.TakeTurn(); err != nil {
-					return reply{}, err
-				}
-				defer c.EndTurn()
-			}
-			rep, err := read(c)
-			if err != nil && problemOf(err).status() == http.StatusNotFound {
-				missing = err
-				return reply{}, nil
-			}
-			return c.tagged(rep), err
-		})
-		if err == nil && rep.etag == "" {
-			return rep, missing
-		}
-		return rep, err
-	}
+// version is the state of a resource that a write can require. It is zero if the resource does not exist.
+type version struct {
+	// digest is a hash of what writes depend on, so servers with equal content have equal digests.
+	digest string
+	// revision, if the resource has one, is stricter in If-Match: it does not hold after a change that was undone.
+	revision string
 }
+
+// versionFunc returns the version of the resource that a request names. It may run under the registry's lock.
+type versionFunc func(*call, *registry.Snapshot) version
+
+// unversioned is the target of a write without a resource, which no If-Match fits.
+func unversioned(*call, *registry.Snapshot) version { return version{} }
+
+// mustExist reports whether the request has If-Match: *.
+func (c *call) mustExist() bool { return c.r.Header.Get(ifMatch) == anyTag }
+
+// mustBeAbsent reports whether the request has If-None-Match: *.
+func (c *call) mustBeAbsent() bool { return slices.Contains(c.tagsIn(ifNoneMatch), anyTag) }
 
 // isConditionalWrite reports whether the request changes something, and has If-Match or If-None-Match. An empty header
 // counts as none, since programs send one when they have no ETag.
@@ -87,18 +75,18 @@ func (c *call) checkPreconditions(s *registry.Snapshot) error {
 	if !c.isConditionalWrite() {
 		return nil
 	}
-	return c.checkVersion(c.target(c, s), c.targetRevision(s))
+	return c.checkVersion(c.target(c, s))
 }
 
-// checkVersion is like checkPreconditions for the version of the target, and its revision if it has one.
-func (c *call) checkVersion(version, revision string) error {
+// checkVersion is like [call.checkPreconditions] for a version that the caller has read.
+func (c *call) checkVersion(v version) error {
 	isCurrent := func(tag string) bool {
 		tagged, _, _ := strings.Cut(opaque(tag), "-")
-		return version != "" && (tag == anyTag || tagged == version || revision != "" && tagged == revision)
+		return v.digest != "" && (tag == anyTag || tagged == v.digest || v.revision != "" && tagged == v.revision)
 	}
 	mustMatch := c.r.Header.Get(ifMatch) != ""
 	switch {
-	case mustMatch && version == "":
+	case mustMatch && v.digest == "":
 		return newProblem("precondition-failed", "If-Match requires that the resource exists, and it does not.")
 	case mustMatch && !slices.ContainsFunc(c.tagsIn(ifMatch), isCurrent):
 		return notCurrent()
@@ -106,32 +94,4 @@ func (c *call) checkVersion(version, revision string) error {
 		return newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
 	}
 	return nil
-}
-
-// registry returns the registry for a write. It checks the preconditions again under its lock, so that of two writers
-// with the same ETag only one succeeds.
-func (c *call) registry() registry.Conditional { return c.h.deps.Registry.If(c.checkPreconditions) }
-
-// kvCondition returns the preconditions for the key-value table, which has a lock of its own: the key must still be as
-// in the snapshot in which they were checked.
-func (c *call) kvCondition() registry.KVCondition {
-	e, exists := c.snap.KV(c.param("namespace"), c.param("key"))
-	switch {
-	case !c.isConditionalWrite():
-		return registry.KVCondition{}
-	case !exists:
-		return registry.KVCondition{Absent: true}
-	case c.r.Header.Get(ifMatch) == anyTag:
-		return registry.KVCondition{Present: true}
-	}
-	return registry.KVCondition{Revision: &e.Revision}
-}
-
-// configCondition returns the version that the settings must still have when they are changed, or 0 for any.
-func (c *call) configCondition() (uint64, error) {
-	if !c.isConditionalWrite() || c.r.Header.Get(ifMatch) == anyTag {
-		return 0, nil
-	}
-	version := c.h.deps.Settings.Version()
-	return version, c.checkVersion(c.revision(version), "")
 }

@@ -82,9 +82,9 @@ func TestFormsHaveTheirOwnETags(t *testing.T) {
 }
 
 func TestEveryWriteIsConditional(t *testing.T) {
-	ops := Operations()
+	ops := newEnv(t, withConsole).h.server.Operations()
 	for _, x := range examples {
-		i := slices.IndexFunc(ops, func(o *Operation) bool { return o.Method+" "+o.Pattern == x.op })
+		i := slices.IndexFunc(ops, func(o *operation) bool { return o.Method+" "+o.Pattern == x.op })
 		if ops[i].action == "" {
 			continue
 		}
@@ -156,15 +156,22 @@ func TestPreconditionsAreCheckedWithTheWrite(t *testing.T) {
 func TestParametersAreCheckedOnAnEmptyNode(t *testing.T) {
 	e := newEnv(t, withConsole)
 	values := strings.NewReplacer("{brokerId}", "0", "{", "", "}", "")
-	for key, at := range e.h.endpoints {
-		for name, schema := range at.params {
-			each := valueOr(schema.Items, *schema)
-			if isFreeText := each.Type == "string" && each.Enum == nil; isFreeText && name != "wait" || !strings.HasPrefix(key.pattern, v1) {
+	doc, err := description()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, o := range Operations() {
+		for name := range strings.FieldsSeq(o.Params) {
+			each := doc.Paths.Value(o.Pattern).GetOperation(o.Method).Parameters.GetByInAndName("query", name).Schema.Value
+			if each.Items != nil {
+				each = each.Items.Value
+			}
+			if isFreeText := each.Type.Is("string") && each.Enum == nil; isFreeText && name != "wait" || !strings.HasPrefix(o.Pattern, v1) {
 				continue
 			}
-			a := e.admin(key.method, fmt.Sprintf("%s?%s=banana", values.Replace(key.pattern), name), "")
+			a := e.admin(o.Method, fmt.Sprintf("%s?%s=banana", values.Replace(o.Pattern), name), "")
 			if a.StatusCode != http.StatusBadRequest || !strings.Contains(string(a.body), `"parameter":"`+name+`"`) {
-				t.Errorf("%s with %s=banana: %s", at.name, name, a)
+				t.Errorf("%s %s with %s=banana: %s", o.Method, o.Pattern, name, a)
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/auth"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 )
@@ -24,12 +25,12 @@ func (h *Handler) getConfig(c *call) (reply, error) {
 	version := h.deps.Settings.Version()
 	out := api.Config{Items: []api.ConfigItem{}}
 	for _, i := range h.deps.Settings.Items() {
-		if c.matches(i.Key) {
+		if matches(c, i.Key) && c.passes(i.Key) {
 			out.Items = append(out.Items, i)
 		}
 	}
 	out.Page = c.whole(len(out.Items))
-	return reply{body: out, etag: c.tag(version), table: func() *texttable.Table {
+	return reply{body: out, etag: c.revisionTag(version), table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "SOURCE", "DEFAULT")
 		for _, i := range out.Items {
 			if !i.Deprecated || i.Source != "default" || i.Key == c.query.one("match") {
@@ -74,18 +75,27 @@ func (h *Handler) patchConfig(c *call) (reply, error) {
 	if len(bad) > 0 {
 		return reply{}, wrongBody("validation-failed", bad)
 	}
-	version, err := c.configCondition()
+	version, err := h.configCondition(c)
 	if err != nil {
 		return reply{}, err
 	}
-	if c.r.Header.Get("If-Match") == "" && c.fromPage() {
+	if c.r.Header.Get("If-Match") == "" && c.who.Method == auth.Session {
 		return reply{}, &problem{code: "precondition-required"} // the page may show old values
 	}
 	out, err := h.deps.Settings.Patch(values, version, c.dry, c.cause())
 	if err != nil {
 		return reply{}, err
 	}
-	c.snap = h.deps.Registry.Snapshot()
+	c.Refresh()
 	out.DryRun, out.Revision = c.dry, c.revision(c.snap.Revision)
-	return reply{body: out, etag: c.tag(h.deps.Settings.Version())}, nil
+	return reply{body: out, etag: c.revisionTag(h.deps.Settings.Version())}, nil
+}
+
+// configCondition returns the version that the settings must still have when they are changed, or 0 for any.
+func (h *Handler) configCondition(c *call) (uint64, error) {
+	if !c.isConditionalWrite() || c.mustExist() {
+		return 0, nil
+	}
+	current := h.deps.Settings.Version()
+	return current, c.checkVersion(version{digest: c.revision(current)})
 }

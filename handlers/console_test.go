@@ -15,6 +15,8 @@ type fakeConsole struct{ asked string }
 
 func (*fakeConsole) Wait(context.Context) {}
 
+func (*fakeConsole) RetainOffline([]string) {}
+
 func (*fakeConsole) Groups(context.Context, map[string][]string) []api.ConsumerGroup {
 	return []api.ConsumerGroup{
 		{Group: "billing", State: "fine", InPerSecond: new(12.25), Clients: new(2)},

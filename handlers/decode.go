@@ -20,33 +20,61 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-const (
-	// maxBody is the maximum size of a request body in bytes, maxLogin that of a login and
-	// maxRegistration that of a registration.
-	maxBody         = 64 << 10
-	maxLogin        = 4 << 10
-	maxRegistration = 8 << 20
-)
+// maxBody is the maximum size in bytes of an ordinary request body.
+const maxBody = 64 << 10
 
-// decode decodes and validates the request body.
+// decode decodes and validates a request body of at most limit bytes.
 func decode[T any](c *call, limit int64) (v T, err error) {
+	if custom := c.overrides.decode; custom != nil {
+		err = custom(&v, limit)
+	} else {
+		err = c.decodeJSON(&v, limit)
+	}
+	return v, err
+}
+
+// decodeJSON is [decode] without the replacement of a hook.
+func (c *call) decodeJSON(into any, limit int64) error {
 	contentType := c.r.Header.Get("Content-Type")
 	if t, _, _ := mime.ParseMediaType(contentType); t != "application/json" && t != "application/merge-patch+json" {
-		return v, newProblem("unsupported-media-type", "The content type must be application/json, not {value}.",
+		return newProblem("unsupported-media-type", "The content type must be application/json, not {value}.",
 			"value", strconv.Quote(contentType))
 	}
-	body := http.MaxBytesReader(c.ResponseWriter, c.r.Body, c.bodyLimit(limit))
-	d := json.NewDecoder(transform.NewReader(skipBOM(body), encoding.UTF8Validator)) // else other bytes would become U+FFFD
+	body := transform.NewReader(skipBOM(c.limitedBody(limit)), encoding.UTF8Validator) // else other bytes would become U+FFFD
+	d := json.NewDecoder(body)
 	d.DisallowUnknownFields()
 	d.UseNumber()
-	if err = d.Decode(&v); err != nil {
-		return v, decodeProblem(err)
+	if err := d.Decode(into); err != nil {
+		return decodeProblem(err)
 	}
-	if _, err = d.Token(); !errors.Is(err, io.EOF) {
-		return v, newProblem("malformed-json", "There is data after the JSON value.")
+	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		return newProblem("malformed-json", "There is data after the JSON value.")
 	}
 	_ = c.bodyDeadline(time.Time{}) // the body is complete
-	return v, validate(&v)
+	return c.validate(into)
+}
+
+// tryDecode decodes an optional body, and reports whether it could. It refuses nothing.
+func (c *call) tryDecode(into any) bool {
+	if c.r.ContentLength == 0 {
+		return false
+	}
+	body := io.LimitReader(c.r.Body, cmp.Or(c.overrides.maxBody, maxBody))
+	return json.NewDecoder(skipBOM(body)).Decode(into) == nil
+}
+
+// readBody returns a body of at most limit bytes as it is.
+func (c *call) readBody(limit int64) ([]byte, error) {
+	body, err := io.ReadAll(c.limitedBody(limit))
+	if err != nil {
+		return nil, decodeProblem(err)
+	}
+	_ = c.bodyDeadline(time.Time{}) // the body is complete
+	return body, nil
+}
+
+func (c *call) limitedBody(limit int64) io.Reader {
+	return http.MaxBytesReader(c.ResponseWriter, c.r.Body, cmp.Or(c.overrides.maxBody, limit))
 }
 
 // skipBOM returns a body without the byte order mark that Windows tools write.
@@ -72,7 +100,7 @@ func decodeProblem(err error) error {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return wrongBody("validation-failed", []fieldError{{
 			pointer: pointerTo(strings.FieldsFunc(wrong.Field, func(r rune) bool { return r == '.' })...), code: "wrong-type",
-			// The path lacks the names of topics, so the position shows which one it is.
+			// The path lacks the keys of maps, so the position shows which entry it is.
 			detail: lang.Say("must be {type}, not {value}, near byte {position}",
 				"type", lang.Say(cmp.Or(jsonTypes[wrong.Type.Kind()], "an object")), "value", wrong.Value, "position", wrong.Offset),
 		}})

@@ -3,6 +3,7 @@ package handlers
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -22,10 +23,10 @@ var description = sync.OnceValues(func() (*openapi3.T, error) {
 })
 
 // isOwn has the operations that this package serves itself.
-var isOwn = sync.OnceValue(func() map[operationKey]bool {
-	own := make(map[operationKey]bool)
+var isOwn = sync.OnceValue(func() map[string]bool {
+	own := make(map[string]bool)
 	for _, o := range Operations() {
-		own[o.key()] = true
+		own[o.Method+" "+o.Pattern] = true
 	}
 	return own
 })
@@ -43,12 +44,12 @@ func (e *env) described(req *http.Request, a *answer) {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	at := e.h.findEndpoint(req.Method, canonicalPath(req.URL))
+	at := e.h.server.OperationOf(req)
 	isOtherForm := req.URL.Query().Has("format") && req.URL.Query().Get("format") != "text"
-	if at == nil || e.h.deps.Site.BasePath != "" || isOtherForm || !isOwn()[at.op.key()] {
+	if at == nil || e.h.deps.Site.BasePath != "" || isOtherForm || !isOwn()[at.Method+" "+at.Pattern] {
 		return // no such operation, a form of earlier releases, or a stand-in for what others serve
 	}
-	method, path := at.op.Method, at.op.Pattern
+	method, path := at.Method, at.Pattern
 	item := doc.Paths.Value(path)
 	if item == nil {
 		e.t.Errorf("%s %s is not described", method, path)
@@ -89,7 +90,7 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 		t.Fatal(err)
 	}
 	served := make(map[string]bool)
-	for _, o := range e.h.ops {
+	for _, o := range e.h.server.Operations() {
 		served[o.Method+" "+o.Pattern] = true
 		if item := doc.Paths.Value(o.Pattern); item == nil || item.GetOperation(o.Method) == nil {
 			t.Errorf("%s %s is not described: run make generate", o.Method, o.Pattern)
@@ -104,6 +105,20 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Operations has the console's operations only from the description.
+func TestOperationsAreThoseOfAConsole(t *testing.T) {
+	var served, listed []string
+	for _, o := range newEnv(t, withConsole).h.server.Operations() {
+		if o.Pattern != "/metrics/brokers" {
+			served = append(served, fmt.Sprint(o.Method, o.Pattern, o.Role, strings.Join(o.Params(), " ")))
+		}
+	}
+	for _, o := range Operations() {
+		listed = append(listed, fmt.Sprint(o.Method, o.Pattern, o.Role, o.Params))
+	}
+	expectEqual(t, "operations", strings.Join(listed, "\n"), strings.Join(served, "\n"))
 }
 
 func TestEveryCodeIsDescribed(t *testing.T) {

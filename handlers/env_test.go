@@ -29,6 +29,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
+const v1 = apiPrefix
+
 // env is a server on a loopback port with its registry, log and credentials.
 type env struct {
 	t     testing.TB

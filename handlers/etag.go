@@ -3,66 +3,24 @@ package handlers
 import (
 	"reflect"
 	"slices"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 )
 
-// An ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". Reads compare all of it. Writes compare only the version, so the
-// ETag of any form of a resource serves in If-Match. Both parts depend on content alone, so that a caller can take
-// an ETag from one server to another.
-
-// tag returns the strong ETag of a resource of this process, whose content changes only with this revision.
-func (c *call) tag(revision uint64) string { return `"` + c.revision(revision) + `"` }
-
-// keyTag returns the ETag of the key that the request names, when it has this value.
-func (c *call) keyTag(value string) string { return `W/"` + c.versionOfValue(value) + `"` }
-
-// contentTag returns the ETag of a response body. It is weak, because it ignores what differs while the resource is
-// the same. A resource that cannot be written has no version.
-func (c *call) contentTag(version string, body any) string {
-	digest := convert.Digest(encodeJSON(c.stableState(body)))
-	if version == "" {
-		return `W/"` + digest + `"`
-	}
-	return `W/"` + version + "-" + digest + `"`
-}
-
-// tagged completes a reply, and gives that to a read an ETag, unless it has its own.
-func (c *call) tagged(rep reply) reply {
-	if !rep.complete {
-		rep.body, rep.complete = c.withLegacyFields(rep.body), true
-	}
-	if rep.etag == "" && rep.body != nil && c.isRead() {
-		rep.etag = c.contentTag(rep.version, rep.body)
-	}
-	return rep
-}
-
-// formTag returns the ETag of the form that the caller has requested, for that of the JSON form.
-func (c *call) formTag(etag string) string {
-	if etag != "" && c.wantsLines() {
-		return strings.TrimSuffix(etag, `"`) + `-ndjson"`
-	}
-	if etag == "" || !c.text {
-		return etag
-	}
-	return strings.TrimSuffix(etag, `"`) + "-text-" + language(c.r).String() + `"`
-}
-
-func isWeak(etag string) bool { return strings.HasPrefix(etag, "W/") }
+// digestOfBody returns the hash of a response body for its ETag, which is the same on servers with equal content.
+func digestOfBody(c *call, body any) string { return convert.Digest(encodeJSON(stableState(c, body))) }
 
 // stableState returns a copy of a response body without what each server has of its own: revisions, and the times at
 // which it learned something.
-func (c *call) stableState(body any) any {
+func stableState(c *call, body any) any {
 	switch b := body.(type) {
 	case api.Member:
-		return c.stableMember(b)
+		return stableMember(c, b)
 	case api.BrokerSet:
-		return c.stableBrokerSet(b)
+		return stableBrokerSet(c, b)
 	case api.BrokerList:
-		b.Items = mapped(b.Items, c.stableBrokerSet)
+		b.Items = mapped(b.Items, func(x api.BrokerSet) api.BrokerSet { return stableBrokerSet(c, x) })
 		body = b
 	case api.Topic:
 		b.TopicSummary = stableTopic(b.TopicSummary)
@@ -73,14 +31,14 @@ func (c *call) stableState(body any) any {
 	case api.Explanation:
 		b.Brokers = slices.Clone(b.Brokers)
 		for i := range b.Brokers {
-			b.Brokers[i].Members = mapped(b.Brokers[i].Members, c.stableMember)
+			b.Brokers[i].Members = mapped(b.Brokers[i].Members, func(x api.Member) api.Member { return stableMember(c, x) })
 		}
 		body = b
 	}
 	return withoutRevision(body)
 }
 
-func (c *call) stableMember(m api.Member) api.Member {
+func stableMember(c *call, m api.Member) api.Member {
 	m.LastUpdateTimestamp, m.ExpiresAt, m.LeftMillis = 0, nil, 0
 	m.Revision, m.RegisteredAt, m.GoneSince = "", nil, nil
 	if m.Probe != nil {
@@ -92,9 +50,9 @@ func (c *call) stableMember(m api.Member) api.Member {
 	return m
 }
 
-func (c *call) stableBrokerSet(s api.BrokerSet) api.BrokerSet {
+func stableBrokerSet(c *call, s api.BrokerSet) api.BrokerSet {
 	s.Digest = "" // it covers data versions that this server has counted
-	s.Revision, s.Members = "", mapped(s.Members, c.stableMember)
+	s.Revision, s.Members = "", mapped(s.Members, func(x api.Member) api.Member { return stableMember(c, x) })
 	return s
 }
 
@@ -113,12 +71,4 @@ func withoutRevision(body any) any {
 	stable.Set(v)
 	stable.FieldByName("Revision").SetZero()
 	return stable.Interface()
-}
-
-func mapped[T, U any](all []T, f func(T) U) []U {
-	out := make([]U, len(all))
-	for i, x := range all {
-		out[i] = f(x)
-	}
-	return out
 }

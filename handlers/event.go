@@ -16,8 +16,8 @@ import (
 )
 
 // changeFilter returns the filter in the query. A topic pattern is a way to list topics.
-func (c *call) changeFilter() (*convert.Filter, error) {
-	refusal := c.mayList()
+func changeFilter(c *call) (*convert.Filter, error) {
+	refusal := mayList(c)
 	f := &convert.Filter{
 		Kinds:      c.query.all("kind"),
 		Topics:     c.query.all("topic"),
@@ -52,7 +52,7 @@ func (c *call) changeFilter() (*convert.Filter, error) {
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events [get]
 func (h *Handler) listEvents(c *call) (reply, error) {
-	f, err := c.changeFilter()
+	f, err := changeFilter(c)
 	if err != nil {
 		return reply{}, err
 	}
@@ -63,18 +63,15 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 		c.query.bad("wait", "needs-revision", "needs a revision in since, such as since={example}",
 			"example", c.revision(c.snap.Revision))
 	}
-	if c.query.one("sort") == "revision" {
-		return c.eventsOldestFirst(f), nil
-	}
 	since := c.query.time("since")
 	limit, before := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
 	f.History = tail
 	changes := tail.Changes
-	v, out := c.view(), c.emptyEventList(tail)
+	v, out := h.view(c), emptyEventList(c, tail)
 	last := 0
 	for _, x := range slices.Backward(changes) {
-		if x.Time.Before(since) || !c.selects(v, f, x) {
+		if x.Time.Before(since) || !selectsChange(c, v, f, x) {
 			continue
 		}
 		out.Total++
@@ -94,7 +91,7 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 			if set.Time.Before(since) {
 				break
 			}
-			if !headline.Matches(f, set.Headline) || !c.by(set.Cause.Actor) || !c.selectsLegacy(set.Cause.Face, set.Cause.Action, set.Time.Time) {
+			if !headline.Matches(f, set.Headline) || !selectsActor(c, set.Cause.Actor) || !c.passes(set) {
 				continue
 			}
 			out.Total++
@@ -121,7 +118,7 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 			return reply{}, err
 		}
 		tail := h.deps.Registry.Tail()
-		cursor := watch.NewCursor(tail, c.watcher())
+		cursor := watch.NewCursor(tail, watcherOf(c))
 		switch reset := cursor.Rewind(tail, since); {
 		case reset == api.ResetReconfigured:
 			return reply{}, newProblem("revision-compacted", "The setting advertise.addresses has changed since {revision}.",
@@ -131,7 +128,7 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 				"revision", c.query.one("since"))
 		}
 		c.snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
-		out = c.readEvents(tail, cursor, f, limit)
+		out = h.readEvents(c, tail, cursor, f, limit)
 		if out.Total = len(out.Items); out.Total == 0 {
 			since.Number = c.snap.Revision // these need not be compared again
 			c.EndTurn()
@@ -141,13 +138,13 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 }
 
 // readEvents returns a page of the change sets after a cursor that was positioned in this tail.
-func (c *call) readEvents(tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
-	v, out := c.view(), c.emptyEventList(tail)
+func (h *Handler) readEvents(c *call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
+	v, out := h.view(c), emptyEventList(c, tail)
 	f.History = tail
 	for cursor.Behind(tail) {
 		batch, _ := cursor.Next(tail) // only a later tail can cause a reset
 		for _, x := range batch {
-			if !c.selects(v, f, x) {
+			if !selectsChange(c, v, f, x) {
 				continue
 			}
 			// Refusals have the revision of the change before them.
@@ -162,17 +159,17 @@ func (c *call) readEvents(tail registry.Tail, cursor *watch.Cursor, f *convert.F
 	return out
 }
 
-func (c *call) emptyEventList(tail registry.Tail) api.EventList {
+func emptyEventList(c *call, tail registry.Tail) api.EventList {
 	return api.EventList{Page: c.whole(0), Items: []api.ChangeSet{}, OldestRevision: c.revision(tail.Compacted + 1)}
 }
 
-// selects reports whether the query selects a change set. It selects none once the caller has gone.
-func (c *call) selects(v *convert.View, f *convert.Filter, x *registry.Change) bool {
-	return c.r.Context().Err() == nil && c.by(x.Cause.Actor) && c.selectsLegacy(x.Cause.Face, x.Cause.Action, x.Time) && v.Passes(x, f)
+// selectsChange reports whether the query selects a change set. It selects none once the caller has gone.
+func selectsChange(c *call, v *convert.View, f *convert.Filter, x *registry.Change) bool {
+	return c.r.Context().Err() == nil && selectsActor(c, x.Cause.Actor) && c.passes(x) && v.Passes(x, f)
 }
 
-// by reports whether the query selects changes by an actor.
-func (c *call) by(actor string) bool {
+// selectsActor reports whether the query selects changes by an actor.
+func selectsActor(c *call, actor string) bool {
 	actors := c.query.all("actor")
 	return len(actors) == 0 || slices.ContainsFunc(actors, func(p string) bool { return convert.Match(p, actor) })
 }
@@ -194,24 +191,6 @@ func eventTable(out *api.EventList) *texttable.Table {
 	}
 	noteTotal(tb, out.Page, len(out.Items))
 	return tb
-}
-
-// time returns a time, which may be given as a duration before now.
-func (q *query) time(name string) time.Time {
-	v := q.one(name)
-	if v == "" {
-		return time.Time{}
-	}
-	// An offset such as +08:00 arrives with a blank unless the caller escapes the plus sign.
-	if t, err := time.Parse(time.RFC3339, strings.Replace(v, " ", "+", 1)); err == nil {
-		return t
-	}
-	d, err := time.ParseDuration(v)
-	if err != nil || d < 0 {
-		q.bad(name, "not-a-time", "must be a time such as 2025-11-29T06:50:00Z, or a duration before now, such as 10m, not {value}",
-			"value", strconv.Quote(v))
-	}
-	return time.Now().Add(-d)
 }
 
 // getEvent returns one change set in pages.
@@ -251,13 +230,13 @@ func (h *Handler) getEvent(c *call) (reply, error) {
 	if i < 0 || epoch != c.snap.Epoch {
 		return reply{}, newProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", s)
 	}
-	f, err := c.changeFilter()
+	f, err := changeFilter(c)
 	if err != nil {
 		return reply{}, err
 	}
 	f.History = tail
 	var out api.EventPage
-	out.ChangeSet, _ = headline.ChangeSet(c.view(), changes[i], f, math.MaxInt)
+	out.ChangeSet, _ = headline.ChangeSet(h.view(c), changes[i], f, math.MaxInt)
 	all, pg := numberedPage(c, out.Changes)
 	out.Changes, out.Total, out.Next = all, pg.Total, pg.Next
 	return reply{body: out}, nil

@@ -26,11 +26,11 @@ import (
 func (h *Handler) explainRoute(c *call) (reply, error) {
 	name := c.param("topic")
 	order, ordered := c.snap.KV(registry.OrderNamespace, name)
-	t, lost := c.snap.Topic(name), c.lost(name, order.Value)
+	t, lost := c.snap.Topic(name), h.lossNotes(c, name, order.Value)
 	if t == nil && len(lost) == 0 {
-		return reply{}, c.noTopic(name)
+		return reply{}, h.noTopic(c, name)
 	}
-	v, rules := c.view(), c.snap.Rules()
+	v, rules := h.view(c), c.snap.Rules()
 	out := api.Explanation{Topic: name, Revision: v.CurrentRevision(), ActingMasterAllowed: rules.SupportActingMaster, Brokers: []api.BrokerExplanation{}, Notes: lost}
 	zone := c.query.one("zone")
 	if zone != "" {
@@ -44,7 +44,7 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 	out.Notes = c.noteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another {wait}.", "wait", in)
 	peer := h.routeSource()
 	out.Notes = c.noteIf(out.Notes, peer != "", "behind", "Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
-	all := c.goneMembers(v)
+	all := h.goneMembers(c, v)
 	gone := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(all), func(m api.Member) bool { return m.BrokerName != broker })
 	}
@@ -56,12 +56,12 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 	if t == nil {
 		return reply{body: out}, nil
 	}
-	route := c.route(t)
+	route := routeOf(c, t)
 	for _, q := range t.Queues() {
-		b := c.explainBroker(v, t, q, route, zone)
+		b := explainBroker(c, v, t, q, route, zone)
 		b.Gone = gone(q.Broker)
 		if b.InRoute {
-			b.WritableQueues, b.ReadableQueues = c.snap.WritableQueues(t, q), c.readableQueues(q)
+			b.WritableQueues, b.ReadableQueues = c.snap.WritableQueues(t, q), readableQueues(c, q)
 			out.WritableQueues += b.WritableQueues
 			out.ReadableQueues += b.ReadableQueues
 		}
@@ -76,17 +76,17 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 // orderFails says why a topic with writable queues is not writable.
 const orderFails = "The order configuration lists unwritable queues, and producers still select them."
 
-// lost returns notes about the brokers that no longer have a topic, and about those that its order
+// lossNotes returns notes about the brokers that no longer have a topic, and about those that its order
 // configuration names although they are not registered.
-func (c *call) lost(topic, order string) []api.Note {
+func (h *Handler) lossNotes(c *call, topic, order string) []api.Note {
 	out, seen := []api.Note{}, make(map[string]bool)
-	had, left := c.h.deps.Overview.LeftWith(topic), c.h.deps.Overview.Left()
+	had, left := h.deps.Overview.LeftWith(topic), h.deps.Overview.Left()
 	lastOf := func(broker string) *overview.Left {
 		i := slices.IndexFunc(left, func(l overview.Left) bool { return l.Name == broker })
 		if i < 0 {
 			return nil
 		}
-		lang.Write(language(c.r), &left[i].Reason)
+		lang.Write(c.Language(), &left[i].Reason)
 		return &left[i]
 	}
 	for _, broker := range had {
@@ -96,7 +96,7 @@ func (c *call) lost(topic, order string) []api.Note {
 			seen[broker] = true
 		}
 	}
-	changes, _ := c.h.deps.Registry.History()
+	changes, _ := h.deps.Registry.History()
 	for _, ch := range slices.Backward(changes) {
 		for _, x := range ch.Topics {
 			if seen[x.Broker] || len(out) >= maxErrors || !slices.Contains(x.Topics, topic) {
@@ -108,7 +108,7 @@ func (c *call) lost(topic, order string) []api.Note {
 			case x.Op != registry.OpDeleted:
 			case i >= 0 && c.snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
 				reason := headline.Departure(&ch.Members[i], ch.Cause)
-				lang.Write(language(c.r), &reason)
+				lang.Write(c.Language(), &reason)
 				out = append(out, c.note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
 			case i >= 0 && ch.Members[i].After == nil: // first, because nothing will bring the topic back
@@ -138,7 +138,7 @@ func (c *call) lost(topic, order string) []api.Note {
 	return out
 }
 
-func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string) api.BrokerExplanation {
+func explainBroker(c *call, v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string) api.BrokerExplanation {
 	g := c.snap.Group(q.Broker)
 	part := v.TopicPart(t.Name, q)
 	out := api.BrokerExplanation{
@@ -173,21 +173,21 @@ func (c *call) explainBroker(v *convert.View, t *registry.Topic, q registry.Queu
 	out.Notes = c.noteIf(out.Notes, c.snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.noteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
-	out.Notes = append(out.Notes, c.probeNotes(g, inRoute)...)
-	out.Notes = append(out.Notes, c.advertiseNotes(g)...)
+	out.Notes = append(out.Notes, probeNotes(c, g, inRoute)...)
+	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
 	return out
 }
 
 // probeNotes returns a note for each member that is suspended or cannot be probed. inRoute are the
 // members that the route contains.
-func (c *call) probeNotes(g *registry.Group, inRoute []registry.Member) (notes []api.Note) {
+func probeNotes(c *call, g *registry.Group, inRoute []registry.Member) (notes []api.Note) {
 	for _, m := range g.Members {
 		probe := c.snap.LiveOf(m).Probe
 		if probe.Reason == "" {
 			continue
 		}
 		reason := convert.ProbeReason(probe.Reason)
-		lang.Write(language(c.r), &reason)
+		lang.Write(c.Language(), &reason)
 		values := []any{"id", m.ID, "timestamp", api.TimeOf(probe.Since), "reason", reason.Text}
 		switch {
 		case !m.Suspended:
@@ -203,22 +203,9 @@ func (c *call) probeNotes(g *registry.Group, inRoute []registry.Member) (notes [
 
 // readableQueues returns how many queues on a broker consumers can read from: none if all its members
 // are suspended.
-func (c *call) readableQueues(q registry.QueueData) int {
+func readableQueues(c *call, q registry.QueueData) int {
 	if !slices.ContainsFunc(c.snap.Group(q.Broker).Members, func(m registry.Member) bool { return !m.Suspended }) {
 		return 0
 	}
 	return q.ReadableQueues()
-}
-
-// noteIf appends a note if the condition holds.
-func (c *call) noteIf(notes []api.Note, condition bool, code, english string, args ...any) []api.Note {
-	if condition {
-		notes = append(notes, c.note(code, english, args...))
-	}
-	return notes
-}
-
-// note returns a note in the caller's language.
-func (c *call) note(code, english string, args ...any) api.Note {
-	return api.Note{Code: code, Detail: language(c.r).Text(english, args...)}
 }

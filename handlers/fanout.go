@@ -35,48 +35,48 @@ var peerActions = map[string]peerAction{
 
 // fanout adds the parameter fanout to a write. It is sent to the peers unless this server refuses it for another
 // reason than a missing target: after a restart or an earlier attempt, only the peers may have that.
-func fanout(write handlerFunc) handlerFunc {
+func (h *Handler) fanout(write handlerFunc) handlerFunc {
 	return func(c *call) (reply, error) {
 		if c.query.one("fanout") != "peers" {
 			return write(c)
 		}
-		if len(c.h.deps.Peers.List()) == 0 {
+		if len(h.deps.Peers.List()) == 0 {
 			c.query.bad("fanout", "no-peers", "requires the setting peers")
 			return reply{}, c.query.err()
 		}
 		rep, err := write(c)
-		if err != nil && !c.onlyLacksTarget(err) {
+		if err != nil && !onlyLacksTarget(c, err) {
 			return reply{}, err
 		}
 		action := peerActions[c.op.action]
 		c.EndTurn()
-		outcomes := c.h.deps.Peers.FanOut(c.r.Context(), c.peerChange(action, rep))
+		outcomes := h.deps.Peers.FanOut(c.r.Context(), peerChange(c, action, rep))
 		var results api.PeerResults
 		if err != nil {
 			mayHaveTarget := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
 			if !slices.ContainsFunc(outcomes, mayHaveTarget) {
 				return reply{}, err
 			}
-			rep = c.unchangedReply(action)
+			rep = unchangedReply(c, action)
 			if !action.deletes {
-				results.Results = append(results.Results, c.ownFailure(err))
+				results.Results = append(results.Results, h.ownFailure(c, err))
 			}
 		}
 		for _, o := range outcomes {
-			results.Results = append(results.Results, c.peerResult(action, o))
+			results.Results = append(results.Results, h.peerResult(c, action, o))
 		}
-		return c.withResults(rep, results), nil
+		return withResults(c, rep, results), nil
 	}
 }
 
 // onlyLacksTarget reports whether a write could succeed on a server that has its target.
-func (c *call) onlyLacksTarget(err error) bool {
+func onlyLacksTarget(c *call, err error) bool {
 	emptyCluster := c.query.has("cluster") && c.query.one("cluster") == "" // over remoting it would mean all
-	return problemOf(err).status() == http.StatusNotFound && !emptyCluster
+	return problemOf(err).status == http.StatusNotFound && !emptyCluster
 }
 
 // peerChange returns the request for the peers.
-func (c *call) peerChange(action peerAction, rep reply) peers.Change {
+func peerChange(c *call, action peerAction, rep reply) peers.Change {
 	change := peers.Change{Code: action.code, DryRun: c.dry}
 	for name, value := range c.pathParams() { // named like the fields of the requests
 		change.Fields.Set(name, value)
@@ -91,39 +91,39 @@ func (c *call) peerChange(action peerAction, rep reply) peers.Change {
 }
 
 // unchangedReply is the reply of a server that lacks the target.
-func (c *call) unchangedReply(action peerAction) reply {
+func unchangedReply(c *call, action peerAction) reply {
 	switch action.code {
 	case wire.WipeWritePermOfBroker:
-		return c.writePermChanged(convert.Wiped, 0)
+		return writePermChanged(c, convert.Wiped, 0)
 	case wire.AddWritePermOfBroker:
-		return c.writePermChanged(convert.Granted, 0)
+		return writePermChanged(c, convert.Granted, 0)
 	case wire.DeleteTopicInNamesrv:
-		return c.nothingDeleted()
+		return nothingDeleted(c)
 	default:
 		return reply{}
 	}
 }
 
 // ownFailure is the result of this server if only peers could make the change.
-func (c *call) ownFailure(err error) api.PeerResult {
-	addresses := c.h.deps.Addresses(c.r.Host)
-	p := problemOf(err).render(language(c.r), "")
+func (h *Handler) ownFailure(c *call, err error) api.PeerResult {
+	addresses := h.deps.Addresses(c.r.Host)
+	p := problemOf(err).render(c.Language(), "")
 	return api.PeerResult{Peer: cmp.Or(addresses.Remote, addresses.Local), Self: true, Status: p.Status, Problem: p}
 }
 
-func (c *call) peerResult(action peerAction, o peers.Outcome) api.PeerResult {
+func (h *Handler) peerResult(c *call, action peerAction, o peers.Outcome) api.PeerResult {
 	alreadyDeleted := action.deletes && !c.dry && errors.Is(o.Err, peers.ErrNotOnPeer)
 	if o.Err == nil || alreadyDeleted {
 		return api.PeerResult{Peer: o.Peer, Status: http.StatusOK, TopicCount: o.TopicCount}
 	}
 	if !c.dry {
-		c.h.log.Warn("a change failed on a peer", "action", c.op.action, "peer", o.Peer, "err", o.Err, "req_id", c.id)
+		h.log.Warn("a change failed on a peer", "action", c.op.action, "peer", o.Peer, "err", o.Err, "req_id", c.id)
 	}
-	p := c.peerProblem(action, o)
+	p := peerProblem(c, action, o)
 	return api.PeerResult{Peer: o.Peer, Status: p.Status, Problem: p}
 }
 
-func (c *call) peerProblem(action peerAction, o peers.Outcome) *api.Problem {
+func peerProblem(c *call, action peerAction, o peers.Outcome) *api.Problem {
 	refusal, refused := errors.AsType[*nsclient.Error](o.Err)
 	p := newProblem("peer-unreachable", "{text}.", "text", o.Err.Error())
 	switch missing := errors.Is(o.Err, peers.ErrNotOnPeer); {
@@ -136,7 +136,7 @@ func (c *call) peerProblem(action peerAction, o peers.Outcome) *api.Problem {
 	case o.Connected:
 		p.code = "peer-no-answer"
 	}
-	out := p.render(language(c.r), "")
+	out := problemOf(p).render(c.Language(), "")
 	if refused {
 		out.RemotingCode = new(int(refusal.Code))
 	}
@@ -144,7 +144,7 @@ func (c *call) peerProblem(action peerAction, o peers.Outcome) *api.Problem {
 }
 
 // withResults adds the results to both forms of a reply.
-func (c *call) withResults(rep reply, results api.PeerResults) reply {
+func withResults(c *call, rep reply, results api.PeerResults) reply {
 	switch body := rep.body.(type) {
 	case api.WritePermChanged:
 		body.PeerResults = &results

@@ -141,7 +141,7 @@ func TestIndexAndMounted(t *testing.T) {
 		t.Errorf("a browser gets %s", a)
 	}
 	index := string(e.get("/").ok(t, 200).body)
-	for _, o := range e.h.ops {
+	for _, o := range e.h.server.Operations() {
 		if !o.deprecated && !strings.Contains(index, o.Pattern) {
 			t.Errorf("the index has no %s", o.Pattern)
 		}

@@ -33,7 +33,7 @@ func TestGuideIsComplete(t *testing.T) {
 				}
 			}
 		}
-		for _, o := range Operations() {
+		for _, o := range newEnv(t, withConsole).h.server.Operations() {
 			if path, below := strings.CutPrefix(o.Pattern, v1+"/"); below && !o.deprecated {
 				want = append(want, o.Method+" "+path)
 			}

@@ -1,11 +1,8 @@
 package handlers
 
 import (
-	"cmp"
-	"context"
 	"log/slog"
 	"net/http"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,75 +10,80 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"fingerpost/internal/admission/share"
-	"fingerpost/internal/auth"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/watch"
+	"fingerpost/registry"
 )
 
 // Handler serves the HTTP API. Its methods may be called concurrently.
 type Handler struct {
-	deps        Deps
-	bodyTimeout time.Duration // for receiving a body, without a credential a sixth
-	log         *slog.Logger
-	router      chi.Router
-	endpoints   map[operationKey]*endpoint
-	unrouted    *endpoint // of requests for no operation
-	ops         []*Operation
-	origins     *http.CrossOriginProtection
-	sessions    auth.Sessions
-	turns       *share.Queue
-	knownTurns  *share.Queue // of callers with a credential
-	watches     quota
-	waits       quota
-	unread      unread
-	metrics     *metrics
-	hub         *hub
-	traffic     trafficSummary
+	deps   Deps
+	policy policy
+	// mounts add the routes of other packages.
+	mounts []func(chi.Router)
 
-	requests      atomic.Int32 // in progress, including watches and long polls
-	openSockets   atomic.Int32
-	openStreams   atomic.Int32
+	server        *server
+	log           *slog.Logger
+	waiters       waiters
+	metrics       memberMetrics
 	streamMetrics *watch.Metrics
+	traffic       trafficSummary
+	stopping      atomic.Bool
+	wg            sync.WaitGroup
+}
 
-	anonymous auth.Principal
-
-	stopping atomic.Bool
-
-	ctx    context.Context // ends with Close
-	cancel context.CancelFunc
-	wg     sync.WaitGroup
+// policy is what the operations allow and how they respond, where that can differ from the default.
+type policy struct {
+	// maxTopics is the maximum number of topics in a registration.
+	maxTopics int
+	// allAnswerTools treats every registration as if it had answersTools.
+	allAnswerTools bool
+	// warnOfBadOrder accepts an order configuration that names missing queues, with a warning.
+	warnOfBadOrder bool
+	// versionConstants writes RocketMQ versions as V5_5_0 instead of 5.5.0.
+	versionConstants bool
 }
 
 // New returns a handler that runs until Close. It fails for an invalid origin.
 func New(d Deps) (*Handler, error) {
-	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
-	h := &Handler{
-		deps: d, endpoints: make(map[operationKey]*endpoint), log: d.Log.With("face", faceREST), anonymous: d.Auth.Anonymous(),
-		turns: share.NewQueue(runtime.GOMAXPROCS(0)), knownTurns: share.NewQueue(runtime.GOMAXPROCS(0)),
-		watches: newQuota(d.MaxWatchers), waits: newQuota(cmp.Or(d.Legacy.Limits.Waiters, maxWaits)),
-		bodyTimeout: cmp.Or(d.Legacy.Limits.BodyTimeout, defaultBodyTimeout),
-	}
-	h.watches.perAddress = d.Legacy.Limits.WatchersPerAddress
-	h.sessions.Authenticator, h.sessions.File = d.Auth, d.SessionsFile
-	h.metrics = newMetrics(h)
-	h.streamMetrics = watch.NewMetrics(d.Registerer, faceREST, "stream")
+	h, options := assemble(d)
+	h.log = d.Log.With("face", faceREST)
+	options.log = h.log
 	var err error
-	if h.origins, err = h.crossOrigin(); err != nil {
+	if h.server, err = newServer(options, h.routes); err != nil {
 		return nil, err
 	}
-	h.ctx, h.cancel = context.WithCancel(context.Background())
-	h.deps.Overview.Report(h.ownIncidents)
-	h.deps.Overview.SetRouteSource(h.routeSource)
-	h.hub = &hub{reg: d.Registry, waiting: make(map[string]map[chan struct{}]struct{})}
+	h.metrics = newMemberMetrics(d.Registerer)
+	h.streamMetrics = watch.NewMetrics(d.Registerer, faceREST, "stream")
+	d.Registerer.MustRegister(Collector(h.collectRegistry))
+	d.Overview.Report(h.ownIncidents)
+	d.Overview.SetRouteSource(h.routeSource)
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
-	h.router = h.routes()
-	h.ops = operationsOf(h.router)
-	h.unrouted = &endpoint{op: new(Operation), name: "none", metrics: h.metrics.of("none", "other")}
-	for _, o := range h.ops {
-		h.endpoints[o.key()] = h.newEndpoint(o)
-	}
-	h.wg.Go(func() { h.hub.run(h.ctx, cursor) })
+	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })
 	return h, nil
+}
+
+// assemble returns a handler and the options of its server. It starts nothing, and calls no dependency.
+func assemble(d Deps) (*Handler, serverOptions) {
+	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
+	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}
+	options := serverOptions{
+		snapshot:     d.Registry.Snapshot,
+		auth:         d.Auth,
+		sessionsFile: d.SessionsFile,
+		registerer:   d.Registerer,
+		site:         d.Site,
+		limits:       defaultLimits(d.MaxWatchers),
+		waiters:      &h.waiters,
+		rules:        nameRules,
+		explain:      problemOf,
+		mapError:     h.unlessBehind,
+		digest:       digestOfBody,
+		pollInterval: h.pollInterval,
+	}
+	h.mountConsole()
+	h.mountLegacy(&options)
+	return h, options
 }
 
 // SetStopping makes /readyz report that the server is about to stop.
@@ -91,15 +93,32 @@ func (h *Handler) SetStopping() { h.stopping.Store(true) }
 // are still served.
 func (h *Handler) Close() {
 	h.SetStopping()
-	h.cancel()
+	h.server.Close()
 	h.wg.Wait()
 }
 
 // ServeHTTP serves a request.
-func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if chi.RouteContext(r.Context()) != nil {
-		// Inside another chi router, ours would continue its routing instead of beginning with the whole path.
-		r = r.WithContext(context.WithValue(r.Context(), chi.RouteCtxKey, nil))
+func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) { h.server.ServeHTTP(w, r) }
+
+// Authenticate returns the caller's role, for handlers such as the feed that check it repeatedly. ok
+// is false for an invalid credential or a caller without a role.
+func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
+	return h.server.Authenticate(r)
+}
+
+// view returns the view from which the response is created.
+func (h *Handler) view(c *call) *convert.View {
+	return &convert.View{
+		Snapshot:    c.snap,
+		Now:         time.Now(),
+		Language:    c.Language(),
+		LegacyForms: h.policy.versionConstants,
+		Advertised:  wantsAdvertised(c),
 	}
-	h.router.ServeHTTP(w, r)
+}
+
+// conditional returns the registry for a write. It checks the preconditions again under its lock, so that of two writers
+// with the same ETag only one succeeds.
+func (h *Handler) conditional(c *call) registry.Conditional {
+	return h.deps.Registry.If(c.checkPreconditions)
 }

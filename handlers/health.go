@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/overview"
@@ -100,7 +99,7 @@ func (h *Handler) warmedUp() error {
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/livez [get]
-func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
+func (h *Handler) livez(c *call) (reply, error) { return h.probeReply(c, Live) }
 
 // readyz reports whether the server is ready for traffic.
 //
@@ -113,7 +112,7 @@ func (h *Handler) livez(c *call) (reply, error) { return c.health(Live) }
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/readyz [get]
-func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
+func (h *Handler) readyz(c *call) (reply, error) { return h.probeReply(c, Ready) }
 
 // healthz reports whether an operator should act.
 //
@@ -127,14 +126,14 @@ func (h *Handler) readyz(c *call) (reply, error) { return c.health(Ready) }
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/healthz [get]
-func (h *Handler) healthz(c *call) (reply, error) { return c.health(Healthy) }
+func (h *Handler) healthz(c *call) (reply, error) { return h.probeReply(c, Healthy) }
 
-// health runs a probe and returns 200 or 503, with the first failing check in the body, or all
+// probeReply runs a probe and returns 200 or 503, with the first failing check in the body, or all
 // checks for ?verbose.
-func (c *call) health(p Probe) (reply, error) {
+func (h *Handler) probeReply(c *call, p Probe) (reply, error) {
 	out := api.Health{Status: "ok", Checks: []api.Check{}}
 	status, verbose, clusterFails := http.StatusOK, c.query.flag("verbose"), false
-	for _, r := range c.h.probe(p) {
+	for _, r := range h.probe(p) {
 		firstFailure := r.err != nil && status == http.StatusOK
 		if !verbose && !firstFailure {
 			continue
@@ -152,12 +151,10 @@ func (c *call) health(p Probe) (reply, error) {
 		scope = "node, cluster"
 	}
 	c.Header().Set("Namesrv-Probe-Scope", scope)
-	// Probes ignore all headers, including Accept, except with legacy.forms.
-	acceptsJSON := c.h.deps.Legacy.Forms && strings.Contains(c.r.Header.Get("Accept"), "application/json")
-	if format := c.query.one("format"); format == "json" || format == "" && acceptsJSON {
-		return reply{status: status, body: out, contentType: typeJSON[0]}, nil
+	if c.query.one("format") == "json" { // probes ignore all headers, including Accept
+		return reply{status: status, body: out, contentType: mediaJSON}, nil
 	}
-	return reply{status: status, raw: healthText(out, clusterFails), contentType: typeText[0]}, nil
+	return reply{status: status, raw: healthText(out, clusterFails), contentType: mediaText}, nil
 }
 
 // clusterNote is for those who would restart a node because a broker is offline.

@@ -53,7 +53,7 @@ func (h *Handler) listKV(c *call) (reply, error) {
 //	@Router	/api/v1/kv/{namespace} [get]
 func (h *Handler) getNamespace(c *call) (reply, error) {
 	ns := c.param("namespace")
-	if err := c.mayList(); err != nil && ns == registry.OrderNamespace { // its keys are topics
+	if err := mayList(c); err != nil && ns == registry.OrderNamespace { // its keys are topics
 		return reply{}, err
 	}
 	m, err := c.snap.KVNamespace(ns)
@@ -92,7 +92,7 @@ func (h *Handler) getKey(c *call) (reply, error) {
 	}
 	return reply{
 		body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.revision(e.Revision)},
-		etag: c.keyTag(e.Value), plain: func() []byte { return []byte(e.Value) },
+		etag: keyTag(c, e.Value), plain: func() []byte { return []byte(e.Value) },
 	}, nil
 }
 
@@ -123,27 +123,27 @@ func (h *Handler) putKey(c *call) (reply, error) {
 	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVName {
 		return reply{}, malformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVName)
 	}
-	value, err := c.kvValue()
+	body, err := decode[api.KVPut](c, maxBody)
 	if err != nil {
 		return reply{}, err
 	}
-	warnings, err := c.orderWarnings(c.checkOrder(ns, key, value))
-	if err != nil {
-		return reply{}, err
-	}
-	if err := c.checkKVEntries(ns, key); err != nil {
-		return reply{}, err
+	value, warnings := *body.Value, &api.KVWarnings{Warnings: []api.Note{}}
+	if p := checkOrder(c, ns, key, value); p != nil {
+		if !h.policy.warnOfBadOrder {
+			return reply{}, p
+		}
+		warnings.Warnings = []api.Note{{Code: p.errors[0].code, Detail: c.Language().Format(p.detail)}}
 	}
 	old, set := c.snap.KV(ns, key)
 	e, created := old, !set
 	if !c.dry {
-		e, created, err = h.deps.Registry.PutKV(ns, key, value, c.kvCondition(), c.cause())
+		e, created, err = h.deps.Registry.PutKV(ns, key, value, kvCondition(c), c.cause())
 	}
 	if err != nil {
 		return reply{}, err
 	}
-	c.snap = h.deps.Registry.Snapshot()
-	rep := reply{etag: c.keyTag(value), body: api.KVSet{
+	c.Refresh()
+	rep := reply{etag: keyTag(c, value), body: api.KVSet{
 		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.revision(e.Revision)},
 		Created: created, DryRun: c.dry, KVWarnings: warnings,
 	}}
@@ -155,11 +155,11 @@ func (h *Handler) putKey(c *call) (reply, error) {
 
 // checkOrder refuses an order configuration with which producers would choose queues that do not
 // exist. Over remoting it is accepted, as by the Java server.
-func (c *call) checkOrder(ns, topic, value string) error {
+func checkOrder(c *call, ns, topic, value string) *problem {
 	if ns != registry.OrderNamespace {
 		return nil
 	}
-	wrong := func(code, english string, args ...any) error {
+	wrong := func(code, english string, args ...any) *problem {
 		return wrongBody("validation-failed", []fieldError{{pointer: pointerTo("value"), code: code, detail: lang.Say(english, args...)}})
 	}
 	t, seen := c.snap.Topic(topic), make(map[string]bool)
@@ -204,11 +204,29 @@ func (h *Handler) deleteKey(c *call) (reply, error) {
 	_, removed := c.snap.KV(ns, key)
 	var err error
 	if !c.dry {
-		removed, err = h.deps.Registry.DeleteKV(ns, key, c.kvCondition(), c.cause())
+		removed, err = h.deps.Registry.DeleteKV(ns, key, kvCondition(c), c.cause())
 	}
 	if err == nil && !removed {
 		err = noKey(ns, key)
 	}
-	c.snap = h.deps.Registry.Snapshot()
+	c.Refresh()
 	return reply{status: http.StatusNoContent}, err
 }
+
+// kvCondition returns the preconditions for the key-value table, which has a lock of its own: the key must still be as
+// in the snapshot in which they were checked.
+func kvCondition(c *call) registry.KVCondition {
+	e, exists := c.snap.KV(c.param("namespace"), c.param("key"))
+	switch {
+	case !c.isConditionalWrite():
+		return registry.KVCondition{}
+	case !exists:
+		return registry.KVCondition{Absent: true}
+	case c.mustExist():
+		return registry.KVCondition{Present: true}
+	}
+	return registry.KVCondition{Revision: &e.Revision}
+}
+
+// keyTag returns the ETag of the key that the request names, when it has this value.
+func keyTag(c *call, value string) string { return `W/"` + versionOfValue(c, value) + `"` }

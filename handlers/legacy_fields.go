@@ -12,19 +12,28 @@ import (
 	"fingerpost/registry"
 )
 
-// withLegacyFields fills in the deprecated fields of a response body, which must not be shared.
-func (c *call) withLegacyFields(body any) any {
+// withFields fills in the deprecated fields of a reply's body, which must not be shared.
+func (a *legacyAPI) withFields(c *call, rep reply) reply {
+	if applied, ok := rep.source.(convert.Applied); ok {
+		rep.body = a.registered(c, rep.body.(api.Registered), applied)
+	} else {
+		rep.body = a.fields(c, rep.body)
+	}
+	return rep
+}
+
+func (a *legacyAPI) fields(c *call, body any) any {
 	switch b := body.(type) {
 	case api.BrokerSet:
-		return c.legacyBrokerSet(b)
+		return a.brokerSet(c, b)
 	case api.BrokerList:
-		b.Items = mapped(b.Items, c.legacyBrokerSet)
+		b.Items = a.brokerSets(c, b.Items)
 		return b
 	case api.Topic:
-		b.TopicSummary = c.legacyTopics(b.TopicSummary)[0]
+		b.TopicSummary = a.topics(c, b.TopicSummary)[0]
 		return b
 	case api.TopicList:
-		b.Items = c.legacyTopics(b.Items...)
+		b.Items = a.topics(c, b.Items...)
 		return b
 	case api.RouteList:
 		digests := make(routeDigests)
@@ -32,9 +41,11 @@ func (c *call) withLegacyFields(body any) any {
 			b.Items[i].Digest = digests.of(c.snap, b.Items[i].Topic)
 		}
 	case api.Config:
-		for i := range b.Items {
-			b.Items[i].DocZH = lang.Chinese.Text(b.Items[i].Doc)
-		}
+		translateDocs(b.Items)
+	case api.Export:
+		translateDocs(b.Config)
+		b.Version.BuiltAt, b.Digest, b.Brokers = commitTime(), legacy.Digest(c.snap), a.brokerSets(c, b.Brokers)
+		return b
 	case api.Version:
 		b.BuiltAt = commitTime()
 		return b
@@ -52,22 +63,32 @@ func (c *call) withLegacyFields(body any) any {
 	return body
 }
 
-func (c *call) legacyBrokerSet(set api.BrokerSet) api.BrokerSet {
+func translateDocs(settings []api.ConfigItem) {
+	for i := range settings {
+		settings[i].DocZH = lang.Chinese.Text(settings[i].Doc)
+	}
+}
+
+func (a *legacyAPI) brokerSets(c *call, sets []api.BrokerSet) []api.BrokerSet {
+	return mapped(sets, func(set api.BrokerSet) api.BrokerSet { return a.brokerSet(c, set) })
+}
+
+func (a *legacyAPI) brokerSet(c *call, set api.BrokerSet) api.BrokerSet {
 	g := c.snap.Group(set.BrokerName)
 	if g == nil { // all members left
 		set.Problems = []string{"no-master"}
 		return set
 	}
-	set.Problems, set.Digest = c.view().GroupProblems(g), legacy.GroupDigest(c.snap, g)
+	set.Problems, set.Digest = a.View(c).GroupProblems(g), legacy.GroupDigest(c.snap, g)
 	return set
 }
 
-func (c *call) legacyTopics(topics ...api.TopicSummary) []api.TopicSummary {
+func (a *legacyAPI) topics(c *call, topics ...api.TopicSummary) []api.TopicSummary {
 	names := make([]string, len(topics))
 	for i := range topics {
 		names[i] = topics[i].Topic
 	}
-	stale := legacy.StaleReasonsOf(c.h.deps.Registry, c.snap, names, time.Now())
+	stale := legacy.StaleReasonsOf(a.Registry, c.snap, names, time.Now())
 	digests := make(routeDigests)
 	for i := range topics {
 		t := &topics[i]

@@ -10,10 +10,10 @@ import (
 // stateExpired is the first release's word for [convert.StateGone].
 const stateExpired = "expired"
 
-// withLegacyForms converts a body to the form of the first release if legacy.forms is on. The versions of members are
+// withForms converts a body to the form of the first release if legacy.forms is on. The versions of members are
 // converted by [convert.View].
-func (c *call) withLegacyForms(rep reply) reply {
-	if !c.h.deps.Legacy.Forms {
+func (a *legacyAPI) withForms(c *call, rep reply) reply {
+	if !a.Settings.Forms {
 		return rep
 	}
 	switch b := rep.body.(type) {
@@ -39,17 +39,17 @@ func (c *call) withLegacyForms(rep reply) reply {
 		rep.body = b
 	case api.BeatResults:
 		for _, result := range b.Items {
-			c.setLegacyType(result.Problem)
+			setLegacyType(c, result.Problem)
 		}
 	case api.TopicDeleted:
-		c.setLegacyTypes(&b.PeerResults)
-		rep.raw = encodeJSON(withField(b, "mayReturnFrom", c.mayReturn(b.MayReturnFrom)))
+		setLegacyTypes(c, &b.PeerResults)
+		rep.raw = encodeJSON(withField(b, "mayReturnFrom", mayReturn(c, b.MayReturnFrom)))
 	case api.KVDeleted:
-		c.setLegacyTypes(&b.PeerResults)
+		setLegacyTypes(c, &b.PeerResults)
 	case api.KVSet:
-		c.setLegacyTypes(b.PeerResults)
+		setLegacyTypes(c, b.PeerResults)
 	case api.WritePermChanged:
-		c.setLegacyTypes(b.PeerResults)
+		setLegacyTypes(c, b.PeerResults)
 	}
 	return rep
 }
@@ -67,14 +67,14 @@ func legacyPeer(p api.Peer) api.Peer {
 	return p
 }
 
-func (c *call) setLegacyTypes(peers *api.PeerResults) {
+func setLegacyTypes(c *call, peers *api.PeerResults) {
 	for _, result := range valueOr(peers, api.PeerResults{}).Results {
-		c.setLegacyType(result.Problem)
+		setLegacyType(c, result.Problem)
 	}
 }
 
-func (c *call) mayReturn(brokers []string) []api.MayReturn {
-	detail := language(c.r).Text("its latest registration still lists the topic")
+func mayReturn(c *call, brokers []string) []api.MayReturn {
+	detail := c.Language().Text("its latest registration still lists the topic")
 	out := make([]api.MayReturn, len(brokers))
 	for i, name := range brokers {
 		out[i] = api.MayReturn{BrokerName: name, Why: "still-registered", Detail: detail}
@@ -83,7 +83,7 @@ func (c *call) mayReturn(brokers []string) []api.MayReturn {
 }
 
 // checkLegacyPath refuses the names that the first release did not accept in a path.
-func (c *call) checkLegacyPath() error {
+func checkLegacyPath(c *call) error {
 	for name, value := range c.pathParams() {
 		switch {
 		case value == "." || value == "..":
@@ -95,11 +95,10 @@ func (c *call) checkLegacyPath() error {
 	return nil
 }
 
-// orderWarnings turns the refusal of an order configuration into a warning if legacy.forms is on.
-func (c *call) orderWarnings(refusal error) (*api.KVWarnings, error) {
-	if refusal == nil || !c.h.deps.Legacy.Forms {
-		return &api.KVWarnings{Warnings: []api.Note{}}, refusal
+// probeByAccept lets the header Accept select the JSON form of a probe.
+func probeByAccept(c *call, next handlerFunc) (reply, error) {
+	if c.query.one("format") == "" && strings.Contains(c.r.Header.Get("Accept"), "application/json") {
+		c.query.set("format", "json")
 	}
-	p := problemOf(refusal)
-	return &api.KVWarnings{Warnings: []api.Note{{Code: p.errors[0].code, Detail: language(c.r).Format(p.detail)}}}, nil
+	return next(c)
 }

@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -25,21 +26,21 @@ import (
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/topics [get]
-func (h *Handler) listBrokerTopics(c *call) (reply, error) {
-	g, err := c.group()
+func (a *legacyAPI) listBrokerTopics(c *call) (reply, error) {
+	g, err := a.Brokers.Find(c)
 	if err != nil {
 		return reply{}, err
 	}
 	var names []string
 	for t := range c.snap.BrokerTopics(g.Name) {
-		if c.matches(t.Name) {
+		if convert.Match(cmp.Or(c.query.one("match"), "*"), t.Name) {
 			names = append(names, t.Name)
 		}
 	}
 	slices.Sort(names)
 	names, pg := page(c, names, self)
 	out := api.BrokerTopicList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: []api.BrokerTopic{}}
-	v := c.view()
+	v := a.View(c)
 	for _, name := range names {
 		q, _ := c.snap.Topic(name).Queue(g.Name)
 		out.Items = append(out.Items, api.BrokerTopic{Topic: name, TopicPart: v.TopicPart(name, q)})
@@ -64,8 +65,8 @@ func (h *Handler) listBrokerTopics(c *call) (reply, error) {
 //	@Success	200	{object}	api.WritePerm	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [get]
-func (h *Handler) getWritePerm(c *call) (reply, error) {
-	g, err := c.group()
+func (a *legacyAPI) getWritePerm(c *call) (reply, error) {
+	g, err := a.Brokers.Find(c)
 	if err != nil {
 		return reply{}, err
 	}
@@ -76,9 +77,9 @@ func (h *Handler) getWritePerm(c *call) (reply, error) {
 		}
 	}
 	if wipe := c.snap.Wiped(g.Name); wipe != nil {
-		out.WritePerm, out.Wiped, out.Lasts = convert.Wiped, c.view().WritePermCause(wipe), api.UntilNextChangedRegistration
+		out.WritePerm, out.Wiped, out.Lasts = convert.Wiped, a.View(c).WritePermCause(wipe), api.UntilNextChangedRegistration
 	}
-	etag := c.contentTag(brokerVersion(c, c.snap), out)
+	etag := c.contentTag(a.Brokers.Version(c, c.snap).digest, out)
 	out.Revision = c.revision(c.snap.Revision)
 	return reply{body: out, etag: etag, table: func() *texttable.Table {
 		wiped := valueOr(out.Wiped, api.WritePermCause{})
@@ -99,9 +100,9 @@ func (h *Handler) getWritePerm(c *call) (reply, error) {
 //	@Success	200	{object}	api.Digest	"the hashes, which are equal on servers with equal content"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/digest [get]
-func (h *Handler) getDigest(c *call) (reply, error) {
+func (a *legacyAPI) getDigest(c *call) (reply, error) {
 	if c.query.flag("perTopic") {
-		return listing(listRouteDigests)(c)
+		return a.Topics.Guard(listRouteDigests)(c)
 	}
 	out := legacy.Digest(c.snap)
 	return reply{body: out, table: func() *texttable.Table {
@@ -121,7 +122,7 @@ func listRouteDigests(c *call) (reply, error) {
 		items = append(items, api.TopicDigest{Topic: name, Digest: legacy.RouteDigest(c.snap.RegisteredRoute(c.snap.Topic(name)))})
 	}
 	choseForm := c.query.has("format") || c.r.Header.Get("Accept") == "application/json"
-	if c.wantsLines() || !choseForm {
+	if wantsLines(c) || !choseForm {
 		rep := linesReply(items)
 		rep.etag = `"` + convert.Digest(rep.raw) + `"`
 		return rep, nil
@@ -146,11 +147,11 @@ func listRouteDigests(c *call) (reply, error) {
 //	@Param	kind	query	[]string	false	"Only these kinds."	enums(name-in-two-clusters,registration-refused,place-contested,address-contested,removal-refused)
 //	@Success	200	{object}	api.ConflictList	"the conflicts, newest first, as far as the history reaches"
 //	@Router	/api/v1/conflicts [get]
-func (h *Handler) listConflicts(c *call) (reply, error) {
-	tail := h.deps.Registry.Tail()
+func (a *legacyAPI) listConflicts(c *call) (reply, error) {
+	tail := a.Registry.Tail()
 	c.snap = tail.Snapshot
 	items := slices.DeleteFunc(legacy.Conflicts(tail, time.Now()), func(x api.Conflict) bool {
-		return !c.query.allows("kind", x.Kind) || !c.query.allows("broker", x.BrokerName) || c.query.flag("active") && !x.Active
+		return !allows(&c.query, "kind", x.Kind) || !allows(&c.query, "broker", x.BrokerName) || c.query.flag("active") && !x.Active
 	})
 	out := api.ConflictList{Revision: c.revision(c.snap.Revision), Total: len(items), Items: items}
 	return reply{body: out, table: func() *texttable.Table {
@@ -161,9 +162,4 @@ func (h *Handler) listConflicts(c *call) (reply, error) {
 		tb.Note("revision %s  total %d", out.Revision, out.Total)
 		return tb
 	}}, nil
-}
-
-// excludesByPattern reports whether a filter is given and none of its patterns matches.
-func (q *query) excludesByPattern(filter, name string) bool {
-	return q.has(filter) && !slices.ContainsFunc(q.all(filter), func(pattern string) bool { return convert.Match(pattern, name) })
 }

@@ -2,36 +2,93 @@ package handlers
 
 import (
 	"cmp"
-	"net/http"
+	"net/netip"
+	"strconv"
 	"time"
 
+	"fingerpost/api"
 	"fingerpost/internal/admission/share"
 )
 
-// bodyLimit returns the maximum size of the request body: that of a deprecated setting, or else builtIn.
-func (c *call) bodyLimit(builtIn int64) int64 {
-	limits := &c.h.deps.Legacy.Limits
-	configured := limits.Body
-	switch c.op.Pattern {
-	case v1 + "/brokers/{brokerName}/members/{brokerId}":
-		configured = limits.RegistrationBody
-	case v1 + "/routes/query", v1 + "/heartbeats":
-		configured = limits.BatchBody
-	case v1 + "/kv/{namespace}/{key}":
-		configured = limits.KVValue
-	case v1 + "/session": // anybody can send it
-		configured = min(configured, maxLogin)
+// configureLimits replaces the built-in limits for which there is a deprecated setting.
+func (a *legacyAPI) configureLimits(to *limits) {
+	set := &a.Settings.Limits
+	if set.BodyTimeout > 0 {
+		// Without a credential it is a sixth, but no less than the built-in time, if the setting allows that.
+		to.anonymousBodyTimeout = max(set.BodyTimeout/6, min(set.BodyTimeout, to.anonymousBodyTimeout))
+		to.bodyTimeout = set.BodyTimeout
 	}
-	return cmp.Or(int64(configured), builtIn)
+	to.longPolls = cmp.Or(set.Waiters, to.longPolls)
+	to.watchesPerAddress = set.WatchersPerAddress
+	if set.Writes != nil || set.Heartbeats != nil {
+		to.writeDelay = a.writeDelay
+	}
+	if set.FailedLogins != nil {
+		to.loginDelay = a.loginDelay
+	}
 }
 
-// topicLimit returns the maximum number of topics in a registration.
-func (c *call) topicLimit() int { return cmp.Or(c.h.deps.Legacy.Limits.Topics, maxTopics) }
+// maxLoginSetting is the most that http.maxBody allows for a login, which anybody can send.
+const maxLoginSetting = 4 << 10
+
+// bodyLimit returns the configured maximum size of an operation's body, 0 for the built-in one.
+func (a *legacyAPI) bodyLimit(op *operation) int64 {
+	set := &a.Settings.Limits
+	switch op.ID {
+	case "putMember", "patchMember":
+		return int64(set.RegistrationBody)
+	case "queryRoutes", "beatMembers":
+		return int64(set.BatchBody)
+	case "putKey":
+		return int64(set.KVValue)
+	case "login":
+		return int64(min(set.Body, maxLoginSetting))
+	}
+	return int64(set.Body)
+}
+
+// writeDelay counts a change or a heartbeat against the caller's rate limit.
+func (a *legacyAPI) writeDelay(c *call) time.Duration {
+	limiter := a.Settings.Limits.Writes
+	if c.op.action == "heartbeat" {
+		limiter = a.Settings.Limits.Heartbeats
+	}
+	return limiter.Take(c.who.Name, 1)
+}
+
+// loginDelay applies http.failedLoginsPerMinute to an address.
+func (a *legacyAPI) loginDelay(from netip.Addr, failed bool) time.Duration {
+	limiter, key := a.Settings.Limits.FailedLogins, share.Group(from).String()
+	if failed {
+		return limiter.Take(key, 1)
+	}
+	return limiter.Wait(key)
+}
+
+// limitBatch counts the heartbeats in a batch, of which writeDelay has counted one.
+func (a *legacyAPI) limitBatch(c *call, next handlerFunc) (reply, error) {
+	limiter := a.Settings.Limits.Heartbeats
+	if limiter == nil {
+		return next(c)
+	}
+	c.overrides.decode = func(into any, limit int64) error {
+		if err := c.decodeJSON(into, limit); err != nil {
+			return err
+		}
+		n := len(into.(*api.HeartbeatBatch).Members)
+		c.subject = strconv.Itoa(n) + " members" // as the handler does, which a refusal does not reach
+		if n > limiter.Burst() {
+			return newProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
+		}
+		return rateLimited(limiter.Take(c.who.Name, n-1))
+	}
+	return next(c)
+}
 
 // checkKVEntries refuses a new key if the table has reached http.maxKVEntries.
-func (c *call) checkKVEntries(namespace, key string) error {
-	limit := c.h.deps.Legacy.Limits.KVEntries
-	if _, exists := c.snap.KV(namespace, key); limit == 0 || exists {
+func (a *legacyAPI) checkKVEntries(c *call) error {
+	limit := a.Settings.Limits.KVEntries
+	if _, exists := c.snap.KV(c.param("namespace"), c.param("key")); limit == 0 || exists {
 		return nil
 	}
 	entries := 0
@@ -43,54 +100,4 @@ func (c *call) checkKVEntries(namespace, key string) error {
 		return newProblem("body-too-large", "The key-value table has reached its maximum of {max} keys.", "max", limit)
 	}
 	return nil
-}
-
-// limitWriteRate counts a change or a heartbeat against the caller's rate limit.
-func (c *call) limitWriteRate() error {
-	limiter := c.h.deps.Legacy.Limits.Writes
-	if c.op.action == actionHeartbeat || c.op.key() == (operationKey{method: http.MethodPost, pattern: v1 + "/heartbeats"}) {
-		limiter = c.h.deps.Legacy.Limits.Heartbeats
-	}
-	return rateLimited(limiter.Take(c.who.Name, 1))
-}
-
-// limitHeartbeatBatch counts a batch of n heartbeats, of which limitWriteRate has counted one.
-func (c *call) limitHeartbeatBatch(n int) error {
-	limiter := c.h.deps.Legacy.Limits.Heartbeats
-	if limiter != nil && n > limiter.Burst() {
-		return newProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
-	}
-	return rateLimited(limiter.Take(c.who.Name, n-1))
-}
-
-// checkFailedLogins refuses passwords from an address that has exceeded http.failedLoginsPerMinute. Valid tokens are
-// always accepted: they cannot be guessed, and nobody must be able to lock out others at the same address.
-func (c *call) checkFailedLogins() error {
-	if !c.limitsLogins() {
-		return nil
-	}
-	return rateLimited(c.h.deps.Legacy.Limits.FailedLogins.Wait(share.Group(c.address()).String()))
-}
-
-// countFailedLogin counts an invalid credential, and returns a problem if there were too many.
-func (c *call) countFailedLogin() error {
-	if !c.limitsLogins() {
-		return nil
-	}
-	return rateLimited(c.h.deps.Legacy.Limits.FailedLogins.Take(share.Group(c.address()).String(), 1))
-}
-
-func (c *call) limitsLogins() bool {
-	recheck := c.ResponseWriter == nil || c.waited // of a watch that is already open
-	return c.h.deps.Legacy.Limits.FailedLogins != nil && !recheck
-}
-
-// rateLimited returns the problem of a caller who must wait, or nil if wait is 0.
-func rateLimited(wait time.Duration) error {
-	if wait == 0 {
-		return nil
-	}
-	p := newProblem("rate-limited", "The rate limit is exceeded. Try again in {wait}.", "wait", wait.Round(time.Second))
-	p.retryAfter = wait
-	return p
 }

@@ -12,8 +12,8 @@ const nameServersRetry = 10 * time.Second
 
 // isNameServerList reports whether a path is that of the list of name servers, which clients
 // request without the base path.
-func (h *Handler) isNameServerList(path string) bool {
-	return h.deps.Legacy.NameServers != nil && (path == "/rocketmq/nsaddr" || strings.HasPrefix(path, "/rocketmq/nsaddr-"))
+func isNameServerList(path string) bool {
+	return path == "/rocketmq/nsaddr" || strings.HasPrefix(path, "/rocketmq/nsaddr-")
 }
 
 // getNameServers returns the list of name servers.
@@ -28,7 +28,7 @@ func (h *Handler) isNameServerList(path string) bool {
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
 //	@x-role	"none"
 //	@Router	/rocketmq/nsaddr [get]
-func (h *Handler) getNameServers(*call) (reply, error) { return h.nameServers("") }
+func (a *legacyAPI) getNameServers(*call) (reply, error) { return a.nameServers("") }
 
 // getNameServersOfUnit returns the list of name servers for the clients of a unit.
 //
@@ -43,13 +43,15 @@ func (h *Handler) getNameServers(*call) (reply, error) { return h.nameServers(""
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
 //	@x-role	"none"
 //	@Router	/rocketmq/nsaddr-{unit} [get]
-func (h *Handler) getNameServersOfUnit(c *call) (reply, error) { return h.nameServers(c.param("unit")) }
+func (a *legacyAPI) getNameServersOfUnit(c *call) (reply, error) {
+	return a.nameServers(c.param("unit"))
+}
 
-func (h *Handler) nameServers(unit string) (reply, error) {
-	if list := h.deps.Legacy.NameServers(unit); list != "" {
+func (a *legacyAPI) nameServers(unit string) (reply, error) {
+	if list := a.Settings.NameServers(unit); list != "" {
 		return reply{raw: []byte(list), contentType: "text/plain; charset=utf-8"}, nil
 	}
-	if h.notStopping() != nil {
+	if a.Stopping() {
 		return reply{}, &problem{code: "shutting-down", retryAfter: nameServersRetry}
 	}
 	return reply{}, &problem{code: "name-server-not-ready", detail: lang.Say("No name server address is known."), retryAfter: nameServersRetry}

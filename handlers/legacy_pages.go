@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"html"
+	"slices"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/negotiate"
@@ -27,15 +28,17 @@ const problemHTML = `<!doctype html>
 //	@Success	200	{object}	api.ProblemPage	"the meaning, and what to do"
 //	@Failure	404	{object}	api.Problem	"no-such-endpoint"
 //	@Router	/problems/{code} [get]
-func (h *Handler) problemPage(c *call) (reply, error) {
-	name, l := c.param("code"), language(c.r)
-	row, ok := catalogue[name]
-	if !ok {
+func (a *legacyAPI) problemPage(c *call) (reply, error) {
+	name, l := c.param("code"), c.Language()
+	all := a.Problems()
+	i := slices.IndexFunc(all, func(p api.Problem) bool { return p.Code == name })
+	if i < 0 {
 		p := newProblem("no-such-endpoint", "There is no error code {code}.", "code", name)
-		p.suggestions = nearest(name, sortedKeys(catalogue))
+		p.suggestions = nearest(name, mapped(all, func(p api.Problem) string { return p.Code }))
 		return reply{}, p
 	}
-	out := api.ProblemPage{Code: name, Status: row.status, Title: l.Text(row.title), Means: l.Text(row.title), Do: l.Text(row.help)}
+	title := l.Text(all[i].Title)
+	out := api.ProblemPage{Code: name, Status: all[i].Status, Title: title, Means: title, Do: l.Text(all[i].Help)}
 	c.Header().Set("Content-Language", l.String())
 	form := cmp.Or(c.query.one("format"), negotiate.ContentType(c.r, "application/json", "text/plain", "text/html"))
 	if form == "html" || form == "text/html" {
@@ -57,7 +60,7 @@ func (h *Handler) problemPage(c *call) (reply, error) {
 //	@Success	200	{object}	object	"the description"
 //	@x-role	"none"
 //	@Router	/swagger/doc.json [get]
-func (h *Handler) swaggerHandler() handlerFunc {
-	swagger := openapi.SwaggerHandler(h.deps.Site.BasePath)
+func (a *legacyAPI) swaggerHandler() handlerFunc {
+	swagger := openapi.SwaggerHandler(a.BasePath)
 	return func(c *call) (reply, error) { return c.delegate(swagger) }
 }

@@ -1,9 +1,7 @@
 package handlers
 
 import (
-	"io"
 	"mime"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,79 +17,94 @@ import (
 // The deprecated parameters are declared in openapi/gen/legacyparams.go. Operations that do not declare one refuse it,
 // so the code here need not check the operation.
 
-// respell replaces the values of a parameter that only the first release accepted.
-func (q *query) respell(name string, schema *paramSchema) {
-	for i, value := range q.values[name] {
-		switch {
-		case name == "state" && value == stateExpired:
-			q.values[name][i] = convert.StateGone
-		case schema.Type != "boolean":
-		case value == "1" || strings.EqualFold(value, "true"):
-			q.values[name][i] = "true"
-		case value == "0" || strings.EqualFold(value, "false"):
-			q.values[name][i] = "false"
+// readParams applies the deprecated parameters, and checks what their schemas cannot express.
+func (a *legacyAPI) readParams(c *call) error {
+	if a.Settings.Forms {
+		if err := checkLegacyPath(c); err != nil {
+			return err
 		}
 	}
+	q := &c.query
+	if q.isEmpty() || !c.op.inAPI() {
+		return nil
+	}
+	c.text = c.text || q.flag("raw")
+	for i, state := range q.all("state") {
+		if state == stateExpired {
+			q.all("state")[i] = convert.StateGone
+		}
+	}
+	c.overrides.filter = a.filter(c)
+	if q.has("sort") {
+		c.overrides.paginate = func(names []string, limit int) ([]int, string) { return sortedPage(c, names, limit) }
+	}
+	return q.err()
 }
 
-// readLegacyParams checks what the schemas of deprecated parameters cannot express.
-func (c *call) readLegacyParams() error {
-	if len(c.query.values) > 0 {
-		c.text = c.text || c.query.flag("raw")
-		c.query.time("until")
-	}
-	if c.h.deps.Legacy.Forms {
-		return c.checkLegacyPath()
+// filter returns the filter of the deprecated parameters for the items of a list, or nil if there is none.
+func (a *legacyAPI) filter(c *call) func(item any) bool {
+	q := &c.query
+	given := func(names ...string) bool { return slices.ContainsFunc(names, q.has) }
+	switch id := c.op.ID; {
+	case id == "listEvents":
+		until := q.time("until")
+		return func(item any) bool { return passesEvent(q, item, until) }
+	case id == "listConnections":
+		return func(item any) bool { return passesConnection(q, item.(api.Connection)) }
+	case id == "diffPeer":
+		return func(item any) bool { return passesDifference(q, item.(api.PeerDifference)) }
+	case given("messageType", "perm", "stale", "unit", "unitSub"):
+		passesTopic := a.topicFilter(c)
+		return func(item any) bool { return passesName(q, item.(string)) && passesTopic(item.(string)) }
+	case given("prefix", "q"):
+		return func(item any) bool { return passesName(q, item.(string)) }
 	}
 	return nil
 }
 
-// matchesLegacy reports whether a name passes the parameters prefix and q.
-func (c *call) matchesLegacy(name string) bool {
-	part := c.query.one("q")
-	return strings.HasPrefix(name, c.query.one("prefix")) &&
+// passesName reports whether a name passes the parameters prefix and q.
+func passesName(q *query, name string) bool {
+	part := q.one("q")
+	return strings.HasPrefix(name, q.one("prefix")) &&
 		(part == "" || strings.Contains(strings.ToLower(name), strings.ToLower(part)))
 }
 
 // allows reports whether a list parameter is absent or has this value.
-func (q *query) allows(name, value string) bool {
+func allows(q *query, name, value string) bool {
 	return !q.has(name) || slices.Contains(q.all(name), value)
 }
 
 // allowsFlag reports whether a boolean parameter is absent or has this value.
-func (q *query) allowsFlag(name string, value bool) bool {
+func allowsFlag(q *query, name string, value bool) bool {
 	return !q.has(name) || q.flag(name) == value
 }
 
-// filterTopicsLegacy removes the topics that the deprecated filters exclude.
-func (c *call) filterTopicsLegacy(names []string) []string {
-	q := &c.query
-	if !slices.ContainsFunc([]string{"messageType", "perm", "stale", "unit", "unitSub"}, q.has) {
-		return names
-	}
-	v, perm := c.view(), q.perm("perm")
+// topicFilter returns the filter of the parameters that only the list of topics has.
+func (a *legacyAPI) topicFilter(c *call) func(topic string) bool {
+	q, v := &c.query, a.View(c)
+	perm := permParam(q, "perm")
 	var stale map[string][]string
 	if q.has("stale") {
-		stale = legacy.StaleReasonsOf(c.h.deps.Registry, c.snap, names, v.Now)
+		stale = legacy.StaleReasonsOf(a.Registry, c.snap, c.snap.TopicNames(), v.Now)
 	}
-	passes := func(t *registry.Topic) bool {
+	return func(topic string) bool {
+		t := c.snap.Topic(topic)
+		if t == nil {
+			return false
+		}
 		hasPerm := func(d registry.QueueData) bool { return d.Perm == perm }
 		isType := func(messageType string) bool { return strings.EqualFold(messageType, v.MessageType(t)) }
 		flags := t.Queues()[0].SysFlag // the first broker decides, as over remoting
-		return q.allowsFlag("unit", flags&registry.FlagUnit != 0) &&
-			q.allowsFlag("unitSub", flags&registry.FlagUnitSub != 0) &&
-			q.allowsFlag("stale", len(stale[t.Name]) > 0) &&
+		return allowsFlag(q, "unit", flags&registry.FlagUnit != 0) &&
+			allowsFlag(q, "unitSub", flags&registry.FlagUnitSub != 0) &&
+			allowsFlag(q, "stale", len(stale[t.Name]) > 0) &&
 			(!q.has("perm") || slices.ContainsFunc(t.Queues(), hasPerm)) &&
 			(!q.has("messageType") || slices.ContainsFunc(q.all("messageType"), isType))
 	}
-	return slices.DeleteFunc(names, func(name string) bool {
-		t := c.snap.Topic(name)
-		return t == nil || !passes(t)
-	})
 }
 
-// perm returns a permission, given as a number or as letters.
-func (q *query) perm(name string) (perm int32) {
+// permParam returns a permission, given as a number or as letters.
+func permParam(q *query, name string) (perm int32) {
 	value := q.one(name)
 	if n, err := strconv.ParseInt(value, 10, 32); err == nil && n >= 0 {
 		return int32(n)
@@ -108,36 +121,53 @@ func (q *query) perm(name string) (perm int32) {
 	return perm
 }
 
-// selectsLegacy reports whether a change set passes the parameters face, action and until.
-func (c *call) selectsLegacy(face, action string, at time.Time) bool {
-	until := c.query.time("until")
-	return c.query.allows("face", face) && c.query.allows("action", action) && (until.IsZero() || !at.After(until))
-}
-
-// filterConnectionsLegacy removes the connections that the parameters kind and q exclude.
-func (c *call) filterConnectionsLegacy(all []api.Connection) []api.Connection {
-	if !c.query.has("kind") && !c.query.has("q") {
-		return all
+// passesEvent reports whether a change set, of the history or of the last day, passes the parameters face, action
+// and until.
+func passesEvent(q *query, item any, until time.Time) bool {
+	var cause registry.Cause
+	var at time.Time
+	switch x := item.(type) {
+	case *registry.Change:
+		cause, at = x.Cause, x.Time
+	case api.ChangeSet:
+		cause, at = registry.Cause{Face: x.Cause.Face, Action: x.Cause.Action}, x.Time.Time
 	}
-	return slices.DeleteFunc(all, func(x api.Connection) bool {
-		words := append([]string{x.RemoteAddress, x.Language, convert.VersionConstant(x.Version), x.Version}, x.Brokers...)
-		return !c.query.allows("kind", x.Kind) || !c.matchesLegacy(strings.Join(words, " "))
-	})
+	return allows(q, "face", cause.Face) && allows(q, "action", cause.Action) && (until.IsZero() || !at.After(until))
 }
 
-// kvValue returns the value in the request's body, which is JSON or, deprecated, plain text.
-func (c *call) kvValue() (string, error) {
+// passesConnection reports whether a connection passes the parameters kind and q.
+func passesConnection(q *query, x api.Connection) bool {
+	words := append([]string{x.RemoteAddress, x.Language, convert.VersionConstant(x.Version), x.Version}, x.Brokers...)
+	return allows(q, "kind", x.Kind) && passesName(q, strings.Join(words, " "))
+}
+
+// passesDifference reports whether a difference from a peer passes the parameters kind, topic and broker.
+func passesDifference(q *query, d api.PeerDifference) bool {
+	return allows(q, "kind", d.Kind) && convert.MatchAny(q.all("topic"), d.Topic) && convert.MatchAny(q.all("broker"), d.BrokerName)
+}
+
+// acceptText accepts the value of a key as plain text too, and applies http.maxKVEntries.
+func (a *legacyAPI) acceptText(c *call, next handlerFunc) (reply, error) {
+	c.overrides.decode = func(into any, limit int64) error {
+		if err := decodeValue(c, into.(*api.KVPut), limit); err != nil {
+			return err
+		}
+		return a.checkKVEntries(c)
+	}
+	return next(c)
+}
+
+func decodeValue(c *call, into *api.KVPut, limit int64) error {
 	if mediaType, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); mediaType != "text/plain" {
-		body, err := decode[api.KVPut](c, maxBody)
-		return valueOr(body.Value, ""), err
+		return c.decodeJSON(into, limit)
 	}
-	value, err := io.ReadAll(http.MaxBytesReader(c.ResponseWriter, c.r.Body, c.bodyLimit(maxBody)))
+	value, err := c.readBody(limit)
 	if err != nil {
-		return "", decodeProblem(err)
+		return err
 	}
-	_ = c.bodyDeadline(time.Time{}) // the body is complete
 	if !utf8.Valid(value) {
-		return "", newProblem("validation-failed", "The body is not UTF-8.")
+		return newProblem("validation-failed", "The body is not UTF-8.")
 	}
-	return string(value), nil
+	into.Value = new(string(value))
+	return nil
 }

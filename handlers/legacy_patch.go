@@ -32,21 +32,21 @@ var errMemberChanged = errors.New("the registration has changed")
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-held-by-other, member-held-by-remoting, stale-state-version, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [patch]
-func (h *Handler) patchMember(c *call) (reply, error) {
-	name, id, err := c.memberPath()
+func (a *legacyAPI) patchMember(c *call) (reply, error) {
+	name, id, err := a.Members.Path(c)
 	if err != nil {
 		return reply{}, err
 	}
-	if !h.deps.HasRoom(int(c.r.ContentLength), func() bool { return c.snap.Member(name, id) != nil }) {
-		return reply{}, newProblem("overloaded", "There is no memory for more topics.")
+	if err := a.Members.CheckRoom(c, name, id); err != nil {
+		return reply{}, err
 	}
-	patch, err := c.decodeMemberPatch()
+	patch, err := a.decodeMemberPatch(c)
 	if err != nil {
 		return reply{}, err
 	}
 	for { // repeats only after another write has succeeded
-		c.snap = h.deps.Registry.Snapshot()
-		if rep, err := c.applyPatch(name, id, patch); !errors.Is(err, errMemberChanged) {
+		c.Refresh()
+		if rep, err := a.applyPatch(c, name, id, patch); !errors.Is(err, errMemberChanged) {
 			return rep, err
 		}
 	}
@@ -58,10 +58,10 @@ type memberPatch struct {
 	removesHAAddr, removesZone bool
 }
 
-func (c *call) decodeMemberPatch() (*memberPatch, error) {
+func (a *legacyAPI) decodeMemberPatch(c *call) (*memberPatch, error) {
 	var raw bytes.Buffer
 	c.r.Body = io.NopCloser(io.TeeReader(c.r.Body, &raw))
-	body, err := decode[api.MemberPatch](c, maxRegistration)
+	body, err := decode[api.MemberPatch](c, a.Members.MaxRegistration)
 	if err != nil {
 		return nil, err
 	}
@@ -84,32 +84,35 @@ func (c *call) decodeMemberPatch() (*memberPatch, error) {
 }
 
 // applyPatch merges a patch with the registration in the call's snapshot, and registers the result.
-func (c *call) applyPatch(name string, id int64, patch *memberPatch) (reply, error) {
-	if _, err := c.snap.WouldRemove(name, id, c.claim()); err != nil { // who may remove it may change it
+func (a *legacyAPI) applyPatch(c *call, name string, id int64, patch *memberPatch) (reply, error) {
+	if _, err := c.snap.WouldRemove(name, id, a.Members.Claim(c)); err != nil { // who may remove it may change it
 		return reply{}, err
 	}
-	current, version := c.snap.Member(name, id), memberVersion(c, c.snap)
+	current, version := c.snap.Member(name, id), a.Members.Version(c, c.snap)
 	reg := patch.mergeInto(current.MemberInfo)
+	if patch.HeartbeatTimeoutMillis != nil {
+		reg.Timeout = a.Members.Timeout(*patch.HeartbeatTimeoutMillis)
+	}
 	members := c.snap.Group(name).Members
 	own := slices.IndexFunc(members, func(m registry.Member) bool { return m.ID == id })
 	reg.Filters, reg.HasFilters = members[own].Filters, true // else a new address would lose them
 	if patch.TopicConfigTable != nil {
-		topics, err := c.patchedTopics(name, patch.TopicConfigTable)
+		topics, err := a.patchedTopics(c, name, patch.TopicConfigTable)
 		if err != nil {
 			return reply{}, err
 		}
 		reg.Topics, reg.Replace = topics, true
 	}
-	ifUnchanged := c.h.deps.Registry.If(func(s *registry.Snapshot) error {
-		if s.Member(name, id) != current || memberVersion(c, s) != version {
+	ifUnchanged := a.Registry.If(func(s *registry.Snapshot) error {
+		if s.Member(name, id) != current || a.Members.Version(c, s) != version {
 			return errMemberChanged
 		}
 		return c.checkPreconditions(s)
 	})
-	return c.register(ifUnchanged, reg)
+	return a.Members.Register(c, ifUnchanged, reg)
 }
 
-// mergeInto returns the patched registration, without topics.
+// mergeInto returns the patched registration, without its topics and its timeout.
 func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
 	m.Addr = valueOr(p.BrokerAddr, m.Addr)
 	if p.HAServerAddr != nil || p.removesHAAddr {
@@ -124,9 +127,6 @@ func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
 			m.Acting = registry.ActingOn
 		}
 	}
-	if p.HeartbeatTimeoutMillis != nil {
-		m.Timeout = timeoutOf(*p.HeartbeatTimeoutMillis)
-	}
 	if v := p.DataVersion; v != nil {
 		m.Version = registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter}
 	}
@@ -134,7 +134,7 @@ func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
 }
 
 // patchedTopics returns all topics of a broker after changes to some.
-func (c *call) patchedTopics(broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
+func (a *legacyAPI) patchedTopics(c *call, broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
 	table := make(map[string]api.TopicConfig)
 	for t, config := range c.snap.BrokerTopics(broker) {
 		table[t.Name] = api.TopicConfig{
@@ -154,11 +154,11 @@ func (c *call) patchedTopics(broker string, patches map[string]*api.TopicConfigP
 			changed.Topics[name] = patchedTopic(table[name], patch)
 		}
 	}
-	if err := validate(&changed); err != nil {
+	if err := c.validate(&changed); err != nil {
 		return nil, err
 	}
 	maps.Copy(table, changed.Topics)
-	return c.topicsOf(table)
+	return a.Members.Topics(table)
 }
 
 // patchedTable has the rules of a registration for topics after a patch.

@@ -4,6 +4,8 @@ import (
 	"net/http"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 
@@ -22,13 +24,13 @@ import (
 //	@Success	201	{object}	api.TopicPartSet	"the topic is new on the broker"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [put]
-func (h *Handler) putTopicPart(c *call) (reply, error) {
+func (a *legacyAPI) putTopicPart(c *call) (reply, error) {
 	topic := c.param("topic")
-	if !isTopic(topic) {
+	if !convert.IsTopicName(topic) {
 		c.query.bad("topic", "out-of-range", "is not a valid topic name")
 		return reply{}, c.query.err()
 	}
-	g, err := c.group()
+	g, err := a.Brokers.Find(c)
 	if err != nil {
 		return reply{}, err
 	}
@@ -43,20 +45,22 @@ func (h *Handler) putTopicPart(c *call) (reply, error) {
 		SysFlag:     valueOr(body.TopicSysFlag, 0),
 	}}
 	if q.ReadQueues == 0 && q.WriteQueues == 0 {
-		return reply{}, wrongBody("validation-failed", []fieldError{noQueues()})
+		return reply{}, wrongBody("validation-failed", []fieldError{{
+			pointer: pointerTo(), code: "no-queues", detail: lang.Say("must have at least one read queue or write queue"),
+		}})
 	}
-	out := api.TopicPartSet{Topic: topic, TopicPart: c.view().TopicPart(topic, q), Lasts: api.UntilNextChangedRegistration, DryRun: c.dry}
+	out := api.TopicPartSet{Topic: topic, TopicPart: a.View(c).TopicPart(topic, q), Lasts: api.UntilNextChangedRegistration, DryRun: c.dry}
 	status := http.StatusOK
 	if !c.dry {
-		created, err := c.registry().DeclareTopic(topic, []registry.QueueData{q}, c.cause())
+		created, err := a.Registry.If(c.checkPreconditions).DeclareTopic(topic, []registry.QueueData{q}, c.cause())
 		if err != nil {
 			return reply{}, err
 		}
 		if created {
 			status, out.RegisteredPerm = http.StatusCreated, q.Perm
 		}
-		c.snap = h.deps.Registry.Snapshot()
+		c.Refresh()
 	}
 	out.Revision = c.revision(c.snap.Revision)
-	return reply{status: status, body: out, etag: c.contentTag(topicVersion(c, c.snap), out)}, nil
+	return reply{status: status, body: out, etag: c.contentTag(a.Topics.Version(c, c.snap).digest, out)}, nil
 }

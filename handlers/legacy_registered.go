@@ -9,15 +9,13 @@ import (
 	"fingerpost/registry"
 )
 
-// legacyRegistered returns the deprecated fields of the response to a registration. timeout is the requested one.
-func (c *call) legacyRegistered(reg *registry.Registration, timeout time.Duration, res registry.Registered) api.Registered {
-	out := api.Registered{
-		MasterAddr:         res.MasterAddr,
-		MasterHAServerAddr: res.MasterHAAddr,
-		Warnings:           c.registrationWarnings(reg, timeout),
-		Topics: api.TopicCounts{
-			Created: res.NewTopics, Changed: res.ChangedTopics, Removed: res.RemovedTopics, Unchanged: res.SameTopics,
-		},
+// registered adds the deprecated fields to the response to a registration.
+func (a *legacyAPI) registered(c *call, out api.Registered, applied convert.Applied) api.Registered {
+	res := &applied.Result
+	out.MasterAddr, out.MasterHAServerAddr = res.MasterAddr, res.MasterHAAddr
+	out.Warnings = a.registrationWarnings(c, &applied.Request, res.Live.Timeout)
+	out.Topics = api.TopicCounts{
+		Created: res.NewTopics, Changed: res.ChangedTopics, Removed: res.RemovedTopics, Unchanged: res.SameTopics,
 	}
 	if res.Order != nil {
 		out.OrderTopicConfig = res.Order.Topics
@@ -27,13 +25,14 @@ func (c *call) legacyRegistered(reg *registry.Registration, timeout time.Duratio
 	return out
 }
 
-func (c *call) registrationWarnings(reg *registry.Registration, timeout time.Duration) []api.Note {
+// registrationWarnings returns the warnings about a request. timeout is the one that applies.
+func (a *legacyAPI) registrationWarnings(c *call, reg *registry.Registration, timeout time.Duration) []api.Note {
 	host, _, _ := net.SplitHostPort(reg.Addr) // validated
 	notes := c.noteIf([]api.Note{}, timeout != reg.Timeout,
-		"ttl-clamped", "heartbeatTimeoutMillis is out of range; {value} is used.", "value", reg.Timeout.Milliseconds())
+		"ttl-clamped", "heartbeatTimeoutMillis is out of range; {value} is used.", "value", timeout.Milliseconds())
 	notes = c.noteIf(notes, host == "localhost" || net.ParseIP(host).IsLoopback(),
 		"loopback-address", "{addr} can be reached only from its own host.", "addr", reg.Addr)
-	v := c.view()
+	v := a.View(c)
 	for i := range reg.Topics {
 		if name := reg.Topics[i].Name; v.TopicType(name) == convert.TypeSystem {
 			notes = c.noteIf(notes, len(notes) < maxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",

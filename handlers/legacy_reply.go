@@ -2,25 +2,31 @@ package handlers
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"maps"
 	"net/http"
 	"reflect"
-	"slices"
 	"strings"
 
+	"fingerpost/api"
 	"fingerpost/internal/text/negotiate"
 )
 
-// legacyReply sets the deprecated headers, and applies legacy.forms and the deprecated parameters that shape a body.
-func (c *call) legacyReply(rep reply) reply {
+// finish adds the deprecated fields and headers to a reply, and applies legacy.forms and the deprecated parameters
+// that shape a body. lines is whether the caller wants NDJSON.
+func (a *legacyAPI) finish(c *call, rep reply, lines bool) reply {
+	rep = c.tagged(a.withFields(c, rep)) // all forms have the ETag of this one, with a suffix
 	if c.dry {
-		c.Header().Set("Namesrv-Dry-Run", "true")
+		rep.header = http.Header{"Namesrv-Dry-Run": {"true"}}
 	}
 	if rep.body != nil {
-		c.setLinks(rep)
-		rep = c.shaped(c.withLegacyText(c.withLegacyForms(rep)))
+		rep = shaped(c, a.withText(c, a.withForms(c, withNextLink(c, rep))), lines)
+	}
+	if lines {
+		c.text = false
+		if rep.etag != "" {
+			rep.etag = strings.TrimSuffix(rep.etag, `"`) + `-ndjson"`
+		}
 	}
 	if !c.text && c.query.flag("pretty") {
 		return indented(rep)
@@ -28,30 +34,18 @@ func (c *call) legacyReply(rep reply) reply {
 	return rep
 }
 
-// setLinks sets the URL of a created resource, or of the next page of a list.
-func (c *call) setLinks(rep reply) {
-	if rep.status == http.StatusCreated && c.op.Method == http.MethodPut {
-		c.Header().Set("Location", c.ownURL())
-	}
+// withNextLink adds the URL of a list's next page.
+func withNextLink(c *call, rep reply) reply {
 	if !c.isRead() {
-		return
+		return rep
 	}
 	if next := bodyField(rep.body, "Next"); next.Kind() == reflect.String && next.Len() > 0 {
 		values := c.r.URL.Query()
 		values.Del("wait")
 		values.Set("after", next.String())
-		c.Header().Set("Link", "<"+c.ownURL()+"?"+values.Encode()+`>; rel="next"`)
+		rep.header = http.Header{"Link": {"<" + c.ownURL() + "?" + values.Encode() + `>; rel="next"`}}
 	}
-}
-
-// ownURL returns the URL of the request without its query.
-func (c *call) ownURL() string {
-	return c.linkBase() + strings.TrimPrefix(c.r.URL.EscapedPath(), c.h.deps.Site.BasePath)
-}
-
-// linkBase returns the prefix of links to this server.
-func (c *call) linkBase() string {
-	return cmp.Or(strings.TrimSuffix(c.h.deps.Site.ExternalURL, "/"), c.h.deps.Site.BasePath)
+	return rep
 }
 
 // bodyField returns the first of these fields that a body has, or the zero Value.
@@ -66,22 +60,21 @@ func bodyField(body any, names ...string) reflect.Value {
 	return reflect.Value{}
 }
 
-// wantsLines reports whether the caller requested NDJSON from an operation that offers it.
-func (c *call) wantsLines() bool {
-	format := c.params["format"]
-	switch {
-	case format == nil || !slices.Contains(format.Enum, "ndjson"):
-		return false
-	case c.query.has("format"):
+// wantsLines reports whether the caller requested NDJSON.
+func wantsLines(c *call) bool {
+	if c.query.has("format") {
 		return c.query.one("format") == "ndjson"
 	}
 	return negotiate.ContentType(c.r, "application/json", "text/plain", typeNDJSON) == typeNDJSON
 }
 
 // shaped applies the parameters fields and format=ndjson to a list.
-func (c *call) shaped(rep reply) reply {
-	lines := c.wantsLines()
+func shaped(c *call, rep reply, lines bool) reply {
 	if !lines && !c.query.has("fields") {
+		return rep
+	}
+	if export, ok := rep.body.(api.Export); ok {
+		rep.raw, rep.contentType = linesReply(exportLines(c, &export)).raw, typeNDJSON
 		return rep
 	}
 	list := bodyField(rep.body, "Items", "Changes")
@@ -139,7 +132,7 @@ func jsonFields(body any) map[string]json.RawMessage {
 
 // indented indents a reply if it is JSON.
 func indented(rep reply) reply {
-	if rep.contentType != "" && rep.contentType != typeJSON[0] {
+	if rep.contentType != "" && rep.contentType != mediaJSON {
 		return rep
 	}
 	if rep.raw == nil {
@@ -149,4 +142,26 @@ func indented(rep reply) reply {
 	_ = json.Indent(&b, rep.raw, "", "  ") // the input is valid
 	rep.raw = b.Bytes()
 	return rep
+}
+
+// exportLines returns an export with one item in each line.
+func exportLines(c *call, x *api.Export) []api.ExportLine {
+	lines := []api.ExportLine{{Head: &api.ExportHead{Revision: x.Revision, Time: x.Time, Version: x.Version, Digest: x.Digest}}}
+	for i := range x.Brokers {
+		lines = append(lines, api.ExportLine{Broker: &x.Brokers[i]})
+	}
+	for i := range x.Topics {
+		lines = append(lines, api.ExportLine{Topic: &x.Topics[i]})
+	}
+	for _, namespace := range sortedKeys(x.KV) {
+		for _, key := range sortedKeys(x.KV[namespace]) {
+			e, _ := c.snap.KV(namespace, key)
+			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.revision(e.Revision)}
+			lines = append(lines, api.ExportLine{KV: &entry})
+		}
+	}
+	for i := range x.Config {
+		lines = append(lines, api.ExportLine{Config: &x.Config[i]})
+	}
+	return lines
 }

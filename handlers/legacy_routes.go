@@ -1,50 +1,42 @@
 package handlers
 
 import (
-	"net/http"
-
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/auth"
 )
 
-// legacyRoutes are kept for programs written against earlier releases; see docs/upgrade.md.
-func (h *Handler) legacyRoutes(r chi.Router) {
+// Routes adds the deprecated operations.
+func (a *legacyAPI) Routes(r chi.Router) {
 	r.Use(deprecated)
+	const v1 = apiPrefix
 	const broker = v1 + "/brokers/{brokerName}"
 
 	anyone := r.With(require(auth.None))
-	anyone.Get("/problems/{code}", serve(h.problemPage))
-	if h.deps.OpenAPI != nil {
-		anyone.Get("/swagger/doc.json", serveAnyQuery(h.swaggerHandler()))
+	anyone.Get("/problems/{code}", serve(a.problemPage))
+	if a.HasOpenAPI {
+		anyone.Get("/swagger/doc.json", serveAnyQuery(a.swaggerHandler()))
 	}
-	if h.deps.Legacy.NameServers != nil {
-		anyone.Get("/rocketmq/nsaddr", serveAnyQuery(h.getNameServers))
-		anyone.Get("/rocketmq/nsaddr-{unit}", serveAnyQuery(h.getNameServersOfUnit))
+	if a.Settings.NameServers != nil {
+		anyone.Get("/rocketmq/nsaddr", serveAnyQuery(a.getNameServers))
+		anyone.Get("/rocketmq/nsaddr-{unit}", serveAnyQuery(a.getNameServersOfUnit))
 	}
 
 	viewer := r.With(require(auth.Viewer))
-	viewer.Get(broker+"/topics", serve(longPoll(listing(h.listBrokerTopics))))
-	viewer.Get(broker+"/write-perm", serve(h.getWritePerm))
-	viewer.Get(v1+"/stale-topics", serve(longPoll(listing(h.listStale))))
-	viewer.Get(v1+"/digest", serve(longPoll(h.getDigest)))
-	viewer.Get(v1+"/conflicts", serve(h.listConflicts))
-	viewer.Get(v1+"/stats", serve(h.statsHandler()))
+	viewer.Get(broker+"/topics", longPoll(a.Topics.Guard(a.listBrokerTopics)))
+	viewer.Get(broker+"/write-perm", serve(a.getWritePerm))
+	viewer.Get(v1+"/stale-topics", longPoll(a.Topics.Guard(a.listStale)))
+	viewer.Get(v1+"/digest", longPoll(a.getDigest))
+	viewer.Get(v1+"/conflicts", serve(a.listConflicts))
+	viewer.Get(v1+"/stats", serve(a.statsHandler()))
 
-	registrar := r.With(require(auth.Registrar), h.refuseOnMirror)
-	registrar.With(writes("amendMember", memberVersion)).Patch(broker+"/members/{brokerId}", serve(h.patchMember))
+	registrar := r.With(require(auth.Registrar), a.RefuseOnMirror)
+	registrar.With(writes("amendMember", a.Members.Version)).Patch(broker+"/members/{brokerId}", serve(a.patchMember))
 
 	admin := r.With(require(auth.Admin))
-	admin.With(writes("checkPeer", unversioned)).Post(v1+"/peers/{peer}/check", serve(h.checkPeer))
+	admin.With(writes("checkPeer", unversioned)).Post(v1+"/peers/{peer}/check", serve(a.checkPeer))
 
-	editor := admin.With(h.refuseOnMirror)
-	editor.With(writes("putTopic", topicVersion)).Put(v1+"/topics/{topic}/brokers/{brokerName}", serve(h.putTopicPart))
-	editor.With(writes("deleteStaleTopics", staleVersion)).Delete(v1+"/stale-topics", serve(h.deleteStale))
+	editor := admin.With(a.RefuseOnMirror)
+	editor.With(writes("putTopic", a.Topics.Version)).Put(v1+"/topics/{topic}/brokers/{brokerName}", serve(a.putTopicPart))
+	editor.With(writes("deleteStaleTopics", a.staleVersion)).Delete(v1+"/stale-topics", serve(a.deleteStale))
 }
-
-// deprecated is middleware that only marks the operations behind it.
-func deprecated(next http.Handler) http.Handler { return deprecation{Handler: next} }
-
-type deprecation struct{ http.Handler }
-
-func (deprecation) describe(o *Operation) { o.deprecated = true }

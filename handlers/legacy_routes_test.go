@@ -240,7 +240,7 @@ func TestMirrorRefusesLegacyWrites(t *testing.T) {
 func TestDeprecatedOperationsAreMarkedAndHidden(t *testing.T) {
 	e := newEnv(t)
 	doc, index := worked(description())(t), e.get("/").String()
-	for _, o := range e.h.ops {
+	for _, o := range e.h.server.Operations() {
 		line := fmt.Sprintf("%-6s %s\n", o.Method, o.Pattern)
 		expectEqual(t, "deprecated: "+line, doc.Paths.Value(o.Pattern).GetOperation(o.Method).Deprecated, o.deprecated)
 		expectEqual(t, "in the index: "+line, strings.Contains(index, line), !o.deprecated)

@@ -8,42 +8,32 @@ import (
 	"strconv"
 	"strings"
 
-	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
 	"fingerpost/internal/text/texttable"
+	"fingerpost/internal/watch"
 )
 
-// sortedPage is like [page] in the order of the deprecated parameter sort.
-func sortedPage[T any](c *call, all []T, name func(T) string, limit int) ([]T, api.Page) {
-	type keyed struct {
-		key  string
-		item T
-	}
-	keyOf, direction := c.sortOrder()
-	after := c.query.one("after")
-	var rest []keyed
-	for _, item := range all {
-		if key := keyOf(name(item)); after == "" || strings.Compare(key, after) == direction {
-			rest = append(rest, keyed{key: key, item: item})
+// sortedPage returns the indexes of a page in the order of the parameter sort, and the cursor of the next page.
+func sortedPage(c *call, names []string, limit int) (indexes []int, next string) {
+	keyOf, direction := sortOrder(c)
+	keys, after := mapped(names, keyOf), c.query.one("after")
+	for i, key := range keys {
+		if after == "" || strings.Compare(key, after) == direction {
+			indexes = append(indexes, i)
 		}
 	}
-	slices.SortFunc(rest, func(a, b keyed) int { return direction * strings.Compare(a.key, b.key) })
-	p := c.whole(len(all))
-	if len(rest) > limit {
-		rest, p.Next = rest[:limit], rest[limit-1].key
+	slices.SortFunc(indexes, func(i, j int) int { return direction * strings.Compare(keys[i], keys[j]) })
+	if len(indexes) > limit {
+		return indexes[:limit], keys[indexes[limit-1]]
 	}
-	items := make([]T, len(rest))
-	for i := range rest {
-		items[i] = rest[i].item
-	}
-	return items, p
+	return indexes, ""
 }
 
 var timeCursor = regexp.MustCompile(`^\d{19}-`)
 
 // sortOrder returns the sort key for a name, which is also the cursor, and 1 for ascending or -1 for descending keys.
-func (c *call) sortOrder() (keyOf func(name string) string, direction int) {
+func sortOrder(c *call) (keyOf func(name string) string, direction int) {
 	field, reversed := strings.CutPrefix(c.query.one("sort"), "-")
 	if field != "updatedAt" {
 		if reversed {
@@ -66,15 +56,28 @@ func (c *call) sortOrder() (keyOf func(name string) string, direction int) {
 	}, 1
 }
 
-// eventsOldestFirst returns a page of the history for sort=revision.
-func (c *call) eventsOldestFirst(f *convert.Filter) reply {
+// sortEvents implements sort=revision. After a revision, events come oldest first anyway.
+func (a *legacyAPI) sortEvents(c *call, next handlerFunc) (reply, error) {
+	_, afterRevision := watch.ParseRevision(c.query.one("since"))
+	if c.query.one("sort") != "revision" || afterRevision || c.query.has("wait") {
+		return next(c)
+	}
+	f, err := a.Events.Filter(c)
+	if err != nil {
+		return reply{}, err
+	}
+	return a.eventsOldestFirst(c, f), nil
+}
+
+// eventsOldestFirst returns a page of the history.
+func (a *legacyAPI) eventsOldestFirst(c *call, f *convert.Filter) reply {
 	since := c.query.time("since")
 	limit, last := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", -1, 0, math.MaxInt)
-	tail := c.h.deps.Registry.Tail()
+	tail := a.Registry.Tail()
 	f.History = tail
-	v, out := c.view(), c.emptyEventList(tail)
+	v, out := a.View(c), a.Events.Empty(c, tail)
 	for _, x := range tail.Changes {
-		if x.Time.Before(since) || !c.selects(v, f, x) {
+		if x.Time.Before(since) || !a.Events.Selects(c, v, f, x) {
 			continue
 		}
 		out.Total++
@@ -87,5 +90,5 @@ func (c *call) eventsOldestFirst(f *convert.Filter) reply {
 			out.Next = strconv.Itoa(last)
 		}
 	}
-	return reply{body: out, table: func() *texttable.Table { return eventTable(&out) }}
+	return reply{body: out, table: func() *texttable.Table { return a.Events.Table(&out) }}
 }

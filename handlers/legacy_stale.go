@@ -29,11 +29,11 @@ import (
 //	@Success	200	{object}	api.StaleList	"each topic on each broker, with the reason"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/stale-topics [get]
-func (h *Handler) listStale(c *call) (reply, error) {
-	all := c.selectStale(c.snap, time.Now())
-	items, pg := page(c, all, staleKey)
+func (a *legacyAPI) listStale(c *call) (reply, error) {
+	all := a.selectStale(c, c.snap, time.Now())
+	items, pg := pageOfSize(c, all, staleKey, max(defaultLimit, len(c.query.all("topic"))))
 	out := api.StaleList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: items}
-	return reply{body: out, etag: c.contentTag(c.versionOfStale(all), out), table: func() *texttable.Table {
+	return reply{body: out, etag: c.contentTag(versionOfStale(c, all), out), table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "BROKER", "REASON", "SINCE", "PERM", "REMOVABLE")
 		for _, t := range items {
 			tb.Row(t.Topic, t.BrokerName, t.Reason, t.SinceAt, convert.PermText(t.LastSaid.Perm), t.Removable)
@@ -56,26 +56,26 @@ func (h *Handler) listStale(c *call) (reply, error) {
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."	default(true)
 //	@Success	200	{object}	api.StaleDeleted	"what was or would be deleted"
 //	@Router	/api/v1/stale-topics [delete]
-func (h *Handler) deleteStale(c *call) (reply, error) {
+func (a *legacyAPI) deleteStale(c *call) (reply, error) {
 	c.dry = c.dry || !c.query.has("dryRun")
-	topics := slices.DeleteFunc(c.selectStale(c.snap, c.began), func(t api.StaleTopic) bool { return !t.Removable })
+	topics := slices.DeleteFunc(a.selectStale(c, c.snap, c.began), func(t api.StaleTopic) bool { return !t.Removable })
 	if err := c.query.err(); err != nil {
 		return reply{}, err
 	}
 	if !c.dry {
-		topics = legacy.DeleteStale(h.deps.Registry, topics, c.cause())
-		c.snap = h.deps.Registry.Snapshot()
+		topics = legacy.DeleteStale(a.Registry, topics, c.cause())
+		c.Refresh()
 	}
 	c.subject = fmt.Sprintf("%d stale topics", len(topics))
 	return reply{body: api.StaleDeleted{Removed: topics, DryRun: c.dry, Revision: c.revision(c.snap.Revision)}}, nil
 }
 
 // selectStale returns the stale topics that the query selects.
-func (c *call) selectStale(s *registry.Snapshot, now time.Time) []api.StaleTopic {
+func (a *legacyAPI) selectStale(c *call, s *registry.Snapshot, now time.Time) []api.StaleTopic {
 	olderThan := c.query.duration("olderThan", 0, 365*24*time.Hour)
-	return slices.DeleteFunc(legacy.StaleTopics(c.h.deps.Registry, s, now), func(t api.StaleTopic) bool {
-		return now.Sub(t.SinceAt.Time) < olderThan || !c.query.allows("reason", t.Reason) ||
-			!c.query.allows("broker", t.BrokerName) || c.query.excludesByPattern("topic", t.Topic)
+	return slices.DeleteFunc(legacy.StaleTopics(a.Registry, s, now), func(t api.StaleTopic) bool {
+		return now.Sub(t.SinceAt.Time) < olderThan || !allows(&c.query, "reason", t.Reason) ||
+			!allows(&c.query, "broker", t.BrokerName) || !convert.MatchAny(c.query.all("topic"), t.Topic)
 	})
 }
 
@@ -85,12 +85,12 @@ func staleKey(t api.StaleTopic) string {
 }
 
 // staleVersion is the version of exactly the topics that deleteStale selects.
-func staleVersion(c *call, s *registry.Snapshot) string {
-	return c.versionOfStale(c.selectStale(s, c.began))
+func (a *legacyAPI) staleVersion(c *call, s *registry.Snapshot) version {
+	return version{digest: versionOfStale(c, a.selectStale(c, s, c.began))}
 }
 
 // versionOfStale is a hash, because topics become stale without a new revision.
-func (c *call) versionOfStale(topics []api.StaleTopic) string {
+func versionOfStale(c *call, topics []api.StaleTopic) string {
 	var keys []byte
 	for _, t := range topics {
 		keys = append(keys, staleKey(t)...)

@@ -21,21 +21,22 @@ import (
 //	@Description	Sampling begins with the first request.
 //	@Success	200	{object}	api.Stats	"the counters"
 //	@Router	/api/v1/stats [get]
-func (h *Handler) statsHandler() handlerFunc {
-	sampler := sync.OnceValue(func() *legacy.Sampler {
-		s := legacy.NewSampler(h.statsMeasures())
-		go s.Run(h.ctx) // not in h.wg, for which Close may already be waiting
-		return s
-	})
+func (a *legacyAPI) statsHandler() handlerFunc {
+	var sampler *legacy.Sampler
+	var start sync.Once
 	return func(c *call) (reply, error) {
-		v := c.view()
-		series, at := sampler().Series()
+		start.Do(func() {
+			sampler = legacy.NewSampler(a.statsMeasures(c.Server()))
+			go sampler.Run(c.Server().Context())
+		})
+		v := a.View(c)
+		series, at := sampler.Series()
 		out := api.Stats{
 			Revision:    v.CurrentRevision(),
 			At:          api.TimeOf(at),
 			StepMillis:  legacy.SampleInterval.Milliseconds(),
 			Series:      series,
-			StaleTopics: legacy.StaleCounts(legacy.StaleTopics(h.deps.Registry, c.snap, v.Now)),
+			StaleTopics: legacy.StaleCounts(legacy.StaleTopics(a.Registry, c.snap, v.Now)),
 			TopicTypes:  make(map[string]int),
 		}
 		for _, name := range convert.TopicTypes() {
@@ -61,8 +62,8 @@ func statsTable(stats api.Stats) *texttable.Table {
 	return tb
 }
 
-func (h *Handler) statsMeasures() []legacy.Measure {
-	snapshot := h.deps.Registry.Snapshot
+func (a *legacyAPI) statsMeasures(srv *server) []legacy.Measure {
+	snapshot := a.Registry.Snapshot
 	gauge := func(name string, read func() int) legacy.Measure {
 		return legacy.Measure{Name: name, Gauge: true, Read: func() uint64 { return uint64(max(0, read())) }}
 	}
@@ -74,24 +75,24 @@ func (h *Handler) statsMeasures() []legacy.Measure {
 	}
 	measures := []legacy.Measure{
 		{Name: "revision", Read: func() uint64 { return snapshot().Revision }},
-		{Name: "httpRequests", Read: counterSum(h.metrics.requests)},
+		{Name: "httpRequests", Read: counterSum(srv.RequestCounters())},
 		gauge("topics", func() int { return snapshot().TopicCount() }),
 		gauge("brokers", func() int { return len(snapshot().Groups()) }),
 		gauge("members", members),
-		gauge("connections", func() int { return len(h.deps.Connections()) }),
-		gauge("dashboards", func() int { return int(h.openSockets.Load()) }),
-		gauge("watchers", func() int { return int(h.openStreams.Load()) }),
-		gauge("longPolls", h.waits.count),
-		gauge("httpInFlight", h.inFlight),
+		gauge("connections", func() int { return len(a.Connections()) }),
+		gauge("dashboards", func() int { return srv.Load().Websockets }),
+		gauge("watchers", func() int { return srv.Load().Streams }),
+		gauge("longPolls", func() int { return srv.Load().LongPolls }),
+		gauge("httpInFlight", func() int { return srv.Load().Requests }),
 	}
-	if h.deps.Legacy.Measures != nil {
-		measures = append(measures, h.deps.Legacy.Measures()...)
+	if a.Settings.Measures != nil {
+		measures = append(measures, a.Settings.Measures()...)
 	}
 	return measures
 }
 
 // counterSum returns a function that adds up the counters of all labels.
-func counterSum(counters *prometheus.CounterVec) func() uint64 {
+func counterSum(counters prometheus.Collector) func() uint64 {
 	gatherer := prometheus.NewRegistry()
 	gatherer.MustRegister(counters)
 	return func() (sum uint64) {

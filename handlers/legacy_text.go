@@ -10,9 +10,9 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// withLegacyText gives a reply the text form of the first release if it has none, or if legacy.forms is on.
-func (c *call) withLegacyText(rep reply) reply {
-	if !c.text || !c.h.deps.Legacy.Forms && !c.lacksText(rep) {
+// withText gives a reply the text form of the first release if it has none, or if legacy.forms is on.
+func (a *legacyAPI) withText(c *call, rep reply) reply {
+	if !c.text || !a.Settings.Forms && !lacksText(c, rep) {
 		return rep
 	}
 	var tb *texttable.Table
@@ -25,11 +25,13 @@ func (c *call) withLegacyText(rep reply) reply {
 	case api.TopicDeleted:
 		tb = rep.table()
 		tb.Note("lasts %s", b.Lasts)
+	case api.WritePermChanged:
+		tb = a.PeerLists.WithResults(legacyWritePermTable(b), valueOr(b.PeerResults, api.PeerResults{}))
 	case api.ClusterList:
 		tb = rep.table()
 		tb.Note("revision %s  total %d", b.Revision, b.Total)
 	default:
-		tb = legacy.Table(c.view(), b)
+		tb = legacy.Table(a.View(c), b)
 	}
 	if tb != nil {
 		rep.table = func() *texttable.Table { return tb }
@@ -39,17 +41,25 @@ func (c *call) withLegacyText(rep reply) reply {
 
 // lacksText reports whether a reply has no text form although the caller needs one. Those who also accept JSON, like
 // the command line, get it indented.
-func (c *call) lacksText(rep reply) bool {
+func lacksText(c *call, rep reply) bool {
 	acceptsJSON := !c.query.has("format") && strings.Contains(c.r.Header.Get("Accept"), "application/json")
 	return rep.table == nil && rep.plain == nil && !acceptsJSON
 }
 
-// routeHeadings returns the heading of the last column of a route's table, and what its note says about the topic.
-func (c *call) routeHeadings(topic string) (expiry, about string) {
-	if !c.h.deps.Legacy.Forms {
-		return "EXPIRES-IN", texttable.Cell(topic)
+// withRouteHeadings gives the table of a route its old last column, and the revision and digest in its note.
+func withRouteHeadings(c *call, next handlerFunc) (reply, error) {
+	rep, err := next(c)
+	if err != nil {
+		return rep, err
 	}
-	return "LEFT", texttable.Cell(topic) + "  revision " + c.revision(c.snap.Revision) + "  digest " + fmt.Sprintf("%.6s", routeDigests{}.of(c.snap, topic))
+	topic, table := c.param("topic"), rep.table
+	rep.plain = func() []byte {
+		note := "\n# topic " + texttable.Cell(topic)
+		more := fmt.Sprintf("  revision %s  digest %.6s", c.revision(c.snap.Revision), routeDigests{}.of(c.snap, topic))
+		text := strings.Replace(string(table().Bytes()), "EXPIRES-IN\n", "LEFT\n", 1)
+		return []byte(strings.Replace(text, note, note+more, 1))
+	}
+	return rep, nil
 }
 
 func legacyWritePermTable(out api.WritePermChanged) *texttable.Table {

@@ -17,13 +17,28 @@ import (
 const (
 	// turnTimeout is how long a request waits for its turn.
 	turnTimeout = 5 * time.Second
-	// defaultBodyTimeout is how long a request body may take to arrive.
-	defaultBodyTimeout = 30 * time.Second
-	// maxWaits is the maximum number of long polls.
-	maxWaits = 20_000
 	// maxUnread is the maximum size of large responses that are being read without a credential.
 	maxUnread = 32 << 20
 )
+
+// limits are the limits that a server's owner can choose.
+type limits struct {
+	// bodyTimeout is how long a request body may take to arrive, anonymousBodyTimeout the same without a credential.
+	bodyTimeout, anonymousBodyTimeout time.Duration
+	// longPolls is the maximum number of long polls, watches that of websockets and streams.
+	longPolls, watches int
+	// watchesPerAddress, unless 0, is the maximum for each address, with or without a credential.
+	watchesPerAddress int
+	// writeDelay, unless nil, counts a write, and returns how long its caller must wait if there were too many.
+	writeDelay func(*call) time.Duration
+	// loginDelay is the same for a password that is about to be checked, or a credential that has failed.
+	loginDelay func(from netip.Addr, failed bool) time.Duration
+}
+
+// defaultLimits returns the built-in limits, with a maximum for websockets and streams.
+func defaultLimits(watches int) limits {
+	return limits{bodyTimeout: 30 * time.Second, anonymousBodyTimeout: 5 * time.Second, longPolls: 20_000, watches: watches}
+}
 
 // known reports whether the caller has a valid credential. If none is needed for changes, everybody
 // is known.
@@ -37,9 +52,9 @@ func (c *call) TakeTurn() error {
 	if c.turn != nil {
 		return nil
 	}
-	turns := c.h.turns
+	turns := c.srv.turns
 	if c.known() {
-		turns = c.h.knownTurns
+		turns = c.srv.knownTurns
 	}
 	if !turns.TryEnter() && turns.Enter(c.r.Context(), c.address(), turnTimeout) != nil {
 		return &problem{code: "overloaded", retryAfter: time.Second}
@@ -57,6 +72,19 @@ func (c *call) EndTurn() {
 	}
 }
 
+// outsideTurn runs a slow request to another server, during which others may have the caller's turn. It refreshes
+// the snapshot.
+func outsideTurn[T any](c *call, fetch func() (T, error)) (T, error) {
+	hadTurn := c.turn != nil
+	c.EndTurn()
+	result, err := fetch()
+	if hadTurn && err == nil {
+		err = c.TakeTurn()
+	}
+	c.Refresh()
+	return result, err
+}
+
 // quota bounds how many watches or long polls are open at the same time. Without a credential,
 // half of them can be open, and a tenth from one address.
 type quota struct {
@@ -70,7 +98,9 @@ type quota struct {
 	from      map[netip.Addr]int // those that are limited by address, see [share.Group]
 }
 
-func newQuota(limit int) quota { return quota{limit: limit, from: make(map[netip.Addr]int)} }
+func newQuota(limit, perAddress int) quota {
+	return quota{limit: limit, perAddress: perAddress, from: make(map[netip.Addr]int)}
+}
 
 // take counts a watch or long poll, which the caller must end.
 func (q *quota) take(c *call) (end func(), err error) {
@@ -152,9 +182,9 @@ func (u *unread) remove(b *unreadBody) {
 // whileUnread calls write, which needs size bytes until the client has read the response.
 func (c *call) whileUnread(size int, write func()) {
 	if !c.known() && size > writeBuffer {
-		b := &unreadBody{size, http.NewResponseController(c.ResponseWriter)}
-		c.h.unread.add(b)
-		defer c.h.unread.remove(b)
+		b := &unreadBody{size: size, rc: http.NewResponseController(c.ResponseWriter)}
+		c.srv.unread.add(b)
+		defer c.srv.unread.remove(b)
 	}
 	write()
 }

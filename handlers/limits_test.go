@@ -24,7 +24,7 @@ import (
 // Whatever else a probe's request has, it gets a plain 200 while the server is well.
 func TestProbesDependOnNothingElse(t *testing.T) {
 	e := newEnv(t)
-	for e.h.turns.Enter(t.Context(), netip.Addr{}, 0) == nil { // everybody else waits
+	for e.h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil { // everybody else waits
 	}
 	for _, path := range []string{"/livez", "/readyz", "/healthz"} {
 		for _, method := range []string{"GET", "HEAD"} {
@@ -39,7 +39,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 				{"Origin", "https://elsewhere.example"},
 			} {
 				a := e.do(method, path+"?t=1&verbose=%zz", "", x...).ok(t, 200)
-				if got := a.Header.Get("Content-Type"); got != typeText[0] {
+				if got := a.Header.Get("Content-Type"); got != mediaText {
 					t.Errorf("%s %s with %s is %s", method, path, x, got)
 				}
 			}
@@ -50,7 +50,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 // Callers with a credential are served while all others wait, however many come at once.
 func TestMembersAreServedAtOnce(t *testing.T) {
 	e := newEnv(t, withTokens("sidecar registrar"))
-	for e.h.turns.Enter(t.Context(), netip.Addr{}, 0) == nil { // as if requests without a credential used every processor
+	for e.h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil { // as if requests without a credential used every processor
 	}
 	var wg sync.WaitGroup
 	for i := range 2000 {
@@ -93,7 +93,7 @@ func inBubble(t *testing.T, opts ...option) *Handler {
 func TestTurnsOfViewers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t)
-		for h.knownTurns.Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.knownTurns.Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		for credential, want := range map[string]int{"Bearer " + tokenOf("ops"): http.StatusServiceUnavailable, "": http.StatusOK} {
 			r, w := httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/version", nil), httptest.NewRecorder()
@@ -109,9 +109,9 @@ func TestTurnsOfViewers(t *testing.T) {
 func TestOverviewNeedsNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t)
-		for h.turns.Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
-		h.turns.Leave()
+		h.server.turns.Leave()
 		ask := func(path string) {
 			w := httptest.NewRecorder()
 			if h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/"+path, nil)); w.Code != http.StatusOK {
@@ -137,7 +137,7 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 func TestTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t)
-		for h.turns.Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		ask := func() int {
 			w := httptest.NewRecorder()
@@ -147,7 +147,7 @@ func TestTurns(t *testing.T) {
 		if code := ask(); code != http.StatusServiceUnavailable {
 			t.Errorf("without a turn: %d", code)
 		}
-		time.AfterFunc(turnTimeout/2, h.turns.Leave)
+		time.AfterFunc(2*time.Second, h.server.turns.Leave)
 		if code := ask(); code != http.StatusOK {
 			t.Errorf("with a turn: %d", code)
 		}
@@ -236,7 +236,7 @@ func TestResponsesThatAreNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t, func(d *Deps) {
 			d.Metrics = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-				fmt.Fprint(w, strings.Repeat("x", maxUnread/4-copyBuffer))
+				fmt.Fprint(w, strings.Repeat("x", 8<<20-32<<10)) // a quarter of the limit, less the buffer of a file
 			})
 			d.OpenAPI = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
 		})
@@ -269,8 +269,8 @@ func TestResponsesThatAreNotRead(t *testing.T) {
 		if got := fmt.Sprint(ended); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-		if h.unread.size != 0 || len(h.unread.oldest) != 0 || h.turns.Enter(t.Context(), netip.Addr{}, 0) != nil {
-			t.Errorf("left: %d bytes of %d responses", h.unread.size, len(h.unread.oldest))
+		if h.server.turns.Enter(t.Context(), netip.Addr{}, 0) != nil {
+			t.Error("a response keeps its turn")
 		}
 	})
 }

@@ -1,8 +1,6 @@
 package handlers
 
 import (
-	"encoding/json"
-	"io"
 	"math"
 	"net/http"
 	"slices"
@@ -13,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -24,8 +23,11 @@ const (
 	maxTTL     = 24 * time.Hour
 )
 
-// maxTopics is the maximum number of topics in a registration.
-const maxTopics = 100_000
+// The maximum number of topics in a registration, and its maximum size in bytes.
+const (
+	maxTopics       = 100_000
+	maxRegistration = 8 << 20
+)
 
 // putMember registers a broker, or replaces its registration.
 //
@@ -42,19 +44,19 @@ const maxTopics = 100_000
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, stale-state-version, broker-in-other-cluster, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [put]
 func (h *Handler) putMember(c *call) (reply, error) {
-	name, id, err := c.memberPath()
+	name, id, err := memberOfPath(c)
 	if err != nil {
 		return reply{}, err
 	}
 	if !isName(name) || utf8.RuneCountInString(name) > 255 {
 		return reply{}, malformedPath("brokerName", "must have 1 to 255 printable characters without blanks and / ? #")
 	}
-	takeover, err := c.adminOnly("takeover")
+	takeover, err := adminOnly(c, "takeover")
 	if err != nil {
 		return reply{}, err
 	}
-	if !h.deps.HasRoom(int(c.r.ContentLength), func() bool { return c.snap.Member(name, id) != nil }) {
-		return reply{}, newProblem("overloaded", "There is no memory for more topics.")
+	if err := h.checkRoom(c, name, id); err != nil {
+		return reply{}, err
 	}
 	body, err := decode[api.Registration](c, maxRegistration)
 	if err != nil {
@@ -66,7 +68,7 @@ func (h *Handler) putMember(c *call) (reply, error) {
 		Cluster: body.ClusterName, Addr: body.BrokerAddr, Name: name, ID: id, HAAddr: body.HAServerAddr, HasHA: body.HAServerAddr != "",
 		Zone: valueOr(body.ZoneName, ""), HasZone: body.ZoneName != nil, Version: registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
 		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.who.Name,
-		Service:  !body.AnswersTools && !h.deps.Legacy.Forms,
+		Service:  !body.AnswersTools && !h.policy.allAnswerTools,
 		Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
 	}, Filters: valueOr(body.FilterServerList, nil), HasFilters: body.FilterServerList != nil}
 	if body.EnableActingMaster {
@@ -74,11 +76,19 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	}
 	if body.TopicConfigTable != nil {
 		reg.Replace = true
-		if reg.Topics, err = c.topicsOf(body.TopicConfigTable); err != nil {
+		if reg.Topics, err = h.topicsOf(body.TopicConfigTable); err != nil {
 			return reply{}, err
 		}
 	}
-	return c.register(c.registry(), reg)
+	return h.register(c, h.conditional(c), reg)
+}
+
+// checkRoom refuses a registration for whose body there is no memory.
+func (h *Handler) checkRoom(c *call, name string, id int64) error {
+	if !h.deps.HasRoom(int(c.r.ContentLength), func() bool { return c.snap.Member(name, id) != nil }) {
+		return newProblem("overloaded", "There is no memory for more topics.")
+	}
+	return nil
 }
 
 // timeoutOf converts a requested timeout without overflow. One that is out of range stays so.
@@ -87,31 +97,31 @@ func timeoutOf(millis int64) time.Duration {
 }
 
 // register applies a registration, unless the request is a dry run, and returns the response.
-func (c *call) register(to registry.Conditional, reg registry.Registration) (reply, error) {
-	err := c.mayServe(reg.Name, reg.ID, reg.Topics)
+func (h *Handler) register(c *call, to registry.Conditional, reg registry.Registration) (reply, error) {
+	err := mayServe(c, reg.Name, reg.ID, reg.Topics)
 	if err != nil {
 		return reply{}, err
 	}
-	requested := reg.Timeout
-	reg.Timeout = min(max(requested, minTTL), maxTTL)
-	before := c.h.deps.Registry.Snapshot()
+	requested := reg
+	reg.Timeout = min(max(reg.Timeout, minTTL), maxTTL)
+	before := h.deps.Registry.Snapshot()
 	var res registry.Registered
 	if c.dry {
-		res, c.snap, err = c.h.deps.Registry.WouldRegister(reg)
+		res, c.snap, err = h.deps.Registry.WouldRegister(reg)
 	} else {
 		res, err = to.Register(reg, nil, c.cause())
-		c.snap = c.h.deps.Registry.Snapshot()
+		c.Refresh()
 	}
 	if err != nil {
 		c.snap = before
 		return reply{}, err
 	}
-	out := c.legacyRegistered(&reg, requested, res)
-	out.Member, out.NextHeartbeatMillis = c.registeredMember(res.Live), nextHeartbeat(res.Live.Timeout)
+	out := api.Registered{Member: h.registeredMember(c, res.Live), NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)}
+	rep := reply{body: out, source: convert.Applied{Request: requested, Result: res}}
 	if c.dry {
-		return reply{body: out}, nil
+		return rep, nil
 	}
-	rep := reply{body: out, etag: c.contentTag(memberVersion(c, c.snap), out.Member)}
+	rep.etag = c.contentTag(memberVersion(c, c.snap).digest, out.Member)
 	if before.Member(reg.Name, reg.ID) == nil {
 		rep.status = http.StatusCreated
 	}
@@ -119,32 +129,32 @@ func (c *call) register(to registry.Conditional, reg registry.Registration) (rep
 }
 
 // registeredMember returns a registration with its role and filter servers, unless it was replaced in the meantime.
-func (c *call) registeredMember(l *registry.Live) api.Member {
+func (h *Handler) registeredMember(c *call, l *registry.Live) api.Member {
 	if g := c.snap.Group(l.Name); g != nil {
 		for _, m := range g.Members {
 			if c.snap.LiveOf(m) == l {
-				return c.view().Member(g, m)
+				return h.view(c).Member(g, m)
 			}
 		}
 	}
-	return c.view().Registration(l)
+	return h.view(c).Registration(l)
 }
 
-// memberPath returns the broker named in the path, and checks that the caller may register this
+// memberOfPath returns the broker named in the path, and checks that the caller may register this
 // name.
-func (c *call) memberPath() (name string, id int64, err error) {
+func memberOfPath(c *call) (name string, id int64, err error) {
 	if name = c.param("brokerName"); !c.who.MayRegister(name) {
 		return "", 0, newProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.who.Name, "allowed", strings.Join(c.who.Brokers, ", "), "broker", name)
 	}
-	id, err = c.memberID()
+	id, err = memberID(c)
 	return name, id, err
 }
 
 // mayServe checks that the caller may register the topics of a registration, and those that the
 // broker name already has: clients would send their messages to the registered address too.
 // A slave gets into the routes of all topics that its master registers later.
-func (c *call) mayServe(broker string, id int64, topics registry.Topics) error {
+func mayServe(c *call, broker string, id int64, topics registry.Topics) error {
 	if len(c.who.Topics) == 0 {
 		return nil
 	}
@@ -170,7 +180,7 @@ func (c *call) mayServe(broker string, id int64, topics registry.Topics) error {
 // maxBrokerID is the largest integer that every JSON parser reads exactly.
 const maxBrokerID = 1<<53 - 1
 
-func (c *call) memberID() (int64, error) {
+func memberID(c *call) (int64, error) {
 	most := int64(math.MaxInt64) // what a broker can register over remoting
 	if c.op.action == actionRegister {
 		most = maxBrokerID
@@ -183,7 +193,7 @@ func (c *call) memberID() (int64, error) {
 }
 
 // adminOnly returns a flag that only administrators may set.
-func (c *call) adminOnly(param string) (bool, error) {
+func adminOnly(c *call, param string) (bool, error) {
 	set := c.query.flag(param)
 	if set && c.who.Role < auth.Admin {
 		return false, newProblem("forbidden", "{parameter} requires the role admin.", "parameter", param)
@@ -192,15 +202,15 @@ func (c *call) adminOnly(param string) (bool, error) {
 }
 
 // claim returns which registrations the caller may replace.
-func (c *call) claim() registry.Claim {
+func claim(c *call) registry.Claim {
 	return registry.Claim{Owner: c.who.Name, Any: c.who.Role == auth.Admin, Addr: c.query.one("brokerAddr")}
 }
 
 // topicsOf makes the registry's form of a table of topics.
-func (c *call) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
-	if len(table) > c.topicLimit() {
+func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
+	if len(table) > h.policy.maxTopics {
 		return nil, newProblem("body-too-large", "A registration may have {max} topics, not {value}.",
-			"max", c.topicLimit(), "value", len(table))
+			"max", h.policy.maxTopics, "value", len(table))
 	}
 	var bad []fieldError
 	topics := make(registry.Topics, 0, len(table))
@@ -223,13 +233,6 @@ func noQueues(path ...string) fieldError {
 	return fieldError{pointer: pointerTo(path...), code: "no-queues", detail: lang.Say("must have at least one read queue or write queue")}
 }
 
-func valueOr[T any](p *T, otherwise T) T {
-	if p == nil {
-		return otherwise
-	}
-	return *p
-}
-
 // nextHeartbeat returns the time until the next heartbeat in milliseconds. Two of three
 // heartbeats may be lost. Like other brokers, the broker is back within 30 s after a restart of the server.
 func nextHeartbeat(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).Milliseconds() }
@@ -249,20 +252,20 @@ func nextHeartbeat(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, member-taken-over"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [delete]
 func (h *Handler) deleteMember(c *call) (reply, error) {
-	name, id, err := c.memberPath()
+	name, id, err := memberOfPath(c)
 	if err != nil {
 		return reply{}, err
 	}
-	by := c.claim()
-	if by.Force, err = c.adminOnly("force"); err != nil {
+	by := claim(c)
+	if by.Force, err = adminOnly(c, "force"); err != nil {
 		return reply{}, err
 	}
 	if c.dry {
 		_, err = c.snap.WouldRemove(name, id, by)
 	} else {
-		_, err = c.registry().Remove(name, id, by, c.cause())
+		_, err = h.conditional(c).Remove(name, id, by, c.cause())
 	}
-	c.snap = h.deps.Registry.Snapshot()
+	c.Refresh()
 	return reply{status: http.StatusNoContent}, err
 }
 
@@ -281,11 +284,11 @@ func (h *Handler) deleteMember(c *call) (reply, error) {
 //	@Failure	409	{object}	api.Problem	"member-taken-over, member-held-by-other"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId}/heartbeat [post]
 func (h *Handler) beatMember(c *call) (reply, error) {
-	name, id, err := c.memberPath()
+	name, id, err := memberOfPath(c)
 	if err != nil {
 		return reply{}, err
 	}
-	pulse, err := c.renewMember(api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: c.heartbeatVersion()})
+	pulse, err := h.renewMember(c, api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: heartbeatVersion(c)})
 	if err != nil {
 		return reply{}, err
 	}
@@ -294,12 +297,9 @@ func (h *Handler) beatMember(c *call) (reply, error) {
 
 // heartbeatVersion returns the data version in the body of a heartbeat, or nil. Any body is
 // accepted, because brokers that rely on this would otherwise expire.
-func (c *call) heartbeatVersion() *api.DataVersion {
-	if c.r.ContentLength == 0 {
-		return nil
-	}
+func heartbeatVersion(c *call) *api.DataVersion {
 	var body api.Heartbeat
-	if json.NewDecoder(skipBOM(io.LimitReader(c.r.Body, c.bodyLimit(maxBody)))).Decode(&body) != nil {
+	if !c.tryDecode(&body) {
 		return nil
 	}
 	return body.DataVersion

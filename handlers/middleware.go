@@ -14,13 +14,13 @@ import (
 )
 
 // observe is the first middleware. It wraps the response writer in a [call], and counts and logs the request.
-func (h *Handler) observe(next http.Handler) http.Handler {
+func (s *server) observe(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c := &call{ResponseWriter: w, h: h, r: r, began: time.Now(), endpoint: h.unrouted, id: requestID(r)}
+		c := &call{ResponseWriter: w, srv: s, r: r, began: time.Now(), op: s.unrouted, id: requestID(r)}
 		w.Header()["X-Request-Id"] = []string{c.id}
 		w.Header()["X-Content-Type-Options"] = nosniff
-		h.requests.Add(1)
-		defer h.done(c)
+		s.requests.Add(1)
+		defer s.done(c)
 		next.ServeHTTP(c, r)
 	})
 }
@@ -41,16 +41,16 @@ func requestID(r *http.Request) string {
 }
 
 // done counts and logs a finished request.
-func (h *Handler) done(c *call) {
-	h.requests.Add(-1)
+func (s *server) done(c *call) {
+	s.requests.Add(-1)
 	c.EndTurn()
 	if c.op.action != "" {
-		h.audit(c)
+		c.audit()
 	}
 	took := time.Since(c.began)
-	h.metrics.observe(c, took)
-	if h.log.Enabled(c.r.Context(), slog.LevelDebug) {
-		h.log.Debug("request", "method", c.r.Method, "op", c.name, "status", c.status, "took", took,
+	s.metrics.observe(c, took)
+	if s.opts.log.Enabled(c.r.Context(), slog.LevelDebug) {
+		s.opts.log.Debug("request", "method", c.r.Method, "op", c.op.name, "status", c.status, "took", took,
 			"addr", c.r.RemoteAddr, "principal", c.who.Name, "req_id", c.id)
 	}
 }
@@ -71,8 +71,8 @@ func (c *call) panicked(p any) {
 	if p == http.ErrAbortHandler {
 		panic(p)
 	}
-	c.h.log.Error("panic in a request", "req_id", c.id, "err", p, "stack", string(debug.Stack()))
-	c.h.metrics.panics.Inc()
+	c.srv.opts.log.Error("panic in a request", "req_id", c.id, "err", p, "stack", string(debug.Stack()))
+	c.srv.metrics.panics.Inc()
 	if c.status != 0 {
 		panic(http.ErrAbortHandler) // the response is incomplete: close the connection
 	}
@@ -84,16 +84,11 @@ func (c *call) panicked(p any) {
 func limitBodyTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := callOf(w); r.ContentLength != 0 {
-			_ = c.bodyDeadline(c.began.Add(c.h.anonymousBodyTimeout())) // not supported by httptest.ResponseRecorder
-			c.setWriteDeadline()                                        // for 100 Continue
+			_ = c.bodyDeadline(c.began.Add(c.srv.opts.limits.anonymousBodyTimeout)) // not supported by httptest.ResponseRecorder
+			c.setWriteDeadline()                                                    // for 100 Continue
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// anonymousBodyTimeout is a sixth of the timeout, but no less than a short http.bodyTimeout allows.
-func (h *Handler) anonymousBodyTimeout() time.Duration {
-	return max(h.bodyTimeout/6, min(h.deps.Legacy.Limits.BodyTimeout, defaultBodyTimeout/6))
 }
 
 // require returns middleware that checks the host name, the origin and the credential, and admits callers with at
@@ -107,7 +102,7 @@ type roleGuard struct {
 	next http.Handler
 }
 
-func (g *roleGuard) describe(o *Operation) { o.Role = g.role }
+func (g *roleGuard) describe(o *operation) { o.Role = g.role }
 
 func (g *roleGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := callOf(w)
@@ -120,7 +115,7 @@ func (g *roleGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *call) admit(role auth.Role) error {
-	if err := c.h.checkOrigin(c.r); err != nil {
+	if err := c.srv.checkOrigin(c.r); err != nil {
 		return err
 	}
 	if err := c.identify(); err != nil {
@@ -129,7 +124,7 @@ func (c *call) admit(role auth.Role) error {
 	if c.known() {
 		httpconn.Known(c.r.Context())
 		if c.r.ContentLength != 0 {
-			_ = c.bodyDeadline(c.began.Add(c.h.bodyTimeout)) // as in limitBodyTime
+			_ = c.bodyDeadline(c.began.Add(c.srv.opts.limits.bodyTimeout)) // as in limitBodyTime
 		}
 	}
 	return c.authorize(role)
@@ -147,25 +142,16 @@ type write struct {
 	next   http.Handler
 }
 
-func (m *write) describe(o *Operation) { o.action = m.action }
+func (m *write) describe(o *operation) { o.action = m.action }
 
 func (m *write) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := callOf(w)
-	if err := c.limitWriteRate(); err != nil {
-		c.fail(err)
-		return
+	if delay := c.srv.opts.limits.writeDelay; delay != nil {
+		if err := rateLimited(delay(c)); err != nil {
+			c.fail(err)
+			return
+		}
 	}
 	c.target = m.target
 	m.next.ServeHTTP(w, r)
-}
-
-// refuseOnMirror refuses changes of a registry that a console only shows.
-func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
-	if !h.deps.Mirrored {
-		return next
-	}
-	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		callOf(w).fail(newProblem("read-only",
-			"A console can only change topics on brokers: use fingerpost topics put or fingerpost topics delete --brokers (PUT or DELETE /api/v1/topics/{topic}/brokers)."))
-	})
 }

@@ -1,16 +1,5 @@
 package handlers
 
-import "net/http"
-
-// copyBuffer is the size of the buffer through which net/http sends a file.
-const copyBuffer = 32 << 10
-
-// delegate lets a handler of another package respond.
-func (c *call) delegate(next http.Handler) (reply, error) {
-	c.whileUnread(copyBuffer, func() { http.StripPrefix(c.h.deps.Site.BasePath, next).ServeHTTP(c, c.r) })
-	return reply{sent: true}, nil
-}
-
 // getDashboard serves the files of the dashboard.
 //
 //	@ID	getDashboard

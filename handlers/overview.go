@@ -12,19 +12,19 @@ package handlers
 func (h *Handler) getOverview(c *call) (reply, error) {
 	c.EndTurn() // the overview is made a few times a second, and everybody waits for the next one
 	traffic := h.recentTraffic()
-	a := h.deps.Overview.Now(language(c.r))
+	a := h.deps.Overview.Now(c.Language())
 	if err := c.TakeTurn(); err != nil {
 		return reply{}, err
 	}
 	if at := c.query.time("at"); !at.IsZero() {
-		a = h.deps.Overview.At(a, language(c.r), at)
+		a = h.deps.Overview.At(a, c.Language(), at)
 	}
-	mayList := c.mayList() == nil
+	mayList := mayList(c) == nil
 	if !a.Past {
 		a = a.WithTraffic(traffic, mayList)
 	}
 	if !mayList {
-		a = a.WithoutTopicNames(language(c.r))
+		a = a.WithoutTopicNames(c.Language())
 	}
 	return reply{raw: a.JSON, etag: a.ETag, plain: a.Text}, nil
 }
@@ -39,5 +39,5 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 //	@Router	/api/v1/timeline [get]
 func (h *Handler) getTimeline(c *call) (reply, error) {
 	day := c.query.word("span", "1h", "24h") == "24h"
-	return reply{body: h.deps.Overview.Timeline(language(c.r), day)}, nil
+	return reply{body: h.deps.Overview.Timeline(c.Language(), day)}, nil
 }

@@ -32,7 +32,7 @@ func (h *Handler) recentTraffic() overview.Traffic {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	if time.Since(cache.at) >= trafficMaxAge {
-		ctx, cancel := context.WithTimeout(h.ctx, trafficWait)
+		ctx, cancel := context.WithTimeout(h.server.Context(), trafficWait)
 		defer cancel()
 		cache.last = overview.NewTraffic(console.Brokers(ctx), console.Groups(ctx, h.deps.Overview.LeftByTopic()))
 		cache.at = time.Now()

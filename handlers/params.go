@@ -1,14 +1,15 @@
 package handlers
 
 import (
-	"cmp"
 	"encoding/json"
+	"maps"
 	"math"
 	"net/url"
 	"slices"
 	"strings"
 	"sync"
 
+	"fingerpost/internal/auth"
 	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 )
@@ -26,11 +27,14 @@ type paramSchema struct {
 	deprecated bool
 }
 
-// describedParams returns the query parameters in the OpenAPI description, so that the server accepts what it describes.
-var describedParams = sync.OnceValue(func() map[operationKey]queryParams {
+// descriptions returns the operations in the OpenAPI description, so that the server accepts what it describes.
+var descriptions = sync.OnceValue(func() map[operationKey]*operation {
 	var doc struct {
 		Paths map[string]map[string]struct {
-			Parameters []struct {
+			OperationID string
+			Tags        []string
+			Role        string `json:"x-role"`
+			Parameters  []struct {
 				Name, In   string
 				Deprecated bool
 				Schema     *paramSchema
@@ -38,28 +42,38 @@ var describedParams = sync.OnceValue(func() map[operationKey]queryParams {
 		}
 	}
 	if err := json.Unmarshal(openapi.Description(), &doc); err != nil {
-		panic("handlers: openapi.json: " + err.Error()) // embedded, and read by every test
+		panic("httpapi: openapi.json: " + err.Error()) // embedded, and read by every test
 	}
-	all := make(map[operationKey]queryParams)
+	all := make(map[operationKey]*operation)
 	for pattern, operations := range doc.Paths {
-		for method, operation := range operations {
-			params := make(queryParams)
-			for _, p := range operation.Parameters {
+		for method, described := range operations {
+			o := &operation{
+				Method:  strings.ToUpper(method),
+				Pattern: pattern,
+				ID:      described.OperationID,
+				Tag:     strings.Join(described.Tags, ","),
+				params:  make(queryParams),
+			}
+			o.Role, _ = auth.ParseRole(described.Role) // it fails for "none", which is the zero value
+			for _, p := range described.Parameters {
 				if p.In == "query" {
 					p.Schema.deprecated = p.Deprecated
-					params[p.Name] = p.Schema
+					o.params[p.Name] = p.Schema
 				}
 			}
-			all[operationKey{method: strings.ToUpper(method), pattern: pattern}] = params
+			all[o.key()] = o
 		}
 	}
 	return all
 })
 
+// describedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
+func describedOperations() []*operation { return slices.Collect(maps.Values(descriptions())) }
+
 // readParams checks the parameters in the query and the path, and reads those that all operations share.
 func (c *call) readParams() (err error) {
 	if raw := c.r.URL.RawQuery; raw != "" {
-		if c.query, err = parseQuery(raw, c.params); err != nil {
+		if c.query, err = parseQuery(raw, c.op.params); err != nil {
 			return err
 		}
 	}
@@ -69,7 +83,19 @@ func (c *call) readParams() (err error) {
 		}
 	}
 	c.dry, c.text = c.query.flag("dryRun"), c.wantsText()
-	return cmp.Or(c.readLegacyParams(), c.query.err())
+	return c.query.err()
+}
+
+// checkDeclaredParams checks the parameters that the operation declares, and ignores others. It is for
+// handlers behind [serveAnyQuery].
+func (c *call) checkDeclaredParams() error {
+	q := query{values: c.r.URL.Query()}
+	for _, name := range c.op.Params() {
+		if q.has(name) {
+			q.check(name, c.op.params[name])
+		}
+	}
+	return q.err()
 }
 
 // parseQuery parses a query, and notes invalid values in it. Unknown parameters are refused, because a misspelled
@@ -82,7 +108,6 @@ func parseQuery(raw string, params queryParams) (q query, err error) {
 	for _, name := range sortedKeys(q.values) {
 		switch schema := params[name]; {
 		case schema != nil:
-			q.respell(name, schema)
 			q.check(name, schema)
 		case name == "format":
 			q.word(name, "json", "text")

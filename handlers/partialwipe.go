@@ -59,10 +59,10 @@ func (h *Handler) onlyPartialWipes(differences []api.PeerDifference) bool {
 }
 
 // notePartialWipes qualifies the column WRITE of a table of brokers.
-func (c *call) notePartialWipes(tb *texttable.Table, sets ...api.BrokerSet) *texttable.Table {
-	for _, wipe := range c.h.deps.Peers.PartialWipes() {
+func (h *Handler) notePartialWipes(c *call, tb *texttable.Table, sets ...api.BrokerSet) *texttable.Table {
+	for _, wipe := range h.deps.Peers.PartialWipes() {
 		if slices.ContainsFunc(sets, func(set api.BrokerSet) bool { return set.BrokerName == wipe.Broker }) {
-			tb.Note("%s", texttable.Cell(language(c.r).Format(describePartialWipe(wipe))))
+			tb.Note("%s", texttable.Cell(c.Language().Format(describePartialWipe(wipe))))
 		}
 	}
 	return tb

@@ -13,11 +13,11 @@ import (
 )
 
 // routePath is middleware that gives chi the path to route.
-func (h *Handler) routePath(next http.Handler) http.Handler {
+func (s *server) routePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		path, ok := h.belowBase(canonicalPath(r.URL))
+		path, ok := s.belowBase(canonicalPath(r.URL))
 		if !ok {
-			h.notFound(w, r)
+			s.notFound(w, r)
 			return
 		}
 		chi.RouteContext(r.Context()).RoutePath = path
@@ -27,12 +27,12 @@ func (h *Handler) routePath(next http.Handler) http.Handler {
 
 // belowBase returns a path without the base path. It refuses empty segments, which chi would take for parameters.
 // The root of the API is another name of the index.
-func (h *Handler) belowBase(path string) (string, bool) {
-	if h.isNameServerList(path) {
+func (s *server) belowBase(path string) (string, bool) {
+	if outside := s.opts.outsideBase; outside != nil && outside(path) {
 		return path, true
 	}
-	path, ok := strings.CutPrefix(path, h.deps.Site.BasePath)
-	if path == v1 || path == v1+"/" {
+	path, ok := strings.CutPrefix(path, s.opts.site.BasePath)
+	if path == apiPrefix || path == apiPrefix+"/" {
 		path = "/"
 	}
 	return path, ok && strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
@@ -75,18 +75,18 @@ func (c *call) pathParams() iter.Seq2[string, string] {
 func isText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
 
 // notFound responds to a request for a path that does not exist, or only for other methods.
-func (h *Handler) notFound(w http.ResponseWriter, r *http.Request) {
+func (s *server) notFound(w http.ResponseWriter, r *http.Request) {
 	c := callOf(w)
-	if err := h.checkOrigin(r); err != nil {
+	if err := s.checkOrigin(r); err != nil {
 		c.fail(err)
 		return
 	}
 	path, asSent := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
-	switch allow := h.allowedMethods(path); {
+	switch allow := s.allowedMethods(path); {
 	case allow != "":
 		w.Header().Set("Allow", allow)
 		c.fail(newProblem("method-not-allowed", "{path} supports {methods}.", "path", asSent, "methods", allow))
-	case h.allowedMethods(path+"/") != "": // such as /ui
+	case s.allowedMethods(path+"/") != "": // such as /ui
 		to := url.URL{Path: r.URL.Path + "/", RawQuery: r.URL.RawQuery}
 		http.Redirect(w, r, to.String(), http.StatusTemporaryRedirect)
 	default:
@@ -95,25 +95,30 @@ func (h *Handler) notFound(w http.ResponseWriter, r *http.Request) {
 }
 
 // allowedMethods returns the header Allow for a path.
-func (h *Handler) allowedMethods(path string) string {
+func (s *server) allowedMethods(path string) string {
 	var methods []string
 	for _, method := range []string{http.MethodDelete, http.MethodGet, http.MethodHead, http.MethodPatch, http.MethodPost, http.MethodPut} {
-		if h.findEndpoint(method, path) != nil {
+		if s.findOperation(method, path) != nil {
 			methods = append(methods, method)
 		}
 	}
 	return strings.Join(methods, ", ")
 }
 
-// findEndpoint returns the endpoint that would serve a canonical path, or nil.
-func (h *Handler) findEndpoint(method, path string) *endpoint {
-	path, ok := h.belowBase(path)
+// findOperation returns the operation that would serve a canonical path, or nil.
+func (s *server) findOperation(method, path string) *operation {
+	path, ok := s.belowBase(path)
 	if !ok {
 		return nil
 	}
 	if method == http.MethodHead {
 		method = http.MethodGet
 	}
-	pattern := h.router.Find(chi.NewRouteContext(), method, path)
-	return h.endpoints[operationKey{method: method, pattern: strings.TrimSuffix(pattern, "*")}]
+	pattern := s.router.Find(chi.NewRouteContext(), method, path)
+	return s.opsByKey[operationKey{method: method, pattern: strings.TrimSuffix(pattern, "*")}]
+}
+
+// OperationOf returns the operation that would serve a request, or nil.
+func (s *server) OperationOf(r *http.Request) *operation {
+	return s.findOperation(r.Method, canonicalPath(r.URL))
 }

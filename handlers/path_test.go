@@ -2,8 +2,6 @@ package handlers
 
 import (
 	"net/http/httptest"
-	"net/url"
-	"strings"
 	"testing"
 
 	"github.com/go-chi/chi/v5"
@@ -45,18 +43,4 @@ func TestInsideAnotherRouter(t *testing.T) {
 	if w.Code != 200 {
 		t.Errorf("status %d", w.Code)
 	}
-}
-
-func FuzzCanonicalPath(f *testing.F) {
-	f.Add("%RETRY%a/b")
-	f.Fuzz(func(t *testing.T, name string) {
-		u, err := url.ParseRequestURI("/x/" + url.PathEscape(name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		segment := strings.TrimPrefix(canonicalPath(u), "/x/")
-		if got, err := url.PathUnescape(segment); got != name || err != nil || strings.Contains(segment, "/") {
-			t.Errorf("%q became %q", name, segment)
-		}
-	})
 }

@@ -25,12 +25,12 @@ func (h *Handler) listPeers(c *call) (reply, error) {
 		tb := peerTable(all...)
 		for _, p := range out.Items {
 			items := h.deps.Peers.Report(p.Peer).Items
-			for i := 0; i < min(len(items), maxNoted) && c.mayList() == nil; i++ {
+			for i := 0; i < min(len(items), maxNoted) && mayList(c) == nil; i++ {
 				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.Describe(&items[i])))
 			}
 		}
 		if len(out.Items) == 0 {
-			tb.Note("%s", language(c.r).Text("no peers are configured: see the setting peers"))
+			tb.Note("%s", c.Language().Text("no peers are configured: see the setting peers"))
 		}
 		return tb
 	}}, nil
@@ -45,9 +45,9 @@ func peerTable(all ...api.Peer) *texttable.Table {
 }
 
 // peerReport returns the report on the peer in the path.
-func (c *call) peerReport() (*peers.Report, error) {
+func (h *Handler) peerReport(c *call) (*peers.Report, error) {
 	addr := c.param("peer")
-	r := c.h.deps.Peers.Report(addr)
+	r := h.deps.Peers.Report(addr)
 	if r == nil {
 		return nil, newProblem("peer-not-found", "The address {addr} is not a configured peer.", "addr", addr)
 	}
@@ -68,14 +68,14 @@ func (c *call) peerReport() (*peers.Report, error) {
 //	@Failure	404	{object}	api.Problem	"peer-not-found"
 //	@Router	/api/v1/peers/{peer}/diff [get]
 func (h *Handler) diffPeer(c *call) (reply, error) {
-	r, err := c.peerReport()
+	r, err := h.peerReport(c)
 	if err != nil {
 		return reply{}, err
 	}
-	if err := c.mayList(); err != nil {
+	if err := mayList(c); err != nil {
 		return reply{}, err
 	}
 	out := api.PeerDiff{Peer: r.Peer}
-	out.Items, out.Page = numberedPage(c, c.selectDifferences(r.Items))
+	out.Items, out.Page = numberedPage(c, r.Items)
 	return reply{body: out}, nil
 }

@@ -1,16 +1,12 @@
 package handlers
 
 import (
-	"math"
 	"net/url"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 	"time"
 
-	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
 )
 
@@ -55,9 +51,19 @@ func (q *query) one(name string) string {
 	return q.values.Get(name)
 }
 
-// flag returns a boolean parameter; ?x is the same as ?x=true.
+// flag returns a boolean parameter; ?x is the same as ?x=true. It also accepts 1, 0 and capitals.
 func (q *query) flag(name string) bool {
-	return q.has(name) && (q.one(name) == "" || q.word(name, "true", "false") == "true")
+	if !q.has(name) {
+		return false
+	}
+	switch strings.ToLower(q.one(name)) {
+	case "", "true", "1":
+		return true
+	case "false", "0":
+	default:
+		q.words(name, "true", "false")
+	}
+	return false
 }
 
 // number returns an integer parameter, or the default if it is missing or invalid.
@@ -108,51 +114,31 @@ func (q *query) duration(name string, least, most time.Duration) time.Duration {
 	return d
 }
 
-const (
-	defaultLimit = 200
-	maxLimit     = 10_000
-)
-
-// page returns the requested page of a list that is sorted by name. Names that exist during the
-// whole listing are on exactly one page. Topics that were asked for by name are all on the first.
-func page[T any](c *call, all []T, name func(T) string) ([]T, api.Page) {
-	limit, after := c.query.number("limit", max(defaultLimit, len(c.query.all("topic"))), 1, maxLimit), c.query.one("after")
-	if c.query.has("sort") {
-		return sortedPage(c, all, name, limit)
+// time returns a time, which may be given as a duration before now.
+func (q *query) time(name string) time.Time {
+	v := q.one(name)
+	if v == "" {
+		return time.Time{}
 	}
-	first := 0
-	if after != "" {
-		first = sort.Search(len(all), func(i int) bool { return name(all[i]) > after })
+	// An offset such as +08:00 arrives with a blank unless the caller escapes the plus sign.
+	if t, err := time.Parse(time.RFC3339, strings.Replace(v, " ", "+", 1)); err == nil {
+		return t
 	}
-	p := c.whole(len(all))
-	last := min(first+limit, len(all))
-	if last < len(all) {
-		p.Next = name(all[last-1])
+	d, err := time.ParseDuration(v)
+	if err != nil || d < 0 {
+		q.bad(name, "not-a-time", "must be a time such as 2025-11-29T06:50:00Z, or a duration before now, such as 10m, not {value}",
+			"value", strconv.Quote(v))
 	}
-	return append([]T{}, all[first:last]...), p
+	return time.Now().Add(-d)
 }
 
-// whole describes a list that is not divided into pages.
-func (c *call) whole(total int) api.Page {
-	return api.Page{Revision: c.revision(c.snap.Revision), Total: total}
-}
-
-// self is the name of a name.
-func self(name string) string { return name }
-
-// numberedPage is like page for a list without names, whose pages start at an index.
-func numberedPage[T any](c *call, all []T) ([]T, api.Page) {
-	first := min(c.query.number("after", 0, 0, math.MaxInt32), len(all))
-	last := min(first+c.query.number("limit", defaultLimit, 1, maxLimit), len(all))
-	p := c.whole(len(all))
-	if last < len(all) {
-		p.Next = strconv.Itoa(last)
+// set replaces the values of a parameter, for a request that has them elsewhere.
+func (q *query) set(name string, values ...string) {
+	if q.values == nil {
+		q.values = make(url.Values)
 	}
-	return append([]T{}, all[first:last]...), p
+	q.values[name] = values
 }
 
-// matches reports whether a name matches the parameter match.
-func (c *call) matches(name string) bool {
-	pattern := c.query.one("match")
-	return (pattern == "" || convert.Match(pattern, name)) && c.matchesLegacy(name)
-}
+// isEmpty reports whether the request has no parameters.
+func (q *query) isEmpty() bool { return len(q.values) == 0 }

@@ -66,7 +66,7 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	collectBrokers(to, v)
 	collectProbes(to, s)
 	collectAdvertised(to, s)
-	info := h.version(s)
+	info := h.serverVersion(s)
 	Gauge(to, "build_info", "Always 1; the labels describe the running program.", 1,
 		"version", info.Version, "commit", info.Commit, "goversion", info.GoVersion, "compatibility", info.Compatibility)
 	h.collectReach(to)
@@ -74,9 +74,11 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	h.collectCounts(to)
 	h.collectPeers(to)
 	const helpWatchers = "Open websockets, streams and long polls."
-	Gauge(to, "watchers", helpWatchers, int(h.openSockets.Load()), "transport", "websocket")
-	Gauge(to, "watchers", helpWatchers, int(h.openStreams.Load()), "transport", "stream")
-	Gauge(to, "watchers", helpWatchers, h.waits.count(), "transport", "longpoll")
+	load := h.server.Load()
+	Gauge(to, "watchers", helpWatchers, load.Websockets, "transport", "websocket")
+	Gauge(to, "watchers", helpWatchers, load.Streams, "transport", "stream")
+	Gauge(to, "watchers", helpWatchers, load.LongPolls, "transport", "longpoll")
+	Gauge(to, "http_in_flight", "HTTP requests in progress, without watches and long polls.", load.Requests)
 }
 
 func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {

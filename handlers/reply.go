@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"fingerpost/internal/text/negotiate"
@@ -32,22 +32,29 @@ type reply struct {
 	version string
 	// sent is whether the handler has already written the response.
 	sent bool
-	// complete is whether body has its deprecated fields.
-	complete bool
+	// readOnly gives the reply to a POST an ETag, as if it were a read.
+	readOnly bool
+	// header has further headers. It may be nil.
+	header http.Header
+	// source is what body was made from, for a [hook] that adds to it. It may be nil.
+	source any
 }
 
 // answer writes a reply.
 func (c *call) answer(rep reply) {
 	hd := c.Header()
-	if strings.HasPrefix(c.op.Pattern, v1) {
+	if c.op.inAPI() {
 		c.setRevision()
 		rep = c.tagged(rep)
 	}
-	if c.excludes(rep.etag) {
+	if c.failsIfMatch(rep.etag) {
 		c.fail(notCurrent())
 		return
 	}
-	rep = c.legacyReply(rep)
+	maps.Copy(hd, rep.header)
+	if rep.status == http.StatusCreated && c.op.Method == http.MethodPut {
+		hd.Set("Location", c.ownURL())
+	}
 	hd["Vary"] = append(hd["Vary"], negotiated)
 	// After a 304 for a weak ETag, a browser would show the old times of heartbeats.
 	if rep.etag == "" || isWeak(rep.etag) {
@@ -66,7 +73,7 @@ func (c *call) answer(rep reply) {
 			etag = "W/" + etag
 		}
 		hd["Etag"] = []string{etag}
-		if c.isRead() && c.has(rep.etag) {
+		if c.isRead() && c.hasCached(rep.etag) {
 			c.WriteHeader(http.StatusNotModified)
 			return
 		}
@@ -122,15 +129,24 @@ func (c *call) wantsText() bool {
 // revision formats a revision of this process.
 func (c *call) revision(n uint64) string { return registry.FormatRevision(c.snap.Epoch, n) }
 
+// Media types of responses.
+const (
+	mediaJSON       = "application/json"
+	mediaText       = "text/plain; charset=utf-8"
+	mediaProblem    = "application/problem+json"
+	typeEventStream = "text/event-stream"
+	typeNDJSON      = "application/x-ndjson"
+)
+
 // Header values that are shared by all responses. They must not be changed.
 var (
 	nosniff = []string{"nosniff"}
 	noCache = []string{"no-cache"}
 	noStore = []string{"no-store"}
 
-	typeJSON  = []string{"application/json"}
-	typeText  = []string{"text/plain; charset=utf-8"}
-	typeError = []string{"application/problem+json"}
+	typeJSON  = []string{mediaJSON}
+	typeText  = []string{mediaText}
+	typeError = []string{mediaProblem}
 )
 
 const (
@@ -177,21 +193,21 @@ func encodeJSON(v any) []byte {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	if err := e.Encode(v); err != nil {
-		panic("handlers: encode an answer: " + err.Error())
+		panic("httpapi: encode a response: " + err.Error())
 	}
 	return b.Bytes()
 }
 
 // fail writes a problem. The header must not be written yet.
 func (c *call) fail(err error) {
-	p := problemOf(err)
+	p, log := c.srv.opts.explain(err), c.srv.opts.log
 	c.result = p.code
 	if p.code == "internal-error" {
-		c.h.log.Error("a request failed", "req_id", c.id, "op", c.name, "err", p.cause)
+		log.Error("a request failed", "req_id", c.id, "op", c.op.name, "err", p.cause)
 	} else if p.cause != nil {
-		c.h.log.Warn("a request was refused", "req_id", c.id, "op", c.name, "code", p.code, "err", p.cause)
+		log.Warn("a request was refused", "req_id", c.id, "op", c.op.name, "code", p.code, "err", p.cause)
 	}
-	hd, l := c.Header(), language(c.r)
+	hd, l := c.Header(), c.Language()
 	delete(hd, "Etag")
 	hd["Vary"] = append(hd["Vary"], negotiated)
 	hd["Cache-Control"] = noStore
@@ -199,7 +215,7 @@ func (c *call) fail(err error) {
 	if p.retryAfter > 0 {
 		hd["Retry-After"] = []string{strconv.Itoa(int((p.retryAfter + time.Second - 1) / time.Second))}
 	}
-	if p.status() == http.StatusUnauthorized {
+	if p.status == http.StatusUnauthorized {
 		hd["Www-Authenticate"] = challenge
 	}
 	if c.snap != nil {
@@ -208,11 +224,12 @@ func (c *call) fail(err error) {
 	if c.postponeStream(p) {
 		return
 	}
-	if c.h.deps.Legacy.Forms {
-		c.sendLegacyProblem(p.render(l, c.id))
+	if format := c.srv.opts.formatProblem; format != nil {
+		contentType, body := format(c, p.render(l, c.id))
+		c.send(p.status, []string{contentType}, body)
 		return
 	}
-	c.send(p.status(), typeError, encodeJSON(p.render(l, c.id)))
+	c.send(p.status, typeError, encodeJSON(p.render(l, c.id)))
 }
 
 var challenge = []string{`Bearer realm="fingerpost"`}

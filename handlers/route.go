@@ -32,33 +32,36 @@ const (
 //	@Router	/api/v1/topics/{topic}/route [get]
 func (h *Handler) getRoute(c *call) (reply, error) {
 	name := c.param("topic")
-	fetched, err := c.peerRoute(name)
+	fetched, peerAnswered, err := h.peerRoute(c, name)
 	if err != nil {
 		return reply{}, err
 	}
 	if fetched != nil {
-		rt := c.withRequestedAddresses(fetched)
-		return c.routeReply(rt, func() *texttable.Table { return c.peerRouteTable(name, rt) }), nil
+		rt := withRequestedAddresses(c, fetched)
+		return routeReply(c, rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
 	}
-	if err := c.notReady(); err != nil {
+	if err := notReady(c); err != nil {
 		return reply{}, err
 	}
 	t := c.snap.Topic(name)
-	if t == nil {
-		return reply{}, c.noTopic(name)
+	if t == nil && peerAnswered {
+		return reply{}, confirmedError{error: h.noTopic(c, name)}
 	}
-	registered := c.route(t)
-	return c.routeReply(c.withRequestedAddresses(registered), func() *texttable.Table { return c.routeTable(t, registered) }), nil
+	if t == nil {
+		return reply{}, h.noTopic(c, name)
+	}
+	registered := routeOf(c, t)
+	return routeReply(c, withRequestedAddresses(c, registered), func() *texttable.Table { return h.routeTable(c, t, registered) }), nil
 }
 
-func (c *call) routeReply(rt *registry.Route, table func() *texttable.Table) reply {
+func routeReply(c *call, rt *registry.Route, table func() *texttable.Table) reply {
 	raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
 	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + convert.Digest(raw) + `"`) })
 	return reply{raw: raw, etag: string(tag), table: table}
 }
 
 // notReady returns a problem while routes are not available after the start.
-func (c *call) notReady() error {
+func notReady(c *call) error {
 	in := c.snap.ReadyIn()
 	if in <= 0 {
 		return nil
@@ -68,36 +71,34 @@ func (c *call) notReady() error {
 	return p
 }
 
-// route returns a topic's route as selected by the query.
-func (c *call) route(t *registry.Topic) *registry.Route {
-	if c.wantsTrueIDs() {
-		return c.forZone(c.snap.RouteWithoutActing(t))
+// routeOf returns a topic's route as selected by the query.
+func routeOf(c *call, t *registry.Topic) *registry.Route {
+	if wantsTrueIDs(c) {
+		return forZone(c, c.snap.RouteWithoutActing(t))
 	}
-	return c.forZone(c.snap.RouteOf(t))
+	return forZone(c, c.snap.RouteOf(t))
 }
 
 // wantsTrueIDs reports whether slaves that act as master are to have their own ids.
-func (c *call) wantsTrueIDs() bool { return c.query.word("actingMaster", "auto", "off") == "off" }
+func wantsTrueIDs(c *call) bool { return c.query.word("actingMaster", "auto", "off") == "off" }
 
 // forZone returns a route for the zone that the query names, if it does.
-func (c *call) forZone(rt *registry.Route) *registry.Route {
+func forZone(c *call, rt *registry.Route) *registry.Route {
 	if zone := c.query.one("zone"); zone != "" {
 		return rt.ForZone(zone)
 	}
 	return rt
 }
 
-// newRouteTable returns a table for a route, and how its note names the topic.
-func (c *call) newRouteTable(topic string) (tb *texttable.Table, about string) {
-	expiry, about := c.routeHeadings(topic)
-	return texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", expiry), about
+func newRouteTable() *texttable.Table {
+	return texttable.New("BROKER", "CLUSTER", "ZONE", "PERM", "WRITE", "READ", "ID", "ROLE", "ADDRESS", "STATE", "EXPIRES-IN")
 }
 
 // routeTable returns a table with one line per address.
-func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Table {
-	v := c.view()
-	tb, about := c.newRouteTable(t.Name)
-	shown := c.withRequestedAddresses(rt)
+func (h *Handler) routeTable(c *call, t *registry.Topic, rt *registry.Route) *texttable.Table {
+	v := h.view(c)
+	tb := newRouteTable()
+	shown := withRequestedAddresses(c, rt)
 	writable := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
@@ -110,9 +111,9 @@ func (c *call) routeTable(t *registry.Topic, rt *registry.Route) *texttable.Tabl
 			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, addr, stateText(is), expiresIn(is))
 		}
 	}
-	tb.Note("topic %s  writable queues %d", about, writable)
+	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writable)
 	if writable > 0 && !c.snap.Writable(t) {
-		tb.Note("%s", language(c.r).Text(orderFails))
+		tb.Note("%s", c.Language().Text(orderFails))
 	}
 	return tb
 }
@@ -147,14 +148,15 @@ const (
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes [get]
 func (h *Handler) listRoutes(c *call) (reply, error) {
-	if err := c.notReady(); err != nil {
+	if err := notReady(c); err != nil {
 		return reply{}, err
 	}
-	found, err := c.selectRoutes()
+	found, err := h.selectRoutes(c)
 	if err != nil {
 		return reply{}, err
 	}
-	names, pg := page(c, found.names, self)
+	// Topics that were asked for by name are all on the first page.
+	names, pg := pageOfSize(c, found.names, self, max(defaultLimit, len(c.query.all("topic"))))
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: found.missing}
 	parts := 0
 	for _, name := range names {
@@ -164,10 +166,10 @@ func (h *Handler) listRoutes(c *call) (reply, error) {
 		}
 		rt := found.routes[name]
 		if rt == nil {
-			rt = c.route(c.snap.Topic(name))
+			rt = routeOf(c, c.snap.Topic(name))
 		}
 		parts += len(rt.Brokers)
-		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(c.withRequestedAddresses(rt))})
+		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withRequestedAddresses(c, rt))})
 	}
 	return reply{body: out}, nil
 }
@@ -179,26 +181,26 @@ type selection struct {
 }
 
 // selectRoutes returns the topics that the query names or filters.
-func (c *call) selectRoutes() (selection, error) {
+func (h *Handler) selectRoutes(c *call) (selection, error) {
 	switch asked := c.query.all("topic"); {
 	case len(asked) > maxBatchTopics:
 		return selection{}, newProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
 	case len(asked) > 0:
-		return c.selectByName(slices.Compact(slices.Sorted(slices.Values(asked))))
-	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type", "prefix", "q"}, c.query.has):
+		return h.selectByName(c, slices.Compact(slices.Sorted(slices.Values(asked))))
+	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.query.has) && c.overrides.filter == nil:
 		return selection{}, newProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
 	}
-	if err := c.mayList(); err != nil {
+	if err := mayList(c); err != nil {
 		return selection{}, err
 	}
-	if c.h.deps.Peers.Behind() {
+	if h.deps.Peers.Behind() {
 		return selection{}, behindProblem()
 	}
-	return selection{names: c.topics(), missing: []string{}}, nil
+	return selection{names: h.selectTopics(c), missing: []string{}}, nil
 }
 
-func (c *call) selectByName(asked []string) (selection, error) {
-	routes, err := c.peerRoutes(asked)
+func (h *Handler) selectByName(c *call, asked []string) (selection, error) {
+	routes, err := h.peerRoutes(c, asked)
 	if err != nil {
 		return selection{}, err
 	}
@@ -206,7 +208,7 @@ func (c *call) selectByName(asked []string) (selection, error) {
 	for _, name := range asked {
 		if routes[name] == nil && c.snap.Topic(name) == nil {
 			found.missing = append(found.missing, name)
-		} else if c.matchesLegacy(name) {
+		} else {
 			found.names = append(found.names, name)
 		}
 	}

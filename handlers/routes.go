@@ -1,37 +1,32 @@
 package handlers
 
 import (
+	"net/http"
+
 	"github.com/go-chi/chi/v5"
-	"github.com/go-chi/chi/v5/middleware"
 
 	"fingerpost/internal/auth"
 )
 
-const v1 = "/api/v1"
+// Actions that other code asks for.
+const (
+	actionRegister  = "registerMember"
+	actionHeartbeat = "heartbeat"
+)
 
-// routes returns the router with every URL of the server.
-func (h *Handler) routes() chi.Router {
+// routes adds every URL of the server.
+func (h *Handler) routes(r chi.Router) {
 	anyone, viewer, admin := require(auth.None), require(auth.Viewer), require(auth.Admin)
 
-	r := chi.NewRouter()
-	r.Use(h.observe, recoverPanics, limitBodyTime, h.allowOrigins, h.routePath, middleware.GetHead)
-	r.NotFound(h.notFound)
-	r.MethodNotAllowed(h.notFound)
-
-	r.Route(v1, func(r chi.Router) {
+	r.Route(apiPrefix, func(r chi.Router) {
 		r.Group(h.readRoutes)
 		r.Group(h.memberRoutes)
 		r.Group(h.adminRoutes)
-		if h.deps.Console != nil {
-			r.Group(h.consoleRoutes)
-		}
 		r.With(anyone).Get("/whoami", serve(h.whoAmI))
 		r.With(anyone).Post("/session", serve(h.login))
 		r.With(anyone).Delete("/session", serve(h.logout))
 		r.With(viewer).Post("/session/link", serve(h.linkSession))
 	})
-
-	r.Group(h.legacyRoutes)
 
 	r.Get("/livez", serveProbe(h.livez))
 	r.Get("/readyz", serveProbe(h.readyz))
@@ -50,38 +45,38 @@ func (h *Handler) routes() chi.Router {
 	if h.deps.Metrics != nil {
 		r.With(require(h.metricsRole())).Get("/metrics", serveAnyQuery(h.scrape))
 	}
-	if h.deps.Console != nil {
-		r.With(viewer).Get("/metrics/brokers", serveAnyQuery(listing(asked(h.scrapeBrokers))))
-	}
 	if h.deps.Pprof != nil {
 		r.With(admin).Get("/debug/pprof/*", serveAnyQuery(h.getProfiles))
 	}
-	return r
+
+	for _, mount := range h.mounts {
+		r.Group(mount)
+	}
 }
 
 // readRoutes are the reads of the registry and the server.
 func (h *Handler) readRoutes(r chi.Router) {
 	r.Use(require(auth.Viewer))
 
-	r.Get("/routes", serve(longPoll(h.listRoutes)))
+	r.Get("/routes", longPoll(h.listRoutes))
 	r.Post("/routes/query", serve(h.queryRoutes))
-	r.Get("/topics", serve(longPoll(listing(h.listTopics))))
-	r.Get("/topics/{topic}", serve(longPoll(h.getTopic)))
-	r.Get("/topics/{topic}/route", serve(longPoll(h.getRoute)))
+	r.Get("/topics", longPoll(revealsTopics(h.listTopics)))
+	r.Get("/topics/{topic}", longPollOn("topic", h.getTopic))
+	r.Get("/topics/{topic}/route", longPollOn("topic", h.getRoute))
 	r.Get("/topics/{topic}/route/explain", serve(h.explainRoute))
 
-	r.Get("/cluster-info", serve(longPoll(h.getClusterInfo)))
-	r.Get("/clusters", serve(longPoll(h.listClusters)))
-	r.Get("/clusters/{cluster}", serve(longPoll(h.getCluster)))
-	r.Get("/brokers", serve(longPoll(h.listBrokers)))
-	r.Get("/brokers/{brokerName}", serve(longPoll(h.getBroker)))
-	r.Get("/brokers/{brokerName}/members/{brokerId}", serve(longPoll(h.getMember)))
+	r.Get("/cluster-info", longPoll(h.getClusterInfo))
+	r.Get("/clusters", longPoll(h.listClusters))
+	r.Get("/clusters/{cluster}", longPoll(h.getCluster))
+	r.Get("/brokers", longPoll(h.listBrokers))
+	r.Get("/brokers/{brokerName}", longPoll(h.getBroker))
+	r.Get("/brokers/{brokerName}/members/{brokerId}", longPoll(h.getMember))
 
-	r.Get("/kv", serve(longPoll(h.listKV)))
-	r.Get("/kv/{namespace}", serve(longPoll(h.getNamespace)))
-	r.Get("/kv/{namespace}/{key}", serve(longPoll(h.getKey)))
+	r.Get("/kv", longPoll(h.listKV))
+	r.Get("/kv/{namespace}", longPoll(h.getNamespace))
+	r.Get("/kv/{namespace}/{key}", longPoll(h.getKey))
 
-	r.Get("/watch", serve(h.watch))
+	r.With(eventStream).Get("/watch", serve(h.watch))
 	r.Get("/events", serve(h.listEvents))
 	r.Get("/events/{revision}", serve(h.getEvent))
 
@@ -90,20 +85,23 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/peers", serve(h.listPeers))
 	r.Get("/peers/{peer}/diff", serve(h.diffPeer))
 	r.Get("/connections", serve(h.listConnections))
-	r.Get("/config", serve(longPoll(h.getConfig)))
+	r.Get("/config", longPoll(h.getConfig))
 	r.Get("/drain", serve(h.getDrain))
 	r.Get("/version", serve(h.getVersion))
 }
 
 // memberRoutes are for brokers that register over REST.
 func (h *Handler) memberRoutes(r chi.Router) {
-	r.Use(require(auth.Registrar), h.refuseOnMirror)
-
 	const member = "/brokers/{brokerName}/members/{brokerId}"
-	r.With(writes(actionRegister, memberVersion)).Put(member, serve(h.putMember))
-	r.With(writes("unregisterMember", memberVersion)).Delete(member, serve(h.deleteMember))
-	r.With(writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", serve(h.beatMember))
-	r.With(writes(actionHeartbeat, unversioned)).Post("/heartbeats", serve(h.beatMembers))
+	guards := chi.Middlewares{require(auth.Registrar), h.refuseOnMirror}
+
+	register := r.With(h.countRegistrations, class("register")).With(guards...)
+	register.With(writes(actionRegister, memberVersion)).Put(member, serve(h.putMember))
+	r.With(guards...).With(writes("unregisterMember", memberVersion)).Delete(member, serve(h.deleteMember))
+
+	heartbeat := r.With(frequent, class("heartbeat")).With(guards...)
+	heartbeat.With(writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", serve(h.beatMember))
+	heartbeat.With(writes(actionHeartbeat, unversioned)).Post("/heartbeats", serve(h.beatMembers))
 }
 
 // adminRoutes are for administrators.
@@ -117,24 +115,23 @@ func (h *Handler) adminRoutes(r chi.Router) {
 	r.Group(func(r chi.Router) {
 		r.Use(h.refuseOnMirror)
 
-		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", serve(fanout(h.deleteTopic)))
+		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", serve(h.fanout(h.deleteTopic)))
 		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", serve(h.deleteTopicPart))
-		r.With(writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", serve(fanout(h.restoreWritePerm)))
-		r.With(writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", serve(fanout(h.wipeWritePerm)))
-		r.With(writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", serve(fanout(h.putKey)))
-		r.With(writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", serve(fanout(h.deleteKey)))
-		r.With(writes("patchConfig", configVersion)).Patch("/config", serve(h.patchConfig))
+		r.With(writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", serve(h.fanout(h.restoreWritePerm)))
+		r.With(writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", serve(h.fanout(h.wipeWritePerm)))
+		r.With(writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", serve(h.fanout(h.putKey)))
+		r.With(writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", serve(h.fanout(h.deleteKey)))
+		r.With(writes("patchConfig", h.configVersion)).Patch("/config", serve(h.patchConfig))
 	})
 }
 
-// consoleRoutes send requests to brokers.
-func (h *Handler) consoleRoutes(r chi.Router) {
-	viewer, admin := require(auth.Viewer), require(auth.Admin)
-
-	r.With(viewer).Get("/groups", serve(listing(asked(h.listConsumerGroups))))
-	r.With(viewer).Get("/groups/{group}", serve(listing(asked(h.getConsumerGroup))))
-	r.With(viewer).Get("/traffic/topics", serve(listing(asked(h.listTopicTraffic))))
-	r.With(viewer).Get("/traffic/brokers", serve(asked(h.listBrokerTraffic)))
-	r.With(admin, writes("putTopicOnBrokers", topicVersion)).Put("/topics/{topic}/brokers", serve(h.putTopicOnBrokers))
-	r.With(admin, writes("deleteTopicOnBrokers", topicVersion)).Delete("/topics/{topic}/brokers", serve(h.deleteTopicOnBrokers))
+// refuseOnMirror refuses changes of a registry that a console only shows.
+func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
+	if !h.deps.Mirrored {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		callOf(w).fail(newProblem("read-only",
+			"A console can only change topics on brokers: use fingerpost topics put or fingerpost topics delete --brokers (PUT or DELETE /api/v1/topics/{topic}/brokers)."))
+	})
 }

@@ -1,20 +1,63 @@
 package handlers
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 )
 
+// Site describes how clients reach the server.
+type Site struct {
+	// BasePath is the path prefix of all URLs, such as "/mq", or "".
+	BasePath string
+	// ExternalURL is the URL of the server behind a reverse proxy, or "".
+	ExternalURL string
+	// Loopback is whether the listener is bound to a loopback address. Then only loopback names
+	// and AllowedHosts are accepted as Host; otherwise AllowedHosts is checked only if it is not
+	// empty.
+	Loopback     bool
+	AllowedHosts []string
+	// CORSOrigins are the web origins that may call the API.
+	CORSOrigins []string
+	// TrustedProxies are the proxies whose X-Forwarded-For is trusted.
+	TrustedProxies []netip.Prefix
+	// TLS is whether browsers use https.
+	TLS bool
+}
+
+// baseURL returns the absolute URL under which the caller reaches the server.
+func (c *call) baseURL() string {
+	site := &c.srv.opts.site
+	switch {
+	case site.ExternalURL != "":
+		return site.ExternalURL
+	case c.r.TLS != nil:
+		return "https://" + c.r.Host + site.BasePath
+	}
+	return "http://" + c.r.Host + site.BasePath
+}
+
+// ownURL returns the URL of the request without its query.
+func (c *call) ownURL() string {
+	return c.linkBase() + strings.TrimPrefix(c.r.URL.EscapedPath(), c.srv.opts.site.BasePath)
+}
+
+// linkBase returns the prefix of links to this server.
+func (c *call) linkBase() string {
+	return cmp.Or(strings.TrimSuffix(c.srv.opts.site.ExternalURL, "/"), c.srv.opts.site.BasePath)
+}
+
 // checkOrigin refuses requests that use another host name or come from a page of another origin.
-func (h *Handler) checkOrigin(r *http.Request) error {
-	if host := (&url.URL{Host: r.Host}).Hostname(); !h.isOwnHost(host) {
+func (s *server) checkOrigin(r *http.Request) error {
+	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) {
 		return newProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
 	}
-	if h.origins.Check(r) != nil {
+	if s.origins.Check(r) != nil {
 		return newProblem("cross-origin-blocked", "The browser sent this request for a page of another origin.")
 	}
 	return nil
@@ -22,25 +65,25 @@ func (h *Handler) checkOrigin(r *http.Request) error {
 
 // isOwnHost reports whether a host name belongs to this server. A page on the internet could
 // resolve its own name to this server's address (DNS rebinding).
-func (h *Handler) isOwnHost(host string) bool {
-	s := &h.deps.Site
-	if !s.Loopback && len(s.AllowedHosts) == 0 {
+func (s *server) isOwnHost(host string) bool {
+	site := &s.opts.site
+	if !site.Loopback && len(site.AllowedHosts) == 0 {
 		return true
 	}
 	switch host {
 	case "localhost", "127.0.0.1", "::1":
 		return true
 	}
-	u, err := url.Parse(s.ExternalURL)
+	u, err := url.Parse(site.ExternalURL)
 	return err == nil && host != "" && strings.EqualFold(u.Hostname(), host) ||
-		slices.ContainsFunc(s.AllowedHosts, func(a string) bool { return strings.EqualFold(a, host) })
+		slices.ContainsFunc(site.AllowedHosts, func(a string) bool { return strings.EqualFold(a, host) })
 }
 
 // crossOrigin returns the protection against changes by pages of other origins.
-func (h *Handler) crossOrigin() (*http.CrossOriginProtection, error) {
+func crossOrigin(site *Site) (*http.CrossOriginProtection, error) {
 	p := http.NewCrossOriginProtection()
-	trusted := slices.Clone(h.deps.Site.CORSOrigins)
-	if u, err := url.Parse(h.deps.Site.ExternalURL); err == nil && u.Host != "" {
+	trusted := slices.Clone(site.CORSOrigins)
+	if u, err := url.Parse(site.ExternalURL); err == nil && u.Host != "" {
 		trusted = append(trusted, u.Scheme+"://"+u.Host)
 	}
 	for _, o := range trusted {
@@ -52,8 +95,8 @@ func (h *Handler) crossOrigin() (*http.CrossOriginProtection, error) {
 }
 
 // allowOrigins is middleware that allows pages of the configured origins to call the API.
-func (h *Handler) allowOrigins(next http.Handler) http.Handler {
-	allowed := h.deps.Site.CORSOrigins
+func (s *server) allowOrigins(next http.Handler) http.Handler {
+	allowed := s.opts.site.CORSOrigins
 	if len(allowed) == 0 {
 		return next
 	}

@@ -14,18 +14,18 @@ import (
 	"fingerpost/registry"
 )
 
-// topics returns the sorted names of the topics that the query selects.
-func (c *call) topics() []string {
+// selectTopics returns the sorted names of the topics that the query selects.
+func (h *Handler) selectTopics(c *call) []string {
 	clusters, brokers := c.query.all("cluster"), c.query.all("broker")
 	types := c.query.words("type", convert.TopicTypes()...)
-	v := c.view()
+	v := h.view(c)
 	is := func(parameter string, value bool) bool {
 		return !c.query.has(parameter) || c.query.flag(parameter) == value
 	}
 	lost, clusterOf := map[string][]string{}, make(map[string]string) // of brokers that left
 	if c.query.has("writable") || c.query.has("readable") {
-		lost = c.h.deps.Overview.Lost()
-		for _, l := range c.h.deps.Overview.Left() {
+		lost = h.deps.Overview.Lost()
+		for _, l := range h.deps.Overview.Left() {
 			clusterOf[l.Name] = l.Cluster
 		}
 		for _, g := range c.snap.Groups() { // some came back without topics
@@ -39,30 +39,30 @@ func (c *call) topics() []string {
 		t, had := c.snap.Topic(name), slices.ContainsFunc(lost[name], func(b string) bool { return served(b, clusterOf[b]) })
 		writable, readable := t != nil && c.snap.Writable(t), t != nil && c.snap.Readable(t)
 		switch {
-		case !c.matches(name), len(types) > 0 && !slices.Contains(types, v.TopicType(name)), !is("writable", writable), !is("readable", readable):
+		case !matches(c, name), len(types) > 0 && !slices.Contains(types, v.TopicType(name)), !is("writable", writable), !is("readable", readable):
 			return false
 		case t == nil:
 			return had
 		case c.query.has("readable") && overview.WriteOnly(t):
 			return false // on purpose
-		case c.query.has("writable") && !writable && lost[name] == nil && c.h.deps.Overview.Closed(v, t):
+		case c.query.has("writable") && !writable && lost[name] == nil && h.deps.Overview.Closed(v, t):
 			return false // on purpose
 		}
 		// In the overview a topic counts for the clusters that still have it.
 		return had && len(clusters) == 0 || slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return served(q.Broker, v.Group(q.Broker).Cluster) })
 	}
 	names := c.snap.TopicNames()
-	if len(c.query.values) == 0 {
+	if c.query.isEmpty() {
 		return names
 	}
 	names = slices.Concat(names, slices.Collect(maps.Keys(lost)))
 	names = slices.DeleteFunc(names, func(name string) bool { return !fits(name) })
 	slices.Sort(names)
-	return c.filterTopicsLegacy(slices.Compact(names))
+	return slices.Compact(names)
 }
 
 // mayList returns a problem if the settings hide lists of topics from anonymous callers.
-func (c *call) mayList() error {
+func mayList(c *call) error {
 	rules := c.snap.Rules()
 	if c.who.Name != auth.AnonymousName || rules.EnableAllTopicList && rules.EnableTopicList {
 		return nil
@@ -70,10 +70,10 @@ func (c *call) mayList() error {
 	return newProblem("listing-disabled", "Topic lists require authentication on this server.")
 }
 
-// listing guards a read that lists the names of topics.
-func listing(read handlerFunc) handlerFunc {
+// revealsTopics guards a read whose response lists the names of topics.
+func revealsTopics(read handlerFunc) handlerFunc {
 	return func(c *call) (reply, error) {
-		if err := c.mayList(); err != nil {
+		if err := mayList(c); err != nil {
 			return reply{}, err
 		}
 		return read(c)
@@ -99,8 +99,8 @@ func listing(read handlerFunc) handlerFunc {
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/topics [get]
 func (h *Handler) listTopics(c *call) (reply, error) {
-	names, pg := page(c, c.topics(), self)
-	v := c.view()
+	names, pg := page(c, h.selectTopics(c), self)
+	v := h.view(c)
 	out := api.TopicList{Page: pg, Items: make([]api.TopicSummary, 0, len(names))}
 	for _, n := range names {
 		if t := v.Snapshot.Topic(n); t != nil {
@@ -143,14 +143,6 @@ func works(readable, writable bool) (out []string) {
 	return out
 }
 
-// noteTotal adds the total and the next page to a table.
-func noteTotal(tb *texttable.Table, p api.Page, items int) {
-	tb.Note("total %d", p.Total)
-	if p.Next != "" {
-		tb.Note("shown %d; the next page: after=%s", items, p.Next)
-	}
-}
-
 // getTopic returns a topic with its queues on each broker.
 //
 //	@ID	getTopic
@@ -162,41 +154,41 @@ func noteTotal(tb *texttable.Table, p api.Page, items int) {
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Router	/api/v1/topics/{topic} [get]
 func (h *Handler) getTopic(c *call) (reply, error) {
-	t, err := c.topic()
+	t, err := h.findTopic(c)
 	if err != nil {
 		return reply{}, err
 	}
-	out := c.view().Topic(t)
+	out := h.view(c).Topic(t)
 	h.omitUnknownType(&out.TopicSummary)
-	return reply{body: out, version: topicVersion(c, c.snap), table: func() *texttable.Table {
+	return reply{body: out, version: topicVersion(c, c.snap).digest, table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
-			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(c.readableQueues(q) > 0, c.snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
+			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(readableQueues(c, q) > 0, c.snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
 		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
 		return tb
 	}}, nil
 }
 
-// topic returns the topic named in the path.
-func (c *call) topic() (*registry.Topic, error) {
+// findTopic returns the topic named in the path.
+func (h *Handler) findTopic(c *call) (*registry.Topic, error) {
 	name := c.param("topic")
 	if t := c.snap.Topic(name); t != nil {
 		return t, nil
 	}
-	return nil, c.noTopic(name)
+	return nil, h.noTopic(c, name)
 }
 
 // noTopic returns the problem for a topic that no broker has. It says who had it, or else which
-// topic may be meant.
-func (c *call) noTopic(topic string) error {
+// findTopic may be meant.
+func (h *Handler) noTopic(c *call, topic string) error {
 	p := newProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)
-	if lost := c.lost(topic, ""); len(lost) > 0 {
+	if lost := h.lossNotes(c, topic, ""); len(lost) > 0 {
 		p.detail = lang.Say("{first} {second}", "first", p.detail, "second", lost[0].Detail)
 		return p
 	}
-	if c.mayList() != nil {
+	if mayList(c) != nil {
 		return p // suggestions would reveal names
 	}
 	if near := nearest(topic, c.snap.TopicNames()); len(near) > 0 {

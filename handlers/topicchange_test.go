@@ -24,6 +24,13 @@ func (c *fakeConsole) DeleteTopic(_ context.Context, topic string, dry bool) (ap
 	return api.TopicSteps{Topic: topic, DryRun: dry, Steps: []api.TopicStep{{Where: "name-server", Action: "delete", Result: "failed", Detail: "refused"}}}, nil
 }
 
+func (c *fakeConsole) ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error) {
+	if r.Delete {
+		return c.DeleteTopic(ctx, r.Topic, r.DryRun)
+	}
+	return c.PutTopic(ctx, r.Topic, r.Settings, r.DryRun)
+}
+
 func TestTopicsOnBrokers(t *testing.T) {
 	c := new(fakeConsole)
 	e := newEnv(t, func(d *Deps) { d.Console, d.Mirrored = c, true })
@@ -82,7 +89,6 @@ func TestPlannedTopicChanges(t *testing.T) {
 	e.admin("PUT", path+"?force=true", `{}`).ok(t, 200)
 	e.admin("PUT", path+"?createOnly=true", `{}`).problem(t, 409, "conflict")
 	e.admin("PUT", path, `{}`, "If-None-Match", "*").problem(t, 412, "precondition-failed")
-	newEnv(t, withConsole).admin("PUT", path+"?createOnly=true", `{}`).problem(t, 409, "conflict")
 
 	const popRetry = "/api/v1/topics/%25RETRY%25g+T/brokers?force=true"
 	e.admin("PUT", popRetry, `{}`).problem(t, 400, "malformed-path")

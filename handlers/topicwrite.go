@@ -25,7 +25,7 @@ import (
 //	@Failure	404	{object}	api.Problem	"topic-not-found, cluster-not-found"
 //	@Router	/api/v1/topics/{topic} [delete]
 func (h *Handler) deleteTopic(c *call) (reply, error) {
-	t, err := c.topic()
+	t, err := h.findTopic(c)
 	if err != nil {
 		return reply{}, err
 	}
@@ -36,11 +36,11 @@ func (h *Handler) deleteTopic(c *call) (reply, error) {
 	}
 	out := c.snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
 	if !c.dry {
-		if out, err = c.registry().DeleteTopic(t.Name, cluster, c.cause()); err != nil {
+		if out, err = h.conditional(c).DeleteTopic(t.Name, cluster, c.cause()); err != nil {
 			return reply{}, err
 		}
 	}
-	return c.topicDeleted(t.Name, out, c.deleteWith(t.Name, out.MayReturn)), nil
+	return topicDeleted(c, t.Name, out, h.deleteWith(c, t.Name, out.MayReturn)), nil
 }
 
 // deleteTopicPart deletes a topic from one broker.
@@ -55,17 +55,17 @@ func (h *Handler) deleteTopic(c *call) (reply, error) {
 //	@Failure	404	{object}	api.Problem	"topic-not-found, broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [delete]
 func (h *Handler) deleteTopicPart(c *call) (reply, error) {
-	t, err := c.topic()
+	t, err := h.findTopic(c)
 	if err != nil {
 		return reply{}, err
 	}
-	g, err := c.group()
+	g, err := findBroker(c)
 	if err != nil {
 		return reply{}, err
 	}
 	out := c.snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == g.Name })
 	if !c.dry {
-		if out, err = c.registry().DeleteTopicOf(t.Name, g.Name, c.cause()); err != nil {
+		if out, err = h.conditional(c).DeleteTopicOf(t.Name, g.Name, c.cause()); err != nil {
 			return reply{}, err
 		}
 	}
@@ -73,12 +73,12 @@ func (h *Handler) deleteTopicPart(c *call) (reply, error) {
 		return reply{}, newProblem("topic-not-found", "Broker {broker} does not have topic {topic}.",
 			"broker", g.Name, "topic", t.Name)
 	}
-	return c.topicDeleted(t.Name, out, nil), nil // mqadmin deletes from whole clusters only
+	return topicDeleted(c, t.Name, out, nil), nil // mqadmin deletes from whole clusters only
 }
 
 // deleteWith returns the commands that delete a topic on brokers.
-func (c *call) deleteWith(topic string, brokers []string) (commands []string) {
-	a := c.h.deps.Addresses(c.r.Host)
+func (h *Handler) deleteWith(c *call, topic string, brokers []string) (commands []string) {
+	a := h.deps.Addresses(c.r.Host)
 	at := cmp.Or(a.Remote, a.Local)
 	for _, g := range c.snap.GroupsForTools() {
 		if slices.Contains(brokers, g.Name) {
@@ -90,11 +90,11 @@ func (c *call) deleteWith(topic string, brokers []string) (commands []string) {
 }
 
 // nothingDeleted is the reply for a topic that only peers have.
-func (c *call) nothingDeleted() reply {
-	return c.topicDeleted(c.param("topic"), registry.Deleted{From: []string{}, Revision: c.snap.Revision}, nil)
+func nothingDeleted(c *call) reply {
+	return topicDeleted(c, c.param("topic"), registry.Deleted{From: []string{}, Revision: c.snap.Revision}, nil)
 }
 
-func (c *call) topicDeleted(topic string, d registry.Deleted, deleteWith []string) reply {
+func topicDeleted(c *call, topic string, d registry.Deleted, deleteWith []string) reply {
 	out := api.TopicDeleted{
 		Topic: topic, RemovedFrom: d.From, MayReturnFrom: append([]string{}, d.MayReturn...), DeleteWith: deleteWith,
 		DryRun: c.dry, Revision: c.revision(d.Revision),
@@ -103,7 +103,7 @@ func (c *call) topicDeleted(topic string, d registry.Deleted, deleteWith []strin
 		tb := texttable.New("TOPIC", "REMOVED-FROM", "MAY-RETURN-FROM")
 		tb.Row(topic, d.From, d.MayReturn)
 		for _, command := range deleteWith {
-			tb.Note("%s", language(c.r).Text("to delete it on the brokers too: {command}", "command", command))
+			tb.Note("%s", c.Language().Text("to delete it on the brokers too: {command}", "command", command))
 		}
 		return tb
 	}}

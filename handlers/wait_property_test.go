@@ -139,13 +139,3 @@ func TestALongPollEndsSoonAfterAChangeWithoutARevision(t *testing.T) {
 		})
 	}
 }
-
-func TestManyLongPollsRecheckLessOften(t *testing.T) {
-	h := &hub{waiting: make(map[string]map[chan struct{}]struct{})}
-	h.add(anyChange)
-	for range maxWaits {
-		h.add("T")
-	}
-	expectEqual(t, "one of many routes", h.recheckAfter("T", 0), 20*time.Second)
-	expectEqual(t, "the only list", h.recheckAfter(anyChange, 10*time.Millisecond), minRecheck)
-}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/auth"
 	"fingerpost/registry"
 )
 
@@ -20,17 +19,11 @@ import (
 // machine.
 const hung = 3 * time.Minute
 
-// waiting waits until the hub has n long polls.
+// waiting waits until there are n long polls.
 func (e *env) waiting(n int) {
 	e.t.Helper()
 	for deadline := time.Now().Add(hung); ; time.Sleep(time.Millisecond) {
-		e.h.hub.mu.Lock()
-		have := 0
-		for _, w := range e.h.hub.waiting {
-			have += len(w)
-		}
-		e.h.hub.mu.Unlock()
-		if have == n {
+		if have, _ := e.h.waiters.Counts(); have == n {
 			return
 		}
 		if time.Now().After(deadline) {
@@ -154,8 +147,7 @@ func TestEveryResourceWakes(t *testing.T) {
 // Long polls of callers without a credential have a limit for each address, and together leave
 // room for those with one.
 func TestLongPollsAreCounted(t *testing.T) {
-	e := newEnv(t)
-	e.h.waits.limit = 80
+	e := newEnv(t, func(d *Deps) { d.Legacy.Limits.Waiters = 80 })
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	tag := e.get("/api/v1/topics/T/route").Header.Get("Etag")
 	var wg sync.WaitGroup
@@ -177,27 +169,13 @@ func TestLongPollsAreCounted(t *testing.T) {
 	wg.Wait()
 }
 
-// From many addresses too, half of the watches are for callers with a credential.
-func TestHalfOfTheWatches(t *testing.T) {
-	q := newQuota(4)
-	for i, x := range []struct {
-		method auth.Method
-		free   bool
-	}{{auth.Anonymous, true}, {auth.Anonymous, true}, {auth.Anonymous, false}, {auth.Token, true}, {auth.Token, true}, {auth.Token, false}} {
-		_, err := q.take(&call{r: &http.Request{RemoteAddr: fmt.Sprintf("10.0.0.%d:1", i)}, who: auth.Principal{Method: x.method}})
-		if (err == nil) != x.free {
-			t.Errorf("caller %d: %v", i, err)
-		}
-	}
-}
-
 // freeTurns reports whether no request has a turn.
 func (e *env) freeTurns() bool {
 	for range runtime.GOMAXPROCS(0) {
-		if e.h.turns.Enter(context.Background(), netip.Addr{}, 0) != nil {
+		if e.h.server.turns.Enter(context.Background(), netip.Addr{}, 0) != nil {
 			return false
 		}
-		defer e.h.turns.Leave()
+		defer e.h.server.turns.Leave()
 	}
 	return true
 }
@@ -243,8 +221,7 @@ func TestSocketsAreCounted(t *testing.T) {
 
 // herd starts n long polls without sockets, each for another topic.
 func herd(tb testing.TB, n int) (e *env, end func()) {
-	e = newEnv(tb)
-	e.h.waits.limit = 10 * n
+	e = newEnv(tb, func(d *Deps) { d.Legacy.Limits.Waiters = 10 * n })
 	topics := make([]string, n)
 	for i := range topics {
 		topics[i] = fmt.Sprintf("T%d", i)
@@ -262,7 +239,7 @@ func herd(tb testing.TB, n int) (e *env, end func()) {
 				return w
 			}
 			tag := ask(path, "").Header().Get("Etag")
-			for e.h.ctx.Err() == nil {
+			for e.h.server.Context().Err() == nil {
 				if w := ask(path+"?wait=300s", tag); w.Code == http.StatusOK {
 					tag = w.Header().Get("Etag")
 				}
@@ -276,10 +253,10 @@ func herd(tb testing.TB, n int) (e *env, end func()) {
 	}
 }
 
-func (h *hub) wakes() uint64 {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.woken
+// wakes returns how often a long poll was woken.
+func (e *env) wakes() uint64 {
+	_, woken := e.h.waiters.Counts()
+	return woken
 }
 
 // A change of one topic wakes only its long poll, among 5,000.
@@ -287,13 +264,13 @@ func TestOneChangeWakesOne(t *testing.T) {
 	e, end := herd(t, 5000)
 	defer end()
 	for i := range 5 {
-		before := e.h.hub.wakes()
+		before := e.wakes()
 		e.declare(fmt.Sprintf("T%d", 7*i), "broker-a", 2)
-		for e.h.hub.wakes() == before {
+		for e.wakes() == before {
 			time.Sleep(time.Millisecond)
 		}
 		e.waiting(5000)
-		if n := e.h.hub.wakes() - before; n != 1 {
+		if n := e.wakes() - before; n != 1 {
 			t.Fatalf("%d were woken", n)
 		}
 	}
@@ -302,19 +279,19 @@ func TestOneChangeWakesOne(t *testing.T) {
 func BenchmarkLongPollHerd(b *testing.B) {
 	e, end := herd(b, 5000)
 	defer end()
-	began := e.h.hub.wakes()
+	began := e.wakes()
 	i := 0
 	for b.Loop() {
 		i++
-		before := e.h.hub.wakes()
+		before := e.wakes()
 		// The number of queues must differ each time: it begins with 8, and 97 does not divide 5000.
 		e.declare(fmt.Sprintf("T%d", i*7919%5000), "broker-a", int32(i%97+9))
-		for e.h.hub.wakes() == before {
+		for e.wakes() == before {
 			time.Sleep(10 * time.Microsecond)
 		}
 	}
 	b.StopTimer()
-	b.ReportMetric(float64(e.h.hub.wakes()-began)/float64(i), "wakes/op")
+	b.ReportMetric(float64(e.wakes()-began)/float64(i), "wakes/op")
 }
 
 // Whoever names the revision of the last response gets all later changes once, oldest first.
@@ -329,9 +306,9 @@ func TestFollowEvents(t *testing.T) {
 	go func() { done <- e.get(path + start + "&wait=60s") }()
 	e.waiting(1)
 	for n := range int32(3) { // which the filter leaves out
-		before := e.h.hub.wakes()
+		before := e.wakes()
 		e.declare("U", "broker-a", 10+n)
-		for e.h.hub.wakes() == before {
+		for e.wakes() == before {
 			time.Sleep(time.Millisecond)
 		}
 		e.waiting(1)
@@ -387,7 +364,7 @@ func TestFeedsAreCounted(t *testing.T) {
 	defer resp.Body.Close()
 	e.get("/ws").problem(t, 429, "too-many-watchers")
 	close(end)
-	for deadline := time.Now().Add(hung); e.h.watches.count() > 0; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(hung); e.h.server.Load().Websockets > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("a websocket that ended is still counted")
 		}

@@ -1,11 +1,9 @@
 package handlers
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"fingerpost/api"
@@ -15,9 +13,6 @@ import (
 )
 
 const (
-	typeEventStream = "text/event-stream"
-	typeNDJSON      = "application/x-ndjson"
-
 	maxQuiet = time.Minute
 	// reconnectMillis is how long an EventSource waits before it reconnects.
 	reconnectMillis = 2000
@@ -44,28 +39,28 @@ const (
 //	@Success	200	{object}	api.WatchItem	"an endless stream of items"
 //	@Router	/api/v1/watch [get]
 func (h *Handler) watch(c *call) (reply, error) {
-	filter, err := c.changeFilter()
+	filter, err := changeFilter(c)
 	if err != nil {
 		return reply{}, err
 	}
-	client := &streamClient{call: c, contentType: c.streamType()}
+	client := &streamClient{call: c, contentType: streamType(c)}
 	stream := &watch.Stream{
 		Registry:    h.deps.Registry,
 		Metrics:     h.streamMetrics,
 		Client:      client,
 		Behind:      h.deps.Peers.Behind,
 		Filter:      filter,
-		Language:    negotiate.Language(c.r),
-		LegacyForms: h.deps.Legacy.Forms,
-		Watcher:     c.watcher(),
-		Since:       c.resumeAfter(),
+		Language:    c.Language(),
+		LegacyForms: h.policy.versionConstants,
+		Watcher:     watcherOf(c),
+		Since:       resumeAfter(c),
 		Snapshot:    c.query.flag("snapshot"),
 		Quiet:       c.query.duration("quiet", time.Millisecond, maxQuiet),
 	}
 	if err := c.query.err(); err != nil {
 		return reply{}, err
 	}
-	end, err := h.beginWatch(c, &h.openStreams)
+	end, err := c.beginWatch(overStream)
 	if err != nil {
 		return reply{}, err
 	}
@@ -83,37 +78,18 @@ func (h *Handler) watch(c *call) (reply, error) {
 		return reply{sent: true}, nil
 	}
 
-	ctx, cancel := context.WithCancel(c.r.Context())
+	ctx, cancel := c.untilClose()
 	defer cancel()
-	stop := context.AfterFunc(h.ctx, cancel)
-	defer stop()
 	reason := stream.Run(ctx)
 	h.log.Debug("stream closed", "req_id", c.id, "reason", reason)
 	return reply{sent: true}, nil
 }
 
-// temporaryRefusals are the problems of a stream that end without the caller doing anything.
-var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overloaded"}
-
-// postponeStream tells an EventSource when to try again, and reports whether it did. Any status but 200 would close it
-// for good. Other callers do not send its header Accept, and get the problem.
-func (c *call) postponeStream(p *problem) bool {
-	if c.op.Pattern != v1+"/watch" || !slices.Contains(temporaryRefusals, p.code) {
-		return false
-	}
-	if c.r.Header.Get("Accept") != typeEventStream || c.r.URL.Query().Get("format") == "ndjson" {
-		return false
-	}
-	// No empty line follows: it would end an event without an id, after which the caller may forget where to resume.
-	c.send(http.StatusOK, []string{typeEventStream}, fmt.Appendf(nil, ": %s\nretry: %d\n", p.code, p.retryAfter.Milliseconds()))
-	return true
+func watcherOf(c *call) watch.Watcher {
+	return watch.Watcher{Anonymous: c.who.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
 }
 
-func (c *call) watcher() watch.Watcher {
-	return watch.Watcher{Anonymous: c.who.Name == auth.AnonymousName, Advertised: c.wantsAdvertised()}
-}
-
-func (c *call) streamType() string {
+func streamType(c *call) string {
 	switch c.query.one("format") {
 	case "sse":
 		return typeEventStream
@@ -126,7 +102,7 @@ func (c *call) streamType() string {
 
 // resumeAfter returns the revision after which a stream resumes, or nil. The header takes
 // precedence, because an EventSource reconnects with its original URL.
-func (c *call) resumeAfter() *watch.Revision {
+func resumeAfter(c *call) *watch.Revision {
 	name, value := "Last-Event-ID", c.r.Header.Get("Last-Event-ID")
 	if value == "" {
 		name, value = "since", c.query.one("since")
@@ -170,9 +146,4 @@ func (s *streamClient) Flush() error {
 	}
 	// With HTTP/2, the deadline of the last write would also end an idle stream.
 	return response.SetWriteDeadline(time.Time{})
-}
-
-func (s *streamClient) Authorized() bool {
-	who, ok := s.reidentify()
-	return ok && who.Name == s.who.Name && who.Role >= s.op.Role
 }

@@ -20,7 +20,7 @@ import (
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [delete]
 func (h *Handler) wipeWritePerm(c *call) (reply, error) {
-	return c.changeWritePerm(c.registry().WipeWritePerm, convert.Wiped)
+	return changeWritePerm(c, h.conditional(c).WipeWritePerm, convert.Wiped)
 }
 
 // restoreWritePerm restores the registered permissions of a broker's topics, or makes all of
@@ -38,15 +38,15 @@ func (h *Handler) wipeWritePerm(c *call) (reply, error) {
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [put]
 func (h *Handler) restoreWritePerm(c *call) (reply, error) {
-	restore := c.registry().RestoreWritePerm
+	restore := h.conditional(c).RestoreWritePerm
 	if c.query.word("mode", "previous", "rw") == "rw" {
-		restore = c.registry().ForceWritePerm
+		restore = h.conditional(c).ForceWritePerm
 	}
-	return c.changeWritePerm(restore, convert.Granted)
+	return changeWritePerm(c, restore, convert.Granted)
 }
 
-func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool, error), perm string) (reply, error) {
-	g, err := c.group()
+func changeWritePerm(c *call, here func(string, registry.Cause) (int, bool, error), perm string) (reply, error) {
+	g, err := findBroker(c)
 	if err != nil {
 		return reply{}, err
 	}
@@ -56,23 +56,20 @@ func (c *call) changeWritePerm(here func(string, registry.Cause) (int, bool, err
 			return reply{}, err
 		}
 	}
-	c.snap = c.h.deps.Registry.Snapshot()
-	return c.writePermChanged(perm, topics), nil
+	c.Refresh()
+	return writePermChanged(c, perm, topics), nil
 }
 
-func (c *call) writePermChanged(perm string, topics int) reply {
+func writePermChanged(c *call, perm string, topics int) reply {
 	out := api.WritePermChanged{
 		BrokerName: c.param("brokerName"), WritePerm: perm, TopicCount: topics,
 		DryRun: c.dry, Revision: c.revision(c.snap.Revision),
 	}
 	return reply{body: out, table: func() *texttable.Table {
-		if c.h.deps.Legacy.Forms {
-			return legacyWritePermTable(out)
-		}
 		tb := texttable.New("BROKER", "WRITE", "TOPICS")
 		tb.Row(out.BrokerName, out.WritePerm, out.TopicCount)
 		if perm == convert.Wiped {
-			tb.Note("%s", language(c.r).Text("until the next changed registration of the broker"))
+			tb.Note("%s", c.Language().Text("until the next changed registration of the broker"))
 		}
 		return tb
 	}}

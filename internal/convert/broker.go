@@ -143,3 +143,9 @@ func (v *View) WritePermCause(w *registry.Wipe) *api.WritePermCause {
 		TopicCount: w.Topics, Revision: v.Revision(w.Revision),
 	}
 }
+
+// Applied is a registration as it was requested, with what it did.
+type Applied struct {
+	Request registry.Registration
+	Result  registry.Registered
+}

@@ -8,43 +8,37 @@ import (
 	"fingerpost/registry"
 )
 
-// A version is a hash of what the writes to a resource depend on, so servers with equal content have equal versions.
-
-// versionFunc returns the version of the resource that a request names, or "" if it does not exist. It may run under
-// the registry's lock.
-type versionFunc func(*call, *registry.Snapshot) string
-
 func digestOf(parts ...any) string { return convert.Digest(encodeJSON(parts)) }
 
-func topicVersion(c *call, s *registry.Snapshot) string {
+func topicVersion(c *call, s *registry.Snapshot) version {
 	t := s.Topic(c.param("topic"))
 	if t == nil {
-		return ""
+		return version{}
 	}
 	registered := mapped(t.Queues(), func(q registry.QueueData) registry.TopicConfig {
 		config, _ := s.Registered(q.Broker, t.Name)
 		return config
 	})
-	return digestOf(t.Name, t.Queues(), registered, t.Mappings())
+	return version{digest: digestOf(t.Name, t.Queues(), registered, t.Mappings()), revision: c.revision(t.Revision)}
 }
 
-func memberVersion(c *call, s *registry.Snapshot) string {
-	id, err := c.memberID()
+func memberVersion(c *call, s *registry.Snapshot) version {
+	id, err := memberID(c)
 	m := s.Member(c.param("brokerName"), id)
 	if m == nil || err != nil {
-		return ""
+		return version{}
 	}
-	return digestOf(stableRegistration(m), hashOfTopics(s, m.Name))
+	return version{digest: digestOf(stableRegistration(m), hashOfTopics(s, m.Name))}
 }
 
-func brokerVersion(c *call, s *registry.Snapshot) string {
+func brokerVersion(c *call, s *registry.Snapshot) version {
 	g := s.Group(c.param("brokerName"))
 	if g == nil {
-		return ""
+		return version{}
 	}
 	registrations := mapped(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
 	isWiped := s.Wiped(g.Name) != nil
-	return digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name))
+	return version{digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name))}
 }
 
 // stableRegistration returns a registration without what each server adds to it by itself.
@@ -75,30 +69,18 @@ func hashOfTopics(s *registry.Snapshot, broker string) (sum uint64) {
 	return sum
 }
 
-func keyVersion(c *call, s *registry.Snapshot) string {
+func keyVersion(c *call, s *registry.Snapshot) version {
 	if e, ok := s.KV(c.param("namespace"), c.param("key")); ok {
-		return c.versionOfValue(e.Value)
+		return version{digest: versionOfValue(c, e.Value), revision: c.revision(e.Revision)}
 	}
-	return ""
+	return version{}
 }
 
-func (c *call) versionOfValue(value string) string {
+func versionOfValue(c *call, value string) string {
 	return convert.Digest([]byte(c.param("namespace") + "\x00" + c.param("key") + "\x00" + value))
 }
 
 // configVersion is a revision, because each server has settings of its own.
-func configVersion(c *call, _ *registry.Snapshot) string {
-	return c.revision(c.h.deps.Settings.Version())
-}
-
-// targetRevision returns the revision of the key or topic that a request names, or "". In If-Match it is stricter than
-// a version: it does not hold after a change that was undone.
-func (c *call) targetRevision(s *registry.Snapshot) string {
-	if e, ok := s.KV(c.param("namespace"), c.param("key")); ok && c.param("key") != "" {
-		return c.revision(e.Revision)
-	}
-	if t := s.Topic(c.param("topic")); t != nil && c.param("topic") != "" {
-		return c.revision(t.Revision)
-	}
-	return ""
+func (h *Handler) configVersion(c *call, _ *registry.Snapshot) version {
+	return version{digest: c.revision(h.deps.Settings.Version())}
 }

@@ -1,7 +1,7 @@
 package handlers
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -13,11 +13,6 @@ import (
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
-
-// topicPlanner is a [Console] that plans changes against the state of the brokers.
-type topicPlanner interface {
-	ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error)
-}
 
 // putTopicOnBrokers creates or changes a topic on brokers.
 //
@@ -34,17 +29,18 @@ type topicPlanner interface {
 //	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
 //	@Failure	404	{object}	api.Problem	"broker-not-found, cluster-not-found"
 //	@Failure	409	{object}	api.Problem	"conflict"
+//	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [put]
-func (h *Handler) putTopicOnBrokers(c *call) (reply, error) {
+func (a *consoleAPI) putTopicOnBrokers(c *call) (reply, error) {
 	name := c.param("topic")
-	if !isTopic(name) {
+	if !convert.IsTopicName(name) {
 		return reply{}, malformedTopic()
 	}
 	body, err := decode[api.TopicSettings](c, maxBody)
 	if err != nil {
 		return reply{}, err
 	}
-	return c.changeOnBrokers(topicplan.Request{Topic: name, Settings: body, CreateOnly: c.query.flag("createOnly")})
+	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Settings: body, CreateOnly: c.query.flag("createOnly")})
 }
 
 // deleteTopicOnBrokers deletes a topic everywhere.
@@ -58,61 +54,45 @@ func (h *Handler) putTopicOnBrokers(c *call) (reply, error) {
 //	@Param	force	query	boolean	false	"Apply the change despite findings with the severity risk."
 //	@Success	200	{object}	api.TopicSteps	"all steps succeeded"
 //	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
+//	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]
-func (h *Handler) deleteTopicOnBrokers(c *call) (reply, error) {
+func (a *consoleAPI) deleteTopicOnBrokers(c *call) (reply, error) {
 	name := c.param("topic")
 	// Brokers create pop retry topics with the name %RETRY%GROUP+TOPIC.
-	isPopRetry := strings.HasPrefix(name, convert.RetryPrefix) && isTopic(strings.Replace(name, "+", "_", 1))
-	if !isTopic(name) && !isPopRetry {
+	isPopRetry := strings.HasPrefix(name, convert.RetryPrefix) && convert.IsTopicName(strings.Replace(name, "+", "_", 1))
+	if !convert.IsTopicName(name) && !isPopRetry {
 		return reply{}, malformedTopic()
 	}
-	return c.changeOnBrokers(topicplan.Request{Topic: name, Delete: true})
+	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Delete: true})
 }
 
 func malformedTopic() error {
-	return malformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", maxTopic)
+	return malformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", convert.MaxTopicName)
 }
 
-func (c *call) changeOnBrokers(r topicplan.Request) (reply, error) {
+// changeOnBrokers completes a request from the query and the overview, and runs it.
+func (a *consoleAPI) changeOnBrokers(c *call, r topicplan.Request) (reply, error) {
 	ctx, cancel := c.untilClose()
 	defer cancel()
-	console := c.h.deps.Console
-	planner, plans := console.(topicPlanner)
-	switch {
-	case plans:
-		return stepsReply(c.planOnBrokers(ctx, planner, r))
-	case r.CreateOnly:
-		return reply{}, newProblem("conflict", "This console cannot check whether the topic exists.")
-	case r.Delete:
-		return stepsReply(console.DeleteTopic(ctx, r.Topic, c.dry))
-	}
-	return stepsReply(console.PutTopic(ctx, r.Topic, r.Settings, c.dry))
-}
-
-func (c *call) planOnBrokers(ctx context.Context, planner topicPlanner, r topicplan.Request) (api.TopicSteps, error) {
-	mustBeAbsent := slices.Contains(c.tagsIn(ifNoneMatch), anyTag)
+	mustBeAbsent := c.mustBeAbsent()
 	r.CreateOnly = r.CreateOnly || mustBeAbsent
-	r.DryRun, r.Force, r.Language = c.dry, c.query.flag("force"), language(c.r)
+	r.DryRun, r.Force, r.Language = c.dry, c.query.flag("force"), c.Language()
 	r.Cause = c.cause()
-	r.OfflineHolders = c.h.deps.Overview.LeftWith(r.Topic)
-	for _, left := range c.h.deps.Overview.Left() {
+	r.OfflineHolders = a.Overview.LeftWith(r.Topic)
+	for _, left := range a.Overview.Left() {
 		if left.Service {
 			r.OfflineHolders = slices.DeleteFunc(r.OfflineHolders, func(name string) bool { return name == left.Name })
 		} else {
 			r.Offline = append(r.Offline, left.MemberInfo)
 		}
 	}
-	out, err := planner.ChangeTopic(ctx, r)
+	out, err := a.Source.ChangeTopic(ctx, r)
 	if r.Delete && out.Done {
-		c.h.deps.Overview.TopicDeleted(r.Topic, "")
+		a.Overview.TopicDeleted(r.Topic, "")
 	}
-	if err != nil && mustBeAbsent && problemOf(err).kind == registry.Conflict {
-		return out, newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
+	if refusal, ok := errors.AsType[*registry.Error](err); ok && mustBeAbsent && refusal.Kind == registry.Conflict {
+		return reply{}, newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
 	}
-	return out, err
-}
-
-func stepsReply(out api.TopicSteps, err error) (reply, error) {
 	status := http.StatusOK
 	if !out.Done && !out.DryRun {
 		status = http.StatusMultiStatus

@@ -1,0 +1,71 @@
+package handlers
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/go-chi/chi/v5"
+
+	"fingerpost/api"
+	"fingerpost/internal/auth"
+	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/overview"
+	"fingerpost/registry"
+)
+
+// consoleSource asks brokers: see package console. The lists are sorted by name. left has the offline brokers by
+// topic, whose part is missing from sums.
+type consoleSource interface {
+	// Wait waits until the brokers have been asked once, for some seconds at most.
+	Wait(ctx context.Context)
+	Groups(ctx context.Context, left map[string][]string) []api.ConsumerGroup
+	Group(ctx context.Context, name string, left map[string][]string) (*api.ConsumerGroupDetail, bool)
+	Topics(ctx context.Context, left map[string][]string) []api.TopicTraffic
+	Brokers(ctx context.Context) []api.BrokerTraffic
+	// Metrics serves the figures of brokers to Prometheus. Those whose masters left are down.
+	Metrics(left []registry.MemberInfo) http.Handler
+	// RetainOffline drops the last figures of all offline brokers but these.
+	RetainOffline(names []string)
+	// ChangeTopic plans a change against the state of the brokers, and applies it.
+	ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error)
+}
+
+// consoleAPI is the console's part of the REST API.
+type consoleAPI struct {
+	Source consoleSource
+	// Overview knows the offline brokers.
+	Overview *overview.Watcher
+}
+
+// Routes adds the operations. revealsTopics guards reads that list topics, and topicVersion is the target of
+// If-Match.
+func (a *consoleAPI) Routes(r chi.Router, revealsTopics func(handlerFunc) handlerFunc, topicVersion versionFunc) {
+	const v1 = apiPrefix
+
+	viewer := r.With(require(auth.Viewer))
+	viewer.Get(v1+"/groups", serve(revealsTopics(a.afterFirstPoll(a.listConsumerGroups))))
+	viewer.Get(v1+"/groups/{group}", serve(revealsTopics(a.afterFirstPoll(a.getConsumerGroup))))
+	viewer.Get(v1+"/traffic/topics", serve(revealsTopics(a.afterFirstPoll(a.listTopicTraffic))))
+	viewer.Get(v1+"/traffic/brokers", serve(a.afterFirstPoll(a.listBrokerTraffic)))
+	viewer.Get("/metrics/brokers", serveAnyQuery(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
+
+	admin := r.With(require(auth.Admin))
+	admin.With(writes("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", serve(a.putTopicOnBrokers))
+	admin.With(writes("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", serve(a.deleteTopicOnBrokers))
+}
+
+// afterFirstPoll delays a read until the console has polled the brokers once. The request holds no turn
+// while it waits.
+func (a *consoleAPI) afterFirstPoll(read handlerFunc) handlerFunc {
+	return func(c *call) (reply, error) {
+		ctx, cancel := c.untilClose()
+		defer cancel()
+		c.EndTurn()
+		a.Source.Wait(ctx)
+		if err := c.TakeTurn(); err != nil {
+			return reply{}, err
+		}
+		a.Source.RetainOffline(mapped(a.Overview.Left(), func(l overview.Left) string { return l.Name }))
+		return read(c)
+	}
+}

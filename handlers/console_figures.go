@@ -1,0 +1,137 @@
+package handlers
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/text/texttable"
+	"fingerpost/registry"
+)
+
+// matching returns the items whose names match the query.
+func matching[T any](c *call, all []T, name func(T) string) []T {
+	pattern := cmp.Or(c.query.one("match"), "*")
+	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !convert.Match(pattern, name(x)) })
+}
+
+// listConsumerGroups lists the consumer groups.
+//
+//	@ID	listConsumerGroups
+//	@Summary	Consumer groups with their lag
+//	@Description	The first request after a while waits some seconds for the brokers.
+//	@Tags	console
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	attention	query	boolean	false	"Only groups that need attention."
+//	@Success	200	{object}	api.ConsumerGroupList	"the groups"
+//	@x-role	"viewer"
+//	@Router	/api/v1/groups [get]
+func (a *consoleAPI) listConsumerGroups(c *call) (reply, error) {
+	var out api.ConsumerGroupList
+	name := func(g api.ConsumerGroup) string { return g.Group }
+	groups := matching(c, a.Source.Groups(c.r.Context(), a.Overview.LeftByTopic()), name)
+	if c.query.flag("attention") {
+		groups = slices.DeleteFunc(groups, func(g api.ConsumerGroup) bool { return g.Attention == "" })
+	}
+	out.Items, out.Page = page(c, groups, name)
+	out.BrokerIssues = a.brokerIssues(c)
+	return reply{body: out, table: func() *texttable.Table {
+		tb := groupTable(out.Items...)
+		noteTotal(tb, out.Page, len(out.Items))
+		issues := slices.Clone(out.BrokerIssues)
+		for _, g := range out.Items {
+			issues = append(issues, g.BrokerIssues...)
+		}
+		noteIssues(tb, issues)
+		return tb
+	}}, nil
+}
+
+// brokerIssues returns the brokers whose master cannot be read, without waiting for them again.
+func (a *consoleAPI) brokerIssues(c *call) (issues []api.BrokerIssue) {
+	ctx, cancel := context.WithCancel(c.r.Context())
+	cancel()
+	for _, b := range a.Source.Brokers(ctx) {
+		if b.Issue != nil {
+			issues = append(issues, *b.Issue)
+		}
+	}
+	return issues
+}
+
+// scrapeBrokers serves the metrics of brokers, which contain the names of topics.
+//
+//	@ID	getBrokerMetrics
+//	@Summary	Metrics of brokers for Prometheus
+//	@Description	Only a console has them.
+//	@Tags	console
+//	@Success	200	{string}	string	"the metrics"
+//	@x-role	"viewer"
+//	@Router	/metrics/brokers [get]
+func (a *consoleAPI) scrapeBrokers(c *call) (reply, error) {
+	var masters []registry.MemberInfo
+	for _, l := range a.Overview.Left() {
+		if l.ID == 0 && !l.Service {
+			masters = append(masters, l.MemberInfo)
+		}
+	}
+	return c.delegate(a.Source.Metrics(masters))
+}
+
+// getConsumerGroup returns a consumer group.
+//
+//	@ID	getConsumerGroup
+//	@Summary	A consumer group by topic, broker and queue
+//	@Tags	console
+//	@Param	group	path	string	true	"the consumer group"	example(order-svc)
+//	@Success	200	{object}	api.ConsumerGroupDetail	"the group"
+//	@Failure	404	{object}	api.Problem	"group-not-found"
+//	@x-role	"viewer"
+//	@Router	/api/v1/groups/{group} [get]
+func (a *consoleAPI) getConsumerGroup(c *call) (reply, error) {
+	name := c.param("group")
+	g, ok := a.Source.Group(c.r.Context(), name, a.Overview.LeftByTopic())
+	if ok {
+		return reply{body: g, table: func() *texttable.Table { return queueTable(g) }}, nil
+	}
+	if issues := a.brokerIssues(c); len(issues) > 0 {
+		return reply{}, newProblem("group-not-found", "Group {group} was not found, but not all brokers can be read: {reason}",
+			"group", name, "reason", issueText(issues[0]))
+	}
+	return reply{}, newProblem("group-not-found", "No broker has offsets or consumers for group {group}.", "group", name)
+}
+
+// listTopicTraffic lists the traffic of topics.
+//
+//	@ID	listTopicTraffic
+//	@Summary	Messages per second and consumer groups of topics
+//	@Tags	console
+//	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
+//	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
+//	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Success	200	{object}	api.TopicTrafficList	"the topics"
+//	@x-role	"viewer"
+//	@Router	/api/v1/traffic/topics [get]
+func (a *consoleAPI) listTopicTraffic(c *call) (reply, error) {
+	var out api.TopicTrafficList
+	name := func(t api.TopicTraffic) string { return t.Topic }
+	out.Items, out.Page = page(c, matching(c, a.Source.Topics(c.r.Context(), a.Overview.LeftByTopic()), name), name)
+	return reply{body: out}, nil
+}
+
+// listBrokerTraffic lists the masters with their traffic.
+//
+//	@ID	listBrokerTraffic
+//	@Summary	Disk, traffic and slaves of brokers
+//	@Tags	console
+//	@Success	200	{object}	api.BrokerTrafficList	"the masters"
+//	@x-role	"viewer"
+//	@Router	/api/v1/traffic/brokers [get]
+func (a *consoleAPI) listBrokerTraffic(c *call) (reply, error) {
+	all := a.Source.Brokers(c.r.Context())
+	return reply{body: api.BrokerTrafficList{Page: c.whole(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
+}

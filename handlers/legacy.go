@@ -1,0 +1,48 @@
+package handlers
+
+import "cmp"
+
+// mountLegacy adds what programs written against earlier releases need: see docs/upgrade.md. Deprecated code
+// reaches this package only through the functions that are listed here.
+func (h *Handler) mountLegacy(options *serverOptions) {
+	settings := h.deps.Legacy
+	h.policy = policy{
+		maxTopics:        cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
+		allAnswerTools:   settings.Forms,
+		warnOfBadOrder:   settings.Forms,
+		versionConstants: settings.Forms,
+	}
+	old := &legacyAPI{
+		Settings:       settings,
+		Registry:       h.deps.Registry,
+		Peers:          h.deps.Peers,
+		Connections:    h.deps.Connections,
+		Stopping:       h.stopping.Load,
+		BasePath:       h.deps.Site.BasePath,
+		HasOpenAPI:     h.deps.OpenAPI != nil,
+		Problems:       Problems,
+		View:           h.view,
+		Brokers:        legacyBrokers{Find: findBroker, Version: brokerVersion},
+		Topics:         legacyTopics{Guard: revealsTopics, Version: topicVersion},
+		PeerLists:      legacyPeers{Find: h.peerReport, Table: peerTable, WithResults: withPeerNotes},
+		RefuseOnMirror: h.refuseOnMirror,
+		Members: legacyMembers{
+			Path:            memberOfPath,
+			Version:         memberVersion,
+			Claim:           claim,
+			CheckRoom:       h.checkRoom,
+			Timeout:         timeoutOf,
+			Topics:          h.topicsOf,
+			Register:        h.register,
+			MaxRegistration: maxRegistration,
+		},
+		Events: legacyEvents{
+			Filter:  changeFilter,
+			Selects: selectsChange,
+			Empty:   emptyEventList,
+			Table:   eventTable,
+		},
+	}
+	old.Configure(options)
+	h.mounts = append(h.mounts, old.Routes)
+}

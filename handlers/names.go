@@ -1,0 +1,67 @@
+package handlers
+
+import (
+	"net"
+	"net/netip"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/text/lang"
+)
+
+// nameRules are the validation tags of names and addresses in request bodies.
+var nameRules = []rule{
+	{tag: "brokeraddr", code: "not-an-address", check: isBrokerAddr, explain: func(value string) api.Sentence {
+		return lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",
+			"value", value)
+	}},
+	{tag: "name", code: "not-a-name", check: isName, explain: func(value string) api.Sentence {
+		return lang.Say("must consist of printable characters without blanks and / ? #, not {value}", "value", value)
+	}},
+	{tag: "printable", code: "not-printable", check: isPrintable, explain: func(value string) api.Sentence {
+		return lang.Say("must not contain control characters, as in {value}", "value", value)
+	}},
+	{tag: "topic", code: "not-a-topic", check: convert.IsTopicName, explain: func(value string) api.Sentence {
+		return lang.Say("must consist of letters, digits and % | _ -, with at most {max} characters, or {max2} for retry and dead-letter topics; not {value}",
+			"max", convert.MaxTopicName, "max2", convert.MaxGroupTopicName, "value", value)
+	}},
+}
+
+// isName reports whether s is a valid name of a cluster or broker: printable and usable in a
+// path.
+func isName(s string) bool {
+	return s != "" && isPrintable(s) && !strings.ContainsAny(s, "/?# ")
+}
+
+func isPrintable(s string) bool {
+	return isText(s) && !strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) && r != ' ' })
+}
+
+var hostForm = regexp.MustCompile(`^[a-zA-Z0-9_]([a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$`)
+
+// isBrokerAddr reports whether s is host:port with an address or name that clients can connect
+// to. Names may contain underscores, as those of containers do.
+func isBrokerAddr(s string) bool {
+	host, port, err := net.SplitHostPort(s)
+	if err != nil {
+		return false
+	}
+	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
+		return false
+	}
+	if a, err := netip.ParseAddr(host); err == nil {
+		return !a.IsUnspecified() && a.Zone() == "" && strings.HasPrefix(s, "[") == a.Is6()
+	}
+	looksLikeIPv4 := strings.Trim(host, "0123456789.") == ""
+	return len(host) <= 253 && hostForm.MatchString(host) && !looksLikeIPv4
+}
+
+// matches reports whether a name matches the parameter match, if there is one.
+func matches(c *call, name string) bool {
+	pattern := c.query.one("match")
+	return pattern == "" || convert.Match(pattern, name)
+}

@@ -1,0 +1,27 @@
+package handlers
+
+import (
+	"net/http"
+	"testing"
+)
+
+// Servers that are forwarded to ports of localhost do not end each other's sessions.
+func TestCookiesOfPorts(t *testing.T) {
+	for host, want := range map[string]string{"localhost:8876": "fingerpost_session_8876", "[::1]:1": "fingerpost_session_1", "names.example": "fingerpost_session"} {
+		if got := cookieName(&http.Request{Host: host}); got != want {
+			t.Errorf("%s: %s", host, got)
+		}
+	}
+}
+
+// Browsers must not send a session over plain HTTP if the server is reached over https.
+func TestSecureCookies(t *testing.T) {
+	for want, sites := range map[bool][]Site{false: {{}, {ExternalURL: "http://x"}}, true: {{TLS: true}, {ExternalURL: "https://x"}}} {
+		for _, s := range sites {
+			srv := server{opts: serverOptions{site: s}}
+			if got := srv.cookie(new(http.Request), "", 0).Secure; got != want {
+				t.Errorf("%+v: %t", s, got)
+			}
+		}
+	}
+}
