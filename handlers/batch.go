@@ -29,7 +29,7 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if err := c.TakeTurn(); err != nil {
+	if err := c.AcquireSlot(); err != nil {
 		return reply{}, err
 	}
 	c.query.set("topic", body.Topics...)

@@ -60,7 +60,7 @@ func (h *Handler) peerRoute(c *call, topic string) (rt *registry.Route, answered
 	if !h.deps.Peers.Behind() {
 		return nil, false, nil
 	}
-	rt, err = outsideTurn(c, func() (*registry.Route, error) { return h.deps.Peers.Route(topic) })
+	rt, err = withoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(topic) })
 	switch {
 	case err != nil && c.snap.Topic(topic) == nil:
 		return nil, false, behindProblem()
@@ -96,7 +96,7 @@ func (h *Handler) peerGroups(c *call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	groups, err := outsideTurn(c, h.deps.Peers.Groups)
+	groups, err := withoutSlot(c, h.deps.Peers.Groups)
 	if err != nil && len(c.snap.Groups()) == 0 {
 		return nil, behindProblem()
 	}

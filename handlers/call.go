@@ -44,7 +44,7 @@ type call struct {
 	target versionFunc  // of what is changed, for If-Match
 	result string       // code of the problem, if there was one
 	status int          // 0 until the header is written
-	turn   *share.Queue // where it has a turn, see TakeTurn
+	slot   *share.Queue // the queue whose slot it holds, see AcquireSlot
 	waited bool         // whether it was a watch or a long poll
 }
 
@@ -75,7 +75,7 @@ func (c *call) setWriteDeadline() {
 func (c *call) WriteHeader(status int) {
 	if c.status == 0 && status >= 200 || status == http.StatusSwitchingProtocols {
 		c.status = status
-		c.EndTurn()
+		c.ReleaseSlot()
 	}
 	c.setWriteDeadline()
 	c.ResponseWriter.WriteHeader(status)
@@ -115,11 +115,11 @@ func (c *call) address() netip.Addr {
 
 // cause returns the cause of a change for the registry.
 func (c *call) cause() registry.Cause {
-	face := faceREST
+	via := faceREST
 	if c.who.Method == auth.Session {
-		face = "dashboard"
+		via = "dashboard"
 	}
-	return registry.Cause{Face: face, Action: c.op.action, Actor: c.who.Name, RequestID: c.id}
+	return registry.Cause{Face: via, Action: c.op.action, Actor: c.who.Name, RequestID: c.id}
 }
 
 // untilClose returns a context that ends with the request, and when the handler is closed.

@@ -54,15 +54,15 @@ func (a *consoleAPI) Routes(r chi.Router, revealsTopics func(handlerFunc) handle
 	admin.With(writes("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", serve(a.deleteTopicOnBrokers))
 }
 
-// afterFirstPoll delays a read until the console has polled the brokers once. The request holds no turn
+// afterFirstPoll delays a read until the console has polled the brokers once. The request holds no slot
 // while it waits.
 func (a *consoleAPI) afterFirstPoll(read handlerFunc) handlerFunc {
 	return func(c *call) (reply, error) {
 		ctx, cancel := c.untilClose()
 		defer cancel()
-		c.EndTurn()
+		c.ReleaseSlot()
 		a.Source.Wait(ctx)
-		if err := c.TakeTurn(); err != nil {
+		if err := c.AcquireSlot(); err != nil {
 			return reply{}, err
 		}
 		a.Source.RetainOffline(mapped(a.Overview.Left(), func(l overview.Left) string { return l.Name }))

@@ -114,7 +114,7 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 	limit := c.query.number("limit", defaultLimit, 1, maxLimit)
 	var out api.EventList
 	return c.waitForChange(anyChange, func(string) bool { return len(out.Items) == 0 }, func() (reply, error) {
-		if err := c.TakeTurn(); err != nil {
+		if err := c.AcquireSlot(); err != nil {
 			return reply{}, err
 		}
 		tail := h.deps.Registry.Tail()
@@ -131,7 +131,7 @@ func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) 
 		out = h.readEvents(c, tail, cursor, f, limit)
 		if out.Total = len(out.Items); out.Total == 0 {
 			since.Number = c.snap.Revision // these need not be compared again
-			c.EndTurn()
+			c.ReleaseSlot()
 		}
 		return reply{body: out, table: func() *texttable.Table { return eventTable(&out) }}, nil
 	})

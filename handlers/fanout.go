@@ -49,7 +49,7 @@ func (h *Handler) fanout(write handlerFunc) handlerFunc {
 			return reply{}, err
 		}
 		action := peerActions[c.op.action]
-		c.EndTurn()
+		c.ReleaseSlot()
 		outcomes := h.deps.Peers.FanOut(c.r.Context(), peerChange(c, action, rep))
 		var results api.PeerResults
 		if err != nil {

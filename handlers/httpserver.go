@@ -59,8 +59,8 @@ type serverOptions struct {
 // server serves operations: it authenticates callers, enforces the limits, and writes the responses. Its
 // methods may be called concurrently.
 type server struct {
-	// turns and knownTurns bound how many reads are computed at once, for callers without and with a credential.
-	turns, knownTurns *share.Queue
+	// anonymousSlots and authenticatedSlots bound how many reads are computed at once.
+	anonymousSlots, authenticatedSlots *share.Queue
 
 	opts      serverOptions
 	router    chi.Router
@@ -89,18 +89,18 @@ func newServer(o serverOptions, routes func(chi.Router)) (*server, error) {
 		return nil, err
 	}
 	s := &server{
-		turns:      share.NewQueue(runtime.GOMAXPROCS(0)),
-		knownTurns: share.NewQueue(runtime.GOMAXPROCS(0)),
-		opts:       o,
-		router:     chi.NewRouter(),
-		opsByKey:   make(map[operationKey]*operation),
-		origins:    origins,
-		validator:  sync.OnceValue(func() *validator.Validate { return newValidator(o.rules) }),
-		sessions:   auth.Sessions{Authenticator: o.auth, File: o.sessionsFile},
-		anonymous:  o.auth.Anonymous(),
-		metrics:    newRequestMetrics(o.registerer),
-		watches:    newQuota(o.limits.watches, o.limits.watchesPerAddress),
-		waits:      newQuota(o.limits.longPolls, 0),
+		anonymousSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
+		authenticatedSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
+		opts:               o,
+		router:             chi.NewRouter(),
+		opsByKey:           make(map[operationKey]*operation),
+		origins:            origins,
+		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.rules) }),
+		sessions:           auth.Sessions{Authenticator: o.auth, File: o.sessionsFile},
+		anonymous:          o.auth.Anonymous(),
+		metrics:            newRequestMetrics(o.registerer),
+		watches:            newQuota(o.limits.watches, o.limits.watchesPerAddress),
+		waits:              newQuota(o.limits.longPolls, 0),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 

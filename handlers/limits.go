@@ -15,8 +15,8 @@ import (
 // together, and gives each address a share of it.
 
 const (
-	// turnTimeout is how long a request waits for its turn.
-	turnTimeout = 5 * time.Second
+	// slotTimeout is how long a request waits for a slot.
+	slotTimeout = 5 * time.Second
 	// maxUnread is the maximum size of large responses that are being read without a credential.
 	maxUnread = 32 << 20
 )
@@ -46,40 +46,45 @@ func (c *call) known() bool {
 	return c.who.Role == auth.Admin || c.who.Method != "" && c.who.Method != auth.Anonymous
 }
 
-// TakeTurn waits until the server may compute something for the caller. That happens as many times at once as
-// there are processors, and as many times for those with a credential, so that brokers do not wait behind it.
-func (c *call) TakeTurn() error {
-	if c.turn != nil {
+// AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous and authenticated
+// callers each have one slot per processor, so that a flood of anonymous reads does not delay brokers.
+func (c *call) AcquireSlot() error {
+	if c.slot != nil {
 		return nil
 	}
-	turns := c.srv.turns
-	if c.known() {
-		turns = c.srv.knownTurns
-	}
-	if !turns.TryEnter() && turns.Enter(c.r.Context(), c.address(), turnTimeout) != nil {
+	slots := c.srv.Slots(c.known())
+	if !slots.TryEnter() && slots.Enter(c.r.Context(), c.address(), slotTimeout) != nil {
 		return &problem{code: "overloaded", retryAfter: time.Second}
 	}
-	c.turn = turns
+	c.slot = slots
 	return nil
 }
 
-// EndTurn ends the turn, if the caller has one. It must be called before the server waits for the
+// Slots returns the queue for the slots of authenticated or of anonymous callers.
+func (s *server) Slots(authenticated bool) *share.Queue {
+	if authenticated {
+		return s.authenticatedSlots
+	}
+	return s.anonymousSlots
+}
+
+// ReleaseSlot releases the slot, if the caller has one. It must be called before the server waits for the
 // caller or for a change.
-func (c *call) EndTurn() {
-	if c.turn != nil {
-		c.turn.Leave()
-		c.turn = nil
+func (c *call) ReleaseSlot() {
+	if c.slot != nil {
+		c.slot.Leave()
+		c.slot = nil
 	}
 }
 
-// outsideTurn runs a slow request to another server, during which others may have the caller's turn. It refreshes
+// withoutSlot runs a slow request to another server, during which others may have the caller's slot. It refreshes
 // the snapshot.
-func outsideTurn[T any](c *call, fetch func() (T, error)) (T, error) {
-	hadTurn := c.turn != nil
-	c.EndTurn()
+func withoutSlot[T any](c *call, fetch func() (T, error)) (T, error) {
+	hadSlot := c.slot != nil
+	c.ReleaseSlot()
 	result, err := fetch()
-	if hadTurn && err == nil {
-		err = c.TakeTurn()
+	if hadSlot && err == nil {
+		err = c.AcquireSlot()
 	}
 	c.Refresh()
 	return result, err

@@ -24,7 +24,7 @@ import (
 // Whatever else a probe's request has, it gets a plain 200 while the server is well.
 func TestProbesDependOnNothingElse(t *testing.T) {
 	e := newEnv(t)
-	for e.h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil { // everybody else waits
+	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // everybody else waits
 	}
 	for _, path := range []string{"/livez", "/readyz", "/healthz"} {
 		for _, method := range []string{"GET", "HEAD"} {
@@ -50,7 +50,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 // Callers with a credential are served while all others wait, however many come at once.
 func TestMembersAreServedAtOnce(t *testing.T) {
 	e := newEnv(t, withTokens("sidecar registrar"))
-	for e.h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil { // as if requests without a credential used every processor
+	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // as if requests without a credential used every processor
 	}
 	var wg sync.WaitGroup
 	for i := range 2000 {
@@ -90,10 +90,10 @@ func inBubble(t *testing.T, opts ...option) *Handler {
 }
 
 // Callers with a credential wait for each other, however many they are, and nobody else waits for them.
-func TestTurnsOfViewers(t *testing.T) {
+func TestSlotsOfViewers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t)
-		for h.server.knownTurns.Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.Slots(true).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		for credential, want := range map[string]int{"Bearer " + tokenOf("ops"): http.StatusServiceUnavailable, "": http.StatusOK} {
 			r, w := httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/version", nil), httptest.NewRecorder()
@@ -109,9 +109,9 @@ func TestTurnsOfViewers(t *testing.T) {
 func TestOverviewNeedsNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t)
-		for h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
-		h.server.turns.Leave()
+		h.server.Slots(false).Leave()
 		ask := func(path string) {
 			w := httptest.NewRecorder()
 			if h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/"+path, nil)); w.Code != http.StatusOK {
@@ -133,11 +133,11 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 	})
 }
 
-// A request without a credential waits for its turn for a while.
-func TestTurns(t *testing.T) {
+// A request without a credential waits for a slot for a while.
+func TestSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := inBubble(t)
-		for h.server.turns.Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		ask := func() int {
 			w := httptest.NewRecorder()
@@ -145,11 +145,11 @@ func TestTurns(t *testing.T) {
 			return w.Code
 		}
 		if code := ask(); code != http.StatusServiceUnavailable {
-			t.Errorf("without a turn: %d", code)
+			t.Errorf("without a slot: %d", code)
 		}
-		time.AfterFunc(2*time.Second, h.server.turns.Leave)
+		time.AfterFunc(2*time.Second, h.server.Slots(false).Leave)
 		if code := ask(); code != http.StatusOK {
-			t.Errorf("with a turn: %d", code)
+			t.Errorf("with a slot: %d", code)
 		}
 		// Nobody has one while the server waits for the client to read.
 		go h.ServeHTTP(newSlowReader(t), httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/topics", nil))
@@ -269,8 +269,8 @@ func TestResponsesThatAreNotRead(t *testing.T) {
 		if got := fmt.Sprint(ended); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-		if h.server.turns.Enter(t.Context(), netip.Addr{}, 0) != nil {
-			t.Error("a response keeps its turn")
+		if h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) != nil {
+			t.Error("a response keeps its slot")
 		}
 	})
 }

@@ -29,10 +29,10 @@ func (c *call) poll(key string, read handlerFunc) (reply, error) {
 	isOld := func(etag string) bool { return c.hasCached(etag) && !c.failsIfMatch(etag) }
 	rep, err := c.waitForChange(key, isOld, func() (reply, error) {
 		if key == anyChange { // every change wakes all of these, and lists can be long
-			if err := c.TakeTurn(); err != nil {
+			if err := c.AcquireSlot(); err != nil {
 				return reply{}, err
 			}
-			defer c.EndTurn()
+			defer c.ReleaseSlot()
 		}
 		rep, err := read(c)
 		if err != nil && c.srv.opts.explain(err).status == http.StatusNotFound {
@@ -69,7 +69,7 @@ func (c *call) waitForChange(key string, isOld func(etag string) bool, read func
 	}
 	defer end()
 	c.waited = true
-	c.EndTurn()
+	c.ReleaseSlot()
 	timer := time.NewTimer(d + rand.N(d/20))
 	defer timer.Stop()
 	changed := c.srv.opts.waiters.add(key)

@@ -158,7 +158,7 @@ func mayServe(c *call, broker string, id int64, topics registry.Topics) error {
 	if len(c.who.Topics) == 0 {
 		return nil
 	}
-	if id != 0 && !c.who.MayServe(" ") { // which only a pattern for all topics matches
+	if id != 0 && !c.who.MayServeAll() {
 		return newProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
 			"user", c.who.Name, "allowed", strings.Join(c.who.Topics, ", "))
 	}

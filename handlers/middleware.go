@@ -43,7 +43,7 @@ func requestID(r *http.Request) string {
 // done counts and logs a finished request.
 func (s *server) done(c *call) {
 	s.requests.Add(-1)
-	c.EndTurn()
+	c.ReleaseSlot()
 	if c.op.action != "" {
 		c.audit()
 	}

@@ -10,10 +10,10 @@ package handlers
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *call) (reply, error) {
-	c.EndTurn() // the overview is made a few times a second, and everybody waits for the next one
+	c.ReleaseSlot() // the overview is made a few times a second, and everybody waits for the next one
 	traffic := h.recentTraffic()
 	a := h.deps.Overview.Now(c.Language())
-	if err := c.TakeTurn(); err != nil {
+	if err := c.AcquireSlot(); err != nil {
 		return reply{}, err
 	}
 	if at := c.query.time("at"); !at.IsZero() {

@@ -9,12 +9,6 @@ import (
 	"fingerpost/registry"
 )
 
-// Slots of this package in a route's memo: its JSON and its ETag.
-const (
-	slotRoute    = 2
-	slotRouteTag = 3
-)
-
 // getRoute returns the route of a topic.
 //
 //	@ID	getRoute
@@ -38,7 +32,7 @@ func (h *Handler) getRoute(c *call) (reply, error) {
 	}
 	if fetched != nil {
 		rt := withRequestedAddresses(c, fetched)
-		return routeReply(c, rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
+		return routeReply(rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
 	}
 	if err := notReady(c); err != nil {
 		return reply{}, err
@@ -51,13 +45,23 @@ func (h *Handler) getRoute(c *call) (reply, error) {
 		return reply{}, h.noTopic(c, name)
 	}
 	registered := routeOf(c, t)
-	return routeReply(c, withRequestedAddresses(c, registered), func() *texttable.Table { return h.routeTable(c, t, registered) }), nil
+	return routeReply(withRequestedAddresses(c, registered), func() *texttable.Table { return h.routeTable(c, t, registered) }), nil
 }
 
-func routeReply(c *call, rt *registry.Route, table func() *texttable.Table) reply {
-	raw := rt.Memo.Encoded(slotRoute, func() []byte { return encodeJSON(convert.Route(rt)) })
-	tag := rt.Memo.Encoded(slotRouteTag, func() []byte { return []byte(`"` + convert.Digest(raw) + `"`) })
-	return reply{raw: raw, etag: string(tag), table: table}
+// encodedRoute is the JSON of a route and its ETag. Both are cached with the route, under encodedRouteKey.
+type encodedRoute struct {
+	json []byte
+	etag string
+}
+
+type encodedRouteKey struct{}
+
+func routeReply(rt *registry.Route, table func() *texttable.Table) reply {
+	encoded := registry.Derived(&rt.Memo, encodedRouteKey{}, func() encodedRoute {
+		raw := encodeJSON(convert.Route(rt))
+		return encodedRoute{json: raw, etag: `"` + convert.Digest(raw) + `"`}
+	})
+	return reply{raw: encoded.json, etag: encoded.etag, table: table}
 }
 
 // notReady returns a problem while routes are not available after the start.

@@ -295,8 +295,8 @@ func TestPanicsAreAnsweredAsNothing(t *testing.T) {
 	if strings.Contains(fmt.Sprint(p), "secret") || !strings.Contains(e.log.String(), "secret detail") || !strings.Contains(e.log.String(), strings.TrimPrefix(p.Instance, "urn:request:")) {
 		t.Errorf("got %+v", p)
 	}
-	if e.get("/api/v1/connections"); !e.freeTurns() {
-		t.Error("a turn did not end")
+	if e.get("/api/v1/connections"); !e.freeSlots() {
+		t.Error("a slot did not end")
 	}
 }
 

@@ -27,7 +27,7 @@ func serve(handle handlerFunc) http.HandlerFunc { return admitted(checked(hooked
 // serveAnyQuery adapts a handler whose query belongs to others, such as browsers, Prometheus or pprof.
 func serveAnyQuery(handle handlerFunc) http.HandlerFunc { return admitted(hooked(handle)) }
 
-// serveProbe adapts a probe. Its callers take any response but 200 for a server that is down, so it waits for no turn
+// serveProbe adapts a probe. Its callers take any response but 200 for a server that is down, so it waits for no slot
 // and ignores everything else about a request, such as its credential or the host name, which may be a pod's address.
 // Probes reveal no secrets.
 func serveProbe(handle handlerFunc) http.HandlerFunc {
@@ -67,12 +67,12 @@ func checked(handle handlerFunc) handlerFunc {
 	}
 }
 
-// admitted responds to a read once it has its turn. Other requests have a body, for which the server waits.
+// admitted responds to a read once it has a slot. Other requests have a body, for which the server waits.
 func admitted(handle handlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		c := callOf(w)
 		if c.isRead() {
-			if err := c.TakeTurn(); err != nil {
+			if err := c.AcquireSlot(); err != nil {
 				c.fail(err)
 				return
 			}

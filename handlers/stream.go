@@ -25,7 +25,7 @@ func (c *call) beginWatch(over transport) (end func(), err error) {
 		return nil, &problem{code: "shutting-down", retryAfter: 2 * time.Second}
 	}
 	c.waited = true
-	c.EndTurn()
+	c.ReleaseSlot()
 	release, err := c.srv.watches.take(c)
 	if err != nil {
 		return nil, err

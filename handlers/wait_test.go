@@ -155,8 +155,8 @@ func TestLongPollsAreCounted(t *testing.T) {
 		wg.Go(func() { e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag).ok(t, 200) })
 	}
 	e.waiting(8)
-	if !e.freeTurns() {
-		t.Error("a long poll keeps its turn")
+	if !e.freeSlots() {
+		t.Error("a long poll keeps its slot")
 	}
 	p := e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag)
 	p.problem(t, 429, "too-many-watchers")
@@ -169,13 +169,13 @@ func TestLongPollsAreCounted(t *testing.T) {
 	wg.Wait()
 }
 
-// freeTurns reports whether no request has a turn.
-func (e *env) freeTurns() bool {
+// freeSlots reports whether no request has a slot.
+func (e *env) freeSlots() bool {
 	for range runtime.GOMAXPROCS(0) {
-		if e.h.server.turns.Enter(context.Background(), netip.Addr{}, 0) != nil {
+		if e.h.server.Slots(false).Enter(context.Background(), netip.Addr{}, 0) != nil {
 			return false
 		}
-		defer e.h.server.turns.Leave()
+		defer e.h.server.Slots(false).Leave()
 	}
 	return true
 }
@@ -211,8 +211,8 @@ func TestSocketsAreCounted(t *testing.T) {
 		<-open
 	}
 	e.get("/api/v1/version").ok(t, 200)
-	if !e.freeTurns() {
-		t.Error("a websocket keeps its turn")
+	if !e.freeSlots() {
+		t.Error("a websocket keeps its slot")
 	}
 	e.get("/ws").problem(t, 429, "too-many-watchers")
 	close(end)

@@ -74,7 +74,7 @@ type Member struct {
 	Cluster string
 	// Filters are the member's filter servers.
 	Filters []string
-	// Service is that of the registration.
+	// Service is [MemberInfo.Service] of the member's last registration.
 	Service bool
 	// Suspended is whether the member has stopped responding to probes: see [Snapshot.LeavesOut].
 	Suspended bool
@@ -146,7 +146,8 @@ type MemberInfo struct {
 	Source  Source
 	// Owner is the principal that registered the member over REST, "" for remoting.
 	Owner string
-	// Service is whether the member does not answer the requests that tools send to brokers.
+	// Service marks a REST member that is no RocketMQ broker. Cluster info for mqadmin and dashboards leaves it out,
+	// because they would send it broker requests.
 	Service bool
 	// PeerVersion is the broker's version number, 0 if unknown, and Language its language.
 	PeerVersion int
@@ -166,7 +167,7 @@ type Live struct {
 	// Revision is that of the last change of the MemberInfo.
 	Revision uint64
 	print    Fingerprint
-	listing
+	recentTopics
 	// owes is whether the next registration must be compared even if it repeats the last one,
 	// which did not name all topics that the broker has or had.
 	owes         bool

@@ -123,7 +123,7 @@ func (c *checker) lives() {
 			c.Errorf("the lease of %s %s has ended", l.Cluster, l.Addr)
 		}
 		if l.counts && l.began.IsZero() || l.latest > l.recent || l.recent > len(l.topics) {
-			c.Errorf("the list of %s %s is %+v", l.Cluster, l.Addr, l.listing)
+			c.Errorf("the list of %s %s is %+v", l.Cluster, l.Addr, l.recentTopics)
 		}
 		if l.ID < 0 && l.counts {
 			c.Errorf("the topics of %s %s count although its id is %d", l.Cluster, l.Addr, l.ID)

@@ -9,7 +9,7 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	if g == nil || s.listsAllTopics(g) {
 		return nil
 	}
-	var newest *listing
+	var newest *recentTopics
 	listed := make(map[string]bool, s.BrokerTopicCount(broker))
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
@@ -20,7 +20,7 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 			listed[t.Name] = true
 		}
 		if newest == nil || l.since.After(newest.since) {
-			newest = &l.listing
+			newest = &l.recentTopics
 		}
 	}
 	if newest == nil {

@@ -36,7 +36,7 @@ func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[stri
 			}
 		}
 	}
-	var newest *listing
+	var newest *recentTopics
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
 		if !l.counts {
@@ -46,7 +46,7 @@ func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[stri
 			delete(candidates, l.topics[i].Name)
 		}
 		if newest == nil || l.since.After(newest.since) {
-			newest = &l.listing
+			newest = &l.recentTopics
 		}
 	}
 	maps.DeleteFunc(candidates, func(name string, _ bool) bool {

@@ -89,9 +89,10 @@ type QueueData struct {
 
 // Mapping is the logical queues of a static topic on one broker.
 type Mapping struct {
-	// Topic is the topic of the mapping. Said is the topic field of the registered mapping,
-	// which is the same or "".
-	Topic, Said string
+	// Topic is the name under which the broker registered the mapping.
+	Topic string
+	// Said is the field "topic" inside the mapping, as the broker sent it: Topic or "". Routes repeat it unchanged.
+	Said        string
 	Broker      string
 	TotalQueues int32
 	Epoch       int64

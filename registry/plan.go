@@ -13,7 +13,7 @@ import (
 //	 … that somebody has wiped or changed here    the same: that stays until the broker registers it otherwise
 //	 … and the broker has just come or returned   its word counts, not what was here
 //	it does not name a topic                      the broker still has it: this may be a part of its list
-//	 … and none has named it for a full round     it has left: see listing
+//	 … and none has named it for a full round     it has left: see recentTopics
 //	 … and the sender is a service over REST      it leaves at once
 //	it is a slave whose master is registered      nothing
 
@@ -33,13 +33,13 @@ type plan struct {
 	clash   Error  // with another broker, if the registration is accepted nevertheless
 	group   *Group // group after the registration
 
-	listing  listing
-	topics   []*Listed      // registered topics, each once
-	counts   bool           // whether the topics are those of the group
-	readOnly bool           // whether the member acts as master
-	table    index[*Listed] // the broker's topics, if it had none before
-	changed  []*Listed      // new and changed topics
-	removed  []*Listed      // topics removed from the broker
+	recentTopics recentTopics
+	topics       []*Listed      // registered topics, each once
+	counts       bool           // whether the topics are those of the group
+	readOnly     bool           // whether the member acts as master
+	table        index[*Listed] // the broker's topics, if it had none before
+	changed      []*Listed      // new and changed topics
+	removed      []*Listed      // topics removed from the broker
 }
 
 // plan returns the effect of a registration.
@@ -57,8 +57,8 @@ func (s *Snapshot) plan(reg *Registration, now time.Time) *plan {
 	p.findConflict()
 	last := cmp.Or(p.own, new(Live))
 	if reg.Topics == nil {
-		p.listing, p.counts = last.listing, last.counts && last.ID == reg.ID
-		p.listing.latest = 0
+		p.recentTopics, p.counts = last.recentTopics, last.counts && last.ID == reg.ID
+		p.recentTopics.latest = 0
 		return p
 	}
 	acts := reg.ID > 0 && reg.Acting != ActingUnset && p.group.smallest() == reg.ID
@@ -172,10 +172,10 @@ func (p *plan) findConflict() {
 // compareTopics determines which topics are listed, changed and removed. last is the member's last
 // registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
-	p.listing, p.table = last.listing.add(s, p.reg.Topics, now)
-	p.topics = p.listing.topics[:p.listing.latest]
+	p.recentTopics, p.table = last.recentTopics.add(s, p.reg.Topics, now)
+	p.topics = p.recentTopics.topics[:p.recentTopics.latest]
 	if p.reg.Replace {
-		p.listing.topics, p.listing.recent = p.topics, p.listing.latest
+		p.recentTopics.topics, p.recentTopics.recent = p.topics, p.recentTopics.latest
 	}
 	if !p.counts {
 		return
@@ -203,12 +203,12 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		}
 	}
 	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration {
-		listed := make(map[string]bool, len(p.listing.topics))
-		for _, l := range p.listing.topics {
+		listed := make(map[string]bool, len(p.recentTopics.topics))
+		for _, l := range p.recentTopics.topics {
 			listed[l.Name] = true
 		}
 		for l := range p.before.table.topics.all() {
-			if !listed[l.Name] && (p.reg.Replace || s.complete(&p.listing, s.topics.getHashed(l.Name, l.h), now)) {
+			if !listed[l.Name] && (p.reg.Replace || s.complete(&p.recentTopics, s.topics.getHashed(l.Name, l.h), now)) {
 				p.removed = append(p.removed, l)
 			}
 		}

@@ -135,6 +135,6 @@ func TestRepeatedNameAfterSameBeginning(t *testing.T) {
 	register(1, Listed{Name: "A", Config: one}, Listed{Name: "B", Config: one}, Listed{Name: "C", Config: one})
 	res := register(2, Listed{Name: "A", Config: one}, Listed{Name: "B", Config: one}, Listed{Name: "A", Config: two})
 	if res.Live.latest != 2 || len(res.Live.topics) != 3 {
-		t.Errorf("%+v, listed %+v", res, res.Live.listing)
+		t.Errorf("%+v, listed %+v", res, res.Live.recentTopics)
 	}
 }

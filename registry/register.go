@@ -254,7 +254,7 @@ func (d *draft) newLive(p *plan) *Live {
 	now := d.reg.now()
 	l := &Live{
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), print: p.reg.Print, k: p.key, h: hashString(p.key),
-		listing: p.listing, counts: p.counts, saved: p.reg.Saved, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
+		recentTopics: p.recentTopics, counts: p.counts, saved: p.reg.Saved, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
 		basis: basis{table: d.next.tables.get(p.reg.Name), rules: d.next.rules}, group: d.next.groups.get(p.reg.Name).Revision,
 		lease: &lease{pauses: d.reg.pauses},
 	}

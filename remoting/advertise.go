@@ -41,16 +41,16 @@ func (c *conn) refusedByPort(r *request, a *answer) bool {
 	return true
 }
 
-// listing is how [Server.AdvertiseTo] covers a connection.
-type listing uint8
+// advertiseMatch is how [Server.AdvertiseTo] covers a connection.
+type advertiseMatch uint8
 
 const (
-	notListed listing = iota
+	notListed advertiseMatch = iota
 	listedByNetwork
 	listedByAddress
 )
 
-func (s *Server) listingOf(addr netip.Addr) listing {
+func (s *Server) advertiseMatchOf(addr netip.Addr) advertiseMatch {
 	switch {
 	case len(s.AdvertiseTo) == 0, !isIn(s.AdvertiseTo, addr):
 		return notListed
@@ -65,10 +65,10 @@ func (c *conn) getsAdvertised(s *registry.Snapshot) bool {
 	if c.port == clientPort {
 		return true
 	}
-	if c.listing == notListed || c.isBroker() {
+	if c.advertiseMatch == notListed || c.isBroker() {
 		return false
 	}
-	if c.listing == listedByAddress {
+	if c.advertiseMatch == listedByAddress {
 		return true
 	}
 	// A broker that has reconnected looks like a client until it registers again.

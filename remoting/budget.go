@@ -22,7 +22,7 @@ const (
 	delayedAfter = time.Second
 )
 
-// budget is shared by connections: bytes of memory, or turns on a processor.
+// budget is shared by connections: bytes of memory, or slots for CPU-heavy work.
 //
 // A connection takes what it needs, and waits while there is no room. Each [Rank] has its own limit,
 // which the next ones cannot reach. Those who wait stand in a line: the first rank first; within a
@@ -61,7 +61,7 @@ type claim struct {
 
 	// For memory, whose peers can stall:
 	peer    peer
-	toMove  int64     // bytes that the peer must send or read, 0 if it is not its turn
+	toMove  int64     // bytes that the peer must send or read, 0 while it waits for the server
 	checked time.Time // when closeStalled last looked, zero if it has not
 	moved   uint64    // bytes moved until then
 }

@@ -84,7 +84,7 @@ func TestWaitingInVain(t *testing.T) {
 	})
 }
 
-// BenchmarkManyWaiting gives one turn after the other to very many connections, each of which then
+// BenchmarkManyWaiting gives one slot after the other to very many connections, each of which then
 // waits for the next one.
 func BenchmarkManyWaiting(b *testing.B) {
 	x := newTestBudget()

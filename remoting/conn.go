@@ -31,7 +31,7 @@ type conn struct {
 	raw  syscall.RawConn
 	peer string     // address in logs and events, from the PROXY header if there is one
 	addr netip.Addr // IP address of peer, changed only under Server.mu
-	// cancel ends the wait for a turn of a TLS handshake; nil before, guarded by Server.mu.
+	// cancel ends the wait for a slot of a TLS handshake; nil before, guarded by Server.mu.
 	cancel func()
 
 	in         *buffer // received bytes that have not been served, nil if there are none
@@ -62,8 +62,8 @@ type conn struct {
 
 	sampled time.Time // when a lookup was measured last
 
-	listing listing // decides about advertised addresses on the main port
-	role    role
+	advertiseMatch advertiseMatch // decides about advertised addresses on the main port
+	role           role
 
 	counted       bool // whether it is in srv.perAddress; guarded by Server.mu
 	checkLookups  bool // whether the guard must see its lookups

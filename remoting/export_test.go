@@ -31,11 +31,11 @@ const LoadEvery = loadInterval
 // TooBusy decides from the waiting times of goroutines whether there is overload.
 var TooBusy = tooBusy
 
-// TakeTurns takes all turns of a running server, and returns a function that releases them.
-func (s *Server) TakeTurns() (done func()) {
+// HoldAllSlots takes all slots of a running server, and returns a function that releases them.
+func (s *Server) HoldAllSlots() (done func()) {
 	var all claim
-	s.turns.take(context.Background(), &all, RankLive, s.turns.limits[RankLive], netip.Addr{}, 0)
-	return func() { s.turns.release(&all) }
+	s.slots.take(context.Background(), &all, RankLive, s.slots.limits[RankLive], netip.Addr{}, 0)
+	return func() { s.slots.release(&all) }
 }
 
 // MemoryUsed returns how much of [Limits.Memory] is used.

@@ -167,16 +167,16 @@ const (
 
 // limitDecoding waits until a registration can be decoded, and returns a function to call
 // afterwards. Long registrations use at most half of the processors, so that clients are served
-// and memory is bounded when all brokers register at the same time. There is one more turn for
+// and memory is bounded when all brokers register at the same time. There is one more slot for
 // brokers that are registered.
 func (c *conn) limitDecoding(body []byte) (done func()) {
 	if len(body) < longDeflated || len(body) < longBody && body[0] == '{' {
 		return func() {}
 	}
-	var turn claim
-	c.srv.turns.take(context.Background(), &turn, c.rank(Brokers), 1, c.addr, len(body))
+	var slot claim
+	c.srv.slots.take(context.Background(), &slot, c.rank(Brokers), 1, c.addr, len(body))
 	return func() {
-		c.srv.turns.release(&turn)
+		c.srv.slots.release(&slot)
 		c.lastRead = time.Now() // do not count this wait as idle time of the peer
 	}
 }

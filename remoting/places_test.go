@@ -187,12 +187,12 @@ func TestBrokerThatGaveUpStays(t *testing.T) {
 				c = encrypted(t, plain)
 			}
 			r := one("b1", "a:1")
-			for i := range 200 { // so many that it waits for its turn
+			for i := range 200 { // so many that it waits for a slot
 				r.topics = append(r.topics, topic(fmt.Sprint("a-topic-with-a-long-name-", i), 4, 6))
 			}
 			r.register(t, c)
 			r.counter++
-			done := b.srv.TakeTurns()
+			done := b.srv.HoldAllSlots()
 			if err := c.Send(&wire.Command{Code: int32(wire.RegisterBroker), Version: wire.V5_5_0, Ext: r.ext(), Body: r.body()}); err != nil {
 				t.Fatal(err)
 			}

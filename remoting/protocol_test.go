@@ -167,14 +167,14 @@ func TestBrokerOverTLS(t *testing.T) {
 	await(t, changes, memberGone(registry.OpDisconnected, "b1"))
 }
 
-// A handshake takes a turn while the server computes, and none while it waits for the client.
-func TestHandshakesTakeTurns(t *testing.T) {
+// A handshake takes a slot while the server computes, and none while it waits for the client.
+func TestHandshakesNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withTLS())
 		for range 10 {
 			b.conn().Write([]byte("\x16\x03\x01\x01\x00\x01\x00\x00\xfc\x03\x03xx"))
 		}
-		done := b.srv.TakeTurns()
+		done := b.srv.HoldAllSlots()
 		var served atomic.Bool
 		go func() {
 			succeed(t, encrypted(t, b.conn()), wire.GetBrokerClusterInfo, nil, nil)
@@ -182,7 +182,7 @@ func TestHandshakesTakeTurns(t *testing.T) {
 		}()
 		time.Sleep(time.Second)
 		if served.Load() {
-			t.Error("it had no turn")
+			t.Error("it had no slot")
 		}
 		done()
 		synctest.Wait()
@@ -192,12 +192,12 @@ func TestHandshakesTakeTurns(t *testing.T) {
 	})
 }
 
-// A connection that is closed for a new one does not wait for its turn any longer, and keeps no memory.
+// A connection that is closed for a new one does not wait for a slot any longer, and keeps no memory.
 func TestClosedHandshakesDoNotWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withTLS(), places(3))
 		synctest.Wait() // until it runs
-		defer b.srv.TakeTurns()()
+		defer b.srv.HoldAllSlots()()
 		for range 20 {
 			b.conn().Write([]byte("\x16\x03\x01\x01\x00\x01\x00\x00\xfc\x03\x03xx"))
 			synctest.Wait()
@@ -228,7 +228,7 @@ func withSlowKey() change {
 
 // A new broker does not wait behind the handshakes of many addresses.
 func TestRegistrationsGoBeforeHandshakes(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // for one turn
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // for one slot
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withSlowKey())
 		for i := range 50 {
@@ -252,7 +252,7 @@ func TestRegistrationsGoBeforeHandshakes(t *testing.T) {
 // When twice as many clients start TLS as the server can serve, it serves half of them, instead of
 // computing for those that have waited too long.
 func TestTooManyHandshakes(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // for one turn
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // for one slot
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withSlowKey())
 		const n = 1000

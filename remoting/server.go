@@ -87,7 +87,7 @@ type Server struct {
 	seed      maphash.Seed
 	templates struct{ success, noRoute, busy template }
 	memory    budget   // see [Limits.Memory]
-	turns     budget   // for decoding registrations
+	slots     budget   // for decoding registrations
 	lists     sync.Map // of *list by request code
 	// heap is the memory in use, and heapLimit the memory limit of the process.
 	heap      atomic.Int64
@@ -119,8 +119,8 @@ const DefaultMemory = 512 << 20
 func (s *Server) init() {
 	s.initOnce.Do(func() {
 		s.seed = maphash.MakeSeed()
-		turns := int64(max(1, runtime.GOMAXPROCS(0)/2))
-		s.turns = budget{limits: [ranks]int64{turns + 1, turns, turns}, stats: &s.Stats.Ranks, from: make(map[netip.Addr]int)}
+		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
+		s.slots = budget{limits: [ranks]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, from: make(map[netip.Addr]int)}
 		most := cmp.Or(s.Limits.Memory, DefaultMemory)
 		s.memory = budget{
 			limits: [ranks]int64{most, most / 4 * 3, most / 2}, patience: brokerPatience, oneMore: true, stats: &s.Stats.Ranks,

@@ -182,14 +182,14 @@ func TestLongHeaders(t *testing.T) {
 	})
 }
 
-// Brokers that are registered have a turn for decoding that others cannot take, and go first.
-func TestTurnsByRank(t *testing.T) {
+// Brokers that are registered have a slot for decoding that others cannot take, and go first.
+func TestSlotsByRank(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		live, c := long("live", "a:1"), b.client(wire.JSONHeader)
 		live.register(t, c)
 		changes := b.changes()
-		done := b.srv.TakeTurns()
+		done := b.srv.HoldAllSlots()
 		for i := range 5 {
 			r, other := long(fmt.Sprint("new", i), fmt.Sprint("b:", i)), b.client(wire.JSONHeader)
 			if err := other.Send(wire.Request(wire.RegisterBroker, r.ext(), r.body())); err != nil {

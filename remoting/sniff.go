@@ -40,7 +40,7 @@ func (c *conn) handlePrologue() error {
 			return err
 		}
 	}
-	c.listing = c.srv.listingOf(c.addr)
+	c.advertiseMatch = c.srv.advertiseMatchOf(c.addr)
 	c.checkLookups = c.srv.Access.guardsLookups(c.addr)
 	if c.in.b[0] == tlsHandshake {
 		return c.startTLS()
@@ -157,14 +157,14 @@ func (c *conn) negotiate(read func() error) error {
 }
 
 // handshake is a connection that starts TLS. A signature takes milliseconds, so while the server
-// computes it has a turn as for a registration. Otherwise brokers would wait behind thousands of
+// computes it has a slot as for a registration. Otherwise brokers would wait behind thousands of
 // handshakes.
 type handshake struct {
 	net.Conn
 	head *bytes.Reader // what has been read already
 	conn *conn
-	turn claim
-	ctx  context.Context // while it may wait for a turn
+	slot claim
+	ctx  context.Context // while it may wait for a slot
 }
 
 func (h *handshake) run(t *tls.Conn) error {
@@ -182,19 +182,19 @@ func (h *handshake) run(t *tls.Conn) error {
 }
 
 func (h *handshake) begin() error {
-	h.conn.srv.turns.take(h.ctx, &h.turn, h.conn.rank(Brokers), 1, h.conn.addr, math.MaxInt) // after registrations
-	runtime.Gosched()                                                                        // with one CPU, the next in turn would run before everybody else
+	h.conn.srv.slots.take(h.ctx, &h.slot, h.conn.rank(Brokers), 1, h.conn.addr, math.MaxInt) // after registrations
+	runtime.Gosched()                                                                        // with one CPU, the next in the queue would run before everybody else
 	return h.ctx.Err()
 }
 
-func (h *handshake) end() { h.conn.srv.turns.release(&h.turn) }
+func (h *handshake) end() { h.conn.srv.slots.release(&h.slot) }
 
-// Read waits for the rest of a hello, or for another one, without a turn.
+// Read waits for the rest of a hello, or for another one, without a slot.
 func (h *handshake) Read(b []byte) (int, error) {
 	if h.head.Len() > 0 {
 		return h.head.Read(b)
 	}
-	again := h.turn.held > 0
+	again := h.slot.held > 0
 	if again {
 		h.end()
 	}
@@ -205,9 +205,10 @@ func (h *handshake) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Write ends the turn with the signature.
+// Write releases the slot, because the server has finished its key exchange and signature when it sends its hello.
+// A HelloRetryRequest comes before that work, and keeps the slot.
 func (h *handshake) Write(b []byte) (int, error) {
-	if h.turn.held > 0 && !share.AsksAgain(b) {
+	if h.slot.held > 0 && !share.AsksAgain(b) {
 		h.end()
 	}
 	return h.Conn.Write(b)

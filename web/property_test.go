@@ -102,7 +102,7 @@ func overSocket(e *env, r *replica) (receive, disconnect func()) {
 
 // itemPipe is a watch.Client without a buffer.
 type itemPipe struct {
-	noTurns
+	noSlots
 	items chan api.WatchItem
 	done  <-chan struct{}
 }

@@ -49,7 +49,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s := &socket{
-		turns:         noTurns{},
+		slots:         noSlots{},
 		feed:          f,
 		conn:          conn,
 		r:             r,
@@ -64,8 +64,8 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.anonymous = s.isAnonymous()
 	s.ctx, s.cancel = context.WithCancelCause(f.ctx)
-	if t, ok := w.(turns); ok {
-		s.turns = t
+	if t, ok := w.(slots); ok {
+		s.slots = t
 	}
 	switch {
 	case conn.Subprotocol() != api.FeedProtocol:
@@ -84,21 +84,21 @@ type caller interface {
 	IsAnonymous() bool
 }
 
-// turns is implemented by response writers whose callers take turns when the server computes
+// slots is implemented by response writers whose callers need a slot when the server computes
 // something for them.
-type turns interface {
-	TakeTurn() error
-	EndTurn()
+type slots interface {
+	AcquireSlot() error
+	ReleaseSlot()
 }
 
-type noTurns struct{}
+type noSlots struct{}
 
-func (noTurns) TakeTurn() error { return nil }
-func (noTurns) EndTurn()        {}
+func (noSlots) AcquireSlot() error { return nil }
+func (noSlots) ReleaseSlot()       {}
 
 // socket is the connection of a client.
 type socket struct {
-	turns
+	slots
 	feed *Feed
 	conn *websocket.Conn
 	r    *http.Request

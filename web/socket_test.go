@@ -176,35 +176,35 @@ func TestSilentSocketIsClosed(t *testing.T) {
 	})
 }
 
-// turnWriter lets its callers take turns, one at a time.
-type turnWriter struct {
+// slotWriter lets its callers share one slot.
+type slotWriter struct {
 	http.ResponseWriter
-	turn chan struct{}
+	slot chan struct{}
 }
 
-func (w turnWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
-func (w turnWriter) EndTurn()                    { <-w.turn }
+func (w slotWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w slotWriter) ReleaseSlot()                { <-w.slot }
 
-func (w turnWriter) TakeTurn() error {
-	w.turn <- struct{}{}
+func (w slotWriter) AcquireSlot() error {
+	w.slot <- struct{}{}
 	return nil
 }
 
-// Snapshots are created in turns, and whoever does not read has none.
-func TestSnapshotsTakeTurns(t *testing.T) {
+// Snapshots are created with a slot, and whoever does not read has none.
+func TestSnapshotsNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
 		put(t, e.reg, "a", 2, 8, 1)
-		turn := make(chan struct{}, 1)
-		e.srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.feed.ServeHTTP(turnWriter{w, turn}, r) })
+		slot := make(chan struct{}, 1)
+		e.srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.feed.ServeHTTP(slotWriter{w, slot}, r) })
 		stuck := e.dial()
 		e.follow()
-		turn <- struct{}{}
+		slot <- struct{}{}
 		waits := e.dial()
 		go func() {
 			time.Sleep(10 * time.Second)
-			<-turn
+			<-slot
 		}()
 		began := time.Now()
 		waits.want(opSnapshot)

@@ -172,13 +172,13 @@ func (s *socket) view(sub *subscription, snap *registry.Snapshot) *convert.View 
 	return v
 }
 
-// sendSnapshot creates each part in a turn and sends it outside of the turn.
+// sendSnapshot creates each part with a slot, and sends it without.
 func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error {
-	if err := s.TakeTurn(); err != nil {
+	if err := s.AcquireSlot(); err != nil {
 		return err
 	}
 	for frame := range snapshotFrames(s.view(sub, snap), sub.filter) {
-		s.EndTurn()
+		s.ReleaseSlot()
 		if sub.id == implicitID && s.explicit.Load() {
 			// The client has subscribed in the meantime and does not want the rest.
 			delete(s.subscriptions, implicitID)
@@ -187,11 +187,11 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 		if err := s.send(withID(frame, sub.id)); err != nil {
 			return err
 		}
-		if err := s.TakeTurn(); err != nil {
+		if err := s.AcquireSlot(); err != nil {
 			return err
 		}
 	}
-	s.EndTurn()
+	s.ReleaseSlot()
 	return nil
 }
 
@@ -226,9 +226,9 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 	encode := func() []byte { return changesFrame(s.view(sub, r.tail.Snapshot), sub.filter, batch) }
 	// Only the new changes without a filter cost the same for any number of clients.
 	inStep := batch[0].Number > r.previous
-	needsTurn := !inStep || !sub.filter.IsEmpty()
-	if needsTurn {
-		if err := s.TakeTurn(); err != nil {
+	needsSlot := !inStep || !sub.filter.IsEmpty()
+	if needsSlot {
+		if err := s.AcquireSlot(); err != nil {
 			return err
 		}
 	}
@@ -238,9 +238,9 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 		hideTopics: sub.filter.HideTopics,
 		advertised: sub.advertised,
 	}
-	frame := r.shared(key, !needsTurn, encode)
-	if needsTurn {
-		s.EndTurn()
+	frame := r.shared(key, !needsSlot, encode)
+	if needsSlot {
+		s.ReleaseSlot()
 	}
 	if frame == nil {
 		return nil
@@ -258,10 +258,10 @@ func (s *socket) sendBookmark(sub *subscription, r *round) error {
 	if sub.filter.IsEmpty() {
 		return s.send(withID(r.shared(key, true, encode), sub.id))
 	}
-	if err := s.TakeTurn(); err != nil {
+	if err := s.AcquireSlot(); err != nil {
 		return err
 	}
 	frame := encode()
-	s.EndTurn()
+	s.ReleaseSlot()
 	return s.send(withID(frame, sub.id))
 }

@@ -68,6 +68,12 @@ func (p *Principal) MayRegister(broker string) bool { return p.may(p.Brokers, br
 // MayServe reports whether brokers that the principal registers may have this topic.
 func (p *Principal) MayServe(topic string) bool { return p.may(p.Topics, topic) }
 
+// MayServeAll reports whether the principal may register every topic.
+func (p *Principal) MayServeAll() bool {
+	const impossibleName = " " // only a pattern for all topics matches it
+	return p.MayServe(impossibleName)
+}
+
 func (p *Principal) may(patterns []string, name string) bool {
 	switch {
 	case p.Role < Registrar:

@@ -34,8 +34,8 @@ type Options struct {
 	Read func(context.Context)
 	// Changed is called after a change of a topic; it may be nil.
 	Changed func()
-	// OldMetrics uses the names of RocketMQ's exporter for metrics.
-	OldMetrics bool
+	// ExporterNames uses the names of RocketMQ's exporter for metrics.
+	ExporterNames bool
 }
 
 // Console implements [handlers.Console].
@@ -49,7 +49,7 @@ type Console struct {
 // New returns a console, which asks nobody before its method Run is called.
 func New(o Options) *Console {
 	w := traffic.New(traffic.Options{
-		Registry: o.Registry, Sizes: o.OldMetrics, Log: o.Log,
+		Registry: o.Registry, Sizes: o.ExporterNames, Log: o.Log,
 		Connect: func(addr string) traffic.Broker { return brokers.New(addr, o.Broker) },
 	})
 	return &Console{Watcher: w, o: o}

@@ -15,7 +15,7 @@ func ChangeSet(v *convert.View, c *registry.Change, f *convert.Filter, limit int
 	if !ok {
 		return out, false
 	}
-	if s := StoryOf(c); s != nil {
+	if s := Summarize(c); s != nil {
 		if h := s.Headline(); f == nil || mayShow(f, &h) {
 			Write(v.Language, time.Now(), &h)
 			out.Headline = &h
@@ -24,7 +24,7 @@ func ChangeSet(v *convert.View, c *registry.Change, f *convert.Filter, limit int
 	return out, true
 }
 
-// Matches reports whether a headline may tell of a matching change. It is all that is known of older
+// Matches reports whether a headline may describe a matching change. It is all that is known of older
 // change sets: not their clusters, and only the first names. If it counts more brokers than it names,
 // each broker may be one of them.
 func Matches(f *convert.Filter, h *api.Headline) bool {

@@ -70,9 +70,9 @@ var (
 	brokerChanged     = newEvent("brokerChanged", "changed", "broker", "The registration of {broker} changed", "The registrations of {brokers} changed: {broker}", api.KindMember)
 )
 
-// Story is the most important thing that a change set did. Stories of one minute can be joined,
+// Summary is the most important thing that a change set did. Summaries of one minute can be joined,
 // because brokers report one thing one after the other.
-type Story struct {
+type Summary struct {
 	*event
 	names  []string // of the things, each once
 	on     []string // brokers of topics
@@ -87,14 +87,14 @@ type Story struct {
 	Minor bool
 }
 
-// Names returns the names of the things that the story is about.
-func (s *Story) Names() []string { return s.names }
+// Names returns the names of the things that the summary is about.
+func (s *Summary) Names() []string { return s.names }
 
 // Thing returns what the names are: broker, topic, setting, key, peer, or "" if there are none.
-func (s *Story) Thing() string { return s.thing }
+func (s *Summary) Thing() string { return s.thing }
 
 // Event returns the name of the event, such as "topicCame", which does not change.
-func (s *Story) Event() string { return s.name }
+func (s *Summary) Event() string { return s.name }
 
 // family returns the event of which this may be a part: when a broker comes or leaves, its members
 // do so one after the other.
@@ -110,17 +110,17 @@ func (e *event) family() *event {
 }
 
 const (
-	// maxNames is how many names a story may have and still be joined by others.
+	// maxNames is how many names a summary may have and still be joined by others.
 	maxNames = 500
 	// maxName is the length in bytes to which a name is shortened.
 	maxName = 512
 )
 
-// Full reports whether no other story can join this one, because it has very many names.
-func (s *Story) Full() bool { return len(s.names) >= maxNames }
+// Full reports whether no other summary can join this one, because it has very many names.
+func (s *Summary) Full() bool { return len(s.names) >= maxNames }
 
-// Join joins a later story to this one if both are about the same, and reports whether it did.
-func (s *Story) Join(o *Story) bool {
+// Join joins a later summary to this one if both are about the same, and reports whether it did.
+func (s *Summary) Join(o *Summary) bool {
 	if s.event.family() != o.event.family() || s.actor != o.actor || s.Full() {
 		return false
 	}
@@ -159,8 +159,8 @@ func union(a, b []string) []string {
 	return out
 }
 
-// Headline returns the story in sentences without their texts, which [lang.Write] adds.
-func (s *Story) Headline() api.Headline {
+// Headline returns the summary in sentences without their texts, which [lang.Write] adds.
+func (s *Summary) Headline() api.Headline {
 	e := s.event
 	out := api.Headline{Kind: e.kind}
 	switch {

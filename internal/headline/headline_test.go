@@ -29,17 +29,17 @@ func (n *news) register(name string, id int64, addr string, topics ...string) {
 	_, _ = n.Register(reg, nil, registry.Cause{Face: "remoting", Action: "registerBroker", Actor: addr})
 }
 
-// stories returns the stories of the changes since the last call.
-func (n *news) stories() (out []*Story) {
+// summaries returns the summaries of the changes since the last call.
+func (n *news) summaries() (out []*Summary) {
 	changes, _ := n.History()
 	for _, c := range changes[n.seen:] {
-		out = append(out, StoryOf(c))
+		out = append(out, Summarize(c))
 	}
 	n.seen = len(changes)
 	return out
 }
 
-func textOf(l lang.Language, s *Story) string {
+func textOf(l lang.Language, s *Summary) string {
 	if s == nil {
 		return "nothing"
 	}
@@ -96,7 +96,7 @@ func TestHeadlines(t *testing.T) {
 	} {
 		x.do()
 		var got []string
-		for _, s := range n.stories() {
+		for _, s := range n.summaries() {
 			got = append(got, textOf(lang.English, s))
 		}
 		if s := strings.Join(got, "|"); s != x.want {
@@ -151,7 +151,7 @@ func TestStoriesJoin(t *testing.T) {
 		{"a set leaves", func() { leave("a", 1); leave("a", 0) }, "a went offline · a0 · 4 topics · shut down", "a 已离线 · a0 · 4 个 Topic · Broker 已关闭"},
 	} {
 		x.do()
-		all := n.stories()
+		all := n.summaries()
 		for _, s := range all[1:] {
 			if !all[0].Join(s) {
 				t.Errorf("%s: %s stands alone", x.name, textOf(lang.English, s))
@@ -167,8 +167,8 @@ func TestStoriesJoin(t *testing.T) {
 	n.register("a", 0, "a0", "T")
 	leave("a", 0)
 	leave("b", 1)
-	if s := n.stories(); s[0].Join(s[1]) || s[1].Join(s[2]) {
-		t.Error("different stories are joined")
+	if s := n.summaries(); s[0].Join(s[1]) || s[1].Join(s[2]) {
+		t.Error("different summaries are joined")
 	}
 }
 
@@ -202,25 +202,25 @@ func TestHeadlineOfTruncatedSet(t *testing.T) {
 // Filters find headlines of which nothing else is known.
 func TestFilterOfHeadlines(t *testing.T) {
 	for _, x := range []struct {
-		story  Story
-		filter convert.Filter
-		want   bool
+		summary Summary
+		filter  convert.Filter
+		want    bool
 	}{
-		{Story{event: brokerLeft, names: []string{"a"}}, convert.Filter{Brokers: []string{"a"}, Kinds: []string{api.KindMember}}, true},
-		{Story{event: brokerLeft, names: []string{"a"}}, convert.Filter{Brokers: []string{"b"}}, false},
-		{Story{event: brokerLeft, names: []string{"a"}}, convert.Filter{Topics: []string{"a"}}, false},
-		{Story{event: brokerLeft, names: []string{"a", "b", "c"}}, convert.Filter{Brokers: []string{"c"}}, true}, // one of "1 more"
-		{Story{event: topicCame, names: []string{"a", "b", "c"}}, convert.Filter{Topics: []string{"x"}}, false},  // it may never have been
-		{Story{event: topicCame, names: []string{"T"}, on: []string{"a", "b"}}, convert.Filter{Brokers: []string{"b"}, Topics: []string{"T*"}, Kinds: []string{api.KindTopic}}, true},
-		{Story{event: orderChanged, names: []string{"T"}}, convert.Filter{Topics: []string{"T"}, Kinds: []string{api.KindKV}}, true},
-		{Story{event: writesStopped, names: []string{"a"}}, convert.Filter{Kinds: []string{api.KindWritePerm}}, true},
-		{Story{event: writesStopped, names: []string{"a"}}, convert.Filter{Kinds: []string{api.KindMember}}, false},
-		{Story{event: serverStarted}, convert.Filter{Kinds: []string{api.KindServer}}, true},
-		{Story{event: serverStarted}, convert.Filter{Brokers: []string{"a"}}, false},
+		{Summary{event: brokerLeft, names: []string{"a"}}, convert.Filter{Brokers: []string{"a"}, Kinds: []string{api.KindMember}}, true},
+		{Summary{event: brokerLeft, names: []string{"a"}}, convert.Filter{Brokers: []string{"b"}}, false},
+		{Summary{event: brokerLeft, names: []string{"a"}}, convert.Filter{Topics: []string{"a"}}, false},
+		{Summary{event: brokerLeft, names: []string{"a", "b", "c"}}, convert.Filter{Brokers: []string{"c"}}, true}, // one of "1 more"
+		{Summary{event: topicCame, names: []string{"a", "b", "c"}}, convert.Filter{Topics: []string{"x"}}, false},  // it may never have been
+		{Summary{event: topicCame, names: []string{"T"}, on: []string{"a", "b"}}, convert.Filter{Brokers: []string{"b"}, Topics: []string{"T*"}, Kinds: []string{api.KindTopic}}, true},
+		{Summary{event: orderChanged, names: []string{"T"}}, convert.Filter{Topics: []string{"T"}, Kinds: []string{api.KindKV}}, true},
+		{Summary{event: writesStopped, names: []string{"a"}}, convert.Filter{Kinds: []string{api.KindWritePerm}}, true},
+		{Summary{event: writesStopped, names: []string{"a"}}, convert.Filter{Kinds: []string{api.KindMember}}, false},
+		{Summary{event: serverStarted}, convert.Filter{Kinds: []string{api.KindServer}}, true},
+		{Summary{event: serverStarted}, convert.Filter{Brokers: []string{"a"}}, false},
 	} {
-		h := x.story.Headline()
+		h := x.summary.Headline()
 		if got := Matches(&x.filter, &h); got != x.want {
-			t.Errorf("%+v with %+v: %v", x.story, x.filter, got)
+			t.Errorf("%+v with %+v: %v", x.summary, x.filter, got)
 		}
 	}
 }
@@ -231,14 +231,14 @@ func TestTopicsNamedAfterBrokerAndClusterDoNotCount(t *testing.T) {
 	_, _ = n.Unregister("c", "a", "a0", 0, registry.Cause{})
 	n.register("b", 0, "b0")
 	n.register("b", 0, "b0", "Paid", "b")
-	stories := n.stories()
+	summaries := n.summaries()
 	for i, want := range []string{
 		"a registered · a0 · 1 topic",
 		"a went offline · a0 · 1 topic · shut down",
 		"b registered · b0",
 		"Topic Paid created · on b",
 	} {
-		if got := textOf(lang.English, stories[i]); got != want {
+		if got := textOf(lang.English, summaries[i]); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

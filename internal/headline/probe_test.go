@@ -11,7 +11,7 @@ func TestHeadlinesOfProbes(t *testing.T) {
 	n := &news{Registry: registry.New(registry.Options{}), t: t}
 	n.register("a", 0, "a0", "Paid")
 	n.register("a", 1, "a1", "Paid")
-	n.stories()
+	n.summaries()
 	probed := func(id int64, state registry.ProbeState, reason string) func() {
 		return func() {
 			result := registry.ProbeResult{Of: n.Snapshot().Member("a", id), State: state, Reason: reason}
@@ -41,11 +41,11 @@ func TestHeadlinesOfProbes(t *testing.T) {
 		{do: func() { n.register("a", 1, "a1", "Paid") }, want: "a is no longer suspended · a1"},
 	} {
 		step.do()
-		stories := n.stories()
-		if len(stories) != 1 {
-			t.Fatalf("%d stories, want %q", len(stories), step.want)
+		summaries := n.summaries()
+		if len(summaries) != 1 {
+			t.Fatalf("%d summaries, want %q", len(summaries), step.want)
 		}
-		s := stories[0]
+		s := summaries[0]
 		if got := textOf(lang.English, s); got != step.want || s.Serious != step.serious || s.Minor {
 			t.Errorf("got %q (serious %t, minor %t), want %q (serious %t)", got, s.Serious, s.Minor, step.want, step.serious)
 		}

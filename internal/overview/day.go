@@ -33,7 +33,7 @@ type Left struct {
 type Memory struct {
 	Left   []Left
 	Topics map[string][]string // by broker, when the last process ended
-	News   []heading           // oldest first
+	News   []entry             // oldest first
 	Counts counts
 	Past   past
 	// Expected is the topics that masters had when they left, and have not registered since.
@@ -73,7 +73,7 @@ func (d *day) add(c *registry.Change, s *registry.Snapshot) {
 			d.arrive(m, vacated, c.Time)
 		}
 	}
-	d.tell(headline.StoryOf(c), registry.FormatRevision(s.Epoch, c.Revision), c.Time, c.Cause)
+	d.addHeadline(headline.Summarize(c), registry.FormatRevision(s.Epoch, c.Revision), c.Time, c.Cause)
 	d.count(c)
 }
 

@@ -121,7 +121,7 @@ func TestLookingBack(t *testing.T) {
 				t.Errorf("%s: %s %s", x.at, a.Answer.Text, a.Note.Text)
 			}
 			if len(a.News) == 0 != (x.top == "") || len(a.News) > 0 && a.News[0].What.Text != x.top {
-				t.Errorf("%s: news %+v", x.at, a.News)
+				t.Errorf("%s: headlines %+v", x.at, a.News)
 			}
 			if a.Past && len(a.Incidents) != 5-x.writable {
 				t.Errorf("%s: incidents %+v", x.at, a.Incidents)
@@ -216,10 +216,10 @@ func TestMemoryOfTheDay(t *testing.T) {
 		if a.Reach.Writable != 4 || a.News[0].What.Text != "c 已离线" || a.Incidents[0].Kind != gone || len(a.Clusters[0].Sets) != 3 {
 			t.Errorf("%+v", a.Overview)
 		}
-		news := next.w.Now(lang.English).News
-		for i := range news[1:] {
-			if news[i].Time.Before(news[i+1].Time.Time) {
-				t.Errorf("%v is before %v", news[i], news[i+1])
+		headlines := next.w.Now(lang.English).News
+		for i := range headlines[1:] {
+			if headlines[i].Time.Before(headlines[i+1].Time.Time) {
+				t.Errorf("%v is before %v", headlines[i], headlines[i+1])
 			}
 		}
 		if x := next.w.Timeline(lang.English, false); x.Brokers[len(x.Brokers)-15] == 0 {
@@ -241,8 +241,8 @@ func TestRestartDuringTrouble(t *testing.T) {
 		if lost := next.w.Lost(); len(lost) != 1 {
 			s.t.Errorf("lost: %v", lost)
 		}
-		if news := next.w.Now(lang.English).News[0]; news.What.Text != "Writes to b are allowed again" || news.Detail[0].Text != "the name server restarted" {
-			s.t.Errorf("the last news is %+v", news)
+		if headlines := next.w.Now(lang.English).News[0]; headlines.What.Text != "Writes to b are allowed again" || headlines.Detail[0].Text != "the name server restarted" {
+			s.t.Errorf("the latest headline is %+v", headlines)
 		}
 		defer next.run(next.w)()
 		time.Sleep(90 * time.Second)
@@ -394,7 +394,7 @@ func TestManyHeadlinesInAMinute(t *testing.T) {
 		}
 		s.w.Left()
 		for _, h := range s.w.day.News {
-			if n := len(h.story.Names()); n > 500 {
+			if n := len(h.summary.Names()); n > 500 {
 				t.Errorf("a headline joins %d changes, and each compared all names", n)
 			}
 		}
@@ -413,8 +413,8 @@ func TestWholeBrokersLeaveTogether(t *testing.T) {
 			s.leave(name, 1)
 			s.leave(name, 0)
 		}
-		if news := s.w.Now(lang.English).News; news[0].What.Text != "5 brokers went offline: a, b and 3 more" || news[1].Kind == "gone" {
-			t.Errorf("the last news is %s, before it %s", news[0].What.Text, news[1].What.Text)
+		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "5 brokers went offline: a, b and 3 more" || headlines[1].Kind == "gone" {
+			t.Errorf("the latest headline is %s, before it %s", headlines[0].What.Text, headlines[1].What.Text)
 		}
 	})
 }
@@ -428,13 +428,13 @@ func TestLastNewsIsFirst(t *testing.T) {
 		s.come("c", 0, "OnlyC", "New")
 		time.Sleep(20 * time.Second)
 		s.leave("b", 0)
-		if news := s.w.Now(lang.English).News; news[0].What.Text != "b lost its master" || news[1].What.Text != "Topic New created" || news[2].What.Text != "a lost its master" {
-			t.Errorf("%+v", news[:3])
+		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "b lost its master" || headlines[1].What.Text != "Topic New created" || headlines[2].What.Text != "a lost its master" {
+			t.Errorf("%+v", headlines[:3])
 		}
 	})
 }
 
-// Things that do the same again and again for an hour do not push other news out.
+// Things that do the same again and again for an hour do not push other headlines out.
 func TestRestlessThings(t *testing.T) {
 	for name, again := range map[string]func(*scene){
 		"two brokers take the same place": func(s *scene) { s.at("c", 0, "first"); time.Sleep(15 * time.Second); s.at("c", 0, "second") },
@@ -459,11 +459,11 @@ func TestRestlessThings(t *testing.T) {
 					time.Sleep(15 * time.Second)
 					again(s)
 				}
-				news := s.w.Now(lang.English).News
-				if !slices.ContainsFunc(news[:min(len(news), 6)], func(h api.Headline) bool { return h.What.Text == "a lost its master" }) {
-					t.Errorf("%+v", news)
+				headlines := s.w.Now(lang.English).News
+				if !slices.ContainsFunc(headlines[:min(len(headlines), 6)], func(h api.Headline) bool { return h.What.Text == "a lost its master" }) {
+					t.Errorf("%+v", headlines)
 				}
-				if age := time.Since(news[0].Time.Time); age > time.Minute {
+				if age := time.Since(headlines[0].Time.Time); age > time.Minute {
 					t.Errorf("the last headline is of %s ago", age)
 				}
 			})

@@ -67,7 +67,7 @@ func (w *Watcher) Remember(m *Memory) {
 		if w.registry.Snapshot().Wiped(broker) != nil {
 			continue // a warm restart has kept it
 		}
-		w.day.tell(headline.RestartStory(broker), registry.FormatRevision(w.registry.Epoch(), 0), time.Now(), registry.Cause{Face: "server"})
+		w.day.addHeadline(headline.WipeLostAtRestart(broker), registry.FormatRevision(w.registry.Epoch(), 0), time.Now(), registry.Cause{Face: "server"})
 	}
 }
 
@@ -79,7 +79,7 @@ func (w *Watcher) record() *Answer {
 	d := &w.day
 	late := d.Past.record(&a.Overview)
 	for _, s := range late {
-		d.tell(headline.LateStory(s.BrokerName, s.Since.Time), a.Revision, a.at, registry.Cause{Face: "server"})
+		d.addHeadline(headline.LateHeartbeat(s.BrokerName, s.Since.Time), a.Revision, a.at, registry.Cause{Face: "server"})
 	}
 	d.judge(a.Incidents)
 	if s := w.registry.Snapshot(); !w.Mirrors || len(s.Groups()) > 0 { // else no name server has answered yet
@@ -87,10 +87,10 @@ func (w *Watcher) record() *Answer {
 	}
 	w.mu.Unlock()
 	for _, s := range late {
-		story := headline.LateStory(s.BrokerName, s.Since.Time)
-		h := story.Headline()
+		summary := headline.LateHeartbeat(s.BrokerName, s.Since.Time)
+		h := summary.Headline()
 		headline.Write(lang.English, a.at, &h)
-		w.Log.Warn(h.What.Text, "event", story.Event(), "broker", s.BrokerName, "detail", h.Detail[0].Text) //nolint:sloglint // the headline is the message
+		w.Log.Warn(h.What.Text, "event", summary.Event(), "broker", s.BrokerName, "detail", h.Detail[0].Text) //nolint:sloglint // the headline is the message
 	}
 	return a
 }
@@ -99,13 +99,13 @@ func (w *Watcher) record() *Answer {
 // same language.
 func (w *Watcher) At(now *Answer, l lang.Language, t time.Time) *Answer {
 	var o *api.Overview
-	var news []api.Headline
-	w.withMemory(func() { o, news = w.day.Past.at(t), w.day.news(t, maxNews) })
+	var headlines []api.Headline
+	w.withMemory(func() { o, headlines = w.day.Past.at(t), w.day.headlines(t, maxHeadlines) })
 	if o == nil || !t.Before(now.at) {
 		return now
 	}
 	a := &Answer{Overview: *o, at: o.At.Time, revision: now.revision}
-	a.News = news
+	a.News = headlines
 	a.Answer, a.Note = answerThen(o, &now.Overview)
 	a.write(l)
 	a.encode(now.Revision)

@@ -18,7 +18,7 @@ const (
 )
 
 // incident describes a cause.
-func (p *picture) incident(c *cause) api.Incident {
+func (p *analysis) incident(c *cause) api.Incident {
 	with := func(kind string) (names []string) {
 		for b, k := range c.blocks {
 			if k == kind {
@@ -94,7 +94,7 @@ func (p *picture) incident(c *cause) api.Incident {
 }
 
 // startAgain says which brokers to start, or to which ones to allow writes.
-func (p *picture) startAgain(brokers, halted []string) api.Sentence {
+func (p *analysis) startAgain(brokers, halted []string) api.Sentence {
 	var hosts []string
 	for _, b := range brokers {
 		if l := p.last[b]; l != nil {
@@ -120,7 +120,7 @@ func all(names []string) any {
 }
 
 // answer returns the sentence at the top and the one below.
-func (p *picture) answer(o *api.Overview) (answer, note api.Sentence) {
+func (p *analysis) answer(o *api.Overview) (answer, note api.Sentence) {
 	r := o.Reach
 	unwritable, unreadable := r.Unwritable(), r.Unreadable()
 	switch {
@@ -157,7 +157,7 @@ func hasMaster(set api.BrokerMap) bool { return set.State != noMaster && set.Sta
 
 // noSpare says which clusters or brokers have no master or lost their only slave, which hits no topic, or else
 // how many topics are read-only.
-func (p *picture) noSpare(o *api.Overview) api.Sentence {
+func (p *analysis) noSpare(o *api.Overview) api.Sentence {
 	var headless, names, down []string
 	for _, c := range o.Clusters {
 		if !slices.ContainsFunc(c.Sets, hasMaster) {

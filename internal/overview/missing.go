@@ -14,7 +14,7 @@ const missingTopics = "missing-topics"
 
 // returnedWithout returns a cause for each broker that came back without topics, and counts these. Topics
 // that something else blocks too are left to that cause.
-func (p *picture) returnedWithout() (causes []*cause) {
+func (p *analysis) returnedWithout() (causes []*cause) {
 	byBroker := make(map[string]*cause)
 	for name, brokers := range p.missed {
 		if p.gone[name] != nil {
@@ -36,7 +36,7 @@ func (p *picture) returnedWithout() (causes []*cause) {
 				addTopic(p.notReadable, p.TopicClusters(t))
 				lost = 1
 			}
-		case len(p.census.blocksOf(p.View, t)) == 0: // closed by those who have it
+		case len(p.stats.blocksOf(p.View, t)) == 0: // closed by those who have it
 			addTopic(p.muted, p.TopicClusters(t))
 		default:
 			continue

@@ -20,7 +20,7 @@ func (a *Answer) Suspended() []string { return a.membersIn(suspended) }
 
 // probeIncidents returns an incident for the suspended members, except the masters of the brokers in
 // told, and one for each reason why members cannot be probed.
-func (p *picture) probeIncidents(told map[string]bool) (out []api.Incident) {
+func (p *analysis) probeIncidents(told map[string]bool) (out []api.Incident) {
 	var untold []*registry.Live
 	unreachable := make(map[string][]*registry.Live)
 	for _, g := range p.Groups() {
@@ -78,7 +78,7 @@ func checkSilent(addrs any) api.Sentence {
 }
 
 // describeSuspended says in an incident that the suspended masters of brokers keep clients from topics.
-func (p *picture) describeSuspended(x *api.Incident, brokers []string) {
+func (p *analysis) describeSuspended(x *api.Incident, brokers []string) {
 	x.Kind = suspended
 	x.What = lang.Say("The master of {broker} is suspended", "broker", brokers[0])
 	if len(brokers) > 1 {

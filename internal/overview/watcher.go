@@ -48,7 +48,7 @@ type Watcher struct {
 	Log *slog.Logger
 
 	registry *registry.Registry
-	counted  atomic.Pointer[census]
+	counted  atomic.Pointer[topicStats]
 	mirror   atomic.Pointer[Mirror]
 
 	mu       sync.Mutex // guards the memory of what happened
@@ -250,8 +250,8 @@ func (w *Watcher) Recent() *Answer {
 	return w.Now(lang.English)
 }
 
-// census returns the count of the topics of a view.
-func (w *Watcher) census(v *convert.View) *census {
+// topicStats returns the count of the topics of a view.
+func (w *Watcher) topicStats(v *convert.View) *topicStats {
 	c := w.counted.Load()
 	if c == nil || c.revision != v.Snapshot.Revision {
 		c = count(v)
@@ -261,27 +261,27 @@ func (w *Watcher) census(v *convert.View) *census {
 }
 
 // Types returns the number of topics of each type, which must not be changed.
-func (w *Watcher) Types(v *convert.View) map[string]int { return w.census(v).types }
+func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v).types }
 
 // Closed reports whether a topic that is not writable was closed on purpose.
 func (w *Watcher) Closed(v *convert.View, t *registry.Topic) bool {
-	return len(w.census(v).blocksOf(v, t)) == 0
+	return len(w.topicStats(v).blocksOf(v, t)) == 0
 }
 
 func (w *Watcher) answer(l lang.Language) *Answer {
 	began := time.Now()
 	s := w.registry.Snapshot()
 	v := &convert.View{Snapshot: s, Now: began}
-	var p *picture
-	var news []api.Headline
+	var p *analysis
+	var headlines []api.Headline
 	var oldest *api.Time
 	w.withMemory(func() {
 		left := w.day.left()
 		w.gone.keep(left)
-		p = newPicture(v, w.census(v), left, w.gone, w.missing(s), w.day.Began)
+		p = newAnalysis(v, w.topicStats(v), left, w.gone, w.missing(s), w.day.Began)
 		w.settleExpected()
 		p.missed = w.expected.missed(s)
-		news, oldest = w.day.news(began, maxNews), w.day.Past.oldest()
+		headlines, oldest = w.day.headlines(began, maxHeadlines), w.day.Past.oldest()
 	})
 	a := &Answer{Overview: p.overview(), at: began, revision: s.Revision, hasPeers: w.peers != nil}
 	w.withMemory(func() {
@@ -290,7 +290,7 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 		}
 		w.day.Began = p.began
 	})
-	a.News, a.Oldest = news, oldest
+	a.News, a.Oldest = headlines, oldest
 	if w.others != nil {
 		a.Incidents = append(a.Incidents, w.others()...)
 	}
@@ -305,8 +305,8 @@ func (w *Watcher) answer(l lang.Language) *Answer {
 	return a
 }
 
-// maxNews is the number of headlines in an overview.
-const maxNews = 20
+// maxHeadlines is the number of headlines in an overview.
+const maxHeadlines = 20
 
 // Gone returns the names and addresses of all brokers that left and are not back.
 func (a *Answer) Gone() []string { return a.membersIn(gone) }

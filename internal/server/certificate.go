@@ -16,9 +16,9 @@ import (
 
 // certificate is the certificate of a port. It is read again when its files change.
 type certificate struct {
-	face  string // the metrics' label
-	file  string
-	files *reload.Files[*tls.Config]
+	listener string // the metrics' label
+	file     string
+	files    *reload.Files[*tls.Config]
 }
 
 // tlsVersions are the values of http.tls.minVersion.
@@ -26,7 +26,7 @@ var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionT
 
 // newCertificate reads a certificate and its key and, if trust is not empty, the authorities that
 // sign clients' certificates. All other TLS settings are those of base.
-func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, trust string) (*certificate, error) {
+func newCertificate(listener string, log *slog.Logger, base *tls.Config, cert, key, trust string) (*certificate, error) {
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
 		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)
@@ -43,8 +43,8 @@ func newCertificate(face string, log *slog.Logger, base *tls.Config, cert, key, 
 		}
 		return conf, err
 	}
-	files, err := reload.New("the certificate of "+face, log, read, cert, key, trust)
-	return &certificate{face, cert, files}, err
+	files, err := reload.New("the certificate of "+listener, log, read, cert, key, trust)
+	return &certificate{listener, cert, files}, err
 }
 
 // checkSuites returns an error if no handshake is possible with this key: in TLS 1.2, each cipher suite

@@ -41,7 +41,7 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 // logChange logs the headline of a change, which the history has too. The event names what happened
 // in the same words for every name, so that lines can be found and counted.
 func logChange(log *slog.Logger, c *registry.Change) {
-	s := headline.StoryOf(c)
+	s := headline.Summarize(c)
 	if s == nil || s.Thing() == "setting" || s.Thing() == "" {
 		return // the start and the stop of the server have their own lines
 	}

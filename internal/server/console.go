@@ -23,7 +23,7 @@ func (n *node) startConsole(cfg *config.Config) error {
 	maxFrame := cfg.Remoting.FrameMaxLength
 	toBrokers := nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame}
 	o := console.Options{
-		Registry: n.registry, OldMetrics: cfg.Console.Metrics == "exporter",
+		Registry: n.registry, ExporterNames: cfg.Console.Metrics == "exporter",
 		Server:          nsclient.Options{TLS: servers, MaxFrame: maxFrame},
 		Broker:          brokers.Options{Options: toBrokers, CurrentKey: key, SignTo: prefixes(cfg.Console.SignTo)},
 		CurrentAdminKey: adminKey,

@@ -74,7 +74,7 @@ func (n *node) listenHTTP(ctx context.Context, cfg *config.Config) (net.Listener
 }
 
 // httpServer returns a server without a handler, for connections of n.httpConns.
-func (n *node) httpServer(face string) *http.Server {
+func (n *node) httpServer(listener string) *http.Server {
 	old := &n.store.Current().Legacy
 	return &http.Server{
 		ReadHeaderTimeout: cmp.Or(old.HeaderTimeout, headerTimeout), IdleTimeout: cmp.Or(old.HTTPIdleTimeout, idleTimeout),
@@ -82,7 +82,7 @@ func (n *node) httpServer(face string) *http.Server {
 		// The defaults allow a connection 250 requests at a time, and megabytes of memory before
 		// anything is known about the caller.
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: 16, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 64 << 10, MaxReceiveBufferPerStream: 64 << 10},
-		ErrorLog: slog.NewLogLogger(n.log.With("face", face).Handler(), slog.LevelDebug),
+		ErrorLog: slog.NewLogLogger(n.log.With("face", listener).Handler(), slog.LevelDebug),
 	}
 }
 
@@ -103,7 +103,7 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 		}
 		n.certificates = append(n.certificates, c)
 		w.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-			return c.files.Get(), httpconn.TakeTurn(hello.Conn)
+			return c.files.Get(), httpconn.AcquireSlot(hello.Conn)
 		}}
 	}
 	keeper, err := n.credentials(cfg)

@@ -93,6 +93,6 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 		handlers.Counter(to, "min_id_notices_total", "Notifications of a changed lowest broker id by result.", n.Load(), "result", result)
 	}
 	for _, c := range n.certificates {
-		handlers.Gauge(to, "tls_certificate_not_after_timestamp_seconds", "Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.face)
+		handlers.Gauge(to, "tls_certificate_not_after_timestamp_seconds", "Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.listener)
 	}
 }

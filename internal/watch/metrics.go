@@ -17,12 +17,12 @@ type Metrics struct {
 }
 
 // NewMetrics creates the metrics and registers them, unless reg is nil.
-func NewMetrics(reg prometheus.Registerer, face, transport string) *Metrics {
+func NewMetrics(reg prometheus.Registerer, protocol, transport string) *Metrics {
 	m := &Metrics{
 		resets: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 			Name:        "rocketmq_namesrv_watch_resets_total",
 			Help:        "Resets sent to watchers that missed changes, by reason.",
-			ConstLabels: prometheus.Labels{"face": face},
+			ConstLabels: prometheus.Labels{"face": protocol},
 		}, []string{"reason"}),
 		lag: promauto.With(reg).NewHistogram(prometheus.HistogramOpts{
 			Name:        "rocketmq_namesrv_watch_lag_seconds",

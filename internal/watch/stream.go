@@ -26,9 +26,9 @@ type Client interface {
 	Flush() error
 	// Authorized reports whether the client may still watch.
 	Authorized() bool
-	// TakeTurn and EndTurn enclose computations for the client.
-	TakeTurn() error
-	EndTurn()
+	// AcquireSlot and ReleaseSlot enclose computations for the client.
+	AcquireSlot() error
+	ReleaseSlot()
 }
 
 // Stream produces the items of GET /watch.
@@ -140,11 +140,11 @@ func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
 	v := s.view(tail)
 	s.Filter.History = tail
 	for _, change := range batch {
-		if err := s.Client.TakeTurn(); err != nil {
+		if err := s.Client.AcquireSlot(); err != nil {
 			return err
 		}
 		set, matches := v.Changes(change, s.Filter, limit)
-		s.Client.EndTurn()
+		s.Client.ReleaseSlot()
 		if !matches {
 			continue
 		}
@@ -204,7 +204,7 @@ func (s *Stream) sendSnapshot(ctx context.Context, tail registry.Tail) error {
 		s.cursor = NewCursor(tail, s.Watcher)
 		s.Filter.HideTopics = s.cursor.HidesTopics()
 	}
-	if err := s.Client.TakeTurn(); err != nil {
+	if err := s.Client.AcquireSlot(); err != nil {
 		return err
 	}
 	var part []api.Change
@@ -212,16 +212,16 @@ func (s *Stream) sendSnapshot(ctx context.Context, tail registry.Tail) error {
 		if part = append(part, change); len(part) < convert.StreamLimit {
 			continue
 		}
-		s.Client.EndTurn()
+		s.Client.ReleaseSlot()
 		if err := s.send(api.WatchItem{Event: api.ItemSnapshot, Changes: part}); err != nil {
 			return err
 		}
-		if err := s.Client.TakeTurn(); err != nil {
+		if err := s.Client.AcquireSlot(); err != nil {
 			return err
 		}
 		part = nil
 	}
-	s.Client.EndTurn()
+	s.Client.ReleaseSlot()
 	if len(part) > 0 {
 		if err := s.send(api.WatchItem{Event: api.ItemSnapshot, Changes: part}); err != nil {
 			return err

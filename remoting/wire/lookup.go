@@ -7,6 +7,8 @@ import (
 
 // Lookup is a request for a route (105) in the form that Java clients since 4.0 send. It is
 // parsed without allocation; [Command.Decode] takes every form.
+//
+// Deprecated: The server does not use it. Use [Command.Decode].
 type Lookup struct {
 	// Topic is never empty, and printable ASCII without escapes.
 	Topic []byte

@@ -33,7 +33,7 @@ const (
 	// By default it grows to megabytes, and when all memory for TCP is used, nobody is served. With half of this,
 	// browsers on the same machine get 2 MB in a second, because only one packet at a time is sent.
 	sendBuffer = 64 << 10
-	// handshakeTimeout is how long a client that starts TLS waits at most for its turn.
+	// handshakeTimeout is how long a client that starts TLS waits at most for a slot.
 	handshakeTimeout = 4 * time.Second
 )
 
@@ -48,7 +48,7 @@ type Pool struct {
 	Proxies []netip.Prefix
 
 	began  time.Time
-	turns  *share.Queue // for TLS handshakes
+	slots  *share.Queue // for TLS handshakes
 	mu     sync.Mutex
 	known  int
 	others map[*conn]struct{}
@@ -72,7 +72,7 @@ type conn struct {
 	known    atomic.Bool // written with pool.mu held
 	excess   int         // what it has sent beyond the usual length; guarded by pool.mu
 
-	hasTurn atomic.Bool // while the server computes a TLS handshake
+	hasSlot atomic.Bool // while the server computes a TLS handshake
 	ctx     context.Context
 	cancel  context.CancelFunc
 }
@@ -109,7 +109,7 @@ func (p *Pool) add(nc net.Conn) *conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.began.IsZero() {
-		p.began, p.turns = time.Now(), share.NewQueue(max(runtime.GOMAXPROCS(0)/2, 1))
+		p.began, p.slots = time.Now(), share.NewQueue(max(runtime.GOMAXPROCS(0)/2, 1))
 	}
 	for p.known+len(p.others) >= p.Places || len(p.others) >= cmp.Or(p.Others, p.Places) {
 		weakest := p.weakest(func(c *conn) int { return 1 + int(min(c.age(), patience)) })
@@ -188,36 +188,36 @@ func (p *Pool) Counts() (known, others int, closed uint64) {
 	return p.known, len(p.others), p.closed
 }
 
-// TakeTurn waits until the server may compute a TLS handshake, which takes up to milliseconds of CPU
+// AcquireSlot waits until the server may compute a TLS handshake, which takes up to milliseconds of CPU
 // time. It is called when the client's hello has arrived. Half of the CPUs are left to others.
-func TakeTurn(nc net.Conn) error {
+func AcquireSlot(nc net.Conn) error {
 	c := nc.(*conn)
-	err := c.pool.turns.Enter(c.ctx, c.addr, handshakeTimeout)
+	err := c.pool.slots.Enter(c.ctx, c.addr, handshakeTimeout)
 	if err == nil {
-		c.hasTurn.Store(true)
-		runtime.Gosched() // with one CPU, the next in turn would run before everybody else
+		c.hasSlot.Store(true)
+		runtime.Gosched() // with one CPU, the next in the queue would run before everybody else
 	}
 	return err
 }
 
-// endTurn ends the turn, and reports whether there was one.
-func (c *conn) endTurn() (had bool) {
-	if had = c.hasTurn.Swap(false); had {
-		c.pool.turns.Leave()
+// releaseSlot releases the slot, and reports whether there was one.
+func (c *conn) releaseSlot() (had bool) {
+	if had = c.hasSlot.Swap(false); had {
+		c.pool.slots.Leave()
 	}
 	return had
 }
 
-// Read counts what was received. If the server needs a second hello, it then waits for another turn.
+// Read counts what was received. If the server needs a second hello, it then waits for another slot.
 func (c *conn) Read(b []byte) (int, error) {
-	again := c.endTurn()
+	again := c.releaseSlot()
 	n, err := c.Conn.Read(b)
 	c.active.Store(c.pool.now())
 	if c.unanswered.Add(int64(n)) > usualRequest && !c.known.Load() {
 		c.pool.charge(c, n)
 	}
 	if again && err == nil {
-		err = TakeTurn(c)
+		err = AcquireSlot(c)
 	}
 	return n, err
 }
@@ -241,7 +241,7 @@ func (p *Pool) charge(c *conn, n int) {
 // Write counts everything received before as answered.
 func (c *conn) Write(b []byte) (int, error) {
 	if !share.AsksAgain(b) {
-		c.endTurn()
+		c.releaseSlot()
 	}
 	if c.unanswered.Swap(0) > usualRequest {
 		c.pool.mu.Lock()
@@ -286,7 +286,7 @@ func (c *conn) CloseWrite() error {
 // Close gives the place back.
 func (c *conn) Close() error {
 	c.cancel()
-	c.endTurn()
+	c.releaseSlot()
 	c.leavePool()
 	return c.Conn.Close()
 }

@@ -328,16 +328,16 @@ func TestActiveConnectionsKeepNobodyOut(t *testing.T) {
 }
 
 // Of those who start TLS few are served at a time, until they are answered or closed.
-func TestHandshakesTakeTurns(t *testing.T) {
+func TestHandshakesNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 100, began: time.Now(), turns: share.NewQueue(1)}
+		p := &Pool{Places: 100, began: time.Now(), slots: share.NewQueue(1)}
 		ended := make(chan int, 100)
 		var all []*visit
 		for i := range 100 {
 			v := connect(p, "192.0.2.1")
 			all = append(all, v)
 			go func() {
-				if TakeTurn(v.conn) == nil {
+				if AcquireSlot(v.conn) == nil {
 					ended <- i
 				}
 			}()
@@ -350,7 +350,7 @@ func TestHandshakesTakeTurns(t *testing.T) {
 				t.Fatalf("%d are computed, want 1", len(ended))
 			}
 			if got := <-ended; got != want {
-				t.Errorf("%d has its turn, want %d", got, want)
+				t.Errorf("%d has a slot, want %d", got, want)
 			}
 		}
 		next(0)
@@ -364,7 +364,7 @@ func TestHandshakesTakeTurns(t *testing.T) {
 		_ = all[2].conn.Close()
 		synctest.Wait()
 		if len(ended) > 0 {
-			t.Error("a client got its turn after the time limit")
+			t.Error("a client got a slot after the time limit")
 		}
 	})
 }
@@ -398,13 +398,13 @@ func encryption(t *testing.T, sign func()) (server, client *tls.Config) {
 	roots.AddCert(of)
 	server = &tls.Config{
 		Certificates:       []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: signer{key, sign}}},
-		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return nil, TakeTurn(hello.Conn) },
+		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return nil, AcquireSlot(hello.Conn) },
 	}
 	return server, &tls.Config{RootCAs: roots, ServerName: "test"}
 }
 
-// A client whose first hello does not suffice needs a turn for the second one.
-func TestSecondHelloTakesATurn(t *testing.T) {
+// A client whose first hello does not suffice needs a slot for the second one.
+func TestSecondHelloNeedsASlot(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -412,7 +412,7 @@ func TestSecondHelloTakesATurn(t *testing.T) {
 	defer ln.Close()
 	var c *conn
 	signed := false
-	server, client := encryption(t, func() { signed = c.hasTurn.Load() })
+	server, client := encryption(t, func() { signed = c.hasSlot.Load() })
 	server.CurvePreferences, client.CurvePreferences = []tls.CurveID{tls.CurveP256}, []tls.CurveID{tls.X25519, tls.CurveP256}
 	go func() {
 		if c, err := tls.Dial("tcp", ln.Addr().String(), client); err == nil {
@@ -426,10 +426,10 @@ func TestSecondHelloTakesATurn(t *testing.T) {
 	defer nc.Close()
 	c = nc.(*conn)
 	if err := tls.Server(c, server).Handshake(); err != nil || !signed {
-		t.Errorf("%v, signed in its turn: %v", err, signed)
+		t.Errorf("%v, signed with a slot: %v", err, signed)
 	}
-	if c.hasTurn.Load() {
-		t.Error("it keeps its turn")
+	if c.hasSlot.Load() {
+		t.Error("it keeps its slot")
 	}
 }
 
@@ -453,7 +453,7 @@ func TestTooManyHandshakes(t *testing.T) {
 		server, client := encryption(t, func() { time.Sleep(cost) })
 		conns := make(arrivals)
 		srv := &http.Server{ReadHeaderTimeout: 5 * time.Second, TLSConfig: server, ErrorLog: log.New(io.Discard, "", 0)}
-		ln := (&Pool{Places: n, began: time.Now(), turns: share.NewQueue(1)}).Listen(conns)
+		ln := (&Pool{Places: n, began: time.Now(), slots: share.NewQueue(1)}).Listen(conns)
 		go func() { _ = srv.ServeTLS(ln, "", "") }()
 		var served atomic.Int64
 		for range n {

@@ -36,7 +36,7 @@ type Broker struct {
 	limit  *rate.Limiter
 	closed context.Context
 	close  context.CancelFunc
-	turn   chan struct{} // whoever puts its token in has the fields below
+	lock   chan struct{} // guards the fields below; a channel, so that a caller can give up waiting
 
 	client *nsclient.Client // nil if not connected
 	signs  bool             // whether the connection is to an address in SignTo
@@ -46,7 +46,7 @@ type Broker struct {
 // New returns a client of the broker at addr, a host and a port. It connects at the first request,
 // and again at the next one after the connection broke.
 func New(addr string, o Options) *Broker {
-	b := &Broker{addr: addr, opts: o, limit: rate.NewLimiter(perSecond, 1), turn: make(chan struct{}, 1)}
+	b := &Broker{addr: addr, opts: o, limit: rate.NewLimiter(perSecond, 1), lock: make(chan struct{}, 1)}
 	b.closed, b.close = context.WithCancel(context.Background())
 	return b
 }
@@ -54,9 +54,9 @@ func New(addr string, o Options) *Broker {
 // Close ends the request in progress and closes the connection. Later requests fail.
 func (b *Broker) Close() {
 	b.close()
-	b.turn <- struct{}{}
+	b.lock <- struct{}{}
 	b.disconnect()
-	<-b.turn
+	<-b.lock
 }
 
 func (b *Broker) disconnect() {
@@ -85,14 +85,14 @@ func (o *Options) signsTo(remote net.Addr) bool {
 		slices.ContainsFunc(o.SignTo, func(p netip.Prefix) bool { return p.Contains(addr.Addr().Unmap()) })
 }
 
-// call sends a request when it is its turn.
+// call sends a request. Requests to one broker are sent one at a time.
 func (b *Broker) call(ctx context.Context, code wire.RequestCode, ext wire.Fields) (*wire.Command, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	defer context.AfterFunc(b.closed, func() { end(errClosed) })()
 	select {
-	case b.turn <- struct{}{}:
-		defer func() { <-b.turn }()
+	case b.lock <- struct{}{}:
+		defer func() { <-b.lock }()
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}

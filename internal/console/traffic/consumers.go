@@ -53,7 +53,7 @@ const (
 	maxConsumers = 200_000
 )
 
-// askConsumers asks who consumes for the groups of this broker whose turn it is.
+// askConsumers asks who consumes for the groups of this broker that are due.
 func (m *master) askConsumers(ctx context.Context) error {
 	asked := 0
 	for group, moving := range m.groups() {
@@ -61,7 +61,7 @@ func (m *master) askConsumers(ctx context.Context) error {
 			m.more = true
 			break
 		}
-		if !m.w.takeTurn(group, m.name, moving) {
+		if !m.w.claimPoll(group, m.name, moving) {
 			continue
 		}
 		asked++
@@ -130,9 +130,9 @@ func (m *master) groups() map[string]bool {
 	return moving
 }
 
-// takeTurn reports whether a broker is to be asked about a group now. One that knew consumers is
-// asked again; after one that knew none it is another's turn. Groups at rest are asked about rarely.
-func (w *Watcher) takeTurn(group, broker string, moving bool) bool {
+// claimPoll reports whether a broker is to be asked about a group now. One that knew consumers is
+// asked again; after one that knew none another is asked. Groups at rest are asked about rarely.
+func (w *Watcher) claimPoll(group, broker string, moving bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c, pause := w.consumers[group], maxPause

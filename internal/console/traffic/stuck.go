@@ -60,7 +60,7 @@ func (m *master) askHolders(ctx context.Context) error {
 	return nil
 }
 
-// nextHolder returns a client whose turn it is, and takes that turn.
+// nextHolder returns a client that is due to be asked, and notes it as asked.
 func (w *Watcher) nextHolder(topic, group string) (holder, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

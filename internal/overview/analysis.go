@@ -15,16 +15,16 @@ import (
 // well is the state of a broker without trouble.
 const well = "well"
 
-// picture is everything that an overview is drawn from.
-type picture struct {
+// analysis holds the inputs and intermediate results of one overview.
+type analysis struct {
 	*convert.View
-	census *census
+	stats  *topicStats
 	left   []Left
 	last   map[string]*Left    // of each broker: its master if that left, else who left last
 	had    map[string]int      // number of topics of brokers that left
 	gone   map[string][]string // see Watcher.missing
 	missed map[string][]string // see expectedTopics.missed
-	// before is since when brokers kept clients from some topic in the last picture, began in this one.
+	// before is since when brokers kept clients from some topic in the last analysis, began in this one.
 	before, began map[string]time.Time
 	// lost is the number of topics whose brokers all left, muted of those that now only consumers can
 	// use; both by cluster, with "" for all.
@@ -33,9 +33,9 @@ type picture struct {
 	notWritable, notReadable map[string]int
 }
 
-func newPicture(v *convert.View, c *census, left []Left, topics goneTopics, missing map[string][]string, before map[string]time.Time) *picture {
-	p := &picture{
-		View: v, census: c, left: left, last: make(map[string]*Left), had: make(map[string]int), gone: missing,
+func newAnalysis(v *convert.View, c *topicStats, left []Left, topics goneTopics, missing map[string][]string, before map[string]time.Time) *analysis {
+	p := &analysis{
+		View: v, stats: c, left: left, last: make(map[string]*Left), had: make(map[string]int), gone: missing,
 		before: before, began: make(map[string]time.Time), lost: make(map[string]int), muted: make(map[string]int),
 		notWritable: make(map[string]int), notReadable: make(map[string]int),
 	}
@@ -51,10 +51,10 @@ func newPicture(v *convert.View, c *census, left []Left, topics goneTopics, miss
 	return p
 }
 
-// overview returns the overview without its revision and news.
-func (p *picture) overview() api.Overview {
+// overview returns the overview without its revision and headlines.
+func (p *analysis) overview() api.Overview {
 	causes := p.causes()
-	out := api.Overview{At: api.TimeOf(p.Now), Reach: p.reach("", &p.census.all), Incidents: []api.Incident{}, Clusters: p.clusters()}
+	out := api.Overview{At: api.TimeOf(p.Now), Reach: p.reach("", &p.stats.all), Incidents: []api.Incident{}, Clusters: p.clusters()}
 	told := make(map[string]bool) // brokers whose suspended master an incident names
 	for _, c := range causes {
 		x := p.incident(c)
@@ -75,7 +75,7 @@ func (p *picture) overview() api.Overview {
 }
 
 // reach returns the counts of a cluster, or of all, with the topics of brokers that left.
-func (p *picture) reach(cluster string, registered *api.Reach) (r api.Reach) {
+func (p *analysis) reach(cluster string, registered *api.Reach) (r api.Reach) {
 	if registered != nil {
 		r = *registered
 	}
@@ -110,7 +110,7 @@ func (c *cause) count(topics, lost, ordered int, since *api.Time, names ...strin
 
 // causes joins all blocks of a topic, and those of topics that have a broker in common. It counts the
 // topics of brokers that left.
-func (p *picture) causes() (causes []*cause) {
+func (p *analysis) causes() (causes []*cause) {
 	byBroker := make(map[string]*cause)
 	join := func(blocks []block) *cause {
 		c := byBroker[blocks[0].broker]
@@ -152,7 +152,7 @@ func (p *picture) causes() (causes []*cause) {
 			addTopic(p.lost, clusters)
 			continue
 		}
-		others := p.census.blocksOf(p.View, t)
+		others := p.stats.blocksOf(p.View, t)
 		c := join(p.withGone(others, name))
 		if len(others) == 0 { // closed by those who still have it, otherwise counted below
 			c.count(1, 0, 0, nil, name)
@@ -161,7 +161,7 @@ func (p *picture) causes() (causes []*cause) {
 			also[&t.Queues()[0]]++
 		}
 	}
-	for _, a := range p.census.alike {
+	for _, a := range p.stats.alike {
 		if len(a.blocks) == 0 {
 			continue
 		}
@@ -191,7 +191,7 @@ func addTopic(counts map[string]int, clusters []string) {
 
 // withGone adds the brokers that left with a topic to the others that block it, but not those that its
 // order configuration does without.
-func (p *picture) withGone(blocks []block, topic string) []block {
+func (p *analysis) withGone(blocks []block, topic string) []block {
 	others := blocks
 	for _, b := range p.gone[topic] {
 		if len(others) == 0 || p.Order(p.Snapshot.Topic(topic)) == "" || slices.ContainsFunc(others, func(x block) bool { return x.broker == b }) {
@@ -206,7 +206,7 @@ func (p *picture) withGone(blocks []block, topic string) []block {
 }
 
 // beganAt returns since when a broker takes no messages, perhaps for other reasons at first.
-func (p *picture) beganAt(b block) time.Time {
+func (p *analysis) beganAt(b block) time.Time {
 	at, known := p.began[b.broker]
 	if !known {
 		at = cmp.Or(p.since(b.broker, b.kind), p.At)
@@ -245,7 +245,7 @@ func together(causes []*cause) (out []*cause) {
 }
 
 // silent returns a cause for each broker whose master is late, if topics depend on it.
-func (p *picture) silent() (causes []*cause) {
+func (p *analysis) silent() (causes []*cause) {
 	late := make(map[string]*cause)
 	for _, g := range p.Groups() {
 		if state, _ := p.State(p.LiveOf(g.Members[0])); state == convert.StateLate && g.HasMaster() {
@@ -253,7 +253,7 @@ func (p *picture) silent() (causes []*cause) {
 			causes = append(causes, late[g.Name])
 		}
 	}
-	for _, a := range p.census.alike {
+	for _, a := range p.stats.alike {
 		if late := a.dependsOn(p.View, late); late != nil {
 			late.topics += a.n
 			late.names.add(a.names...)
@@ -279,7 +279,7 @@ func (a *alike) dependsOn(v *convert.View, late map[string]*cause) (last *cause)
 	return last
 }
 
-func (p *picture) clusterOf(broker string) string {
+func (p *analysis) clusterOf(broker string) string {
 	if g := p.Group(broker); g != nil {
 		return g.Cluster
 	}
@@ -290,7 +290,7 @@ func (p *picture) clusterOf(broker string) string {
 }
 
 // since returns when a broker got into a state, or the zero time.
-func (p *picture) since(broker, kind string) time.Time {
+func (p *analysis) since(broker, kind string) time.Time {
 	switch g, l := p.Group(broker), p.last[broker]; {
 	case kind == stopped && p.Wiped(broker) != nil:
 		return p.Wiped(broker).At
@@ -305,7 +305,7 @@ func (p *picture) since(broker, kind string) time.Time {
 }
 
 // clusters returns the map: the registered brokers and those that left.
-func (p *picture) clusters() []api.ClusterMap {
+func (p *analysis) clusters() []api.ClusterMap {
 	sets := make(map[string][]api.BrokerMap)
 	for _, g := range p.Groups() {
 		sets[g.Cluster] = append(sets[g.Cluster], p.set(g))
@@ -319,15 +319,15 @@ func (p *picture) clusters() []api.ClusterMap {
 	}
 	out := []api.ClusterMap{}
 	for _, name := range slices.Sorted(maps.Keys(sets)) {
-		c := api.ClusterMap{ClusterName: name, Sets: sets[name], Reach: p.reach(name, p.census.clusters[name])}
+		c := api.ClusterMap{ClusterName: name, Sets: sets[name], Reach: p.reach(name, p.stats.clusters[name])}
 		slices.SortFunc(c.Sets, func(a, b api.BrokerMap) int { return cmp.Compare(a.BrokerName, b.BrokerName) })
 		out = append(out, c)
 	}
 	return out
 }
 
-func (p *picture) set(g *registry.Group) api.BrokerMap {
-	out := api.BrokerMap{BrokerName: g.Name, State: well, Topics: p.census.topics[g.Name], Members: p.leftMembers(g.Name)}
+func (p *analysis) set(g *registry.Group) api.BrokerMap {
+	out := api.BrokerMap{BrokerName: g.Name, State: well, Topics: p.stats.topics[g.Name], Members: p.leftMembers(g.Name)}
 	for i, m := range g.Members {
 		x := p.Member(g, m)
 		on := onMap(&x)
@@ -363,7 +363,7 @@ func onMap(m *api.Member) api.BrokerOnMap {
 }
 
 // leftMembers returns the members of a broker that left and whose place is free.
-func (p *picture) leftMembers(broker string) []api.BrokerOnMap {
+func (p *analysis) leftMembers(broker string) []api.BrokerOnMap {
 	out := []api.BrokerOnMap{}
 	g := p.Group(broker)
 	for _, l := range p.left {

@@ -24,9 +24,9 @@ func (ts Topics) single() bool {
 // 10 to 60 s. A new topic comes alone, and a long list may come in several parts.
 const fullRound = 3 * round
 
-// listing is the topics that a member has registered in this full round or in the last one. What it
+// recentTopics is the topics that a member has registered in this full round or in the last one. What it
 // named in neither has left the broker.
-type listing struct {
+type recentTopics struct {
 	// topics has each topic once: first those of the latest registration, then the others of
 	// this round, then the others of the last one.
 	topics         []*Listed
@@ -34,9 +34,9 @@ type listing struct {
 	since, began   time.Time // start of the last round and of this one
 }
 
-// add returns the listing after a registration, and an index of its topics. There is no index if
-// the listing began with the same names in the same order, as it usually does.
-func (l listing) add(s *Snapshot, ts Topics, now time.Time) (listing, index[*Listed]) {
+// add returns the list after a registration, and an index of its topics. There is no index if
+// the list began with the same names in the same order, as it usually does.
+func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.began.IsZero():
 		l.since, l.began = now, now
@@ -60,8 +60,8 @@ func (l listing) add(s *Snapshot, ts Topics, now time.Time) (listing, index[*Lis
 	return l, index[*Listed]{}
 }
 
-// reorder is add for other topics than those with which the listing began.
-func (l listing) reorder(s *Snapshot, ts Topics, before []*Listed) (listing, index[*Listed]) {
+// reorder is add for other topics than those with which the list began.
+func (l recentTopics) reorder(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
 	var x index[*Listed]
 	own, topics := new(owner), make([]*Listed, len(ts))
 	for i := range ts {
@@ -88,9 +88,9 @@ func (l listing) reorder(s *Snapshot, ts Topics, before []*Listed) (listing, ind
 	return l, x
 }
 
-// complete reports whether a listing would have a topic that the broker has here, because neither of
+// complete reports whether the list would have a topic that the broker has here, because neither of
 // them is new.
-func (s *Snapshot) complete(l *listing, t *Topic, now time.Time) bool {
+func (s *Snapshot) complete(l *recentTopics, t *Topic, now time.Time) bool {
 	since := latest(latest(l.since, s.reg.pauses.excusedUntil()), time.UnixMilli(t.ChangedMillis))
 	return now.Sub(since) >= fullRound
 }
@@ -111,7 +111,7 @@ func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 	counted := false
 	for _, m := range s.Group(broker).Members {
 		l := s.LiveOf(m)
-		if l.counts && (l.Lists(t.Name) || !s.complete(&l.listing, t, now)) {
+		if l.counts && (l.Lists(t.Name) || !s.complete(&l.recentTopics, t, now)) {
 			return false
 		}
 		counted = counted || l.counts

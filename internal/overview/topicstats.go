@@ -11,9 +11,9 @@ import (
 	"fingerpost/registry"
 )
 
-// census is the topics at one revision by what clients can do with them. Topics that brokers make
+// topicStats counts the topics at one revision by what clients can do with them. Topics that brokers make
 // for themselves are not in it.
-type census struct {
+type topicStats struct {
 	revision uint64
 	all      api.Reach
 	clusters map[string]*api.Reach
@@ -47,8 +47,8 @@ const (
 	silent    = "silent"    // not a block yet
 )
 
-func count(v *convert.View) *census {
-	c := &census{revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), topics: make(map[string]int), open: make(map[string]bool), types: make(map[string]int)}
+func count(v *convert.View) *topicStats {
+	c := &topicStats{revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), topics: make(map[string]int), open: make(map[string]bool), types: make(map[string]int)}
 	type key struct {
 		queues *registry.QueueData
 		closed bool // on purpose, which wiped queues do not tell
@@ -88,7 +88,7 @@ func count(v *convert.View) *census {
 	return c
 }
 
-func (c *census) add(v *convert.View, a *alike) {
+func (c *topicStats) add(v *convert.View, a *alike) {
 	a.writable = v.Writable(a.Topic)
 	if !a.writable {
 		a.blocks = c.blocksOf(v, a.Topic)
@@ -140,7 +140,7 @@ func takesWrites(s *registry.Snapshot, topic string, q registry.QueueData) bool 
 
 // blocksOf returns why topics are not writable. A topic that brokers registered without write
 // permission or queues is closed on purpose, unless a broker has closed all of its topics.
-func (c *census) blocksOf(v *convert.View, t *registry.Topic) (out []block) {
+func (c *topicStats) blocksOf(v *convert.View, t *registry.Topic) (out []block) {
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
@@ -162,7 +162,7 @@ func (c *census) blocksOf(v *convert.View, t *registry.Topic) (out []block) {
 
 // orderBlocks returns the brokers that the order configuration of a topic names although they take
 // no messages to it.
-func (c *census) orderBlocks(v *convert.View, t *registry.Topic) (out []block) {
+func (c *topicStats) orderBlocks(v *convert.View, t *registry.Topic) (out []block) {
 	order, _ := v.KV(registry.OrderNamespace, t.Name)
 	for entry := range strings.SplitSeq(strings.TrimRight(order.Value, ";"), ";") {
 		broker, count, _ := strings.Cut(entry, ":")

@@ -12,55 +12,55 @@ import (
 )
 
 const (
-	// maxHeadings is the maximum number of headlines that are remembered.
-	maxHeadings = 2000
-	// joinFor is the time within which stories of the same kind are one headline. If there was other
-	// news since, it is joinOver, because the last news has to be the first headline.
-	joinFor  = time.Minute
-	joinOver = 10 * time.Second
+	// maxEntries is the maximum number of headlines that are remembered.
+	maxEntries = 2000
+	// joinFor is the time within which summaries of the same kind become one headline.
+	joinFor = time.Minute
+	// joinPastOthers replaces joinFor once another headline has followed, so that the latest change stays on top.
+	joinPastOthers = 10 * time.Second
 )
 
-// heading is a headline with its cause, and its story, which is nil after joinFor.
-type heading struct {
+// entry is a headline with its cause, and its summary, which is nil after joinFor.
+type entry struct {
 	api.Headline
-	Cause api.Cause
-	story *headline.Story
+	Cause   api.Cause
+	summary *headline.Summary
 }
 
-// tell adds a story, or joins it to one of the last minute. A broker that leaves, comes and leaves
+// addHeadline adds a summary, or joins it to one of the last minute. A broker that leaves, comes and leaves
 // again has three headlines.
-func (d *day) tell(s *headline.Story, revision string, at time.Time, cause registry.Cause) {
+func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, cause registry.Cause) {
 	if s == nil || s.Minor {
 		return
 	}
-	for i := len(d.News) - 1; i >= 0 && d.News[i].story != nil; i-- {
+	for i := len(d.News) - 1; i >= 0 && d.News[i].summary != nil; i-- {
 		h := &d.News[i]
 		if at.Sub(h.Time.Time) > joinFor {
-			h.story = nil
+			h.summary = nil
 			continue
 		}
-		if i < len(d.News)-1 && at.Sub(h.Time.Time) > joinOver {
+		if i < len(d.News)-1 && at.Sub(h.Time.Time) > joinPastOthers {
 			continue
 		}
-		if event := h.story.Event(); h.story.Join(s) {
-			if h.story.Event() != event { // the rest of a broker followed, as it did for others before
-				s = h.story
+		if event := h.summary.Event(); h.summary.Join(s) {
+			if h.summary.Event() != event { // the rest of a broker followed, as it did for others before
+				s = h.summary
 				d.News = slices.Delete(d.News, i, i+1)
 				continue
 			}
-			joined := h.story.Headline()
+			joined := h.summary.Headline()
 			h.What, h.Detail, h.Kind = joined.What, joined.Detail, joined.Kind
 			return
 		}
-		if h.story.Full() || slices.ContainsFunc(s.Names(), func(n string) bool { return slices.Contains(h.story.Names(), n) }) {
+		if h.summary.Full() || slices.ContainsFunc(s.Names(), func(n string) bool { return slices.Contains(h.summary.Names(), n) }) {
 			break
 		}
 	}
-	h := heading{s.Headline(), convert.Cause(cause), s}
+	h := entry{s.Headline(), convert.Cause(cause), s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
 	d.forgetRepeats(&h, headline.ByHand(cause))
 	d.News = append(d.News, h)
-	if n := len(d.News) - maxHeadings; n > 0 {
+	if n := len(d.News) - maxEntries; n > 0 {
 		d.News = slices.Delete(d.News, 0, n)
 	}
 }
@@ -68,8 +68,8 @@ func (d *day) tell(s *headline.Story, revision string, at time.Time, cause regis
 // forgetRepeats leaves only the first of the headlines of the last hour that say the same as h. A
 // broker that starts again and again would hide everything else. People may repeat themselves if the
 // details differ.
-func (d *day) forgetRepeats(h *heading, byHand bool) {
-	same := func(x heading) bool {
+func (d *day) forgetRepeats(h *entry, byHand bool) {
+	same := func(x entry) bool {
 		return x.What.Template == h.What.Template && h.Time.Sub(x.Time.Time) < time.Hour && reflect.DeepEqual(x.What.Values, h.What.Values) &&
 			(!byHand || reflect.DeepEqual(x.Detail, h.Detail))
 	}
@@ -81,13 +81,13 @@ func (d *day) forgetRepeats(h *heading, byHand bool) {
 // judge marks the headlines of the last minute that tell of a cause for which clients cannot write
 // or read, and of one for which they soon cannot.
 func (d *day) judge(incidents []api.Incident) {
-	for i := len(d.News) - 1; i >= 0 && d.News[i].story != nil; i-- {
+	for i := len(d.News) - 1; i >= 0 && d.News[i].summary != nil; i-- {
 		h := &d.News[i]
 		if h.Level == bad || h.Kind != "gone" && h.Kind != "stopped" && h.Kind != "late" {
 			continue
 		}
 		for _, x := range incidents {
-			if slices.ContainsFunc(x.BrokerNames, func(b string) bool { return slices.Contains(h.story.Names(), b) }) {
+			if slices.ContainsFunc(x.BrokerNames, func(b string) bool { return slices.Contains(h.summary.Names(), b) }) {
 				h.Level = x.Level
 				break // the worst is the first
 			}
@@ -113,8 +113,8 @@ func (w *Watcher) Before(t time.Time) []api.ChangeSet {
 	return out
 }
 
-// news returns the last n headlines until a moment, newest first.
-func (d *day) news(until time.Time, n int) []api.Headline {
+// headlines returns the last n headlines until a moment, newest first.
+func (d *day) headlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
 	for _, h := range slices.Backward(d.News) {
 		if len(out) == n {

@@ -12,18 +12,18 @@ import (
 	"fingerpost/registry"
 )
 
-// StoryOf returns the most important thing that a change set did, or nil if nobody needs to know.
-func StoryOf(c *registry.Change) *Story {
+// Summarize returns the most important thing that a change set did, or nil if nobody needs to know.
+func Summarize(c *registry.Change) *Summary {
 	if c.Cause.Action == "restore" {
 		return nil // it was there before the restart
 	}
-	t := teller{c: c}
+	t := summarizer{c: c}
 	for _, op := range c.Server {
-		t.tell(eventOf[api.KindServer][op], "")
+		t.add(eventOf[api.KindServer][op], "")
 	}
 	t.members()
 	for _, x := range c.WritePerms {
-		if s := t.tell(eventOf[api.KindWritePerm][x.Op], x.Broker); s != nil {
+		if s := t.add(eventOf[api.KindWritePerm][x.Op], x.Broker); s != nil {
 			s.topics = x.Topics
 		}
 	}
@@ -53,14 +53,14 @@ var eventOf = map[string]map[registry.Op]*event{
 	},
 }
 
-// LateStory returns the story of a broker that has sent no heartbeat for half of its timeout.
-func LateStory(broker string, last time.Time) *Story {
-	return &Story{event: brokerLate, names: []string{broker}, why: []api.Sentence{lang.Say("last heartbeat at {at}", "at", last)}}
+// LateHeartbeat returns the summary of a broker that has sent no heartbeat for half of its timeout.
+func LateHeartbeat(broker string, last time.Time) *Summary {
+	return &Summary{event: brokerLate, names: []string{broker}, why: []api.Sentence{lang.Say("last heartbeat at {at}", "at", last)}}
 }
 
-// RestartStory returns the story of a broker to which writes had been stopped before a restart.
-func RestartStory(broker string) *Story {
-	return &Story{event: writesAllowed, names: []string{broker}, why: []api.Sentence{lang.Say("the name server restarted")}}
+// WipeLostAtRestart returns the summary of a broker to which writes had been stopped before a restart.
+func WipeLostAtRestart(broker string) *Summary {
+	return &Summary{event: writesAllowed, names: []string{broker}, why: []api.Sentence{lang.Say("the name server restarted")}}
 }
 
 // byThemselves are the actions of brokers, services and the server.
@@ -74,21 +74,21 @@ func ByHand(c registry.Cause) bool {
 	return c.Actor != "" && (c.Face == "dashboard" || c.Face != "server" && !byThemselves[c.Action])
 }
 
-// teller finds the story of a change set.
-type teller struct {
+// summarizer finds the summary of a change set.
+type summarizer struct {
 	c    *registry.Change
-	best *Story
-	seen map[string]bool // names of the best story, once there are several
+	best *Summary
+	seen map[string]bool // names of the best summary, once there are several
 }
 
-// tell returns the story to which the name was added, or nil if there is a more important one.
-func (t *teller) tell(e *event, name string, why ...api.Sentence) *Story {
+// add returns the summary to which the name was added, or nil if there is a more important one.
+func (t *summarizer) add(e *event, name string, why ...api.Sentence) *Summary {
 	if len(name) > maxName {
 		name = strings.ToValidUTF8(name[:maxName], "") + "…"
 	}
 	switch {
 	case t.best == nil || e.rank < t.best.rank:
-		t.best, t.seen = &Story{event: e, why: why}, make(map[string]bool)
+		t.best, t.seen = &Summary{event: e, why: why}, make(map[string]bool)
 	case e.rank > t.best.rank:
 		return nil
 	case !t.seen[name]:
@@ -101,7 +101,7 @@ func (t *teller) tell(e *event, name string, why ...api.Sentence) *Story {
 	return t.best
 }
 
-func (t *teller) members() {
+func (t *summarizer) members() {
 	if len(t.c.Members) == 0 {
 		return
 	}
@@ -129,7 +129,7 @@ func (t *teller) members() {
 		case m.Detail != "":
 			why = []api.Sentence{lang.Say(m.Detail, m.Args...)}
 		}
-		s := t.tell(e, m.Broker, why...)
+		s := t.add(e, m.Broker, why...)
 		if s == nil {
 			continue
 		}
@@ -233,8 +233,8 @@ func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 }
 
 // topics tells of topics if there is nothing more important. Those that brokers and consumers make
-// for themselves are no news beside others.
-func (t *teller) topics() {
+// for themselves are left out when other topics changed too.
+func (t *summarizer) topics() {
 	if t.best != nil && t.best.rank < topicLeft.rank {
 		return // there may be very many
 	}
@@ -254,7 +254,7 @@ func (t *teller) topics() {
 	}
 }
 
-func (t *teller) topic(name string, x *registry.TopicChange) {
+func (t *summarizer) topic(name string, x *registry.TopicChange) {
 	e := topicChanged
 	var why []api.Sentence
 	switch {
@@ -270,22 +270,22 @@ func (t *teller) topic(name string, x *registry.TopicChange) {
 		e = permChanged
 		why = []api.Sentence{lang.Say("from {perm2} to {perm}", "perm", convert.PermText(x.After.Perm), "perm2", convert.PermText(x.Before.Perm))}
 	}
-	if s := t.tell(e, name, why...); s != nil && !slices.Contains(s.on, x.Broker) {
+	if s := t.add(e, name, why...); s != nil && !slices.Contains(s.on, x.Broker) {
 		s.on = append(s.on, x.Broker)
 	}
 }
 
-func (t *teller) peer(x *registry.PeerChange) {
+func (t *summarizer) peer(x *registry.PeerChange) {
 	var why []api.Sentence
 	if x.Detail != "" {
 		why = []api.Sentence{lang.Say("{text}", "text", x.Detail)}
 	}
-	if s := t.tell(eventOf[api.KindPeer][x.Op], x.Peer, why...); s != nil {
+	if s := t.add(eventOf[api.KindPeer][x.Op], x.Peer, why...); s != nil {
 		s.Serious = x.Op == registry.OpUnreachable || x.Op == registry.OpDiverged
 	}
 }
 
-func (t *teller) tables() {
+func (t *summarizer) tables() {
 	for i := range t.c.KV {
 		x := &t.c.KV[i]
 		if x.Namespace == registry.OrderNamespace {
@@ -293,16 +293,16 @@ func (t *teller) tables() {
 			if x.Op == registry.OpChanged && len(x.Before)+len(x.After) < 100 {
 				why = []api.Sentence{lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before)}
 			}
-			t.tell(orderChanged, x.Key, why...)
+			t.add(orderChanged, x.Key, why...)
 			continue
 		}
-		t.tell(eventOf[api.KindKV][x.Op], x.Namespace+"/"+x.Key)
+		t.add(eventOf[api.KindKV][x.Op], x.Namespace+"/"+x.Key)
 	}
 	for _, x := range t.c.Config {
 		if x.Key == "advertise.addresses" { // up to 64 KiB, too long for a headline
-			t.tell(settingChanged, x.Key)
+			t.add(settingChanged, x.Key)
 			continue
 		}
-		t.tell(settingChanged, x.Key, lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before))
+		t.add(settingChanged, x.Key, lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before))
 	}
 }
