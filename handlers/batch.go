@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // maxBatchBody is the maximum size in bytes of a request for many routes or heartbeats.
@@ -33,7 +34,7 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 		return reply{}, err
 	}
 	c.query.set("topic", body.Topics...)
-	c.query.set("zone", valueOr(body.Zone, ""))
+	c.query.set("zone", generic.ValueOr(body.Zone, ""))
 	c.query.set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
 	if body.Advertised {
 		c.query.set("advertised", "true")

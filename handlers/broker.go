@@ -9,6 +9,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -97,7 +98,7 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 		}
 	}
 	var out api.BrokerList
-	names, pg := page(c, sortedKeys(sets), self)
+	names, pg := page(c, generic.SortedKeys(sets), self)
 	out.Page, out.Items = pg, make([]api.BrokerSet, 0, len(names))
 	for _, n := range names {
 		out.Items = append(out.Items, sets[n])

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // code is the meaning of a problem's code, and what to do.
@@ -68,7 +69,7 @@ var catalogue = map[string]code{
 // Problems returns what all codes mean, in English, sorted by code.
 func Problems() []api.Problem {
 	var out []api.Problem
-	for _, c := range sortedKeys(catalogue) {
+	for _, c := range generic.SortedKeys(catalogue) {
 		row := catalogue[c]
 		out = append(out, api.Problem{Code: c, Status: row.status, Title: row.title, Help: row.help})
 	}

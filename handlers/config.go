@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 )
@@ -59,10 +60,10 @@ func (h *Handler) patchConfig(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	c.subject = strings.Join(sortedKeys(body), ",")
+	c.subject = strings.Join(generic.SortedKeys(body), ",")
 	values := make(map[string]*string, len(body))
 	var bad []fieldError
-	for _, k := range sortedKeys(body) {
+	for _, k := range generic.SortedKeys(body) {
 		switch v := body[k].(type) {
 		case nil:
 			values[k] = nil

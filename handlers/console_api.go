@@ -9,6 +9,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
 )
@@ -65,7 +66,7 @@ func (a *consoleAPI) afterFirstPoll(read handlerFunc) handlerFunc {
 		if err := c.AcquireSlot(); err != nil {
 			return reply{}, err
 		}
-		a.Source.RetainOffline(mapped(a.Overview.Left(), func(l overview.Left) string { return l.Name }))
+		a.Source.RetainOffline(generic.Map(a.Overview.Left(), func(l overview.Left) string { return l.Name }))
 		return read(c)
 	}
 }

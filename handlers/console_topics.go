@@ -10,6 +10,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -134,7 +135,7 @@ func topicCell(t *api.TopicOnBroker) string {
 	if t.Order {
 		parts = append(parts, "order")
 	}
-	for _, name := range sortedKeys(t.Attributes) {
+	for _, name := range generic.SortedKeys(t.Attributes) {
 		parts = append(parts, name+"="+t.Attributes[name])
 	}
 	return strings.Join(parts, ",")

@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // digestOfBody returns the hash of a response body for its ETag, which is the same on servers with equal content.
@@ -20,18 +21,18 @@ func stableState(c *call, body any) any {
 	case api.BrokerSet:
 		return stableBrokerSet(c, b)
 	case api.BrokerList:
-		b.Items = mapped(b.Items, func(x api.BrokerSet) api.BrokerSet { return stableBrokerSet(c, x) })
+		b.Items = generic.Map(b.Items, func(x api.BrokerSet) api.BrokerSet { return stableBrokerSet(c, x) })
 		body = b
 	case api.Topic:
 		b.TopicSummary = stableTopic(b.TopicSummary)
 		return b
 	case api.TopicList:
-		b.Items = mapped(b.Items, stableTopic)
+		b.Items = generic.Map(b.Items, stableTopic)
 		body = b
 	case api.Explanation:
 		b.Brokers = slices.Clone(b.Brokers)
 		for i := range b.Brokers {
-			b.Brokers[i].Members = mapped(b.Brokers[i].Members, func(x api.Member) api.Member { return stableMember(c, x) })
+			b.Brokers[i].Members = generic.Map(b.Brokers[i].Members, func(x api.Member) api.Member { return stableMember(c, x) })
 		}
 		body = b
 	}
@@ -52,7 +53,7 @@ func stableMember(c *call, m api.Member) api.Member {
 
 func stableBrokerSet(c *call, s api.BrokerSet) api.BrokerSet {
 	s.Digest = "" // it covers data versions that this server has counted
-	s.Revision, s.Members = "", mapped(s.Members, func(x api.Member) api.Member { return stableMember(c, x) })
+	s.Revision, s.Members = "", generic.Map(s.Members, func(x api.Member) api.Member { return stableMember(c, x) })
 	return s
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/registry"
 )
 
@@ -20,7 +21,7 @@ func TestGuideIsComplete(t *testing.T) {
 			t.Fatal(err)
 		}
 		text := string(b)
-		for _, c := range sortedKeys(catalogue) {
+		for _, c := range generic.SortedKeys(catalogue) {
 			if !slices.Contains(spare, c) && !strings.Contains(text, "`"+c+"`") {
 				t.Errorf("%s does not name the code %s", page, c)
 			}

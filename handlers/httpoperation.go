@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // operation is a route of a server.
@@ -51,7 +52,7 @@ func (o *operation) key() operationKey { return operationKey{method: o.Method, p
 func (o *operation) inAPI() bool { return strings.HasPrefix(o.Pattern, apiPrefix) }
 
 // Params returns the names of the query parameters, sorted.
-func (o *operation) Params() []string { return sortedKeys(o.params) }
+func (o *operation) Params() []string { return generic.SortedKeys(o.params) }
 
 // Offers reports whether the description lists a value for a parameter.
 func (o *operation) Offers(param, value string) bool {

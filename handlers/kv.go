@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
@@ -65,7 +66,7 @@ func (h *Handler) getNamespace(c *call) (reply, error) {
 	out := api.KVTable{Namespace: ns, Table: registry.Values(m), Revision: c.revision(c.snap.Revision)}
 	return reply{body: out, table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "REVISION")
-		for _, k := range sortedKeys(m) {
+		for _, k := range generic.SortedKeys(m) {
 			tb.Row(k, m[k].Value, c.revision(m[k].Revision))
 		}
 		return tb

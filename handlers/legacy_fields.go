@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -70,7 +71,7 @@ func translateDocs(settings []api.ConfigItem) {
 }
 
 func (a *legacyAPI) brokerSets(c *call, sets []api.BrokerSet) []api.BrokerSet {
-	return mapped(sets, func(set api.BrokerSet) api.BrokerSet { return a.brokerSet(c, set) })
+	return generic.Map(sets, func(set api.BrokerSet) api.BrokerSet { return a.brokerSet(c, set) })
 }
 
 func (a *legacyAPI) brokerSet(c *call, set api.BrokerSet) api.BrokerSet {

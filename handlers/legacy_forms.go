@@ -5,6 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // stateExpired is the first release's word for [convert.StateGone].
@@ -32,7 +33,7 @@ func (a *legacyAPI) withForms(c *call, rep reply) reply {
 	case api.Peer:
 		rep.body = legacyPeer(b)
 	case api.PeerList:
-		b.Items = mapped(b.Items, legacyPeer)
+		b.Items = generic.Map(b.Items, legacyPeer)
 		rep.body = b
 	case api.PeerDiff:
 		b.Peer = legacyPeer(b.Peer)
@@ -68,7 +69,7 @@ func legacyPeer(p api.Peer) api.Peer {
 }
 
 func setLegacyTypes(c *call, peers *api.PeerResults) {
-	for _, result := range valueOr(peers, api.PeerResults{}).Results {
+	for _, result := range generic.ValueOr(peers, api.PeerResults{}).Results {
 		setLegacyType(c, result.Problem)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/texttable"
 )
@@ -82,7 +83,7 @@ func (a *legacyAPI) getWritePerm(c *call) (reply, error) {
 	etag := c.contentTag(a.Brokers.Version(c, c.snap).digest, out)
 	out.Revision = c.revision(c.snap.Revision)
 	return reply{body: out, etag: etag, table: func() *texttable.Table {
-		wiped := valueOr(out.Wiped, api.WritePermCause{})
+		wiped := generic.ValueOr(out.Wiped, api.WritePermCause{})
 		tb := texttable.New("BROKER", "WRITE", "TOPICS", "WRITABLE", "SINCE", "BY")
 		tb.Row(out.BrokerName, out.WritePerm, out.TopicCount, out.WritableTopicCount, wiped.At, wiped.Actor)
 		return tb

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/negotiate"
 	"fingerpost/openapi"
 )
@@ -34,7 +35,7 @@ func (a *legacyAPI) problemPage(c *call) (reply, error) {
 	i := slices.IndexFunc(all, func(p api.Problem) bool { return p.Code == name })
 	if i < 0 {
 		p := newProblem("no-such-endpoint", "There is no error code {code}.", "code", name)
-		p.suggestions = nearest(name, mapped(all, func(p api.Problem) string { return p.Code }))
+		p.suggestions = nearest(name, generic.Map(all, func(p api.Problem) string { return p.Code }))
 		return reply{}, p
 	}
 	title := l.Text(all[i].Title)

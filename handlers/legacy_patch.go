@@ -11,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -68,7 +69,7 @@ func (a *legacyAPI) decodeMemberPatch(c *call) (*memberPatch, error) {
 	patch := &memberPatch{MemberPatch: body}
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(raw.Bytes(), &fields) // has just been decoded
-	for _, name := range sortedKeys(fields) {
+	for _, name := range generic.SortedKeys(fields) {
 		switch {
 		case string(fields[name]) != "null":
 		case name == "haServerAddr":
@@ -114,12 +115,12 @@ func (a *legacyAPI) applyPatch(c *call, name string, id int64, patch *memberPatc
 
 // mergeInto returns the patched registration, without its topics and its timeout.
 func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
-	m.Addr = valueOr(p.BrokerAddr, m.Addr)
+	m.Addr = generic.ValueOr(p.BrokerAddr, m.Addr)
 	if p.HAServerAddr != nil || p.removesHAAddr {
-		m.HAAddr, m.HasHA = valueOr(p.HAServerAddr, ""), !p.removesHAAddr
+		m.HAAddr, m.HasHA = generic.ValueOr(p.HAServerAddr, ""), !p.removesHAAddr
 	}
 	if p.ZoneName != nil || p.removesZone {
-		m.Zone, m.HasZone = valueOr(p.ZoneName, ""), !p.removesZone
+		m.Zone, m.HasZone = generic.ValueOr(p.ZoneName, ""), !p.removesZone
 	}
 	if p.EnableActingMaster != nil {
 		m.Acting = registry.ActingOff
@@ -171,7 +172,7 @@ func patchedTopic(t api.TopicConfig, patch *api.TopicConfigPatch) api.TopicConfi
 	t.WriteQueueNums = cmp.Or(patch.WriteQueueNums, t.WriteQueueNums)
 	t.Perm = cmp.Or(patch.Perm, t.Perm)
 	t.TopicSysFlag = cmp.Or(patch.TopicSysFlag, t.TopicSysFlag)
-	t.Order = valueOr(patch.Order, t.Order)
+	t.Order = generic.ValueOr(patch.Order, t.Order)
 	if t.Attributes == nil {
 		t.Attributes = make(map[string]string)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // setLegacyType makes the type of a problem, which may be nil, a link to its page.
@@ -23,7 +24,7 @@ func formatLegacyProblem(c *call, p *api.Problem) (contentType string, body []by
 	}
 	body = fmt.Appendf(nil, "error: %s\n", p.Error())
 	for _, e := range p.Errors {
-		body = fmt.Appendf(body, "error: %s: %s: %s\n", cmp.Or(valueOr(e.Pointer, e.Parameter), "body"), e.Code, e.Detail)
+		body = fmt.Appendf(body, "error: %s: %s: %s\n", cmp.Or(generic.ValueOr(e.Pointer, e.Parameter), "body"), e.Code, e.Detail)
 	}
 	for _, name := range p.Suggestions {
 		body = fmt.Appendf(body, "hint: %s\n", name)

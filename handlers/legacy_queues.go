@@ -5,6 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -42,7 +43,7 @@ func (a *legacyAPI) putTopicPart(c *call) (reply, error) {
 		ReadQueues:  *body.ReadQueueNums,
 		WriteQueues: *body.WriteQueueNums,
 		Perm:        *body.Perm,
-		SysFlag:     valueOr(body.TopicSysFlag, 0),
+		SysFlag:     generic.ValueOr(body.TopicSysFlag, 0),
 	}}
 	if q.ReadQueues == 0 && q.WriteQueues == 0 {
 		return reply{}, wrongBody("validation-failed", []fieldError{{

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/negotiate"
 )
 
@@ -153,8 +154,8 @@ func exportLines(c *call, x *api.Export) []api.ExportLine {
 	for i := range x.Topics {
 		lines = append(lines, api.ExportLine{Topic: &x.Topics[i]})
 	}
-	for _, namespace := range sortedKeys(x.KV) {
-		for _, key := range sortedKeys(x.KV[namespace]) {
+	for _, namespace := range generic.SortedKeys(x.KV) {
+		for _, key := range generic.SortedKeys(x.KV[namespace]) {
 			e, _ := c.snap.KV(namespace, key)
 			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.revision(e.Revision)}
 			lines = append(lines, api.ExportLine{KV: &entry})

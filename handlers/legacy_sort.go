@@ -10,6 +10,7 @@ import (
 
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/internal/watch"
 )
@@ -17,7 +18,7 @@ import (
 // sortedPage returns the indexes of a page in the order of the parameter sort, and the cursor of the next page.
 func sortedPage(c *call, names []string, limit int) (indexes []int, next string) {
 	keyOf, direction := sortOrder(c)
-	keys, after := mapped(names, keyOf), c.query.one("after")
+	keys, after := generic.Map(names, keyOf), c.query.one("after")
 	for i, key := range keys {
 		if after == "" || strings.Compare(key, after) == direction {
 			indexes = append(indexes, i)

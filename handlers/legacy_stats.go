@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/texttable"
 )
@@ -51,7 +52,7 @@ func (a *legacyAPI) statsHandler() handlerFunc {
 
 func statsTable(stats api.Stats) *texttable.Table {
 	tb := texttable.New("SERIES", "KIND", "VALUE", "LAST")
-	for _, name := range sortedKeys(stats.Series) {
+	for _, name := range generic.SortedKeys(stats.Series) {
 		series, last := stats.Series[name], ""
 		if n := len(series.Points); n > 0 {
 			last = strconv.FormatFloat(series.Points[n-1], 'f', -1, 64)

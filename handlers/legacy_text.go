@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/texttable"
 )
@@ -26,7 +27,7 @@ func (a *legacyAPI) withText(c *call, rep reply) reply {
 		tb = rep.table()
 		tb.Note("lasts %s", b.Lasts)
 	case api.WritePermChanged:
-		tb = a.PeerLists.WithResults(legacyWritePermTable(b), valueOr(b.PeerResults, api.PeerResults{}))
+		tb = a.PeerLists.WithResults(legacyWritePermTable(b), generic.ValueOr(b.PeerResults, api.PeerResults{}))
 	case api.ClusterList:
 		tb = rep.table()
 		tb.Note("revision %s  total %d", b.Revision, b.Total)

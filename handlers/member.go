@@ -12,6 +12,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -62,15 +63,15 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	ttl := timeoutOf(valueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
-	agent, v := c.r.UserAgent(), valueOr(body.DataVersion, api.DataVersion{})
+	ttl := timeoutOf(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
+	agent, v := c.r.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
 	reg := registry.Registration{Takeover: takeover, KeepVersion: body.DataVersion == nil, MemberInfo: registry.MemberInfo{
 		Cluster: body.ClusterName, Addr: body.BrokerAddr, Name: name, ID: id, HAAddr: body.HAServerAddr, HasHA: body.HAServerAddr != "",
-		Zone: valueOr(body.ZoneName, ""), HasZone: body.ZoneName != nil, Version: registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
+		Zone: generic.ValueOr(body.ZoneName, ""), HasZone: body.ZoneName != nil, Version: registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
 		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.who.Name,
 		Service:  !body.AnswersTools && !h.policy.allAnswerTools,
 		Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
-	}, Filters: valueOr(body.FilterServerList, nil), HasFilters: body.FilterServerList != nil}
+	}, Filters: generic.ValueOr(body.FilterServerList, nil), HasFilters: body.FilterServerList != nil}
 	if body.EnableActingMaster {
 		reg.Acting = registry.ActingOn
 	}
@@ -214,13 +215,13 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 	}
 	var bad []fieldError
 	topics := make(registry.Topics, 0, len(table))
-	for _, name := range sortedKeys(table) {
+	for _, name := range generic.SortedKeys(table) {
 		t := table[name]
 		if *t.ReadQueueNums == 0 && *t.WriteQueueNums == 0 {
 			bad = append(bad, noQueues("topicConfigTable", name))
 		}
 		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: registry.QueueSpec{
-			ReadQueues: *t.ReadQueueNums, WriteQueues: *t.WriteQueueNums, Perm: valueOr(t.Perm, registry.PermReadWrite), SysFlag: valueOr(t.TopicSysFlag, 0),
+			ReadQueues: *t.ReadQueueNums, WriteQueues: *t.WriteQueueNums, Perm: generic.ValueOr(t.Perm, registry.PermReadWrite), SysFlag: generic.ValueOr(t.TopicSysFlag, 0),
 		}})
 	}
 	if len(bad) > 0 {

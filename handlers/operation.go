@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi/generic"
 )
 
 // Operation describes a route.
@@ -29,7 +30,7 @@ func Operations() []*Operation {
 		}
 	}
 	sortOperations(all)
-	return mapped(all, func(o *operation) *Operation {
+	return generic.Map(all, func(o *operation) *Operation {
 		return &Operation{Method: o.Method, Pattern: o.Pattern, Role: o.Role, Params: strings.Join(o.Params(), " ")}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -29,8 +30,8 @@ func pageOfSize[T any](c *call, all []T, name func(T) string, size int) ([]T, ap
 	p := c.whole(len(all))
 	if paginate := c.overrides.paginate; paginate != nil {
 		var indexes []int
-		indexes, p.Next = paginate(mapped(all, name), limit)
-		return mapped(indexes, func(i int) T { return all[i] }), p
+		indexes, p.Next = paginate(generic.Map(all, name), limit)
+		return generic.Map(indexes, func(i int) T { return all[i] }), p
 	}
 	first := 0
 	if after != "" {

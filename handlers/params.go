@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 )
@@ -105,7 +106,7 @@ func parseQuery(raw string, params queryParams) (q query, err error) {
 		return q, newProblem("malformed-query", "The query string is invalid: {reason}.", "reason", err)
 	}
 	var unknown []fieldError
-	for _, name := range sortedKeys(q.values) {
+	for _, name := range generic.SortedKeys(q.values) {
 		switch schema := params[name]; {
 		case schema != nil:
 			q.check(name, schema)
@@ -124,7 +125,7 @@ func parseQuery(raw string, params queryParams) (q query, err error) {
 
 // names lists the parameters for a message.
 func (p queryParams) names() string {
-	names := slices.DeleteFunc(sortedKeys(p), func(name string) bool { return p[name].deprecated })
+	names := slices.DeleteFunc(generic.SortedKeys(p), func(name string) bool { return p[name].deprecated })
 	if !slices.Contains(names, "format") {
 		names = append(names, "format")
 	}
@@ -143,7 +144,7 @@ func (q *query) check(name string, schema *paramSchema) {
 	case schema.Type == "boolean":
 		q.flag(name)
 	case schema.Type == "integer":
-		q.number(name, 0, valueOr(schema.Minimum, math.MinInt), valueOr(schema.Maximum, math.MaxInt))
+		q.number(name, 0, generic.ValueOr(schema.Minimum, math.MinInt), generic.ValueOr(schema.Maximum, math.MaxInt))
 	case len(schema.Enum) > 0:
 		q.word(name, schema.Enum...)
 	default:

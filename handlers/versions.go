@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/registry"
 )
 
@@ -15,7 +16,7 @@ func topicVersion(c *call, s *registry.Snapshot) version {
 	if t == nil {
 		return version{}
 	}
-	registered := mapped(t.Queues(), func(q registry.QueueData) registry.TopicConfig {
+	registered := generic.Map(t.Queues(), func(q registry.QueueData) registry.TopicConfig {
 		config, _ := s.Registered(q.Broker, t.Name)
 		return config
 	})
@@ -36,7 +37,7 @@ func brokerVersion(c *call, s *registry.Snapshot) version {
 	if g == nil {
 		return version{}
 	}
-	registrations := mapped(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
+	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
 	isWiped := s.Wiped(g.Name) != nil
 	return version{digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name))}
 }
