@@ -8,23 +8,24 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
 // wantsAdvertised reports whether the caller has requested advertised addresses.
-func wantsAdvertised(c *call) bool { return c.query.flag("advertised") }
+func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
 
 // withRequestedAddresses returns a route with advertised addresses if the caller wants them.
-func withRequestedAddresses(c *call, rt *registry.Route) *registry.Route {
+func withRequestedAddresses(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if !wantsAdvertised(c) {
 		return rt
 	}
-	return advertise.Of(c.snap).Route(rt)
+	return advertise.Of(c.Snap).Route(rt)
 }
 
 // advertiseNotes explains which members of a group may be unreachable under their advertised addresses.
-func advertiseNotes(c *call, g *registry.Group) []api.Note {
-	table := advertise.Of(c.snap)
+func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
+	table := advertise.Of(c.Snap)
 	if table == nil {
 		return nil
 	}
@@ -33,17 +34,17 @@ func advertiseNotes(c *call, g *registry.Group) []api.Note {
 		e := table.Entry(advertise.Broker{Name: g.Name, ID: m.ID, Addr: m.Addr})
 		switch {
 		case e.Advertised.Rule == "":
-			notes = append(notes, c.note("advertise-no-rule",
+			notes = append(notes, c.Note("advertise-no-rule",
 				"No rule matches {broker}, so its registered address {address} is advertised.",
 				"broker", nameAndID(e.Broker), "address", m.Addr))
 		case e.Advertised.Err != nil:
-			notes = append(notes, c.note("advertise-rule-failed",
+			notes = append(notes, c.Note("advertise-rule-failed",
 				"Rule {rule} yields no address for {broker}, so its registered address {address} is advertised: {error}.",
 				"rule", e.Advertised.Rule, "broker", nameAndID(e.Broker), "address", m.Addr,
 				"error", convert.RuleError(e.Advertised.Err)))
 		}
 		if other, ok := duplicateOf(table, e); ok {
-			notes = append(notes, c.note("advertise-duplicate",
+			notes = append(notes, c.Note("advertise-duplicate",
 				"{broker} and {other} are both advertised as {address}, so requests can reach the wrong broker.",
 				"broker", nameAndID(e.Broker), "other", nameAndID(other), "address", e.Advertised.Addr))
 		}

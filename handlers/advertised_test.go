@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 	"fingerpost/web"
 )
@@ -99,7 +100,7 @@ func TestClientRequestsAdvertisedAddresses(t *testing.T) {
 		}
 	}
 	for name, result := range results {
-		if got := string(encodeJSON(result)); !strings.Contains(got, "outer:10911") {
+		if got := string(httpapi.EncodeJSON(result)); !strings.Contains(got, "outer:10911") {
 			t.Errorf("%s returned %s", name, got)
 		}
 	}
@@ -167,7 +168,7 @@ func TestAdvertiseProblems(t *testing.T) {
 	})
 	const cause = `broker name "bad@name" cannot be part of a host name`
 	if bad := explanation.Brokers[0]; bad.Members[0].Advertised.Error.Text != cause || !strings.Contains(bad.Notes[0].Detail, cause) {
-		t.Errorf("the cause is missing in %s", encodeJSON(bad))
+		t.Errorf("the cause is missing in %s", httpapi.EncodeJSON(bad))
 	}
 	expectEqual(t, "metric", counts(), map[string]float64{"no-rule": 1, "rule-failed": 1, "duplicate": 2})
 }

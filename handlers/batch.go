@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 )
 
@@ -25,23 +26,23 @@ const maxBatchBody = 256 << 10
 //	@Success	200	{object}	api.RouteList	"the routes"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes/query [post]
-func (h *Handler) queryRoutes(c *call) (reply, error) {
-	body, err := decode[api.RouteQuery](c, maxBatchBody)
+func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
+	body, err := httpapi.Decode[api.RouteQuery](c, maxBatchBody)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if err := c.AcquireSlot(); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	c.query.set("topic", body.Topics...)
-	c.query.set("zone", generic.ValueOr(body.Zone, ""))
-	c.query.set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
+	c.Query.Set("topic", body.Topics...)
+	c.Query.Set("zone", generic.ValueOr(body.Zone, ""))
+	c.Query.Set("actingMaster", cmp.Or(body.ActingMaster, "auto"))
 	if body.Advertised {
-		c.query.set("advertised", "true")
+		c.Query.Set("advertised", "true")
 	}
 	c.Refresh()
 	rep, err := h.listRoutes(c)
-	rep.readOnly = true
+	rep.ReadOnly = true
 	return rep, err
 }
 
@@ -54,30 +55,30 @@ func (h *Handler) queryRoutes(c *call) (reply, error) {
 //	@Param	body	body	api.HeartbeatBatch	true	"the brokers"
 //	@Success	200	{object}	api.BeatResults	"the result of each heartbeat"
 //	@Router	/api/v1/heartbeats [post]
-func (h *Handler) beatMembers(c *call) (reply, error) {
-	body, err := decode[api.HeartbeatBatch](c, maxBatchBody)
+func (h *Handler) beatMembers(c *httpapi.Call) (httpapi.Reply, error) {
+	body, err := httpapi.Decode[api.HeartbeatBatch](c, maxBatchBody)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	c.subject = strconv.Itoa(len(body.Members)) + " members"
-	out := api.BeatResults{Revision: c.revision(c.snap.Revision)}
+	c.Subject = strconv.Itoa(len(body.Members)) + " members"
+	out := api.BeatResults{Revision: c.Revision(c.Snap.Revision)}
 	for _, m := range body.Members {
 		result := api.BeatResult{BrokerName: m.BrokerName, BrokerID: *m.BrokerID, Status: http.StatusOK}
 		if result.Pulse, err = h.renewMember(c, m); err != nil {
-			result.Problem = problemOf(err).render(c.Language(), c.id)
+			result.Problem = problemOf(err).Render(c.Language(), c.RequestID)
 			result.Status = result.Problem.Status
 		}
 		out.Items = append(out.Items, result)
 	}
-	return reply{body: out}, nil
+	return httpapi.Reply{Body: out}, nil
 }
 
 // renewMember handles one heartbeat.
-func (h *Handler) renewMember(c *call, m api.MemberBeat) (*api.Pulse, error) {
-	if !c.who.MayRegister(m.BrokerName) {
-		allowed := strings.Join(c.who.Brokers, ", ")
-		return nil, newProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
-			"user", c.who.Name, "allowed", allowed, "broker", m.BrokerName)
+func (h *Handler) renewMember(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, error) {
+	if !c.Who.MayRegister(m.BrokerName) {
+		allowed := strings.Join(c.Who.Brokers, ", ")
+		return nil, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
+			"user", c.Who.Name, "allowed", allowed, "broker", m.BrokerName)
 	}
 	l, err := h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, claim(c))
 	if err != nil {
@@ -90,6 +91,6 @@ func (h *Handler) renewMember(c *call, m api.MemberBeat) (*api.Pulse, error) {
 		ExpiresAt:           api.TimeOf(l.ExpiresAt()),
 		DataVersion:         version,
 		Changed:             m.DataVersion != nil && *m.DataVersion != version,
-		Revision:            c.revision(c.snap.Revision),
+		Revision:            c.Revision(c.Snap.Revision),
 	}, nil
 }

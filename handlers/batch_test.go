@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -25,7 +26,7 @@ func TestQueryRoutesHasNoPages(t *testing.T) {
 	expectEqual(t, "first broker in the zone", got.Items[0].Route.BrokerDatas[0].BrokerName, "b")
 
 	query.Topics = append(query.Topics, "one-too-many")
-	e.do("POST", v1+"/routes/query", string(encodeJSON(query))).problem(t, 400, "validation-failed")
+	e.do("POST", v1+"/routes/query", string(httpapi.EncodeJSON(query))).problem(t, 400, "validation-failed")
 	e.do("POST", v1+"/routes/query", `{"topics":[]}`).problem(t, 400, "validation-failed")
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -24,9 +25,9 @@ const (
 // missingFromRegistry are the problems that a server which is behind cannot know to be true.
 var missingFromRegistry = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
 
-func behindProblem() *problem {
-	p := newProblem("name-server-not-ready", "This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
-	p.retryAfter = time.Second
+func behindProblem() *httpapi.Problem {
+	p := httpapi.NewProblem("name-server-not-ready", "This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
+	p.RetryAfter = time.Second
 	return p
 }
 
@@ -37,9 +38,9 @@ func (e confirmedError) Unwrap() error { return e.error }
 
 // unlessBehind replaces the error of a read that found nothing, if this server is behind and no peer has
 // confirmed it.
-func (h *Handler) unlessBehind(c *call, err error) error {
+func (h *Handler) unlessBehind(c *httpapi.Call, err error) error {
 	_, confirmed := errors.AsType[confirmedError](err)
-	foundNothing := c.isRead() && slices.Contains(missingFromRegistry, problemOf(err).code)
+	foundNothing := c.IsRead() && slices.Contains(missingFromRegistry, problemOf(err).Code)
 	if foundNothing && !confirmed && h.deps.Peers.Behind() {
 		return behindProblem()
 	}
@@ -56,13 +57,13 @@ func (h *Handler) pollInterval() time.Duration {
 
 // peerRoute returns a peer's route as selected by the query. It returns nil if this server's registry
 // decides, and fails if no peer answers for a topic that is unknown here. answered is whether a peer did.
-func (h *Handler) peerRoute(c *call, topic string) (rt *registry.Route, answered bool, err error) {
+func (h *Handler) peerRoute(c *httpapi.Call, topic string) (rt *registry.Route, answered bool, err error) {
 	if !h.deps.Peers.Behind() {
 		return nil, false, nil
 	}
-	rt, err = withoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(topic) })
+	rt, err = httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(topic) })
 	switch {
-	case err != nil && c.snap.Topic(topic) == nil:
+	case err != nil && c.Snap.Topic(topic) == nil:
 		return nil, false, behindProblem()
 	case rt == nil:
 		return nil, err == nil, nil
@@ -73,14 +74,14 @@ func (h *Handler) peerRoute(c *call, topic string) (rt *registry.Route, answered
 }
 
 // peerRoutes is peerRoute for several topics.
-func (h *Handler) peerRoutes(c *call, topics []string) (map[string]*registry.Route, error) {
+func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
 	routes := make(map[string]*registry.Route, len(topics))
 	began := time.Now()
 	for _, topic := range topics {
-		if time.Since(began) > peerBatchTimeout || c.r.Context().Err() != nil {
+		if time.Since(began) > peerBatchTimeout || c.Request.Context().Err() != nil {
 			return nil, behindProblem()
 		}
 		var err error
@@ -92,12 +93,12 @@ func (h *Handler) peerRoutes(c *call, topics []string) (map[string]*registry.Rou
 }
 
 // peerGroups is like peerRoute for all brokers.
-func (h *Handler) peerGroups(c *call) ([]*registry.Group, error) {
+func (h *Handler) peerGroups(c *httpapi.Call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	groups, err := withoutSlot(c, h.deps.Peers.Groups)
-	if err != nil && len(c.snap.Groups()) == 0 {
+	groups, err := httpapi.WithoutSlot(c, h.deps.Peers.Groups)
+	if err != nil && len(c.Snap.Groups()) == 0 {
 		return nil, behindProblem()
 	}
 	return groups, nil
@@ -115,7 +116,7 @@ func withoutActing(rt *registry.Route) *registry.Route {
 }
 
 // peerRouteTable is routeTable for a peer's route, which does not tell the state of brokers.
-func peerRouteTable(c *call, topic string, rt *registry.Route) *texttable.Table {
+func peerRouteTable(c *httpapi.Call, topic string, rt *registry.Route) *texttable.Table {
 	tb := newRouteTable()
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -98,7 +99,7 @@ func TestLongPollFollowsThePeer(t *testing.T) {
 
 func TestStreamHoldsItsSnapshotBack(t *testing.T) {
 	e, _ := newEnvBehind(t)
-	stream := e.openStream("snapshot&kind=topic&topic=Orders", http.Header{"Accept": {typeNDJSON}})
+	stream := e.openStream("snapshot&kind=topic&topic=Orders", http.Header{"Accept": {httpapi.MediaNDJSON}})
 	stream.until(t, "hello")
 	e.broker("broker-a", 0, "127.0.0.1:1", "Orders")
 	if got := stream.until(t, "bookmark"); !strings.HasPrefix(got, `{"event":"snapshot"`) || !strings.Contains(got, "Orders") {

@@ -9,28 +9,29 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 
 // findBroker returns the broker group named in the path.
-func findBroker(c *call) (*registry.Group, error) {
-	name := c.param("brokerName")
-	if g := c.snap.Group(name); g != nil {
+func findBroker(c *httpapi.Call) (*registry.Group, error) {
+	name := c.Param("brokerName")
+	if g := c.Snap.Group(name); g != nil {
 		return g, nil
 	}
 	var names []string
-	for _, g := range c.snap.Groups() {
+	for _, g := range c.Snap.Groups() {
 		names = append(names, g.Name)
 	}
-	p := newProblem("broker-not-found", "No broker {broker} is registered.", "broker", name)
-	p.suggestions = nearest(name, names)
+	p := httpapi.NewProblem("broker-not-found", "No broker {broker} is registered.", "broker", name)
+	p.Suggestions = httpapi.Nearest(name, names)
 	return nil, p
 }
 
 // goneMembers returns the members that left within the last day and are not back.
-func (h *Handler) goneMembers(c *call, v *convert.View) []api.Member {
+func (h *Handler) goneMembers(c *httpapi.Call, v *convert.View) []api.Member {
 	out := []api.Member{}
 	for _, l := range h.deps.Overview.Left() {
 		out = append(out, v.GoneMember(&l.MemberInfo, l.At, l.Reason))
@@ -48,12 +49,12 @@ func (h *Handler) goneMembers(c *call, v *convert.View) []api.Member {
 //	@Success	204	"they are forgotten"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/gone [delete]
-func (h *Handler) forgetBroker(c *call) (reply, error) {
-	name := c.param("brokerName")
+func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("brokerName")
 	if !h.deps.Overview.Forget(name) {
-		return reply{}, newProblem("broker-not-found", "Broker {broker} has no offline members.", "broker", name)
+		return httpapi.Reply{}, httpapi.NewProblem("broker-not-found", "Broker {broker} has no offline members.", "broker", name)
 	}
-	return reply{status: http.StatusNoContent}, nil
+	return httpapi.Reply{Status: http.StatusNoContent}, nil
 }
 
 // listBrokers returns the broker sets.
@@ -71,10 +72,10 @@ func (h *Handler) forgetBroker(c *call) (reply, error) {
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.BrokerList	"the broker sets"
 //	@Router	/api/v1/brokers [get]
-func (h *Handler) listBrokers(c *call) (reply, error) {
-	clusters, zones := c.query.all("cluster"), c.query.all("zone")
-	states := c.query.words("state", "live", "late", "gone", "all")
-	sources := c.query.words("source", "remoting", "rest")
+func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
+	clusters, zones := c.Query.All("cluster"), c.Query.All("zone")
+	states := c.Query.Words("state", "live", "late", "gone", "all")
+	sources := c.Query.Words("source", "remoting", "rest")
 	fits := func(m api.Member) bool {
 		return matches(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
 			(len(zones) == 0 || m.ZoneName != nil && slices.ContainsFunc(zones, func(z string) bool { return strings.EqualFold(z, *m.ZoneName) })) &&
@@ -83,7 +84,7 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 	}
 	v := h.view(c)
 	sets := make(map[string]api.BrokerSet)
-	for _, g := range c.snap.Groups() {
+	for _, g := range c.Snap.Groups() {
 		set := v.BrokerSet(g)
 		set.Members = slices.DeleteFunc(set.Members, func(m api.Member) bool { return !fits(m) })
 		if len(set.Members) > 0 {
@@ -98,14 +99,14 @@ func (h *Handler) listBrokers(c *call) (reply, error) {
 		}
 	}
 	var out api.BrokerList
-	names, pg := page(c, generic.SortedKeys(sets), self)
+	names, pg := httpapi.Page(c, generic.SortedKeys(sets), httpapi.OwnName)
 	out.Page, out.Items = pg, make([]api.BrokerSet, 0, len(names))
 	for _, n := range names {
 		out.Items = append(out.Items, sets[n])
 	}
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := h.notePartialWipes(c, memberTable(out.Items...), out.Items...)
-		noteTotal(tb, out.Page, len(out.Items))
+		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
 }
@@ -167,14 +168,14 @@ func stateText(m api.Member) string {
 //	@Success	200	{object}	api.BrokerSet	"the broker set"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName} [get]
-func (h *Handler) getBroker(c *call) (reply, error) {
+func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 	g, err := findBroker(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	set := h.view(c).BrokerSet(g)
 	table := func() *texttable.Table { return h.notePartialWipes(c, memberTable(set), set) }
-	return reply{body: set, version: brokerVersion(c, c.snap).digest, table: table}, nil
+	return httpapi.Reply{Body: set, Version: brokerVersion(c, c.Snap).Digest, Table: table}, nil
 }
 
 // getMember returns a broker.
@@ -189,20 +190,20 @@ func (h *Handler) getBroker(c *call) (reply, error) {
 //	@Success	200	{object}	api.Member	"the member"
 //	@Failure	404	{object}	api.Problem	"broker-not-found, member-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [get]
-func (h *Handler) getMember(c *call) (reply, error) {
+func (h *Handler) getMember(c *httpapi.Call) (httpapi.Reply, error) {
 	g, err := findBroker(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	id, err := memberID(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	for _, m := range g.Members {
 		if m.ID == id {
 			member := h.view(c).Member(g, m)
-			return reply{body: member, etag: c.contentTag(memberVersion(c, c.snap).digest, member)}, nil
+			return httpapi.Reply{Body: member, ETag: c.ContentETag(memberVersion(c, c.Snap).Digest, member)}, nil
 		}
 	}
-	return reply{}, newProblem("member-not-found", "Broker {broker} has no id {id}.", "broker", g.Name, "id", id)
+	return httpapi.Reply{}, httpapi.NewProblem("member-not-found", "Broker {broker} has no id {id}.", "broker", g.Name, "id", id)
 }

@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -21,17 +22,17 @@ import (
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.ClusterList	"the clusters"
 //	@Router	/api/v1/clusters [get]
-func (h *Handler) listClusters(c *call) (reply, error) {
-	matching := slices.DeleteFunc(c.snap.ClusterNames(), func(name string) bool { return !matches(c, name) })
-	names, pg := page(c, matching, self)
+func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
+	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matches(c, name) })
+	names, pg := httpapi.Page(c, matching, httpapi.OwnName)
 	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
 		clusters = append(clusters, v.Cluster(name))
 	}
-	return reply{
-		body:  api.ClusterList{Revision: pg.Revision, Total: pg.Total, Items: clusters, Next: pg.Next},
-		table: func() *texttable.Table { return clusterTable(clusters, pg) },
+	return httpapi.Reply{
+		Body:  api.ClusterList{Revision: pg.Revision, Total: pg.Total, Items: clusters, Next: pg.Next},
+		Table: func() *texttable.Table { return clusterTable(clusters, pg) },
 	}, nil
 }
 
@@ -41,7 +42,7 @@ func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
 	for _, c := range clusters {
 		tb.Row(c.ClusterName, len(c.BrokerNames), c.MemberCount, c.MasterCount, c.TopicCount, c.Zones, c.Health, c.BrokerNames)
 	}
-	noteTotal(tb, pg, len(clusters))
+	httpapi.NoteTotal(tb, pg, len(clusters))
 	return tb
 }
 
@@ -55,16 +56,16 @@ func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
 //	@Success	200	{object}	api.Cluster	"the cluster"
 //	@Failure	404	{object}	api.Problem	"cluster-not-found"
 //	@Router	/api/v1/clusters/{cluster} [get]
-func (h *Handler) getCluster(c *call) (reply, error) {
-	name := c.param("cluster")
-	if c.snap.Clusters()[name] == nil {
-		p := newProblem("cluster-not-found", "No broker of cluster {cluster} is registered.", "cluster", strconv.Quote(name))
-		p.suggestions = nearest(name, c.snap.ClusterNames())
-		return reply{}, p
+func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("cluster")
+	if c.Snap.Clusters()[name] == nil {
+		p := httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.", "cluster", strconv.Quote(name))
+		p.Suggestions = httpapi.Nearest(name, c.Snap.ClusterNames())
+		return httpapi.Reply{}, p
 	}
 	v := h.view(c)
 	cluster := v.Cluster(name)
-	return reply{body: cluster, table: func() *texttable.Table { return clusterMemberTable(v, cluster) }}, nil
+	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return clusterMemberTable(v, cluster) }}, nil
 }
 
 // clusterMemberTable returns a table of a cluster's brokers, followed by their problems.
@@ -91,13 +92,13 @@ func clusterMemberTable(v *convert.View, cluster api.Cluster) *texttable.Table {
 //	@Success	200	{object}	api.ClusterInfo	"the brokers and clusters"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/cluster-info [get]
-func (h *Handler) getClusterInfo(c *call) (reply, error) {
+func (h *Handler) getClusterInfo(c *httpapi.Call) (httpapi.Reply, error) {
 	groups, err := h.peerGroups(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if groups == nil {
-		groups = c.snap.Groups()
+		groups = c.Snap.Groups()
 	}
-	return reply{body: h.view(c).ClusterInfoOf(groups)}, nil
+	return httpapi.Reply{Body: h.view(c).ClusterInfoOf(groups)}, nil
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -84,8 +85,8 @@ func TestFormsHaveTheirOwnETags(t *testing.T) {
 func TestEveryWriteIsConditional(t *testing.T) {
 	ops := newEnv(t, withConsole).h.server.Operations()
 	for _, x := range examples {
-		i := slices.IndexFunc(ops, func(o *operation) bool { return o.Method+" "+o.Pattern == x.op })
-		if ops[i].action == "" {
+		i := slices.IndexFunc(ops, func(o *httpapi.Operation) bool { return o.Method+" "+o.Pattern == x.op })
+		if ops[i].Action == "" {
 			continue
 		}
 		e := furnished(t)

@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
@@ -22,19 +23,19 @@ import (
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.Config	"the settings"
 //	@Router	/api/v1/config [get]
-func (h *Handler) getConfig(c *call) (reply, error) {
+func (h *Handler) getConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	version := h.deps.Settings.Version()
 	out := api.Config{Items: []api.ConfigItem{}}
 	for _, i := range h.deps.Settings.Items() {
-		if matches(c, i.Key) && c.passes(i.Key) {
+		if matches(c, i.Key) && c.PassesFilter(i.Key) {
 			out.Items = append(out.Items, i)
 		}
 	}
-	out.Page = c.whole(len(out.Items))
-	return reply{body: out, etag: c.revisionTag(version), table: func() *texttable.Table {
+	out.Page = c.SinglePage(len(out.Items))
+	return httpapi.Reply{Body: out, ETag: c.RevisionETag(version), Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "SOURCE", "DEFAULT")
 		for _, i := range out.Items {
-			if !i.Deprecated || i.Source != "default" || i.Key == c.query.one("match") {
+			if !i.Deprecated || i.Source != "default" || i.Key == c.Query.One("match") {
 				tb.Row(i.Key, i.Value, i.Source, i.Default)
 			}
 		}
@@ -55,14 +56,14 @@ func (h *Handler) getConfig(c *call) (reply, error) {
 //	@Failure	428	{object}	api.Problem	"precondition-required"
 //	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/config [patch]
-func (h *Handler) patchConfig(c *call) (reply, error) {
-	body, err := decode[map[string]any](c, maxBody)
+func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
+	body, err := httpapi.Decode[map[string]any](c, httpapi.MaxBody)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	c.subject = strings.Join(generic.SortedKeys(body), ",")
+	c.Subject = strings.Join(generic.SortedKeys(body), ",")
 	values := make(map[string]*string, len(body))
-	var bad []fieldError
+	var bad []httpapi.FieldError
 	for _, k := range generic.SortedKeys(body) {
 		switch v := body[k].(type) {
 		case nil:
@@ -70,33 +71,33 @@ func (h *Handler) patchConfig(c *call) (reply, error) {
 		case string, json.Number, bool:
 			values[k] = new(fmt.Sprint(v))
 		default:
-			bad = append(bad, fieldError{pointer: pointerTo(k), code: "wrong-type", detail: lang.Say("must be a string, a number, true, false or null")})
+			bad = append(bad, httpapi.FieldError{Pointer: httpapi.PointerTo(k), Code: "wrong-type", Detail: lang.Say("must be a string, a number, true, false or null")})
 		}
 	}
 	if len(bad) > 0 {
-		return reply{}, wrongBody("validation-failed", bad)
+		return httpapi.Reply{}, httpapi.WrongBody("validation-failed", bad)
 	}
 	version, err := h.configCondition(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	if c.r.Header.Get("If-Match") == "" && c.who.Method == auth.Session {
-		return reply{}, &problem{code: "precondition-required"} // the page may show old values
+	if c.Request.Header.Get("If-Match") == "" && c.Who.Method == auth.Session {
+		return httpapi.Reply{}, &httpapi.Problem{Code: "precondition-required"} // the page may show old values
 	}
-	out, err := h.deps.Settings.Patch(values, version, c.dry, c.cause())
+	out, err := h.deps.Settings.Patch(values, version, c.DryRun, c.Cause())
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	c.Refresh()
-	out.DryRun, out.Revision = c.dry, c.revision(c.snap.Revision)
-	return reply{body: out, etag: c.revisionTag(h.deps.Settings.Version())}, nil
+	out.DryRun, out.Revision = c.DryRun, c.Revision(c.Snap.Revision)
+	return httpapi.Reply{Body: out, ETag: c.RevisionETag(h.deps.Settings.Version())}, nil
 }
 
 // configCondition returns the version that the settings must still have when they are changed, or 0 for any.
-func (h *Handler) configCondition(c *call) (uint64, error) {
-	if !c.isConditionalWrite() || c.mustExist() {
+func (h *Handler) configCondition(c *httpapi.Call) (uint64, error) {
+	if !c.IsConditionalWrite() || c.MustExist() {
 		return 0, nil
 	}
 	current := h.deps.Settings.Version()
-	return current, c.checkVersion(version{digest: c.revision(current)})
+	return current, c.CheckVersion(httpapi.Version{Digest: c.Revision(current)})
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 )
 
 // listConnections returns the connections to the remoting port.
@@ -16,10 +17,10 @@ import (
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Success	200	{object}	api.ConnectionList	"the connections"
 //	@Router	/api/v1/connections [get]
-func (h *Handler) listConnections(c *call) (reply, error) {
+func (h *Handler) listConnections(c *httpapi.Call) (httpapi.Reply, error) {
 	all := h.deps.Connections()
 	slices.SortFunc(all, func(a, b api.Connection) int { return strings.Compare(a.ID, b.ID) })
 	var out api.ConnectionList
-	out.Items, out.Page = page(c, all, func(x api.Connection) string { return x.ID })
-	return reply{body: out}, nil
+	out.Items, out.Page = httpapi.Page(c, all, func(x api.Connection) string { return x.ID })
+	return httpapi.Reply{Body: out}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -31,7 +32,7 @@ type Console interface {
 
 // consoleRouter is a [Console] that adds its own operations, as that of package consolehttp does.
 type consoleRouter interface {
-	Routes(r chi.Router, revealsTopics func(handlerFunc) handlerFunc, topicVersion versionFunc)
+	Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc)
 }
 
 // mountConsole adds the operations of the console, if there is one.

@@ -9,6 +9,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/console/topicplan"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
@@ -40,31 +41,31 @@ type consoleAPI struct {
 
 // Routes adds the operations. revealsTopics guards reads that list topics, and topicVersion is the target of
 // If-Match.
-func (a *consoleAPI) Routes(r chi.Router, revealsTopics func(handlerFunc) handlerFunc, topicVersion versionFunc) {
-	const v1 = apiPrefix
+func (a *consoleAPI) Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc) {
+	const v1 = httpapi.Prefix
 
-	viewer := r.With(require(auth.Viewer))
-	viewer.Get(v1+"/groups", serve(revealsTopics(a.afterFirstPoll(a.listConsumerGroups))))
-	viewer.Get(v1+"/groups/{group}", serve(revealsTopics(a.afterFirstPoll(a.getConsumerGroup))))
-	viewer.Get(v1+"/traffic/topics", serve(revealsTopics(a.afterFirstPoll(a.listTopicTraffic))))
-	viewer.Get(v1+"/traffic/brokers", serve(a.afterFirstPoll(a.listBrokerTraffic)))
-	viewer.Get("/metrics/brokers", serveAnyQuery(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
+	viewer := r.With(httpapi.Require(auth.Viewer))
+	viewer.Get(v1+"/groups", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.listConsumerGroups))))
+	viewer.Get(v1+"/groups/{group}", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.getConsumerGroup))))
+	viewer.Get(v1+"/traffic/topics", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.listTopicTraffic))))
+	viewer.Get(v1+"/traffic/brokers", httpapi.Serve(a.afterFirstPoll(a.listBrokerTraffic)))
+	viewer.Get("/metrics/brokers", httpapi.ServeAnyQuery(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
 
-	admin := r.With(require(auth.Admin))
-	admin.With(writes("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", serve(a.putTopicOnBrokers))
-	admin.With(writes("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", serve(a.deleteTopicOnBrokers))
+	admin := r.With(httpapi.Require(auth.Admin))
+	admin.With(httpapi.Writes("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", httpapi.Serve(a.putTopicOnBrokers))
+	admin.With(httpapi.Writes("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", httpapi.Serve(a.deleteTopicOnBrokers))
 }
 
 // afterFirstPoll delays a read until the console has polled the brokers once. The request holds no slot
 // while it waits.
-func (a *consoleAPI) afterFirstPoll(read handlerFunc) handlerFunc {
-	return func(c *call) (reply, error) {
-		ctx, cancel := c.untilClose()
+func (a *consoleAPI) afterFirstPoll(read httpapi.Handler) httpapi.Handler {
+	return func(c *httpapi.Call) (httpapi.Reply, error) {
+		ctx, cancel := c.UntilClose()
 		defer cancel()
 		c.ReleaseSlot()
 		a.Source.Wait(ctx)
 		if err := c.AcquireSlot(); err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 		a.Source.RetainOffline(generic.Map(a.Overview.Left(), func(l overview.Left) string { return l.Name }))
 		return read(c)

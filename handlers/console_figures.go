@@ -7,13 +7,14 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 
 // matching returns the items whose names match the query.
-func matching[T any](c *call, all []T, name func(T) string) []T {
-	pattern := cmp.Or(c.query.one("match"), "*")
+func matching[T any](c *httpapi.Call, all []T, name func(T) string) []T {
+	pattern := cmp.Or(c.Query.One("match"), "*")
 	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !convert.Match(pattern, name(x)) })
 }
 
@@ -30,18 +31,18 @@ func matching[T any](c *call, all []T, name func(T) string) []T {
 //	@Success	200	{object}	api.ConsumerGroupList	"the groups"
 //	@x-role	"viewer"
 //	@Router	/api/v1/groups [get]
-func (a *consoleAPI) listConsumerGroups(c *call) (reply, error) {
+func (a *consoleAPI) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.ConsumerGroupList
 	name := func(g api.ConsumerGroup) string { return g.Group }
-	groups := matching(c, a.Source.Groups(c.r.Context(), a.Overview.LeftByTopic()), name)
-	if c.query.flag("attention") {
+	groups := matching(c, a.Source.Groups(c.Request.Context(), a.Overview.LeftByTopic()), name)
+	if c.Query.Flag("attention") {
 		groups = slices.DeleteFunc(groups, func(g api.ConsumerGroup) bool { return g.Attention == "" })
 	}
-	out.Items, out.Page = page(c, groups, name)
+	out.Items, out.Page = httpapi.Page(c, groups, name)
 	out.BrokerIssues = a.brokerIssues(c)
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := groupTable(out.Items...)
-		noteTotal(tb, out.Page, len(out.Items))
+		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		issues := slices.Clone(out.BrokerIssues)
 		for _, g := range out.Items {
 			issues = append(issues, g.BrokerIssues...)
@@ -52,8 +53,8 @@ func (a *consoleAPI) listConsumerGroups(c *call) (reply, error) {
 }
 
 // brokerIssues returns the brokers whose master cannot be read, without waiting for them again.
-func (a *consoleAPI) brokerIssues(c *call) (issues []api.BrokerIssue) {
-	ctx, cancel := context.WithCancel(c.r.Context())
+func (a *consoleAPI) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
+	ctx, cancel := context.WithCancel(c.Request.Context())
 	cancel()
 	for _, b := range a.Source.Brokers(ctx) {
 		if b.Issue != nil {
@@ -72,14 +73,14 @@ func (a *consoleAPI) brokerIssues(c *call) (issues []api.BrokerIssue) {
 //	@Success	200	{string}	string	"the metrics"
 //	@x-role	"viewer"
 //	@Router	/metrics/brokers [get]
-func (a *consoleAPI) scrapeBrokers(c *call) (reply, error) {
+func (a *consoleAPI) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	var masters []registry.MemberInfo
 	for _, l := range a.Overview.Left() {
 		if l.ID == 0 && !l.Service {
 			masters = append(masters, l.MemberInfo)
 		}
 	}
-	return c.delegate(a.Source.Metrics(masters))
+	return c.Delegate(a.Source.Metrics(masters))
 }
 
 // getConsumerGroup returns a consumer group.
@@ -92,17 +93,17 @@ func (a *consoleAPI) scrapeBrokers(c *call) (reply, error) {
 //	@Failure	404	{object}	api.Problem	"group-not-found"
 //	@x-role	"viewer"
 //	@Router	/api/v1/groups/{group} [get]
-func (a *consoleAPI) getConsumerGroup(c *call) (reply, error) {
-	name := c.param("group")
-	g, ok := a.Source.Group(c.r.Context(), name, a.Overview.LeftByTopic())
+func (a *consoleAPI) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("group")
+	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.LeftByTopic())
 	if ok {
-		return reply{body: g, table: func() *texttable.Table { return queueTable(g) }}, nil
+		return httpapi.Reply{Body: g, Table: func() *texttable.Table { return queueTable(g) }}, nil
 	}
 	if issues := a.brokerIssues(c); len(issues) > 0 {
-		return reply{}, newProblem("group-not-found", "Group {group} was not found, but not all brokers can be read: {reason}",
+		return httpapi.Reply{}, httpapi.NewProblem("group-not-found", "Group {group} was not found, but not all brokers can be read: {reason}",
 			"group", name, "reason", issueText(issues[0]))
 	}
-	return reply{}, newProblem("group-not-found", "No broker has offsets or consumers for group {group}.", "group", name)
+	return httpapi.Reply{}, httpapi.NewProblem("group-not-found", "No broker has offsets or consumers for group {group}.", "group", name)
 }
 
 // listTopicTraffic lists the traffic of topics.
@@ -116,11 +117,11 @@ func (a *consoleAPI) getConsumerGroup(c *call) (reply, error) {
 //	@Success	200	{object}	api.TopicTrafficList	"the topics"
 //	@x-role	"viewer"
 //	@Router	/api/v1/traffic/topics [get]
-func (a *consoleAPI) listTopicTraffic(c *call) (reply, error) {
+func (a *consoleAPI) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.TopicTrafficList
 	name := func(t api.TopicTraffic) string { return t.Topic }
-	out.Items, out.Page = page(c, matching(c, a.Source.Topics(c.r.Context(), a.Overview.LeftByTopic()), name), name)
-	return reply{body: out}, nil
+	out.Items, out.Page = httpapi.Page(c, matching(c, a.Source.Topics(c.Request.Context(), a.Overview.LeftByTopic()), name), name)
+	return httpapi.Reply{Body: out}, nil
 }
 
 // listBrokerTraffic lists the masters with their traffic.
@@ -131,7 +132,7 @@ func (a *consoleAPI) listTopicTraffic(c *call) (reply, error) {
 //	@Success	200	{object}	api.BrokerTrafficList	"the masters"
 //	@x-role	"viewer"
 //	@Router	/api/v1/traffic/brokers [get]
-func (a *consoleAPI) listBrokerTraffic(c *call) (reply, error) {
-	all := a.Source.Brokers(c.r.Context())
-	return reply{body: api.BrokerTrafficList{Page: c.whole(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
+func (a *consoleAPI) listBrokerTraffic(c *httpapi.Call) (httpapi.Reply, error) {
+	all := a.Source.Brokers(c.Request.Context())
+	return httpapi.Reply{Body: api.BrokerTrafficList{Page: c.SinglePage(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
 }

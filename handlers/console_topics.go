@@ -10,6 +10,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/console/topicplan"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
@@ -32,16 +33,16 @@ import (
 //	@Failure	409	{object}	api.Problem	"conflict"
 //	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [put]
-func (a *consoleAPI) putTopicOnBrokers(c *call) (reply, error) {
-	name := c.param("topic")
+func (a *consoleAPI) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("topic")
 	if !convert.IsTopicName(name) {
-		return reply{}, malformedTopic()
+		return httpapi.Reply{}, malformedTopic()
 	}
-	body, err := decode[api.TopicSettings](c, maxBody)
+	body, err := httpapi.Decode[api.TopicSettings](c, httpapi.MaxBody)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Settings: body, CreateOnly: c.query.flag("createOnly")})
+	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Settings: body, CreateOnly: c.Query.Flag("createOnly")})
 }
 
 // deleteTopicOnBrokers deletes a topic everywhere.
@@ -57,28 +58,28 @@ func (a *consoleAPI) putTopicOnBrokers(c *call) (reply, error) {
 //	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
 //	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]
-func (a *consoleAPI) deleteTopicOnBrokers(c *call) (reply, error) {
-	name := c.param("topic")
+func (a *consoleAPI) deleteTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("topic")
 	// Brokers create pop retry topics with the name %RETRY%GROUP+TOPIC.
 	isPopRetry := strings.HasPrefix(name, convert.RetryPrefix) && convert.IsTopicName(strings.Replace(name, "+", "_", 1))
 	if !convert.IsTopicName(name) && !isPopRetry {
-		return reply{}, malformedTopic()
+		return httpapi.Reply{}, malformedTopic()
 	}
 	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Delete: true})
 }
 
 func malformedTopic() error {
-	return malformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", convert.MaxTopicName)
+	return httpapi.MalformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", convert.MaxTopicName)
 }
 
 // changeOnBrokers completes a request from the query and the overview, and runs it.
-func (a *consoleAPI) changeOnBrokers(c *call, r topicplan.Request) (reply, error) {
-	ctx, cancel := c.untilClose()
+func (a *consoleAPI) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Reply, error) {
+	ctx, cancel := c.UntilClose()
 	defer cancel()
-	mustBeAbsent := c.mustBeAbsent()
+	mustBeAbsent := c.MustBeAbsent()
 	r.CreateOnly = r.CreateOnly || mustBeAbsent
-	r.DryRun, r.Force, r.Language = c.dry, c.query.flag("force"), c.Language()
-	r.Cause = c.cause()
+	r.DryRun, r.Force, r.Language = c.DryRun, c.Query.Flag("force"), c.Language()
+	r.Cause = c.Cause()
 	r.OfflineHolders = a.Overview.LeftWith(r.Topic)
 	for _, left := range a.Overview.Left() {
 		if left.Service {
@@ -92,13 +93,13 @@ func (a *consoleAPI) changeOnBrokers(c *call, r topicplan.Request) (reply, error
 		a.Overview.TopicDeleted(r.Topic, "")
 	}
 	if refusal, ok := errors.AsType[*registry.Error](err); ok && mustBeAbsent && refusal.Kind == registry.Conflict {
-		return reply{}, newProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
+		return httpapi.Reply{}, httpapi.NewProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
 	}
 	status := http.StatusOK
 	if !out.Done && !out.DryRun {
 		status = http.StatusMultiStatus
 	}
-	return reply{status: status, body: out, table: func() *texttable.Table { return stepsTable(out) }}, err
+	return httpapi.Reply{Status: status, Body: out, Table: func() *texttable.Table { return stepsTable(out) }}, err
 }
 
 func stepsTable(out api.TopicSteps) *texttable.Table {

@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
@@ -57,7 +58,7 @@ type Deps struct {
 	// Registerer receives the metrics of the handler.
 	Registerer prometheus.Registerer
 
-	Site Site
+	Site httpapi.Site
 	// MaxWatchers is the maximum number of open websockets and streams.
 	MaxWatchers int
 	// Version describes the program. The handler sets Epoch and the times.

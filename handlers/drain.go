@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -25,7 +26,9 @@ type Drainer interface {
 //	@Tags	server
 //	@Success	200	{object}	api.Drain	"the state and the remaining connections"
 //	@Router	/api/v1/drain [get]
-func (h *Handler) getDrain(*call) (reply, error) { return drainReply(h.drainState()), nil }
+func (h *Handler) getDrain(*httpapi.Call) (httpapi.Reply, error) {
+	return drainReply(h.drainState()), nil
+}
 
 // beginDrain takes the node out of service.
 //
@@ -37,11 +40,11 @@ func (h *Handler) getDrain(*call) (reply, error) { return drainReply(h.drainStat
 //	@Success	200	{object}	api.Drain	"the drain has begun"
 //	@Failure	409	{object}	api.Problem	"conflict"
 //	@Router	/api/v1/drain [put]
-func (h *Handler) beginDrain(c *call) (reply, error) {
+func (h *Handler) beginDrain(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := h.checkDrainable(); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	h.deps.Drain.Begin(c.cause())
+	h.deps.Drain.Begin(c.Cause())
 	return h.getDrain(c)
 }
 
@@ -54,12 +57,12 @@ func (h *Handler) beginDrain(c *call) (reply, error) {
 //	@Success	200	{object}	api.Drain	"the node is in service"
 //	@Failure	409	{object}	api.Problem	"conflict"
 //	@Router	/api/v1/drain [delete]
-func (h *Handler) cancelDrain(c *call) (reply, error) {
+func (h *Handler) cancelDrain(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := h.checkDrainable(); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	if err := h.deps.Drain.Cancel(c.cause()); err != nil {
-		return reply{}, newProblem("conflict", "The remoting port cannot be reopened: {reason}.", "reason", err.Error())
+	if err := h.deps.Drain.Cancel(c.Cause()); err != nil {
+		return httpapi.Reply{}, httpapi.NewProblem("conflict", "The remoting port cannot be reopened: {reason}.", "reason", err.Error())
 	}
 	return h.getDrain(c)
 }
@@ -67,9 +70,9 @@ func (h *Handler) cancelDrain(c *call) (reply, error) {
 func (h *Handler) checkDrainable() error {
 	switch {
 	case h.deps.Drain == nil:
-		return newProblem("conflict", "This server has no remoting port to drain.")
+		return httpapi.NewProblem("conflict", "This server has no remoting port to drain.")
 	case h.stopping.Load():
-		return newProblem("conflict", "The server is already stopping.")
+		return httpapi.NewProblem("conflict", "The server is already stopping.")
 	}
 	return nil
 }
@@ -89,8 +92,8 @@ func (h *Handler) notDraining() error {
 	return h.notStopping()
 }
 
-func drainReply(d api.Drain) reply {
-	return reply{body: d, table: func() *texttable.Table {
+func drainReply(d api.Drain) httpapi.Reply {
+	return httpapi.Reply{Body: d, Table: func() *texttable.Table {
 		var since, deadline string
 		if d.SinceAt != nil && d.DeadlineAt != nil {
 			since, deadline = d.SinceAt.String(), d.DeadlineAt.String()

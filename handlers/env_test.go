@@ -23,13 +23,14 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-const v1 = apiPrefix
+const v1 = httpapi.Prefix
 
 // env is a server on a loopback port with its registry, log and credentials.
 type env struct {
@@ -56,7 +57,7 @@ func newEnv(t testing.TB, opts ...option) *env {
 	d := Deps{
 		Registry: e.reg, Auth: keeper, Settings: e.set,
 		Log:     slog.New(slog.NewJSONHandler(e.log, &slog.HandlerOptions{Level: slog.LevelDebug})),
-		Site:    Site{Loopback: true},
+		Site:    httpapi.Site{Loopback: true},
 		Version: api.Version{Name: "fingerpost", Version: "test", Compatibility: "5.5.0"},
 	}
 	for _, o := range opts {
@@ -340,3 +341,12 @@ func keeperOf(o auth.Options, grants ...string) *auth.Authenticator {
 	}
 	return k
 }
+
+// What callers can rely on.
+const (
+	ifMatch       = "If-Match"
+	ifNoneMatch   = "If-None-Match"
+	sessionCookie = "fingerpost_session"
+	// minRecheck is how soon a long poll notices a change that time alone makes.
+	minRecheck = time.Second
+)

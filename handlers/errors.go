@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -26,15 +27,15 @@ var kinds = map[registry.Kind]string{
 
 // problemOf converts an error to a problem, and completes it from the catalogue. Unknown errors are
 // logged but not shown.
-func problemOf(err error) *problem {
-	p, ok := errors.AsType[*problem](err)
+func problemOf(err error) *httpapi.Problem {
+	p, ok := errors.AsType[*httpapi.Problem](err)
 	if !ok {
 		p = fromRegistry(err)
 	}
-	row := catalogue[p.code]
-	p.status, p.title, p.help = row.status, row.title, row.help
-	if code, ok := remotingCodes[p.code]; ok && p.remotingCode == nil {
-		p.remotingCode = new(int(code))
+	row := catalogue[p.Code]
+	p.Status, p.Title, p.Help = row.status, row.title, row.help
+	if code, ok := remotingCodes[p.Code]; ok && p.RemotingCode == nil {
+		p.RemotingCode = new(int(code))
 	}
 	return p
 }
@@ -52,47 +53,47 @@ var remotingCodes = map[string]wire.ResponseCode{
 }
 
 // fromRegistry returns the problem for the registry's errors in err.
-func fromRegistry(err error) *problem {
+func fromRegistry(err error) *httpapi.Problem {
 	all := registryErrors(err)
 	if len(all) == 0 {
-		return &problem{code: "internal-error", cause: err}
+		return &httpapi.Problem{Code: "internal-error", Cause: err}
 	}
 	p := problemOfKind(all[0])
 	for _, e := range all {
-		if e.Field != "" && len(p.errors) < maxErrors {
-			p.errors = append(p.errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
+		if e.Field != "" && len(p.Errors) < httpapi.MaxErrors {
+			p.Errors = append(p.Errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
 		}
 	}
 	return p
 }
 
-func problemOfKind(e *registry.Error) *problem {
-	p := &problem{code: kinds[e.Kind], cause: e.Err}
+func problemOfKind(e *registry.Error) *httpapi.Problem {
+	p := &httpapi.Problem{Code: kinds[e.Kind], Cause: e.Err}
 	switch e.Kind {
 	case registry.Internal:
 	case registry.Denied:
-		p.remotingCode = new(int(wire.NoPermission))
+		p.RemotingCode = new(int(wire.NoPermission))
 	default:
-		p.remotingCode = new(int(cmp.Or(remotingCodes[p.code], wire.SystemError)))
+		p.RemotingCode = new(int(cmp.Or(remotingCodes[p.Code], wire.SystemError)))
 	}
 	if _, known := catalogue[e.Code]; known {
-		p.code = e.Code
+		p.Code = e.Code
 	}
-	if p.code == "internal-error" {
-		p.cause = e
+	if p.Code == "internal-error" {
+		p.Cause = e
 		return p
 	}
-	p.detail = lang.Say("{sentence}.", "sentence", e)
+	p.Detail = lang.Say("{sentence}.", "sentence", e)
 	return p
 }
 
 // fieldProblem returns the error of a path parameter or a field of the body.
-func fieldProblem(field, code string, detail api.Sentence) fieldError {
+func fieldProblem(field, code string, detail api.Sentence) httpapi.FieldError {
 	switch field {
 	case "brokerName", "brokerId", "topic", "namespace", "key":
-		return fieldError{parameter: field, code: code, detail: detail}
+		return httpapi.FieldError{Parameter: field, Code: code, Detail: detail}
 	}
-	return fieldError{pointer: pointerTo(field), code: code, detail: detail}
+	return httpapi.FieldError{Pointer: httpapi.PointerTo(field), Code: code, Detail: detail}
 }
 
 // registryErrors returns the registry's errors in err, including joined ones.

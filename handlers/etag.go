@@ -6,15 +6,18 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 )
 
 // digestOfBody returns the hash of a response body for its ETag, which is the same on servers with equal content.
-func digestOfBody(c *call, body any) string { return convert.Digest(encodeJSON(stableState(c, body))) }
+func digestOfBody(c *httpapi.Call, body any) string {
+	return convert.Digest(httpapi.EncodeJSON(stableState(c, body)))
+}
 
 // stableState returns a copy of a response body without what each server has of its own: revisions, and the times at
 // which it learned something.
-func stableState(c *call, body any) any {
+func stableState(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.Member:
 		return stableMember(c, b)
@@ -39,19 +42,19 @@ func stableState(c *call, body any) any {
 	return withoutRevision(body)
 }
 
-func stableMember(c *call, m api.Member) api.Member {
+func stableMember(c *httpapi.Call, m api.Member) api.Member {
 	m.LastUpdateTimestamp, m.ExpiresAt, m.LeftMillis = 0, nil, 0
 	m.Revision, m.RegisteredAt, m.GoneSince = "", nil, nil
 	if m.Probe != nil {
 		m.Probe = &api.Probe{State: m.Probe.State, Code: m.Probe.Code, Reason: m.Probe.Reason}
 	}
-	if l := c.snap.Live(m.ClusterName, m.BrokerAddr); l == nil || l.KeepsVersion() {
+	if l := c.Snap.Live(m.ClusterName, m.BrokerAddr); l == nil || l.KeepsVersion() {
 		m.DataVersion = api.DataVersion{StateVersion: m.DataVersion.StateVersion}
 	}
 	return m
 }
 
-func stableBrokerSet(c *call, s api.BrokerSet) api.BrokerSet {
+func stableBrokerSet(c *httpapi.Call, s api.BrokerSet) api.BrokerSet {
 	s.Digest = "" // it covers data versions that this server has counted
 	s.Revision, s.Members = "", generic.Map(s.Members, func(x api.Member) api.Member { return stableMember(c, x) })
 	return s

@@ -10,19 +10,20 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
 
 // changeFilter returns the filter in the query. A topic pattern is a way to list topics.
-func changeFilter(c *call) (*convert.Filter, error) {
+func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 	refusal := mayList(c)
 	f := &convert.Filter{
-		Kinds:      c.query.all("kind"),
-		Topics:     c.query.all("topic"),
-		Brokers:    c.query.all("broker"),
-		Clusters:   c.query.all("cluster"),
+		Kinds:      c.Query.All("kind"),
+		Topics:     c.Query.All("topic"),
+		Brokers:    c.Query.All("broker"),
+		Clusters:   c.Query.All("cluster"),
 		HideTopics: refusal != nil,
 	}
 	if f.HideTopics && f.HasTopicPattern() {
@@ -51,20 +52,20 @@ func changeFilter(c *call) (*convert.Filter, error) {
 //	@Success	200	{object}	api.EventList	"the change sets"
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events [get]
-func (h *Handler) listEvents(c *call) (reply, error) {
+func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	f, err := changeFilter(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	if revision, ok := watch.ParseRevision(c.query.one("since")); ok {
+	if revision, ok := watch.ParseRevision(c.Query.One("since")); ok {
 		return h.eventsAfter(c, f, revision)
 	}
-	if c.query.has("wait") { // else a loop that waits for changes would never wait
-		c.query.bad("wait", "needs-revision", "needs a revision in since, such as since={example}",
-			"example", c.revision(c.snap.Revision))
+	if c.Query.Has("wait") { // else a loop that waits for changes would never wait
+		c.Query.Reject("wait", "needs-revision", "needs a revision in since, such as since={example}",
+			"example", c.Revision(c.Snap.Revision))
 	}
-	since := c.query.time("since")
-	limit, before := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", 0, -1<<62, 1<<62)
+	since := c.Query.Time("since")
+	limit, before := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
 	f.History = tail
 	changes := tail.Changes
@@ -91,7 +92,7 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 			if set.Time.Before(since) {
 				break
 			}
-			if !headline.Matches(f, set.Headline) || !selectsActor(c, set.Cause.Actor) || !c.passes(set) {
+			if !headline.Matches(f, set.Headline) || !selectsActor(c, set.Cause.Actor) || !c.PassesFilter(set) {
 				continue
 			}
 			out.Total++
@@ -105,40 +106,40 @@ func (h *Handler) listEvents(c *call) (reply, error) {
 			}
 		}
 	}
-	return reply{body: out, table: func() *texttable.Table { return eventTable(&out) }}, nil
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table { return eventTable(&out) }}, nil
 }
 
 // eventsAfter returns the change sets after a revision, oldest first. With the parameter wait, it
 // waits until there is one. The response names the revision from which to continue.
-func (h *Handler) eventsAfter(c *call, f *convert.Filter, since watch.Revision) (reply, error) {
-	limit := c.query.number("limit", defaultLimit, 1, maxLimit)
+func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Revision) (httpapi.Reply, error) {
+	limit := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
 	var out api.EventList
-	return c.waitForChange(anyChange, func(string) bool { return len(out.Items) == 0 }, func() (reply, error) {
+	return c.WaitForChange(httpapi.AnyChange, func(string) bool { return len(out.Items) == 0 }, func() (httpapi.Reply, error) {
 		if err := c.AcquireSlot(); err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 		tail := h.deps.Registry.Tail()
 		cursor := watch.NewCursor(tail, watcherOf(c))
 		switch reset := cursor.Rewind(tail, since); {
 		case reset == api.ResetReconfigured:
-			return reply{}, newProblem("revision-compacted", "The setting advertise.addresses has changed since {revision}.",
-				"revision", c.query.one("since"))
+			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The setting advertise.addresses has changed since {revision}.",
+				"revision", c.Query.One("since"))
 		case reset != "":
-			return reply{}, newProblem("revision-compacted", "Not all changes since {revision} are in the history.",
-				"revision", c.query.one("since"))
+			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
+				"revision", c.Query.One("since"))
 		}
-		c.snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
+		c.Snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
 		out = h.readEvents(c, tail, cursor, f, limit)
 		if out.Total = len(out.Items); out.Total == 0 {
-			since.Number = c.snap.Revision // these need not be compared again
+			since.Number = c.Snap.Revision // these need not be compared again
 			c.ReleaseSlot()
 		}
-		return reply{body: out, table: func() *texttable.Table { return eventTable(&out) }}, nil
+		return httpapi.Reply{Body: out, Table: func() *texttable.Table { return eventTable(&out) }}, nil
 	})
 }
 
 // readEvents returns a page of the change sets after a cursor that was positioned in this tail.
-func (h *Handler) readEvents(c *call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
+func (h *Handler) readEvents(c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
 	f.History = tail
 	for cursor.Behind(tail) {
@@ -159,18 +160,18 @@ func (h *Handler) readEvents(c *call, tail registry.Tail, cursor *watch.Cursor, 
 	return out
 }
 
-func emptyEventList(c *call, tail registry.Tail) api.EventList {
-	return api.EventList{Page: c.whole(0), Items: []api.ChangeSet{}, OldestRevision: c.revision(tail.Compacted + 1)}
+func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
+	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.Revision(tail.Compacted + 1)}
 }
 
 // selectsChange reports whether the query selects a change set. It selects none once the caller has gone.
-func selectsChange(c *call, v *convert.View, f *convert.Filter, x *registry.Change) bool {
-	return c.r.Context().Err() == nil && selectsActor(c, x.Cause.Actor) && c.passes(x) && v.Passes(x, f)
+func selectsChange(c *httpapi.Call, v *convert.View, f *convert.Filter, x *registry.Change) bool {
+	return c.Request.Context().Err() == nil && selectsActor(c, x.Cause.Actor) && c.PassesFilter(x) && v.Passes(x, f)
 }
 
 // selectsActor reports whether the query selects changes by an actor.
-func selectsActor(c *call, actor string) bool {
-	actors := c.query.all("actor")
+func selectsActor(c *httpapi.Call, actor string) bool {
+	actors := c.Query.All("actor")
 	return len(actors) == 0 || slices.ContainsFunc(actors, func(p string) bool { return convert.Match(p, actor) })
 }
 
@@ -189,7 +190,7 @@ func eventTable(out *api.EventList) *texttable.Table {
 		}
 		tb.Row(s.Revision, s.Time, what, strings.Join(detail, ", "), s.Cause.Face, s.Cause.Action, s.Cause.Actor)
 	}
-	noteTotal(tb, out.Page, len(out.Items))
+	httpapi.NoteTotal(tb, out.Page, len(out.Items))
 	return tb
 }
 
@@ -210,34 +211,34 @@ func eventTable(out *api.EventList) *texttable.Table {
 //	@Failure	404	{object}	api.Problem	"event-not-found"
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events/{revision} [get]
-func (h *Handler) getEvent(c *call) (reply, error) {
-	s := c.param("revision")
+func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
+	s := c.Param("revision")
 	epoch, n, hasEpoch := strings.Cut(s, ".")
 	if !hasEpoch {
-		epoch, n = c.snap.Epoch, s
+		epoch, n = c.Snap.Epoch, s
 	}
 	revision, err := strconv.ParseUint(n, 10, 64)
 	if err != nil {
-		return reply{}, malformedPath("revision", "must be a revision such as {example}", "example", c.revision(c.snap.Revision))
+		return httpapi.Reply{}, httpapi.MalformedPath("revision", "must be a revision such as {example}", "example", c.Revision(c.Snap.Revision))
 	}
-	if epoch == c.snap.Epoch && revision > c.snap.Revision {
-		return reply{}, newProblem("event-not-found", "There is no revision {revision} yet; the current one is {current}.",
-			"revision", s, "current", c.revision(c.snap.Revision))
+	if epoch == c.Snap.Epoch && revision > c.Snap.Revision {
+		return httpapi.Reply{}, httpapi.NewProblem("event-not-found", "There is no revision {revision} yet; the current one is {current}.",
+			"revision", s, "current", c.Revision(c.Snap.Revision))
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
-	if i < 0 || epoch != c.snap.Epoch {
-		return reply{}, newProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", s)
+	if i < 0 || epoch != c.Snap.Epoch {
+		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", s)
 	}
 	f, err := changeFilter(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	f.History = tail
 	var out api.EventPage
 	out.ChangeSet, _ = headline.ChangeSet(h.view(c), changes[i], f, math.MaxInt)
-	all, pg := numberedPage(c, out.Changes)
+	all, pg := httpapi.NumberedPage(c, out.Changes)
 	out.Changes, out.Total, out.Next = all, pg.Total, pg.Next
-	return reply{body: out}, nil
+	return httpapi.Reply{Body: out}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -23,27 +24,27 @@ import (
 //	@Success	200	{object}	api.Explanation	"the explanation"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Router	/api/v1/topics/{topic}/route/explain [get]
-func (h *Handler) explainRoute(c *call) (reply, error) {
-	name := c.param("topic")
-	order, ordered := c.snap.KV(registry.OrderNamespace, name)
-	t, lost := c.snap.Topic(name), h.lossNotes(c, name, order.Value)
+func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("topic")
+	order, ordered := c.Snap.KV(registry.OrderNamespace, name)
+	t, lost := c.Snap.Topic(name), h.lossNotes(c, name, order.Value)
 	if t == nil && len(lost) == 0 {
-		return reply{}, h.noTopic(c, name)
+		return httpapi.Reply{}, h.noTopic(c, name)
 	}
-	v, rules := h.view(c), c.snap.Rules()
+	v, rules := h.view(c), c.Snap.Rules()
 	out := api.Explanation{Topic: name, Revision: v.CurrentRevision(), ActingMasterAllowed: rules.SupportActingMaster, Brokers: []api.BrokerExplanation{}, Notes: lost}
-	zone := c.query.one("zone")
+	zone := c.Query.One("zone")
 	if zone != "" {
 		out.Zone = &zone
 	}
 	if ordered {
 		out.OrderConf = api.OrderExplanation{Set: true, Value: order.Value, Carried: rules.OrderMessageEnable}
-		out.Notes = c.noteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried", "The topic has an order configuration, but orderMessageEnable is off.")
+		out.Notes = c.NoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried", "The topic has an order configuration, but orderMessageEnable is off.")
 	}
-	in := c.snap.ReadyIn()
-	out.Notes = c.noteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another {wait}.", "wait", in)
+	in := c.Snap.ReadyIn()
+	out.Notes = c.NoteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another {wait}.", "wait", in)
 	peer := h.routeSource()
-	out.Notes = c.noteIf(out.Notes, peer != "", "behind", "Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
+	out.Notes = c.NoteIf(out.Notes, peer != "", "behind", "Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
 	all := h.goneMembers(c, v)
 	gone := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(all), func(m api.Member) bool { return m.BrokerName != broker })
@@ -54,23 +55,23 @@ func (h *Handler) explainRoute(c *call) (reply, error) {
 		}
 	}
 	if t == nil {
-		return reply{body: out}, nil
+		return httpapi.Reply{Body: out}, nil
 	}
 	route := routeOf(c, t)
 	for _, q := range t.Queues() {
 		b := explainBroker(c, v, t, q, route, zone)
 		b.Gone = gone(q.Broker)
 		if b.InRoute {
-			b.WritableQueues, b.ReadableQueues = c.snap.WritableQueues(t, q), readableQueues(c, q)
+			b.WritableQueues, b.ReadableQueues = c.Snap.WritableQueues(t, q), readableQueues(c, q)
 			out.WritableQueues += b.WritableQueues
 			out.ReadableQueues += b.ReadableQueues
 		}
 		out.Brokers = append(out.Brokers, b)
 	}
 	slices.SortFunc(out.Brokers, func(a, b api.BrokerExplanation) int { return strings.Compare(a.BrokerName, b.BrokerName) })
-	out.Notes = c.noteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
-	out.Notes = c.noteIf(out.Notes, out.WritableQueues > 0 && !c.snap.Writable(t), "order-conf-fails", orderFails)
-	return reply{body: out}, nil
+	out.Notes = c.NoteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
+	out.Notes = c.NoteIf(out.Notes, out.WritableQueues > 0 && !c.Snap.Writable(t), "order-conf-fails", orderFails)
+	return httpapi.Reply{Body: out}, nil
 }
 
 // orderFails says why a topic with writable queues is not writable.
@@ -78,7 +79,7 @@ const orderFails = "The order configuration lists unwritable queues, and produce
 
 // lossNotes returns notes about the brokers that no longer have a topic, and about those that its order
 // configuration names although they are not registered.
-func (h *Handler) lossNotes(c *call, topic, order string) []api.Note {
+func (h *Handler) lossNotes(c *httpapi.Call, topic, order string) []api.Note {
 	out, seen := []api.Note{}, make(map[string]bool)
 	had, left := h.deps.Overview.LeftWith(topic), h.deps.Overview.Left()
 	lastOf := func(broker string) *overview.Left {
@@ -90,8 +91,8 @@ func (h *Handler) lossNotes(c *call, topic, order string) []api.Note {
 		return &left[i]
 	}
 	for _, broker := range had {
-		if l := lastOf(broker); l != nil && len(out) < maxErrors {
-			out = append(out, c.note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
+		if l := lastOf(broker); l != nil && len(out) < httpapi.MaxErrors {
+			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 			seen[broker] = true
 		}
@@ -99,47 +100,47 @@ func (h *Handler) lossNotes(c *call, topic, order string) []api.Note {
 	changes, _ := h.deps.Registry.History()
 	for _, ch := range slices.Backward(changes) {
 		for _, x := range ch.Topics {
-			if seen[x.Broker] || len(out) >= maxErrors || !slices.Contains(x.Topics, topic) {
+			if seen[x.Broker] || len(out) >= httpapi.MaxErrors || !slices.Contains(x.Topics, topic) {
 				continue
 			}
 			seen[x.Broker] = true
 			i := slices.IndexFunc(ch.Members, func(m registry.MemberChange) bool { return m.Broker == x.Broker })
 			switch {
 			case x.Op != registry.OpDeleted:
-			case i >= 0 && c.snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
+			case i >= 0 && c.Snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
 				reason := headline.Departure(&ch.Members[i], ch.Cause)
 				lang.Write(c.Language(), &reason)
-				out = append(out, c.note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
+				out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
 			case i >= 0 && ch.Members[i].After == nil: // first, because nothing will bring the topic back
-				out = slices.Insert(out, 0, c.note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
+				out = slices.Insert(out, 0, c.Note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time)))
 			case i < 0:
-				out = append(out, c.note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
+				out = append(out, c.Note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
 					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))
-				out = c.noteIf(out, c.snap.Lists(x.Broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
+				out = c.NoteIf(out, c.Snap.Lists(x.Broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
 					"broker", x.Broker)
 			}
 		}
 	}
 	for entry := range strings.SplitSeq(order, ";") {
 		broker, _, ok := strings.Cut(entry, ":")
-		if !ok || c.snap.Group(broker) != nil || len(out) >= maxErrors {
+		if !ok || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxErrors {
 			continue
 		}
 		if l := lastOf(broker); l != nil {
-			out = append(out, c.note("order-conf-broker-missing", "The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
+			out = append(out, c.Note("order-conf-broker-missing", "The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 		} else {
-			out = append(out, c.note("order-conf-broker-missing", "The order configuration lists broker {broker}, which is not registered.",
+			out = append(out, c.Note("order-conf-broker-missing", "The order configuration lists broker {broker}, which is not registered.",
 				"broker", broker))
 		}
 	}
 	return out
 }
 
-func explainBroker(c *call, v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string) api.BrokerExplanation {
-	g := c.snap.Group(q.Broker)
+func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string) api.BrokerExplanation {
+	g := c.Snap.Group(q.Broker)
 	part := v.TopicPart(t.Name, q)
 	out := api.BrokerExplanation{
 		BrokerName: g.Name, ClusterName: g.Cluster, Perm: q.Perm, RegisteredPerm: part.RegisteredPerm,
@@ -155,23 +156,23 @@ func explainBroker(c *call, v *convert.View, t *registry.Topic, q registry.Queue
 		out.ActingMasterID = &acting
 	}
 	var wipe registry.Wipe
-	if w := c.snap.Wiped(g.Name); w != nil {
+	if w := c.Snap.Wiped(g.Name); w != nil {
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
 	mayWrite := part.RegisteredPerm&registry.PermWrite != 0
-	out.Notes = c.noteIf(out.Notes, !out.InRoute && c.snap.InRoute(t, g.Name), "zone-filtered", "It is in another zone than {zone}, and its master is online.",
+	out.Notes = c.NoteIf(out.Notes, !out.InRoute && c.Snap.InRoute(t, g.Name), "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
-	out.Notes = c.noteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
+	out.Notes = c.NoteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
 		"id", acting)
-	out.Notes = c.noteIf(out.Notes, out.InRoute && acting == 0 && !g.HasMaster(), "no-master", "It has no master, so producers cannot write to it.")
-	out.Notes = c.noteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)), "zone-without-master",
+	out.Notes = c.NoteIf(out.Notes, out.InRoute && acting == 0 && !g.HasMaster(), "no-master", "It has no master, so producers cannot write to it.")
+	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)), "zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
-	out.Notes = c.noteIf(out.Notes, out.WipedBy != nil && !q.Writable() && mayWrite, "write-perm-wiped",
+	out.Notes = c.NoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && mayWrite, "write-perm-wiped",
 		"Its write permission was wiped by {actor} over {source}, until its next changed registration.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
-	out.Notes = c.noteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !mayWrite, "registered-read-only", "The broker registered the topic without write permission.")
-	out.Notes = c.noteIf(out.Notes, c.snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
-	out.Notes = c.noteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
+	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !mayWrite, "registered-read-only", "The broker registered the topic without write permission.")
+	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
+	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
 	out.Notes = append(out.Notes, probeNotes(c, g, inRoute)...)
 	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
@@ -180,9 +181,9 @@ func explainBroker(c *call, v *convert.View, t *registry.Topic, q registry.Queue
 
 // probeNotes returns a note for each member that is suspended or cannot be probed. inRoute are the
 // members that the route contains.
-func probeNotes(c *call, g *registry.Group, inRoute []registry.Member) (notes []api.Note) {
+func probeNotes(c *httpapi.Call, g *registry.Group, inRoute []registry.Member) (notes []api.Note) {
 	for _, m := range g.Members {
-		probe := c.snap.LiveOf(m).Probe
+		probe := c.Snap.LiveOf(m).Probe
 		if probe.Reason == "" {
 			continue
 		}
@@ -191,11 +192,11 @@ func probeNotes(c *call, g *registry.Group, inRoute []registry.Member) (notes []
 		values := []any{"id", m.ID, "timestamp", api.TimeOf(probe.Since), "reason", reason.Text}
 		switch {
 		case !m.Suspended:
-			notes = append(notes, c.note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
+			notes = append(notes, c.Note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
 		case slices.ContainsFunc(inRoute, func(x registry.Member) bool { return x.Addr == m.Addr }):
-			notes = append(notes, c.note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route keeps it for lack of another broker.", values...))
+			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route keeps it for lack of another broker.", values...))
 		default:
-			notes = append(notes, c.note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route leaves it out.", values...))
+			notes = append(notes, c.Note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route leaves it out.", values...))
 		}
 	}
 	return notes
@@ -203,8 +204,8 @@ func probeNotes(c *call, g *registry.Group, inRoute []registry.Member) (notes []
 
 // readableQueues returns how many queues on a broker consumers can read from: none if all its members
 // are suspended.
-func readableQueues(c *call, q registry.QueueData) int {
-	if !slices.ContainsFunc(c.snap.Group(q.Broker).Members, func(m registry.Member) bool { return !m.Suspended }) {
+func readableQueues(c *httpapi.Call, q registry.QueueData) int {
+	if !slices.ContainsFunc(c.Snap.Group(q.Broker).Members, func(m registry.Member) bool { return !m.Suspended }) {
 		return 0
 	}
 	return q.ReadableQueues()

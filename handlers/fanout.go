@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/texttable"
@@ -35,27 +36,27 @@ var peerActions = map[string]peerAction{
 
 // fanout adds the parameter fanout to a write. It is sent to the peers unless this server refuses it for another
 // reason than a missing target: after a restart or an earlier attempt, only the peers may have that.
-func (h *Handler) fanout(write handlerFunc) handlerFunc {
-	return func(c *call) (reply, error) {
-		if c.query.one("fanout") != "peers" {
+func (h *Handler) fanout(write httpapi.Handler) httpapi.Handler {
+	return func(c *httpapi.Call) (httpapi.Reply, error) {
+		if c.Query.One("fanout") != "peers" {
 			return write(c)
 		}
 		if len(h.deps.Peers.List()) == 0 {
-			c.query.bad("fanout", "no-peers", "requires the setting peers")
-			return reply{}, c.query.err()
+			c.Query.Reject("fanout", "no-peers", "requires the setting peers")
+			return httpapi.Reply{}, c.Query.Err()
 		}
 		rep, err := write(c)
 		if err != nil && !onlyLacksTarget(c, err) {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
-		action := peerActions[c.op.action]
+		action := peerActions[c.Operation.Action]
 		c.ReleaseSlot()
-		outcomes := h.deps.Peers.FanOut(c.r.Context(), peerChange(c, action, rep))
+		outcomes := h.deps.Peers.FanOut(c.Request.Context(), peerChange(c, action, rep))
 		var results api.PeerResults
 		if err != nil {
 			mayHaveTarget := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
 			if !slices.ContainsFunc(outcomes, mayHaveTarget) {
-				return reply{}, err
+				return httpapi.Reply{}, err
 			}
 			rep = unchangedReply(c, action)
 			if !action.deletes {
@@ -70,28 +71,28 @@ func (h *Handler) fanout(write handlerFunc) handlerFunc {
 }
 
 // onlyLacksTarget reports whether a write could succeed on a server that has its target.
-func onlyLacksTarget(c *call, err error) bool {
-	emptyCluster := c.query.has("cluster") && c.query.one("cluster") == "" // over remoting it would mean all
-	return problemOf(err).status == http.StatusNotFound && !emptyCluster
+func onlyLacksTarget(c *httpapi.Call, err error) bool {
+	emptyCluster := c.Query.Has("cluster") && c.Query.One("cluster") == "" // over remoting it would mean all
+	return problemOf(err).Status == http.StatusNotFound && !emptyCluster
 }
 
 // peerChange returns the request for the peers.
-func peerChange(c *call, action peerAction, rep reply) peers.Change {
-	change := peers.Change{Code: action.code, DryRun: c.dry}
-	for name, value := range c.pathParams() { // named like the fields of the requests
+func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Change {
+	change := peers.Change{Code: action.code, DryRun: c.DryRun}
+	for name, value := range c.PathParams() { // named like the fields of the requests
 		change.Fields.Set(name, value)
 	}
-	if c.query.has("cluster") {
-		change.Fields.Set(wire.FieldClusterName, c.query.one("cluster"))
+	if c.Query.Has("cluster") {
+		change.Fields.Set(wire.FieldClusterName, c.Query.One("cluster"))
 	}
-	if set, ok := rep.body.(api.KVSet); ok {
+	if set, ok := rep.Body.(api.KVSet); ok {
 		change.Fields.Set(wire.FieldValue, set.Value)
 	}
 	return change
 }
 
 // unchangedReply is the reply of a server that lacks the target.
-func unchangedReply(c *call, action peerAction) reply {
+func unchangedReply(c *httpapi.Call, action peerAction) httpapi.Reply {
 	switch action.code {
 	case wire.WipeWritePermOfBroker:
 		return writePermChanged(c, convert.Wiped, 0)
@@ -100,43 +101,43 @@ func unchangedReply(c *call, action peerAction) reply {
 	case wire.DeleteTopicInNamesrv:
 		return nothingDeleted(c)
 	default:
-		return reply{}
+		return httpapi.Reply{}
 	}
 }
 
 // ownFailure is the result of this server if only peers could make the change.
-func (h *Handler) ownFailure(c *call, err error) api.PeerResult {
-	addresses := h.deps.Addresses(c.r.Host)
-	p := problemOf(err).render(c.Language(), "")
+func (h *Handler) ownFailure(c *httpapi.Call, err error) api.PeerResult {
+	addresses := h.deps.Addresses(c.Request.Host)
+	p := problemOf(err).Render(c.Language(), "")
 	return api.PeerResult{Peer: cmp.Or(addresses.Remote, addresses.Local), Self: true, Status: p.Status, Problem: p}
 }
 
-func (h *Handler) peerResult(c *call, action peerAction, o peers.Outcome) api.PeerResult {
-	alreadyDeleted := action.deletes && !c.dry && errors.Is(o.Err, peers.ErrNotOnPeer)
+func (h *Handler) peerResult(c *httpapi.Call, action peerAction, o peers.Outcome) api.PeerResult {
+	alreadyDeleted := action.deletes && !c.DryRun && errors.Is(o.Err, peers.ErrNotOnPeer)
 	if o.Err == nil || alreadyDeleted {
 		return api.PeerResult{Peer: o.Peer, Status: http.StatusOK, TopicCount: o.TopicCount}
 	}
-	if !c.dry {
-		h.log.Warn("a change failed on a peer", "action", c.op.action, "peer", o.Peer, "err", o.Err, "req_id", c.id)
+	if !c.DryRun {
+		h.log.Warn("a change failed on a peer", "action", c.Operation.Action, "peer", o.Peer, "err", o.Err, "req_id", c.RequestID)
 	}
 	p := peerProblem(c, action, o)
 	return api.PeerResult{Peer: o.Peer, Status: p.Status, Problem: p}
 }
 
-func peerProblem(c *call, action peerAction, o peers.Outcome) *api.Problem {
+func peerProblem(c *httpapi.Call, action peerAction, o peers.Outcome) *api.Problem {
 	refusal, refused := errors.AsType[*nsclient.Error](o.Err)
-	p := newProblem("peer-unreachable", "{text}.", "text", o.Err.Error())
+	p := httpapi.NewProblem("peer-unreachable", "{text}.", "text", o.Err.Error())
 	switch missing := errors.Is(o.Err, peers.ErrNotOnPeer); {
 	case missing && action.deletes:
-		p = newProblem(action.notFound, "The peer does not have it.")
+		p = httpapi.NewProblem(action.notFound, "The peer does not have it.")
 	case missing:
-		p = newProblem(action.notFound, "No broker {broker} is registered.", "broker", c.param("brokerName"))
+		p = httpapi.NewProblem(action.notFound, "No broker {broker} is registered.", "broker", c.Param("brokerName"))
 	case refused:
-		p.code = "peer-refused"
+		p.Code = "peer-refused"
 	case o.Connected:
-		p.code = "peer-no-answer"
+		p.Code = "peer-no-answer"
 	}
-	out := problemOf(p).render(c.Language(), "")
+	out := problemOf(p).Render(c.Language(), "")
 	if refused {
 		out.RemotingCode = new(int(refusal.Code))
 	}
@@ -144,28 +145,28 @@ func peerProblem(c *call, action peerAction, o peers.Outcome) *api.Problem {
 }
 
 // withResults adds the results to both forms of a reply.
-func withResults(c *call, rep reply, results api.PeerResults) reply {
-	switch body := rep.body.(type) {
+func withResults(c *httpapi.Call, rep httpapi.Reply, results api.PeerResults) httpapi.Reply {
+	switch body := rep.Body.(type) {
 	case api.WritePermChanged:
 		body.PeerResults = &results
-		rep.body = body
+		rep.Body = body
 	case api.TopicDeleted:
 		body.PeerResults = results
-		rep.body = body
+		rep.Body = body
 	case api.KVSet:
 		body.PeerResults = &results
-		rep.body = body
+		rep.Body = body
 	case nil: // a deleted key
-		rep = reply{body: api.KVDeleted{
-			Namespace:   c.param("namespace"),
-			Key:         c.param("key"),
-			DryRun:      c.dry,
-			Revision:    c.revision(c.snap.Revision),
+		rep = httpapi.Reply{Body: api.KVDeleted{
+			Namespace:   c.Param("namespace"),
+			Key:         c.Param("key"),
+			DryRun:      c.DryRun,
+			Revision:    c.Revision(c.Snap.Revision),
 			PeerResults: results,
 		}}
 	}
-	if table := rep.table; table != nil {
-		rep.table = func() *texttable.Table { return withPeerNotes(table(), results) }
+	if table := rep.Table; table != nil {
+		rep.Table = func() *texttable.Table { return withPeerNotes(table(), results) }
 	}
 	return rep
 }

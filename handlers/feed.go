@@ -1,5 +1,7 @@
 package handlers
 
+import "fingerpost/internal/httpapi"
+
 // feed serves a websocket, unless too many are open.
 //
 //	@ID	connectFeed
@@ -12,15 +14,15 @@ package handlers
 //	@x-websocket	{"subprotocol": "namesrv.v1", "sends": {"$ref": "#/components/schemas/FeedMessage"}, "receives": {"$ref": "#/components/schemas/FeedRequest"}}
 //	@x-role	"viewer"
 //	@Router	/ws [get]
-func (h *Handler) feed(c *call) (reply, error) {
-	if err := c.checkDeclaredParams(); err != nil { // a page may add its own
-		return reply{}, err
+func (h *Handler) feed(c *httpapi.Call) (httpapi.Reply, error) {
+	if err := c.CheckDeclaredParams(); err != nil { // a page may add its own
+		return httpapi.Reply{}, err
 	}
-	end, err := c.beginWatch(overWebsocket)
+	end, err := c.BeginWatch(httpapi.OverWebsocket)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	defer end()
-	h.deps.Feed.ServeHTTP(c, c.r)
-	return reply{sent: true}, nil
+	h.deps.Feed.ServeHTTP(c, c.Request)
+	return httpapi.Reply{Sent: true}, nil
 }

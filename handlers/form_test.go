@@ -142,7 +142,7 @@ func TestIndexAndMounted(t *testing.T) {
 	}
 	index := string(e.get("/").ok(t, 200).body)
 	for _, o := range e.h.server.Operations() {
-		if !o.deprecated && !strings.Contains(index, o.Pattern) {
+		if !o.Deprecated && !strings.Contains(index, o.Pattern) {
 			t.Errorf("the index has no %s", o.Pattern)
 		}
 	}

@@ -35,7 +35,7 @@ func TestGuideIsComplete(t *testing.T) {
 			}
 		}
 		for _, o := range newEnv(t, withConsole).h.server.Operations() {
-			if path, below := strings.CutPrefix(o.Pattern, v1+"/"); below && !o.deprecated {
+			if path, below := strings.CutPrefix(o.Pattern, v1+"/"); below && !o.Deprecated {
 				want = append(want, o.Method+" "+path)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
@@ -22,9 +23,9 @@ type Handler struct {
 	// mounts add the routes of other packages.
 	mounts []func(chi.Router)
 
-	server        *server
+	server        *httpapi.Server
 	log           *slog.Logger
-	waiters       waiters
+	waiters       httpapi.Waiters
 	metrics       memberMetrics
 	streamMetrics *watch.Metrics
 	traffic       trafficSummary
@@ -47,14 +48,14 @@ type policy struct {
 // New returns a handler that runs until Close. It fails for an invalid origin.
 func New(d Deps) (*Handler, error) {
 	h, options := assemble(d)
-	h.log = d.Log.With("face", faceREST)
-	options.log = h.log
+	h.log = d.Log.With("face", httpapi.Face)
+	options.Log = h.log
 	var err error
-	if h.server, err = newServer(options, h.routes); err != nil {
+	if h.server, err = httpapi.New(options, h.routes); err != nil {
 		return nil, err
 	}
 	h.metrics = newMemberMetrics(d.Registerer)
-	h.streamMetrics = watch.NewMetrics(d.Registerer, faceREST, "stream")
+	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.Face, "stream")
 	d.Registerer.MustRegister(Collector(h.collectRegistry))
 	d.Overview.Report(h.ownIncidents)
 	d.Overview.SetRouteSource(h.routeSource)
@@ -64,22 +65,22 @@ func New(d Deps) (*Handler, error) {
 }
 
 // assemble returns a handler and the options of its server. It starts nothing, and calls no dependency.
-func assemble(d Deps) (*Handler, serverOptions) {
+func assemble(d Deps) (*Handler, httpapi.Options) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
 	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}
-	options := serverOptions{
-		snapshot:     d.Registry.Snapshot,
-		auth:         d.Auth,
-		sessionsFile: d.SessionsFile,
-		registerer:   d.Registerer,
-		site:         d.Site,
-		limits:       defaultLimits(d.MaxWatchers),
-		waiters:      &h.waiters,
-		rules:        nameRules,
-		explain:      problemOf,
-		mapError:     h.unlessBehind,
-		digest:       digestOfBody,
-		pollInterval: h.pollInterval,
+	options := httpapi.Options{
+		Snapshot:     d.Registry.Snapshot,
+		Auth:         d.Auth,
+		SessionsFile: d.SessionsFile,
+		Registerer:   d.Registerer,
+		Site:         d.Site,
+		Limits:       httpapi.DefaultLimits(d.MaxWatchers),
+		Waiters:      &h.waiters,
+		Rules:        nameRules,
+		Explain:      problemOf,
+		MapError:     h.unlessBehind,
+		Digest:       digestOfBody,
+		PollInterval: h.pollInterval,
 	}
 	h.mountConsole()
 	h.mountLegacy(&options)
@@ -107,9 +108,9 @@ func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
 }
 
 // view returns the view from which the response is created.
-func (h *Handler) view(c *call) *convert.View {
+func (h *Handler) view(c *httpapi.Call) *convert.View {
 	return &convert.View{
-		Snapshot:    c.snap,
+		Snapshot:    c.Snap,
 		Now:         time.Now(),
 		Language:    c.Language(),
 		LegacyForms: h.policy.versionConstants,
@@ -119,6 +120,6 @@ func (h *Handler) view(c *call) *convert.View {
 
 // conditional returns the registry for a write. It checks the preconditions again under its lock, so that of two writers
 // with the same ETag only one succeeds.
-func (h *Handler) conditional(c *call) registry.Conditional {
-	return h.deps.Registry.If(c.checkPreconditions)
+func (h *Handler) conditional(c *httpapi.Call) registry.Conditional {
+	return h.deps.Registry.If(c.CheckPreconditions)
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/overview"
 )
 
@@ -99,7 +100,7 @@ func (h *Handler) warmedUp() error {
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/livez [get]
-func (h *Handler) livez(c *call) (reply, error) { return h.probeReply(c, Live) }
+func (h *Handler) livez(c *httpapi.Call) (httpapi.Reply, error) { return h.probeReply(c, Live) }
 
 // readyz reports whether the server is ready for traffic.
 //
@@ -112,7 +113,7 @@ func (h *Handler) livez(c *call) (reply, error) { return h.probeReply(c, Live) }
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/readyz [get]
-func (h *Handler) readyz(c *call) (reply, error) { return h.probeReply(c, Ready) }
+func (h *Handler) readyz(c *httpapi.Call) (httpapi.Reply, error) { return h.probeReply(c, Ready) }
 
 // healthz reports whether an operator should act.
 //
@@ -126,13 +127,13 @@ func (h *Handler) readyz(c *call) (reply, error) { return h.probeReply(c, Ready)
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
 //	@Router	/healthz [get]
-func (h *Handler) healthz(c *call) (reply, error) { return h.probeReply(c, Healthy) }
+func (h *Handler) healthz(c *httpapi.Call) (httpapi.Reply, error) { return h.probeReply(c, Healthy) }
 
 // probeReply runs a probe and returns 200 or 503, with the first failing check in the body, or all
 // checks for ?verbose.
-func (h *Handler) probeReply(c *call, p Probe) (reply, error) {
+func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 	out := api.Health{Status: "ok", Checks: []api.Check{}}
-	status, verbose, clusterFails := http.StatusOK, c.query.flag("verbose"), false
+	status, verbose, clusterFails := http.StatusOK, c.Query.Flag("verbose"), false
 	for _, r := range h.probe(p) {
 		firstFailure := r.err != nil && status == http.StatusOK
 		if !verbose && !firstFailure {
@@ -151,10 +152,10 @@ func (h *Handler) probeReply(c *call, p Probe) (reply, error) {
 		scope = "node, cluster"
 	}
 	c.Header().Set("Namesrv-Probe-Scope", scope)
-	if c.query.one("format") == "json" { // probes ignore all headers, including Accept
-		return reply{status: status, body: out, contentType: mediaJSON}, nil
+	if c.Query.One("format") == "json" { // probes ignore all headers, including Accept
+		return httpapi.Reply{Status: status, Body: out, ContentType: httpapi.MediaJSON}, nil
 	}
-	return reply{status: status, raw: healthText(out, clusterFails), contentType: mediaText}, nil
+	return httpapi.Reply{Status: status, Raw: healthText(out, clusterFails), ContentType: httpapi.MediaText}, nil
 }
 
 // clusterNote is for those who would restart a node because a broker is offline.

@@ -13,6 +13,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -59,7 +60,7 @@ func withKeptBroker(t *testing.T, test func(*testing.T, *keptBroker)) {
 			Auth:     credentials,
 			Settings: newFakeSettings(),
 			Log:      slog.New(slog.DiscardHandler),
-			Site:     Site{Loopback: true},
+			Site:     httpapi.Site{Loopback: true},
 		}
 		complete(t, &deps)
 		h := worked(New(deps))(t)

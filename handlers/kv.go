@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
@@ -21,18 +22,18 @@ import (
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.KVNamespaces	"the namespaces"
 //	@Router	/api/v1/kv [get]
-func (h *Handler) listKV(c *call) (reply, error) {
-	names := c.snap.KVNamespaces()
-	out := api.KVNamespaces{Page: c.whole(len(names)), Items: make([]api.KVNamespace, 0, len(names))}
+func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
+	names := c.Snap.KVNamespaces()
+	out := api.KVNamespaces{Page: c.SinglePage(len(names)), Items: make([]api.KVNamespace, 0, len(names))}
 	for _, ns := range names {
-		m, _ := c.snap.KVNamespace(ns) // of the same snapshot
+		m, _ := c.Snap.KVNamespace(ns) // of the same snapshot
 		item := api.KVNamespace{Namespace: ns, Keys: len(m)}
 		for k, e := range m {
 			item.Bytes += len(k) + len(e.Value)
 		}
 		out.Items = append(out.Items, item)
 	}
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("NAMESPACE", "KEYS", "BYTES")
 		for _, i := range out.Items {
 			tb.Row(i.Namespace, i.Keys, i.Bytes)
@@ -52,22 +53,22 @@ func (h *Handler) listKV(c *call) (reply, error) {
 //	@Success	200	{object}	api.KVTable	"the keys"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Router	/api/v1/kv/{namespace} [get]
-func (h *Handler) getNamespace(c *call) (reply, error) {
-	ns := c.param("namespace")
+func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
+	ns := c.Param("namespace")
 	if err := mayList(c); err != nil && ns == registry.OrderNamespace { // its keys are topics
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	m, err := c.snap.KVNamespace(ns)
+	m, err := c.Snap.KVNamespace(ns)
 	if err != nil {
-		p := newProblem("kv-not-found", "Namespace {namespace} does not exist.", "namespace", ns)
-		p.suggestions = nearest(ns, c.snap.KVNamespaces())
-		return reply{}, p
+		p := httpapi.NewProblem("kv-not-found", "Namespace {namespace} does not exist.", "namespace", ns)
+		p.Suggestions = httpapi.Nearest(ns, c.Snap.KVNamespaces())
+		return httpapi.Reply{}, p
 	}
-	out := api.KVTable{Namespace: ns, Table: registry.Values(m), Revision: c.revision(c.snap.Revision)}
-	return reply{body: out, table: func() *texttable.Table {
+	out := api.KVTable{Namespace: ns, Table: registry.Values(m), Revision: c.Revision(c.Snap.Revision)}
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "REVISION")
 		for _, k := range generic.SortedKeys(m) {
-			tb.Row(k, m[k].Value, c.revision(m[k].Revision))
+			tb.Row(k, m[k].Value, c.Revision(m[k].Revision))
 		}
 		return tb
 	}}, nil
@@ -85,20 +86,20 @@ func (h *Handler) getNamespace(c *call) (reply, error) {
 //	@Success	200	{object}	api.KVEntry	"the value"
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Router	/api/v1/kv/{namespace}/{key} [get]
-func (h *Handler) getKey(c *call) (reply, error) {
-	ns, key := c.param("namespace"), c.param("key")
-	e, ok := c.snap.KV(ns, key)
+func (h *Handler) getKey(c *httpapi.Call) (httpapi.Reply, error) {
+	ns, key := c.Param("namespace"), c.Param("key")
+	e, ok := c.Snap.KV(ns, key)
 	if !ok {
-		return reply{}, noKey(ns, key)
+		return httpapi.Reply{}, noKey(ns, key)
 	}
-	return reply{
-		body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.revision(e.Revision)},
-		etag: keyTag(c, e.Value), plain: func() []byte { return []byte(e.Value) },
+	return httpapi.Reply{
+		Body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.Revision(e.Revision)},
+		ETag: keyTag(c, e.Value), Plain: func() []byte { return []byte(e.Value) },
 	}, nil
 }
 
 func noKey(ns, key string) error {
-	return newProblem("kv-not-found", "Key {key} does not exist in namespace {namespace}.", "key", key, "namespace", ns)
+	return httpapi.NewProblem("kv-not-found", "Key {key} does not exist in namespace {namespace}.", "key", key, "namespace", ns)
 }
 
 // maxKVName is the maximum length of a namespace or key created by this API.
@@ -119,51 +120,51 @@ const maxKVName = 255
 //	@Success	201	{object}	api.KVSet	"the key was created"
 //	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/kv/{namespace}/{key} [put]
-func (h *Handler) putKey(c *call) (reply, error) {
-	ns, key := c.param("namespace"), c.param("key")
+func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
+	ns, key := c.Param("namespace"), c.Param("key")
 	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVName {
-		return reply{}, malformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVName)
+		return httpapi.Reply{}, httpapi.MalformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVName)
 	}
-	body, err := decode[api.KVPut](c, maxBody)
+	body, err := httpapi.Decode[api.KVPut](c, httpapi.MaxBody)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	value, warnings := *body.Value, &api.KVWarnings{Warnings: []api.Note{}}
 	if p := checkOrder(c, ns, key, value); p != nil {
 		if !h.policy.warnOfBadOrder {
-			return reply{}, p
+			return httpapi.Reply{}, p
 		}
-		warnings.Warnings = []api.Note{{Code: p.errors[0].code, Detail: c.Language().Format(p.detail)}}
+		warnings.Warnings = []api.Note{{Code: p.Errors[0].Code, Detail: c.Language().Format(p.Detail)}}
 	}
-	old, set := c.snap.KV(ns, key)
+	old, set := c.Snap.KV(ns, key)
 	e, created := old, !set
-	if !c.dry {
-		e, created, err = h.deps.Registry.PutKV(ns, key, value, kvCondition(c), c.cause())
+	if !c.DryRun {
+		e, created, err = h.deps.Registry.PutKV(ns, key, value, kvCondition(c), c.Cause())
 	}
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	c.Refresh()
-	rep := reply{etag: keyTag(c, value), body: api.KVSet{
-		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.revision(e.Revision)},
-		Created: created, DryRun: c.dry, KVWarnings: warnings,
+	rep := httpapi.Reply{ETag: keyTag(c, value), Body: api.KVSet{
+		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.Revision(e.Revision)},
+		Created: created, DryRun: c.DryRun, KVWarnings: warnings,
 	}}
-	if created && !c.dry {
-		rep.status = http.StatusCreated
+	if created && !c.DryRun {
+		rep.Status = http.StatusCreated
 	}
 	return rep, nil
 }
 
 // checkOrder refuses an order configuration with which producers would choose queues that do not
 // exist. Over remoting it is accepted, as by the Java server.
-func checkOrder(c *call, ns, topic, value string) *problem {
+func checkOrder(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	if ns != registry.OrderNamespace {
 		return nil
 	}
-	wrong := func(code, english string, args ...any) *problem {
-		return wrongBody("validation-failed", []fieldError{{pointer: pointerTo("value"), code: code, detail: lang.Say(english, args...)}})
+	wrong := func(code, english string, args ...any) *httpapi.Problem {
+		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(english, args...)}})
 	}
-	t, seen := c.snap.Topic(topic), make(map[string]bool)
+	t, seen := c.Snap.Topic(topic), make(map[string]bool)
 	for part := range strings.SplitSeq(strings.TrimSuffix(value, ";"), ";") {
 		broker, count, _ := strings.Cut(part, ":")
 		n, err := strconv.ParseUint(count, 10, 31)
@@ -171,7 +172,7 @@ func checkOrder(c *call, ns, topic, value string) *problem {
 			return wrong("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
 		}
 		seen[broker] = true
-		if c.snap.Group(broker) == nil {
+		if c.Snap.Group(broker) == nil {
 			return wrong("order-conf-broker-missing", "names the broker {broker}, which is not registered", "broker", broker)
 		}
 		if t == nil {
@@ -200,34 +201,34 @@ func checkOrder(c *call, ns, topic, value string) *problem {
 //	@Failure	404	{object}	api.Problem	"kv-not-found"
 //	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/kv/{namespace}/{key} [delete]
-func (h *Handler) deleteKey(c *call) (reply, error) {
-	ns, key := c.param("namespace"), c.param("key")
-	_, removed := c.snap.KV(ns, key)
+func (h *Handler) deleteKey(c *httpapi.Call) (httpapi.Reply, error) {
+	ns, key := c.Param("namespace"), c.Param("key")
+	_, removed := c.Snap.KV(ns, key)
 	var err error
-	if !c.dry {
-		removed, err = h.deps.Registry.DeleteKV(ns, key, kvCondition(c), c.cause())
+	if !c.DryRun {
+		removed, err = h.deps.Registry.DeleteKV(ns, key, kvCondition(c), c.Cause())
 	}
 	if err == nil && !removed {
 		err = noKey(ns, key)
 	}
 	c.Refresh()
-	return reply{status: http.StatusNoContent}, err
+	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 
 // kvCondition returns the preconditions for the key-value table, which has a lock of its own: the key must still be as
 // in the snapshot in which they were checked.
-func kvCondition(c *call) registry.KVCondition {
-	e, exists := c.snap.KV(c.param("namespace"), c.param("key"))
+func kvCondition(c *httpapi.Call) registry.KVCondition {
+	e, exists := c.Snap.KV(c.Param("namespace"), c.Param("key"))
 	switch {
-	case !c.isConditionalWrite():
+	case !c.IsConditionalWrite():
 		return registry.KVCondition{}
 	case !exists:
 		return registry.KVCondition{Absent: true}
-	case c.mustExist():
+	case c.MustExist():
 		return registry.KVCondition{Present: true}
 	}
 	return registry.KVCondition{Revision: &e.Revision}
 }
 
 // keyTag returns the ETag of the key that the request names, when it has this value.
-func keyTag(c *call, value string) string { return `W/"` + versionOfValue(c, value) + `"` }
+func keyTag(c *httpapi.Call, value string) string { return `W/"` + versionOfValue(c, value) + `"` }

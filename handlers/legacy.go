@@ -1,10 +1,14 @@
 package handlers
 
-import "cmp"
+import (
+	"cmp"
+
+	"fingerpost/internal/httpapi"
+)
 
 // mountLegacy adds what programs written against earlier releases need: see docs/upgrade.md. Deprecated code
 // reaches this package only through the functions that are listed here.
-func (h *Handler) mountLegacy(options *serverOptions) {
+func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy
 	h.policy = policy{
 		maxTopics:        cmp.Or(settings.Limits.Topics, h.policy.maxTopics),

@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/texttable"
@@ -26,7 +27,7 @@ type legacyAPI struct {
 	// Problems returns the meaning of all error codes, sorted by code.
 	Problems func() []api.Problem
 	// View returns the view from which a response is created.
-	View func(*call) *convert.View
+	View func(*httpapi.Call) *convert.View
 	// RefuseOnMirror is middleware for changes of the registry.
 	RefuseOnMirror func(http.Handler) http.Handler
 
@@ -40,19 +41,19 @@ type legacyAPI struct {
 // legacyBrokers are the functions of the current operations on broker sets.
 type legacyBrokers struct {
 	// Find returns the broker set that the path names.
-	Find    func(*call) (*registry.Group, error)
-	Version versionFunc
+	Find    func(*httpapi.Call) (*registry.Group, error)
+	Version httpapi.VersionFunc
 }
 
 // legacyMembers are the steps of a registration.
 type legacyMembers struct {
-	Path      func(*call) (name string, id int64, err error)
-	Version   versionFunc
-	Claim     func(*call) registry.Claim
-	CheckRoom func(c *call, name string, id int64) error
+	Path      func(*httpapi.Call) (name string, id int64, err error)
+	Version   httpapi.VersionFunc
+	Claim     func(*httpapi.Call) registry.Claim
+	CheckRoom func(c *httpapi.Call, name string, id int64) error
 	Timeout   func(millis int64) time.Duration
 	Topics    func(map[string]api.TopicConfig) (registry.Topics, error)
-	Register  func(*call, registry.Conditional, registry.Registration) (reply, error)
+	Register  func(*httpapi.Call, registry.Conditional, registry.Registration) (httpapi.Reply, error)
 	// MaxRegistration is the maximum size of its body in bytes.
 	MaxRegistration int64
 }
@@ -60,14 +61,14 @@ type legacyMembers struct {
 // legacyTopics are the functions of the current operations on topics.
 type legacyTopics struct {
 	// Guard refuses a read that lists topics to callers who may not see them.
-	Guard   func(handlerFunc) handlerFunc
-	Version versionFunc
+	Guard   func(httpapi.Handler) httpapi.Handler
+	Version httpapi.VersionFunc
 }
 
 // legacyPeers are the functions of the current operations on peers.
 type legacyPeers struct {
 	// Find returns the report on the peer that the path names.
-	Find  func(*call) (*peers.Report, error)
+	Find  func(*httpapi.Call) (*peers.Report, error)
 	Table func(...api.Peer) *texttable.Table
 	// WithResults adds the results of a change on the peers to a table.
 	WithResults func(*texttable.Table, api.PeerResults) *texttable.Table
@@ -75,35 +76,35 @@ type legacyPeers struct {
 
 // legacyEvents are the parts of the current list of events.
 type legacyEvents struct {
-	Filter  func(*call) (*convert.Filter, error)
-	Selects func(*call, *convert.View, *convert.Filter, *registry.Change) bool
-	Empty   func(*call, registry.Tail) api.EventList
+	Filter  func(*httpapi.Call) (*convert.Filter, error)
+	Selects func(*httpapi.Call, *convert.View, *convert.Filter, *registry.Change) bool
+	Empty   func(*httpapi.Call, registry.Tail) api.EventList
 	Table   func(*api.EventList) *texttable.Table
 }
 
 // Configure applies the deprecated settings to a server's options, and installs the hook.
-func (a *legacyAPI) Configure(o *serverOptions) {
-	o.hookFor = a.hookFor
-	a.configureLimits(&o.limits)
+func (a *legacyAPI) Configure(o *httpapi.Options) {
+	o.HookFor = a.hookFor
+	a.configureLimits(&o.Limits)
 	if a.Settings.Forms {
-		o.formatProblem = formatLegacyProblem
+		o.FormatProblem = formatLegacyProblem
 	}
 	if a.Settings.NameServers != nil {
-		o.outsideBase = isNameServerList
+		o.OutsideBase = isNameServerList
 	}
 }
 
 // hookFor returns the hook that gives an operation its deprecated parameters, fields and forms.
-func (a *legacyAPI) hookFor(op *operation) hook {
+func (a *legacyAPI) hookFor(op *httpapi.Operation) httpapi.Hook {
 	maxBody, adapt := a.bodyLimit(op), a.adapter(op)
 	offersLines := op.Offers("format", "ndjson")
-	return func(c *call, next handlerFunc) (reply, error) {
-		c.overrides.maxBody = maxBody
+	return func(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+		c.Overrides.MaxBody = maxBody
 		if err := a.readParams(c); err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 		rep, err := adapt(c, next)
-		if err != nil || rep.sent {
+		if err != nil || rep.Sent {
 			return rep, err
 		}
 		return a.finish(c, rep, offersLines && wantsLines(c)), nil
@@ -111,7 +112,7 @@ func (a *legacyAPI) hookFor(op *operation) hook {
 }
 
 // adapter returns what only one operation needs.
-func (a *legacyAPI) adapter(op *operation) hook {
+func (a *legacyAPI) adapter(op *httpapi.Operation) httpapi.Hook {
 	switch op.ID {
 	case "listEvents":
 		return a.sortEvents
@@ -128,5 +129,5 @@ func (a *legacyAPI) adapter(op *operation) hook {
 			return probeByAccept
 		}
 	}
-	return func(c *call, next handlerFunc) (reply, error) { return next(c) }
+	return func(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) { return next(c) }
 }

@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/lang"
@@ -14,16 +15,16 @@ import (
 )
 
 // withFields fills in the deprecated fields of a reply's body, which must not be shared.
-func (a *legacyAPI) withFields(c *call, rep reply) reply {
-	if applied, ok := rep.source.(convert.Applied); ok {
-		rep.body = a.registered(c, rep.body.(api.Registered), applied)
+func (a *legacyAPI) withFields(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
+	if applied, ok := rep.Source.(convert.Applied); ok {
+		rep.Body = a.registered(c, rep.Body.(api.Registered), applied)
 	} else {
-		rep.body = a.fields(c, rep.body)
+		rep.Body = a.fields(c, rep.Body)
 	}
 	return rep
 }
 
-func (a *legacyAPI) fields(c *call, body any) any {
+func (a *legacyAPI) fields(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.BrokerSet:
 		return a.brokerSet(c, b)
@@ -39,13 +40,13 @@ func (a *legacyAPI) fields(c *call, body any) any {
 	case api.RouteList:
 		digests := make(routeDigests)
 		for i := range b.Items {
-			b.Items[i].Digest = digests.of(c.snap, b.Items[i].Topic)
+			b.Items[i].Digest = digests.of(c.Snap, b.Items[i].Topic)
 		}
 	case api.Config:
 		translateDocs(b.Items)
 	case api.Export:
 		translateDocs(b.Config)
-		b.Version.BuiltAt, b.Digest, b.Brokers = commitTime(), legacy.Digest(c.snap), a.brokerSets(c, b.Brokers)
+		b.Version.BuiltAt, b.Digest, b.Brokers = commitTime(), legacy.Digest(c.Snap), a.brokerSets(c, b.Brokers)
 		return b
 	case api.Version:
 		b.BuiltAt = commitTime()
@@ -57,7 +58,7 @@ func (a *legacyAPI) fields(c *call, body any) any {
 		if b.WritePerm == convert.Wiped {
 			b.Lasts = api.UntilNextChangedRegistration
 		} else {
-			b.Mode = c.query.word("mode", "previous", "rw")
+			b.Mode = c.Query.Word("mode", "previous", "rw")
 		}
 		return b
 	}
@@ -70,32 +71,32 @@ func translateDocs(settings []api.ConfigItem) {
 	}
 }
 
-func (a *legacyAPI) brokerSets(c *call, sets []api.BrokerSet) []api.BrokerSet {
+func (a *legacyAPI) brokerSets(c *httpapi.Call, sets []api.BrokerSet) []api.BrokerSet {
 	return generic.Map(sets, func(set api.BrokerSet) api.BrokerSet { return a.brokerSet(c, set) })
 }
 
-func (a *legacyAPI) brokerSet(c *call, set api.BrokerSet) api.BrokerSet {
-	g := c.snap.Group(set.BrokerName)
+func (a *legacyAPI) brokerSet(c *httpapi.Call, set api.BrokerSet) api.BrokerSet {
+	g := c.Snap.Group(set.BrokerName)
 	if g == nil { // all members left
 		set.Problems = []string{"no-master"}
 		return set
 	}
-	set.Problems, set.Digest = a.View(c).GroupProblems(g), legacy.GroupDigest(c.snap, g)
+	set.Problems, set.Digest = a.View(c).GroupProblems(g), legacy.GroupDigest(c.Snap, g)
 	return set
 }
 
-func (a *legacyAPI) topics(c *call, topics ...api.TopicSummary) []api.TopicSummary {
+func (a *legacyAPI) topics(c *httpapi.Call, topics ...api.TopicSummary) []api.TopicSummary {
 	names := make([]string, len(topics))
 	for i := range topics {
 		names[i] = topics[i].Topic
 	}
-	stale := legacy.StaleReasonsOf(a.Registry, c.snap, names, time.Now())
+	stale := legacy.StaleReasonsOf(a.Registry, c.Snap, names, time.Now())
 	digests := make(routeDigests)
 	for i := range topics {
 		t := &topics[i]
 		t.HasOrderConf = t.OrderConf != nil
 		t.Stale = append([]string{}, stale[t.Topic]...)
-		t.Digest = digests.of(c.snap, t.Topic)
+		t.Digest = digests.of(c.Snap, t.Topic)
 	}
 	return topics
 }

@@ -5,6 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 )
 
@@ -13,11 +14,11 @@ const stateExpired = "expired"
 
 // withForms converts a body to the form of the first release if legacy.forms is on. The versions of members are
 // converted by [convert.View].
-func (a *legacyAPI) withForms(c *call, rep reply) reply {
+func (a *legacyAPI) withForms(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 	if !a.Settings.Forms {
 		return rep
 	}
-	switch b := rep.body.(type) {
+	switch b := rep.Body.(type) {
 	case api.BrokerList:
 		for _, set := range b.Items {
 			markExpired(set.Members)
@@ -31,20 +32,20 @@ func (a *legacyAPI) withForms(c *call, rep reply) reply {
 			b.Items[i].Version = convert.VersionConstant(b.Items[i].Version)
 		}
 	case api.Peer:
-		rep.body = legacyPeer(b)
+		rep.Body = legacyPeer(b)
 	case api.PeerList:
 		b.Items = generic.Map(b.Items, legacyPeer)
-		rep.body = b
+		rep.Body = b
 	case api.PeerDiff:
 		b.Peer = legacyPeer(b.Peer)
-		rep.body = b
+		rep.Body = b
 	case api.BeatResults:
 		for _, result := range b.Items {
 			setLegacyType(c, result.Problem)
 		}
 	case api.TopicDeleted:
 		setLegacyTypes(c, &b.PeerResults)
-		rep.raw = encodeJSON(withField(b, "mayReturnFrom", mayReturn(c, b.MayReturnFrom)))
+		rep.Raw = httpapi.EncodeJSON(withField(b, "mayReturnFrom", mayReturn(c, b.MayReturnFrom)))
 	case api.KVDeleted:
 		setLegacyTypes(c, &b.PeerResults)
 	case api.KVSet:
@@ -68,13 +69,13 @@ func legacyPeer(p api.Peer) api.Peer {
 	return p
 }
 
-func setLegacyTypes(c *call, peers *api.PeerResults) {
+func setLegacyTypes(c *httpapi.Call, peers *api.PeerResults) {
 	for _, result := range generic.ValueOr(peers, api.PeerResults{}).Results {
 		setLegacyType(c, result.Problem)
 	}
 }
 
-func mayReturn(c *call, brokers []string) []api.MayReturn {
+func mayReturn(c *httpapi.Call, brokers []string) []api.MayReturn {
 	detail := c.Language().Text("its latest registration still lists the topic")
 	out := make([]api.MayReturn, len(brokers))
 	for i, name := range brokers {
@@ -84,22 +85,22 @@ func mayReturn(c *call, brokers []string) []api.MayReturn {
 }
 
 // checkLegacyPath refuses the names that the first release did not accept in a path.
-func checkLegacyPath(c *call) error {
-	for name, value := range c.pathParams() {
+func checkLegacyPath(c *httpapi.Call) error {
+	for name, value := range c.PathParams() {
 		switch {
 		case value == "." || value == "..":
-			return malformedPath(name, "must not be . or ..")
+			return httpapi.MalformedPath(name, "must not be . or ..")
 		case name != "key" && strings.Contains(value, "/"):
-			return malformedPath(name, "must not contain a slash")
+			return httpapi.MalformedPath(name, "must not contain a slash")
 		}
 	}
 	return nil
 }
 
 // probeByAccept lets the header Accept select the JSON form of a probe.
-func probeByAccept(c *call, next handlerFunc) (reply, error) {
-	if c.query.one("format") == "" && strings.Contains(c.r.Header.Get("Accept"), "application/json") {
-		c.query.set("format", "json")
+func probeByAccept(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+	if c.Query.One("format") == "" && strings.Contains(c.Request.Header.Get("Accept"), "application/json") {
+		c.Query.Set("format", "json")
 	}
 	return next(c)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/legacy"
 	"fingerpost/registry"
 )
@@ -140,7 +141,7 @@ func TestLegacyPlainValues(t *testing.T) {
 		t.Errorf("created at %q", at)
 	}
 	put("\xff").problem(t, 400, "validation-failed")
-	put(strings.Repeat("x", maxBody+1)).problem(t, 413, "body-too-large")
+	put(strings.Repeat("x", httpapi.MaxBody+1)).problem(t, 413, "body-too-large")
 	if a := e.get(key + "?raw"); string(a.body) != "值\n" {
 		t.Errorf("got %s", a)
 	}

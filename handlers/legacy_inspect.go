@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/texttable"
@@ -27,26 +28,26 @@ import (
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/topics [get]
-func (a *legacyAPI) listBrokerTopics(c *call) (reply, error) {
+func (a *legacyAPI) listBrokerTopics(c *httpapi.Call) (httpapi.Reply, error) {
 	g, err := a.Brokers.Find(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	var names []string
-	for t := range c.snap.BrokerTopics(g.Name) {
-		if convert.Match(cmp.Or(c.query.one("match"), "*"), t.Name) {
+	for t := range c.Snap.BrokerTopics(g.Name) {
+		if convert.Match(cmp.Or(c.Query.One("match"), "*"), t.Name) {
 			names = append(names, t.Name)
 		}
 	}
 	slices.Sort(names)
-	names, pg := page(c, names, self)
+	names, pg := httpapi.Page(c, names, httpapi.OwnName)
 	out := api.BrokerTopicList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: []api.BrokerTopic{}}
 	v := a.View(c)
 	for _, name := range names {
-		q, _ := c.snap.Topic(name).Queue(g.Name)
+		q, _ := c.Snap.Topic(name).Queue(g.Name)
 		out.Items = append(out.Items, api.BrokerTopic{Topic: name, TopicPart: v.TopicPart(name, q)})
 	}
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "READ", "WRITE", "PERM", "REGISTERED", "FLAG")
 		for _, t := range out.Items {
 			tb.Row(t.Topic, t.ReadQueueNums, t.WriteQueueNums, t.PermText, convert.PermText(t.RegisteredPerm), t.TopicSysFlag)
@@ -66,23 +67,23 @@ func (a *legacyAPI) listBrokerTopics(c *call) (reply, error) {
 //	@Success	200	{object}	api.WritePerm	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [get]
-func (a *legacyAPI) getWritePerm(c *call) (reply, error) {
+func (a *legacyAPI) getWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 	g, err := a.Brokers.Find(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	out := api.WritePerm{BrokerName: g.Name, WritePerm: convert.Granted, TopicCount: c.snap.BrokerTopicCount(g.Name)}
-	for t := range c.snap.BrokerTopics(g.Name) {
+	out := api.WritePerm{BrokerName: g.Name, WritePerm: convert.Granted, TopicCount: c.Snap.BrokerTopicCount(g.Name)}
+	for t := range c.Snap.BrokerTopics(g.Name) {
 		if q, _ := t.Queue(g.Name); q.Writable() {
 			out.WritableTopicCount++
 		}
 	}
-	if wipe := c.snap.Wiped(g.Name); wipe != nil {
+	if wipe := c.Snap.Wiped(g.Name); wipe != nil {
 		out.WritePerm, out.Wiped, out.Lasts = convert.Wiped, a.View(c).WritePermCause(wipe), api.UntilNextChangedRegistration
 	}
-	etag := c.contentTag(a.Brokers.Version(c, c.snap).digest, out)
-	out.Revision = c.revision(c.snap.Revision)
-	return reply{body: out, etag: etag, table: func() *texttable.Table {
+	etag := c.ContentETag(a.Brokers.Version(c, c.Snap).Digest, out)
+	out.Revision = c.Revision(c.Snap.Revision)
+	return httpapi.Reply{Body: out, ETag: etag, Table: func() *texttable.Table {
 		wiped := generic.ValueOr(out.Wiped, api.WritePermCause{})
 		tb := texttable.New("BROKER", "WRITE", "TOPICS", "WRITABLE", "SINCE", "BY")
 		tb.Row(out.BrokerName, out.WritePerm, out.TopicCount, out.WritableTopicCount, wiped.At, wiped.Actor)
@@ -101,12 +102,12 @@ func (a *legacyAPI) getWritePerm(c *call) (reply, error) {
 //	@Success	200	{object}	api.Digest	"the hashes, which are equal on servers with equal content"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/digest [get]
-func (a *legacyAPI) getDigest(c *call) (reply, error) {
-	if c.query.flag("perTopic") {
+func (a *legacyAPI) getDigest(c *httpapi.Call) (httpapi.Reply, error) {
+	if c.Query.Flag("perTopic") {
 		return a.Topics.Guard(listRouteDigests)(c)
 	}
-	out := legacy.Digest(c.snap)
-	return reply{body: out, table: func() *texttable.Table {
+	out := legacy.Digest(c.Snap)
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TABLE", "DIGEST", "COUNT")
 		tb.Row("all", out.All, "")
 		tb.Row("topics", out.Topics, out.TopicCount)
@@ -117,18 +118,18 @@ func (a *legacyAPI) getDigest(c *call) (reply, error) {
 	}}, nil
 }
 
-func listRouteDigests(c *call) (reply, error) {
-	items := make([]api.TopicDigest, 0, c.snap.TopicCount())
-	for _, name := range c.snap.TopicNames() {
-		items = append(items, api.TopicDigest{Topic: name, Digest: legacy.RouteDigest(c.snap.RegisteredRoute(c.snap.Topic(name)))})
+func listRouteDigests(c *httpapi.Call) (httpapi.Reply, error) {
+	items := make([]api.TopicDigest, 0, c.Snap.TopicCount())
+	for _, name := range c.Snap.TopicNames() {
+		items = append(items, api.TopicDigest{Topic: name, Digest: legacy.RouteDigest(c.Snap.RegisteredRoute(c.Snap.Topic(name)))})
 	}
-	choseForm := c.query.has("format") || c.r.Header.Get("Accept") == "application/json"
+	choseForm := c.Query.Has("format") || c.Request.Header.Get("Accept") == "application/json"
 	if wantsLines(c) || !choseForm {
 		rep := linesReply(items)
-		rep.etag = `"` + convert.Digest(rep.raw) + `"`
+		rep.ETag = `"` + convert.Digest(rep.Raw) + `"`
 		return rep, nil
 	}
-	return reply{body: items, table: func() *texttable.Table {
+	return httpapi.Reply{Body: items, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "DIGEST")
 		for _, item := range items {
 			tb.Row(item.Topic, item.Digest)
@@ -148,14 +149,14 @@ func listRouteDigests(c *call) (reply, error) {
 //	@Param	kind	query	[]string	false	"Only these kinds."	enums(name-in-two-clusters,registration-refused,place-contested,address-contested,removal-refused)
 //	@Success	200	{object}	api.ConflictList	"the conflicts, newest first, as far as the history reaches"
 //	@Router	/api/v1/conflicts [get]
-func (a *legacyAPI) listConflicts(c *call) (reply, error) {
+func (a *legacyAPI) listConflicts(c *httpapi.Call) (httpapi.Reply, error) {
 	tail := a.Registry.Tail()
-	c.snap = tail.Snapshot
+	c.Snap = tail.Snapshot
 	items := slices.DeleteFunc(legacy.Conflicts(tail, time.Now()), func(x api.Conflict) bool {
-		return !allows(&c.query, "kind", x.Kind) || !allows(&c.query, "broker", x.BrokerName) || c.query.flag("active") && !x.Active
+		return !allows(&c.Query, "kind", x.Kind) || !allows(&c.Query, "broker", x.BrokerName) || c.Query.Flag("active") && !x.Active
 	})
-	out := api.ConflictList{Revision: c.revision(c.snap.Revision), Total: len(items), Items: items}
-	return reply{body: out, table: func() *texttable.Table {
+	out := api.ConflictList{Revision: c.Revision(c.Snap.Revision), Total: len(items), Items: items}
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("KIND", "BROKER", "ID", "CLUSTER", "ADDRESS", "AGAINST", "CODE", "COUNT", "LAST", "ACTIVE", "DETAIL")
 		for _, x := range items {
 			tb.Row(x.Kind, x.BrokerName, x.BrokerID, x.ClusterName, x.BrokerAddr, x.Against, x.Code, x.Count, x.LastAt, x.Active, x.Detail)

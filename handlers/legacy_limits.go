@@ -8,23 +8,24 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/admission/share"
+	"fingerpost/internal/httpapi"
 )
 
 // configureLimits replaces the built-in limits for which there is a deprecated setting.
-func (a *legacyAPI) configureLimits(to *limits) {
+func (a *legacyAPI) configureLimits(to *httpapi.Limits) {
 	set := &a.Settings.Limits
 	if set.BodyTimeout > 0 {
 		// Without a credential it is a sixth, but no less than the built-in time, if the setting allows that.
-		to.anonymousBodyTimeout = max(set.BodyTimeout/6, min(set.BodyTimeout, to.anonymousBodyTimeout))
-		to.bodyTimeout = set.BodyTimeout
+		to.AnonymousBodyTimeout = max(set.BodyTimeout/6, min(set.BodyTimeout, to.AnonymousBodyTimeout))
+		to.BodyTimeout = set.BodyTimeout
 	}
-	to.longPolls = cmp.Or(set.Waiters, to.longPolls)
-	to.watchesPerAddress = set.WatchersPerAddress
+	to.LongPolls = cmp.Or(set.Waiters, to.LongPolls)
+	to.WatchesPerAddress = set.WatchersPerAddress
 	if set.Writes != nil || set.Heartbeats != nil {
-		to.writeDelay = a.writeDelay
+		to.WriteDelay = a.writeDelay
 	}
 	if set.FailedLogins != nil {
-		to.loginDelay = a.loginDelay
+		to.LoginDelay = a.loginDelay
 	}
 }
 
@@ -32,7 +33,7 @@ func (a *legacyAPI) configureLimits(to *limits) {
 const maxLoginSetting = 4 << 10
 
 // bodyLimit returns the configured maximum size of an operation's body, 0 for the built-in one.
-func (a *legacyAPI) bodyLimit(op *operation) int64 {
+func (a *legacyAPI) bodyLimit(op *httpapi.Operation) int64 {
 	set := &a.Settings.Limits
 	switch op.ID {
 	case "putMember", "patchMember":
@@ -48,12 +49,12 @@ func (a *legacyAPI) bodyLimit(op *operation) int64 {
 }
 
 // writeDelay counts a change or a heartbeat against the caller's rate limit.
-func (a *legacyAPI) writeDelay(c *call) time.Duration {
+func (a *legacyAPI) writeDelay(c *httpapi.Call) time.Duration {
 	limiter := a.Settings.Limits.Writes
-	if c.op.action == "heartbeat" {
+	if c.Operation.Action == "heartbeat" {
 		limiter = a.Settings.Limits.Heartbeats
 	}
-	return limiter.Take(c.who.Name, 1)
+	return limiter.Take(c.Who.Name, 1)
 }
 
 // loginDelay applies http.failedLoginsPerMinute to an address.
@@ -66,38 +67,38 @@ func (a *legacyAPI) loginDelay(from netip.Addr, failed bool) time.Duration {
 }
 
 // limitBatch counts the heartbeats in a batch, of which writeDelay has counted one.
-func (a *legacyAPI) limitBatch(c *call, next handlerFunc) (reply, error) {
+func (a *legacyAPI) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
 	limiter := a.Settings.Limits.Heartbeats
 	if limiter == nil {
 		return next(c)
 	}
-	c.overrides.decode = func(into any, limit int64) error {
-		if err := c.decodeJSON(into, limit); err != nil {
+	c.Overrides.Decode = func(into any, limit int64) error {
+		if err := c.DecodeJSON(into, limit); err != nil {
 			return err
 		}
 		n := len(into.(*api.HeartbeatBatch).Members)
-		c.subject = strconv.Itoa(n) + " members" // as the handler does, which a refusal does not reach
+		c.Subject = strconv.Itoa(n) + " members" // as the handler does, which a refusal does not reach
 		if n > limiter.Burst() {
-			return newProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
+			return httpapi.NewProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
 		}
-		return rateLimited(limiter.Take(c.who.Name, n-1))
+		return httpapi.RateLimited(limiter.Take(c.Who.Name, n-1))
 	}
 	return next(c)
 }
 
 // checkKVEntries refuses a new key if the table has reached http.maxKVEntries.
-func (a *legacyAPI) checkKVEntries(c *call) error {
+func (a *legacyAPI) checkKVEntries(c *httpapi.Call) error {
 	limit := a.Settings.Limits.KVEntries
-	if _, exists := c.snap.KV(c.param("namespace"), c.param("key")); limit == 0 || exists {
+	if _, exists := c.Snap.KV(c.Param("namespace"), c.Param("key")); limit == 0 || exists {
 		return nil
 	}
 	entries := 0
-	for _, name := range c.snap.KVNamespaces() {
-		keys, _ := c.snap.KVNamespace(name)
+	for _, name := range c.Snap.KVNamespaces() {
+		keys, _ := c.Snap.KVNamespace(name)
 		entries += len(keys)
 	}
 	if entries >= limit {
-		return newProblem("body-too-large", "The key-value table has reached its maximum of {max} keys.", "max", limit)
+		return httpapi.NewProblem("body-too-large", "The key-value table has reached its maximum of {max} keys.", "max", limit)
 	}
 	return nil
 }

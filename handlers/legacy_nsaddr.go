@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/lang"
 )
 
@@ -28,7 +29,7 @@ func isNameServerList(path string) bool {
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
 //	@x-role	"none"
 //	@Router	/rocketmq/nsaddr [get]
-func (a *legacyAPI) getNameServers(*call) (reply, error) { return a.nameServers("") }
+func (a *legacyAPI) getNameServers(*httpapi.Call) (httpapi.Reply, error) { return a.nameServers("") }
 
 // getNameServersOfUnit returns the list of name servers for the clients of a unit.
 //
@@ -43,16 +44,16 @@ func (a *legacyAPI) getNameServers(*call) (reply, error) { return a.nameServers(
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
 //	@x-role	"none"
 //	@Router	/rocketmq/nsaddr-{unit} [get]
-func (a *legacyAPI) getNameServersOfUnit(c *call) (reply, error) {
-	return a.nameServers(c.param("unit"))
+func (a *legacyAPI) getNameServersOfUnit(c *httpapi.Call) (httpapi.Reply, error) {
+	return a.nameServers(c.Param("unit"))
 }
 
-func (a *legacyAPI) nameServers(unit string) (reply, error) {
+func (a *legacyAPI) nameServers(unit string) (httpapi.Reply, error) {
 	if list := a.Settings.NameServers(unit); list != "" {
-		return reply{raw: []byte(list), contentType: "text/plain; charset=utf-8"}, nil
+		return httpapi.Reply{Raw: []byte(list), ContentType: "text/plain; charset=utf-8"}, nil
 	}
 	if a.Stopping() {
-		return reply{}, &problem{code: "shutting-down", retryAfter: nameServersRetry}
+		return httpapi.Reply{}, &httpapi.Problem{Code: "shutting-down", RetryAfter: nameServersRetry}
 	}
-	return reply{}, &problem{code: "name-server-not-ready", detail: lang.Say("No name server address is known."), retryAfter: nameServersRetry}
+	return httpapi.Reply{}, &httpapi.Problem{Code: "name-server-not-ready", Detail: lang.Say("No name server address is known."), RetryAfter: nameServersRetry}
 }

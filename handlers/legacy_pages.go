@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/negotiate"
 	"fingerpost/openapi"
@@ -29,25 +30,25 @@ const problemHTML = `<!doctype html>
 //	@Success	200	{object}	api.ProblemPage	"the meaning, and what to do"
 //	@Failure	404	{object}	api.Problem	"no-such-endpoint"
 //	@Router	/problems/{code} [get]
-func (a *legacyAPI) problemPage(c *call) (reply, error) {
-	name, l := c.param("code"), c.Language()
+func (a *legacyAPI) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
+	name, l := c.Param("code"), c.Language()
 	all := a.Problems()
 	i := slices.IndexFunc(all, func(p api.Problem) bool { return p.Code == name })
 	if i < 0 {
-		p := newProblem("no-such-endpoint", "There is no error code {code}.", "code", name)
-		p.suggestions = nearest(name, generic.Map(all, func(p api.Problem) string { return p.Code }))
-		return reply{}, p
+		p := httpapi.NewProblem("no-such-endpoint", "There is no error code {code}.", "code", name)
+		p.Suggestions = httpapi.Nearest(name, generic.Map(all, func(p api.Problem) string { return p.Code }))
+		return httpapi.Reply{}, p
 	}
 	title := l.Text(all[i].Title)
 	out := api.ProblemPage{Code: name, Status: all[i].Status, Title: title, Means: title, Do: l.Text(all[i].Help)}
 	c.Header().Set("Content-Language", l.String())
-	form := cmp.Or(c.query.one("format"), negotiate.ContentType(c.r, "application/json", "text/plain", "text/html"))
+	form := cmp.Or(c.Query.One("format"), negotiate.ContentType(c.Request, "application/json", "text/plain", "text/html"))
 	if form == "html" || form == "text/html" {
 		c.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
 		body := fmt.Appendf(nil, problemHTML, l, html.EscapeString(out.Title), out.Code, out.Status, html.EscapeString(out.Do))
-		return reply{raw: body, contentType: "text/html; charset=utf-8"}, nil
+		return httpapi.Reply{Raw: body, ContentType: "text/html; charset=utf-8"}, nil
 	}
-	return reply{body: out, plain: func() []byte {
+	return httpapi.Reply{Body: out, Plain: func() []byte {
 		return fmt.Appendf(nil, "%s (%d): %s\n\n%s\n", out.Code, out.Status, out.Title, out.Do)
 	}}, nil
 }
@@ -61,7 +62,7 @@ func (a *legacyAPI) problemPage(c *call) (reply, error) {
 //	@Success	200	{object}	object	"the description"
 //	@x-role	"none"
 //	@Router	/swagger/doc.json [get]
-func (a *legacyAPI) swaggerHandler() handlerFunc {
+func (a *legacyAPI) swaggerHandler() httpapi.Handler {
 	swagger := openapi.SwaggerHandler(a.BasePath)
-	return func(c *call) (reply, error) { return c.delegate(swagger) }
+	return func(c *httpapi.Call) (httpapi.Reply, error) { return c.Delegate(swagger) }
 }

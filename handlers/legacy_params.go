@@ -10,6 +10,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/legacy"
 	"fingerpost/registry"
 )
@@ -18,36 +19,36 @@ import (
 // so the code here need not check the operation.
 
 // readParams applies the deprecated parameters, and checks what their schemas cannot express.
-func (a *legacyAPI) readParams(c *call) error {
+func (a *legacyAPI) readParams(c *httpapi.Call) error {
 	if a.Settings.Forms {
 		if err := checkLegacyPath(c); err != nil {
 			return err
 		}
 	}
-	q := &c.query
-	if q.isEmpty() || !c.op.inAPI() {
+	q := &c.Query
+	if q.IsEmpty() || !c.Operation.InAPI() {
 		return nil
 	}
-	c.text = c.text || q.flag("raw")
-	for i, state := range q.all("state") {
+	c.AsText = c.AsText || q.Flag("raw")
+	for i, state := range q.All("state") {
 		if state == stateExpired {
-			q.all("state")[i] = convert.StateGone
+			q.All("state")[i] = convert.StateGone
 		}
 	}
-	c.overrides.filter = a.filter(c)
-	if q.has("sort") {
-		c.overrides.paginate = func(names []string, limit int) ([]int, string) { return sortedPage(c, names, limit) }
+	c.Overrides.Filter = a.filter(c)
+	if q.Has("sort") {
+		c.Overrides.Paginate = func(names []string, limit int) ([]int, string) { return sortedPage(c, names, limit) }
 	}
-	return q.err()
+	return q.Err()
 }
 
 // filter returns the filter of the deprecated parameters for the items of a list, or nil if there is none.
-func (a *legacyAPI) filter(c *call) func(item any) bool {
-	q := &c.query
-	given := func(names ...string) bool { return slices.ContainsFunc(names, q.has) }
-	switch id := c.op.ID; {
+func (a *legacyAPI) filter(c *httpapi.Call) func(item any) bool {
+	q := &c.Query
+	given := func(names ...string) bool { return slices.ContainsFunc(names, q.Has) }
+	switch id := c.Operation.ID; {
 	case id == "listEvents":
-		until := q.time("until")
+		until := q.Time("until")
 		return func(item any) bool { return passesEvent(q, item, until) }
 	case id == "listConnections":
 		return func(item any) bool { return passesConnection(q, item.(api.Connection)) }
@@ -63,32 +64,32 @@ func (a *legacyAPI) filter(c *call) func(item any) bool {
 }
 
 // passesName reports whether a name passes the parameters prefix and q.
-func passesName(q *query, name string) bool {
-	part := q.one("q")
-	return strings.HasPrefix(name, q.one("prefix")) &&
+func passesName(q *httpapi.Query, name string) bool {
+	part := q.One("q")
+	return strings.HasPrefix(name, q.One("prefix")) &&
 		(part == "" || strings.Contains(strings.ToLower(name), strings.ToLower(part)))
 }
 
 // allows reports whether a list parameter is absent or has this value.
-func allows(q *query, name, value string) bool {
-	return !q.has(name) || slices.Contains(q.all(name), value)
+func allows(q *httpapi.Query, name, value string) bool {
+	return !q.Has(name) || slices.Contains(q.All(name), value)
 }
 
 // allowsFlag reports whether a boolean parameter is absent or has this value.
-func allowsFlag(q *query, name string, value bool) bool {
-	return !q.has(name) || q.flag(name) == value
+func allowsFlag(q *httpapi.Query, name string, value bool) bool {
+	return !q.Has(name) || q.Flag(name) == value
 }
 
 // topicFilter returns the filter of the parameters that only the list of topics has.
-func (a *legacyAPI) topicFilter(c *call) func(topic string) bool {
-	q, v := &c.query, a.View(c)
+func (a *legacyAPI) topicFilter(c *httpapi.Call) func(topic string) bool {
+	q, v := &c.Query, a.View(c)
 	perm := permParam(q, "perm")
 	var stale map[string][]string
-	if q.has("stale") {
-		stale = legacy.StaleReasonsOf(a.Registry, c.snap, c.snap.TopicNames(), v.Now)
+	if q.Has("stale") {
+		stale = legacy.StaleReasonsOf(a.Registry, c.Snap, c.Snap.TopicNames(), v.Now)
 	}
 	return func(topic string) bool {
-		t := c.snap.Topic(topic)
+		t := c.Snap.Topic(topic)
 		if t == nil {
 			return false
 		}
@@ -98,14 +99,14 @@ func (a *legacyAPI) topicFilter(c *call) func(topic string) bool {
 		return allowsFlag(q, "unit", flags&registry.FlagUnit != 0) &&
 			allowsFlag(q, "unitSub", flags&registry.FlagUnitSub != 0) &&
 			allowsFlag(q, "stale", len(stale[t.Name]) > 0) &&
-			(!q.has("perm") || slices.ContainsFunc(t.Queues(), hasPerm)) &&
-			(!q.has("messageType") || slices.ContainsFunc(q.all("messageType"), isType))
+			(!q.Has("perm") || slices.ContainsFunc(t.Queues(), hasPerm)) &&
+			(!q.Has("messageType") || slices.ContainsFunc(q.All("messageType"), isType))
 	}
 }
 
 // permParam returns a permission, given as a number or as letters.
-func permParam(q *query, name string) (perm int32) {
-	value := q.one(name)
+func permParam(q *httpapi.Query, name string) (perm int32) {
+	value := q.One(name)
 	if n, err := strconv.ParseInt(value, 10, 32); err == nil && n >= 0 {
 		return int32(n)
 	}
@@ -113,7 +114,7 @@ func permParam(q *query, name string) (perm int32) {
 	for _, letter := range strings.ToUpper(value) {
 		bit, known := bits[letter]
 		if !known {
-			q.bad(name, "not-a-perm", "must be a number or letters such as RW-, not {value}", "value", strconv.Quote(value))
+			q.Reject(name, "not-a-perm", "must be a number or letters such as RW-, not {value}", "value", strconv.Quote(value))
 			break
 		}
 		perm |= bit
@@ -123,7 +124,7 @@ func permParam(q *query, name string) (perm int32) {
 
 // passesEvent reports whether a change set, of the history or of the last day, passes the parameters face, action
 // and until.
-func passesEvent(q *query, item any, until time.Time) bool {
+func passesEvent(q *httpapi.Query, item any, until time.Time) bool {
 	var cause registry.Cause
 	var at time.Time
 	switch x := item.(type) {
@@ -136,19 +137,19 @@ func passesEvent(q *query, item any, until time.Time) bool {
 }
 
 // passesConnection reports whether a connection passes the parameters kind and q.
-func passesConnection(q *query, x api.Connection) bool {
+func passesConnection(q *httpapi.Query, x api.Connection) bool {
 	words := append([]string{x.RemoteAddress, x.Language, convert.VersionConstant(x.Version), x.Version}, x.Brokers...)
 	return allows(q, "kind", x.Kind) && passesName(q, strings.Join(words, " "))
 }
 
 // passesDifference reports whether a difference from a peer passes the parameters kind, topic and broker.
-func passesDifference(q *query, d api.PeerDifference) bool {
-	return allows(q, "kind", d.Kind) && convert.MatchAny(q.all("topic"), d.Topic) && convert.MatchAny(q.all("broker"), d.BrokerName)
+func passesDifference(q *httpapi.Query, d api.PeerDifference) bool {
+	return allows(q, "kind", d.Kind) && convert.MatchAny(q.All("topic"), d.Topic) && convert.MatchAny(q.All("broker"), d.BrokerName)
 }
 
 // acceptText accepts the value of a key as plain text too, and applies http.maxKVEntries.
-func (a *legacyAPI) acceptText(c *call, next handlerFunc) (reply, error) {
-	c.overrides.decode = func(into any, limit int64) error {
+func (a *legacyAPI) acceptText(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+	c.Overrides.Decode = func(into any, limit int64) error {
 		if err := decodeValue(c, into.(*api.KVPut), limit); err != nil {
 			return err
 		}
@@ -157,16 +158,16 @@ func (a *legacyAPI) acceptText(c *call, next handlerFunc) (reply, error) {
 	return next(c)
 }
 
-func decodeValue(c *call, into *api.KVPut, limit int64) error {
-	if mediaType, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); mediaType != "text/plain" {
-		return c.decodeJSON(into, limit)
+func decodeValue(c *httpapi.Call, into *api.KVPut, limit int64) error {
+	if mediaType, _, _ := mime.ParseMediaType(c.Request.Header.Get("Content-Type")); mediaType != "text/plain" {
+		return c.DecodeJSON(into, limit)
 	}
-	value, err := c.readBody(limit)
+	value, err := c.ReadBody(limit)
 	if err != nil {
 		return err
 	}
 	if !utf8.Valid(value) {
-		return newProblem("validation-failed", "The body is not UTF-8.")
+		return httpapi.NewProblem("validation-failed", "The body is not UTF-8.")
 	}
 	into.Value = new(string(value))
 	return nil

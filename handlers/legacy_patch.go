@@ -11,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -33,17 +34,17 @@ var errMemberChanged = errors.New("the registration has changed")
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-held-by-other, member-held-by-remoting, stale-state-version, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [patch]
-func (a *legacyAPI) patchMember(c *call) (reply, error) {
+func (a *legacyAPI) patchMember(c *httpapi.Call) (httpapi.Reply, error) {
 	name, id, err := a.Members.Path(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if err := a.Members.CheckRoom(c, name, id); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	patch, err := a.decodeMemberPatch(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	for { // repeats only after another write has succeeded
 		c.Refresh()
@@ -59,10 +60,10 @@ type memberPatch struct {
 	removesHAAddr, removesZone bool
 }
 
-func (a *legacyAPI) decodeMemberPatch(c *call) (*memberPatch, error) {
+func (a *legacyAPI) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
 	var raw bytes.Buffer
-	c.r.Body = io.NopCloser(io.TeeReader(c.r.Body, &raw))
-	body, err := decode[api.MemberPatch](c, a.Members.MaxRegistration)
+	c.Request.Body = io.NopCloser(io.TeeReader(c.Request.Body, &raw))
+	body, err := httpapi.Decode[api.MemberPatch](c, a.Members.MaxRegistration)
 	if err != nil {
 		return nil, err
 	}
@@ -77,30 +78,30 @@ func (a *legacyAPI) decodeMemberPatch(c *call) (*memberPatch, error) {
 		case name == "zoneName":
 			patch.removesZone = true
 		default:
-			wrong := fieldError{pointer: pointerTo(name), code: "not-removable", detail: lang.Say("cannot be removed")}
-			return nil, wrongBody("validation-failed", []fieldError{wrong})
+			wrong := httpapi.FieldError{Pointer: httpapi.PointerTo(name), Code: "not-removable", Detail: lang.Say("cannot be removed")}
+			return nil, httpapi.WrongBody("validation-failed", []httpapi.FieldError{wrong})
 		}
 	}
 	return patch, nil
 }
 
 // applyPatch merges a patch with the registration in the call's snapshot, and registers the result.
-func (a *legacyAPI) applyPatch(c *call, name string, id int64, patch *memberPatch) (reply, error) {
-	if _, err := c.snap.WouldRemove(name, id, a.Members.Claim(c)); err != nil { // who may remove it may change it
-		return reply{}, err
+func (a *legacyAPI) applyPatch(c *httpapi.Call, name string, id int64, patch *memberPatch) (httpapi.Reply, error) {
+	if _, err := c.Snap.WouldRemove(name, id, a.Members.Claim(c)); err != nil { // who may remove it may change it
+		return httpapi.Reply{}, err
 	}
-	current, version := c.snap.Member(name, id), a.Members.Version(c, c.snap)
+	current, version := c.Snap.Member(name, id), a.Members.Version(c, c.Snap)
 	reg := patch.mergeInto(current.MemberInfo)
 	if patch.HeartbeatTimeoutMillis != nil {
 		reg.Timeout = a.Members.Timeout(*patch.HeartbeatTimeoutMillis)
 	}
-	members := c.snap.Group(name).Members
+	members := c.Snap.Group(name).Members
 	own := slices.IndexFunc(members, func(m registry.Member) bool { return m.ID == id })
 	reg.Filters, reg.HasFilters = members[own].Filters, true // else a new address would lose them
 	if patch.TopicConfigTable != nil {
 		topics, err := a.patchedTopics(c, name, patch.TopicConfigTable)
 		if err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 		reg.Topics, reg.Replace = topics, true
 	}
@@ -108,7 +109,7 @@ func (a *legacyAPI) applyPatch(c *call, name string, id int64, patch *memberPatc
 		if s.Member(name, id) != current || a.Members.Version(c, s) != version {
 			return errMemberChanged
 		}
-		return c.checkPreconditions(s)
+		return c.CheckPreconditions(s)
 	})
 	return a.Members.Register(c, ifUnchanged, reg)
 }
@@ -135,9 +136,9 @@ func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
 }
 
 // patchedTopics returns all topics of a broker after changes to some.
-func (a *legacyAPI) patchedTopics(c *call, broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
+func (a *legacyAPI) patchedTopics(c *httpapi.Call, broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
 	table := make(map[string]api.TopicConfig)
-	for t, config := range c.snap.BrokerTopics(broker) {
+	for t, config := range c.Snap.BrokerTopics(broker) {
 		table[t.Name] = api.TopicConfig{
 			ReadQueueNums:  &config.ReadQueues,
 			WriteQueueNums: &config.WriteQueues,
@@ -155,7 +156,7 @@ func (a *legacyAPI) patchedTopics(c *call, broker string, patches map[string]*ap
 			changed.Topics[name] = patchedTopic(table[name], patch)
 		}
 	}
-	if err := c.validate(&changed); err != nil {
+	if err := c.Validate(&changed); err != nil {
 		return nil, err
 	}
 	maps.Copy(table, changed.Topics)

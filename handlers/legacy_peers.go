@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -19,17 +20,17 @@ const peerCheckTimeout = 30 * time.Second
 //	@Success	200	{object}	api.Peer	"the peer; new differences are pending until they are found again"
 //	@Failure	404	{object}	api.Problem	"peer-not-found"
 //	@Router	/api/v1/peers/{peer}/check [post]
-func (a *legacyAPI) checkPeer(c *call) (reply, error) {
+func (a *legacyAPI) checkPeer(c *httpapi.Call) (httpapi.Reply, error) {
 	before, err := a.PeerLists.Find(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	addr := before.Peer.Peer
-	ctx, cancel := context.WithTimeout(c.r.Context(), peerCheckTimeout)
+	ctx, cancel := context.WithTimeout(c.Request.Context(), peerCheckTimeout)
 	defer cancel()
 	if err := a.Peers.Check(ctx, addr); err != nil {
-		return reply{}, &problem{code: "overloaded", retryAfter: time.Second, cause: err}
+		return httpapi.Reply{}, &httpapi.Problem{Code: "overloaded", RetryAfter: time.Second, Cause: err}
 	}
 	out := a.Peers.Report(addr).Peer
-	return reply{body: out, table: func() *texttable.Table { return a.PeerLists.Table(out) }}, nil
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table { return a.PeerLists.Table(out) }}, nil
 }

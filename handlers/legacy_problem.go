@@ -5,22 +5,23 @@ import (
 	"fmt"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 )
 
 // setLegacyType makes the type of a problem, which may be nil, a link to its page.
-func setLegacyType(c *call, p *api.Problem) {
+func setLegacyType(c *httpapi.Call, p *api.Problem) {
 	if p != nil {
-		p.Type = c.linkBase() + "/problems/" + p.Code
+		p.Type = c.LinkBase() + "/problems/" + p.Code
 	}
 }
 
 // formatLegacyProblem encodes a problem under legacy.forms. Accept: text/plain does not select the text form, because
 // the command line sends it and expects JSON.
-func formatLegacyProblem(c *call, p *api.Problem) (contentType string, body []byte) {
-	if c.r.URL.Query().Get("format") != "text" {
+func formatLegacyProblem(c *httpapi.Call, p *api.Problem) (contentType string, body []byte) {
+	if c.Request.URL.Query().Get("format") != "text" {
 		setLegacyType(c, p)
-		return mediaProblem, indented(reply{body: p}).raw
+		return httpapi.MediaProblem, indented(httpapi.Reply{Body: p}).Raw
 	}
 	body = fmt.Appendf(nil, "error: %s\n", p.Error())
 	for _, e := range p.Errors {
@@ -29,5 +30,5 @@ func formatLegacyProblem(c *call, p *api.Problem) (contentType string, body []by
 	for _, name := range p.Suggestions {
 		body = fmt.Appendf(body, "hint: %s\n", name)
 	}
-	return mediaText, body
+	return httpapi.MediaText, body
 }

@@ -5,6 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -25,19 +26,19 @@ import (
 //	@Success	201	{object}	api.TopicPartSet	"the topic is new on the broker"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [put]
-func (a *legacyAPI) putTopicPart(c *call) (reply, error) {
-	topic := c.param("topic")
+func (a *legacyAPI) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
+	topic := c.Param("topic")
 	if !convert.IsTopicName(topic) {
-		c.query.bad("topic", "out-of-range", "is not a valid topic name")
-		return reply{}, c.query.err()
+		c.Query.Reject("topic", "out-of-range", "is not a valid topic name")
+		return httpapi.Reply{}, c.Query.Err()
 	}
 	g, err := a.Brokers.Find(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	body, err := decode[api.QueueSpec](c, maxBody)
+	body, err := httpapi.Decode[api.QueueSpec](c, httpapi.MaxBody)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	q := registry.QueueData{Broker: g.Name, QueueSpec: registry.QueueSpec{
 		ReadQueues:  *body.ReadQueueNums,
@@ -46,22 +47,22 @@ func (a *legacyAPI) putTopicPart(c *call) (reply, error) {
 		SysFlag:     generic.ValueOr(body.TopicSysFlag, 0),
 	}}
 	if q.ReadQueues == 0 && q.WriteQueues == 0 {
-		return reply{}, wrongBody("validation-failed", []fieldError{{
-			pointer: pointerTo(), code: "no-queues", detail: lang.Say("must have at least one read queue or write queue"),
+		return httpapi.Reply{}, httpapi.WrongBody("validation-failed", []httpapi.FieldError{{
+			Pointer: httpapi.PointerTo(), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue"),
 		}})
 	}
-	out := api.TopicPartSet{Topic: topic, TopicPart: a.View(c).TopicPart(topic, q), Lasts: api.UntilNextChangedRegistration, DryRun: c.dry}
+	out := api.TopicPartSet{Topic: topic, TopicPart: a.View(c).TopicPart(topic, q), Lasts: api.UntilNextChangedRegistration, DryRun: c.DryRun}
 	status := http.StatusOK
-	if !c.dry {
-		created, err := a.Registry.If(c.checkPreconditions).DeclareTopic(topic, []registry.QueueData{q}, c.cause())
+	if !c.DryRun {
+		created, err := a.Registry.If(c.CheckPreconditions).DeclareTopic(topic, []registry.QueueData{q}, c.Cause())
 		if err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 		if created {
 			status, out.RegisteredPerm = http.StatusCreated, q.Perm
 		}
 		c.Refresh()
 	}
-	out.Revision = c.revision(c.snap.Revision)
-	return reply{status: status, body: out, etag: c.contentTag(a.Topics.Version(c, c.snap).digest, out)}, nil
+	out.Revision = c.Revision(c.Snap.Revision)
+	return httpapi.Reply{Status: status, Body: out, ETag: c.ContentETag(a.Topics.Version(c, c.Snap).Digest, out)}, nil
 }

@@ -6,11 +6,12 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
 // registered adds the deprecated fields to the response to a registration.
-func (a *legacyAPI) registered(c *call, out api.Registered, applied convert.Applied) api.Registered {
+func (a *legacyAPI) registered(c *httpapi.Call, out api.Registered, applied convert.Applied) api.Registered {
 	res := &applied.Result
 	out.MasterAddr, out.MasterHAServerAddr = res.MasterAddr, res.MasterHAAddr
 	out.Warnings = a.registrationWarnings(c, &applied.Request, res.Live.Timeout)
@@ -20,22 +21,22 @@ func (a *legacyAPI) registered(c *call, out api.Registered, applied convert.Appl
 	if res.Order != nil {
 		out.OrderTopicConfig = res.Order.Topics
 	}
-	out.Warnings = c.noteIf(out.Warnings, res.TopicsIgnored,
+	out.Warnings = c.NoteIf(out.Warnings, res.TopicsIgnored,
 		"slave-topics-ignored", "The topics of a slave are ignored; those of its master apply.")
 	return out
 }
 
 // registrationWarnings returns the warnings about a request. timeout is the one that applies.
-func (a *legacyAPI) registrationWarnings(c *call, reg *registry.Registration, timeout time.Duration) []api.Note {
+func (a *legacyAPI) registrationWarnings(c *httpapi.Call, reg *registry.Registration, timeout time.Duration) []api.Note {
 	host, _, _ := net.SplitHostPort(reg.Addr) // validated
-	notes := c.noteIf([]api.Note{}, timeout != reg.Timeout,
+	notes := c.NoteIf([]api.Note{}, timeout != reg.Timeout,
 		"ttl-clamped", "heartbeatTimeoutMillis is out of range; {value} is used.", "value", timeout.Milliseconds())
-	notes = c.noteIf(notes, host == "localhost" || net.ParseIP(host).IsLoopback(),
+	notes = c.NoteIf(notes, host == "localhost" || net.ParseIP(host).IsLoopback(),
 		"loopback-address", "{addr} can be reached only from its own host.", "addr", reg.Addr)
 	v := a.View(c)
 	for i := range reg.Topics {
 		if name := reg.Topics[i].Name; v.TopicType(name) == convert.TypeSystem {
-			notes = c.noteIf(notes, len(notes) < maxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
+			notes = c.NoteIf(notes, len(notes) < httpapi.MaxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
 				"topic", name)
 		}
 	}

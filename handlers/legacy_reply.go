@@ -9,42 +9,43 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/negotiate"
 )
 
 // finish adds the deprecated fields and headers to a reply, and applies legacy.forms and the deprecated parameters
 // that shape a body. lines is whether the caller wants NDJSON.
-func (a *legacyAPI) finish(c *call, rep reply, lines bool) reply {
-	rep = c.tagged(a.withFields(c, rep)) // all forms have the ETag of this one, with a suffix
-	if c.dry {
-		rep.header = http.Header{"Namesrv-Dry-Run": {"true"}}
+func (a *legacyAPI) finish(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
+	rep = c.WithETag(a.withFields(c, rep)) // all forms have the ETag of this one, with a suffix
+	if c.DryRun {
+		rep.Header = http.Header{"Namesrv-Dry-Run": {"true"}}
 	}
-	if rep.body != nil {
+	if rep.Body != nil {
 		rep = shaped(c, a.withText(c, a.withForms(c, withNextLink(c, rep))), lines)
 	}
 	if lines {
-		c.text = false
-		if rep.etag != "" {
-			rep.etag = strings.TrimSuffix(rep.etag, `"`) + `-ndjson"`
+		c.AsText = false
+		if rep.ETag != "" {
+			rep.ETag = strings.TrimSuffix(rep.ETag, `"`) + `-ndjson"`
 		}
 	}
-	if !c.text && c.query.flag("pretty") {
+	if !c.AsText && c.Query.Flag("pretty") {
 		return indented(rep)
 	}
 	return rep
 }
 
 // withNextLink adds the URL of a list's next page.
-func withNextLink(c *call, rep reply) reply {
-	if !c.isRead() {
+func withNextLink(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
+	if !c.IsRead() {
 		return rep
 	}
-	if next := bodyField(rep.body, "Next"); next.Kind() == reflect.String && next.Len() > 0 {
-		values := c.r.URL.Query()
+	if next := bodyField(rep.Body, "Next"); next.Kind() == reflect.String && next.Len() > 0 {
+		values := c.Request.URL.Query()
 		values.Del("wait")
 		values.Set("after", next.String())
-		rep.header = http.Header{"Link": {"<" + c.ownURL() + "?" + values.Encode() + `>; rel="next"`}}
+		rep.Header = http.Header{"Link": {"<" + c.OwnURL() + "?" + values.Encode() + `>; rel="next"`}}
 	}
 	return rep
 }
@@ -62,23 +63,23 @@ func bodyField(body any, names ...string) reflect.Value {
 }
 
 // wantsLines reports whether the caller requested NDJSON.
-func wantsLines(c *call) bool {
-	if c.query.has("format") {
-		return c.query.one("format") == "ndjson"
+func wantsLines(c *httpapi.Call) bool {
+	if c.Query.Has("format") {
+		return c.Query.One("format") == "ndjson"
 	}
-	return negotiate.ContentType(c.r, "application/json", "text/plain", typeNDJSON) == typeNDJSON
+	return negotiate.ContentType(c.Request, "application/json", "text/plain", httpapi.MediaNDJSON) == httpapi.MediaNDJSON
 }
 
 // shaped applies the parameters fields and format=ndjson to a list.
-func shaped(c *call, rep reply, lines bool) reply {
-	if !lines && !c.query.has("fields") {
+func shaped(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
+	if !lines && !c.Query.Has("fields") {
 		return rep
 	}
-	if export, ok := rep.body.(api.Export); ok {
-		rep.raw, rep.contentType = linesReply(exportLines(c, &export)).raw, typeNDJSON
+	if export, ok := rep.Body.(api.Export); ok {
+		rep.Raw, rep.ContentType = linesReply(exportLines(c, &export)).Raw, httpapi.MediaNDJSON
 		return rep
 	}
-	list := bodyField(rep.body, "Items", "Changes")
+	list := bodyField(rep.Body, "Items", "Changes")
 	if !list.IsValid() {
 		return rep
 	}
@@ -86,23 +87,23 @@ func shaped(c *call, rep reply, lines bool) reply {
 	for i := range items {
 		items[i] = list.Index(i).Interface()
 	}
-	if c.query.has("fields") {
-		keepFields(items, strings.Split(strings.Join(c.query.all("fields"), ","), ","))
-		rep.body = withField(rep.body, "items", items)
+	if c.Query.Has("fields") {
+		keepFields(items, strings.Split(strings.Join(c.Query.All("fields"), ","), ","))
+		rep.Body = withField(rep.Body, "items", items)
 	}
 	if lines {
-		rep.raw, rep.contentType = linesReply(items).raw, typeNDJSON
+		rep.Raw, rep.ContentType = linesReply(items).Raw, httpapi.MediaNDJSON
 	}
 	return rep
 }
 
 // linesReply returns a reply with one line of JSON per item.
-func linesReply[T any](items []T) reply {
+func linesReply[T any](items []T) httpapi.Reply {
 	raw := []byte{}
 	for _, item := range items {
-		raw = append(raw, encodeJSON(item)...)
+		raw = append(raw, httpapi.EncodeJSON(item)...)
 	}
-	return reply{raw: raw, contentType: typeNDJSON}
+	return httpapi.Reply{Raw: raw, ContentType: httpapi.MediaNDJSON}
 }
 
 // keepFields replaces each item with an object that has only these fields.
@@ -121,32 +122,32 @@ func keepFields(items []any, names []string) {
 // withField returns the JSON object of a struct with one field replaced.
 func withField(body any, name string, value any) map[string]json.RawMessage {
 	fields := jsonFields(body)
-	fields[name] = encodeJSON(value)
+	fields[name] = httpapi.EncodeJSON(value)
 	return fields
 }
 
 func jsonFields(body any) map[string]json.RawMessage {
 	fields := make(map[string]json.RawMessage)
-	_ = json.Unmarshal(encodeJSON(body), &fields) // a struct is encoded as an object
+	_ = json.Unmarshal(httpapi.EncodeJSON(body), &fields) // a struct is encoded as an object
 	return fields
 }
 
 // indented indents a reply if it is JSON.
-func indented(rep reply) reply {
-	if rep.contentType != "" && rep.contentType != mediaJSON {
+func indented(rep httpapi.Reply) httpapi.Reply {
+	if rep.ContentType != "" && rep.ContentType != httpapi.MediaJSON {
 		return rep
 	}
-	if rep.raw == nil {
-		rep.raw = encodeJSON(rep.body)
+	if rep.Raw == nil {
+		rep.Raw = httpapi.EncodeJSON(rep.Body)
 	}
 	var b bytes.Buffer
-	_ = json.Indent(&b, rep.raw, "", "  ") // the input is valid
-	rep.raw = b.Bytes()
+	_ = json.Indent(&b, rep.Raw, "", "  ") // the input is valid
+	rep.Raw = b.Bytes()
 	return rep
 }
 
 // exportLines returns an export with one item in each line.
-func exportLines(c *call, x *api.Export) []api.ExportLine {
+func exportLines(c *httpapi.Call, x *api.Export) []api.ExportLine {
 	lines := []api.ExportLine{{Head: &api.ExportHead{Revision: x.Revision, Time: x.Time, Version: x.Version, Digest: x.Digest}}}
 	for i := range x.Brokers {
 		lines = append(lines, api.ExportLine{Broker: &x.Brokers[i]})
@@ -156,8 +157,8 @@ func exportLines(c *call, x *api.Export) []api.ExportLine {
 	}
 	for _, namespace := range generic.SortedKeys(x.KV) {
 		for _, key := range generic.SortedKeys(x.KV[namespace]) {
-			e, _ := c.snap.KV(namespace, key)
-			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.revision(e.Revision)}
+			e, _ := c.Snap.KV(namespace, key)
+			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.Revision(e.Revision)}
 			lines = append(lines, api.ExportLine{KV: &entry})
 		}
 	}

@@ -4,39 +4,40 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 )
 
 // Routes adds the deprecated operations.
 func (a *legacyAPI) Routes(r chi.Router) {
-	r.Use(deprecated)
-	const v1 = apiPrefix
+	r.Use(httpapi.Deprecated)
+	const v1 = httpapi.Prefix
 	const broker = v1 + "/brokers/{brokerName}"
 
-	anyone := r.With(require(auth.None))
-	anyone.Get("/problems/{code}", serve(a.problemPage))
+	anyone := r.With(httpapi.Require(auth.None))
+	anyone.Get("/problems/{code}", httpapi.Serve(a.problemPage))
 	if a.HasOpenAPI {
-		anyone.Get("/swagger/doc.json", serveAnyQuery(a.swaggerHandler()))
+		anyone.Get("/swagger/doc.json", httpapi.ServeAnyQuery(a.swaggerHandler()))
 	}
 	if a.Settings.NameServers != nil {
-		anyone.Get("/rocketmq/nsaddr", serveAnyQuery(a.getNameServers))
-		anyone.Get("/rocketmq/nsaddr-{unit}", serveAnyQuery(a.getNameServersOfUnit))
+		anyone.Get("/rocketmq/nsaddr", httpapi.ServeAnyQuery(a.getNameServers))
+		anyone.Get("/rocketmq/nsaddr-{unit}", httpapi.ServeAnyQuery(a.getNameServersOfUnit))
 	}
 
-	viewer := r.With(require(auth.Viewer))
-	viewer.Get(broker+"/topics", longPoll(a.Topics.Guard(a.listBrokerTopics)))
-	viewer.Get(broker+"/write-perm", serve(a.getWritePerm))
-	viewer.Get(v1+"/stale-topics", longPoll(a.Topics.Guard(a.listStale)))
-	viewer.Get(v1+"/digest", longPoll(a.getDigest))
-	viewer.Get(v1+"/conflicts", serve(a.listConflicts))
-	viewer.Get(v1+"/stats", serve(a.statsHandler()))
+	viewer := r.With(httpapi.Require(auth.Viewer))
+	viewer.Get(broker+"/topics", httpapi.LongPoll(a.Topics.Guard(a.listBrokerTopics)))
+	viewer.Get(broker+"/write-perm", httpapi.Serve(a.getWritePerm))
+	viewer.Get(v1+"/stale-topics", httpapi.LongPoll(a.Topics.Guard(a.listStale)))
+	viewer.Get(v1+"/digest", httpapi.LongPoll(a.getDigest))
+	viewer.Get(v1+"/conflicts", httpapi.Serve(a.listConflicts))
+	viewer.Get(v1+"/stats", httpapi.Serve(a.statsHandler()))
 
-	registrar := r.With(require(auth.Registrar), a.RefuseOnMirror)
-	registrar.With(writes("amendMember", a.Members.Version)).Patch(broker+"/members/{brokerId}", serve(a.patchMember))
+	registrar := r.With(httpapi.Require(auth.Registrar), a.RefuseOnMirror)
+	registrar.With(httpapi.Writes("amendMember", a.Members.Version)).Patch(broker+"/members/{brokerId}", httpapi.Serve(a.patchMember))
 
-	admin := r.With(require(auth.Admin))
-	admin.With(writes("checkPeer", unversioned)).Post(v1+"/peers/{peer}/check", serve(a.checkPeer))
+	admin := r.With(httpapi.Require(auth.Admin))
+	admin.With(httpapi.Writes("checkPeer", httpapi.Unversioned)).Post(v1+"/peers/{peer}/check", httpapi.Serve(a.checkPeer))
 
 	editor := admin.With(a.RefuseOnMirror)
-	editor.With(writes("putTopic", a.Topics.Version)).Put(v1+"/topics/{topic}/brokers/{brokerName}", serve(a.putTopicPart))
-	editor.With(writes("deleteStaleTopics", a.staleVersion)).Delete(v1+"/stale-topics", serve(a.deleteStale))
+	editor.With(httpapi.Writes("putTopic", a.Topics.Version)).Put(v1+"/topics/{topic}/brokers/{brokerName}", httpapi.Serve(a.putTopicPart))
+	editor.With(httpapi.Writes("deleteStaleTopics", a.staleVersion)).Delete(v1+"/stale-topics", httpapi.Serve(a.deleteStale))
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -106,7 +107,7 @@ func TestTopicsOfOneBroker(t *testing.T) {
 	const writePerm = v1 + "/brokers/a/write-perm"
 	e.admin("DELETE", writePerm, "", ifMatch, e.etag(writePerm)).ok(t, 200)
 	expectEqual(t, "permission", worked(c.WritePerm(ctx, "a"))(t).WritePerm, "wiped")
-	e.admin("PUT", v1+"/topics/a.b/brokers/a", string(encodeJSON(readOnly))).problem(t, 400, "validation-failed")
+	e.admin("PUT", v1+"/topics/a.b/brokers/a", string(httpapi.EncodeJSON(readOnly))).problem(t, 400, "validation-failed")
 }
 
 func TestOnlyUnregisteredTopicsAreStale(t *testing.T) {
@@ -242,7 +243,7 @@ func TestDeprecatedOperationsAreMarkedAndHidden(t *testing.T) {
 	doc, index := worked(description())(t), e.get("/").String()
 	for _, o := range e.h.server.Operations() {
 		line := fmt.Sprintf("%-6s %s\n", o.Method, o.Pattern)
-		expectEqual(t, "deprecated: "+line, doc.Paths.Value(o.Pattern).GetOperation(o.Method).Deprecated, o.deprecated)
-		expectEqual(t, "in the index: "+line, strings.Contains(index, line), !o.deprecated)
+		expectEqual(t, "deprecated: "+line, doc.Paths.Value(o.Pattern).GetOperation(o.Method).Deprecated, o.Deprecated)
+		expectEqual(t, "in the index: "+line, strings.Contains(index, line), !o.Deprecated)
 	}
 }

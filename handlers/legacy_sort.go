@@ -10,15 +10,16 @@ import (
 
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/internal/watch"
 )
 
 // sortedPage returns the indexes of a page in the order of the parameter sort, and the cursor of the next page.
-func sortedPage(c *call, names []string, limit int) (indexes []int, next string) {
+func sortedPage(c *httpapi.Call, names []string, limit int) (indexes []int, next string) {
 	keyOf, direction := sortOrder(c)
-	keys, after := generic.Map(names, keyOf), c.query.one("after")
+	keys, after := generic.Map(names, keyOf), c.Query.One("after")
 	for i, key := range keys {
 		if after == "" || strings.Compare(key, after) == direction {
 			indexes = append(indexes, i)
@@ -34,20 +35,20 @@ func sortedPage(c *call, names []string, limit int) (indexes []int, next string)
 var timeCursor = regexp.MustCompile(`^\d{19}-`)
 
 // sortOrder returns the sort key for a name, which is also the cursor, and 1 for ascending or -1 for descending keys.
-func sortOrder(c *call) (keyOf func(name string) string, direction int) {
-	field, reversed := strings.CutPrefix(c.query.one("sort"), "-")
+func sortOrder(c *httpapi.Call) (keyOf func(name string) string, direction int) {
+	field, reversed := strings.CutPrefix(c.Query.One("sort"), "-")
 	if field != "updatedAt" {
 		if reversed {
-			return self, -1
+			return httpapi.OwnName, -1
 		}
-		return self, 1
+		return httpapi.OwnName, 1
 	}
-	if after := c.query.one("after"); after != "" && !timeCursor.MatchString(after) {
-		c.query.bad("after", "bad-cursor", "must be the value of next in a page with the same order")
+	if after := c.Query.One("after"); after != "" && !timeCursor.MatchString(after) {
+		c.Query.Reject("after", "bad-cursor", "must be the value of next in a page with the same order")
 	}
 	return func(topic string) string {
 		var millis int64
-		if t := c.snap.Topic(topic); t != nil {
+		if t := c.Snap.Topic(topic); t != nil {
 			millis = t.ChangedMillis
 		}
 		if reversed { // names stay ascending
@@ -58,22 +59,22 @@ func sortOrder(c *call) (keyOf func(name string) string, direction int) {
 }
 
 // sortEvents implements sort=revision. After a revision, events come oldest first anyway.
-func (a *legacyAPI) sortEvents(c *call, next handlerFunc) (reply, error) {
-	_, afterRevision := watch.ParseRevision(c.query.one("since"))
-	if c.query.one("sort") != "revision" || afterRevision || c.query.has("wait") {
+func (a *legacyAPI) sortEvents(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+	_, afterRevision := watch.ParseRevision(c.Query.One("since"))
+	if c.Query.One("sort") != "revision" || afterRevision || c.Query.Has("wait") {
 		return next(c)
 	}
 	f, err := a.Events.Filter(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	return a.eventsOldestFirst(c, f), nil
 }
 
 // eventsOldestFirst returns a page of the history.
-func (a *legacyAPI) eventsOldestFirst(c *call, f *convert.Filter) reply {
-	since := c.query.time("since")
-	limit, last := c.query.number("limit", defaultLimit, 1, maxLimit), c.query.number("after", -1, 0, math.MaxInt)
+func (a *legacyAPI) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Reply {
+	since := c.Query.Time("since")
+	limit, last := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", -1, 0, math.MaxInt)
 	tail := a.Registry.Tail()
 	f.History = tail
 	v, out := a.View(c), a.Events.Empty(c, tail)
@@ -91,5 +92,5 @@ func (a *legacyAPI) eventsOldestFirst(c *call, f *convert.Filter) reply {
 			out.Next = strconv.Itoa(last)
 		}
 	}
-	return reply{body: out, table: func() *texttable.Table { return a.Events.Table(&out) }}
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table { return a.Events.Table(&out) }}
 }

@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
@@ -29,11 +30,11 @@ import (
 //	@Success	200	{object}	api.StaleList	"each topic on each broker, with the reason"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/stale-topics [get]
-func (a *legacyAPI) listStale(c *call) (reply, error) {
-	all := a.selectStale(c, c.snap, time.Now())
-	items, pg := pageOfSize(c, all, staleKey, max(defaultLimit, len(c.query.all("topic"))))
+func (a *legacyAPI) listStale(c *httpapi.Call) (httpapi.Reply, error) {
+	all := a.selectStale(c, c.Snap, time.Now())
+	items, pg := httpapi.PageOfSize(c, all, staleKey, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
 	out := api.StaleList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: items}
-	return reply{body: out, etag: c.contentTag(versionOfStale(c, all), out), table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, ETag: c.ContentETag(versionOfStale(c, all), out), Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "BROKER", "REASON", "SINCE", "PERM", "REMOVABLE")
 		for _, t := range items {
 			tb.Row(t.Topic, t.BrokerName, t.Reason, t.SinceAt, convert.PermText(t.LastSaid.Perm), t.Removable)
@@ -56,26 +57,26 @@ func (a *legacyAPI) listStale(c *call) (reply, error) {
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."	default(true)
 //	@Success	200	{object}	api.StaleDeleted	"what was or would be deleted"
 //	@Router	/api/v1/stale-topics [delete]
-func (a *legacyAPI) deleteStale(c *call) (reply, error) {
-	c.dry = c.dry || !c.query.has("dryRun")
-	topics := slices.DeleteFunc(a.selectStale(c, c.snap, c.began), func(t api.StaleTopic) bool { return !t.Removable })
-	if err := c.query.err(); err != nil {
-		return reply{}, err
+func (a *legacyAPI) deleteStale(c *httpapi.Call) (httpapi.Reply, error) {
+	c.DryRun = c.DryRun || !c.Query.Has("dryRun")
+	topics := slices.DeleteFunc(a.selectStale(c, c.Snap, c.Began), func(t api.StaleTopic) bool { return !t.Removable })
+	if err := c.Query.Err(); err != nil {
+		return httpapi.Reply{}, err
 	}
-	if !c.dry {
-		topics = legacy.DeleteStale(a.Registry, topics, c.cause())
+	if !c.DryRun {
+		topics = legacy.DeleteStale(a.Registry, topics, c.Cause())
 		c.Refresh()
 	}
-	c.subject = fmt.Sprintf("%d stale topics", len(topics))
-	return reply{body: api.StaleDeleted{Removed: topics, DryRun: c.dry, Revision: c.revision(c.snap.Revision)}}, nil
+	c.Subject = fmt.Sprintf("%d stale topics", len(topics))
+	return httpapi.Reply{Body: api.StaleDeleted{Removed: topics, DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision)}}, nil
 }
 
 // selectStale returns the stale topics that the query selects.
-func (a *legacyAPI) selectStale(c *call, s *registry.Snapshot, now time.Time) []api.StaleTopic {
-	olderThan := c.query.duration("olderThan", 0, 365*24*time.Hour)
+func (a *legacyAPI) selectStale(c *httpapi.Call, s *registry.Snapshot, now time.Time) []api.StaleTopic {
+	olderThan := c.Query.Duration("olderThan", 0, 365*24*time.Hour)
 	return slices.DeleteFunc(legacy.StaleTopics(a.Registry, s, now), func(t api.StaleTopic) bool {
-		return now.Sub(t.SinceAt.Time) < olderThan || !allows(&c.query, "reason", t.Reason) ||
-			!allows(&c.query, "broker", t.BrokerName) || !convert.MatchAny(c.query.all("topic"), t.Topic)
+		return now.Sub(t.SinceAt.Time) < olderThan || !allows(&c.Query, "reason", t.Reason) ||
+			!allows(&c.Query, "broker", t.BrokerName) || !convert.MatchAny(c.Query.All("topic"), t.Topic)
 	})
 }
 
@@ -85,15 +86,15 @@ func staleKey(t api.StaleTopic) string {
 }
 
 // staleVersion is the version of exactly the topics that deleteStale selects.
-func (a *legacyAPI) staleVersion(c *call, s *registry.Snapshot) version {
-	return version{digest: versionOfStale(c, a.selectStale(c, s, c.began))}
+func (a *legacyAPI) staleVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+	return httpapi.Version{Digest: versionOfStale(c, a.selectStale(c, s, c.Began))}
 }
 
 // versionOfStale is a hash, because topics become stale without a new revision.
-func versionOfStale(c *call, topics []api.StaleTopic) string {
+func versionOfStale(c *httpapi.Call, topics []api.StaleTopic) string {
 	var keys []byte
 	for _, t := range topics {
 		keys = append(keys, staleKey(t)...)
 	}
-	return c.snap.Epoch + "." + convert.Digest(keys)
+	return c.Snap.Epoch + "." + convert.Digest(keys)
 }

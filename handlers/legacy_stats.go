@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/text/texttable"
@@ -22,10 +23,10 @@ import (
 //	@Description	Sampling begins with the first request.
 //	@Success	200	{object}	api.Stats	"the counters"
 //	@Router	/api/v1/stats [get]
-func (a *legacyAPI) statsHandler() handlerFunc {
+func (a *legacyAPI) statsHandler() httpapi.Handler {
 	var sampler *legacy.Sampler
 	var start sync.Once
-	return func(c *call) (reply, error) {
+	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		start.Do(func() {
 			sampler = legacy.NewSampler(a.statsMeasures(c.Server()))
 			go sampler.Run(c.Server().Context())
@@ -37,7 +38,7 @@ func (a *legacyAPI) statsHandler() handlerFunc {
 			At:          api.TimeOf(at),
 			StepMillis:  legacy.SampleInterval.Milliseconds(),
 			Series:      series,
-			StaleTopics: legacy.StaleCounts(legacy.StaleTopics(a.Registry, c.snap, v.Now)),
+			StaleTopics: legacy.StaleCounts(legacy.StaleTopics(a.Registry, c.Snap, v.Now)),
 			TopicTypes:  make(map[string]int),
 		}
 		for _, name := range convert.TopicTypes() {
@@ -46,7 +47,7 @@ func (a *legacyAPI) statsHandler() handlerFunc {
 		for t := range v.Topics() {
 			out.TopicTypes[v.TopicType(t.Name)]++
 		}
-		return reply{body: out, table: func() *texttable.Table { return statsTable(out) }}, nil
+		return httpapi.Reply{Body: out, Table: func() *texttable.Table { return statsTable(out) }}, nil
 	}
 }
 
@@ -63,7 +64,7 @@ func statsTable(stats api.Stats) *texttable.Table {
 	return tb
 }
 
-func (a *legacyAPI) statsMeasures(srv *server) []legacy.Measure {
+func (a *legacyAPI) statsMeasures(srv *httpapi.Server) []legacy.Measure {
 	snapshot := a.Registry.Snapshot
 	gauge := func(name string, read func() int) legacy.Measure {
 		return legacy.Measure{Name: name, Gauge: true, Read: func() uint64 { return uint64(max(0, read())) }}

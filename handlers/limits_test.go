@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"fingerpost/internal/admission/httpconn"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -39,7 +40,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 				{"Origin", "https://elsewhere.example"},
 			} {
 				a := e.do(method, path+"?t=1&verbose=%zz", "", x...).ok(t, 200)
-				if got := a.Header.Get("Content-Type"); got != mediaText {
+				if got := a.Header.Get("Content-Type"); got != httpapi.MediaText {
 					t.Errorf("%s %s with %s is %s", method, path, x, got)
 				}
 			}

@@ -12,6 +12,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -44,31 +45,31 @@ const (
 //	@Success	201	{object}	api.Registered	"the broker is new"
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, stale-state-version, broker-in-other-cluster, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [put]
-func (h *Handler) putMember(c *call) (reply, error) {
+func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	name, id, err := memberOfPath(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if !isName(name) || utf8.RuneCountInString(name) > 255 {
-		return reply{}, malformedPath("brokerName", "must have 1 to 255 printable characters without blanks and / ? #")
+		return httpapi.Reply{}, httpapi.MalformedPath("brokerName", "must have 1 to 255 printable characters without blanks and / ? #")
 	}
 	takeover, err := adminOnly(c, "takeover")
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if err := h.checkRoom(c, name, id); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	body, err := decode[api.Registration](c, maxRegistration)
+	body, err := httpapi.Decode[api.Registration](c, maxRegistration)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	ttl := timeoutOf(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
-	agent, v := c.r.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
+	agent, v := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
 	reg := registry.Registration{Takeover: takeover, KeepVersion: body.DataVersion == nil, MemberInfo: registry.MemberInfo{
 		Cluster: body.ClusterName, Addr: body.BrokerAddr, Name: name, ID: id, HAAddr: body.HAServerAddr, HasHA: body.HAServerAddr != "",
 		Zone: generic.ValueOr(body.ZoneName, ""), HasZone: body.ZoneName != nil, Version: registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
-		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.who.Name,
+		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.Who.Name,
 		Service:  !body.AnswersTools && !h.policy.allAnswerTools,
 		Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
 	}, Filters: generic.ValueOr(body.FilterServerList, nil), HasFilters: body.FilterServerList != nil}
@@ -78,16 +79,16 @@ func (h *Handler) putMember(c *call) (reply, error) {
 	if body.TopicConfigTable != nil {
 		reg.Replace = true
 		if reg.Topics, err = h.topicsOf(body.TopicConfigTable); err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 	}
 	return h.register(c, h.conditional(c), reg)
 }
 
 // checkRoom refuses a registration for whose body there is no memory.
-func (h *Handler) checkRoom(c *call, name string, id int64) error {
-	if !h.deps.HasRoom(int(c.r.ContentLength), func() bool { return c.snap.Member(name, id) != nil }) {
-		return newProblem("overloaded", "There is no memory for more topics.")
+func (h *Handler) checkRoom(c *httpapi.Call, name string, id int64) error {
+	if !h.deps.HasRoom(int(c.Request.ContentLength), func() bool { return c.Snap.Member(name, id) != nil }) {
+		return httpapi.NewProblem("overloaded", "There is no memory for more topics.")
 	}
 	return nil
 }
@@ -98,42 +99,42 @@ func timeoutOf(millis int64) time.Duration {
 }
 
 // register applies a registration, unless the request is a dry run, and returns the response.
-func (h *Handler) register(c *call, to registry.Conditional, reg registry.Registration) (reply, error) {
+func (h *Handler) register(c *httpapi.Call, to registry.Conditional, reg registry.Registration) (httpapi.Reply, error) {
 	err := mayServe(c, reg.Name, reg.ID, reg.Topics)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	requested := reg
 	reg.Timeout = min(max(reg.Timeout, minTTL), maxTTL)
 	before := h.deps.Registry.Snapshot()
 	var res registry.Registered
-	if c.dry {
-		res, c.snap, err = h.deps.Registry.WouldRegister(reg)
+	if c.DryRun {
+		res, c.Snap, err = h.deps.Registry.WouldRegister(reg)
 	} else {
-		res, err = to.Register(reg, nil, c.cause())
+		res, err = to.Register(reg, nil, c.Cause())
 		c.Refresh()
 	}
 	if err != nil {
-		c.snap = before
-		return reply{}, err
+		c.Snap = before
+		return httpapi.Reply{}, err
 	}
 	out := api.Registered{Member: h.registeredMember(c, res.Live), NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)}
-	rep := reply{body: out, source: convert.Applied{Request: requested, Result: res}}
-	if c.dry {
+	rep := httpapi.Reply{Body: out, Source: convert.Applied{Request: requested, Result: res}}
+	if c.DryRun {
 		return rep, nil
 	}
-	rep.etag = c.contentTag(memberVersion(c, c.snap).digest, out.Member)
+	rep.ETag = c.ContentETag(memberVersion(c, c.Snap).Digest, out.Member)
 	if before.Member(reg.Name, reg.ID) == nil {
-		rep.status = http.StatusCreated
+		rep.Status = http.StatusCreated
 	}
 	return rep, nil
 }
 
 // registeredMember returns a registration with its role and filter servers, unless it was replaced in the meantime.
-func (h *Handler) registeredMember(c *call, l *registry.Live) api.Member {
-	if g := c.snap.Group(l.Name); g != nil {
+func (h *Handler) registeredMember(c *httpapi.Call, l *registry.Live) api.Member {
+	if g := c.Snap.Group(l.Name); g != nil {
 		for _, m := range g.Members {
-			if c.snap.LiveOf(m) == l {
+			if c.Snap.LiveOf(m) == l {
 				return h.view(c).Member(g, m)
 			}
 		}
@@ -143,10 +144,10 @@ func (h *Handler) registeredMember(c *call, l *registry.Live) api.Member {
 
 // memberOfPath returns the broker named in the path, and checks that the caller may register this
 // name.
-func memberOfPath(c *call) (name string, id int64, err error) {
-	if name = c.param("brokerName"); !c.who.MayRegister(name) {
-		return "", 0, newProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
-			"user", c.who.Name, "allowed", strings.Join(c.who.Brokers, ", "), "broker", name)
+func memberOfPath(c *httpapi.Call) (name string, id int64, err error) {
+	if name = c.Param("brokerName"); !c.Who.MayRegister(name) {
+		return "", 0, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
+			"user", c.Who.Name, "allowed", strings.Join(c.Who.Brokers, ", "), "broker", name)
 	}
 	id, err = memberID(c)
 	return name, id, err
@@ -155,65 +156,65 @@ func memberOfPath(c *call) (name string, id int64, err error) {
 // mayServe checks that the caller may register the topics of a registration, and those that the
 // broker name already has: clients would send their messages to the registered address too.
 // A slave gets into the routes of all topics that its master registers later.
-func mayServe(c *call, broker string, id int64, topics registry.Topics) error {
-	if len(c.who.Topics) == 0 {
+func mayServe(c *httpapi.Call, broker string, id int64, topics registry.Topics) error {
+	if len(c.Who.Topics) == 0 {
 		return nil
 	}
-	if id != 0 && !c.who.MayServeAll() {
-		return newProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
-			"user", c.who.Name, "allowed", strings.Join(c.who.Topics, ", "))
+	if id != 0 && !c.Who.MayServeAll() {
+		return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
+			"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "))
 	}
 	names := make([]string, 0, len(topics))
 	for i := range topics {
 		names = append(names, topics[i].Name)
 	}
-	for t := range c.snap.BrokerTopics(broker) {
+	for t := range c.Snap.BrokerTopics(broker) {
 		names = append(names, t.Name)
 	}
-	i := slices.IndexFunc(names, func(topic string) bool { return !c.who.MayServe(topic) })
+	i := slices.IndexFunc(names, func(topic string) bool { return !c.Who.MayServe(topic) })
 	if i < 0 {
 		return nil
 	}
-	return newProblem("forbidden", "{user} may register the topics {allowed}, not {topic}.",
-		"user", c.who.Name, "allowed", strings.Join(c.who.Topics, ", "), "topic", names[i])
+	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, not {topic}.",
+		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "), "topic", names[i])
 }
 
 // maxBrokerID is the largest integer that every JSON parser reads exactly.
 const maxBrokerID = 1<<53 - 1
 
-func memberID(c *call) (int64, error) {
+func memberID(c *httpapi.Call) (int64, error) {
 	most := int64(math.MaxInt64) // what a broker can register over remoting
-	if c.op.action == actionRegister {
+	if c.Operation.Action == actionRegister {
 		most = maxBrokerID
 	}
-	id, err := strconv.ParseInt(c.param("brokerId"), 10, 64)
+	id, err := strconv.ParseInt(c.Param("brokerId"), 10, 64)
 	if err != nil || id < 0 || id > most {
-		return 0, malformedPath("brokerId", "must be an integer from 0 to {max}", "max", most)
+		return 0, httpapi.MalformedPath("brokerId", "must be an integer from 0 to {max}", "max", most)
 	}
 	return id, nil
 }
 
 // adminOnly returns a flag that only administrators may set.
-func adminOnly(c *call, param string) (bool, error) {
-	set := c.query.flag(param)
-	if set && c.who.Role < auth.Admin {
-		return false, newProblem("forbidden", "{parameter} requires the role admin.", "parameter", param)
+func adminOnly(c *httpapi.Call, param string) (bool, error) {
+	set := c.Query.Flag(param)
+	if set && c.Who.Role < auth.Admin {
+		return false, httpapi.NewProblem("forbidden", "{parameter} requires the role admin.", "parameter", param)
 	}
 	return set, nil
 }
 
 // claim returns which registrations the caller may replace.
-func claim(c *call) registry.Claim {
-	return registry.Claim{Owner: c.who.Name, Any: c.who.Role == auth.Admin, Addr: c.query.one("brokerAddr")}
+func claim(c *httpapi.Call) registry.Claim {
+	return registry.Claim{Owner: c.Who.Name, Any: c.Who.Role == auth.Admin, Addr: c.Query.One("brokerAddr")}
 }
 
 // topicsOf makes the registry's form of a table of topics.
 func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
 	if len(table) > h.policy.maxTopics {
-		return nil, newProblem("body-too-large", "A registration may have {max} topics, not {value}.",
+		return nil, httpapi.NewProblem("body-too-large", "A registration may have {max} topics, not {value}.",
 			"max", h.policy.maxTopics, "value", len(table))
 	}
-	var bad []fieldError
+	var bad []httpapi.FieldError
 	topics := make(registry.Topics, 0, len(table))
 	for _, name := range generic.SortedKeys(table) {
 		t := table[name]
@@ -225,13 +226,13 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 		}})
 	}
 	if len(bad) > 0 {
-		return nil, wrongBody("validation-failed", bad)
+		return nil, httpapi.WrongBody("validation-failed", bad)
 	}
 	return topics, nil
 }
 
-func noQueues(path ...string) fieldError {
-	return fieldError{pointer: pointerTo(path...), code: "no-queues", detail: lang.Say("must have at least one read queue or write queue")}
+func noQueues(path ...string) httpapi.FieldError {
+	return httpapi.FieldError{Pointer: httpapi.PointerTo(path...), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue")}
 }
 
 // nextHeartbeat returns the time until the next heartbeat in milliseconds. Two of three
@@ -252,22 +253,22 @@ func nextHeartbeat(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, member-taken-over"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [delete]
-func (h *Handler) deleteMember(c *call) (reply, error) {
+func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 	name, id, err := memberOfPath(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	by := claim(c)
 	if by.Force, err = adminOnly(c, "force"); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	if c.dry {
-		_, err = c.snap.WouldRemove(name, id, by)
+	if c.DryRun {
+		_, err = c.Snap.WouldRemove(name, id, by)
 	} else {
-		_, err = h.conditional(c).Remove(name, id, by, c.cause())
+		_, err = h.conditional(c).Remove(name, id, by, c.Cause())
 	}
 	c.Refresh()
-	return reply{status: http.StatusNoContent}, err
+	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 
 // beatMember renews a registration.
@@ -284,23 +285,23 @@ func (h *Handler) deleteMember(c *call) (reply, error) {
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-taken-over, member-held-by-other"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId}/heartbeat [post]
-func (h *Handler) beatMember(c *call) (reply, error) {
+func (h *Handler) beatMember(c *httpapi.Call) (httpapi.Reply, error) {
 	name, id, err := memberOfPath(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	pulse, err := h.renewMember(c, api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: heartbeatVersion(c)})
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	return reply{body: *pulse}, nil
+	return httpapi.Reply{Body: *pulse}, nil
 }
 
 // heartbeatVersion returns the data version in the body of a heartbeat, or nil. Any body is
 // accepted, because brokers that rely on this would otherwise expire.
-func heartbeatVersion(c *call) *api.DataVersion {
+func heartbeatVersion(c *httpapi.Call) *api.DataVersion {
 	var body api.Heartbeat
-	if !c.tryDecode(&body) {
+	if !c.TryDecode(&body) {
 		return nil
 	}
 	return body.DataVersion

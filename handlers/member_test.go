@@ -205,7 +205,7 @@ func TestMemberExpiresAndReturns(t *testing.T) {
 
 func TestRegistryErrorsAreTranslated(t *testing.T) {
 	p := problemOf(registry.InvalidField("clusterName", "must not be longer than {n} bytes", "n", 255))
-	en, zh := p.render(lang.English, ""), p.render(lang.Chinese, "")
+	en, zh := p.Render(lang.English, ""), p.Render(lang.Chinese, "")
 	if en.Detail != "clusterName must not be longer than 255 bytes." || zh.Detail != "clusterName 不能超过 255 字节。" || zh.Errors[0].Detail != "clusterName 不能超过 255 字节" {
 		t.Errorf("got %s, %s and %s", en.Detail, zh.Detail, zh.Errors[0].Detail)
 	}

@@ -7,20 +7,21 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 )
 
 // MetricsPrefix is the prefix of all metrics of the server.
-const MetricsPrefix = metricsPrefix
+const MetricsPrefix = httpapi.MetricsPrefix
 
 // Names without the prefix, and help texts, of metrics that both this package and package server
 // export, with different values of the label face or source.
 const (
-	FamilyRequests      = familyRequests
-	HelpRequests        = helpRequests
-	FamilyDurations     = familyDurations
-	HelpDurations       = helpDurations
-	FamilyPanics        = familyPanics
-	HelpPanics          = helpPanics
+	FamilyRequests      = httpapi.FamilyRequests
+	HelpRequests        = httpapi.HelpRequests
+	FamilyDurations     = httpapi.FamilyDurations
+	HelpDurations       = httpapi.HelpDurations
+	FamilyPanics        = httpapi.FamilyPanics
+	HelpPanics          = httpapi.HelpPanics
 	FamilyRegistrations = "registrations_total"
 	HelpRegistrations   = "Registrations by source and result."
 	FamilyHeartbeats    = "heartbeats_total"
@@ -41,7 +42,7 @@ type memberMetrics struct {
 }
 
 func newMemberMetrics(to prometheus.Registerer) memberMetrics {
-	rest := prometheus.Labels{labelSource: faceREST}
+	rest := prometheus.Labels{labelSource: httpapi.Face}
 	m := memberMetrics{
 		registrations: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: MetricsPrefix + FamilyRegistrations, Help: HelpRegistrations, ConstLabels: rest,
@@ -61,7 +62,7 @@ func newMemberMetrics(to prometheus.Registerer) memberMetrics {
 func (h *Handler) countRegistrations(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(w, r)
-		h.metrics.registrations.WithLabelValues(registrationResult(callOf(w).Status())).Inc()
+		h.metrics.registrations.WithLabelValues(registrationResult(httpapi.CallOf(w).Status())).Inc()
 	})
 }
 
@@ -93,12 +94,12 @@ func (h *Handler) metricsRole() auth.Role {
 //	@Success	200	{string}	string	"the metrics"
 //	@x-role	"none"
 //	@Router	/metrics [get]
-func (h *Handler) scrape(c *call) (reply, error) {
+func (h *Handler) scrape(c *httpapi.Call) (httpapi.Reply, error) {
 	b := buffered{header: c.Header(), status: http.StatusOK}
-	h.deps.Metrics.ServeHTTP(&b, c.r)
+	h.deps.Metrics.ServeHTTP(&b, c.Request)
 	c.WriteHeader(b.status)
-	c.writeBody(b.Bytes())
-	return reply{sent: true}, nil
+	c.WriteBody(b.Bytes())
+	return httpapi.Reply{Sent: true}, nil
 }
 
 // buffered is a response writer that keeps the response.

@@ -1,5 +1,7 @@
 package handlers
 
+import "fingerpost/internal/httpapi"
+
 // getDashboard serves the files of the dashboard.
 //
 //	@ID	getDashboard
@@ -9,7 +11,9 @@ package handlers
 //	@Success	200	{string}	string	"the page"
 //	@x-role	"none"
 //	@Router	/ui/ [get]
-func (h *Handler) getDashboard(c *call) (reply, error) { return c.delegate(h.deps.Dashboard) }
+func (h *Handler) getDashboard(c *httpapi.Call) (httpapi.Reply, error) {
+	return c.Delegate(h.deps.Dashboard)
+}
 
 // getDescription serves the OpenAPI description.
 //
@@ -19,7 +23,9 @@ func (h *Handler) getDashboard(c *call) (reply, error) { return c.delegate(h.dep
 //	@Success	200	{object}	object	"the description"
 //	@x-role	"none"
 //	@Router	/openapi.json [get]
-func (h *Handler) getDescription(c *call) (reply, error) { return c.delegate(h.deps.OpenAPI) }
+func (h *Handler) getDescription(c *httpapi.Call) (httpapi.Reply, error) {
+	return c.Delegate(h.deps.OpenAPI)
+}
 
 // getProfiles serves the profiles of the process.
 //
@@ -31,4 +37,6 @@ func (h *Handler) getDescription(c *call) (reply, error) { return c.delegate(h.d
 //	@Success	200	{string}	string	"the list of profiles"
 //	@x-role	"admin"
 //	@Router	/debug/pprof/ [get]
-func (h *Handler) getProfiles(c *call) (reply, error) { return c.delegate(h.deps.Pprof) }
+func (h *Handler) getProfiles(c *httpapi.Call) (httpapi.Reply, error) {
+	return c.Delegate(h.deps.Pprof)
+}

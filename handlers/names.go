@@ -10,22 +10,23 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/lang"
 )
 
 // nameRules are the validation tags of names and addresses in request bodies.
-var nameRules = []rule{
-	{tag: "brokeraddr", code: "not-an-address", check: isBrokerAddr, explain: func(value string) api.Sentence {
+var nameRules = []httpapi.Rule{
+	{Tag: "brokeraddr", Code: "not-an-address", Check: isBrokerAddr, Explain: func(value string) api.Sentence {
 		return lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",
 			"value", value)
 	}},
-	{tag: "name", code: "not-a-name", check: isName, explain: func(value string) api.Sentence {
+	{Tag: "name", Code: "not-a-name", Check: isName, Explain: func(value string) api.Sentence {
 		return lang.Say("must consist of printable characters without blanks and / ? #, not {value}", "value", value)
 	}},
-	{tag: "printable", code: "not-printable", check: isPrintable, explain: func(value string) api.Sentence {
+	{Tag: "printable", Code: "not-printable", Check: isPrintable, Explain: func(value string) api.Sentence {
 		return lang.Say("must not contain control characters, as in {value}", "value", value)
 	}},
-	{tag: "topic", code: "not-a-topic", check: convert.IsTopicName, explain: func(value string) api.Sentence {
+	{Tag: "topic", Code: "not-a-topic", Check: convert.IsTopicName, Explain: func(value string) api.Sentence {
 		return lang.Say("must consist of letters, digits and % | _ -, with at most {max} characters, or {max2} for retry and dead-letter topics; not {value}",
 			"max", convert.MaxTopicName, "max2", convert.MaxGroupTopicName, "value", value)
 	}},
@@ -38,7 +39,7 @@ func isName(s string) bool {
 }
 
 func isPrintable(s string) bool {
-	return isText(s) && !strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) && r != ' ' })
+	return httpapi.IsText(s) && !strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) && r != ' ' })
 }
 
 var hostForm = regexp.MustCompile(`^[a-zA-Z0-9_]([a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$`)
@@ -61,7 +62,7 @@ func isBrokerAddr(s string) bool {
 }
 
 // matches reports whether a name matches the parameter match, if there is one.
-func matches(c *call, name string) bool {
-	pattern := c.query.one("match")
+func matches(c *httpapi.Call, name string) bool {
+	pattern := c.Query.One("match")
 	return pattern == "" || convert.Match(pattern, name)
 }

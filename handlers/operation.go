@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 )
 
@@ -23,14 +24,14 @@ type Operation struct {
 // console are known only from the OpenAPI description.
 func Operations() []*Operation {
 	h, _ := assemble(Deps{})
-	all := operationsOf(h.routes)
-	for _, o := range describedOperations() {
-		if o.Tag == "console" && o.inAPI() {
+	all := httpapi.OperationsOf(h.routes)
+	for _, o := range httpapi.DescribedOperations() {
+		if o.Tag == "console" && o.InAPI() {
 			all = append(all, o)
 		}
 	}
-	sortOperations(all)
-	return generic.Map(all, func(o *operation) *Operation {
+	httpapi.SortOperations(all)
+	return generic.Map(all, func(o *httpapi.Operation) *Operation {
 		return &Operation{Method: o.Method, Pattern: o.Pattern, Role: o.Role, Params: strings.Join(o.Params(), " ")}
 	})
 }

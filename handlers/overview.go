@@ -1,5 +1,7 @@
 package handlers
 
+import "fingerpost/internal/httpapi"
+
 // getOverview answers whether everybody can write and read.
 //
 //	@ID	getOverview
@@ -9,14 +11,14 @@ package handlers
 //	@Param	at	query	string	false	"Describe this earlier moment: a time, or how long ago it was. Up to a day is kept."	example(10m)
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
-func (h *Handler) getOverview(c *call) (reply, error) {
+func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 	c.ReleaseSlot() // the overview is made a few times a second, and everybody waits for the next one
 	traffic := h.recentTraffic()
 	a := h.deps.Overview.Now(c.Language())
 	if err := c.AcquireSlot(); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	if at := c.query.time("at"); !at.IsZero() {
+	if at := c.Query.Time("at"); !at.IsZero() {
 		a = h.deps.Overview.At(a, c.Language(), at)
 	}
 	mayList := mayList(c) == nil
@@ -26,7 +28,7 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 	if !mayList {
 		a = a.WithoutTopicNames(c.Language())
 	}
-	return reply{raw: a.JSON, etag: a.ETag, plain: a.Text}, nil
+	return httpapi.Reply{Raw: a.JSON, ETag: a.ETag, Plain: a.Text}, nil
 }
 
 // getTimeline returns the last hour or day in steps.
@@ -37,7 +39,7 @@ func (h *Handler) getOverview(c *call) (reply, error) {
 //	@Param	span	query	string	false	"How much time: an hour in steps of 15 s, or a day in minutes."	enums(1h,24h) default(1h)
 //	@Success	200	{object}	api.Timeline	"the steps, oldest first"
 //	@Router	/api/v1/timeline [get]
-func (h *Handler) getTimeline(c *call) (reply, error) {
-	day := c.query.word("span", "1h", "24h") == "24h"
-	return reply{body: h.deps.Overview.Timeline(c.Language(), day)}, nil
+func (h *Handler) getTimeline(c *httpapi.Call) (httpapi.Reply, error) {
+	day := c.Query.Word("span", "1h", "24h") == "24h"
+	return httpapi.Reply{Body: h.deps.Overview.Timeline(c.Language(), day)}, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/negotiate"
 )
 
@@ -17,24 +18,24 @@ import (
 //	@Success	200	{string}	string	"the operations, one per line"
 //	@Success	302	"to the dashboard, for browsers"
 //	@Router	/ [get]
-func (h *Handler) index(c *call) (reply, error) {
+func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 	if fromBrowser(c) && h.deps.Dashboard != nil {
 		c.Header().Add("Vary", "Accept")
-		http.Redirect(c, c.r, h.deps.Site.BasePath+"/ui/", http.StatusFound)
-		return reply{sent: true}, nil
+		http.Redirect(c, c.Request, h.deps.Site.BasePath+"/ui/", http.StatusFound)
+		return httpapi.Reply{Sent: true}, nil
 	}
 	var b bytes.Buffer
 	b.WriteString("Fingerpost, a NameServer compatible with Apache RocketMQ.\n\n")
 	for _, o := range h.server.Operations() {
-		if !o.deprecated {
+		if !o.Deprecated {
 			fmt.Fprintf(&b, "%-6s %s%s\n", o.Method, h.deps.Site.BasePath, o.Pattern)
 		}
 	}
 	b.WriteString("\nSee /openapi.json for details.\n")
-	return reply{raw: b.Bytes(), contentType: mediaText}, nil
+	return httpapi.Reply{Raw: b.Bytes(), ContentType: httpapi.MediaText}, nil
 }
 
 // fromBrowser reports whether the caller prefers HTML.
-func fromBrowser(c *call) bool {
-	return c.query.one("format") == "html" || negotiate.ContentType(c.r, "text/plain", "text/html") == "text/html"
+func fromBrowser(c *httpapi.Call) bool {
+	return c.Query.One("format") == "html" || negotiate.ContentType(c.Request, "text/plain", "text/html") == "text/html"
 }

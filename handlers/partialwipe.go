@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
@@ -59,7 +60,7 @@ func (h *Handler) onlyPartialWipes(differences []api.PeerDifference) bool {
 }
 
 // notePartialWipes qualifies the column WRITE of a table of brokers.
-func (h *Handler) notePartialWipes(c *call, tb *texttable.Table, sets ...api.BrokerSet) *texttable.Table {
+func (h *Handler) notePartialWipes(c *httpapi.Call, tb *texttable.Table, sets ...api.BrokerSet) *texttable.Table {
 	for _, wipe := range h.deps.Peers.PartialWipes() {
 		if slices.ContainsFunc(sets, func(set api.BrokerSet) bool { return set.BrokerName == wipe.Broker }) {
 			tb.Note("%s", texttable.Cell(c.Language().Format(describePartialWipe(wipe))))

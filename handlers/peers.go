@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/texttable"
 )
@@ -17,11 +18,11 @@ const maxNoted = 20
 //	@Tags	peers
 //	@Success	200	{object}	api.PeerList	"the peers, none if none are configured"
 //	@Router	/api/v1/peers [get]
-func (h *Handler) listPeers(c *call) (reply, error) {
+func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
 	all := h.deps.Peers.List()
-	out := api.PeerList{Page: c.whole(len(all)), Items: append([]api.Peer{}, all...)}
+	out := api.PeerList{Page: c.SinglePage(len(all)), Items: append([]api.Peer{}, all...)}
 	out.IntervalMillis = h.deps.Peers.Interval().Milliseconds()
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := peerTable(all...)
 		for _, p := range out.Items {
 			items := h.deps.Peers.Report(p.Peer).Items
@@ -45,11 +46,11 @@ func peerTable(all ...api.Peer) *texttable.Table {
 }
 
 // peerReport returns the report on the peer in the path.
-func (h *Handler) peerReport(c *call) (*peers.Report, error) {
-	addr := c.param("peer")
+func (h *Handler) peerReport(c *httpapi.Call) (*peers.Report, error) {
+	addr := c.Param("peer")
 	r := h.deps.Peers.Report(addr)
 	if r == nil {
-		return nil, newProblem("peer-not-found", "The address {addr} is not a configured peer.", "addr", addr)
+		return nil, httpapi.NewProblem("peer-not-found", "The address {addr} is not a configured peer.", "addr", addr)
 	}
 	return r, nil
 }
@@ -67,15 +68,15 @@ func (h *Handler) peerReport(c *call) (*peers.Report, error) {
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	404	{object}	api.Problem	"peer-not-found"
 //	@Router	/api/v1/peers/{peer}/diff [get]
-func (h *Handler) diffPeer(c *call) (reply, error) {
+func (h *Handler) diffPeer(c *httpapi.Call) (httpapi.Reply, error) {
 	r, err := h.peerReport(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if err := mayList(c); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	out := api.PeerDiff{Peer: r.Peer}
-	out.Items, out.Page = numberedPage(c, r.Items)
-	return reply{body: out}, nil
+	out.Items, out.Page = httpapi.NumberedPage(c, r.Items)
+	return httpapi.Reply{Body: out}, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -24,25 +25,25 @@ import (
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/topics/{topic}/route [get]
-func (h *Handler) getRoute(c *call) (reply, error) {
-	name := c.param("topic")
+func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
+	name := c.Param("topic")
 	fetched, peerAnswered, err := h.peerRoute(c, name)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	if fetched != nil {
 		rt := withRequestedAddresses(c, fetched)
 		return routeReply(rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
 	}
 	if err := notReady(c); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	t := c.snap.Topic(name)
+	t := c.Snap.Topic(name)
 	if t == nil && peerAnswered {
-		return reply{}, confirmedError{error: h.noTopic(c, name)}
+		return httpapi.Reply{}, confirmedError{error: h.noTopic(c, name)}
 	}
 	if t == nil {
-		return reply{}, h.noTopic(c, name)
+		return httpapi.Reply{}, h.noTopic(c, name)
 	}
 	registered := routeOf(c, t)
 	return routeReply(withRequestedAddresses(c, registered), func() *texttable.Table { return h.routeTable(c, t, registered) }), nil
@@ -56,39 +57,39 @@ type encodedRoute struct {
 
 type encodedRouteKey struct{}
 
-func routeReply(rt *registry.Route, table func() *texttable.Table) reply {
+func routeReply(rt *registry.Route, table func() *texttable.Table) httpapi.Reply {
 	encoded := registry.Derived(&rt.Memo, encodedRouteKey{}, func() encodedRoute {
-		raw := encodeJSON(convert.Route(rt))
+		raw := httpapi.EncodeJSON(convert.Route(rt))
 		return encodedRoute{json: raw, etag: `"` + convert.Digest(raw) + `"`}
 	})
-	return reply{raw: encoded.json, etag: encoded.etag, table: table}
+	return httpapi.Reply{Raw: encoded.json, ETag: encoded.etag, Table: table}
 }
 
 // notReady returns a problem while routes are not available after the start.
-func notReady(c *call) error {
-	in := c.snap.ReadyIn()
+func notReady(c *httpapi.Call) error {
+	in := c.Snap.ReadyIn()
 	if in <= 0 {
 		return nil
 	}
-	p := newProblem("name-server-not-ready", "Routes are available in {wait}.", "wait", in)
-	p.retryAfter = in
+	p := httpapi.NewProblem("name-server-not-ready", "Routes are available in {wait}.", "wait", in)
+	p.RetryAfter = in
 	return p
 }
 
 // routeOf returns a topic's route as selected by the query.
-func routeOf(c *call, t *registry.Topic) *registry.Route {
+func routeOf(c *httpapi.Call, t *registry.Topic) *registry.Route {
 	if wantsTrueIDs(c) {
-		return forZone(c, c.snap.RouteWithoutActing(t))
+		return forZone(c, c.Snap.RouteWithoutActing(t))
 	}
-	return forZone(c, c.snap.RouteOf(t))
+	return forZone(c, c.Snap.RouteOf(t))
 }
 
 // wantsTrueIDs reports whether slaves that act as master are to have their own ids.
-func wantsTrueIDs(c *call) bool { return c.query.word("actingMaster", "auto", "off") == "off" }
+func wantsTrueIDs(c *httpapi.Call) bool { return c.Query.Word("actingMaster", "auto", "off") == "off" }
 
 // forZone returns a route for the zone that the query names, if it does.
-func forZone(c *call, rt *registry.Route) *registry.Route {
-	if zone := c.query.one("zone"); zone != "" {
+func forZone(c *httpapi.Call, rt *registry.Route) *registry.Route {
+	if zone := c.Query.One("zone"); zone != "" {
 		return rt.ForZone(zone)
 	}
 	return rt
@@ -99,14 +100,14 @@ func newRouteTable() *texttable.Table {
 }
 
 // routeTable returns a table with one line per address.
-func (h *Handler) routeTable(c *call, t *registry.Topic, rt *registry.Route) *texttable.Table {
+func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Route) *texttable.Table {
 	v := h.view(c)
 	tb := newRouteTable()
 	shown := withRequestedAddresses(c, rt)
 	writable := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
-		writable += c.snap.WritableQueues(t, q)
+		writable += c.Snap.WritableQueues(t, q)
 		g := v.Group(b.Name)
 		for j, m := range b.Addrs {
 			own := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
@@ -116,7 +117,7 @@ func (h *Handler) routeTable(c *call, t *registry.Topic, rt *registry.Route) *te
 		}
 	}
 	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writable)
-	if writable > 0 && !c.snap.Writable(t) {
+	if writable > 0 && !c.Snap.Writable(t) {
 		tb.Note("%s", c.Language().Text(orderFails))
 	}
 	return tb
@@ -151,31 +152,31 @@ const (
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes [get]
-func (h *Handler) listRoutes(c *call) (reply, error) {
+func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := notReady(c); err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	found, err := h.selectRoutes(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	// Topics that were asked for by name are all on the first page.
-	names, pg := pageOfSize(c, found.names, self, max(defaultLimit, len(c.query.all("topic"))))
+	names, pg := httpapi.PageOfSize(c, found.names, httpapi.OwnName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: found.missing}
 	parts := 0
 	for _, name := range names {
-		if parts >= maxRouteParts && c.isRead() { // POST has no pages, and at most maxBatchTopics names
+		if parts >= maxRouteParts && c.IsRead() { // POST has no pages, and at most maxBatchTopics names
 			out.Next = out.Items[len(out.Items)-1].Topic
 			break
 		}
 		rt := found.routes[name]
 		if rt == nil {
-			rt = routeOf(c, c.snap.Topic(name))
+			rt = routeOf(c, c.Snap.Topic(name))
 		}
 		parts += len(rt.Brokers)
 		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withRequestedAddresses(c, rt))})
 	}
-	return reply{body: out}, nil
+	return httpapi.Reply{Body: out}, nil
 }
 
 // selection is the topics whose routes were requested.
@@ -185,14 +186,14 @@ type selection struct {
 }
 
 // selectRoutes returns the topics that the query names or filters.
-func (h *Handler) selectRoutes(c *call) (selection, error) {
-	switch asked := c.query.all("topic"); {
+func (h *Handler) selectRoutes(c *httpapi.Call) (selection, error) {
+	switch asked := c.Query.All("topic"); {
 	case len(asked) > maxBatchTopics:
-		return selection{}, newProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
+		return selection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
 	case len(asked) > 0:
 		return h.selectByName(c, slices.Compact(slices.Sorted(slices.Values(asked))))
-	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.query.has) && c.overrides.filter == nil:
-		return selection{}, newProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
+	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.Query.Has) && c.Overrides.Filter == nil:
+		return selection{}, httpapi.NewProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
 	}
 	if err := mayList(c); err != nil {
 		return selection{}, err
@@ -203,14 +204,14 @@ func (h *Handler) selectRoutes(c *call) (selection, error) {
 	return selection{names: h.selectTopics(c), missing: []string{}}, nil
 }
 
-func (h *Handler) selectByName(c *call, asked []string) (selection, error) {
+func (h *Handler) selectByName(c *httpapi.Call, asked []string) (selection, error) {
 	routes, err := h.peerRoutes(c, asked)
 	if err != nil {
 		return selection{}, err
 	}
 	found := selection{missing: []string{}, routes: routes}
 	for _, name := range asked {
-		if routes[name] == nil && c.snap.Topic(name) == nil {
+		if routes[name] == nil && c.Snap.Topic(name) == nil {
 			found.missing = append(found.missing, name)
 		} else {
 			found.names = append(found.names, name)

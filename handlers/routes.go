@@ -6,6 +6,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 )
 
 // Actions that other code asks for.
@@ -16,37 +17,37 @@ const (
 
 // routes adds every URL of the server.
 func (h *Handler) routes(r chi.Router) {
-	anyone, viewer, admin := require(auth.None), require(auth.Viewer), require(auth.Admin)
+	anyone, viewer, admin := httpapi.Require(auth.None), httpapi.Require(auth.Viewer), httpapi.Require(auth.Admin)
 
-	r.Route(apiPrefix, func(r chi.Router) {
+	r.Route(httpapi.Prefix, func(r chi.Router) {
 		r.Group(h.readRoutes)
 		r.Group(h.memberRoutes)
 		r.Group(h.adminRoutes)
-		r.With(anyone).Get("/whoami", serve(h.whoAmI))
-		r.With(anyone).Post("/session", serve(h.login))
-		r.With(anyone).Delete("/session", serve(h.logout))
-		r.With(viewer).Post("/session/link", serve(h.linkSession))
+		r.With(anyone).Get("/whoami", httpapi.Serve(h.whoAmI))
+		r.With(anyone).Post("/session", httpapi.Serve(h.login))
+		r.With(anyone).Delete("/session", httpapi.Serve(h.logout))
+		r.With(viewer).Post("/session/link", httpapi.Serve(h.linkSession))
 	})
 
-	r.Get("/livez", serveProbe(h.livez))
-	r.Get("/readyz", serveProbe(h.readyz))
-	r.Get("/healthz", serveProbe(h.healthz))
+	r.Get("/livez", httpapi.ServeProbe(h.livez))
+	r.Get("/readyz", httpapi.ServeProbe(h.readyz))
+	r.Get("/healthz", httpapi.ServeProbe(h.healthz))
 
-	r.With(anyone).Get("/", serve(h.index))
+	r.With(anyone).Get("/", httpapi.Serve(h.index))
 	if h.deps.Dashboard != nil {
-		r.With(anyone).Get("/ui/*", serveAnyQuery(h.getDashboard))
+		r.With(anyone).Get("/ui/*", httpapi.ServeAnyQuery(h.getDashboard))
 	}
 	if h.deps.Feed != nil {
-		r.With(viewer).Get("/ws", serveAnyQuery(h.feed))
+		r.With(viewer).Get("/ws", httpapi.ServeAnyQuery(h.feed))
 	}
 	if h.deps.OpenAPI != nil {
-		r.With(anyone).Get("/openapi.json", serveAnyQuery(h.getDescription))
+		r.With(anyone).Get("/openapi.json", httpapi.ServeAnyQuery(h.getDescription))
 	}
 	if h.deps.Metrics != nil {
-		r.With(require(h.metricsRole())).Get("/metrics", serveAnyQuery(h.scrape))
+		r.With(httpapi.Require(h.metricsRole())).Get("/metrics", httpapi.ServeAnyQuery(h.scrape))
 	}
 	if h.deps.Pprof != nil {
-		r.With(admin).Get("/debug/pprof/*", serveAnyQuery(h.getProfiles))
+		r.With(admin).Get("/debug/pprof/*", httpapi.ServeAnyQuery(h.getProfiles))
 	}
 
 	for _, mount := range h.mounts {
@@ -56,72 +57,72 @@ func (h *Handler) routes(r chi.Router) {
 
 // readRoutes are the reads of the registry and the server.
 func (h *Handler) readRoutes(r chi.Router) {
-	r.Use(require(auth.Viewer))
+	r.Use(httpapi.Require(auth.Viewer))
 
-	r.Get("/routes", longPoll(h.listRoutes))
-	r.Post("/routes/query", serve(h.queryRoutes))
-	r.Get("/topics", longPoll(revealsTopics(h.listTopics)))
-	r.Get("/topics/{topic}", longPollOn("topic", h.getTopic))
-	r.Get("/topics/{topic}/route", longPollOn("topic", h.getRoute))
-	r.Get("/topics/{topic}/route/explain", serve(h.explainRoute))
+	r.Get("/routes", httpapi.LongPoll(h.listRoutes))
+	r.Post("/routes/query", httpapi.Serve(h.queryRoutes))
+	r.Get("/topics", httpapi.LongPoll(revealsTopics(h.listTopics)))
+	r.Get("/topics/{topic}", httpapi.LongPollOn("topic", h.getTopic))
+	r.Get("/topics/{topic}/route", httpapi.LongPollOn("topic", h.getRoute))
+	r.Get("/topics/{topic}/route/explain", httpapi.Serve(h.explainRoute))
 
-	r.Get("/cluster-info", longPoll(h.getClusterInfo))
-	r.Get("/clusters", longPoll(h.listClusters))
-	r.Get("/clusters/{cluster}", longPoll(h.getCluster))
-	r.Get("/brokers", longPoll(h.listBrokers))
-	r.Get("/brokers/{brokerName}", longPoll(h.getBroker))
-	r.Get("/brokers/{brokerName}/members/{brokerId}", longPoll(h.getMember))
+	r.Get("/cluster-info", httpapi.LongPoll(h.getClusterInfo))
+	r.Get("/clusters", httpapi.LongPoll(h.listClusters))
+	r.Get("/clusters/{cluster}", httpapi.LongPoll(h.getCluster))
+	r.Get("/brokers", httpapi.LongPoll(h.listBrokers))
+	r.Get("/brokers/{brokerName}", httpapi.LongPoll(h.getBroker))
+	r.Get("/brokers/{brokerName}/members/{brokerId}", httpapi.LongPoll(h.getMember))
 
-	r.Get("/kv", longPoll(h.listKV))
-	r.Get("/kv/{namespace}", longPoll(h.getNamespace))
-	r.Get("/kv/{namespace}/{key}", longPoll(h.getKey))
+	r.Get("/kv", httpapi.LongPoll(h.listKV))
+	r.Get("/kv/{namespace}", httpapi.LongPoll(h.getNamespace))
+	r.Get("/kv/{namespace}/{key}", httpapi.LongPoll(h.getKey))
 
-	r.With(eventStream).Get("/watch", serve(h.watch))
-	r.Get("/events", serve(h.listEvents))
-	r.Get("/events/{revision}", serve(h.getEvent))
+	r.With(httpapi.EventStream).Get("/watch", httpapi.Serve(h.watch))
+	r.Get("/events", httpapi.Serve(h.listEvents))
+	r.Get("/events/{revision}", httpapi.Serve(h.getEvent))
 
-	r.Get("/overview", serve(h.getOverview))
-	r.Get("/timeline", serve(h.getTimeline))
-	r.Get("/peers", serve(h.listPeers))
-	r.Get("/peers/{peer}/diff", serve(h.diffPeer))
-	r.Get("/connections", serve(h.listConnections))
-	r.Get("/config", longPoll(h.getConfig))
-	r.Get("/drain", serve(h.getDrain))
-	r.Get("/version", serve(h.getVersion))
+	r.Get("/overview", httpapi.Serve(h.getOverview))
+	r.Get("/timeline", httpapi.Serve(h.getTimeline))
+	r.Get("/peers", httpapi.Serve(h.listPeers))
+	r.Get("/peers/{peer}/diff", httpapi.Serve(h.diffPeer))
+	r.Get("/connections", httpapi.Serve(h.listConnections))
+	r.Get("/config", httpapi.LongPoll(h.getConfig))
+	r.Get("/drain", httpapi.Serve(h.getDrain))
+	r.Get("/version", httpapi.Serve(h.getVersion))
 }
 
 // memberRoutes are for brokers that register over REST.
 func (h *Handler) memberRoutes(r chi.Router) {
 	const member = "/brokers/{brokerName}/members/{brokerId}"
-	guards := chi.Middlewares{require(auth.Registrar), h.refuseOnMirror}
+	guards := chi.Middlewares{httpapi.Require(auth.Registrar), h.refuseOnMirror}
 
-	register := r.With(h.countRegistrations, class("register")).With(guards...)
-	register.With(writes(actionRegister, memberVersion)).Put(member, serve(h.putMember))
-	r.With(guards...).With(writes("unregisterMember", memberVersion)).Delete(member, serve(h.deleteMember))
+	register := r.With(h.countRegistrations, httpapi.Class("register")).With(guards...)
+	register.With(httpapi.Writes(actionRegister, memberVersion)).Put(member, httpapi.Serve(h.putMember))
+	r.With(guards...).With(httpapi.Writes("unregisterMember", memberVersion)).Delete(member, httpapi.Serve(h.deleteMember))
 
-	heartbeat := r.With(frequent, class("heartbeat")).With(guards...)
-	heartbeat.With(writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", serve(h.beatMember))
-	heartbeat.With(writes(actionHeartbeat, unversioned)).Post("/heartbeats", serve(h.beatMembers))
+	heartbeat := r.With(httpapi.Frequent, httpapi.Class("heartbeat")).With(guards...)
+	heartbeat.With(httpapi.Writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", httpapi.Serve(h.beatMember))
+	heartbeat.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.beatMembers))
 }
 
 // adminRoutes are for administrators.
 func (h *Handler) adminRoutes(r chi.Router) {
-	r.Use(require(auth.Admin))
+	r.Use(httpapi.Require(auth.Admin))
 
-	r.Get("/export", serve(h.getExport))
-	r.With(writes("drain", unversioned)).Put("/drain", serve(h.beginDrain))
-	r.With(writes("cancelDrain", unversioned)).Delete("/drain", serve(h.cancelDrain))
-	r.With(writes("forgetBroker", brokerVersion)).Delete("/brokers/{brokerName}/gone", serve(h.forgetBroker))
+	r.Get("/export", httpapi.Serve(h.getExport))
+	r.With(httpapi.Writes("drain", httpapi.Unversioned)).Put("/drain", httpapi.Serve(h.beginDrain))
+	r.With(httpapi.Writes("cancelDrain", httpapi.Unversioned)).Delete("/drain", httpapi.Serve(h.cancelDrain))
+	r.With(httpapi.Writes("forgetBroker", brokerVersion)).Delete("/brokers/{brokerName}/gone", httpapi.Serve(h.forgetBroker))
 	r.Group(func(r chi.Router) {
 		r.Use(h.refuseOnMirror)
 
-		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", serve(h.fanout(h.deleteTopic)))
-		r.With(writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", serve(h.deleteTopicPart))
-		r.With(writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", serve(h.fanout(h.restoreWritePerm)))
-		r.With(writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", serve(h.fanout(h.wipeWritePerm)))
-		r.With(writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", serve(h.fanout(h.putKey)))
-		r.With(writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", serve(h.fanout(h.deleteKey)))
-		r.With(writes("patchConfig", h.configVersion)).Patch("/config", serve(h.patchConfig))
+		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", httpapi.Serve(h.fanout(h.deleteTopic)))
+		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", httpapi.Serve(h.deleteTopicPart))
+		r.With(httpapi.Writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", httpapi.Serve(h.fanout(h.restoreWritePerm)))
+		r.With(httpapi.Writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", httpapi.Serve(h.fanout(h.wipeWritePerm)))
+		r.With(httpapi.Writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", httpapi.Serve(h.fanout(h.putKey)))
+		r.With(httpapi.Writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", httpapi.Serve(h.fanout(h.deleteKey)))
+		r.With(httpapi.Writes("patchConfig", h.configVersion)).Patch("/config", httpapi.Serve(h.patchConfig))
 	})
 }
 
@@ -131,7 +132,7 @@ func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		callOf(w).fail(newProblem("read-only",
+		httpapi.CallOf(w).Fail(httpapi.NewProblem("read-only",
 			"A console can only change topics on brokers: use fingerpost topics put or fingerpost topics delete --brokers (PUT or DELETE /api/v1/topics/{topic}/brokers)."))
 	})
 }

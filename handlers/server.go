@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -15,10 +16,10 @@ import (
 //	@Tags	server
 //	@Success	200	{object}	api.Version	"the version"
 //	@Router	/api/v1/version [get]
-func (h *Handler) getVersion(c *call) (reply, error) {
-	out := h.serverVersion(c.snap)
-	out.Addresses = h.deps.Addresses(c.r.Host)
-	return reply{body: out}, nil
+func (h *Handler) getVersion(c *httpapi.Call) (httpapi.Reply, error) {
+	out := h.serverVersion(c.Snap)
+	out.Addresses = h.deps.Addresses(c.Request.Host)
+	return httpapi.Reply{Body: out}, nil
 }
 
 func (h *Handler) serverVersion(s *registry.Snapshot) api.Version {
@@ -36,19 +37,19 @@ func (h *Handler) serverVersion(s *registry.Snapshot) api.Version {
 //	@Tags	server
 //	@Success	200	{object}	api.WhoAmI	"the caller"
 //	@Router	/api/v1/whoami [get]
-func (h *Handler) whoAmI(c *call) (reply, error) {
+func (h *Handler) whoAmI(c *httpapi.Call) (httpapi.Reply, error) {
 	out := api.WhoAmI{
-		Principal:     c.who.Name,
-		Role:          c.who.Role.String(),
-		Brokers:       append([]string{}, c.who.Brokers...),
-		Topics:        append([]string{}, c.who.Topics...),
-		Method:        string(c.who.Method),
-		SessionEndsAt: api.TimeOf(c.ends),
+		Principal:     c.Who.Name,
+		Role:          c.Who.Role.String(),
+		Brokers:       append([]string{}, c.Who.Brokers...),
+		Topics:        append([]string{}, c.Who.Topics...),
+		Method:        string(c.Who.Method),
+		SessionEndsAt: api.TimeOf(c.SessionEnds),
 		Traffic:       h.deps.Console != nil,
 		ReadOnly:      h.deps.Mirrored,
 	}
-	if c.address().IsLoopback() {
+	if c.Address().IsLoopback() {
 		out.TokenFile, out.LinkCommand = h.deps.AdminTokenFile, h.deps.LinkCommand
 	}
-	return reply{body: out}, nil
+	return httpapi.Reply{Body: out}, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 )
 
 // maxLogin is the maximum size in bytes of a login, which anybody can send.
@@ -20,13 +21,13 @@ const maxLogin = 4 << 10
 //	@Success	200	{object}	api.WhoAmI	"the authenticated caller"
 //	@Failure	429	{object}	api.Problem	"rate-limited"
 //	@Router	/api/v1/session [post]
-func (h *Handler) login(c *call) (reply, error) {
-	body, err := decode[api.Login](c, maxLogin)
+func (h *Handler) login(c *httpapi.Call) (httpapi.Reply, error) {
+	body, err := httpapi.Decode[api.Login](c, maxLogin)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	if err := c.signIn(body); err != nil {
-		return reply{}, err
+	if err := c.SignIn(body); err != nil {
+		return httpapi.Reply{}, err
 	}
 	return h.whoAmI(c)
 }
@@ -39,19 +40,19 @@ func (h *Handler) login(c *call) (reply, error) {
 //	@Tags	server
 //	@Success	200	{object}	api.SignInLink	"the link"
 //	@Router	/api/v1/session/link [post]
-func (h *Handler) linkSession(c *call) (reply, error) {
-	if c.who.Role == auth.Viewer && c.who.Name == auth.AnonymousName {
-		return reply{}, newProblem("unauthenticated", "A sign-in link requires a token.")
+func (h *Handler) linkSession(c *httpapi.Call) (httpapi.Reply, error) {
+	if c.Who.Role == auth.Viewer && c.Who.Name == auth.AnonymousName {
+		return httpapi.Reply{}, httpapi.NewProblem("unauthenticated", "A sign-in link requires a token.")
 	}
-	out := h.server.signInLink(c.who, c.baseURL())
-	return reply{body: out, plain: func() []byte { return []byte(out.URL + "\n") }}, nil
+	out := h.server.SignInLink(c.Who, c.BaseURL())
+	return httpapi.Reply{Body: out, Plain: func() []byte { return []byte(out.URL + "\n") }}, nil
 }
 
 // AdminLink returns a link to the dashboard at a base URL that signs in as the owner of the
 // administrator token, or "" if there is none.
 func (h *Handler) AdminLink(base string) string {
 	if who, ok := h.deps.Auth.Admin(); ok {
-		return h.server.signInLink(who, base).URL
+		return h.server.SignInLink(who, base).URL
 	}
 	return ""
 }
@@ -63,7 +64,7 @@ func (h *Handler) AdminLink(base string) string {
 //	@Tags	server
 //	@Success	204	"the session has ended"
 //	@Router	/api/v1/session [delete]
-func (h *Handler) logout(c *call) (reply, error) {
-	c.signOut()
-	return reply{status: http.StatusNoContent}, nil
+func (h *Handler) logout(c *httpapi.Call) (httpapi.Reply, error) {
+	c.SignOut()
+	return httpapi.Reply{Status: http.StatusNoContent}, nil
 }

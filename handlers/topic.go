@@ -8,6 +8,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
@@ -15,20 +16,20 @@ import (
 )
 
 // selectTopics returns the sorted names of the topics that the query selects.
-func (h *Handler) selectTopics(c *call) []string {
-	clusters, brokers := c.query.all("cluster"), c.query.all("broker")
-	types := c.query.words("type", convert.TopicTypes()...)
+func (h *Handler) selectTopics(c *httpapi.Call) []string {
+	clusters, brokers := c.Query.All("cluster"), c.Query.All("broker")
+	types := c.Query.Words("type", convert.TopicTypes()...)
 	v := h.view(c)
 	is := func(parameter string, value bool) bool {
-		return !c.query.has(parameter) || c.query.flag(parameter) == value
+		return !c.Query.Has(parameter) || c.Query.Flag(parameter) == value
 	}
 	lost, clusterOf := map[string][]string{}, make(map[string]string) // of brokers that left
-	if c.query.has("writable") || c.query.has("readable") {
+	if c.Query.Has("writable") || c.Query.Has("readable") {
 		lost = h.deps.Overview.Lost()
 		for _, l := range h.deps.Overview.Left() {
 			clusterOf[l.Name] = l.Cluster
 		}
-		for _, g := range c.snap.Groups() { // some came back without topics
+		for _, g := range c.Snap.Groups() { // some came back without topics
 			clusterOf[g.Name] = g.Cluster
 		}
 	}
@@ -36,23 +37,23 @@ func (h *Handler) selectTopics(c *call) []string {
 		return (len(brokers) == 0 || slices.Contains(brokers, broker)) && (len(clusters) == 0 || slices.Contains(clusters, cluster))
 	}
 	fits := func(name string) bool {
-		t, had := c.snap.Topic(name), slices.ContainsFunc(lost[name], func(b string) bool { return served(b, clusterOf[b]) })
-		writable, readable := t != nil && c.snap.Writable(t), t != nil && c.snap.Readable(t)
+		t, had := c.Snap.Topic(name), slices.ContainsFunc(lost[name], func(b string) bool { return served(b, clusterOf[b]) })
+		writable, readable := t != nil && c.Snap.Writable(t), t != nil && c.Snap.Readable(t)
 		switch {
 		case !matches(c, name), len(types) > 0 && !slices.Contains(types, v.TopicType(name)), !is("writable", writable), !is("readable", readable):
 			return false
 		case t == nil:
 			return had
-		case c.query.has("readable") && overview.WriteOnly(t):
+		case c.Query.Has("readable") && overview.WriteOnly(t):
 			return false // on purpose
-		case c.query.has("writable") && !writable && lost[name] == nil && h.deps.Overview.Closed(v, t):
+		case c.Query.Has("writable") && !writable && lost[name] == nil && h.deps.Overview.Closed(v, t):
 			return false // on purpose
 		}
 		// In the overview a topic counts for the clusters that still have it.
 		return had && len(clusters) == 0 || slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return served(q.Broker, v.Group(q.Broker).Cluster) })
 	}
-	names := c.snap.TopicNames()
-	if c.query.isEmpty() {
+	names := c.Snap.TopicNames()
+	if c.Query.IsEmpty() {
 		return names
 	}
 	names = slices.Concat(names, slices.Collect(maps.Keys(lost)))
@@ -62,19 +63,19 @@ func (h *Handler) selectTopics(c *call) []string {
 }
 
 // mayList returns a problem if the settings hide lists of topics from anonymous callers.
-func mayList(c *call) error {
-	rules := c.snap.Rules()
-	if c.who.Name != auth.AnonymousName || rules.EnableAllTopicList && rules.EnableTopicList {
+func mayList(c *httpapi.Call) error {
+	rules := c.Snap.Rules()
+	if c.Who.Name != auth.AnonymousName || rules.EnableAllTopicList && rules.EnableTopicList {
 		return nil
 	}
-	return newProblem("listing-disabled", "Topic lists require authentication on this server.")
+	return httpapi.NewProblem("listing-disabled", "Topic lists require authentication on this server.")
 }
 
 // revealsTopics guards a read whose response lists the names of topics.
-func revealsTopics(read handlerFunc) handlerFunc {
-	return func(c *call) (reply, error) {
+func revealsTopics(read httpapi.Handler) httpapi.Handler {
+	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		if err := mayList(c); err != nil {
-			return reply{}, err
+			return httpapi.Reply{}, err
 		}
 		return read(c)
 	}
@@ -98,8 +99,8 @@ func revealsTopics(read handlerFunc) handlerFunc {
 //	@Success	200	{object}	api.TopicList	"the topics"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/topics [get]
-func (h *Handler) listTopics(c *call) (reply, error) {
-	names, pg := page(c, h.selectTopics(c), self)
+func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
+	names, pg := httpapi.Page(c, h.selectTopics(c), httpapi.OwnName)
 	v := h.view(c)
 	out := api.TopicList{Page: pg, Items: make([]api.TopicSummary, 0, len(names))}
 	for _, n := range names {
@@ -111,7 +112,7 @@ func (h *Handler) listTopics(c *call) (reply, error) {
 			out.Items = append(out.Items, api.TopicSummary{Topic: n, Type: convert.TypeNormal, Clusters: []string{}, PermText: convert.PermText(0), Revision: out.Revision})
 		}
 	}
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "TYPE", "MESSAGE", "CLUSTERS", "BROKERS", "READ", "WRITE", "PERM", "WORKS", "ORDER", "UPDATED")
 		for _, t := range out.Items {
 			perm := t.PermText
@@ -120,7 +121,7 @@ func (h *Handler) listTopics(c *call) (reply, error) {
 			}
 			tb.Row(t.Topic, t.Type, t.MessageType, t.Clusters, t.BrokerCount, t.ReadQueueNums, t.WriteQueueNums, perm, works(t.Readable, t.Writable), t.Order, t.UpdatedAt)
 		}
-		noteTotal(tb, out.Page, len(out.Items))
+		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
 }
@@ -153,18 +154,18 @@ func works(readable, writable bool) (out []string) {
 //	@Success	200	{object}	api.Topic	"the topic"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
 //	@Router	/api/v1/topics/{topic} [get]
-func (h *Handler) getTopic(c *call) (reply, error) {
+func (h *Handler) getTopic(c *httpapi.Call) (httpapi.Reply, error) {
 	t, err := h.findTopic(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	out := h.view(c).Topic(t)
 	h.omitUnknownType(&out.TopicSummary)
-	return reply{body: out, version: topicVersion(c, c.snap).digest, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Version: topicVersion(c, c.Snap).Digest, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
-			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(readableQueues(c, q) > 0, c.snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
+			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(readableQueues(c, q) > 0, c.Snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
 		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
 		return tb
@@ -172,9 +173,9 @@ func (h *Handler) getTopic(c *call) (reply, error) {
 }
 
 // findTopic returns the topic named in the path.
-func (h *Handler) findTopic(c *call) (*registry.Topic, error) {
-	name := c.param("topic")
-	if t := c.snap.Topic(name); t != nil {
+func (h *Handler) findTopic(c *httpapi.Call) (*registry.Topic, error) {
+	name := c.Param("topic")
+	if t := c.Snap.Topic(name); t != nil {
 		return t, nil
 	}
 	return nil, h.noTopic(c, name)
@@ -182,18 +183,18 @@ func (h *Handler) findTopic(c *call) (*registry.Topic, error) {
 
 // noTopic returns the problem for a topic that no broker has. It says who had it, or else which
 // findTopic may be meant.
-func (h *Handler) noTopic(c *call, topic string) error {
-	p := newProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)
+func (h *Handler) noTopic(c *httpapi.Call, topic string) error {
+	p := httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)
 	if lost := h.lossNotes(c, topic, ""); len(lost) > 0 {
-		p.detail = lang.Say("{first} {second}", "first", p.detail, "second", lost[0].Detail)
+		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", lost[0].Detail)
 		return p
 	}
 	if mayList(c) != nil {
 		return p // suggestions would reveal names
 	}
-	if near := nearest(topic, c.snap.TopicNames()); len(near) > 0 {
-		p.suggestions = near
-		p.detail = lang.Say("{text} Did you mean {name}?", "text", p.detail, "name", near[0])
+	if near := httpapi.Nearest(topic, c.Snap.TopicNames()); len(near) > 0 {
+		p.Suggestions = near
+		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", near[0])
 	}
 	return p
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -145,7 +146,7 @@ func TestRoutes(t *testing.T) {
 		t.Errorf("by prefix: %+v", l.Items)
 	}
 	var many []string
-	for i := range defaultLimit + 1 {
+	for i := range httpapi.DefaultLimit + 1 {
 		many = append(many, fmt.Sprint("T", i))
 	}
 	e.broker("broker-b", 0, "10.0.0.2:10911", many...)

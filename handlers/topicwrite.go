@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -24,20 +25,20 @@ import (
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"
 //	@Failure	404	{object}	api.Problem	"topic-not-found, cluster-not-found"
 //	@Router	/api/v1/topics/{topic} [delete]
-func (h *Handler) deleteTopic(c *call) (reply, error) {
+func (h *Handler) deleteTopic(c *httpapi.Call) (httpapi.Reply, error) {
 	t, err := h.findTopic(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	cluster := c.query.one("cluster")
-	if c.query.has("cluster") && c.snap.Clusters()[cluster] == nil { // "" must not mean all
-		return reply{}, newProblem("cluster-not-found", "No broker of cluster {cluster} is registered.",
+	cluster := c.Query.One("cluster")
+	if c.Query.Has("cluster") && c.Snap.Clusters()[cluster] == nil { // "" must not mean all
+		return httpapi.Reply{}, httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.",
 			"cluster", strconv.Quote(cluster))
 	}
-	out := c.snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
-	if !c.dry {
-		if out, err = h.conditional(c).DeleteTopic(t.Name, cluster, c.cause()); err != nil {
-			return reply{}, err
+	out := c.Snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
+	if !c.DryRun {
+		if out, err = h.conditional(c).DeleteTopic(t.Name, cluster, c.Cause()); err != nil {
+			return httpapi.Reply{}, err
 		}
 	}
 	return topicDeleted(c, t.Name, out, h.deleteWith(c, t.Name, out.MayReturn)), nil
@@ -54,33 +55,33 @@ func (h *Handler) deleteTopic(c *call) (reply, error) {
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"
 //	@Failure	404	{object}	api.Problem	"topic-not-found, broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [delete]
-func (h *Handler) deleteTopicPart(c *call) (reply, error) {
+func (h *Handler) deleteTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 	t, err := h.findTopic(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	g, err := findBroker(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	out := c.snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == g.Name })
-	if !c.dry {
-		if out, err = h.conditional(c).DeleteTopicOf(t.Name, g.Name, c.cause()); err != nil {
-			return reply{}, err
+	out := c.Snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == g.Name })
+	if !c.DryRun {
+		if out, err = h.conditional(c).DeleteTopicOf(t.Name, g.Name, c.Cause()); err != nil {
+			return httpapi.Reply{}, err
 		}
 	}
 	if len(out.From) == 0 {
-		return reply{}, newProblem("topic-not-found", "Broker {broker} does not have topic {topic}.",
+		return httpapi.Reply{}, httpapi.NewProblem("topic-not-found", "Broker {broker} does not have topic {topic}.",
 			"broker", g.Name, "topic", t.Name)
 	}
 	return topicDeleted(c, t.Name, out, nil), nil // mqadmin deletes from whole clusters only
 }
 
 // deleteWith returns the commands that delete a topic on brokers.
-func (h *Handler) deleteWith(c *call, topic string, brokers []string) (commands []string) {
-	a := h.deps.Addresses(c.r.Host)
+func (h *Handler) deleteWith(c *httpapi.Call, topic string, brokers []string) (commands []string) {
+	a := h.deps.Addresses(c.Request.Host)
 	at := cmp.Or(a.Remote, a.Local)
-	for _, g := range c.snap.GroupsForTools() {
+	for _, g := range c.Snap.GroupsForTools() {
 		if slices.Contains(brokers, g.Name) {
 			commands = append(commands, "sh bin/mqadmin deleteTopic -n "+at+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
 		}
@@ -90,16 +91,16 @@ func (h *Handler) deleteWith(c *call, topic string, brokers []string) (commands 
 }
 
 // nothingDeleted is the reply for a topic that only peers have.
-func nothingDeleted(c *call) reply {
-	return topicDeleted(c, c.param("topic"), registry.Deleted{From: []string{}, Revision: c.snap.Revision}, nil)
+func nothingDeleted(c *httpapi.Call) httpapi.Reply {
+	return topicDeleted(c, c.Param("topic"), registry.Deleted{From: []string{}, Revision: c.Snap.Revision}, nil)
 }
 
-func topicDeleted(c *call, topic string, d registry.Deleted, deleteWith []string) reply {
+func topicDeleted(c *httpapi.Call, topic string, d registry.Deleted, deleteWith []string) httpapi.Reply {
 	out := api.TopicDeleted{
 		Topic: topic, RemovedFrom: d.From, MayReturnFrom: append([]string{}, d.MayReturn...), DeleteWith: deleteWith,
-		DryRun: c.dry, Revision: c.revision(d.Revision),
+		DryRun: c.DryRun, Revision: c.Revision(d.Revision),
 	}
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "REMOVED-FROM", "MAY-RETURN-FROM")
 		tb.Row(topic, d.From, d.MayReturn)
 		for _, command := range deleteWith {

@@ -5,41 +5,42 @@ import (
 	"encoding/binary"
 
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/registry"
 )
 
-func digestOf(parts ...any) string { return convert.Digest(encodeJSON(parts)) }
+func digestOf(parts ...any) string { return convert.Digest(httpapi.EncodeJSON(parts)) }
 
-func topicVersion(c *call, s *registry.Snapshot) version {
-	t := s.Topic(c.param("topic"))
+func topicVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+	t := s.Topic(c.Param("topic"))
 	if t == nil {
-		return version{}
+		return httpapi.Version{}
 	}
 	registered := generic.Map(t.Queues(), func(q registry.QueueData) registry.TopicConfig {
 		config, _ := s.Registered(q.Broker, t.Name)
 		return config
 	})
-	return version{digest: digestOf(t.Name, t.Queues(), registered, t.Mappings()), revision: c.revision(t.Revision)}
+	return httpapi.Version{Digest: digestOf(t.Name, t.Queues(), registered, t.Mappings()), Revision: c.Revision(t.Revision)}
 }
 
-func memberVersion(c *call, s *registry.Snapshot) version {
+func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	id, err := memberID(c)
-	m := s.Member(c.param("brokerName"), id)
+	m := s.Member(c.Param("brokerName"), id)
 	if m == nil || err != nil {
-		return version{}
+		return httpapi.Version{}
 	}
-	return version{digest: digestOf(stableRegistration(m), hashOfTopics(s, m.Name))}
+	return httpapi.Version{Digest: digestOf(stableRegistration(m), hashOfTopics(s, m.Name))}
 }
 
-func brokerVersion(c *call, s *registry.Snapshot) version {
-	g := s.Group(c.param("brokerName"))
+func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+	g := s.Group(c.Param("brokerName"))
 	if g == nil {
-		return version{}
+		return httpapi.Version{}
 	}
 	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
 	isWiped := s.Wiped(g.Name) != nil
-	return version{digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name))}
+	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name))}
 }
 
 // stableRegistration returns a registration without what each server adds to it by itself.
@@ -70,18 +71,18 @@ func hashOfTopics(s *registry.Snapshot, broker string) (sum uint64) {
 	return sum
 }
 
-func keyVersion(c *call, s *registry.Snapshot) version {
-	if e, ok := s.KV(c.param("namespace"), c.param("key")); ok {
-		return version{digest: versionOfValue(c, e.Value), revision: c.revision(e.Revision)}
+func keyVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+	if e, ok := s.KV(c.Param("namespace"), c.Param("key")); ok {
+		return httpapi.Version{Digest: versionOfValue(c, e.Value), Revision: c.Revision(e.Revision)}
 	}
-	return version{}
+	return httpapi.Version{}
 }
 
-func versionOfValue(c *call, value string) string {
-	return convert.Digest([]byte(c.param("namespace") + "\x00" + c.param("key") + "\x00" + value))
+func versionOfValue(c *httpapi.Call, value string) string {
+	return convert.Digest([]byte(c.Param("namespace") + "\x00" + c.Param("key") + "\x00" + value))
 }
 
 // configVersion is a revision, because each server has settings of its own.
-func (h *Handler) configVersion(c *call, _ *registry.Snapshot) version {
-	return version{digest: c.revision(h.deps.Settings.Version())}
+func (h *Handler) configVersion(c *httpapi.Call, _ *registry.Snapshot) httpapi.Version {
+	return httpapi.Version{Digest: c.Revision(h.deps.Settings.Version())}
 }

@@ -3,6 +3,7 @@ package handlers
 import (
 	"context"
 
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
@@ -37,7 +38,7 @@ func (h *Handler) wake(c *registry.Change) {
 		h.wakeAll()
 		return
 	}
-	h.waiters.Wake(anyChange)
+	h.waiters.Wake(httpapi.AnyChange)
 	for _, x := range c.Topics {
 		h.waiters.Wake(x.Topics...)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/negotiate"
 	"fingerpost/internal/watch"
 )
@@ -38,12 +39,12 @@ const (
 //	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.WatchItem	"an endless stream of items"
 //	@Router	/api/v1/watch [get]
-func (h *Handler) watch(c *call) (reply, error) {
+func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 	filter, err := changeFilter(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	client := &streamClient{call: c, contentType: streamType(c)}
+	client := &streamClient{Call: c, contentType: streamType(c)}
 	stream := &watch.Stream{
 		Registry:    h.deps.Registry,
 		Metrics:     h.streamMetrics,
@@ -54,72 +55,72 @@ func (h *Handler) watch(c *call) (reply, error) {
 		LegacyForms: h.policy.versionConstants,
 		Watcher:     watcherOf(c),
 		Since:       resumeAfter(c),
-		Snapshot:    c.query.flag("snapshot"),
-		Quiet:       c.query.duration("quiet", time.Millisecond, maxQuiet),
+		Snapshot:    c.Query.Flag("snapshot"),
+		Quiet:       c.Query.Duration("quiet", time.Millisecond, maxQuiet),
 	}
-	if err := c.query.err(); err != nil {
-		return reply{}, err
+	if err := c.Query.Err(); err != nil {
+		return httpapi.Reply{}, err
 	}
-	end, err := c.beginWatch(overStream)
+	end, err := c.BeginWatch(httpapi.OverStream)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
 	defer end()
 
 	header := c.Header()
 	header.Set("Content-Type", client.contentType)
 	header.Set("Cache-Control", "no-store")
-	header.Set("Namesrv-Epoch", c.snap.Epoch)
-	header.Set("Namesrv-Revision", c.revision(c.snap.Revision))
+	header.Set("Namesrv-Epoch", c.Snap.Epoch)
+	header.Set("Namesrv-Revision", c.Revision(c.Snap.Revision))
 	header.Set("X-Accel-Buffering", "no") // for nginx
 	header.Add("Vary", "Accept, Accept-Language")
 	c.WriteHeader(http.StatusOK)
-	if c.r.Method == http.MethodHead {
-		return reply{sent: true}, nil
+	if c.Request.Method == http.MethodHead {
+		return httpapi.Reply{Sent: true}, nil
 	}
 
-	ctx, cancel := c.untilClose()
+	ctx, cancel := c.UntilClose()
 	defer cancel()
 	reason := stream.Run(ctx)
-	h.log.Debug("stream closed", "req_id", c.id, "reason", reason)
-	return reply{sent: true}, nil
+	h.log.Debug("stream closed", "req_id", c.RequestID, "reason", reason)
+	return httpapi.Reply{Sent: true}, nil
 }
 
-func watcherOf(c *call) watch.Watcher {
-	return watch.Watcher{Anonymous: c.who.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
+func watcherOf(c *httpapi.Call) watch.Watcher {
+	return watch.Watcher{Anonymous: c.Who.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
 }
 
-func streamType(c *call) string {
-	switch c.query.one("format") {
+func streamType(c *httpapi.Call) string {
+	switch c.Query.One("format") {
 	case "sse":
-		return typeEventStream
+		return httpapi.MediaEventStream
 	case "ndjson":
-		return typeNDJSON
+		return httpapi.MediaNDJSON
 	default:
-		return negotiate.ContentType(c.r, typeEventStream, typeNDJSON)
+		return negotiate.ContentType(c.Request, httpapi.MediaEventStream, httpapi.MediaNDJSON)
 	}
 }
 
 // resumeAfter returns the revision after which a stream resumes, or nil. The header takes
 // precedence, because an EventSource reconnects with its original URL.
-func resumeAfter(c *call) *watch.Revision {
-	name, value := "Last-Event-ID", c.r.Header.Get("Last-Event-ID")
+func resumeAfter(c *httpapi.Call) *watch.Revision {
+	name, value := "Last-Event-ID", c.Request.Header.Get("Last-Event-ID")
 	if value == "" {
-		name, value = "since", c.query.one("since")
+		name, value = "since", c.Query.One("since")
 	}
 	if value == "" {
 		return nil
 	}
 	revision, ok := watch.ParseRevision(value)
 	if !ok {
-		c.query.bad(name, "not-a-revision", "must be a revision such as {example}", "example", c.revision(c.snap.Revision))
+		c.Query.Reject(name, "not-a-revision", "must be a revision such as {example}", "example", c.Revision(c.Snap.Revision))
 	}
 	return &revision
 }
 
 // streamClient implements [watch.Client] for a response.
 type streamClient struct {
-	*call
+	*httpapi.Call
 	contentType string
 }
 
@@ -128,20 +129,20 @@ func (s *streamClient) Send(id string, item *api.WatchItem) error {
 	if err != nil {
 		return err
 	}
-	if s.contentType == typeEventStream {
+	if s.contentType == httpapi.MediaEventStream {
 		var retry []byte
 		if item.Event == api.ItemHello {
 			retry = fmt.Appendf(nil, "retry: %d\n", reconnectMillis)
 		}
 		data = fmt.Appendf(retry, "id: %s\nevent: %s\ndata: %s\n", id, item.Event, data)
 	}
-	s.whileUnread(len(data), func() { _, err = s.Write(append(data, '\n')) })
+	s.WhileUnread(len(data), func() { _, err = s.Write(append(data, '\n')) })
 	return err
 }
 
 func (s *streamClient) Flush() error {
 	response := http.NewResponseController(s.ResponseWriter)
-	if err := response.Flush(); err != nil || s.r.ProtoMajor == 1 {
+	if err := response.Flush(); err != nil || s.Request.ProtoMajor == 1 {
 		return err
 	}
 	// With HTTP/2, the deadline of the last write would also end an idle stream.

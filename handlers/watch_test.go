@@ -12,6 +12,7 @@ import (
 	"github.com/coder/websocket"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 	"fingerpost/web"
 )
@@ -85,7 +86,7 @@ func TestWatchResumesAfterLastEventID(t *testing.T) {
 func TestWatchSendsAFilteredSnapshotAfterAReset(t *testing.T) {
 	e := newEnv(t)
 	e.broker("a", 0, "127.0.0.1:1", "Orders", "Other")
-	stream := e.openStream("since=earlier.7&snapshot&topic=Ord*", http.Header{"Accept": {typeNDJSON}})
+	stream := e.openStream("since=earlier.7&snapshot&topic=Ord*", http.Header{"Accept": {httpapi.MediaNDJSON}})
 	stream.until(t, `"reason":"restarted"`)
 	got := stream.until(t, "bookmark")
 	if !strings.HasPrefix(got, `{"event":"snapshot"`) || !strings.Contains(got, "Orders") || strings.Contains(got, "Other") {
@@ -158,15 +159,15 @@ func TestAnEventSourceIsToldWhenToTryAgain(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.MaxWatchers = 1 })
 	postponed := func(want string) {
 		t.Helper()
-		a := e.get(v1+"/watch", "Accept", typeEventStream).ok(t, 200)
-		expectEqual(t, "response", a.Header.Get("Content-Type")+"\n"+string(a.body), typeEventStream+"\n"+want)
+		a := e.get(v1+"/watch", "Accept", httpapi.MediaEventStream).ok(t, 200)
+		expectEqual(t, "response", a.Header.Get("Content-Type")+"\n"+string(a.body), httpapi.MediaEventStream+"\n"+want)
 	}
 	e.openStream("", nil).until(t, "hello")
 	postponed(": too-many-watchers\nretry: 5000\n")
 	e.get(v1+"/watch", "Accept", "*/*").problem(t, 429, "too-many-watchers")
-	e.get(v1+"/watch", "Accept", typeNDJSON).problem(t, 429, "too-many-watchers")
-	e.get(v1+"/watch?format=ndjson", "Accept", typeEventStream).problem(t, 429, "too-many-watchers")
-	e.get(v1+"/watch?kind=banana", "Accept", typeEventStream).problem(t, 400, "validation-failed")
+	e.get(v1+"/watch", "Accept", httpapi.MediaNDJSON).problem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch?format=ndjson", "Accept", httpapi.MediaEventStream).problem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch?kind=banana", "Accept", httpapi.MediaEventStream).problem(t, 400, "validation-failed")
 	e.h.Close()
 	postponed(": shutting-down\nretry: 2000\n")
 }

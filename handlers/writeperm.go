@@ -3,6 +3,7 @@ package handlers
 import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -19,7 +20,7 @@ import (
 //	@Success	200	{object}	api.WritePermChanged	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [delete]
-func (h *Handler) wipeWritePerm(c *call) (reply, error) {
+func (h *Handler) wipeWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 	return changeWritePerm(c, h.conditional(c).WipeWritePerm, convert.Wiped)
 }
 
@@ -37,35 +38,35 @@ func (h *Handler) wipeWritePerm(c *call) (reply, error) {
 //	@Success	200	{object}	api.WritePermChanged	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [put]
-func (h *Handler) restoreWritePerm(c *call) (reply, error) {
+func (h *Handler) restoreWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 	restore := h.conditional(c).RestoreWritePerm
-	if c.query.word("mode", "previous", "rw") == "rw" {
+	if c.Query.Word("mode", "previous", "rw") == "rw" {
 		restore = h.conditional(c).ForceWritePerm
 	}
 	return changeWritePerm(c, restore, convert.Granted)
 }
 
-func changeWritePerm(c *call, here func(string, registry.Cause) (int, bool, error), perm string) (reply, error) {
+func changeWritePerm(c *httpapi.Call, here func(string, registry.Cause) (int, bool, error), perm string) (httpapi.Reply, error) {
 	g, err := findBroker(c)
 	if err != nil {
-		return reply{}, err
+		return httpapi.Reply{}, err
 	}
-	topics := c.snap.BrokerTopicCount(g.Name)
-	if !c.dry {
-		if topics, _, err = here(g.Name, c.cause()); err != nil {
-			return reply{}, err
+	topics := c.Snap.BrokerTopicCount(g.Name)
+	if !c.DryRun {
+		if topics, _, err = here(g.Name, c.Cause()); err != nil {
+			return httpapi.Reply{}, err
 		}
 	}
 	c.Refresh()
 	return writePermChanged(c, perm, topics), nil
 }
 
-func writePermChanged(c *call, perm string, topics int) reply {
+func writePermChanged(c *httpapi.Call, perm string, topics int) httpapi.Reply {
 	out := api.WritePermChanged{
-		BrokerName: c.param("brokerName"), WritePerm: perm, TopicCount: topics,
-		DryRun: c.dry, Revision: c.revision(c.snap.Revision),
+		BrokerName: c.Param("brokerName"), WritePerm: perm, TopicCount: topics,
+		DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision),
 	}
-	return reply{body: out, table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "WRITE", "TOPICS")
 		tb.Row(out.BrokerName, out.WritePerm, out.TopicCount)
 		if perm == convert.Wiped {

@@ -1,16 +1,16 @@
-package handlers
+package httpapi
 
 import (
 	"sync"
 	"time"
 )
 
-// anyChange is the key of long polls that wait for any change.
-const anyChange = ""
+// AnyChange is the key of long polls that wait for any change.
+const AnyChange = ""
 
-// waiters are the long polls, by a key that says which changes concern them. The zero value has none. Its
+// Waiters are the long polls, by a key that says which changes concern them. The zero value has none. Its
 // methods may be called concurrently.
-type waiters struct {
+type Waiters struct {
 	mu      sync.Mutex
 	waiting map[string]map[chan struct{}]struct{}
 	total   int
@@ -18,7 +18,7 @@ type waiters struct {
 }
 
 // add returns a channel that receives a value when the key is woken.
-func (w *waiters) add(key string) chan struct{} {
+func (w *Waiters) add(key string) chan struct{} {
 	wake := make(chan struct{}, 1)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -33,7 +33,7 @@ func (w *waiters) add(key string) chan struct{} {
 	return wake
 }
 
-func (w *waiters) remove(key string, wake chan struct{}) {
+func (w *Waiters) remove(key string, wake chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.waiting[key], wake)
@@ -44,7 +44,7 @@ func (w *waiters) remove(key string, wake chan struct{}) {
 }
 
 // Wake makes the long polls with these keys repeat their read.
-func (w *waiters) Wake(keys ...string) {
+func (w *Waiters) Wake(keys ...string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.total == 0 {
@@ -56,7 +56,7 @@ func (w *waiters) Wake(keys ...string) {
 }
 
 // WakeFunc is like Wake for the keys that a change concerns.
-func (w *waiters) WakeFunc(concerns func(key string) bool) {
+func (w *Waiters) WakeFunc(concerns func(key string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for key := range w.waiting {
@@ -66,7 +66,7 @@ func (w *waiters) WakeFunc(concerns func(key string) bool) {
 	}
 }
 
-func (w *waiters) signal(key string) {
+func (w *Waiters) signal(key string) {
 	for wake := range w.waiting[key] {
 		select {
 		case wake <- struct{}{}:
@@ -77,7 +77,7 @@ func (w *waiters) signal(key string) {
 }
 
 // Counts returns how many long polls wait, and how often one was woken.
-func (w *waiters) Counts() (waiting int, woken uint64) {
+func (w *Waiters) Counts() (waiting int, woken uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.total, w.woken
@@ -96,11 +96,11 @@ const (
 
 // recheckAfter returns when a long poll repeats a read that took this long. Those with a key are cheap and can be
 // very many, so they do not slow down those of lists.
-func (w *waiters) recheckAfter(key string, took time.Duration) time.Duration {
+func (w *Waiters) recheckAfter(key string, took time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	alike := len(w.waiting[anyChange])
-	if key != anyChange {
+	alike := len(w.waiting[AnyChange])
+	if key != AnyChange {
 		alike = w.total - alike
 	}
 	return max(minRecheck, (took+wakeCost)*time.Duration(alike*recheckShare))

@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"slices"
@@ -14,8 +14,8 @@ const (
 	maxCompared = 20_000
 )
 
-// nearest returns the names that are most similar to name, best first.
-func nearest(name string, names []string) []string {
+// Nearest returns the names that are most similar to name, best first.
+func Nearest(name string, names []string) []string {
 	var found [maxTypos + 1][]string // by number of typos
 	lower := strings.ToLower(name)
 	for _, n := range names[:min(len(names), maxCompared)] {

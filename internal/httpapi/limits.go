@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"net/http"
@@ -21,47 +21,47 @@ const (
 	maxUnread = 32 << 20
 )
 
-// limits are the limits that a server's owner can choose.
-type limits struct {
-	// bodyTimeout is how long a request body may take to arrive, anonymousBodyTimeout the same without a credential.
-	bodyTimeout, anonymousBodyTimeout time.Duration
-	// longPolls is the maximum number of long polls, watches that of websockets and streams.
-	longPolls, watches int
-	// watchesPerAddress, unless 0, is the maximum for each address, with or without a credential.
-	watchesPerAddress int
-	// writeDelay, unless nil, counts a write, and returns how long its caller must wait if there were too many.
-	writeDelay func(*call) time.Duration
-	// loginDelay is the same for a password that is about to be checked, or a credential that has failed.
-	loginDelay func(from netip.Addr, failed bool) time.Duration
+// Limits are the limits that a server's owner can choose.
+type Limits struct {
+	// BodyTimeout is how long a request body may take to arrive, AnonymousBodyTimeout the same without a credential.
+	BodyTimeout, AnonymousBodyTimeout time.Duration
+	// LongPolls is the maximum number of long polls, watches that of websockets and streams.
+	LongPolls, watches int
+	// WatchesPerAddress, unless 0, is the maximum for each address, with or without a credential.
+	WatchesPerAddress int
+	// WriteDelay, unless nil, counts a write, and returns how long its caller must wait if there were too many.
+	WriteDelay func(*Call) time.Duration
+	// LoginDelay is the same for a password that is about to be checked, or a credential that has failed.
+	LoginDelay func(from netip.Addr, failed bool) time.Duration
 }
 
-// defaultLimits returns the built-in limits, with a maximum for websockets and streams.
-func defaultLimits(watches int) limits {
-	return limits{bodyTimeout: 30 * time.Second, anonymousBodyTimeout: 5 * time.Second, longPolls: 20_000, watches: watches}
+// DefaultLimits returns the built-in limits, with a maximum for websockets and streams.
+func DefaultLimits(watches int) Limits {
+	return Limits{BodyTimeout: 30 * time.Second, AnonymousBodyTimeout: 5 * time.Second, LongPolls: 20_000, watches: watches}
 }
 
 // known reports whether the caller has a valid credential. If none is needed for changes, everybody
 // is known.
-func (c *call) known() bool {
-	return c.who.Role == auth.Admin || c.who.Method != "" && c.who.Method != auth.Anonymous
+func (c *Call) known() bool {
+	return c.Who.Role == auth.Admin || c.Who.Method != "" && c.Who.Method != auth.Anonymous
 }
 
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous and authenticated
 // callers each have one slot per processor, so that a flood of anonymous reads does not delay brokers.
-func (c *call) AcquireSlot() error {
+func (c *Call) AcquireSlot() error {
 	if c.slot != nil {
 		return nil
 	}
 	slots := c.srv.Slots(c.known())
-	if !slots.TryEnter() && slots.Enter(c.r.Context(), c.address(), slotTimeout) != nil {
-		return &problem{code: "overloaded", retryAfter: time.Second}
+	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.Address(), slotTimeout) != nil {
+		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}
 	c.slot = slots
 	return nil
 }
 
 // Slots returns the queue for the slots of authenticated or of anonymous callers.
-func (s *server) Slots(authenticated bool) *share.Queue {
+func (s *Server) Slots(authenticated bool) *share.Queue {
 	if authenticated {
 		return s.authenticatedSlots
 	}
@@ -70,16 +70,16 @@ func (s *server) Slots(authenticated bool) *share.Queue {
 
 // ReleaseSlot releases the slot, if the caller has one. It must be called before the server waits for the
 // caller or for a change.
-func (c *call) ReleaseSlot() {
+func (c *Call) ReleaseSlot() {
 	if c.slot != nil {
 		c.slot.Leave()
 		c.slot = nil
 	}
 }
 
-// withoutSlot runs a slow request to another server, during which others may have the caller's slot. It refreshes
+// WithoutSlot runs a slow request to another server, during which others may have the caller's slot. It refreshes
 // the snapshot.
-func withoutSlot[T any](c *call, fetch func() (T, error)) (T, error) {
+func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	hadSlot := c.slot != nil
 	c.ReleaseSlot()
 	result, err := fetch()
@@ -108,22 +108,22 @@ func newQuota(limit, perAddress int) quota {
 }
 
 // take counts a watch or long poll, which the caller must end.
-func (q *quota) take(c *call) (end func(), err error) {
-	known, from, most := c.known(), share.Group(c.address()), max(q.limit/10, 1)
+func (q *quota) take(c *Call) (end func(), err error) {
+	known, from, most := c.known(), share.Group(c.Address()), max(q.limit/10, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	var refused *problem
+	var refused *Problem
 	switch {
 	case q.open >= q.limit || !known && q.anonymous >= (q.limit+1)/2:
-		refused = newProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.open)
+		refused = NewProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.open)
 	case q.perAddress > 0 && q.from[from] >= q.perAddress:
-		refused = newProblem("too-many-watchers", "This address has reached its maximum of {max} such requests.", "max", q.perAddress)
+		refused = NewProblem("too-many-watchers", "This address has reached its maximum of {max} such requests.", "max", q.perAddress)
 	case q.perAddress == 0 && !known && q.from[from] >= most:
-		refused = newProblem("too-many-watchers", "This address has reached its maximum of {max} such requests without a credential.",
+		refused = NewProblem("too-many-watchers", "This address has reached its maximum of {max} such requests without a credential.",
 			"max", most)
 	}
 	if refused != nil {
-		refused.retryAfter = 5 * time.Second
+		refused.RetryAfter = 5 * time.Second
 		return nil, refused
 	}
 	count := func(n int) {
@@ -184,8 +184,8 @@ func (u *unread) remove(b *unreadBody) {
 	}
 }
 
-// whileUnread calls write, which needs size bytes until the client has read the response.
-func (c *call) whileUnread(size int, write func()) {
+// WhileUnread calls write, which needs size bytes until the client has read the response.
+func (c *Call) WhileUnread(size int, write func()) {
 	if !c.known() && size > writeBuffer {
 		b := &unreadBody{size: size, rc: http.NewResponseController(c.ResponseWriter)}
 		c.srv.unread.add(b)
@@ -194,7 +194,7 @@ func (c *call) whileUnread(size int, write func()) {
 	write()
 }
 
-// writeBody writes the whole body after the header.
-func (c *call) writeBody(body []byte) {
-	c.whileUnread(len(body), func() { _, _ = c.ResponseWriter.Write(body) }) // the client may have disconnected
+// WriteBody writes the whole body after the header.
+func (c *Call) WriteBody(body []byte) {
+	c.WhileUnread(len(body), func() { _, _ = c.ResponseWriter.Write(body) }) // the client may have disconnected
 }

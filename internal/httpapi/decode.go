@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"bufio"
@@ -20,24 +20,24 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// maxBody is the maximum size in bytes of an ordinary request body.
-const maxBody = 64 << 10
+// MaxBody is the maximum size in bytes of an ordinary request body.
+const MaxBody = 64 << 10
 
-// decode decodes and validates a request body of at most limit bytes.
-func decode[T any](c *call, limit int64) (v T, err error) {
-	if custom := c.overrides.decode; custom != nil {
+// Decode decodes and validates a request body of at most limit bytes.
+func Decode[T any](c *Call, limit int64) (v T, err error) {
+	if custom := c.Overrides.Decode; custom != nil {
 		err = custom(&v, limit)
 	} else {
-		err = c.decodeJSON(&v, limit)
+		err = c.DecodeJSON(&v, limit)
 	}
 	return v, err
 }
 
-// decodeJSON is [decode] without the replacement of a hook.
-func (c *call) decodeJSON(into any, limit int64) error {
-	contentType := c.r.Header.Get("Content-Type")
+// DecodeJSON is [decode] without the replacement of a hook.
+func (c *Call) DecodeJSON(into any, limit int64) error {
+	contentType := c.Request.Header.Get("Content-Type")
 	if t, _, _ := mime.ParseMediaType(contentType); t != "application/json" && t != "application/merge-patch+json" {
-		return newProblem("unsupported-media-type", "The content type must be application/json, not {value}.",
+		return NewProblem("unsupported-media-type", "The content type must be application/json, not {value}.",
 			"value", strconv.Quote(contentType))
 	}
 	body := transform.NewReader(skipBOM(c.limitedBody(limit)), encoding.UTF8Validator) // else other bytes would become U+FFFD
@@ -48,23 +48,23 @@ func (c *call) decodeJSON(into any, limit int64) error {
 		return decodeProblem(err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return newProblem("malformed-json", "There is data after the JSON value.")
+		return NewProblem("malformed-json", "There is data after the JSON value.")
 	}
 	_ = c.bodyDeadline(time.Time{}) // the body is complete
-	return c.validate(into)
+	return c.Validate(into)
 }
 
-// tryDecode decodes an optional body, and reports whether it could. It refuses nothing.
-func (c *call) tryDecode(into any) bool {
-	if c.r.ContentLength == 0 {
+// TryDecode decodes an optional body, and reports whether it could. It refuses nothing.
+func (c *Call) TryDecode(into any) bool {
+	if c.Request.ContentLength == 0 {
 		return false
 	}
-	body := io.LimitReader(c.r.Body, cmp.Or(c.overrides.maxBody, maxBody))
+	body := io.LimitReader(c.Request.Body, cmp.Or(c.Overrides.MaxBody, MaxBody))
 	return json.NewDecoder(skipBOM(body)).Decode(into) == nil
 }
 
-// readBody returns a body of at most limit bytes as it is.
-func (c *call) readBody(limit int64) ([]byte, error) {
+// ReadBody returns a body of at most limit bytes as it is.
+func (c *Call) ReadBody(limit int64) ([]byte, error) {
 	body, err := io.ReadAll(c.limitedBody(limit))
 	if err != nil {
 		return nil, decodeProblem(err)
@@ -73,8 +73,8 @@ func (c *call) readBody(limit int64) ([]byte, error) {
 	return body, nil
 }
 
-func (c *call) limitedBody(limit int64) io.Reader {
-	return http.MaxBytesReader(c.ResponseWriter, c.r.Body, cmp.Or(c.overrides.maxBody, limit))
+func (c *Call) limitedBody(limit int64) io.Reader {
+	return http.MaxBytesReader(c.ResponseWriter, c.Request.Body, cmp.Or(c.Overrides.MaxBody, limit))
 }
 
 // skipBOM returns a body without the byte order mark that Windows tools write.
@@ -88,49 +88,49 @@ func skipBOM(body io.Reader) io.Reader {
 }
 
 // bodyDeadline sets the deadline for receiving the body.
-func (c *call) bodyDeadline(t time.Time) error {
+func (c *Call) bodyDeadline(t time.Time) error {
 	return http.NewResponseController(c.ResponseWriter).SetReadDeadline(t)
 }
 
 // decodeProblem returns the problem for an error of decoding.
 func decodeProblem(err error) error {
 	if big, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return newProblem("body-too-large", "The body is larger than {max} bytes.", "max", big.Limit)
+		return NewProblem("body-too-large", "The body is larger than {max} bytes.", "max", big.Limit)
 	}
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return wrongBody("validation-failed", []fieldError{{
-			pointer: pointerTo(strings.FieldsFunc(wrong.Field, func(r rune) bool { return r == '.' })...), code: "wrong-type",
+		return WrongBody("validation-failed", []FieldError{{
+			Pointer: PointerTo(strings.FieldsFunc(wrong.Field, func(r rune) bool { return r == '.' })...), Code: "wrong-type",
 			// The path lacks the keys of maps, so the position shows which entry it is.
-			detail: lang.Say("must be {type}, not {value}, near byte {position}",
+			Detail: lang.Say("must be {type}, not {value}, near byte {position}",
 				"type", lang.Say(cmp.Or(jsonTypes[wrong.Type.Kind()], "an object")), "value", wrong.Value, "position", wrong.Offset),
 		}})
 	}
 	// encoding/json has no type for this error.
 	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
-		return wrongBody("unknown-field", []fieldError{{
-			pointer: pointerTo(strings.Trim(name, `"`)), code: "unknown-field", detail: lang.Say("is not a known field; see /openapi.json"),
+		return WrongBody("unknown-field", []FieldError{{
+			Pointer: PointerTo(strings.Trim(name, `"`)), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
 	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return newProblem("malformed-json", "The body is not valid JSON at byte {position}: {reason}.",
+		return NewProblem("malformed-json", "The body is not valid JSON at byte {position}: {reason}.",
 			"position", wrong.Offset, "reason", err)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return &problem{code: "request-timeout"}
+		return &Problem{Code: "request-timeout"}
 	}
 	if errors.Is(err, encoding.ErrInvalidUTF8) {
-		return newProblem("malformed-json", "The body is not UTF-8.")
+		return NewProblem("malformed-json", "The body is not UTF-8.")
 	}
-	return newProblem("malformed-json", "The body is empty or incomplete.")
+	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// wrongBody returns a problem with the invalid fields of a body. Its detail describes the first.
-func wrongBody(code string, errs []fieldError) *problem {
-	where := any(*errs[0].pointer)
+// WrongBody returns a problem with the invalid fields of a body. Its detail describes the first.
+func WrongBody(code string, errs []FieldError) *Problem {
+	where := any(*errs[0].Pointer)
 	if where == "" {
 		where = lang.Say("The body")
 	}
-	return &problem{code: code, errors: errs, detail: lang.Say("{field} {reason}.", "field", where, "reason", errs[0].detail)}
+	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", where, "reason", errs[0].Detail)}
 }
 
 // jsonTypes describes the JSON types of fields. All others are objects.

@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"sync"
@@ -7,21 +7,21 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metricsPrefix is the prefix of all metrics of the server.
-const metricsPrefix = "rocketmq_namesrv_"
+// MetricsPrefix is the prefix of all metrics of the server.
+const MetricsPrefix = "rocketmq_namesrv_"
 
 // Names without the prefix, and help texts, of metrics that the remoting port has too.
 const (
-	familyRequests  = "requests_total"
-	helpRequests    = "Requests by face, operation and result."
-	familyDurations = "request_duration_seconds"
-	helpDurations   = "Duration of requests by face and class, without waits and watches; remoting lookups are sampled."
-	familyPanics    = "panics_total"
-	helpPanics      = "Requests that ended in a panic by face."
+	FamilyRequests  = "requests_total"
+	HelpRequests    = "Requests by face, operation and result."
+	FamilyDurations = "request_duration_seconds"
+	HelpDurations   = "Duration of requests by face and class, without waits and watches; remoting lookups are sampled."
+	FamilyPanics    = "panics_total"
+	HelpPanics      = "Requests that ended in a panic by face."
 )
 
-// faceREST names the REST API in causes, logs and metrics.
-const faceREST = "rest"
+// Face names the REST API in causes, logs and metrics.
+const Face = "rest"
 
 // requestMetrics are the metrics of HTTP requests. No label contains a name, an address or a principal:
 // operations are identified by their path pattern.
@@ -42,24 +42,24 @@ var limitCodes = map[string]bool{
 }
 
 func newRequestMetrics(to prometheus.Registerer) *requestMetrics {
-	rest := prometheus.Labels{"face": faceREST}
+	rest := prometheus.Labels{"face": Face}
 	m := &requestMetrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: metricsPrefix + familyRequests, Help: helpRequests, ConstLabels: rest,
+			Name: MetricsPrefix + FamilyRequests, Help: HelpRequests, ConstLabels: rest,
 		}, []string{"op", "result"}),
 		durations: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: metricsPrefix + familyDurations, Help: helpDurations, ConstLabels: rest,
+			Name: MetricsPrefix + FamilyDurations, Help: HelpDurations, ConstLabels: rest,
 			Buckets: []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5},
 		}, []string{"class"}),
 		authFailures: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: metricsPrefix + "auth_failures_total",
+			Name: MetricsPrefix + "auth_failures_total",
 			Help: "Rejected credentials by scheme.",
 		}, []string{"reason"}),
 		limited: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: metricsPrefix + "limited_total",
+			Name: MetricsPrefix + "limited_total",
 			Help: "HTTP requests refused by a limit, by error code.",
 		}, []string{"reason"}),
-		panics: prometheus.NewCounter(prometheus.CounterOpts{Name: metricsPrefix + familyPanics, Help: helpPanics, ConstLabels: rest}),
+		panics: prometheus.NewCounter(prometheus.CounterOpts{Name: MetricsPrefix + FamilyPanics, Help: HelpPanics, ConstLabels: rest}),
 	}
 	for _, scheme := range []string{"bearer", "basic", "session", "other"} {
 		m.authFailures.WithLabelValues(scheme)
@@ -72,7 +72,7 @@ func newRequestMetrics(to prometheus.Registerer) *requestMetrics {
 }
 
 // RequestCounters returns the counters of finished requests.
-func (s *server) RequestCounters() prometheus.Collector { return s.metrics.requests }
+func (s *Server) RequestCounters() prometheus.Collector { return s.metrics.requests }
 
 // operationMetrics are the metrics of requests for one operation.
 type operationMetrics struct {
@@ -88,12 +88,12 @@ func (m *requestMetrics) of(name, class string) *operationMetrics {
 	return of
 }
 
-func (m *requestMetrics) observe(c *call, took time.Duration) {
-	c.op.metrics.requests[min(c.status/100, len(results)-1)]().Inc()
+func (m *requestMetrics) observe(c *Call, took time.Duration) {
+	c.Operation.metrics.requests[min(c.status/100, len(results)-1)]().Inc()
 	if limitCodes[c.result] {
 		m.limited.WithLabelValues(c.result).Inc()
 	}
 	if !c.waited {
-		c.op.metrics.duration.Observe(took.Seconds())
+		c.Operation.metrics.duration.Observe(took.Seconds())
 	}
 }

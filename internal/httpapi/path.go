@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 )
 
 // routePath is middleware that gives chi the path to route.
-func (s *server) routePath(next http.Handler) http.Handler {
+func (s *Server) routePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path, ok := s.belowBase(canonicalPath(r.URL))
 		if !ok {
@@ -27,12 +27,12 @@ func (s *server) routePath(next http.Handler) http.Handler {
 
 // belowBase returns a path without the base path. It refuses empty segments, which chi would take for parameters.
 // The root of the API is another name of the index.
-func (s *server) belowBase(path string) (string, bool) {
-	if outside := s.opts.outsideBase; outside != nil && outside(path) {
+func (s *Server) belowBase(path string) (string, bool) {
+	if outside := s.opts.OutsideBase; outside != nil && outside(path) {
 		return path, true
 	}
-	path, ok := strings.CutPrefix(path, s.opts.site.BasePath)
-	if path == apiPrefix || path == apiPrefix+"/" {
+	path, ok := strings.CutPrefix(path, s.opts.Site.BasePath)
+	if path == Prefix || path == Prefix+"/" {
 		path = "/"
 	}
 	return path, ok && strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
@@ -54,48 +54,48 @@ func canonicalPath(u *url.URL) string {
 
 var segmentEscapes = strings.NewReplacer("%", "%25", "/", "%2F")
 
-// param returns a path parameter, or "" if the route has none of this name.
-func (c *call) param(name string) string {
-	value, _ := url.PathUnescape(chi.URLParam(c.r, name)) // escaped by canonicalPath
+// Param returns a path parameter, or "" if the route has none of this name.
+func (c *Call) Param(name string) string {
+	value, _ := url.PathUnescape(chi.URLParam(c.Request, name)) // escaped by canonicalPath
 	return value
 }
 
-// pathParams yields the names and values of the path parameters.
-func (c *call) pathParams() iter.Seq2[string, string] {
+// PathParams yields the names and values of the path parameters.
+func (c *Call) PathParams() iter.Seq2[string, string] {
 	return func(yield func(string, string) bool) {
-		for _, name := range chi.RouteContext(c.r.Context()).URLParams.Keys {
-			if name != "*" && !yield(name, c.param(name)) {
+		for _, name := range chi.RouteContext(c.Request.Context()).URLParams.Keys {
+			if name != "*" && !yield(name, c.Param(name)) {
 				return
 			}
 		}
 	}
 }
 
-// isText reports whether s is UTF-8 without control characters.
-func isText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
+// IsText reports whether s is UTF-8 without control characters.
+func IsText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
 
 // notFound responds to a request for a path that does not exist, or only for other methods.
-func (s *server) notFound(w http.ResponseWriter, r *http.Request) {
-	c := callOf(w)
+func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
+	c := CallOf(w)
 	if err := s.checkOrigin(r); err != nil {
-		c.fail(err)
+		c.Fail(err)
 		return
 	}
 	path, asSent := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
 	switch allow := s.allowedMethods(path); {
 	case allow != "":
 		w.Header().Set("Allow", allow)
-		c.fail(newProblem("method-not-allowed", "{path} supports {methods}.", "path", asSent, "methods", allow))
+		c.Fail(NewProblem("method-not-allowed", "{path} supports {methods}.", "path", asSent, "methods", allow))
 	case s.allowedMethods(path+"/") != "": // such as /ui
 		to := url.URL{Path: r.URL.Path + "/", RawQuery: r.URL.RawQuery}
 		http.Redirect(w, r, to.String(), http.StatusTemporaryRedirect)
 	default:
-		c.fail(newProblem("no-such-endpoint", "{path} does not exist.", "path", asSent))
+		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", asSent))
 	}
 }
 
 // allowedMethods returns the header Allow for a path.
-func (s *server) allowedMethods(path string) string {
+func (s *Server) allowedMethods(path string) string {
 	var methods []string
 	for _, method := range []string{http.MethodDelete, http.MethodGet, http.MethodHead, http.MethodPatch, http.MethodPost, http.MethodPut} {
 		if s.findOperation(method, path) != nil {
@@ -106,7 +106,7 @@ func (s *server) allowedMethods(path string) string {
 }
 
 // findOperation returns the operation that would serve a canonical path, or nil.
-func (s *server) findOperation(method, path string) *operation {
+func (s *Server) findOperation(method, path string) *Operation {
 	path, ok := s.belowBase(path)
 	if !ok {
 		return nil
@@ -119,6 +119,6 @@ func (s *server) findOperation(method, path string) *operation {
 }
 
 // OperationOf returns the operation that would serve a request, or nil.
-func (s *server) OperationOf(r *http.Request) *operation {
+func (s *Server) OperationOf(r *http.Request) *Operation {
 	return s.findOperation(r.Method, canonicalPath(r.URL))
 }

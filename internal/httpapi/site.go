@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"cmp"
@@ -30,43 +30,43 @@ type Site struct {
 	TLS bool
 }
 
-// baseURL returns the absolute URL under which the caller reaches the server.
-func (c *call) baseURL() string {
-	site := &c.srv.opts.site
+// BaseURL returns the absolute URL under which the caller reaches the server.
+func (c *Call) BaseURL() string {
+	site := &c.srv.opts.Site
 	switch {
 	case site.ExternalURL != "":
 		return site.ExternalURL
-	case c.r.TLS != nil:
-		return "https://" + c.r.Host + site.BasePath
+	case c.Request.TLS != nil:
+		return "https://" + c.Request.Host + site.BasePath
 	}
-	return "http://" + c.r.Host + site.BasePath
+	return "http://" + c.Request.Host + site.BasePath
 }
 
-// ownURL returns the URL of the request without its query.
-func (c *call) ownURL() string {
-	return c.linkBase() + strings.TrimPrefix(c.r.URL.EscapedPath(), c.srv.opts.site.BasePath)
+// OwnURL returns the URL of the request without its query.
+func (c *Call) OwnURL() string {
+	return c.LinkBase() + strings.TrimPrefix(c.Request.URL.EscapedPath(), c.srv.opts.Site.BasePath)
 }
 
-// linkBase returns the prefix of links to this server.
-func (c *call) linkBase() string {
-	return cmp.Or(strings.TrimSuffix(c.srv.opts.site.ExternalURL, "/"), c.srv.opts.site.BasePath)
+// LinkBase returns the prefix of links to this server.
+func (c *Call) LinkBase() string {
+	return cmp.Or(strings.TrimSuffix(c.srv.opts.Site.ExternalURL, "/"), c.srv.opts.Site.BasePath)
 }
 
 // checkOrigin refuses requests that use another host name or come from a page of another origin.
-func (s *server) checkOrigin(r *http.Request) error {
+func (s *Server) checkOrigin(r *http.Request) error {
 	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) {
-		return newProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
+		return NewProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
 	}
 	if s.origins.Check(r) != nil {
-		return newProblem("cross-origin-blocked", "The browser sent this request for a page of another origin.")
+		return NewProblem("cross-origin-blocked", "The browser sent this request for a page of another origin.")
 	}
 	return nil
 }
 
 // isOwnHost reports whether a host name belongs to this server. A page on the internet could
 // resolve its own name to this server's address (DNS rebinding).
-func (s *server) isOwnHost(host string) bool {
-	site := &s.opts.site
+func (s *Server) isOwnHost(host string) bool {
+	site := &s.opts.Site
 	if !site.Loopback && len(site.AllowedHosts) == 0 {
 		return true
 	}
@@ -95,8 +95,8 @@ func crossOrigin(site *Site) (*http.CrossOriginProtection, error) {
 }
 
 // allowOrigins is middleware that allows pages of the configured origins to call the API.
-func (s *server) allowOrigins(next http.Handler) http.Handler {
-	allowed := s.opts.site.CORSOrigins
+func (s *Server) allowOrigins(next http.Handler) http.Handler {
+	allowed := s.opts.Site.CORSOrigins
 	if len(allowed) == 0 {
 		return next
 	}

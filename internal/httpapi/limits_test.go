@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"fmt"
@@ -16,7 +16,7 @@ func TestHalfOfTheWatches(t *testing.T) {
 		method auth.Method
 		free   bool
 	}{{auth.Anonymous, true}, {auth.Anonymous, true}, {auth.Anonymous, false}, {auth.Token, true}, {auth.Token, true}, {auth.Token, false}} {
-		_, err := q.take(&call{r: &http.Request{RemoteAddr: fmt.Sprintf("10.0.0.%d:1", i)}, who: auth.Principal{Method: x.method}})
+		_, err := q.take(&Call{Request: &http.Request{RemoteAddr: fmt.Sprintf("10.0.0.%d:1", i)}, Who: auth.Principal{Method: x.method}})
 		if (err == nil) != x.free {
 			t.Errorf("caller %d: %v", i, err)
 		}

@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"cmp"
@@ -22,53 +22,53 @@ func cookieName(r *http.Request) string {
 	return sessionCookie
 }
 
-// signIn checks a credential, starts a session and sets its cookie.
-func (c *call) signIn(body api.Login) error {
+// SignIn checks a credential, starts a session and sets its cookie.
+func (c *Call) SignIn(body api.Login) error {
 	var who auth.Principal
 	var err error
 	switch {
 	case body.Link != "" && body.Token+body.Name+body.Password == "":
 		who, err = c.srv.sessions.Follow(body.Link)
 	case body.Token != "" && body.Name+body.Password == "":
-		who, err = c.srv.opts.auth.Bearer(body.Token)
+		who, err = c.srv.opts.Auth.Bearer(body.Token)
 	case body.Token == "" && body.Name != "":
 		if err := c.checkLoginRate(false); err != nil {
 			return err
 		}
-		who, err = c.srv.opts.auth.Password(c.r.Context(), c.address(), body.Name, body.Password)
+		who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.Address(), body.Name, body.Password)
 	default:
-		return newProblem("validation-failed", "Send a token, or a name and a password.")
+		return NewProblem("validation-failed", "Send a token, or a name and a password.")
 	}
 	if err = c.credentialProblem("session", err); err != nil {
 		return err
 	}
 	secret, ends := c.srv.sessions.Start(who)
-	c.who, c.ends = who, ends
-	c.who.Method = auth.Session
-	c.srv.opts.log.Info("a session was started", "principal", who.Name, "role", who.Role.String(), "addr", c.address().String(), "req_id", c.id)
-	http.SetCookie(c, c.srv.cookie(c.r, secret, 0))
+	c.Who, c.SessionEnds = who, ends
+	c.Who.Method = auth.Session
+	c.srv.opts.Log.Info("a session was started", "principal", who.Name, "role", who.Role.String(), "addr", c.Address().String(), "req_id", c.RequestID)
+	http.SetCookie(c, c.srv.cookie(c.Request, secret, 0))
 	return nil
 }
 
-// signOut ends the caller's session, if there is one.
-func (c *call) signOut() {
-	if cookie, err := c.r.Cookie(cookieName(c.r)); err == nil {
+// SignOut ends the caller's session, if there is one.
+func (c *Call) SignOut() {
+	if cookie, err := c.Request.Cookie(cookieName(c.Request)); err == nil {
 		c.srv.sessions.End(cookie.Value)
 	}
-	http.SetCookie(c, c.srv.cookie(c.r, "", -1))
+	http.SetCookie(c, c.srv.cookie(c.Request, "", -1))
 }
 
-// signInLink returns a link to the dashboard at a base URL that signs in once. The secret is in the fragment, which
+// SignInLink returns a link to the dashboard at a base URL that signs in once. The secret is in the fragment, which
 // browsers send to nobody.
-func (s *server) signInLink(who auth.Principal, base string) api.SignInLink {
+func (s *Server) SignInLink(who auth.Principal, base string) api.SignInLink {
 	secret, ends := s.sessions.Link(who)
 	return api.SignInLink{URL: strings.TrimSuffix(base, "/") + "/ui/#/?signin=" + secret, ExpiresAt: api.TimeOf(ends)}
 }
 
 // cookie returns the session cookie. It is not sent to other sites or readable by scripts.
-func (s *server) cookie(r *http.Request, secret string, maxAge int) *http.Cookie {
+func (s *Server) cookie(r *http.Request, secret string, maxAge int) *http.Cookie {
 	return &http.Cookie{
-		Name: cookieName(r), Value: secret, Path: cmp.Or(s.opts.site.BasePath, "/"), MaxAge: maxAge,
-		HttpOnly: true, Secure: s.opts.site.TLS || strings.HasPrefix(s.opts.site.ExternalURL, "https:"), SameSite: http.SameSiteStrictMode,
+		Name: cookieName(r), Value: secret, Path: cmp.Or(s.opts.Site.BasePath, "/"), MaxAge: maxAge,
+		HttpOnly: true, Secure: s.opts.Site.TLS || strings.HasPrefix(s.opts.Site.ExternalURL, "https:"), SameSite: http.SameSiteStrictMode,
 	}
 }

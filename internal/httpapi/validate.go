@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"errors"
@@ -14,18 +14,18 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// rule is a validation tag for strings.
-type rule struct {
-	// tag is its name in the tags of a body's type, code that of its errors.
-	tag, code string
-	check     func(string) bool
-	// explain says what is wrong with a value, which is quoted.
-	explain func(value string) api.Sentence
+// Rule is a validation tag for strings.
+type Rule struct {
+	// Tag is its name in the tags of a body's type, Code that of its errors.
+	Tag, Code string
+	Check     func(string) bool
+	// Explain says what is wrong with a value, which is quoted.
+	Explain func(value string) api.Sentence
 }
 
 // newValidator returns a validator for the tags of the API's types. Only syntax is checked here; the
 // registry checks the rest.
-func newValidator(rules []rule) *validator.Validate {
+func newValidator(rules []Rule) *validator.Validate {
 	v := validator.New(validator.WithRequiredStructEnabled())
 	v.RegisterTagNameFunc(func(f reflect.StructField) string {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
@@ -33,23 +33,23 @@ func newValidator(rules []rule) *validator.Validate {
 	})
 	for _, r := range rules {
 		// Fails only for an empty tag.
-		_ = v.RegisterValidation(r.tag, func(fl validator.FieldLevel) bool { return r.check(fl.Field().String()) })
+		_ = v.RegisterValidation(r.Tag, func(fl validator.FieldLevel) bool { return r.Check(fl.Field().String()) })
 	}
 	return v
 }
 
-// validate validates a decoded body. All errors are reported together.
-func (c *call) validate(v any) error {
+// Validate validates a decoded body. All errors are reported together.
+func (c *Call) Validate(v any) error {
 	bad, _ := errors.AsType[validator.ValidationErrors](c.srv.validator().Struct(v)) // nil for types without tags
 	if len(bad) == 0 {
 		return nil
 	}
-	var errs []fieldError
-	for _, e := range bad[:min(len(bad), maxErrors)] {
-		code, detail := ruleText(e, c.srv.opts.rules)
-		errs = append(errs, fieldError{pointer: pointerTo(placeOf(e.Namespace())...), code: code, detail: detail})
+	var errs []FieldError
+	for _, e := range bad[:min(len(bad), MaxErrors)] {
+		code, detail := ruleText(e, c.srv.opts.Rules)
+		errs = append(errs, FieldError{Pointer: PointerTo(placeOf(e.Namespace())...), Code: code, Detail: detail})
 	}
-	return wrongBody("validation-failed", errs)
+	return WrongBody("validation-failed", errs)
 }
 
 // placeOf splits the validator's path to a field, "Body.table[key].field", into
@@ -67,7 +67,7 @@ func placeOf(namespace string) []string {
 var placeForm = regexp.MustCompile(`(?s)\[.*?\]|[^.[\]]+`)
 
 // ruleText describes the rule that a value breaks.
-func ruleText(e validator.FieldError, rules []rule) (code string, detail api.Sentence) {
+func ruleText(e validator.FieldError, rules []Rule) (code string, detail api.Sentence) {
 	value := fmt.Sprint(e.Value())
 	if e.Kind() == reflect.String {
 		value = strconv.Quote(strings.ToValidUTF8(value[:min(len(value), 64)], ""))
@@ -87,8 +87,8 @@ func ruleText(e validator.FieldError, rules []rule) (code string, detail api.Sen
 			"allowed", strings.ReplaceAll(e.Param(), " ", ", "), "value", value)
 	}
 	for _, r := range rules {
-		if r.tag == e.Tag() {
-			return r.code, r.explain(value)
+		if r.Tag == e.Tag() {
+			return r.Code, r.Explain(value)
 		}
 	}
 	return "invalid", lang.Say("must satisfy the rule {rule}, not {value}", "rule", e.Tag(), "value", value)

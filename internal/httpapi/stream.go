@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"fmt"
@@ -9,20 +9,20 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// transport is how a watch reaches its caller.
-type transport int
+// Transport is how a watch reaches its caller.
+type Transport int
 
 // The transports.
 const (
-	overWebsocket transport = iota
-	overStream
+	OverWebsocket Transport = iota
+	OverStream
 	transports
 )
 
-// beginWatch admits a websocket or a stream, and counts it until end is called.
-func (c *call) beginWatch(over transport) (end func(), err error) {
+// BeginWatch admits a websocket or a stream, and counts it until end is called.
+func (c *Call) BeginWatch(over Transport) (end func(), err error) {
 	if c.srv.ctx.Err() != nil {
-		return nil, &problem{code: "shutting-down", retryAfter: 2 * time.Second}
+		return nil, &Problem{Code: "shutting-down", RetryAfter: 2 * time.Second}
 	}
 	c.waited = true
 	c.ReleaseSlot()
@@ -38,20 +38,20 @@ func (c *call) beginWatch(over transport) (end func(), err error) {
 }
 
 // reidentify authenticates the request again, because a watch can outlast its credential.
-func (c *call) reidentify() (who auth.Principal, ok bool) {
-	again := &call{srv: c.srv, r: c.r, id: c.id}
+func (c *Call) reidentify() (who auth.Principal, ok bool) {
+	again := &Call{srv: c.srv, Request: c.Request, RequestID: c.RequestID}
 	err := again.identify()
-	return again.who, err == nil
+	return again.Who, err == nil
 }
 
 // Authorized reports whether the caller's credential is still valid and sufficient.
-func (c *call) Authorized() bool {
+func (c *Call) Authorized() bool {
 	who, ok := c.reidentify()
-	return ok && who.Name == c.who.Name && who.Role >= c.op.Role
+	return ok && who.Name == c.Who.Name && who.Role >= c.Operation.Role
 }
 
 // IsAnonymous tells the feed whether the request lacks a credential that is still valid.
-func (c *call) IsAnonymous() bool {
+func (c *Call) IsAnonymous() bool {
 	who, ok := c.reidentify()
 	return !ok || who.Name == auth.AnonymousName
 }
@@ -61,14 +61,14 @@ var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overload
 
 // postponeStream tells an EventSource when to try again, and reports whether it did. Any status but 200 would close it
 // for good. Other callers do not send its header Accept, and get the problem.
-func (c *call) postponeStream(p *problem) bool {
-	if !c.op.streams || !slices.Contains(temporaryRefusals, p.code) {
+func (c *Call) postponeStream(p *Problem) bool {
+	if !c.Operation.streams || !slices.Contains(temporaryRefusals, p.Code) {
 		return false
 	}
-	if c.r.Header.Get("Accept") != typeEventStream || c.r.URL.Query().Get("format") == "ndjson" {
+	if c.Request.Header.Get("Accept") != MediaEventStream || c.Request.URL.Query().Get("format") == "ndjson" {
 		return false
 	}
 	// No empty line follows: it would end an event without an id, after which the caller may forget where to resume.
-	c.send(http.StatusOK, []string{typeEventStream}, fmt.Appendf(nil, ": %s\nretry: %d\n", p.code, p.retryAfter.Milliseconds()))
+	c.send(http.StatusOK, []string{MediaEventStream}, fmt.Appendf(nil, ": %s\nretry: %d\n", p.Code, p.RetryAfter.Milliseconds()))
 	return true
 }

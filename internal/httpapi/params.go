@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"encoding/json"
@@ -29,7 +29,7 @@ type paramSchema struct {
 }
 
 // descriptions returns the operations in the OpenAPI description, so that the server accepts what it describes.
-var descriptions = sync.OnceValue(func() map[operationKey]*operation {
+var descriptions = sync.OnceValue(func() map[operationKey]*Operation {
 	var doc struct {
 		Paths map[string]map[string]struct {
 			OperationID string
@@ -45,10 +45,10 @@ var descriptions = sync.OnceValue(func() map[operationKey]*operation {
 	if err := json.Unmarshal(openapi.Description(), &doc); err != nil {
 		panic("httpapi: openapi.json: " + err.Error()) // embedded, and read by every test
 	}
-	all := make(map[operationKey]*operation)
+	all := make(map[operationKey]*Operation)
 	for pattern, operations := range doc.Paths {
 		for method, described := range operations {
-			o := &operation{
+			o := &Operation{
 				Method:  strings.ToUpper(method),
 				Pattern: pattern,
 				ID:      described.OperationID,
@@ -68,52 +68,52 @@ var descriptions = sync.OnceValue(func() map[operationKey]*operation {
 	return all
 })
 
-// describedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
-func describedOperations() []*operation { return slices.Collect(maps.Values(descriptions())) }
+// DescribedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
+func DescribedOperations() []*Operation { return slices.Collect(maps.Values(descriptions())) }
 
 // readParams checks the parameters in the query and the path, and reads those that all operations share.
-func (c *call) readParams() (err error) {
-	if raw := c.r.URL.RawQuery; raw != "" {
-		if c.query, err = parseQuery(raw, c.op.params); err != nil {
+func (c *Call) readParams() (err error) {
+	if raw := c.Request.URL.RawQuery; raw != "" {
+		if c.Query, err = parseQuery(raw, c.Operation.params); err != nil {
 			return err
 		}
 	}
-	for name, value := range c.pathParams() {
-		if !isText(value) {
-			return malformedPath(name, "must be UTF-8 without control characters")
+	for name, value := range c.PathParams() {
+		if !IsText(value) {
+			return MalformedPath(name, "must be UTF-8 without control characters")
 		}
 	}
-	c.dry, c.text = c.query.flag("dryRun"), c.wantsText()
-	return c.query.err()
+	c.DryRun, c.AsText = c.Query.Flag("dryRun"), c.wantsText()
+	return c.Query.Err()
 }
 
-// checkDeclaredParams checks the parameters that the operation declares, and ignores others. It is for
+// CheckDeclaredParams checks the parameters that the operation declares, and ignores others. It is for
 // handlers behind [serveAnyQuery].
-func (c *call) checkDeclaredParams() error {
-	q := query{values: c.r.URL.Query()}
-	for _, name := range c.op.Params() {
-		if q.has(name) {
-			q.check(name, c.op.params[name])
+func (c *Call) CheckDeclaredParams() error {
+	q := Query{values: c.Request.URL.Query()}
+	for _, name := range c.Operation.Params() {
+		if q.Has(name) {
+			q.check(name, c.Operation.params[name])
 		}
 	}
-	return q.err()
+	return q.Err()
 }
 
 // parseQuery parses a query, and notes invalid values in it. Unknown parameters are refused, because a misspelled
 // filter must not return everything.
-func parseQuery(raw string, params queryParams) (q query, err error) {
+func parseQuery(raw string, params queryParams) (q Query, err error) {
 	if q.values, err = url.ParseQuery(raw); err != nil {
-		return q, newProblem("malformed-query", "The query string is invalid: {reason}.", "reason", err)
+		return q, NewProblem("malformed-query", "The query string is invalid: {reason}.", "reason", err)
 	}
-	var unknown []fieldError
+	var unknown []FieldError
 	for _, name := range generic.SortedKeys(q.values) {
 		switch schema := params[name]; {
 		case schema != nil:
 			q.check(name, schema)
 		case name == "format":
-			q.word(name, "json", "text")
+			q.Word(name, "json", "text")
 		default:
-			unknown = append(unknown, fieldError{parameter: name, code: "unknown-parameter", detail: lang.Say("is not one of {allowed}",
+			unknown = append(unknown, FieldError{Parameter: name, Code: "unknown-parameter", Detail: lang.Say("is not one of {allowed}",
 				"allowed", params.names())})
 		}
 	}
@@ -133,21 +133,21 @@ func (p queryParams) names() string {
 }
 
 // check notes an error if a parameter does not fit its schema.
-func (q *query) check(name string, schema *paramSchema) {
+func (q *Query) check(name string, schema *paramSchema) {
 	switch {
 	case name == "wait": // a schema has no bounds for durations
-		q.duration(name, minWait, maxWait)
+		q.Duration(name, minWait, maxWait)
 	case schema.Type == "array":
 		if len(schema.Items.Enum) > 0 {
-			q.words(name, schema.Items.Enum...)
+			q.Words(name, schema.Items.Enum...)
 		}
 	case schema.Type == "boolean":
-		q.flag(name)
+		q.Flag(name)
 	case schema.Type == "integer":
-		q.number(name, 0, generic.ValueOr(schema.Minimum, math.MinInt), generic.ValueOr(schema.Maximum, math.MaxInt))
+		q.Number(name, 0, generic.ValueOr(schema.Minimum, math.MinInt), generic.ValueOr(schema.Maximum, math.MaxInt))
 	case len(schema.Enum) > 0:
-		q.word(name, schema.Enum...)
+		q.Word(name, schema.Enum...)
 	default:
-		q.one(name)
+		q.One(name)
 	}
 }

@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"net/url"

@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"testing"
@@ -6,15 +6,15 @@ import (
 )
 
 func TestManyLongPollsRecheckLessOften(t *testing.T) {
-	var w waiters
-	w.add(anyChange)
-	for range defaultLimits(0).longPolls {
+	var w Waiters
+	w.add(AnyChange)
+	for range DefaultLimits(0).LongPolls {
 		w.add("T")
 	}
 	if got := w.recheckAfter("T", 0); got != 20*time.Second {
 		t.Errorf("one of many with a key: %s", got)
 	}
-	if got := w.recheckAfter(anyChange, 10*time.Millisecond); got != minRecheck {
+	if got := w.recheckAfter(AnyChange, 10*time.Millisecond); got != minRecheck {
 		t.Errorf("the only list: %s", got)
 	}
 }

@@ -1,4 +1,4 @@
-package handlers
+package httpapi
 
 import (
 	"net/http"
@@ -18,7 +18,7 @@ func TestCookiesOfPorts(t *testing.T) {
 func TestSecureCookies(t *testing.T) {
 	for want, sites := range map[bool][]Site{false: {{}, {ExternalURL: "http://x"}}, true: {{TLS: true}, {ExternalURL: "https://x"}}} {
 		for _, s := range sites {
-			srv := server{opts: serverOptions{site: s}}
+			srv := Server{opts: Options{Site: s}}
 			if got := srv.cookie(new(http.Request), "", 0).Secure; got != want {
 				t.Errorf("%+v: %t", s, got)
 			}

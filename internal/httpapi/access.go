@@ -1,0 +1,136 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"strings"
+	"time"
+
+	"fingerpost/internal/auth"
+)
+
+// identify authenticates the caller. An invalid credential is refused even if the operation needs
+// none.
+func (c *Call) identify() (err error) {
+	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" {
+		c.Who, err = c.authorization(header[0])
+		return err
+	}
+	if c.Request.TLS != nil && len(c.Request.TLS.VerifiedChains) > 0 {
+		if who, ok := c.srv.opts.Auth.Certificate(c.Request.TLS.PeerCertificates[0]); ok {
+			c.Who = who
+			return nil
+		}
+	}
+	if c.Request.Header["Cookie"] != nil {
+		if cookie, err := c.Request.Cookie(cookieName(c.Request)); err == nil {
+			var ok bool
+			if c.Who, c.SessionEnds, ok = c.srv.sessions.Lookup(cookie.Value); ok {
+				return nil
+			}
+		}
+	}
+	c.Who = c.srv.anonymous
+	return nil
+}
+
+// authorization checks the credential in an Authorization header.
+func (c *Call) authorization(header string) (auth.Principal, error) {
+	scheme, rest, _ := strings.Cut(header, " ")
+	var who auth.Principal
+	err := auth.ErrUnknown
+	switch {
+	case strings.EqualFold(scheme, "Bearer"):
+		who, err = c.srv.opts.Auth.Bearer(strings.TrimSpace(rest))
+	case strings.EqualFold(scheme, "Basic"):
+		if name, password, ok := c.Request.BasicAuth(); ok {
+			if err := c.checkLoginRate(false); err != nil {
+				return who, err
+			}
+			who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.Address(), name, password)
+		}
+	}
+	return who, c.credentialProblem(strings.ToLower(scheme), err)
+}
+
+// credentialProblem returns the problem for an error of authentication. It counts and logs invalid
+// credentials.
+func (c *Call) credentialProblem(scheme string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, auth.ErrTooMany):
+		p := NewProblem("rate-limited", "This address has tried too many wrong passwords for this user.")
+		p.RetryAfter = auth.AttemptInterval
+		return p
+	case !errors.Is(err, auth.ErrUnknown): // the caller has gone
+		return &Problem{Code: "overloaded", RetryAfter: time.Second}
+	}
+	switch scheme {
+	case "bearer", "basic", "session":
+	default:
+		scheme = "other"
+	}
+	c.srv.metrics.authFailures.WithLabelValues(scheme).Inc()
+	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
+	if err := c.checkLoginRate(true); err != nil {
+		return err
+	}
+	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
+}
+
+// checkLoginRate applies [limits.loginDelay]. Valid tokens are always accepted: they cannot be guessed, and nobody must
+// be able to lock out others at the same address.
+func (c *Call) checkLoginRate(failed bool) error {
+	delay := c.srv.opts.Limits.LoginDelay
+	isRecheck := c.ResponseWriter == nil || c.waited // of a watch that is already open
+	if delay == nil || isRecheck {
+		return nil
+	}
+	return RateLimited(delay(c.Address(), failed))
+}
+
+// Authenticate returns the role of a request's credential. ok is false if that is invalid or has no role.
+func (s *Server) Authenticate(r *http.Request) (role string, ok bool) {
+	c := &Call{srv: s, Request: r}
+	if err := c.identify(); err != nil || c.Who.Role == auth.None {
+		return "", false
+	}
+	return c.Who.Role.String(), true
+}
+
+// authorize refuses callers whose role is not sufficient.
+func (c *Call) authorize(need auth.Role) error {
+	switch {
+	case c.Who.Role >= need:
+		return nil
+	case c.Who.Name == auth.AnonymousName:
+		return NewProblem("unauthenticated", "This operation requires the role {role}. Sign in or send a token.", "role", need)
+	default:
+		return NewProblem("forbidden", "This operation requires the role {required}, and {user} has the role {role}.",
+			"required", need, "user", c.Who.Name, "role", c.Who.Role)
+	}
+}
+
+// audit logs an attempt to change something, whether it succeeded or not.
+func (c *Call) audit() {
+	level := slog.LevelInfo
+	if c.Operation.frequent {
+		level = slog.LevelDebug
+	}
+	if !c.srv.opts.Log.Enabled(context.Background(), level) {
+		return
+	}
+	var named []string
+	for _, value := range c.PathParams() {
+		named = append(named, value)
+	}
+	c.srv.opts.Log.LogAttrs(context.Background(), level, "audit",
+		slog.String("action", c.Operation.Action), slog.String("subject", cmp.Or(c.Subject, strings.Join(named, "/"))),
+		slog.String("result", cmp.Or(c.result, "ok")), slog.Int("status", c.status),
+		slog.String("principal", c.Who.Name), slog.String("role", c.Who.Role.String()), slog.String("addr", c.Address().String()),
+		slog.String("revision", c.Header().Get("Namesrv-Revision")), slog.Bool("dry_run", c.DryRun), slog.String("req_id", c.RequestID))
+}

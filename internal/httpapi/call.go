@@ -1,0 +1,155 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/admission/httpconn"
+	"fingerpost/internal/admission/share"
+	"fingerpost/internal/auth"
+	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/negotiate"
+	"fingerpost/registry"
+)
+
+// Call is a request in progress. It wraps the response writer, so that middleware and handlers
+// can share what they know without context values. It must not be used concurrently.
+type Call struct {
+	http.ResponseWriter
+	Request   *http.Request
+	Operation *Operation
+	// RequestID identifies the request in the log and in problems.
+	RequestID string
+	Began     time.Time
+
+	// Who is the caller, and ends the expiry of their session, if they have one.
+	Who         auth.Principal
+	SessionEnds time.Time
+	// Snap is the state that the response describes. A handler that changes something refreshes it.
+	Snap  *registry.Snapshot
+	Query Query
+	// DryRun is whether the request has dryRun, AsText whether it asks for the text form.
+	DryRun, AsText bool
+	// Subject says in the audit log what is changed, if the path does not.
+	Subject string
+	// Overrides are set by the operation's hook.
+	Overrides Overrides
+
+	srv    *Server
+	target VersionFunc  // of what is changed, for If-Match
+	result string       // code of the problem, if there was one
+	status int          // 0 until the header is written
+	slot   *share.Queue // the queue whose slot it holds, see AcquireSlot
+	waited bool         // whether it was a watch or a long poll
+}
+
+// Server returns the server that received the request.
+func (c *Call) Server() *Server { return c.srv }
+
+// Status returns the status of the response, 0 before it is written.
+func (c *Call) Status() int { return c.status }
+
+// Language returns the language of the response.
+func (c *Call) Language() lang.Language { return negotiate.Language(c.Request) }
+
+// Refresh makes the call describe the current state.
+func (c *Call) Refresh() { c.Snap = c.srv.opts.Snapshot() }
+
+// Unwrap implements the interface of [http.ResponseController].
+func (c *Call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
+
+// setWriteDeadline sets the deadline for what is written next. Package httpconn does so for whole
+// connections, but an HTTP/2 client can keep the server from writing to a single stream.
+func (c *Call) setWriteDeadline() {
+	if c.Request.ProtoMajor > 1 {
+		_ = http.NewResponseController(c.ResponseWriter).SetWriteDeadline(time.Now().Add(httpconn.WriteTimeout)) // always supported
+	}
+}
+
+// WriteHeader records the status.
+func (c *Call) WriteHeader(status int) {
+	if c.status == 0 && status >= 200 || status == http.StatusSwitchingProtocols {
+		c.status = status
+		c.ReleaseSlot()
+	}
+	c.setWriteDeadline()
+	c.ResponseWriter.WriteHeader(status)
+}
+
+// Write writes a part of the response. Each part has its own deadline.
+func (c *Call) Write(b []byte) (int, error) {
+	if c.status == 0 {
+		c.WriteHeader(http.StatusOK)
+	} else {
+		c.setWriteDeadline()
+	}
+	return c.ResponseWriter.Write(b)
+}
+
+// IsRead reports whether the method is GET or HEAD.
+func (c *Call) IsRead() bool { return c.Operation.Method == http.MethodGet }
+
+// Address returns the caller's address. That of a trusted proxy is replaced with the one before it
+// in X-Forwarded-For.
+func (c *Call) Address() netip.Addr {
+	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
+	addr := peer.Addr().Unmap().WithZone("")
+	forwarded := c.Request.Header["X-Forwarded-For"]
+	if len(forwarded) == 0 {
+		return addr
+	}
+	for _, hop := range slices.Backward(strings.Split(strings.Join(forwarded, ","), ",")) {
+		before, err := netip.ParseAddr(strings.TrimSpace(hop))
+		if err != nil || !slices.ContainsFunc(c.srv.opts.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+			break
+		}
+		addr = before.Unmap().WithZone("")
+	}
+	return addr
+}
+
+// Cause returns the cause of a change for the registry.
+func (c *Call) Cause() registry.Cause {
+	via := Face
+	if c.Who.Method == auth.Session {
+		via = "dashboard"
+	}
+	return registry.Cause{Face: via, Action: c.Operation.Action, Actor: c.Who.Name, RequestID: c.RequestID}
+}
+
+// UntilClose returns a context that ends with the request, and when the handler is closed.
+func (c *Call) UntilClose() (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(c.Request.Context())
+	stop := context.AfterFunc(c.srv.ctx, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+// copyBuffer is the size of the buffer through which net/http sends a file.
+const copyBuffer = 32 << 10
+
+// Delegate lets a handler of another package respond.
+func (c *Call) Delegate(next http.Handler) (Reply, error) {
+	c.WhileUnread(copyBuffer, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
+	return Reply{Sent: true}, nil
+}
+
+// NoteIf appends a note if the condition holds.
+func (c *Call) NoteIf(notes []api.Note, condition bool, code, english string, args ...any) []api.Note {
+	if condition {
+		notes = append(notes, c.Note(code, english, args...))
+	}
+	return notes
+}
+
+// Note returns a note in the caller's language.
+func (c *Call) Note(code, english string, args ...any) api.Note {
+	return api.Note{Code: code, Detail: c.Language().Text(english, args...)}
+}

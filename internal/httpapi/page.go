@@ -1,0 +1,85 @@
+package httpapi
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"strconv"
+
+	"fingerpost/api"
+	"fingerpost/internal/httpapi/generic"
+	"fingerpost/internal/text/texttable"
+)
+
+// The number of items in a page.
+const (
+	DefaultLimit = 200
+	MaxLimit     = 10_000
+)
+
+// Page returns the requested page of a list that is sorted by name. Names that exist during the
+// whole listing are on exactly one page.
+func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
+	return PageOfSize(c, all, name, DefaultLimit)
+}
+
+// PageOfSize is like [page] with another default for the parameter limit.
+func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, api.Page) {
+	all = selected(c, all)
+	limit, after := c.Query.Number("limit", size, 1, MaxLimit), c.Query.One("after")
+	p := c.SinglePage(len(all))
+	if paginate := c.Overrides.Paginate; paginate != nil {
+		var indexes []int
+		indexes, p.Next = paginate(generic.Map(all, name), limit)
+		return generic.Map(indexes, func(i int) T { return all[i] }), p
+	}
+	first := 0
+	if after != "" {
+		first = sort.Search(len(all), func(i int) bool { return name(all[i]) > after })
+	}
+	last := min(first+limit, len(all))
+	if last < len(all) {
+		p.Next = name(all[last-1])
+	}
+	return append([]T{}, all[first:last]...), p
+}
+
+// NumberedPage is like [page] for a list without names, whose pages start at an index.
+func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
+	all = selected(c, all)
+	first := min(c.Query.Number("after", 0, 0, math.MaxInt32), len(all))
+	last := min(first+c.Query.Number("limit", DefaultLimit, 1, MaxLimit), len(all))
+	p := c.SinglePage(len(all))
+	if last < len(all) {
+		p.Next = strconv.Itoa(last)
+	}
+	return append([]T{}, all[first:last]...), p
+}
+
+// SinglePage describes a list that is not divided into pages.
+func (c *Call) SinglePage(total int) api.Page {
+	return api.Page{Revision: c.Revision(c.Snap.Revision), Total: total}
+}
+
+// OwnName is the name of an item in a list of names.
+func OwnName(name string) string { return name }
+
+// PassesFilter reports whether an item passes the filter of a hook. Lists that have no pages must ask for each item.
+func (c *Call) PassesFilter(item any) bool {
+	return c.Overrides.Filter == nil || c.Overrides.Filter(item)
+}
+
+func selected[T any](c *Call, all []T) []T {
+	if c.Overrides.Filter == nil {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !c.Overrides.Filter(item) })
+}
+
+// NoteTotal adds the total and the next page to a table.
+func NoteTotal(tb *texttable.Table, p api.Page, items int) {
+	tb.Note("total %d", p.Total)
+	if p.Next != "" {
+		tb.Note("shown %d; the next page: after=%s", items, p.Next)
+	}
+}

@@ -1,0 +1,97 @@
+package httpapi
+
+import (
+	"strings"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// Problem is an error response (RFC 9457).
+type Problem struct {
+	Code        string
+	Detail      api.Sentence
+	Errors      []FieldError
+	Suggestions []string
+	RetryAfter  time.Duration
+	// Cause is logged and never shown.
+	Cause error
+
+	// Status, title, help and remotingCode follow from the code: see [serverOptions.explain].
+	Status       int
+	Title, Help  string
+	RemotingCode *int
+}
+
+// FieldError is an invalid field or parameter of a request.
+type FieldError struct {
+	Pointer   *string // in the body
+	Parameter string  // or in the query or path
+	Code      string
+	Detail    api.Sentence
+}
+
+// MaxErrors is the maximum number of invalid fields in a response.
+const MaxErrors = 50
+
+func (p *Problem) Error() string { return p.Code + ": " + lang.English.Format(p.Detail) }
+
+func (p *Problem) Unwrap() error { return p.Cause }
+
+// NewProblem returns a problem with a detail in English, with values as for [lang.Say].
+func NewProblem(code, english string, args ...any) *Problem {
+	return &Problem{Code: code, Detail: lang.Say(english, args...)}
+}
+
+// PointerTo returns the JSON pointer (RFC 6901) to a field of the body, or to the whole body if
+// there are no names.
+func PointerTo(names ...string) *string {
+	out := ""
+	for _, n := range names {
+		out += "/" + pointerEscapes.Replace(n)
+	}
+	return &out
+}
+
+var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
+
+// Render returns the response body. id is the request id.
+func (p *Problem) Render(l lang.Language, id string) *api.Problem {
+	out := &api.Problem{
+		Type:         "urn:problem:" + p.Code,
+		Title:        l.Text(p.Title),
+		Status:       p.Status,
+		Detail:       l.Format(p.Detail),
+		Help:         l.Text(p.Help),
+		Code:         p.Code,
+		Errors:       []api.FieldError{},
+		Suggestions:  p.Suggestions,
+		RemotingCode: p.RemotingCode,
+	}
+	if id != "" {
+		out.Instance = "urn:request:" + id
+	}
+	for _, e := range p.Errors[:min(len(p.Errors), MaxErrors)] {
+		out.Errors = append(out.Errors, api.FieldError{Pointer: e.Pointer, Parameter: e.Parameter, Code: e.Code, Detail: l.Format(e.Detail)})
+	}
+	return out
+}
+
+// MalformedPath returns the problem for an invalid path parameter, with a reason as for [lang.Say].
+func MalformedPath(name, english string, args ...any) *Problem {
+	why := lang.Say(english, args...)
+	p := NewProblem("malformed-path", "The path parameter {name} {reason}.", "name", name, "reason", why)
+	p.Errors = []FieldError{{Parameter: name, Code: "malformed-path", Detail: why}}
+	return p
+}
+
+// RateLimited returns the problem of a caller who must wait, or nil if wait is 0.
+func RateLimited(wait time.Duration) error {
+	if wait == 0 {
+		return nil
+	}
+	p := NewProblem("rate-limited", "The rate limit is exceeded. Try again in {wait}.", "wait", wait.Round(time.Second))
+	p.RetryAfter = wait
+	return p
+}

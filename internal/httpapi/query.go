@@ -1,0 +1,144 @@
+package httpapi
+
+import (
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fingerpost/internal/text/lang"
+)
+
+// Query is the query parameters of a request with the errors found in them, which are reported
+// together.
+type Query struct {
+	values url.Values
+	errs   []FieldError
+}
+
+func wrongParameters(code string, errs []FieldError) *Problem {
+	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", errs[0].Parameter, "reason", errs[0].Detail)}
+}
+
+// Reject adds the first error in a parameter.
+func (q *Query) Reject(name, code, english string, args ...any) {
+	if slices.ContainsFunc(q.errs, func(e FieldError) bool { return e.Parameter == name }) {
+		return
+	}
+	q.errs = append(q.errs, FieldError{Parameter: name, Code: code, Detail: lang.Say(english, args...)})
+}
+
+// Err returns the errors in the parameters read so far as one problem. Operations that change
+// something must call it before the change.
+func (q *Query) Err() error {
+	if len(q.errs) == 0 {
+		return nil
+	}
+	return wrongParameters("validation-failed", q.errs)
+}
+
+func (q *Query) Has(name string) bool { return len(q.values[name]) > 0 }
+
+// All returns all values of a parameter.
+func (q *Query) All(name string) []string { return q.values[name] }
+
+// One returns the value of a parameter that can be given only once, or "".
+func (q *Query) One(name string) string {
+	if len(q.values[name]) > 1 {
+		q.Reject(name, "repeated", "must be given only once")
+	}
+	return q.values.Get(name)
+}
+
+// Flag returns a boolean parameter; ?x is the same as ?x=true. It also accepts 1, 0 and capitals.
+func (q *Query) Flag(name string) bool {
+	if !q.Has(name) {
+		return false
+	}
+	switch strings.ToLower(q.One(name)) {
+	case "", "true", "1":
+		return true
+	case "false", "0":
+	default:
+		q.Words(name, "true", "false")
+	}
+	return false
+}
+
+// Number returns an integer parameter, or the default if it is missing or invalid.
+func (q *Query) Number(name string, otherwise, least, most int) int {
+	if !q.Has(name) {
+		return otherwise
+	}
+	n, err := strconv.Atoi(q.One(name))
+	if err != nil || n < least || n > most {
+		q.Reject(name, "out-of-range", "must be an integer from {min} to {max}, not {value}",
+			"min", least, "max", most, "value", strconv.Quote(q.One(name)))
+		return otherwise
+	}
+	return n
+}
+
+// Word returns a parameter with one of these values. The first is the default.
+func (q *Query) Word(name string, words ...string) string {
+	if !q.Has(name) {
+		return words[0]
+	}
+	q.Words(name, words...)
+	return q.One(name)
+}
+
+// Words returns all values of a parameter, each of which must be one of these.
+func (q *Query) Words(name string, Words ...string) []string {
+	for _, v := range q.values[name] {
+		if !slices.Contains(Words, v) {
+			q.Reject(name, "not-one-of", "must be one of {allowed}, not {value}",
+				"allowed", strings.Join(Words, ", "), "value", strconv.Quote(v))
+		}
+	}
+	return q.values[name]
+}
+
+// Duration returns a duration such as 30s, 0 if it is missing or invalid.
+func (q *Query) Duration(name string, least, most time.Duration) time.Duration {
+	if !q.Has(name) {
+		return 0
+	}
+	d, err := time.ParseDuration(q.One(name))
+	if err != nil || d < least || d > most {
+		q.Reject(name, "out-of-range", "must be a duration from {min} to {max}, not {value}",
+			"min", least, "max", most, "value", strconv.Quote(q.One(name)))
+		return 0
+	}
+	return d
+}
+
+// Time returns a time, which may be given as a duration before now.
+func (q *Query) Time(name string) time.Time {
+	v := q.One(name)
+	if v == "" {
+		return time.Time{}
+	}
+	// An offset such as +08:00 arrives with a blank unless the caller escapes the plus sign.
+	if t, err := time.Parse(time.RFC3339, strings.Replace(v, " ", "+", 1)); err == nil {
+		return t
+	}
+	d, err := time.ParseDuration(v)
+	if err != nil || d < 0 {
+		q.Reject(name, "not-a-time", "must be a time such as 2025-11-29T06:50:00Z, or a duration before now, such as 10m, not {value}",
+			"value", strconv.Quote(v))
+	}
+	return time.Now().Add(-d)
+}
+
+// Set replaces the values of a parameter, for a request that has them elsewhere.
+func (q *Query) Set(name string, values ...string) {
+	if q.values == nil {
+		q.values = make(url.Values)
+	}
+	q.values[name] = values
+}
+
+// IsEmpty reports whether the request has no parameters.
+func (q *Query) IsEmpty() bool { return len(q.values) == 0 }

@@ -1,0 +1,154 @@
+package httpapi
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+	"github.com/go-chi/chi/v5/middleware"
+	"github.com/go-playground/validator/v10"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"fingerpost/api"
+	"fingerpost/internal/admission/share"
+	"fingerpost/internal/auth"
+	"fingerpost/registry"
+)
+
+// Prefix is the path of the API. Responses below it name their revision and have an ETag.
+const Prefix = "/api/v1"
+
+// Options configure a [server]. All are required unless noted.
+type Options struct {
+	// Snapshot returns the current state, which a request reads.
+	Snapshot func() *registry.Snapshot
+	Auth     *auth.Authenticator
+	// SessionsFile keeps sessions across restarts; "" keeps none.
+	SessionsFile string
+	Log          *slog.Logger
+	Registerer   prometheus.Registerer
+	Site         Site
+	Limits       Limits
+	// Waiters wakes the long polls.
+	Waiters *Waiters
+	// Rules are the validation tags that the validator lacks.
+	Rules []Rule
+
+	// Explain returns the problem for any error, with the status and the texts of its code.
+	Explain func(error) *Problem
+	// MapError returns the error to report for that of a handler, once a long poll has ended.
+	MapError func(*Call, error) error
+	// Digest returns the hash of a response body for its ETag.
+	Digest func(c *Call, body any) string
+	// PollInterval returns how often long polls must repeat their read because nothing wakes them, usually 0.
+	PollInterval func() time.Duration
+
+	// HookFor returns the hook of an operation. It is called once for each, and may be nil.
+	HookFor func(*Operation) Hook
+	// FormatProblem, unless nil, replaces the encoding of error responses.
+	FormatProblem func(*Call, *api.Problem) (contentType string, body []byte)
+	// OutsideBase, unless nil, reports whether a path is also served without the base path.
+	OutsideBase func(path string) bool
+}
+
+// Server serves operations: it authenticates callers, enforces the limits, and writes the responses. Its
+// methods may be called concurrently.
+type Server struct {
+	// anonymousSlots and authenticatedSlots bound how many reads are computed at once.
+	anonymousSlots, authenticatedSlots *share.Queue
+
+	opts      Options
+	router    chi.Router
+	ops       []*Operation // sorted by path
+	opsByKey  map[operationKey]*Operation
+	unrouted  *Operation // of requests for no operation
+	origins   *http.CrossOriginProtection
+	validator func() *validator.Validate
+	sessions  auth.Sessions
+	anonymous auth.Principal
+	metrics   *requestMetrics
+
+	watches, waits quota
+	unread         unread
+	requests       atomic.Int32 // in progress, including watches and long polls
+	open           [transports]atomic.Int32
+
+	ctx    context.Context // ends with Close
+	cancel context.CancelFunc
+}
+
+// New returns a server for the routes. It fails for an invalid origin.
+func New(o Options, routes func(chi.Router)) (*Server, error) {
+	origins, err := crossOrigin(&o.Site)
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{
+		anonymousSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
+		authenticatedSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
+		opts:               o,
+		router:             chi.NewRouter(),
+		opsByKey:           make(map[operationKey]*Operation),
+		origins:            origins,
+		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.Rules) }),
+		sessions:           auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
+		anonymous:          o.Auth.Anonymous(),
+		metrics:            newRequestMetrics(o.Registerer),
+		watches:            newQuota(o.Limits.watches, o.Limits.WatchesPerAddress),
+		waits:              newQuota(o.Limits.LongPolls, 0),
+	}
+	s.ctx, s.cancel = context.WithCancel(context.Background())
+
+	s.router.Use(s.observe, recoverPanics, limitBodyTime, s.allowOrigins, s.routePath, middleware.GetHead)
+	s.router.NotFound(s.notFound)
+	s.router.MethodNotAllowed(s.notFound)
+	routes(s.router)
+
+	s.ops = walk(s.router)
+	for _, op := range s.ops {
+		op.metrics = s.metrics.of(op.name, op.class)
+		if o.HookFor != nil {
+			op.hook = o.HookFor(op)
+		}
+		s.opsByKey[op.key()] = op
+	}
+	s.unrouted = &Operation{name: "none", metrics: s.metrics.of("none", classOther)}
+	return s, nil
+}
+
+// ServeHTTP serves a request.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if chi.RouteContext(r.Context()) != nil {
+		// Inside another chi router, ours would continue its routing instead of beginning with the whole path.
+		r = r.WithContext(context.WithValue(r.Context(), chi.RouteCtxKey, nil))
+	}
+	s.router.ServeHTTP(w, r)
+}
+
+// Close ends long polls and watches. Other requests are still served.
+func (s *Server) Close() { s.cancel() }
+
+// Context returns a context that ends with Close.
+func (s *Server) Context() context.Context { return s.ctx }
+
+// Operations returns the operations, sorted by path. They must not be changed.
+func (s *Server) Operations() []*Operation { return s.ops }
+
+// Load is the number of requests in progress, by kind.
+type Load struct{ Requests, LongPolls, Websockets, Streams int }
+
+// Load returns the current load.
+func (s *Server) Load() Load {
+	longPolls := s.waits.count()
+	return Load{
+		Requests:   max(0, int(s.requests.Load())-s.watches.count()-longPolls),
+		LongPolls:  longPolls,
+		Websockets: int(s.open[OverWebsocket].Load()),
+		Streams:    int(s.open[OverStream].Load()),
+	}
+}
