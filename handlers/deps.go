@@ -15,6 +15,9 @@ import (
 	"fingerpost/registry"
 )
 
+// Site describes how clients reach the server.
+type Site = httpapi.Site
+
 // Deps are the dependencies of a [Handler]. All are required unless noted.
 type Deps struct {
 	Registry *registry.Registry
@@ -58,7 +61,7 @@ type Deps struct {
 	// Registerer receives the metrics of the handler.
 	Registerer prometheus.Registerer
 
-	Site httpapi.Site
+	Site Site
 	// MaxWatchers is the maximum number of open websockets and streams.
 	MaxWatchers int
 	// Version describes the program. The handler sets Epoch and the times.

@@ -1,17 +1,15 @@
-// Package handlers implements the HTTP API on chi.
+// Package handlers has the operations of the REST API, on chi.
 //
-// # Requests
+// routes.go lists every URL with its role. Each resource has a file, such as topic.go or kv.go, with its handlers and
+// their text forms. Package httpapi does everything that is the same for all operations.
 //
-// routes.go has every URL with its middleware. A handler returns a reply or an error; serve.go checks the parameters
-// before it, and reply.go writes the response after it. The swag annotations above a handler are the source of the
-// OpenAPI description, and of the query parameters that the server accepts: run make generate after changing them.
+// # Adding an operation
 //
-// # Reading
+//  1. Add the types of its bodies to package api.
+//  2. Write the handler in the file of its resource. Its swag annotations are the source of the OpenAPI description,
+//     and of the query parameters that the server accepts.
+//  3. Add the route to routes.go. A new error code goes into codes.go.
+//  4. Run make generate, then go test ./handlers. The tests name what is missing, such as an example or a translation.
 //
-// A request reads one snapshot of the registry, so its response is consistent and belongs to the
-// revision that it names. etag.go gives it its ETag, and version.go has the part of it that writes compare.
-//
-// # Conditions
-//
-// conditional.go has If-Match, If-None-Match and long polls. The registry never waits for a request that waits for it.
+// legacy.go and console.go mount the deprecated operations and those of the console.
 package handlers

@@ -82,7 +82,7 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }
 
-// checkLoginRate applies [limits.loginDelay]. Valid tokens are always accepted: they cannot be guessed, and nobody must
+// checkLoginRate applies [Limits.LoginDelay]. Valid tokens are always accepted: they cannot be guessed, and nobody must
 // be able to lock out others at the same address.
 func (c *Call) checkLoginRate(failed bool) error {
 	delay := c.srv.opts.Limits.LoginDelay

@@ -27,7 +27,7 @@ type Call struct {
 	RequestID string
 	Began     time.Time
 
-	// Who is the caller, and ends the expiry of their session, if they have one.
+	// Who is the caller, and SessionEnds the expiry of their session, if they have one.
 	Who         auth.Principal
 	SessionEnds time.Time
 	// Snap is the state that the response describes. A handler that changes something refreshes it.

@@ -78,7 +78,7 @@ func (c *Call) CheckPreconditions(s *registry.Snapshot) error {
 	return c.CheckVersion(c.target(c, s))
 }
 
-// CheckVersion is like [call.checkPreconditions] for a version that the caller has read.
+// CheckVersion is like [Call.CheckPreconditions] for a version that the caller has read.
 func (c *Call) CheckVersion(v Version) error {
 	isCurrent := func(tag string) bool {
 		tagged, _, _ := strings.Cut(opaque(tag), "-")

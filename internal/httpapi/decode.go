@@ -33,7 +33,7 @@ func Decode[T any](c *Call, limit int64) (v T, err error) {
 	return v, err
 }
 
-// DecodeJSON is [decode] without the replacement of a hook.
+// DecodeJSON is [Decode] without the replacement of a hook.
 func (c *Call) DecodeJSON(into any, limit int64) error {
 	contentType := c.Request.Header.Get("Content-Type")
 	if t, _, _ := mime.ParseMediaType(contentType); t != "application/json" && t != "application/merge-patch+json" {

@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// LongPoll is [serve] for a read with the parameter wait, which its annotations must declare. With If-None-Match, the
+// LongPoll is [Serve] for a read with the parameter wait, which its annotations must declare. With If-None-Match, the
 // response is delayed until the resource has another ETag; without it, until the resource exists. Any change
 // wakes the request.
 func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
-// LongPollOn is [longPoll] for a read that is woken only under the value of a path parameter: see [waiters].
+// LongPollOn is [LongPoll] for a read that is woken only under the value of a path parameter: see [Waiters].
 func LongPollOn(param string, read Handler) http.HandlerFunc {
 	read = hooked(read)
 	return admitted(checked(func(c *Call) (Reply, error) {

@@ -13,7 +13,7 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// observe is the first middleware. It wraps the response writer in a [call], and counts and logs the request.
+// observe is the first middleware. It wraps the response writer in a [Call], and counts and logs the request.
 func (s *Server) observe(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := &Call{ResponseWriter: w, srv: s, Request: r, Began: time.Now(), Operation: s.unrouted, RequestID: requestID(r)}

@@ -35,7 +35,7 @@ type Operation struct {
 	metrics  *operationMetrics
 }
 
-// Classes of operations, unless [class] names another.
+// Classes of operations, unless [Class] names another.
 const (
 	classRead  = "read"
 	classList  = "list"
@@ -48,7 +48,7 @@ type operationKey struct{ method, pattern string }
 
 func (o *Operation) key() operationKey { return operationKey{method: o.Method, pattern: o.Pattern} }
 
-// InAPI reports whether the operation is below [apiPrefix].
+// InAPI reports whether the operation is below [Prefix].
 func (o *Operation) InAPI() bool { return strings.HasPrefix(o.Pattern, Prefix) }
 
 // Params returns the names of the query parameters, sorted.
@@ -95,7 +95,7 @@ func Frequent(next http.Handler) http.Handler {
 	return marker{Handler: next, mark: func(o *Operation) { o.frequent = true }}
 }
 
-// EventStream is middleware for an operation that an EventSource may call: see [call.postponeStream].
+// EventStream is middleware for an operation that an EventSource may call: see [Call.postponeStream].
 func EventStream(next http.Handler) http.Handler {
 	return marker{Handler: next, mark: func(o *Operation) { o.streams = true }}
 }

@@ -23,7 +23,7 @@ func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
 	return PageOfSize(c, all, name, DefaultLimit)
 }
 
-// PageOfSize is like [page] with another default for the parameter limit.
+// PageOfSize is like [Page] with another default for the parameter limit.
 func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, api.Page) {
 	all = selected(c, all)
 	limit, after := c.Query.Number("limit", size, 1, MaxLimit), c.Query.One("after")
@@ -44,7 +44,7 @@ func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, ap
 	return append([]T{}, all[first:last]...), p
 }
 
-// NumberedPage is like [page] for a list without names, whose pages start at an index.
+// NumberedPage is like [Page] for a list without names, whose pages start at an index.
 func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
 	all = selected(c, all)
 	first := min(c.Query.Number("after", 0, 0, math.MaxInt32), len(all))

@@ -88,7 +88,7 @@ func (c *Call) readParams() (err error) {
 }
 
 // CheckDeclaredParams checks the parameters that the operation declares, and ignores others. It is for
-// handlers behind [serveAnyQuery].
+// handlers behind [ServeAnyQuery].
 func (c *Call) CheckDeclaredParams() error {
 	q := Query{values: c.Request.URL.Query()}
 	for _, name := range c.Operation.Params() {

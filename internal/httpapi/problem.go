@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Problem is an error response (RFC 9457).
+// Problem is an error response (RFC 9457). Its code must be one that [Options.Explain] knows.
 type Problem struct {
 	Code        string
 	Detail      api.Sentence
@@ -18,7 +18,7 @@ type Problem struct {
 	// Cause is logged and never shown.
 	Cause error
 
-	// Status, title, help and remotingCode follow from the code: see [serverOptions.explain].
+	// Status, Title, Help and RemotingCode follow from the code: see [Options.Explain].
 	Status       int
 	Title, Help  string
 	RemotingCode *int

@@ -21,7 +21,7 @@ func wrongParameters(code string, errs []FieldError) *Problem {
 	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", errs[0].Parameter, "reason", errs[0].Detail)}
 }
 
-// Reject adds the first error in a parameter.
+// Reject notes that a parameter is invalid, unless it already has an error.
 func (q *Query) Reject(name, code, english string, args ...any) {
 	if slices.ContainsFunc(q.errs, func(e FieldError) bool { return e.Parameter == name }) {
 		return
@@ -38,6 +38,7 @@ func (q *Query) Err() error {
 	return wrongParameters("validation-failed", q.errs)
 }
 
+// Has reports whether the request has a parameter.
 func (q *Query) Has(name string) bool { return len(q.values[name]) > 0 }
 
 // All returns all values of a parameter.
@@ -90,11 +91,11 @@ func (q *Query) Word(name string, words ...string) string {
 }
 
 // Words returns all values of a parameter, each of which must be one of these.
-func (q *Query) Words(name string, Words ...string) []string {
+func (q *Query) Words(name string, words ...string) []string {
 	for _, v := range q.values[name] {
-		if !slices.Contains(Words, v) {
+		if !slices.Contains(words, v) {
 			q.Reject(name, "not-one-of", "must be one of {allowed}, not {value}",
-				"allowed", strings.Join(Words, ", "), "value", strconv.Quote(v))
+				"allowed", strings.Join(words, ", "), "value", strconv.Quote(v))
 		}
 	}
 	return q.values[name]

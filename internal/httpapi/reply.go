@@ -16,15 +16,15 @@ import (
 
 // Reply is a successful response.
 type Reply struct {
-	// Status is 200 if it is 0. body is encoded as JSON; raw is used as it is.
+	// Status is 200 if it is 0.
 	Status int
-	Body   any
-	Raw    []byte
-	// Table returns the text form, plain another one that is no table. Without either, the
-	// text form is indented JSON.
+	// Body is encoded as JSON. Raw, if set, is sent instead.
+	Body any
+	Raw  []byte
+	// Table returns the text form, Plain a text form that is no table. Without either, it is indented JSON.
 	Table func() *texttable.Table
 	Plain func() []byte
-	// ContentType is the type of raw if it is not JSON.
+	// ContentType is the type of Raw if it is not JSON.
 	ContentType string
 	// ETag is the ETag of the JSON form, in quotes. A read without one gets that of its body.
 	ETag string
@@ -36,7 +36,7 @@ type Reply struct {
 	ReadOnly bool
 	// Header has further headers. It may be nil.
 	Header http.Header
-	// Source is what body was made from, for a [hook] that adds to it. It may be nil.
+	// Source is what Body was made from, for a [Hook] that adds to it. It may be nil.
 	Source any
 }
 

@@ -6,14 +6,14 @@ import "net/http"
 type Handler func(*Call) (Reply, error)
 
 // Hook runs in place of an operation's handler, and usually calls it. It can change the request, through
-// the call's [overrides], and the reply. A long poll runs it for each read.
+// the call's [Overrides], and the reply. A long poll runs it for each read.
 type Hook func(c *Call, next Handler) (Reply, error)
 
 // Overrides replace parts of how one request is read. Each may be zero.
 type Overrides struct {
 	// MaxBody replaces the handler's limit for the size of the body.
 	MaxBody int64
-	// Decode replaces [call.decodeJSON].
+	// Decode replaces [Call.DecodeJSON].
 	Decode func(into any, limit int64) error
 	// Filter reports whether an item stays in a list.
 	Filter func(item any) bool

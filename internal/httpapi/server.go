@@ -23,7 +23,7 @@ import (
 // Prefix is the path of the API. Responses below it name their revision and have an ETag.
 const Prefix = "/api/v1"
 
-// Options configure a [server]. All are required unless noted.
+// Options configure a [Server]. All are required unless noted.
 type Options struct {
 	// Snapshot returns the current state, which a request reads.
 	Snapshot func() *registry.Snapshot

@@ -1,0 +1,21 @@
+// Package httpapi is the HTTP machinery of the REST API: authentication, limits, parameters, conditional requests, long
+// polls and the writing of responses. It knows no broker or topic; the operations are in package handlers.
+//
+// # Writing an operation
+//
+// A [Handler] takes a [Call] and returns a [Reply] or an error. [Serve] adapts it for chi, behind [Require] and, for a
+// change, [Writes].
+//
+//   - [Call.Param] and [Call.Query] have the parameters, already checked against the OpenAPI description.
+//   - [Decode] reads and validates a body.
+//   - [Call.Snap] is the state to describe. A request reads one snapshot, so its response is consistent.
+//   - [Page] returns the requested part of a list.
+//   - [NewProblem] returns an error response.
+//
+// The server adds the ETag, the revision, compression, the text form and the audit record.
+//
+// # The path of a request
+//
+// middleware.go wraps the request in a Call and checks the credential. serve.go acquires a concurrency slot (limits.go),
+// checks parameters (params.go) and preconditions (conditional.go), and runs the handler. reply.go writes the result.
+package httpapi
