@@ -57,7 +57,7 @@ func newEnv(t testing.TB, opts ...option) *env {
 	d := Deps{
 		Registry: e.reg, Auth: keeper, Settings: e.set,
 		Log:     slog.New(slog.NewJSONHandler(e.log, &slog.HandlerOptions{Level: slog.LevelDebug})),
-		Site:    httpapi.Site{Loopback: true},
+		Site:    Site{Loopback: true},
 		Version: api.Version{Name: "fingerpost", Version: "test", Compatibility: "5.5.0"},
 	}
 	for _, o := range opts {

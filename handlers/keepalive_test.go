@@ -13,7 +13,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
 )
 
@@ -60,7 +59,7 @@ func withKeptBroker(t *testing.T, test func(*testing.T, *keptBroker)) {
 			Auth:     credentials,
 			Settings: newFakeSettings(),
 			Log:      slog.New(slog.DiscardHandler),
-			Site:     httpapi.Site{Loopback: true},
+			Site:     Site{Loopback: true},
 		}
 		complete(t, &deps)
 		h := worked(New(deps))(t)

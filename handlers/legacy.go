@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/legacy/legacyhttp"
 )
 
 // mountLegacy adds what programs written against earlier releases need: see docs/upgrade.md. Deprecated code
@@ -16,7 +17,7 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 		warnOfBadOrder:   settings.Forms,
 		versionConstants: settings.Forms,
 	}
-	old := &legacyAPI{
+	old := &legacyhttp.API{
 		Settings:       settings,
 		Registry:       h.deps.Registry,
 		Peers:          h.deps.Peers,
@@ -26,11 +27,11 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 		HasOpenAPI:     h.deps.OpenAPI != nil,
 		Problems:       Problems,
 		View:           h.view,
-		Brokers:        legacyBrokers{Find: findBroker, Version: brokerVersion},
-		Topics:         legacyTopics{Guard: revealsTopics, Version: topicVersion},
-		PeerLists:      legacyPeers{Find: h.peerReport, Table: peerTable, WithResults: withPeerNotes},
+		Brokers:        legacyhttp.Brokers{Find: findBroker, Version: brokerVersion},
+		Topics:         legacyhttp.Topics{Guard: revealsTopics, Version: topicVersion},
+		PeerLists:      legacyhttp.Peers{Find: h.peerReport, Table: peerTable, WithResults: withPeerNotes},
 		RefuseOnMirror: h.refuseOnMirror,
-		Members: legacyMembers{
+		Members: legacyhttp.Members{
 			Path:            memberOfPath,
 			Version:         memberVersion,
 			Claim:           claim,
@@ -40,7 +41,7 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 			Register:        h.register,
 			MaxRegistration: maxRegistration,
 		},
-		Events: legacyEvents{
+		Events: legacyhttp.Events{
 			Filter:  changeFilter,
 			Selects: selectsChange,
 			Empty:   emptyEventList,

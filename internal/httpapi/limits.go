@@ -25,8 +25,8 @@ const (
 type Limits struct {
 	// BodyTimeout is how long a request body may take to arrive, AnonymousBodyTimeout the same without a credential.
 	BodyTimeout, AnonymousBodyTimeout time.Duration
-	// LongPolls is the maximum number of long polls, watches that of websockets and streams.
-	LongPolls, watches int
+	// LongPolls is the maximum number of long polls, Watches that of websockets and streams.
+	LongPolls, Watches int
 	// WatchesPerAddress, unless 0, is the maximum for each address, with or without a credential.
 	WatchesPerAddress int
 	// WriteDelay, unless nil, counts a write, and returns how long its caller must wait if there were too many.
@@ -37,7 +37,7 @@ type Limits struct {
 
 // DefaultLimits returns the built-in limits, with a maximum for websockets and streams.
 func DefaultLimits(watches int) Limits {
-	return Limits{BodyTimeout: 30 * time.Second, AnonymousBodyTimeout: 5 * time.Second, LongPolls: 20_000, watches: watches}
+	return Limits{BodyTimeout: 30 * time.Second, AnonymousBodyTimeout: 5 * time.Second, LongPolls: 20_000, Watches: watches}
 }
 
 // known reports whether the caller has a valid credential. If none is needed for changes, everybody

@@ -99,7 +99,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		sessions:           auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
 		anonymous:          o.Auth.Anonymous(),
 		metrics:            newRequestMetrics(o.Registerer),
-		watches:            newQuota(o.Limits.watches, o.Limits.WatchesPerAddress),
+		watches:            newQuota(o.Limits.Watches, o.Limits.WatchesPerAddress),
 		waits:              newQuota(o.Limits.LongPolls, 0),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())

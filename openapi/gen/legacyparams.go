@@ -11,7 +11,7 @@ type legacyParam struct {
 	schema            node
 }
 
-// legacyParams returns the deprecated parameters of an operation. The files handlers/legacy_*.go implement them.
+// legacyParams returns the deprecated parameters of an operation. Package legacyhttp implements them.
 func legacyParams(operationID string) []legacyParam {
 	prefix := textParam("prefix", "Only names with this prefix. Use match.")
 	search := textParam("q", "Only items that contain this text, ignoring case.")

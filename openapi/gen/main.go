@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // node is a JSON object.
@@ -44,6 +45,9 @@ func run(ctx context.Context, root, dir string) error {
 	return write(filepath.Join(dir, "openapi.json"), doc)
 }
 
+// annotated are the directories with swag comments. The first has the general information.
+var annotated = []string{"handlers", "api", "internal/legacy/legacyhttp"}
+
 // extraTypes are types of package api that no handler's comment names, such as the messages of the
 // websocket.
 var extraTypes = []string{"FeedMessage", "FeedRequest", "TopicDigest"}
@@ -68,7 +72,7 @@ func runSwag(ctx context.Context, root string) (node, error) {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, "go", "tool", "-modfile=internal/tools/tools.mod", "swag", "init", "--quiet", "--v3.1",
-		"-g", "description.go", "-d", "handlers,api,"+more, "--outputTypes", "json", "-o", dir)
+		"-g", "description.go", "-d", strings.Join(append(annotated, more), ","), "--outputTypes", "json", "-o", dir)
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("swag: %w\n%s", err, out)

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"strings"
@@ -14,7 +14,7 @@ const stateExpired = "expired"
 
 // withForms converts a body to the form of the first release if legacy.forms is on. The versions of members are
 // converted by [convert.View].
-func (a *legacyAPI) withForms(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
+func (a *API) withForms(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 	if !a.Settings.Forms {
 		return rep
 	}

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"bytes"
@@ -34,7 +34,7 @@ var errMemberChanged = errors.New("the registration has changed")
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-held-by-other, member-held-by-remoting, stale-state-version, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [patch]
-func (a *legacyAPI) patchMember(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) patchMember(c *httpapi.Call) (httpapi.Reply, error) {
 	name, id, err := a.Members.Path(c)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -60,7 +60,7 @@ type memberPatch struct {
 	removesHAAddr, removesZone bool
 }
 
-func (a *legacyAPI) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
+func (a *API) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
 	var raw bytes.Buffer
 	c.Request.Body = io.NopCloser(io.TeeReader(c.Request.Body, &raw))
 	body, err := httpapi.Decode[api.MemberPatch](c, a.Members.MaxRegistration)
@@ -86,7 +86,7 @@ func (a *legacyAPI) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
 }
 
 // applyPatch merges a patch with the registration in the call's snapshot, and registers the result.
-func (a *legacyAPI) applyPatch(c *httpapi.Call, name string, id int64, patch *memberPatch) (httpapi.Reply, error) {
+func (a *API) applyPatch(c *httpapi.Call, name string, id int64, patch *memberPatch) (httpapi.Reply, error) {
 	if _, err := c.Snap.WouldRemove(name, id, a.Members.Claim(c)); err != nil { // who may remove it may change it
 		return httpapi.Reply{}, err
 	}
@@ -136,7 +136,7 @@ func (p *memberPatch) mergeInto(m registry.MemberInfo) registry.Registration {
 }
 
 // patchedTopics returns all topics of a broker after changes to some.
-func (a *legacyAPI) patchedTopics(c *httpapi.Call, broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
+func (a *API) patchedTopics(c *httpapi.Call, broker string, patches map[string]*api.TopicConfigPatch) (registry.Topics, error) {
 	table := make(map[string]api.TopicConfig)
 	for t, config := range c.Snap.BrokerTopics(broker) {
 		table[t.Name] = api.TopicConfig{

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"fmt"
@@ -13,7 +13,7 @@ import (
 )
 
 // withText gives a reply the text form of the first release if it has none, or if legacy.forms is on.
-func (a *legacyAPI) withText(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
+func (a *API) withText(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 	if !c.AsText || !a.Settings.Forms && !lacksText(c, rep) {
 		return rep
 	}

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"cmp"
@@ -28,7 +28,7 @@ import (
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/topics [get]
-func (a *legacyAPI) listBrokerTopics(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) listBrokerTopics(c *httpapi.Call) (httpapi.Reply, error) {
 	g, err := a.Brokers.Find(c)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -67,7 +67,7 @@ func (a *legacyAPI) listBrokerTopics(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.WritePerm	"the write permission"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [get]
-func (a *legacyAPI) getWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) getWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 	g, err := a.Brokers.Find(c)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -102,7 +102,7 @@ func (a *legacyAPI) getWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.Digest	"the hashes, which are equal on servers with equal content"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/digest [get]
-func (a *legacyAPI) getDigest(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) getDigest(c *httpapi.Call) (httpapi.Reply, error) {
 	if c.Query.Flag("perTopic") {
 		return a.Topics.Guard(listRouteDigests)(c)
 	}
@@ -149,7 +149,7 @@ func listRouteDigests(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Param	kind	query	[]string	false	"Only these kinds."	enums(name-in-two-clusters,registration-refused,place-contested,address-contested,removal-refused)
 //	@Success	200	{object}	api.ConflictList	"the conflicts, newest first, as far as the history reaches"
 //	@Router	/api/v1/conflicts [get]
-func (a *legacyAPI) listConflicts(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) listConflicts(c *httpapi.Call) (httpapi.Reply, error) {
 	tail := a.Registry.Tail()
 	c.Snap = tail.Snapshot
 	items := slices.DeleteFunc(legacy.Conflicts(tail, time.Now()), func(x api.Conflict) bool {

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"mime"
@@ -19,7 +19,7 @@ import (
 // so the code here need not check the operation.
 
 // readParams applies the deprecated parameters, and checks what their schemas cannot express.
-func (a *legacyAPI) readParams(c *httpapi.Call) error {
+func (a *API) readParams(c *httpapi.Call) error {
 	if a.Settings.Forms {
 		if err := checkLegacyPath(c); err != nil {
 			return err
@@ -43,7 +43,7 @@ func (a *legacyAPI) readParams(c *httpapi.Call) error {
 }
 
 // filter returns the filter of the deprecated parameters for the items of a list, or nil if there is none.
-func (a *legacyAPI) filter(c *httpapi.Call) func(item any) bool {
+func (a *API) filter(c *httpapi.Call) func(item any) bool {
 	q := &c.Query
 	given := func(names ...string) bool { return slices.ContainsFunc(names, q.Has) }
 	switch id := c.Operation.ID; {
@@ -81,7 +81,7 @@ func allowsFlag(q *httpapi.Query, name string, value bool) bool {
 }
 
 // topicFilter returns the filter of the parameters that only the list of topics has.
-func (a *legacyAPI) topicFilter(c *httpapi.Call) func(topic string) bool {
+func (a *API) topicFilter(c *httpapi.Call) func(topic string) bool {
 	q, v := &c.Query, a.View(c)
 	perm := permParam(q, "perm")
 	var stale map[string][]string
@@ -148,7 +148,7 @@ func passesDifference(q *httpapi.Query, d api.PeerDifference) bool {
 }
 
 // acceptText accepts the value of a key as plain text too, and applies http.maxKVEntries.
-func (a *legacyAPI) acceptText(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+func (a *API) acceptText(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
 	c.Overrides.Decode = func(into any, limit int64) error {
 		if err := decodeValue(c, into.(*api.KVPut), limit); err != nil {
 			return err

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"runtime/debug"
@@ -15,7 +15,7 @@ import (
 )
 
 // withFields fills in the deprecated fields of a reply's body, which must not be shared.
-func (a *legacyAPI) withFields(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
+func (a *API) withFields(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 	if applied, ok := rep.Source.(convert.Applied); ok {
 		rep.Body = a.registered(c, rep.Body.(api.Registered), applied)
 	} else {
@@ -24,7 +24,7 @@ func (a *legacyAPI) withFields(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply
 	return rep
 }
 
-func (a *legacyAPI) fields(c *httpapi.Call, body any) any {
+func (a *API) fields(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.BrokerSet:
 		return a.brokerSet(c, b)
@@ -71,11 +71,11 @@ func translateDocs(settings []api.ConfigItem) {
 	}
 }
 
-func (a *legacyAPI) brokerSets(c *httpapi.Call, sets []api.BrokerSet) []api.BrokerSet {
+func (a *API) brokerSets(c *httpapi.Call, sets []api.BrokerSet) []api.BrokerSet {
 	return generic.Map(sets, func(set api.BrokerSet) api.BrokerSet { return a.brokerSet(c, set) })
 }
 
-func (a *legacyAPI) brokerSet(c *httpapi.Call, set api.BrokerSet) api.BrokerSet {
+func (a *API) brokerSet(c *httpapi.Call, set api.BrokerSet) api.BrokerSet {
 	g := c.Snap.Group(set.BrokerName)
 	if g == nil { // all members left
 		set.Problems = []string{"no-master"}
@@ -85,7 +85,7 @@ func (a *legacyAPI) brokerSet(c *httpapi.Call, set api.BrokerSet) api.BrokerSet 
 	return set
 }
 
-func (a *legacyAPI) topics(c *httpapi.Call, topics ...api.TopicSummary) []api.TopicSummary {
+func (a *API) topics(c *httpapi.Call, topics ...api.TopicSummary) []api.TopicSummary {
 	names := make([]string, len(topics))
 	for i := range topics {
 		names[i] = topics[i].Topic

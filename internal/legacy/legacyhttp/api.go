@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"net/http"
@@ -13,8 +13,8 @@ import (
 	"fingerpost/registry"
 )
 
-// legacyAPI is the deprecated part of the REST API. Its fields are what it needs of the current one.
-type legacyAPI struct {
+// API is the deprecated part of the REST API. Its fields are what it needs of the current one.
+type API struct {
 	Settings    legacy.HTTP
 	Registry    *registry.Registry
 	Peers       *peers.Watcher
@@ -31,22 +31,22 @@ type legacyAPI struct {
 	// RefuseOnMirror is middleware for changes of the registry.
 	RefuseOnMirror func(http.Handler) http.Handler
 
-	Brokers   legacyBrokers
-	Members   legacyMembers
-	Topics    legacyTopics
-	PeerLists legacyPeers
-	Events    legacyEvents
+	Brokers   Brokers
+	Members   Members
+	Topics    Topics
+	PeerLists Peers
+	Events    Events
 }
 
-// legacyBrokers are the functions of the current operations on broker sets.
-type legacyBrokers struct {
+// Brokers are the functions of the current operations on broker sets.
+type Brokers struct {
 	// Find returns the broker set that the path names.
 	Find    func(*httpapi.Call) (*registry.Group, error)
 	Version httpapi.VersionFunc
 }
 
-// legacyMembers are the steps of a registration.
-type legacyMembers struct {
+// Members are the steps of a registration.
+type Members struct {
 	Path      func(*httpapi.Call) (name string, id int64, err error)
 	Version   httpapi.VersionFunc
 	Claim     func(*httpapi.Call) registry.Claim
@@ -58,15 +58,15 @@ type legacyMembers struct {
 	MaxRegistration int64
 }
 
-// legacyTopics are the functions of the current operations on topics.
-type legacyTopics struct {
+// Topics are the functions of the current operations on topics.
+type Topics struct {
 	// Guard refuses a read that lists topics to callers who may not see them.
 	Guard   func(httpapi.Handler) httpapi.Handler
 	Version httpapi.VersionFunc
 }
 
-// legacyPeers are the functions of the current operations on peers.
-type legacyPeers struct {
+// Peers are the functions of the current operations on peers.
+type Peers struct {
 	// Find returns the report on the peer that the path names.
 	Find  func(*httpapi.Call) (*peers.Report, error)
 	Table func(...api.Peer) *texttable.Table
@@ -74,8 +74,8 @@ type legacyPeers struct {
 	WithResults func(*texttable.Table, api.PeerResults) *texttable.Table
 }
 
-// legacyEvents are the parts of the current list of events.
-type legacyEvents struct {
+// Events are the parts of the current list of events.
+type Events struct {
 	Filter  func(*httpapi.Call) (*convert.Filter, error)
 	Selects func(*httpapi.Call, *convert.View, *convert.Filter, *registry.Change) bool
 	Empty   func(*httpapi.Call, registry.Tail) api.EventList
@@ -83,7 +83,7 @@ type legacyEvents struct {
 }
 
 // Configure applies the deprecated settings to a server's options, and installs the hook.
-func (a *legacyAPI) Configure(o *httpapi.Options) {
+func (a *API) Configure(o *httpapi.Options) {
 	o.HookFor = a.hookFor
 	a.configureLimits(&o.Limits)
 	if a.Settings.Forms {
@@ -95,7 +95,7 @@ func (a *legacyAPI) Configure(o *httpapi.Options) {
 }
 
 // hookFor returns the hook that gives an operation its deprecated parameters, fields and forms.
-func (a *legacyAPI) hookFor(op *httpapi.Operation) httpapi.Hook {
+func (a *API) hookFor(op *httpapi.Operation) httpapi.Hook {
 	maxBody, adapt := a.bodyLimit(op), a.adapter(op)
 	offersLines := op.Offers("format", "ndjson")
 	return func(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
@@ -112,7 +112,7 @@ func (a *legacyAPI) hookFor(op *httpapi.Operation) httpapi.Hook {
 }
 
 // adapter returns what only one operation needs.
-func (a *legacyAPI) adapter(op *httpapi.Operation) httpapi.Hook {
+func (a *API) adapter(op *httpapi.Operation) httpapi.Hook {
 	switch op.ID {
 	case "listEvents":
 		return a.sortEvents

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"context"
@@ -20,7 +20,7 @@ const peerCheckTimeout = 30 * time.Second
 //	@Success	200	{object}	api.Peer	"the peer; new differences are pending until they are found again"
 //	@Failure	404	{object}	api.Problem	"peer-not-found"
 //	@Router	/api/v1/peers/{peer}/check [post]
-func (a *legacyAPI) checkPeer(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) checkPeer(c *httpapi.Call) (httpapi.Reply, error) {
 	before, err := a.PeerLists.Find(c)
 	if err != nil {
 		return httpapi.Reply{}, err

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ import (
 
 // finish adds the deprecated fields and headers to a reply, and applies legacy.forms and the deprecated parameters
 // that shape a body. lines is whether the caller wants NDJSON.
-func (a *legacyAPI) finish(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
+func (a *API) finish(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
 	rep = c.WithETag(a.withFields(c, rep)) // all forms have the ETag of this one, with a suffix
 	if c.DryRun {
 		rep.Header = http.Header{"Namesrv-Dry-Run": {"true"}}

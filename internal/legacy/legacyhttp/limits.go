@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 )
 
 // configureLimits replaces the built-in limits for which there is a deprecated setting.
-func (a *legacyAPI) configureLimits(to *httpapi.Limits) {
+func (a *API) configureLimits(to *httpapi.Limits) {
 	set := &a.Settings.Limits
 	if set.BodyTimeout > 0 {
 		// Without a credential it is a sixth, but no less than the built-in time, if the setting allows that.
@@ -33,7 +33,7 @@ func (a *legacyAPI) configureLimits(to *httpapi.Limits) {
 const maxLoginSetting = 4 << 10
 
 // bodyLimit returns the configured maximum size of an operation's body, 0 for the built-in one.
-func (a *legacyAPI) bodyLimit(op *httpapi.Operation) int64 {
+func (a *API) bodyLimit(op *httpapi.Operation) int64 {
 	set := &a.Settings.Limits
 	switch op.ID {
 	case "putMember", "patchMember":
@@ -49,7 +49,7 @@ func (a *legacyAPI) bodyLimit(op *httpapi.Operation) int64 {
 }
 
 // writeDelay counts a change or a heartbeat against the caller's rate limit.
-func (a *legacyAPI) writeDelay(c *httpapi.Call) time.Duration {
+func (a *API) writeDelay(c *httpapi.Call) time.Duration {
 	limiter := a.Settings.Limits.Writes
 	if c.Operation.Action == "heartbeat" {
 		limiter = a.Settings.Limits.Heartbeats
@@ -58,7 +58,7 @@ func (a *legacyAPI) writeDelay(c *httpapi.Call) time.Duration {
 }
 
 // loginDelay applies http.failedLoginsPerMinute to an address.
-func (a *legacyAPI) loginDelay(from netip.Addr, failed bool) time.Duration {
+func (a *API) loginDelay(from netip.Addr, failed bool) time.Duration {
 	limiter, key := a.Settings.Limits.FailedLogins, share.Group(from).String()
 	if failed {
 		return limiter.Take(key, 1)
@@ -67,7 +67,7 @@ func (a *legacyAPI) loginDelay(from netip.Addr, failed bool) time.Duration {
 }
 
 // limitBatch counts the heartbeats in a batch, of which writeDelay has counted one.
-func (a *legacyAPI) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+func (a *API) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
 	limiter := a.Settings.Limits.Heartbeats
 	if limiter == nil {
 		return next(c)
@@ -87,7 +87,7 @@ func (a *legacyAPI) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.R
 }
 
 // checkKVEntries refuses a new key if the table has reached http.maxKVEntries.
-func (a *legacyAPI) checkKVEntries(c *httpapi.Call) error {
+func (a *API) checkKVEntries(c *httpapi.Call) error {
 	limit := a.Settings.Limits.KVEntries
 	if _, exists := c.Snap.KV(c.Param("namespace"), c.Param("key")); limit == 0 || exists {
 		return nil

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"strconv"
@@ -23,7 +23,7 @@ import (
 //	@Description	Sampling begins with the first request.
 //	@Success	200	{object}	api.Stats	"the counters"
 //	@Router	/api/v1/stats [get]
-func (a *legacyAPI) statsHandler() httpapi.Handler {
+func (a *API) statsHandler() httpapi.Handler {
 	var sampler *legacy.Sampler
 	var start sync.Once
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
@@ -64,7 +64,7 @@ func statsTable(stats api.Stats) *texttable.Table {
 	return tb
 }
 
-func (a *legacyAPI) statsMeasures(srv *httpapi.Server) []legacy.Measure {
+func (a *API) statsMeasures(srv *httpapi.Server) []legacy.Measure {
 	snapshot := a.Registry.Snapshot
 	gauge := func(name string, read func() int) legacy.Measure {
 		return legacy.Measure{Name: name, Gauge: true, Read: func() uint64 { return uint64(max(0, read())) }}

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"net"
@@ -11,7 +11,7 @@ import (
 )
 
 // registered adds the deprecated fields to the response to a registration.
-func (a *legacyAPI) registered(c *httpapi.Call, out api.Registered, applied convert.Applied) api.Registered {
+func (a *API) registered(c *httpapi.Call, out api.Registered, applied convert.Applied) api.Registered {
 	res := &applied.Result
 	out.MasterAddr, out.MasterHAServerAddr = res.MasterAddr, res.MasterHAAddr
 	out.Warnings = a.registrationWarnings(c, &applied.Request, res.Live.Timeout)
@@ -27,7 +27,7 @@ func (a *legacyAPI) registered(c *httpapi.Call, out api.Registered, applied conv
 }
 
 // registrationWarnings returns the warnings about a request. timeout is the one that applies.
-func (a *legacyAPI) registrationWarnings(c *httpapi.Call, reg *registry.Registration, timeout time.Duration) []api.Note {
+func (a *API) registrationWarnings(c *httpapi.Call, reg *registry.Registration, timeout time.Duration) []api.Note {
 	host, _, _ := net.SplitHostPort(reg.Addr) // validated
 	notes := c.NoteIf([]api.Note{}, timeout != reg.Timeout,
 		"ttl-clamped", "heartbeatTimeoutMillis is out of range; {value} is used.", "value", timeout.Milliseconds())

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"fmt"
@@ -59,7 +59,7 @@ func sortOrder(c *httpapi.Call) (keyOf func(name string) string, direction int) 
 }
 
 // sortEvents implements sort=revision. After a revision, events come oldest first anyway.
-func (a *legacyAPI) sortEvents(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
+func (a *API) sortEvents(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
 	_, afterRevision := watch.ParseRevision(c.Query.One("since"))
 	if c.Query.One("sort") != "revision" || afterRevision || c.Query.Has("wait") {
 		return next(c)
@@ -72,7 +72,7 @@ func (a *legacyAPI) sortEvents(c *httpapi.Call, next httpapi.Handler) (httpapi.R
 }
 
 // eventsOldestFirst returns a page of the history.
-func (a *legacyAPI) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Reply {
+func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Reply {
 	since := c.Query.Time("since")
 	limit, last := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", -1, 0, math.MaxInt)
 	tail := a.Registry.Tail()

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"strings"
@@ -29,7 +29,7 @@ func isNameServerList(path string) bool {
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
 //	@x-role	"none"
 //	@Router	/rocketmq/nsaddr [get]
-func (a *legacyAPI) getNameServers(*httpapi.Call) (httpapi.Reply, error) { return a.nameServers("") }
+func (a *API) getNameServers(*httpapi.Call) (httpapi.Reply, error) { return a.nameServers("") }
 
 // getNameServersOfUnit returns the list of name servers for the clients of a unit.
 //
@@ -44,11 +44,11 @@ func (a *legacyAPI) getNameServers(*httpapi.Call) (httpapi.Reply, error) { retur
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, shutting-down"
 //	@x-role	"none"
 //	@Router	/rocketmq/nsaddr-{unit} [get]
-func (a *legacyAPI) getNameServersOfUnit(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) getNameServersOfUnit(c *httpapi.Call) (httpapi.Reply, error) {
 	return a.nameServers(c.Param("unit"))
 }
 
-func (a *legacyAPI) nameServers(unit string) (httpapi.Reply, error) {
+func (a *API) nameServers(unit string) (httpapi.Reply, error) {
 	if list := a.Settings.NameServers(unit); list != "" {
 		return httpapi.Reply{Raw: []byte(list), ContentType: "text/plain; charset=utf-8"}, nil
 	}

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"cmp"
@@ -30,7 +30,7 @@ const problemHTML = `<!doctype html>
 //	@Success	200	{object}	api.ProblemPage	"the meaning, and what to do"
 //	@Failure	404	{object}	api.Problem	"no-such-endpoint"
 //	@Router	/problems/{code} [get]
-func (a *legacyAPI) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
 	name, l := c.Param("code"), c.Language()
 	all := a.Problems()
 	i := slices.IndexFunc(all, func(p api.Problem) bool { return p.Code == name })
@@ -62,7 +62,7 @@ func (a *legacyAPI) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	object	"the description"
 //	@x-role	"none"
 //	@Router	/swagger/doc.json [get]
-func (a *legacyAPI) swaggerHandler() httpapi.Handler {
+func (a *API) swaggerHandler() httpapi.Handler {
 	swagger := openapi.SwaggerHandler(a.BasePath)
 	return func(c *httpapi.Call) (httpapi.Reply, error) { return c.Delegate(swagger) }
 }

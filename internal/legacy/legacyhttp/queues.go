@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"net/http"
@@ -26,7 +26,7 @@ import (
 //	@Success	201	{object}	api.TopicPartSet	"the topic is new on the broker"
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [put]
-func (a *legacyAPI) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 	topic := c.Param("topic")
 	if !convert.IsTopicName(topic) {
 		c.Query.Reject("topic", "out-of-range", "is not a valid topic name")

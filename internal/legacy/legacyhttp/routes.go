@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"github.com/go-chi/chi/v5"
@@ -8,7 +8,7 @@ import (
 )
 
 // Routes adds the deprecated operations.
-func (a *legacyAPI) Routes(r chi.Router) {
+func (a *API) Routes(r chi.Router) {
 	r.Use(httpapi.Deprecated)
 	const v1 = httpapi.Prefix
 	const broker = v1 + "/brokers/{brokerName}"

@@ -1,4 +1,4 @@
-package handlers
+package legacyhttp
 
 import (
 	"encoding/hex"
@@ -30,7 +30,7 @@ import (
 //	@Success	200	{object}	api.StaleList	"each topic on each broker, with the reason"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/stale-topics [get]
-func (a *legacyAPI) listStale(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) listStale(c *httpapi.Call) (httpapi.Reply, error) {
 	all := a.selectStale(c, c.Snap, time.Now())
 	items, pg := httpapi.PageOfSize(c, all, staleKey, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
 	out := api.StaleList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: items}
@@ -57,7 +57,7 @@ func (a *legacyAPI) listStale(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."	default(true)
 //	@Success	200	{object}	api.StaleDeleted	"what was or would be deleted"
 //	@Router	/api/v1/stale-topics [delete]
-func (a *legacyAPI) deleteStale(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) deleteStale(c *httpapi.Call) (httpapi.Reply, error) {
 	c.DryRun = c.DryRun || !c.Query.Has("dryRun")
 	topics := slices.DeleteFunc(a.selectStale(c, c.Snap, c.Began), func(t api.StaleTopic) bool { return !t.Removable })
 	if err := c.Query.Err(); err != nil {
@@ -72,7 +72,7 @@ func (a *legacyAPI) deleteStale(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // selectStale returns the stale topics that the query selects.
-func (a *legacyAPI) selectStale(c *httpapi.Call, s *registry.Snapshot, now time.Time) []api.StaleTopic {
+func (a *API) selectStale(c *httpapi.Call, s *registry.Snapshot, now time.Time) []api.StaleTopic {
 	olderThan := c.Query.Duration("olderThan", 0, 365*24*time.Hour)
 	return slices.DeleteFunc(legacy.StaleTopics(a.Registry, s, now), func(t api.StaleTopic) bool {
 		return now.Sub(t.SinceAt.Time) < olderThan || !allows(&c.Query, "reason", t.Reason) ||
@@ -86,7 +86,7 @@ func staleKey(t api.StaleTopic) string {
 }
 
 // staleVersion is the version of exactly the topics that deleteStale selects.
-func (a *legacyAPI) staleVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+func (a *API) staleVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	return httpapi.Version{Digest: versionOfStale(c, a.selectStale(c, s, c.Began))}
 }
 
