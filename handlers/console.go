@@ -37,11 +37,6 @@ type consoleRouter interface {
 
 // mountConsole adds the operations of the console, if there is one.
 func (h *Handler) mountConsole() {
-	if source, ok := h.deps.Console.(consoleSource); ok {
-		own := &consoleAPI{Source: source, Overview: h.deps.Overview}
-		h.mounts = append(h.mounts, func(r chi.Router) { own.Routes(r, revealsTopics, topicVersion) })
-		return
-	}
 	if console, ok := h.deps.Console.(consoleRouter); ok {
 		h.mounts = append(h.mounts, func(r chi.Router) { console.Routes(r, revealsTopics, topicVersion) })
 	}

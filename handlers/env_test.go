@@ -23,6 +23,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/console/consolehttp"
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
@@ -86,6 +87,12 @@ func complete(t testing.TB, d *Deps) {
 		wg.Go(func() { w.Run(ctx) })
 		t.Cleanup(func() { cancel(); wg.Wait() })
 		d.Overview = w
+	}
+	if source, ok := d.Console.(consolehttp.Source); ok {
+		d.Console = struct {
+			Console
+			*consolehttp.API
+		}{Console: d.Console, API: &consolehttp.API{Source: source, Overview: d.Overview}}
 	}
 	if d.MaxWatchers == 0 {
 		d.MaxWatchers = 2000

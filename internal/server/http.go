@@ -22,6 +22,7 @@ import (
 	"fingerpost/handlers"
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/console/consolehttp"
 	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 	"fingerpost/static"
@@ -226,7 +227,10 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 		Legacy:      n.legacyHTTP(cfg),
 	}
 	if n.console != nil {
-		d.Console = n.console
+		d.Console = struct {
+			handlers.Console
+			*consolehttp.API
+		}{Console: n.console, API: &consolehttp.API{Source: n.console, Overview: n.overview}}
 	}
 	if n.drainer != nil {
 		d.Drain = n.drainer

@@ -46,7 +46,7 @@ func run(ctx context.Context, root, dir string) error {
 }
 
 // annotated are the directories with swag comments. The first has the general information.
-var annotated = []string{"handlers", "api", "internal/legacy/legacyhttp"}
+var annotated = []string{"handlers", "api", "internal/console/consolehttp", "internal/legacy/legacyhttp"}
 
 // extraTypes are types of package api that no handler's comment names, such as the messages of the
 // websocket.

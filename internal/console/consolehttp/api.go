@@ -1,4 +1,6 @@
-package handlers
+// Package consolehttp has the operations that a console adds to the REST API: consumer groups, traffic, and topics on
+// brokers.
+package consolehttp
 
 import (
 	"context"
@@ -15,9 +17,9 @@ import (
 	"fingerpost/registry"
 )
 
-// consoleSource asks brokers: see package console. The lists are sorted by name. left has the offline brokers by
+// Source asks brokers: see package console. The lists are sorted by name. left has the offline brokers by
 // topic, whose part is missing from sums.
-type consoleSource interface {
+type Source interface {
 	// Wait waits until the brokers have been asked once, for some seconds at most.
 	Wait(ctx context.Context)
 	Groups(ctx context.Context, left map[string][]string) []api.ConsumerGroup
@@ -32,16 +34,16 @@ type consoleSource interface {
 	ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error)
 }
 
-// consoleAPI is the console's part of the REST API.
-type consoleAPI struct {
-	Source consoleSource
+// API is the console's part of the REST API.
+type API struct {
+	Source Source
 	// Overview knows the offline brokers.
 	Overview *overview.Watcher
 }
 
 // Routes adds the operations. revealsTopics guards reads that list topics, and topicVersion is the target of
 // If-Match.
-func (a *consoleAPI) Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc) {
+func (a *API) Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc) {
 	const v1 = httpapi.Prefix
 
 	viewer := r.With(httpapi.Require(auth.Viewer))
@@ -58,7 +60,7 @@ func (a *consoleAPI) Routes(r chi.Router, revealsTopics func(httpapi.Handler) ht
 
 // afterFirstPoll delays a read until the console has polled the brokers once. The request holds no slot
 // while it waits.
-func (a *consoleAPI) afterFirstPoll(read httpapi.Handler) httpapi.Handler {
+func (a *API) afterFirstPoll(read httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		ctx, cancel := c.UntilClose()
 		defer cancel()

@@ -1,4 +1,4 @@
-package handlers
+package consolehttp
 
 import (
 	"errors"
@@ -33,7 +33,7 @@ import (
 //	@Failure	409	{object}	api.Problem	"conflict"
 //	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [put]
-func (a *consoleAPI) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
 	if !convert.IsTopicName(name) {
 		return httpapi.Reply{}, malformedTopic()
@@ -58,7 +58,7 @@ func (a *consoleAPI) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
 //	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]
-func (a *consoleAPI) deleteTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) deleteTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
 	// Brokers create pop retry topics with the name %RETRY%GROUP+TOPIC.
 	isPopRetry := strings.HasPrefix(name, convert.RetryPrefix) && convert.IsTopicName(strings.Replace(name, "+", "_", 1))
@@ -73,7 +73,7 @@ func malformedTopic() error {
 }
 
 // changeOnBrokers completes a request from the query and the overview, and runs it.
-func (a *consoleAPI) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Reply, error) {
+func (a *API) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Reply, error) {
 	ctx, cancel := c.UntilClose()
 	defer cancel()
 	mustBeAbsent := c.MustBeAbsent()

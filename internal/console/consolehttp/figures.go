@@ -1,4 +1,4 @@
-package handlers
+package consolehttp
 
 import (
 	"cmp"
@@ -31,7 +31,7 @@ func matching[T any](c *httpapi.Call, all []T, name func(T) string) []T {
 //	@Success	200	{object}	api.ConsumerGroupList	"the groups"
 //	@x-role	"viewer"
 //	@Router	/api/v1/groups [get]
-func (a *consoleAPI) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.ConsumerGroupList
 	name := func(g api.ConsumerGroup) string { return g.Group }
 	groups := matching(c, a.Source.Groups(c.Request.Context(), a.Overview.LeftByTopic()), name)
@@ -53,7 +53,7 @@ func (a *consoleAPI) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) 
 }
 
 // brokerIssues returns the brokers whose master cannot be read, without waiting for them again.
-func (a *consoleAPI) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
+func (a *API) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
 	ctx, cancel := context.WithCancel(c.Request.Context())
 	cancel()
 	for _, b := range a.Source.Brokers(ctx) {
@@ -73,7 +73,7 @@ func (a *consoleAPI) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
 //	@Success	200	{string}	string	"the metrics"
 //	@x-role	"viewer"
 //	@Router	/metrics/brokers [get]
-func (a *consoleAPI) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	var masters []registry.MemberInfo
 	for _, l := range a.Overview.Left() {
 		if l.ID == 0 && !l.Service {
@@ -93,7 +93,7 @@ func (a *consoleAPI) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Failure	404	{object}	api.Problem	"group-not-found"
 //	@x-role	"viewer"
 //	@Router	/api/v1/groups/{group} [get]
-func (a *consoleAPI) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("group")
 	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.LeftByTopic())
 	if ok {
@@ -117,7 +117,7 @@ func (a *consoleAPI) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.TopicTrafficList	"the topics"
 //	@x-role	"viewer"
 //	@Router	/api/v1/traffic/topics [get]
-func (a *consoleAPI) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.TopicTrafficList
 	name := func(t api.TopicTraffic) string { return t.Topic }
 	out.Items, out.Page = httpapi.Page(c, matching(c, a.Source.Topics(c.Request.Context(), a.Overview.LeftByTopic()), name), name)
@@ -132,7 +132,7 @@ func (a *consoleAPI) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.BrokerTrafficList	"the masters"
 //	@x-role	"viewer"
 //	@Router	/api/v1/traffic/brokers [get]
-func (a *consoleAPI) listBrokerTraffic(c *httpapi.Call) (httpapi.Reply, error) {
+func (a *API) listBrokerTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 	all := a.Source.Brokers(c.Request.Context())
 	return httpapi.Reply{Body: api.BrokerTrafficList{Page: c.SinglePage(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
 }

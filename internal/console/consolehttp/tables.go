@@ -1,4 +1,4 @@
-package handlers
+package consolehttp
 
 import (
 	"cmp"
