@@ -15,6 +15,8 @@ type SaveStats struct {
 	Errors atomic.Uint64
 	// LastSuccess is the time of the last successful save in milliseconds since 1970, or 0.
 	LastSuccess atomic.Int64
+	// Failing is whether the last save failed.
+	Failing atomic.Bool
 
 	mu      sync.Mutex
 	count   uint64
@@ -24,6 +26,7 @@ type SaveStats struct {
 
 // Count records the result of a save.
 func (s *SaveStats) Count(err error) {
+	s.Failing.Store(err != nil)
 	if err != nil {
 		s.Errors.Add(1)
 	} else {

@@ -3,7 +3,10 @@ package server
 import (
 	"net/netip"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"fingerpost/config"
+	"fingerpost/handlers"
 	"fingerpost/internal/admission/share"
 	"fingerpost/remoting"
 )
@@ -25,3 +28,25 @@ func accessLists(c *config.Access) remoting.Access {
 }
 
 func prefixes(texts []string) []netip.Prefix { return share.Prefixes(texts) }
+
+// collectDenials exports what the address lists and the guard did not allow.
+func (n *node) collectDenials(to chan<- prometheus.Metric) {
+	stats := &n.remoting.Stats
+	settings := stats.DeniedSettings.Load() // before the sum that contains it
+	unlisted := map[string]uint64{
+		"broker": stats.Denied[remoting.Brokers].Load(),
+		"admin":  stats.Denied[remoting.Admins].Load() - settings,
+		"config": settings,
+	}
+	n.tuning.guardDenials(func(class, reason string, count uint64) {
+		if reason == "unlisted" {
+			count += unlisted[class]
+		}
+		sender := class
+		if class == "config" {
+			sender = remoting.Admins.String()
+		}
+		handlers.Counter(to, "access_denied_total", "Remoting requests that the access rules do not allow.", count,
+			"sender", sender, "class", class, "reason", reason)
+	})
+}

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"context"
 	"net"
 	"strings"
 
@@ -16,22 +15,27 @@ func advertiseAddr(cfg *config.Config) string {
 	return net.JoinHostPort(cmp.Or(host, strings.Trim(cfg.BindAddress, "[]")), port)
 }
 
-// listenAdvertised opens the second remoting port. It returns nil if there is none.
-func (n *node) listenAdvertised(ctx context.Context, cfg *config.Config) (ln net.Listener, err error) {
-	if cfg.Advertise.Listen != "" && !n.mirrors() {
-		ln, err = listen(ctx, advertiseAddr(cfg), "advertise.listen")
+// openAdvertisedPort opens the second remoting port, if there is one.
+func (n *node) openAdvertisedPort() (err error) {
+	if cfg := n.store.Current(); cfg.Advertise.Listen != "" {
+		n.advertisedPort, err = listen(n.ctx, advertiseAddr(cfg), "advertise.listen")
 	}
-	if ln != nil {
-		n.advertisedAt = bound(advertiseAddr(cfg), ln)
-	}
-	return ln, err
+	return err
 }
 
-// warnOfAdvertise logs a combination of the advertise settings that has no effect, now and
-// whenever the rules change.
-func (n *node) warnOfAdvertise() {
+// advertisedAt returns the address of the second remoting port, or "".
+func (n *node) advertisedAt() string {
+	if n.advertisedPort == nil {
+		return ""
+	}
+	return bound(advertiseAddr(n.store.Current()), n.advertisedPort)
+}
+
+// warnOfAdvertise logs the warning about the advertise settings, if there is one, now and whenever
+// the rules change.
+func (n *node) warnOfAdvertise(warningFor func(*config.Config) string) {
 	warn := func(cfg *config.Config) {
-		if warning := advertiseWarning(cfg, n.mirrors()); warning != "" {
+		if warning := warningFor(cfg); warning != "" {
 			n.log.Warn(warning)
 		}
 	}
@@ -43,12 +47,14 @@ func (n *node) warnOfAdvertise() {
 	})
 }
 
-func advertiseWarning(cfg *config.Config, mirrors bool) string {
-	hasRules := cfg.AdvertiseAddresses != ""
-	hasCallers := cfg.Advertise.Listen != "" || len(cfg.Advertise.Clients) > 0
+func hasAdvertiseCallers(cfg *config.Config) bool {
+	return cfg.Advertise.Listen != "" || len(cfg.Advertise.Clients) > 0
+}
+
+// advertiseWarning describes a combination of the advertise settings that has no effect, or returns "".
+func advertiseWarning(cfg *config.Config) string {
+	hasRules, hasCallers := cfg.AdvertiseAddresses != "", hasAdvertiseCallers(cfg)
 	switch {
-	case mirrors && (hasRules || hasCallers):
-		return "the advertise settings have no effect in a console, which serves no clients and connects to registered addresses"
 	case hasRules && !hasCallers:
 		return "advertise.addresses applies only to REST requests with advertised=true: for RocketMQ clients, set advertise.listen or advertise.clients"
 	case hasCallers && !hasRules:

@@ -138,9 +138,9 @@ func TestConsoleIgnoresAdvertisedAddresses(t *testing.T) {
 	// The console could not start if it opened this port.
 	flags := map[string]string{"http.listen": "127.0.0.1:0", "advertise.listen": s.remoting}
 	dir, log, ended := t.TempDir(), nstest.NewOutput(), make(chan error, 1)
-	options := Options{Settings: config.Source{Flags: flags, Home: dir, State: dir}, Log: log, Console: true, Mirror: []string{s.remoting}}
+	options := Options{Settings: config.Source{Flags: flags, Home: dir, State: dir}, Log: log}
 	ctx, cancel := context.WithCancel(t.Context())
-	go func() { ended <- Run(ctx, options) }()
+	go func() { ended <- RunConsole(ctx, options, []string{s.remoting}) }()
 	defer func() {
 		cancel()
 		s.must(<-ended)
@@ -165,7 +165,7 @@ func TestAdvertiseWarning(t *testing.T) {
 	} {
 		cfg := config.Config{Advertise: c.callers}
 		cfg.AdvertiseAddresses = c.rules
-		if got := advertiseWarning(&cfg, false); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := advertiseWarning(&cfg); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}

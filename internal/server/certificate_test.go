@@ -106,7 +106,7 @@ func TestAuthoritiesOfOtherServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		trust := filepath.Join(t.TempDir(), "trust")
 		newPair(t, trust, "", "old")
-		n := &node{log: slog.New(slog.DiscardHandler)}
+		n := &node{tuning: defaultTuning(), log: slog.New(slog.DiscardHandler)}
 		conf, err := n.clientTLS(&config.Config{TLS: config.TLS{TrustCertPath: trust}}, "on")
 		if err != nil {
 			t.Fatal(err)

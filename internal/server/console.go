@@ -1,52 +1,196 @@
 package server
 
 import (
+	"cmp"
+	"context"
 	"errors"
+	"path/filepath"
+	"strings"
+	"time"
 
 	"fingerpost/config"
+	"fingerpost/handlers"
 	"fingerpost/internal/console"
 	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/console/consolehttp"
 	"fingerpost/internal/console/mirror"
 	"fingerpost/internal/nsclient"
+	"fingerpost/internal/peers"
+	"fingerpost/registry"
 )
 
-// startConsole starts what asks brokers for their traffic, and mirrors other name servers if there
-// are any in the options.
-func (n *node) startConsole(cfg *config.Config) error {
-	servers, err1 := n.clientTLS(cfg, cfg.PeersTLS)
-	brokerTLS, err2 := n.clientTLS(cfg, cfg.Console.TLS)
-	key, err3 := openKey("console.keyFile", cfg.Console.KeyFile, n.log)
-	adminKey, err4 := openKey("console.adminKeyFile", cfg.Console.AdminKeyFile, n.log)
-	if err := errors.Join(err1, err2, err3, err4); err != nil {
-		return err
+const (
+	// consoleGCPercent is the garbage collection target of a console, which serves no brokers and is to stay
+	// small beside other programs.
+	consoleGCPercent = 15
+	// mirrorInterval is how often a mirror is compared with the name servers, which reads all their
+	// routes.
+	mirrorInterval = 5 * time.Minute
+	// mirrorRecheck is how long a name server must differ from a mirror, which reads topics every
+	// 30 s.
+	mirrorRecheck = 45 * time.Second
+	// mirrorTimeout is how long one name server may delay what the others answer.
+	mirrorTimeout = 3 * time.Second
+)
+
+// RunConsole starts a console and serves until ctx ends. It mirrors the brokers and topics of other name
+// servers, has none of its own, and does not listen on the remoting port.
+func RunConsole(ctx context.Context, o Options, nameServers []string) error {
+	return run(ctx, o, consoleGCPercent, func(n *node) error {
+		return (&consoleNode{node: n, nameServers: nameServers}).start()
+	})
+}
+
+// consoleNode is a node whose registry is a mirror.
+type consoleNode struct {
+	*node
+	nameServers []string
+	mirror      *mirror.Mirror
+}
+
+// start assembles a console.
+func (n *consoleNode) start() error {
+	n.warnOfAdvertise(advertiseInConsole)
+	return inOrder(
+		n.openMirror,
+		n.newRemoting, // never served: it has the client certificate, and metrics that dashboards expect
+		n.applyLegacy,
+		n.restoreDay,
+		n.openHTTPPort,
+		n.serveAddressList,
+		n.compareWithNameServers,
+		n.followNameServers,
+		n.serveHTTP,
+		n.keepSaving,
+		n.announceConsole,
+	)
+}
+
+func advertiseInConsole(cfg *config.Config) string {
+	if cfg.AdvertiseAddresses == "" && !hasAdvertiseCallers(cfg) {
+		return ""
 	}
-	maxFrame := cfg.Remoting.FrameMaxLength
-	toBrokers := nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame}
-	o := console.Options{
-		Registry: n.registry, ExporterNames: cfg.Console.Metrics == "exporter",
-		Server:          nsclient.Options{TLS: servers, MaxFrame: maxFrame},
-		Broker:          brokers.Options{Options: toBrokers, CurrentKey: key, SignTo: prefixes(cfg.Console.SignTo)},
-		CurrentAdminKey: adminKey,
-		Log:             n.log.With("face", "console"),
-		Servers: func() []string {
-			if n.mirrors() {
-				return n.opts.Mirror
-			}
-			return append([]string{RemotingAddr(n.store.Current())}, cfg.Peers...)
-		},
-	}
-	if n.mirrors() {
-		client := o.Server
-		client.Timeout = mirrorTimeout
-		n.mirror = mirror.New(mirror.Options{Registry: n.registry, Addrs: n.opts.Mirror, Client: client, Log: n.log.With("face", "mirror")})
-		n.startTask("mirroring name servers", n.mirror.Run)
-		o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
-	}
-	n.console = console.New(o)
-	n.startTask("asking brokers", n.console.Run)
+	return "the advertise settings have no effect in a console, which serves no clients and connects to registered addresses"
+}
+
+// openMirror creates the registry, which is empty at first.
+func (n *consoleNode) openMirror() error {
+	n.newRegistry(registry.Options{})
+	n.overview.Mirrors = true
+	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Mirrored = true })
 	return nil
 }
 
-// mirrors reports whether the server shows the registry of other name servers, instead of serving
-// brokers and clients.
-func (n *node) mirrors() bool { return len(n.opts.Mirror) > 0 }
+// restoreDay uses a directory of its own, because what a console remembers is not of this machine's brokers.
+func (n *consoleNode) restoreDay() error {
+	dir := filepath.Join(n.store.Current().DataDir, "console")
+	err := n.lockDataDir(dir, false)
+	n.restore(dir, false)
+	return err
+}
+
+func (n *consoleNode) compareWithNameServers() error {
+	n.followRegistry(nil)
+	o := n.tuning.peers
+	o.Addrs, o.Mirror = n.nameServers, true
+	o.Interval, o.Recheck = cmp.Or(o.Interval, mirrorInterval), mirrorRecheck
+	return n.watchPeers(o)
+}
+
+// followNameServers starts the mirror and the requests to its brokers.
+func (n *consoleNode) followNameServers() error {
+	o, err := n.consoleOptions()
+	if err != nil {
+		return err
+	}
+	client := o.Server
+	client.Timeout = mirrorTimeout
+	n.mirror = mirror.New(mirror.Options{Registry: n.registry, Addrs: n.nameServers, Client: client, Log: n.log.With("face", "mirror")})
+	n.startTask("mirroring name servers", n.mirror.Run)
+	o.Servers = func() []string { return n.nameServers }
+	o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
+	n.askBrokers(o)
+
+	n.caughtUp = n.mirror.Ready
+	n.overview.SetMirror(n.mirror)
+	for i, addr := range n.nameServers {
+		n.startTask("following "+addr, func(ctx context.Context) { n.compareOnChange(ctx, i) })
+	}
+	return nil
+}
+
+// compareOnChange compares a mirrored name server as soon as it stops answering or is back, until ctx
+// ends.
+func (n *consoleNode) compareOnChange(ctx context.Context, index int) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	last := peers.Unknown
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		server := n.mirror.NameServers()[index]
+		if last != peers.Unknown && server.State != last {
+			_ = n.peers.Check(ctx, server.Address) // fails only when ctx ends
+		}
+		last = server.State
+	}
+}
+
+func (n *consoleNode) announceConsole() error {
+	n.announce("mirrored", strings.Join(n.nameServers, ";"))
+	n.notifyReady("serving")
+	return nil
+}
+
+// embedConsole makes a name server ask its own brokers for their traffic, if the options say so.
+func (n *node) embedConsole() error {
+	if !n.opts.Console {
+		return nil
+	}
+	o, err := n.consoleOptions()
+	if err != nil {
+		return err
+	}
+	o.Servers = func() []string {
+		cfg := n.store.Current()
+		return append([]string{RemotingAddr(cfg)}, cfg.Peers...)
+	}
+	n.askBrokers(o)
+	return nil
+}
+
+// consoleOptions returns the options that follow from the settings.
+func (n *node) consoleOptions() (console.Options, error) {
+	cfg := n.store.Current()
+	serverTLS, err1 := n.clientTLS(cfg, cfg.PeersTLS)
+	brokerTLS, err2 := n.clientTLS(cfg, cfg.Console.TLS)
+	key, err3 := brokers.OpenKeyFile("console.keyFile", cfg.Console.KeyFile, n.log)
+	adminKey, err4 := brokers.OpenKeyFile("console.adminKeyFile", cfg.Console.AdminKeyFile, n.log)
+	maxFrame := cfg.Remoting.FrameMaxLength
+	return console.Options{
+		Registry:      n.registry,
+		ExporterNames: cfg.Console.Metrics == "exporter",
+		Server:        nsclient.Options{TLS: serverTLS, MaxFrame: maxFrame},
+		Broker: brokers.Options{
+			Options:    nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame},
+			CurrentKey: key,
+			SignTo:     prefixes(cfg.Console.SignTo),
+		},
+		CurrentAdminKey: adminKey,
+		Log:             n.log.With("face", "console"),
+	}, errors.Join(err1, err2, err3, err4)
+}
+
+// askBrokers starts the requests to brokers, and adds their figures and operations to the REST API.
+func (n *node) askBrokers(o console.Options) {
+	c := console.New(o)
+	n.startTask("asking brokers", c.Run)
+	withRoutes := struct {
+		*console.Console
+		*consolehttp.API
+	}{Console: c, API: &consolehttp.API{Source: c, Overview: n.overview}}
+	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Console = withRoutes })
+}

@@ -1,8 +1,6 @@
 package server
 
 import (
-	"cmp"
-	"context"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -12,7 +10,6 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 
 	"fingerpost/config"
-	"fingerpost/internal/legacy"
 )
 
 // ownAddrs returns the addresses of this server, the one for clients first: the one in the
@@ -38,14 +35,14 @@ func (n *node) nameServersFor(unit string) string {
 	if len(own)+len(cfg.Peers) == 0 { // peers may name this server, in a way that only their list knows
 		own = []string{addresses(cfg, "", "").Remote}
 	}
-	if ofUnit := legacy.UnitAddresses(cfg.Legacy.NSAddrUnits, unit); len(ofUnit) > 0 {
-		list = ofUnit
+	replaced := false
+	if otherList := n.tuning.otherList; otherList != nil {
+		if other, local, ok := otherList(unit); ok {
+			list, own, replaced = other, append(own, local...), true
+		}
 	}
 	isOwn := func(addr string) bool { return slices.Contains(own, addr) }
-	if len(list) == 0 && n.nsaddrDNS != nil {
-		all, local := n.nsaddrDNS.Addresses()
-		list, own = all, append(own, local...)
-	} else if len(list) == 0 {
+	if len(list) == 0 && !replaced {
 		if list = cfg.Peers; len(own) > 0 && !slices.ContainsFunc(list, isOwn) {
 			list = append([]string{own[0]}, list...)
 		}
@@ -57,26 +54,15 @@ func (n *node) nameServersFor(unit string) string {
 	return strings.Join(list, ";")
 }
 
-// mainPortList returns the source of the list that is served at http.listen, or nil if there is none.
-func (n *node) mainPortList(cfg *config.Config) func(unit string) string {
-	if !cfg.Legacy.NSAddrEnabled {
-		return nil
-	}
-	return n.nameServersFor
-}
-
-// listenDiscovery serves the addresses of the name servers, without authentication, to brokers and
+// serveAddressList serves the addresses of the name servers, without authentication, to brokers and
 // clients that are configured with a domain. They ask every two minutes, and after an empty or
 // failed response they keep the addresses that they have.
-func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
-	if served := cfg.Legacy.NSAddrEnabled || cfg.HTTP.NSAddrListen != ""; served && cfg.Legacy.NSAddrDNS != "" {
-		n.nsaddrDNS = legacy.NewDNSList(cfg.Legacy.NSAddrDNS, n.log)
-		n.startTask("the lookup of name servers", n.nsaddrDNS.Run)
-	}
+func (n *node) serveAddressList() error {
+	cfg := n.store.Current()
 	if cfg.HTTP.NSAddrListen == "" {
 		return nil
 	}
-	ln, err := listen(ctx, cfg.HTTP.NSAddrListen, "http.nsaddr.listen")
+	ln, err := listen(n.ctx, cfg.HTTP.NSAddrListen, "http.nsaddr.listen")
 	if err != nil {
 		return err
 	}
@@ -85,7 +71,7 @@ func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
 	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, r *http.Request) { // nsaddr, or nsaddr-UNIT
 		_, unit, _ := strings.Cut(chi.URLParam(r, "list"), "-")
 		list := n.nameServersFor(unit)
-		if list == "" && (cfg.Legacy.Forms || n.nsaddrDNS != nil) {
+		if list == "" && n.tuning.refuseEmptyList {
 			w.Header().Set("Retry-After", "10")
 			http.Error(w, "no name server address is known", http.StatusServiceUnavailable)
 			return
@@ -95,8 +81,7 @@ func (n *node) listenDiscovery(ctx context.Context, cfg *config.Config) error {
 		_, _ = w.Write([]byte(list)) // some clients take a line break for a part of the last address
 	})
 	s := n.httpServer("nsaddr")
-	timeout := cmp.Or(cfg.Legacy.BodyTimeout, headerTimeout)
-	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, timeout, timeout
+	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, n.tuning.listTimeout, n.tuning.listTimeout
 	n.startService("the name server list", func() error { return s.Serve(n.httpConns.Listen(ln)) }, s.Shutdown)
 	n.log.Info("serving the list of name servers", "addr", bound(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
 	return nil

@@ -26,7 +26,7 @@ func TestStopWithADiskThatHangs(t *testing.T) {
 	cfg := config.Default("", "")
 	cfg.DataDir, cfg.WarmRestart = dir, true
 	reg := registry.New(registry.Options{})
-	w := newWarmRestart(&cfg, reg, overview.New(reg), new(saveStatus), slog.New(slog.NewTextHandler(log, nil)))
+	w := newWarmRestart(warmOptionsOf(&cfg), reg, overview.New(reg), new(saveStatus), slog.New(slog.NewTextHandler(log, nil)))
 	register(t, reg, "broker-a", 0)
 	file := filepath.Join(dir, "registry.snapshot")
 	if err := syscall.Mkfifo(file, 0o600); err != nil {

@@ -15,25 +15,21 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"strings"
-	"time"
 
 	"fingerpost/api"
 	"fingerpost/config"
 	"fingerpost/handlers"
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/console/consolehttp"
 	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 	"fingerpost/static"
 	"fingerpost/web"
 )
 
-// Limits of HTTP connections. Those of request bodies are in package handlers.
+// Limits of HTTP connections. Those of requests are in package httpapi.
 const (
 	maxHeaderBytes = 16 << 10
-	headerTimeout  = 5 * time.Second
-	idleTimeout    = 120 * time.Second
 	// http2Memory is what an HTTP/2 connection needs that reads none of its responses.
 	http2Memory = 320 << 10
 )
@@ -58,27 +54,39 @@ type httpService struct {
 	url     string // for a browser on this machine
 }
 
-// listenHTTP opens the HTTP port. It returns nil if the settings switch HTTP off, or if they
-// would open it to the network without authentication: that is logged as an error, and the
-// remoting port works without it.
-func (n *node) listenHTTP(ctx context.Context, cfg *config.Config) (net.Listener, error) {
-	if cfg.HTTP.Listen == "" {
+// openHTTPPort opens the HTTP port, unless the settings switch HTTP off, or would open it to the network
+// without authentication: that is logged as an error, and the remoting port works without it.
+func (n *node) openHTTPPort() (err error) {
+	cfg := n.store.Current()
+	n.httpConns = newHTTPConns(cfg)
+	switch {
+	case cfg.HTTP.Listen == "":
 		n.log.Info("HTTP is off", "setting", "http.listen")
-		return nil, nil
-	}
-	if openToNetwork(cfg) {
+	case openToNetwork(cfg):
 		n.log.Error("HTTP is not served: it would be open to the network without authentication; set auth.tokensFile or auth.usersFile, or choose the role of anonymous requests with auth.anonymousRole",
 			"listen", cfg.HTTP.Listen)
-		return nil, nil
+	default:
+		n.httpPort, err = listen(n.ctx, cfg.HTTP.Listen, "http.listen")
 	}
-	return listen(ctx, cfg.HTTP.Listen, "http.listen")
+	return err
+}
+
+// serveHTTP serves the HTTP port, if it is open.
+func (n *node) serveHTTP() (err error) {
+	if n.httpPort == nil {
+		return nil
+	}
+	if n.http, err = n.newHTTP(n.store.Current(), n.httpPort); err != nil {
+		return err
+	}
+	n.startService("HTTP", n.http.serve, n.http.shutdown)
+	return nil
 }
 
 // httpServer returns a server without a handler, for connections of n.httpConns.
 func (n *node) httpServer(listener string) *http.Server {
-	old := &n.store.Current().Legacy
 	return &http.Server{
-		ReadHeaderTimeout: cmp.Or(old.HeaderTimeout, headerTimeout), IdleTimeout: cmp.Or(old.HTTPIdleTimeout, idleTimeout),
+		ReadHeaderTimeout: n.tuning.headerTimeout, IdleTimeout: n.tuning.idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
 		// The defaults allow a connection 250 requests at a time, and megabytes of memory before
 		// anything is known about the caller.
@@ -95,10 +103,10 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	w := &httpService{ln: n.httpConns.Listen(ln), addr: real.HTTP.Listen, url: cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&real)), server: n.httpServer("rest")}
 	if cfg.HTTP.CertFile != "" {
 		base := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
-		if cfg.Legacy.ClientCAFile != "" {
+		if n.tuning.clientCAFile != "" {
 			base.ClientAuth = tls.VerifyClientCertIfGiven
 		}
-		c, err := newCertificate("rest", n.log, base, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, cfg.Legacy.ClientCAFile)
+		c, err := newCertificate("rest", n.log, base, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, n.tuning.clientCAFile)
 		if err != nil {
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
@@ -112,14 +120,12 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 		return nil, err
 	}
 	dashboard := web.NewDashboard(static.FS, lang.Files)
-	o := web.FeedOptions{
-		Registry: n.registry, Version: n.opts.Version.Version, Assets: dashboard.Version(), Log: n.log.With("face", "dashboard"),
-		Behind:       n.peers.Behind,
-		Origins:      originPatterns(cfg.HTTP.ExternalURL),
-		Authenticate: func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) },
-
-		RequireSubscribe: cfg.Legacy.Forms, LegacyForms: cfg.Legacy.Forms,
-	}
+	o := n.tuning.feed
+	o.Registry, o.Behind = n.registry, n.peers.Behind
+	o.Version, o.Assets = n.opts.Version.Version, dashboard.Version()
+	o.Log = n.log.With("face", "dashboard")
+	o.Origins = originPatterns(cfg.HTTP.ExternalURL)
+	o.Authenticate = func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) }
 	d := n.deps(cfg, keeper)
 	o.Registerer = d.Registerer
 	w.feed = web.NewFeed(o)
@@ -188,7 +194,7 @@ func loopback(listen string) bool {
 // administrators; if that fails, the server starts without one.
 func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
 	o := auth.Options{
-		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: cfg.Legacy.CertRolesFile,
+		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: n.tuning.certRolesFile,
 		AdminTokenFile: AdminTokenFile(cfg), Log: n.log.With("face", "rest"),
 	}
 	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && loopback(cfg.HTTP.Listen) && !hasCredentials(cfg) {
@@ -211,7 +217,6 @@ func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
 func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Deps {
 	h := cfg.HTTP
 	metrics, scrape := n.metrics()
-	metrics.MustRegister(handlers.Collector(n.collectDenials), handlers.Collector(n.collectRegistrationSizes))
 	d := handlers.Deps{
 		Registry: n.registry, Auth: keeper, AdminTokenFile: AdminTokenFile(cfg), Settings: n.store, Log: n.log,
 		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.checks(), Overview: n.overview, Peers: n.peers,
@@ -223,14 +228,9 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 		MaxWatchers: h.MaxWatchers,
 		Version:     n.opts.Version,
 		Environment: func() string { return n.store.Current().ProductEnvName },
-		Mirrored:    n.mirrors(),
-		Legacy:      n.legacyHTTP(cfg),
 	}
-	if n.console != nil {
-		d.Console = struct {
-			handlers.Console
-			*consolehttp.API
-		}{Console: n.console, API: &consolehttp.API{Source: n.console, Overview: n.overview}}
+	for _, extend := range n.extendAPI {
+		extend(&d)
 	}
 	if n.drainer != nil {
 		d.Drain = n.drainer

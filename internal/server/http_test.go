@@ -30,7 +30,7 @@ func TestNameServers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n := &node{store: store, log: slog.New(slog.DiscardHandler)}
+		n := &node{tuning: defaultTuning(), store: store, log: slog.New(slog.DiscardHandler)}
 		if got := n.nameServers(); got != c.want {
 			t.Errorf("%s, %v: %q", c.bind, c.peers, got)
 		}

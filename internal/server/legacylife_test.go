@@ -6,12 +6,14 @@ import (
 	"log/slog"
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"fingerpost/config"
+	"fingerpost/handlers"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
@@ -25,8 +27,12 @@ func nodeWith(t *testing.T, flags map[string]string) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &node{store: store, registry: registry.New(registry.Options{}), log: slog.New(slog.DiscardHandler)}
+	n := &node{tuning: defaultTuning(), store: store, registry: registry.New(registry.Options{}), log: slog.New(slog.DiscardHandler)}
 	n.sweeper = &sweeper{registry: n.registry, log: n.log, began: time.Now(), interval: func() time.Duration { return 5 * time.Second }}
+	if err := inOrder(n.newRemoting, n.applyLegacy); err != nil {
+		t.Fatal(err)
+	}
+	n.sweeper.before = n.tuning.beforeSweep
 	return n
 }
 
@@ -48,7 +54,7 @@ func TestMassExpiry(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := nodeWith(t, x.flags)
-			n.watchMassExpiry()
+			check := n.moreChecks[slices.IndexFunc(n.moreChecks, func(c handlers.Check) bool { return c.Name == "mass-expiry" })].Run
 			go n.sweeper.run(t.Context())
 			for id := range int64(6) {
 				register(t, n.registry, "a", id)
@@ -56,7 +62,7 @@ func TestMassExpiry(t *testing.T) {
 			}
 			time.Sleep(3 * time.Minute)
 			l := n.registry.Snapshot().Member("a", 0)
-			alarm, held := n.massExpiry.Check() != nil, l != nil && l.Suspect(time.Now())
+			alarm, held := check() != nil, l != nil && l.Suspect(time.Now())
 			if alarm != x.alarm || held != x.held {
 				t.Fatalf("%s: alarm %v, held %v", name, alarm, held)
 			}
@@ -67,7 +73,7 @@ func TestMassExpiry(t *testing.T) {
 				register(t, n.registry, "a", id)
 			}
 			time.Sleep(10 * time.Second)
-			if err := n.massExpiry.Check(); err != nil || n.registry.Snapshot().Member("a", 5) != nil {
+			if err := check(); err != nil || n.registry.Snapshot().Member("a", 5) != nil {
 				t.Errorf("%s: it does not end: %v", name, err)
 			}
 		})
@@ -90,8 +96,8 @@ func TestShutdownTimeout(t *testing.T) {
 
 func TestWarmRestartInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := restoreFrom(t, nil, config.Legacy{})
-		go w.run(t.Context(), nodeWith(t, map[string]string{"warmRestart.interval": "1m"}).store.Current)
+		w := restoreFrom(t, nil, config.Legacy{WarmRestartInterval: time.Minute})
+		go w.run(t.Context())
 		for _, want := range []bool{false, true} {
 			time.Sleep(40 * time.Second)
 			if saved := len(contentOf(t, w.file.Path())) > 0; saved != want {

@@ -134,8 +134,8 @@ func TestConfiguredTimeoutsInSimulatedTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{store: store, log: slog.New(slog.DiscardHandler), registry: registry.New(registry.Options{})}
-		if err := n.newRemoting(store.Current()); err != nil {
+		n := &node{tuning: defaultTuning(), store: store, log: slog.New(slog.DiscardHandler), registry: registry.New(registry.Options{})}
+		if err := inOrder(n.newRemoting, n.applyLegacy); err != nil {
 			t.Fatal(err)
 		}
 		remotingPort, httpPort, web := nstest.NewPipes(), nstest.NewPipes(), n.httpServer("rest")

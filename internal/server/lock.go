@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -57,26 +56,22 @@ func inUse(path, setting string) error {
 	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s", path, owner, setting, row.Flag(), other)
 }
 
-// lockFiles locks the files that belong to this server alone. The settings' file is locked by the
-// first change, so that servers can share one that none of them changes.
-func (n *node) lockFiles(cfg *config.Config) error {
-	lock := func(path, setting string) error {
-		unlock, err := lockFile(path, setting, n.log)
-		if unlock != nil {
-			n.stopping.add("the use of "+path, func(context.Context) error { return unlock() })
-		}
-		return err
+// lock locks a file until the node stops.
+func (n *node) lock(path, setting string) error {
+	unlock, err := lockFile(path, setting, n.log)
+	if unlock != nil {
+		n.stopping.add("the use of "+path, func(context.Context) error { return unlock() })
 	}
-	var err error
-	if !n.mirrors() {
-		err = lock(cfg.KVConfigPath, "kvConfigPath")
-	}
-	data := lock(filepath.Join(cfg.DataDir, registryFile), "dataDir")
-	n.ownsData = data == nil
-	if cfg.WarmRestart {
-		err = errors.Join(err, data)
-	} else if data != nil {
+	return err
+}
+
+// lockDataDir locks the file for the next start. Unless that is required, the node also runs without it.
+func (n *node) lockDataDir(dir string, required bool) error {
+	err := n.lock(filepath.Join(dir, registryFile), "dataDir")
+	n.ownsData = err == nil
+	if err != nil && !required {
 		n.log.Info("what happens is not kept for the next start: another server uses the same files", "setting", "dataDir")
+		return nil
 	}
 	return err
 }

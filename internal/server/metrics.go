@@ -23,7 +23,8 @@ const faceRemoting = "remoting"
 func (n *node) metrics() (*prometheus.Registry, http.Handler) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), handlers.Collector(n.collect))
-	reg.MustRegister(n.legacyMetrics())
+	reg.MustRegister(handlers.Collector(n.collectDenials))
+	reg.MustRegister(n.collectors...)
 	return reg, promhttp.HandlerFor(reg, promhttp.HandlerOpts{
 		ErrorHandling: promhttp.ContinueOnError, ErrorLog: slog.NewLogLogger(n.log.With("face", "rest").Handler(), slog.LevelError),
 	})

@@ -20,9 +20,10 @@ func probedBrokers(cfg *config.Config, files int) int {
 	return min(maxProbedBrokers, files/4/brokerprobe.ConnectionsPerBroker)
 }
 
-// probeBrokers starts the probes if brokerProbe.timeout is set. A mirror has no brokers of its own.
-func (n *node) probeBrokers(cfg *config.Config) error {
-	if cfg.BrokerProbeTimeout == 0 || n.mirrors() {
+// probeBrokers starts the probes if brokerProbe.timeout is set.
+func (n *node) probeBrokers() error {
+	cfg := n.store.Current()
+	if cfg.BrokerProbeTimeout == 0 {
 		return nil
 	}
 	// A probe contains no secret, and nothing in its response is used.

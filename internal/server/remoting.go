@@ -4,16 +4,15 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"net"
 	"time"
 
-	"fingerpost/config"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"
 )
 
 // newRemoting creates the server of the remoting port.
-func (n *node) newRemoting(cfg *config.Config) error {
+func (n *node) newRemoting() error {
+	cfg := n.store.Current()
 	r := cfg.Remoting
 	connections, _ := connectionLimits(cfg, maxFiles())
 	if r.MaxConnections > 0 {
@@ -34,9 +33,6 @@ func (n *node) newRemoting(cfg *config.Config) error {
 		AdvertiseTo:    prefixes(cfg.Advertise.Clients),
 		Access:         accessLists(&cfg.Access),
 	}
-	if err := n.applyLegacyRemoting(cfg); err != nil {
-		return err
-	}
 	if r.SerializeType == "ROCKETMQ" {
 		n.remoting.HeaderType = wire.BinaryHeader
 	}
@@ -54,17 +50,18 @@ func (n *node) newRemoting(cfg *config.Config) error {
 	return nil
 }
 
-// serveRemoting serves the main port and, unless it is nil, the one of advertise.listen.
-func (n *node) serveRemoting(ln, advertised net.Listener) {
-	main := newGate(ln)
+// serveRemoting serves the main port, and that of advertise.listen if there is one.
+func (n *node) serveRemoting() error {
+	main := newGate(n.remotingPort)
 	n.drainer = &drainer{remoting: n.remoting, gates: gates{main}, settings: n.store.Current, leaving: &n.leaving, log: n.log}
-	if advertised != nil {
-		second := newGate(advertised)
+	if n.advertisedPort != nil {
+		second := newGate(n.advertisedPort)
 		n.drainer.gates = append(n.drainer.gates, second)
 		stoppedWithMain := func(context.Context) error { return nil } // services stop in reverse order
 		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(second) }, stoppedWithMain)
 	}
 	n.startService("remoting", func() error { return n.remoting.Serve(main) }, n.remoting.Shutdown)
+	return nil
 }
 
 // clientAuth is which certificate clients must present, by tls.server.need.client.auth and

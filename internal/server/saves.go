@@ -6,14 +6,18 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
-
-	"fingerpost/internal/legacy"
 )
 
 // saveStatus records whether the saves of a file succeed.
 type saveStatus struct {
-	last  atomic.Pointer[error] // of the last save
-	stats legacy.SaveStats
+	last     atomic.Pointer[error] // of the last save
+	observer saveObserver          // may be nil
+}
+
+// saveObserver is told of the duration of each save, and of each result.
+type saveObserver interface {
+	Observe(took time.Duration)
+	Count(err error)
 }
 
 // do saves, and records and returns the result.
@@ -24,14 +28,18 @@ func (s *saveStatus) do(save func() error) error {
 
 // recordSince is record for a save that began at the given time.
 func (s *saveStatus) recordSince(began time.Time, err error) error {
-	s.stats.Observe(time.Since(began))
+	if s.observer != nil {
+		s.observer.Observe(time.Since(began))
+	}
 	return s.record(err)
 }
 
 // record records and returns the result of a save, or of a step that a save needs.
 func (s *saveStatus) record(err error) error {
 	s.last.Store(&err)
-	s.stats.Count(err)
+	if s.observer != nil {
+		s.observer.Count(err)
+	}
 	return err
 }
 

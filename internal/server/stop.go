@@ -1,35 +1,22 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"time"
 
 	"fingerpost/config"
-	"fingerpost/registry"
 )
 
-const (
-	// saveTimeout is how long the last save of the registry may take.
-	saveTimeout = 5 * time.Second
-	// dismissTimeout is how long a stop waits for moments in which clients have no request in
-	// progress.
-	dismissTimeout = 5 * time.Second
-	// stopTimeout is how long everything else may take to stop.
-	stopTimeout = 10 * time.Second
-)
-
-// stop stops everything that start started. A graceful stop first lets brokers and clients
+// stop stops everything that was started. A graceful stop first lets brokers and clients
 // connect to other name servers.
 func (n *node) stop(graceful bool) error {
 	cfg := n.store.Current()
-	timeout := cmp.Or(cfg.Legacy.ShutdownTimeout, stopTimeout)
-	n.notifyStopping(leaveTime(cfg) + timeout + time.Duration(len(n.stopping))*stopMargin)
+	timeout := n.tuning.stopTimeout
+	n.notifyStopping(n.leaveTime(cfg) + timeout + time.Duration(len(n.stopping))*stopMargin)
 	if n.drainer != nil {
 		n.drainer.close()
 	}
 	if graceful {
-		n.reportServer("stop", registry.OpStopping)
 		n.leave(cfg)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
@@ -44,6 +31,9 @@ func (n *node) stop(graceful bool) error {
 // leave reports that the server is about to stop, and gives brokers and clients time to connect
 // to other name servers.
 func (n *node) leave(cfg *config.Config) {
+	if n.reportStop != nil {
+		n.reportStop()
+	}
 	n.leaving.Store(true)
 	if n.http != nil {
 		n.http.handler.SetStopping()
@@ -53,7 +43,7 @@ func (n *node) leave(cfg *config.Config) {
 		time.Sleep(cfg.ShutdownGrace)
 	}
 	if n.warm != nil { // before brokers disconnect, which removes their registrations
-		ctx, cancel := context.WithTimeout(context.Background(), saveTime(cfg))
+		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.saveTimeout)
 		defer cancel()
 		n.warm.saveLast(ctx)
 	}
@@ -62,27 +52,16 @@ func (n *node) leave(cfg *config.Config) {
 		n.remoting.StartLeaving()
 		time.Sleep(cfg.ShutdownWait)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), dismissTime(cfg))
+	ctx, cancel := context.WithTimeout(context.Background(), n.tuning.dismissTimeout())
 	defer cancel()
 	n.remoting.Dismiss(ctx)
 }
 
 // leaveTime returns how long leave takes at most.
-func leaveTime(cfg *config.Config) time.Duration {
-	total := cfg.ShutdownGrace + saveTime(cfg) + dismissTime(cfg)
+func (n *node) leaveTime(cfg *config.Config) time.Duration {
+	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.dismissTimeout()
 	if cfg.ShutdownGracefully {
 		total += cfg.ShutdownWait
 	}
 	return total
-}
-
-func saveTime(cfg *config.Config) time.Duration {
-	return cmp.Or(cfg.Legacy.ShutdownTimeout, saveTimeout)
-}
-
-func dismissTime(cfg *config.Config) time.Duration {
-	if cfg.Given("shutdown.drain") {
-		return cfg.Legacy.ShutdownDrain
-	}
-	return dismissTimeout
 }

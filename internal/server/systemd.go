@@ -9,11 +9,7 @@ import (
 )
 
 // notifyReady tells systemd that the ports are open, and starts feeding its watchdog.
-func (n *node) notifyReady() {
-	status := "serving"
-	if !n.mirrors() {
-		status += " on " + listenAddr(n.store.Current())
-	}
+func (n *node) notifyReady(status string) {
 	n.notify(daemon.SdNotifyReady + "\nSTATUS=" + status)
 
 	timeout, err := daemon.SdWatchdogEnabled(false)

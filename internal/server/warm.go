@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"fingerpost/config"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
@@ -21,21 +20,31 @@ const (
 	// registryFile is the name, in dataDir, of the file that keeps the registry and the last day
 	// across restarts.
 	registryFile = "registry.snapshot"
-	// warmInterval is how often the registry is saved if it has changed.
-	warmInterval = 10 * time.Second
 	// dayInterval is how often the last day is saved if the registry is not.
 	dayInterval = time.Minute
-	// warmMaxAge is the maximum age of a registry that is restored.
-	warmMaxAge = 10 * time.Minute
 )
+
+// warmOptions configure a [warmRestart].
+type warmOptions struct {
+	dir string
+	// routes is whether the registry is saved too, and not only the last day.
+	routes bool
+	// interval returns how often the registry is saved if it has changed.
+	interval func() time.Duration
+	// maxAge is the maximum age of a registry that is restored.
+	maxAge time.Duration
+	// maxGrace, unless 0, limits the time that a restored broker has to register again.
+	maxGrace time.Duration
+	// decodeVersion1, unless nil, reads the first format of the file.
+	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
+}
 
 // warmRestart saves the registry and what happened in the last day for the next start, and
 // restores both.
 type warmRestart struct {
+	warmOptions
 	registry *registry.Registry
 	day      *overview.Watcher
-	routes   bool           // whether the registry is saved too
-	legacy   *config.Legacy // as at the start
 	file     *kvfile.File
 	log      *slog.Logger
 	saved    *saveStatus
@@ -47,19 +56,16 @@ type warmRestart struct {
 	unsaved       sync.Once
 }
 
-func newWarmRestart(cfg *config.Config, r *registry.Registry, day *overview.Watcher, saved *saveStatus, log *slog.Logger) *warmRestart {
+func newWarmRestart(o warmOptions, r *registry.Registry, day *overview.Watcher, saved *saveStatus, log *slog.Logger) *warmRestart {
 	return &warmRestart{
-		registry: r,
-		day:      day,
-		routes:   cfg.WarmRestart,
-		legacy:   &cfg.Legacy,
-		saved:    saved,
-		file:     kvfile.New(filepath.Join(cfg.DataDir, registryFile), nil, checkRegistry),
-		log:      log,
+		warmOptions: o,
+		registry:    r,
+		day:         day,
+		saved:       saved,
+		file:        kvfile.New(filepath.Join(o.dir, registryFile), nil, o.check),
+		log:         log,
 	}
 }
-
-func (w *warmRestart) maxAge() time.Duration { return cmp.Or(w.legacy.WarmRestartMaxAge, warmMaxAge) }
 
 // restoreAndLog restores what the last process saved and logs the result. Without a usable file
 // the registry stays empty.
@@ -95,7 +101,7 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	if note != "" {
 		w.log.Warn(note)
 	}
-	s, err := decodeRegistry(data)
+	s, err := w.decode(data)
 	if err != nil {
 		return 0, err
 	}
@@ -106,8 +112,8 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 		return 0, fs.ErrNotExist
 	}
 	// Negative if the clock was set back.
-	if age = time.Since(s.Taken); age.Abs() > w.maxAge() {
-		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), w.maxAge())
+	if age = time.Since(s.Taken); age.Abs() > w.maxAge {
+		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), w.maxAge)
 	}
 	return age, w.restoreRoutes(s)
 }
@@ -115,11 +121,8 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 	for i := range s.Image.Members {
 		m := &s.Image.Members[i]
-		if limit := w.legacy.WarmRestartLimit; limit > 0 {
+		if limit := w.maxGrace; limit > 0 {
 			m.Grace = min(limit, cmp.Or(m.Grace, limit))
-		}
-		if s.version1 { // as the member's next registration will have it
-			m.Service = m.Source == registry.FromREST && !w.legacy.Forms
 		}
 	}
 	cause := registry.Cause{Face: "server", Action: "restore"}
@@ -135,9 +138,9 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 }
 
 // run saves at the interval until ctx ends.
-func (w *warmRestart) run(ctx context.Context, settings func() *config.Config) {
+func (w *warmRestart) run(ctx context.Context) {
 	for last := time.Now(); sleep(ctx, time.Second); { // the interval may change meanwhile
-		if time.Since(last) >= cmp.Or(settings().Legacy.WarmRestartInterval, warmInterval) {
+		if time.Since(last) >= w.interval() {
 			w.save(false)
 			last = time.Now()
 		}
@@ -162,7 +165,7 @@ func (w *warmRestart) save(last bool) {
 	}
 	w.closed = last
 	s := w.registry.Snapshot()
-	if age := time.Since(w.savedAt); !last && (s.Revision == w.savedRevision && age < w.maxAge()/2 || !w.routes && age < dayInterval) {
+	if age := time.Since(w.savedAt); !last && (s.Revision == w.savedRevision && age < w.maxAge/2 || !w.routes && age < dayInterval) {
 		return
 	}
 	began := time.Now()

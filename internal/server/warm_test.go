@@ -55,7 +55,7 @@ func TestColdStarts(t *testing.T) {
 		}
 		out := nstest.NewOutput()
 		r := registry.New(registry.Options{})
-		w := newWarmRestart(&cfg, r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
+		w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
 		w.restoreAndLog()
 		if got := len(r.Snapshot().Groups()); got != x.brokers || !strings.Contains(out.String(), x.says) {
 			t.Errorf("%s: %d brokers, it says %s", name, got, out)
@@ -67,7 +67,7 @@ func TestColdStarts(t *testing.T) {
 		register(t, r, "broker-b", 1)
 		w.save(false)
 		next := registry.New(registry.Options{})
-		newWarmRestart(&cfg, next, overview.New(next), new(saveStatus), slog.New(slog.DiscardHandler)).restoreAndLog()
+		newWarmRestart(warmOptionsOf(&cfg), next, overview.New(next), new(saveStatus), slog.New(slog.DiscardHandler)).restoreAndLog()
 		if got := len(next.Snapshot().Groups()); got != x.brokers+1 {
 			t.Errorf("%s: after the next save %d brokers", name, got)
 		}
@@ -81,7 +81,7 @@ func TestSavesAreNeeded(t *testing.T) {
 	cfg.DataDir, cfg.WarmRestart = t.TempDir(), true
 	path := filepath.Join(cfg.DataDir, registryFile)
 	r := registry.New(registry.Options{})
-	w := newWarmRestart(&cfg, r, overview.New(r), new(saveStatus), slog.New(slog.DiscardHandler))
+	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.DiscardHandler))
 	written := func() bool {
 		t.Helper()
 		_, err := os.Stat(path)
@@ -95,7 +95,7 @@ func TestSavesAreNeeded(t *testing.T) {
 	if w.save(false); written() {
 		t.Error("nothing has changed and it is saved")
 	}
-	w.savedAt = w.savedAt.Add(-warmMaxAge / 2)
+	w.savedAt = w.savedAt.Add(-w.maxAge / 2)
 	if w.save(false); !written() {
 		t.Error("the file is let grow old")
 	}
@@ -116,7 +116,7 @@ func TestFailedWarmSaveShows(t *testing.T) {
 	put(t, cfg.DataDir, "in the way")
 	out := nstest.NewOutput()
 	r := registry.New(registry.Options{})
-	w := newWarmRestart(&cfg, r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
+	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
 	register(t, r, "broker-a", 0)
 	w.save(false)
 	if err := w.saved.check(); err == nil || !strings.Contains(out.String(), "could not be saved for the next start") {
@@ -136,7 +136,7 @@ func TestDayIsSavedAfterAFailure(t *testing.T) {
 	put(t, cfg.DataDir, "in the way")
 	out := nstest.NewOutput()
 	r := registry.New(registry.Options{})
-	w := newWarmRestart(&cfg, r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
+	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
 	for range 2 {
 		register(t, r, "broker-a", 0)
 		w.save(false)

@@ -31,13 +31,21 @@ func contentOf(tb testing.TB, name string) []byte {
 	return data
 }
 
+// warmOptionsOf returns the options that a name server with these settings has.
+func warmOptionsOf(cfg *config.Config) warmOptions {
+	values := defaultTuning()
+	values.applyLegacy(func() *config.Config { return cfg })
+	values.warm.dir, values.warm.routes = cfg.DataDir, cfg.WarmRestart
+	return values.warm
+}
+
 // restoreFrom restores a new registry from a file with this content.
 func restoreFrom(t *testing.T, content []byte, settings config.Legacy) *warmRestart {
 	t.Helper()
 	cfg := config.Config{DataDir: t.TempDir(), WarmRestart: true, Legacy: settings}
 	put(t, filepath.Join(cfg.DataDir, registryFile), string(content))
 	r := registry.New(registry.Options{})
-	w := newWarmRestart(&cfg, r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(t.Output(), nil)))
+	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(t.Output(), nil)))
 	w.restoreAndLog()
 	return w
 }
@@ -88,7 +96,7 @@ func TestDamagedVersion1IsRefused(t *testing.T) {
 	for i := range file {
 		flipped := bytes.Clone(file)
 		flipped[i] ^= 0x40
-		if checkRegistry(flipped) == nil || checkRegistry(file[:i]) == nil {
+		if warmOptionsOf(new(config.Config)).check(flipped) == nil || warmOptionsOf(new(config.Config)).check(file[:i]) == nil {
 			t.Fatalf("damage at byte %d is not noticed", i)
 		}
 	}
@@ -133,7 +141,7 @@ func FuzzDecodeRegistry(f *testing.F) {
 		head := fmt.Sprintf("fingerpost-registry 1 0 %d ", len(data))
 		sealed := fmt.Appendf(nil, "%s%x\n%s", head, sha256.Sum256(append([]byte(head), data...)), data)
 		for _, file := range [][]byte{data, sealed} {
-			if s, err := decodeRegistry(file); err == nil && s.Image != nil {
+			if s, err := warmOptionsOf(new(config.Config)).decode(file); err == nil && s.Image != nil {
 				r := registry.New(registry.Options{})
 				_ = r.Restore(s.Image, registry.Cause{})
 				r.Snapshot().Image()

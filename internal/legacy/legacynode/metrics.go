@@ -1,4 +1,4 @@
-package server
+package legacynode
 
 import (
 	"time"
@@ -10,22 +10,26 @@ import (
 	"fingerpost/registry"
 )
 
-// legacyMetrics returns the collector of the deprecated metrics, which docs/upgrade.md lists.
-func (n *node) legacyMetrics() handlers.Collector {
-	stale := new(legacy.StaleCache)
-	return func(to chan<- prometheus.Metric) {
-		tail, now := n.registry.Tail(), time.Now()
-		collectCensus(to, legacy.TakeCensus(tail, now))
-		collectLegacyCounts(to, n.registry.Counts())
-		for reason, count := range stale.Counts(n.registry, now) {
-			handlers.Gauge(to, "stale_topics", "Topics on a broker that may be left over, by reason.", count, "reason", reason)
-		}
-		handlers.Gauge(to, "history_changes", "Changes in the history.", len(tail.Changes))
-		handlers.Counter(to, "mass_expiries_total", "Times that most brokers were lost at once, if massExpiry.* is set.", n.massExpiry.Count())
-		collectSaves(to, "kv", "the key-value table", &n.kvSaved)
-		collectSaves(to, "config", "the settings", &n.settingsSaved)
-		collectSaves(to, "registry", "the warm restart file", &n.registrySaved)
+// Collect exports the deprecated metrics, which docs/upgrade.md lists.
+func (n *Node) Collect(to chan<- prometheus.Metric) {
+	tail, now := n.Registry.Tail(), time.Now()
+	collectCensus(to, legacy.TakeCensus(tail, now))
+	collectLegacyCounts(to, n.Registry.Counts())
+	for reason, count := range n.stale.Counts(n.Registry, now) {
+		handlers.Gauge(to, "stale_topics", "Topics on a broker that may be left over, by reason.", count, "reason", reason)
 	}
+	handlers.Gauge(to, "history_changes", "Changes in the history.", len(tail.Changes))
+	handlers.Counter(to, "mass_expiries_total", "Times that most brokers were lost at once, if massExpiry.* is set.", n.massExpiry.Count())
+	collectSaves(to, "kv", "the key-value table", &n.KVSaves)
+	collectSaves(to, "config", "the settings", &n.SettingsSaves)
+	collectSaves(to, "registry", "the warm restart file", &n.RegistrySaves)
+	n.collectRegistrationSizes(to)
+}
+
+func (n *Node) collectRegistrationSizes(to chan<- prometheus.Metric) {
+	count, sum, buckets := n.Remoting.Stats.RegistrationSizes()
+	desc := handlers.Describe("registration_body_bytes", "Sizes of registration bodies on the remoting port, as received.")
+	to <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
 }
 
 func collectCensus(to chan<- prometheus.Metric, c legacy.Census) {
@@ -54,12 +58,12 @@ func collectLegacyCounts(to chan<- prometheus.Metric, c registry.Counts) {
 	handlers.Gauge(to, "subscribers", "Subscriptions to changes inside the process.", c.Subscribers)
 }
 
-func collectSaves(to chan<- prometheus.Metric, prefix, file string, s *saveStatus) {
+func collectSaves(to chan<- prometheus.Metric, prefix, file string, s *legacy.SaveStats) {
 	prefix += "_persist_"
-	handlers.Gauge(to, prefix+"failing", "1 if the last save of "+file+" failed.", handlers.OneIf(s.check() != nil))
-	handlers.Counter(to, prefix+"errors_total", "Failed saves of "+file+".", s.stats.Errors.Load())
+	handlers.Gauge(to, prefix+"failing", "1 if the last save of "+file+" failed.", handlers.OneIf(s.Failing.Load()))
+	handlers.Counter(to, prefix+"errors_total", "Failed saves of "+file+".", s.Errors.Load())
 	handlers.Gauge(to, prefix+"last_success_timestamp_seconds", "Time of the last save of "+file+", 0 if there was none.",
-		float64(s.stats.LastSuccess.Load())/1e3)
-	count, sum, buckets := s.stats.Durations()
+		float64(s.LastSuccess.Load())/1e3)
+	count, sum, buckets := s.Durations()
 	to <- prometheus.MustNewConstHistogram(handlers.Describe(prefix+"seconds", "Duration of the saves of "+file+"."), count, sum, buckets)
 }

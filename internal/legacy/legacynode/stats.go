@@ -1,10 +1,10 @@
-package server
+package legacynode
 
 import "fingerpost/internal/legacy"
 
 // remotingMeasures returns the series of GET stats that describe the remoting port.
-func (n *node) remotingMeasures() []legacy.Measure {
-	s := &n.remoting.Stats
+func (n *Node) remotingMeasures() []legacy.Measure {
+	s := &n.Remoting.Stats
 	lookups := func(result string) uint64 {
 		for _, a := range s.Answers() {
 			if a.Op == "GET_ROUTEINFO_BY_TOPIC" && a.Result == result {

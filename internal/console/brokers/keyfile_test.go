@@ -1,14 +1,14 @@
-package server
+package brokers
 
 import (
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/input/reload"
 )
 
@@ -35,7 +35,7 @@ func TestReadKey(t *testing.T) {
 	} {
 		put(t, file, c.text)
 		key, err := readKey(file, slog.New(slog.DiscardHandler))
-		if c.fail == "" && key != (brokers.Key{Access: "a", Secret: c.secret}) {
+		if c.fail == "" && key != (Key{Access: "a", Secret: c.secret}) {
 			t.Errorf("%q: got %q, %v", c.text, key, err)
 		}
 		if c.fail != "" && (err == nil || !strings.HasSuffix(err.Error(), c.fail)) {
@@ -48,7 +48,7 @@ func TestKeyIsReloaded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "tools.yml")
 		put(t, file, "accessKey: a\nsecretKey: old")
-		key, err := openKey("console.keyFile", file, slog.New(slog.DiscardHandler))
+		key, err := OpenKeyFile("console.keyFile", file, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,5 +89,12 @@ func TestKeyThatMqadminReadsDifferently(t *testing.T) {
 		if strings.Contains(log.String(), "field=secretKey") != want || strings.Contains(strings.ReplaceAll(log.String(), file, ""), "="+key.Secret) {
 			t.Errorf("%s: logged %q, want a warning without the secret: %v", secret, log.String(), want)
 		}
+	}
+}
+
+func put(t *testing.T, name, text string) {
+	t.Helper()
+	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
 	}
 }

@@ -1,4 +1,4 @@
-package server
+package legacynode
 
 import (
 	"time"
@@ -7,14 +7,14 @@ import (
 	"fingerpost/internal/legacy"
 )
 
-// legacyHTTP returns what the REST API needs for deprecated features.
-func (n *node) legacyHTTP(cfg *config.Config) legacy.HTTP {
-	return legacy.HTTP{
-		Forms:       cfg.Legacy.Forms,
-		Limits:      httpLimits(&cfg.Legacy),
-		NameServers: n.mainPortList(cfg),
-		Measures:    n.remotingMeasures,
+// HTTP returns what the REST API needs. nameServers returns the list of name servers for a unit.
+func (n *Node) HTTP(nameServers func(unit string) string) legacy.HTTP {
+	old := &n.Settings.Current().Legacy
+	out := legacy.HTTP{Forms: old.Forms, Limits: httpLimits(old), Measures: n.remotingMeasures}
+	if old.NSAddrEnabled {
+		out.NameServers = nameServers
 	}
+	return out
 }
 
 func httpLimits(c *config.Legacy) legacy.HTTPLimits {

@@ -1,4 +1,4 @@
-package server
+package brokers
 
 import (
 	"errors"
@@ -9,30 +9,29 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/input/reload"
 	"fingerpost/internal/input/textfile"
 )
 
 const maxKeyFile = 1 << 20
 
-// openKey returns a function that returns the current access key in a file like mqadmin's tools.yml.
+// OpenKeyFile returns a function that returns the current access key in a file like mqadmin's tools.yml.
 // Without a file the key is empty.
-func openKey(setting, file string, log *slog.Logger) (func() brokers.Key, error) {
+func OpenKeyFile(setting, file string, log *slog.Logger) (func() Key, error) {
 	if file == "" {
-		return func() brokers.Key { return brokers.Key{} }, nil
+		return func() Key { return Key{} }, nil
 	}
-	key, err := reload.New(setting, log, func() (brokers.Key, error) { return readKey(file, log) }, file)
+	key, err := reload.New(setting, log, func() (Key, error) { return readKey(file, log) }, file)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", setting, err)
 	}
 	return key.Get, nil
 }
 
-func readKey(file string, log *slog.Logger) (brokers.Key, error) {
+func readKey(file string, log *slog.Logger) (Key, error) {
 	text, err := textfile.ReadAtMost(file, maxKeyFile)
 	if err != nil {
-		return brokers.Key{}, err
+		return Key{}, err
 	}
 	key, err := parseKey(text)
 	if err == nil {
@@ -47,14 +46,14 @@ func readKey(file string, log *slog.Logger) (brokers.Key, error) {
 			"file", file, "err", err)
 		return key, nil
 	}
-	return brokers.Key{}, fmt.Errorf("%s must have the lines accessKey: NAME and secretKey: SECRET, but %w", file, err)
+	return Key{}, fmt.Errorf("%s must have the lines accessKey: NAME and secretKey: SECRET, but %w", file, err)
 }
 
 // parseKey parses YAML. Its errors never quote the text, as those of the library do.
-func parseKey(text string) (brokers.Key, error) {
+func parseKey(text string) (Key, error) {
 	text, _ = textfile.FromGBK(text)
 	if err := textfile.CheckUTF8(text); err != nil {
-		return brokers.Key{}, err
+		return Key{}, err
 	}
 	var file struct {
 		Access string `yaml:"accessKey"`
@@ -62,17 +61,17 @@ func parseKey(text string) (brokers.Key, error) {
 	}
 	err := yaml.Unmarshal([]byte(text), &file)
 	if wrong, ok := errors.AsType[*yaml.LoadError](err); ok && wrong.Mark.Line > 0 {
-		return brokers.Key{}, fmt.Errorf("the YAML is invalid at line %d", wrong.Mark.Line)
+		return Key{}, fmt.Errorf("the YAML is invalid at line %d", wrong.Mark.Line)
 	}
 	switch {
 	case err != nil:
-		return brokers.Key{}, errors.New("the YAML is invalid")
+		return Key{}, errors.New("the YAML is invalid")
 	case strings.TrimSpace(file.Access) == "":
-		return brokers.Key{}, errors.New("it has no value for accessKey")
+		return Key{}, errors.New("it has no value for accessKey")
 	case strings.TrimSpace(file.Secret) == "":
-		return brokers.Key{}, errors.New("it has no value for secretKey")
+		return Key{}, errors.New("it has no value for secretKey")
 	}
-	return brokers.Key{Access: file.Access, Secret: file.Secret}, nil
+	return Key{Access: file.Access, Secret: file.Secret}, nil
 }
 
 var (
@@ -107,7 +106,7 @@ var (
 
 // parseKeyLines reads the files that release e2171ea accepted and YAML does not, such as those without a
 // space after the colon, or with an unquoted secret that begins with @ or *.
-func parseKeyLines(text string) (key brokers.Key, ok bool) {
+func parseKeyLines(text string) (key Key, ok bool) {
 	fields := map[string]*string{"accessKey": &key.Access, "secretKey": &key.Secret}
 	for line := range strings.Lines(text) {
 		name, value, _ := strings.Cut(line, ":")

@@ -1,0 +1,178 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"fingerpost/config"
+	"fingerpost/handlers"
+	"fingerpost/internal/admission/httpconn"
+	"fingerpost/internal/overview"
+	"fingerpost/internal/peers"
+	"fingerpost/registry"
+	"fingerpost/remoting"
+	"fingerpost/web"
+)
+
+// node is a running process: the parts from which nameserver.go and console.go each assemble theirs.
+type node struct {
+	ctx    context.Context // ends when the node is told to stop
+	opts   Options
+	store  *config.Store
+	log    *slog.Logger
+	began  time.Time
+	tuning tuning
+
+	registry     *registry.Registry
+	overview     *overview.Watcher
+	remoting     *remoting.Server
+	sweeper      *sweeper
+	warm         *warmRestart   // nil if another server uses the same dataDir
+	peers        *peers.Watcher // nil without peers
+	drainer      *drainer       // nil without a remoting port
+	http         *httpService   // nil if HTTP is off
+	httpConns    *httpconn.Pool
+	certificates []*certificate
+	ownsData     bool // whether no other server uses dataDir
+
+	// The open ports, each of which may be nil.
+	remotingPort, advertisedPort, httpPort net.Listener
+
+	kvSaved, settingsSaved, registrySaved saveStatus
+
+	// caughtUp is the readiness check of the routes.
+	caughtUp func() error
+	// reportStop, unless nil, is called when a graceful stop begins.
+	reportStop func()
+	// What optional parts add to the HTTP service.
+	moreChecks []handlers.Check
+	collectors []prometheus.Collector
+	extendAPI  []func(*handlers.Deps)
+
+	leaving  atomic.Bool // set by a drain or a graceful stop
+	stopping steps
+	failed   chan error // receives the error of a service that ended unexpectedly
+}
+
+func newNode(ctx context.Context, o Options) *node {
+	return &node{ctx: ctx, opts: o, began: time.Now(), tuning: defaultTuning(), failed: make(chan error, 1)}
+}
+
+// inOrder runs the steps of a start until one fails. The node's stop undoes those that ran.
+func inOrder(steps ...func() error) error {
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// newRegistry creates the registry and its overview.
+func (n *node) newRegistry(o registry.Options) {
+	n.registry = registry.New(o)
+	n.overview = overview.New(n.registry)
+	n.overview.Log = n.log
+}
+
+// restore restores what the last process saved in a directory: the last day, and with routes also the registry.
+func (n *node) restore(dir string, routes bool) {
+	if n.ownsData {
+		o := n.tuning.warm
+		o.dir, o.routes = dir, routes
+		n.warm = newWarmRestart(o, n.registry, n.overview, &n.registrySaved, n.log)
+		n.warm.restoreAndLog()
+	}
+}
+
+// keepSaving saves what restore reads.
+func (n *node) keepSaving() error {
+	if n.warm != nil {
+		n.startTask("saving the registry", n.warm.run)
+	}
+	return nil
+}
+
+// followRegistry starts the overview, the log of changes and the check for expired brokers.
+func (n *node) followRegistry(beforeSweep func()) {
+	n.remoting.TopicDeleted = n.overview.TopicDeleted
+	n.overview.Lookups = n.remoting.Stats.Lookups
+	n.startTask("the overview", n.overview.Run)
+	n.startTask("the log of changes", func(ctx context.Context) { logChanges(ctx, n.registry, n.log) })
+	n.sweeper = &sweeper{
+		registry: n.registry,
+		log:      n.log,
+		began:    n.began,
+		interval: func() time.Duration { return n.store.Current().ScanInterval },
+		before:   beforeSweep,
+	}
+	n.startTask("the check for expired brokers", n.sweeper.run)
+}
+
+// announce logs what the node serves, with the real ports.
+func (n *node) announce(where ...any) {
+	if n.http != nil {
+		where = append(where, "http", n.http.addr)
+	}
+	advertisedAt := n.advertisedAt()
+	if advertisedAt != "" {
+		where = append(where, "advertise", advertisedAt)
+	}
+	n.log.Info("serving", append(where, "version", n.opts.Version.Version, "after", time.Since(n.began).Round(time.Millisecond))...)
+	if advertisedAt != "" {
+		n.log.Info("clients get advertised broker addresses at " + advertisedAt)
+	}
+	if n.http != nil {
+		n.log.Info("the dashboard is at " + n.http.url + web.Mount)
+		if isTerminal(n.opts.Log) { // a person reads this as it is written
+			if link := n.http.handler.AdminLink(n.http.url); link != "" {
+				n.log.Info("to sign in there, open this within 5 minutes: " + link)
+			}
+		}
+	}
+}
+
+// startTask runs f in the background until the server stops.
+func (n *node) startTask(name string, f func(context.Context)) {
+	ctx, cancel := context.WithCancel(context.Background())
+	n.startService(name, func() error { f(ctx); return nil }, func(context.Context) error { cancel(); return nil })
+}
+
+// startService runs serve in the background until the server stops and calls shutdown. If serve
+// returns an error, the process ends.
+func (n *node) startService(name string, serve func() error, shutdown func(context.Context) error) {
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		if err := serve(); err != nil && !errors.Is(err, http.ErrServerClosed) {
+			select {
+			case n.failed <- fmt.Errorf("%s: %w", name, err):
+			default: // another service has failed already
+			}
+		}
+	})
+	n.stopping.add(name, func(ctx context.Context) error {
+		err := shutdown(ctx)
+		wg.Wait()
+		return err
+	})
+}
+
+// serve waits until the node is told to stop or a service fails, then stops the server.
+func (n *node) serve() error {
+	select {
+	case err := <-n.failed:
+		return errors.Join(err, n.stop(false))
+	case <-n.ctx.Done():
+		n.log.Info("stopping", "reason", context.Cause(n.ctx).Error())
+		return n.stop(true)
+	}
+}

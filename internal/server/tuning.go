@@ -1,0 +1,60 @@
+package server
+
+import (
+	"time"
+
+	"fingerpost/internal/peers"
+	"fingerpost/web"
+)
+
+// tuning is what no current setting changes. Deprecated settings do, once, in legacy.go.
+type tuning struct {
+	// headerTimeout and idleTimeout are those of HTTP connections.
+	headerTimeout, idleTimeout time.Duration
+	// clientCAFile and certRolesFile, if set, authenticate HTTPS clients by their certificates.
+	clientCAFile, certRolesFile string
+	// feed has the options of the websocket's protocol.
+	feed web.FeedOptions
+
+	// listTimeout is how long a request for the list of name servers may take.
+	listTimeout time.Duration
+	// otherList, unless nil, may replace that list. own are the addresses in it that belong to this node.
+	otherList func(unit string) (list, own []string, replaces bool)
+	// refuseEmptyList responds with 503 instead of an empty list.
+	refuseEmptyList bool
+
+	// saveTimeout is how long the last save of the registry may take, and stopTimeout how long the services may
+	// take to stop.
+	saveTimeout, stopTimeout time.Duration
+	// dismissTimeout returns how long a stop waits for moments in which clients have no request in progress.
+	dismissTimeout func() time.Duration
+
+	// peers has the intervals of the comparison, warm those of the saves.
+	peers peers.Options
+	warm  warmOptions
+	// beforeSweep, unless nil, is called before each check for expired brokers.
+	beforeSweep func()
+	// guardDenials counts the requests that were denied by anything but the address lists, by class and reason. It
+	// reports the reason "unlisted" of each class even if its count is 0.
+	guardDenials func(report func(class, reason string, count uint64))
+}
+
+func defaultTuning() tuning {
+	return tuning{
+		headerTimeout:  5 * time.Second,
+		idleTimeout:    120 * time.Second,
+		listTimeout:    5 * time.Second,
+		saveTimeout:    5 * time.Second,
+		stopTimeout:    10 * time.Second,
+		dismissTimeout: func() time.Duration { return 5 * time.Second },
+		warm: warmOptions{
+			interval: func() time.Duration { return 10 * time.Second },
+			maxAge:   10 * time.Minute,
+		},
+		guardDenials: func(report func(class, reason string, count uint64)) {
+			for _, class := range []string{"broker", "admin", "config"} {
+				report(class, "unlisted", 0)
+			}
+		},
+	}
+}
