@@ -35,9 +35,6 @@ type Route struct {
 
 // Run shows the route of a topic.
 func (c *Route) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	return c.get(e, url.Values{"zone": {c.Zone}}, "topics", c.Topic, "route")
 }
 
@@ -67,9 +64,6 @@ func (c *ListTopics) Validate() error { return checkLimit(c.Limit) }
 
 // Run lists topics.
 func (c *ListTopics) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	query := url.Values{
 		"match": {c.Match}, "cluster": c.Cluster, "broker": c.Broker, "type": c.Type,
 		"writable": {c.Writable}, "readable": {c.Readable},
@@ -88,9 +82,6 @@ type ShowTopic struct {
 
 // Run shows a topic.
 func (c *ShowTopic) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	return c.get(e, url.Values{}, "topics", c.Topic)
 }
 
@@ -126,9 +117,6 @@ type Clusters struct{ Source }
 
 // Run lists clusters.
 func (c *Clusters) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	return c.list(e, url.Values{}, noLimit, "clusters")
 }
 
@@ -150,9 +138,6 @@ type ListBrokers struct {
 
 // Run lists brokers, also those that left.
 func (c *ListBrokers) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	query := url.Values{"match": {c.Match}, "cluster": c.Cluster, "zone": c.Zone}
 	if !e.OldForms(c.ConfigFile) {
 		query.Set("state", "all")
@@ -308,9 +293,6 @@ type ListKV struct {
 
 // Run lists namespaces or keys.
 func (c *ListKV) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	if c.Namespace == "" {
 		return c.get(e, url.Values{}, "kv")
 	}
@@ -331,9 +313,6 @@ type GetKV struct {
 
 // Run prints the value and nothing else, for scripts.
 func (c *GetKV) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	return c.get(e, url.Values{}, "kv", c.Namespace, c.Key)
 }
 
@@ -347,12 +326,6 @@ type PutKV struct {
 
 // Run sets a key.
 func (c *PutKV) Run(e *Env) error {
-	if c.Create && c.AllServers {
-		return UsageError("--create cannot be used with --all-servers")
-	}
-	if c.Create {
-		return c.create(e)
-	}
 	return c.send(e, http.MethodPut, url.Values{}, map[string]string{"value": c.Value}, "kv", c.Namespace, c.Key)
 }
 
@@ -379,9 +352,6 @@ type GetConfig struct {
 
 // Run shows the settings of a running server.
 func (c *GetConfig) Run(e *Env) error {
-	if c.usesRemoting(e) {
-		return c.printRemoting(e, c.readRemoting)
-	}
 	return c.get(e, url.Values{"match": {c.Match}}, "config")
 }
 

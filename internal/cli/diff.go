@@ -26,9 +26,6 @@ const kindSetting = "setting"
 // Run compares two name servers as a server compares itself with its peers. The servers are read
 // one after the other, so a change in between shows as a difference.
 func (c *Diff) Run(e *Env) error {
-	if c.isLegacy(e) {
-		return c.runLegacy(e)
-	}
 	var servers [2]*nsclient.Client
 	for i, addr := range []string{c.A, c.B} {
 		client, err := dialRemoting(e, addr, c.Timeout)

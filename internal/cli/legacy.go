@@ -1,34 +1,49 @@
 package cli
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"net/url"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/texttable"
 )
 
-// legacyEventFilters are the hidden filters of `fingerpost events`.
-type legacyEventFilters struct {
-	Cluster []string `hidden:""`
-	Actor   []string `hidden:""`
-	Face    []string `hidden:""`
-	Action  []string `hidden:""`
-	Until   string   `hidden:""`
+// runDeprecated runs a command of package cli if its flags or the settings ask for a deprecated form, and reports
+// whether it did.
+func runDeprecated(e *Env, command any) (ran bool, err error) {
+	switch c := command.(type) {
+	case *Route:
+		return overRemoting(e, &c.Source, c, showRoute)
+	case *ListTopics:
+		return overRemoting(e, &c.Source, c, listTopics)
+	case *ShowTopic:
+		return overRemoting(e, &c.Source, c, showTopic)
+	case *ListBrokers:
+		return overRemoting(e, &c.Source, c, listBrokers)
+	case *Clusters:
+		return overRemoting(e, &c.Source, c, listClusters)
+	case *GetConfig:
+		return overRemoting(e, &c.Source, c, listSettings)
+	case *ListKV:
+		return overRemoting(e, &c.Source, c, listKeys)
+	case *GetKV:
+		return overRemoting(e, &c.Source, c, showKey)
+	case *Diff:
+		if wantsInventories(e, c) {
+			return true, diffInventories(e, c)
+		}
+	case *PutKV:
+		if c.Create {
+			return true, createKey(e, c)
+		}
+	}
+	return false, nil
 }
 
-// addTo adds the filters that select whole change sets to a query.
-func (f *legacyEventFilters) addTo(query url.Values) {
-	query["actor"] = f.Actor
-	query["face"] = f.Face
-	query["action"] = f.Action
-	query.Set("until", f.Until)
-}
-
-// create is `fingerpost kv put --create`, which fails if the key exists.
-func (c *PutKV) create(e *Env) error {
+// createKey is `fingerpost kv put --create`, which fails if the key exists.
+func createKey(e *Env, c *PutKV) error {
+	if c.AllServers {
+		return UsageError("--create cannot be used with --all-servers")
+	}
 	options := api.KVWrite{Write: api.Write{Effect: api.Effect(c.DryRun)}, Create: true}
 	set, err := call(e, &c.Server, func(client *api.Client, ctx context.Context) (*api.KVSet, error) {
 		return client.PutKV(ctx, c.Namespace, c.Key, c.Value, options)
@@ -45,13 +60,4 @@ func (c *PutKV) create(e *Env) error {
 		tb.Note("dry run: nothing was changed")
 	}
 	return tableResult(set, tb).print(e, c.Form)
-}
-
-// indented returns JSON as release 437f1f9 printed it, and anything else unchanged.
-func indented(response []byte) []byte {
-	var out bytes.Buffer
-	if json.Indent(&out, response, "", "  ") != nil {
-		return response
-	}
-	return out.Bytes()
 }

@@ -12,16 +12,6 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// legacyDiffFlags are the hidden flags of `fingerpost diff`. A token is sent to both servers.
-type legacyDiffFlags struct {
-	Kind       []string `hidden:""`
-	Form       string   `hidden:"" name:"output" short:"o" enum:",text,json" default:""`
-	URL        string   `hidden:"" name:"server" short:"s"`
-	ConfigFile string   `hidden:"" name:"configFile" aliases:"config-file" short:"c"`
-	TokenFile  string   `hidden:""`
-	CACert     string   `hidden:"" name:"ca-cert"`
-}
-
 // diffKinds are the values of --kind, in the order of the output.
 var diffKinds = slices.Concat(peers.Kinds, []string{kindSetting})
 
@@ -40,14 +30,14 @@ type difference struct {
 	B    *string `json:"b"`
 }
 
-// isLegacy reports whether the caller expects the output of release 437f1f9.
-func (c *Diff) isLegacy(e *Env) bool {
+// wantsInventories reports whether the caller expects the output of release 437f1f9.
+func wantsInventories(e *Env, c *Diff) bool {
 	hasFlag := len(c.Kind) > 0 || cmp.Or(c.Form, c.URL, c.ConfigFile, c.TokenFile, c.CACert) != ""
 	return hasFlag || isURL(c.A) || isURL(c.B) || e.OldForms("")
 }
 
-// runLegacy compares the inventories of two servers.
-func (c *Diff) runLegacy(e *Env) error {
+// diffInventories compares the inventories of two servers.
+func diffInventories(e *Env, c *Diff) error {
 	if c.URL != "" {
 		return UsageError("diff takes the two servers as arguments, not --server")
 	}
@@ -56,11 +46,11 @@ func (c *Diff) runLegacy(e *Env) error {
 			return UsageError("--kind must be one of %s, not %q", strings.Join(diffKinds, ", "), kind)
 		}
 	}
-	a, err := c.readInventory(e, c.A)
+	a, err := readInventory(e, c, c.A)
 	if err != nil {
 		return err
 	}
-	b, err := c.readInventory(e, c.B)
+	b, err := readInventory(e, c, c.B)
 	if err != nil {
 		return err
 	}
@@ -81,7 +71,7 @@ func (c *Diff) runLegacy(e *Env) error {
 	return nil
 }
 
-func (c *Diff) readInventory(e *Env, addr string) (inventory, error) {
+func readInventory(e *Env, c *Diff, addr string) (inventory, error) {
 	if isURL(addr) {
 		server := &Server{URL: addr, TokenFile: c.TokenFile, CACert: c.CACert, Timeout: c.Timeout}
 		return call(e, server, func(client *api.Client, ctx context.Context) (inventory, error) {

@@ -51,7 +51,7 @@ func compareIDs(a, b string) int {
 	return cmp.Compare(x, y)
 }
 
-func (c *Route) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func showRoute(ctx context.Context, client *nsclient.Client, c *Route) (result, error) {
 	route, err := readRoute(ctx, client, c.Topic, c.Zone)
 	if err != nil {
 		return result{}, err
@@ -79,7 +79,7 @@ func (c *Route) readRemoting(ctx context.Context, client *nsclient.Client) (resu
 	return tableResult(route, tb), nil
 }
 
-func (c *ListTopics) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func listTopics(ctx context.Context, client *nsclient.Client, c *ListTopics) (result, error) {
 	needsREST := len(c.Broker) > 0 || len(c.Type) > 0 || c.Stale || c.Writable != "" || c.Readable != ""
 	if needsREST {
 		return result{}, UsageError("the remoting port lists topics by --cluster and by name only")
@@ -121,7 +121,7 @@ type remotingQueues struct {
 	TopicSysFlag   int32  `json:"topicSysFlag"`
 }
 
-func (c *ShowTopic) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func showTopic(ctx context.Context, client *nsclient.Client, c *ShowTopic) (result, error) {
 	route, err := readRoute(ctx, client, c.Topic, "")
 	if err != nil {
 		return result{}, err
@@ -160,7 +160,7 @@ type remotingMember struct {
 	BrokerAddr string `json:"brokerAddr"`
 }
 
-func (c *ListBrokers) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func listBrokers(ctx context.Context, client *nsclient.Client, c *ListBrokers) (result, error) {
 	node, err := client.Node(ctx)
 	if err != nil {
 		return result{}, err
@@ -198,7 +198,7 @@ type remotingCluster struct {
 	MasterCount int      `json:"masterCount"`
 }
 
-func (*Clusters) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func listClusters(ctx context.Context, client *nsclient.Client, _ *Clusters) (result, error) {
 	node, err := client.Node(ctx)
 	if err != nil {
 		return result{}, err
@@ -230,7 +230,7 @@ func (*Clusters) readRemoting(ctx context.Context, client *nsclient.Client) (res
 	return tableResult(listOf(clusters), tb), nil
 }
 
-func (c *GetConfig) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func listSettings(ctx context.Context, client *nsclient.Client, c *GetConfig) (result, error) {
 	values, err := readSettings(ctx, client)
 	if err != nil {
 		return result{}, err
@@ -246,7 +246,7 @@ func (c *GetConfig) readRemoting(ctx context.Context, client *nsclient.Client) (
 	return tableResult(listOf(settings), tb), nil
 }
 
-func (c *ListKV) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func listKeys(ctx context.Context, client *nsclient.Client, c *ListKV) (result, error) {
 	if c.Namespace == "" {
 		return result{}, UsageError("the remoting port cannot list namespaces: name one, such as ORDER_TOPIC_CONFIG")
 	}
@@ -261,7 +261,7 @@ func (c *ListKV) readRemoting(ctx context.Context, client *nsclient.Client) (res
 	return tableResult(map[string]any{"namespace": c.Namespace, "table": table}, tb), nil
 }
 
-func (c *GetKV) readRemoting(ctx context.Context, client *nsclient.Client) (result, error) {
+func showKey(ctx context.Context, client *nsclient.Client, c *GetKV) (result, error) {
 	fields := wire.Fields{{Name: wire.FieldNamespace, Value: c.Namespace}, {Name: wire.FieldKey, Value: c.Key}}
 	resp, err := client.Call(ctx, wire.GetKVConfig, fields, nil)
 	if err != nil {

@@ -15,38 +15,36 @@ import (
 // remotingEnv is the default of --remoting if nothing names an HTTP server.
 const remotingEnv = "FINGERPOST_REMOTING"
 
-// Source are the flags of commands that can also read from the remoting port of any name server.
-type Source struct {
-	Server
-	Remoting string `hidden:""`
-}
-
 // remotingAddr returns the remoting port to read from, or "" for the REST API.
-func (s *Source) remotingAddr(e *Env) string {
+func remotingAddr(e *Env, s *Source) string {
 	if s.Remoting == "" && s.URL == "" && e.Vars[ServerEnv] == "" {
 		return e.Vars[remotingEnv]
 	}
 	return s.Remoting
 }
 
-func (s *Source) usesRemoting(e *Env) bool { return s.remotingAddr(e) != "" }
+// reader reads the result of a command from a remoting port.
+type reader[C any] func(context.Context, *nsclient.Client, C) (result, error)
 
-// printRemoting connects to the remoting port and prints what read returns.
-func (s *Source) printRemoting(e *Env, read func(context.Context, *nsclient.Client) (result, error)) error {
-	if s.URL != "" {
-		return UsageError("--server and --remoting cannot be used together")
+// overRemoting prints what read returns if the command has a remoting port to read from, and reports whether it has.
+func overRemoting[C any](e *Env, s *Source, command C, read reader[C]) (bool, error) {
+	addr := remotingAddr(e, s)
+	if addr == "" {
+		return false, nil
 	}
-	addr := s.remotingAddr(e)
+	if s.URL != "" {
+		return true, UsageError("--server and --remoting cannot be used together")
+	}
 	client, err := dialRemoting(e, addr, s.Timeout)
 	if err != nil {
-		return err
+		return true, err
 	}
 	defer client.Close()
-	r, err := read(e.Ctx, client)
+	r, err := read(e.Ctx, client, command)
 	if err != nil {
-		return explainRemoting(err, addr)
+		return true, explainRemoting(err, addr)
 	}
-	return r.print(e, s.Form)
+	return true, r.print(e, s.Form)
 }
 
 // explainRemoting is explain with an exit status for the response codes that have one.

@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/url"
+)
+
+// The hidden flags are deprecated. Those that only add to a query are handled here, the others in package
+// legacycli.
+
+// Source are the flags of commands that can also read from the remoting port of any name server.
+type Source struct {
+	Server
+	Remoting string `hidden:""`
+}
+
+// legacyDiffFlags are the hidden flags of `fingerpost diff`. A token is sent to both servers.
+type legacyDiffFlags struct {
+	Kind       []string `hidden:""`
+	Form       string   `hidden:"" name:"output" short:"o" enum:",text,json" default:""`
+	URL        string   `hidden:"" name:"server" short:"s"`
+	ConfigFile string   `hidden:"" name:"configFile" aliases:"config-file" short:"c"`
+	TokenFile  string   `hidden:""`
+	CACert     string   `hidden:"" name:"ca-cert"`
+}
+
+// legacyEventFilters are the hidden filters of `fingerpost events`.
+type legacyEventFilters struct {
+	Cluster []string `hidden:""`
+	Actor   []string `hidden:""`
+	Face    []string `hidden:""`
+	Action  []string `hidden:""`
+	Until   string   `hidden:""`
+}
+
+// addTo adds the filters that select whole change sets to a query.
+func (f *legacyEventFilters) addTo(query url.Values) {
+	query["actor"] = f.Actor
+	query["face"] = f.Face
+	query["action"] = f.Action
+	query.Set("until", f.Until)
+}
+
+// indented returns JSON as release 437f1f9 printed it, and anything else unchanged.
+func indented(response []byte) []byte {
+	var out bytes.Buffer
+	if json.Indent(&out, response, "", "  ") != nil {
+		return response
+	}
+	return out.Bytes()
+}
