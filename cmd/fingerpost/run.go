@@ -11,6 +11,7 @@ import (
 	"fingerpost/config"
 	"fingerpost/internal/cli"
 	"fingerpost/internal/input/fileperm"
+	"fingerpost/internal/legacy/legacycli"
 	"fingerpost/internal/server"
 )
 
@@ -104,9 +105,11 @@ func dispatch(a *app, args []string) error {
 	case err != nil:
 		return cli.UsageError("%w (see fingerpost --help)", err)
 	}
-	err = parsed.Run(a, &cli.Env{
-		Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local, OldForms: a.oldForms,
-	})
+	env := &cli.Env{Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local, OldForms: a.oldForms}
+	if ran, err := legacycli.Run(env, parsed.Selected().Target.Addr().Interface()); ran {
+		return fileperm.ForCommand(err)
+	}
+	err = parsed.Run(a, env)
 	if command := parsed.Command(); command == "serve" || command == "console" {
 		return fileperm.ForServer(err)
 	}

@@ -49,7 +49,7 @@ func (c *Check) Run(e *Env) error {
 	}
 	language, status := Language(e.Vars), checkStatus(report)
 	output := checkOutput{OK: status == OK, Report: report, Advice: checkAdvice(language, report.Brokers)}
-	if err := (result{value: output, text: output.text(language)}).print(e, c.Form); err != nil {
+	if err := (Result{Value: output, Text: output.text(language)}).Print(e, c.Form); err != nil {
 		return err
 	}
 	if status == OK {

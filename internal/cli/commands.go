@@ -341,7 +341,7 @@ func (c *DeleteKV) Run(e *Env) error {
 		return err
 	}
 	deleted := map[string]any{"namespace": c.Namespace, "key": c.Key, "dryRun": c.DryRun}
-	return result{value: deleted}.print(e, c.Form)
+	return Result{Value: deleted}.Print(e, c.Form)
 }
 
 // GetConfig is `fingerpost config get`.

@@ -20,15 +20,15 @@ type Diff struct {
 	legacyDiffFlags
 }
 
-// kindSetting is the kind of a difference in settings.
-const kindSetting = "setting"
+// KindSetting is the kind of a difference in settings.
+const KindSetting = "setting"
 
 // Run compares two name servers as a server compares itself with its peers. The servers are read
 // one after the other, so a change in between shows as a difference.
 func (c *Diff) Run(e *Env) error {
 	var servers [2]*nsclient.Client
 	for i, addr := range []string{c.A, c.B} {
-		client, err := dialRemoting(e, addr, c.Timeout)
+		client, err := DialRemoting(e, addr, c.Timeout)
 		if err != nil {
 			return err
 		}
@@ -37,7 +37,7 @@ func (c *Diff) Run(e *Env) error {
 	}
 	found, err := peers.Compare(e.Ctx, servers[0], servers[1], []string{registry.OrderNamespace})
 	if err != nil {
-		return explain(err, c.A+" or "+c.B)
+		return ExplainError(err, c.A+" or "+c.B)
 	}
 	tb := texttable.New("KIND", "NAME", "A", "B")
 	for _, d := range found.Differences {
@@ -46,7 +46,7 @@ func (c *Diff) Run(e *Env) error {
 	// Routes show the effect of some settings only once a broker fails.
 	var settings [2]map[string]string
 	for i, s := range servers {
-		if settings[i], err = readSettings(e.Ctx, s); err != nil {
+		if settings[i], err = ReadSettings(e.Ctx, s); err != nil {
 			found.Notes = append(found.Notes, "settings: "+err.Error())
 			break
 		}
@@ -54,7 +54,7 @@ func (c *Diff) Run(e *Env) error {
 	for rule := range reflect.TypeFor[registry.Rules]().Fields() {
 		key := rule.Tag.Get("key")
 		if a, b := settings[0][key], settings[1][key]; a != b && a != "" && b != "" { // older servers lack some
-			tb.Row(kindSetting, key, a, b)
+			tb.Row(KindSetting, key, a, b)
 		}
 	}
 	tb.Note("A %s  B %s  different %d", c.A, c.B, tb.Rows())

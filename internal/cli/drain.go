@@ -30,14 +30,14 @@ func (c *Drain) Run(e *Env) error {
 	case c.Cancel:
 		request, wait = (*api.Client).CancelDrain, false
 	}
-	state, err := call(e, &c.Server, request)
+	state, err := Request(e, &c.Server, request)
 	if err == nil && wait {
 		state, err = c.wait(e, state)
 	}
 	if err != nil {
 		return err
 	}
-	return tableResult(state, drainTable(state, Language(e.Vars))).print(e, c.Form)
+	return TableResult(state, drainTable(state, Language(e.Vars))).Print(e, c.Form)
 }
 
 // wait reports progress until the clients have left, and returns the final state.
@@ -53,7 +53,7 @@ func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
 		case <-e.Ctx.Done():
 		}
 		var err error
-		state, err = call(e, &c.Server, (*api.Client).DrainState)
+		state, err = Request(e, &c.Server, (*api.Client).DrainState)
 		switch {
 		case e.Ctx.Err() != nil:
 			return nil, errors.New(l.Text("interrupted, but the drain continues; to cancel it: fingerpost drain --cancel"))

@@ -7,22 +7,22 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// result is output that a command formats itself, instead of printing a response.
-type result struct {
-	value any // for --output=json
-	text  []byte
+// Result is output that a command formats itself, instead of printing a response.
+type Result struct {
+	Value any // for --output=json
+	Text  []byte
 }
 
-func tableResult(value any, table *texttable.Table) result {
-	return result{value: value, text: table.Bytes()}
+func TableResult(value any, table *texttable.Table) Result {
+	return Result{Value: value, Text: table.Bytes()}
 }
 
-// print prints the result in the form that --output names.
-func (r result) print(e *Env, form string) error {
+// Print prints the result in the form that --output names.
+func (r Result) Print(e *Env, form string) error {
 	if form == "json" {
-		return WriteJSON(e.Stdout, r.value)
+		return WriteJSON(e.Stdout, r.Value)
 	}
-	_, err := e.Stdout.Write(r.text)
+	_, err := e.Stdout.Write(r.Text)
 	return err
 }
 

@@ -10,8 +10,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// dialRemoting connects to the remoting port of a name server.
-func dialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client, error) {
+// DialRemoting connects to the remoting port of a name server.
+func DialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client, error) {
 	if addrs := addrlist.Split(addr); len(addrs) == 1 {
 		addr = addrs[0]
 	}
@@ -20,13 +20,13 @@ func dialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client,
 	}
 	client, err := nsclient.Dial(e.Ctx, addr, nsclient.Options{Timeout: timeout})
 	if err != nil {
-		return nil, explain(err, addr)
+		return nil, ExplainError(err, addr)
 	}
 	return client, nil
 }
 
-// readSettings returns the settings of a name server (request 319).
-func readSettings(ctx context.Context, client *nsclient.Client) (map[string]string, error) {
+// ReadSettings returns the settings of a name server (request 319).
+func ReadSettings(ctx context.Context, client *nsclient.Client) (map[string]string, error) {
 	resp, err := client.Call(ctx, wire.GetNamesrvConfig, nil, nil)
 	if err != nil {
 		return nil, err

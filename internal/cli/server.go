@@ -73,7 +73,7 @@ func (s *Server) fetch(e *Env, method string, query url.Values, body any, path .
 	if s.Form == "json" {
 		accept = "application/json"
 	}
-	return call(e, s, func(client *api.Client, ctx context.Context) ([]byte, error) {
+	return Request(e, s, func(client *api.Client, ctx context.Context) ([]byte, error) {
 		return client.Raw(ctx, method, accept, query, body, path...)
 	})
 }
@@ -89,9 +89,9 @@ func (s *Server) print(e *Env, response []byte) error {
 	return err
 }
 
-// call runs a request within --timeout and explains its error. The request has the signature of
+// Request runs a request within --timeout and explains its error. The request has the signature of
 // a method expression of the client.
-func call[T any](e *Env, s *Server, request func(*api.Client, context.Context) (T, error)) (response T, err error) {
+func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context) (T, error)) (response T, err error) {
 	client, addr, err := s.dial(e)
 	if err != nil {
 		return response, err
@@ -104,9 +104,9 @@ func call[T any](e *Env, s *Server, request func(*api.Client, context.Context) (
 	case err == nil:
 		return response, nil
 	case s.dropLocalToken(e, err):
-		return call(e, s, request)
+		return Request(e, s, request)
 	}
-	return response, explain(err, addr)
+	return response, ExplainError(err, addr)
 }
 
 // dropLocalToken reports whether a request should be repeated without a token, and arranges that. This
@@ -136,7 +136,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 			return nil, "", errors.New("the server on this machine does not serve HTTP, and its log says why: for another server use --server")
 		}
 	}
-	if !isURL(addr) {
+	if !IsURL(addr) {
 		addr = "http://" + addr
 	}
 	token, err := s.token(e, tokenFile)
@@ -159,7 +159,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 	return client, addr, nil
 }
 
-func isURL(addr string) bool { return strings.Contains(addr, "://") }
+func IsURL(addr string) bool { return strings.Contains(addr, "://") }
 
 func trustedTLS(file string) (*tls.Config, error) {
 	text, err := textfile.ReadPEM(file)

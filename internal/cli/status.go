@@ -59,9 +59,9 @@ func Status(err error) int {
 	return Failed
 }
 
-// explain turns an error of a request to addr into one that says what to do, with its exit
+// ExplainError turns an error of a request to addr into one that says what to do, with its exit
 // status.
-func explain(err error, addr string) error {
+func ExplainError(err error, addr string) error {
 	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return explainProblem(p, addr)
 	}
@@ -78,7 +78,7 @@ func explain(err error, addr string) error {
 	switch {
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
-	case errors.Is(err, syscall.ECONNREFUSED) && !isURL(addr):
+	case errors.Is(err, syscall.ECONNREFUSED) && !IsURL(addr):
 		return fmt.Errorf("no server is listening at %s", addr)
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return fmt.Errorf("no server is listening at %s: start one with \"fingerpost serve\", or choose another with --server or %s", addr, ServerEnv)
@@ -88,7 +88,7 @@ func explain(err error, addr string) error {
 		return fmt.Errorf("the certificate of %s is signed by an unknown authority: pass the authority's PEM file with --ca-cert", addr)
 	case errors.As(err, &named):
 		return fmt.Errorf("the certificate of %s is for %s: use that name with --server", addr, strings.Join(named.Certificate.DNSNames, ", "))
-	case wrongProtocol && !isURL(addr):
+	case wrongProtocol && !IsURL(addr):
 		return fmt.Errorf("%s uses another protocol: it must be a remoting port without TLS", addr)
 	case wrongProtocol:
 		return fmt.Errorf("%s uses another protocol: --server needs an HTTP port, or https://", addr)

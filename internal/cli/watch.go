@@ -62,7 +62,7 @@ func (c *Watch) Run(e *Env) error {
 		case w.items == 0 && c.dropLocalToken(e, err):
 			return c.Run(e)
 		case w.items == 0, isPermanent(err):
-			return explain(err, addr)
+			return ExplainError(err, addr)
 		case w.items > before:
 			delay = minReconnectDelay
 		}

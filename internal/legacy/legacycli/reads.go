@@ -1,4 +1,4 @@
-package cli
+package legacycli
 
 // This file has the output of each command with --remoting. Its JSON is that of the REST API
 // without the fields that the remoting protocol lacks.
@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/cli"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/text/texttable"
@@ -51,10 +52,10 @@ func compareIDs(a, b string) int {
 	return cmp.Compare(x, y)
 }
 
-func showRoute(ctx context.Context, client *nsclient.Client, c *Route) (result, error) {
+func showRoute(ctx context.Context, client *nsclient.Client, c *cli.Route) (cli.Result, error) {
 	route, err := readRoute(ctx, client, c.Topic, c.Zone)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	queues := make(map[string]api.QueueData)
 	writable := 0
@@ -76,17 +77,17 @@ func showRoute(ctx context.Context, client *nsclient.Client, c *Route) (result, 
 	if route.OrderTopicConf != nil {
 		tb.Note("order configuration %s", texttable.Cell(*route.OrderTopicConf))
 	}
-	return tableResult(route, tb), nil
+	return cli.TableResult(route, tb), nil
 }
 
-func listTopics(ctx context.Context, client *nsclient.Client, c *ListTopics) (result, error) {
+func listTopics(ctx context.Context, client *nsclient.Client, c *cli.ListTopics) (cli.Result, error) {
 	needsREST := len(c.Broker) > 0 || len(c.Type) > 0 || c.Stale || c.Writable != "" || c.Readable != ""
 	if needsREST {
-		return result{}, UsageError("the remoting port lists topics by --cluster and by name only")
+		return cli.Result{}, cli.UsageError("the remoting port lists topics by --cluster and by name only")
 	}
 	names, err := readTopicNames(ctx, client, c.Cluster)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	slices.Sort(names)
 	names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !matches(c.Match, name) })
@@ -103,7 +104,7 @@ func listTopics(ctx context.Context, client *nsclient.Client, c *ListTopics) (re
 		tb.Row(name)
 	}
 	tb.Note("total %d  shown %d", list.Total, len(names))
-	return tableResult(list, tb), nil
+	return cli.TableResult(list, tb), nil
 }
 
 type remotingTopic struct {
@@ -121,10 +122,10 @@ type remotingQueues struct {
 	TopicSysFlag   int32  `json:"topicSysFlag"`
 }
 
-func showTopic(ctx context.Context, client *nsclient.Client, c *ShowTopic) (result, error) {
+func showTopic(ctx context.Context, client *nsclient.Client, c *cli.ShowTopic) (cli.Result, error) {
 	route, err := readRoute(ctx, client, c.Topic, "")
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	clusters := make(map[string]string)
 	for _, b := range route.BrokerDatas {
@@ -142,7 +143,7 @@ func showTopic(ctx context.Context, client *nsclient.Client, c *ShowTopic) (resu
 		tb.Row(q.BrokerName, cluster, q.ReadQueueNums, q.WriteQueueNums, perm, q.TopicSysFlag)
 	}
 	tb.Note("topic %s", texttable.Cell(c.Topic))
-	return tableResult(topic, tb), nil
+	return cli.TableResult(topic, tb), nil
 }
 
 type remotingBroker struct {
@@ -160,10 +161,10 @@ type remotingMember struct {
 	BrokerAddr string `json:"brokerAddr"`
 }
 
-func listBrokers(ctx context.Context, client *nsclient.Client, c *ListBrokers) (result, error) {
+func listBrokers(ctx context.Context, client *nsclient.Client, c *cli.ListBrokers) (cli.Result, error) {
 	node, err := client.Node(ctx)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	slices.SortFunc(node.Brokers, func(a, b wire.BrokerData) int { return strings.Compare(a.Name, b.Name) })
 	var brokers []remotingBroker
@@ -187,7 +188,7 @@ func listBrokers(ctx context.Context, client *nsclient.Client, c *ListBrokers) (
 		brokers = append(brokers, broker)
 	}
 	tb.Note("brokers %d  members %d", len(brokers), tb.Rows())
-	return tableResult(listOf(brokers), tb), nil
+	return cli.TableResult(listOf(brokers), tb), nil
 }
 
 type remotingCluster struct {
@@ -198,10 +199,10 @@ type remotingCluster struct {
 	MasterCount int      `json:"masterCount"`
 }
 
-func listClusters(ctx context.Context, client *nsclient.Client, _ *Clusters) (result, error) {
+func listClusters(ctx context.Context, client *nsclient.Client, _ *cli.Clusters) (cli.Result, error) {
 	node, err := client.Node(ctx)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	brokers := make(map[string]wire.BrokerData)
 	for _, b := range node.Brokers {
@@ -227,13 +228,13 @@ func listClusters(ctx context.Context, client *nsclient.Client, _ *Clusters) (re
 		clusters = append(clusters, cluster)
 		tb.Row(c.Name, len(c.Brokers), cluster.MemberCount, cluster.MasterCount, cluster.Zones, c.Brokers)
 	}
-	return tableResult(listOf(clusters), tb), nil
+	return cli.TableResult(listOf(clusters), tb), nil
 }
 
-func listSettings(ctx context.Context, client *nsclient.Client, c *GetConfig) (result, error) {
-	values, err := readSettings(ctx, client)
+func listSettings(ctx context.Context, client *nsclient.Client, c *cli.GetConfig) (cli.Result, error) {
+	values, err := cli.ReadSettings(ctx, client)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	var settings []map[string]string
 	tb := texttable.New("KEY", "VALUE")
@@ -243,30 +244,30 @@ func listSettings(ctx context.Context, client *nsclient.Client, c *GetConfig) (r
 			tb.Row(key, values[key])
 		}
 	}
-	return tableResult(listOf(settings), tb), nil
+	return cli.TableResult(listOf(settings), tb), nil
 }
 
-func listKeys(ctx context.Context, client *nsclient.Client, c *ListKV) (result, error) {
+func listKeys(ctx context.Context, client *nsclient.Client, c *cli.ListKV) (cli.Result, error) {
 	if c.Namespace == "" {
-		return result{}, UsageError("the remoting port cannot list namespaces: name one, such as ORDER_TOPIC_CONFIG")
+		return cli.Result{}, cli.UsageError("the remoting port cannot list namespaces: name one, such as ORDER_TOPIC_CONFIG")
 	}
 	table, err := readNamespace(ctx, client, c.Namespace)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	tb := texttable.New("KEY", "VALUE")
 	for _, key := range slices.Sorted(maps.Keys(table)) {
 		tb.Row(key, table[key])
 	}
-	return tableResult(map[string]any{"namespace": c.Namespace, "table": table}, tb), nil
+	return cli.TableResult(map[string]any{"namespace": c.Namespace, "table": table}, tb), nil
 }
 
-func showKey(ctx context.Context, client *nsclient.Client, c *GetKV) (result, error) {
+func showKey(ctx context.Context, client *nsclient.Client, c *cli.GetKV) (cli.Result, error) {
 	fields := wire.Fields{{Name: wire.FieldNamespace, Value: c.Namespace}, {Name: wire.FieldKey, Value: c.Key}}
 	resp, err := client.Call(ctx, wire.GetKVConfig, fields, nil)
 	if err != nil {
-		return result{}, err
+		return cli.Result{}, err
 	}
 	entry := api.KVEntry{Namespace: c.Namespace, Key: c.Key, Value: resp.Ext.Text(wire.FieldValue).Value}
-	return result{value: entry, text: []byte(entry.Value + "\n")}, nil
+	return cli.Result{Value: entry, Text: []byte(entry.Value + "\n")}, nil
 }

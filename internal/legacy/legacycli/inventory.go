@@ -1,4 +1,4 @@
-package cli
+package legacycli
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"fingerpost/api"
+	"fingerpost/internal/cli"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
@@ -62,7 +63,7 @@ func (v inventory) addOrders(table map[string]string) {
 
 func (v inventory) addSetting(key, value string) {
 	if selected(inventorySettings, key) {
-		v[subject{kind: kindSetting, name: key}] = &value
+		v[subject{kind: cli.KindSetting, name: key}] = &value
 	}
 }
 
@@ -135,7 +136,7 @@ func remotingInventory(ctx context.Context, client *nsclient.Client) (inventory,
 		return nil, err
 	}
 	v.addOrders(orders)
-	settings, err := readSettings(ctx, client)
+	settings, err := cli.ReadSettings(ctx, client)
 	if err != nil {
 		return nil, err
 	}

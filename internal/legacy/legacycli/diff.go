@@ -1,4 +1,4 @@
-package cli
+package legacycli
 
 import (
 	"cmp"
@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/cli"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/texttable"
 )
 
 // diffKinds are the values of --kind, in the order of the output.
-var diffKinds = slices.Concat(peers.Kinds, []string{kindSetting})
+var diffKinds = slices.Concat(peers.Kinds, []string{cli.KindSetting})
 
 type diffReport struct {
 	A           string       `json:"a"`
@@ -31,19 +32,19 @@ type difference struct {
 }
 
 // wantsInventories reports whether the caller expects the output of release 437f1f9.
-func wantsInventories(e *Env, c *Diff) bool {
+func wantsInventories(e *cli.Env, c *cli.Diff) bool {
 	hasFlag := len(c.Kind) > 0 || cmp.Or(c.Form, c.URL, c.ConfigFile, c.TokenFile, c.CACert) != ""
-	return hasFlag || isURL(c.A) || isURL(c.B) || e.OldForms("")
+	return hasFlag || cli.IsURL(c.A) || cli.IsURL(c.B) || e.OldForms("")
 }
 
 // diffInventories compares the inventories of two servers.
-func diffInventories(e *Env, c *Diff) error {
+func diffInventories(e *cli.Env, c *cli.Diff) error {
 	if c.URL != "" {
-		return UsageError("diff takes the two servers as arguments, not --server")
+		return cli.UsageError("diff takes the two servers as arguments, not --server")
 	}
 	for _, kind := range c.Kind {
 		if !slices.Contains(diffKinds, kind) {
-			return UsageError("--kind must be one of %s, not %q", strings.Join(diffKinds, ", "), kind)
+			return cli.UsageError("--kind must be one of %s, not %q", strings.Join(diffKinds, ", "), kind)
 		}
 	}
 	a, err := readInventory(e, c, c.A)
@@ -62,23 +63,23 @@ func diffInventories(e *Env, c *Diff) error {
 	tb.Note("A %s  B %s", c.A, c.B)
 	tb.Note("compared %d things  different %d", len(a), len(found))
 	report := diffReport{A: c.A, B: c.B, Different: len(found), Differences: found}
-	if err := tableResult(report, tb).print(e, c.Form); err != nil {
+	if err := cli.TableResult(report, tb).Print(e, c.Form); err != nil {
 		return err
 	}
 	if len(found) > 0 {
-		return ErrDifferent
+		return cli.ErrDifferent
 	}
 	return nil
 }
 
-func readInventory(e *Env, c *Diff, addr string) (inventory, error) {
-	if isURL(addr) {
-		server := &Server{URL: addr, TokenFile: c.TokenFile, CACert: c.CACert, Timeout: c.Timeout}
-		return call(e, server, func(client *api.Client, ctx context.Context) (inventory, error) {
+func readInventory(e *cli.Env, c *cli.Diff, addr string) (inventory, error) {
+	if cli.IsURL(addr) {
+		server := &cli.Server{URL: addr, TokenFile: c.TokenFile, CACert: c.CACert, Timeout: c.Timeout}
+		return cli.Request(e, server, func(client *api.Client, ctx context.Context) (inventory, error) {
 			return restInventory(ctx, client)
 		})
 	}
-	client, err := dialRemoting(e, addr, c.Timeout)
+	client, err := cli.DialRemoting(e, addr, c.Timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +101,7 @@ func differences(a, b inventory) []difference {
 	for s := range all {
 		equal := !onlyOneHas(s) && *a[s] == *b[s]
 		brokerMissing := s.broker != "" && onlyOneHas(subject{kind: peers.KindBroker, name: s.broker})
-		unknownSetting := s.kind == kindSetting && onlyOneHas(s)
+		unknownSetting := s.kind == cli.KindSetting && onlyOneHas(s)
 		if !equal && !brokerMissing && !unknownSetting {
 			found = append(found, difference{Kind: s.kind, Name: s.name, A: a[s], B: b[s]})
 		}

@@ -1,37 +1,38 @@
-package cli
+package legacycli
 
 import (
 	"context"
 
 	"fingerpost/api"
+	"fingerpost/internal/cli"
 	"fingerpost/internal/text/texttable"
 )
 
-// runDeprecated runs a command of package cli if its flags or the settings ask for a deprecated form, and reports
+// Run runs a command of package cli if its flags or the settings ask for a deprecated form, and reports
 // whether it did.
-func runDeprecated(e *Env, command any) (ran bool, err error) {
+func Run(e *cli.Env, command any) (ran bool, err error) {
 	switch c := command.(type) {
-	case *Route:
+	case *cli.Route:
 		return overRemoting(e, &c.Source, c, showRoute)
-	case *ListTopics:
+	case *cli.ListTopics:
 		return overRemoting(e, &c.Source, c, listTopics)
-	case *ShowTopic:
+	case *cli.ShowTopic:
 		return overRemoting(e, &c.Source, c, showTopic)
-	case *ListBrokers:
+	case *cli.ListBrokers:
 		return overRemoting(e, &c.Source, c, listBrokers)
-	case *Clusters:
+	case *cli.Clusters:
 		return overRemoting(e, &c.Source, c, listClusters)
-	case *GetConfig:
+	case *cli.GetConfig:
 		return overRemoting(e, &c.Source, c, listSettings)
-	case *ListKV:
+	case *cli.ListKV:
 		return overRemoting(e, &c.Source, c, listKeys)
-	case *GetKV:
+	case *cli.GetKV:
 		return overRemoting(e, &c.Source, c, showKey)
-	case *Diff:
+	case *cli.Diff:
 		if wantsInventories(e, c) {
 			return true, diffInventories(e, c)
 		}
-	case *PutKV:
+	case *cli.PutKV:
 		if c.Create {
 			return true, createKey(e, c)
 		}
@@ -40,12 +41,12 @@ func runDeprecated(e *Env, command any) (ran bool, err error) {
 }
 
 // createKey is `fingerpost kv put --create`, which fails if the key exists.
-func createKey(e *Env, c *PutKV) error {
+func createKey(e *cli.Env, c *cli.PutKV) error {
 	if c.AllServers {
-		return UsageError("--create cannot be used with --all-servers")
+		return cli.UsageError("--create cannot be used with --all-servers")
 	}
 	options := api.KVWrite{Write: api.Write{Effect: api.Effect(c.DryRun)}, Create: true}
-	set, err := call(e, &c.Server, func(client *api.Client, ctx context.Context) (*api.KVSet, error) {
+	set, err := cli.Request(e, &c.Server, func(client *api.Client, ctx context.Context) (*api.KVSet, error) {
 		return client.PutKV(ctx, c.Namespace, c.Key, c.Value, options)
 	})
 	if err != nil {
@@ -59,5 +60,5 @@ func createKey(e *Env, c *PutKV) error {
 	if c.DryRun {
 		tb.Note("dry run: nothing was changed")
 	}
-	return tableResult(set, tb).print(e, c.Form)
+	return cli.TableResult(set, tb).Print(e, c.Form)
 }

@@ -1,4 +1,4 @@
-package cli
+package legacycli
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/cli"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )
@@ -16,26 +17,26 @@ import (
 const remotingEnv = "FINGERPOST_REMOTING"
 
 // remotingAddr returns the remoting port to read from, or "" for the REST API.
-func remotingAddr(e *Env, s *Source) string {
-	if s.Remoting == "" && s.URL == "" && e.Vars[ServerEnv] == "" {
+func remotingAddr(e *cli.Env, s *cli.Source) string {
+	if s.Remoting == "" && s.URL == "" && e.Vars[cli.ServerEnv] == "" {
 		return e.Vars[remotingEnv]
 	}
 	return s.Remoting
 }
 
 // reader reads the result of a command from a remoting port.
-type reader[C any] func(context.Context, *nsclient.Client, C) (result, error)
+type reader[C any] func(context.Context, *nsclient.Client, C) (cli.Result, error)
 
 // overRemoting prints what read returns if the command has a remoting port to read from, and reports whether it has.
-func overRemoting[C any](e *Env, s *Source, command C, read reader[C]) (bool, error) {
+func overRemoting[C any](e *cli.Env, s *cli.Source, command C, read reader[C]) (bool, error) {
 	addr := remotingAddr(e, s)
 	if addr == "" {
 		return false, nil
 	}
 	if s.URL != "" {
-		return true, UsageError("--server and --remoting cannot be used together")
+		return true, cli.UsageError("--server and --remoting cannot be used together")
 	}
-	client, err := dialRemoting(e, addr, s.Timeout)
+	client, err := cli.DialRemoting(e, addr, s.Timeout)
 	if err != nil {
 		return true, err
 	}
@@ -44,20 +45,20 @@ func overRemoting[C any](e *Env, s *Source, command C, read reader[C]) (bool, er
 	if err != nil {
 		return true, explainRemoting(err, addr)
 	}
-	return true, r.print(e, s.Form)
+	return true, r.Print(e, s.Form)
 }
 
 // explainRemoting is explain with an exit status for the response codes that have one.
 func explainRemoting(err error, addr string) error {
 	switch {
-	case Status(err) == BadUsage:
+	case cli.Status(err) == cli.BadUsage:
 		return err
 	case nsclient.Is(err, wire.TopicNotExist), nsclient.Is(err, wire.QueryNotFound):
-		return &Error{Status: NotFound, Err: explain(err, addr)}
+		return &cli.Error{Status: cli.NotFound, Err: cli.ExplainError(err, addr)}
 	case nsclient.Is(err, wire.NoPermission):
-		return &Error{Status: Denied, Err: explain(err, addr)}
+		return &cli.Error{Status: cli.Denied, Err: cli.ExplainError(err, addr)}
 	}
-	return explain(err, addr)
+	return cli.ExplainError(err, addr)
 }
 
 // readRoute returns a route in the form and order of the REST API.
