@@ -43,9 +43,25 @@ var rooms = map[string]room{
 	"static": {stdOnly: true},
 	"config": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/advertise", "internal/input/javaopt", "internal/input/textfile", "internal/text/typo"}},
 	"handlers": {
-		ours:  []string{"registry", "api", "internal/advertise", "internal/headline", "remoting/wire", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/admission/httpconn", "internal/text/lang", "internal/legacy", "internal/text/negotiate", "internal/nsclient", "openapi", "internal/overview", "internal/peers", "internal/admission/share", "internal/text/texttable", "internal/text/typo", "internal/watch"},
-		tests: []string{"remoting", "web"}, // as peers, and the feed
+		ours: []string{
+			"api", "internal/advertise", "internal/auth", "internal/convert", "internal/headline", "internal/httpapi",
+			"internal/httpapi/generic", "internal/legacy", "internal/legacy/legacyhttp", "internal/nsclient",
+			"internal/overview", "internal/peers", "internal/text/lang", "internal/text/negotiate", "internal/text/texttable",
+			"internal/watch", "registry", "remoting/wire",
+		},
+		tests: []string{
+			"internal/admission/httpconn", "internal/console/consolehttp", "internal/console/topicplan", "remoting", "web",
+		},
 	},
+	// What all operations of the REST API share.
+	"internal/httpapi": {
+		ours: []string{
+			"api", "internal/admission/httpconn", "internal/admission/share", "internal/auth", "internal/httpapi/generic",
+			"internal/text/lang", "internal/text/negotiate", "internal/text/texttable", "internal/text/typo", "openapi",
+			"registry",
+		},
+	},
+	"internal/httpapi/generic": {stdOnly: true},
 	// Generates the API description from the handlers and their comments.
 	"openapi":        {stdOnly: true},
 	"openapi/gen":    {ours: []string{"api", "handlers"}},
@@ -80,7 +96,15 @@ var rooms = map[string]room{
 	// Finds the brokers that have stopped responding.
 	"internal/brokerprobe": {ours: []string{"internal/input/addrlist", "registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
-	"internal/console/brokers": {ours: []string{"internal/nsclient", "remoting/wire"}},
+	"internal/console/brokers": {
+		ours: []string{"internal/input/reload", "internal/input/textfile", "internal/nsclient", "remoting/wire"},
+	},
+	"internal/console/consolehttp": {
+		ours: []string{
+			"api", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/httpapi",
+			"internal/httpapi/generic", "internal/overview", "internal/text/texttable", "registry",
+		},
+	},
 	"internal/console/mirror": {
 		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
@@ -112,14 +136,28 @@ var rooms = map[string]room{
 	"internal/advertise":      {ours: []string{"internal/input/addrlist", "registry"}, stdOnly: true},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
-	// Deprecated features. It never imports a package that serves a port.
+	// Deprecated features: see mounts.
 	"internal/legacy": {
 		ours: []string{
-			"registry", "api", "config", "remoting/wire", "internal/auth", "internal/convert", "internal/kvfile",
-			"internal/text/lang", "internal/nsclient", "internal/overview", "internal/peers", "internal/input/reload", "internal/admission/share",
-			"internal/input/textfile", "internal/text/texttable", "internal/text/typo", "internal/watch",
+			"api", "config", "internal/admission/share", "internal/convert", "internal/input/reload",
+			"internal/input/textfile", "internal/text/lang", "internal/text/texttable", "registry", "remoting/wire",
 		},
-		tests: []string{"remoting", "internal/testing/nstest"},
+	},
+	"internal/legacy/legacyhttp": {
+		ours: []string{
+			"api", "internal/admission/share", "internal/auth", "internal/convert", "internal/headline", "internal/httpapi",
+			"internal/httpapi/generic", "internal/legacy", "internal/peers", "internal/text/lang", "internal/text/negotiate",
+			"internal/text/texttable", "internal/watch", "openapi", "registry",
+		},
+	},
+	"internal/legacy/legacynode": {
+		ours: []string{"config", "handlers", "internal/admission/share", "internal/legacy", "registry", "remoting", "remoting/wire"},
+	},
+	"internal/legacy/legacycli": {
+		ours: []string{
+			"api", "internal/cli", "internal/convert", "internal/nsclient", "internal/peers", "internal/text/texttable",
+			"registry", "remoting/wire",
+		},
 	},
 }
 

@@ -103,7 +103,7 @@ func TestSettingsPages(t *testing.T) {
 func TestDeprecatedSettingsAreRead(t *testing.T) {
 	atRoot(t)
 	selected := make(map[string]bool)
-	for _, pattern := range []string{"internal/server/*.go", "internal/legacy/*.go"} {
+	for _, pattern := range []string{"internal/server/*.go", "internal/legacy/*.go", "internal/legacy/legacynode/*.go"} {
 		files, _ := filepath.Glob(pattern)
 		for _, name := range files {
 			if !strings.HasSuffix(name, "_test.go") {
