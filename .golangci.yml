@@ -146,7 +146,7 @@ linters:
         text: slog\.DiscardHandler
       # The program logs sentences that the loader of settings hands it, and words for what
       # happened to a thing, of which there are few.
-      - path: internal/server/
+      - path: internal/(server|legacy/legacynode)/
         linters: [sloglint]
         text: message should be a string literal
       # A test's server ends with it, and a websocket's answer has no body to close.

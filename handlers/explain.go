@@ -32,7 +32,13 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, h.noTopic(c, name)
 	}
 	v, rules := h.view(c), c.Snap.Rules()
-	out := api.Explanation{Topic: name, Revision: v.CurrentRevision(), ActingMasterAllowed: rules.SupportActingMaster, Brokers: []api.BrokerExplanation{}, Notes: lost}
+	out := api.Explanation{
+		Topic:               name,
+		Revision:            v.CurrentRevision(),
+		ActingMasterAllowed: rules.SupportActingMaster,
+		Brokers:             []api.BrokerExplanation{},
+		Notes:               lost,
+	}
 	zone := c.Query.One("zone")
 	if zone != "" {
 		out.Zone = &zone
@@ -51,7 +57,9 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	for _, broker := range h.deps.Overview.LeftWith(name) {
 		if left := gone(broker); len(left) > 0 {
-			out.Brokers = append(out.Brokers, api.BrokerExplanation{BrokerName: broker, ClusterName: left[0].ClusterName, Members: []api.Member{}, Gone: left, Notes: []api.Note{}})
+			out.Brokers = append(out.Brokers, api.BrokerExplanation{
+				BrokerName: broker, ClusterName: left[0].ClusterName, Members: []api.Member{}, Gone: left, Notes: []api.Note{},
+			})
 		}
 	}
 	if t == nil {

@@ -66,13 +66,29 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	ttl := timeoutOf(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
 	agent, v := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
-	reg := registry.Registration{Takeover: takeover, KeepVersion: body.DataVersion == nil, MemberInfo: registry.MemberInfo{
-		Cluster: body.ClusterName, Addr: body.BrokerAddr, Name: name, ID: id, HAAddr: body.HAServerAddr, HasHA: body.HAServerAddr != "",
-		Zone: generic.ValueOr(body.ZoneName, ""), HasZone: body.ZoneName != nil, Version: registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
-		Timeout: ttl, Acting: registry.ActingOff, Source: registry.FromREST, Owner: c.Who.Name,
-		Service:  !body.AnswersTools && !h.policy.allAnswerTools,
-		Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
-	}, Filters: generic.ValueOr(body.FilterServerList, nil), HasFilters: body.FilterServerList != nil}
+	reg := registry.Registration{
+		MemberInfo: registry.MemberInfo{
+			Cluster:  body.ClusterName,
+			Name:     name,
+			ID:       id,
+			Addr:     body.BrokerAddr,
+			HAAddr:   body.HAServerAddr,
+			HasHA:    body.HAServerAddr != "",
+			Zone:     generic.ValueOr(body.ZoneName, ""),
+			HasZone:  body.ZoneName != nil,
+			Version:  registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
+			Timeout:  ttl,
+			Acting:   registry.ActingOff,
+			Source:   registry.FromREST,
+			Owner:    c.Who.Name,
+			Service:  !body.AnswersTools && !h.policy.allAnswerTools,
+			Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
+		},
+		Takeover:    takeover,
+		KeepVersion: body.DataVersion == nil,
+		Filters:     generic.ValueOr(body.FilterServerList, nil),
+		HasFilters:  body.FilterServerList != nil,
+	}
 	if body.EnableActingMaster {
 		reg.Acting = registry.ActingOn
 	}
@@ -222,7 +238,10 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 			bad = append(bad, noQueues("topicConfigTable", name))
 		}
 		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: registry.QueueSpec{
-			ReadQueues: *t.ReadQueueNums, WriteQueues: *t.WriteQueueNums, Perm: generic.ValueOr(t.Perm, registry.PermReadWrite), SysFlag: generic.ValueOr(t.TopicSysFlag, 0),
+			ReadQueues:  *t.ReadQueueNums,
+			WriteQueues: *t.WriteQueueNums,
+			Perm:        generic.ValueOr(t.Perm, registry.PermReadWrite),
+			SysFlag:     generic.ValueOr(t.TopicSysFlag, 0),
 		}})
 	}
 	if len(bad) > 0 {

@@ -50,7 +50,8 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 			return false // on purpose
 		}
 		// In the overview a topic counts for the clusters that still have it.
-		return had && len(clusters) == 0 || slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return served(q.Broker, v.Group(q.Broker).Cluster) })
+		isServed := func(q registry.QueueData) bool { return served(q.Broker, v.Group(q.Broker).Cluster) }
+		return had && len(clusters) == 0 || slices.ContainsFunc(t.Queues(), isServed)
 	}
 	names := c.Snap.TopicNames()
 	if c.Query.IsEmpty() {
@@ -109,7 +110,9 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 			h.omitUnknownType(&summary)
 			out.Items = append(out.Items, summary)
 		} else { // its brokers left
-			out.Items = append(out.Items, api.TopicSummary{Topic: n, Type: convert.TypeNormal, Clusters: []string{}, PermText: convert.PermText(0), Revision: out.Revision})
+			out.Items = append(out.Items, api.TopicSummary{
+				Topic: n, Type: convert.TypeNormal, Clusters: []string{}, PermText: convert.PermText(0), Revision: out.Revision,
+			})
 		}
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
@@ -119,7 +122,8 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 			if t.PermMixed {
 				perm += "*"
 			}
-			tb.Row(t.Topic, t.Type, t.MessageType, t.Clusters, t.BrokerCount, t.ReadQueueNums, t.WriteQueueNums, perm, works(t.Readable, t.Writable), t.Order, t.UpdatedAt)
+			tb.Row(t.Topic, t.Type, t.MessageType, t.Clusters, t.BrokerCount, t.ReadQueueNums, t.WriteQueueNums, perm,
+				works(t.Readable, t.Writable), t.Order, t.UpdatedAt)
 		}
 		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		return tb
@@ -165,7 +169,9 @@ func (h *Handler) getTopic(c *httpapi.Call) (httpapi.Reply, error) {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
-			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, works(readableQueues(c, q) > 0, c.Snap.WritableQueues(t, q) > 0), convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
+			usable := works(readableQueues(c, q) > 0, c.Snap.WritableQueues(t, q) > 0)
+			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, usable,
+				convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
 		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
 		return tb

@@ -13,6 +13,7 @@ type Result struct {
 	Text  []byte
 }
 
+// TableResult returns a result whose text is a table.
 func TableResult(value any, table *texttable.Table) Result {
 	return Result{Value: value, Text: table.Bytes()}
 }

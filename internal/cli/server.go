@@ -159,6 +159,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 	return client, addr, nil
 }
 
+// IsURL reports whether an address has a scheme.
 func IsURL(addr string) bool { return strings.Contains(addr, "://") }
 
 func trustedTLS(file string) (*tls.Config, error) {

@@ -90,7 +90,12 @@ func (n *node) httpServer(listener string) *http.Server {
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
 		// The defaults allow a connection 250 requests at a time, and megabytes of memory before
 		// anything is known about the caller.
-		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: 16, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 64 << 10, MaxReceiveBufferPerStream: 64 << 10},
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams:          16,
+			MaxReadFrameSize:              16 << 10,
+			MaxReceiveBufferPerConnection: 64 << 10,
+			MaxReceiveBufferPerStream:     64 << 10,
+		},
 		ErrorLog: slog.NewLogLogger(n.log.With("face", listener).Handler(), slog.LevelDebug),
 	}
 }
@@ -100,7 +105,12 @@ func (n *node) httpServer(listener string) *http.Server {
 func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error) {
 	real := *cfg
 	real.HTTP.Listen = bound(cfg.HTTP.Listen, ln)
-	w := &httpService{ln: n.httpConns.Listen(ln), addr: real.HTTP.Listen, url: cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&real)), server: n.httpServer("rest")}
+	w := &httpService{
+		ln:     n.httpConns.Listen(ln),
+		addr:   real.HTTP.Listen,
+		url:    cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&real)),
+		server: n.httpServer("rest"),
+	}
 	if cfg.HTTP.CertFile != "" {
 		base := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
 		if n.tuning.clientCAFile != "" {
@@ -223,7 +233,8 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 		Metrics: scrape, MetricsNeedViewer: h.MetricsAuth, Registerer: metrics,
 		Site: handlers.Site{
 			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: loopback(h.Listen), AllowedHosts: h.AllowedHosts,
-			CORSOrigins: h.CORSOrigins, TrustedProxies: prefixes(h.TrustedProxies), TLS: h.CertFile != "" || strings.HasPrefix(h.ExternalURL, "https://"),
+			CORSOrigins: h.CORSOrigins, TrustedProxies: prefixes(h.TrustedProxies),
+			TLS: h.CertFile != "" || strings.HasPrefix(h.ExternalURL, "https://"),
 		},
 		MaxWatchers: h.MaxWatchers,
 		Version:     n.opts.Version,

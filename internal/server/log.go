@@ -96,6 +96,7 @@ func readable(_ []string, a slog.Attr) slog.Attr {
 		if err, ok := a.Value.Any().(error); ok {
 			a.Value = slog.AnyValue(fileperm.ForServer(err))
 		}
+	default:
 	}
 	return a
 }
