@@ -73,7 +73,7 @@ func assemble(d Deps) (*Handler, httpapi.Options) {
 		Auth:         d.Auth,
 		SessionsFile: d.SessionsFile,
 		Registerer:   d.Registerer,
-		Site:         d.Site,
+		Site:         httpapi.Site(d.Site),
 		Limits:       httpapi.DefaultLimits(d.MaxWatchers),
 		Waiters:      &h.waiters,
 		Rules:        nameRules,

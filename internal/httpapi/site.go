@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Site describes how clients reach the server.
+// Site describes how clients reach the server. The released type handlers.Site converts to it.
 type Site struct {
 	// BasePath is the path prefix of all URLs, such as "/mq", or "".
 	BasePath string
