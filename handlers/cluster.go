@@ -57,15 +57,24 @@ func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
 //	@Failure	404	{object}	api.Problem	"cluster-not-found"
 //	@Router	/api/v1/clusters/{cluster} [get]
 func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
-	name := c.Param("cluster")
-	if c.Snap.Clusters()[name] == nil {
-		p := httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.", "cluster", strconv.Quote(name))
-		p.Suggestions = httpapi.Nearest(name, c.Snap.ClusterNames())
-		return httpapi.Reply{}, p
+	name, err := findCluster(c)
+	if err != nil {
+		return httpapi.Reply{}, err
 	}
 	v := h.view(c)
 	cluster := v.Cluster(name)
 	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return clusterMemberTable(v, cluster) }}, nil
+}
+
+// findCluster returns the name in the path, or a problem if there is no such cluster.
+func findCluster(c *httpapi.Call) (string, error) {
+	name := c.Param("cluster")
+	if c.Snap.Clusters()[name] == nil {
+		p := httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.", "cluster", strconv.Quote(name))
+		p.Suggestions = httpapi.Nearest(name, c.Snap.ClusterNames())
+		return "", p
+	}
+	return name, nil
 }
 
 // clusterMemberTable returns a table of a cluster's brokers, followed by their problems.

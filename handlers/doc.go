@@ -5,12 +5,13 @@
 //
 // # Adding an operation
 //
-//  1. Add the types of its bodies to package api.
+//  1. Add the types of its bodies to package api, and a method to api.Client.
 //  2. Write the handler in the file of its resource. Its swag annotations are the source of the OpenAPI description,
-//     and of the query parameters that the server accepts.
-//  3. Add the route to routes.go. A new error code goes into codes.go.
-//  4. Run make generate, then go test ./handlers. The tests name what is missing: a request in examples_test.go, a
-//     method of api.Client, a row in docs/rest.md, a translation.
+//     and of the query parameters that the server accepts. A new error code goes into codes.go.
+//  3. Add the route to routes.go. A read of the registry uses httpapi.LongPoll and declares the parameter wait;
+//     everything else uses httpapi.Serve.
+//  4. Add a request to examples_test.go, and a row to docs/rest.md and docs/zh-CN/rest.md.
+//  5. Run make generate, then go test ./handlers ./internal/repocheck. The latter names missing translations.
 //
 // legacy.go and console.go mount the deprecated operations and those of the console.
 package handlers

@@ -41,7 +41,7 @@ func TestGuideIsComplete(t *testing.T) {
 		}
 		slices.Sort(listed)
 		slices.Sort(want)
-		expectEqual(t, "operations in "+page, listed, want)
+		expectEqual(t, "the table of operations in "+page+", which needs a row for each route", listed, want)
 	}
 }
 

@@ -41,8 +41,8 @@ type policy struct {
 	allAnswerTools bool
 	// warnOfBadOrder accepts an order configuration that names missing queues, with a warning.
 	warnOfBadOrder bool
-	// versionConstants writes RocketMQ versions as V5_5_0 instead of 5.5.0.
-	versionConstants bool
+	// legacyForms writes RocketMQ versions as V5_5_0 instead of 5.5.0.
+	legacyForms bool
 }
 
 // New returns a handler that runs until Close. It fails for an invalid origin.
@@ -113,7 +113,7 @@ func (h *Handler) view(c *httpapi.Call) *convert.View {
 		Snapshot:    c.Snap,
 		Now:         time.Now(),
 		Language:    c.Language(),
-		LegacyForms: h.policy.versionConstants,
+		LegacyForms: h.policy.legacyForms,
 		Advertised:  wantsAdvertised(c),
 	}
 }

@@ -12,10 +12,10 @@ import (
 func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy
 	h.policy = policy{
-		maxTopics:        cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
-		allAnswerTools:   settings.Forms,
-		warnOfBadOrder:   settings.Forms,
-		versionConstants: settings.Forms,
+		maxTopics:      cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
+		allAnswerTools: settings.Forms,
+		warnOfBadOrder: settings.Forms,
+		legacyForms:    settings.Forms,
 	}
 	old := &legacyhttp.API{
 		Settings:       settings,

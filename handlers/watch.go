@@ -52,7 +52,7 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 		Behind:      h.deps.Peers.Behind,
 		Filter:      filter,
 		Language:    c.Language(),
-		LegacyForms: h.policy.versionConstants,
+		LegacyForms: h.policy.legacyForms,
 		Watcher:     watcherOf(c),
 		Since:       resumeAfter(c),
 		Snapshot:    c.Query.Flag("snapshot"),

@@ -16,7 +16,7 @@ import (
 // none.
 func (c *Call) identify() (err error) {
 	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" {
-		c.Who, err = c.authorization(header[0])
+		c.Who, err = c.identifyByHeader(header[0])
 		return err
 	}
 	if c.Request.TLS != nil && len(c.Request.TLS.VerifiedChains) > 0 {
@@ -37,8 +37,8 @@ func (c *Call) identify() (err error) {
 	return nil
 }
 
-// authorization checks the credential in an Authorization header.
-func (c *Call) authorization(header string) (auth.Principal, error) {
+// identifyByHeader checks the credential in an Authorization header.
+func (c *Call) identifyByHeader(header string) (auth.Principal, error) {
 	scheme, rest, _ := strings.Cut(header, " ")
 	var who auth.Principal
 	err := auth.ErrUnknown

@@ -122,7 +122,7 @@ func (c *Call) Cause() registry.Cause {
 	return registry.Cause{Face: via, Action: c.Operation.Action, Actor: c.Who.Name, RequestID: c.RequestID}
 }
 
-// UntilClose returns a context that ends with the request, and when the handler is closed.
+// UntilClose returns a context that ends with the request, and when the server is closed.
 func (c *Call) UntilClose() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(c.Request.Context())
 	stop := context.AfterFunc(c.srv.ctx, cancel)

@@ -15,7 +15,7 @@ func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 // LongPollOn is [LongPoll] for a read that is woken only under the value of a path parameter: see [Waiters].
 func LongPollOn(param string, read Handler) http.HandlerFunc {
 	read = hooked(read)
-	return admitted(checked(func(c *Call) (Reply, error) {
+	return withSlot(checked(func(c *Call) (Reply, error) {
 		if !c.Query.Has("wait") {
 			return read(c)
 		}

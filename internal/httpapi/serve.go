@@ -22,10 +22,10 @@ type Overrides struct {
 }
 
 // Serve adapts a handler of the API. Parameters and preconditions are checked before it does any work.
-func Serve(handle Handler) http.HandlerFunc { return admitted(checked(hooked(handle))) }
+func Serve(handle Handler) http.HandlerFunc { return withSlot(checked(hooked(handle))) }
 
 // ServeAnyQuery adapts a handler whose query belongs to others, such as browsers, Prometheus or pprof.
-func ServeAnyQuery(handle Handler) http.HandlerFunc { return admitted(hooked(handle)) }
+func ServeAnyQuery(handle Handler) http.HandlerFunc { return withSlot(hooked(handle)) }
 
 // ServeProbe adapts a probe. Its callers take any response but 200 for a server that is down, so it waits for no slot
 // and ignores everything else about a request, such as its credential or the host name, which may be a pod's address.
@@ -67,8 +67,8 @@ func checked(handle Handler) Handler {
 	}
 }
 
-// admitted responds to a read once it has a slot. Other requests have a body, for which the server waits.
-func admitted(handle Handler) http.HandlerFunc {
+// withSlot responds to a read once it has a slot. Other requests have a body, for which the server waits.
+func withSlot(handle Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		c := CallOf(w)
 		if c.IsRead() {

@@ -50,7 +50,7 @@ func (c *Call) Authorized() bool {
 	return ok && who.Name == c.Who.Name && who.Role >= c.Operation.Role
 }
 
-// IsAnonymous tells the feed whether the request lacks a credential that is still valid.
+// IsAnonymous reports whether the request lacks a credential that is still valid.
 func (c *Call) IsAnonymous() bool {
 	who, ok := c.reidentify()
 	return !ok || who.Name == auth.AnonymousName

@@ -55,11 +55,12 @@ func (n *consoleNode) start() error {
 		n.openMirror,
 		n.newRemoting, // never served: it has the client certificate, and metrics that dashboards expect
 		n.applyLegacy,
-		n.restoreDay,
+		n.restoreLastDay,
 		n.openHTTPPort,
 		n.serveAddressList,
+		n.followMirror,
 		n.compareWithNameServers,
-		n.followNameServers,
+		n.mirrorNameServers,
 		n.serveHTTP,
 		n.keepSaving,
 		n.announceConsole,
@@ -81,24 +82,29 @@ func (n *consoleNode) openMirror() error {
 	return nil
 }
 
-// restoreDay uses a directory of its own, because what a console remembers is not of this machine's brokers.
-func (n *consoleNode) restoreDay() error {
+// restoreLastDay restores the overview's history. It has a directory of its own, because a name server on this
+// machine may use dataDir.
+func (n *consoleNode) restoreLastDay() error {
 	dir := filepath.Join(n.store.Current().DataDir, "console")
 	err := n.lockDataDir(dir, false)
 	n.restore(dir, false)
 	return err
 }
 
-func (n *consoleNode) compareWithNameServers() error {
+func (n *consoleNode) followMirror() error {
 	n.followRegistry(nil)
+	return nil
+}
+
+func (n *consoleNode) compareWithNameServers() error {
 	o := n.tuning.peers
 	o.Addrs, o.Mirror = n.nameServers, true
 	o.Interval, o.Recheck = cmp.Or(o.Interval, mirrorInterval), mirrorRecheck
 	return n.watchPeers(o)
 }
 
-// followNameServers starts the mirror and the requests to its brokers.
-func (n *consoleNode) followNameServers() error {
+// mirrorNameServers starts the mirror and the requests to its brokers.
+func (n *consoleNode) mirrorNameServers() error {
 	o, err := n.consoleOptions()
 	if err != nil {
 		return err

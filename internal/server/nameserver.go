@@ -30,7 +30,7 @@ func (n *node) startNameServer() error {
 		n.followBrokers,
 		n.compareWithPeers,
 		n.probeBrokers,
-		n.serveRemoting, // first, because creating the HTTP service takes longer than all of the above
+		n.serveRemoting, // before HTTP, whose creation takes longer than all of the above
 		n.embedConsole,
 		n.serveHTTP,
 		n.keepSaving,

@@ -7,7 +7,7 @@ import (
 	"fingerpost/web"
 )
 
-// tuning is what no current setting changes. Deprecated settings do, once, in legacy.go.
+// tuning has built-in values and hooks that only deprecated settings replace: see legacy.go.
 type tuning struct {
 	// headerTimeout and idleTimeout are those of HTTP connections.
 	headerTimeout, idleTimeout time.Duration
