@@ -7,6 +7,8 @@ on:
   pull_request:
 permissions:
   contents: read
+env:
+  GO_RELEASE: "1.26" # as in go.mod and the Dockerfile; its latest patch is tested and released
 jobs:
   run:
     runs-on: ubuntu-latest
@@ -17,7 +19,8 @@ jobs:
           fetch-depth: 0 # some checks compare with earlier commits
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: ${{ env.GO_RELEASE }}
+          check-latest: true
           cache-dependency-path: "**/*.sum"
       - uses: mamba-org/setup-micromamba@v2 # for Kubernetes' API server
       # Steps install packages and make users, and HOME is where caches lie.
@@ -31,7 +34,8 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version: stable # the standard library is checked too
+          go-version: ${{ env.GO_RELEASE }} # the standard library is checked too
+          check-latest: true
       - run: make vuln
   release:
     if: github.ref_type == 'tag'
@@ -49,7 +53,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
-          go-version: stable # the one that vuln checked
+          go-version: ${{ env.GO_RELEASE }}
+          check-latest: true
           cache: false
       - name: Build the archives, packages and checksums
         run: VERSION=$TAG make release

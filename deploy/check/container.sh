@@ -25,13 +25,17 @@ stops() {
 check 'the image, as the manual builds and runs it'
 cd "$root"
 follow docker
+[ -n "$FINGERPOST_TOKEN" ] || fail "the manual's line created no token"
+config=$(docker inspect $image | jq -c '.[0].Config | [.User, (.ExposedPorts | keys), .Healthcheck.Test[2:]]')
+[ "$config" = '["65532:65532",["8876/tcp","9876/tcp"],["health","--live"]]' ] || fail "the image's user, ports and health check are $config"
 cd "$(mktemp -d)"
 register_and_look_up
 healthy ns
 curl -fsS $api/version | contains '"version": ?"1.0.0"'
+curl -fsS $api/version | contains "$(git -C "$root" rev-parse --short=7 HEAD 2>/dev/null || echo unknown)"
 curl -fsS http://127.0.0.1:8876/ui/ | contains app.js
 refused 'No route for topic' docker exec ns /fingerpost check -n 127.0.0.1:9876 Missing # over the remoting port
-docker cp ns:/THIRD-PARTY-LICENSES .
+for file in LICENSE NOTICE THIRD-PARTY-LICENSES; do docker cp ns:/$file .; done
 contains '^==== github.com/go-chi/chi' <THIRD-PARTY-LICENSES
 
 check 'a second token works without a restart, and signs in'
@@ -63,5 +67,8 @@ register_and_look_up
 stops ns
 chmod 640 tokens
 refused "runs as user 65532, and /etc/fingerpost/tokens belongs to $(id -u):$(id -g) with mode 0640.* chown 65532" \
-  docker run --rm "${mounted[@]}" $image
+  timeout 120 docker run --rm "${mounted[@]}" $image
+
+check "the target's architecture reaches the compiler"
+refused 'unsupported GOOS/GOARCH pair linux/none' docker build --build-arg GOPROXY --build-arg TARGETARCH=none "$root" >/dev/null
 echo "the image works as the manual says"

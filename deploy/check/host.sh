@@ -3,7 +3,6 @@
 # shellcheck source=lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/fingerpost-ci
-mkdir -p "$cache"
 
 skip() {
   echo "SKIPPED: $1" >&2
@@ -16,7 +15,10 @@ needs() {
   for command; do command -v "$command" >/dev/null || skip "$command is not installed"; done
 }
 
-needs_root() { [ "$EUID" -eq 0 ] || skip "$(basename "$0") needs root"; }
+needs_root() {
+  [ "$EUID" -eq 0 ] || skip "$(basename "$0") needs root"
+  unshare --net --mount true 2>/dev/null || skip "$(basename "$0") needs the right to create namespaces"
+}
 
 # isolated COMMAND... runs a command with only loopback. Its processes and mounts end with it.
 isolated() {
@@ -41,6 +43,7 @@ conda_tools() {
 unpack_debian() {
   local archive=$cache/debian-bookworm.tar
   if [ ! -e "$archive" ]; then
+    mkdir -p "$cache"
     mmdebstrap --quiet --variant=apt --include=curl,sudo,passwd --format=tar bookworm "$archive.part"
     mv "$archive.part" "$archive"
   fi
@@ -49,10 +52,14 @@ unpack_debian() {
 }
 
 # golang_standin DIRECTORY creates the root of an image that stands in for golang. The caller adds Go at
-# /usr/local/go, a module proxy at /modules, and a build cache at /gocache, which saves minutes.
+# /usr/local/go, a module proxy at /modules, and a build cache at /gocache, which saves minutes. As in the real image,
+# cgo is on unless the Dockerfile turns it off.
 golang_standin() {
   unpack_debian "$1"
-  printf '#!/bin/sh\nGOCACHE=/gocache GOPATH=/go GOTOOLCHAIN=local exec /usr/local/go/bin/go "$@"\n' >"$1/usr/local/bin/go"
+  cat >"$1/usr/local/bin/go" <<'SCRIPT'
+#!/bin/sh
+CGO_ENABLED=${CGO_ENABLED:-1} GOCACHE=/gocache GOPATH=/go GOTOOLCHAIN=local exec /usr/local/go/bin/go "$@"
+SCRIPT
   chmod 755 "$1/usr/local/bin/go"
 }
 

@@ -16,7 +16,7 @@ if [ "${1:-}" != --inside ]; then
 fi
 
 cd "$2"
-trap '[ $? -eq 0 ] || tail -n 20 ./*.log' EXIT
+trap 'tail -n 20 ./*.log' EXIT # until the API server is ready
 export KUBECONFIG=$PWD/config KUBECACHEDIR=$PWD/cache PATIENCE=300 POLL=1
 address=192.0.2.1 # the API server refuses to advertise a loopback address
 ip address add $address/32 dev lo
@@ -36,6 +36,7 @@ kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certificates --ad
   kubectl config use-context test
 } >/dev/null
 await kubectl get --raw /readyz </dev/null
+trap - EXIT
 kube-controller-manager --kubeconfig config --leader-elect=false --secure-port 0 >controllers.log 2>&1 &
 
 check 'the overlay, as the manual applies it'

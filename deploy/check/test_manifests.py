@@ -10,6 +10,7 @@ from pathlib import Path
 
 DEPLOY = Path(__file__).resolve().parents[1]
 NODES = ["fingerpost-0", "fingerpost-1", "fingerpost-2"]
+STOP_SECONDS = 30  # what the manual gives a container to stop
 
 
 def kubectl(*arguments):
@@ -88,7 +89,8 @@ class Manifests(unittest.TestCase):
         for namespace, pod in self.pods:
             settings = namespace.settings(pod)
             env = {"PATH": os.environ["PATH"], "HOME": os.getcwd(), **settings}
-            done = subprocess.run(["fingerpost", "config"], env=env, capture_output=True, text=True)
+            flags = [] if is_console(pod) else container(pod).get("args", [])
+            done = subprocess.run(["fingerpost", "config", *flags], env=env, capture_output=True, text=True)
             self.assertEqual((done.returncode, done.stderr), (0, ""), name(pod))
             listening = {f"0.0.0.0:{number}" for port, number in ports(pod).items() if port != "remoting"}
             self.assertEqual({value for key, value in settings.items() if key.endswith("_LISTEN")}, listening)
@@ -101,6 +103,10 @@ class Manifests(unittest.TestCase):
             self.assertEqual([(p["port"], p["path"]) for p in probes], [("http", "/livez"), ("http", ready)])
             self.assertTrue(program["securityContext"]["readOnlyRootFilesystem"])
             self.assertFalse(pod["spec"]["automountServiceAccountToken"])
+            security = pod["spec"]["securityContext"]
+            self.assertEqual(security.get("fsGroup"), security["runAsGroup"], "a new volume must be writable")
+            self.assertGreaterEqual(pod["spec"]["terminationGracePeriodSeconds"], STOP_SECONDS)
+            self.assertEqual(pod["metadata"]["annotations"]["prometheus.io/port"], str(ports(pod)["http"]))
             (data,) = (mount["name"] for mount in program["volumeMounts"] if mount["mountPath"] == "/data")
             (volume,) = (volume for volume in pod["spec"]["volumes"] if volume["name"] == data)
             self.assertEqual("persistentVolumeClaim" in volume, not is_console(pod))

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 // ForServer explains a permission error of a server, which must keep its user: the cure is to give that
@@ -21,12 +23,15 @@ func ForServer(err error) error {
 	return fmt.Errorf("%w; %s. %s", err, d, d.cure())
 }
 
-// ForCommand explains a permission error of a command, which a person can run as another user. Other
-// errors are returned unchanged.
+// ForCommand explains a permission error of a command, which a person can run as another user, unless there is
+// no sudo, as in the image. Other errors are returned unchanged.
 func ForCommand(err error) error {
 	d, ok := diagnose(err)
 	if !ok {
 		return err
+	}
+	if _, missing := exec.LookPath("sudo"); missing != nil {
+		return ForServer(err)
 	}
 	return fmt.Errorf("%w; %s. Run the command with sudo", err, d)
 }
@@ -46,16 +51,34 @@ func diagnose(err error) (denial, bool) {
 	if !ok {
 		return denial{}, false
 	}
-	info, err := os.Stat(path)
-	for err != nil && path != filepath.Dir(path) {
-		path = filepath.Dir(path)
-		info, err = os.Stat(path)
+	for range maxSteps {
+		if info, err := os.Stat(path); err == nil {
+			owner, group, ok := ownerOf(info)
+			return denial{user: os.Geteuid(), path: path, owner: owner, group: group, mode: info.Mode()}, ok
+		}
+		path = towardsObstacle(path)
 	}
+	return denial{}, false
+}
+
+// maxSteps ends the search in a cycle of symbolic links.
+const maxSteps = 255
+
+// towardsObstacle returns where to look after a path that cannot be reached: its target if it is a symbolic link,
+// and otherwise its directory.
+func towardsObstacle(path string) string {
+	dir := filepath.Dir(path)
+	target, err := os.Readlink(path)
 	if err != nil {
-		return denial{}, false
+		return dir
 	}
-	owner, group, ok := ownerOf(info)
-	return denial{user: os.Geteuid(), path: path, owner: owner, group: group, mode: info.Mode()}, ok
+	if filepath.IsAbs(target) {
+		return target
+	}
+	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = resolved // for a target that begins with ..
+	}
+	return filepath.Join(dir, target)
 }
 
 // deniedPath returns the absolute path of the first file in err to which access was denied.
@@ -79,8 +102,11 @@ func deniedPath(err error) (string, bool) {
 	if path == "" || !errors.Is(err, fs.ErrPermission) {
 		return "", false
 	}
-	path, err = filepath.Abs(path)
-	return path, err == nil
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path), true
+	}
+	dir, err := syscall.Getwd() // os.Getwd fails in a directory that the user may not enter
+	return filepath.Join(dir, path), err == nil
 }
 
 func (d denial) String() string {

@@ -20,6 +20,10 @@ func TestWhatIsInTheWay(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+	closed, link, cycle := t.TempDir(), filepath.Join(dir, "link"), filepath.Join(dir, "cycle")
+	if err := errors.Join(os.Symlink(filepath.Join(closed, "tokens"), link), os.Symlink("cycle", cycle)); err != nil {
+		t.Fatal(err)
+	}
 	missing := &fs.PathError{Op: "open", Path: "/missing", Err: fs.ErrNotExist}
 	for name, c := range map[string]struct {
 		err  error
@@ -30,6 +34,8 @@ func TestWhatIsInTheWay(t *testing.T) {
 		"a rename":             {err: &os.LinkError{Op: "rename", Old: file + ".tmp", New: file, Err: fs.ErrPermission}, want: dir},
 		"after another error":  {err: errors.Join(missing, denied(file)), want: file},
 		"another error":        {err: missing},
+		"a link":               {err: denied(link), want: closed},
+		"a cycle of links":     {err: denied(cycle)},
 		"no error":             {},
 		"an error of a socket": {err: fmt.Errorf("listen: %w", fs.ErrPermission)},
 	} {
@@ -42,6 +48,13 @@ func TestWhatIsInTheWay(t *testing.T) {
 				t.Errorf("%s: %v does not wrap the error", name, explained)
 			}
 		}
+	}
+	t.Setenv("PATH", dir)
+	if got := ForCommand(denied(file)).Error(); got != ForServer(denied(file)).Error() {
+		t.Errorf("without sudo: %s", got)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "sudo"), nil, 0o700); err != nil {
+		t.Fatal(err)
 	}
 	if got := ForCommand(denied(file)).Error(); !strings.HasSuffix(got, "with mode 0600. Run the command with sudo") {
 		t.Errorf("for a command: %s", got)
