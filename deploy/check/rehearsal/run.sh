@@ -11,6 +11,7 @@ parts=${*:-package container compose}
 for part in $parts; do
   [[ $part =~ ^(package|container|compose)$ ]] || fail "no part $part: there are package, container and compose"
 done
+mkdir -p "$cache"
 work=$(mktemp -d "$cache/rehearsal-XXXXXX") # several GB, too much for /tmp
 trap 'rm -rf "$work"' EXIT
 guest=$work/guest
