@@ -17,6 +17,10 @@ import (
 const (
 	// slotTimeout is how long a request waits for a slot.
 	slotTimeout = 5 * time.Second
+	// The values of [DefaultLimits].
+	bodyTimeout          = 30 * time.Second
+	anonymousBodyTimeout = 5 * time.Second
+	maxLongPolls         = 20_000
 	// maxUnread is the maximum size of large responses that are being read without a credential.
 	maxUnread = 32 << 20
 )
@@ -37,7 +41,7 @@ type Limits struct {
 
 // DefaultLimits returns the built-in limits, with a maximum for websockets and streams.
 func DefaultLimits(watches int) Limits {
-	return Limits{BodyTimeout: 30 * time.Second, AnonymousBodyTimeout: 5 * time.Second, LongPolls: 20_000, Watches: watches}
+	return Limits{BodyTimeout: bodyTimeout, AnonymousBodyTimeout: anonymousBodyTimeout, LongPolls: maxLongPolls, Watches: watches}
 }
 
 // known reports whether the caller has a valid credential. If none is needed for changes, everybody

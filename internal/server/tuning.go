@@ -7,6 +7,17 @@ import (
 	"fingerpost/web"
 )
 
+// The built-in values. The tags builtin in config/legacy.go repeat them.
+const (
+	headerTimeout  = 5 * time.Second
+	idleTimeout    = 120 * time.Second
+	saveTimeout    = 5 * time.Second
+	stopTimeout    = 10 * time.Second
+	dismissTimeout = 5 * time.Second
+	warmInterval   = 10 * time.Second
+	warmMaxAge     = 10 * time.Minute
+)
+
 // tuning has built-in values and hooks that only deprecated settings replace: see legacy.go.
 type tuning struct {
 	// headerTimeout and idleTimeout are those of HTTP connections.
@@ -41,15 +52,15 @@ type tuning struct {
 
 func defaultTuning() tuning {
 	return tuning{
-		headerTimeout:  5 * time.Second,
-		idleTimeout:    120 * time.Second,
-		listTimeout:    5 * time.Second,
-		saveTimeout:    5 * time.Second,
-		stopTimeout:    10 * time.Second,
-		dismissTimeout: func() time.Duration { return 5 * time.Second },
+		headerTimeout:  headerTimeout,
+		idleTimeout:    idleTimeout,
+		listTimeout:    headerTimeout,
+		saveTimeout:    saveTimeout,
+		stopTimeout:    stopTimeout,
+		dismissTimeout: func() time.Duration { return dismissTimeout },
 		warm: warmOptions{
-			interval: func() time.Duration { return 10 * time.Second },
-			maxAge:   10 * time.Minute,
+			interval: func() time.Duration { return warmInterval },
+			maxAge:   warmMaxAge,
 		},
 		guardDenials: func(report func(class, reason string, count uint64)) {
 			for _, class := range []string{"broker", "admin", "config"} {
