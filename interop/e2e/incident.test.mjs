@@ -142,7 +142,7 @@ test('a console during an incident', async (t) => {
     await shows('.problem', 'No master online for broker-a. Offsets are read from a slave.');
     assert.equal(await page.getByText(fromSlave.error).count(), 0, 'the cause is not repeated');
     assert.equal(await page.locator('.totals dd').first().innerText(), '2,569');
-    await shows('.says', 'Consumer offsets were reset at');
+    await shows('.says', 'Consumer offsets were reset or jumped at');
     await shows('.pill.ok', 'Live');
     await browser.show(server, '#/groups/exports');
     await shows('main', 'Unknown while brokers cannot be read.');

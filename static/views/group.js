@@ -51,7 +51,7 @@ export default function GroupPage({ path }) {
   }
   return html`${head}<${Got} from=${got}>${(g) => {
     const [level, says, ...notes] = verdict(g);
-    if (g.offsetsResetAt) notes.push(t('Consumer offsets were reset at {time}.', { time: localTime(g.offsetsResetAt) }));
+    if (g.offsetsResetAt) notes.push(t('Consumer offsets were reset or jumped at {time}.', { time: localTime(g.offsetsResetAt) }));
     return html`<p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
       <${BrokerIssues} issues=${g.brokerIssues} />
       ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('Incomplete data:')}${gap()}${caveat(g)}</span></p>`}
