@@ -19,7 +19,7 @@ import (
 func (a *API) finish(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
 	rep = c.WithETag(a.withFields(c, rep)) // all forms have the ETag of this one, with a suffix
 	if c.DryRun {
-		rep.Header = http.Header{"Namesrv-Dry-Run": {"true"}}
+		rep = withHeader(rep, "Namesrv-Dry-Run", "true")
 	}
 	if rep.Body != nil {
 		rep = shaped(c, a.withText(c, a.withForms(c, withNextLink(c, rep))), lines)
@@ -45,8 +45,18 @@ func withNextLink(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 		values := c.Request.URL.Query()
 		values.Del("wait")
 		values.Set("after", next.String())
-		rep.Header = http.Header{"Link": {"<" + c.OwnURL() + "?" + values.Encode() + `>; rel="next"`}}
+		rep = withHeader(rep, "Link", "<"+c.OwnURL()+"?"+values.Encode()+`>; rel="next"`)
 	}
+	return rep
+}
+
+// withHeader adds a header to those of the operation, whose map stays unchanged.
+func withHeader(rep httpapi.Reply, name, value string) httpapi.Reply {
+	rep.Header = rep.Header.Clone()
+	if rep.Header == nil {
+		rep.Header = http.Header{}
+	}
+	rep.Header.Add(name, value)
 	return rep
 }
 
