@@ -3,36 +3,21 @@ package handlers
 import (
 	"log/slog"
 	"net/http"
-	"net/netip"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/legacy"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
 )
 
-// Site describes how clients reach the server.
-type Site struct {
-	// BasePath is the path prefix of all URLs, such as "/mq", or "".
-	BasePath string
-	// ExternalURL is the URL of the server behind a reverse proxy, or "".
-	ExternalURL string
-	// Loopback is whether the listener is bound to a loopback address. Then only loopback names
-	// and AllowedHosts are accepted as Host; otherwise AllowedHosts is checked only if it is not
-	// empty.
-	Loopback     bool
-	AllowedHosts []string
-	// CORSOrigins are the web origins that may call the API.
-	CORSOrigins []string
-	// TrustedProxies are the proxies whose X-Forwarded-For is trusted.
-	TrustedProxies []netip.Prefix
-	// TLS is whether browsers use https.
-	TLS bool
-}
+// Site describes how clients reach the server: see [httpapi.Site] for its fields. It is no alias, because releases
+// define the type in this package.
+type Site httpapi.Site
 
 // Deps are the dependencies of a [Handler]. All are required unless noted.
 type Deps struct {

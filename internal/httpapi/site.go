@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Site describes how clients reach the server. The released type handlers.Site converts to it.
+// Site describes how clients reach the server. Its fields are released as those of handlers.Site.
 type Site struct {
 	// BasePath is the path prefix of all URLs, such as "/mq", or "".
 	BasePath string
