@@ -8,8 +8,8 @@
 //  1. Add the types of its bodies to package api, and a method to api.Client.
 //  2. Write the handler in the file of its resource. Its swag annotations are the source of the OpenAPI description,
 //     and of the query parameters that the server accepts. A new error code goes into codes.go.
-//  3. Add the route to routes.go. A read of the registry uses httpapi.LongPoll and declares the parameter wait;
-//     everything else uses httpapi.Serve.
+//  3. Add the route to routes.go. A read that can wait for a change of the registry uses httpapi.LongPoll and
+//     declares the parameter wait; other operations of the API use httpapi.Serve.
 //  4. Add a request to examples_test.go, and a row to docs/rest.md and docs/zh-CN/rest.md.
 //  5. Run make generate, then go test ./handlers ./internal/repocheck. The latter names missing translations.
 //
