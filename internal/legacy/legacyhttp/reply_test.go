@@ -10,7 +10,8 @@ import (
 
 func TestDeprecatedHeadersKeepThoseOfTheOperation(t *testing.T) {
 	own := http.Header{"Retry-After": {"1"}}
-	got := withHeader(httpapi.Reply{Header: own}, "Namesrv-Dry-Run", "true").Header
+	dryRun := &httpapi.Call{Operation: &httpapi.Operation{Method: http.MethodDelete}, DryRun: true}
+	got := new(API).finish(dryRun, httpapi.Reply{Header: own}, false).Header
 	if want := (http.Header{"Retry-After": {"1"}, "Namesrv-Dry-Run": {"true"}}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
