@@ -43,7 +43,7 @@ func inBed(t *testing.T, test func(*bed)) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &bed{T: t, brokers: make(map[string]*fakeBroker)}
 		b.Options = Options{
-			Registry: registry.New(registry.Options{}), Timeout: timeout, MaxBrokers: 100, dial: b.connect,
+			Registry: registry.New(registry.Options{}), Timeout: timeout, MaxBrokers: 100, Dial: b.connect,
 			TLS:     func() *tls.Config { return &tls.Config{InsecureSkipVerify: true} },
 			resolve: func(context.Context, string, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
 		}

@@ -167,7 +167,7 @@ func (p *prober) dialBroker(ctx context.Context, l *registry.Live) (net.Conn, *f
 		if !p.mayConnect(ip, l.From) {
 			continue
 		}
-		c, err := p.dial(ctx, "tcp", netip.AddrPortFrom(ip.Unmap(), port).String())
+		c, err := p.Dial(ctx, "tcp", netip.AddrPortFrom(ip.Unmap(), port).String())
 		if err == nil {
 			return c, nil
 		}

@@ -33,9 +33,10 @@ type Options struct {
 	MaxBrokers int
 	// TLS returns the configuration for brokers that reject plain connections.
 	TLS func() *tls.Config
+	// Dial connects to a broker; nil uses the system's network.
+	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 
-	// Tests replace the network.
-	dial    func(ctx context.Context, network, addr string) (net.Conn, error)
+	// Tests replace the resolver.
 	resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
 }
 
@@ -91,8 +92,8 @@ func (p *prober) tick(ctx context.Context) {
 }
 
 func newProber(o Options) *prober {
-	if o.dial == nil {
-		o.dial = new(net.Dialer).DialContext
+	if o.Dial == nil {
+		o.Dial = new(net.Dialer).DialContext
 	}
 	if o.resolve == nil {
 		o.resolve = net.DefaultResolver.LookupNetIP

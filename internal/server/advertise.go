@@ -18,7 +18,7 @@ func advertiseAddr(cfg *config.Config) string {
 // openAdvertisedPort opens the second remoting port, if there is one.
 func (n *node) openAdvertisedPort() (err error) {
 	if cfg := n.store.Current(); cfg.Advertise.Listen != "" {
-		n.advertisedPort, err = listen(n.ctx, advertiseAddr(cfg), "advertise.listen")
+		n.advertisedPort, err = n.listen(advertiseAddr(cfg), "advertise.listen")
 	}
 	return err
 }

@@ -62,7 +62,7 @@ func (n *node) serveAddressList() error {
 	if cfg.HTTP.NSAddrListen == "" {
 		return nil
 	}
-	ln, err := listen(n.ctx, cfg.HTTP.NSAddrListen, "http.nsaddr.listen")
+	ln, err := n.listen(cfg.HTTP.NSAddrListen, "http.nsaddr.listen")
 	if err != nil {
 		return err
 	}

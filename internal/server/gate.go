@@ -9,7 +9,8 @@ import (
 // gate is a listener that can be shut and reopened at the same address. While it is shut, the
 // system refuses connections, so a client tries its next name server within the same request.
 type gate struct {
-	addr net.Addr
+	network Network
+	addr    net.Addr
 
 	mu      sync.Mutex
 	changed sync.Cond    // signals a change of ln or closed
@@ -17,8 +18,8 @@ type gate struct {
 	closed  bool
 }
 
-func newGate(ln net.Listener) *gate {
-	g := &gate{addr: ln.Addr(), ln: ln}
+func newGate(network Network, ln net.Listener) *gate {
+	g := &gate{network: network, addr: ln.Addr(), ln: ln}
 	g.changed.L = &g.mu
 	return g
 }
@@ -80,7 +81,7 @@ func (g *gate) open() (err error) {
 	case g.closed:
 		return net.ErrClosed
 	case g.ln == nil:
-		g.ln, err = new(net.ListenConfig).Listen(context.Background(), g.addr.Network(), g.addr.String())
+		g.ln, err = g.network.Listen(context.Background(), g.addr.Network(), g.addr.String())
 		g.changed.Broadcast()
 	}
 	return err

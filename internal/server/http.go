@@ -66,7 +66,7 @@ func (n *node) openHTTPPort() (err error) {
 		n.log.Error("HTTP is not served: it would be open to the network without authentication; set auth.tokensFile or auth.usersFile, or choose the role of anonymous requests with auth.anonymousRole",
 			"listen", cfg.HTTP.Listen)
 	default:
-		n.httpPort, err = listen(n.ctx, cfg.HTTP.Listen, "http.listen")
+		n.httpPort, err = n.listen(cfg.HTTP.Listen, "http.listen")
 	}
 	return err
 }

@@ -6,9 +6,19 @@ import (
 	"net"
 )
 
+// Network is where a node listens, and where it connects to peers and brokers.
+type Network struct {
+	Listen func(ctx context.Context, network, addr string) (net.Listener, error)
+	Dial   func(ctx context.Context, network, addr string) (net.Conn, error)
+}
+
+func systemNetwork() Network {
+	return Network{Listen: new(net.ListenConfig).Listen, Dial: new(net.Dialer).DialContext}
+}
+
 // listen opens a TCP port. An error names the setting of the address.
-func listen(ctx context.Context, addr, setting string) (net.Listener, error) {
-	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
+func (n *node) listen(addr, setting string) (net.Listener, error) {
+	ln, err := n.network.Listen(n.ctx, "tcp", addr)
 	if err != nil {
 		return nil, fmt.Errorf("%w: set %s", err, setting)
 	}

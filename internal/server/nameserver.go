@@ -93,7 +93,7 @@ func (n *node) restoreRoutes() error {
 
 // openPorts opens the remoting ports and that of HTTP, and reports all that it cannot open.
 func (n *node) openPorts() (err error) {
-	n.remotingPort, err = listen(n.ctx, listenAddr(n.store.Current()), "bindAddress or listenPort")
+	n.remotingPort, err = n.listen(listenAddr(n.store.Current()), "bindAddress or listenPort")
 	if err := errors.Join(err, n.openAdvertisedPort(), n.openHTTPPort()); err != nil {
 		return err
 	}

@@ -25,12 +25,13 @@ import (
 
 // node is a running process: the parts from which nameserver.go and console.go each assemble theirs.
 type node struct {
-	ctx    context.Context // ends when the node is told to stop
-	opts   Options
-	store  *config.Store
-	log    *slog.Logger
-	began  time.Time
-	tuning tuning
+	ctx     context.Context // ends when the node is told to stop
+	opts    Options
+	store   *config.Store
+	log     *slog.Logger
+	began   time.Time
+	tuning  tuning
+	network Network
 
 	registry     *registry.Registry
 	overview     *overview.Watcher
@@ -64,7 +65,7 @@ type node struct {
 }
 
 func newNode(ctx context.Context, o Options) *node {
-	return &node{ctx: ctx, opts: o, began: time.Now(), tuning: defaultTuning(), failed: make(chan error, 1)}
+	return &node{ctx: ctx, opts: o, began: time.Now(), tuning: defaultTuning(), network: systemNetwork(), failed: make(chan error, 1)}
 }
 
 // inOrder runs the steps of a start until one fails. The node's stop undoes those that ran.

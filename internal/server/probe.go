@@ -37,6 +37,7 @@ func (n *node) probeBrokers() error {
 		Allowed:    accessLists(&cfg.Access).Lists[remoting.Brokers],
 		MaxBrokers: probedBrokers(cfg, maxFiles()),
 		TLS:        secure,
+		Dial:       n.network.Dial,
 	}
 	n.startTask("the probes of brokers", func(ctx context.Context) { brokerprobe.Run(ctx, o) })
 	return nil

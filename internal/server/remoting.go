@@ -23,7 +23,7 @@ func (n *node) newRemoting() error {
 		Settings: n.store,
 		Log:      n.log.With("face", "remoting"),
 		Limits: remoting.Limits{
-			Frame: r.FrameMaxLength, Connections: connections, OverloadDelay: remoting.OverloadDelay,
+			Frame: r.FrameMaxLength, Connections: connections, OverloadDelay: n.tuning.overloadDelay,
 			Memory: requestMemory(),
 		},
 		RequireTLS: cfg.TLS.Mode == "enforcing",
@@ -52,10 +52,10 @@ func (n *node) newRemoting() error {
 
 // serveRemoting serves the main port, and that of advertise.listen if there is one.
 func (n *node) serveRemoting() error {
-	main := newGate(n.remotingPort)
+	main := newGate(n.network, n.remotingPort)
 	n.drainer = &drainer{remoting: n.remoting, gates: gates{main}, settings: n.store.Current, leaving: &n.leaving, log: n.log}
 	if n.advertisedPort != nil {
-		second := newGate(n.advertisedPort)
+		second := newGate(n.network, n.advertisedPort)
 		n.drainer.gates = append(n.drainer.gates, second)
 		stoppedWithMain := func(context.Context) error { return nil } // services stop in reverse order
 		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(second) }, stoppedWithMain)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"fingerpost/internal/peers"
+	"fingerpost/remoting"
 	"fingerpost/web"
 )
 
@@ -18,7 +19,8 @@ const (
 	warmMaxAge     = 10 * time.Minute
 )
 
-// tuning has built-in values and hooks that only deprecated settings replace: see legacy.go.
+// tuning has built-in values and hooks that only deprecated settings and the simulation replace: see legacy.go
+// and simulated.go.
 type tuning struct {
 	// headerTimeout and idleTimeout are those of HTTP connections.
 	headerTimeout, idleTimeout time.Duration
@@ -40,6 +42,9 @@ type tuning struct {
 	// dismissTimeout returns how long a stop waits for moments in which clients have no request in progress.
 	dismissTimeout func() time.Duration
 
+	// overloadDelay is that of [remoting.Limits].
+	overloadDelay time.Duration
+
 	// peers has the intervals of the comparison, warm those of the saves.
 	peers peers.Options
 	warm  warmOptions
@@ -58,6 +63,7 @@ func defaultTuning() tuning {
 		saveTimeout:    saveTimeout,
 		stopTimeout:    stopTimeout,
 		dismissTimeout: func() time.Duration { return dismissTimeout },
+		overloadDelay:  remoting.OverloadDelay,
 		warm: warmOptions{
 			interval: func() time.Duration { return warmInterval },
 			maxAge:   warmMaxAge,
