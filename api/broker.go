@@ -95,8 +95,8 @@ type Member struct {
 	Revision string `json:"revision" example:"k7f2mq3a.1790"`
 	// Advertised is absent unless advertise.addresses is set and the broker is online.
 	Advertised *AdvertisedAddress `json:"advertised,omitempty"`
-	// Suspended is whether the broker has stopped responding to probes. Routes leave it out, unless
-	// all brokers of the topic are suspended.
+	// Suspended is whether the broker has stopped responding to probes. Routes then show a master's
+	// queues without write permission, unless the topic is ordered or has no other writable master.
 	Suspended bool `json:"suspended,omitempty"`
 	// Probe is absent unless brokerProbe.timeout is set and the broker's probes have a result.
 	Probe *Probe `json:"probe,omitempty"`
@@ -109,7 +109,7 @@ type Member struct {
 
 // Probe is what the probes of a broker have shown.
 type Probe struct {
-	// State is responding, suspended or unreachable: the broker cannot be probed, and stays in routes.
+	// State is responding, suspended or unreachable: the broker cannot be probed, and is never suspended.
 	State string `json:"state" enums:"responding,suspended,unreachable" example:"suspended"`
 	// Since is when the state began.
 	Since *Time `json:"since" swaggertype:"string" format:"date-time"`

@@ -155,10 +155,11 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 		ReadQueueNums: q.ReadQueues, WriteQueueNums: q.WriteQueues, Members: v.BrokerSet(g).Members, Notes: []api.Note{},
 	}
 	acting := int64(0)
-	var inRoute []registry.Member
+	isSteered := false
 	i := slices.IndexFunc(route.Brokers, func(b registry.RouteBroker) bool { return b.Name == g.Name })
 	if out.InRoute = i >= 0; out.InRoute {
-		acting, inRoute = route.Brokers[i].ActingID, route.Brokers[i].Addrs
+		acting, out.Perm = route.Brokers[i].ActingID, route.Queues[i].Perm
+		isSteered = out.Perm != q.Perm
 	}
 	if acting != 0 {
 		out.ActingMasterID = &acting
@@ -168,7 +169,7 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
 	mayWrite := part.RegisteredPerm&registry.PermWrite != 0
-	out.Notes = c.NoteIf(out.Notes, !out.InRoute && c.Snap.InRoute(t, g.Name), "zone-filtered", "It is in another zone than {zone}, and its master is online.",
+	out.Notes = c.NoteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
 	out.Notes = c.NoteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
 		"id", acting)
@@ -182,14 +183,14 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
-	out.Notes = append(out.Notes, probeNotes(c, g, inRoute)...)
+	out.Notes = append(out.Notes, probeNotes(c, g, isSteered)...)
 	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
 	return out
 }
 
-// probeNotes returns a note for each member that is suspended or cannot be probed. inRoute are the
-// members that the route contains.
-func probeNotes(c *httpapi.Call, g *registry.Group, inRoute []registry.Member) (notes []api.Note) {
+// probeNotes returns a note for each member that is suspended or cannot be probed. isSteered is whether a
+// suspension has taken the group's write permission from the route.
+func probeNotes(c *httpapi.Call, g *registry.Group, isSteered bool) (notes []api.Note) {
 	for _, m := range g.Members {
 		probe := c.Snap.LiveOf(m).Probe
 		if probe.Reason == "" {
@@ -201,19 +202,19 @@ func probeNotes(c *httpapi.Call, g *registry.Group, inRoute []registry.Member) (
 		switch {
 		case !m.Suspended:
 			notes = append(notes, c.Note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
-		case slices.ContainsFunc(inRoute, func(x registry.Member) bool { return x.Addr == m.Addr }):
-			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route keeps it for lack of another broker.", values...))
+		case m.ID == 0 && isSteered:
+			notes = append(notes, c.Note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", values...))
 		default:
-			notes = append(notes, c.Note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route leaves it out.", values...))
+			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, if the topic has another writable master and is not ordered.", values...))
 		}
 	}
 	return notes
 }
 
-// readableQueues returns how many queues on a broker consumers can read from: none if all its members
-// are suspended.
+// readableQueues returns how many queues on a broker consumers can read from: none if they are sent to a
+// suspended member.
 func readableQueues(c *httpapi.Call, q registry.QueueData) int {
-	if !slices.ContainsFunc(c.Snap.Group(q.Broker).Members, func(m registry.Member) bool { return !m.Suspended }) {
+	if !c.Snap.Group(q.Broker).ServesConsumers() {
 		return 0
 	}
 	return q.ReadableQueues()

@@ -30,11 +30,11 @@ func withProbedBrokers(t *testing.T) *env {
 func TestExplainNamesSuspensions(t *testing.T) {
 	e := withProbedBrokers(t)
 	for path, want := range map[string][]string{
-		"Both/route/explain":            {"a out unusable: suspended", "b in usable: member-unreachable"},
-		"Both/route/explain?zone=west":  {"a out unusable: suspended", "b in usable: member-unreachable"},
+		"Both/route/explain":            {"a in unusable: suspended", "b in usable: member-unreachable"},
+		"Both/route/explain?zone=west":  {"a out unusable: zone-filtered suspended-in-route", "b in usable: member-unreachable"},
 		"Both/route/explain?zone=east":  {"a in unusable: suspended-in-route", "b out unusable: zone-filtered member-unreachable"},
 		"OnlyA/route/explain":           {"a in unusable: suspended-in-route"},
-		"OnlyA/route/explain?zone=west": {"a out unusable: zone-filtered suspended"},
+		"OnlyA/route/explain?zone=west": {"a out unusable: zone-filtered suspended-in-route"},
 	} {
 		var explanation api.Explanation
 		e.get(v1+"/topics/"+path).ok(t, 200).into(t, &explanation)

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"maps"
 	"slices"
 
 	"pgregory.net/rapid"
@@ -40,23 +39,10 @@ func (m *model) probeAfterRegistration(live *modelLive) ProbeStatus {
 	}
 }
 
-// routed returns the addresses in a topic's route, and all that are registered for it, by broker.
-func (m *model) routed(topic string) (shown, all map[string][]string) {
-	shown, all = map[string][]string{}, map[string][]string{}
-	for broker := range m.topics[topic] {
-		members := m.groups[broker].members
-		for _, id := range slices.Sorted(maps.Keys(members)) {
-			x := members[id]
-			all[broker] = append(all[broker], x.addr)
-			if m.lives[liveID{x.cluster, x.addr}].info.Probe.State != ProbeSuspended {
-				shown[broker] = append(shown[broker], x.addr)
-			}
-		}
-	}
-	if len(shown) == 0 || isSyncTopic(topic) {
-		return all, all
-	}
-	return shown, all
+// masterState reports whether a broker has a master, and whether that is suspended.
+func (m *model) masterState(broker string) (hasMaster, isSuspended bool) {
+	x, hasMaster := m.groups[broker].members[0]
+	return hasMaster, hasMaster && m.lives[liveID{x.cluster, x.addr}].info.Probe.State == ProbeSuspended
 }
 
 func (p *pair) probe(t *rapid.T) {
@@ -80,29 +66,27 @@ func (p *pair) probe(t *rapid.T) {
 	p.same(t, "notices", []MinIDChange(nil), p.notices())
 }
 
-// compareRoutes compares who is in the routes.
+// compareRoutes checks that suspensions take the write permissions that they should, and nothing else.
 func (p *pair) compareRoutes(t *rapid.T) {
-	addrs := func(rt *Route) map[string][]string {
-		out := map[string][]string{}
-		for _, b := range rt.Brokers {
-			for _, m := range b.Addrs {
-				out[b.Name] = append(out[b.Name], m.Addr)
-			}
-		}
-		return out
-	}
 	s := p.Snapshot()
 	for topic := range s.Topics() {
-		shown, all := p.m.routed(topic.Name)
-		p.same(t, "route of "+topic.Name, shown, addrs(s.RouteOf(topic)))
-		p.same(t, "registered route of "+topic.Name, all, addrs(s.RegisteredRoute(topic)))
-		for broker := range all {
-			p.same(t, broker+" is in the route", shown[broker] != nil, s.InRoute(topic, broker))
-			for _, m := range s.Group(broker).Members {
-				p.same(t, m.Addr+" is left out", !slices.Contains(shown[broker], m.Addr), s.LeavesOut(topic, m))
+		shown, registered := s.RouteOf(topic), s.RegisteredRoute(topic)
+		p.same(t, "registered queues of "+topic.Name, topic.Queues(), registered.Queues)
+		p.same(t, "addresses of "+topic.Name, routedMembers(registered), routedMembers(shown))
+		p.same(t, "mappings of "+topic.Name, topic.Mappings(), shown.Mappings)
+
+		steered, hasOtherMaster := slices.Clone(topic.Queues()), false
+		for i, q := range steered {
+			hasMaster, isSuspended := p.m.masterState(q.Broker)
+			if isSuspended {
+				steered[i].Perm &^= PermWrite
+			} else if hasMaster && q.Writable() && q.WriteQueues > 0 {
+				hasOtherMaster = true
 			}
 		}
-		hidden := func(m *Mapping) bool { return shown[m.Broker] == nil }
-		p.same(t, "mappings of "+topic.Name, slices.DeleteFunc(slices.Clone(topic.Mappings()), hidden), s.RouteOf(topic).Mappings)
+		if !hasOtherMaster || s.declaresOrder(topic) {
+			steered = topic.Queues()
+		}
+		p.same(t, "queues of "+topic.Name, steered, shown.Queues)
 	}
 }

@@ -10,9 +10,10 @@ import (
 //
 //	to write   queues with write permission of a broker with a master. A slave that acts as
 //	           master serves consumers, but takes no messages.
-//	to read    queues with read permission, from any member of the broker's group
+//	to read    queues with read permission, from the master or, if there is none, from any member
 //
-// A suspended member serves nobody, even in a route that keeps it.
+// A suspended member serves nobody, although routes keep it. Consumers wait for a suspended master until
+// it expires.
 //
 // Producers of an ordered topic choose among the queues that its order configuration names if the
 // route has it. They go on choosing those of a broker without a master, and these sends fail.
@@ -29,7 +30,17 @@ func (s *Snapshot) Writable(t *Topic) bool {
 
 // Readable reports whether consumers can read from a topic.
 func (s *Snapshot) Readable(t *Topic) bool {
-	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return q.ReadableQueues() > 0 && !s.groups.get(q.Broker).allSuspended() })
+	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool {
+		return q.ReadableQueues() > 0 && s.groups.get(q.Broker).ServesConsumers()
+	})
+}
+
+// ServesConsumers reports whether consumers are sent to a member that is not suspended.
+func (g *Group) ServesConsumers() bool {
+	if g.HasMaster() {
+		return g.hasWorkingMaster()
+	}
+	return slices.ContainsFunc(g.Members, func(m Member) bool { return !m.Suspended })
 }
 
 // hasWorkingMaster reports whether the group has a master that is not suspended.

@@ -9,10 +9,11 @@ import (
 
 // Route is the route of a topic for one state of the registry. It is immutable and shared.
 type Route struct {
-	// Brokers are the groups that have the topic, sorted by name, without the members that
-	// [Snapshot.LeavesOut]. Each has at least one address. They have the same names as Queues.
+	// Brokers are the groups that have the topic, sorted by name. Each has at least one address.
+	// They have the same names as Queues.
 	Brokers []RouteBroker
-	// Queues are sorted by broker name.
+	// Queues are sorted by broker name. Those of a suspended master may lack their write permission: see
+	// [Route.Registered].
 	Queues []QueueData
 	// OrderConf is the topic's order configuration; HasOrder is whether it has one.
 	OrderConf string
@@ -26,7 +27,7 @@ type Route struct {
 	Memo Memo
 
 	view       *viewID // for which it was built
-	registered *Route  // with the suspended members, nil if none is left out
+	registered *Route  // as if nobody were suspended, nil if that makes no difference
 }
 
 // RouteBroker is a broker group in a route.
@@ -73,13 +74,13 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 		rt = s.buildRoute(t, s.rules.SupportActingMaster)
 		memo.Store(rt)
 	}
-	return rt
+	return s.unlessOrdered(t, rt)
 }
 
 // RegisteredRoute is [Snapshot.RouteOf] as if nobody were suspended.
 func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
 
-// Registered returns the route with the suspended members that it leaves out.
+// Registered returns the route with the write permissions that suspensions have taken from it.
 func (r *Route) Registered() *Route { return cmp.Or(r.registered, r) }
 
 // WithAddrs returns a copy of the route in which each group has the members that addrs returns for it.
@@ -102,7 +103,7 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 	if !s.rules.SupportActingMaster {
 		return s.RouteOf(t)
 	}
-	return s.buildRoute(t, false)
+	return s.unlessOrdered(t, s.buildRoute(t, false))
 }
 
 // hasOwnRoute reports whether the topic's route depends on more than its layout and the groups.
@@ -134,10 +135,7 @@ func (s *Snapshot) buildRoute(t *Topic, acting bool) *Route {
 		rt.Brokers = append(rt.Brokers, b)
 		rt.Revision = max(rt.Revision, g.Revision)
 	}
-	if slices.ContainsFunc(rt.Brokers, RouteBroker.hasSuspended) && !s.staysWhole(t) {
-		return rt.withoutSuspended()
-	}
-	return rt
+	return rt.steered()
 }
 
 func (b RouteBroker) hasMaster() bool {
@@ -157,8 +155,12 @@ func (b *RouteBroker) showActingMaster() {
 }
 
 // ForZone returns the route for clients in a zone: the groups in the zone, ignoring case, and
-// groups without a master. If all of them are suspended, they stay. The result is not cached.
+// groups without a master. Suspended masters keep their write permission if the zone has no other
+// writable master. The result is not cached.
 func (r *Route) ForZone(zone string) *Route {
+	if r.registered != nil {
+		return r.registered.ForZone(zone).steered()
+	}
 	out := &Route{OrderConf: r.OrderConf, HasOrder: r.HasOrder, Mappings: r.Mappings, Revision: r.Revision}
 	for i, b := range r.Brokers {
 		if b.hasMaster() && !(b.HasZone && strings.EqualFold(b.Zone, zone)) {
@@ -166,9 +168,6 @@ func (r *Route) ForZone(zone string) *Route {
 		}
 		out.Brokers = append(out.Brokers, b)
 		out.Queues = append(out.Queues, r.Queues[i])
-	}
-	if len(out.Brokers) == 0 && r.registered != nil {
-		return r.registered.ForZone(zone)
 	}
 	return out
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A member that has stopped responding to probes is suspended: it stays registered, but routes leave
-// it out. The registry sends no probes, it is only told of their results.
+// A member that has stopped responding to probes is suspended. It stays registered, and steer.go says what
+// happens to its routes. The registry sends no probes, it is only told of their results.
 
 // ProbeState is what probes have shown of a member.
 type ProbeState uint8
@@ -17,7 +17,7 @@ const (
 	ProbePending ProbeState = iota
 	ProbeResponding
 	ProbeSuspended
-	// ProbeUnreachable is the state of a member that cannot be probed. It stays in routes.
+	// ProbeUnreachable is the state of a member that cannot be probed. It is never suspended.
 	ProbeUnreachable
 )
 
@@ -148,52 +148,4 @@ func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 		return l.Probe
 	}
 	return ProbeStatus{State: ProbePending, Since: now}
-}
-
-// LeavesOut reports whether the route of a topic leaves out a member of one of its brokers.
-func (s *Snapshot) LeavesOut(t *Topic, m Member) bool { return m.Suspended && !s.staysWhole(t) }
-
-// InRoute reports whether the route of a topic has a member of one of the topic's brokers.
-func (s *Snapshot) InRoute(t *Topic, broker string) bool {
-	return !s.groups.get(broker).allSuspended() || s.staysWhole(t)
-}
-
-// staysWhole reports whether the route of a topic keeps its suspended members: if it has no others,
-// or if brokers read the members of their group from it.
-func (s *Snapshot) staysWhole(t *Topic) bool {
-	hasOthers := func(q QueueData) bool { return !s.groups.get(q.Broker).allSuspended() }
-	return isSyncTopic(t.Name) || !slices.ContainsFunc(t.layout.queues, hasOthers)
-}
-
-func (g *Group) allSuspended() bool {
-	return !slices.ContainsFunc(g.Members, func(m Member) bool { return !m.Suspended })
-}
-
-func isSuspended(m Member) bool { return m.Suspended }
-
-func (b RouteBroker) hasSuspended() bool { return slices.ContainsFunc(b.Addrs, isSuspended) }
-
-// withoutSuspended returns the route without its suspended members, and without the queues and mappings
-// of groups that have no others. No slave takes the place of a master, because none is told to act.
-func (r *Route) withoutSuspended() *Route {
-	out := &Route{OrderConf: r.OrderConf, HasOrder: r.HasOrder, Revision: r.Revision, view: r.view, registered: r}
-	for i, b := range r.Brokers {
-		if b.hasSuspended() {
-			b.Addrs = slices.DeleteFunc(slices.Clone(b.Addrs), isSuspended)
-		}
-		if len(b.Addrs) == 0 {
-			continue
-		}
-		if !b.hasMaster() {
-			b.ActingID = 0
-		}
-		out.Brokers = append(out.Brokers, b)
-		out.Queues = append(out.Queues, r.Queues[i])
-	}
-	for _, m := range r.Mappings {
-		if slices.ContainsFunc(out.Queues, func(q QueueData) bool { return q.Broker == m.Broker }) {
-			out.Mappings = append(out.Mappings, m)
-		}
-	}
-	return out
 }

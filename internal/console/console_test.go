@@ -1,6 +1,7 @@
 package console
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -33,6 +34,8 @@ type world struct {
 	ends   string            // of the queues of any topic
 	stale  map[string]string // by address: what a name server goes on saying about a topic of a
 	order  string            // the order configuration of any topic
+	// suspends is whether name servers show clients, but not consoles, routes without write permission.
+	suspends bool
 	// maxOffset is what request 30 says of queue 7.
 	maxOffset int
 	after     func(w *world, req, resp *wire.Command)
@@ -54,12 +57,18 @@ func (w *world) dial(_ context.Context, _, addr string) (net.Conn, error) {
 	go func() {
 		defer theirs.Close()
 		c := nstest.NewClient(theirs, wire.JSONHeader)
+		isGreeted := false
 		for {
 			req, err := c.Receive()
 			if err != nil {
 				return
 			}
-			if err := c.Send(w.answer(addr, req)); err != nil {
+			isGreeted = isGreeted || req.Ext.Text(wire.FieldDigests).Present
+			resp := w.answer(addr, req)
+			if req.Code == 105 && !isGreeted && w.suspends {
+				resp.Body = bytes.ReplaceAll(resp.Body, []byte(`"perm":6`), []byte(`"perm":4`))
+			}
+			if err := c.Send(resp); err != nil {
 				return
 			}
 		}
@@ -97,6 +106,8 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 		resp.Ext.Set("value", w.order)
 	case 206:
 		resp.Body = []byte(`{"topicList":["%RETRY%G_T","%RETRY%G+T","%RETRY%other_T"]}`)
+	case 106:
+		resp.Body = []byte(`{"brokerAddrTable":{},"clusterAddrTable":{}}`)
 	case 201, 203:
 		resp.Body = []byte(`{}`)
 	case 300:
@@ -260,6 +271,17 @@ func TestNameServerWithOldPermission(t *testing.T) {
 		w.stale = map[string]string{"n2:9876": w.topics["a:10911"]["T"]}
 		if got := put(api.TopicSettings{Perm: new(int32(4))}); got != "false a/change/done n1/check/done n2/check/failed" {
 			t.Errorf("got %s", got)
+		}
+	})
+}
+
+func TestSuspensionIsNoWipe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, c := newWorld(t)
+		w.suspends = true
+		out, err := c.PutTopic(t.Context(), "T", api.TopicSettings{BrokerNames: []string{"a"}}, false)
+		if err != nil || !out.Done {
+			t.Errorf("got %s, %v", results(out), err)
 		}
 	})
 }

@@ -166,15 +166,18 @@ func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 	return f(b)
 }
 
-// onServer calls f with a connection to a name server.
+// onServer calls f with a connection to a name server. A Fingerpost answers it with what is registered
+// there, so that a suspension does not look like a wiped write permission.
 func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
 	client, err := nsclient.Dial(ctx, addr, c.o.Server)
 	if err != nil {
 		return err
 	}
-	err = f(client)
-	_ = client.Close() // the response has been read
-	return err
+	defer func() { _ = client.Close() }() // the responses have been read
+	if _, err := client.Node(ctx); err != nil && !nsclient.Refused(err) {
+		return err
+	}
+	return f(client)
 }
 
 // parallel calls f for all items at once, and returns the results in their order.

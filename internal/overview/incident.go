@@ -141,7 +141,7 @@ func (p *analysis) answer(o *api.Overview) (answer, note api.Sentence) {
 	default:
 		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", r.UnwritableSince.Time)
 	}
-	onSlaves := slices.ContainsFunc(p.Groups(), func(g *registry.Group) bool { return !g.HasMaster() || masterIsSuspended(g) })
+	onSlaves := slices.ContainsFunc(p.Groups(), func(g *registry.Group) bool { return !g.HasMaster() })
 	switch {
 	case unreadable == 0 && onSlaves: // by default they refuse consumers, which a name server cannot know
 		return answer, lang.Say("Consumers fail over to slaves that have slaveReadEnable=true.")

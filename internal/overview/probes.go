@@ -59,12 +59,14 @@ func warningAbout(id, kind string, members []*registry.Live) (x api.Incident, ad
 
 func suspendedIncident(members []*registry.Live) api.Incident {
 	x, addrs := warningAbout(suspended, suspended, members)
-	x.Effect = lang.Say("Routes that have other brokers leave it out until it responds or registers again.")
+	x.Effect = lang.Say("Producers are steered to other masters, except for ordered topics. Consumers wait until the master responds or expires.")
+	if !slices.ContainsFunc(members, func(l *registry.Live) bool { return l.ID == 0 }) {
+		x.Effect = lang.Say("Routes are unchanged. A slave that does not respond cannot stand in for its master.")
+	}
 	x.Help = checkSilent(addrs)
 	switch first := members[0]; {
 	case len(members) > 1:
 		x.What = lang.Say("{brokers} are suspended: {broker}", "brokers", len(members), "broker", all(x.BrokerNames))
-		x.Effect = lang.Say("Routes that have other brokers leave them out until they respond or register again.")
 	case first.ID == 0:
 		x.What = lang.Say("The master of {broker} is suspended", "broker", first.Name)
 	default:
@@ -94,7 +96,7 @@ func (p *analysis) describeSuspended(x *api.Incident, brokers []string) {
 func unprobedIncident(reason string, members []*registry.Live) api.Incident {
 	x, addrs := warningAbout(unprobed+"/"+reason, unprobed, members)
 	x.What = lang.Say("{broker} cannot be probed", "broker", all(x.BrokerNames))
-	x.Effect = lang.Say("A broker that is not probed stays in routes when it hangs, until it expires.")
+	x.Effect = lang.Say("If a broker that is not probed hangs, producers keep sending to it until it expires.")
 	switch reason {
 	case registry.ProbeNotAllowed:
 		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.", "addr", addrs)

@@ -33,8 +33,8 @@ func TestReachUnderSuspension(t *testing.T) {
 			incidents: []string{"suspended warn 0 a"}, text: "A slave of a is suspended",
 		},
 		"a master with a slave": {
-			do: func(s *scene) { s.suspend("a", 0) }, writable: 4, readable: 5,
-			incidents: []string{"suspended bad 1 a"}, text: "Consumers fail over to slaves",
+			do: func(s *scene) { s.suspend("a", 0) }, writable: 4, readable: 4,
+			incidents: []string{"suspended bad 1 a"}, text: "Consumers cannot read 1 topic.",
 		},
 		"a master and its slave": {
 			do: func(s *scene) { s.suspend("a", 0); s.suspend("a", 1) }, writable: 4, readable: 4,
@@ -45,7 +45,7 @@ func TestReachUnderSuspension(t *testing.T) {
 			incidents: []string{"suspended bad 1 c"}, text: "No response from 10.0.0.c:0",
 		},
 		"two masters": {
-			do: func(s *scene) { s.suspend("a", 0); s.suspend("b", 0) }, writable: 1, readable: 5,
+			do: func(s *scene) { s.suspend("a", 0); s.suspend("b", 0) }, writable: 1, readable: 1,
 			incidents: []string{"suspended bad 4 a,b"}, text: "The masters of a and b are suspended",
 		},
 		"a master whose topics others have": {
@@ -53,7 +53,7 @@ func TestReachUnderSuspension(t *testing.T) {
 			incidents: []string{"suspended warn 0 c"}, text: "All topics are writable and readable.",
 		},
 		"a master while another is offline": {
-			do: func(s *scene) { s.leave("a", 0); s.suspend("b", 0) }, writable: 1, readable: 5,
+			do: func(s *scene) { s.leave("a", 0); s.suspend("b", 0) }, writable: 1, readable: 4,
 			incidents: []string{"no-master bad 4 a,b", "suspended warn 0 b"}, text: "The master of b is suspended",
 		},
 		"a master that responds again": {
@@ -76,7 +76,7 @@ func TestReachUnderSuspension(t *testing.T) {
 func TestOrderedTopicNeedsItsSuspendedMaster(t *testing.T) {
 	s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"})
 	s.suspend("a", 0)
-	s.want(5, 3, 5, "suspended bad 2 a")
+	s.want(5, 3, 4, "suspended bad 2 a")
 }
 
 func TestBrokersThatCannotBeProbed(t *testing.T) {

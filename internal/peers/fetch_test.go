@@ -360,7 +360,9 @@ func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
 		s.register(broker{name: "broker-c", addr: "10.0.0.3:1", topics: []string{"C", "D"}}, "c:1") // so that routes are compared
 		s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
 		w := s.watch("c:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
-		wantRoute(t, s.client("a:1"), "Both", brokerA.addr)
+		if route, err := s.client("a:1").Route(t.Context(), "Both"); err != nil || route.Queues[1].Perm != registry.PermRead {
+			t.Errorf("the route is %+v, %v", route, err)
+		}
 		time.Sleep(interval)
 		if got := found(t, w, "b:1"); got != "broker broker-c only-here" {
 			t.Errorf("found %q", got)

@@ -72,26 +72,42 @@ func (s *liveServer) tells(b *probedBroker, code wire.RequestCode, fields ...wir
 	return strings.Contains(string(resp.Body), `"`+b.Addr()+`"`)
 }
 
-func TestSilentBrokerLeavesTheRoutes(t *testing.T) {
+// writable returns the brokers that have write permission in the route of T.
+func (s *liveServer) writable(fields ...wire.Field) string {
+	s.t.Helper()
+	resp, err := nstest.Must(s.dial().Call(wire.GetRouteInfoByTopic, append(fields, wire.Field{Name: wire.FieldTopic, Value: "T"}), nil))
+	s.must(err)
+	route, err := wire.DecodeRoute(resp.Body)
+	s.must(err)
+	var names []string
+	for _, q := range route.Queues {
+		if q.Perm == wire.DefaultPerm {
+			names = append(names, q.Broker)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+// withoutWrites is how a route in JSON shows queues that can only be read.
+const withoutWrites = `"perm":4`
+
+func TestSilentBrokerLosesItsWritePermission(t *testing.T) {
 	t.Parallel()
 	s := startLive(t, map[string]string{"brokerProbe.timeout": "3s"})
-	a, b := s.probedBroker("a", "east"), s.probedBroker("b", "west")
-	topic := wire.Field{Name: wire.FieldTopic, Value: "T"}
+	a := s.probedBroker("a", "east")
+	s.probedBroker("b", "west")
 	s.awaitMetrics("responding_brokers 2")
 
 	a.silent.Store(true)
 	s.awaitMetrics("suspended_brokers 1")
-	if s.tells(a, wire.GetRouteInfoByTopic, topic) || !s.tells(b, wire.GetRouteInfoByTopic, topic) {
-		t.Error("the route must have only b")
+	if got := s.writable(); got != "b" || !s.tells(a, wire.GetRouteInfoByTopic, wire.Field{Name: wire.FieldTopic, Value: "T"}) {
+		t.Errorf("the route must keep a, but not as writable; writable are: %s", got)
 	}
-	if body := s.request("GET", "/api/v1/topics/T/route", "", http.StatusOK); strings.Contains(body, a.Addr()) {
-		t.Errorf("the route over REST has a: %s", body)
+	if body := s.request("GET", "/api/v1/topics/T/route", "", http.StatusOK); strings.Count(body, withoutWrites) != 1 {
+		t.Errorf("the route over REST is %s", body)
 	}
-	inZone := func(zone string) []wire.Field {
-		return []wire.Field{topic, {Name: wire.FieldZoneMode, Value: "true"}, {Name: wire.FieldZoneName, Value: zone}}
-	}
-	if !s.tells(a, wire.GetRouteInfoByTopic, inZone("east")...) || s.tells(a, wire.GetRouteInfoByTopic, inZone("north")...) {
-		t.Error("a must stay in the route of its zone, which has no other broker, and only there")
+	if s.writable(wire.Field{Name: wire.FieldZoneMode, Value: "true"}, wire.Field{Name: wire.FieldZoneName, Value: "east"}) != "a" {
+		t.Error("a must stay writable in its zone, which has no other broker")
 	}
 	if !s.tells(a, wire.GetBrokerClusterInfo) {
 		t.Error("the cluster info lacks a")
@@ -100,10 +116,21 @@ func TestSilentBrokerLeavesTheRoutes(t *testing.T) {
 
 	_, err := nstest.Must(a.Register())
 	s.must(err)
-	if !s.tells(a, wire.GetRouteInfoByTopic, topic) {
+	if s.writable() != "a b" {
 		t.Error("the registration has not brought a back")
 	}
 	s.awaitMetrics(`unreachable_brokers{reason="no-response"} 1`, "suspended_brokers 0")
+}
+
+func TestListedAddressesAreProbedWithoutProtection(t *testing.T) {
+	t.Parallel()
+	s := startLive(t, map[string]string{
+		"brokerProbe.timeout": "1s", "remotingProtection": "off", "remoting.access.brokerAddresses": "127.0.0.0/8",
+		"remoting.trustedProxies": "127.0.0.1",
+	})
+	a := s.probedBroker("a", "")
+	s.registerFrom(a, "127.0.0.2")
+	s.awaitMetrics("responding_brokers 1")
 }
 
 func TestNoProbesWithoutTheSetting(t *testing.T) {
@@ -134,26 +161,28 @@ func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
 	}
 }
 
+// registerFrom registers a broker through a proxy, which says that it is on the host.
+func (s *liveServer) registerFrom(a *probedBroker, host string) {
+	c, err := net.Dial("tcp", s.remoting)
+	s.must(err)
+	s.t.Cleanup(func() { c.Close() })
+	_, err = io.WriteString(c, "PROXY TCP4 "+host+" 127.0.0.1 1 2\r\n")
+	s.must(err)
+	client := nstest.NewClient(c, wire.JSONHeader)
+	client.Version = wire.V5_5_0
+	fields := nstest.RegisterFields(&wire.RegisterBrokerHeader{Broker: a.Identity()})
+	_, err = nstest.Must(client.Call(wire.RegisterBroker, fields, nstest.RegisterJSON(&a.Body)))
+	s.must(err)
+}
+
 // The same bytes from another host are no repeated registration.
 func TestProbesGoOnlyToTheHostBehindAProxy(t *testing.T) {
 	t.Parallel()
 	s := startLive(t, map[string]string{"brokerProbe.timeout": "1s", "remoting.trustedProxies": "127.0.0.1"})
 	a := s.probedBroker("a", "")
-	registerFrom := func(host string) {
-		c, err := net.Dial("tcp", s.remoting)
-		s.must(err)
-		t.Cleanup(func() { c.Close() })
-		_, err = io.WriteString(c, "PROXY TCP4 "+host+" 127.0.0.1 1 2\r\n")
-		s.must(err)
-		client := nstest.NewClient(c, wire.JSONHeader)
-		client.Version = wire.V5_5_0
-		fields := nstest.RegisterFields(&wire.RegisterBrokerHeader{Broker: a.Identity()})
-		_, err = nstest.Must(client.Call(wire.RegisterBroker, fields, nstest.RegisterJSON(&a.Body)))
-		s.must(err)
-	}
-	registerFrom("127.0.0.1")
+	s.registerFrom(a, "127.0.0.1")
 	s.awaitMetrics("responding_brokers 1")
-	registerFrom("127.0.0.2")
+	s.registerFrom(a, "127.0.0.2")
 	s.awaitMetrics(`unreachable_brokers{reason="address-not-allowed"} 1`)
 }
 
@@ -180,11 +209,11 @@ func TestLongPollLearnsOfASuspension(t *testing.T) {
 	_, etag := poll("")
 	a.silent.Store(true)
 	body, etag := poll(etag)
-	if body == "" || strings.Contains(body, a.Addr()) {
+	if !strings.Contains(body, withoutWrites) {
 		t.Fatalf("the route after the suspension is %q", body)
 	}
 	a.silent.Store(false)
-	if body, _ = poll(etag); !strings.Contains(body, a.Addr()) {
+	if body, _ = poll(etag); body == "" || strings.Contains(body, withoutWrites) {
 		t.Errorf("the route after the response is %q", body)
 	}
 }

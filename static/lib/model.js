@@ -153,7 +153,7 @@ export function groups(store, counts) {
     g.cluster = g.members[0].clusterName;
     g.hasMaster = g.members.some((m) => m.brokerId === 0);
     g.masterSuspended = g.members.some((m) => m.brokerId === 0 && m.suspended);
-    g.allSuspended = g.members.every((m) => m.suspended);
+    g.readsSuspended = g.masterSuspended || g.members.every((m) => m.suspended);
     g.acting = g.hasMaster ? null : g.members.find((m) => m.brokerId > 0 && m.role === 'actingMaster') ?? null;
     g.clash = g.members.some((m) => m.clusterName !== g.cluster);
   }

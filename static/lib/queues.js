@@ -7,7 +7,7 @@ const PERM_READ = 4;
  * Producers need the write permission and a master, consumers the read permission and any member.
  * @param {import('./model.js').Queue[]} queues
  * @param {{masters: Set<string>, suspended: Set<string>}} brokers the names of those whose master works,
- *   and of those whose members are all suspended
+ *   and of those whose consumers are sent to a suspended member
  * @param {{broker: string, queues: number}[]|null} [order] an order configuration replaces the write queues
  */
 export function usableQueues(queues, { masters, suspended }, order) {

@@ -32,7 +32,7 @@ function writes(b, order) {
 /** What consumers get from a broker. @returns {Arm} */
 function reads(b) {
   const responding = b.members.filter((m) => !m.suspended);
-  const member = responding.find((m) => m.brokerId === 0) ?? responding.find((m) => m.role === 'actingMaster') ?? responding[0] ?? b.members[0];
+  const member = b.members.find((m) => m.brokerId === 0) ?? responding.find((m) => m.role === 'actingMaster') ?? responding[0] ?? b.members[0];
   if (member?.suspended) return { state: 'off', why: 'suspended', queues: 0, member, since: member.probe.since };
   if (!member) return { state: 'off', why: 'gone', queues: 0, member: b.gone[0], since: b.gone[0]?.goneSince };
   if (b.readableQueues > 0) return { state: 'open', queues: b.readableQueues, member };

@@ -20,11 +20,11 @@ function ProbeWarning({ id, probe, reason }) {
     probe.state === 'suspended'
       ? [
           rich('Member {id} has been suspended since {since}: {reason}.', values),
-          t('Routes leave it out, unless all brokers of the topic are suspended.'),
+          t('Producers are steered away from a suspended master if the topic has another writable master and is not ordered. Consumers keep their queues.'),
         ]
       : [
           rich('Member {id} cannot be probed: {reason}.', values),
-          t('A broker that is not probed stays in routes when it hangs, until it expires.'),
+          t('If a broker that is not probed hangs, producers keep sending to it until it expires.'),
         ];
   return html`<p class="problem warn">
     <${Icon} name="warn" />

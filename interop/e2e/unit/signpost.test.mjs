@@ -21,9 +21,9 @@ test('a board points where clients can go', () => {
 
 test('a suspended member serves nobody', () => {
   const suspended = { ...master, suspended: true, probe: { since: '2025-12-09T03:12:00Z' } };
-  const withSlave = broker('a', { writableQueues: 0, members: [suspended, slave] });
-  assert.deepEqual(look(withSlave), ['off', 'suspended', 'open', undefined]);
-  assert.equal(rowsOf({ brokers: [withSlave], orderConf: {} })[0].r.member, slave);
+  const withSlave = broker('a', { writableQueues: 0, readableQueues: 0, members: [suspended, slave] });
+  assert.deepEqual(look(withSlave), ['off', 'suspended', 'off', 'suspended']);
+  assert.equal(rowsOf({ brokers: [withSlave], orderConf: {} })[0].r.member, suspended);
   assert.deepEqual(look(broker('a', { writableQueues: 0, readableQueues: 0, members: [suspended] })), ['off', 'suspended', 'off', 'suspended']);
 });
 

@@ -29,7 +29,7 @@ const brokers = computed(() => {
   const sets = useGroups();
   return {
     masters: new Set(sets.filter((set) => set.hasMaster && !set.masterSuspended).map((set) => set.name)),
-    suspended: new Set(sets.filter((set) => set.allSuspended).map((set) => set.name)),
+    suspended: new Set(sets.filter((set) => set.readsSuspended).map((set) => set.name)),
   };
 });
 
