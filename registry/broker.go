@@ -12,6 +12,10 @@ import (
 
 // Holder is what a registration depends on: a broker's connection. Holders are compared by
 // identity, so the type must be a pointer.
+//
+// If a broker numbers all requests of its process from 0, its holder may have the method
+// RequestNumber() (n uint32, ok bool). It is called during a registration and returns the number of that
+// request, by which the registry recognizes a restart.
 type Holder interface {
 	// Evict is called when none of the holder's members is registered any more. It is
 	// called without a lock and must not block.
@@ -76,7 +80,7 @@ type Member struct {
 	Filters []string
 	// Service is [MemberInfo.Service] of the member's last registration.
 	Service bool
-	// Suspended is whether the member has stopped responding to probes: see [Snapshot.LeavesOut].
+	// Suspended is whether the member has stopped responding to probes: see [Route.Registered].
 	Suspended bool
 }
 
@@ -171,11 +175,12 @@ type Live struct {
 	// owes is whether the next registration must be compared even if it repeats the last one,
 	// which did not name all topics that the broker has or had.
 	owes         bool
-	counts       bool   // whether its topics are those of the group
-	saved        bool   // whether it has not registered since a restart
-	keepsVersion bool   // KeepVersion of the last registration
-	basis        basis  // state at the last comparison, without the group, which would stay in memory
-	group        uint64 // revision of the group then
+	counts       bool        // whether its topics are those of the group
+	saved        bool        // see Unconfirmed
+	savedVersion DataVersion // what a saved member had last registered; Version is then unset
+	keepsVersion bool        // KeepVersion of the last registration
+	basis        basis       // state at the last comparison, without the group, which would stay in memory
+	group        uint64      // revision of the group then
 	lease        *lease
 	k            string
 	h            uint64
@@ -215,6 +220,10 @@ type lease struct {
 	// ended, it is the complement, which is negative, and the lease cannot be renewed.
 	seen    atomic.Int64
 	holders atomic.Pointer[[]Holder] // see held; written under Registry.mu
+	// closedBy is the end of the last connection that the member has outlasted, or nil. It is guarded by
+	// Registry.mu.
+	closedBy *Cause
+	sender   sender
 }
 
 // touch renews the lease, and returns false if it has ended.
@@ -279,6 +288,7 @@ type table struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
+	saved  bool // whether an earlier process saved the topics, and the broker has not replaced them yet
 	own    *owner
 	h      uint64
 }

@@ -21,7 +21,7 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 	}
 	d := r.newDraft(Cause{})
 	defer d.rollBack()
-	res := d.register(p)
+	res := d.register(p, nil)
 	d.updateReduced()
 	res.Revision = d.next.Revision
 	d.next.view, d.next.names, d.next.digest = newView(), new(names), new(topicsDigest)

@@ -39,42 +39,39 @@ func (s *Snapshot) liveNamed(cluster, name, addr string) *Live {
 
 // Release removes all members that have no holder except h, whose connection has ended, and
 // returns their number. Members that registered over another connection are not affected. Members
-// with heartbeats over another connection remain until that one has ended too. After a pause of the
-// process, Release is the same as Unbind.
+// with heartbeats over another connection remain until that one has ended too. So do all members after a pause
+// of the process, and those that a probe decides about: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections are those of clients
 		return 0
 	}
 	now, n := r.now(), 0
 	r.update(cause, func(d *draft) {
-		if now.Before(r.notePause(now)) {
-			r.unbind(h)
-			return
-		}
+		wasPaused := now.Before(r.notePause(now))
 		for _, key := range slices.Sorted(maps.Keys(r.holders[h])) {
 			l := d.next.lives.get(key)
-			if others := l.lease.heldWithout(h); len(others) > 0 {
+			if others := l.lease.heldWithout(h); len(others) > 0 || wasPaused || d.awaitsProbe(l) {
 				d.bind(key, l.lease, others...)
+				l.lease.closedBy = &cause
 			} else if d.removeLive(l, OpDisconnected, l.ID) {
 				n++
 			}
 		}
+		r.signalDisconnected()
 	})
 	return n
 }
 
 // Unbind is called instead of Release if the members are alive although their connection has ended.
-// They stay without one until they register again or expire.
+// They stay without one until they register again, expire or fail a probe.
 func (r *Registry) Unbind(h Holder) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.unbind(h)
-}
-
-func (r *Registry) unbind(h Holder) {
 	for key, l := range r.holders[h] {
 		r.bind(key, l, l.heldWithout(h)...)
+		l.closedBy = &Cause{Face: "remoting", Action: "connectionClosed"}
 	}
+	r.signalDisconnected()
 }
 
 // Held returns the members whose last heartbeat came over h, sorted by name and id.

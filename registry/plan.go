@@ -15,6 +15,7 @@ import (
 //	it does not name a topic                      the broker still has it: this may be a part of its list
 //	 … and none has named it for a full round     it has left: see recentTopics
 //	 … and the sender is a service over REST      it leaves at once
+//	 … and the topic was restored from a file     it leaves at once, unless the registration has a single topic
 //	it is a slave whose master is registered      nothing
 
 // plan is the effect of a registration on a state. It remains valid while the state that it
@@ -40,6 +41,8 @@ type plan struct {
 	table        index[*Listed] // the broker's topics, if it had none before
 	changed      []*Listed      // new and changed topics
 	removed      []*Listed      // topics removed from the broker
+	// replacesSaved is whether this is the first full registration since the broker's topics were restored.
+	replacesSaved bool
 }
 
 // plan returns the effect of a registration.
@@ -174,7 +177,10 @@ func (p *plan) findConflict() {
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	p.recentTopics, p.table = last.recentTopics.add(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latest]
-	if p.reg.Replace {
+	isFull := p.reg.Replace || len(p.topics) > 1
+	p.replacesSaved = p.counts && isFull && !p.reg.Saved && p.before.table != nil && p.before.table.saved
+	replaces := p.reg.Replace || p.replacesSaved
+	if replaces {
 		p.recentTopics.topics, p.recentTopics.recent = p.topics, p.recentTopics.latest
 	}
 	if !p.counts {
@@ -202,13 +208,13 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 			p.changed = append(p.changed, l)
 		}
 	}
-	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration {
+	if replaces || p.before.rules.DeleteTopicWithBrokerRegistration {
 		listed := make(map[string]bool, len(p.recentTopics.topics))
 		for _, l := range p.recentTopics.topics {
 			listed[l.Name] = true
 		}
 		for l := range p.before.table.topics.all() {
-			if !listed[l.Name] && (p.reg.Replace || s.complete(&p.recentTopics, s.topics.getHashed(l.Name, l.h), now)) {
+			if !listed[l.Name] && (replaces || s.complete(&p.recentTopics, s.topics.getHashed(l.Name, l.h), now)) {
 				p.removed = append(p.removed, l)
 			}
 		}

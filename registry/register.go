@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"hash/maphash"
 	"net/netip"
 	"slices"
@@ -35,6 +36,8 @@ type Registration struct {
 	// KeepVersion keeps the data version of the replaced registration, and increases it when
 	// the topics change.
 	KeepVersion bool
+
+	savedVersion DataVersion // of a Saved registration, whose Version is unset
 }
 
 // Registered is the result of a registration.
@@ -86,7 +89,8 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			d.next.addOrderConfig(&res)
 			return p.refusal
 		}
-		res = d.register(p)
+		res = d.register(p, h)
+		res.Live.lease.sender.note(h)
 		if h == nil {
 			d.bind(p.key, res.Live.lease)
 		} else {
@@ -135,9 +139,13 @@ func (r *Registry) Reaffirm(cluster, addr string, print Fingerprint, h Holder) (
 	if l == nil || print == (Fingerprint{}) || l.print != print || l.owes || !s.unchanged(l) || !l.lease.touch(r.now()) {
 		return res, false
 	}
+	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
+		return res, false
+	}
 	if h != nil && !slices.Equal(l.lease.held(), []Holder{h}) && !r.rebind(l, h, true) {
 		return res, false
 	}
+	l.lease.sender.note(h)
 	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.counts && l.latest > 0}
 	if l.counts {
 		res.SameTopics = l.latest
@@ -198,8 +206,8 @@ func (m *MemberInfo) check() error {
 	return nil
 }
 
-// register applies a valid plan.
-func (d *draft) register(p *plan) Registered {
+// register applies a valid plan. h is the connection of the registration, or nil.
+func (d *draft) register(p *plan, h Holder) Registered {
 	name := p.reg.Name
 	if p.group != p.before.group {
 		d.putGroup(p.before.group, p.group)
@@ -216,7 +224,7 @@ func (d *draft) register(p *plan) Registered {
 	if len(p.changed) > 0 {
 		tab := d.table(name)
 		if p.before.table == nil {
-			tab.topics = p.table
+			tab.topics, tab.saved = p.table, p.reg.Saved
 		}
 		for _, l := range p.changed {
 			d.setQueue(l, tab, p.spec(l))
@@ -239,6 +247,10 @@ func (d *draft) register(p *plan) Registered {
 	}
 	if len(p.changed)+len(p.removed) > 0 {
 		d.endWipe(name)
+	}
+	d.endWipeAfterRestart(p, h)
+	if p.replacesSaved {
+		d.table(name).saved = false
 	}
 	res.Live = d.newLive(p)
 	d.next.lives.put(res.Live, d.owner)
@@ -265,6 +277,11 @@ func (d *draft) newLive(p *plan) *Live {
 		if p.live.same(l) && !p.live.Suspended() {
 			l.Revision = p.live.Revision
 		}
+	}
+	// A single topic is no full registration, and Java would refuse it from a broker that it does not know.
+	l.saved = l.saved || p.own != nil && p.own.saved && p.reg.Source == FromRemoting && p.reg.Topics.single()
+	if l.saved {
+		l.savedVersion = cmp.Or(p.reg.savedVersion, l.Version)
 	}
 	l.lease.touch(now)
 	l.owes = l.latest < len(l.topics) ||

@@ -49,6 +49,8 @@ type Registry struct {
 	lastPause time.Time     // end of the last pause
 	paused    time.Duration // since the last Sweep
 	restored  atomic.Bool   // whether Restore has registered members
+
+	disconnected chan<- struct{} // see KeepDisconnected
 }
 
 // New returns an empty registry with a new epoch.

@@ -3,6 +3,7 @@ package registry
 import (
 	"cmp"
 	"errors"
+	"net/netip"
 	"slices"
 	"time"
 )
@@ -33,6 +34,11 @@ type ImageMember struct {
 	Wipe      *Wipe
 	// Grace, if it is not zero, is the timeout of the restored member.
 	Grace time.Duration
+	// From is the host that registered the member, which allows the next process to probe it. It is unset
+	// for a member that could not be probed.
+	From netip.Addr
+	// RequestNumber is that of the member's last registration, or 0: see [Holder].
+	RequestNumber uint32
 }
 
 // Image returns the snapshot as plain data, which must not be changed.
@@ -41,8 +47,8 @@ func (s *Snapshot) Image() *Image {
 	known := make(map[*Listed]uint32, s.topics.len())
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			x := ImageMember{MemberInfo: s.LiveOf(m).MemberInfo, Filters: m.Filters}
-			x.Probe = ProbeStatus{}
+			x := s.LiveOf(m).image()
+			x.Filters = m.Filters
 			if tab := s.tables.get(g.Name); tab != nil && m.ID == g.smallest() {
 				x.Wipe, x.Overrides = tab.wipe, s.overrides(tab)
 				for l := range tab.topics.all() {
@@ -66,6 +72,16 @@ func (s *Snapshot) Image() *Image {
 	return img
 }
 
+// image returns what is saved of a registration, apart from its group's data.
+func (l *Live) image() ImageMember {
+	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.sender.request.Load()}
+	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
+	if l.Probe.State != ProbeUnreachable {
+		x.From = l.From
+	}
+	return x
+}
+
 // overrides returns the queues of a broker that routes do not show as they were registered.
 func (s *Snapshot) overrides(tab *table) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
@@ -80,7 +96,7 @@ func (s *Snapshot) overrides(tab *table) map[string]QueueSpec {
 // Restore registers the members of an image, so that routes are available before the brokers
 // register again. Restored members expire after at most two minutes without a heartbeat. Their
 // data versions are not restored, so brokers that ask are told to register again; over REST the first
-// heartbeat says so.
+// heartbeat says so. A broker's first full registration replaces its saved topics.
 func (r *Registry) Restore(img *Image, cause Cause) error {
 	missing := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
 	for _, m := range img.Members {
@@ -89,7 +105,10 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 		}
 	}
 	for _, m := range img.Members {
-		reg := Registration{MemberInfo: m.MemberInfo, Filters: m.Filters, HasFilters: true, Mappings: m.Mappings, Takeover: true, Saved: true}
+		reg := Registration{
+			MemberInfo: m.MemberInfo, From: m.From, Filters: m.Filters, HasFilters: true, Mappings: m.Mappings,
+			Takeover: true, Saved: true, savedVersion: m.Version,
+		}
 		reg.Timeout = cmp.Or(m.Grace, min(reg.Timeout, restoredTimeout))
 		reg.Version = DataVersion{State: m.Version.State}
 		reg.Topics = slices.Grow(reg.Topics, len(m.Topics))
@@ -97,7 +116,8 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 			reg.Topics.Add(img.Topics[i].Name, img.Topics[i].Config)
 		}
 		// A refused member is added by the broker's next registration.
-		if _, err := r.Register(reg, nil, cause); err == nil {
+		if res, err := r.Register(reg, nil, cause); err == nil {
+			res.Live.lease.sender.request.Store(m.RequestNumber)
 			r.update(cause, func(d *draft) { d.restoreQueues(&m, reg.Topics) })
 		}
 	}
@@ -112,6 +132,7 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 		return
 	}
 	tab := d.table(m.Name)
+	tab.saved = true // also for a slave, whose registration has added no topics
 	for _, l := range topics {
 		l.h = hashString(l.Name)
 		queues, overridden := m.Overrides[l.Name]
@@ -132,5 +153,5 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 	}
 }
 
-// Unconfirmed reports whether the member was restored and has not registered since.
+// Unconfirmed reports whether the member was restored and has not sent a full registration since.
 func (l *Live) Unconfirmed() bool { return l.saved }

@@ -111,7 +111,7 @@ func (s *Snapshot) Lists(broker, topic string) bool {
 }
 
 // WipeWritePerm removes the write permission from all topics of a broker, until its next changed
-// registration or RestoreWritePerm. It returns the number of its topics, and false if the broker
+// registration, its restart or RestoreWritePerm. It returns the number of its topics, and false if the broker
 // is not registered.
 func (r *Registry) WipeWritePerm(broker string, cause Cause) (topics int, known bool) {
 	topics, known, _ = r.If(nil).WipeWritePerm(broker, cause)
@@ -132,7 +132,7 @@ func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topics int, kno
 
 // RestoreWritePerm is [Registry.RestoreWritePerm] with the precondition.
 func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
-	return c.setPerms(broker, OpRestored, cause, func(l *Listed, _ int32) int32 { return l.Config.Perm })
+	return c.setPerms(broker, OpRestored, cause, registeredPerm)
 }
 
 // ForceWritePerm makes all topics of a broker readable and writable, as addWritePerm in Java
@@ -146,6 +146,8 @@ func (r *Registry) ForceWritePerm(broker string, cause Cause) (topics int, known
 func (c Conditional) ForceWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, func(*Listed, int32) int32 { return PermReadWrite })
 }
+
+func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 

@@ -100,6 +100,15 @@ func (c *conn) Evict(reason string) {
 	c.base.Close()
 }
 
+// RequestNumber returns the id of the request that is being served, if the peer is written in Java. Such a
+// process numbers its requests from 0 over all connections, so the registry can tell that it has restarted.
+func (c *conn) RequestNumber() (n uint32, ok bool) {
+	if c.cmd.Language != wire.Java {
+		return 0, false
+	}
+	return uint32(c.cmd.Opaque), true //nolint:gosec // the counter wraps around
+}
+
 func (c *conn) cause(action string) registry.Cause {
 	return registry.Cause{Face: "remoting", Action: action, Actor: c.peer}
 }

@@ -35,6 +35,8 @@ type bed struct {
 	mu      sync.Mutex
 	brokers map[string]*fakeBroker // by the address that is dialled
 	dialled []string
+
+	connectionOfA registry.Holder
 }
 
 // inBed runs a test in simulated time.
@@ -64,16 +66,23 @@ func (b *bed) pass(d time.Duration) {
 	synctest.Wait()
 }
 
-func register(tb testing.TB, r *registry.Registry, name, addr, from string) {
+func register(tb testing.TB, r *registry.Registry, name, addr, from string) registry.Holder {
 	tb.Helper()
 	reg := registry.Registration{
 		MemberInfo: registry.MemberInfo{Cluster: "c", Name: name, Addr: addr, Timeout: time.Hour},
 		From:       netip.MustParseAddr(from),
 	}
-	if _, err := r.Register(reg, nil, registry.Cause{}); err != nil {
+	h := new(connection)
+	if _, err := r.Register(reg, h, registry.Cause{}); err != nil {
 		tb.Fatal(err)
 	}
+	return h
 }
+
+// connection is what a broker registers over.
+type connection struct{ _ byte }
+
+func (*connection) Evict(string) {}
 
 // listen adds a broker to the network.
 func (b *bed) listen(addr string) *fakeBroker {
@@ -89,7 +98,9 @@ func (b *bed) brokerA() *fakeBroker {
 	return b.listen("127.0.0.1:10911")
 }
 
-func (b *bed) registerA() { register(b, b.Registry, "a", "127.0.0.1:10911", "127.0.0.1") }
+func (b *bed) registerA() {
+	b.connectionOfA = register(b, b.Registry, "a", "127.0.0.1:10911", "127.0.0.1")
+}
 
 func (b *bed) connect(_ context.Context, _, addr string) (net.Conn, error) {
 	b.mu.Lock()
@@ -141,6 +152,8 @@ type fakeBroker struct {
 	dropped  int // connections up to this number lose what is sent
 	open     int
 	probes   int
+	stuck    wire.RequestCode // requests with this code wait for ever
+	conns    []net.Conn
 }
 
 func response(code wire.ResponseCode, body []byte) []byte {
@@ -171,6 +184,7 @@ func (f *fakeBroker) serve(base net.Conn) {
 		f.accepted++
 		f.open++
 		number = f.accepted
+		f.conns = append(f.conns, base)
 	})
 	defer f.with(func() { f.open-- })
 	defer base.Close()
@@ -178,13 +192,13 @@ func (f *fakeBroker) serve(base net.Conn) {
 	if f.tls != nil {
 		c = tls.Server(base, f.tls)
 	}
-	for f.receive(c) {
+	for code := f.receive(c); code != 0; code = f.receive(c) {
 		var thawed chan struct{}
 		var delay time.Duration
 		var isDropped bool
 		f.with(func() {
 			f.probes++
-			thawed, delay, isDropped = f.thawed, f.delay, number <= f.dropped
+			thawed, delay, isDropped = f.thawed, f.delay, number <= f.dropped || code == f.stuck
 		})
 		if isDropped || !f.await(thawed, delay) {
 			continue
@@ -199,11 +213,26 @@ func (f *fakeBroker) serve(base net.Conn) {
 	}
 }
 
-// receive reads a request and reports whether it is a probe.
-func (f *fakeBroker) receive(c net.Conn) bool {
+// reset closes the broker's connections.
+func (f *fakeBroker) reset() {
+	f.with(func() {
+		for _, c := range f.conns {
+			c.Close()
+		}
+	})
+}
+
+// receive reads a request and returns its code, or 0 if it is no probe.
+func (f *fakeBroker) receive(c net.Conn) wire.RequestCode {
 	var req wire.Command
 	frame, err := wire.ReadFrame(c, 1<<10)
-	return err == nil && req.Decode(frame) == nil && req.Code == 30 && req.Ext.Text("topic").Value == "TBW102"
+	if err != nil || req.Decode(frame) != nil || req.Ext.Text("topic").Value != "TBW102" {
+		return 0
+	}
+	if req.Code == 30 || req.Code == 14 && req.Ext.Text("consumerGroup").Present {
+		return wire.RequestCode(req.Code)
+	}
+	return 0
 }
 
 // await waits until the broker may respond, and returns false if the test ends before.

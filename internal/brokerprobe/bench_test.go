@@ -93,7 +93,7 @@ func playBrokers(b *testing.B) {
 	success := response(wire.Success, nil)
 	serve := func(c net.Conn) {
 		defer c.Close()
-		for new(fakeBroker).receive(c) {
+		for new(fakeBroker).receive(c) != 0 {
 			_, _ = c.Write(success)
 		}
 	}

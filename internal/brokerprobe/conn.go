@@ -22,6 +22,9 @@ const (
 	// GetMaxOffset is the request that serves as a probe. Brokers serve it from memory and do not log it.
 	// Name servers do not support it.
 	GetMaxOffset wire.RequestCode = 30
+	// queryConsumerOffset is the request that confirms silence. It is as cheap, but does not wait for the
+	// broker's admin threads, which a tool may keep busy.
+	queryConsumerOffset wire.RequestCode = 14
 	// maxResponse bounds a response in bytes. Those of brokers fit into readBuffer.
 	maxResponse = 16 << 10
 	readBuffer  = 512
@@ -34,26 +37,35 @@ func Fields() wire.Fields {
 	return wire.Fields{{Name: wire.FieldTopic, Value: "TBW102"}, {Name: "queueId", Value: "0"}}
 }
 
-// request is the encoded probe. A connection has one at a time, so all have the same id.
-var request = func() []byte {
-	req := wire.Request(GetMaxOffset, Fields(), nil)
+// The encoded probes. A connection has one at a time, so all have the same id.
+var (
+	request      = encode(GetMaxOffset, Fields())
+	confirmation = encode(queryConsumerOffset, append(Fields(), wire.Field{Name: "consumerGroup", Value: "TOOLS_CONSUMER"}))
+)
+
+func encode(code wire.RequestCode, fields wire.Fields) []byte {
+	req := wire.Request(code, fields, nil)
 	req.Language = wire.Go
 	out, _ := req.AppendTo(nil, wire.JSONHeader) // fails only for large commands
 	return out
-}()
+}
 
 // failure is why a probe had no response.
 type failure struct {
 	reason string // one of registry.ProbeReasons
 	detail string
+	// timedOut is whether nothing came back at all, not even a refusal.
+	timedOut bool
 }
 
 func newFailure(reason string, err error) *failure {
+	netErr, isNetErr := errors.AsType[net.Error](err)
+	timedOut := isNetErr && netErr.Timeout()
 	if e, ok := errors.AsType[*net.OpError](err); ok && e.Addr != nil {
 		err = e.Err // without the addresses of the connection
 	}
 	detail := err.Error()
-	return &failure{reason: reason, detail: strings.ToValidUTF8(detail[:min(len(detail), maxDetail)], "")}
+	return &failure{reason: reason, detail: strings.ToValidUTF8(detail[:min(len(detail), maxDetail)], ""), timedOut: timedOut}
 }
 
 // conn is a connection to a broker.
@@ -66,13 +78,13 @@ type conn struct {
 
 // connect returns a new connection over which the broker has responded. If the broker rejects the
 // probe, it is sent again with TLS, or without if TLS worked before.
-func (t *target) connect() (*conn, *failure) {
+func (t *target) connect(probe []byte) (*conn, *failure) {
 	usesTLS := t.usesTLS.Load()
-	c, failed := t.open(usesTLS)
+	c, failed := t.open(probe, usesTLS)
 	if failed == nil || failed.reason != registry.ProbeRejected {
 		return c, failed
 	}
-	c, second := t.open(!usesTLS)
+	c, second := t.open(probe, !usesTLS)
 	if second != nil {
 		// The error of TLS says more, such as that a certificate is required.
 		if !usesTLS {
@@ -85,7 +97,7 @@ func (t *target) connect() (*conn, *failure) {
 }
 
 // open connects and sends the first probe.
-func (t *target) open(withTLS bool) (*conn, *failure) {
+func (t *target) open(probe []byte, withTLS bool) (*conn, *failure) {
 	base, failed := t.prober.dialBroker(t.ctx, t.member)
 	if failed != nil {
 		return nil, failed
@@ -96,7 +108,7 @@ func (t *target) open(withTLS bool) (*conn, *failure) {
 	}
 	c := &conn{base: base, w: stream, r: bufio.NewReaderSize(stream, readBuffer)}
 	c.release = context.AfterFunc(t.ctx, func() { _ = base.Close() })
-	if failed := c.probe(t.prober.Timeout); failed != nil {
+	if failed := c.probe(probe, t.prober.Timeout); failed != nil {
 		return nil, failed
 	}
 	return c, nil
@@ -111,10 +123,10 @@ func (c *conn) close() {
 }
 
 // probe sends a probe and waits for the response. After a failure the connection is closed.
-func (c *conn) probe(timeout time.Duration) *failure {
+func (c *conn) probe(probe []byte, timeout time.Duration) *failure {
 	err := c.base.SetDeadline(time.Now().Add(timeout))
 	if err == nil {
-		_, err = c.w.Write(request)
+		_, err = c.w.Write(probe)
 	}
 	if err == nil {
 		err = readResponse(c.r)
@@ -125,7 +137,7 @@ func (c *conn) probe(timeout time.Duration) *failure {
 	c.close()
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return &failure{reason: registry.ProbeNoResponse}
+		return &failure{reason: registry.ProbeNoResponse, timedOut: true}
 	case errors.Is(err, io.EOF):
 		return &failure{reason: registry.ProbeRejected, detail: "connection closed"}
 	default:

@@ -46,11 +46,11 @@ type prober struct {
 	workers sync.WaitGroup
 
 	// These belong to the goroutine of Run.
-	targets  map[memberKey]*target
-	perHost  map[netip.Addr]int // number of targets by the host that registered them
-	running  time.Time          // see evidence
-	lastTick time.Time
-	ticks    uint64
+	targets   map[memberKey]*target
+	perHost   map[netip.Addr]int // number of targets by the host that registered them
+	running   time.Time          // see evidence
+	lastCheck time.Time
+	ticks     uint64
 
 	// mu guards what targets have found. It is held until the registry has the results, so that a
 	// suspension cannot overtake a later response.
@@ -65,12 +65,18 @@ func Run(ctx context.Context, o Options) {
 	defer p.workers.Wait()
 	ticker := time.NewTicker(p.checkInterval())
 	defer ticker.Stop()
+	disconnected := make(chan struct{}, 1)
+	o.Registry.KeepDisconnected(disconnected)
+	defer o.Registry.KeepDisconnected(nil)
+	p.tick(ctx)
 	for {
-		p.tick(ctx)
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
+			p.tick(ctx)
+		case <-disconnected:
+			p.check(time.Now())
 		}
 	}
 }
@@ -79,15 +85,10 @@ func (p *prober) checkInterval() time.Duration { return p.Timeout / probesPerTim
 
 // tick checks the brokers, and starts a round of probes if one is due.
 func (p *prober) tick(ctx context.Context) {
-	now := time.Now()
-	if wasPaused(p.lastTick, now, p.Timeout) {
-		p.running = now
-	}
 	if p.ticks%checksPerProbe == 0 {
 		p.startRound(ctx)
 	}
-	p.check(now)
-	p.lastTick = now
+	p.check(time.Now())
 	p.ticks++
 }
 
@@ -133,7 +134,7 @@ func (p *prober) addTargets(ctx context.Context, s *registry.Snapshot) {
 				continue
 			}
 			switch l := s.LiveOf(m); {
-			case !l.From.IsValid(): // registered over REST, or restored
+			case !l.From.IsValid(): // registered over REST, or restored without its host
 			case len(p.targets) < p.MaxBrokers && p.perHost[l.From] < p.MaxBrokers/2:
 				p.targets[key] = p.startTarget(ctx, l)
 				p.perHost[l.From]++
@@ -145,31 +146,50 @@ func (p *prober) addTargets(ctx context.Context, s *registry.Snapshot) {
 	p.report(surplus...)
 }
 
-// check reports the brokers that have been silent for the timeout.
+// check reports the brokers that have been silent for the timeout, and removes silent ones that have no
+// connection.
 func (p *prober) check(now time.Time) {
+	if wasPaused(p.lastCheck, now, p.Timeout) {
+		p.running = now
+	}
+	p.lastCheck = now
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.Registry.Snapshot()
 	var results []registry.ProbeResult
 	for _, t := range p.targets {
-		if now.Sub(t.heard) < p.Timeout/2 {
-			continue
-		}
 		l := t.in(s)
 		if l == nil {
 			continue
 		}
-		e := evidence{state: l.Probe.State, since: l.Probe.Since, heard: t.heard, running: p.running, failed: t.failure != nil}
+		p.startDoubleCheck(t, l, now)
+		e := evidence{
+			state: l.Probe.State, since: l.Probe.Since, heard: t.heard, running: p.running, doubted: t.doubted,
+			failed: t.failure != nil,
+		}
 		state, why := e.verdict(now, p.Timeout), t.lastFailure()
 		hasNewReason := state == registry.ProbeUnreachable && e.failed && why.reason != l.Probe.Reason
 		switch {
+		case t.disconnected && e.failsDoubleCheck(now, p.Timeout):
+			p.Registry.RemoveDisconnected(l, cause)
 		case state != e.state || hasNewReason:
 			results = append(results, registry.ProbeResult{Of: l, State: state, Reason: why.reason, Detail: why.detail})
-		case state == registry.ProbeResponding:
-			t.doubleCheck()
 		}
 	}
 	p.report(results...)
+}
+
+// startDoubleCheck doubts a broker that has just lost its connection, or has been silent for half of the timeout.
+func (p *prober) startDoubleCheck(t *target, l *registry.Live, now time.Time) {
+	wasDisconnected := t.disconnected
+	t.disconnected = l.Disconnected()
+	switch {
+	case t.disconnected && !wasDisconnected:
+		t.doubt(now)
+		signal(t.due) // an earlier double check may still be waiting
+	case l.Probe.State == registry.ProbeResponding && t.doubted.IsZero() && now.Sub(t.heard) >= p.Timeout/2:
+		t.doubt(now)
+	}
 }
 
 func (p *prober) report(results ...registry.ProbeResult) {

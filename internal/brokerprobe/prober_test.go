@@ -65,6 +65,9 @@ func TestLivingBrokerIsNotSuspended(t *testing.T) {
 		},
 		"slow responses":              func(_ *bed, a *fakeBroker) { a.with(func() { a.delay = timeout * 7 / 10 }) },
 		"connection dropped silently": func(_ *bed, a *fakeBroker) { a.with(func() { a.dropped = a.accepted }) },
+		"admin threads busy":          func(_ *bed, a *fakeBroker) { a.with(func() { a.stuck = 30 }) },
+		"offset threads busy":         func(_ *bed, a *fakeBroker) { a.with(func() { a.stuck = 14 }) },
+		"connection reset":            func(_ *bed, a *fakeBroker) { a.reset() },
 	} {
 		for phase := time.Duration(0); phase < interval; phase += interval / 7 {
 			t.Run(fmt.Sprint(name, " after ", phase), func(t *testing.T) {

@@ -17,12 +17,16 @@ type target struct {
 	due    chan struct{} // signals the next probe
 	// usesTLS is whether the last connection that worked was encrypted.
 	usesTLS atomic.Bool
+	// swapped is whether the two requests have changed places.
+	swapped atomic.Bool
+	kept    *conn // of the regular probes, used only by run
 
 	// The following are guarded by prober.mu.
-	heard         time.Time // see evidence
-	failure       *failure  // of the last probe, or nil
-	doubleChecked bool      // since the last response
-	checking      bool      // whether a double check is under way
+	heard        time.Time // see evidence
+	failure      *failure  // of the last probe, or nil
+	doubted      time.Time // see evidence
+	disconnected bool      // whether the member was so at the last check
+	checking     bool      // whether a double check is under way
 }
 
 func (p *prober) startTarget(ctx context.Context, l *registry.Live) *target {
@@ -42,8 +46,7 @@ func (t *target) in(s *registry.Snapshot) *registry.Live {
 
 // run sends a probe whenever one is due, over the same connection as long as that works.
 func (t *target) run() {
-	var kept *conn
-	defer func() { kept.close() }()
+	defer func() { t.kept.close() }()
 	var wait time.Duration
 	var notBefore time.Time
 	for {
@@ -55,12 +58,7 @@ func (t *target) run() {
 		if wait > 0 && time.Now().Before(notBefore) {
 			continue
 		}
-		var failed *failure
-		if kept == nil {
-			kept, failed = t.connect()
-		} else if failed = kept.probe(t.prober.Timeout); failed != nil {
-			kept = nil
-		}
+		failed := t.probe()
 		if hasResponded := t.record(failed); hasResponded {
 			wait = 0
 		} else {
@@ -70,19 +68,48 @@ func (t *target) run() {
 	}
 }
 
-// doubleCheck sends a silent broker one probe over a new connection, because a firewall may have dropped
-// the kept one without notice. That one goes on waiting, because the broker may only be slow.
-// prober.mu must be held.
-func (t *target) doubleCheck() {
-	if t.doubleChecked || t.checking {
+// probe sends the next probe. If the kept connection has been closed, a new one decides at once. After
+// silence, the other request is tried next, because only one of the broker's thread pools may be stuck.
+func (t *target) probe() (failed *failure) {
+	probe, _ := t.requests()
+	if t.kept != nil {
+		if failed = t.kept.probe(probe, t.prober.Timeout); failed != nil {
+			t.kept = nil
+		}
+	}
+	isSilent := failed != nil && failed.timedOut
+	if t.kept == nil && !isSilent {
+		t.kept, failed = t.connect(probe)
+	}
+	if failed != nil && failed.reason == registry.ProbeNoResponse {
+		t.swapped.Store(!t.swapped.Load())
+	}
+	return failed
+}
+
+// requests returns the request of the regular probes, and that of a double check.
+func (t *target) requests() (regular, other []byte) {
+	if t.swapped.Load() {
+		return confirmation, request
+	}
+	return request, confirmation
+}
+
+// doubt begins a double check of a broker that is silent or has lost its connection: the other request goes
+// over a new connection, because a firewall may have dropped the kept one without notice. That one goes on
+// waiting, because the broker may only be slow. prober.mu must be held.
+func (t *target) doubt(now time.Time) {
+	t.doubted = now
+	if t.checking {
 		return
 	}
-	t.doubleChecked, t.checking = true, true
+	t.checking = true
 	t.prober.workers.Go(func() {
-		c, failed := t.connect()
+		_, other := t.requests()
+		c, failed := t.connect(other)
 		c.close()
-		if failed == nil {
-			t.record(nil)
+		if failed == nil || !failed.timedOut {
+			t.record(failed)
 		}
 		t.prober.mu.Lock()
 		defer t.prober.mu.Unlock()
@@ -98,14 +125,18 @@ func (t *target) record(failed *failure) (hasResponded bool) {
 	defer p.mu.Unlock()
 	l := t.in(p.Registry.Snapshot())
 	t.failure = failed
-	if failed != nil {
-		return l != nil && (l.Probe.State == registry.ProbeResponding || l.Suspended())
+	if failed == nil {
+		t.heard, t.doubted = time.Now(), time.Time{}
+		if l != nil && l.Probe.State != registry.ProbeResponding {
+			p.report(registry.ProbeResult{Of: l, State: registry.ProbeResponding})
+		}
+		return true
 	}
-	t.heard, t.doubleChecked = time.Now(), false
-	if l != nil && l.Probe.State != registry.ProbeResponding {
-		p.report(registry.ProbeResult{Of: l, State: registry.ProbeResponding})
+	// Probes also fail because this server is stopping, which says nothing about the broker.
+	if l != nil && l.Disconnected() && !failed.timedOut && t.ctx.Err() == nil {
+		p.Registry.RemoveDisconnected(l, cause)
 	}
-	return true
+	return l != nil && (l.Probe.State == registry.ProbeResponding || l.Suspended())
 }
 
 // lastFailure returns why the broker is silent. prober.mu must be held.

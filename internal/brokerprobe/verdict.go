@@ -13,6 +13,8 @@ type evidence struct {
 	since, heard time.Time
 	// running is since when this process has run without a pause.
 	running time.Time
+	// doubted is when a double check began that has had no response, or zero.
+	doubted time.Time
 	// failed is whether a probe has failed since the last response.
 	failed bool
 }
@@ -34,6 +36,12 @@ func (e evidence) verdict(now time.Time, timeout time.Duration) registry.ProbeSt
 	default:
 		return e.state
 	}
+}
+
+// failsDoubleCheck reports whether a broker without a connection has been silent for too long. The wait is
+// short, because Java would not have that broker in its routes at all.
+func (e evidence) failsDoubleCheck(now time.Time, timeout time.Duration) bool {
+	return !e.doubted.IsZero() && min(now.Sub(e.doubted), now.Sub(e.running)) >= timeout/probesPerTimeout
 }
 
 // wasPaused reports whether this process missed a round of probes between two checks.

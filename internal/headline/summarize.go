@@ -220,6 +220,8 @@ func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 	switch {
 	case m.Op == registry.OpExpired, cause.Action == "connectionIdle":
 		return lang.Say("heartbeat timed out")
+	case m.Op == registry.OpDisconnected && cause.Action == "probe":
+		return lang.Say("it has not responded to probes since this name server started")
 	case m.Op == registry.OpDisconnected:
 		return lang.Say("connection closed")
 	case m.Detail != "":

@@ -6,7 +6,6 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/brokerprobe"
-	"fingerpost/remoting"
 )
 
 // maxProbedBrokers bounds what a stranger who registers very many brokers makes the probes cost.
@@ -34,7 +33,7 @@ func (n *node) probeBrokers() error {
 	o := brokerprobe.Options{
 		Registry:   n.registry,
 		Timeout:    cfg.BrokerProbeTimeout,
-		Allowed:    accessLists(&cfg.Access).Lists[remoting.Brokers],
+		Allowed:    prefixes(cfg.Access.Brokers), // whether or not remotingProtection enforces the list
 		MaxBrokers: probedBrokers(cfg, maxFiles()),
 		TLS:        secure,
 		Dial:       n.network.Dial,

@@ -1,0 +1,147 @@
+package brokerprobe
+
+import (
+	"testing"
+	"time"
+
+	"fingerpost/registry"
+)
+
+var closed = registry.Cause{Face: "remoting", Action: "connectionClosed", Actor: "127.0.0.1:5000"}
+
+// disconnectA ends the connection over which the broker a has registered.
+func (b *bed) disconnectA() {
+	b.Registry.Release(b.connectionOfA, closed)
+	b.pass(0)
+}
+
+// kill closes the broker's port and its connections.
+func (b *bed) kill(broker *fakeBroker) {
+	b.mu.Lock()
+	clear(b.brokers)
+	b.mu.Unlock()
+	broker.reset()
+}
+
+func (b *bed) wantRegistered(want bool) {
+	b.Helper()
+	if got := b.Registry.Snapshot().Member("a", 0) != nil; got != want {
+		b.Fatalf("a is registered: %v, want %v", got, want)
+	}
+}
+
+// restart replaces the registry with one that is restored from it.
+func (b *bed) restart() {
+	b.Helper()
+	img := b.Registry.Snapshot().Image()
+	b.Registry = registry.New(registry.Options{})
+	if err := b.Registry.Restore(img, registry.Cause{}); err != nil {
+		b.Fatal(err)
+	}
+}
+
+func TestDisconnectedBrokerStaysWhileItResponds(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		b.keepsRevision(func() {
+			a.reset()
+			b.disconnectA()
+			b.pass(time.Minute)
+		})
+		b.want("a", responding, "")
+		b.kill(a)
+		b.pass(interval)
+		b.wantRegistered(false)
+	})
+}
+
+func TestKilledBrokerLeavesAtOnce(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		b.pass(time.Second)
+		b.kill(a)
+		b.disconnectA()
+		b.wantRegistered(false)
+		changes, _ := b.Registry.History()
+		if last := changes[len(changes)-1]; last.Cause != closed || last.Members[0].Op != registry.OpDisconnected {
+			b.Errorf("the change is %+v", last)
+		}
+	})
+}
+
+func TestSilentDisconnectedBrokerLeavesAfterAShortWait(t *testing.T) {
+	for _, silentBefore := range []time.Duration{0, timeout * 3 / 4, 2 * timeout} {
+		inBed(t, func(b *bed) {
+			a := b.brokerA()
+			b.start()
+			a.freeze()
+			b.pass(silentBefore)
+			b.disconnectA()
+			b.pass(interval - time.Millisecond)
+			b.wantRegistered(true)
+			b.pass(time.Millisecond)
+			b.wantRegistered(false)
+		})
+	}
+}
+
+func TestBrokerThatConnectsAgainIsOnlySuspended(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		a.freeze()
+		b.disconnectA()
+		b.registerA()
+		b.pass(2 * timeout)
+		b.want("a", suspended, registry.ProbeNoResponse)
+	})
+}
+
+func TestBrokerThatNeverRespondedLeavesWithItsConnection(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.brokerA().freeze()
+		b.start()
+		b.Registry.Release(b.connectionOfA, closed)
+		b.wantRegistered(false)
+	})
+}
+
+func TestRestoredBrokerIsProbed(t *testing.T) {
+	for name, x := range map[string]struct {
+		trouble func(*bed, *fakeBroker)
+		after   time.Duration
+		stays   bool
+	}{
+		"responds": {trouble: func(*bed, *fakeBroker) {}, after: time.Minute, stays: true},
+		"refuses":  {trouble: (*bed).kill},
+		"silent":   {trouble: func(_ *bed, a *fakeBroker) { a.freeze() }, after: interval},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBed(t, func(b *bed) {
+				a := b.brokerA()
+				b.restart()
+				x.trouble(b, a)
+				b.start()
+				b.pass(x.after)
+				b.wantRegistered(x.stays)
+			})
+		})
+	}
+}
+
+func TestRestoredBrokerThatCouldNotBeProbedStays(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.registerA()
+		unprobed := registry.ProbeResult{Of: b.Registry.Snapshot().Member("a", 0), State: unreachable, Reason: registry.ProbeNoConnection}
+		b.Registry.SetProbeResults([]registry.ProbeResult{unprobed}, registry.Cause{})
+		b.restart()
+		b.start()
+		b.pass(time.Minute)
+		b.wantRegistered(true)
+		if got := b.dials(); len(got) > 0 {
+			b.Errorf("dialled %v", got)
+		}
+	})
+}
