@@ -1,13 +1,13 @@
 package handlers
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"time"
 
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/peers"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -16,8 +16,9 @@ import (
 // on its own authority that a topic or broker does not exist.
 
 const (
-	// peerPollInterval is how often a long poll repeats its read while the answer may come from a peer.
-	peerPollInterval = time.Second
+	// peerPollInterval is how often a long poll at least repeats its read while the answer may come from a
+	// peer. A change at the peer wakes it, so this matters only if that read was shed.
+	peerPollInterval = 10 * time.Second
 	// peerBatchTimeout is how long the routes of one request may take to fetch.
 	peerBatchTimeout = 10 * time.Second
 )
@@ -47,7 +48,7 @@ func (h *Handler) unlessBehind(c *httpapi.Call, err error) error {
 	return err
 }
 
-// pollInterval returns how often long polls repeat their read while the answer may come from a peer, else 0.
+// pollInterval returns peerPollInterval while the answer may come from a peer, else 0.
 func (h *Handler) pollInterval() time.Duration {
 	if h.deps.Peers.MayBeBehind() {
 		return peerPollInterval
@@ -55,25 +56,25 @@ func (h *Handler) pollInterval() time.Duration {
 	return 0
 }
 
-// peerRoute returns a peer's route as selected by the query. It returns nil if this server's registry
-// decides, and fails if no peer answers for a topic that is unknown here. answered is whether a peer did.
-func (h *Handler) peerRoute(c *httpapi.Call, topic string) (rt *registry.Route, answered bool, err error) {
+// peerRoute is [peers.Watcher.Route] for the route that the query selects. It returns nil if this
+// server's registry decides, and [peers.ErrNoRoute] if a peer has confirmed that there is none.
+func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
-		return nil, false, nil
+		return nil, nil
 	}
-	rt, err = httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(topic) })
+	query := peers.Query{Topic: topic, Zone: c.Query.One("zone"), TrueIDs: wantsTrueIDs(c)}
+	rt, err := httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(query) })
 	switch {
-	case err != nil && c.Snap.Topic(topic) == nil:
-		return nil, false, behindProblem()
-	case rt == nil:
-		return nil, err == nil, nil
-	case wantsTrueIDs(c):
-		rt = withoutActing(rt)
+	case errors.Is(err, peers.ErrNoAnswer), errors.Is(err, peers.ErrBusy):
+		return nil, behindProblem()
+	case rt == nil, err != nil:
+		return nil, err
 	}
-	return forZone(c, rt), true, nil
+	return forZone(c, rt), nil
 }
 
-// peerRoutes is peerRoute for several topics.
+// peerRoutes is peerRoute for several topics. Those that have no route are in the result with nil, and
+// those for which the registry decides are not in it.
 func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
@@ -84,8 +85,10 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 		if time.Since(began) > peerBatchTimeout || c.Request.Context().Err() != nil {
 			return nil, behindProblem()
 		}
-		var err error
-		if routes[topic], _, err = h.peerRoute(c, topic); err != nil {
+		switch rt, err := h.peerRoute(c, topic); {
+		case rt != nil, errors.Is(err, peers.ErrNoRoute):
+			routes[topic] = rt
+		case err != nil:
 			return nil, err
 		}
 	}
@@ -102,17 +105,6 @@ func (h *Handler) peerGroups(c *httpapi.Call) ([]*registry.Group, error) {
 		return nil, behindProblem()
 	}
 	return groups, nil
-}
-
-// withoutActing returns a route in which slaves that act as master have their own ids.
-func withoutActing(rt *registry.Route) *registry.Route {
-	return rt.WithAddrs(func(b registry.RouteBroker) []registry.Member {
-		addrs := slices.Clone(b.Addrs)
-		for i, m := range addrs {
-			addrs[i].ID = cmp.Or(m.ID, b.ActingID)
-		}
-		return addrs
-	})
 }
 
 // peerRouteTable is routeTable for a peer's route, which does not tell the state of brokers.

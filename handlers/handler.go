@@ -61,6 +61,7 @@ func New(d Deps) (*Handler, error) {
 	d.Overview.SetRouteSource(h.routeSource)
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })
+	h.wg.Go(func() { d.Peers.Follow(h.server.Context(), h.wakeAll) })
 	return h, nil
 }
 

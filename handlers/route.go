@@ -1,11 +1,13 @@
 package handlers
 
 import (
+	"errors"
 	"slices"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/peers"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -27,7 +29,10 @@ import (
 //	@Router	/api/v1/topics/{topic}/route [get]
 func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
-	fetched, peerAnswered, err := h.peerRoute(c, name)
+	fetched, err := h.peerRoute(c, name)
+	if errors.Is(err, peers.ErrNoRoute) {
+		return httpapi.Reply{}, confirmedError{error: h.noTopic(c, name)}
+	}
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -39,9 +44,6 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	t := c.Snap.Topic(name)
-	if t == nil && peerAnswered {
-		return httpapi.Reply{}, confirmedError{error: h.noTopic(c, name)}
-	}
 	if t == nil {
 		return httpapi.Reply{}, h.noTopic(c, name)
 	}
@@ -211,7 +213,8 @@ func (h *Handler) selectByName(c *httpapi.Call, asked []string) (selection, erro
 	}
 	found := selection{missing: []string{}, routes: routes}
 	for _, name := range asked {
-		if routes[name] == nil && c.Snap.Topic(name) == nil {
+		rt, relayed := routes[name]
+		if rt == nil && (relayed || c.Snap.Topic(name) == nil) {
 			found.missing = append(found.missing, name)
 		} else {
 			found.names = append(found.names, name)

@@ -46,6 +46,7 @@ func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, a *answer) (wi
 	c.advertiseMatch, c.role = notListed, roleOf(req)
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		a.Ext.Set(wire.FieldPeer, "true")
+		c.describeToPeer(s, a)
 	}
 	return withServices
 }

@@ -1,8 +1,12 @@
 package remoting
 
 import (
-	"bytes"
+	"errors"
+	"strconv"
+	"strings"
+	"time"
 
+	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -31,13 +35,17 @@ func (c *conn) asksPeer() bool {
 	return c.srv.Peers != nil && c.role == noPeer && !c.isBroker() && c.srv.Peers.Behind()
 }
 
-// peerRoute returns a peer's route of a topic, or nil if the connection gets this server's own.
-func (c *conn) peerRoute(topic []byte) *registry.Route {
-	if !c.asksPeer() || bytes.HasPrefix(topic, []byte(syncTopicPrefix)) {
-		return nil
+// peerRoute is [peers.Watcher.Route] for this connection: nil without an error if it gets this server's
+// own route.
+func (c *conn) peerRoute(topic, zone string) (*registry.Route, error) {
+	if !c.asksPeer() || strings.HasPrefix(topic, syncTopicPrefix) {
+		return nil, nil
 	}
-	route, _ := c.srv.Peers.Route(string(topic)) // without an answer, this server says what it knows
-	return route
+	route, err := c.srv.Peers.Route(peers.Query{Topic: topic, Zone: zone})
+	if errors.Is(err, peers.ErrNoAnswer) {
+		return nil, nil // this server says what it knows, as Java does
+	}
+	return route, err
 }
 
 // peerGroups is like peerRoute for the brokers of request 106.
@@ -47,4 +55,27 @@ func (c *conn) peerGroups() []*registry.Group {
 	}
 	groups, _ := c.srv.Peers.GroupsForTools() // as above
 	return groups
+}
+
+// warmUp is the time after the start within which all running brokers register. RocketMQ limits their
+// period to a minute.
+const warmUp = time.Minute
+
+// describeToPeer tells another Fingerpost what the answers of this server are worth.
+func (c *conn) describeToPeer(s *registry.Snapshot, a *answer) {
+	a.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
+	var restored []string
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			if s.LiveOf(m).Unconfirmed() {
+				restored = append(restored, m.Addr)
+			}
+		}
+	}
+	if len(restored) > 0 {
+		a.Ext.Set(wire.FieldRestored, strings.Join(restored, " "))
+	}
+	if time.Since(c.srv.Registry.Started()) < warmUp || c.srv.Peers.MayBeBehind() {
+		a.Ext.Set(wire.FieldWarmingUp, "true")
+	}
 }

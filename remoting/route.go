@@ -1,9 +1,11 @@
 package remoting
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
+	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -62,12 +64,17 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
-// routeFromPeerOrHere is like route, but prefers a peer's route while this server is behind.
-func (c *conn) routeFromPeerOrHere(topic []byte) (*registry.Route, error) {
-	if rt := c.peerRoute(topic); rt != nil {
-		return c.advertisedRoute(c.srv.Registry.Snapshot(), topic, rt), nil
+// routeFromPeerOrHere is like route, but includes what a peer knows while this server is behind. The caller
+// must filter the result by zone.
+func (c *conn) routeFromPeerOrHere(topic, zone string) (*registry.Route, error) {
+	rt, err := c.peerRoute(topic, zone)
+	switch {
+	case err != nil:
+		return nil, err
+	case rt != nil:
+		return c.advertisedRoute(c.srv.Registry.Snapshot(), []byte(topic), rt), nil
 	}
-	return c.route(topic)
+	return c.route([]byte(topic))
 }
 
 func dialectOf(strict bool) wire.Dialect {
@@ -91,9 +98,13 @@ const manyBrokers = 256
 // routeOfTopic serves 105 with any header and fields, including the zone filter.
 func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 	topic := req.Ext.Text(wire.FieldTopic)
-	rt, err := c.routeFromPeerOrHere([]byte(topic.Value))
+	zone := requestedZone(req)
+	rt, err := c.routeFromPeerOrHere(topic.Value, zone)
 	switch {
-	case err != nil && registry.KindOf(err) == registry.TopicNotFound:
+	case errors.Is(err, peers.ErrBusy): // after "no route", a proxy would drop the route that it has
+		a.refuse(wire.SystemBusy, remarkOverload)
+		return
+	case errors.Is(err, peers.ErrNoRoute), err != nil && registry.KindOf(err) == registry.TopicNotFound:
 		a.fail(wire.TopicNotExist, remarkNoRoute+orNull(topic)+remarkNoRouteHelp)
 		return
 	case err != nil:
@@ -101,8 +112,7 @@ func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 		return
 	}
 	d := dialectOf(req.Ext.Bool(wire.FieldAcceptStrictJSON).Value || req.Version >= wire.V4_9_4)
-	zone := req.Ext.Text(wire.FieldZoneName).Value
-	if req.Ext.Bool(wire.FieldZoneMode).Value && strings.TrimSpace(zone) != "" {
+	if zone != "" {
 		if len(rt.Brokers) > manyBrokers && !c.mayBuild() {
 			c.refuse(a, errNoMemory)
 			return
@@ -110,6 +120,15 @@ func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 		rt = routeForZone(rt, []byte(zone))
 	}
 	a.Body = encodedRoute(rt, d)
+}
+
+// requestedZone returns the zone by which a route is to be filtered, or "".
+func requestedZone(req *wire.Command) string {
+	zone := req.Ext.Text(wire.FieldZoneName).Value
+	if !req.Ext.Bool(wire.FieldZoneMode).Value || strings.TrimSpace(zone) == "" {
+		return ""
+	}
+	return zone
 }
 
 // encodeRoute encodes a route. Its result is remembered, so it may allocate.

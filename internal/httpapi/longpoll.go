@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"net/http"
 	"time"
@@ -81,7 +80,10 @@ func (c *Call) WaitForChange(key string, isOld func(etag string) bool, read func
 		if rep, err = read(); err != nil || !isOld(rep.ETag) || isOver {
 			return rep, err
 		}
-		recheck := cmp.Or(c.srv.opts.PollInterval(), c.srv.opts.Waiters.recheckAfter(key, time.Since(began)))
+		recheck := c.srv.opts.Waiters.recheckAfter(key, time.Since(began))
+		if limit := c.srv.opts.PollInterval(); limit > 0 {
+			recheck = min(recheck, limit)
+		}
 		select {
 		case <-changed:
 		case <-time.After(recheck):

@@ -45,7 +45,7 @@ type Options struct {
 	MapError func(*Call, error) error
 	// Digest returns the hash of a response body for its ETag.
 	Digest func(c *Call, body any) string
-	// PollInterval returns how often long polls must repeat their read because nothing wakes them, usually 0.
+	// PollInterval returns how often long polls must at least repeat their read, however many there are; usually 0.
 	PollInterval func() time.Duration
 
 	// HookFor returns the hook of an operation. It is called once for each, and may be nil.

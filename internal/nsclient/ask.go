@@ -2,6 +2,8 @@ package nsclient
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"fingerpost/remoting/wire"
 )
@@ -20,23 +22,34 @@ type Node struct {
 	Advertised bool
 	// Services is whether the brokers that do not answer tools are listed too.
 	Services bool
+	// Revision changes whenever a route may have. It is "" if the server does not tell.
+	Revision string
+	// Restored are the addresses of the members that the server knows only from its warm restart.
+	Restored []string
+	// WarmingUp is whether the server says that running brokers may not have registered with it yet.
+	WarmingUp bool
 }
 
 // Node returns all brokers and clusters, and what the server is (request 106).
-// From then on, a Fingerpost answers the connection from its own registry, with suspended brokers.
-func (c *Client) Node(ctx context.Context) (*Node, error) { return c.node(ctx) }
+// From then on, a Fingerpost answers the connection from its own registry, as if no broker were suspended.
+func (c *Client) Node(ctx context.Context) (*Node, error) { return askNode(ctx, c) }
 
 // NodeWithServices is like [Client.Node], and asks a Fingerpost to list services too.
 func (c *Client) NodeWithServices(ctx context.Context) (*Node, error) {
-	return c.node(ctx, wire.Field{Name: wire.FieldPeer, Value: wire.PeerCompares})
+	return askNode(ctx, c, wire.Field{Name: wire.FieldPeer, Value: wire.PeerCompares})
 }
 
-// NodeForFetching is like [Client.NodeWithServices], but later routes leave out suspended brokers.
-func (c *Client) NodeForFetching(ctx context.Context) (*Node, error) {
-	return c.node(ctx, wire.Field{Name: wire.FieldPeer, Value: wire.PeerFetches})
+// NodeForFetching is like [Client.NodeWithServices], but later routes are those that clients get.
+func (p *Pipeline) NodeForFetching(ctx context.Context) (*Node, error) {
+	return askNode(ctx, p, wire.Field{Name: wire.FieldPeer, Value: wire.PeerFetches})
 }
 
-func (c *Client) node(ctx context.Context, fields ...wire.Field) (*Node, error) {
+// caller is a [Client] or a [Pipeline].
+type caller interface {
+	Call(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error)
+}
+
+func askNode(ctx context.Context, c caller, fields ...wire.Field) (*Node, error) {
 	fields = append(fields, wire.Field{Name: wire.FieldDigests, Value: "true"})
 	resp, err := c.Call(ctx, wire.GetBrokerClusterInfo, fields, nil)
 	if err != nil {
@@ -49,13 +62,20 @@ func (c *Client) node(ctx context.Context, fields ...wire.Field) (*Node, error) 
 	return &Node{
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
 		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
-		Services: resp.Ext.Text(wire.FieldPeer).Present,
+		Services: resp.Ext.Text(wire.FieldPeer).Present, Revision: resp.Ext.Text(wire.FieldRevision).Value,
+		Restored:  slices.Collect(strings.FieldsSeq(resp.Ext.Text(wire.FieldRestored).Value)),
+		WarmingUp: resp.Ext.Text(wire.FieldWarmingUp).Present,
 	}, nil
 }
 
 // ClusterInfo returns all brokers and clusters as a RocketMQ client gets them (request 106).
 func (c *Client) ClusterInfo(ctx context.Context) (*wire.ClusterInfo, error) {
 	return callAndDecode(ctx, c, wire.GetBrokerClusterInfo, nil, wire.DecodeClusterInfo)
+}
+
+// ClusterInfo is [Client.ClusterInfo].
+func (p *Pipeline) ClusterInfo(ctx context.Context) (*wire.ClusterInfo, error) {
+	return callAndDecode(ctx, p, wire.GetBrokerClusterInfo, nil, wire.DecodeClusterInfo)
 }
 
 // Topics returns the names of all topics in the server's order (request 206). It fails with an
@@ -71,10 +91,20 @@ func (c *Client) Topics(ctx context.Context) ([]string, error) {
 // Route returns the route of a topic (request 105). For a topic without a broker it returns an
 // [Error] with the code TopicNotExist.
 func (c *Client) Route(ctx context.Context, topic string) (*wire.Route, error) {
-	return callAndDecode(ctx, c, wire.GetRouteInfoByTopic, wire.Fields{
+	return callAndDecode(ctx, c, wire.GetRouteInfoByTopic, RouteFields(topic, ""), wire.DecodeRoute)
+}
+
+// RouteFields returns the fields of request 105 for a client in a zone, or in none if zone is "".
+func RouteFields(topic, zone string) wire.Fields {
+	fields := wire.Fields{
 		{Name: wire.FieldTopic, Value: topic},
 		{Name: wire.FieldAcceptStrictJSON, Value: "true"},
-	}, wire.DecodeRoute)
+	}
+	if zone != "" {
+		fields.Set(wire.FieldZoneMode, "true")
+		fields.Set(wire.FieldZoneName, zone)
+	}
+	return fields
 }
 
 // KVList returns the entries of a namespace in the server's order (request 219). For an unknown
@@ -85,7 +115,7 @@ func (c *Client) KVList(ctx context.Context, namespace string) ([]wire.Field, er
 
 // callAndDecode sends a request and decodes the body of the response. The connection remains
 // usable if the body is invalid.
-func callAndDecode[T any](ctx context.Context, c *Client, code wire.RequestCode, ext wire.Fields, decode func([]byte) (T, error)) (T, error) {
+func callAndDecode[T any](ctx context.Context, c caller, code wire.RequestCode, ext wire.Fields, decode func([]byte) (T, error)) (T, error) {
 	resp, err := c.Call(ctx, code, ext, nil)
 	if err != nil {
 		var none T

@@ -125,26 +125,46 @@ func (c *Client) Call(ctx context.Context, code wire.RequestCode, ext wire.Field
 		_ = c.conn.Close() // a late response must not be taken for another request's
 		return nil, fmt.Errorf("request %d to %s: %w", code, c.addr, err)
 	}
+	return resultOf(code, resp)
+}
+
+// resultOf returns a response, or an [Error] if it has a failure status.
+func resultOf(request wire.RequestCode, resp *wire.Command) (*wire.Command, error) {
 	if got := wire.ResponseCode(resp.Code); got != wire.Success {
 		if len(resp.Remark) > maxRemark {
 			resp.Remark = strings.ToValidUTF8(resp.Remark[:maxRemark], "") + "…"
 		}
-		return nil, &Error{Request: code, Code: got, Remark: resp.Remark}
+		return nil, &Error{Request: request, Code: got, Remark: resp.Remark}
 	}
 	return resp, nil
 }
 
-func (c *Client) exchange(code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
+var errStrayResponse = errors.New("the response does not belong to the request")
+
+// encodeNext encodes a request with the next opaque.
+func (c *Client) encodeNext(code wire.RequestCode, ext wire.Fields, body []byte) ([]byte, error) {
 	c.opaque++
 	req := wire.Request(code, ext, body)
 	req.Language, req.Opaque = wire.Go, c.opaque
-	out, err := req.AppendTo(nil, wire.JSONHeader)
+	return req.AppendTo(nil, wire.JSONHeader)
+}
+
+func (c *Client) exchange(code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
+	out, err := c.encodeNext(code, ext, body)
 	if err != nil {
 		return nil, err
 	}
 	if _, err = c.conn.Write(out); err != nil {
 		return nil, err
 	}
+	resp, err := c.readResponse()
+	if err == nil && resp.Opaque != c.opaque {
+		return nil, errStrayResponse
+	}
+	return resp, err
+}
+
+func (c *Client) readResponse() (*wire.Command, error) {
 	frame, err := wire.ReadFrame(c.r, c.maxFrame)
 	if err != nil {
 		return nil, err
@@ -153,8 +173,8 @@ func (c *Client) exchange(code wire.RequestCode, ext wire.Fields, body []byte) (
 	if err := resp.Decode(frame); err != nil {
 		return nil, err
 	}
-	if !resp.IsResponse() || resp.Opaque != req.Opaque {
-		return nil, errors.New("the response does not belong to the request")
+	if !resp.IsResponse() {
+		return nil, errStrayResponse
 	}
 	return resp, nil
 }

@@ -2,198 +2,156 @@ package peers
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
-	"fingerpost/internal/nsclient"
 	"fingerpost/registry"
 )
 
-// pollInterval is the time between two requests for a peer's brokers while this server may be behind.
-const pollInterval = time.Second
+// state says whether this server is behind its peers, and where routes then come from. It is immutable.
+type state struct {
+	// What it was derived from.
+	snapshot    *registry.Snapshot
+	inventories []*inventory
+	// expires is when time alone may change it, zero for never.
+	expires time.Time
+	// replaced is closed when there is a later state.
+	replaced chan struct{}
 
-// inventory is what a peer last said about its brokers. It is immutable. It outlasts the peer's
-// answers: a server that is cut off from brokers and peers alike still knows that it is behind.
-type inventory struct {
-	groups  []*registry.Group
-	members int
-	lists   func(registry.Member) bool // whether the peer would list a member of this server
-	topics  string                     // digest, "" unless the peer is a Fingerpost
-	// serves is whether routes can be fetched: the last request succeeded.
-	serves bool
-	self   bool
+	mayBeBehind, behind bool
+	// awaitsPeers is whether the first polls have just been sent and not all of them answered.
+	awaitsPeers bool
+	// needsBrokers is whether the loss of the last real broker makes this server behind, although
+	// services remain.
+	needsBrokers bool
+	// catchingUp says why this server is not ready. Once it is nil, it is so in all later states.
+	catchingUp error
+	// sources are the peers to ask, the best first. There are none unless this server is behind.
+	sources []*source
+	// foreign are the addresses of the peers that belong to another cluster.
+	foreign []string
 }
 
-// note records a peer's response to request 106.
-func (p *peer) note(node *nsclient.Node) {
-	if node.Epoch == p.w.opts.Registry.Snapshot().Epoch {
-		p.inventory.Store(&inventory{self: true})
-		return
-	}
-	p.inventory.Store(&inventory{
-		groups:  groupsOf(node.ClusterInfo),
-		members: members(node.ClusterInfo),
-		lists:   listedBy(node),
-		topics:  node.Topics,
-		serves:  true,
-	})
-}
+// neverBehind is the state of a mirror, and of a server without peers.
+var neverBehind = new(state)
 
-// noteFailure records that a peer did not answer.
-func (p *peer) noteFailure() {
-	var failed inventory
-	if last := p.inventory.Load(); last != nil {
-		failed = *last
-	}
-	failed.serves = false
-	p.inventory.Store(&failed)
-}
-
-// poll keeps the inventory current until ctx ends, while this server may be behind or the peer is empty.
-// At other times the comparisons do. It calls polled after the first attempt.
-func (p *peer) poll(ctx context.Context, polled func()) {
-	defer p.pool.close()
-	p.pollOnce(ctx)
-	polled()
+// publishStates replaces the state whenever the registry, an inventory or the time requires it, until
+// ctx ends. It does no I/O, so callers can wait for it.
+func (w *Watcher) publishStates(ctx context.Context) {
+	defer close(w.stopped)
 	for {
+		changed := w.opts.Registry.Tail().Changed
+		st := w.publish()
+		var expired <-chan time.Time
+		if !st.expires.IsZero() {
+			expired = time.After(time.Until(st.expires))
+		}
 		select {
+		case reply := <-w.refresh:
+			reply <- w.publish()
+		case <-changed:
+		case <-w.news:
+		case <-expired:
 		case <-ctx.Done():
 			return
-		case <-time.After(pollInterval):
-		}
-		in := p.inventory.Load()
-		isEmpty := in.serves && in.members == 0
-		if p.w.MayBeBehind() && !in.self || isEmpty {
-			p.pollOnce(ctx)
-		} else {
-			p.pool.closeIdle()
 		}
 	}
 }
 
-func (p *peer) pollOnce(ctx context.Context) {
-	before := p.inventory.Load()
-	err := p.pool.do(ctx, nsclient.DefaultTimeout, func(ctx context.Context, client *nsclient.Client) error {
-		node, err := client.NodeForFetching(ctx)
-		if err == nil {
-			p.note(node)
-		}
-		return err
-	})
-	if err != nil {
-		p.noteFailure()
-		return
+// publish replaces the state if it is out of date, and returns the current one.
+func (w *Watcher) publish() *state {
+	old, s, inventories := w.state.Load(), w.opts.Registry.Snapshot(), w.inventories()
+	// Outside the time in which a server may be behind, only its members matter.
+	sameMembers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
+	if (sameMembers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
+		return old
 	}
-	if isBack := before != nil && !before.serves; isBack && p.last.Load().State == Unreachable {
-		select {
-		case p.requests <- make(chan struct{}): // so that it is not reported as unreachable while it supplies routes
-		default: // a comparison is under way
-		}
-	}
+	st := w.judge.next(s, inventories, time.Now())
+	w.state.Store(st)
+	close(old.replaced)
+	return st
 }
 
-// matched returns the number of this server's members that count against those of the peer.
-func (in *inventory) matched(s *registry.Snapshot) int {
-	if in.members == 0 {
-		return 0
-	}
-	all, restored := 0, 0
-	for _, g := range s.Groups() {
-		for _, m := range g.Members {
-			if !in.lists(m) {
-				continue
-			}
-			all++
-			if s.LiveOf(m).Unconfirmed() {
-				restored++
-			}
-		}
-	}
-	// What a warm restart has restored lacks the topics that were created meanwhile.
-	outdated := restored > 0 && in.members >= all && in.topics != "" && in.topics != s.TopicsDigest()
-	if outdated {
-		return all - restored
+func (st *state) isCurrentFor(s *registry.Snapshot) bool {
+	return st.snapshot == s && (st.expires.IsZero() || time.Now().Before(st.expires))
+}
+
+// inventories returns that of each peer, nil for those that have neither answered nor failed yet.
+func (w *Watcher) inventories() []*inventory {
+	all := make([]*inventory, len(w.peers))
+	for i, p := range w.peers {
+		all[i] = p.inventory.Load()
 	}
 	return all
 }
 
-// isAheadOf reports whether the peer has members that this server is waiting for.
-func (in *inventory) isAheadOf(s *registry.Snapshot) bool {
-	return in != nil && in.members > in.matched(s)
+func (w *Watcher) announceNews() {
+	select {
+	case w.news <- struct{}{}:
+	default:
+	}
 }
 
-// CaughtUp returns nil once this server has as many brokers as the peer with the most, no peer has been
-// reached, or the warm-up has passed. From then on it always returns nil.
-func (w *Watcher) CaughtUp() error {
-	if w == nil || w.caught.Load() {
-		return nil
+// current returns the state. If the registry has just changed in a way that may matter, it waits for the
+// next one: a server must not deny a topic in the moment after it has lost its last broker. A server
+// that has caught up and has a broker never waits or allocates here.
+func (w *Watcher) current() *state {
+	if w == nil || w.opts.Mirror {
+		return neverBehind
 	}
-	s := w.opts.Registry.Snapshot()
-	var waiting error
-	most := 0
-	for _, p := range w.peers {
-		switch in := p.inventory.Load(); {
-		case in == nil && waiting == nil:
-			waiting = errPeersUnknown
-		case in.isAheadOf(s) && in.members > most:
-			most = in.members
-			waiting = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", in.matched(s), most)
+	st, s := w.state.Load(), w.opts.Registry.Snapshot()
+	if !st.mayBeBehind && !isEmpty(s, st.needsBrokers) || st.isCurrentFor(s) {
+		return st
+	}
+	return w.refreshed()
+}
+
+// refreshed returns a state that is derived from everything that has happened so far.
+func (w *Watcher) refreshed() *state {
+	if !w.running.Load() {
+		return w.state.Load()
+	}
+	reply := make(chan *state, 1)
+	select {
+	case w.refresh <- reply:
+		return <-reply
+	case <-w.stopped:
+		return w.state.Load()
+	}
+}
+
+// informed is current, but waits for the first polls if they have just been sent. Otherwise the peer that
+// answers first would be taken for the best.
+func (w *Watcher) informed() *state {
+	st := w.current()
+	for st.awaitsPeers && time.Now().Before(st.expires) {
+		select {
+		case <-st.replaced:
+		case <-time.After(time.Until(st.expires)):
+		case <-w.stopped:
+			return st
 		}
+		st = w.current()
 	}
-	if waiting != nil && time.Since(w.began) < *w.opts.WarmUp {
-		return waiting
-	}
-	w.caught.Store(true)
-	return nil
+	return st
 }
 
-var errPeersUnknown = errors.New("catching up: a peer has not answered yet")
+// CaughtUp returns nil once this server has the brokers of its peers, no peer has been reached, or the
+// warm-up has passed. From then on it always returns nil.
+func (w *Watcher) CaughtUp() error { return w.current().catchingUp }
 
 // MayBeBehind reports whether [Watcher.Behind] is true, or can become so without a change of the registry.
-func (w *Watcher) MayBeBehind() bool {
-	if w == nil || w.opts.Mirror {
-		return false
-	}
-	return w.isRefilling() || w.CaughtUp() != nil
-}
+func (w *Watcher) MayBeBehind() bool { return w.current().mayBeBehind }
 
-// isRefilling reports whether this server has no broker, or has been catching up since it had none. Like
-// the start, that lasts for the warm-up at most. Otherwise the first broker to return would take the
-// routes of all others away.
-func (w *Watcher) isRefilling() bool {
-	s := w.opts.Registry.Snapshot()
-	if len(s.Groups()) == 0 {
-		w.emptyAt.Store(new(time.Now()))
-		return true
-	}
-	emptyAt := w.emptyAt.Load()
-	if emptyAt == nil {
-		return false
-	}
-	if w.hasPeerAhead(s) && time.Since(*emptyAt) < *w.opts.WarmUp {
-		return true
-	}
-	w.emptyAt.CompareAndSwap(emptyAt, nil)
-	return false
-}
-
-func (w *Watcher) hasPeerAhead(s *registry.Snapshot) bool {
-	return slices.ContainsFunc(w.peers, func(p *peer) bool { return p.inventory.Load().isAheadOf(s) })
-}
-
-// Behind reports whether callers should get routes from a peer: from the start, and from whenever this
-// server has no broker while a peer has some, until it has caught up.
-func (w *Watcher) Behind() bool {
-	return w.MayBeBehind() && (w.CaughtUp() != nil || w.hasPeerAhead(w.opts.Registry.Snapshot()))
-}
+// Behind reports whether callers should get routes from [Watcher.Route], because peers know brokers
+// better than this server does, or may do so.
+func (w *Watcher) Behind() bool { return w.current().behind }
 
 // Ahead returns the peer that routes are fetched from, and the number of its members. The address is ""
 // if this server is not behind or no such peer answers.
 func (w *Watcher) Ahead() (addr string, members int) {
-	if p, in := w.source(); p != nil {
-		return p.addr, in.members
+	if sources := w.current().sources; len(sources) > 0 {
+		return sources[0].addr, len(sources[0].members)
 	}
 	return "", 0
 }
@@ -201,23 +159,38 @@ func (w *Watcher) Ahead() (addr string, members int) {
 // BrokersAhead returns the brokers of the peer that routes are fetched from, as it last listed them.
 // They must not be changed.
 func (w *Watcher) BrokersAhead() []*registry.Group {
-	if p, in := w.source(); p != nil {
-		return in.groups
+	if sources := w.current().sources; len(sources) > 0 {
+		return sources[0].groups
 	}
 	return nil
 }
 
-// source returns the peer with the most members among those that are ahead and answer, or nil.
-func (w *Watcher) source() (best *peer, its *inventory) {
-	if !w.Behind() {
-		return nil, nil
+func (p *peer) isForeign() bool { return slices.Contains(p.w.refreshed().foreign, p.addr) }
+
+// followInterval is the minimum time between two calls of [Watcher.Follow].
+const followInterval = 500 * time.Millisecond
+
+// Follow calls changed whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until
+// ctx ends. For a peer that does not tell its revision, such as Java, that is after every poll.
+func (w *Watcher) Follow(ctx context.Context, changed func()) {
+	if w == nil {
+		return
 	}
-	s := w.opts.Registry.Snapshot()
-	for _, p := range w.peers {
-		in := p.inventory.Load()
-		if in.isAheadOf(s) && in.serves && (best == nil || in.members > its.members) {
-			best, its = p, in
+	for st := w.state.Load(); ; {
+		select {
+		case <-st.replaced:
+		case <-ctx.Done():
+			return
+		}
+		wasBehind := st.behind
+		if st = w.state.Load(); !wasBehind && !st.behind {
+			continue
+		}
+		changed()
+		select {
+		case <-time.After(followInterval):
+		case <-ctx.Done():
+			return
 		}
 	}
-	return best, its
 }

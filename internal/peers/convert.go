@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -17,12 +18,14 @@ func groupsOf(info *wire.ClusterInfo) []*registry.Group {
 		}
 		groups = append(groups, &registry.Group{
 			Name: b.Name, Cluster: b.Cluster, Zone: b.Zone, HasZone: b.HasZone, Acting: b.EnableActingMaster,
-			Members: membersOf(&b, nil),
+			Members: slices.SortedFunc(slices.Values(membersOf(&b, nil)), byID),
 		})
 	}
 	slices.SortFunc(groups, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
 	return groups
 }
+
+func byID(a, b registry.Member) int { return cmp.Compare(a.ID, b.ID) }
 
 // membersOf converts the addresses of a broker set. filters has the filter servers by address.
 func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Member {
@@ -72,14 +75,25 @@ func routeOf(topic string, from *wire.Route, groups []*registry.Group) *registry
 // actingID returns the true id of the member that a route shows as master, 0 unless that is a slave.
 func actingID(b *wire.BrokerData, groups []*registry.Group) int64 {
 	master := slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
-	i, known := slices.BinarySearchFunc(groups, b.Name, func(g *registry.Group, name string) int { return strings.Compare(g.Name, name) })
-	if !b.EnableActingMaster || master < 0 || !known {
+	g := groupNamed(groups, b.Name)
+	if !b.EnableActingMaster || master < 0 || g == nil {
 		return 0
 	}
-	for _, m := range groups[i].Members {
+	for _, m := range g.Members {
 		if m.Addr == b.Addrs[master].Addr {
 			return m.ID
 		}
 	}
 	return 0
+}
+
+// withoutActing returns a route in which slaves that act as master have their own ids.
+func withoutActing(rt *registry.Route) *registry.Route {
+	return rt.WithAddrs(func(b registry.RouteBroker) []registry.Member {
+		addrs := slices.Clone(b.Addrs)
+		for i, m := range addrs {
+			addrs[i].ID = cmp.Or(m.ID, b.ActingID)
+		}
+		return addrs
+	})
 }

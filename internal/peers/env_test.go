@@ -129,22 +129,24 @@ type counted struct {
 }
 
 func (c *counted) Write(b []byte) (int, error) {
-	f, _, ok, err := wire.SplitFrame(b, 0)
-	if !ok || err != nil {
-		return 0, fmt.Errorf("no frame: %w", err)
-	}
-	var cmd wire.Command
-	if err := cmd.Decode(f); err != nil {
-		return 0, err
-	}
-	c.n.mu.Lock()
-	c.n.asked[wire.RequestCode(cmd.Code)]++
-	java := c.n.java
-	c.n.mu.Unlock()
-	out := b
-	if java {
-		cmd.Ext = slices.DeleteFunc(cmd.Ext, func(x wire.Field) bool { return x.Name == wire.FieldDigests })
-		if out, err = cmd.AppendTo(nil, f.Type); err != nil {
+	var out []byte
+	for rest := b; len(rest) > 0; {
+		f, size, ok, err := wire.SplitFrame(rest, 0)
+		if !ok || err != nil {
+			return 0, fmt.Errorf("no frame: %w", err)
+		}
+		rest = rest[size:]
+		var cmd wire.Command
+		if err := cmd.Decode(f); err != nil {
+			return 0, err
+		}
+		c.n.change(func(n *node) {
+			n.asked[wire.RequestCode(cmd.Code)]++
+			if n.java {
+				cmd.Ext = slices.DeleteFunc(cmd.Ext, func(x wire.Field) bool { return x.Name == wire.FieldDigests })
+			}
+		})
+		if out, err = cmd.AppendTo(out, f.Type); err != nil {
 			return 0, err
 		}
 	}

@@ -1,8 +1,8 @@
 package peers
 
 import (
-	"context"
 	"errors"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	// attemptTimeout is how long one peer has to answer.
-	attemptTimeout = time.Second
 	// fetchTimeout is how long a caller waits for all peers. A Java client gives up after 3 s.
 	fetchTimeout = 2 * time.Second
 	// maxTopicLength is the length in bytes of the longest name that is passed on. A peer closes the
@@ -21,121 +19,139 @@ const (
 	maxTopicLength = 4096
 )
 
-// ErrNoAnswer means that no peer that is ahead of this server has answered in time.
-var ErrNoAnswer = errors.New("no peer has answered in time")
+// The errors of [Watcher.Route].
+var (
+	// ErrNoRoute means that a peer has answered, and that the topic has no route.
+	ErrNoRoute = errors.New("the topic has no route")
+	// ErrNoAnswer means that no peer that is ahead of this server answers.
+	ErrNoAnswer = errors.New("no peer has answered in time")
+	// ErrBusy means that a peer answers, but has too many requests to answer this one in time.
+	ErrBusy = errors.New("too many lookups are waiting for the peer")
+)
 
-var errAdvertised = errors.New("the peer's address is that of its advertise.listen")
-
-// Route fetches the route of a topic from a peer that is ahead, with registered addresses. It returns nil
-// if the peer does not have the topic or this server is not behind, and otherwise fails with [ErrNoAnswer].
-func (w *Watcher) Route(topic string) (*registry.Route, error) {
-	if len(topic) > maxTopicLength || !utf8.ValidString(topic) {
-		return nil, nil
-	}
-	return fetchShared(w, "route of "+topic, func(ctx context.Context, client *nsclient.Client, in *inventory) (*registry.Route, error) {
-		route, err := client.Route(ctx, topic)
-		if nsclient.Is(err, wire.TopicNotExist) {
-			return nil, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		return routeOf(topic, route, in.groups), nil
-	})
+// Query selects a route.
+type Query struct {
+	Topic string
+	// Zone is that of the client, or "". The caller must still filter the route by it.
+	Zone string
+	// TrueIDs is whether slaves that act as master are to have their own ids.
+	TrueIDs bool
 }
 
-// Groups is like [Watcher.Route] for all brokers, sorted by name. They must not be changed.
-func (w *Watcher) Groups() ([]*registry.Group, error) {
-	return fetchShared(w, "brokers", func(ctx context.Context, client *nsclient.Client, _ *inventory) ([]*registry.Group, error) {
-		node, err := client.NodeForFetching(ctx)
-		if err != nil {
-			return nil, err
+// Route resolves a topic for a client of either port, with registered addresses. It returns nil and no
+// error if this server's registry has the answer: it is not behind, the peer adds nothing, or no peer
+// answers for a topic that is registered here. It waits for two seconds at most.
+func (w *Watcher) Route(q Query) (*registry.Route, error) {
+	deadline := time.Now().Add(fetchTimeout)
+	st := w.informed()
+	if !st.behind {
+		return nil, nil
+	}
+	if len(q.Topic) > maxTopicLength || !utf8.ValidString(q.Topic) {
+		return nil, unlessRegistered(st.snapshot, q.Topic, ErrNoRoute)
+	}
+	failure := ErrNoAnswer
+	for _, src := range st.sources {
+		// Only the peer can tell whether a suspension leaves a zone without a writable master. It is asked
+		// for no zone without brokers, so the names that clients send take no memory.
+		a, err := src.link.route(routeKey{topic: q.Topic, zone: src.zoneNamed(q.Zone)}, src.groups, deadline)
+		switch {
+		case err == nil:
+			return a.resolve(q, src, st.snapshot)
+		case errors.Is(err, ErrBusy):
+			return nil, unlessRegistered(st.snapshot, q.Topic, ErrBusy)
+		case nsclient.Is(err, wire.SystemBusy):
+			failure = ErrBusy
 		}
-		return groupsOf(node.ClusterInfo), nil
-	})
+	}
+	if !w.Behind() {
+		return nil, nil
+	}
+	return nil, unlessRegistered(w.opts.Registry.Snapshot(), q.Topic, failure)
+}
+
+// unlessRegistered returns err if this server has nothing to say about a topic.
+func unlessRegistered(s *registry.Snapshot, topic string, err error) error {
+	if s.Topic(topic) != nil {
+		return nil
+	}
+	return err
+}
+
+// resolution is an answer merged with this server's route. It is kept so that it is encoded only once.
+type resolution struct {
+	source *source
+	route  *registry.Route
+	err    error
+}
+
+// resolve returns the result of [Watcher.Route]. s is the snapshot from which src was derived.
+func (a *answer) resolve(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
+	if q.TrueIDs {
+		return a.mergeWithOwn(q, src, s)
+	}
+	r := a.resolved.Load()
+	if r == nil || r.source != src {
+		r = &resolution{source: src}
+		r.route, r.err = a.mergeWithOwn(q, src, s)
+		a.resolved.Store(r)
+	}
+	return r.route, r.err
+}
+
+func (a *answer) mergeWithOwn(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
+	var own *registry.Route
+	switch t := s.Topic(q.Topic); {
+	case t != nil && q.TrueIDs:
+		own = s.RouteWithoutActing(t)
+	case t != nil:
+		own = s.RouteOf(t)
+	}
+	if own != nil && a.key.zone != "" {
+		own = own.ForZone(a.key.zone)
+	}
+	theirs := a.route
+	if theirs != nil && q.TrueIDs {
+		theirs = withoutActing(theirs)
+	}
+	switch merged := src.merge(own, theirs); merged {
+	case nil:
+		return nil, ErrNoRoute
+	case own:
+		return nil, nil
+	default:
+		return merged, nil
+	}
+}
+
+// Groups is like [Watcher.Route] for all brokers, sorted by name. They are those of the last poll, and
+// must not be changed. It fails only with [ErrNoAnswer].
+func (w *Watcher) Groups() ([]*registry.Group, error) {
+	st := w.informed()
+	for _, src := range st.sources {
+		if src.link.isOpen() {
+			return src.merged, nil
+		}
+	}
+	if st.behind {
+		return nil, ErrNoAnswer
+	}
+	return nil, nil
 }
 
 // GroupsForTools is like [Watcher.Groups] without services.
 func (w *Watcher) GroupsForTools() ([]*registry.Group, error) {
-	return fetchShared(w, "brokers for tools", func(ctx context.Context, client *nsclient.Client, _ *inventory) ([]*registry.Group, error) {
-		info, err := client.ClusterInfo(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return groupsOf(info), nil
-	})
-}
-
-// request asks a peer, whose inventory is in.
-type request[T any] func(ctx context.Context, client *nsclient.Client, in *inventory) (T, error)
-
-// fetchShared is fetch, with one result for all callers that wait for the same key.
-func fetchShared[T any](w *Watcher, key string, ask request[T]) (T, error) {
-	result, err, _ := w.flights.Do(key, func() (any, error) { return fetch(w, ask) })
-	return result.(T), err
-}
-
-// fetch asks the peers that are ahead, beginning with the one that has the most members, until one
-// answers. A peer that fails is not asked again before a poll has succeeded, so that only the first
-// callers wait for a dead one.
-func fetch[T any](w *Watcher, ask request[T]) (result T, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
-	defer cancel()
-	w.awaitFirstPoll()
-	for ctx.Err() == nil {
-		p, in := w.source()
-		if p == nil {
-			break
-		}
-		if result, err = attempt(ctx, p, in, ask); err == nil {
-			return result, nil
-		}
-	}
-	if w.Behind() {
-		return result, ErrNoAnswer
-	}
-	return result, nil
-}
-
-// attempt asks one peer, and notes its failure.
-func attempt[T any](ctx context.Context, p *peer, in *inventory, ask request[T]) (result T, err error) {
-	err = p.pool.do(ctx, attemptTimeout, func(ctx context.Context, client *nsclient.Client) (err error) {
-		result, err = ask(ctx, client, in)
-		return err
-	})
-	if err != nil && ctx.Err() == nil { // else the time may have passed in the queue for a connection
-		p.noteFailure()
-	}
-	return result, err
-}
-
-// awaitFirstPoll delays the callers of a server that has just started and knows no peer to ask yet.
-func (w *Watcher) awaitFirstPoll() {
-	if p, _ := w.source(); p != nil {
-		return
-	}
-	select {
-	case <-w.polled:
-	case <-time.After(time.Until(w.began.Add(attemptTimeout))):
-	}
-}
-
-// dialForFetching connects to a peer, and tells it to answer from its own registry.
-func (p *peer) dialForFetching(ctx context.Context) (*nsclient.Client, error) {
-	client, err := p.w.Dial(ctx, p.addr)
-	if err != nil {
+	all, err := w.Groups()
+	if all == nil {
 		return nil, err
 	}
-	node, err := client.NodeForFetching(ctx)
-	if err == nil && node.Advertised { // on the peer's main port, the first request has ended that
-		node, err = client.NodeForFetching(ctx)
+	groups := make([]*registry.Group, 0, len(all))
+	for _, g := range all {
+		brokers := *g
+		brokers.Members = slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return m.Service })
+		if len(brokers.Members) > 0 {
+			groups = append(groups, &brokers)
+		}
 	}
-	if err == nil && node.Advertised {
-		err = errAdvertised
-	}
-	if err != nil {
-		_ = client.Close() // it is of no use
-		return nil, err
-	}
-	return client, nil
+	return groups, nil
 }

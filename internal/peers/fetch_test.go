@@ -226,7 +226,7 @@ func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
 		s.freeze("c:1")
 		time.Sleep(time.Hour)
 		wantRoute(t, s.client("a:1"), "Both", "")
-		if _, err := w.Route("Both"); !errors.Is(err, peers.ErrNoAnswer) {
+		if _, err := w.Route(peers.Query{Topic: "Both"}); !errors.Is(err, peers.ErrNoAnswer) {
 			t.Errorf("a node that is cut off from brokers and peers returns %v", err)
 		}
 	})
@@ -250,7 +250,7 @@ func TestCallersShareAFetchAndWaitForTwoSecondsAtMost(t *testing.T) {
 			began := time.Now()
 			var wg sync.WaitGroup
 			for i := range 1000 {
-				wg.Go(func() { _, _ = w.Route(topic(i)) })
+				wg.Go(func() { _, _ = w.Route(peers.Query{Topic: topic(i)}) })
 			}
 			wg.Wait()
 			return time.Since(began), s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
@@ -261,7 +261,7 @@ func TestCallersShareAFetchAndWaitForTwoSecondsAtMost(t *testing.T) {
 		if took, _ := askAll(func(i int) string { return fmt.Sprint(i) }); took > 2*time.Second+100*time.Millisecond {
 			t.Errorf("callers waited for %s", took)
 		}
-		if route, err := w.Route("A"); route == nil {
+		if route, err := w.Route(peers.Query{Topic: "A"}); route == nil {
 			t.Errorf("many callers made the peer look dead: %v", err)
 		}
 
@@ -274,7 +274,7 @@ func TestCallersShareAFetchAndWaitForTwoSecondsAtMost(t *testing.T) {
 
 func TestOwnRulesApplyToAPeersRoute(t *testing.T) {
 	inSet(t, func(t *testing.T, s *set) {
-		s.register(brokerA, "b:1")
+		s.register(brokerA, "a:1", "b:1")
 		s.register(broker{name: "local", addr: "10.0.0.9:1", topics: []string{"OnlyHere", "X"}}, "a:1")
 		s.register(brokerB, "b:1")
 		for addr, text := range map[string]string{"a:1": "broker-a/0=mine:1", "b:1": "*=theirs"} {
@@ -287,7 +287,7 @@ func TestOwnRulesApplyToAPeersRoute(t *testing.T) {
 		wantRoute(t, s.client("a:1"), "OnlyHere", "10.0.0.9:1")
 		outside := s.advertisedClient("a:1")
 		wantRoute(t, outside, "Both", "mine:1 10.0.0.2:10911")
-		wantBrokers(t, outside, "mine:1 10.0.0.2:10911")
+		wantBrokers(t, outside, "mine:1 10.0.0.2:10911 10.0.0.9:1")
 	})
 }
 

@@ -29,7 +29,7 @@ func TestCheckComparesAtOnce(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		stopped := peers.New(peers.Options{Addrs: []string{"b:1"}})
+		stopped := peers.New(peers.Options{Registry: s.nodes["a:1"].reg, Addrs: []string{"b:1"}})
 		if err := stopped.Check(ctx, "b:1"); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("without Run: %v", err)
 		}

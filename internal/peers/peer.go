@@ -23,7 +23,6 @@ type peer struct {
 	seen     map[string]time.Time // when differences were first found, if the last comparison found them too
 
 	inventory atomic.Pointer[inventory] // nil until the peer has answered or failed
-	pool      *pool
 }
 
 // checkInterval is the time after which a peer is at least asked for its brokers. It is compared at
@@ -106,10 +105,11 @@ func (p *peer) compareOnce(ctx context.Context) time.Duration {
 		r.CheckedAt = api.TimeOf(now)
 		r.TookMillis = now.Sub(began).Milliseconds()
 		r.describe(c)
-		if !p.w.MayBeBehind() { // else the last poll is newer
-			p.note(c.Node)
-		}
+		p.noteCompared(c.Node)
 		p.confirm(&r, c, now)
+		if r.Differences > 0 && p.isForeign() { // servers that start together have different brokers for a moment
+			r.Notes = append(r.Notes, NoteForeign)
+		}
 		if r.Pending > 0 {
 			wait = p.w.opts.Recheck
 		}
@@ -229,6 +229,9 @@ func (p *peer) reportChanges(old, r *Report) {
 		c.Op, c.Detail = registry.OpDiverged, strings.Join(added[:min(len(added), maxNamed)], "; ")
 		if len(added) > maxNamed {
 			c.Detail += fmt.Sprintf("; and %d more", len(added)-maxNamed)
+		}
+		if slices.Contains(r.Notes, NoteForeign) {
+			c.Detail = NoteForeign + "; " + c.Detail
 		}
 	case c.Before == c.After:
 		return

@@ -1,15 +1,3 @@
-// Package peers compares name servers. Name servers do not communicate: each broker registers
-// with all of them, and if one has lost a broker, its clients see other queues than the rest.
-// Peers may be Java name servers; they are read with the requests of RocketMQ's own tools.
-//
-// [Compare] compares two servers once. A [Watcher] compares this server with its peers repeatedly
-// and changes nothing. It confirms a difference after [Options.Recheck], because brokers register
-// with one server after another.
-//
-// While this server is behind its peers, the watcher also fetches routes and brokers for its callers
-// from one of them. It keeps none of the routes.
-//
-// Only [Watcher.FanOut] changes peers, for an operator.
 package peers
 
 import (
@@ -20,8 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/singleflight"
 
 	"fingerpost/api"
 	"fingerpost/internal/nsclient"
@@ -51,18 +37,22 @@ type Options struct {
 // Watcher compares this server with its peers while Run runs. Its methods may be called
 // concurrently. A nil Watcher has no peers.
 type Watcher struct {
-	opts   Options
-	began  time.Time
-	peers  []*peer // sorted by address
-	caught atomic.Bool
-	// emptyAt is when this server last had no broker, nil if it has caught up since.
-	emptyAt atomic.Pointer[time.Time]
+	opts  Options
+	began time.Time
+	peers []*peer // sorted by address
 
-	polled  chan struct{} // closed when each peer has been polled once
-	flights singleflight.Group
+	state   atomic.Pointer[state]
+	judge   *judge           // only publishStates uses it
+	news    chan struct{}    // tells publishStates that an inventory has changed
+	refresh chan chan *state // asks it for an up-to-date state
+	running atomic.Bool      // whether it has started
+	stopped chan struct{}    // closed when it has ended
 
 	partialWipes atomic.Pointer[[]PartialWipe]
 	wipesDue     atomic.Bool
+	// restoredWipes are the wipes of the last process, by broker. Only settleWipes uses them.
+	restoredWipes map[string]*restoredWipe
+	settling      atomic.Bool // whether there are any
 }
 
 // New returns a watcher.
@@ -71,29 +61,40 @@ func New(o Options) *Watcher {
 	o.Recheck = cmp.Or(o.Recheck, min(o.Interval, 10*time.Second))
 	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, routesPerSecond)
 	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
-	w := &Watcher{opts: o, began: time.Now(), polled: make(chan struct{})}
+	w := &Watcher{opts: o, began: time.Now(), news: make(chan struct{}, 1), refresh: make(chan chan *state), stopped: make(chan struct{})}
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(o.Addrs))) {
 		p := &peer{w: w, addr: addr, requests: make(chan chan struct{})}
 		p.last.Store(&Report{Peer: api.Peer{Peer: addr, State: Unknown, Since: api.TimeOf(w.began), ByKind: map[string]int{}, Notes: []string{}}})
-		p.pool = newPool(p.dialForFetching)
 		w.peers = append(w.peers, p)
 	}
+	if o.Mirror {
+		w.state.Store(neverBehind)
+		return w
+	}
+	s := o.Registry.Snapshot()
+	w.judge = newJudge(*o.WarmUp, w.began)
+	w.state.Store(w.judge.next(s, w.inventories(), w.began))
+	w.restoredWipes = wipesOf(s)
+	w.settling.Store(len(w.restoredWipes) > 0)
 	return w
 }
 
-// Run compares all peers until ctx ends. A slow peer does not delay the others.
+// Run compares all peers, and finds out whether this server is behind them, until ctx ends. A slow peer
+// does not delay the others. It must be called only once.
 func (w *Watcher) Run(ctx context.Context) {
-	var wg, firstPolls sync.WaitGroup
-	for _, p := range w.peers {
-		wg.Go(func() { p.run(ctx) })
-		if !w.opts.Mirror {
-			firstPolls.Add(1)
-			wg.Go(func() { p.poll(ctx, firstPolls.Done) })
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	if !w.opts.Mirror {
+		w.running.Store(true)
+		wg.Go(func() { w.publishStates(ctx) })
+		wg.Go(func() { w.settleWipes(ctx) })
+		for _, p := range w.peers {
+			wg.Go(func() { p.poll(ctx) })
 		}
 	}
-	firstPolls.Wait()
-	close(w.polled)
-	wg.Wait()
+	for _, p := range w.peers {
+		wg.Go(func() { p.run(ctx) })
+	}
 }
 
 // Interval returns the time between two comparisons with a peer, 0 if there are no peers.
@@ -150,6 +151,9 @@ const (
 	NoteRoutesNotReady = "routes-not-ready"
 	// NoteTruncated means that there are too many differences to keep.
 	NoteTruncated = "truncated"
+	// NoteForeign means that the peer shares no broker with this server or its other peers. Its
+	// routes are not relayed.
+	NoteForeign = "no-shared-broker"
 )
 
 // List returns all peers, sorted by address. They must not be changed.

@@ -132,12 +132,7 @@ func (w *Watcher) findPartialWipes(ctx context.Context, s *registry.Snapshot) (f
 	if len(sample.topics) == 0 {
 		return nil
 	}
-	there := make([]writePerms, len(others))
-	var wg sync.WaitGroup
-	for i, p := range others {
-		wg.Go(func() { there[i] = p.readWritePerms(ctx, sample) })
-	}
-	wg.Wait()
+	there := readWritePermsOf(ctx, others, sample)
 	for _, broker := range slices.Sorted(maps.Keys(sample.topics)) {
 		wipe := PartialWipe{Broker: broker}
 		if !w.opts.Mirror {
@@ -161,6 +156,17 @@ func (x *PartialWipe) count(addr string, perms writePerms) {
 	case known:
 		x.Wiped = append(x.Wiped, addr)
 	}
+}
+
+// readWritePermsOf reads several peers at the same moment.
+func readWritePermsOf(ctx context.Context, others []*peer, sample sample) []writePerms {
+	there := make([]writePerms, len(others))
+	var wg sync.WaitGroup
+	for i, p := range others {
+		wg.Go(func() { there[i] = p.readWritePerms(ctx, sample) })
+	}
+	wg.Wait()
+	return there
 }
 
 // readWritePerms returns nil for a peer that fails, which the comparison reports.

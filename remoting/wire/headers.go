@@ -55,6 +55,18 @@ const (
 	PeerFetches  = "fetch"
 )
 
+// Fields of the response to a request with FieldPeer, which say what the server's answers are worth.
+// Release 079360ca and earlier ones send none of them.
+const (
+	// FieldRevision is the revision of the registry. Routes stay the same as long as it does.
+	FieldRevision = "fingerpostRevision"
+	// FieldRestored has the addresses, separated by spaces, of the members that a warm restart has
+	// restored and that have not registered since.
+	FieldRestored = "fingerpostRestored"
+	// FieldWarmingUp is "true" if running brokers may not have registered with the server yet.
+	FieldWarmingUp = "fingerpostWarmingUp"
+)
+
 // BrokerIdentity are the fields that identify a broker in 103, 104, 322 and 904.
 type BrokerIdentity struct {
 	Cluster, Name, Addr Text

@@ -1,0 +1,134 @@
+package peers
+
+import (
+	"slices"
+	"strings"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+)
+
+// memberKey identifies a member on all servers. Its id changes with its role, and its name alone is
+// no proof: many clusters have a broker-a.
+type memberKey struct{ broker, addr string }
+
+func keyOf(broker string, m registry.Member) memberKey {
+	return memberKey{broker: broker, addr: m.Addr}
+}
+
+// listing is what a server knows of a member.
+type listing struct {
+	registry.Member
+	// heard is whether the member has registered with the server's process. Otherwise it was restored.
+	heard bool
+}
+
+// roster is the members of a server.
+type roster map[memberKey]listing
+
+func rosterOf(s *registry.Snapshot) roster {
+	r := make(roster)
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			r[keyOf(g.Name, m)] = listing{Member: m, heard: !s.LiveOf(m).Unconfirmed()}
+		}
+	}
+	return r
+}
+
+// count returns the number of members for which f returns true.
+func (r roster) count(f func(listing) bool) (n int) {
+	for _, l := range r {
+		if f(l) {
+			n++
+		}
+	}
+	return n
+}
+
+func isHeard(l listing) bool    { return l.heard }
+func isRestored(l listing) bool { return !l.heard }
+
+// isBroker reports whether the member is a real broker. Services keep their registration in other ways,
+// so they do not show that brokers can reach a server.
+func isBroker(l listing) bool { return !l.Service }
+
+// overlaps reports whether two servers have a member in common.
+func (r roster) overlaps(other roster) bool {
+	for key := range r {
+		if _, both := other[key]; both {
+			return true
+		}
+	}
+	return false
+}
+
+// inventory is what a peer last said about its brokers. It is immutable. It outlasts the peer's
+// answers: a server that is cut off from brokers and peers alike still knows that it is behind.
+type inventory struct {
+	addr    string
+	groups  []*registry.Group // sorted by name
+	members roster
+	heard   int                        // number of members that it has heard from
+	lists   func(registry.Member) bool // whether the peer would list a member of this server
+	topics  string                     // digest, "" unless the peer is a Fingerpost
+	// warmingUp is whether the peer may lack running brokers.
+	warmingUp bool
+
+	// link is the connection over which the peer said this. It is nil if that has been closed.
+	link *link
+	// failed is whether the last poll failed, and self whether the address is this server's own.
+	failed, self bool
+}
+
+// inventoryOf converts a response to request 106. isListed reports whether tools get a member.
+func inventoryOf(addr string, node *nsclient.Node, isListed func(memberKey) bool) *inventory {
+	in := &inventory{
+		addr: addr, groups: groupsOf(node.ClusterInfo), members: make(roster),
+		lists: listedBy(node), topics: node.Topics, warmingUp: node.WarmingUp,
+	}
+	restored := slices.Sorted(slices.Values(node.Restored))
+	for _, g := range in.groups {
+		for i := range g.Members {
+			m := &g.Members[i]
+			key := keyOf(g.Name, *m)
+			m.Service = !isListed(key)
+			_, wasRestored := slices.BinarySearch(restored, m.Addr)
+			in.members[key] = listing{Member: *m, heard: !wasRestored}
+		}
+	}
+	in.heard = in.members.count(isHeard)
+	return in
+}
+
+// isComplete reports whether the absence of a member says that it is gone: the peer answers, and has
+// had the time to hear from all brokers.
+func (in *inventory) isComplete() bool { return in.link != nil && !in.warmingUp && in.heard > 0 }
+
+// hasHeardMaster reports whether the peer has heard from the master of a broker.
+func (in *inventory) hasHeardMaster(broker string) bool {
+	g := groupNamed(in.groups, broker)
+	return g != nil && in.members[memberKey{broker: broker, addr: g.Addr(0)}].heard
+}
+
+// zoneNamed returns a zone as the peer's brokers spell it, or "" if none is in it.
+func (in *inventory) zoneNamed(zone string) string {
+	if zone == "" {
+		return ""
+	}
+	for _, g := range in.groups {
+		if g.HasZone && strings.EqualFold(g.Zone, zone) {
+			return g.Zone
+		}
+	}
+	return ""
+}
+
+// groupNamed returns one of the sorted groups, or nil.
+func groupNamed(groups []*registry.Group, name string) *registry.Group {
+	i, found := slices.BinarySearchFunc(groups, name, func(g *registry.Group, name string) int { return strings.Compare(g.Name, name) })
+	if !found {
+		return nil
+	}
+	return groups[i]
+}

@@ -1,0 +1,182 @@
+package peers
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"fingerpost/registry"
+)
+
+const (
+	// firstPollWait is how long callers wait for the peers once this server may be behind.
+	firstPollWait = time.Second
+	// rememberFor is how long a departure is remembered. A peer that lists the member for longer has
+	// heard from it since, because brokers expire after two minutes.
+	rememberFor = 150 * time.Second
+)
+
+var errPeersUnknown = errors.New("catching up: a peer has not answered yet")
+
+// judge derives each state from the registry, the inventories and what it remembers of earlier ones. It
+// does no I/O and does not read the clock.
+type judge struct {
+	warmUp time.Duration
+	// readyBy is when this server is ready at the latest, and ready whether it has been.
+	readyBy time.Time
+	ready   bool
+	// catchUpBy is when this server stops waiting for the brokers of its peers, zero if it has.
+	catchUpBy time.Time
+	// pollsBegan is when it last became possible that this server is behind, zero if it is not.
+	pollsBegan time.Time
+
+	own          roster
+	departures   map[memberKey]departure
+	needsBrokers bool // whether this server or a peer has had a real broker
+	empty        bool
+	emptiedAt    time.Time // when this server last became empty
+}
+
+// departure is a member that has left this server.
+type departure struct {
+	listing
+	at time.Time
+}
+
+func newJudge(warmUp time.Duration, now time.Time) *judge {
+	return &judge{warmUp: warmUp, readyBy: now.Add(warmUp), catchUpBy: now.Add(warmUp), departures: make(map[memberKey]departure)}
+}
+
+// isEmpty reports whether a server has no member or, with needsBrokers, only services.
+func isEmpty(s *registry.Snapshot, needsBrokers bool) bool {
+	for _, g := range s.Groups() {
+		for i := range g.Members {
+			if !needsBrokers || !g.Members[i].Service {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// next returns the state at a time that is not before that of the last call.
+func (j *judge) next(s *registry.Snapshot, inventories []*inventory, now time.Time) *state {
+	j.noteDepartures(rosterOf(s), now)
+	related, foreign := j.sortOutForeign(inventories)
+	j.noteEmptiness(s, related, now)
+	st := &state{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: j.needsBrokers, foreign: foreign}
+
+	alwaysOpen := j.empty || j.own.count(isRestored) > 0
+	if alwaysOpen || now.Before(j.catchUpBy) {
+		j.compare(st, related, now)
+	}
+	if st.mayBeBehind = alwaysOpen || st.behind; !st.mayBeBehind {
+		j.catchUpBy, j.pollsBegan = time.Time{}, time.Time{}
+	}
+	if j.ready = j.ready || st.catchingUp == nil || !now.Before(j.readyBy); j.ready {
+		st.catchingUp = nil
+	}
+	if st.mayBeBehind {
+		st.expires = j.nextDeadline(now)
+	}
+	return st
+}
+
+func (j *judge) noteDepartures(own roster, now time.Time) {
+	for key, l := range j.own {
+		if _, stays := own[key]; !stays {
+			j.departures[key] = departure{listing: l, at: now}
+		}
+	}
+	maps.DeleteFunc(j.departures, func(key memberKey, d departure) bool {
+		_, isBack := own[key]
+		return isBack || now.Sub(d.at) >= rememberFor
+	})
+	j.own = own
+}
+
+// noteEmptiness starts the time for catching up when an empty server gets its first broker. Otherwise
+// that broker would take the routes of all others away.
+func (j *judge) noteEmptiness(s *registry.Snapshot, related []*inventory, now time.Time) {
+	hasBroker := func(in *inventory) bool { return in.link != nil && in.members.count(isBroker) > 0 }
+	j.needsBrokers = j.needsBrokers || j.own.count(isBroker) > 0 || slices.ContainsFunc(related, hasBroker)
+	wasEmpty := j.empty
+	j.empty = isEmpty(s, j.needsBrokers)
+	switch {
+	case j.empty && !wasEmpty:
+		j.emptiedAt = now
+	case !j.empty && wasEmpty:
+		j.catchUpBy = now.Add(j.warmUp)
+	}
+}
+
+// compare fills in the state of a server that may be behind.
+func (j *judge) compare(st *state, related []*inventory, now time.Time) {
+	if j.pollsBegan.IsZero() {
+		j.pollsBegan = now
+	}
+	isUnpolled := func(in *inventory) bool { return in == nil || in.link == nil && !in.failed && !in.self }
+	if slices.ContainsFunc(st.inventories, isUnpolled) {
+		st.behind, st.catchingUp = true, errPeersUnknown
+		st.awaitsPeers = now.Sub(j.pollsBegan) < firstPollWait
+	}
+	gone := j.goneMembers(related)
+	overruled := false
+	for key := range j.own {
+		overruled = overruled || gone[key]
+	}
+	st.behind = st.behind || overruled
+	most := 0
+	for _, in := range related {
+		unheard, lacking := j.lag(st.snapshot, in, gone)
+		st.behind = st.behind || lacking > 0
+		if lacking > 0 && in.heard > most {
+			most = in.heard
+			st.catchingUp = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", most-lacking, most)
+		}
+		if in.link != nil && (unheard > 0 || overruled && in.isComplete()) {
+			st.sources = append(st.sources, newSource(in, unheard, st.snapshot, j.own, gone))
+		}
+	}
+	if !st.behind {
+		st.sources = nil
+	}
+	slices.SortStableFunc(st.sources, func(a, b *source) int {
+		return cmp.Or(cmp.Compare(b.unheard, a.unheard), cmp.Compare(b.heard, a.heard))
+	})
+}
+
+// lag returns the number of members that a peer has heard from and this server has not. lacking leaves
+// out those that this server has restored exactly as the peer has them.
+func (j *judge) lag(s *registry.Snapshot, in *inventory, gone map[memberKey]bool) (unheard, lacking int) {
+	for key, theirs := range in.members {
+		ours, restored := j.own[key]
+		if !theirs.heard || ours.heard || gone[key] {
+			continue
+		}
+		unheard++
+		if isUpToDate := restored && ours.ID == theirs.ID && in.topics == s.TopicsDigest(); !isUpToDate {
+			lacking++
+		}
+	}
+	return unheard, lacking
+}
+
+// nextDeadline returns the first time after now at which the state may change by itself, or zero.
+func (j *judge) nextDeadline(now time.Time) (first time.Time) {
+	consider := func(t time.Time) {
+		if t.After(now) && (first.IsZero() || t.Before(first)) {
+			first = t
+		}
+	}
+	consider(j.readyBy)
+	consider(j.catchUpBy)
+	consider(j.pollsBegan.Add(firstPollWait))
+	for _, d := range j.departures {
+		consider(d.at.Add(rememberFor))
+	}
+	return first
+}
