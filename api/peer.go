@@ -36,7 +36,7 @@ type Peer struct {
 	ByKind      map[string]int `json:"byKind"`
 	Pending     int            `json:"pending" example:"0"`
 	// Notes say what could not be compared: topics-not-listed, routes-not-ready,
-	// truncated. More may be added.
+	// truncated, no-shared-broker. More may be added.
 	Notes []string `json:"notes" example:"topics-not-listed"`
 
 	// Deprecated: TookMillis is the duration of the last successful comparison.

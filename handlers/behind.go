@@ -37,6 +37,14 @@ type confirmedError struct{ error }
 
 func (e confirmedError) Unwrap() error { return e.error }
 
+// confirmedNoTopic returns the error for a topic that has no route according to a peer.
+func (h *Handler) confirmedNoTopic(c *httpapi.Call, topic string) error {
+	if c.Snap.Topic(topic) != nil { // it is only restored, and must not be suggested
+		return confirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)}
+	}
+	return confirmedError{error: h.noTopic(c, topic)}
+}
+
 // unlessBehind replaces the error of a read that found nothing, if this server is behind and no peer has
 // confirmed it.
 func (h *Handler) unlessBehind(c *httpapi.Call, err error) error {

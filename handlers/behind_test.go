@@ -81,6 +81,24 @@ func TestReadsOfAServerThatIsBehind(t *testing.T) {
 	e.admin(http.MethodPost, v1+"/routes/query", `{"topics":["Orders"]}`).problem(t, http.StatusServiceUnavailable, "name-server-not-ready")
 }
 
+func TestPeerOverrulesARestoredTopic(t *testing.T) {
+	e, p := newEnvBehind(t)
+	saved := p.reg.Snapshot().Image()
+	deleted := *saved.Topics[0]
+	deleted.Name = "Deleted"
+	saved.Topics = []*registry.Listed{&deleted}
+	if err := e.reg.Restore(saved, registry.Cause{}); err != nil || e.reg.Snapshot().Topic("Deleted") == nil {
+		t.Fatalf("the topic was not restored: %v", err)
+	}
+	a := e.await(v1+"/topics/Deleted/route", http.StatusNotFound)
+	if strings.Contains(string(a.body), "Did you mean") {
+		t.Errorf("it suggests the topic itself: %s", a)
+	}
+	if a = e.await(v1+"/routes?topic=Orders&topic=Deleted", http.StatusOK); !strings.Contains(string(a.body), `"notFound":["Deleted"]`) {
+		t.Errorf("got %s", a)
+	}
+}
+
 func TestLongPollFollowsThePeer(t *testing.T) {
 	e, p := newEnvBehind(t)
 	etag := e.await(v1+"/topics/Orders/route", http.StatusOK).Header.Get("ETag")

@@ -50,7 +50,9 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			x.What = lang.Say("Name server {peer} is out of sync: {names}", "peer", p.Peer, "names", lang.NamesOf(names, len(names)))
 			x.Effect = lang.Say("Clients may get different routes from the two servers.")
 			x.Help = lang.Say("Check that all brokers list both servers in namesrvAddr.")
-			if p.ByKind[peers.KindKV] == p.Differences {
+			if slices.Contains(p.Notes, peers.NoteForeign) {
+				x.Help = lang.Say("It shares no broker with the other name servers. Check that its address belongs in the setting peers.")
+			} else if p.ByKind[peers.KindKV] == p.Differences {
 				x.Effect = lang.Say("These keys differ between the two servers.")
 				x.Help = lang.Say("Repeat the last change of each key on all name servers, as with “fingerpost kv put --all-servers”.")
 			} else if p.ByKind[peers.KindBroker]+p.ByKind[peers.KindMember] == 0 {

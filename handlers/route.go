@@ -31,7 +31,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
 	fetched, err := h.peerRoute(c, name)
 	if errors.Is(err, peers.ErrNoRoute) {
-		return httpapi.Reply{}, confirmedError{error: h.noTopic(c, name)}
+		return httpapi.Reply{}, h.confirmedNoTopic(c, name)
 	}
 	if err != nil {
 		return httpapi.Reply{}, err

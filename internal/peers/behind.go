@@ -85,13 +85,6 @@ func (w *Watcher) inventories() []*inventory {
 	return all
 }
 
-func (w *Watcher) announceNews() {
-	select {
-	case w.news <- struct{}{}:
-	default:
-	}
-}
-
 // current returns the state. If the registry has just changed in a way that may matter, it waits for the
 // next one: a server must not deny a topic in the moment after it has lost its last broker. A server
 // that has caught up and has a broker never waits or allocates here.

@@ -27,7 +27,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // set is a set of name servers, each with its registry and remoting port. They are connected by
 // pipes, so that the test can run in a synctest bubble.
 type set struct {
-	t     *testing.T
+	t     testing.TB
 	mu    sync.Mutex // for dial and restart
 	nodes map[string]*node
 
@@ -49,9 +49,12 @@ type node struct {
 	java  bool // ignores request fields that only a Fingerpost sends
 	asked map[wire.RequestCode]int
 	odd   func(net.Conn) // replaces the server
+	// lookupTime, if it is not zero, is how long the node takes for each lookup on a connection.
+	lookupTime time.Duration
+	dialed     int
 }
 
-func newSet(t *testing.T, addrs ...string) *set {
+func newSet(t testing.TB, addrs ...string) *set {
 	s := &set{t: t, nodes: make(map[string]*node)}
 	for _, a := range addrs {
 		s.nodes[a] = s.start(a)
@@ -88,6 +91,16 @@ func (s *set) restart(addr string) {
 	s.nodes[addr] = s.start(addr)
 }
 
+// restartWarm is restart with the brokers and topics that the node had.
+func (s *set) restartWarm(addr string) {
+	s.t.Helper()
+	saved := s.nodes[addr].reg.Snapshot().Image()
+	s.restart(addr)
+	if err := s.nodes[addr].reg.Restore(saved, registry.Cause{}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
 // Text returns the node's settings.
 func (n *node) Text() []byte { return nil }
 
@@ -107,6 +120,7 @@ func (s *set) dial(_ context.Context, _, addr string) (net.Conn, error) {
 	s.mu.Unlock()
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.dialed++
 	if n.down {
 		return nil, errors.New("connection refused")
 	}
@@ -129,31 +143,40 @@ type counted struct {
 }
 
 func (c *counted) Write(b []byte) (int, error) {
-	var out []byte
 	for rest := b; len(rest) > 0; {
 		f, size, ok, err := wire.SplitFrame(rest, 0)
 		if !ok || err != nil {
 			return 0, fmt.Errorf("no frame: %w", err)
 		}
+		if err := c.writeFrame(f); err != nil {
+			return 0, err
+		}
 		rest = rest[size:]
-		var cmd wire.Command
-		if err := cmd.Decode(f); err != nil {
-			return 0, err
-		}
-		c.n.change(func(n *node) {
-			n.asked[wire.RequestCode(cmd.Code)]++
-			if n.java {
-				cmd.Ext = slices.DeleteFunc(cmd.Ext, func(x wire.Field) bool { return x.Name == wire.FieldDigests })
-			}
-		})
-		if out, err = cmd.AppendTo(out, f.Type); err != nil {
-			return 0, err
-		}
-	}
-	if _, err := c.Conn.Write(out); err != nil {
-		return 0, err
 	}
 	return len(b), nil
+}
+
+func (c *counted) writeFrame(f wire.Frame) error {
+	var cmd wire.Command
+	if err := cmd.Decode(f); err != nil {
+		return err
+	}
+	var delay time.Duration
+	c.n.change(func(n *node) {
+		n.asked[wire.RequestCode(cmd.Code)]++
+		if n.java {
+			cmd.Ext = slices.DeleteFunc(cmd.Ext, func(x wire.Field) bool { return x.Name == wire.FieldDigests })
+		}
+		if wire.RequestCode(cmd.Code) == wire.GetRouteInfoByTopic {
+			delay = n.lookupTime
+		}
+	})
+	time.Sleep(delay)
+	out, err := cmd.AppendTo(nil, f.Type)
+	if err == nil {
+		_, err = c.Conn.Write(out)
+	}
+	return err
 }
 
 // requests returns the number of requests with this code since the last call.
@@ -196,6 +219,7 @@ type broker struct {
 	id      int64
 	addr    string
 	service bool
+	zone    string
 	cluster string   // "c" unless set
 	topics  []string // "name" with 4 queues, or "name:queues"
 }
@@ -209,6 +233,7 @@ func (s *set) register(b broker, with ...string) {
 	for _, a := range with {
 		reg := registry.Registration{MemberInfo: registry.MemberInfo{
 			Cluster: b.cluster, Name: b.name, ID: b.id, Addr: b.addr, Timeout: 24 * time.Hour, Source: registry.FromREST, Service: b.service,
+			Zone: b.zone, HasZone: b.zone != "",
 			Version: registry.DataVersion{Counter: s.version()},
 		}, Replace: true, Topics: registry.Topics{}}
 		for _, t := range b.topics {
@@ -263,14 +288,6 @@ func (s *set) put(addr, ns, key, value string) {
 	if _, _, err := s.nodes[addr].reg.PutKV(ns, key, value, registry.KVCondition{}, registry.Cause{}); err != nil {
 		s.t.Fatal(err)
 	}
-}
-
-func (s *set) dialSlowly(ctx context.Context, network, addr string) (net.Conn, error) {
-	conn, err := s.dial(ctx, network, addr)
-	if err != nil {
-		return nil, err
-	}
-	return slowConn{conn}, nil
 }
 
 // advertisedClient connects to a node's port for advertised addresses.

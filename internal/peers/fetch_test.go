@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -232,46 +231,6 @@ func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
 	})
 }
 
-// slowConn delays each request.
-type slowConn struct{ net.Conn }
-
-func (c slowConn) Write(b []byte) (int, error) {
-	time.Sleep(100 * time.Millisecond)
-	return c.Conn.Write(b)
-}
-
-func TestCallersShareAFetchAndWaitForTwoSecondsAtMost(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
-		s.register(brokerA, "b:1")
-		w := s.watch("a:1", func(o *peers.Options) { o.Client.Dial = s.dialSlowly })
-		time.Sleep(5 * time.Second)
-		askAll := func(topic func(int) string) (took time.Duration, fetched int) {
-			s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
-			began := time.Now()
-			var wg sync.WaitGroup
-			for i := range 1000 {
-				wg.Go(func() { _, _ = w.Route(peers.Query{Topic: topic(i)}) })
-			}
-			wg.Wait()
-			return time.Since(began), s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
-		}
-		if _, fetched := askAll(func(int) string { return "A" }); fetched != 1 {
-			t.Errorf("one topic was fetched %d times", fetched)
-		}
-		if took, _ := askAll(func(i int) string { return fmt.Sprint(i) }); took > 2*time.Second+100*time.Millisecond {
-			t.Errorf("callers waited for %s", took)
-		}
-		if route, err := w.Route(peers.Query{Topic: "A"}); route == nil {
-			t.Errorf("many callers made the peer look dead: %v", err)
-		}
-
-		time.Sleep(10*time.Minute + 50*time.Millisecond) // the peer closes idle connections
-		if _, fetched := askAll(func(i int) string { return fmt.Sprint(i % 8) }); fetched != 8 {
-			t.Errorf("%d of 8 topics were fetched after a quiet time", fetched)
-		}
-	})
-}
-
 func TestOwnRulesApplyToAPeersRoute(t *testing.T) {
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "a:1", "b:1")
@@ -321,11 +280,7 @@ func TestWarmRestartIsBehindIfTopicsHaveChanged(t *testing.T) {
 		t.Run(fmt.Sprintf("changed=%v", changed), func(t *testing.T) {
 			inSet(t, func(t *testing.T, s *set) {
 				s.register(brokerA, "a:1", "b:1")
-				saved := s.nodes["a:1"].reg.Snapshot().Image()
-				s.restart("a:1")
-				if err := s.nodes["a:1"].reg.Restore(saved, registry.Cause{}); err != nil {
-					t.Fatal(err)
-				}
+				s.restartWarm("a:1")
 				grown := brokerA
 				grown.topics = []string{"A", "Both", "New"}
 				if changed {
@@ -351,12 +306,7 @@ func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "b:1", "c:1")
 		s.register(brokerB, "b:1", "c:1")
-		reg := s.nodes["b:1"].reg
-		frozen := reg.Snapshot().Member("broker-b", 0)
-		reg.SetProbeResults([]registry.ProbeResult{
-			{Of: frozen, State: registry.ProbeResponding},
-			{Of: frozen, State: registry.ProbeSuspended, Reason: registry.ProbeNoResponse},
-		}, registry.Cause{})
+		s.suspend(brokerB, "b:1")
 		s.register(broker{name: "broker-c", addr: "10.0.0.3:1", topics: []string{"C", "D"}}, "c:1") // so that routes are compared
 		s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
 		w := s.watch("c:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })

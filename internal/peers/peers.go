@@ -49,7 +49,7 @@ type Watcher struct {
 	stopped chan struct{}    // closed when it has ended
 
 	partialWipes atomic.Pointer[[]PartialWipe]
-	wipesDue     atomic.Bool
+	wipesDue     chan struct{}
 	// restoredWipes are the wipes of the last process, by broker. Only settleWipes uses them.
 	restoredWipes map[string]*restoredWipe
 	settling      atomic.Bool // whether there are any
@@ -61,7 +61,10 @@ func New(o Options) *Watcher {
 	o.Recheck = cmp.Or(o.Recheck, min(o.Interval, 10*time.Second))
 	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, routesPerSecond)
 	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
-	w := &Watcher{opts: o, began: time.Now(), news: make(chan struct{}, 1), refresh: make(chan chan *state), stopped: make(chan struct{})}
+	w := &Watcher{
+		opts: o, began: time.Now(),
+		news: make(chan struct{}, 1), refresh: make(chan chan *state), stopped: make(chan struct{}), wipesDue: make(chan struct{}, 1),
+	}
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(o.Addrs))) {
 		p := &peer{w: w, addr: addr, requests: make(chan chan struct{})}
 		p.last.Store(&Report{Peer: api.Peer{Peer: addr, State: Unknown, Since: api.TimeOf(w.began), ByKind: map[string]int{}, Notes: []string{}}})

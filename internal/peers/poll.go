@@ -138,7 +138,7 @@ func listsAll(memberKey) bool { return true }
 // note replaces the inventory.
 func (p *peer) note(in *inventory) {
 	p.inventory.Store(in)
-	p.w.announceNews()
+	signal(p.w.news)
 }
 
 // noteUnlinked records that there is no link to the peer, because of err unless that is nil.
@@ -161,6 +161,6 @@ func (p *peer) noteCompared(node *nsclient.Node) {
 		return
 	}
 	if p.inventory.CompareAndSwap(last, inventoryOf(p.addr, node, listsAll)) {
-		p.w.announceNews()
+		signal(p.w.news)
 	}
 }

@@ -18,8 +18,8 @@ import (
 const (
 	// wipeInterval is the time between two readings of the write permissions.
 	wipeInterval = 15 * time.Second
-	// wipeTick is how soon a wipe or restoration on this server causes a reading.
-	wipeTick = time.Second
+	// wipeDelay is how soon a wipe or restoration on this server causes a reading.
+	wipeDelay = time.Second
 	// selfTest is a topic of every RocketMQ broker, so that one lookup usually covers all of them.
 	selfTest = "SELF_TEST_TOPIC"
 )
@@ -42,28 +42,42 @@ func (w *Watcher) PartialWipes() []PartialWipe {
 
 // WatchWipes keeps [Watcher.PartialWipes] up to date until ctx ends.
 func (w *Watcher) WatchWipes(ctx context.Context) {
-	tick := time.NewTicker(min(wipeTick, w.opts.Interval))
-	defer tick.Stop()
+	interval := min(wipeInterval, w.opts.Interval)
 	var readAt time.Time
 	var wipedThen []string
-	for {
+	for requested := false; ; {
 		select {
+		case <-time.After(min(wipeDelay, interval)):
 		case <-ctx.Done():
 			return
-		case <-tick.C:
 		}
-		s := w.opts.Registry.Snapshot()
-		wiped := wipedBrokers(s)
-		requested := w.wipesDue.Swap(false)
-		if requested || !slices.Equal(wiped, wipedThen) || time.Since(readAt) >= min(wipeInterval, w.opts.Interval) {
-			w.publishWipes(w.findPartialWipes(ctx, s))
-			readAt, wipedThen = time.Now(), wiped
+		tail := w.opts.Registry.Tail()
+		wiped := wipedBrokers(tail.Snapshot)
+		if requested || !slices.Equal(wiped, wipedThen) || time.Since(readAt) >= interval {
+			w.publishWipes(w.findPartialWipes(ctx, tail.Snapshot))
+			readAt, wipedThen, requested = time.Now(), wiped, false
+		}
+		select {
+		case <-w.wipesDue:
+			requested = true
+		case <-tail.Changed:
+		case <-time.After(time.Until(readAt.Add(interval - wipeDelay))):
+		case <-ctx.Done():
+			return
 		}
 	}
 }
 
-// recheckWipes makes WatchWipes read the write permissions at its next tick.
-func (w *Watcher) recheckWipes() { w.wipesDue.Store(true) }
+// recheckWipes makes WatchWipes read the write permissions soon.
+func (w *Watcher) recheckWipes() { signal(w.wipesDue) }
+
+// signal wakes the reader of a channel with a buffer of one, unless that is already due.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
 
 // publishWipes stores a result. If it is new, the last comparisons are outdated, and are repeated.
 func (w *Watcher) publishWipes(found []PartialWipe) {

@@ -52,6 +52,8 @@ type Stream struct {
 
 	cursor *Cursor
 	merged debouncer
+	// tailIsEarly is whether the first tail was taken before the server was ready.
+	tailIsEarly bool
 }
 
 // Run sends items until ctx ends or the client fails, and returns the reason.
@@ -63,6 +65,7 @@ func (s *Stream) Run(ctx context.Context) error {
 	ready := make(chan struct{})
 	close(ready)
 
+	s.tailIsEarly = !Ready(s.Registry, s.Behind)
 	err := s.start(ctx, s.Registry.Tail())
 	for err == nil {
 		tail := s.Registry.Tail()
@@ -196,7 +199,8 @@ func (s *Stream) sendReset(ctx context.Context, tail registry.Tail, reason strin
 
 // sendSnapshot sends the state in parts, and then a bookmark.
 func (s *Stream) sendSnapshot(ctx context.Context, tail registry.Tail) error {
-	if !Ready(s.Registry, s.Behind) {
+	if s.tailIsEarly || !Ready(s.Registry, s.Behind) {
+		s.tailIsEarly = false
 		if err := s.awaitReady(ctx); err != nil {
 			return err
 		}

@@ -1,0 +1,198 @@
+package peers_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/internal/peers"
+	"fingerpost/remoting/wire"
+)
+
+// phase is how long each load lasts.
+const phase = 3 * time.Second
+
+// BenchmarkBehind compares the lookups per second of a node that is behind with those of one that is not,
+// over loopback, with 2,000 topics on four brokers and the peer 2 ms away. A peer like Java does not tell
+// its revision, so each answer is reused for a second only. Run it with -benchtime 1x.
+func BenchmarkBehind(b *testing.B) {
+	for _, kind := range []string{"fingerpost", "java"} {
+		b.Run("peer="+kind, func(b *testing.B) {
+			topics := numbered(2000)
+			s := newBenchSet(b, topics)
+			s.nodes["b:1"].java = kind == "java"
+			behind := s.watch("a:1", s.distantPeer)
+			caughtUp := s.watch("c:1", s.distantPeer)
+			behindAddr, caughtUpAddr := s.listen("a:1"), s.listen("c:1")
+			time.Sleep(2 * poll)
+			if !behind.Behind() || caughtUp.Behind() {
+				b.Fatal("the wrong node is behind")
+			}
+			var own, relayed float64
+			for b.Loop() {
+				own, relayed = lookUp(b, caughtUpAddr, topics), lookUp(b, behindAddr, topics)
+			}
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(own, "not-behind/s")
+			b.ReportMetric(relayed, "behind/s")
+			b.ReportMetric(relayed/own, "behind/not-behind")
+		})
+	}
+}
+
+// BenchmarkOverload measures how many routes a node relays per second when its peer is the limit, and how many
+// when it is asked for ten times that. No topic is asked twice, so no answer is reused.
+func BenchmarkOverload(b *testing.B) {
+	topics := numbered(50_000)
+	s := newBenchSet(b, topics)
+	s.nodes["b:1"].lookupTime = time.Millisecond
+	var capacity, overloaded float64
+	for b.Loop() {
+		capacity = relayAtCapacity(s.watch("a:1", s.distantPeer), topics)
+		perSecond := int(10 * capacity)
+		overloaded = relayAtRate(b, s.watch("a:1", s.distantPeer), topics[:perSecond*int(phase/time.Second)], perSecond)
+	}
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(capacity, "capacity/s")
+	b.ReportMetric(overloaded, "at-10x/s")
+	b.ReportMetric(overloaded/capacity, "at-10x/capacity")
+}
+
+// newBenchSet returns an empty node a:1, and the nodes b:1 and c:1 with four brokers.
+func newBenchSet(b *testing.B, topics []string) *set {
+	s := newSet(b, all...)
+	s.fetches = true
+	for i := range 4 {
+		s.register(broker{name: fmt.Sprint("broker-", i), addr: fmt.Sprint("127.0.0.1:", i+1), topics: topics}, "b:1", "c:1")
+	}
+	return s
+}
+
+// distantPeer makes b:1 the only peer, with responses that arrive after 2 ms. Comparisons ask for few routes.
+func (s *set) distantPeer(o *peers.Options) {
+	o.Addrs, o.RoutesPerSecond = []string{"b:1"}, 1
+	o.Client.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := s.dial(ctx, network, addr)
+		if err != nil {
+			return nil, err
+		}
+		near, far := net.Pipe()
+		go func() { _, _ = io.Copy(conn, far); _ = conn.Close() }()
+		go func() { copyDelayed(far, conn, 2*time.Millisecond); _ = far.Close() }()
+		return near, nil
+	}
+}
+
+// copyDelayed delays each byte by the same time, as a distance does.
+func copyDelayed(to io.Writer, from io.Reader, delay time.Duration) {
+	type chunk struct {
+		data []byte
+		due  time.Time
+	}
+	chunks := make(chan chunk, 4096)
+	go func() {
+		defer close(chunks)
+		buffer := make([]byte, 64<<10)
+		for {
+			n, err := from.Read(buffer)
+			if err != nil {
+				return
+			}
+			chunks <- chunk{data: slices.Clone(buffer[:n]), due: time.Now().Add(delay)}
+		}
+	}()
+	for c := range chunks {
+		time.Sleep(time.Until(c.due))
+		_, _ = to.Write(c.data) // the reader notices the end
+	}
+}
+
+// listen makes a node serve a port on loopback too, and returns its address.
+func (s *set) listen(node string) string {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	go func() { _ = s.nodes[node].srv.Serve(ln) }()
+	return ln.Addr().String()
+}
+
+// lookUp returns the routes per second that 64 clients get, each with one request at a time.
+func lookUp(b *testing.B, addr string, topics []string) float64 {
+	const clients = 64
+	return perSecondOf(clients, func(client int, more func() bool) {
+		c, err := nsclient.Dial(b.Context(), addr, nsclient.Options{})
+		if err != nil {
+			b.Error(err)
+			return
+		}
+		defer func() { _ = c.Close() }()
+		for i := client * len(topics) / clients; ; i++ {
+			if _, err := c.Call(b.Context(), wire.GetRouteInfoByTopic, nsclient.RouteFields(topics[i%len(topics)], ""), nil); err != nil {
+				b.Error(err)
+				return
+			}
+			if !more() {
+				return
+			}
+		}
+	})
+}
+
+// relayAtCapacity returns the routes per second that callers get who are too few to be shed.
+func relayAtCapacity(w *peers.Watcher, topics []string) float64 {
+	time.Sleep(2 * poll)
+	var next atomic.Int64
+	return perSecondOf(32, func(_ int, more func() bool) {
+		for {
+			route, _ := w.Route(peers.Query{Topic: topics[next.Add(1)]})
+			if route == nil || !more() {
+				return
+			}
+		}
+	})
+}
+
+// perSecondOf runs workers, each of which calls more after a success, and returns the successes per second.
+func perSecondOf(workers int, work func(worker int, more func() bool)) float64 {
+	var successes atomic.Int64
+	var wg sync.WaitGroup
+	began := time.Now()
+	more := func() bool {
+		successes.Add(1)
+		return time.Since(began) < phase
+	}
+	for i := range workers {
+		wg.Go(func() { work(i, more) })
+	}
+	wg.Wait()
+	return float64(successes.Load()) / time.Since(began).Seconds()
+}
+
+// relayAtRate looks up each topic at a rate, and returns the routes per second until the last answer.
+func relayAtRate(b *testing.B, w *peers.Watcher, topics []string, perSecond int) float64 {
+	time.Sleep(2 * poll)
+	var routes atomic.Int64
+	var wg sync.WaitGroup
+	began := time.Now()
+	for i, topic := range topics {
+		time.Sleep(time.Until(began.Add(time.Duration(i) * time.Second / time.Duration(perSecond))))
+		wg.Go(func() {
+			if route, err := w.Route(peers.Query{Topic: topic}); route != nil {
+				routes.Add(1)
+			} else if !errors.Is(err, peers.ErrBusy) {
+				b.Errorf("%s: %v", topic, err)
+			}
+		})
+	}
+	wg.Wait()
+	return float64(routes.Load()) / time.Since(began).Seconds()
+}

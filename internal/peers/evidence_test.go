@@ -1,0 +1,300 @@
+package peers_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/peers"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+const (
+	// warmUp is the time after which a node that has started no longer says that it may lack brokers.
+	warmUp = time.Minute
+	// poll is more than the time between two polls.
+	poll = time.Second
+)
+
+var (
+	brokerC = broker{name: "broker-c", addr: "10.0.0.3:10911", topics: []string{"C", "Other"}}
+	slaveA  = broker{name: "broker-a", id: 1, addr: "10.0.1.1:10911", topics: []string{"A", "Both"}}
+	all     = []string{"a:1", "b:1", "c:1"}
+)
+
+// withTopics returns the broker with other topics.
+func (b broker) withTopics(topics ...string) broker {
+	b.topics = topics
+	return b
+}
+
+// inSettledSet is inSet with nodes that have had brokerA and brokerB for a while.
+func inSettledSet(t *testing.T, test func(*testing.T, *set)) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, all...)
+		s.register(brokerB, all...)
+		time.Sleep(warmUp)
+		test(t, s)
+	})
+}
+
+func TestPeersOverruleARestoredBrokerThatIsGone(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.restartWarm("a:1")
+		s.remove(brokerA, "b:1", "c:1")
+		w := s.watch("a:1", nil)
+		c := s.client("a:1")
+		for range 2 { // before and after the other broker has registered
+			wantRoute(t, c, "Both", brokerB.addr)
+			wantRoute(t, c, "A", "")
+			wantBrokers(t, c, brokerB.addr)
+			s.register(brokerB, "a:1")
+			time.Sleep(warmUp)
+		}
+		s.register(brokerA, "a:1") // what the node hears itself always counts
+		wantRoute(t, c, "Both", bothAddrs)
+		if w.MayBeBehind() {
+			t.Error("it may be behind with all its brokers")
+		}
+	})
+}
+
+func TestPeersOverruleARestoredTopic(t *testing.T) {
+	for name, java := range map[string]bool{"fingerpost": false, "java": true} {
+		t.Run(name, func(t *testing.T) {
+			inSettledSet(t, func(t *testing.T, s *set) {
+				s.nodes["b:1"].java, s.nodes["c:1"].java = java, java
+				s.restartWarm("a:1")
+				s.register(brokerA.withTopics("New", "Newer"), "b:1", "c:1")
+				s.watch("a:1", nil)
+				c := s.client("a:1")
+				wantRoute(t, c, "A", "")
+				wantRoute(t, c, "Both", brokerB.addr)
+				wantRoute(t, c, "New", brokerA.addr)
+			})
+		})
+	}
+}
+
+// A peer has other topics than this node as long as it has fewer brokers. That must not cost this node the
+// restored brokers that the peer has not heard from yet.
+func TestPeerWithFewerBrokersTakesNoneAway(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.restartWarm("a:1")
+		s.restart("b:1")
+		s.nodes["c:1"].down = true
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		wantRoute(t, c, "Both", bothAddrs)
+
+		s.register(brokerA.withTopics("New", "Both"), "b:1")
+		time.Sleep(poll)
+		wantRoute(t, c, "Both", bothAddrs)
+		wantRoute(t, c, "B", brokerB.addr)
+		wantRoute(t, c, "New", brokerA.addr)
+		wantRoute(t, c, "A", "")
+		wantBrokers(t, c, bothAddrs)
+
+		time.Sleep(warmUp) // now it would have heard from the other
+		wantRoute(t, c, "Both", brokerA.addr)
+	})
+}
+
+func TestRestoredBrokerStaysIfAnyPeerHasHeardFromIt(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.restartWarm("a:1")
+		s.remove(brokerA, "b:1")
+		s.remove(brokerB, "c:1")
+		s.watch("a:1", nil)
+		wantRoute(t, s.client("a:1"), "Both", bothAddrs)
+	})
+}
+
+func TestWhatPeersHaveOnlyRestoredIsNoEvidence(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA.withTopics("Newest", "Both"), "a:1")
+		s.register(brokerC, "b:1", "c:1")
+		var watchers []*peers.Watcher
+		for _, addr := range all {
+			s.restartWarm(addr)
+		}
+		for _, addr := range all {
+			watchers = append(watchers, s.watch(addr, nil))
+		}
+		synctest.Wait()
+		for i, w := range watchers {
+			if w.Behind() || w.CaughtUp() != nil {
+				t.Errorf("%s: behind: %v, %v", all[i], w.Behind(), w.CaughtUp())
+			}
+		}
+
+		s.register(brokerB.withTopics("New", "Both"), "b:1")
+		time.Sleep(poll)
+		c := s.client("a:1")
+		wantRoute(t, c, "New", brokerB.addr)
+		wantRoute(t, c, "Newest", brokerA.addr)
+		wantRoute(t, c, "A", "")
+	})
+}
+
+func TestNodesThatEachLackABroker(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerC, "a:1", "b:1")
+		s.register(brokerA, "a:1")
+		s.register(brokerB, "b:1")
+		s.register(slaveA, "b:1")
+		s.watch("a:1", nil)
+		s.watch("b:1", nil)
+		for _, addr := range []string{"a:1", "b:1"} {
+			c := s.client(addr)
+			wantRoute(t, c, "Both", "10.0.0.1:10911 10.0.1.1:10911 10.0.0.2:10911")
+			wantRoute(t, c, "B", brokerB.addr)
+			wantBrokers(t, c, "10.0.0.1:10911 10.0.1.1:10911 10.0.0.2:10911 10.0.0.3:10911")
+		}
+	})
+}
+
+func TestOwnMasterDecidesAboutItsTopics(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.restart("a:1")
+		s.register(brokerA.withTopics("New", "Newer"), "a:1") // the peers have missed this
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		wantRoute(t, c, "New", brokerA.addr)
+		wantRoute(t, c, "A", "")
+		wantRoute(t, c, "Both", brokerB.addr)
+	})
+}
+
+func TestBrokerThatWasSeenToLeaveIsNotRelayed(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.register(brokerC, all...)
+		s.restart("a:1")
+		s.register(brokerA, "a:1")
+		s.register(brokerC, "a:1")
+		w := s.watch("a:1", nil)
+		c := s.client("a:1")
+		wantRoute(t, c, "Both", bothAddrs)
+		s.remove(brokerA, "a:1")
+		wantRoute(t, c, "Both", brokerB.addr)
+		wantRoute(t, c, "A", "")
+		if s.register(brokerB, "a:1"); w.Behind() {
+			t.Error("it waits for the broker that has left")
+		}
+	})
+}
+
+func TestEmptyNodeLeavesOutWhatItAndAPeerSawLeaveEarlier(t *testing.T) {
+	for gap, want := range map[time.Duration]string{time.Second: bothAddrs, 20 * time.Second: brokerB.addr} {
+		t.Run(gap.String(), func(t *testing.T) {
+			inSettledSet(t, func(t *testing.T, s *set) {
+				s.watch("a:1", nil)
+				time.Sleep(warmUp)
+				s.remove(brokerA, "a:1", "c:1")
+				time.Sleep(gap)
+				s.remove(brokerB, "a:1")
+				c := s.client("a:1")
+				wantRoute(t, c, "Both", want)
+				time.Sleep(3 * time.Minute) // a dead broker would have expired on the other peer
+				wantRoute(t, s.client("a:1"), "Both", bothAddrs)
+			})
+		})
+	}
+}
+
+func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
+	restarts := map[string]func(*set){
+		"running": func(*set) {},
+		"cold":    func(s *set) { s.restart("a:1") },
+		"warm":    func(s *set) { s.restartWarm("a:1") },
+	}
+	for name, restart := range restarts {
+		t.Run(name, func(t *testing.T) {
+			inSettledSet(t, func(t *testing.T, s *set) {
+				s.nodes["0:1"] = s.start("0:1")
+				for i, name := range []string{"broker-a", "broker-b", "broker-c"} { // the usual names
+					s.register(broker{name: name, addr: "10.9.9.9:" + string(rune('1'+i)), topics: []string{"Both", "Theirs"}}, "0:1")
+				}
+				time.Sleep(warmUp)
+				restart(s)
+				w := s.watch("a:1", nil)
+				c := s.client("a:1")
+				wantRoute(t, c, "Both", bothAddrs)
+				wantRoute(t, c, "Theirs", "")
+				s.register(brokerA, "a:1")
+				s.register(brokerB, "a:1")
+				if err := w.CaughtUp(); err != nil {
+					t.Error(err)
+				}
+				time.Sleep(most)
+				for _, p := range w.List() {
+					if slices.Contains(p.Notes, peers.NoteForeign) != (p.Peer == "0:1") {
+						t.Errorf("%s has the notes %q", p.Peer, p.Notes)
+					}
+				}
+				if got := strings.Join(events(s.nodes["a:1"].reg), "\n"); !strings.Contains(got, peers.NoteForeign) {
+					t.Errorf("the events are:\n%s", got)
+				}
+			})
+		})
+	}
+}
+
+func TestServiceDoesNotHideTheLossOfAllBrokers(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
+		s.register(bridge, "a:1")
+		s.watch("a:1", nil)
+		time.Sleep(warmUp)
+		s.remove(brokerA, "a:1")
+		s.remove(brokerB, "a:1")
+		for range 2 {
+			c := s.client("a:1")
+			wantRoute(t, c, "Both", bothAddrs)
+			wantRoute(t, c, "S", bridge.addr)
+			wantBrokers(t, c, bothAddrs)
+			time.Sleep(time.Hour)
+		}
+	})
+}
+
+func TestClusterOfServicesCatchesUp(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(broker{name: "x", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}, all...)
+		s.register(broker{name: "y", addr: "10.0.0.6:1", service: true, topics: []string{"S", "T"}}, "b:1")
+		w := s.watch("a:1", nil)
+		if time.Sleep(warmUp); w.MayBeBehind() {
+			t.Error("it waits for ever for a service that does not register here")
+		}
+	})
+}
+
+func TestNodeThatHasCaughtUpNeitherPollsNorAllocates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // not in parallel, because it counts allocations
+		s := newSet(t, "a:1", "b:1")
+		s.register(brokerA, "a:1", "b:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(5 * time.Second)
+		s.nodes["b:1"].requests(wire.GetBrokerClusterInfo)
+		time.Sleep(20 * time.Second)
+		if n := s.nodes["b:1"].requests(wire.GetBrokerClusterInfo); n > 0 {
+			t.Errorf("%d polls", n)
+		}
+		if n := testing.AllocsPerRun(100, func() { w.Behind() }); n > 0 {
+			t.Errorf("%v allocations", n)
+		}
+	})
+}
+
+// suspend suspends the master of a broker on a node.
+func (s *set) suspend(b broker, at string) {
+	reg := s.nodes[at].reg
+	frozen := reg.Snapshot().Member(b.name, 0)
+	reg.SetProbeResults([]registry.ProbeResult{
+		{Of: frozen, State: registry.ProbeResponding},
+		{Of: frozen, State: registry.ProbeSuspended, Reason: registry.ProbeNoResponse},
+	}, registry.Cause{})
+}

@@ -1,0 +1,246 @@
+package peers_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/internal/peers"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// numbered returns the names of so many topics.
+func numbered(count int) []string {
+	names := make([]string, count)
+	for i := range names {
+		names[i] = fmt.Sprint("T", i)
+	}
+	return names
+}
+
+// tally is the results of lookups.
+type tally struct{ routes, busy, other, late atomic.Int64 }
+
+// offer looks up each topic, at a steady rate and without waiting for earlier answers.
+func offer(w *peers.Watcher, topics []string, perSecond int) *tally {
+	var results tally
+	var wg sync.WaitGroup
+	for _, topic := range topics {
+		wg.Go(func() {
+			began := time.Now()
+			switch route, err := w.Route(peers.Query{Topic: topic}); {
+			case time.Since(began) > 2*time.Second:
+				results.late.Add(1)
+			case route != nil:
+				results.routes.Add(1)
+			case errors.Is(err, peers.ErrBusy):
+				results.busy.Add(1)
+			default:
+				results.other.Add(1)
+			}
+		})
+		time.Sleep(time.Second / time.Duration(perSecond))
+	}
+	wg.Wait()
+	return &results
+}
+
+func TestOverloadShedsOnlyTheExcess(t *testing.T) {
+	const capacity, seconds = 40, 10
+	for _, perSecond := range []int{35, 45, 10 * capacity} {
+		t.Run(fmt.Sprint(perSecond), func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				topics := numbered(perSecond * seconds)
+				s.register(brokerA.withTopics(topics...), "b:1")
+				s.nodes["b:1"].lookupTime = time.Second / capacity
+				w := s.watch("a:1", nil)
+				time.Sleep(5 * time.Second)
+				s.nodes["b:1"].change(func(n *node) { n.dialed = 0 })
+				got := offer(w, topics, perSecond)
+				if want := min(perSecond, capacity) * seconds; got.routes.Load() < int64(want) || got.other.Load()+got.late.Load() > 0 {
+					t.Errorf("%d routes, want %d; %d busy, %d late, %d other", got.routes.Load(), want, got.busy.Load(), got.late.Load(), got.other.Load())
+				}
+				s.nodes["b:1"].change(func(n *node) {
+					if n.dialed > 1 { // that of a comparison
+						t.Errorf("%d new connections", n.dialed)
+					}
+				})
+			})
+		})
+	}
+}
+
+func TestShedLookupsGetAnOlderRouteOrBusy(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		topics := numbered(2000)
+		s.register(brokerA.withTopics(append(numbered(2000), "Cached")...), "b:1")
+		s.register(brokerB, "a:1", "b:1")
+		s.nodes["b:1"].java, s.nodes["b:1"].lookupTime = true, 25*time.Millisecond
+		w := s.watch("a:1", nil)
+		c := s.client("a:1")
+		wantRoute(t, c, "Cached", brokerA.addr)
+		wantRoute(t, c, "Unknown", "")
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		wg.Go(func() { offer(w, topics, 400) })
+		time.Sleep(2 * time.Second)
+		wantRoute(t, c, "Cached", brokerA.addr)
+		wantRoute(t, c, "B", brokerB.addr)
+		if _, err := c.Route(t.Context(), "Unknown"); !nsclient.Is(err, wire.SystemBusy) {
+			t.Errorf("got %v, want the code for a busy server", err)
+		}
+	})
+}
+
+func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
+	for name, c := range map[string]struct {
+		java        bool
+		mostFetches int
+	}{"fingerpost": {mostFetches: 1}, "java": {java: true, mostFetches: 13}} {
+		t.Run(name, func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, "b:1")
+				s.nodes["b:1"].java, s.nodes["b:1"].lookupTime = c.java, 100*time.Millisecond
+				w := s.watch("a:1", nil)
+				time.Sleep(11 * time.Second) // after the comparisons
+				s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
+				got := offer(w, strings.Fields(strings.Repeat("A ", 1000)), 100)
+				if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > c.mostFetches || got.routes.Load() != 1000 {
+					t.Errorf("%d routes from %d requests", got.routes.Load(), n)
+				}
+
+				var changes atomic.Int32
+				ctx, cancel := context.WithCancel(t.Context())
+				defer cancel()
+				go w.Follow(ctx, func() { changes.Add(1) })
+				time.Sleep(5 * time.Second)
+				if n := changes.Swap(0); n > 0 && !c.java {
+					t.Errorf("long polls were woken %d times without a change", n)
+				}
+				wantRoute(t, s.client("a:1"), "A", brokerA.addr)
+				s.register(brokerA.withTopics("New", "Both"), "b:1")
+				time.Sleep(time.Second)
+				if changes.Load() == 0 {
+					t.Error("long polls were not woken")
+				}
+				wantRoute(t, s.client("a:1"), "A", "")
+			})
+		})
+	}
+}
+
+func TestCacheIsBounded(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", nil)
+		const count = 8000 // of names that take more than the cache's 32 MiB
+		long := strings.Repeat("x", 4000)
+		for round, atLeast := range []int{count, count / 20} {
+			for _, topic := range numbered(count) {
+				if _, err := w.Route(peers.Query{Topic: long + topic}); !errors.Is(err, peers.ErrNoRoute) {
+					t.Fatal(err)
+				}
+			}
+			if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n < atLeast {
+				t.Errorf("%d requests in round %d", n, round)
+			}
+		}
+	})
+}
+
+func TestPeerThatFreezesIsReplacedWithinASecond(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		topics := numbered(500)
+		s.register(brokerA.withTopics(topics...), "b:1", "c:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(5 * time.Second)
+		s.nodes["b:1"].change(func(n *node) { n.lookupTime = 10 * time.Second })
+		if got := offer(w, topics, 100); got.routes.Load() != 500 {
+			t.Errorf("%d routes, %d busy, %d late, %d other", got.routes.Load(), got.busy.Load(), got.late.Load(), got.other.Load())
+		}
+		s.nodes["b:1"].change(func(n *node) { n.lookupTime = 0 })
+		time.Sleep(time.Minute)
+	})
+}
+
+func TestRestartedPeerIsNotTakenForWhatItWas(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.restartWarm("a:1")
+		s.register(brokerA.withTopics("New", "Both"), "b:1", "c:1")
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		wantRoute(t, c, "New", brokerA.addr)
+		s.restart("b:1")
+		s.restart("c:1")
+		for range 3 {
+			wantRoute(t, c, "Both", bothAddrs)
+			time.Sleep(poll / 2)
+		}
+	})
+}
+
+// writableIn returns the brokers that a client in a zone may write to.
+func writableIn(t *testing.T, c *nsclient.Client, zone string) string {
+	t.Helper()
+	resp, err := c.Call(t.Context(), wire.GetRouteInfoByTopic, nsclient.RouteFields("Both", zone), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	route, err := wire.DecodeRoute(resp.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, q := range route.Queues {
+		if q.Perm&registry.PermWrite != 0 {
+			names = append(names, q.Broker)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func TestRelayedRouteKeepsTheLastWritableMasterOfAZone(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		east, west := brokerA, brokerB
+		east.zone, west.zone = "East", "West"
+		s.register(east, "b:1")
+		s.register(west, "b:1")
+		s.suspend(east, "b:1")
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		for zone, want := range map[string]string{"": "broker-b", "east": "broker-a", "EAST": "broker-a", "West": "broker-b"} {
+			if got := writableIn(t, c, zone); got != want {
+				t.Errorf("in zone %q, %q are writable, want %q", zone, got, want)
+			}
+		}
+		s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
+		for _, zone := range numbered(100) {
+			if got := writableIn(t, c, zone); got != "" {
+				t.Errorf("in zone %q, %q are writable", zone, got)
+			}
+		}
+		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > 0 {
+			t.Errorf("zones without brokers caused %d requests", n)
+		}
+	})
+}
+
+func TestSuspensionDoesNotCountOnABrokerThatIsGone(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.restartWarm("a:1")
+		s.remove(brokerA, "b:1", "c:1")
+		s.register(brokerB, "a:1")
+		s.suspend(brokerB, "a:1")
+		s.watch("a:1", nil)
+		if got := writableIn(t, s.client("a:1"), ""); got != "broker-b" {
+			t.Errorf("%q are writable", got)
+		}
+	})
+}

@@ -1,0 +1,95 @@
+package peers_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/registry"
+)
+
+func (s *set) wipe(b broker, at ...string) {
+	for _, addr := range at {
+		s.nodes[addr].reg.WipeWritePerm(b.name, registry.Cause{})
+	}
+}
+
+func (s *set) unwipe(b broker, at ...string) {
+	for _, addr := range at {
+		s.nodes[addr].reg.RestoreWritePerm(b.name, registry.Cause{})
+	}
+}
+
+func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
+	cases := map[string]struct {
+		whileDown func(*set)
+		stays     bool
+	}{
+		"the peers have it":      {whileDown: func(*set) {}, stays: true},
+		"one peer has it":        {whileDown: func(s *set) { s.unwipe(brokerA, "b:1") }, stays: true},
+		"no peer has it":         {whileDown: func(s *set) { s.unwipe(brokerA, "b:1", "c:1") }},
+		"no peer has the broker": {whileDown: func(s *set) { s.remove(brokerA, "b:1", "c:1") }, stays: true},
+		"no peer answers":        {whileDown: func(s *set) { s.freeze("b:1"); s.freeze("c:1") }, stays: true},
+		"a Java peer lacks it": {whileDown: func(s *set) {
+			s.unwipe(brokerA, "b:1")
+			s.nodes["b:1"].java, s.nodes["c:1"].down = true, true
+		}},
+		"the peer that has it has only restored it": {whileDown: func(s *set) {
+			s.unwipe(brokerA, "b:1")
+			s.restartWarm("c:1")
+		}},
+		"the peers that lack it have only restored the broker": {stays: true, whileDown: func(s *set) {
+			s.unwipe(brokerA, "b:1", "c:1")
+			s.restartWarm("b:1")
+			s.restartWarm("c:1")
+		}},
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			inSettledSet(t, func(t *testing.T, s *set) {
+				s.wipe(brokerA, all...)
+				s.restartWarm("a:1")
+				c.whileDown(s)
+				s.watch("a:1", nil)
+				for _, wait := range []time.Duration{0, warmUp} {
+					time.Sleep(wait)
+					synctest.Wait()
+					if stays := s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil; stays != c.stays {
+						t.Errorf("wiped after %s: %v", wait, stays)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
+	cases := map[string]struct {
+		then  func(*set)
+		stays bool
+	}{
+		"the broker has not registered yet": {then: func(*set) {}},
+		"the broker has registered":         {stays: true, then: func(s *set) { s.register(brokerA, "a:1") }},
+		"an operator has wiped it anew": {stays: true, then: func(s *set) {
+			s.unwipe(brokerA, "a:1")
+			s.wipe(brokerA, "a:1")
+		}},
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			inSettledSet(t, func(t *testing.T, s *set) {
+				s.wipe(brokerA, all...)
+				s.restartWarm("a:1")
+				s.watch("a:1", nil)
+				time.Sleep(5 * time.Second)
+				c.then(s)
+				time.Sleep(5 * time.Second)
+				s.unwipe(brokerA, "b:1", "c:1")
+				time.Sleep(poll)
+				if stays := s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil; stays != c.stays {
+					t.Errorf("wiped: %v", stays)
+				}
+			})
+		})
+	}
+}
