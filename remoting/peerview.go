@@ -1,6 +1,7 @@
 package remoting
 
 import (
+	"bytes"
 	"errors"
 	"strconv"
 	"strings"
@@ -37,11 +38,11 @@ func (c *conn) asksPeer() bool {
 
 // peerRoute is [peers.Watcher.Route] for this connection: nil without an error if it gets this server's
 // own route.
-func (c *conn) peerRoute(topic, zone string) (*registry.Route, error) {
-	if !c.asksPeer() || strings.HasPrefix(topic, syncTopicPrefix) {
+func (c *conn) peerRoute(topic, zone []byte) (*registry.Route, error) {
+	if !c.asksPeer() || bytes.HasPrefix(topic, []byte(syncTopicPrefix)) {
 		return nil, nil
 	}
-	route, err := c.srv.Peers.Route(peers.Query{Topic: topic, Zone: zone})
+	route, err := c.srv.Peers.Route(peers.Query{Topic: string(topic), Zone: string(zone)})
 	if errors.Is(err, peers.ErrNoAnswer) {
 		return nil, nil // this server says what it knows, as Java does
 	}

@@ -24,12 +24,18 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 		c.refusedSome = true
 		return true
 	}
-	if c.asksPeer() {
-		return false
+	var zone []byte
+	if q.wantsZone() {
+		zone = q.zone
 	}
-	rt, err := c.route(q.topic)
+	rt, err := c.routeFromPeerOrHere(q.topic, zone)
 	if err != nil {
-		if registry.KindOf(err) != registry.TopicNotFound || needsEscapes(q.topic) {
+		if errors.Is(err, peers.ErrBusy) {
+			c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
+			c.batch.answers[resultBusy]++
+			return true
+		}
+		if !isNoRoute(err) || needsEscapes(q.topic) {
 			return false
 		}
 		c.out.b = c.srv.templates.noRoute.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
@@ -39,8 +45,8 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	if len(rt.Brokers) > manyBrokers {
 		return false // the general path accounts for a large body, and does not copy it
 	}
-	if q.wantsZone() {
-		rt = routeForZone(rt, q.zone)
+	if zone != nil {
+		rt = routeForZone(rt, zone)
 	}
 	body := encodedRoute(rt, dialectOf(q.strictJSON || q.version >= wire.V4_9_4))
 	if len(body) >= directBody {
@@ -66,15 +72,20 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 
 // routeFromPeerOrHere is like route, but includes what a peer knows while this server is behind. The caller
 // must filter the result by zone.
-func (c *conn) routeFromPeerOrHere(topic, zone string) (*registry.Route, error) {
+func (c *conn) routeFromPeerOrHere(topic, zone []byte) (*registry.Route, error) {
 	rt, err := c.peerRoute(topic, zone)
 	switch {
 	case err != nil:
 		return nil, err
 	case rt != nil:
-		return c.advertisedRoute(c.srv.Registry.Snapshot(), []byte(topic), rt), nil
+		return c.advertisedRoute(c.srv.Registry.Snapshot(), topic, rt), nil
 	}
-	return c.route([]byte(topic))
+	return c.route(topic)
+}
+
+// isNoRoute reports whether the error of a lookup means that the topic has no route.
+func isNoRoute(err error) bool {
+	return registry.KindOf(err) == registry.TopicNotFound || errors.Is(err, peers.ErrNoRoute)
 }
 
 func dialectOf(strict bool) wire.Dialect {
@@ -99,12 +110,12 @@ const manyBrokers = 256
 func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 	topic := req.Ext.Text(wire.FieldTopic)
 	zone := requestedZone(req)
-	rt, err := c.routeFromPeerOrHere(topic.Value, zone)
+	rt, err := c.routeFromPeerOrHere([]byte(topic.Value), []byte(zone))
 	switch {
 	case errors.Is(err, peers.ErrBusy): // after "no route", a proxy would drop the route that it has
 		a.refuse(wire.SystemBusy, remarkOverload)
 		return
-	case errors.Is(err, peers.ErrNoRoute), err != nil && registry.KindOf(err) == registry.TopicNotFound:
+	case err != nil && isNoRoute(err):
 		a.fail(wire.TopicNotExist, remarkNoRoute+orNull(topic)+remarkNoRouteHelp)
 		return
 	case err != nil:

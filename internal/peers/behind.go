@@ -28,6 +28,8 @@ type state struct {
 	catchingUp error
 	// sources are the peers to ask, the best first. There are none unless this server is behind.
 	sources []*source
+	// peerIsBusy is whether a peer that is ahead is missing from them because it is overloaded.
+	peerIsBusy bool
 	// foreign are the addresses of the peers that belong to another cluster.
 	foreign []string
 }

@@ -180,7 +180,7 @@ func perSecondOf(workers int, work func(worker int, more func() bool)) float64 {
 // relayAtRate looks up each topic at a rate, and returns the routes per second until the last answer.
 func relayAtRate(b *testing.B, w *peers.Watcher, topics []string, perSecond int) float64 {
 	time.Sleep(2 * poll)
-	var routes atomic.Int64
+	var routes, failures atomic.Int64
 	var wg sync.WaitGroup
 	began := time.Now()
 	for i, topic := range topics {
@@ -189,10 +189,12 @@ func relayAtRate(b *testing.B, w *peers.Watcher, topics []string, perSecond int)
 			if route, err := w.Route(peers.Query{Topic: topic}); route != nil {
 				routes.Add(1)
 			} else if !errors.Is(err, peers.ErrBusy) {
-				b.Errorf("%s: %v", topic, err)
+				failures.Add(1)
 			}
 		})
 	}
-	wg.Wait()
+	if wg.Wait(); failures.Load() > 0 {
+		b.Errorf("%d lookups were neither answered nor shed", failures.Load())
+	}
 	return float64(routes.Load()) / time.Since(began).Seconds()
 }

@@ -133,27 +133,27 @@ func (s *set) dial(_ context.Context, _, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &counted{client, n}, nil
+	return &counted{Conn: client, n: n}, nil
 }
 
 // counted counts the requests over a connection.
 type counted struct {
 	net.Conn
-	n *node
+	n    *node
+	rest []byte // the start of a request
 }
 
 func (c *counted) Write(b []byte) (int, error) {
-	for rest := b; len(rest) > 0; {
-		f, size, ok, err := wire.SplitFrame(rest, 0)
+	for c.rest = append(c.rest, b...); ; {
+		f, size, ok, err := wire.SplitFrame(c.rest, 0)
 		if !ok || err != nil {
-			return 0, fmt.Errorf("no frame: %w", err)
+			return len(b), err
 		}
 		if err := c.writeFrame(f); err != nil {
 			return 0, err
 		}
-		rest = rest[size:]
+		c.rest = c.rest[size:]
 	}
-	return len(b), nil
 }
 
 func (c *counted) writeFrame(f wire.Frame) error {

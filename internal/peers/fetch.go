@@ -6,9 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"fingerpost/internal/nsclient"
 	"fingerpost/registry"
-	"fingerpost/remoting/wire"
 )
 
 const (
@@ -51,6 +49,9 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		return nil, unlessRegistered(st.snapshot, q.Topic, ErrNoRoute)
 	}
 	failure := ErrNoAnswer
+	if st.peerIsBusy {
+		failure = ErrBusy
+	}
 	for _, src := range st.sources {
 		// Only the peer can tell whether a suspension leaves a zone without a writable master. It is asked
 		// for no zone without brokers, so the names that clients send take no memory.
@@ -60,7 +61,7 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 			return a.resolve(q, src, st.snapshot)
 		case errors.Is(err, ErrBusy):
 			return nil, unlessRegistered(st.snapshot, q.Topic, ErrBusy)
-		case nsclient.Is(err, wire.SystemBusy):
+		case isOverloaded(err):
 			failure = ErrBusy
 		}
 	}

@@ -77,8 +77,10 @@ type inventory struct {
 
 	// link is the connection over which the peer said this. It is nil if that has been closed.
 	link *link
-	// failed is whether the last poll failed, and self whether the address is this server's own.
-	failed, self bool
+	// failed is whether the last poll failed, and busy whether the reason is that the peer is overloaded.
+	failed, busy bool
+	// self is whether the address is this server's own.
+	self bool
 }
 
 // inventoryOf converts a response to request 106. isListed reports whether tools get a member.

@@ -133,6 +133,7 @@ func (j *judge) compare(st *state, related []*inventory, now time.Time) {
 	for _, in := range related {
 		unheard, lacking := j.lag(st.snapshot, in, gone)
 		st.behind = st.behind || lacking > 0
+		st.peerIsBusy = st.peerIsBusy || lacking > 0 && in.busy
 		if lacking > 0 && in.heard > most {
 			most = in.heard
 			st.catchingUp = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", most-lacking, most)

@@ -50,6 +50,7 @@ type link struct {
 	sent       int
 	window     int
 	progressAt time.Time // when a lookup was last answered, or one was sent while there was none
+	busy       bool      // whether the peer refused the last lookup that it answered as overloaded
 }
 
 type routeKey struct{ topic, zone string }
@@ -89,6 +90,20 @@ func (l *link) isOpen() bool {
 	}
 }
 
+// whyEnded returns the error for a link that is not open. An overloaded Fingerpost closes the
+// connections whose requests it has refused.
+func (l *link) whyEnded() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.busy {
+		return &nsclient.Error{Request: wire.GetRouteInfoByTopic, Code: wire.SystemBusy}
+	}
+	return ErrNoAnswer
+}
+
+// isOverloaded reports whether err is the refusal of an overloaded peer.
+func isOverloaded(err error) bool { return nsclient.Is(err, wire.SystemBusy) }
+
 // confirm records that the peer's routes had not changed at a time.
 func (l *link) confirm(at time.Time) {
 	l.mu.Lock()
@@ -108,13 +123,16 @@ func (l *link) outdate() {
 // peer's refusal, or the reason why the link has ended.
 func (l *link) route(key routeKey, groups []*registry.Group, deadline time.Time) (*answer, error) {
 	if !l.isOpen() {
-		return nil, ErrNoAnswer
+		return nil, l.whyEnded()
 	}
 	a, pending, err := l.start(key, groups)
 	if pending != nil {
 		a, err = l.await(pending, deadline)
 	}
-	if errors.Is(err, ErrBusy) || nsclient.Is(err, wire.SystemBusy) {
+	if err != nil && !l.isOpen() {
+		err = l.whyEnded()
+	}
+	if errors.Is(err, ErrBusy) || isOverloaded(err) {
 		if older := l.olderRoute(key); older != nil {
 			return older, nil
 		}
@@ -193,7 +211,8 @@ func (l *link) receive(sent *lookup, resp *wire.Command, err error) {
 	}
 	l.sent--
 	l.progressAt = now
-	if err == nil {
+	if l.busy = l.busy || isOverloaded(err); err == nil {
+		l.busy = false
 		l.keep(a)
 	}
 	l.finish(sent, a, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -96,6 +97,34 @@ func TestShedLookupsGetAnOlderRouteOrBusy(t *testing.T) {
 		if _, err := c.Route(t.Context(), "Unknown"); !nsclient.Is(err, wire.SystemBusy) {
 			t.Errorf("got %v, want the code for a busy server", err)
 		}
+	})
+}
+
+// refuseAsBusy refuses the first request as an overloaded server does, and closes the connection.
+func refuseAsBusy(c net.Conn) {
+	defer func() { _ = c.Close() }()
+	var req wire.Command
+	if frame, err := wire.ReadFrame(c, 0); err == nil && req.Decode(frame) == nil {
+		out, _ := wire.Response(wire.SystemBusy, req.Opaque).AppendTo(nil, wire.JSONHeader)
+		_, _ = c.Write(out)
+	}
+}
+
+func TestOverloadedPeerDoesNotMeanNoRoute(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		wantRoute(t, c, "A", brokerA.addr)
+		s.nodes["b:1"].change(func(n *node) { n.odd = refuseAsBusy })
+		s.nodes["b:1"].stop()
+		time.Sleep(2 * poll)
+		if _, err := c.Route(t.Context(), "A"); !nsclient.Is(err, wire.SystemBusy) {
+			t.Errorf("got %v, want the code for a busy server", err)
+		}
+		s.nodes["b:1"].change(func(n *node) { n.down = true })
+		time.Sleep(poll)
+		wantRoute(t, c, "A", "")
 	})
 }
 

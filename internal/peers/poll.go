@@ -66,7 +66,7 @@ func (p *peer) pollOverOneLink(ctx context.Context, next *time.Timer) (err error
 		case <-next.C:
 			next.Reset(pollInterval)
 		case <-l.pipeline.Ended():
-			return ErrNoAnswer
+			return l.whyEnded()
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -145,12 +145,12 @@ func (p *peer) note(in *inventory) {
 func (p *peer) noteUnlinked(err error) {
 	unlinked := inventory{addr: p.addr}
 	if last := p.inventory.Load(); last != nil {
-		if last.failed && err != nil {
+		if last.failed && err != nil && last.busy == isOverloaded(err) {
 			return
 		}
 		unlinked = *last
 	}
-	unlinked.link, unlinked.failed = nil, err != nil
+	unlinked.link, unlinked.failed, unlinked.busy = nil, err != nil, isOverloaded(err)
 	p.note(&unlinked)
 }
 
