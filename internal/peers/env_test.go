@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -60,6 +61,16 @@ func newSet(t testing.TB, addrs ...string) *set {
 		s.nodes[a] = s.start(a)
 	}
 	return s
+}
+
+// inSet runs a test with three nodes that answer from a peer while they are behind.
+func inSet(t *testing.T, test func(*testing.T, *set)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSet(t, "a:1", "b:1", "c:1")
+		s.fetches = true
+		test(t, s)
+	})
 }
 
 func (s *set) start(addr string) *node {

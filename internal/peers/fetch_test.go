@@ -16,16 +16,6 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// inSet runs a test with three nodes that answer from a peer while they are behind.
-func inSet(t *testing.T, test func(*testing.T, *set)) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		s := newSet(t, "a:1", "b:1", "c:1")
-		s.fetches = true
-		test(t, s)
-	})
-}
-
 // client connects to a node as a producer does.
 func (s *set) client(addr string) *nsclient.Client {
 	s.t.Helper()

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/internal/nsclient"
@@ -156,7 +157,7 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 				wantRoute(t, s.client("a:1"), "A", brokerA.addr)
 				s.register(brokerA.withTopics("New", "Both"), "b:1")
 				time.Sleep(time.Second)
-				if changes.Load() == 0 {
+				if synctest.Wait(); changes.Load() == 0 {
 					t.Error("long polls were not woken")
 				}
 				wantRoute(t, s.client("a:1"), "A", "")
