@@ -178,6 +178,7 @@ type Live struct {
 	counts       bool        // whether its topics are those of the group
 	saved        bool        // see Unconfirmed
 	savedVersion DataVersion // what a saved member had last registered; Version is then unset
+	responded    bool        // whether it had responded to probes before this registration
 	keepsVersion bool        // KeepVersion of the last registration
 	basis        basis       // state at the last comparison, without the group, which would stay in memory
 	group        uint64      // revision of the group then

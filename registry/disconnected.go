@@ -16,16 +16,18 @@ func (r *Registry) KeepDisconnected(wake chan<- struct{}) {
 // Disconnected reports whether the member has no connection, and depends on its responses to probes. It was
 // either restored, or its connection ended after it had responded.
 func (l *Live) Disconnected() bool {
-	return len(l.lease.held()) == 0 && l.From.IsValid() && (l.saved || l.Probe.hasResponded())
+	return len(l.lease.held()) == 0 && l.From.IsValid() && (l.saved || l.hasResponded())
 }
 
-func (p ProbeStatus) hasResponded() bool {
-	return p.State == ProbeResponding || p.State == ProbeSuspended
+// hasResponded reports whether the member is known to respond to probes when it is well.
+func (l *Live) hasResponded() bool {
+	state := l.Probe.State
+	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.responded
 }
 
 // awaitsProbe reports whether a probe decides about a member that has lost its connection.
 func (d *draft) awaitsProbe(l *Live) bool {
-	return d.reg.disconnected != nil && l.Probe.hasResponded() && d.next.Placed(l)
+	return d.reg.disconnected != nil && l.hasResponded() && d.next.Placed(l)
 }
 
 // signalDisconnected wakes the caller of KeepDisconnected. Registry.mu must be held.

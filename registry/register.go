@@ -274,6 +274,7 @@ func (d *draft) newLive(p *plan) *Live {
 	if p.live != nil {
 		l.lease, l.Registered = p.live.lease, p.live.Registered
 		l.Probe = p.live.probeStatusAfter(l, now)
+		l.responded = p.live.hasResponded() && l.Continues(p.live)
 		if p.live.same(l) && !p.live.Suspended() {
 			l.Revision = p.live.Revision
 		}

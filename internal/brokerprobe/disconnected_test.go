@@ -145,3 +145,20 @@ func TestRestoredBrokerThatCouldNotBeProbedStays(t *testing.T) {
 		}
 	})
 }
+
+// When a cut path heals, the registration that the broker gave up on arrives, and right behind it the end of its
+// connection. The registration ends the suspension, and no probe has been answered since.
+func TestBrokerThatReturnsFromASuspensionOutlastsItsConnection(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		a.freeze()
+		b.pass(2 * timeout)
+		b.registerA()
+		b.disconnectA()
+		b.wantRegistered(true)
+		a.thaw()
+		b.pass(time.Minute)
+		b.want("a", responding, "")
+	})
+}
