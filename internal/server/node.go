@@ -145,6 +145,9 @@ func (n *node) announce(where ...any) {
 // startTask runs f in the background until the server stops.
 func (n *node) startTask(name string, f func(context.Context)) {
 	ctx, cancel := context.WithCancel(context.Background())
+	if n.tuning.taskContext != nil {
+		ctx = n.tuning.taskContext(ctx)
+	}
 	n.startService(name, func() error { f(ctx); return nil }, func(context.Context) error { cancel(); return nil })
 }
 

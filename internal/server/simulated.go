@@ -7,14 +7,25 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
+	"fingerpost/registry"
 )
 
 // Simulated is a name server that shares its process with others. It is assembled as [Run] assembles one, but it
 // leaves alone what belongs to the process: signals, the garbage collector and the watch for overload.
 type Simulated struct{ node *node }
 
+// SimulatedOptions configure [StartSimulated]. All are required.
+type SimulatedOptions struct {
+	Settings config.Source
+	Network  Network
+	Log      *slog.Logger
+	// TaskContext wraps the context of each background task, through which the simulation freezes it.
+	TaskContext func(context.Context) context.Context
+}
+
 // StartSimulated starts a name server on a network in memory.
-func StartSimulated(settings config.Source, network Network, log *slog.Logger) (*Simulated, error) {
+func StartSimulated(o SimulatedOptions) (*Simulated, error) {
+	settings := o.Settings
 	settings.Open = func(path string, whole func([]byte) error) config.File { return kvfile.New(path, nil, whole) }
 	store, _, err := config.Load(settings)
 	if err != nil {
@@ -24,13 +35,19 @@ func StartSimulated(settings config.Source, network Network, log *slog.Logger) (
 		return nil, errors.New("notifyMinBrokerIdChanged cannot be simulated: notices use the system's network")
 	}
 	n := newNode(context.Background(), Options{Settings: settings})
-	n.store, n.log, n.network = store, log, network
-	n.tuning.overloadDelay = 0
+	n.store, n.log, n.network = store, o.Log, o.Network
+	n.tuning.overloadDelay, n.tuning.taskContext = 0, o.TaskContext
 	if err := n.startNameServer(); err != nil {
 		return nil, errors.Join(err, n.stop(false))
 	}
 	return &Simulated{node: n}, nil
 }
+
+// Snapshot returns the state of the server's registry.
+func (s *Simulated) Snapshot() *registry.Snapshot { return s.node.registry.Snapshot() }
+
+// Behind reports whether the server gets routes from its peers.
+func (s *Simulated) Behind() bool { return s.node.peers.Behind() }
 
 // Stop stops the server as SIGTERM does.
 func (s *Simulated) Stop() error { return s.node.stop(true) }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"time"
 
 	"fingerpost/internal/peers"
@@ -44,6 +45,8 @@ type tuning struct {
 
 	// overloadDelay is that of [remoting.Limits].
 	overloadDelay time.Duration
+	// taskContext, unless nil, wraps the context of each background task.
+	taskContext func(context.Context) context.Context
 
 	// peers has the intervals of the comparison, warm those of the saves.
 	peers peers.Options
