@@ -6,7 +6,7 @@ COMMIT  ?= $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS  = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 
 .DEFAULT_GOAL := help
-.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare chaos overload soak crash vuln check image release rehearsal released record
+.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -55,6 +55,10 @@ bench: ## run all benchmarks, with allocations
 
 compare: ## compare the speed with the Java NameServer and a plain echo server; SET=quick or full; needs Java
 	bash interop/bench/compare.sh $(or $(SET),quick)
+
+simulate: ## play SCHEDULES (10000) random faults with and without the recommended settings; SEED= repeats a run
+	GOGC=800 SIMULATE_SCHEDULES=$(or $(SCHEDULES),10000) SIMULATE_SEED=$(or $(SEED),fresh) \
+		go test -run '^TestRandomSchedules$$' -count 1 -timeout 0 -v ./internal/testing/simulation
 
 chaos: ## CHAOS_FRAMES (1000000) bad frames, then broken brokers for CHAOS_TIME (10m), all checked
 	CHAOS_FRAMES=$(or $(CHAOS_FRAMES),1000000) CHAOS_CORPUS=$(wildcard $(shell go env GOCACHE)/fuzz/fingerpost) \

@@ -75,6 +75,8 @@ var rooms = map[string]room{
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether everybody can write and read, and if not, why.
 	"internal/overview": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
+	// Three nodes under random faults, in simulated time; not part of the product.
+	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
 	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
 	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
@@ -331,7 +333,7 @@ func TestTimeZonesAreBuiltIn(t *testing.T) {
 func TestTestModulesStayInTests(t *testing.T) {
 	atRoot(t)
 	for _, s := range sources(t) {
-		if s.isTest() || s.dir == "internal/testing/nstest" {
+		if s.isTest() || s.dir == "internal/testing/nstest" || s.dir == "internal/testing/simulation" {
 			continue
 		}
 		for _, imp := range s.imports() {

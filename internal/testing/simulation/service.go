@@ -1,0 +1,60 @@
+package simulation
+
+import "time"
+
+// program is a node or a broker. Its methods are called with world.mu held, and do not wait.
+type program interface {
+	start(*process)
+	// stop begins a graceful stop, at the end of which the process exits.
+	stop()
+	loseDisk()
+}
+
+// service keeps a program running on a machine, except while faults prevent that. It is guarded by world.mu.
+type service struct {
+	name    string
+	machine *machine
+	addr    string
+	program program
+	// startTime is how long the program takes to start. It keeps the timers of all programs apart.
+	startTime time.Duration
+
+	process      *process // the current one, or the last
+	running      bool
+	down, frozen int // the number of faults that are in effect
+}
+
+func (s *service) isResponsive() bool { return s.running && s.frozen == 0 }
+
+// takeDown ends the process in the way of a kind of fault, until bringUp is called.
+func (s *service) takeDown(kind faultKind) {
+	s.down++
+	switch {
+	case kind == powerOff:
+		s.process.vanish()
+	case kind == stop && s.isResponsive():
+		s.program.stop()
+	default:
+		s.process.exit()
+	}
+	s.running = false
+}
+
+// bringUp starts a new process, unless another fault keeps the service down.
+func (s *service) bringUp(n *network) {
+	if s.down--; s.down > 0 {
+		return
+	}
+	if s.process != nil {
+		s.process.exit() // a graceful stop may not have ended
+	}
+	s.process, s.running = n.startProcess(s.machine), true
+	s.program.start(s.process)
+	s.addFreezes(0)
+}
+
+// addFreezes changes the number of freezes that are in effect.
+func (s *service) addFreezes(n int) {
+	s.frozen += n
+	s.process.setFrozen(s.frozen > 0)
+}

@@ -1,0 +1,178 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"net/netip"
+	"os"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+const (
+	// warmUp is the number of seconds before the second 0 of a schedule. By then each client has polled.
+	warmUp = 35
+	// settleTime is the number of seconds that a play continues after its last fault: enough for a broker to expire
+	// (120 s and a sweep), and for each client to poll after that.
+	settleTime = 160
+
+	// Within each second, faults come first. Then programs start, the nodes are observed, and a moment is recorded.
+	firstStart  = 100 * time.Millisecond
+	observeTime = 980 * time.Millisecond
+	recordTime  = 990 * time.Millisecond
+)
+
+// world is one play of a schedule.
+type world struct {
+	t           *testing.T
+	cluster     cluster
+	recommended bool   // whether the nodes have the recommended settings
+	dir         string // has the disks of the nodes
+	began       time.Time
+	tasks       sync.WaitGroup
+
+	network  *network
+	nodes    [nodeCount]*node
+	brokers  []*broker
+	clients  [clientCount]*client
+	apps     *process
+	services map[string]*service    // by name
+	brokerAt map[string]brokerIndex // by address
+	agenda   map[int][]func()       // by the second of the schedule
+
+	// mu guards the following and the state of the models. Nobody waits while holding it.
+	mu sync.Mutex
+	// wiped and exists are what the operators intend.
+	wiped    [maxGroups]bool
+	exists   [topicCount]bool
+	requests int // of operators
+	history  history
+}
+
+// play plays a schedule in a bubble of its own.
+func play(t *testing.T, s schedule, recommended bool) history {
+	w := &world{t: t, cluster: s.cluster, recommended: recommended, dir: diskDir(t)}
+	defer os.RemoveAll(w.dir)
+	synctest.Test(t, func(*testing.T) {
+		w.build()
+		for _, f := range s.faults {
+			w.plan(f)
+		}
+		w.run(warmUp + s.end() + settleTime)
+	})
+	return w.history
+}
+
+// diskDir returns a new directory, in memory if the system has a place for that: nodes wait for each save.
+func diskDir(t *testing.T) string {
+	if dir, err := os.MkdirTemp("/dev/shm", "fingerpost-simulation-"); err == nil {
+		return dir
+	}
+	return t.TempDir()
+}
+
+// build creates the cluster, and plans its start.
+func (w *world) build() {
+	w.began, w.network = time.Now(), newNetwork()
+	w.services, w.brokerAt, w.agenda = make(map[string]*service), make(map[string]brokerIndex), make(map[int][]func())
+	w.exists = [topicCount]bool{orders: true, jobs: true}
+	w.apps = w.network.startProcess(w.network.addMachine())
+	for i := range w.nodes {
+		n := &node{world: w, index: i}
+		n.service = service{name: nodeName(i), machine: w.network.addMachine(), program: n}
+		w.addService(&n.service, 9876, i, -warmUp)
+		w.nodes[i] = n
+	}
+	// Each time has its own stream, so that it stays the same when a shrunk cluster has fewer brokers.
+	phase := func(stream, n int) int { return rand.New(rand.NewPCG(w.cluster.phases, uint64(stream))).IntN(n) }
+	for index := range w.cluster.brokers().all() {
+		w.addBroker(index, 1-warmUp+phase(clientCount+int(index), warmUp-5))
+	}
+	for i := range w.clients {
+		c := &client{world: w, caller: w.newCaller(w.apps), node: i % nodeCount}
+		w.clients[i] = c
+		first := time.Duration(phase(i, int(pollPeriod/time.Second)))*time.Second + time.Duration(703+61*i)*time.Millisecond
+		w.tasks.Go(func() { c.run(first + time.Second) })
+	}
+}
+
+func (w *world) addBroker(index brokerIndex, startAt int) {
+	b := &broker{world: w, index: index, id: int64(index % maxMembers)}
+	b.service = service{name: index.String(), program: b}
+	if w.cluster.shared && b.id == 0 {
+		b.machine = w.nodes[index.group()].machine
+	} else {
+		b.machine = w.network.addMachine()
+	}
+	b.topics = [topicCount]bool{orders: true, jobs: index.group() < 2}
+	b.nextVersion()
+	w.addService(&b.service, 10911, nodeCount+int(index), startAt)
+	w.brokers, w.brokerAt[b.addr] = append(w.brokers, b), index
+}
+
+// addService plans the first start of a service. Its rank determines when in a second it starts.
+func (w *world) addService(s *service, port uint16, rank, startAt int) {
+	s.addr = netip.AddrPortFrom(s.machine.ip, port).String()
+	s.startTime = firstStart + time.Duration(rank)*31*time.Millisecond
+	s.down = 1
+	w.services[s.name] = s
+	w.at(startAt, func() { s.bringUp(w.network) })
+}
+
+// at plans a step for a second of the schedule. It will run with w.mu held.
+func (w *world) at(second int, step func()) { w.agenda[second] = append(w.agenda[second], step) }
+
+// run follows the agenda and records the history. Then it ends all processes.
+func (w *world) run(seconds int) {
+	w.history = make(history, 0, seconds)
+	for second := range seconds {
+		w.mu.Lock()
+		for _, step := range w.agenda[second-warmUp] {
+			step()
+		}
+		w.mu.Unlock()
+		w.apps.sleep(recordTime)
+		w.record()
+		w.apps.sleep(time.Second - recordTime)
+	}
+	w.apps.exit()
+	for _, s := range w.services {
+		s.process.exit()
+	}
+	w.tasks.Wait()
+}
+
+func (w *world) nextObservation() time.Time {
+	return nextTurn(w.began.Add(time.Since(w.began).Truncate(time.Second)+observeTime), time.Second)
+}
+
+func (w *world) master(group int) *broker {
+	for _, b := range w.brokers {
+		if b.index.group() == group && b.id == 0 {
+			return b
+		}
+	}
+	panic("simulation: no such group")
+}
+
+func (w *world) machineOf(name string) *machine {
+	if name == apps {
+		return w.apps.machine
+	}
+	return w.services[name].machine
+}
+
+func (w *world) servicesOn(m *machine) (services []*service) {
+	for _, n := range w.nodes {
+		if n.machine == m {
+			services = append(services, &n.service)
+		}
+	}
+	for _, b := range w.brokers {
+		if b.machine == m {
+			services = append(services, &b.service)
+		}
+	}
+	return services
+}
