@@ -15,7 +15,7 @@ import (
 //	it does not name a topic                      the broker still has it: this may be a part of its list
 //	 … and none has named it for a full round     it has left: see recentTopics
 //	 … and the sender is a service over REST      it leaves at once
-//	 … and the topic was restored from a file     it leaves at once, unless the registration has a single topic
+//	 … and the topic was restored from a file     it leaves with the broker's first full registration
 //	it is a slave whose master is registered      nothing
 
 // plan is the effect of a registration on a state. It remains valid while the state that it
@@ -175,12 +175,16 @@ func (p *plan) findConflict() {
 // compareTopics determines which topics are listed, changed and removed. last is the member's last
 // registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
-	p.recentTopics, p.table = last.recentTopics.add(s, p.reg.Topics, now)
+	recent := last.recentTopics
+	if last.saved && last.lease.sender.holder.Load() == nil { // the broker has named none of them yet
+		recent = recentTopics{}
+	}
+	p.recentTopics, p.table = recent.add(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latest]
-	isFull := p.reg.Replace || len(p.topics) > 1
-	p.replacesSaved = p.counts && isFull && !p.reg.Saved && p.before.table != nil && p.before.table.saved
+	hasSaved := p.before.table != nil && p.before.table.saved && !p.reg.Saved
+	p.replacesSaved = hasSaved && p.counts && len(p.topics) > 0 && !p.isPartial()
 	replaces := p.reg.Replace || p.replacesSaved
-	if replaces {
+	if p.reg.Replace {
 		p.recentTopics.topics, p.recentTopics.recent = p.topics, p.recentTopics.latest
 	}
 	if !p.counts {
@@ -200,7 +204,7 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	// What was registered last is what the broker has here if nobody has changed that since.
 	untouched := !returned && !closes && last.basis.table == p.before.table
 	for i, l := range p.topics {
-		if untouched && i < last.latest && last.topics[i] == l {
+		if untouched && i < recent.latest && recent.topics[i] == l {
 			continue
 		}
 		registered, seen := s.part(l, p.before.table)

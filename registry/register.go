@@ -90,7 +90,9 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			return p.refusal
 		}
 		res = d.register(p, h)
-		res.Live.lease.sender.note(h)
+		if !reg.Saved {
+			res.Live.lease.sender.note(h)
+		}
 		if h == nil {
 			d.bind(p.key, res.Live.lease)
 		} else {
@@ -279,13 +281,12 @@ func (d *draft) newLive(p *plan) *Live {
 			l.Revision = p.live.Revision
 		}
 	}
-	// A single topic is no full registration, and Java would refuse it from a broker that it does not know.
-	l.saved = l.saved || p.own != nil && p.own.saved && p.reg.Source == FromRemoting && p.reg.Topics.single()
+	l.saved = l.saved || p.own != nil && p.own.saved && p.isPartial()
 	if l.saved {
 		l.savedVersion = cmp.Or(p.reg.savedVersion, l.Version)
 	}
 	l.lease.touch(now)
-	l.owes = l.latest < len(l.topics) ||
+	l.owes = l.saved || l.latest < len(l.topics) ||
 		l.counts && d.next.rules.DeleteTopicWithBrokerRegistration && l.latest < d.next.BrokerTopicCount(l.Name)
 	return l
 }

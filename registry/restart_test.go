@@ -1,6 +1,9 @@
 package registry
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // numbered is the connection of a broker that numbers its requests.
 type numbered struct{ request uint32 }
@@ -87,6 +90,20 @@ func TestFirstFullRegistrationReplacesSavedTopics(t *testing.T) {
 		t.Error("a later registration replaces the topics too")
 	}
 	check(t, b.Registry)
+}
+
+func TestPartOfATopicListReplacesNothing(t *testing.T) {
+	old := newBed(t)
+	a := broker{cluster: "c", name: "a", addr: "@a", topics: selfTestTopic + " T U Gone"}
+	old.must(a, "a")
+	b := old.restarted()
+	a.topics = "T New"
+	if res := b.must(a, "a"); !res.Live.Unconfirmed() || b.Snapshot().TopicCount() != 5 {
+		t.Errorf("after a part the topics are %q", b.Snapshot().TopicNames())
+	}
+	a.topics = selfTestTopic + " U"
+	b.must(a, "a")
+	b.want("after the other part", strings.Join(b.Snapshot().TopicNames(), " "), "New SELF_TEST_TOPIC T U")
 }
 
 func TestMasterReplacesTheSavedTopicsOfItsSlave(t *testing.T) {

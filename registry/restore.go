@@ -153,5 +153,20 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 	}
 }
 
+// selfTestTopic is a topic that every RocketMQ broker has.
+const selfTestTopic = "SELF_TEST_TOPIC"
+
+// isPartial reports whether a registration over remoting names only some of the broker's topics, as it does
+// after topics were created: it has a single topic, or lacks the one that all brokers have.
+func (p *plan) isPartial() bool {
+	topics := p.reg.Topics
+	if p.reg.Source == FromREST || len(topics) == 0 {
+		return false
+	}
+	hasSelfTest := p.before.table != nil && p.before.table.topics.get(selfTestTopic) != nil
+	listsSelfTest := slices.ContainsFunc(topics, func(l Listed) bool { return l.Name == selfTestTopic })
+	return topics.single() || hasSelfTest && !listsSelfTest
+}
+
 // Unconfirmed reports whether the member was restored and has not sent a full registration since.
 func (l *Live) Unconfirmed() bool { return l.saved }

@@ -38,10 +38,13 @@ func (e evidence) verdict(now time.Time, timeout time.Duration) registry.ProbeSt
 	}
 }
 
-// failsDoubleCheck reports whether a broker without a connection has been silent for too long. The wait is
-// short, because Java would not have that broker in its routes at all.
+// disconnectedWait returns how long a broker without a connection has to pass a double check. It is short,
+// because Java would not have that broker in its routes at all.
+func disconnectedWait(timeout time.Duration) time.Duration { return timeout / 4 }
+
+// failsDoubleCheck reports whether a broker without a connection has been silent for too long.
 func (e evidence) failsDoubleCheck(now time.Time, timeout time.Duration) bool {
-	return !e.doubted.IsZero() && min(now.Sub(e.doubted), now.Sub(e.running)) >= timeout/probesPerTimeout
+	return !e.doubted.IsZero() && min(now.Sub(e.doubted), now.Sub(e.running)) >= disconnectedWait(timeout)
 }
 
 // wasPaused reports whether this process missed a round of probes between two checks.

@@ -47,9 +47,11 @@ func (w *Watcher) settleWipes(ctx context.Context) {
 	}
 }
 
-// settleOnce ends each restored wipe that none of the peers has that have heard from the broker. One that
-// they have stays for good once the broker has registered here too: until then, they may not have learned
-// of its restart either.
+// settleOnce ends each restored wipe that is missing on a peer that has heard from the broker. One such peer
+// is enough, because the others may only have restored the wipe too.
+//
+// A wipe that they all have stays for good once the broker has registered here too: until then, they may
+// not have learned of its restart either. Peers that do not answer are awaited during the warm-up.
 func (w *Watcher) settleOnce(ctx context.Context, st *state) {
 	s := w.opts.Registry.Snapshot()
 	maps.DeleteFunc(w.restoredWipes, func(broker string, x *restoredWipe) bool { return !x.holds(s, broker) })
@@ -67,11 +69,12 @@ func (w *Watcher) settleOnce(ctx context.Context, st *state) {
 				found.count(p.addr, perms[i])
 			}
 		}
+		isConfirmed := len(found.Wiped) == len(w.others()) || len(found.Wiped) > 0 && time.Since(w.began) >= *w.opts.WarmUp
 		switch {
-		case len(found.Wiped) > 0 && x.registered:
-			delete(w.restoredWipes, broker)
-		case len(found.Wiped) == 0 && len(found.Writable) > 0:
+		case len(found.Writable) > 0:
 			w.endWipe(broker, x)
+			delete(w.restoredWipes, broker)
+		case isConfirmed && x.registered:
 			delete(w.restoredWipes, broker)
 		}
 		master := s.Member(broker, 0)

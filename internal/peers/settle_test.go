@@ -26,7 +26,7 @@ func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 		stays     bool
 	}{
 		"the peers have it":      {whileDown: func(*set) {}, stays: true},
-		"one peer has it":        {whileDown: func(s *set) { s.unwipe(brokerA, "b:1") }, stays: true},
+		"one peer lacks it":      {whileDown: func(s *set) { s.unwipe(brokerA, "b:1") }},
 		"no peer has it":         {whileDown: func(s *set) { s.unwipe(brokerA, "b:1", "c:1") }},
 		"no peer has the broker": {whileDown: func(s *set) { s.remove(brokerA, "b:1", "c:1") }, stays: true},
 		"no peer answers":        {whileDown: func(s *set) { s.freeze("b:1"); s.freeze("c:1") }, stays: true},
@@ -61,6 +61,24 @@ func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Two nodes that were down when a wipe ended must not confirm it to each other.
+func TestRestoredWipeWaitsForALatePeer(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.wipe(brokerA, "a:1", "b:1")
+		s.restartWarm("a:1")
+		s.restartWarm("b:1")
+		s.register(brokerA, "a:1", "b:1")
+		s.restartWarm("c:1")
+		s.watch("a:1", nil)
+		time.Sleep(warmUp / 2)
+		s.register(brokerA, "c:1")
+		time.Sleep(3 * time.Second)
+		if s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil {
+			t.Error("the wipe stays")
+		}
+	})
 }
 
 func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
