@@ -25,6 +25,7 @@ class Link(socketserver.ThreadingTCPServer):
         self.addr = f"{lab.LOOPBACK}:{port}"
         self.target = target
         self.registered: dict[str, float] = {}  # in time.monotonic()
+        self.aliases: dict[str, str] = {}  # by broker address: one of the same length, which the name server gets
         self.silent = False
         self.refusing = False
         self.sockets: list[socket.socket] = []
@@ -72,10 +73,15 @@ class Link(socketserver.ThreadingTCPServer):
                 for frame in rmqwire.split_frames(buffer):
                     if not self.silent:
                         self.note(frame)
-                        sink.sendall(frame)
+                        sink.sendall(self.with_aliases(frame))
         if not self.silent:
             with contextlib.suppress(OSError):
                 sink.shutdown(socket.SHUT_RDWR)
+
+    def with_aliases(self, frame: bytes) -> bytes:
+        for address, alias in list(self.aliases.items()):
+            frame = frame.replace(address.encode(), alias.encode())
+        return frame
 
     def note(self, frame: bytes) -> None:
         command = rmqwire.decode(frame)

@@ -1,4 +1,4 @@
-"""A master stops responding while its connections stay open: brokerProbe.timeout takes it out of the routes."""
+"""A master stops responding while its connections stay open: brokerProbe.timeout steers producers away from it."""
 
 from __future__ import annotations
 
@@ -6,17 +6,15 @@ import contextlib
 import time
 from typing import Any
 
-from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, QUEUES, SLAVE_B, STOCK, TOPIC, Cluster, Pair
-from report import Report, lab, rmqwire
+from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, SLAVE_B, STOCK, Cluster, Pair
+from report import Report, lab
 from senders import Send, failed, summary
 
 DEFAULT_POLL = 30  # seconds: a client's pollNameServerInterval
 SHORT_POLL = 5
 PRODUCERS = 6  # for each pair of name servers and each poll interval
 OUTAGE = 150  # seconds, in which Java expires the broker and all clients learn of it
-OUT_OF_ROUTE = PROBE_TIMEOUT + 2
-BACKLOG = 400  # messages; more than the pulls that a suspended consumer has open can fetch
-GET_MAX_OFFSET = 30
+UNWRITABLE_WITHIN = PROBE_TIMEOUT + 2
 
 
 def frozen(report: Report, world: Any, version: str) -> None:
@@ -59,7 +57,7 @@ def start_producers(cluster: Cluster) -> None:
 
 def short_pause(cluster: Cluster) -> None:
     def is_whole_for(seconds: float) -> bool:
-        return not lab.wait_until(lambda: not cluster.our_routes_lack(), seconds)[0]
+        return not lab.wait_until(lambda: not cluster.writes_go_to(MASTER_A, MASTER_B), seconds)[0]
 
     cluster.expect_responding()
     with cluster.frozen(MASTER_A):
@@ -74,7 +72,7 @@ def measure(cluster: Cluster) -> None:
     cluster.expect("the master is midway between two registrations", lambda: is_midway(cluster))
     began = time.time()
     with cluster.frozen(MASTER_A):
-        left_route = watch_routes(cluster)
+        unwritable_after = watch_routes(cluster)
         senders.command("stop")
         cluster.expect("the last sends end", senders.idle)
     expect_return(cluster)
@@ -83,14 +81,15 @@ def measure(cluster: Cluster) -> None:
         return [send for send in senders.sends(label(pair, poll)) if 0 <= send.began - began < OUTAGE]
 
     for pair in cluster.pairs:
-        left = f"after {left_route[pair.label]:.1f} s" if pair.label in left_route else f"not within {OUTAGE} s"
-        report.say(f"{pair.label}: out of the route {left}")
+        seconds = unwritable_after.get(pair.label)
+        when = f"not within {OUTAGE} s" if seconds is None else f"after {seconds:.1f} s"
+        report.say(f"{pair.label}: no longer writable {when}")
         for poll in (DEFAULT_POLL, SHORT_POLL):
             failures = failed(sends(pair, poll))
             last = f", the last failure after {max(send.began for send in failures) - began:.0f} s" if failures else ""
             report.say(f"{pair.label}, polled every {poll} s: {summary(sends(pair, poll))}{last}")
-    in_time = left_route.get(cluster.ours.label, OUTAGE) <= OUT_OF_ROUTE
-    report.check(f"the frozen master is out of the route within {OUT_OF_ROUTE} s", in_time, left_route)
+    in_time = unwritable_after.get(cluster.ours.label, OUTAGE) <= UNWRITABLE_WITHIN
+    report.check(f"the frozen master is no longer writable within {UNWRITABLE_WITHIN} s", in_time, unwritable_after)
     ours, java = (len(failed(sends(pair, DEFAULT_POLL))) for pair in cluster.pairs)
     figures = f"{ours} and {java}"
     report.check("at most a third as many sends fail as with Java", java > 0 and 3 * ours <= java, figures, figures)
@@ -103,58 +102,34 @@ def is_midway(cluster: Cluster) -> bool:
 
 
 def watch_routes(cluster: Cluster) -> dict[str, float]:
-    """Returns after the outage, with the seconds until neither node of a pair routed to the frozen master."""
+    """Returns after the outage, with the seconds until neither node of a pair sent producers to the frozen master."""
     began = time.monotonic()
-    left_route: dict[str, float] = {}
+    unwritable_after: dict[str, float] = {}
     while time.monotonic() - began < OUTAGE:
         for pair in cluster.pairs:
-            if pair.label not in left_route and all(node.routed() == {MASTER_B, SLAVE_B} for node in pair.nodes):
-                left_route[pair.label] = time.monotonic() - began
+            if pair.label not in unwritable_after and all(node.writable() == {MASTER_B} for node in pair.nodes):
+                unwritable_after[pair.label] = time.monotonic() - began
         time.sleep(0.25)
-    return left_route
+    return unwritable_after
 
 
 def expect_return(cluster: Cluster) -> None:
-    cluster.expect("the thawed master is back in the route", cluster.our_routes_lack, cluster.our_routes)
+    cluster.expect_writes("the thawed master is writable again", MASTER_A, MASTER_B)
     cluster.expect("messages reach both masters again", cluster.reaches_both_masters)
     expect_all_received(cluster, "no acknowledged message is lost")
 
 
 def master_with_slave(cluster: Cluster) -> None:
-    """A running consumer reads from the slave what it had not yet read from the master."""
-    report, senders = cluster.report, cluster.senders
-    senders.command("suspend")
-    cluster.expect("the consumer pauses", lambda: "suspended" in senders.log.read_text(errors="replace"))
-    backlog = cluster.batch("backlog", cluster.ours.addresses, BACKLOG)
-    cluster.expect("the slave has copied the backlog", lambda: slave_is_in_step(cluster))
+    """Producers avoid the frozen master, and consumers get the route that they had."""
+    report = cluster.report
     cluster.expect_responding()
     with cluster.frozen(MASTER_B):
-        expect_suspension(cluster)
-        unread = senders.missing([send.body for send in backlog if send.detail == MASTER_B.name])
-        report.check("the consumer lacks messages of that master", unread, note=f"{len(unread)} messages")
+        cluster.expect_writes("a frozen master that has a slave is no longer writable", MASTER_A)
+        suspended = [node.suspended() for node in cluster.our_nodes]
+        report.check("it stays registered, as suspended", all(suspended), suspended)
+        routed = [node.routed() for node in cluster.our_nodes]
+        report.check("every broker stays in the route", all(each == set(cluster.brokers) for each in routed), routed)
         sends = cluster.batch("meanwhile", cluster.ours.addresses, 16)
         only_the_other = {send.detail for send in sends} == {MASTER_A.name}
         report.check("a new producer sends to the other master, and no send fails", only_the_other, sends)
-        senders.command("resume")
-        expect_all_received(cluster, "the consumer goes on, with the slave and the other master")
     expect_return(cluster)
-
-
-def expect_suspension(cluster: Cluster) -> None:
-    cluster.expect(
-        "a frozen master leaves the route, and its slave stays",
-        lambda: cluster.our_routes_lack(MASTER_B),
-        cluster.our_routes,
-    )
-    states = [node.probe_states() for node in cluster.our_nodes]
-    cluster.report.check("it stays registered, as suspended", all("suspended" in each for each in states), states)
-
-
-def slave_is_in_step(cluster: Cluster) -> bool:
-    def offsets(address: str) -> list[object]:
-        return [
-            rmqwire.call(address, GET_MAX_OFFSET, {"topic": TOPIC, "queueId": queue})["extFields"]["offset"]
-            for queue in range(QUEUES)
-        ]
-
-    return offsets(cluster.brokers[SLAVE_B].addr) == offsets(cluster.brokers[MASTER_B].addr)

@@ -8,14 +8,12 @@ import time
 import urllib.request
 from typing import Any
 
-from outagelab import MASTER_A, MASTER_B, PATIENCE, TOLERANT, TOPIC, Cluster, Node, OurNode, Pair
-from report import Report, lab, rmqwire
+from outagelab import MASTER_A, MASTER_B, PATIENCE, TOLERANT, WIPE_WRITE_PERM, Cluster, Node, OurNode, Pair
+from report import Report, rmqwire
 from senders import failed, summary
 
 POLL = 1  # seconds: the producers' pollNameServerInterval
 QUIET_SENDS = 16  # in a row that avoid a broker; with all queues in the route, a producer changes broker after 4
-WRITE = 2  # the bit in perm
-WIPE_WRITE_PERM = 205
 
 
 class MixedCluster(Cluster):
@@ -119,13 +117,8 @@ def change(cluster: MixedCluster, dashboard: Dashboard, name: str, writable: boo
     cluster.report.need(
         f"{name} succeeds on both peers", statuses == {n.addr: 200 for n in cluster.nodes[1:]}, response
     )
-    found = [is_writable(node) for node in cluster.nodes]
+    found = [MASTER_B in node.writable() for node in cluster.nodes]
     cluster.report.need(f"{name} shows in the routes of all nodes", found == [writable] * len(found), found)
-
-
-def is_writable(node: Node) -> bool:
-    queues = lab.topic_route(node.addr, TOPIC)["queueDatas"]
-    return any(queue["brokerName"] == MASTER_B.name and queue["perm"] & WRITE for queue in queues)
 
 
 def expect_traffic(cluster: MixedCluster, when: str) -> None:

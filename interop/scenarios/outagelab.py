@@ -19,6 +19,8 @@ from link import Link
 
 TOPIC = "Orders"
 QUEUES = 4  # of the topic on each broker
+WRITE = 2  # the bit in perm
+WIPE_WRITE_PERM = 205
 PROBE_TIMEOUT = 10  # seconds
 PATIENCE = 120  # seconds for a start, or a step that clients repeat only after 30
 JAVA_VERSION = "5.5.0"  # of the Java name servers
@@ -72,6 +74,13 @@ class Node:
             for broker_id in data["brokerAddrs"]
         }
 
+    def writable(self) -> set[Broker]:
+        """Returns the masters to which the topic's route lets producers send."""
+        route = lab.topic_route(self.addr, TOPIC) or {"brokerDatas": [], "queueDatas": []}
+        with_master = {data["brokerName"] for data in route["brokerDatas"] if "0" in data["brokerAddrs"]}
+        permitted = {queue["brokerName"] for queue in route["queueDatas"] if queue["perm"] & WRITE}
+        return {Broker(name=name, id=0) for name in with_master & permitted}
+
     def registered(self) -> int:
         """Returns the number of brokers that are registered with this node itself."""
         return sum(len(data["brokerAddrs"]) for data in lab.cluster_info(self.addr)["brokerAddrTable"].values())
@@ -109,6 +118,9 @@ class OurNode(Node):
     def registered(self) -> int:
         # Not by request 106, which a node that is behind passes on to its peer.
         return len(self.members())
+
+    def suspended(self) -> int:
+        return self.probe_states().count("suspended")
 
     def probe_states(self) -> list[str]:
         return [member.get("probe", {}).get("state", "unknown") for member in self.members()]
@@ -235,12 +247,12 @@ class Cluster:
             lambda: [node.probe_states() for node in self.our_nodes],
         )
 
-    def our_routes_lack(self, *absent: Broker) -> bool:
-        """Reports whether both of our nodes route to exactly the other brokers."""
-        return all(node.routed() == set(self.brokers) - set(absent) for node in self.ours.nodes)
+    def writes_go_to(self, *masters: Broker) -> bool:
+        """Reports whether both of our nodes let producers send to exactly these masters."""
+        return all(node.writable() == set(masters) for node in self.ours.nodes)
 
-    def our_routes(self) -> list[set[Broker]]:
-        return [node.routed() for node in self.ours.nodes]
+    def expect_writes(self, name: str, *masters: Broker) -> None:
+        self.expect(name, lambda: self.writes_go_to(*masters), lambda: [node.writable() for node in self.ours.nodes])
 
     @contextlib.contextmanager
     def frozen(self, broker: Broker) -> Iterator[None]:

@@ -8,7 +8,7 @@
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more with new names, and
 says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
 failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
-console, plans, incidents, groups, nat, frozen, empty, outages, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
+console, plans, incidents, groups, nat, frozen, empty, outages, suspension, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
 """
 import argparse
 import inspect
@@ -42,6 +42,7 @@ from reach import reach
 from report import Report, Stop, lab
 from rest import rest
 from rolling import rolling
+from suspension import suspension
 from swap import swap
 from switch import switch
 from together import mixed, paused, proxy
@@ -58,13 +59,13 @@ FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7")
         (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
         (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (incidents, "4.9.7"), (incidents, "5.5.0"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
-        (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (maintenance, "5.5.0"),
+        (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (maintenance, "5.5.0"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
 # Those that wait come last, or one of them would keep its brokers running beside all the others.
 FULL.sort(key=lambda entry: inspect.isgeneratorfunction(entry[0]))
 CI = [(cluster, "5.5.0"), (acting, "5.5.0"), (rest, "5.5.0"), (warm, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (mixed, ("4.8.0", "5.3.3")),
       (tls, "5.5.0"), (acl, "5.5.0"), (push, "5.5.0"), (console, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.5.0")), (incidents, "4.9.7"),
-      (nat, "5.5.0"), (outages, "5.5.0"), (swap, tuple(VERSIONS))]
+      (nat, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (swap, tuple(VERSIONS))]
 SETS = {"full": FULL, "ci": CI}
 
 

@@ -25,7 +25,7 @@ import org.apache.rocketmq.common.message.Message;
  * steady LABEL NAMESRV POLL_MILLIS DELAY_MILLIS   a producer starts after the delay and sends twice a second
  * stop                                            steady producers send no more
  * consume NAMESRV POLL_MILLIS                     starts the consumer, which prints "received BODY"
- * suspend, resume                                 the consumer stops pulling and prints "suspended"; it pulls again
+ * broadcast NAMESRV POLL_MILLIS                   the same in broadcasting mode, from the newest messages on
  * </pre>
  *
  * Each send prints "sending BODY", and then "send LABEL BODY EPOCH_MILLIS MILLIS_TAKEN ok BROKER" or the same with
@@ -41,7 +41,6 @@ public class Senders {
     private static final List<Future<?>> STEADY = new ArrayList<>();
     private static String topic;
     private static int timeoutMillis;
-    private static DefaultMQPushConsumer consumer;
 
     public static void main(String[] args) throws Exception {
         topic = args[0];
@@ -67,12 +66,8 @@ public class Senders {
             case "consume":
                 consume(words[1], Integer.parseInt(words[2]));
                 break;
-            case "suspend":
-                consumer.suspend();
-                System.out.println("suspended");
-                break;
-            case "resume":
-                consumer.resume();
+            case "broadcast":
+                broadcast(words[1], Integer.parseInt(words[2]));
                 break;
             default:
                 throw new IllegalArgumentException("no such command: " + words[0]);
@@ -132,15 +127,28 @@ public class Senders {
     }
 
     private static void consume(String namesrv, int pollMillis) throws MQClientException {
-        consumer = new DefaultMQPushConsumer("readers");
+        DefaultMQPushConsumer consumer = newConsumer(namesrv, pollMillis);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.start();
+    }
+
+    private static void broadcast(String namesrv, int pollMillis) throws MQClientException {
+        DefaultMQPushConsumer consumer = newConsumer(namesrv, pollMillis);
+        // The enum is in different packages in versions 4 and 5.
+        consumer.setMessageModel(Enum.valueOf(consumer.getMessageModel().getDeclaringClass(), "BROADCASTING"));
+        consumer.setPersistConsumerOffsetInterval(pollMillis);
+        consumer.start();
+    }
+
+    private static DefaultMQPushConsumer newConsumer(String namesrv, int pollMillis) throws MQClientException {
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("readers");
         consumer.setNamesrvAddr(namesrv);
         consumer.setPollNameServerInterval(pollMillis);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             messages.forEach(m -> System.out.println("received " + new String(m.getBody(), StandardCharsets.UTF_8)));
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        consumer.start();
+        return consumer;
     }
 }
