@@ -9,8 +9,8 @@ from collections.abc import Callable
 from typing import Any
 
 import goclient
-from outagelab import MASTER_A, MASTER_B, STOCK, TOPIC, Cluster
-from report import Report, produced
+from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, STOCK, TOPIC, Cluster
+from report import Report, lab, produced
 from senders import Send, failed, summary
 
 ROUNDS = 30  # of new producers, one a second: as long as a restarted node can wait for a registration
@@ -35,12 +35,15 @@ def cold(cluster: Cluster, rounds: int) -> None:
     while_empty(cluster, "cold", rounds)
 
 
-def cut_off(cluster: Cluster, rounds: int) -> None:
-    """The connections from the brokers to the first node end, so it drops them at once."""
-    for pair in cluster.pairs:
-        pair.first.link.refuse()
-    cluster.expect("the node that is cut off loses its brokers", lambda: is_empty(cluster))
-    while_empty(cluster, "cut off", rounds)
+def connections_reset(cluster: Cluster, rounds: int) -> None:
+    """The connections from the brokers to our first node end, but the brokers still respond to its probes."""
+    node = cluster.ours.first
+    cluster.expect_responding()
+    node.link.refuse()
+    dropped = lab.wait_until(lambda: node.registered() < len(cluster.brokers), PROBE_TIMEOUT / 2)[0]
+    cluster.report.check("reset: the node keeps the brokers whose connections have ended", not dropped)
+    start_producers(cluster, "reset", lambda done: done == rounds)
+    node.link.repair()
 
 
 def silently_cut_off(cluster: Cluster) -> None:

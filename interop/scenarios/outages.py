@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 from typing import Any
 
-from empty import cold, cut_off
+from empty import cold, connections_reset
 from frozen import master_with_slave, start_consumer
 from outagelab import MASTER_A, MASTER_B, SLAVE_B, TOLERANT, Cluster
 from report import Report
@@ -19,5 +19,5 @@ def outages(report: Report, world: Any, version: str) -> None:
         cluster.start([MASTER_A, MASTER_B, SLAVE_B], TOLERANT)
         start_consumer(cluster)
         cold(cluster, ROUNDS)
-        cut_off(cluster, ROUNDS)
+        connections_reset(cluster, ROUNDS)
         master_with_slave(cluster)
