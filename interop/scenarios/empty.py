@@ -43,7 +43,6 @@ def connections_reset(cluster: Cluster, rounds: int) -> None:
     dropped = lab.wait_until(lambda: node.registered() < len(cluster.brokers), PROBE_TIMEOUT / 2)[0]
     cluster.report.check("reset: the node keeps the brokers whose connections have ended", not dropped)
     start_producers(cluster, "reset", lambda done: done == rounds)
-    node.link.repair()
 
 
 def silently_cut_off(cluster: Cluster) -> None:

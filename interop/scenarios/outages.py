@@ -19,5 +19,5 @@ def outages(report: Report, world: Any, version: str) -> None:
         cluster.start([MASTER_A, MASTER_B, SLAVE_B], TOLERANT)
         start_consumer(cluster)
         cold(cluster, ROUNDS)
-        connections_reset(cluster, ROUNDS)
         master_with_slave(cluster)
+        connections_reset(cluster, ROUNDS)  # last, because it leaves the brokers without connections
