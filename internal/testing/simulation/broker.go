@@ -61,6 +61,7 @@ func (b *broker) stop() {
 	r, fields := b.run, nstest.IdentityFields(new(b.identity()))
 	r.stopping = true
 	b.world.tasks.Go(func() {
+		r.caller.process.sleep(r.startTime) // not in the instant in which a node on the same machine saves
 		for node := range nodeCount {
 			_, _ = r.caller.call(node, wire.Request(wire.UnregisterBroker, fields, nil), requestTimeout) // only logged
 		}

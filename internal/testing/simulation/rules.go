@@ -77,11 +77,11 @@ var rules = []rule{
 		isBroken: func(c comparison) bool { return c.ours.restored&^c.reach.answering != 0 },
 	},
 	{
-		name:     "a relayed route has the masters that the node has heard itself",
+		name:     "a route has the masters that the node has heard itself",
 		isBroken: func(c comparison) bool { return c.own.masters&^c.ours.restored&^c.served.members != 0 },
 	},
 	{
-		name:     "a relayed route has only brokers that some node has",
+		name:     "a route has only brokers that some node has",
 		patience: probePatience,
 		isBroken: func(c comparison) bool { return c.served.members&^c.registeredAnywhere != 0 },
 	},
