@@ -22,8 +22,8 @@ const (
 	missingWipe
 	// otherTopics: the node and its twin have different topics for a broker.
 	otherTopics
-	// missedRequest: the wipes or topics differ, and the node has missed a request of an operator while it was running.
-	missedRequest
+	// unbrokenMemory: wipes or topics differ because the twin has removed a broker, and forgotten them, and the node has not.
+	unbrokenMemory
 	// outdatedTruth: the route was true when the client got it, and its twin's was not.
 	outdatedTruth
 	// otherPoll: a client and its twin have their routes from different nodes or polls.
@@ -34,7 +34,7 @@ const (
 
 var causeNames = []string{
 	"suspension", "relay", "restoredBroker", "keptBroker", "missingBroker", "keptWipe", "missingWipe", "otherTopics",
-	"missedRequest", "outdatedTruth", "otherPoll", "unknown",
+	"unbrokenMemory", "outdatedTruth", "otherPoll", "unknown",
 }
 
 func (c cause) String() string {
@@ -85,29 +85,31 @@ func (tw *twins) causeOfHarm(s stretch, topic int, m measure) (all, persistent c
 	return all, persistent
 }
 
-func (tw *twins) causeOfView(ours, java view, topic int, part aspect) cause {
+func (tw *twins) causeOfView(ours, java view, topic int, part aspect) (c cause) {
 	differing := part(ours.route).differences(part(java.route))
 	if differing == 0 {
 		return 0
 	}
 	then := &tw.ours[ours.second].facts
-	silent := then.running &^ then.fromApps.answering
-	if wrong := part(then.trueRoute(topic)).differences(part(ours.route)); (wrong|silent)&differing == 0 {
-		return outdatedTruth
+	silent := then.running &^ then.fromApps.answering &^ then.fromNode[ours.node].answering
+	wrong := part(then.trueRoute(topic)).differences(part(ours.route)) | (silent & ours.route.members).wholeGroups()
+	c.addIf(outdatedTruth, differing&^wrong != 0)
+	if differing &= wrong; differing == 0 {
+		return c
 	}
 	// A node is observed before and after a poll, and may have changed in between.
 	for _, second := range []int{ours.second, max(0, ours.second-1)} {
 		if tw.ours[second].nodes[ours.node].served[topic] != ours.route {
 			continue
 		}
-		if c := tw.causeOnNode(second, ours.node, topic, part, differing); c != 0 {
-			return c
+		if onNode := tw.causeOnNode(second, ours.node, topic, part, differing); onNode != 0 {
+			return c | onNode
 		}
 	}
 	if ours.node != java.node || ours.second != java.second {
-		return otherPoll
+		return c | otherPoll
 	}
-	return unknown
+	return c | unknown
 }
 
 // causeOnNode returns why a node and its twin differ in some groups.
@@ -127,8 +129,18 @@ func (tw *twins) causeOnNode(second, node, topic int, part aspect, differing bro
 	c.addIf(keptWipe, javaOwn.writable&^ourOwn.writable&listed != 0)
 	c.addIf(missingWipe, ourOwn.writable&^javaOwn.writable&listed != 0)
 	c.addIf(otherTopics, (ourOwn.members^javaOwn.members)&common != 0)
-	if byOperators := keptWipe | missingWipe | otherTopics; c&byOperators != 0 && ours.missedRequest {
-		return c&^byOperators | missedRequest
+	if memories := keptWipe | missingWipe | otherTopics; c&memories != 0 && common&^tw.outlasted(second, node) == 0 {
+		return c&^memories | unbrokenMemory
 	}
 	return c
+}
+
+// outlasted returns the groups of which a node has kept a registered broker at some time before, while its twin did not.
+func (tw *twins) outlasted(before, node int) (kept brokerSet) {
+	for second := range before {
+		if ours, java := &tw.ours[second].nodes[node], &tw.java[second].nodes[node]; ours.observed && java.observed {
+			kept |= ours.registered &^ ours.restored &^ java.registered
+		}
+	}
+	return kept.wholeGroups()
 }

@@ -180,7 +180,6 @@ func (c *conn) hasEnded() bool {
 }
 
 func (c *conn) SetDeadline(t time.Time) error {
-
 	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
 }
 

@@ -15,18 +15,18 @@ type cost struct {
 
 // The names of the costs.
 const (
-	costSteering      = "producers that were steered depend on the other masters"
-	costShortWait     = "a silent broker leaves a few seconds later"
-	costStandIn       = "a saved or relayed route can be out of date"
-	costMissedRequest = "a node that has missed an operator's request stays wrong"
-	costLuck          = "Java's wrong answer can be the luckier one"
+	costSteering  = "producers that were steered depend on the other masters"
+	costShortWait = "a silent broker leaves a few seconds later"
+	costStandIn   = "a saved or relayed route can be out of date"
+	costMemory    = "a stale wipe or topic outlasts a broken connection"
+	costLuck      = "Java's wrong answer can be the luckier one"
 )
 
 var costs = []cost{
 	{name: costSteering, causes: suspension, of: []string{measureNames[failedSends], measureNames[skipped]}},
 	{name: costShortWait, causes: keptBroker, passes: keptBroker, of: measureNames[:]},
 	{name: costStandIn, causes: relay | restoredBroker, of: measureNames[:]},
-	{name: costMissedRequest, causes: missedRequest, of: append(measureNames[:], ruleSettles)},
+	{name: costMemory, causes: unbrokenMemory, of: append(measureNames[:], ruleSettles)},
 	{name: costLuck, causes: outdatedTruth | otherPoll, passes: otherPoll, of: measureNames[:]},
 }
 

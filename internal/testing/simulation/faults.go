@@ -143,14 +143,9 @@ func (w *world) tellNodes(code wire.RequestCode, fields wire.Fields) {
 	for node := range nodeCount {
 		w.tasks.Go(func() {
 			c := w.newCaller(w.apps)
-			defer c.channels[node].close()
-			if !w.apps.sleep(wait) {
-				return
-			}
-			if _, err := c.call(node, wire.Request(code, fields, nil), requestTimeout); err != nil {
-				w.mu.Lock()
-				defer w.mu.Unlock()
-				w.nodes[node].state.missedRequest = true
+			if w.apps.sleep(wait) {
+				_, _ = c.call(node, wire.Request(code, fields, nil), requestTimeout)
+				c.channels[node].close()
 			}
 		})
 	}

@@ -36,8 +36,6 @@ type nodeState struct {
 	served, own [topicCount]route
 	// behind is whether it asks its peers for routes.
 	behind bool
-	// missedRequest is whether a request of an operator has failed since the node started.
-	missedRequest bool
 	// restored are the brokers that come from its disk and have not registered since.
 	registered, restored, suspended, wiped brokerSet
 }
@@ -127,7 +125,6 @@ func (n *node) observe(terminated context.Context, p *process, s *server.Simulat
 
 		n.world.mu.Lock()
 		if terminated.Err() == nil {
-			state.missedRequest = n.state.missedRequest
 			n.state = state
 		}
 		n.world.mu.Unlock()

@@ -72,9 +72,9 @@ var rules = []rule{
 		isBroken: func(c comparison) bool { return c.java.registered&c.reach.answering&^c.ours.registered != 0 },
 	},
 	{
-		name:     "a restored broker registers or leaves",
+		name:     "a restored broker that does not answer leaves or is suspended",
 		patience: registrationPatience,
-		isBroken: func(c comparison) bool { return c.ours.restored&^c.reach.answering != 0 },
+		isBroken: func(c comparison) bool { return c.ours.restored&^c.reach.answering&^c.ours.suspended != 0 },
 	},
 	{
 		name:     "a route has the masters that the node has heard itself",

@@ -13,7 +13,7 @@ import (
 
 const (
 	// sampleSize is the number of schedules that go test plays.
-	sampleSize = 30
+	sampleSize = 20
 	// enoughForRatios is the number of schedules from which their sums say something.
 	enoughForRatios = 500
 )

@@ -25,17 +25,18 @@ func (n nodeState) String() string {
 	if !n.observed {
 		return "does not answer"
 	}
-	text := fmt.Sprintf("has %v", n.registered)
+	parts := []string{fmt.Sprint("has ", n.registered)}
 	for topic, r := range n.served {
-		text += fmt.Sprintf(", %s reads %v writes %v", topicNames[topic], r.readable, r.targets())
+		parts = append(parts, fmt.Sprintf("%s reads %v writes %v", topicNames[topic], r.readable, r.targets()))
 	}
-	for i, set := range []brokerSet{n.restored, n.suspended, n.wiped} {
-		if set != 0 {
-			text += fmt.Sprintf(", %s %v", []string{"restored", "suspended", "wiped"}[i], set)
+	addIf := func(condition bool, part ...any) {
+		if condition {
+			parts = append(parts, fmt.Sprint(part...))
 		}
 	}
-	if n.behind {
-		text += ", behind"
-	}
-	return text
+	addIf(n.restored != 0, "restored ", n.restored)
+	addIf(n.suspended != 0, "suspended ", n.suspended)
+	addIf(n.wiped != 0, "wiped ", n.wiped)
+	addIf(n.behind, "behind")
+	return strings.Join(parts, ", ")
 }
