@@ -39,7 +39,7 @@ type Config struct {
 	HTTP      HTTP      `group:"REST API and dashboard"`
 	Auth      Auth      `group:"REST API and dashboard"`
 
-	Peers    []string `key:"peers" check:"hostPort" doc:"remoting addresses of the other name servers, to compare with this one"`
+	Peers    []string `key:"peers" check:"hostPort" doc:"remoting addresses of the other name servers; this one compares itself with them, and serves their routes while it is behind"`
 	PeersTLS string   `key:"peers.tls" default:"off" enum:"off on unverified" doc:"TLS to the other name servers; unverified does not check their certificates"`
 	Console  Console  `group:"Console"`
 
