@@ -14,7 +14,7 @@ const (
 	restoredBroker
 	// keptBroker: the node still has a broker that its twin has removed.
 	keptBroker
-	// missingBroker: the node lacks a broker that its twin has.
+	// missingBroker: the node lacks a broker that answers it, and that its twin has.
 	missingBroker
 	// keptWipe: the node has a wipe that its twin has not.
 	keptWipe
@@ -125,7 +125,9 @@ func (tw *twins) causeOnNode(second, node, topic int, part aspect, differing bro
 	listed := common & ourOwn.members & javaOwn.members
 	c.addIf(restoredBroker, ours.restored&differing != 0)
 	c.addIf(keptBroker, ours.registered&^ours.restored&^java.registered&differing != 0)
-	c.addIf(missingBroker, java.registered&^ours.registered&differing != 0)
+	missing, answering := java.registered&^ours.registered&differing, tw.ours[second].fromNode[node].answering
+	c.addIf(missingBroker, missing&answering != 0)
+	c.addIf(outdatedTruth, missing&^answering != 0)
 	c.addIf(keptWipe, javaOwn.writable&^ourOwn.writable&listed != 0)
 	c.addIf(missingWipe, ourOwn.writable&^javaOwn.writable&listed != 0)
 	c.addIf(otherTopics, (ourOwn.members^javaOwn.members)&common != 0)

@@ -22,6 +22,8 @@ type node struct {
 	world    *world
 	index    int
 	diskLost bool
+	// unreachable are the brokers that one of its processes could not probe.
+	unreachable brokerSet
 	// Of the current process, or the last one.
 	terminate context.CancelFunc
 	ended     chan struct{}
@@ -38,6 +40,8 @@ type nodeState struct {
 	behind bool
 	// restored are the brokers that come from its disk and have not registered since.
 	registered, restored, suspended, wiped brokerSet
+	// unprobed are those of the restored brokers that an earlier process could not probe. They stay until they expire.
+	unprobed brokerSet
 }
 
 func (n *node) start(p *process) {
@@ -113,7 +117,9 @@ func (n *node) observe(terminated context.Context, p *process, s *server.Simulat
 		if snapshot == seen && state.observed && !behind && !state.behind {
 			continue
 		}
+		n.world.mu.Lock()
 		seen, state = snapshot, n.stateOf(snapshot)
+		n.world.mu.Unlock()
 		state.observed, state.behind = true, behind
 		for topic := range topicCount {
 			var err error
@@ -131,13 +137,16 @@ func (n *node) observe(terminated context.Context, p *process, s *server.Simulat
 	}
 }
 
-// stateOf returns what is in a registry.
+// stateOf returns what is in a registry. world.mu must be held.
 func (n *node) stateOf(s *registry.Snapshot) (state nodeState) {
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			b := n.world.brokerAt[m.Addr]
 			state.registered |= only(b)
-			state.restored.addIf(b, s.LiveOf(m).Unconfirmed())
+			l := s.LiveOf(m)
+			n.unreachable.addIf(b, l.Probe.State == registry.ProbeUnreachable)
+			state.restored.addIf(b, l.Unconfirmed())
+			state.unprobed.addIf(b, l.Unconfirmed() && !l.From.IsValid() && n.unreachable.has(b))
 			state.suspended.addIf(b, m.Suspended)
 			state.wiped.addIf(b, s.Wiped(g.Name) != nil)
 		}

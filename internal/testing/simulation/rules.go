@@ -64,7 +64,9 @@ var rules = []rule{
 	{
 		name:     "a broker whose port refuses stays no longer than with Java",
 		patience: probePatience,
-		isBroken: func(c comparison) bool { return c.ours.registered&c.reach.refusing&^c.java.registered != 0 },
+		isBroken: func(c comparison) bool {
+			return c.ours.registered&c.reach.refusing&^(c.java.registered|c.ours.unprobed) != 0
+		},
 	},
 	{
 		name:     "a broker that answers is registered if it is with Java",
@@ -74,7 +76,9 @@ var rules = []rule{
 	{
 		name:     "a restored broker that does not answer leaves or is suspended",
 		patience: registrationPatience,
-		isBroken: func(c comparison) bool { return c.ours.restored&^c.reach.answering&^c.ours.suspended != 0 },
+		isBroken: func(c comparison) bool {
+			return c.ours.restored&^(c.reach.answering|c.ours.suspended|c.ours.unprobed) != 0
+		},
 	},
 	{
 		name:     "a route has the masters that the node has heard itself",
