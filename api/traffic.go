@@ -58,6 +58,9 @@ type ConsumerGroup struct {
 	OffsetsResetAt *Time `json:"offsetsResetAt,omitempty" swaggertype:"string" format:"date-time"`
 	// LagReadAt is when the oldest part of Lag was read. Idle retry topics and DLQs are read less often.
 	LagReadAt *Time `json:"lagReadAt,omitempty" swaggertype:"string" format:"date-time"`
+	// LastDeadLetterAt is when the newest message in the group's DLQ arrived; absent if there is none
+	// or the time is unknown.
+	LastDeadLetterAt *Time `json:"lastDeadLetterAt,omitempty" swaggertype:"string" format:"date-time"`
 }
 
 // BrokerIssue says why the figures of a broker do not come fresh from its master.
@@ -204,6 +207,10 @@ type BrokerTraffic struct {
 	Stale bool `json:"stale,omitempty"`
 	// Issue is set while offsets cannot be read from the master.
 	Issue *BrokerIssue `json:"issue,omitempty"`
+	// Refusal is why the broker refuses messages; absent if it is not known to. It is disk-full if the
+	// disk of its commit log or of its consume queues is full, store-blocked if a write to the commit
+	// log hangs, and overloaded if it has answered producers with "broker busy" in the last minute.
+	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded" example:"overloaded"`
 }
 
 // SlaveStatus is what a slave has of its master's data.
