@@ -21,8 +21,8 @@ type ConsumerGroup struct {
 	// They are absent until they have been read twice, and leave out parts that are stale or missing.
 	InPerSecond  *float64 `json:"inPerSecond,omitempty" example:"120.4"`
 	OutPerSecond *float64 `json:"outPerSecond,omitempty" example:"310.2"`
-	// Retrying is the number of messages that wait for another attempt, DeadLetters of those
-	// given up.
+	// Retrying is the number of messages whose next attempt is due. Retries that still wait for their
+	// delay are not counted. DeadLetters is the number of messages given up.
 	Retrying    int64 `json:"retrying" example:"292"`
 	DeadLetters int64 `json:"deadLetters" example:"3"`
 	// Clients is the number of connected consumers; absent if it is unknown.
@@ -179,15 +179,16 @@ type BrokerTraffic struct {
 	BrokerAddr  string `json:"brokerAddr" example:"10.0.0.21:10911"`
 	// State is ok; waiting for a first response; busy if the broker is asked less often because it
 	// is slow or refuses for now; denied if it requires a key or another one; or unreachable from
-	// here. Error says why. The figures are then those of ReadAt.
+	// here. Error says why. The figures are then those of ReadAt. A broker whose offsets can be read,
+	// but not its statistics, is busy or denied and has no Issue.
 	State  string `json:"state" enums:"ok,waiting,busy,denied,unreachable" example:"ok"`
 	Error  string `json:"error,omitempty" example:"connection refused"`
 	ReadAt *Time  `json:"readAt,omitempty" swaggertype:"string" format:"date-time"`
 
 	Version   string `json:"version,omitempty" example:"5.5.0"`
 	StartedAt *Time  `json:"startedAt,omitempty" swaggertype:"string" format:"date-time"`
-	// DiskUsed is the used part of the disk with the messages, from 0 to 1, DiskFree what the
-	// broker says is free.
+	// DiskUsed is the used part of the disk with the commit log, from 0 to 1, DiskFree what the
+	// broker says is free. DiskFree is absent if the broker's figure may be that of another disk.
 	DiskUsed *float64 `json:"diskUsed,omitempty" example:"0.71"`
 	DiskFree string   `json:"diskFree,omitempty" example:"71.6 GiB"`
 	// InPerSecond and OutPerSecond are the messages of the last ten seconds.
@@ -209,7 +210,8 @@ type BrokerTraffic struct {
 	Issue *BrokerIssue `json:"issue,omitempty"`
 	// Refusal is why the broker refuses messages; absent if it is not known to. It is disk-full if the
 	// disk of its commit log or of its consume queues is full, store-blocked if a write to the commit
-	// log hangs, and overloaded if it has answered producers with "broker busy" in the last minute.
+	// log hangs, and overloaded if its send queue is at the limit where producers get "broker busy".
+	// The last two remain for about a minute after their last sign.
 	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded" example:"overloaded"`
 }
 

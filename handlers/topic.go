@@ -190,6 +190,9 @@ func (h *Handler) findTopic(c *httpapi.Call) (*registry.Topic, error) {
 // noTopic returns the problem for a topic that no broker has. It says who had it, or else which
 // findTopic may be meant.
 func (h *Handler) noTopic(c *httpapi.Call, topic string) error {
+	if err := h.unreadTopics(c, topic); err != nil {
+		return err
+	}
 	p := httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)
 	if lost := h.lossNotes(c, topic, ""); len(lost) > 0 {
 		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", lost[0].Detail)

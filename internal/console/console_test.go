@@ -313,3 +313,14 @@ func TestMasterAway(t *testing.T) {
 		}
 	})
 }
+
+func TestNameServerUnderTwoAddressesIsListedOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, c := newWorld(t)
+		w.after = func(_ *world, _, resp *wire.Command) { resp.Ext.Set(wire.FieldEpoch, "one process") }
+		steps, err := c.PutTopic(t.Context(), "T", api.TopicSettings{ClusterNames: []string{"one"}}, false)
+		if got := results(steps); err != nil || got != "true a/create/done b/create/done n1/check/done" {
+			t.Errorf("got %s, %v", got, err)
+		}
+	})
+}

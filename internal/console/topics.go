@@ -169,15 +169,25 @@ func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 // onServer calls f with a connection to a name server. A Fingerpost answers it with what is registered
 // there, so that a suspension does not look like a wiped write permission.
 func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
+	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ string) error { return f(client) })
+}
+
+// onProcess is like onServer, and also passes the epoch that identifies the process of a Fingerpost. The
+// epoch is "" for other servers.
+func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsclient.Client, epoch string) error) error {
 	client, err := nsclient.Dial(ctx, addr, c.o.Server)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = client.Close() }() // the responses have been read
-	if _, err := client.Node(ctx); err != nil && !nsclient.Refused(err) {
+	node, err := client.Node(ctx)
+	switch {
+	case nsclient.Refused(err):
+		return f(client, "")
+	case err != nil:
 		return err
 	}
-	return f(client)
+	return f(client, node.Epoch)
 }
 
 // parallel calls f for all items at once, and returns the results in their order.

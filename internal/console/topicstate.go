@@ -17,11 +17,7 @@ import (
 
 // readState asks the name servers for a topic, then the masters that the request concerns.
 func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicplan.Request) topicplan.State {
-	servers := parallel(c.o.Servers(), func(addr string) *topicplan.Server {
-		server := &topicplan.Server{Addr: addr}
-		server.Err = c.onServer(ctx, addr, func(client *nsclient.Client) error { return readServer(ctx, client, r.Topic, server) })
-		return server
-	})
+	servers := c.readServers(ctx, r.Topic)
 	known := knownBrokers(s, r, servers)
 	clusters := make(map[string]bool)
 	for _, b := range known {
@@ -39,6 +35,32 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 		return b
 	})
 	return topicplan.State{Brokers: known, Servers: servers, System: isSystemTopic(s, r.Topic)}
+}
+
+// readServers asks the name servers for a topic. A server that is listed twice is returned once: all nodes
+// usually share one list of peers, which names each node under another address than its own.
+func (c *Console) readServers(ctx context.Context, topic string) (servers []*topicplan.Server) {
+	type process struct {
+		server *topicplan.Server
+		epoch  string
+	}
+	all := parallel(c.o.Servers(), func(addr string) process {
+		p := process{server: &topicplan.Server{Addr: addr}}
+		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, epoch string) error {
+			p.epoch = epoch
+			return readServer(ctx, client, topic, p.server)
+		})
+		return p
+	})
+	for i, p := range all {
+		isSame := func(other process) bool {
+			return other.server.Addr == p.server.Addr || p.epoch != "" && other.epoch == p.epoch
+		}
+		if !slices.ContainsFunc(all[:i], isSame) {
+			servers = append(servers, p.server)
+		}
+	}
+	return servers
 }
 
 // isSystemTopic reports whether brokers reserve a name. That includes the reply topic of each cluster.

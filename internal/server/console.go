@@ -194,9 +194,17 @@ func (n *node) consoleOptions() (console.Options, error) {
 func (n *node) askBrokers(o console.Options) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)
-	withRoutes := struct {
-		*console.Console
-		*consolehttp.API
-	}{Console: c, API: &consolehttp.API{Source: c, Overview: n.overview}}
-	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Console = withRoutes })
+	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) {
+		nameServers := func(host string) string {
+			if d.Mirrored {
+				return strings.Join(o.Servers(), ";")
+			}
+			own := d.Addresses(host)
+			return cmp.Or(own.Remote, own.Local)
+		}
+		d.Console = struct {
+			*console.Console
+			*consolehttp.API
+		}{Console: c, API: &consolehttp.API{Source: c, Overview: n.overview, NameServers: nameServers}}
+	})
 }

@@ -30,6 +30,9 @@ func FuzzAnswers(f *testing.F) {
 		if perm, _ := permissionIn(body); perm < 0 {
 			t.Errorf("permission %d", perm)
 		}
+		if limit, _ := sendWaitLimitIn(body); limit < 0 {
+			t.Errorf("limit %s", limit)
+		}
 		if d < 0 || d > maxDelay {
 			t.Errorf("delay %d", d)
 		}

@@ -83,19 +83,35 @@ func (b *Broker) Positions(ctx context.Context) (Positions, error) {
 }
 
 func (p Positions) read(r *wire.Reader) {
-	var queues []Position // memory for one group
+	type key struct{ topic, group string }
+	pulled := make(map[key][]Position)
 	r.Object("offsetTable", func() {
-		r.Each(func(name string) {
-			topic, group, _ := strings.Cut(name, "@")
-			if group == "" || len(group) > maxText || strings.Contains(group, "@") {
-				return // "@" means a broadcasting client, which says nothing about its group
-			}
-			queues = queues[:0]
-			r.Each(func(id string) { queues = append(queues, Position{int32(r.Number(id)), r.Int()}) })
-			slices.SortFunc(queues, func(a, b Position) int { return cmp.Compare(a.QueueID, b.QueueID) })
-			group = unique.Make(group).Value() // one copy for all topics, which does not keep the whole answer
-			p[topic] = append(p[topic], GroupPositions{group, slices.Clone(queues)})
+		readOffsets(r, func(topic, group string, queues []Position) {
+			p[topic] = append(p[topic], GroupPositions{Group: group, Queues: queues})
 		})
+	}, "pullOffsetTable", func() {
+		readOffsets(r, func(topic, group string, queues []Position) { pulled[key{topic: topic, group: group}] = queues })
+	})
+	for topic, groups := range p {
+		for i := range groups {
+			groups[i].Pulled = pulled[key{topic: topic, group: groups[i].Group}]
+		}
+	}
+}
+
+// readOffsets reads a table of offsets, and calls add for each topic and group.
+func readOffsets(r *wire.Reader, add func(topic, group string, queues []Position)) {
+	var queues []Position // memory for one group
+	r.Each(func(name string) {
+		topic, group, _ := strings.Cut(name, "@")
+		if group == "" || len(group) > maxText || strings.Contains(group, "@") {
+			return // "@" means a broadcasting client, which says nothing about its group
+		}
+		queues = queues[:0]
+		r.Each(func(id string) { queues = append(queues, Position{QueueID: int32(r.Number(id)), Next: r.Int()}) })
+		slices.SortFunc(queues, func(a, b Position) int { return cmp.Compare(a.QueueID, b.QueueID) })
+		group = unique.Make(group).Value() // one copy for all topics, which does not keep the whole answer
+		add(topic, group, slices.Clone(queues))
 	})
 }
 
@@ -194,8 +210,15 @@ func (c *Connections) read(r *wire.Reader) {
 			c.Clients = append(c.Clients, one)
 		})
 	}, "subscriptionTable", func() {
-		r.Each(func(topic string) { c.Topics = append(c.Topics, kept(topic)) })
+		r.Each(func(name string) {
+			topic, filter := kept(name), ""
+			r.Object("subString", &filter)
+			c.Topics = append(c.Topics, topic)
+			if filter != "" && filter != "*" {
+				c.Filtered = append(c.Filtered, topic)
+			}
+		})
 	})
 	c.Broadcasting, c.Pop = model == "BROADCASTING", how == "CONSUME_POP"
-	c.Push = how == "CONSUME_PASSIVELY"
+	c.Push, c.Pull = how == "CONSUME_PASSIVELY", how == "CONSUME_ACTIVELY"
 }

@@ -29,8 +29,17 @@ func withDecimalPoints(text string) string {
 
 var decimalComma = regexp.MustCompile(`(\d),(\d)`)
 
-// DiskFree returns the free space for messages, such as "71.6 GiB", or "" if it is unknown.
+// sameDisk is how far two ratios of one disk can differ. Brokers round each to a whole percent.
+const sameDisk = 0.015
+
+// DiskFree returns the free space for messages, such as "71.6 GiB", or "" if it is unknown. Brokers
+// measure it in storePathRootDir, where the consume queues are. It says nothing about a commit log on
+// another disk.
 func (rt *Runtime) DiskFree() string {
+	log, queues := rt.Number(0, "commitLogDiskRatio"), rt.Number(0, "consumeQueueDiskRatio")
+	if log >= 0 && queues >= 0 && math.Abs(log-queues) > sameDisk {
+		return ""
+	}
 	_, free, _ := strings.Cut(rt.Table["commitLogDirCapacity"], "Free : ")
 	return withDecimalPoints(strings.TrimRight(free, ". "))
 }

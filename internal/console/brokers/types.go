@@ -13,6 +13,8 @@ type Positions map[string][]GroupPositions
 type GroupPositions struct {
 	Group  string
 	Queues []Position // those in which it has begun, sorted
+	// Pulled is how far the broker has handed out messages, sorted. Brokers of 4.x do not report it.
+	Pulled []Position
 }
 
 // Position is the next message to consume of a queue.
@@ -46,10 +48,14 @@ type Connections struct {
 	// because of a setting of the broker say nothing.
 	Pop bool
 	// Push is whether they are push consumers.
-	Push    bool
+	Push bool
+	// Pull is whether they are pull consumers, whose application decides when offsets are committed.
+	Pull    bool
 	Clients []Client
 	// Topics are those that the group subscribes to, with its retry topic.
 	Topics []string
+	// Filtered are the topics of which it subscribes to only some messages.
+	Filtered []string
 }
 
 // Client is a connected consumer.

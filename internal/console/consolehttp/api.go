@@ -37,6 +37,9 @@ type API struct {
 	Source Source
 	// Overview knows the offline brokers.
 	Overview *overview.Watcher
+	// NameServers returns the name servers for mqadmin's option -n, for a caller who reached HTTP at host. It
+	// may be nil.
+	NameServers func(host string) string
 }
 
 // Routes adds the operations. revealsTopics guards reads that list topics, and topicVersion is the target of

@@ -41,7 +41,7 @@ func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	out.Items, out.Page = httpapi.Page(c, groups, name)
 	out.BrokerIssues = a.brokerIssues(c)
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
-		tb := groupTable(out.Items...)
+		tb := groupTable(out.Items, a.knownBrokers(c))
 		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		issues := slices.Clone(out.BrokerIssues)
 		for _, g := range out.Items {
@@ -52,11 +52,16 @@ func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	}}, nil
 }
 
-// brokerIssues returns the brokers whose master cannot be read, without waiting for them again.
-func (a *API) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
+// knownBrokers returns what is known about the brokers, without waiting for them again.
+func (a *API) knownBrokers(c *httpapi.Call) []api.BrokerTraffic {
 	ctx, cancel := context.WithCancel(c.Request.Context())
 	cancel()
-	for _, b := range a.Source.Brokers(ctx) {
+	return a.Source.Brokers(ctx)
+}
+
+// brokerIssues returns the brokers whose master cannot be read.
+func (a *API) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
+	for _, b := range a.knownBrokers(c) {
 		if b.Issue != nil {
 			issues = append(issues, *b.Issue)
 		}
@@ -97,13 +102,22 @@ func (a *API) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("group")
 	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.LeftByTopic())
 	if ok {
-		return httpapi.Reply{Body: g, Table: func() *texttable.Table { return queueTable(g) }}, nil
+		table := func() *texttable.Table { return queueTable(g, a.knownBrokers(c), a.nameServers(c)) }
+		return httpapi.Reply{Body: g, Table: table}, nil
 	}
 	if issues := a.brokerIssues(c); len(issues) > 0 {
 		return httpapi.Reply{}, httpapi.NewProblem("group-not-found", "Group {group} was not found, but not all brokers can be read: {reason}",
 			"group", name, "reason", issueText(issues[0]))
 	}
 	return httpapi.Reply{}, httpapi.NewProblem("group-not-found", "No broker has offsets or consumers for group {group}.", "group", name)
+}
+
+// nameServers returns the value of mqadmin's option -n for the caller.
+func (a *API) nameServers(c *httpapi.Call) string {
+	if a.NameServers == nil {
+		return "NAMESRV_ADDR"
+	}
+	return a.NameServers(c.Request.Host)
 }
 
 // listTopicTraffic lists the traffic of topics.

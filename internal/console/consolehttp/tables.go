@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,21 +14,25 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-func groupTable(groups ...api.ConsumerGroup) *texttable.Table {
+func groupTable(groups []api.ConsumerGroup, brokers []api.BrokerTraffic) *texttable.Table {
 	tb := texttable.New("GROUP", "STATE", "CAUGHT-UP-IN", "LAG", "DELAY", "IN/S", "OUT/S", "RETRYING", "DEAD-LETTERS",
 		"ONLINE", "MISSING-BROKERS", "AGE", "DATA", "ATTENTION")
+	noteRefusals(tb, brokers)
 	for _, g := range groups {
 		tb.Row(g.Group, g.State, millis(g.CaughtUpInMillis), lagText(&g), millis(g.DelayMillis),
 			known(g.InPerSecond), known(g.OutPerSecond), countText(&g, g.Retrying), countText(&g, g.DeadLetters),
 			known(g.Clients), g.MissingBrokers, groupAge(&g), completeness(&g), g.Attention)
 		if g.Reason != "" && g.Attention != "incomplete" { // the notes on brokers explain that
-			notef(tb, "%s needs attention: %s", g.Group, g.Reason)
+			notef(tb, "%s needs attention: %s%s", g.Group, g.Reason, lastDeadLetter(&g))
 		}
+	}
+	if slices.ContainsFunc(groups, func(g api.ConsumerGroup) bool { return g.Retrying > 0 }) {
+		notef(tb, "RETRYING counts the retries that are due, not those that still wait for their delay")
 	}
 	return tb
 }
 
-func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
+func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameServers string) *texttable.Table {
 	tb := texttable.New("TOPIC", "BROKER", "QUEUE", "POSITION", "END", "LAG", "STATE", "CLIENT")
 	for _, t := range g.Topics {
 		for _, q := range t.Queues {
@@ -43,15 +48,14 @@ func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
 		}
 	}
 	lag := cmp.Or(lagText(&g.ConsumerGroup), "unknown")
-	notef(tb, "%s: %s, lag %s, %d waiting for a retry, %d dead letters", g.Group, g.State, lag, g.Retrying, g.DeadLetters)
+	notef(tb, "%s: %s, lag %s, %s due now, %s%s", g.Group, g.State, lag, counted(g.Retrying, "retry", "retries"),
+		counted(g.DeadLetters, "dead letter", "dead letters"), lastDeadLetter(&g.ConsumerGroup))
+	noteRefusals(tb, brokersOf(g, brokers))
 	if len(g.MissingBrokers) > 0 {
 		notef(tb, "without %s", strings.Join(g.MissingBrokers, ", "))
 	}
 	if g.Reason != "" {
 		notef(tb, "needs attention: %s", g.Reason)
-	}
-	if g.StuckQueues > 0 {
-		notef(tb, "to see the first message that waits: mqadmin queryMsgByOffset -t TOPIC -b BROKER -i QUEUE -o POSITION")
 	}
 	if g.OffsetsResetAt != nil {
 		notef(tb, "consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
@@ -63,7 +67,50 @@ func queueTable(g *api.ConsumerGroupDetail) *texttable.Table {
 			notef(tb, "%s subscribes to %s", client.ClientID, client.Subscription)
 		}
 	}
+	mqadmin{table: tb, nameServers: nameServers, brokers: brokers}.noteCommands(g)
 	return tb
+}
+
+// lastDeadLetter returns the end of a note that says when the last dead letter arrived, or "".
+func lastDeadLetter(g *api.ConsumerGroup) string {
+	if g.LastDeadLetterAt == nil {
+		return ""
+	}
+	return "; last dead letter " + figureAge(g.LastDeadLetterAt) + " ago"
+}
+
+// counted returns a number with its noun.
+func counted(n int64, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return strconv.FormatInt(n, 10) + " " + many
+}
+
+var refusals = map[string]string{
+	"disk-full":     "has a full disk",
+	"store-blocked": "hangs in a write to its commit log",
+	"overloaded":    "is overloaded",
+}
+
+// noteRefusals names the brokers that refuse messages, which may be why their groups are in trouble.
+func noteRefusals(tb *texttable.Table, brokers []api.BrokerTraffic) {
+	for _, b := range brokers {
+		if b.Refusal != "" {
+			notef(tb, "%s %s and rejects messages: check the broker before its consumers", b.BrokerName, refusals[b.Refusal])
+		}
+	}
+}
+
+// brokersOf returns the brokers on which a group has queues.
+func brokersOf(g *api.ConsumerGroupDetail, all []api.BrokerTraffic) []api.BrokerTraffic {
+	used := make(map[string]bool)
+	for _, t := range g.Topics {
+		for _, q := range t.Queues {
+			used[q.BrokerName] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(b api.BrokerTraffic) bool { return !used[b.BrokerName] })
 }
 
 // notef adds a note that contains text of brokers or clients, which must stay on its line.

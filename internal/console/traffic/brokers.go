@@ -1,11 +1,9 @@
 package traffic
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
@@ -46,12 +44,16 @@ func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
 	out := []api.BrokerTraffic{}
 	for _, name := range slices.Sorted(maps.Keys(v.masters)) {
 		s := v.statuses[name]
+		state, err := s.shown()
 		b := api.BrokerTraffic{
-			BrokerName: name, ClusterName: v.masters[name].cluster, BrokerAddr: s.addr, State: s.state,
+			BrokerName: name, ClusterName: v.masters[name].cluster, BrokerAddr: s.addr, State: state,
 			ReadAt: timeOf(s.runtimeAt), Stale: s.runtimeStale(), Issue: s.issue(name), Slaves: s.slaves,
 		}
-		if err := cmp.Or(s.err, s.runtimeErr); err != nil {
+		if err != nil {
 			b.Error = err.Error()
+		}
+		if s.readsMaster() {
+			b.Refusal = s.refusal()
 		}
 		r := s.runtime
 		b.Version = r.Version
@@ -70,13 +72,6 @@ func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
 	return out
 }
 
-// fullDisk is the used part of a disk above which a broker refuses messages. It is the default of
-// diskSpaceWarningLevelRatio, which brokers do not tell.
-const fullDisk = 0.9
-
-// maxDiskAge is how long a disk counts as full after the broker last said so.
-const maxDiskAge = 3 * runtimeInterval
-
 // FullDisks returns the sorted names of the masters with a full disk, as far as that is known without
 // asking.
 func (w *Watcher) FullDisks() (names []string) {
@@ -84,10 +79,8 @@ func (w *Watcher) FullDisks() (names []string) {
 	masters := w.masters
 	w.mu.Unlock()
 	for name, m := range masters {
-		if s := m.report(); time.Since(time.UnixMilli(s.runtimeAt)) < maxDiskAge {
-			if used := figure(s.runtime, "commitLogDiskRatio"); used != nil && *used > fullDisk {
-				names = append(names, name)
-			}
+		if m.report().refusal() == diskFull {
+			names = append(names, name)
 		}
 	}
 	slices.Sort(names)

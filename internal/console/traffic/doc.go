@@ -14,6 +14,8 @@
 //
 // Brokers keep one subscription for a whole group, so its clients are asked for theirs (subscriptions.go).
 //
+// Pull consumers may commit minutes apart, so they are judged by what they fetch (checkpoints.go).
+//
 // # Terms
 //
 // A position is a consumer offset, and the end of a queue is its broker offset. A rate that is unknown

@@ -26,6 +26,7 @@ type fake struct {
 	ends      map[string][]brokers.QueueEnds
 	conns     map[string]*brokers.Connections
 	runtime   map[string]string
+	sendWaits []string // what the runtime information shows in turn
 	err       error
 	errs      map[string]error // by kind, topic or group
 	took      time.Duration
@@ -33,6 +34,7 @@ type fake struct {
 	hangsOn   string // a kind of request
 	delay     time.Duration
 	delivered int64
+	waitLimit time.Duration              // 0 if the broker does not reveal it
 	held      map[string][]brokers.Queue // by client
 	asked     map[string]int             // requests by kind
 	open      int                        // clients
@@ -64,7 +66,11 @@ func (f *fake) Runtime(ctx context.Context) (*brokers.Runtime, error) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return &brokers.Runtime{Table: maps.Clone(f.runtime), Version: "5.5.0"}, nil
+	table := maps.Clone(f.runtime)
+	if len(f.sendWaits) > 0 {
+		table["sendThreadPoolQueueHeadWaitTimeMills"] = f.sendWaits[f.asked["runtime"]%len(f.sendWaits)]
+	}
+	return &brokers.Runtime{Table: table, Version: "5.5.0"}, nil
 }
 
 func (f *fake) Positions(ctx context.Context) (brokers.Positions, error) {
@@ -126,6 +132,16 @@ func (f *fake) Connections(ctx context.Context, group string) (*brokers.Connecti
 		c.Topics = slices.Clone(c.Topics)
 	}
 	return &c, nil
+}
+
+func (f *fake) SendWaitLimit(ctx context.Context) (time.Duration, error) {
+	err := f.ask(ctx, "settings", "")
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.waitLimit == 0 {
+		return 0, errors.New("access denied")
+	}
+	return f.waitLimit, err
 }
 
 func (f *fake) Close() {

@@ -195,9 +195,10 @@ func (g *group) add(t *sum, c *consumption) {
 	g.in += t.in
 	g.out += c.out
 	g.delay, g.resetAt = max(g.delay, c.delay), max(g.resetAt, c.resetAt)
-	is := paceOf(c.freshLag, t.in, c.out)
+	lag, out := c.progressRate()
+	is := paceOf(lag, t.in, out)
 	if g.pace = max(g.pace, is); is == catchingUp {
-		g.left = max(g.left, float64(c.freshLag)/(c.out-t.in))
+		g.left = max(g.left, float64(lag)/(out-t.in))
 	}
 }
 
@@ -236,6 +237,9 @@ func (g *group) finish() {
 	g.DelayMillis, g.ReadAt = ifPositive(int64(g.delay)), timeOf(g.at)
 	g.TopicCount, g.LagUnknown = len(g.topics), !g.begun
 	g.LagReadAt = timeOf(g.lagAt)
+	if g.DeadLetters > 0 {
+		g.LastDeadLetterAt = timeOf(int64(g.lastDeath) * 1000)
+	}
 	if g.begun {
 		g.InPerSecond, g.OutPerSecond = knownPart(g.in, g.Stale), knownPart(g.out, g.Stale)
 		g.RetriesPerSecond, g.DeadLettersPerSecond = knownPart(g.retries, g.Stale), knownPart(g.deaths, g.Stale)

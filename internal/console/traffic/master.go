@@ -66,6 +66,9 @@ type master struct {
 	stats        statistics
 	slaves       sync.WaitGroup
 
+	waitLimit      time.Duration // see sendWaitLimit
+	waitLimitAsked time.Time
+
 	// Only the goroutine changes topics, so it reads them without the lock.
 	mu      sync.Mutex
 	status  status
@@ -76,7 +79,7 @@ type master struct {
 func newMaster(w *Watcher, g *registry.Group) *master {
 	addr := masterAddr(g)
 	return &master{
-		w: w, name: g.Name, cluster: g.Cluster, wake: make(chan struct{}, 1), followed: addr,
+		w: w, name: g.Name, cluster: g.Cluster, wake: make(chan struct{}, 1), followed: addr, waitLimit: defaultSendWait,
 		clients: make(map[string]Broker), topics: make(map[string]*reading),
 		status: status{addr: addr, state: waiting, runtime: &brokers.Runtime{}, slaves: []api.SlaveStatus{}},
 	}
@@ -180,17 +183,20 @@ func (m *master) round(ctx context.Context) {
 			runtime = m.askRuntime(ctx)
 		}
 		m.askSlaves(ctx, slavesOf(g), runtime)
-	} else if read && masterErr == nil && m.isTPSDue() {
+	} else if read && !m.onSlave && m.isRuntimeDue() {
 		m.askRuntime(ctx)
 	}
 }
 
-// isTPSDue reports whether the master's TPS may have changed since it was read. A request that failed
-// is not repeated early.
-func (m *master) isTPSDue() bool {
+// isRuntimeDue reports whether the master's TPS or refusal may have changed since it was read. A request
+// that failed is not repeated early.
+func (m *master) isRuntimeDue() bool {
 	s := m.report()
 	if s.runtimeErr != nil || time.Since(time.UnixMilli(s.runtimeAt)) < tpsWindow {
 		return false
+	}
+	if s.pressure.refusal != "" {
+		return true
 	}
 	if _, sent := s.runtime.Table["putTps"]; sent && s.runtime.Number(0, "putTps") != 0 {
 		return true // also if it is blank, as just after the broker's start
@@ -265,5 +271,8 @@ func (m *master) askRuntime(ctx context.Context) *brokers.Runtime {
 			s.runtime, s.runtimeAt = runtime, time.Now().UnixMilli()
 		}
 	})
+	if err == nil {
+		m.checkPressure(ctx, runtime)
+	}
 	return runtime
 }

@@ -50,6 +50,9 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 			continue
 		}
 		forward, back := r.movement(*p, old, before)
+		if continuous && !p.stale && !before.stale {
+			p.fetchRate = float32(float64(max(0, forward+int64(p.fetched)-int64(before.fetched))) / seconds)
+		}
 		switch {
 		case !continuous || p.stale || before.stale:
 			p.consumed += max(0, forward-back)
@@ -131,7 +134,7 @@ func (m *master) noteJumps(topic string, jumps []jump) {
 }
 
 // checkJumps counts a jump as consumption if the broker has delivered that many more messages than
-// usual, and otherwise as a reset.
+// usual, or if the group's offsets jump in normal operation. Otherwise it is a reset.
 func (m *master) checkJumps(ctx context.Context) error {
 	for range len(m.jumps) {
 		j := m.jumps[0]
@@ -144,11 +147,29 @@ func (m *master) checkJumps(ctx context.Context) error {
 		case time.Since(j.at) < statisticsLag:
 			m.jumps = append(m.jumps, j)
 		default:
-			m.change(j.topic, j.group, func(p *progress) { p.resetAt = uint32(j.at.Unix()) })
+			err = m.judgeUndelivered(ctx, j, delivered)
 		}
 		if !m.mayContinue(err) {
 			return err
 		}
+	}
+	return nil
+}
+
+// judgeUndelivered decides about a jump that the broker's deliveries do not explain. It asks for the
+// group's consumers again, because a group that catches up has often only just connected.
+func (m *master) judgeUndelivered(ctx context.Context, j jump, delivered int64) error {
+	conn, err := m.conn.Connections(ctx, j.group)
+	if err != nil {
+		return err // the jump stays uncounted
+	}
+	// Offsets pass over messages that a filter rejects, and pull consumers commit whenever they like.
+	// Nothing is known about consumers that have left, or that use a proxy.
+	unknownConsumers := len(conn.Clients) == 0 && delivered > 0
+	if conn.Pull || slices.Contains(conn.Filtered, j.topic) || unknownConsumers {
+		m.change(j.topic, j.group, func(p *progress) { p.consumed += j.messages })
+	} else {
+		m.change(j.topic, j.group, func(p *progress) { p.resetAt = uint32(j.at.Unix()) })
 	}
 	return nil
 }

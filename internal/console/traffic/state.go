@@ -12,7 +12,7 @@ const (
 	handful = 10
 	// usual is how many seconds of traffic may wait: consumers commit every 5 s.
 	usual = 10
-	// recentDeath is for how long after its last message a DLQ counts as growing.
+	// recentDeath is for how long after its last message a DLQ needs attention.
 	recentDeath = 10 * time.Minute
 )
 
@@ -90,7 +90,7 @@ func (g *group) isOffline() bool {
 // awaitsConsumers reports whether an idle group may lack consumers only because a broker has restarted.
 func (g *group) awaitsConsumers() bool { return g.mayReconnect && g.Lag == 0 && orZero(g.out) == 0 }
 
-// hasNewDeadLetters reports whether the group's DLQ grows.
+// hasNewDeadLetters reports whether a message has recently gone to the group's DLQ.
 func (g *group) hasNewDeadLetters() bool {
 	return g.deaths > 0 || g.DeadLetters > 0 && time.Since(time.Unix(int64(g.lastDeath), 0)) < recentDeath
 }
@@ -128,7 +128,7 @@ func (g *group) attention() (code, reason string) {
 		return "offset-ahead", fmt.Sprintf(
 			"the consumer offset is ahead of the broker offset in %d of its queues, so messages may be skipped", g.queuesAhead)
 	case g.State == "failing" && g.isFailing():
-		reason = fmt.Sprintf("consumption fails: %d dead letters", g.DeadLetters)
+		reason = "consumption fails: " + deadLetters(g.DeadLetters)
 		if g.retries > 0 {
 			reason += fmt.Sprintf(", %.1f retries/s", g.retries)
 		}
@@ -147,9 +147,16 @@ func (g *group) attention() (code, reason string) {
 	case g.State == "offline" && g.Lag > 0:
 		return g.State, "messages wait and no consumer is online"
 	case g.hasNewDeadLetters():
-		return "dead-letters", fmt.Sprintf("the DLQ grows: %d dead letters", g.DeadLetters)
+		return "dead-letters", "a message went to the DLQ in the last ten minutes; it holds " + deadLetters(g.DeadLetters)
 	case g.State != "broadcasting" && len(g.withheldBy) > 0:
 		return "incomplete", "no current figures from " + strings.Join(g.withheldBy, ", ")
 	}
 	return "", ""
+}
+
+func deadLetters(n int64) string {
+	if n == 1 {
+		return "1 dead letter"
+	}
+	return fmt.Sprintf("%d dead letters", n)
 }

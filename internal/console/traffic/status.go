@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -53,6 +54,7 @@ type status struct {
 	runtime    *brokers.Runtime // empty before the first response
 	runtimeAt  int64
 	runtimeErr error
+	pressure   pressure
 	slaves     []api.SlaveStatus
 }
 
@@ -141,6 +143,18 @@ func (s status) readsMaster() bool { return !s.failed && !s.onSlave }
 // runtimeStale reports whether runtime has values that may no longer be true.
 func (s status) runtimeStale() bool {
 	return s.runtimeAt != 0 && (!s.readsMaster() || s.runtimeErr != nil)
+}
+
+// shown returns the state and the error for the API. They also cover a master whose offsets can be read,
+// but not its runtime information.
+func (s status) shown() (state string, err error) {
+	switch {
+	case s.runtimeErr == nil || !s.readsMaster() || s.state == waiting:
+		return s.state, cmp.Or(s.err, s.runtimeErr)
+	case brokers.Denied(s.runtimeErr):
+		return denied, s.runtimeErr
+	}
+	return busy, s.runtimeErr
 }
 
 // source returns where figures come from while the master cannot be read.

@@ -91,7 +91,7 @@ func (r *reading) idleLag(p progress, atLeast time.Duration) (lag int64) {
 
 // stuckQueues returns the queues of a topic in which a group is stuck.
 func (t *sum) stuckQueues(c *consumption) (queues []brokers.Queue) {
-	if c.idleLag <= handful {
+	if c.idleLag <= handful || c.awaitsCheckpoint(t.in) {
 		return nil
 	}
 	limit := surelyStuckAfter

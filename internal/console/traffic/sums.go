@@ -80,6 +80,10 @@ type consumption struct {
 	// Without stale parts.
 	freshLag, idleLag int64
 	out               float64
+	fetched           int64
+	fetchRate         float64
+
+	checkpoints bool // see commitsLater
 }
 
 // sums calls f for each topic that brokers are asked about, sorted by name. f must not keep the
@@ -230,6 +234,8 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 			c.freshLag += p.lag
 			c.idleLag += b.idleLag(p, stuckAfter)
 			c.out += p.out
+			c.fetched += int64(p.fetched)
+			c.fetchRate += float64(p.fetchRate)
 			continue
 		}
 		c.stale = true
@@ -237,6 +243,7 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 			c.issues.add(s.topicIssue(b.broker, fromLastRead, &reading{at: s.masterReadAt}))
 		}
 	}
+	c.checkpoints = c.commitsLater(v.consumers[c.group].conn)
 }
 
 // progressOf returns how far a group that consumes the topic is on this broker. If a master has no

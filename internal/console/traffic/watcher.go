@@ -23,6 +23,7 @@ type Broker interface {
 	Connections(ctx context.Context, group string) (*brokers.Connections, error)
 	HeldQueues(ctx context.Context, topic, group, clientID string) ([]brokers.Queue, error)
 	Delivered(ctx context.Context, topic, group string) (int64, error)
+	SendWaitLimit(ctx context.Context) (time.Duration, error)
 	Close()
 }
 

@@ -1,0 +1,55 @@
+package consolehttp
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+)
+
+func stuckGroup() *api.ConsumerGroupDetail {
+	return &api.ConsumerGroupDetail{
+		ConsumerGroup: api.ConsumerGroup{
+			Group: "g", State: "stuck", Attention: "stuck", Reason: "messages wait", Lag: 140, Retrying: 2,
+			DeadLetters: 1, LastDeadLetterAt: api.TimeOf(time.Now().Add(-4 * time.Minute)),
+		},
+		Topics: []api.ConsumedTopic{{
+			Topic: "T", Lag: 140, Queues: []api.ConsumedQueue{{BrokerName: "a", QueueID: 3, End: 145, Lag: 140, Stuck: true}},
+		}},
+		Consumers: []api.Consumer{{ClientID: "10.0.0.1@1#2"}, {ClientID: "10.0.0.2@b"}},
+	}
+}
+
+func TestGroupHasFilledInCommands(t *testing.T) {
+	const skipOne = "resetOffsetByTime -n 'n1:9876;n2:9876' -g g -t T -s now -b a:10911 -q 3 -o 6\n"
+	for version, canSkip := range map[string]bool{"": false, "4.9.7": false, "5.1.4": false, "5.2.0": true, "5.10.0": true} {
+		brokers := []api.BrokerTraffic{{BrokerName: "a", BrokerAddr: "a:10911", Version: version}}
+		text := string(queueTable(stuckGroup(), brokers, "n1:9876;n2:9876").Bytes())
+		if strings.Contains(text, skipOne) != canSkip {
+			t.Errorf("version %q:\n%s", version, text)
+		}
+		for _, want := range []string{
+			"-t T -b a -i 3 -o 5\n", "loses 140 messages", "-g g -i '10.0.0.1@1#2'\n", "-g g -i 10.0.0.2@b\n",
+			"2 retries due now, 1 dead letter; last dead letter 4m",
+		} {
+			if !strings.Contains(text, want) {
+				t.Errorf("want %q in:\n%s", want, text)
+			}
+		}
+	}
+}
+
+func TestRefusingBrokerComesBeforeItsGroups(t *testing.T) {
+	g := stuckGroup()
+	brokers := []api.BrokerTraffic{{BrokerName: "a", Refusal: "overloaded"}, {BrokerName: "other", Refusal: "disk-full"}}
+	list, detail := string(groupTable([]api.ConsumerGroup{g.ConsumerGroup}, brokers).Bytes()), string(queueTable(g, brokers, "n").Bytes())
+	for _, text := range []string{list, detail} {
+		if before, _, _ := strings.Cut(text, "needs attention"); !strings.Contains(before, "a is overloaded") {
+			t.Errorf("got:\n%s", text)
+		}
+	}
+	if strings.Contains(detail, "other") {
+		t.Errorf("a broker without queues of the group is named:\n%s", detail)
+	}
+}
