@@ -184,15 +184,35 @@ test('a console during an incident', async (t) => {
     await shows('.code', 'queryMsgByOffset -n 10.0.0.9:9876 -t Orders -b broker-b -i 0 -o 0');
     await shows('.problem.warn', /never consume the messages that wait in Orders.*Messages lost: 900,/);
     await shows('.code', 'resetOffsetByTime -n 10.0.0.9:9876 -g coupons -t Orders -s now');
+    await shows('.code', 'consumerStatus -n 10.0.0.9:9876 -g coupons -i 10.0.0.31@1');
+    assert.equal(await page.getByText('Skip only that message').count(), 0, 'the version of the broker is unknown');
+  });
+
+  await t.test('a broker of 5.2 or later can skip one message, and its refusal comes first', async () => {
+    const broker = { ...masters[0], brokerName: 'broker-b', version: '5.5.0', refusal: 'overloaded' };
+    const unread = { brokerName: 'broker-a', state: 'busy', error: 'request 28 timed out', slaves: [] };
+    await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items: [unread, broker] } }));
+    await page.reload();
+    await shows('.code', '-g coupons -t Orders -s now -b 10.0.0.1:10911 -q 0 -o 1');
+    for (const hash of ['#/groups/coupons', '#/groups', '#/brokers/broker-b']) {
+      await browser.show(server, hash);
+      await shows('.problem.bad', 'broker-b is overloaded');
+    }
+    await browser.show(server, '#/brokers/broker-a');
+    await shows('.problem', /disks are not being watched.*request 28 timed out/);
+    await browser.show(server, '#/');
+    await shows('main', /Not reporting TPS and disk usage: broker-a.*request 28 timed out/);
+    await page.unroute('**/api/v1/traffic/brokers');
   });
 
   await t.test('groups that lose messages say how', async () => {
     const losses = [
       { attention: 'subscriptions-differ', note: 'subscriptions differ', says: 'have different subscriptions' },
       { attention: 'offset-ahead', note: 'offset ahead', says: 'New messages may be skipped' },
-      { attention: 'dead-letters', note: 'DLQ is growing', says: 'The DLQ is growing' },
+      { attention: 'dead-letters', note: 'Last dead letter 4 min ago', says: 'Last dead letter 4 min ago' },
     ];
-    const items = losses.map(({ attention }) => ({ ...healthy, group: attention, state: 'failing', attention }));
+    const failing = { ...healthy, state: 'failing', lastDeadLetterAt: ago(240) };
+    const items = losses.map(({ attention }) => ({ ...failing, group: attention, attention }));
     const isList = (url) => url.pathname + url.search === '/api/v1/groups?limit=10000';
     await page.route(isList, (route) => route.fulfill({ json: { total: items.length, items } }));
     await browser.show(server, '#/groups?state=look');

@@ -121,3 +121,9 @@ export function totalTps(brokers) {
   };
   return { produce: sum('inPerSecond'), consume: sum('outPerSecond'), counted: current.length };
 }
+
+/**
+ * Whether a master's offsets can be read, but not its disk usage and TPS.
+ * @param {{issue?: BrokerIssue, error?: string, stale?: boolean, readAt?: string}} broker
+ */
+export const lacksStatistics = ({ issue, error, stale, readAt }) => !issue && Boolean(error) && (stale || !readAt);

@@ -3,17 +3,18 @@ import { html } from '../vendor/preact.js';
 import { gap, t } from '../lib/i18n.js';
 import { serverNow } from '../lib/clock.js';
 import { about, bytes, percent, rate } from '../lib/format.js';
-import { isCurrent, isOutdated, localTime } from '../lib/figures.js';
+import { isCurrent, isOutdated, lacksStatistics, localTime } from '../lib/figures.js';
 import { Icon, When } from './atoms.js';
 import { BrokerIssues, useFigures } from './figures.js';
+import { Refusals } from './refusals.js';
 import { Got } from './states.js';
 
-const refusesAfter = 200; // milliseconds that a message waits until a broker refuses the next
 const outOfSync = 256 << 20; // bytes after which a master itself no longer counts on a slave
 
 const states = {
   waiting: ['info', () => t('Querying the broker.')],
   busy: ['warn', () => t('The broker is slow or busy and is polled less often.')],
+  statistics: ['warn', () => t('Its statistics cannot be read, so its disks are not being watched.')],
   denied: ['warn', () => t('The broker requires a valid access key.')],
   unreachable: ['warn', () => t('The broker is not reachable from here. Clients may still reach it.')],
 };
@@ -31,17 +32,18 @@ export default function Health({ broker }) {
     const b = r.items.find((x) => x.brokerName === broker);
     if (!b) return null;
     const fact = (label, value) => value && html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
-    const state = !b.issue && states[b.state];
+    const state = !b.issue && states[lacksStatistics(b) ? 'statistics' : b.state];
     const current = isCurrent(b);
     return html`<section class="stack tight" aria-label=${t('Disk and traffic')}>
+      <${Refusals} brokers=${[b]} />
       ${b.issue && html`<${BrokerIssues} issues=${[b.issue]} />`}
       ${!current && b.readAt && html`<${Line} level="warn">${t('Disk usage and TPS of the master were last read at {time}.', { time: localTime(b.readAt) })}<//>`}
       ${state && html`<${Line} level=${state[0]}>${state[1]()}${b.error && html`${gap()}<span class="mono small">${b.error}</span>`}<//>`}
-      ${current && b.sendWaitMillis >= refusesAfter && html`<${Line} level="bad">${t('Send requests are queued for {time} ms. From 200 ms, the broker starts rejecting them.', { time: b.sendWaitMillis })}<//>`}
       ${b.slaves.map((s) => html`<${Slave} key=${s.brokerAddr} s=${s} />`)}
       ${[b, ...b.slaves].some((member) => member.readAt) && html`<dl class="facts card body">${fact(t('Disk used'), disk(b))}${fact(t('Version'), b.version)}
         ${fact(t('Produce TPS'), current ? rate(b.inPerSecond) : '–')}${fact(t('Consume TPS'), current ? rate(b.outPerSecond) : '–')}
         ${fact(t('Write latency'), b.writeMillis !== undefined && t('99% within {n} ms', { n: b.writeMillis }))}
+        ${fact(t('Wait in the send queue'), current && b.sendWaitMillis > 0 && t('{n} ms', { n: b.sendWaitMillis }))}
         ${fact(t('Oldest message'), b.oldestMessageAt && t('{time} old', { time: about(serverNow() - Date.parse(b.oldestMessageAt)) }))}
         ${fact(t('Started'), b.startedAt && html`<${When} at=${b.startedAt} />`)}
         ${b.slaves.map((s) => fact(t('Slave {id}: replication lag', { id: s.brokerId }), s.behindBytes !== undefined && bytes(s.behindBytes)))}

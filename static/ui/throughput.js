@@ -1,9 +1,20 @@
 // The console's totals on the overview: TPS, responding masters and consumer groups.
-import { rateText, sumText, totalTps, UNKNOWN } from '../lib/figures.js';
+import { lacksStatistics, rateText, shortList, sumText, totalTps, UNKNOWN } from '../lib/figures.js';
 import { t } from '../lib/i18n.js';
 import { html } from '../vendor/preact.js';
-import { Go } from './atoms.js';
+import { Go, Icon } from './atoms.js';
 import { useFigures } from './figures.js';
+
+/** @param {{masters: {brokerName: string, error?: string}[]}} props */
+function UnreadStatistics({ masters }) {
+  const unread = masters.filter(lacksStatistics);
+  if (unread.length === 0) return null;
+  const brokers = shortList(unread.map(({ brokerName }) => brokerName));
+  return html`<p class="small muted">
+    <${Icon} name="info" /> ${t('Not reporting TPS and disk usage: {names}.', { names: brokers })}
+    ${' '}<span class="mono">${unread[0].error}</span>
+  </p>`;
+}
 
 export default function Throughput() {
   const brokers = useFigures('traffic/brokers');
@@ -23,5 +34,6 @@ export default function Throughput() {
       <dt><${Go} to=${['groups']} query=${{ state: 'look' }}>${t('Groups needing attention')}<//></dt>
       <dd>${attention}</dd>
     </div>
-  </dl>`;
+  </dl>
+  <${UnreadStatistics} masters=${masters ?? []} />`;
 }

@@ -5,14 +5,15 @@ import { gap, number, t } from '../lib/i18n.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { path as at } from '../lib/api.js';
 import { about, visible } from '../lib/format.js';
-import { attentionReason } from '../lib/attention.js';
+import { attentionReason, lastDeadLetter } from '../lib/attention.js';
 import { caveat, isIncomplete, lagText, localTime, rateText, sumText } from '../lib/figures.js';
 import { Badge, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
-import { Blank, Got, Loading } from '../ui/states.js';
+import { Blank, Got, Loading, usePolled } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
 import { GroupCommands } from '../ui/groupcommands.js';
 import { LagCurve } from '../ui/lagcurve.js';
+import { Refusals } from '../ui/refusals.js';
 
 /** The level of the sentence, the sentence, and what it means. */
 function verdict(g) {
@@ -23,7 +24,7 @@ function verdict(g) {
   const loss = {
     'subscriptions-differ': ['bad', t('The clients have different subscriptions.'), t('Messages are skipped without being consumed. Give all clients the same topics and tags, or use separate groups.')],
     'offset-ahead': ['bad', t('A consumer offset is ahead of the broker offset.'), t('New messages may be skipped. This happens when a topic is recreated or a broker loses messages.')],
-    'dead-letters': ['warn', t('The DLQ is growing.'), t('Dead letters are not delivered again.'), t('Check the logs of the consumers.')],
+    'dead-letters': ['warn', reason, t('Dead letters are not delivered again.'), t('Check the logs of the consumers.'), t('This warning ends ten minutes after the last dead letter.')],
   }[g.attention];
   return loss ?? {
     fine: ['ok', t('The group is healthy.')],
@@ -43,6 +44,7 @@ const icons = { ok: 'check', warn: 'warn', bad: 'warn', '': 'info' };
 export default function GroupPage({ path }) {
   const name = path[1];
   const got = useFigures(at('groups', name));
+  const masters = usePolled('traffic/brokers').data?.items ?? [];
   const head = html`<${Head} crumb=${html`<a href=${href(['groups'])}>${t('Consumer groups')}</a>`} title=${visible(name)}><${Copy} text=${name} label=${t('Copy the name')} /><//>`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
   if (got.error?.code === 'group-not-found') {
@@ -52,12 +54,15 @@ export default function GroupPage({ path }) {
   return html`${head}<${Got} from=${got}>${(g) => {
     const [level, says, ...notes] = verdict(g);
     if (g.offsetsResetAt) notes.push(t('Consumer offsets were reset or jumped at {time}.', { time: localTime(g.offsetsResetAt) }));
-    return html`<p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
+    const used = new Set(g.topics.flatMap((x) => x.queues.map((q) => q.brokerName)));
+    const brokers = masters.filter((b) => used.has(b.brokerName));
+    return html`<${Refusals} brokers=${brokers} advice=${t('Check the broker before its consumers.')} />
+      <p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
       <${BrokerIssues} issues=${g.brokerIssues} />
       ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('Incomplete data:')}${gap()}${caveat(g)}</span></p>`}
       <${Totals} g=${g} />
       <div class="duo"><div class="stack">${g.state !== 'broadcasting' && html`<${LagCurve} samples=${g.lagHistory} />`}<${Topics} g=${g} /></div>
-        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${GroupCommands} group=${g} /></div></div>
+        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${GroupCommands} group=${g} brokers=${brokers} /></div></div>
       <${Queues} g=${g} />`;
   }}<//>`;
 }
@@ -67,17 +72,17 @@ function Totals({ g }) {
     [t('Lag'), lagText(g)],
     [t('Produce TPS'), rateText(g.inPerSecond, g)],
     [t('Consume TPS'), rateText(g.outPerSecond, g)],
-    [t('Retrying'), sumText(g.retrying, g)],
-    [t('DLQ'), sumText(g.deadLetters, g)],
+    [t('Retries due'), sumText(g.retrying, g), t('Without those that still wait for their delay')],
+    [t('DLQ'), sumText(g.deadLetters, g), lastDeadLetter(g)],
   ];
-  return html`<dl class="totals card">${totals.map(([label, value]) => html`<div key=${label}><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`;
+  return html`<dl class="totals card">${totals.map(([label, value, note]) => html`<div key=${label}><dt>${label}</dt><dd>${value}</dd>${note && html`<dd class="note">${note}</dd>`}</div>`)}</dl>`;
 }
 
 const stuckBadge = () => html`<${Badge} level="bad" icon="pause">${t('stuck')}<//>`;
 
 const topicName = (x) => html`<${Go} to=${['topics', x.topic]}><${Name} of=${x.topic} /><//>`;
 // A group in pop mode has one retry topic for each of its topics.
-const retryName = (x) => html`<span class="two">${t('Pending retries')}<small><${Name} of=${x.topic} /></small></span>`;
+const retryName = (x) => html`<span class="two">${t('Retries due')}<small><${Name} of=${x.topic} /></small></span>`;
 
 function Topics({ g }) {
   return html`<section class="card scroll" tabindex="0" role="region" aria-label=${t('Topics')}><table class="t"><thead><tr><th scope="col">${t('Topic')}</th><th scope="col" class="num">${t('Lag')}</th><th scope="col" class="num">${t('Delay')}</th><th scope="col" class="num spare">${t('Produce TPS')}</th><th scope="col" class="num spare">${t('Consume TPS')}</th></tr></thead>

@@ -12,6 +12,7 @@ import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
 import { Filter } from '../ui/filters.js';
+import { Refusals } from '../ui/refusals.js';
 
 // Level and picture of each state, the worst first. Those from catching-up on need no action.
 const looks = {
@@ -44,7 +45,7 @@ const columns = () => [
   { id: 'delay', label: t('Delay'), width: '5rem', num: true, value: (g) => g.delayMillis ?? 0, cell: delayOf },
   { id: 'in', label: t('Produce TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.inPerSecond ?? -1, cell: (g) => rateText(g.inPerSecond, g) },
   { id: 'out', label: t('Consume TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.outPerSecond ?? -1, cell: (g) => rateText(g.outPerSecond, g) },
-  { id: 'retry', label: t('Retrying'), width: '5.5rem', room: 2, num: true, value: (g) => g.retrying, cell: (g) => sumText(g.retrying, g) },
+  { id: 'retry', label: t('Retries due'), width: '7rem', room: 2, num: true, value: (g) => g.retrying, cell: (g) => sumText(g.retrying, g) },
   { id: 'dead', label: t('DLQ'), width: '5.5rem', room: 1, num: true, value: (g) => g.deadLetters, cell: (g) => sumText(g.deadLetters, g) },
   { id: 'online', label: t('Clients'), width: '4.75rem', room: 2, num: true, value: (g) => g.clients ?? -1, cell: (g) => g.clients ?? '–' },
 ];
@@ -61,7 +62,7 @@ function Nobody() {
   const got = usePolled('traffic/brokers');
   return html`<${Got} from=${got}>${({ items }) => {
     if (items.length === 0) return html`<${NoBrokers} />`;
-    const mute = items.filter((b) => b.state !== 'ok');
+    const mute = items.filter((b) => b.state !== 'ok' && (b.issue || b.state !== 'busy'));
     if (mute.length === 0) return html`<${Blank} icon="groups" title=${t('No group has consumed anything yet')} text=${t('A consumer group appears here once it has consumed its first messages.')} />`;
     return html`<${Blank} icon="brokers" title=${t('Brokers that have not responded: {n} of {all}', { n: mute.length, all: items.length })}>
       <ul>${mute.slice(0, 10).map((b) => html`<li key=${b.brokerName}><${Go} to=${['brokers', b.brokerName]}><${Name} of=${b.brokerName} /><//> ${b.error}</li>`)}</ul><//>`;
@@ -71,6 +72,7 @@ function Nobody() {
 export default function Groups() {
   const { q = '', state = '', sort = 'state' } = route.value.query;
   const got = useFigures('groups?limit=10000');
+  const masters = usePolled('traffic/brokers').data?.items;
   const all = got.data?.items ?? [];
   const look = useMemo(() => all.filter(needsLook), [got.data]);
   const rows = useMemo(() => {
@@ -81,7 +83,8 @@ export default function Groups() {
   const now = columns();
   const head = html`<${Head} title=${t('Consumer groups')} text=${t('Lag by consumer group. Brokers are queried while this page is open.')} />`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
-  return html`${head}<${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
+  return html`${head}<${Refusals} brokers=${masters} advice=${t('Check the broker before its consumers.')} />
+    <${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
     : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name, or re:pattern')} onInput=${(v) => setQuery({ q: v })} />
         <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'), all.length)}${chip('look', t('Needs attention'), look.length)}</div></div>
       ${rows.length === 0 ? html`<div class="card">${q || look.length > 0 ? html`<${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', state: '' })} />` : html`<${Blank} icon="check" title=${t('No group needs attention.')} />`}</div>`
