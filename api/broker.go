@@ -136,6 +136,9 @@ type Registered struct {
 	Member
 	// NextHeartbeatMillis is when to send the next heartbeat.
 	NextHeartbeatMillis int64 `json:"nextHeartbeatMillis" example:"20000"`
+	// Warnings describe what was accepted but may be a mistake. The code topic-in-other-cluster means that
+	// RocketMQ brokers of another cluster serve one of the broker's topics too.
+	Warnings []Note `json:"warnings,omitzero"`
 
 	// Deprecated: Topics counts the effects of the registration on the broker's topics.
 	Topics TopicCounts `json:"topics"`
@@ -145,8 +148,6 @@ type Registered struct {
 	MasterHAServerAddr string `json:"masterHaServerAddr,omitempty"`
 	// Deprecated: OrderTopicConfig is the order configuration of all topics, with returnOrderTopicConfigToBroker.
 	OrderTopicConfig map[string]string `json:"orderTopicConfig,omitempty"`
-	// Deprecated: Warnings describe what was accepted but may be a mistake.
-	Warnings []Note `json:"warnings,omitzero"`
 }
 
 // Pulse is the response to a heartbeat.
@@ -169,6 +170,9 @@ type BrokerSet struct {
 	HasMaster          bool    `json:"hasMaster"`
 	TopicCount         int     `json:"topicCount" example:"214"`
 	WritePerm          string  `json:"writePerm" enums:"granted,wiped" example:"granted"`
+	// ReadOnly is whether the broker itself has registered all its topics as read-only, as with
+	// brokerPermission=4. It then refuses messages although WritePerm is granted.
+	ReadOnly bool `json:"readOnly,omitempty"`
 	// Members are sorted by id.
 	Members  []Member `json:"members"`
 	Revision string   `json:"revision" example:"k7f2mq3a.1790"`
@@ -202,6 +206,9 @@ type WritePermChanged struct {
 	TopicCount int    `json:"topicCount" example:"1121"`
 	DryRun     bool   `json:"dryRun,omitempty"`
 	Revision   string `json:"revision" example:"k7f2mq3a.1842"`
+	// ReadOnly is whether the broker itself has registered all its topics as read-only, as with
+	// brokerPermission=4. It then refuses messages although WritePerm is granted.
+	ReadOnly bool `json:"readOnly,omitempty"`
 
 	// Deprecated: Lasts says how long a wipe lasts.
 	Lasts string `json:"lasts,omitempty" example:"until-next-changed-registration"`

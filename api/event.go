@@ -72,7 +72,8 @@ type Change struct {
 	// again.
 	Undo string `json:"undo,omitempty" example:"fingerpost kv put ORDER_TOPIC_CONFIG PayDone 'broker-a:4'"`
 	// Code and Detail describe a rejection, a conflict, or the differences from a peer. A member that
-	// probes have changed has the code suspended, resumed, unreachable or reachable.
+	// probes have changed has the code suspended, resumed, unreachable or reachable. A write
+	// permission that is restored may have the code broker-restarted, broker-returned or broker-read-only.
 	Code   string `json:"code,omitempty" example:"stale-state-version"`
 	Detail string `json:"detail,omitempty"`
 }

@@ -105,7 +105,7 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 		out.Items = append(out.Items, sets[n])
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
-		tb := h.notePartialWipes(c, memberTable(out.Items...), out.Items...)
+		tb := h.notePartialWipes(c, memberTable(c, out.Items...), out.Items...)
 		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
@@ -135,15 +135,18 @@ func addGone(sets map[string]api.BrokerSet, m api.Member) {
 }
 
 // memberTable returns a table with one line per broker.
-func memberTable(sets ...api.BrokerSet) *texttable.Table {
+func memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable.Table {
 	tb := texttable.New("BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION")
 	for _, s := range sets {
 		for _, m := range s.Members {
 			tb.Row(m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, stateText(m),
-				expiresIn(m), m.TopicCount, m.WritePerm, m.Version)
+				expiresIn(m), m.TopicCount, writeText(m.WritePerm, s.ReadOnly), m.Version)
 			if p := m.Probe; p != nil && p.Reason != nil {
 				tb.Note("%s/%d  %s since %s: %s", texttable.Cell(m.BrokerName), m.BrokerID, p.State, p.Since, p.Reason.Text)
 			}
+		}
+		if s.ReadOnly {
+			noteReadOnly(c, tb, s.BrokerName)
 		}
 	}
 	return tb
@@ -174,7 +177,7 @@ func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	set := h.view(c).BrokerSet(g)
-	table := func() *texttable.Table { return h.notePartialWipes(c, memberTable(set), set) }
+	table := func() *texttable.Table { return h.notePartialWipes(c, memberTable(c, set), set) }
 	return httpapi.Reply{Body: set, Version: brokerVersion(c, c.Snap).Digest, Table: table}, nil
 }
 

@@ -177,12 +177,15 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)), "zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
 	out.Notes = c.NoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && mayWrite, "write-perm-wiped",
-		"Its write permission was wiped by {actor} over {source}, until its next changed registration.",
+		"Its write permission was wiped by {actor} over {source}, until it restarts or registers changed topics.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
 	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !mayWrite, "registered-read-only", "The broker registered the topic without write permission.")
 	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
+	if cluster := v.JoinedCluster(g, t); cluster != "" {
+		out.Notes = append(out.Notes, sharedTopicNote(c, g.Name, cluster, t.Name))
+	}
 	out.Notes = append(out.Notes, probeNotes(c, g, isSteered)...)
 	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
 	return out

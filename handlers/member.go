@@ -135,6 +135,7 @@ func (h *Handler) register(c *httpapi.Call, to registry.Conditional, reg registr
 		return httpapi.Reply{}, err
 	}
 	out := api.Registered{Member: h.registeredMember(c, res.Live), NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)}
+	out.Warnings = sharedTopicWarnings(c, h.view(c), reg.Name)
 	rep := httpapi.Reply{Body: out, Source: convert.Applied{Request: requested, Result: res}}
 	if c.DryRun {
 		return rep, nil

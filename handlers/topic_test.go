@@ -218,8 +218,8 @@ func TestZonesAndActingMasters(t *testing.T) {
 		t.Fatal(err)
 	}
 	for q, want := range map[string]string{
-		"":         "bz1:true bz2:true lone:true no-master member-late shut:true registered-read-only slaves:true acting-master",
-		"?zone=z1": "bz1:true bz2:false zone-filtered lone:true no-master zone-without-master member-late shut:false zone-filtered registered-read-only slaves:false zone-filtered",
+		"":         "bz1:true bz2:true lone:true no-master member-late shut:true registered-read-only topic-in-other-cluster slaves:true acting-master",
+		"?zone=z1": "bz1:true bz2:false zone-filtered lone:true no-master zone-without-master member-late shut:false zone-filtered registered-read-only topic-in-other-cluster slaves:false zone-filtered",
 	} {
 		var x api.Explanation
 		e.get("/api/v1/topics/T/route/explain"+q).ok(t, 200).into(t, &x)

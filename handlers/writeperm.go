@@ -12,7 +12,7 @@ import (
 //
 //	@ID	wipeWritePerm
 //	@Summary	Wipe the write permission of a broker
-//	@Description	[205] Routes show its topics as read-only until its next changed registration. The broker itself still accepts messages.
+//	@Description	[205] Routes show its topics as read-only until the broker restarts or registers changed topics. The broker itself still accepts messages.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
@@ -66,12 +66,28 @@ func writePermChanged(c *httpapi.Call, perm string, topics int) httpapi.Reply {
 		BrokerName: c.Param("brokerName"), WritePerm: perm, TopicCount: topics,
 		DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision),
 	}
+	out.ReadOnly = perm == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "WRITE", "TOPICS")
-		tb.Row(out.BrokerName, out.WritePerm, out.TopicCount)
+		tb.Row(out.BrokerName, writeText(out.WritePerm, out.ReadOnly), out.TopicCount)
 		if perm == convert.Wiped {
-			tb.Note("%s", c.Language().Text("until the next changed registration of the broker"))
+			tb.Note("%s", c.Language().Format(convert.WipeLasts()))
+		}
+		if out.ReadOnly {
+			noteReadOnly(c, tb, out.BrokerName)
 		}
 		return tb
 	}}
+}
+
+// writeText returns the column WRITE of a table, in which it matters most that the broker itself is read-only.
+func writeText(perm string, isReadOnly bool) string {
+	if isReadOnly {
+		return "read-only"
+	}
+	return perm
+}
+
+func noteReadOnly(c *httpapi.Call, tb *texttable.Table, broker string) {
+	tb.Note("%s", c.Language().Format(convert.ReadOnlyNote(texttable.Cell(broker))))
 }

@@ -170,7 +170,19 @@ type WritePermChange struct {
 	Op     Op
 	Broker string
 	Topics int
+	// Code says how a wipe ended if that is not obvious from the cause. It is one of the constants below, or "".
+	Code string
 }
+
+// The codes of a [WritePermChange] that ends a wipe.
+const (
+	// WipeEndedByRestart means that the master restarted without leaving the registry.
+	WipeEndedByRestart = "broker-restarted"
+	// WipeEndedByReturn means that the master had left the registry and has registered again.
+	WipeEndedByReturn = "broker-returned"
+	// WipeEndedReadOnly means that the broker itself has registered all its topics as read-only.
+	WipeEndedReadOnly = "broker-read-only"
+)
 
 // KVChange is a changed or removed key.
 type KVChange struct {

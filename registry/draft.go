@@ -176,6 +176,9 @@ func (d *draft) dropGroup(g *Group) {
 			d.dropPart(d.next.topics.getHashed(l.Name, l.h), g.Name)
 		}
 		d.next.tables.del(g.Name, d.owner)
+		if t.wipe != nil {
+			d.rememberWipe(g.Name)
+		}
 	}
 	d.next.groups.del(g.Name, d.owner)
 	d.reportCluster(g.Cluster, OpDeleted, g.Name)

@@ -247,10 +247,7 @@ func (d *draft) register(p *plan, h Holder) Registered {
 			}
 		}
 	}
-	if len(p.changed)+len(p.removed) > 0 {
-		d.endWipe(name)
-	}
-	d.endWipeAfterRestart(p, h)
+	d.endWipeAfterRegistration(p, h)
 	if p.replacesSaved {
 		d.table(name).saved = false
 	}

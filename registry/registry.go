@@ -42,6 +42,7 @@ type Registry struct {
 	history   history
 	counts    Counts
 	refusals  map[uint64]time.Time // time of the last report, by hash
+	leftWiped map[string]bool      // broker sets that left while they were wiped, until their master is back
 	subs      map[*Subscription]struct{}
 	expected  []*expected // see Expect
 	pauses    *pauses
@@ -59,7 +60,8 @@ func New(o Options) *Registry {
 		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
 		holders: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
 		refusals: make(map[uint64]time.Time), layouts: layouts{bySum: make(map[uint64]weak.Pointer[layout])},
-		counts: Counts{Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64)},
+		leftWiped: make(map[string]bool),
+		counts:    Counts{Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64)},
 	}
 	if r.now == nil {
 		r.now = time.Now

@@ -64,12 +64,45 @@ func (l *Live) lastVersion() DataVersion {
 	return l.Version
 }
 
-// endWipeAfterRestart restores the write permissions of a wiped master that has restarted.
-func (d *draft) endWipeAfterRestart(p *plan, h Holder) {
-	name := p.reg.Name
-	if p.own == nil || p.reg.ID != 0 || d.next.Wiped(name) == nil || !p.own.hasRestarted(h, p.reg.Version) {
+// endWipeAfterRegistration ends a wipe if the registration shows a restart of the master or has made all topics
+// writable. It also reports the end of a wipe that left the registry with its broker set.
+func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
+	name, isMaster := p.reg.Name, p.reg.ID == 0
+	isWiped := d.next.Wiped(name) != nil
+	// A registration that is copied from elsewhere does not show whether the wipe has ended there.
+	isFromMaster := isMaster && (h != nil || p.reg.Source == FromREST)
+	switch {
+	case isWiped && isMaster && p.own != nil && p.own.hasRestarted(h, p.reg.Version):
+		d.setPerms(name, registeredPerm)
+		d.endWipe(name, WipeEndedByRestart)
+	case isWiped && len(p.changed)+len(p.removed) > 0:
+		code := ""
+		if isFromMaster && p.own == nil {
+			code = WipeEndedByReturn
+		}
+		d.endWipe(name, code)
+	}
+	if isMaster && d.reg.leftWiped[name] && d.next.BrokerTopicCount(name) > 0 {
+		delete(d.reg.leftWiped, name)
+		d.undo = append(d.undo, func() { d.reg.leftWiped[name] = true })
+		if isFromMaster && !isWiped && !d.next.IsReadOnly(name) {
+			d.reportRestored(name, WipeEndedByReturn)
+		}
+	}
+}
+
+// maxLeftWiped bounds the number of broker sets that are remembered to have left while they were wiped.
+const maxLeftWiped = 10_000
+
+// rememberWipe records that a wiped broker set leaves, so that its return can be reported as the end of the wipe.
+func (d *draft) rememberWipe(broker string) {
+	left := d.reg.leftWiped
+	if left[broker] {
 		return
 	}
-	d.setPerms(name, registeredPerm)
-	d.endWipe(name)
+	if len(left) >= maxLeftWiped {
+		clear(left)
+	}
+	left[broker] = true
+	d.undo = append(d.undo, func() { delete(left, broker) })
 }

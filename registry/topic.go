@@ -160,9 +160,12 @@ func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*List
 		wiped := d.next.Wiped(broker) != nil
 		if len(d.change.Topics) > 0 || wiped && op == OpRestored || !wiped && op == OpWiped && topics > 0 {
 			tab := d.table(broker)
-			if tab.wipe = nil; op == OpWiped {
-				tab.wipe = &Wipe{At: d.reg.now(), Revision: d.revision(), Cause: cause, Topics: topics}
+			if op == OpRestored {
+				tab.wipe = nil
+				d.reportRestored(broker, "")
+				return nil
 			}
+			tab.wipe = &Wipe{At: d.reg.now(), Revision: d.revision(), Cause: cause, Topics: topics}
 			d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: op, Broker: broker, Topics: topics})
 		}
 		return nil
@@ -185,7 +188,7 @@ func (d *draft) setPerms(broker string, perm func(*Listed, int32) int32) (topics
 }
 
 // endWipe removes a broker's wipe after its registrations have restored all write permissions.
-func (d *draft) endWipe(broker string) {
+func (d *draft) endWipe(broker, code string) {
 	if d.next.Wiped(broker) == nil {
 		return
 	}
@@ -196,6 +199,28 @@ func (d *draft) endWipe(broker string) {
 		}
 	}
 	d.table(broker).wipe = nil
+	d.reportRestored(broker, code)
+}
+
+// reportRestored reports the end of a wipe.
+func (d *draft) reportRestored(broker, code string) {
+	if d.next.IsReadOnly(broker) {
+		code = WipeEndedReadOnly
+	}
 	d.change.WritePerms = append(d.change.WritePerms,
-		WritePermChange{Op: OpRestored, Broker: broker, Topics: d.next.tables.get(broker).topics.len()})
+		WritePermChange{Op: OpRestored, Broker: broker, Topics: d.next.BrokerTopicCount(broker), Code: code})
+}
+
+// IsReadOnly reports whether a broker set's master has registered all its topics without write permission, as
+// brokerPermission=4 makes it do. Such a broker refuses messages, whatever the routes say.
+func (s *Snapshot) IsReadOnly(broker string) bool {
+	if g := s.Group(broker); g == nil || !g.HasMaster() || s.BrokerTopicCount(broker) == 0 {
+		return false
+	}
+	for l := range s.table(broker).topics.all() {
+		if l.Config.Perm&PermWrite != 0 {
+			return false
+		}
+	}
+	return true
 }

@@ -13,7 +13,7 @@ func TestAllServers(t *testing.T) {
 	d.expect(t, "kv delete n k --all-servers --dry-run", 0, `nothing was changed`)
 	d.expect(t, "kv delete n k --all-servers -o json", 0, `"status": ?200`)
 	d.expect(t, "kv delete n k --all-servers", 3, `does not exist`)
-	d.expect(t, "brokers wipe broker-a --all-servers", 1, `(?s)broker-not-found.*until the next changed registration.*failed on `+addr)
+	d.expect(t, "brokers wipe broker-a --all-servers", 1, `(?s)broker-not-found.*until the broker restarts.*failed on `+addr)
 
 	peer.end(t)
 	d.expect(t, "brokers restore broker-a --all-servers", 1, `(?s)peer-unreachable.*failed on `+addr)

@@ -27,6 +27,8 @@ type peerResponse struct {
 	TopicCount *int     `json:"topicCount"`
 	DeleteWith []string `json:"deleteWith"`
 	WritePerm  string   `json:"writePerm"`
+	BrokerName string   `json:"brokerName"`
+	ReadOnly   bool     `json:"readOnly"`
 }
 
 func (c *PeerChange) send(e *Env, method string, query url.Values, body any, path ...string) error {
@@ -81,7 +83,10 @@ func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
 		tb.Row(name, problem.Code, x.TopicCount, problem.Detail)
 	}
 	if r.WritePerm == convert.Wiped {
-		tb.Note("%s", l.Text("until the next changed registration of the broker"))
+		tb.Note("%s", l.Format(convert.WipeLasts()))
+	}
+	if r.ReadOnly {
+		tb.Note("%s", l.Format(convert.ReadOnlyNote(texttable.Cell(r.BrokerName))))
 	}
 	for _, command := range r.DeleteWith {
 		tb.Note("%s", l.Text("to delete it on the brokers too: {command}", "command", command))

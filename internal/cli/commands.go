@@ -122,8 +122,8 @@ func (c *Clusters) Run(e *Env) error {
 
 // Brokers is `fingerpost brokers`.
 type Brokers struct {
-	List    ListBrokers   `cmd:"" default:"withargs" help:"List brokers (default)."`
-	Wipe    WipeBroker    `cmd:"" help:"Wipe the write permission of a broker's topics, so that producers stop using the broker."`
+	List    ListBrokers   `cmd:"" default:"withargs" help:"List brokers (default). TOPICS includes system, retry and DLQ topics."`
+	Wipe    WipeBroker    `cmd:"" help:"Wipe the write permission of a broker's topics, so that producers stop using the broker. A restart of the broker ends the wipe."`
 	Restore RestoreBroker `cmd:"" help:"Restore the write permission of a broker's topics."`
 	Forget  ForgetBroker  `cmd:"" help:"Forget an offline broker that has been decommissioned, or the topics that a broker came back without."`
 }

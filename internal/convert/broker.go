@@ -127,6 +127,7 @@ func (v *View) BrokerSet(g *registry.Group) api.BrokerSet {
 		Members:  make([]api.Member, 0, len(g.Members)),
 		Revision: v.Revision(g.Revision),
 	}
+	out.ReadOnly = out.WritePerm == Granted && v.IsReadOnly(g.Name)
 	if g.HasZone {
 		out.ZoneName = &g.Zone
 	}
@@ -142,6 +143,17 @@ func (v *View) WritePermCause(w *registry.Wipe) *api.WritePermCause {
 		At: api.TimeOf(w.At), Face: w.Cause.Face, Actor: w.Cause.Actor,
 		TopicCount: w.Topics, Revision: v.Revision(w.Revision),
 	}
+}
+
+// WipeLasts says how long a wipe lasts, below a table.
+func WipeLasts() api.Sentence {
+	return lang.Say("Writes stay stopped until the broker restarts or registers changed topics. To stop them for longer, set brokerPermission=4 on the broker.")
+}
+
+// ReadOnlyNote says that a broker refuses messages although its write permission is granted, below a table.
+func ReadOnlyNote(broker string) api.Sentence {
+	return lang.Say("{broker} itself is read-only: it has registered all its topics without write permission. Check brokerPermission on the broker; 6 allows writes.",
+		"broker", broker)
 }
 
 // Applied is a registration as it was requested, with what it did.

@@ -96,7 +96,7 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 			part(api.KindMember, true, func() api.Change { return v.memberChange(x) })
 		}
 		for _, x := range c.WritePerms {
-			part(api.KindWritePerm, len(f.Topics) == 0, func() api.Change { return writePermChange(&x) })
+			part(api.KindWritePerm, len(f.Topics) == 0, func() api.Change { return v.writePermChange(&x) })
 		}
 		for _, x := range c.Topics {
 			if !more {
@@ -116,10 +116,25 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 	}
 }
 
-func writePermChange(x *registry.WritePermChange) api.Change {
+// WipeEndReason returns the sentence for the code of a [registry.WritePermChange].
+func WipeEndReason(code string) api.Sentence {
+	switch code {
+	case registry.WipeEndedByRestart:
+		return lang.Say("the broker restarted")
+	case registry.WipeEndedByReturn:
+		return lang.Say("writes were stopped until the broker restarted or went offline")
+	default:
+		return lang.Say("it has registered all its topics as read-only")
+	}
+}
+
+func (v *View) writePermChange(x *registry.WritePermChange) api.Change {
 	out := api.Change{Kind: api.KindWritePerm, Op: x.Op.String(), BrokerName: x.Broker, TopicCount: &x.Topics}
 	if x.Op == registry.OpWiped {
 		out.Undo = command("brokers", "restore", x.Broker)
+	}
+	if x.Code != "" {
+		out.Code, out.Detail = x.Code, v.Language.Format(WipeEndReason(x.Code))
 	}
 	return out
 }

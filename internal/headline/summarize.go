@@ -22,10 +22,8 @@ func Summarize(c *registry.Change) *Summary {
 		t.add(eventOf[api.KindServer][op], "")
 	}
 	t.members()
-	for _, x := range c.WritePerms {
-		if s := t.add(eventOf[api.KindWritePerm][x.Op], x.Broker); s != nil {
-			s.topics = x.Topics
-		}
+	for i := range c.WritePerms {
+		t.writePerm(&c.WritePerms[i])
 	}
 	t.topics()
 	t.tables()
@@ -143,6 +141,28 @@ func (t *summarizer) members() {
 		s.Serious = s.Serious || m.Op == registry.OpRejected || m.Op == registry.OpOwnerChanged || m.Conflict() ||
 			m.Op == registry.OpSuspended || m.Op == registry.OpUnreachable ||
 			m.Op == registry.OpExpired || m.Op == registry.OpDisconnected || m.After == nil && t.c.Cause.Action == ActionMirror
+	}
+}
+
+// writePerm tells of a wipe or its end. An end that nobody asked for is also told beside a more important event.
+func (t *summarizer) writePerm(x *registry.WritePermChange) {
+	e := eventOf[api.KindWritePerm][x.Op]
+	switch x.Code {
+	case registry.WipeEndedByReturn:
+		e = cameWritable
+	case registry.WipeEndedReadOnly:
+		e = brokerReadOnly
+	}
+	var why []api.Sentence
+	if x.Code != "" {
+		why = []api.Sentence{convert.WipeEndReason(x.Code)}
+	}
+	s := t.add(e, x.Broker, why...)
+	switch {
+	case s == nil && (e == writesAllowed || e == cameWritable):
+		t.best.why = append(t.best.why, lang.Say("writes to {broker} are allowed again", "broker", x.Broker))
+	case s != nil && e != cameWritable:
+		s.topics = x.Topics
 	}
 }
 

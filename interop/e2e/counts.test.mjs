@@ -27,7 +27,7 @@ test('counts', async (t) => {
   await t.test('the sidebar counts the rows of the brokers page', async () => {
     await browser.show(server, '#/brokers');
     await shows('.foot-note', '3 rows');
-    await shows('.nav a', /^Brokers\s*3$/);
+    await shows('.nav a', /^Brokers\s*3 in 2 sets$/);
     await shows('.dt tr:has-text("broker-b") .num', /^1$/); // topics, without TBW102
     master.stop();
     await shows('.head', '2 of 3');

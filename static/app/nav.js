@@ -19,9 +19,16 @@ function BrokerCount() {
   const sets = present.value?.clusters.flatMap((cluster) => cluster.sets) ?? [];
   const members = sets.flatMap((set) => set.members);
   const degraded = sets.some((set) => ['suspended', 'no-master', 'gone'].includes(set.state));
-  if (!degraded || members.length === 0) return html`<${Count} n=${members.length} />`;
+  if (members.length === 0) return null;
+  if (!degraded) {
+    const title = t('Masters and slaves are counted separately');
+    const inSets = t(['{all} in {n} set', '{all} in {n} sets'], { all: members.length, n: sets.length });
+    const text = members.length > sets.length ? inSets : number(members.length);
+    return html`<span class="count nowrap" title=${title}>${text}</span>`;
+  }
   const online = members.filter((member) => member.state !== 'gone' && member.state !== 'suspended');
-  return html`<span class="count bad">
+  const title = t('{n} of {all} brokers online.', { n: online.length, all: members.length });
+  return html`<span class="count bad" title=${title}>
     <${Icon} name="warn" size="12" />${number(online.length)}/${number(members.length)}
   </span>`;
 }

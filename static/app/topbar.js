@@ -95,7 +95,10 @@ function DataSource() {
   if (nameServers) return html`<${NameServers} servers=${nameServers} />`;
   if (traffic.value) return null;
   const revision = store.revisionText.value;
-  return html`<span class="rev small faint mono nowrap" title=${t('Revision shown')}>${revision}</span>`;
+  if (!revision) return null;
+  return html`<span class="revision small faint nowrap" title=${t('Revision shown')}>
+    ${t('Revision')} <span class="rev mono">${revision}</span>
+  </span>`;
 }
 
 function PauseButton() {

@@ -9,17 +9,25 @@ const topicsOf = (broker) => useGroups().find((g) => g.name === broker)?.topics 
 /** Stop producers from writing to a broker. */
 export const wipe = (broker) => ({
   title: t('Stop writes to {broker}?', { broker }), action: t('Stop writes'), danger: true, typed: broker,
-  text: t('Topics that become read-only: {n}. Producers notice within about 30 s. This lasts until {broker} registers a changed configuration. The broker keeps running, and consumers are not affected.', { n: topicsOf(broker), broker }),
+  text: t('Topics that become read-only: {n}. Producers notice within about 30 s. Writes are allowed again when {broker} restarts or registers a changed configuration; to prevent that, set brokerPermission=4 on the broker. The broker keeps running, and consumers are not affected.', { n: topicsOf(broker), broker }),
   request: { method: 'DELETE', address: path('brokers', broker, 'write-perm') }, fanout: true,
   done: (r) => t(['Writes to {broker} are stopped: {n} topic', 'Writes to {broker} are stopped: {n} topics'], { broker, n: r.topicCount }),
 });
+
+/**
+ * Says that a broker refuses messages although its writes are not stopped here.
+ * @param {string} broker
+ */
+export const readOnlyText = (broker) =>
+  t('{broker} itself is read-only: it has registered all its topics without write permission. Check brokerPermission on the broker; 6 allows writes.', { broker });
 
 /** Give back what a wipe took. */
 export const restore = (broker) => ({
   title: t('Allow writes to {broker} again?', { broker }), action: t('Allow writes'),
   text: t('Topics that get back the permission last registered by {broker}: {n}. Producers notice within about 30 s.', { n: topicsOf(broker), broker }),
   request: { method: 'PUT', address: path('brokers', broker, 'write-perm') }, fanout: true,
-  done: (r) => t(['Writes to {broker} are allowed again: {n} topic', 'Writes to {broker} are allowed again: {n} topics'], { broker, n: r.topicCount }),
+  done: (r) => (r.readOnly ? readOnlyText(broker)
+    : t(['Writes to {broker} are allowed again: {n} topic', 'Writes to {broker} are allowed again: {n} topics'], { broker, n: r.topicCount })),
 });
 
 /** Take a broker that left off the lists. */

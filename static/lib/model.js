@@ -183,3 +183,21 @@ export function topicCounts(store) {
   for (const [queues, n] of lists) for (const q of queues) out.set(q.brokerName, (out.get(q.brokerName) ?? 0) + n);
   return out;
 }
+
+const PERM_WRITE = 2;
+
+/**
+ * Whether a broker set has topics, and none with write permission.
+ * @param {import('./store.js').Store} store
+ * @param {string} broker
+ */
+export function hasOnlyReadOnlyTopics(store, broker) {
+  let hasTopics = false;
+  for (const topic of store.topics.values()) {
+    const queue = topic.queues.find((q) => q.brokerName === broker);
+    if (!queue) continue;
+    if (queue.perm & PERM_WRITE) return false;
+    hasTopics = true;
+  }
+  return hasTopics;
+}

@@ -5,7 +5,7 @@ import { useGroups } from './live.js';
 import { present } from './overview.js';
 
 const sets = computed(() => {
-  const byName = new Map(useGroups().map((g) => [g.name, { ...g, gone: [] }]));
+  const byName = new Map(useGroups().map((g) => [g.name, { ...g, gone: [], allTopics: g.topics }]));
   for (const { clusterName, sets: all } of present.value?.clusters ?? []) {
     for (const { brokerName, members, topics } of all) {
       const here = byName.get(brokerName);

@@ -15,8 +15,8 @@ import { Again, Blank, Failed, Loading } from './states.js';
 export const kinds = ['member', 'topic', 'writePerm', 'kv', 'config', 'cluster', 'peer', 'server'];
 const page = 100;
 
-/** Reports share their revision with the change before them. */
-const keyOf = (set) => set.revision + '/' + set.time + '/' + (set.changes[0]?.op ?? '');
+/** Reports share their revision with the change before them. Unlike a set's changes, its headline does not depend on filters. */
+const keyOf = (set) => JSON.stringify([set.revision, set.time, set.headline?.what.template, set.headline?.what.values]);
 
 const touches = (set, want) => (!want.kind || set.changes.some((c) => c.kind === want.kind))
   && (!want.topic || set.changes.some((c) => c.topic === want.topic)) && (!want.broker || set.changes.some((c) => c.brokerName === want.broker))

@@ -1,4 +1,4 @@
-// What the page of a broker set says about members that are suspended or cannot be probed.
+// What the page of a broker set says about members that are suspended or not probed.
 import { gap, rich, t } from '../lib/i18n.js';
 import { html } from '../vendor/preact.js';
 import { Icon, When } from './atoms.js';
@@ -11,7 +11,7 @@ import { textOf } from './sentence.js';
  * @property {import('../lib/types.js').Sentence} [reason]
  * @property {string} [detail]
  */
-/** @typedef {{brokerId: number, probe?: Probe}} Member */
+/** @typedef {{brokerId: number, source?: string, probe?: Probe}} Member */
 
 /** @param {{id: number, probe: Probe, reason: string}} props */
 function ProbeWarning({ id, probe, reason }) {
@@ -32,11 +32,18 @@ function ProbeWarning({ id, probe, reason }) {
   </p>`;
 }
 
+/** @param {{id: number}} props */
+function RestNotice({ id }) {
+  const what = t('Member {id} registered over REST and is not probed.', { id: String(id) });
+  const effect = t('It counts as online while its heartbeats arrive, even if nothing listens at its address.');
+  return html`<p class="problem info"><${Icon} name="info" /><span>${what}${gap()}${effect}</span></p>`;
+}
+
 /** @param {{members: Member[]}} props */
 export function ProbeWarnings({ members }) {
-  return members.map(
-    ({ brokerId, probe }) =>
-      probe?.reason &&
-      html`<${ProbeWarning} key=${brokerId} id=${brokerId} probe=${probe} reason=${textOf(probe.reason)} />`,
-  );
+  return members.map(({ brokerId, source, probe }) => {
+    if (source === 'rest') return html`<${RestNotice} key=${brokerId} id=${brokerId} />`;
+    if (!probe?.reason) return null;
+    return html`<${ProbeWarning} key=${brokerId} id=${brokerId} probe=${probe} reason=${textOf(probe.reason)} />`;
+  });
 }

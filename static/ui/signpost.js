@@ -106,6 +106,8 @@ function verdict(of, rows) {
   if (write === 0 && shut.length > 0 && shut.every(({ w }) => w.why === 'read-only')) return ['', t('Its brokers made it read-only.'), note];
   if (write === 0) return ['bad', since ? t('Not writable since {since}.', { since }) : t('Not writable.'), note];
   if (chosen > write) return ['bad', since ? t('Writes to {n} of {all} queues have failed since {since}.', { n: chosen - write, all: chosen, since }) : t('Writes to {n} of {all} queues fail.', { n: chosen - write, all: chosen }), note];
+  const joined = of.brokers.filter((b) => b.writableQueues > 0).flatMap((b) => b.notes).find((x) => x.code === 'topic-in-other-cluster');
+  if (joined) return ['warn', t('Some writes may fail.'), joined.detail];
   if (read === 0) return [rows.every(({ r }) => r.why === 'write-only') ? '' : 'bad', t('Writable, but not readable.')];
   const n = shut.reduce((sum, row) => sum + row.brokers.length, 0);
   if (n > 0) return ['warn', t('Writable and readable.'), t(['{n} of {all} brokers is not writable.', '{n} of {all} brokers are not writable.'], { n, all: of.brokers.length })];

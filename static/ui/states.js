@@ -5,7 +5,7 @@ import { get, Problem } from '../lib/api.js';
 import { beat } from '../lib/clock.js';
 import { gap, language, t } from '../lib/i18n.js';
 import { connected, readOnly } from '../lib/live.js';
-import { Code, Icon } from './atoms.js';
+import { Code, Go, Icon } from './atoms.js';
 
 /** Grey lines, after a moment: what is there at once needs none. */
 export function Loading({ lines = 6 }) {
@@ -30,7 +30,8 @@ export function NoBrokers() {
   if (!data) return null;
   const address = data.addresses.remote ?? data.addresses.local;
   return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('Add this line to the configuration of a broker. The broker appears here within seconds of its start.')}>
-    <${Code} text=${'namesrvAddr=' + address} label=${t('Line for broker.conf')} /><//>`;
+    <${Code} text=${'namesrvAddr=' + address} label=${t('Line for broker.conf')} />
+    <${Go} to=${[]}>${t('Or register a broker over REST: see the first steps')}<//><//>`;
 }
 
 /** Filters that match nothing. */

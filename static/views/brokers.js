@@ -1,6 +1,6 @@
 // All members of all broker sets in one table: who is gone first, then who needs a look.
 import { html, useMemo, useState } from '../vendor/preact.js';
-import { number, t } from '../lib/i18n.js';
+import { gap, number, t } from '../lib/i18n.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { serverNow } from '../lib/clock.js';
 import { forget } from '../lib/actions.js';
@@ -110,6 +110,6 @@ export default function Brokers() {
       : html`<${DataTable} label=${t('Brokers')} columns=${now} card=${card(now)} rows=${rows} rowKey=${memberKey} rowHref=${(m) => href(['brokers', m.brokerName])} total=${all.length}
         sort=${sort} onSort=${(s) => setQuery({ sort: s === 'state' ? '' : s })} view=${[q, cluster, state].join('\n')}
         copy=${(m) => m.brokerAddr} rowClass=${(m) => (m.rank === 0 ? 'away' : store.marks.has(memberKey(m)) ? 'marked' : '')} />`}
-    ${gone > 0 && html`<p class="small muted">${t('Offline brokers stay listed for 24 h.')}</p>`}
+    <p class="small muted">${t('Topic counts leave out system, retry and DLQ topics.')}${gone > 0 && gap() + t('Offline brokers stay listed for 24 h.')}</p>
     ${asked && html`<${Lazy} load=${confirm} ...${asked} onClose=${() => ask(null)} />`}`;
 }

@@ -28,11 +28,12 @@ function Matrix() {
   const got = usePolled('peers');
   return html`<${Head} title=${pageTitle()} text=${readOnly.value ? t('The NameServers that this console reads, compared with what it shows.') : t('The other NameServers, compared with this one.')} /><${Got} from=${got}>${(list) => {
     if (list.items.length === 0) return html`<div class="card"><${Blank} icon="peers" title=${t('No peers are configured')} text=${t('NameServers do not share data: each broker registers with all of them. Configure the addresses of the others to see how they differ from this one.')}><${Code} text="peers=10.0.0.2:9876;10.0.0.3:9876" label=${t('Example')} /><//></div>`;
-    return html`${partialWipes().map((x) => html`<${PartialWipe} key=${x.id} incident=${x} />`)}<div class="card scroll" tabindex="0" role="region" aria-label=${pageTitle()}><table class="t"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Software')}</th>
-      <th scope="col" class="num">${t('Brokers')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col">${t('Differences')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
-      <tbody>${list.items.map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td><${PeerState} of=${p} /></td><td>${software(p)}</td>
-        <td class="num">${known(p, p.brokerCount)}</td><td class="num">${known(p, p.memberCount)}</td><td class="num">${known(p, p.topicCount)}</td><td><${Differs} of=${p} /></td>
-        <td class="num">${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</td></tr>`)}</tbody></table></div>
+    return html`${partialWipes().map((x) => html`<${PartialWipe} key=${x.id} incident=${x} />`)}<div class="card scroll" tabindex="0" role="region" aria-label=${pageTitle()}><table class="t peers"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Differences')}</th><th scope="col">${t('Software')}</th>
+      <th scope="col" class="num">${t('Brokers')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
+      <tbody>${list.items.map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td data-label=${t('State')}><${PeerState} of=${p} /></td>
+        <td data-label=${t('Differences')}><${Differs} of=${p} /></td><td data-label=${t('Software')}>${software(p)}</td>
+        <td class="num" data-label=${t('Brokers')}>${known(p, p.brokerCount)}</td><td class="num" data-label=${t('Members')}>${known(p, p.memberCount)}</td><td class="num" data-label=${t('Topics')}>${known(p, p.topicCount)}</td>
+        <td class="num" data-label=${t('Last compared')}>${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</td></tr>`)}</tbody></table></div>
       <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}</span></p>`;
   }}<//>`;
 }
@@ -73,7 +74,20 @@ function Diff({ peer }) {
       ${r.total === 0 ? html`<div class="card"><${Blank} icon=${r.peer.checkedAt ? 'check' : 'peers'} title=${r.peer.checkedAt ? t('No differences') : t('Not compared yet')} text=${r.peer.checkedAt && r.peer.state !== 'self' ? t('Brokers, topics, routes and keys are identical on both servers.') : ''} /></div>`
         : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${word} /></div>
           ${rows.length === 0 ? html`<div class="card"><${NoMatch} total=${r.total} onClear=${() => setQuery({ q: '', kind: '' })} /></div>`
-            : html`<${DataTable} label=${t('Differences')} columns=${columns} rows=${rows} rowKey=${(d) => d.kind + '\n' + subject(d) + '\n' + d.difference} sort=${sort} total=${r.total} tall onSort=${(s) => setQuery({ sort: s === 'subject' ? '' : s })} view=${[q, kind].join('\n')} copy=${subject} />`}`}`}<//>`;
+            : html`<${DataTable} label=${t('Differences')} columns=${columns} card=${differenceCard} rows=${rows} rowKey=${(d) => d.kind + '\n' + subject(d) + '\n' + d.difference} sort=${sort} total=${r.total} tall onSort=${(s) => setQuery({ sort: s === 'subject' ? '' : s })} view=${[q, kind].join('\n')} copy=${subject} />`}`}`}<//>`;
+}
+
+/**
+ * A difference on a phone, where a row has no room for columns.
+ * @param {{kind: string, difference: string}} d
+ */
+function differenceCard(d) {
+  return html`<div class="diffcard">
+    <span class="cut"><${Subject} d=${d} /></span>
+    <span class="small muted">${word(d.kind)} · ${word(d.difference)}</span>
+    <div><span class="small muted">${t('This server')}</span><div><${Facts} of=${d} side="before" /></div></div>
+    <div><span class="small muted">${t('Peer')}</span><div><${Facts} of=${d} side="after" /></div></div>
+  </div>`;
 }
 
 const subject = (d) => [d.topic, d.brokerName, d.brokerId, d.namespace, d.key].filter((x) => x !== undefined && x !== '').join(' / ') || t('in a namespace that only the peer has');

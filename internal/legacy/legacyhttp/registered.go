@@ -14,7 +14,7 @@ import (
 func (a *API) registered(c *httpapi.Call, out api.Registered, applied convert.Applied) api.Registered {
 	res := &applied.Result
 	out.MasterAddr, out.MasterHAServerAddr = res.MasterAddr, res.MasterHAAddr
-	out.Warnings = a.registrationWarnings(c, &applied.Request, res.Live.Timeout)
+	out.Warnings = append(a.registrationWarnings(c, &applied.Request, res.Live.Timeout), out.Warnings...)
 	out.Topics = api.TopicCounts{
 		Created: res.NewTopics, Changed: res.ChangedTopics, Removed: res.RemovedTopics, Unchanged: res.SameTopics,
 	}

@@ -1,12 +1,22 @@
 // The first steps, shown until the first broker has registered.
 
-import { me } from '../../lib/api.js';
+import { curl, me } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { Copy } from '../../ui/atoms.js';
 import { useGet } from '../../ui/states.js';
 import { html, useState } from '../../vendor/preact.js';
 
-const DOCKER_COMMAND = 'docker run --network host apache/rocketmq:5.5.0 sh mqbroker -n ';
+// Without it, RocketMQ's start script asks for a heap of 8 GB.
+const HEAP = 'JAVA_OPT_EXT="-Xms512m -Xmx512m -Xmn256m"';
+const JAVA_COMMAND = `${HEAP} sh bin/mqbroker -n `;
+const DOCKER_COMMAND = `docker run --network host -e ${HEAP} apache/rocketmq:5.5.0 sh mqbroker -n `;
+
+const DEMO_MEMBER = 'brokers/demo/members/0';
+const DEMO_REGISTRATION = {
+  clusterName: 'Demo',
+  brokerAddr: '127.0.0.1:20911',
+  topicConfigTable: { Greetings: { readQueueNums: 4, writeQueueNums: 4 } },
+};
 
 /**
  * A command in which the address of this server is bold.
@@ -23,6 +33,30 @@ function Command({ before, address = '', after = '' }) {
 /** @param {{n: string, title: string, children: unknown}} props */
 function Step({ n, title, children }) {
   return html`<li><span class="step" aria-hidden="true">${n}</span><div><h2>${title}</h2>${children}</div></li>`;
+}
+
+function RestRegistration() {
+  // The command for the sign-in link already says where the program and the token are. curlrc takes no server.
+  const linkCommand = me.value?.linkCommand ?? 'fingerpost ui';
+  const saveToken = linkCommand.replace(/ ui(?: -s \S+)?(?= --token-file |$)/, ' curlrc ~/.fingerpost.curlrc');
+  return html`<p>${t('Where Fingerpost runs, save the admin token for curl:')}</p>
+    <${Command} before=${saveToken} />
+    <p>${t('Then publish an address and a topic. This does not start a broker that stores messages.')}</p>
+    <${Command} before=${curl('PUT', DEMO_MEMBER, DEMO_REGISTRATION)} />`;
+}
+
+function HeartbeatStep() {
+  return html`<${Step} n="2" title=${t('Send heartbeats')}>
+    <p>${t('Repeat this every 20 seconds. After a minute without a heartbeat, the broker goes offline.')}</p>
+    <${Command} before=${curl('POST', `${DEMO_MEMBER}/heartbeat`)} />
+  <//>`;
+}
+
+/** @param {{address?: string}} props */
+function TopicStep({ address }) {
+  return html`<${Step} n="2" title=${t('Create a topic')}>
+    <${Command} before="sh bin/mqadmin updateTopic -n " address=${address} after=" -c DefaultCluster -t OrderCreated" />
+  <//>`;
 }
 
 function SignInStep() {
@@ -52,6 +86,7 @@ export default function FirstSteps() {
   const hosts = [
     { id: 'here', name: t('On this machine'), address: local },
     { id: 'docker', name: 'Docker', address: local, command: DOCKER_COMMAND },
+    { id: 'rest', name: t('Over REST, without Java') },
   ];
   if (remote) hosts.unshift({ id: 'other', name: t('On another machine'), address: remote });
   const host = hosts.find(({ id }) => id === chosen) ?? hosts[0];
@@ -59,19 +94,18 @@ export default function FirstSteps() {
     ({ id, name }) => html`<button type="button" key=${id} class="chip" aria-pressed=${id === host.id}
       onClick=${() => choose(id)}>${name}</button>`,
   );
+  const chooser = html`<div class="chips" role="group" aria-label=${t('Broker location')}>${chips}</div>`;
   const localOnly = t('Other machines cannot connect, because the server listens on this one only: see bindAddress.');
+  const overRest = host.id === 'rest';
+  const rocketMqBroker = html`${!host.command && html`<p>${t('In the RocketMQ directory:')}</p>`}
+    <${Command} before=${host.command ?? JAVA_COMMAND} address=${host.address} />
+    ${!remote && html`<p class="small">${localOnly}</p>`}`;
   return html`<div class="firstgrid">
     <ol class="steps card">
-      <${Step} n="1" title=${t('Start a broker')}>
-        <div class="chips" role="group" aria-label=${t('Broker location')}>${chips}</div>
-        ${!host.command && html`<p>${t('In the RocketMQ directory:')}</p>`}
-        <${Command} before=${host.command ?? 'sh bin/mqbroker -n '} address=${host.address} />
-        ${!remote && html`<p class="small">${localOnly}</p>`}
+      <${Step} n="1" title=${overRest ? t('Register a broker') : t('Start a broker')}>
+        ${chooser}${overRest ? html`<${RestRegistration} />` : rocketMqBroker}
       <//>
-      <${Step} n="2" title=${t('Create a topic')}>
-        <${Command} before="sh bin/mqadmin updateTopic -n " address=${host.address}
-          after=" -c DefaultCluster -t OrderCreated" />
-      <//>
+      ${overRest ? html`<${HeartbeatStep} />` : html`<${TopicStep} address=${host.address} />`}
       ${me.value?.role !== 'admin' && html`<${SignInStep} />`}
     </ol>
     <${EmptySignpost} />

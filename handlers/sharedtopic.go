@@ -1,0 +1,38 @@
+package handlers
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/httpapi"
+	"fingerpost/internal/httpapi/generic"
+	"fingerpost/internal/text/lang"
+)
+
+// sharedTopicWarnings returns a warning for each cluster whose topics a broker has joined over REST, or nil.
+func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warnings []api.Note) {
+	g := v.Group(broker)
+	if g == nil {
+		return nil // removed in the meantime
+	}
+	topicsByCluster := make(map[string][]string)
+	for t := range v.BrokerTopics(broker) {
+		if cluster := v.JoinedCluster(g, t); cluster != "" {
+			topicsByCluster[cluster] = append(topicsByCluster[cluster], t.Name)
+		}
+	}
+	for _, cluster := range generic.SortedKeys(topicsByCluster) {
+		topics := topicsByCluster[cluster]
+		slices.Sort(topics)
+		warnings = append(warnings, sharedTopicNote(c, broker, cluster, topics...))
+	}
+	return warnings
+}
+
+// sharedTopicNote says that a broker has joined topics of another cluster over REST.
+func sharedTopicNote(c *httpapi.Call, broker, cluster string, topics ...string) api.Note {
+	return c.Note("topic-in-other-cluster",
+		"{broker} registered {topic} over REST, which brokers of cluster {cluster} also serve. Clients will use {broker} too, and it is not probed: their requests fail unless it works as a RocketMQ broker.",
+		"broker", broker, "topic", lang.NamesOf(topics, len(topics)), "cluster", cluster)
+}

@@ -1,0 +1,53 @@
+package handlers
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+)
+
+func TestBrokerThatIsReadOnlyByItself(t *testing.T) {
+	e := newEnv(t)
+	e.broker("open", 0, "127.0.0.1:10911", "Orders")
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "DefaultCluster", Name: "shut", Addr: "127.0.0.1:20911", Timeout: registry.DefaultTimeout}}
+	for _, topic := range []string{"Orders", "TBW102"} {
+		reg.Topics.Add(topic, registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 8, WriteQueues: 8, Perm: 4}})
+	}
+	if _, err := e.reg.Register(reg, nil, registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+
+	for broker, isReadOnly := range map[string]bool{"open": false, "shut": true} {
+		var set api.BrokerSet
+		e.get(v1+"/brokers/"+broker).ok(t, 200).into(t, &set)
+		var restored api.WritePermChanged
+		e.admin("PUT", v1+"/brokers/"+broker+"/write-perm", "").ok(t, 200).into(t, &restored)
+		if set.ReadOnly != isReadOnly || restored.ReadOnly != isReadOnly || set.WritePerm != "granted" || restored.WritePerm != "granted" {
+			t.Errorf("%s is %+v, and restoring it returns %+v", broker, set, restored)
+		}
+	}
+	saysSo := regexp.MustCompile(`(?s)\nshut [^\n]* read-only .*shut itself is read-only.*brokerPermission`)
+	for _, table := range []*answer{
+		e.get(v1 + "/brokers?format=text"),
+		e.admin("PUT", v1+"/brokers/shut/write-perm?format=text", ""),
+		e.admin("PUT", v1+"/brokers/shut/write-perm?format=text&mode=rw", ""),
+	} {
+		if !saysSo.Match(table.body) {
+			t.Errorf("the table does not say that the broker is read-only:\n%s", table)
+		}
+	}
+}
+
+func TestWipeSaysThatARestartEndsIt(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:10911", "Orders")
+	for language, want := range map[string]string{"en": "until the broker restarts", "zh-CN": "Broker 重启"} {
+		table := e.admin("DELETE", v1+"/brokers/a/write-perm?format=text", "", "Accept-Language", language).ok(t, 200)
+		if !strings.Contains(string(table.body), want) {
+			t.Errorf("no %q in %s", want, table)
+		}
+	}
+}
