@@ -42,8 +42,17 @@ test('caveats', async (t) => {
 
   await t.test('the revision has a label, and a full bar has a colour', async () => {
     await page.locator('header', { hasText: /Revision \w+\.\d+/ }).waitFor();
-    const fill = await page.locator('.reach .ok .have').first().evaluate((e) => getComputedStyle(e).fill);
-    assert.equal(fill, await page.locator('.reach .ok .k svg').first().evaluate((e) => getComputedStyle(e).color));
+    const fill = await page
+      .locator('.reach .ok .have')
+      .first()
+      .evaluate((e) => getComputedStyle(e).fill);
+    assert.equal(
+      fill,
+      await page
+        .locator('.reach .ok .k svg')
+        .first()
+        .evaluate((e) => getComputedStyle(e).color),
+    );
   });
 
   await t.test('a broker shows both counts of topics, and that a restart ends a wipe', async () => {
@@ -95,7 +104,13 @@ test('caveats', async (t) => {
     await fits(page.locator('td[data-label="Differences"]'));
     await page.route('**/api/v1/peers/*/diff?*', async (route) => {
       const body = await (await route.fetch()).json();
-      const difference = { kind: 'route', topic: 'Orders', brokerName: 'a', difference: 'value', since: new Date().toISOString() };
+      const difference = {
+        kind: 'route',
+        topic: 'Orders',
+        brokerName: 'a',
+        difference: 'value',
+        since: new Date().toISOString(),
+      };
       const items = [{ ...difference, here: { writeQueueNums: 8 }, there: { writeQueueNums: 2 } }];
       await route.fulfill({ json: { ...body, items, total: 1 } });
     });

@@ -20,7 +20,9 @@ function ProbeWarning({ id, probe, reason }) {
     probe.state === 'suspended'
       ? [
           rich('Member {id} has been suspended since {since}: {reason}.', values),
-          t('Producers are steered away from a suspended master if the topic has another writable master and is not ordered. Consumers keep their queues.'),
+          t(
+            'Producers are steered away from a suspended master if the topic has another writable master and is not ordered. Consumers keep their queues.',
+          ),
         ]
       : [
           rich('Member {id} cannot be probed: {reason}.', values),
