@@ -32,7 +32,7 @@ export default function Health({ broker }) {
     const b = r.items.find((x) => x.brokerName === broker);
     if (!b) return null;
     const fact = (label, value) => value && html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
-    const state = !b.issue && states[lacksStatistics(b) ? 'statistics' : b.state];
+    const state = !b.issue && states[b.state === 'busy' && lacksStatistics(b) ? 'statistics' : b.state];
     const current = isCurrent(b);
     return html`<section class="stack tight" aria-label=${t('Disk and traffic')}>
       <${Refusals} brokers=${[b]} />
