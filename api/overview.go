@@ -56,7 +56,7 @@ type Overview struct {
 	Answer Sentence `json:"answer"`
 	Note   Sentence `json:"note"`
 	Reach  Reach    `json:"reach"`
-	// Incidents has one entry for each cause, the worst first.
+	// Incidents has one entry for each problem, the worst first, and a cause before its effects.
 	Incidents []Incident `json:"incidents"`
 	// Clusters are sorted by name.
 	Clusters []ClusterMap `json:"clusters"`
@@ -77,15 +77,16 @@ type NameServer struct {
 	Error string `json:"error,omitempty" example:"connection refused"`
 }
 
-// Incident is a cause for which somebody cannot write or read, or soon will not.
+// Incident is a problem that keeps somebody from writing, reading or consuming, or soon may.
 type Incident struct {
-	// ID identifies the incident while it lasts.
-	ID string `json:"id" example:"no-master/trade-a"`
+	// ID identifies the incident while it lasts, also if its kind changes because it gets worse.
+	ID string `json:"id" example:"broker/trade-a"`
 	// Level is bad if somebody cannot write, read or consume now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
-	// Kind is no-master, writes-stopped, silent, gone, missing-topics, order-conf, suspended, unprobed,
-	// behind, registering, disk, partly-stopped, advertise, controller, peer or check; in a console also
-	// group, topics-unread, broker-unreachable, broker-denied or broker-busy. More may be added.
+	// Kind is no-master, writes-stopped, silent, gone, slave-gone, missing-topics, order-conf, suspended,
+	// unprobed, foreign-service, behind, registering, disk, partly-stopped, advertise, controller, peer or
+	// check; in a console also group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
+	// broker-denied or broker-busy. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`
@@ -169,7 +170,7 @@ type Timeline struct {
 	ByHand  []int `json:"byHand"`
 	// Lookups are the lookups per second.
 	Lookups []float64 `json:"lookups"`
-	// Trouble are the times in which topics were not writable or readable, or writes stopped.
+	// Trouble are the times in which topics were not writable or readable, or a broker had an incident.
 	Trouble []Trouble `json:"trouble"`
 }
 

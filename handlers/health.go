@@ -22,7 +22,7 @@ func (r result) aboutCluster() bool {
 	return r.name == "has-brokers" || r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
 }
 
-// probe runs the checks of a probe. Healthy includes all others.
+// probe runs the checks of a probe. Healthy includes all others, and those that are views of the findings.
 func (h *Handler) probe(p Probe) []result {
 	out := []result{{"serving", nil}}
 	run := func(name string, err error) { out = append(out, result{name, err}) }
@@ -31,10 +31,10 @@ func (h *Handler) probe(p Probe) []result {
 		run("not-draining", h.notDraining())
 		run("warmed-up", h.warmedUp())
 	}
-	var o *overview.Answer
+	var d *overview.Diagnosis
 	if p == Healthy {
-		o = h.deps.Overview.Recent()
-		run("has-brokers", hasBrokers(o)) // before the checks that fail because of it
+		d = h.deps.Overview.Recent()
+		run("has-brokers", d.CheckHasBrokers()) // before the checks that fail because of it
 	}
 	for _, c := range h.deps.Checks {
 		if c.Probe == p || p == Healthy {
@@ -42,37 +42,10 @@ func (h *Handler) probe(p Probe) []result {
 		}
 	}
 	if p == Healthy {
-		run("topics", topicsWork(o))
-		run("brokers", nobodyIsMissing(o))
+		run("topics", d.CheckTopics())
+		run("brokers", d.CheckBrokers())
 	}
 	return out
-}
-
-// hasBrokers returns an error if this node has no broker, although it had some or a peer has.
-func hasBrokers(o *overview.Answer) error {
-	if !o.NoBrokers {
-		return nil
-	}
-	return errors.New(o.Answer.Text)
-}
-
-// topicsWork returns an error if clients cannot use some topics.
-func topicsWork(o *overview.Answer) error {
-	if o.Reach.Unwritable()+o.Reach.Unreadable() == 0 {
-		return nil
-	}
-	return errors.New(o.Answer.Text)
-}
-
-// nobodyIsMissing returns an error if brokers left and are not back, or are suspended.
-func nobodyIsMissing(o *overview.Answer) error {
-	if names := o.Gone(); len(names) > 0 {
-		return fmt.Errorf("%s went offline; offline brokers: %d", names[0], len(names))
-	}
-	if names := o.Suspended(); len(names) > 0 {
-		return fmt.Errorf("%s is suspended; suspended brokers: %d", names[0], len(names))
-	}
-	return nil
 }
 
 func (h *Handler) notStopping() error {

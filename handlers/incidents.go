@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 )
@@ -26,9 +27,19 @@ func (h *Handler) routeSource() string {
 	return addr
 }
 
-// ownIncidents returns what is wrong with this server, its peers and the disks of brokers, for the
-// overview.
-func (h *Handler) ownIncidents() (out []api.Incident) {
+// ownIncidents returns what is wrong with this server, its peers and the disks of brokers. The overview adds
+// them to its findings.
+func (h *Handler) ownIncidents() []api.Incident {
+	out := slices.Concat(h.checkIncidents(), h.peerIncidents(), h.partialWipeIncidents(), h.setupIncidents())
+	if h.deps.Console != nil {
+		for _, broker := range h.deps.Console.FullDisks() {
+			out = append(out, overview.FullDisk(broker))
+		}
+	}
+	return out
+}
+
+func (h *Handler) peerIncidents() (out []api.Incident) {
 	all := h.peerStates()
 	alone := h.deps.Mirrored && !slices.ContainsFunc(all, func(p api.Peer) bool { return p.State != peers.Unreachable })
 	for _, p := range all {
@@ -63,20 +74,26 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 		}
 		out = append(out, x)
 	}
-	out = append(out, h.partialWipeIncidents()...)
-	out = append(out, h.setupIncidents()...)
-	if h.deps.Console != nil {
-		if full := h.deps.Console.FullDisks(); len(full) > 0 {
-			out = append(out, api.Incident{
-				ID: "disk/" + full[0], Level: "warn", Kind: "disk", BrokerNames: full,
-				What:   lang.Say("The disk is full on {broker}", "broker", lang.NamesOf(full, len(full))),
-				Effect: lang.Say("The broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
-				Help:   lang.Say("Free disk space, or shorten message retention with fileReservedTime."),
-			})
-		}
+	return out
+}
+
+// checkIncidents returns an incident for each check of this server that fails, so that the overview always
+// says why /healthz does.
+func (h *Handler) checkIncidents() (out []api.Incident) {
+	add := func(check string, what, effect, help api.Sentence) {
+		out = append(out, api.Incident{
+			ID: "check/" + check, Level: "warn", Kind: "check", BrokerNames: []string{}, What: what, Effect: effect, Help: help,
+		})
+	}
+	elsewhere := lang.Say("Its clients move to the other name servers.")
+	if h.notStopping() != nil {
+		add("not-stopping", lang.Say("This server is about to stop"), elsewhere, lang.Say("Wait until it is ready again before you stop another one."))
+	} else if h.notDraining() != nil {
+		add("not-draining", lang.Say("This server was taken out of service"), elsewhere,
+			lang.Say("Run “{command}” to put it back into service.", "command", "fingerpost drain --cancel"))
 	}
 	for _, c := range h.deps.Checks {
-		if c.Probe != Healthy || c.Name == "peers-agree" { // reported above
+		if h.hasOwnFinding(c.Name) {
 			continue
 		}
 		if err := c.Run(); err != nil {
@@ -84,11 +101,16 @@ func (h *Handler) ownIncidents() (out []api.Incident) {
 			if c.Name == "certificates" { // the log has nothing about one that expires
 				help = lang.Say("Replace its file. No restart is needed.")
 			}
-			out = append(out, api.Incident{
-				ID: "check/" + c.Name, Level: "warn", Kind: "check", BrokerNames: []string{},
-				What: lang.Say("This server needs attention"), Effect: lang.Say("{detail}", "detail", c.Name+": "+err.Error()), Help: help,
-			})
+			add(c.Name, lang.Say("The check {name} of this server fails", "name", c.Name), lang.Say("{detail}", "detail", err.Error()), help)
 		}
 	}
 	return out
+}
+
+// hasOwnFinding reports whether other findings say why a check fails.
+func (h *Handler) hasOwnFinding(check string) bool {
+	if check == "caught-up" && h.deps.Mirrored {
+		return slices.ContainsFunc(h.peerStates(), func(p api.Peer) bool { return p.State == peers.Unreachable })
+	}
+	return check == "caught-up" || check == "peers-agree"
 }

@@ -1,6 +1,9 @@
 package handlers
 
-import "fingerpost/internal/httpapi"
+import (
+	"fingerpost/internal/httpapi"
+	"fingerpost/internal/overview"
+)
 
 // getOverview answers whether everybody can write and read.
 //
@@ -13,20 +16,15 @@ import "fingerpost/internal/httpapi"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 	c.ReleaseSlot() // the overview is made a few times a second, and everybody waits for the next one
-	traffic := h.recentTraffic()
-	a := h.deps.Overview.Now(c.Language())
+	h.readTraffic()
+	d := h.deps.Overview.Current()
 	if err := c.AcquireSlot(); err != nil {
 		return httpapi.Reply{}, err
 	}
+	reader := overview.Reader{Language: c.Language(), MayListTopics: mayList(c) == nil}
+	a := d.Answer(reader)
 	if at := c.Query.Time("at"); !at.IsZero() {
-		a = h.deps.Overview.At(a, c.Language(), at)
-	}
-	mayList := mayList(c) == nil
-	if !a.Past {
-		a = a.WithTraffic(traffic, mayList)
-	}
-	if !mayList {
-		a = a.WithoutTopicNames(c.Language())
+		a = h.deps.Overview.At(d, at, reader)
 	}
 	return httpapi.Reply{Raw: a.JSON, ETag: a.ETag, Plain: a.Text}, nil
 }

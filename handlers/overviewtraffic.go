@@ -2,9 +2,11 @@ package handlers
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
+	"fingerpost/api"
 	"fingerpost/internal/overview"
 )
 
@@ -15,27 +17,32 @@ const (
 	trafficMaxAge = 3 * time.Second
 )
 
-// trafficSummary caches the trouble that the console has found.
+// trafficSummary limits how often the console's figures are summed up for the overview.
 type trafficSummary struct {
-	mu   sync.Mutex
-	at   time.Time
-	last overview.Traffic
+	mu sync.Mutex
+	at time.Time
 }
 
-// recentTraffic returns the brokers and groups in trouble, none without a console. Like any request
-// for figures, it makes the console read brokers for a while.
-func (h *Handler) recentTraffic() overview.Traffic {
-	console, cache := h.deps.Console, &h.traffic
+// readTraffic gives the overview the console's figures, if there is a console. Like any request for figures,
+// it makes the console read brokers for a while.
+func (h *Handler) readTraffic() {
+	console, summary := h.deps.Console, &h.traffic
 	if console == nil {
-		return overview.Traffic{}
+		return
 	}
-	cache.mu.Lock()
-	defer cache.mu.Unlock()
-	if time.Since(cache.at) >= trafficMaxAge {
-		ctx, cancel := context.WithTimeout(h.server.Context(), trafficWait)
-		defer cancel()
-		cache.last = overview.NewTraffic(console.Brokers(ctx), console.Groups(ctx, h.deps.Overview.LeftByTopic()))
-		cache.at = time.Now()
+	summary.mu.Lock()
+	defer summary.mu.Unlock()
+	if time.Since(summary.at) < trafficMaxAge {
+		return
 	}
-	return cache.last
+	ctx, cancel := context.WithTimeout(h.server.Context(), trafficWait)
+	defer cancel()
+	left := h.deps.Overview.LeftByTopic()
+	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, left)}
+	if slices.ContainsFunc(traffic.Groups, func(g api.ConsumerGroup) bool { return g.Attention != "" }) {
+		traffic.Topics = console.Topics(ctx, left)
+	}
+	summary.at = time.Now()
+	traffic.At = summary.at
+	h.deps.Overview.SetTraffic(traffic)
 }

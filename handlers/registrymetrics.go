@@ -149,7 +149,7 @@ func (h *Handler) collectReach(to chan<- prometheus.Metric) {
 	o := h.deps.Overview.Recent()
 	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.", o.Reach.Unwritable())
 	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.", o.Reach.Unreadable())
-	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(o.Gone()))
+	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(o.Offline()))
 	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.warmedUp() != nil))
 }
 

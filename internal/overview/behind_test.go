@@ -26,22 +26,22 @@ func (s *scene) loseAll() {
 func TestLosingAllBrokers(t *testing.T) {
 	s := newScene(t, registry.Options{})
 	s.loseAll()
-	a := s.want(5, 0, 0, "gone bad 4 a,b", "gone bad 1 c")
-	if !a.NoBrokers || a.Answer.Text != "This name server has lost all its brokers." {
-		t.Errorf("NoBrokers is %t with the answer %q", a.NoBrokers, a.Answer.Text)
+	a := s.want(5, 0, 0, "gone bad 3 a", "gone bad 3 b", "gone bad 1 c")
+	if !s.w.Current().hasNoBrokers || a.Answer.Text != "This name server has lost all its brokers." {
+		t.Errorf("NoBrokers is %t with the answer %q", s.w.Current().hasNoBrokers, a.Answer.Text)
 	}
 	if !strings.HasPrefix(a.Note.Text, "5 topics have not been writable since ") {
 		t.Errorf("the note is %q", a.Note.Text)
 	}
 	s.come("c", 0, "OnlyC")
-	if s.w.Now(lang.English).NoBrokers {
+	if s.w.Current().hasNoBrokers {
 		t.Error("NoBrokers is true with a broker")
 	}
 }
 
 func TestNewNodeHasLostNothing(t *testing.T) {
 	w := New(registry.New(registry.Options{}))
-	if a := w.Now(lang.English); a.NoBrokers {
+	if a := w.Now(lang.English); w.Current().hasNoBrokers {
 		t.Errorf("NoBrokers is true with the answer %q", a.Answer.Text)
 	}
 }
@@ -59,12 +59,12 @@ func TestBehindClaimsNothingAboutTopics(t *testing.T) {
 		s.w.SetRouteSource(func() string { return peerAhead })
 		s.w.Report(func() []api.Incident {
 			outOfSync := lang.Say("Name server {peer} is out of sync: {names}", "peer", peerAhead, "names", "a")
-			return []api.Incident{{Kind: "peer", Level: warn, What: outOfSync}, {Kind: "check", Level: warn}}
+			return []api.Incident{{ID: "peer", Kind: "peer", Level: warn, What: outOfSync}, {ID: "check", Kind: "check", Level: warn}}
 		})
 		c.do(s)
 		a := s.want(0, 0, 0, "behind warn 0 ", "check warn 0 ")
-		if a.Answer.Text != c.answer || a.NoBrokers != c.noBrokers {
-			t.Errorf("NoBrokers is %t with the answer %q, want %t and %q", a.NoBrokers, a.Answer.Text, c.noBrokers, c.answer)
+		if a.Answer.Text != c.answer || s.w.Current().hasNoBrokers != c.noBrokers {
+			t.Errorf("NoBrokers is %t with the answer %q, want %t and %q", s.w.Current().hasNoBrokers, a.Answer.Text, c.noBrokers, c.answer)
 		}
 		if text := string(a.Text()); strings.Contains(text, "WRITABLE") {
 			t.Errorf("the text has counts of topics:\n%s", text)
@@ -86,7 +86,7 @@ func TestBehindIsRemembered(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 
-		past := s.w.At(s.w.Now(lang.English), lang.English, then)
+		past := s.w.Then(lang.English, then)
 		if !strings.HasSuffix(past.Answer.Text, " this name server served routes from ns2:9876.") {
 			s.t.Errorf("the earlier answer is %q", past.Answer.Text)
 		}

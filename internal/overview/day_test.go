@@ -45,11 +45,8 @@ func (s *scene) at(name string, id int64, addr string) {
 }
 
 func gonesOf(w *Watcher) string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.follow()
 	var out []string
-	for _, l := range w.day.left() {
+	for _, l := range w.Left() {
 		out = append(out, fmt.Sprintf("%s/%d %s", l.Name, l.ID, l.Addr))
 	}
 	return strings.Join(out, ", ")
@@ -113,7 +110,7 @@ func TestLookingBack(t *testing.T) {
 			{well.Add(-time.Hour), 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", ""},
 			{time.Now().Add(time.Hour), 5, 3, "no-master", "", "", "c went offline"},
 		} {
-			a := s.w.At(s.w.Now(lang.English), lang.English, x.at)
+			a := s.w.Then(lang.English, x.at)
 			if a.Reach.Topics != x.topics || a.Reach.Writable != x.writable || a.Clusters[0].Sets[0].State != x.a || len(a.Clusters[0].Sets) != 3 {
 				t.Errorf("%s: %+v", x.at, a.Overview)
 			}
@@ -212,7 +209,7 @@ func TestMemoryOfTheDay(t *testing.T) {
 		if r := next.w.Now(lang.English).Reach; r.Topics-r.Writable != 2 { // OnlyB and OnlyC
 			t.Errorf("then the topics are %+v", r)
 		}
-		a := next.w.At(next.w.Now(lang.Chinese), lang.Chinese, then)
+		a := next.w.Then(lang.Chinese, then)
 		if a.Reach.Writable != 4 || a.News[0].What.Text != "c 已离线" || a.Incidents[0].Kind != gone || len(a.Clusters[0].Sets) != 3 {
 			t.Errorf("%+v", a.Overview)
 		}
@@ -237,7 +234,7 @@ func TestRestartDuringTrouble(t *testing.T) {
 		next := &scene{Registry: registry.New(registry.Options{}), t: s.t}
 		next.w = New(next.Registry)
 		next.w.Remember(s.w.Memory())
-		next.want(1, 0, 0, "gone bad 1 a") // OnlyA, but not Both1 and Both2, which b has
+		next.want(1, 0, 0, "gone bad 1 a", "registering warn 0 b,c") // OnlyA, but not Both1 and Both2, which b has
 		if lost := next.w.Lost(); len(lost) != 1 {
 			s.t.Errorf("lost: %v", lost)
 		}
@@ -246,7 +243,7 @@ func TestRestartDuringTrouble(t *testing.T) {
 		}
 		defer next.run(next.w)()
 		time.Sleep(90 * time.Second)
-		next.want(5, 0, 0, "gone bad 4 a,b", "gone bad 1 c")
+		next.want(5, 0, 0, "gone bad 3 a", "gone bad 3 b", "gone bad 1 c")
 	})
 }
 
@@ -276,7 +273,7 @@ func TestRestartWithoutMaster(t *testing.T) {
 			s.want(5, 4, 4, "gone bad 1 a")
 			s.come("a", 0, "OnlyA", "Both1", "Both2")
 			time.Sleep(2 * time.Second)
-			s.want(5, 5, 5)
+			s.want(5, 5, 5, "slave-gone warn 0 a")
 		})
 	}
 }
@@ -393,7 +390,7 @@ func TestManyHeadlinesInAMinute(t *testing.T) {
 			}
 		}
 		s.w.Left()
-		for _, h := range s.w.day.News {
+		for _, h := range s.w.day.news {
 			if n := len(h.summary.Names()); n > 500 {
 				t.Errorf("a headline joins %d changes, and each compared all names", n)
 			}
@@ -477,7 +474,7 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 		s.come("long", 0, "Short", strings.Repeat("x", 100_000))
 		s.leave("long", 0)
 		s.w.Left()
-		if topics := s.w.gone["long"]; len(topics) != 1 || topics[0] != "Short" {
+		if topics := s.w.records["long"].topics; len(topics) != 1 || !topics["Short"].writable {
 			t.Errorf("%d topics are remembered", len(topics))
 		}
 		long := registry.MemberInfo{Cluster: "Cluster", Name: strings.Repeat("x", 100_000), Addr: "10.0.0.1:1"}
@@ -491,8 +488,8 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 			t.Errorf("the overview has %d bytes", n)
 		}
 		time.Sleep(dayLong + time.Minute)
-		if s.w.Now(lang.English); len(s.w.gone) > 0 {
-			t.Errorf("after a day topics of %d brokers are remembered", len(s.w.gone))
+		if s.w.Now(lang.English); len(s.w.records) > 0 {
+			t.Errorf("after a day topics of %d brokers are remembered", len(s.w.records))
 		}
 	})
 }
@@ -507,16 +504,11 @@ func TestTopicsOfABrokerThatLeavesMeanwhile(t *testing.T) {
 		}
 	}
 	change(3000)
-	began := s.Snapshot()
 	started, done := make(chan bool), make(chan []Left)
 	go func() { started <- true; done <- s.w.Left() }()
 	<-started
 	change(100)
 	s.leave("c", 0)
 	<-done
-	s.w.mu.Lock()
-	s.w.catchUp()
-	s.w.missing(began)
-	s.w.mu.Unlock()
 	s.want(5, 4, 4, "gone bad 1 c")
 }

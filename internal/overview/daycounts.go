@@ -46,7 +46,7 @@ func (d *day) count(c *registry.Change) {
 	if len(c.Members) == 1 && c.Members[0].Op == registry.OpRejected {
 		return // nothing changed
 	}
-	r := d.Counts.at(c.Time)
+	r := d.counts.at(c.Time)
 	r.Brokers += len(c.Members) + len(c.WritePerms)
 	if len(c.Members)+len(c.WritePerms) == 0 {
 		for _, x := range c.Topics {
@@ -68,10 +68,10 @@ func (d *day) timeline(whole bool, now time.Time) api.Timeline {
 	first := stepOf(now)/width - n + 1
 	start := func(i int64) time.Time { return time.Unix(0, (first+i)*width*int64(step)) }
 	out := api.Timeline{
-		From: api.TimeOf(start(0)), StepMillis: width * step.Milliseconds(), Kept: int(max(0, d.Counts.Begin/width-first)),
+		From: api.TimeOf(start(0)), StepMillis: width * step.Milliseconds(), Kept: int(max(0, d.counts.Begin/width-first)),
 		Brokers: make([]int, n), Topics: make([]int, n), ByHand: make([]int, n), Lookups: make([]float64, n),
 	}
-	for _, r := range d.Counts.Rows {
+	for _, r := range d.counts.Rows {
 		i := r.Number/width - first
 		if i < 0 || i >= n {
 			continue
@@ -85,6 +85,6 @@ func (d *day) timeline(whole bool, now time.Time) api.Timeline {
 		seconds := min(now.Sub(start(int64(i))), time.Duration(width)*step).Seconds()
 		out.Lookups[i] = float64(int(lookups/max(1, seconds)*10)) / 10
 	}
-	out.Trouble = d.Past.trouble(out.From.Time)
+	out.Trouble = d.past.trouble(out.From.Time)
 	return out
 }

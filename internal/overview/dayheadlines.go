@@ -33,19 +33,19 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 	if s == nil || s.Minor {
 		return
 	}
-	for i := len(d.News) - 1; i >= 0 && d.News[i].summary != nil; i-- {
-		h := &d.News[i]
+	for i := len(d.news) - 1; i >= 0 && d.news[i].summary != nil; i-- {
+		h := &d.news[i]
 		if at.Sub(h.Time.Time) > joinFor {
 			h.summary = nil
 			continue
 		}
-		if i < len(d.News)-1 && at.Sub(h.Time.Time) > joinPastOthers {
+		if i < len(d.news)-1 && at.Sub(h.Time.Time) > joinPastOthers {
 			continue
 		}
 		if event := h.summary.Event(); h.summary.Join(s) {
 			if h.summary.Event() != event { // the rest of a broker followed, as it did for others before
 				s = h.summary
-				d.News = slices.Delete(d.News, i, i+1)
+				d.news = slices.Delete(d.news, i, i+1)
 				continue
 			}
 			joined := h.summary.Headline()
@@ -59,9 +59,9 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 	h := entry{s.Headline(), convert.Cause(cause), s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
 	d.forgetRepeats(&h, headline.ByHand(cause))
-	d.News = append(d.News, h)
-	if n := len(d.News) - maxEntries; n > 0 {
-		d.News = slices.Delete(d.News, 0, n)
+	d.news = append(d.news, h)
+	if n := len(d.news) - maxEntries; n > 0 {
+		d.news = slices.Delete(d.news, 0, n)
 	}
 }
 
@@ -73,16 +73,16 @@ func (d *day) forgetRepeats(h *entry, byHand bool) {
 		return x.What.Template == h.What.Template && h.Time.Sub(x.Time.Time) < time.Hour && reflect.DeepEqual(x.What.Values, h.What.Values) &&
 			(!byHand || reflect.DeepEqual(x.Detail, h.Detail))
 	}
-	if first := slices.IndexFunc(d.News, same) + 1; first > 0 {
-		d.News = d.News[:first+len(slices.DeleteFunc(d.News[first:], same))]
+	if first := slices.IndexFunc(d.news, same) + 1; first > 0 {
+		d.news = d.news[:first+len(slices.DeleteFunc(d.news[first:], same))]
 	}
 }
 
 // judge marks the headlines of the last minute that tell of a cause for which clients cannot write
 // or read, and of one for which they soon cannot.
 func (d *day) judge(incidents []api.Incident) {
-	for i := len(d.News) - 1; i >= 0 && d.News[i].summary != nil; i-- {
-		h := &d.News[i]
+	for i := len(d.news) - 1; i >= 0 && d.news[i].summary != nil; i-- {
+		h := &d.news[i]
 		if h.Level == bad || h.Kind != "gone" && h.Kind != "stopped" && h.Kind != "late" {
 			continue
 		}
@@ -100,9 +100,9 @@ func (d *day) judge(incidents []api.Incident) {
 func (w *Watcher) Before(t time.Time) []api.ChangeSet {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.catchUp()
+	w.follow()
 	out := []api.ChangeSet{}
-	for _, h := range slices.Backward(w.day.News) {
+	for _, h := range slices.Backward(w.day.news) {
 		if h.Time.Before(t) {
 			h.Detail = slices.Clone(h.Detail)
 			out = append(out, api.ChangeSet{
@@ -116,12 +116,11 @@ func (w *Watcher) Before(t time.Time) []api.ChangeSet {
 // headlines returns the last n headlines until a moment, newest first.
 func (d *day) headlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
-	for _, h := range slices.Backward(d.News) {
+	for _, h := range slices.Backward(d.news) {
 		if len(out) == n {
 			break
 		}
 		if !h.Time.After(until) {
-			h.Detail = slices.Clone(h.Detail) // the texts are written for each reader
 			out = append(out, h.Headline)
 		}
 	}

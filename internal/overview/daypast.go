@@ -79,9 +79,8 @@ func (p *past) record(o *api.Overview) (late []api.BrokerMap) {
 	}
 	f := newFrame(o.At.Time)
 	f.Reach, f.Incidents = o.Reach, slices.Clone(o.Incidents)
-	for i := range f.Incidents { // their texts change with the time
-		x := &f.Incidents[i]
-		x.What.Text, x.Effect.Text, x.Help.Text, x.Restorable = "", "", "", nil
+	for i := range f.Incidents { // nothing can be done about the past
+		f.Incidents[i].Restorable = nil
 	}
 	there := make(map[string]bool)
 	for _, c := range o.Clusters {
@@ -153,6 +152,16 @@ func (p *past) join(one func(kept int, f, next *frame) bool) {
 	p.Frames = kept
 }
 
+// clone returns a copy that later frames do not change.
+func (p *past) clone() (out past) {
+	for _, f := range p.Frames {
+		own := newFrame(f.At)
+		own.add(f)
+		out.Frames = append(out.Frames, own)
+	}
+	return out
+}
+
 // oldest returns the earliest moment that is known.
 func (p *past) oldest() *api.Time {
 	if len(p.Frames) == 0 {
@@ -184,13 +193,6 @@ func (p *past) at(t time.Time) *api.Overview {
 	sets := make(map[string][]api.BrokerMap)
 	for _, name := range slices.Sorted(maps.Keys(all.Sets)) {
 		if s := all.Sets[name]; s.State != "" {
-			s.Members = slices.Clone(s.Members)
-			for i := range s.Members {
-				if why := s.Members[i].Reason; why != nil {
-					own := *why // its text is written for each reader
-					s.Members[i].Reason = &own
-				}
-			}
 			sets[s.Cluster] = append(sets[s.Cluster], s.BrokerMap)
 		}
 	}
@@ -204,7 +206,7 @@ func (p *past) at(t time.Time) *api.Overview {
 func (p *past) trouble(since time.Time) []api.Trouble {
 	out := []api.Trouble{}
 	stoppedNow := make(map[string]bool)
-	kind, worst := "", 0 // of the last one
+	lastKind, worst := "", 0 // of the last one
 	for _, f := range p.Frames {
 		for name, s := range f.Sets {
 			delete(stoppedNow, name)
@@ -214,6 +216,10 @@ func (p *past) trouble(since time.Time) []api.Trouble {
 		}
 		is, level, n, what := "", bad, 0, api.Sentence{}
 		unwritable, unreadable := f.Reach.Unwritable(), f.Reach.Unreadable()
+		var first kind // of the worst incident
+		if len(f.Incidents) > 0 {
+			first, _ = kindOf(f.Incidents[0].Kind)
+		}
 		switch peer := routeSourceOf(f.Incidents); {
 		case peer != "":
 			is, level, what = behind, warn, lang.Say("Routes from {peer}", "peer", peer)
@@ -221,20 +227,23 @@ func (p *past) trouble(since time.Time) []api.Trouble {
 			is, n, what = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
 		case unreadable > 0:
 			is, n, what = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
+		case first.ofMany != nil && first.code != stopped:
+			x := &f.Incidents[0]
+			is, level, what = x.ID+" "+x.Kind, x.Level, first.ofMany(all(x.BrokerNames))
 		case len(stoppedNow) > 0:
 			names := slices.Sorted(maps.Keys(stoppedNow))
 			is, level, n, what = "stopped", warn, len(names), lang.Say("Writes to {broker} stopped", "broker", lang.NamesOf(names, len(names)))
 		}
 		switch last := len(out) - 1; {
-		case is != "" && is == kind:
+		case is != "" && is == lastKind:
 			if n > worst {
 				worst, out[last].What = n, what
 			}
 		default:
-			if kind != "" {
+			if lastKind != "" {
 				out[last].To = api.TimeOf(f.At)
 			}
-			if kind, worst = is, n; is != "" {
+			if lastKind, worst = is, n; is != "" {
 				out = append(out, api.Trouble{From: api.TimeOf(f.At), Level: level, What: what})
 			}
 		}

@@ -1,5 +1,16 @@
-// Package overview answers whether everybody can write and read, and if not, why. The registry
-// decides it for each topic. This package counts the topics, finds what they have in common, and
-// says in sentences what happened, whom it hits and what helps. The dashboard, text responses, the
-// command line, metrics and health checks all get their answer here.
+// Package overview says what is wrong with a cluster, whom it affects and what helps. The dashboard, text
+// responses, the command line, metrics and health checks all get their answer here, in three steps:
+//
+//  1. A [Watcher] follows the registry and keeps a record for each broker set that lacks something: which
+//     members and topics it had, and since when (record.go, recordtopics.go).
+//  2. A pure function turns the records, the registry and the reports of other packages into one ordered list
+//     of findings (finding.go and the files find*.go). It is published in an immutable [Diagnosis].
+//  3. Headline, cards, text and health checks are views of that list (view*.go).
+//
+// The files day*.go keep the last day for looking back, and memory.go saves it with the records.
+//
+// # Adding a kind of finding
+//
+// Return it from one of the functions that [facts.find] calls. It then shows in every view. It needs a row in
+// kinds only if it has a special place in the order, can affect many brokers at once, or delays consumers.
 package overview

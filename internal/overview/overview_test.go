@@ -25,6 +25,16 @@ type scene struct {
 	timeout time.Duration // of new members, long if it is 0
 }
 
+// Now returns the current overview with all names.
+func (w *Watcher) Now(l lang.Language) *Answer {
+	return w.Current().Answer(Reader{Language: l, MayListTopics: true})
+}
+
+// Then returns the overview of an earlier moment with all names.
+func (w *Watcher) Then(l lang.Language, t time.Time) *Answer {
+	return w.At(w.Current(), t, Reader{Language: l, MayListTopics: true})
+}
+
 // newOrderedScene is newScene with order configurations by topic, which routes carry.
 func newOrderedScene(t *testing.T, orders map[string]string) *scene {
 	t.Helper()
@@ -98,18 +108,14 @@ func (s *scene) want(topics, writable, readable int, incidents ...string) *Answe
 	return a
 }
 
-func TestCausesThatActTogetherAreOne(t *testing.T) {
+func TestCausesThatActTogetherNameEachOther(t *testing.T) {
 	s := newScene(t, registry.Options{})
 	s.want(5, 5, 5)
 	s.leave("a", 0)
 	s.want(5, 4, 5, "no-master bad 1 a")
 	s.WipeWritePerm("b", registry.Cause{})
-	a := s.want(5, 1, 5, "no-master bad 4 a,b")
-	if x := a.Incidents[0]; len(x.Restorable) != 1 || x.Restorable[0] != "b" {
-		t.Errorf("restorable: %q", x.Restorable)
-	} else if !strings.HasSuffix(x.Help.Text, ", or allow writes to b.") {
-		t.Errorf("the help %q does not name both ways", x.Help.Text)
-	}
+	a := s.want(5, 1, 5, "no-master bad 3 a", "writes-stopped bad 3 b")
+	wantText(t, a, "for 3 topics, partly because of b.", "for 3 topics, partly because of a.", "fingerpost brokers restore b\n")
 	s.RestoreWritePerm("b", registry.Cause{})
 	s.want(5, 4, 5, "no-master bad 1 a")
 	s.come("a", 0, "OnlyA", "Both1", "Both2")
@@ -124,8 +130,6 @@ func TestWhatIsWrongAndWhatHelps(t *testing.T) {
 	}{
 		{func(s *scene) { stop(s, "a") }, "Writes to a are stopped", "Restore the write permission."},
 		{func(s *scene) { s.leave("a", 0) }, "a lost its master", "Restart "},
-		{func(s *scene) { s.leave("a", 0); s.leave("b", 0) }, "a and b lost their masters", "Restart "},
-		{func(s *scene) { s.leave("a", 0); stop(s, "b") }, "a lost its master while writes to b were stopped", "Restart "},
 		{func(s *scene) { s.leave("c", 0) }, "c went offline", "Restart "},
 		{func(s *scene) { s.come("c", 0, "-TBW102", "-c", "-%RETRY%g", "-OnlyC") }, "Writes are disabled in the configuration of c", "Set brokerPermission=6"},
 		{func(s *scene) { s.come("a", 0, "OnlyA", "Ordered") }, "An order configuration lists queues that do not exist on b", "Correct "},
@@ -153,7 +157,7 @@ func TestManyCausesOfAKindAreOne(t *testing.T) {
 		}
 		time.Sleep(40 * time.Second)
 		a := s.want(11, 11, 11, "silent warn 6 d,e,f,g,h,i")
-		if x := a.Incidents[0]; x.What.Text != "No heartbeat from 6 brokers: d, e and 4 more" || x.Effect.Text != "The first is expiring in 20 s. At risk: 6 topics." {
+		if x := a.Incidents[0]; x.What.Text != "No heartbeat from d, e and 4 more" || !strings.HasSuffix(x.Effect.Text, "is left for 6 topics.") {
 			t.Errorf("%s. %s", x.What.Text, x.Effect.Text)
 		}
 		for _, name := range many {
@@ -166,29 +170,20 @@ func TestManyCausesOfAKindAreOne(t *testing.T) {
 	})
 }
 
-func TestWhatHitsNobodyIsNoIncident(t *testing.T) {
+func TestWhatTakesNoTopicDownIsAWarning(t *testing.T) {
 	s := newScene(t, registry.Options{})
-	note := func(want string) {
-		t.Helper()
-		if got := s.w.Now(lang.English).Note.Text; got != want {
-			t.Errorf("the note is %q, want %q", got, want)
-		}
-	}
 	s.leave("b", 1)
-	note("b lost a slave. Clients are unaffected, but no replica remains.")
+	wantText(t, s.want(5, 5, 5, "slave-gone warn 0 b"), "A slave of b went offline\nAll topics still have routes.\n")
 	s.come("b", 0, "Both1", "Both2") // OnlyB is still here
 	s.DeleteTopic("OnlyB", "", registry.Cause{})
 	s.WipeWritePerm("b", registry.Cause{})
-	s.want(4, 4, 4)
-	for _, slave := range []bool{false, true} {
-		if slave {
-			s.come("b", 0, "Both1", "Both2")
-			s.come("b", 1, "Both1", "Both2")
-		}
-		s.leave("b", 0)
-		s.want(4, 4, 4)
-		note("No master: b. Writes go to other brokers.")
-	}
+	wantText(t, s.want(4, 4, 4, "writes-stopped warn 0 b", "slave-gone warn 0 b"), "Writes to b are stopped\n2 problems need attention.\n")
+	s.leave("b", 0)
+	s.want(4, 4, 4, "gone warn 0 b")
+	s.come("b", 0, "Both1", "Both2")
+	s.come("b", 1, "Both1", "Both2")
+	s.leave("b", 0)
+	s.want(4, 4, 4, "no-master warn 0 b")
 }
 
 func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
@@ -199,11 +194,11 @@ func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
 	s.leave("a", 1)
 	s.want(5, 3, 3, "gone bad 1 a", "gone bad 1 c")
 	s.WipeWritePerm("b", registry.Cause{})
-	s.want(5, 0, 3, "no-master bad 4 a,b", "gone bad 1 c")
+	s.want(5, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b", "gone bad 1 c")
 	s.w.Forget("c")
-	s.want(4, 0, 3, "no-master bad 4 a,b")
+	s.want(4, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b")
 	s.come("a", 0, "Both1", "Both2") // without OnlyA
-	s.want(4, 2, 3, "missing-topics bad 1 a", "writes-stopped bad 1 b")
+	s.want(4, 2, 3, "missing-topics bad 1 a", "writes-stopped bad 1 b", "slave-gone warn 0 a")
 }
 
 // Who deletes a topic does not miss it, also if one of its brokers has left.
@@ -213,13 +208,6 @@ func TestDeletedTopicIsNotMissed(t *testing.T) {
 	s.leave("a", 1)
 	s.want(5, 4, 4, "gone bad 1 a")
 	s.DeleteTopic("Both1", "", registry.Cause{})
-	s.w.mu.Lock()
-	list := s.w.gone["a"]
-	s.w.follow()
-	if &list[0] != &s.w.gone["a"][0] {
-		t.Error("each change copies the topics of those that left, of which there may be very many")
-	}
-	s.w.mu.Unlock()
 	s.want(4, 3, 3, "gone bad 1 a")
 }
 
@@ -244,9 +232,9 @@ func TestClosedOnPurpose(t *testing.T) {
 	s.come("e", 0, "-Archive", "Open")
 	s.come("e", 1, "-Archive", "Open")
 	s.leave("e", 0)
-	s.want(7, 6, 7) // Archive has lost nothing
+	s.want(7, 6, 7, "no-master warn 0 e") // Archive has lost nothing
 	s.WipeWritePerm("d", registry.Cause{})
-	s.want(7, 5, 7, "no-master bad 1 d,e")
+	s.want(7, 5, 7, "no-master bad 1 e", "writes-stopped bad 1 d")
 }
 
 // A topic that was closed on purpose stays closed on purpose if it once was ordered.
@@ -265,9 +253,8 @@ func TestSinceWhen(t *testing.T) {
 		s := newScene(t, registry.Options{})
 		since := func(want time.Time) {
 			t.Helper()
-			a := s.w.Now(lang.English)
-			if got := a.Incidents[0].Since; !got.Equal(want) || !a.Reach.UnwritableSince.Equal(want) {
-				t.Errorf("since %s and %s, want %s", got, a.Reach.UnwritableSince, want)
+			if got := s.w.Now(lang.English).Reach.UnwritableSince; !got.Equal(want) {
+				t.Errorf("since %s, want %s", got, want)
 			}
 		}
 		s.leave("a", 0)
@@ -305,7 +292,7 @@ func TestOrderedTopicWithTooManyQueues(t *testing.T) {
 	s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:8"})
 	s.want(5, 4, 5, "order-conf bad 1 b")
 	s.WipeWritePerm("a", registry.Cause{}) // which producers of ordered topics do not notice
-	s.want(5, 3, 5, "order-conf bad 1 b", "writes-stopped bad 1 a")
+	s.want(5, 3, 5, "writes-stopped bad 1 a", "order-conf bad 1 b")
 }
 
 // Whatever else is wrong with a broker says more than that an order configuration names it.
@@ -381,7 +368,8 @@ func benchmarkAnswer(b *testing.B, left bool) {
 	}
 	for b.Loop() {
 		w.counted.Store(nil)
-		w.answer(lang.English)
+		w.published.Store(nil)
+		w.Now(lang.English)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 func TestPanicLeavesNoLockHeld(t *testing.T) {
 	for name, call := range map[string]func(*Watcher){
 		"Now":         func(w *Watcher) { w.Now(lang.English) },
-		"At":          func(w *Watcher) { w.At(new(Answer), lang.English, time.Now()) },
+		"At":          func(w *Watcher) { w.At(new(Diagnosis), time.Now(), Reader{}) },
 		"Timeline":    func(w *Watcher) { w.Timeline(lang.English, false) },
 		"Forget":      func(w *Watcher) { w.Forget("a") },
 		"Lost":        func(w *Watcher) { w.Lost() },
@@ -23,12 +23,13 @@ func TestPanicLeavesNoLockHeld(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := New(registry.New(registry.Options{}))
+			w.registry.Report(registry.Change{})
 			w.sub = nil // panics under the lock
 			defer func() {
 				if recover() == nil {
 					t.Error("no panic")
 				}
-				if !w.mu.TryLock() || !w.answering.TryLock() {
+				if !w.mu.TryLock() || !w.diagnosing.TryLock() {
 					t.Error("a lock is still held")
 				}
 			}()

@@ -46,15 +46,15 @@ func TestReachUnderSuspension(t *testing.T) {
 		},
 		"two masters": {
 			do: func(s *scene) { s.suspend("a", 0); s.suspend("b", 0) }, writable: 1, readable: 1,
-			incidents: []string{"suspended bad 4 a,b"}, text: "The masters of a and b are suspended",
+			incidents: []string{"suspended bad 3 a", "suspended bad 3 b"}, text: "partly because of b",
 		},
 		"a master whose topics others have": {
 			do: func(s *scene) { s.come("d", 0, "OnlyC"); s.suspend("c", 0) }, writable: 5, readable: 5,
-			incidents: []string{"suspended warn 0 c"}, text: "All topics are writable and readable.",
+			incidents: []string{"suspended warn 0 c"}, text: "All topics still have routes.",
 		},
 		"a master while another is offline": {
 			do: func(s *scene) { s.leave("a", 0); s.suspend("b", 0) }, writable: 1, readable: 4,
-			incidents: []string{"no-master bad 4 a,b", "suspended warn 0 b"}, text: "The master of b is suspended",
+			incidents: []string{"no-master bad 3 a", "suspended bad 3 b"}, text: "The master of b is suspended",
 		},
 		"a master that responds again": {
 			do: func(s *scene) { s.suspend("c", 0); s.probed("c", 0, registry.ProbeResponding, "") }, writable: 5, readable: 5,
@@ -115,7 +115,7 @@ func TestSuspensionIsRememberedAfterRestart(t *testing.T) {
 		}
 		next := New(registry.New(registry.Options{}))
 		next.Remember(&m)
-		past := next.At(next.Now(lang.English), lang.English, then)
+		past := next.Then(lang.English, then)
 		wantText(s.t, past, "could not write to 1 topic", "The master of c is suspended", "10.0.0.c:0  suspended")
 	})
 }

@@ -21,6 +21,32 @@ type topicStats struct {
 	open     map[string]bool // brokers that registered some topic, of any kind, with write permission
 	types    map[string]int  // topics of each type, with the others
 	alike    []*alike
+	byKey    map[alikeKey]*alike
+}
+
+// alikeKey is equal for topics that are alike.
+type alikeKey struct {
+	queues  *registry.QueueData
+	closed  bool   // on purpose, which wiped queues do not tell
+	ordered string // the name of an ordered topic
+}
+
+func keyOf(v *convert.View, t *registry.Topic) alikeKey {
+	queues := t.Queues()
+	isOpen := slices.ContainsFunc(queues, func(q registry.QueueData) bool { return takesWrites(v.Snapshot, t.Name, q) })
+	key := alikeKey{queues: &queues[0], closed: !isOpen}
+	if v.Order(t) != "" {
+		key.ordered = t.Name
+	}
+	return key
+}
+
+// alikeOf returns the normal topics that are like t, or nil if there are none.
+func (c *topicStats) alikeOf(v *convert.View, t *registry.Topic) *alike {
+	if a := c.byKey[keyOf(v, t)]; a != nil && a.n > 0 {
+		return a
+	}
+	return nil
 }
 
 // alike is topics with the same queues, for which the same rule holds.
@@ -28,62 +54,45 @@ type alike struct {
 	*registry.Topic // one of them
 	n               int
 	names           firstNames
-	ordered         int // 1 for an ordered topic, which is alone
+	ordered         bool // an ordered topic is alone
 	writable        bool
 	blocks          []block // why they are not writable, empty if that is on purpose
 }
 
-// block is why a broker takes no messages to a topic that it has.
+// block is why a broker takes no messages to a topic that it has. Its kind is that of a finding, or closed.
 type block struct{ broker, kind string }
 
-// The kinds of blocks.
-const (
-	noMaster  = "no-master"
-	stopped   = "writes-stopped" // here
-	closed    = "closed"         // by its own setting brokerPermission
-	orderConf = "order-conf"     // the order configuration names it, but it has no such queues
-	gone      = "gone"
-	suspended = "suspended" // its master is
-	silent    = "silent"    // not a block yet
-)
+// closed is the kind of the block of a broker whose own setting brokerPermission forbids writes.
+const closed = "closed"
 
 func count(v *convert.View) *topicStats {
-	c := &topicStats{revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), topics: make(map[string]int), open: make(map[string]bool), types: make(map[string]int)}
-	type key struct {
-		queues *registry.QueueData
-		closed bool // on purpose, which wiped queues do not tell
+	c := &topicStats{
+		revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), topics: make(map[string]int),
+		open: make(map[string]bool), types: make(map[string]int), byKey: make(map[alikeKey]*alike),
 	}
-	shared := make(map[key]*alike)
 	for t := range v.Topics() {
-		queues := t.Queues()
-		k := key{&queues[0], !slices.ContainsFunc(queues, func(q registry.QueueData) bool { return takesWrites(v.Snapshot, t.Name, q) })}
-		a := shared[k]
+		key := keyOf(v, t)
+		a := c.byKey[key]
 		if a == nil {
-			a = new(alike)
-			shared[k] = a
-			for _, q := range queues {
+			a = &alike{ordered: key.ordered != ""}
+			c.byKey[key] = a
+			for _, q := range t.Queues() {
 				c.open[q.Broker] = c.open[q.Broker] || takesWrites(v.Snapshot, t.Name, q)
 			}
 		}
 		kind := v.TopicType(t.Name)
 		c.types[kind]++
-		switch {
-		case kind != convert.TypeNormal:
-		case v.Order(t) != "":
-			c.alike = append(c.alike, &alike{Topic: t, n: 1, names: firstNames{t.Name}, ordered: 1})
-		default:
+		if kind == convert.TypeNormal {
 			a.Topic = t
 			a.n++
 			a.names.add(t.Name)
 		}
 	}
-	for _, a := range shared {
+	for _, a := range c.byKey {
 		if a.n > 0 {
 			c.alike = append(c.alike, a)
+			c.add(v, a)
 		}
-	}
-	for _, a := range c.alike {
-		c.add(v, a)
 	}
 	return c
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
@@ -29,13 +31,22 @@ func wantHidden(t *testing.T, a *Answer, parts ...string) {
 	}
 }
 
+// withTraffic returns the overview after the console has read this.
+func (s *scene) withTraffic(t Traffic, mayList bool) *Answer {
+	time.Sleep(time.Millisecond)
+	synctest.Wait()
+	t.At = time.Now()
+	s.w.SetTraffic(&t)
+	return s.w.Current().Answer(Reader{MayListTopics: mayList})
+}
+
 func TestTrafficIncidents(t *testing.T) {
-	traffic := NewTraffic([]api.BrokerTraffic{
+	traffic := Traffic{Brokers: []api.BrokerTraffic{
 		{Issue: &api.BrokerIssue{BrokerName: "a", Cause: "unreachable"}},
-		{Issue: &api.BrokerIssue{BrokerName: "b", Cause: "unreachable"}},
 		{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "denied", Error: "no access to Secret", Setting: "console.keyFile"}},
 		{Issue: &api.BrokerIssue{BrokerName: "unregistered", Cause: "offline"}},
-	}, []api.ConsumerGroup{
+		{BrokerName: "b", BrokerAddr: "10.0.0.b:0", Error: "no response in 5 s"},
+	}, Groups: []api.ConsumerGroup{
 		{Group: "svc-healthy"},
 		{Group: "svc-partial", State: "unknown", Stale: true},
 		{Group: "svc-idle", Attention: "offline", Lag: 1},
@@ -43,68 +54,98 @@ func TestTrafficIncidents(t *testing.T) {
 		{Group: "svc-slow", Attention: "falling-behind", Lag: 70, Stale: true},
 		{Group: "svc-hung", Attention: "stuck-queues", StuckHosts: []string{"10.9.9.9"}},
 		{Group: "svc-fails", Attention: "failing", DeadLetters: 1204},
+	}}
+	inTime(t, func(s *scene) {
+		a := s.withTraffic(traffic, true)
+		wantText(s.t, a,
+			"Group svc-fails is failing to consume messages\n8 problems need attention.", "No response from a",
+			"Access denied by c", "no access to Secret", "console.keyFile",
+			"The statistics of b cannot be read", "Its disks and its load are not being watched. Cause: no response in 5 s",
+			"holds 1,204 messages", "svc-hung has stuck queues", "on 10.9.9.9",
+			"svc-off has no consumer online", "svc-idle and svc-slow also need attention",
+		)
+		wantHidden(s.t, a, "svc-healthy", "svc-partial", "unregistered")
+		a = s.withTraffic(traffic, false)
+		wantText(s.t, a, "5 groups need attention", "console.keyFile")
+		wantHidden(s.t, a, "svc-", "Secret", "10.9.9.9")
 	})
-	shared := newScene(t, registry.Options{}).w.Now(lang.English)
-	a := shared.WithTraffic(traffic, true)
-	wantText(t, a,
-		"All topics have routes. Needing attention: 3 brokers, and 5 of the consumer groups.", "No response from a and b",
-		"Access denied by c", "no access to Secret", "console.keyFile",
-		"svc-fails is failing", "DLQ: 1,204", "svc-hung has stuck queues", "on 10.9.9.9",
-		"svc-off has no consumer online", "svc-idle and svc-slow also need attention",
-	)
-	wantHidden(t, a, "svc-healthy", "svc-partial", "unregistered")
-	if a.ETag == shared.ETag || len(shared.Incidents) > 0 {
-		t.Error("the overview with traffic is not a copy with its own ETag")
-	}
-	a = shared.WithTraffic(traffic, false)
-	wantText(t, a, "need attention: 5", "console.keyFile")
-	wantHidden(t, a, "svc-", "Secret", "10.9.9.9")
 }
 
 func TestHeadlineOfConsole(t *testing.T) {
-	shared := newScene(t, registry.Options{}).w.Now(lang.English)
-	if shared.WithTraffic(Traffic{}, true) != shared {
-		t.Error("the overview changes without a console")
-	}
-	wantText(t, shared.WithTraffic(NewTraffic(nil, nil), true), "All topics have routes.\n")
-	dead := []api.BrokerTraffic{{Issue: &api.BrokerIssue{BrokerName: "a", Cause: "unreachable"}}}
-	wantText(t, shared.WithTraffic(NewTraffic(dead, nil), true), "All topics have routes. Brokers that need attention: 1.\n")
-	for _, c := range []struct{ attention, level, text string }{
-		{attention: "subscriptions-differ", level: bad, text: "different subscriptions"},
-		{attention: "offset-ahead", level: bad, text: "may be skipped"},
-		{attention: "failing", level: bad, text: "is failing"},
-		{attention: "stuck", level: bad, text: "stuck queues"},
-		{attention: "offline", level: bad, text: "no consumer online"},
-		{attention: "falling-behind", level: warn, text: "is falling behind"},
-		{attention: "dead-letters", level: warn, text: "is growing"},
-		{attention: "incomplete", level: warn, text: "70 (stale"},
-	} {
-		groups := []api.ConsumerGroup{{Group: "g", Attention: c.attention, Lag: 70, Stale: true}}
-		a := shared.WithTraffic(NewTraffic(nil, groups), true)
-		wantText(t, a, "All topics have routes. Consumer groups that need attention: 1.", c.text)
-		if got := a.Incidents[0].Level; got != c.level {
-			t.Errorf("%s is %s, want %s", c.attention, got, c.level)
+	inTime(t, func(s *scene) {
+		wantText(s.t, s.withTraffic(Traffic{}, true), "All topics have routes.\n")
+		deadLetterAt := api.TimeOf(time.Now().Add(-4 * time.Minute))
+		for _, c := range []struct{ attention, level, text string }{
+			{attention: "subscriptions-differ", level: bad, text: "different subscriptions"},
+			{attention: "offset-ahead", level: bad, text: "may be skipped"},
+			{attention: "failing", level: bad, text: "is failing"},
+			{attention: "stuck", level: bad, text: "stuck queues"},
+			{attention: "offline", level: bad, text: "no consumer online"},
+			{attention: "falling-behind", level: warn, text: "is falling behind"},
+			{attention: "dead-letters", level: warn, text: "The last dead letter arrived 4 min ago. The DLQ holds 1 message."},
+			{attention: "incomplete", level: warn, text: "70 (stale"},
+		} {
+			group := api.ConsumerGroup{Group: "g", Attention: c.attention, Lag: 70, Stale: true, DeadLetters: 1, LastDeadLetterAt: deadLetterAt}
+			a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{group}}, true)
+			wantText(s.t, a, c.text)
+			if x := a.Incidents[0]; x.Level != c.level || a.Answer.Text != x.What.Text {
+				s.t.Errorf("%s is %s, want %s; the headline is %q", c.attention, x.Level, c.level, a.Answer.Text)
+			}
 		}
+	})
+}
+
+func TestBrokerComesBeforeTheGroupsThatItDelays(t *testing.T) {
+	for what, broker := range map[string]api.BrokerTraffic{
+		"c is overloaded and refuses messages":                       {BrokerName: "c", Refusal: "overloaded"},
+		"c refuses messages because a write to its commit log hangs": {BrokerName: "c", Refusal: "store-blocked"},
+		"Waiting for a response from c":                              {Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}},
+	} {
+		inTime(t, func(s *scene) {
+			a := s.withTraffic(Traffic{
+				Brokers: []api.BrokerTraffic{broker},
+				Groups:  []api.ConsumerGroup{{Group: "on-c", Attention: "stuck"}, {Group: "on-a", Attention: "falling-behind"}},
+				Topics:  []api.TopicTraffic{{Topic: "OnlyC", Groups: []string{"on-c"}}, {Topic: "OnlyA", Groups: []string{"on-a"}}},
+			}, true)
+			got := []string{a.Answer.Text, a.Incidents[0].What.Text, a.Incidents[1].Help.Text, a.Incidents[2].Help.Text}
+			want := []string{what, what, "Check c first, which is the likely cause.", "Add consumers, or investigate why they are slow."}
+			if !slices.Equal(got, want) {
+				s.t.Errorf("got %q, want %q", got, want)
+			}
+		})
 	}
 }
 
 // After the first read of an idle console, a stuck group cannot be told from a healthy one.
 func TestUnratedGroups(t *testing.T) {
-	traffic := NewTraffic(nil, []api.ConsumerGroup{
-		{Group: "lagging", State: "unknown", Lag: 2763},
-		{Group: "on-dead-broker", State: "unknown", Lag: 5, BrokerIssues: []api.BrokerIssue{{Source: "last-read", Cause: "unreachable"}}},
-		{Group: "empty", State: "unknown"},
-		{Group: "healthy", State: "fine", Lag: 3},
+	inTime(t, func(s *scene) {
+		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{
+			{Group: "lagging", State: "unknown", Lag: 2763},
+			{Group: "on-dead-broker", State: "unknown", Lag: 5, BrokerIssues: []api.BrokerIssue{{Source: "last-read", Cause: "unreachable"}}},
+			{Group: "empty", State: "unknown"},
+			{Group: "healthy", State: "fine", Lag: 3},
+		}}, true)
+		if a.Answer.Text != "The state of 1 group with lag is not known yet" {
+			s.t.Errorf("the headline is %q", a.Answer.Text)
+		}
 	})
-	s := newScene(t, registry.Options{})
-	a := s.w.Now(lang.English).WithTraffic(traffic, true)
-	wantText(t, a, "not known yet: 1.")
-	if !strings.Contains(string(a.JSON), `"incidents":[]`) {
-		t.Errorf("want an empty list of incidents: %s", a.JSON)
-	}
-	s.leave("a", 0)
-	shared := s.w.Now(lang.English)
-	wantText(t, shared.WithTraffic(traffic, true), "not known yet: 1.", shared.Note.Text)
+}
+
+func TestThePastLeavesOutGroupsAndSaysSo(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.come("d", 0, "Both1")
+		s.come("d", 1, "Both1")
+		s.leave("d", 0)
+		failing := Traffic{Groups: []api.ConsumerGroup{{Group: "svc-fails", Attention: "failing"}}}
+		s.withTraffic(failing, true)
+		time.Sleep(20 * time.Second)
+		a := s.w.Then(lang.English, time.Now().Add(-5*time.Second))
+		wantText(s.t, a, " this server knew of 1 problem.", "leaves out consumer groups", "d lost its master")
+		wantHidden(s.t, a, "svc-fails")
+		if trouble := s.w.Timeline(lang.English, false).Trouble; len(trouble) != 1 || trouble[0].What.Text != "No master is online for d" {
+			s.t.Errorf("the timeline has %+v", trouble)
+		}
+	})
 }
 
 func TestAffectedTopics(t *testing.T) {
@@ -121,15 +162,15 @@ func TestAffectedTopics(t *testing.T) {
 	if got := a.Incidents[0].TopicNames; !slices.Equal(got, many[:maxNames]) {
 		t.Errorf("topics of the broker that went offline: %q", got)
 	}
-	wantHidden(t, a.WithoutTopicNames(lang.English), "Many", "Both", "Only")
-	wantText(t, a, "Affected topics: Both1, Both2, OnlyA, OnlyB\n", "Many09, …\n")
+	wantHidden(t, s.w.Current().Answer(Reader{}), "Many", "Both", "Only")
+	wantText(t, a, "Affected topics: Both1, Both2, OnlyA\n", "Many09, …\n")
 }
 
 func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
 	alone := &scene{Registry: registry.New(registry.Options{}), t: t}
 	alone.w = New(alone.Registry)
 	for want, s := range map[string]*scene{
-		"No master is online in Small.":              newScene(t, registry.Options{}),
+		"only went offline\nAll topics still have":   newScene(t, registry.Options{}),
 		"This name server has lost all its brokers.": alone,
 	} {
 		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: dayLong}

@@ -1,22 +1,16 @@
 package overview
 
 import (
-	"bytes"
 	"context"
 	"encoding/gob"
-	"encoding/json"
-	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 
@@ -27,13 +21,8 @@ const (
 	// the time it is busyInterval, because changes that wait need memory.
 	followInterval = time.Second
 	busyInterval   = 50 * time.Millisecond
-	// recordInterval is the longest time between two answers that are remembered.
+	// recordInterval is the longest time between two diagnoses that are remembered.
 	recordInterval = 5 * time.Second
-	// answerInterval is the shortest time between two answers. If one takes long it is longer, up
-	// to maxAge, so that answering takes at most a twentieth of the time.
-	answerInterval = 200 * time.Millisecond
-	// maxAge is how long an answer is good if no revision follows: silence is no change.
-	maxAge = time.Second
 )
 
 // Watcher follows a registry and describes its state. Its methods may be called concurrently.
@@ -49,58 +38,38 @@ type Watcher struct {
 
 	registry *registry.Registry
 	counted  atomic.Pointer[topicStats]
-	mirror   atomic.Pointer[Mirror]
 
-	mu       sync.Mutex // guards the memory of what happened
-	sub      *registry.Subscription
-	day      day
-	gone     goneTopics
-	expected expectedTopics
-	// deleted is topics that gone may still have.
-	deleted map[string]bool
-	// before is the state when changes were last taken in.
-	before *registry.Snapshot
+	mu      sync.Mutex // guards what is remembered
+	sub     *registry.Subscription
+	before  *registry.Snapshot // the state when changes were last taken in
+	taken   uint64             // the number of the last of them
+	records records
+	day     day
+	starts  map[string]time.Time // of the last findings
+	// lastEnded is when the last process ended, and returnBy when its members must be back, zero after that.
+	lastEnded, returnBy time.Time
 
-	answering   sync.Mutex            // guards the answers
-	answers     [2]*Answer            // by language
-	others      func() []api.Incident // see Report
-	routeSource func() string         // see SetRouteSource
-	peers       Peers                 // see SetPeers
-}
-
-// Answer is an overview in one language. All readers share it.
-type Answer struct {
-	api.Overview
-	// JSON is the overview encoded. ETag is a hash of it without the revision and the time, in
-	// quotes.
-	JSON []byte
-	ETag string
-	// NoBrokers is whether no broker is registered, although some were or a peer has some.
-	NoBrokers bool
-
-	language lang.Language
-	hasPeers bool
-	at       time.Time
-	took     time.Duration
-	revision uint64
+	diagnosing sync.Mutex // held while a diagnosis is made, and guards sources
+	sources    sources
+	published  atomic.Pointer[Diagnosis]
+	mirror     atomic.Pointer[Mirror]
+	traffic    atomic.Pointer[Traffic]
 }
 
 // New returns a watcher, which follows the registry from now on.
 func New(r *registry.Registry) *Watcher {
 	gob.Register(api.Time{}) // values of sentences
 	gob.Register(api.Names{})
-	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), gone: make(goneTopics), deleted: make(map[string]bool), day: newDay(time.Now())}
-	w.expected = make(expectedTopics)
-	w.routeSource = func() string { return "" }
-	w.before, w.sub = r.Subscribe(changeBuffer)
+	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), records: make(records), day: newDay(time.Now())}
+	w.subscribe()
 	return w
 }
 
-// Run takes in changes and remembers answers until ctx ends, whether or not somebody asks.
+// Run takes in changes and remembers diagnoses until ctx ends, whether or not somebody asks.
 func (w *Watcher) Run(ctx context.Context) {
 	tick := time.NewTicker(followInterval)
 	defer tick.Stop()
-	var last *Answer
+	var last *Diagnosis
 	for {
 		select {
 		case <-ctx.Done():
@@ -109,145 +78,145 @@ func (w *Watcher) Run(ctx context.Context) {
 			w.sub.Close()
 			return
 		case <-tick.C:
-			w.mu.Lock()
-			tick.Reset(followInterval)
-			if len(w.sub.C) > 4 {
-				tick.Reset(busyInterval)
-			}
-			w.follow()
-			if w.Lookups != nil {
-				total := w.Lookups()
-				w.day.Counts.at(time.Now()).Lookups += total - w.day.lookups
-				w.day.lookups = total
-			}
-			w.mu.Unlock()
-			if last == nil || time.Since(last.at) > max(recordInterval, 20*last.took) || last.revision != w.registry.Snapshot().Revision && time.Since(last.at) > max(followInterval, 20*last.took) {
+			tick.Reset(w.followAndCount())
+			if w.isRecordDue(last) {
 				last = w.record()
 			}
 		}
 	}
 }
 
-// catchUp takes in the changes until now and forgets deleted topics. w.mu must be held.
-func (w *Watcher) catchUp() {
+// followAndCount takes in changes and lookups, and returns the time until it should be called again.
+func (w *Watcher) followAndCount() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	isBusy := len(w.sub.C) > 4
 	w.follow()
-	if len(w.deleted) > 0 {
-		w.gone.drop(w.deleted)
-		clear(w.deleted)
+	if w.Lookups != nil {
+		total := w.Lookups()
+		w.day.counts.at(time.Now()).Lookups += total - w.day.lookups
+		w.day.lookups = total
 	}
+	if isBusy {
+		return busyInterval
+	}
+	return followInterval
 }
 
-// withMemory calls f with the memory of what happened locked and up to date.
+func (w *Watcher) isRecordDue(last *Diagnosis) bool {
+	if last == nil {
+		return true
+	}
+	interval := recordInterval
+	if last.revision != w.registry.Snapshot().Revision {
+		interval = followInterval
+	}
+	return time.Since(last.at) > max(interval, last.pause())
+}
+
+// withMemory calls f with what is remembered locked, after all changes until now.
 func (w *Watcher) withMemory(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.catchUp()
+	w.follow()
 	f()
 }
 
-// follow takes in the changes until now. w.mu must be held.
-func (w *Watcher) follow() {
-	before := w.registry.Snapshot()
-	for range changeBuffer + 1 { // no more were waiting
-		select {
-		case c, ok := <-w.sub.C:
-			if !ok {
-				if !w.sub.Lagged() {
-					return // closed by Run
-				}
-				_, w.sub = w.registry.Subscribe(changeBuffer)
-				continue
-			}
-			s := w.registry.Snapshot() // not before, which may be older than the change
-			w.gone.add(c, w.before, s, w.deleted)
-			w.expected.add(c, w.before, s)
-			w.day.add(c, s)
-		default:
-			w.before = before
-			return
+// withRecords is withMemory with records that agree with the snapshot that f gets.
+func (w *Watcher) withRecords(f func(*registry.Snapshot)) {
+	w.withMemory(func() {
+		s, now := w.before, time.Now()
+		w.records.settle(s, now)
+		isBlind := w.Mirrors && len(s.Groups()) == 0 // no name server has answered yet
+		if !w.returnBy.IsZero() && !now.Before(w.returnBy) && !isBlind {
+			w.returnBy = time.Time{}
+			w.records.giveUpWaiting(w.lastEnded)
+			w.records.settle(s, now)
 		}
-	}
+		f(s)
+	})
 }
 
-// Report adds incidents that f returns to all later overviews. f must not call the watcher.
-func (w *Watcher) Report(f func() []api.Incident) {
-	w.answering.Lock()
-	defer w.answering.Unlock()
-	w.others = f
+// follow takes in the changes until now, so that the memory is exactly that of w.before. w.mu must be held.
+func (w *Watcher) follow() {
+	tail := w.registry.Tail()
+	for w.taken < tail.Last {
+		c, ok := <-w.sub.C // it has been sent, or is being sent
+		if !ok {
+			if w.sub.Lagged() { // else Run has closed it
+				w.subscribe()
+				return
+			}
+			break
+		}
+		if c.Number > w.taken {
+			w.records.add(c, w.before, tail.Snapshot)
+			w.day.add(c, tail.Snapshot.Epoch)
+			w.taken = c.Number
+		}
+	}
+	w.before = tail.Snapshot
+}
+
+// subscribe follows the registry from now on.
+func (w *Watcher) subscribe() {
+	_, w.sub = w.registry.Subscribe(changeBuffer)
+	tail := w.registry.Tail()
+	w.before, w.taken = tail.Snapshot, tail.Last
+}
+
+// Left returns the members that left within the last day and are not back, sorted by name and id.
+func (w *Watcher) Left() (left []Left) {
+	w.withRecords(func(*registry.Snapshot) { left = w.records.left() })
+	return left
+}
+
+// LeftWith returns the sorted names of the brokers that left and had the topic.
+func (w *Watcher) LeftWith(topic string) (brokers []string) {
+	w.withRecords(func(s *registry.Snapshot) {
+		brokers = w.records.leftWith(s, func(name string, _ formerTopic) bool { return name == topic })[topic]
+	})
+	return brokers
+}
+
+// LeftByTopic returns, for all topics, the sorted names of the brokers that left and had them.
+func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
+	w.withRecords(func(s *registry.Snapshot) {
+		brokers = w.records.leftWith(s, func(string, formerTopic) bool { return true })
+	})
+	return brokers
 }
 
 // Lost returns, for each topic that is not writable since brokers left that had it, or came back
 // without it, those brokers.
-func (w *Watcher) Lost() map[string][]string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.catchUp()
-	w.settleExpected()
-	s := w.registry.Snapshot()
-	lost := w.expected.missed(s)
-	maps.Copy(lost, w.missing(s))
-	return lost
+func (w *Watcher) Lost() (brokers map[string][]string) {
+	w.withRecords(func(s *registry.Snapshot) {
+		brokers = w.records.missed(s)
+		maps.Copy(brokers, w.records.lost(s))
+	})
+	return brokers
 }
 
-// missing is Lost for a snapshot and the brokers that are away. After a restart, topics of brokers that
-// have yet to return are not missing.
-func (w *Watcher) missing(s *registry.Snapshot) map[string][]string {
-	out := w.gone.byTopic(s, func(name string, closed bool) bool {
-		t := s.Topic(name)
-		return t == nil || !closed && !s.Writable(t)
-	})
-	for _, m := range w.day.awaited(s) {
-		for _, t := range w.day.Topics[m.Name] {
-			delete(out, strings.TrimSuffix(t, closedMark))
-		}
-	}
-	return out
+// TopicDeleted ends the wait for a topic that somebody has deleted in a cluster, or in all if that is "".
+// The registry does not change if no broker had the topic.
+func (w *Watcher) TopicDeleted(topic, cluster string) {
+	w.withMemory(func() { w.records.dropTopic(topic, cluster) })
 }
 
 // Forget removes the members of a broker that left and the topics that it came back without, and reports
 // whether there were any.
-func (w *Watcher) Forget(broker string) bool {
-	known := false
-	w.withMemory(func() {
-		w.settleExpected()
-		n := len(w.day.Left)
-		w.day.Left = slices.DeleteFunc(w.day.Left, func(l Left) bool { return l.Name == broker })
-		known = len(w.day.Left) < n || len(w.expected[broker].Topics) > 0
-		delete(w.expected, broker)
-		delete(w.gone, broker)
-	})
-	w.answering.Lock()
-	defer w.answering.Unlock()
-	clear(w.answers[:])
-	return known
-}
-
-// Now returns the current overview, which contains all changes before the call. It is computed a
-// few times a second at most, so a caller may wait for the next time.
-func (w *Watcher) Now(l lang.Language) *Answer {
-	want := w.registry.Snapshot().Revision
-	w.answering.Lock()
-	defer w.answering.Unlock()
-	if last := w.answers[l]; last != nil {
-		age := time.Since(last.at)
-		if last.revision >= want && age < maxAge {
-			return last
+func (w *Watcher) Forget(broker string) (known bool) {
+	w.diagnosing.Lock() // so that no earlier diagnosis is published afterwards
+	defer w.diagnosing.Unlock()
+	w.withRecords(func(s *registry.Snapshot) {
+		r := w.records[broker]
+		known = r != nil && (len(r.left) > 0 || len(r.topics) > 0 && !isAway(s, broker))
+		if known {
+			delete(w.records, broker)
 		}
-		time.Sleep(min(max(answerInterval, 20*last.took), maxAge) - age) //nolint:forbidigo // limits how often answers are computed
-	}
-	w.answers[l] = w.answer(l)
-	return w.answers[l]
-}
-
-// Recent returns the overview as it was at most a second ago, without waiting.
-func (w *Watcher) Recent() *Answer {
-	w.answering.Lock()
-	last := w.answers[lang.English]
-	w.answering.Unlock()
-	if last != nil && time.Since(last.at) < maxAge {
-		return last
-	}
-	return w.Now(lang.English)
+	})
+	w.published.Store(nil)
+	return known
 }
 
 // topicStats returns the count of the topics of a view.
@@ -266,74 +235,4 @@ func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v)
 // Closed reports whether a topic that is not writable was closed on purpose.
 func (w *Watcher) Closed(v *convert.View, t *registry.Topic) bool {
 	return len(w.topicStats(v).blocksOf(v, t)) == 0
-}
-
-func (w *Watcher) answer(l lang.Language) *Answer {
-	began := time.Now()
-	s := w.registry.Snapshot()
-	v := &convert.View{Snapshot: s, Now: began}
-	var p *analysis
-	var headlines []api.Headline
-	var oldest *api.Time
-	w.withMemory(func() {
-		left := w.day.left()
-		w.gone.keep(left)
-		p = newAnalysis(v, w.topicStats(v), left, w.gone, w.missing(s), w.day.Began)
-		w.settleExpected()
-		p.missed = w.expected.missed(s)
-		headlines, oldest = w.day.headlines(began, maxHeadlines), w.day.Past.oldest()
-	})
-	a := &Answer{Overview: p.overview(), at: began, revision: s.Revision, hasPeers: w.peers != nil}
-	w.withMemory(func() {
-		if !w.day.due.IsZero() { // brokers may have yet to return
-			maps.Copy(p.began, w.day.Began)
-		}
-		w.day.Began = p.began
-	})
-	a.News, a.Oldest = headlines, oldest
-	if w.others != nil {
-		a.Incidents = append(a.Incidents, w.others()...)
-	}
-	if w.Mirrors {
-		w.describeMirror(&a.Overview)
-	} else {
-		w.describeNode(a, len(s.Groups()) == 0)
-	}
-	a.write(l)
-	a.encode(v.CurrentRevision())
-	a.took = time.Since(began)
-	return a
-}
-
-// maxHeadlines is the number of headlines in an overview.
-const maxHeadlines = 20
-
-// Gone returns the names and addresses of all brokers that left and are not back.
-func (a *Answer) Gone() []string { return a.membersIn(gone) }
-
-func (a *Answer) membersIn(state string) (out []string) {
-	for _, c := range a.Clusters {
-		for _, set := range c.Sets {
-			for _, m := range set.Members {
-				if m.State == state {
-					out = append(out, set.BrokerName+" at "+m.BrokerAddr)
-				}
-			}
-		}
-	}
-	return out
-}
-
-// encode sets JSON and ETag. The hash is without the revision and the time, which come first.
-func (a *Answer) encode(revision string) {
-	at := a.At
-	a.At, a.Revision = nil, ""
-	text, err := json.Marshal(a.Overview)
-	if err != nil {
-		panic("overview: encode an answer: " + err.Error()) // impossible for its types
-	}
-	a.ETag = `"` + convert.Digest(text) + `"`
-	a.At, a.Revision = at, revision
-	when, _ := at.MarshalJSON() // never fails
-	a.JSON = fmt.Appendf(nil, `{"revision":%q,"at":%s%s`+"\n", revision, when, bytes.TrimPrefix(text, []byte(`{"revision":""`)))
 }

@@ -7,7 +7,8 @@ import { shownAt } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
 
 const places = { group: (x) => [['groups', x]], broker: (x) => [['brokers', x]], topic: (x) => [['topics', x]], cluster: (x) => [['brokers'], { cluster: x }], peer: (x) => [['peers', x]] };
-const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker', '{n} brokers'] };
+const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker', '{n} brokers'],
+  groups: ['{n} group', '{n} groups'], messages: ['{n} message', '{n} messages'], problems: ['{n} problem', '{n} problems'] };
 const lengths = {
   ago: (at, now) => t('{time} ago', { time: about(now - at) }),
   for: (at, now) => about(now - at),
@@ -31,7 +32,7 @@ function listed({ names, more = 0 }, draw) {
 function text(name, v) {
   const kind = kindOf(name);
   if (v?.names) return listed(v, String).join('');
-  if (nouns[kind]) return t(nouns[kind], { n: v });
+  if (nouns[kind] && typeof v === 'number') return t(nouns[kind], { n: v });
   if (kind === 'since' || kind === 'at') return short(Date.parse(v), serverNow());
   if (lengths[kind]) return lengths[kind](Date.parse(v), shownAt());
   return typeof v === 'number' ? number(v) : visible(v);

@@ -44,7 +44,7 @@ export const isBehind = (overview) => overview?.incidents.some(({ kind }) => kin
  * @param {Overview} overview
  */
 export function routesAreUncertain(overview) {
-  const doubts = ['registering', 'broker-unreachable', 'disk'];
+  const doubts = ['registering', 'broker-unreachable', 'broker-refusing', 'disk', 'foreign-service'];
   return routesAreStale(overview) || overview.incidents.some(({ kind }) => doubts.includes(kind));
 }
 

@@ -25,7 +25,7 @@ const most = 6; // incidents that are shown at once
 export function Overview() {
   const o = shown.value;
   if (!o) return failure.value ? html`<${Failed} page error=${failure.value} />` : html`<${Loading} lines=${10} />`;
-  if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${readOnly.value || isBehind(o) || routesAreUncertain(o) ? o.incidents.length > 0 && html`<${Incidents} o=${o} />` : html`<${Lazy} load=${firstSteps} />`}`;
+  if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}${!(readOnly.value || isBehind(o) || routesAreUncertain(o)) && html`<${Lazy} load=${firstSteps} />`}`;
   const sets = o.clusters.reduce((n, c) => n + c.sets.length, 0);
   const map = onScreen.value && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />
@@ -52,6 +52,8 @@ function Past() {
 function Verdict({ o }) {
   const { topics, writable, readable, readOnly = 0, writeOnly = 0 } = o.reach;
   const [busy, setBusy] = useState(false);
+  // A view of the past lacks what brokers reported, and while anything is wrong a tick would mislead.
+  const uncertain = routesAreUncertain(o) || (o.past && (traffic.value || o.incidents.length > 0));
   const copy = async () => {
     setBusy(true);
     await import('../ui/picture.js').then((m) => m.copyPicture(document.getElementById('main'), 'overview')).finally(() => setBusy(false));
@@ -59,7 +61,7 @@ function Verdict({ o }) {
   return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class="answer" tabindex="-1">${stale.value && t('At {time}:', { time: time(feed.lastWord.value) }) + gap()}<${Sentence} of=${o.answer} /></h1>
       <div class="rest">${o.note.template && html`<p><${Sentence} of=${o.note} links=${{}} /></p>`}
         ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as image')}</button>`}</div></div>
-    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${routesAreUncertain(o)} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
+    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${uncertain} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${uncertain} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
 }
 
 /** A pointed bar with a red end for what is missing, wide enough to be seen. */
@@ -82,11 +84,21 @@ function Incidents({ o }) {
     ${asked && html`<${Lazy} load=${confirm} ...${asked} onClose=${() => ask(null)} />`}`;
 }
 
+/**
+ * When an incident began. The console knows only when it first saw one.
+ * @param {{x: {kind: string, since: string}}} props
+ */
+function Since({ x }) {
+  const fromConsole = x.kind === 'group' || x.kind.startsWith('broker-');
+  const template = fromConsole ? 'First seen at {since}.' : 'Since {since}.';
+  return html`<${Sentence} of=${{ template, values: { since: x.since } }} />`;
+}
+
 /** One cause: what happened and whom it hits, then what helps. */
 function Incident({ x, old, ask }) {
   const topics = { to: ['topics'], query: { broker: x.brokerNames.length === 1 ? x.brokerNames[0] : '', writable: x.level === 'bad' ? 'false' : '' } };
   return html`<li class=${'incident ' + x.level}><${Icon} name=${x.level === 'bad' ? 'warn' : 'late'} />
-    <div><h2><${Sentence} of=${x.what} links=${{}} /></h2><p>${x.since && x.level === 'bad' && html`<${Sentence} of=${{ template: '{ago}.', values: { ago: x.since } }} />${gap()}`}<${Sentence} of=${x.effect} links=${{ topics }} /></p>
+    <div><h2><${Sentence} of=${x.what} links=${{}} /></h2><p>${x.since && html`<${Since} x=${x} />${gap()}`}<${Sentence} of=${x.effect} links=${{ topics }} /></p>
       <${Affected} page="topics" names=${x.topicNames} total=${x.topics} />
       ${!x.what.values?.group && html`<${Affected} page="groups" names=${x.groups} />`}</div>
     <div class="help"><${Sentence} of=${x.help} links=${{}} />${!old && buttons(x, ask).map(([name, text, act]) => html` <button type="button" key=${name} class="btn tiny" onClick=${act}>${text}</button>`)}</div></li>`;
@@ -97,7 +109,7 @@ function buttons(x, ask) {
   const act = (action, broker) => async () => ask((await import('../lib/actions.js'))[action](broker));
   const stopped = readOnly.value ? [] : x.restorable ?? [];
   if (role.value !== 'admin') return stopped.length > 0 ? [['', t('Sign in…'), () => { signedOut.value = true; }]] : [];
-  const gone = x.kind === 'gone' && x.brokerNames.length <= 2 ? x.brokerNames : [];
+  const gone = ['gone', 'slave-gone'].includes(x.kind) && x.brokerNames.length <= 2 ? x.brokerNames : [];
   const lacking = x.kind === 'missing-topics' && x.brokerNames.length <= 2 ? x.brokerNames : [];
   return [...stopped.slice(0, 2).map((broker) => [broker, t('Allow writes to {broker}…', { broker }), act('restore', broker)]),
     ...gone.map((broker) => [broker, t('Forget {broker}…', { broker }), act('forget', broker)]),

@@ -2,6 +2,7 @@ package lang
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,7 +19,7 @@ import (
 // follow, says how it is written:
 //
 //	broker topic cluster peer    a name; the dashboard links to it
-//	topics brokers               a number with its noun, such as "3 topics"
+//	topics brokers groups        a number with its noun, such as "3 topics"; likewise messages and problems
 //	ago for                      the time since a moment, such as "18 min"
 //	left                         the time until a moment: "in 18 min", or "now"
 //	timestamp                    a time in RFC 3339
@@ -102,13 +103,16 @@ func (w writer) fill(english string, values map[string]any) string {
 	}
 }
 
+// countedNouns are the names of numbers that are written with their noun.
+var countedNouns = []string{"topics", "brokers", "groups", "messages", "problems"}
+
 func (w writer) value(name string, v any) string {
 	switch v := v.(type) {
 	case int:
 		switch {
 		case name == "id" || name == "min" || name == "max" || name == "value":
 			return strconv.Itoa(v)
-		case name != "topics" && name != "brokers":
+		case !slices.Contains(countedNouns, name):
 			return grouped(v)
 		case v == 1 && w.Language == English:
 			return "1 " + strings.TrimSuffix(name, "s")

@@ -8,7 +8,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/headline"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 )
@@ -31,7 +30,7 @@ func (a *Answer) Text() []byte {
 	for _, x := range a.Incidents {
 		b.WriteByte('\n')
 		line("", x.What)
-		line("  ", x.Effect, a.affectedTopics(&x), x.Help)
+		line("  ", a.since(&x), x.Effect, a.affectedTopics(&x), x.Help)
 		for _, broker := range x.Restorable {
 			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + where + "\n")
 		}
@@ -59,6 +58,19 @@ func (a *Answer) Text() []byte {
 	return b.Bytes()
 }
 
+// since says when an incident began. The console knows only when it first saw one.
+func (a *Answer) since(x *api.Incident) api.Sentence {
+	if x.Since == nil {
+		return api.Sentence{}
+	}
+	s := lang.Say("Since {since}.", "since", x.Since.Time)
+	if x.Kind == groupKind || strings.HasPrefix(x.Kind, "broker-") {
+		s = lang.Say("First seen at {since}.", "since", x.Since.Time)
+	}
+	lang.WriteAt(a.language, a.At.Time, &s)
+	return s
+}
+
 // affectedTopics names the topics of an incident, if it has any.
 func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
 	if len(x.TopicNames) == 0 {
@@ -74,7 +86,7 @@ func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
 }
 
 func (a *Answer) clusterTable() *texttable.Table {
-	t := texttable.New("CLUSTER", "BROKERS", "TOPICS", "WRITABLE", "READABLE")
+	t := texttable.New("CLUSTER", "BROKER-SETS", "TOPICS", "WRITABLE", "READABLE")
 	for _, c := range a.Clusters {
 		t.Row(c.ClusterName, len(c.Sets), c.Reach.Topics, c.Reach.Writable, c.Reach.Readable)
 	}
@@ -98,24 +110,4 @@ func (a *Answer) brokerTable() *texttable.Table {
 		}
 	}
 	return t
-}
-
-// write writes the texts of all sentences.
-func (a *Answer) write(l lang.Language) {
-	a.language = l
-	lang.WriteAt(l, a.At.Time, &a.Answer, &a.Note)
-	for i := range a.Incidents {
-		x := &a.Incidents[i]
-		lang.WriteAt(l, a.At.Time, &x.What, &x.Effect, &x.Help)
-	}
-	for _, c := range a.Clusters {
-		for _, set := range c.Sets {
-			for i := range set.Members {
-				lang.WriteAt(l, a.At.Time, set.Members[i].Reason)
-			}
-		}
-	}
-	for i := range a.News {
-		headline.Write(l, a.At.Time, &a.News[i])
-	}
 }

@@ -1,0 +1,190 @@
+package overview
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// The levels of a finding.
+const (
+	bad  = "bad"
+	warn = "warn"
+)
+
+// The kinds of findings that this package names.
+const (
+	gone              = "gone"
+	noMaster          = "no-master"
+	missingTopics     = "missing-topics"
+	suspended         = "suspended"
+	silent            = "silent"
+	stopped           = "writes-stopped"
+	orderConf         = "order-conf"
+	slaveGone         = "slave-gone"
+	unprobed          = "unprobed"
+	foreignService    = "foreign-service"
+	behind            = "behind"
+	registering       = "registering"
+	topicsUnread      = "topics-unread"
+	diskFull          = "disk"
+	brokerRefusing    = "broker-refusing"
+	brokerUnreachable = "broker-unreachable"
+	brokerDenied      = "broker-denied"
+	brokerBusy        = "broker-busy"
+	statisticsUnread  = "statistics-unread"
+	groupKind         = "group"
+)
+
+// finding is one problem. Its ID names the subject, such as the master of a broker set, and stays the same when
+// the Kind changes because the problem gets worse. What is the cause, Level the severity and Help the advice.
+type finding struct {
+	api.Incident
+	// headline and note, if they are set, say that the overview as a whole cannot be taken at face value.
+	headline, note api.Sentence
+	// outages are the topics that it takes down, or soon will.
+	outages []*outage
+	// offline and suspended describe its members, for the health check and the metrics.
+	offline, suspended []string
+	// causeID is that of the finding that probably causes this one, or "".
+	causeID string
+	// fromConsole is whether it is known only while the console reads brokers.
+	fromConsole bool
+	// publicEffect, if it is set, replaces an effect that may name topics.
+	publicEffect api.Sentence
+	// lag is that of a consumer group.
+	lag int64
+}
+
+func findingsOf(incidents []api.Incident) []finding {
+	out := make([]finding, len(incidents))
+	for i, x := range incidents {
+		out[i].Incident = x
+	}
+	return out
+}
+
+// kind is what views need to know about a kind of finding.
+type kind struct {
+	code string
+	// ofMany is the cause for any number of brokers. It is nil if such findings are never joined.
+	ofMany func(brokers any) api.Sentence
+	// delaysConsumers is whether the broker's consumer groups may fall behind because of it.
+	delaysConsumers bool
+}
+
+func about(english string) func(any) api.Sentence {
+	return func(brokers any) api.Sentence { return lang.Say(english, "broker", brokers) }
+}
+
+// kinds are in the order in which findings of the same level are listed. All others follow.
+var kinds = []kind{
+	{code: gone, ofMany: about("{broker} went offline"), delaysConsumers: true},
+	{code: noMaster, ofMany: about("No master is online for {broker}"), delaysConsumers: true},
+	{code: missingTopics, ofMany: about("Topics are missing on {broker}")},
+	{code: suspended, ofMany: about("No response to probes from {broker}"), delaysConsumers: true},
+	{code: silent, ofMany: about("No heartbeat from {broker}"), delaysConsumers: true},
+	{code: diskFull, ofMany: about("The disk is full on {broker}")},
+	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}"), delaysConsumers: true},
+	{code: brokerUnreachable, ofMany: about("No response from {broker}"), delaysConsumers: true},
+	{code: brokerBusy, ofMany: about("Waiting for a response from {broker}"), delaysConsumers: true},
+	{code: stopped, ofMany: about("Writes to {broker} are stopped")},
+	{code: orderConf, ofMany: about("An order configuration lists queues that do not exist on {broker}")},
+	{code: slaveGone, ofMany: about("Slaves of {broker} went offline")},
+	{code: brokerDenied, ofMany: about("Access denied by {broker}")},
+	{code: statisticsUnread, ofMany: about("The statistics of {broker} cannot be read")},
+	{code: groupKind},
+}
+
+// kindOf returns the row of a kind and its position.
+func kindOf(code string) (k kind, position int) {
+	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.code == code }); i >= 0 {
+		return kinds[i], i
+	}
+	return kind{code: code}, len(kinds)
+}
+
+// find returns all findings, the most important first, and the counts of topics. It does no I/O and does not
+// read the clock.
+func (f *facts) find() ([]finding, *damage) {
+	d := f.damage()
+	found := slices.Concat(f.findBrokers(d), f.findUnprobed(), f.findForeignServices(), findingsOf(f.reported), f.findInTraffic())
+	found = oneForEachSubject(f.qualify(found))
+	for i := range found {
+		x := &found[i]
+		x.Since = cmp.Or(api.TimeOf(f.starts[x.ID]), x.Since, api.TimeOf(f.Now))
+	}
+	sortFindings(found)
+	f.blameBrokers(found)
+	sortFindings(found)
+	return found, d
+}
+
+// startsOf returns when each finding began, by ID.
+func startsOf(findings []finding) map[string]time.Time {
+	starts := make(map[string]time.Time, len(findings))
+	for i := range findings {
+		if x := &findings[i]; x.Since != nil {
+			starts[x.ID] = x.Since.Time
+		}
+	}
+	return starts
+}
+
+// oneForEachSubject keeps the worst of the findings with the same ID, and of equal ones the first.
+func oneForEachSubject(findings []finding) (out []finding) {
+	at := make(map[string]int)
+	for _, x := range findings {
+		switch i, seen := at[x.ID]; {
+		case !seen:
+			at[x.ID] = len(out)
+			out = append(out, x)
+		case x.Level == bad && out[i].Level != bad:
+			x.offline, x.suspended = out[i].offline, out[i].suspended
+			out[i] = x
+		}
+	}
+	return out
+}
+
+// sortFindings puts those first that qualify the whole overview, then the severe ones. A cause is as severe as
+// its worst effect, and the order of kinds puts brokers before groups, so it always comes before its effects.
+func sortFindings(findings []finding) {
+	isSevere := make(map[string]bool)
+	for i := range findings {
+		if x := &findings[i]; x.Level == bad {
+			isSevere[x.ID], isSevere[cmp.Or(x.causeID, x.ID)] = true, true
+		}
+	}
+	slices.SortStableFunc(findings, func(a, b finding) int {
+		_, positionA := kindOf(a.Kind)
+		_, positionB := kindOf(b.Kind)
+		return cmp.Or(
+			trueFirst(a.headline.Template != "", b.headline.Template != ""),
+			trueFirst(isSevere[a.ID], isSevere[b.ID]),
+			cmp.Compare(b.Topics, a.Topics),
+			cmp.Compare(positionA, positionB),
+		)
+	})
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// all returns names as a value of a sentence.
+func all(names []string) any {
+	if len(names) == 1 {
+		return names[0]
+	}
+	return lang.NamesOf(names, len(names))
+}

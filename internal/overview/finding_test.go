@@ -1,0 +1,123 @@
+package overview
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
+)
+
+func TestOneFindingFollowsAMasterUntilItIsBack(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.come("d", 0, "Both1")
+		s.come("d", 1, "Both1")
+		s.suspend("d", 0)
+		began := time.Now()
+		for _, x := range []struct {
+			worsen func()
+			what   string
+		}{
+			{worsen: func() {}, what: "The master of d is suspended"},
+			{worsen: func() { s.leave("d", 0) }, what: "d lost its master"},
+			{worsen: func() { s.leave("d", 1) }, what: "d went offline"},
+		} {
+			time.Sleep(2 * time.Minute)
+			x.worsen()
+			a := s.w.Now(lang.English)
+			if len(a.Incidents) != 1 || a.Incidents[0].ID != "broker/d" || !a.Incidents[0].Since.Equal(began) || a.Answer.Text != x.what {
+				s.t.Errorf("want %q since %v:\n%s", x.what, began, a.Text())
+			}
+			if s.w.Recent().CheckBrokers() == nil {
+				s.t.Errorf("%s, but the check passes", x.what)
+			}
+		}
+		next := s.restarted(s.w.Memory())
+		if x := next.w.Now(lang.English).Incidents[0]; x.ID != "broker/d" || !x.Since.Equal(began) {
+			s.t.Errorf("after a restart the finding is %s since %v", x.ID, x.Since)
+		}
+		s.come("d", 0, "Both1")
+		s.come("d", 1, "Both1")
+		s.want(5, 5, 5)
+	})
+}
+
+// The pods of a DLedger set return with new addresses, and get their roles afterwards.
+func TestSetThatReturnsWithNewAddressesLacksNobody(t *testing.T) {
+	type registration struct {
+		id   int64
+		addr string
+	}
+	for name, returns := range map[string][]registration{
+		"one without a role":    {{-1, "n1"}, {1, "n1"}, {2, "n2"}, {0, "n2"}, {3, "n3"}},
+		"all as slaves at once": {{1, "n1"}, {2, "n2"}, {3, "n3"}, {0, "n2"}},
+	} {
+		s := newScene(t, registry.Options{})
+		for _, id := range []int64{0, 1, 3} {
+			s.come("raft", id)
+		}
+		for _, id := range []int64{0, 1, 3} {
+			s.leave("raft", id)
+		}
+		for _, r := range returns {
+			s.at("raft", r.id, r.addr)
+		}
+		if got := gonesOf(s.w); got != "" {
+			t.Errorf("%s: %s is offline", name, got)
+		}
+	}
+}
+
+func (s *scene) service(name, cluster string, topics ...string) {
+	s.t.Helper()
+	reg := registry.Registration{Replace: true, MemberInfo: registry.MemberInfo{
+		Cluster: cluster, Name: name, Addr: "127.0.0.1:1", Timeout: time.Minute, Source: registry.FromREST,
+	}}
+	for _, topic := range topics {
+		reg.Topics.Add(topic, registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}})
+	}
+	if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func TestServiceInATopicOfAnotherCluster(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.service("bridge", "Cluster", "OnlyC", "Own")
+		s.want(6, 6, 6)
+		s.service("bridge", "Services", "OnlyC", "Own")
+		wantText(s.t, s.w.Now(lang.English), "bridge registered over REST for 1 topic of another cluster\n", "Affected topics: OnlyC\n")
+	})
+}
+
+func TestAdviceForAServiceIsHeartbeats(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.service("demo", "Demo", "Greetings")
+		time.Sleep(2 * time.Minute)
+		s.Sweep(time.Hour, registry.Cause{})
+		if help := s.w.Now(lang.English).Incidents[0].Help.Text; !strings.Contains(help, "keep sending heartbeats") {
+			s.t.Errorf("the advice is %q", help)
+		}
+	})
+}
+
+func TestHealthCheckDoesNotWaitForAReader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.w.Current()
+		s.leave("c", 0)
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			s.w.Current() // waits for the next diagnosis
+		}()
+		synctest.Wait()
+		began := time.Now()
+		if s.w.Recent(); !time.Now().Equal(began) {
+			t.Error("the check has waited")
+		}
+		<-done
+	})
+}

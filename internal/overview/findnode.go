@@ -1,0 +1,129 @@
+package overview
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// qualify adds the findings that say why the registry is not what clients get, or not yet complete.
+func (f *facts) qualify(found []finding) []finding {
+	if f.routeSource != "" {
+		return f.qualifyAsBehind(found)
+	}
+	if f.isMirror {
+		found = f.qualifyAsMirror(found)
+	}
+	if in := f.ReadyIn(); in > 0 {
+		found = append(found, finding{
+			Incident: api.Incident{
+				ID: "check/warmed-up", Level: warn, Kind: "check", BrokerNames: []string{},
+				What:   lang.Say("This server is waiting for brokers to register"),
+				Effect: lang.Say("Clients get no routes from it until then."),
+				Help:   lang.Say("The settings needWaitForService and waitSecondsForService decide how long it waits."),
+			},
+			headline: lang.Say("Routes are not served yet."),
+			note:     lang.Say("Route service starts {left}.", "left", f.Now.Add(in)),
+		})
+	}
+	if x := f.findAwaited(); x != nil {
+		found = append(found, *x)
+	}
+	return found
+}
+
+// findAwaited reports that brokers have yet to register after a restart.
+func (f *facts) findAwaited() *finding {
+	awaited := slices.Clone(f.mirrorAwaits)
+	for _, s := range f.sets {
+		if s.awaitsMaster && !f.isMirror {
+			awaited = append(awaited, s.name)
+		}
+	}
+	x := &finding{Incident: api.Incident{
+		ID: registering, Level: warn, Kind: registering, BrokerNames: append([]string{}, awaited...),
+		Effect: lang.Say("Until then clients get incomplete routes, or none."),
+		Help:   lang.Say("Brokers register automatically, every 30 s by default."),
+	}}
+	switch {
+	case f.isBehind:
+		x.What = lang.Say("Not all brokers have registered here yet")
+		x.Help = lang.Say("Check that the peers are running. Brokers register automatically, every 30 s by default.")
+		x.headline = lang.Say("This name server may lack brokers, and no peer supplies their routes.")
+	case len(awaited) == 0:
+		return nil
+	default:
+		x.What = lang.Say("Waiting for {broker} to register again", "broker", all(awaited))
+	}
+	if f.isMirror {
+		x.headline, x.note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
+	}
+	return x
+}
+
+// qualifyAsBehind replaces the findings that only repeat that this server lacks brokers.
+func (f *facts) qualifyAsBehind(found []finding) []finding {
+	peer := f.routeSource
+	x := finding{
+		Incident: api.Incident{
+			ID: behind, Level: warn, Kind: behind, BrokerNames: []string{},
+			What:   lang.Say("Not all brokers have registered here yet"),
+			Effect: lang.Say("Clients get the routes of {peer}. Whether topics are writable is known only there.", "peer", peer),
+			Help:   lang.Say("Brokers register automatically, every 30 s by default."),
+		},
+		headline: lang.Say("This name server is catching up and serves routes from {peer}.", "peer", peer),
+	}
+	if len(f.Groups()) == 0 {
+		x.headline = lang.Say("This name server has no brokers and serves routes from {peer}.", "peer", peer)
+		x.What = lang.Say("No broker is registered here")
+		x.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")
+	}
+	found = slices.DeleteFunc(found, func(other finding) bool {
+		isAbsence := other.Kind == gone || other.Kind == noMaster || other.Kind == slaveGone
+		if isAbsence {
+			x.offline, x.suspended = append(x.offline, other.offline...), append(x.suspended, other.suspended...)
+		}
+		return isAbsence || isOutOfSync(&other.Incident)
+	})
+	return append(found, x)
+}
+
+func isOutOfSync(x *api.Incident) bool { return x.Kind == "peer" && hasValue(x.What, "names") }
+
+// routeSourceOf returns the peer whose routes clients got during these incidents, or "".
+func routeSourceOf(incidents []api.Incident) string {
+	for i := range incidents {
+		if x := &incidents[i]; x.Kind == behind {
+			peer, _ := x.Effect.Values["peer"].(string)
+			return peer
+		}
+	}
+	return ""
+}
+
+// qualifyAsMirror says when a console cannot read its name servers, or their topics.
+func (f *facts) qualifyAsMirror(found []finding) []finding {
+	for i := range found {
+		if x := &found[i]; x.Kind == "peer" && x.Level == bad {
+			x.headline, x.note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
+			if len(f.Groups()) == 0 {
+				x.headline, x.note = lang.Say("The brokers could not be read from the name servers."), api.Sentence{}
+			}
+		}
+	}
+	i := slices.IndexFunc(f.nameServers, func(s api.NameServer) bool { return s.State == "reachable" && s.Error != "" })
+	if i < 0 {
+		return found
+	}
+	server := f.nameServers[i]
+	return append(found, finding{
+		Incident: api.Incident{
+			ID: topicsUnread, Level: warn, Kind: topicsUnread, BrokerNames: []string{},
+			What:   lang.Say("Reading the topics from {peer} failed: {detail}", "peer", server.Address, "detail", server.Error),
+			Effect: lang.Say("The topics shown here are incomplete or out of date."),
+			Help:   lang.Say("Check that the name server has enableAllTopicList=true, and that this console uses its main port and may list topics."),
+		},
+		headline: lang.Say("The topics could not be read from the name servers."),
+	})
+}

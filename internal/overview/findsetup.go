@@ -1,0 +1,92 @@
+package overview
+
+import (
+	"maps"
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
+)
+
+// findUnprobed returns a finding for each reason why members cannot be probed.
+func (f *facts) findUnprobed() (found []finding) {
+	members := make(map[string][]*registry.Live)
+	for _, g := range f.Groups() {
+		for _, m := range g.Members {
+			if l := f.LiveOf(m); l.Probe.State == registry.ProbeUnreachable {
+				members[l.Probe.Reason] = append(members[l.Probe.Reason], l)
+			}
+		}
+	}
+	for _, reason := range registry.ProbeReasons() {
+		if members[reason] != nil {
+			found = append(found, describeUnprobed(reason, members[reason]))
+		}
+	}
+	return found
+}
+
+// describeUnprobed describes members that are sorted by name.
+func describeUnprobed(reason string, members []*registry.Live) finding {
+	first := slices.MinFunc(members, func(a, b *registry.Live) int { return a.Probe.Since.Compare(b.Probe.Since) })
+	x := api.Incident{ID: unprobed + "/" + reason, Level: warn, Kind: unprobed, Since: api.TimeOf(first.Probe.Since)}
+	var addrs []string
+	for _, l := range members {
+		x.BrokerNames, addrs = append(x.BrokerNames, l.Name), append(addrs, l.Addr)
+	}
+	x.BrokerNames = slices.Compact(x.BrokerNames)
+	x.What = lang.Say("{broker} cannot be probed", "broker", all(x.BrokerNames))
+	x.Effect = lang.Say("If a broker that is not probed hangs, producers keep sending to it until it expires.")
+	switch reason {
+	case registry.ProbeNotAllowed:
+		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.", "addr", all(addrs))
+	case registry.ProbeNoConnection:
+		x.Help = lang.Say("This server cannot connect to {addr}: check firewalls and network policies.", "addr", all(addrs))
+	case registry.ProbeRejected:
+		x.Help = lang.Say("Probes to {addr} are rejected: check that it is a broker, and whether it requires a client certificate.", "addr", all(addrs))
+	case registry.ProbeTooMany:
+		x.Help = lang.Say("There are too many brokers to probe. Check for registrations that do not belong here.")
+	default:
+		x.Help = checkSilent(all(addrs))
+	}
+	return finding{Incident: x}
+}
+
+// findForeignServices reports masters that registered over REST for topics of another cluster's real brokers.
+// Producers then send to them too, and nothing checks that they accept messages.
+func (f *facts) findForeignServices() (found []finding) {
+	shared := make(map[string]*outage)
+	for _, a := range f.stats.alike {
+		for _, q := range a.Queues() {
+			if !q.Writable() || !f.isForeignService(q.Broker, a.Topic) {
+				continue
+			}
+			if shared[q.Broker] == nil {
+				shared[q.Broker] = new(outage)
+			}
+			shared[q.Broker].topics += a.n
+			shared[q.Broker].names.add(a.names...)
+		}
+	}
+	for _, broker := range slices.Sorted(maps.Keys(shared)) {
+		found = append(found, finding{Incident: api.Incident{
+			ID: foreignService + "/" + broker, Level: warn, Kind: foreignService, BrokerNames: []string{broker}, TopicNames: shared[broker].names,
+			What:   lang.Say("{broker} registered over REST for {topics} of another cluster", "broker", broker, "topics", shared[broker].topics),
+			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
+			Help:   lang.Say("Give it topics of its own, or unregister it."),
+		}})
+	}
+	return found
+}
+
+func (f *facts) isForeignService(broker string, t *registry.Topic) bool {
+	master := f.Snapshot.Member(broker, 0)
+	if master == nil || master.Source != registry.FromREST {
+		return false
+	}
+	return slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
+		other := f.Group(q.Broker)
+		return other.Cluster != master.Cluster && f.LiveOf(other.Members[0]).Source == registry.FromRemoting
+	})
+}

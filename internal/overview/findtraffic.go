@@ -1,0 +1,114 @@
+package overview
+
+import (
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// Traffic is what a console has read from brokers. It must not be changed.
+type Traffic struct {
+	Brokers []api.BrokerTraffic
+	Groups  []api.ConsumerGroup
+	// Topics tell which brokers a group consumes from.
+	Topics []api.TopicTraffic
+	At     time.Time
+}
+
+// findInTraffic returns what is wrong according to the brokers themselves.
+func (f *facts) findInTraffic() (found []finding) {
+	if f.traffic == nil {
+		return nil
+	}
+	for i := range f.traffic.Brokers {
+		b := &f.traffic.Brokers[i]
+		for _, x := range []*finding{findRefusal(b), findUnread(b)} {
+			if x != nil {
+				found = append(found, *x)
+			}
+		}
+	}
+	found = append(found, findGroups(f.traffic.Groups)...)
+	for i := range found {
+		found[i].fromConsole = true
+	}
+	return found
+}
+
+// FullDisk returns the incident of a broker that refuses messages because a disk is full.
+func FullDisk(broker string) api.Incident {
+	return api.Incident{
+		ID: diskFull + "/" + broker, Level: bad, Kind: diskFull, BrokerNames: []string{broker},
+		What:   lang.Say("The disk is full on {broker}", "broker", broker),
+		Effect: lang.Say("The broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
+		Help:   lang.Say("Free disk space, or shorten message retention with fileReservedTime."),
+	}
+}
+
+// findRefusal reports a master that refuses messages.
+func findRefusal(b *api.BrokerTraffic) *finding {
+	x := &finding{Incident: api.Incident{ID: masterOf(b.BrokerName), Level: bad, Kind: brokerRefusing, BrokerNames: []string{b.BrokerName}}}
+	switch b.Refusal {
+	case "disk-full":
+		x.Incident = FullDisk(b.BrokerName)
+	case "store-blocked":
+		x.What = lang.Say("{broker} refuses messages because a write to its commit log hangs", "broker", b.BrokerName)
+		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
+		x.Help = lang.Say("Check the disk, the page cache and the GC pauses of {addr}.", "addr", b.BrokerAddr)
+	case "overloaded":
+		x.What = lang.Say("{broker} is overloaded and refuses messages", "broker", b.BrokerName)
+		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
+		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.", "addr", b.BrokerAddr)
+	default:
+		return nil
+	}
+	return x
+}
+
+// findUnread reports a master whose offsets or statistics cannot be read. There is no finding for one that
+// went offline, which the registry shows.
+func findUnread(b *api.BrokerTraffic) *finding {
+	if b.Issue == nil {
+		return findUnreadStatistics(b)
+	}
+	issue, broker := b.Issue, b.Issue.BrokerName
+	x := &finding{Incident: api.Incident{ID: masterOf(broker), Level: warn, BrokerNames: []string{broker}}}
+	x.publicEffect = lang.Say("Lag and TPS may be stale or incomplete.")
+	if x.Effect = x.publicEffect; issue.Error != "" {
+		x.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
+	}
+	isSlow := issue.Cause == "busy" || issue.Cause == "waiting"
+	switch {
+	case issue.Cause == "unreachable":
+		x.Kind, x.What = brokerUnreachable, lang.Say("No response from {broker}", "broker", broker)
+		x.Help = lang.Say("Check that the broker is running and that the console can reach its registered address.")
+	case issue.Cause == "denied":
+		x.ID, x.Kind, x.What = "access/"+broker, brokerDenied, lang.Say("Access denied by {broker}", "broker", broker)
+		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
+	case isSlow && issue.Setting != "":
+		x.Kind, x.What = brokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
+		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
+	case isSlow:
+		x.Kind, x.What = brokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
+		x.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
+	default:
+		return nil
+	}
+	return x
+}
+
+func findUnreadStatistics(b *api.BrokerTraffic) *finding {
+	if b.Error == "" {
+		return nil
+	}
+	return &finding{
+		Incident: api.Incident{
+			ID: masterOf(b.BrokerName), Level: warn, Kind: statisticsUnread, BrokerNames: []string{b.BrokerName},
+			What:   lang.Say("The statistics of {broker} cannot be read", "broker", b.BrokerName),
+			Effect: lang.Say("Its disks and its load are not being watched. Cause: {detail}", "detail", b.Error),
+			Help:   lang.Say("Run “{command}” to see whether the broker responds to it.", "command", "mqadmin brokerStatus -b "+b.BrokerAddr),
+		},
+		publicEffect: lang.Say("Its disks and its load are not being watched."),
+	}
+}

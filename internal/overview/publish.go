@@ -1,0 +1,145 @@
+package overview
+
+import (
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/registry"
+)
+
+const (
+	// minInterval is the shortest time between two diagnoses.
+	minInterval = 200 * time.Millisecond
+	// maxAge is how long a diagnosis is good if no revision follows: silence is no change.
+	maxAge = time.Second
+	// maxTrafficAge is how long the console's findings stay after somebody has last looked.
+	maxTrafficAge = time.Minute
+	// maxHeadlines is the number of headlines in an overview.
+	maxHeadlines = 20
+)
+
+// sources are the other packages that a diagnosis asks. Each may be nil, and none may call the watcher, except
+// for [Watcher.NameServers].
+type sources struct {
+	incidents   func() []api.Incident
+	routeSource func() string
+	peers       Peers
+}
+
+// Peers compares a name server with the others.
+type Peers interface {
+	// Behind reports whether this name server may lack brokers that they have.
+	Behind() bool
+}
+
+// Mirror reports on the name servers from which a registry is filled.
+type Mirror interface {
+	NameServers() []api.NameServer
+	// Awaited returns the brokers that have not registered again since an outage of all name servers.
+	Awaited() []string
+}
+
+func (w *Watcher) setSource(set func(*sources)) {
+	w.diagnosing.Lock()
+	defer w.diagnosing.Unlock()
+	set(&w.sources)
+}
+
+// Report adds the incidents that f returns to the findings of all later diagnoses.
+func (w *Watcher) Report(f func() []api.Incident) { w.setSource(func(s *sources) { s.incidents = f }) }
+
+// SetRouteSource makes later diagnoses call f, which returns the peer whose routes clients get, or ""
+// if they get those of the registry.
+func (w *Watcher) SetRouteSource(f func() string) {
+	w.setSource(func(s *sources) { s.routeSource = f })
+}
+
+// SetPeers tells later diagnoses that this name server has peers.
+func (w *Watcher) SetPeers(p Peers) { w.setSource(func(s *sources) { s.peers = p }) }
+
+// SetMirror adds the state of the name servers to all later diagnoses.
+func (w *Watcher) SetMirror(m Mirror) { w.mirror.Store(&m) }
+
+// SetTraffic adds what the console has just read to the next diagnoses.
+func (w *Watcher) SetTraffic(t *Traffic) { w.traffic.Store(t) }
+
+// NameServers returns the mirrored name servers, or nil.
+func (w *Watcher) NameServers() []api.NameServer {
+	if m := w.mirror.Load(); m != nil {
+		return (*m).NameServers()
+	}
+	return nil
+}
+
+// Current returns a diagnosis that contains all changes before the call. One is made a few times a second at
+// most, so the caller may wait for the next, but it holds no lock meanwhile.
+func (w *Watcher) Current() *Diagnosis {
+	revision, traffic := w.registry.Snapshot().Revision, w.freshTraffic()
+	isGood := func(d *Diagnosis) bool {
+		hasTraffic := traffic == nil || d != nil && d.traffic != nil && !d.traffic.At.Before(traffic.At)
+		return d.isRecent() && d.revision >= revision && hasTraffic
+	}
+	if last := w.published.Load(); last != nil && !isGood(last) {
+		time.Sleep(min(max(minInterval, last.pause()), maxAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
+	}
+	return w.publishUnless(isGood)
+}
+
+// Recent returns a diagnosis that is at most a second old, without waiting for the next.
+func (w *Watcher) Recent() *Diagnosis { return w.publishUnless((*Diagnosis).isRecent) }
+
+func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxAge }
+
+// pause is the time after a diagnosis in which the next should not be made, so that they take at most a
+// twentieth of the time.
+func (d *Diagnosis) pause() time.Duration { return 20 * d.took }
+
+// publishUnless returns the published diagnosis if it is good, and otherwise publishes a new one.
+func (w *Watcher) publishUnless(isGood func(*Diagnosis) bool) *Diagnosis {
+	if d := w.published.Load(); isGood(d) {
+		return d
+	}
+	w.diagnosing.Lock()
+	defer w.diagnosing.Unlock()
+	if d := w.published.Load(); isGood(d) {
+		return d
+	}
+	d := diagnose(w.gather())
+	w.withMemory(func() {
+		w.starts = startsOf(d.findings)
+		d.news, d.oldest = w.day.headlines(time.Now(), maxHeadlines), w.day.past.oldest()
+	})
+	d.took = time.Since(d.at)
+	w.published.Store(d)
+	return d
+}
+
+// gather collects the facts. w.diagnosing must be held.
+func (w *Watcher) gather() *facts {
+	f := &facts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
+	now := time.Now()
+	w.withRecords(func(s *registry.Snapshot) {
+		f.View = &convert.View{Snapshot: s, Now: now}
+		f.sets, f.lost, f.missed, f.starts = setsOf(w.records, s), w.records.lost(s), w.records.missed(s), w.starts
+	})
+	f.stats = w.topicStats(f.View)
+	if w.sources.incidents != nil {
+		f.reported = w.sources.incidents()
+	}
+	if w.sources.routeSource != nil {
+		f.routeSource = w.sources.routeSource()
+	}
+	f.isBehind = f.hasPeers && w.sources.peers.Behind()
+	if m := w.mirror.Load(); m != nil {
+		f.nameServers, f.mirrorAwaits = (*m).NameServers(), (*m).Awaited()
+	}
+	return f
+}
+
+func (w *Watcher) freshTraffic() *Traffic {
+	if t := w.traffic.Load(); t != nil && time.Since(t.At) < maxTrafficAge {
+		return t
+	}
+	return nil
+}

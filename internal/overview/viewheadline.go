@@ -1,0 +1,125 @@
+package overview
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// headline returns the sentence at the top and the one below. It is reassuring only if there is no finding.
+// incidents are the findings as the reader gets them.
+func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentence) {
+	if len(d.findings) == 0 {
+		return d.allWell()
+	}
+	answer, note = d.aboutTopics()
+	switch first := &d.findings[0]; {
+	case d.hasNoBrokers && d.routeSource == "":
+		return lang.Say("This name server has lost all its brokers."), answer
+	case first.headline.Template != "" && first.note.Template == "":
+		return first.headline, answer
+	case first.headline.Template != "":
+		return first.headline, first.note
+	case answer.Template != "":
+		return answer, note
+	}
+	return incidents[0].What, d.aboutTheRest()
+}
+
+func (d *Diagnosis) allWell() (answer, note api.Sentence) {
+	if d.Reach.ReadOnly > 0 {
+		note = lang.Say("Configured as read-only: {topics}.", "topics", d.Reach.ReadOnly)
+	}
+	switch {
+	case len(d.clusters) == 0 && d.isMirror:
+		return lang.Say("The name servers have no brokers, or have not been read yet."), lang.Say("Brokers appear here when their topics are known.")
+	case len(d.clusters) == 0:
+		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
+	case d.Reach.Topics == 0:
+		return lang.Say("Ready. No topics yet."), note
+	case d.traffic != nil: // a broker may reject every message for a reason that it does not report
+		return lang.Say("All topics have routes."), note
+	}
+	return lang.Say("All topics are writable and readable."), note
+}
+
+// aboutTopics says which topics clients cannot use. It returns nothing if there are none.
+func (d *Diagnosis) aboutTopics() (answer, note api.Sentence) {
+	unwritable, unreadable := d.Reach.Unwritable(), d.Reach.Unreadable()
+	cannotRead := lang.Say("Consumers cannot read {topics}.", "topics", unreadable)
+	switch since := d.Reach.UnwritableSince; {
+	case since == nil && unreadable == 0:
+		return answer, note
+	case since == nil:
+		return cannotRead, note
+	case unwritable == 1:
+		answer = lang.Say("{topics} has not been writable since {since}.", "topics", unwritable, "since", since.Time)
+	default:
+		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", since.Time)
+	}
+	switch {
+	case unreadable > 0:
+		return answer, cannotRead
+	case slices.ContainsFunc(d.findings, func(x finding) bool { return x.Kind == noMaster }):
+		// By default slaves refuse consumers, which a name server cannot know.
+		return answer, lang.Say("Only some consumers can read from a slave, and only with slaveReadEnable=true.")
+	}
+	return answer, lang.Say("Consumers can still read all of them.")
+}
+
+// aboutTheRest is the note below a headline that is the first finding.
+func (d *Diagnosis) aboutTheRest() api.Sentence {
+	switch {
+	case len(d.findings) > 1:
+		return lang.Say("{problems} need attention.", "problems", len(d.findings))
+	case d.Reach.Topics > 0 && d.findings[0].Level == warn && d.findings[0].Kind != registering:
+		return lang.Say("All topics still have routes.")
+	}
+	return api.Sentence{}
+}
+
+// headlineThen returns the sentence at the top for an earlier moment, and the one below.
+func headlineThen(then *api.Overview, now *Diagnosis) (answer, note api.Sentence) {
+	at, reach := then.At.Time, then.Reach
+	if peer := routeSourceOf(then.Incidents); peer != "" {
+		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
+	}
+	var differ, troubled []string
+	states := make(map[string]string)
+	for _, c := range now.clusters {
+		for _, s := range c.Sets {
+			states[s.BrokerName] = s.State
+		}
+	}
+	for _, c := range then.Clusters {
+		for _, s := range c.Sets {
+			if states[s.BrokerName] != s.State {
+				differ = append(differ, s.BrokerName)
+			}
+			if s.State != well {
+				troubled = append(troubled, s.BrokerName)
+			}
+		}
+	}
+	// Earlier releases saved no incident for a broker whose topics were writable elsewhere.
+	switch problems := max(len(then.Incidents), len(troubled)); {
+	case len(then.Clusters) == 0:
+		return lang.Say("At {at} no broker was registered.", "at", at), note
+	case reach.Unwritable() > 0:
+		answer = lang.Say("At {at} producers could not write to {topics}.", "at", at, "topics", reach.Unwritable())
+	case problems > 0:
+		answer = lang.Say("At {at} this server knew of {problems}.", "at", at, "problems", problems)
+	default:
+		answer = lang.Say("At {at} all topics were writable and readable.", "at", at)
+	}
+	switch {
+	case now.traffic != nil:
+		return answer, lang.Say("A view of the past leaves out consumer groups, and what brokers report about themselves.")
+	case reach.Unreadable() > 0:
+		return answer, lang.Say("Consumers could not read {topics}.", "topics", reach.Unreadable())
+	case differ == nil:
+		return answer, lang.Say("No broker was in a different state than now.")
+	}
+	return answer, lang.Say("State changed since then: {broker}.", "broker", all(differ))
+}

@@ -1,0 +1,137 @@
+package overview
+
+import (
+	"reflect"
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+const (
+	// maxAlike is the number of findings of one kind and level that are listed one by one. Behind more of them
+	// is something that they have in common, such as a network.
+	maxAlike = 5
+	// maxGroups is the number of consumer groups that are listed one by one.
+	maxGroups = 3
+)
+
+// incidentsOf returns the findings as the incidents of the API, in their order. Many that are alike become
+// one. Unless mayListTopics is set, it leaves out the names of groups, and the errors of brokers.
+func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
+	alike := make(map[string][]finding)
+	for _, x := range findings {
+		alike[x.likeness()] = append(alike[x.likeness()], x)
+	}
+	listedGroups := 0
+	if mayListTopics {
+		listedGroups = maxGroups
+		if len(alike[groupKind]) == maxGroups+1 { // a summary of one would take as much room
+			listedGroups++
+		}
+	}
+	out, seen := []api.Incident{}, make(map[string]int)
+	for _, x := range findings {
+		if !mayListTopics && x.publicEffect.Template != "" {
+			x.Effect = x.publicEffect
+		}
+		likeness := x.likeness()
+		position, peers := seen[likeness], alike[likeness]
+		seen[likeness]++
+		switch {
+		case likeness == groupKind && position == listedGroups:
+			out = append(out, joinGroups(peers[position:], mayListTopics))
+		case likeness == groupKind && position > listedGroups:
+		case likeness == groupKind, likeness == "", len(peers) <= maxAlike:
+			out = append(out, x.Incident)
+		case position == 0:
+			out = append(out, joinBrokers(x.Incident, peers))
+		}
+	}
+	return out
+}
+
+// likeness is equal for findings that may be joined, and "" for the others.
+func (x *finding) likeness() string {
+	if len(x.Groups) > 0 {
+		return groupKind
+	}
+	if k, _ := kindOf(x.Kind); k.ofMany != nil {
+		return x.Kind + "/" + x.Level
+	}
+	return ""
+}
+
+// joinBrokers returns one incident for findings that are alike. x is the first of them.
+func joinBrokers(x api.Incident, findings []finding) api.Incident {
+	x.ID, x.BrokerNames, x.Restorable = findings[0].likeness(), nil, nil
+	var outages []*outage
+	isListed := make(map[*outage]bool)
+	for i := range findings {
+		other := &findings[i]
+		x.BrokerNames, x.Restorable = append(x.BrokerNames, other.BrokerNames...), append(x.Restorable, other.Restorable...)
+		if other.Since.Before(x.Since.Time) {
+			x.Since = other.Since
+		}
+		if !reflect.DeepEqual(other.Help, findings[0].Help) {
+			x.Help = lang.Say("Look for what these brokers have in common, such as a network, a rack or a deployment.")
+		}
+		for _, o := range other.outages {
+			if !isListed[o] {
+				isListed[o], outages = true, append(outages, o)
+			}
+		}
+	}
+	x.BrokerNames = slices.Compact(slices.Sorted(slices.Values(x.BrokerNames)))
+	k, _ := kindOf(x.Kind)
+	x.What = k.ofMany(all(x.BrokerNames))
+	if x.Topics, x.TopicNames = countTopics(outages); x.Topics > 0 {
+		x.Effect = effectOf(outages, x.BrokerNames)
+	}
+	return x
+}
+
+func joinGroups(findings []finding, withNames bool) api.Incident {
+	var names []string
+	var lag int64
+	for i := range findings {
+		names, lag = append(names, findings[i].Groups...), lag+findings[i].lag
+	}
+	first := &findings[0]
+	x := api.Incident{
+		ID: groupKind, Level: first.Level, Kind: groupKind, BrokerNames: []string{}, Since: first.Since,
+		What:   lang.Say("{groups} need attention", "groups", len(names)),
+		Effect: lang.Say("Lag: {n}.", "n", int(lag)),
+		Help:   lang.Say("See the list of consumer groups."),
+	}
+	switch {
+	case withNames:
+		x.Groups, x.What = names[:min(len(names), maxNames)], lang.Say("{group} also need attention", "group", all(names))
+	case len(names) == 1:
+		x.What = lang.Say("A consumer group needs attention")
+	}
+	return x
+}
+
+// hideTopicNames is for callers who may not list topics. The numbers of topics remain.
+func hideTopicNames(o *api.Overview) {
+	news := make([]api.Headline, 0, len(o.News))
+	for _, h := range o.News {
+		if hasValue(h.What, "peer") {
+			h.Detail = nil // lists the differences
+		}
+		if !hasValue(h.What, "topic") {
+			news = append(news, h)
+		}
+	}
+	o.News = news
+	for i := range o.Incidents {
+		x := &o.Incidents[i]
+		x.TopicNames = nil
+		if isOutOfSync(x) {
+			x.What = lang.Say("Peer {peer} is out of sync", "peer", x.What.Values["peer"])
+		}
+	}
+}
+
+func hasValue(s api.Sentence, name string) bool { return s.Values[name] != nil }

@@ -1,0 +1,107 @@
+package overview
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
+)
+
+// well is the state of a broker set without trouble.
+const well = "well"
+
+// clusters returns the map: the broker sets that are registered and those that left.
+func (f *facts) clusters(d *damage) []api.ClusterMap {
+	sets := make(map[string][]api.BrokerMap)
+	for _, s := range f.sets {
+		if s.group != nil || len(s.left) > 0 {
+			sets[s.cluster] = append(sets[s.cluster], f.setOnMap(s))
+		}
+	}
+	out := []api.ClusterMap{}
+	for _, name := range slices.Sorted(maps.Keys(sets)) {
+		out = append(out, api.ClusterMap{ClusterName: name, Sets: sets[name], Reach: d.reachOf(name)})
+	}
+	return out
+}
+
+func (f *facts) setOnMap(s *set) api.BrokerMap {
+	out := api.BrokerMap{BrokerName: s.name, Topics: f.stats.topics[s.name], Members: []api.BrokerOnMap{}}
+	state, since := f.stateOf(s)
+	out.State, out.Since = state, api.TimeOf(since)
+	for i := range s.left {
+		m := f.GoneMember(&s.left[i].MemberInfo, s.left[i].At, s.left[i].Reason)
+		on := onMap(&m)
+		on.Since, on.Reason = m.GoneSince, m.Reason
+		out.Members = append(out.Members, on)
+	}
+	if s.group == nil {
+		out.Topics = s.formerTopics
+		return out
+	}
+	for _, m := range s.group.Members {
+		x := f.Member(s.group, m)
+		on := onMap(&x)
+		if x.State == convert.StateLate {
+			on.ExpiresAt = x.ExpiresAt
+		}
+		if x.Suspended {
+			on.State, on.Since, on.Reason = suspended, x.Probe.Since, x.Probe.Reason
+		}
+		if x.Source == registry.FromREST.String() {
+			on.Version = "REST"
+		}
+		out.Members = append(out.Members, on)
+	}
+	slices.SortFunc(out.Members, func(a, b api.BrokerOnMap) int { return cmp.Compare(a.BrokerID, b.BrokerID) })
+	return out
+}
+
+// stateOf returns the state of a set on the map, and when it got into that, if it is known.
+func (f *facts) stateOf(s *set) (state string, since time.Time) {
+	if last := lastToLeave(s.left); last != nil {
+		since = last.At
+	}
+	switch master := f.Snapshot.Member(s.name, 0); {
+	case s.group == nil:
+		return gone, since
+	case master == nil:
+		return noMaster, since
+	case master.Suspended():
+		return suspended, master.Probe.Since
+	case f.Wiped(s.name) != nil:
+		return "stopped", f.Wiped(s.name).At
+	case f.isLate(master):
+		return convert.StateLate, master.LastSeen()
+	}
+	return well, time.Time{}
+}
+
+func onMap(m *api.Member) api.BrokerOnMap {
+	return api.BrokerOnMap{BrokerID: m.BrokerID, BrokerAddr: m.BrokerAddr, Role: m.Role, State: m.State, Version: m.Version}
+}
+
+// writeClusters returns a copy of the map with its texts in a language.
+func writeClusters(clusters []api.ClusterMap, l lang.Language, at time.Time) []api.ClusterMap {
+	clusters = slices.Clone(clusters)
+	for i := range clusters {
+		sets := slices.Clone(clusters[i].Sets)
+		for j := range sets {
+			members := slices.Clone(sets[j].Members)
+			for k := range members {
+				if reason := members[k].Reason; reason != nil {
+					members[k].Reason = new(*reason)
+					lang.WriteAt(l, at, members[k].Reason)
+				}
+			}
+			sets[j].Members = members
+		}
+		clusters[i].Sets = sets
+	}
+	return clusters
+}
