@@ -70,7 +70,7 @@ func TestFiguresOfBrokers(t *testing.T) {
 		"/api/v1/traffic/topics":   {`"topic": "Orders"`, `"laggingGroup": "order-svc"`},
 		"/api/v1/traffic/brokers":  {`"diskUsed": `, `"noPositions": true`},
 		"/metrics/brokers":         {"rocketmq_broker_up"},
-		"/api/v1/overview":         {"The disk is full on broker-a and broker-b"},
+		"/api/v1/overview":         {"The disk is full on broker-a", "The disk is full on broker-b"},
 	} {
 		text := e.get(path, "Accept", "text/plain").ok(t, 200).String()
 		for _, line := range lines {

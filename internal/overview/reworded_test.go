@@ -65,3 +65,23 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 }
 
 func templateField(template string) []byte { return []byte(`"template":` + strconv.Quote(template)) }
+
+// No finding has these sentences any more, but the saved history of earlier releases may.
+func TestRetiredTemplatesKeepTheirTranslations(t *testing.T) {
+	for _, template := range []string{
+		"{broker} lost their masters",
+		"{broker} lost its master while writes to {broker2} were stopped",
+		"{broker} lost their masters while writes to {broker2} were stopped",
+		"{broker} went offline while writes to {broker2} were stopped",
+		"Restart the broker on {host}, or allow writes to {broker}.",
+		"No heartbeat from {brokers}: {broker}",
+		"The first is expiring {left}. At risk: {topics}.",
+		"Check that they are running and can reach this server.",
+		"The masters of {broker} are suspended",
+		"This server needs attention",
+	} {
+		if !lang.Chinese.Has(template) {
+			t.Errorf("%q is not in the catalogue", template)
+		}
+	}
+}

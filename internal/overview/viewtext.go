@@ -86,7 +86,7 @@ func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
 }
 
 func (a *Answer) clusterTable() *texttable.Table {
-	t := texttable.New("CLUSTER", "BROKER-SETS", "TOPICS", "WRITABLE", "READABLE")
+	t := texttable.New("CLUSTER", "BROKERS", "TOPICS", "WRITABLE", "READABLE")
 	for _, c := range a.Clusters {
 		t.Row(c.ClusterName, len(c.Sets), c.Reach.Topics, c.Reach.Writable, c.Reach.Readable)
 	}

@@ -122,13 +122,13 @@ test('a master is lost, writes stop, all is well again', async (t) => {
 
   await t.test('the band is dragged back, and by keyboard', () => lookBack(browser));
 
-  await t.test('two causes that act together are one card, and its button helps', async () => {
+  await t.test('two causes that act together name each other, and the button helps', async () => {
     await fleet['trade-b/0'].declare('OnlyOnB');
     await server.call('DELETE', 'brokers/trade-b/write-perm');
     await answer('10 topics have not been writable since');
-    assert.equal(await page.locator('.incident').count(), 1);
-    await page.locator('.incident p a').click();
-    await page.locator('.chip', { hasText: /normal\s*10$/ }).waitFor(); // as many as the card says
+    assert.equal(await page.locator('.incident', { hasText: 'partly because of' }).count(), 2);
+    await page.locator('.incident p a', { hasText: '9 topics' }).click();
+    await page.locator('.chip', { hasText: /normal\s*9$/ }).waitFor(); // as many as the card says
     await browser.show(server, '#/');
     await page.getByRole('button', { name: 'Allow writes to trade-b…' }).click();
     await page.locator('dialog[open]').getByText(/registered by trade-b: 12\./).waitFor(); // its own, not those of the card
@@ -218,7 +218,7 @@ test('trouble is written out among many brokers', async (t) => {
   await rewrite(page, '**/api/v1/timeline?*', (line) => ({ ...line, trouble: [trouble(4, 'warn', 'Writes to one broker are stopped'), trouble(3, 'bad', '7 topics not writable')] }));
   await browser.show(server, '#/');
   fleet[8].stop();
-  await page.getByText('No master: log-14. Writes go to other brokers.').waitFor();
+  await page.locator('h1.answer', { hasText: 'log-14 lost its master' }).waitFor();
   await page.locator('.mark.bad').waitFor();
   for (const width of [1440, 1024, 390]) {
     await page.setViewportSize({ width, height: 900 });

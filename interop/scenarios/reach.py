@@ -107,7 +107,7 @@ def reach(report, world, version):
             agree(s, said, "no master of a, writes to b stopped", 2, {
                 both: (False, True), a: (False, True), b: (False, True), ordered: (False, True), rest: (True, True)})
             one = said.at.ask("GET", "/overview")[1]["incidents"]
-            report.check("that is one incident", [(i["kind"], i["topics"]) for i in one] == [("no-master", 4)], one)
+            report.check("each cause is an incident", [(i["kind"], i["topics"]) for i in one] == [("no-master", 3), ("writes-stopped", 2)], one)
 
             s.admin("addWritePerm", "-b", s.cluster + "-b")
             sidecar.still()
