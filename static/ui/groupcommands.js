@@ -80,7 +80,7 @@ function stuckCommands({ group, attention, topics }, brokers) {
  * @param {Group} group
  * @returns {Command[]}
  */
-function clientCommands({ group, attention, retrying, retriesPerSecond, consumers }) {
+function clientCommands({ group, attention, retrying, retriesPerSecond = 0, consumers }) {
   const inTrouble = attention || retrying > 0 || retriesPerSecond > 0;
   if (!inTrouble || consumers.length === 0) return [];
   const lines = consumers.map(({ clientId }) => ['consumerStatus', '-g', group, '-i', clientId]);
