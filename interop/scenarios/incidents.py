@@ -66,7 +66,7 @@ def hung_client(c: Cluster) -> None:
     c.report.check("all queues are listed", len(queues) == 2 * QUEUES, queues)
     lag = c.mqadmin_lag("half")
     c.expect("the growing lag reaches that of mqadmin", lambda: c.group("half")["lag"], lambda ours: ours >= lag, ROUND)
-    c.expect_output("status", "Group half has stuck queues", "the consumer on ")
+    c.expect_output("status", "Group half has stuck queues", "a thread dump on ")
 
 
 def offsets_reset(c: Cluster) -> None:
