@@ -224,6 +224,8 @@ type lease struct {
 	// closedBy is the end of the last connection that the member has outlasted, or nil. It is guarded by
 	// Registry.mu.
 	closedBy *Cause
+	// standsIn is whether the member has not registered since it was restored, or since probes kept it.
+	standsIn atomic.Bool
 	sender   sender
 }
 
@@ -289,7 +291,7 @@ type table struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
-	saved  bool // whether an earlier process saved the topics, and the broker has not replaced them yet
+	saved  bool // whether the topics are a stand-in, such as saved ones, until a full registration
 	own    *owner
 	h      uint64
 }

@@ -30,6 +30,16 @@ func (d *draft) awaitsProbe(l *Live) bool {
 	return d.reg.disconnected != nil && l.hasResponded() && d.next.Placed(l)
 }
 
+// outlast notes that a member stays although one of its connections has ended. If probes keep it, its topics are
+// only a stand-in from now on, like saved ones: Java would drop those that the broker no longer has.
+// Registry.mu must be held.
+func (r *Registry) outlast(l *lease, closed Cause) {
+	l.closedBy = &closed
+	if r.disconnected != nil && len(l.held()) == 0 {
+		l.standsIn.Store(true)
+	}
+}
+
 // signalDisconnected wakes the caller of KeepDisconnected. Registry.mu must be held.
 func (r *Registry) signalDisconnected() {
 	select {

@@ -52,7 +52,7 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 			l := d.next.lives.get(key)
 			if others := l.lease.heldWithout(h); len(others) > 0 || wasPaused || d.awaitsProbe(l) {
 				d.bind(key, l.lease, others...)
-				l.lease.closedBy = &cause
+				r.outlast(l.lease, cause)
 			} else if d.removeLive(l, OpDisconnected, l.ID) {
 				n++
 			}
@@ -69,7 +69,7 @@ func (r *Registry) Unbind(h Holder) {
 	defer r.mu.Unlock()
 	for key, l := range r.holders[h] {
 		r.bind(key, l, l.heldWithout(h)...)
-		l.closedBy = &Cause{Face: "remoting", Action: "connectionClosed"}
+		r.outlast(l, Cause{Face: "remoting", Action: "connectionClosed"})
 	}
 	r.signalDisconnected()
 }

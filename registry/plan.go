@@ -15,7 +15,7 @@ import (
 //	it does not name a topic                      the broker still has it: this may be a part of its list
 //	 … and none has named it for a full round     it has left: see recentTopics
 //	 … and the sender is a service over REST      it leaves at once
-//	 … and the topic was restored from a file     it leaves with the broker's first full registration
+//	 … and the topic was only a stand-in          it leaves with the broker's first full registration
 //	it is a slave whose master is registered      nothing
 
 // plan is the effect of a registration on a state. It remains valid while the state that it
@@ -41,8 +41,9 @@ type plan struct {
 	table        index[*Listed] // the broker's topics, if it had none before
 	changed      []*Listed      // new and changed topics
 	removed      []*Listed      // topics removed from the broker
-	// replacesSaved is whether this is the first full registration since the broker's topics were restored.
-	replacesSaved bool
+	// hasSaved is whether the broker's topics are only a stand-in, and replacesSaved whether this is the full
+	// registration that ends that.
+	hasSaved, replacesSaved bool
 }
 
 // plan returns the effect of a registration.
@@ -176,13 +177,14 @@ func (p *plan) findConflict() {
 // registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	recent := last.recentTopics
-	if last.saved && last.lease.sender.holder.Load() == nil { // the broker has named none of them yet
+	standsIn := last.lease != nil && last.lease.standsIn.Load()
+	if standsIn { // the broker has confirmed none of them yet
 		recent = recentTopics{}
 	}
 	p.recentTopics, p.table = recent.add(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latest]
-	hasSaved := p.before.table != nil && p.before.table.saved && !p.reg.Saved
-	p.replacesSaved = hasSaved && p.counts && len(p.topics) > 0 && !p.isPartial()
+	p.hasSaved = p.counts && p.before.table != nil && (p.before.table.saved || standsIn) && !p.reg.Saved
+	p.replacesSaved = p.hasSaved && len(p.topics) > 0 && !p.isPartial()
 	replaces := p.reg.Replace || p.replacesSaved
 	if p.reg.Replace {
 		p.recentTopics.topics, p.recentTopics.recent = p.topics, p.recentTopics.latest

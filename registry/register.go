@@ -90,9 +90,8 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			return p.refusal
 		}
 		res = d.register(p, h)
-		if !reg.Saved {
-			res.Live.lease.sender.note(h)
-		}
+		res.Live.lease.sender.note(h)
+		res.Live.lease.standsIn.Store(reg.Saved)
 		if h == nil {
 			d.bind(p.key, res.Live.lease)
 		} else {
@@ -141,7 +140,7 @@ func (r *Registry) Reaffirm(cluster, addr string, print Fingerprint, h Holder) (
 	if l == nil || print == (Fingerprint{}) || l.print != print || l.owes || !s.unchanged(l) || !l.lease.touch(r.now()) {
 		return res, false
 	}
-	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
+	if l.lease.standsIn.Load() || l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
 		return res, false
 	}
 	if h != nil && !slices.Equal(l.lease.held(), []Holder{h}) && !r.rebind(l, h, true) {
@@ -248,8 +247,8 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		}
 	}
 	d.endWipeAfterRegistration(p, h)
-	if p.replacesSaved {
-		d.table(name).saved = false
+	if p.hasSaved {
+		d.table(name).saved = !p.replacesSaved
 	}
 	res.Live = d.newLive(p)
 	d.next.lives.put(res.Live, d.owner)

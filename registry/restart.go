@@ -18,7 +18,7 @@ type requestCounter interface {
 
 // sender is where a member's last registration came from.
 type sender struct {
-	holder  atomic.Pointer[Holder] // nil for a restored member
+	holder  atomic.Pointer[Holder] // nil before the first
 	request atomic.Uint32          // 0 if unknown
 }
 

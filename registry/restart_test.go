@@ -106,6 +106,25 @@ func TestPartOfATopicListReplacesNothing(t *testing.T) {
 	b.want("after the other part", strings.Join(b.Snapshot().TopicNames(), " "), "New SELF_TEST_TOPIC T U")
 }
 
+func TestBrokerThatProbesKeptReplacesItsTopics(t *testing.T) {
+	for _, probes := range []bool{true, false} {
+		b := newBed(t)
+		if probes {
+			b.KeepDisconnected(make(chan struct{}, 1))
+		}
+		a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
+		b.SetProbeResults([]ProbeResult{{Of: b.must(a, "first").Live, State: ProbeResponding}}, Cause{})
+		a.topics = "T U"
+		b.must(a, "first")
+		b.Release(b.conn("first"), Cause{})
+		if kept := b.Snapshot().Topic("Gone") != nil; kept != probes {
+			t.Errorf("with probes %v, the broker's topics stay: %v", probes, kept)
+		}
+		b.must(a, "second")
+		b.want("topics", strings.Join(b.Snapshot().TopicNames(), " "), "T U")
+	}
+}
+
 func TestMasterReplacesTheSavedTopicsOfItsSlave(t *testing.T) {
 	old := newBed(t)
 	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}

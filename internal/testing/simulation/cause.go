@@ -130,11 +130,23 @@ func (tw *twins) causeOnNode(second, node, topic int, part aspect, differing bro
 	c.addIf(outdatedTruth, missing&^answering != 0)
 	c.addIf(keptWipe, javaOwn.writable&^ourOwn.writable&listed != 0)
 	c.addIf(missingWipe, ourOwn.writable&^javaOwn.writable&listed != 0)
-	c.addIf(otherTopics, (ourOwn.members^javaOwn.members)&common != 0)
+	// A slave keeps the saved topics of its master until that registers.
+	withOtherTopics := (ourOwn.members ^ javaOwn.members) & common
+	saved := tw.restoredBefore(second, node).wholeGroups() &^ ourOwn.masters.wholeGroups()
+	c.addIf(restoredBroker, withOtherTopics&saved != 0)
+	c.addIf(otherTopics, withOtherTopics&^saved != 0)
 	if memories := keptWipe | missingWipe | otherTopics; c&memories != 0 && common&^tw.outlasted(second, node) == 0 {
 		return c&^memories | unbrokenMemory
 	}
 	return c
+}
+
+// restoredBefore returns the brokers that a node has had from its disk at some time before.
+func (tw *twins) restoredBefore(before, node int) (restored brokerSet) {
+	for second := range before {
+		restored |= tw.ours[second].nodes[node].restored
+	}
+	return restored
 }
 
 // outlasted returns the groups of which a node has kept a registered broker at some time before, while its twin did not.

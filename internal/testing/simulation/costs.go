@@ -18,7 +18,7 @@ const (
 	costSteering  = "producers that were steered depend on the other masters"
 	costShortWait = "a silent broker leaves a few seconds later"
 	costStandIn   = "a saved or relayed route can be out of date"
-	costMemory    = "a stale wipe or topic outlasts a broken connection"
+	costMemory    = "a stale wipe outlasts a broken connection"
 	costLuck      = "Java's wrong answer can be the luckier one"
 )
 

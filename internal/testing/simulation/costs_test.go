@@ -42,13 +42,6 @@ var examples = map[string][]schedule{
 				{at: 38, kind: isolate, on: "node3", lasts: 68},
 			},
 		},
-		{ // b0 has lost its topics, which all nodes go on routing; Java's forget them with the broker's connection
-			cluster: cluster{slaves: []int{0, 0}, phases: 723},
-			faults: []fault{
-				{at: 12, kind: powerOff, on: "b0", lasts: 4, diskLost: true},
-				{at: 146, kind: isolate, on: "b0", lasts: 28},
-			},
-		},
 	},
 	costLuck: {{ // Java's node3 is empty when the only master is wiped, so its clients go on sending
 		cluster: cluster{slaves: []int{0}, phases: 205},

@@ -13,6 +13,11 @@ var regressions = map[string]schedule{
 		cluster: cluster{slaves: []int{0, 0}, phases: 294},
 		faults:  []fault{{at: 0, kind: cut, on: "node1", to: "b0", lasts: 60}},
 	},
+	// Java forgets a broker's topics with its connection, and a node that kept the broker went on routing them.
+	"a topic that was moved while a node was cut off leaves its old broker": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 459},
+		faults:  []fault{{at: 25, kind: isolate, on: "node2", lasts: 31}, {at: 35, kind: moveTopic, on: "b"}},
+	},
 	// Broadcasting consumers forgot their offsets.
 	"a master that pauses stays in the routes of consumers": {
 		cluster: cluster{slaves: []int{0, 0}, version4: true, phases: 133},
