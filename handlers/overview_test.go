@@ -94,9 +94,9 @@ func TestOverviewReportsTheServerItself(t *testing.T) {
 	for _, x := range o.Incidents {
 		got += x.ID + ": " + x.Effect.Text + " " + x.Help.Text + "\n"
 	}
-	if want := `peer/peer:9876: Clients may get different routes from the two servers. Check that all brokers list both servers in namesrvAddr.
-check/kv-persist: kv-persist: the disk is full Check its log for the cause.
-check/certificates: certificates: it expires Replace its file. No restart is needed.
+	if want := `check/kv-persist: the disk is full Check its log for the cause.
+check/certificates: it expires Replace its file. No restart is needed.
+peer/peer:9876: Clients may get different routes from the two servers. Check that all brokers list both servers in namesrvAddr.
 `; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}

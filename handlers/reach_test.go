@@ -327,7 +327,10 @@ func (w *world) compare() {
 		same("brokers", len(w.reg.Snapshot().Groups()), 0)
 		sentence = o.Note
 	}
-	said, _ := sentence.Values["topics"].(float64)
+	said := 0.0
+	if strings.Contains(sentence.Template, "not been writable") {
+		said, _ = sentence.Values["topics"].(float64)
+	}
 	same("the sentence", said, len(unwritable))
 	inIncidents := 0
 	for _, x := range o.Incidents {

@@ -59,7 +59,7 @@ func (f *facts) findForeignServices() (found []finding) {
 	shared := make(map[string]*outage)
 	for _, a := range f.stats.alike {
 		for _, q := range a.Queues() {
-			if !q.Writable() || !f.isForeignService(q.Broker, a.Topic) {
+			if !q.Writable() || f.JoinedCluster(f.Group(q.Broker), a.Topic) == "" {
 				continue
 			}
 			if shared[q.Broker] == nil {
@@ -78,15 +78,4 @@ func (f *facts) findForeignServices() (found []finding) {
 		}})
 	}
 	return found
-}
-
-func (f *facts) isForeignService(broker string, t *registry.Topic) bool {
-	master := f.Snapshot.Member(broker, 0)
-	if master == nil || master.Source != registry.FromREST {
-		return false
-	}
-	return slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
-		other := f.Group(q.Broker)
-		return other.Cluster != master.Cluster && f.LiveOf(other.Members[0]).Source == registry.FromRemoting
-	})
 }

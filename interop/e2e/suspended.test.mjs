@@ -25,7 +25,7 @@ test('a suspended broker', async (t) => {
   const { page } = browser;
 
   await browser.show(server, '#/');
-  await page.getByRole('heading', { name: 'b cannot be probed' }).waitFor();
+  await page.getByRole('heading', { name: 'b cannot be probed', level: 2 }).waitFor();
   await page.getByText('list it in remoting.access.brokerAddresses').waitFor();
   await responder.responded;
 

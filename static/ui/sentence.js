@@ -31,7 +31,7 @@ function listed({ names, more = 0 }, draw) {
 
 function text(name, v) {
   const kind = kindOf(name);
-  if (v?.names) return listed(v, String).join('');
+  if (v?.names) return [listed(v, String)].flat().join('');
   if (nouns[kind] && typeof v === 'number') return t(nouns[kind], { n: v });
   if (kind === 'since' || kind === 'at') return short(Date.parse(v), serverNow());
   if (lengths[kind]) return lengths[kind](Date.parse(v), shownAt());
