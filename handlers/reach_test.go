@@ -332,17 +332,18 @@ func (w *world) compare() {
 		said, _ = sentence.Values["topics"].(float64)
 	}
 	same("the sentence", said, len(unwritable))
-	inIncidents := 0
+	var inIncidents []string
 	for _, x := range o.Incidents {
 		if x.Level == "bad" {
-			inIncidents += x.Topics
+			inIncidents = append(inIncidents, x.TopicNames...)
+			same("the topics of "+x.ID, x.Topics, len(x.TopicNames))
 			if exact && len(x.BrokerNames) == 1 {
 				same("the list behind "+x.ID, len(list("writable=false&broker="+x.BrokerNames[0])) >= x.Topics, true)
 			}
 		}
 		same("the future", x.Since != nil && x.Since.After(time.Now()), false)
 	}
-	same("incidents", inIncidents, len(unwritable))
+	same("incidents", slices.Compact(slices.Sorted(slices.Values(inIncidents))), unwritable)
 	for _, c := range o.Clusters {
 		same("not writable in "+c.ClusterName, c.Reach.Unwritable(), len(list("writable=false&cluster="+c.ClusterName)))
 		for _, set := range c.Sets {

@@ -90,7 +90,7 @@ var kinds = []kind{
 	{code: diskFull, ofMany: about("The disk is full on {broker}")},
 	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}"), delaysConsumers: true},
 	{code: brokerUnreachable, ofMany: about("No response from {broker}"), delaysConsumers: true},
-	{code: brokerBusy, ofMany: about("Waiting for a response from {broker}"), delaysConsumers: true},
+	{code: brokerBusy, ofMany: about("Slow responses from {broker}"), delaysConsumers: true},
 	{code: stopped, ofMany: about("Writes to {broker} are stopped")},
 	{code: orderConf, ofMany: about("An order configuration lists queues that do not exist on {broker}")},
 	{code: slaveGone, ofMany: about("Slaves of {broker} went offline")},

@@ -98,9 +98,21 @@ func findUnread(b *api.BrokerTraffic) *finding {
 	return x
 }
 
+// findUnreadStatistics reports a master whose offsets can be read, but that is slow or sends no statistics.
 func findUnreadStatistics(b *api.BrokerTraffic) *finding {
-	if b.Error == "" {
+	switch {
+	case b.Error == "":
 		return nil
+	case b.ReadAt != nil && !b.Stale:
+		return &finding{
+			Incident: api.Incident{
+				ID: masterOf(b.BrokerName), Level: warn, Kind: brokerBusy, BrokerNames: []string{b.BrokerName},
+				What:   lang.Say("{broker} responds slowly", "broker", b.BrokerName),
+				Effect: lang.Say("Its producers and consumers may be slowed down too. Cause: {detail}", "detail", b.Error),
+				Help:   lang.Say("If this persists, check the broker's load and GC pauses."),
+			},
+			publicEffect: lang.Say("Its producers and consumers may be slowed down too."),
+		}
 	}
 	return &finding{
 		Incident: api.Incident{

@@ -35,7 +35,9 @@ func (rs records) noteDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 			switch {
 			case own != nil && own.topics[topic].expected && c.Cause.Action == "registerBroker":
 			case s.Topic(topic) == nil:
-				rs.dropTopic(topic, "")
+				for _, r := range rs {
+					delete(r.topics, topic)
+				}
 			case own != nil:
 				delete(own.topics, topic)
 			}
@@ -43,11 +45,12 @@ func (rs records) noteDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 	}
 }
 
-// dropTopic forgets a topic in a cluster, or in all if that is "".
-func (rs records) dropTopic(topic, cluster string) {
+// stopExpecting lets the masters of a cluster, or of all if that is "", return without a topic. While they are
+// away it still counts, because they have it in their stores.
+func (rs records) stopExpecting(topic, cluster string) {
 	for _, r := range rs {
-		if cluster == "" || r.cluster == cluster {
-			delete(r.topics, topic)
+		if former, had := r.topics[topic]; had && (cluster == "" || r.cluster == cluster) {
+			r.topics[topic] = formerTopic{writable: former.writable}
 		}
 	}
 }

@@ -99,7 +99,8 @@ func TestBrokerComesBeforeTheGroupsThatItDelays(t *testing.T) {
 	for what, broker := range map[string]api.BrokerTraffic{
 		"c is overloaded and refuses messages":                       {BrokerName: "c", Refusal: "overloaded"},
 		"c refuses messages because a write to its commit log hangs": {BrokerName: "c", Refusal: "store-blocked"},
-		"Waiting for a response from c":                              {Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}},
+		"c responds slowly":             {BrokerName: "c", State: "busy", Error: "an answer took 1.2s", ReadAt: api.TimeOf(time.Now())},
+		"Waiting for a response from c": {Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}},
 	} {
 		inTime(t, func(s *scene) {
 			a := s.withTraffic(Traffic{

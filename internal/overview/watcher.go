@@ -200,7 +200,7 @@ func (w *Watcher) Lost() (brokers map[string][]string) {
 // TopicDeleted ends the wait for a topic that somebody has deleted in a cluster, or in all if that is "".
 // The registry does not change if no broker had the topic.
 func (w *Watcher) TopicDeleted(topic, cluster string) {
-	w.withMemory(func() { w.records.dropTopic(topic, cluster) })
+	w.withMemory(func() { w.records.stopExpecting(topic, cluster) })
 }
 
 // Forget removes the members of a broker that left and the topics that it came back without, and reports
