@@ -334,7 +334,7 @@ func (w *world) compare() {
 	same("the sentence", said, len(unwritable))
 	var inIncidents []string
 	for _, x := range o.Incidents {
-		if x.Level == "bad" {
+		if x.Level == "bad" && x.Kind != "foreign-service" { // whether a service accepts messages is unknown
 			inIncidents = append(inIncidents, x.TopicNames...)
 			same("the topics of "+x.ID, x.Topics, len(x.TopicNames))
 			if exact && len(x.BrokerNames) == 1 {

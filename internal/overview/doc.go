@@ -11,6 +11,9 @@
 //
 // # Adding a kind of finding
 //
-// Return it from one of the functions that [facts.find] calls. It then shows in every view. It needs a row in
-// kinds only if it has a special place in the order, can affect many brokers at once, or delays consumers.
+// Return it from one of the functions that [facts.find] calls: findbrokers.go is for a broker set's members,
+// findsetup.go for how brokers are set up, findnode.go for this server, and the others for what a console reads.
+// Its ID must name its subject, and its sentences need Chinese in package lang. It then shows in the headline, the
+// cards, the text and the past, and in the health checks if it takes topics down or has offline members. It needs
+// a row in kinds only if it has a special place in the order, can affect many brokers at once, or delays consumers.
 package overview

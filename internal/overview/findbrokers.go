@@ -116,7 +116,7 @@ func (f *facts) describeAbsentMaster(x *finding, s *set) {
 	}
 	x.Since, x.Help = api.TimeOf(last.At), bringBack(last)
 	if last.Source == registry.FromREST {
-		x.Effect = lang.Say("It is no longer in the routes of its topics.")
+		x.Effect, x.isMinor = lang.Say("It is no longer in the routes of its topics."), true
 	}
 }
 
@@ -125,7 +125,7 @@ func bringBack(l *Left) api.Sentence {
 	if l.Source == registry.FromREST {
 		return lang.Say("It registered over REST. Register it again and keep sending heartbeats, or forget it if it is no longer needed.")
 	}
-	return lang.Say("Restart the broker on {host}.", "host", addrlist.Host(l.Addr))
+	return lang.Say("Restart the broker at {addr}.", "addr", l.Addr)
 }
 
 func checkSilent(addrs any) api.Sentence {
@@ -143,6 +143,9 @@ func (f *facts) findWrites(s *set, isBlocking func(kind string) bool) *finding {
 		x.What = lang.Say("Writes to {broker} are stopped", "broker", s.name)
 		x.Effect = lang.Say("Producers send to other brokers, except those that follow an order configuration.")
 		x.Help = lang.Say("Restore the write permission.")
+		if masterIsSuspended(s.group) {
+			x.Help = lang.Say("Restore the write permission once the master responds again.")
+		}
 		if f.isMirror { // a console cannot restore it
 			x.Restorable, x.Help = nil, lang.Say("Restore the write permission with mqadmin addWritePerm on all name servers.")
 		}
@@ -160,7 +163,7 @@ func (f *facts) findSlaves(s *set) *finding {
 	if s.group == nil {
 		return nil
 	}
-	x := &finding{Incident: api.Incident{ID: "slaves/" + s.name, Level: warn, BrokerNames: []string{s.name}}}
+	x := &finding{Incident: api.Incident{ID: "slaves/" + s.name, Level: warn, BrokerNames: []string{s.name}}, isMinor: true}
 	x.Effect = lang.Say("Routes are unchanged. A slave that does not respond cannot stand in for its master.")
 	for _, m := range s.group.Members {
 		if l := f.LiveOf(m); m.ID != 0 && m.Suspended {

@@ -51,6 +51,8 @@ type finding struct {
 	offline, suspended []string
 	// causeID is that of the finding that probably causes this one, or "".
 	causeID string
+	// isMinor is whether it is about slaves or a REST member, which matter less than a real master.
+	isMinor bool
 	// fromConsole is whether it is known only while the console reads brokers.
 	fromConsole bool
 	// publicEffect, if it is set, replaces an effect that may name topics.
@@ -153,9 +155,11 @@ func oneForEachSubject(findings []finding) (out []finding) {
 // sortFindings puts those first that qualify the whole overview, then the severe ones. A cause is as severe as
 // its worst effect, and the order of kinds puts brokers before groups, so it always comes before its effects.
 func sortFindings(findings []finding) {
-	isSevere := make(map[string]bool)
+	isSevere, isCause := make(map[string]bool), make(map[string]bool)
 	for i := range findings {
-		if x := &findings[i]; x.Level == bad {
+		x := &findings[i]
+		isCause[x.causeID] = true
+		if x.Level == bad {
 			isSevere[x.ID], isSevere[cmp.Or(x.causeID, x.ID)] = true, true
 		}
 	}
@@ -166,6 +170,7 @@ func sortFindings(findings []finding) {
 			trueFirst(a.headline.Template != "", b.headline.Template != ""),
 			trueFirst(isSevere[a.ID], isSevere[b.ID]),
 			cmp.Compare(b.Topics, a.Topics),
+			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),
 			cmp.Compare(positionA, positionB),
 		)
 	})

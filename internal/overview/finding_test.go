@@ -89,6 +89,8 @@ func TestServiceInATopicOfAnotherCluster(t *testing.T) {
 		s.want(6, 6, 6)
 		s.service("bridge", "Services", "OnlyC", "Own")
 		wantText(s.t, s.w.Now(lang.English), "bridge registered over REST for 1 topic of another cluster\n", "Affected topics: OnlyC\n")
+		s.WipeWritePerm("c", registry.Cause{})
+		wantText(s.t, s.want(6, 6, 6, "foreign-service bad 0 bridge", "writes-stopped warn 0 c"), "all sends fail")
 	})
 }
 
@@ -99,6 +101,21 @@ func TestAdviceForAServiceIsHeartbeats(t *testing.T) {
 		s.Sweep(time.Hour, registry.Cause{})
 		if help := s.w.Now(lang.English).Incidents[0].Help.Text; !strings.Contains(help, "keep sending heartbeats") {
 			s.t.Errorf("the advice is %q", help)
+		}
+	})
+}
+
+func TestRealMasterComesBeforeSlavesAndServices(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.service("demo", "Cluster", "Both1")
+		s.come("d", 0, "Both1")
+		time.Sleep(2 * time.Minute)
+		s.Sweep(time.Hour, registry.Cause{})
+		s.suspend("a", 1)
+		s.suspend("d", 0)
+		s.want(5, 5, 5, "suspended warn 0 d", "gone warn 0 demo", "suspended warn 0 a")
+		if err := s.w.Current().CheckBrokers(); err == nil || !strings.HasPrefix(err.Error(), "d at ") {
+			s.t.Errorf("the check says: %v", err)
 		}
 	})
 }

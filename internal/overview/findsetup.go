@@ -56,7 +56,7 @@ func describeUnprobed(reason string, members []*registry.Live) finding {
 // findForeignServices reports masters that registered over REST for topics of another cluster's real brokers.
 // Producers then send to them too, and nothing checks that they accept messages.
 func (f *facts) findForeignServices() (found []finding) {
-	shared := make(map[string]*outage)
+	shared, takesAll := make(map[string]*outage), make(map[string]bool)
 	for _, a := range f.stats.alike {
 		for _, q := range a.Queues() {
 			if !q.Writable() || f.JoinedCluster(f.Group(q.Broker), a.Topic) == "" {
@@ -65,17 +65,30 @@ func (f *facts) findForeignServices() (found []finding) {
 			if shared[q.Broker] == nil {
 				shared[q.Broker] = new(outage)
 			}
+			takesAll[q.Broker] = takesAll[q.Broker] || !f.hasRealWriter(a.Topic)
 			shared[q.Broker].topics += a.n
 			shared[q.Broker].names.add(a.names...)
 		}
 	}
 	for _, broker := range slices.Sorted(maps.Keys(shared)) {
-		found = append(found, finding{Incident: api.Incident{
+		x := api.Incident{
 			ID: foreignService + "/" + broker, Level: warn, Kind: foreignService, BrokerNames: []string{broker}, TopicNames: shared[broker].names,
 			What:   lang.Say("{broker} registered over REST for {topics} of another cluster", "broker", broker, "topics", shared[broker].topics),
 			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
 			Help:   lang.Say("Give it topics of its own, or unregister it."),
-		}})
+		}
+		if takesAll[broker] {
+			x.Level = bad
+			x.Effect = lang.Say("For at least one of them no other broker accepts writes, so all sends fail unless it is a real broker. It is not probed.")
+		}
+		found = append(found, finding{Incident: x})
 	}
 	return found
+}
+
+// hasRealWriter reports whether a master that registered over remoting takes messages for a topic.
+func (f *facts) hasRealWriter(t *registry.Topic) bool {
+	return slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
+		return f.WritableQueues(t, q) > 0 && f.Snapshot.Member(q.Broker, 0).Source == registry.FromRemoting
+	})
 }

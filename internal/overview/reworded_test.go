@@ -74,6 +74,7 @@ func TestRetiredTemplatesKeepTheirTranslations(t *testing.T) {
 		"{broker} lost their masters while writes to {broker2} were stopped",
 		"{broker} went offline while writes to {broker2} were stopped",
 		"Restart the broker on {host}, or allow writes to {broker}.",
+		"Restart the broker on {host}.",
 		"No heartbeat from {brokers}: {broker}",
 		"The first is expiring {left}. At risk: {topics}.",
 		"Check that they are running and can reach this server.",

@@ -8,16 +8,11 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Offline returns the names and addresses of all brokers that left and are not back, sorted.
-func (d *Diagnosis) Offline() []string {
-	return d.members(func(x *finding) []string { return x.offline })
-}
-
-func (d *Diagnosis) members(of func(*finding) []string) (names []string) {
+// Offline returns the names and addresses of all brokers that left and are not back.
+func (d *Diagnosis) Offline() (names []string) {
 	for i := range d.findings {
-		names = append(names, of(&d.findings[i])...)
+		names = append(names, d.findings[i].offline...)
 	}
-	slices.Sort(names)
 	return names
 }
 
@@ -37,13 +32,18 @@ func (d *Diagnosis) CheckTopics() error {
 	return nil
 }
 
-// CheckBrokers fails if brokers left and are not back, or are suspended.
+// CheckBrokers fails if brokers left and are not back, or are suspended. It names the one that matters most.
 func (d *Diagnosis) CheckBrokers() error {
-	if names := d.Offline(); len(names) > 0 {
-		return fmt.Errorf("%s went offline; offline brokers: %d", names[0], len(names))
+	var suspended []string
+	for i := range d.findings {
+		x := &d.findings[i]
+		if len(x.offline) > 0 && suspended == nil {
+			return fmt.Errorf("%s went offline; offline brokers: %d", x.offline[0], len(d.Offline()))
+		}
+		suspended = append(suspended, x.suspended...)
 	}
-	if names := d.members(func(x *finding) []string { return x.suspended }); len(names) > 0 {
-		return fmt.Errorf("%s is suspended; suspended brokers: %d", names[0], len(names))
+	if suspended != nil {
+		return fmt.Errorf("%s is suspended; suspended brokers: %d", suspended[0], len(suspended))
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ func (a *Answer) since(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}
 	}
-	s := lang.Say("Since {since}.", "since", x.Since.Time)
+	s := lang.Say("The trouble began at {since}.", "since", x.Since.Time)
 	if x.Kind == groupKind || strings.HasPrefix(x.Kind, "broker-") {
 		s = lang.Say("First seen at {since}.", "since", x.Since.Time)
 	}

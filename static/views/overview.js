@@ -90,7 +90,7 @@ function Incidents({ o }) {
  */
 function Since({ x }) {
   const fromConsole = x.kind === 'group' || x.kind.startsWith('broker-');
-  const template = fromConsole ? 'First seen at {since}.' : 'Since {since}.';
+  const template = fromConsole ? 'First seen at {since}.' : 'The trouble began at {since}.';
   return html`<${Sentence} of=${{ template, values: { since: x.since } }} />`;
 }
 
