@@ -105,3 +105,15 @@ func TestReadsObeyIfMatch(t *testing.T) {
 	e.get(route+"?wait=300s", ifMatch, `"other"`, ifNoneMatch, etag).problem(t, 412, "precondition-failed")
 	e.get(v1+"/topics/none/route", ifMatch, etag).problem(t, 404, "topic-not-found")
 }
+
+func TestETagsOfCompressingProxiesMatch(t *testing.T) {
+	e := newEnv(t)
+	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
+	for _, path := range []string{"/topics/Orders/route", "/topics/Orders", "/topics?format=text"} {
+		unclosed := strings.TrimSuffix(e.get(v1+path).ok(t, 200).Header.Get("ETag"), `"`)
+		for suffix, status := range map[string]int{"-gzip": 304, "-br": 304, "-zstd": 304, "-other": 200} {
+			e.get(v1+path, ifNoneMatch, unclosed+suffix+`"`).ok(t, status)
+		}
+		e.get(v1+path, ifMatch, unclosed+`-gzip"`).ok(t, 200)
+	}
+}

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/negotiate"
 )
 
-// index redirects browsers to the dashboard and lists the operations for other clients.
+// index redirects browsers to the dashboard and lists the operations for other clients. At the root of
+// the API, it lists them for browsers too.
 //
 //	@ID	index
 //	@Summary	Operations
@@ -19,7 +21,8 @@ import (
 //	@Success	302	"to the dashboard, for browsers"
 //	@Router	/ [get]
 func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
-	if fromBrowser(c) && h.deps.Dashboard != nil {
+	isAPIRoot := strings.HasPrefix(c.Request.URL.Path, h.deps.Site.BasePath+httpapi.Prefix)
+	if !isAPIRoot && fromBrowser(c) && h.deps.Dashboard != nil {
 		c.Header().Add("Vary", "Accept")
 		http.Redirect(c, c.Request, h.deps.Site.BasePath+"/ui/", http.StatusFound)
 		return httpapi.Reply{Sent: true}, nil

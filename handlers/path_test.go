@@ -1,7 +1,11 @@
 package handlers
 
 import (
+	"context"
+	"net"
+	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/go-chi/chi/v5"
@@ -42,5 +46,39 @@ func TestInsideAnotherRouter(t *testing.T) {
 	outer.ServeHTTP(w, httptest.NewRequest("HEAD", "http://localhost/mq/api/v1/topics", nil))
 	if w.Code != 200 {
 		t.Errorf("status %d", w.Code)
+	}
+}
+
+func TestBrowsersGetTheIndexAtTheRootOfTheAPI(t *testing.T) {
+	e := newEnv(t, func(d *Deps) { d.Site.BasePath, d.Dashboard = "/mq", http.NotFoundHandler() })
+	browse := func(path string) *httptest.ResponseRecorder {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "http://localhost"+path, nil)
+		r.Header.Set("Accept", "text/html,*/*;q=0.8")
+		e.h.ServeHTTP(w, r)
+		return w
+	}
+	expectEqual(t, "the redirect of the start page", browse("/mq/").Header().Get("Location"), "/mq/ui/")
+	for _, path := range []string{"/mq/api/v1", "/mq/api/v1/"} {
+		if w := browse(path); w.Code != 200 || !strings.Contains(w.Body.String(), "/mq/api/v1/topics") {
+			t.Errorf("%s: %d %s", path, w.Code, w.Body)
+		}
+	}
+}
+
+func TestTheListenAddressIsAcceptedAsHost(t *testing.T) {
+	e := newEnv(t)
+	for _, c := range []struct {
+		local, host string
+		status      int
+	}{
+		{local: "127.0.0.21", host: "127.0.0.21:8876", status: 200},
+		{local: "fd00::1", host: "[fd00:0::1]:8876", status: 200},
+		{local: "127.0.0.21", host: "127.0.0.22:8876", status: 403},
+		{local: "127.0.0.21", host: "127.0.0.21.example", status: 403},
+	} {
+		ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, &net.TCPAddr{IP: net.ParseIP(c.local), Port: 8876})
+		w := httptest.NewRecorder()
+		e.h.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "GET", "http://"+c.host+v1+"/topics", nil))
+		expectEqual(t, c.host, w.Code, c.status)
 	}
 }

@@ -227,3 +227,14 @@ func TestNoPeers(t *testing.T) {
 		t.Errorf("%+v", list)
 	}
 }
+
+// Simultaneous writes of one key on two nodes can reach them in different orders.
+func TestPeersReportAKeyWithDifferentValues(t *testing.T) {
+	p := new(peer)
+	e := newEnv(t, withPeer(t, p))
+	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"first"}`).ok(t, 201)
+	e.admin("PUT", v1+"/kv/app/mode", `{"value":"second"}`).ok(t, 200)
+	expectEqual(t, "differing keys", e.awaitPeer("reachable", 1).ByKind["kv"], 1)
+	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"second"}`).ok(t, 200)
+	e.awaitPeer("reachable", 0)
+}

@@ -18,8 +18,18 @@ const (
 // tagsIn returns the ETags in a header.
 func (c *Call) tagsIn(name string) []string { return header.ParseList(c.Request.Header, name) }
 
-// opaque returns an ETag without W/, which proxies add when they compress, and without quotes, which shells remove.
-func opaque(etag string) string { return strings.Trim(strings.TrimPrefix(etag, "W/"), `"`) }
+// codingSuffixes are what proxies such as Apache httpd and Caddy append inside an ETag when they compress.
+var codingSuffixes = []string{"-gzip", "-br", "-zstd", "-deflate"}
+
+// opaque returns an ETag without W/ and the name of a coding, which proxies add when they compress, and without quotes,
+// which shells remove.
+func opaque(etag string) string {
+	tag := strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)
+	for _, suffix := range codingSuffixes {
+		tag = strings.TrimSuffix(tag, suffix)
+	}
+	return tag
+}
 
 // hasCached reports whether If-None-Match names this ETag. A missing resource has the ETag "", which
 // matches a request without the header: a long poll then waits for the resource to appear.

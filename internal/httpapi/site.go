@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"errors"
+	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -54,7 +55,7 @@ func (c *Call) LinkBase() string {
 
 // checkOrigin refuses requests that use another host name or come from a page of another origin.
 func (s *Server) checkOrigin(r *http.Request) error {
-	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) {
+	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) && !isLocalAddress(r, host) {
 		return NewProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
 	}
 	if s.origins.Check(r) != nil {
@@ -77,6 +78,13 @@ func (s *Server) isOwnHost(host string) bool {
 	u, err := url.Parse(site.ExternalURL)
 	return err == nil && host != "" && strings.EqualFold(u.Hostname(), host) ||
 		slices.ContainsFunc(site.AllowedHosts, func(a string) bool { return strings.EqualFold(a, host) })
+}
+
+// isLocalAddress reports whether a host is the IP address at which the request has arrived.
+func isLocalAddress(r *http.Request, host string) bool {
+	local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	ip, err := netip.ParseAddr(host)
+	return ok && err == nil && local.IP.Equal(ip.AsSlice())
 }
 
 // crossOrigin returns the protection against changes by pages of other origins.

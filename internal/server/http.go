@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"fingerpost/api"
@@ -200,6 +201,16 @@ func loopback(listen string) bool {
 	return host == "localhost" || err == nil && ip.Unmap().IsLoopback()
 }
 
+// allowedHosts returns http.allowedHosts with the host of http.listen, which the commands use. An
+// empty list stays empty, because on the network it allows every name.
+func allowedHosts(c *config.Config) []string {
+	host, _, _ := net.SplitHostPort(c.HTTP.Listen)
+	if len(c.HTTP.AllowedHosts) == 0 || host == "" {
+		return c.HTTP.AllowedHosts
+	}
+	return append(slices.Clone(c.HTTP.AllowedHosts), host)
+}
+
 // credentials opens the credential files. If the settings name none, it creates a token for
 // administrators; if that fails, the server starts without one.
 func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
@@ -232,7 +243,7 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.checks(), Overview: n.overview, Peers: n.peers,
 		Metrics: scrape, MetricsNeedViewer: h.MetricsAuth, Registerer: metrics,
 		Site: handlers.Site{
-			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: loopback(h.Listen), AllowedHosts: h.AllowedHosts,
+			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: loopback(h.Listen), AllowedHosts: allowedHosts(cfg),
 			CORSOrigins: h.CORSOrigins, TrustedProxies: prefixes(h.TrustedProxies),
 			TLS: h.CertFile != "" || strings.HasPrefix(h.ExternalURL, "https://"),
 		},

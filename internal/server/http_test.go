@@ -84,3 +84,17 @@ func TestOriginPatterns(t *testing.T) {
 		}
 	}
 }
+
+func TestTheListenHostIsAllowed(t *testing.T) {
+	for _, c := range []struct{ listen, configured, want string }{
+		{listen: "ns1.example:8876", configured: "mq.example", want: "mq.example ns1.example"},
+		{listen: ":8876", configured: "mq.example", want: "mq.example"},
+		{listen: "ns1.example:8876"},
+	} {
+		cfg := new(config.Config)
+		cfg.HTTP.Listen, cfg.HTTP.AllowedHosts = c.listen, strings.Fields(c.configured)
+		if got := strings.Join(allowedHosts(cfg), " "); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
