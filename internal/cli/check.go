@@ -65,11 +65,21 @@ func NameServers(list string) ([]string, error) {
 		return nil, UsageError("--namesrv must name at least one name server, such as 10.0.0.1:9876")
 	}
 	for _, addr := range addrs {
+		if isAddressServer(addr) {
+			return nil, UsageError(`--namesrv: address servers are not supported. ` +
+				`Pass the list that the URL returns, as in --namesrv "$(curl -fsS URL)", or a DNS name with the addresses of all name servers`)
+		}
 		if !addrlist.Valid(addr) {
 			return nil, UsageError("--namesrv: %q must be host:port, such as 10.0.0.1:9876", addr)
 		}
 	}
 	return addrs, nil
+}
+
+// isAddressServer reports whether an entry of a list is a URL with a path, such as http://host:8080/rocketmq/nsaddr.
+func isAddressServer(addr string) bool {
+	_, path, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(addr, "http://"), "https://"), "/")
+	return path != "" && !strings.HasPrefix(path, "/")
 }
 
 // checkStatus returns the exit status. An unreachable server takes precedence.

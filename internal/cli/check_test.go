@@ -59,3 +59,21 @@ func TestCheckTextOfAProxy(t *testing.T) {
 		}
 	}
 }
+
+func TestAddressServerIsNamedAsTheCause(t *testing.T) {
+	for list, want := range map[string]bool{
+		"http://jmenv.test:8080/rocketmq/nsaddr":  true,
+		"ns:1;https://jmenv.test/rocketmq/nsaddr": true,
+		"jmenv.test:8080/rocketmq/nsaddr":         true,
+		"tcp://ns:1":                              false,
+		"http://ns/":                              false,
+	} {
+		_, listErr := NameServers(list)
+		_, dialErr := DialRemoting(new(Env), strings.TrimPrefix(list, "ns:1;"), 0)
+		for _, err := range []error{listErr, dialErr} {
+			if err == nil || strings.Contains(err.Error(), "address servers") != want {
+				t.Errorf("%s: %v", list, err)
+			}
+		}
+	}
+}

@@ -15,6 +15,9 @@ func DialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client,
 	if addrs := addrlist.Split(addr); len(addrs) == 1 {
 		addr = addrs[0]
 	}
+	if isAddressServer(addr) {
+		return nil, UsageError("address servers are not supported. Pass one of the addresses that the URL returns, such as 127.0.0.1:9876")
+	}
 	if !addrlist.Valid(addr) {
 		return nil, UsageError("%q is not an address such as 127.0.0.1:9876", addr)
 	}
