@@ -77,3 +77,12 @@ func TestAddressServerIsNamedAsTheCause(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckSaysFirstThatASilentBrokerMayBeHung(t *testing.T) {
+	for result, want := range map[reach.Result]bool{reach.NoResponse: true, reach.Refused: false} {
+		advice := checkAdvice(lang.English, []reach.Broker{{Name: "a", Addr: "mq:1", Outcome: reach.Outcome{Result: result}}})
+		if strings.Contains(advice[0], "may be hung") != want {
+			t.Errorf("%s: %q", result, advice)
+		}
+	}
+}

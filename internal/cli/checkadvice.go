@@ -15,13 +15,21 @@ import (
 func checkAdvice(l lang.Language, brokers []reach.Broker) []string {
 	rules := map[reach.Kind][]string{}
 	lines := []string{}
+	if slices.ContainsFunc(brokers, func(b reach.Broker) bool { return b.Result == reach.NoResponse && b.Source != reach.Proxy }) {
+		lines = append(lines,
+			l.Text("A broker that accepts connections but does not respond may be hung. Check its process, GC pauses and disk first."),
+			l.Text("If it responds on its own host, check the port forwarding and the address:"))
+	}
+	proxyAdvice := l.Text("The route comes from a RocketMQ proxy. Set its remotingAccessAddr to a host that is reachable from here.")
 	for _, b := range brokers {
 		// Another address does not help with a certificate.
 		if b.Usable() || b.Result == reach.TLSFailure {
 			continue
 		}
 		if b.Source == reach.Proxy {
-			lines = []string{l.Text("The route comes from a RocketMQ proxy. Set its remotingAccessAddr to a host that is reachable from here.")}
+			if !slices.Contains(lines, proxyAdvice) {
+				lines = append(lines, proxyAdvice)
+			}
 			continue
 		}
 		rules[b.Source] = append(rules[b.Source], suggestedRule(b))

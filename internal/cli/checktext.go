@@ -78,7 +78,7 @@ func describeFailure(l lang.Language, o reach.Outcome) string {
 	case reach.Closed:
 		return l.Text("Connected, but closed without a response. Check the port forwarding, access lists and --tls.")
 	case reach.NoResponse:
-		return l.Text("Connected, but no response within --timeout. Check the port forwarding and the server's load.")
+		return l.Text("Connected, but no response within --timeout. The server may be hung or overloaded, or a forwarded port may lead nowhere.")
 	case reach.TLSFailure:
 		return l.Text("TLS failed; check --tls, --ca-cert and --cert: {reason}", "reason", o.Detail)
 	case reach.BadAddress:
