@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"fingerpost/internal/clientcert"
 	"fingerpost/internal/input/addrlist"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -96,15 +97,33 @@ func (t *target) connect(probe []byte) (*conn, *failure) {
 	return c, nil
 }
 
-// open connects and sends the first probe.
+// open connects and sends the first probe. If the broker rejects a client certificate, it tries once without.
 func (t *target) open(probe []byte, withTLS bool) (*conn, *failure) {
+	if !withTLS {
+		return t.openWith(probe, nil)
+	}
+	var offer clientcert.Offer
+	config := t.prober.TLS()
+	c, failed := t.openWith(probe, offer.Watch(config))
+	if failed == nil || failed.reason != registry.ProbeRejected || !offer.Made() {
+		return c, failed
+	}
+	c, second := t.openWith(probe, clientcert.Without(config))
+	if second != nil && second.reason == registry.ProbeRejected {
+		return nil, failed // it says what is wrong with the certificate
+	}
+	return c, second
+}
+
+// openWith is one attempt of open. config is nil for plain TCP.
+func (t *target) openWith(probe []byte, config *tls.Config) (*conn, *failure) {
 	base, failed := t.prober.dialBroker(t.ctx, t.member)
 	if failed != nil {
 		return nil, failed
 	}
 	stream := base
-	if withTLS {
-		stream = tls.Client(base, t.prober.TLS())
+	if config != nil {
+		stream = tls.Client(base, config)
 	}
 	c := &conn{base: base, w: stream, r: bufio.NewReaderSize(stream, readBuffer)}
 	c.release = context.AfterFunc(t.ctx, func() { _ = base.Close() })

@@ -2,6 +2,8 @@ package brokerprobe
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -152,6 +154,20 @@ func TestBrokerThatEnforcesTLS(t *testing.T) {
 		if n := len(b.dials()); n > 5 {
 			b.Errorf("%d connections", n)
 		}
+	})
+}
+
+func TestBrokerThatRefusesTheClientCertificate(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		a.tls = serverTLS(b)
+		a.tls.ClientAuth, a.tls.ClientCAs = tls.VerifyClientCertIfGiven, x509.NewCertPool()
+		a.tls.MaxVersion = tls.VersionTLS12 // with 1.3 both sides write at once, which a pipe cannot do
+		own := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &a.tls.Certificates[0], nil }
+		b.TLS = func() *tls.Config { return &tls.Config{InsecureSkipVerify: true, GetClientCertificate: own} }
+		b.start()
+		b.pass(time.Minute)
+		b.want("a", responding, "")
 	})
 }
 

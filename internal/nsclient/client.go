@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync"
 	"time"
 
 	"fingerpost/internal/input/addrlist"
@@ -30,7 +31,7 @@ type Options struct {
 	// DefaultTimeout. The context may end earlier.
 	Timeout time.Duration
 	// TLS returns how to encrypt the connection; nil uses plain TCP. Its ServerName is the host of the
-	// address.
+	// address. If a server refuses the certificate of GetClientCertificate, the client connects again without it.
 	TLS func() *tls.Config
 	// Dial connects; nil uses TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
@@ -44,10 +45,16 @@ type Client struct {
 	addr     string
 	timeout  time.Duration
 	maxFrame int
-	conn     net.Conn
 	r        *bufio.Reader
 	opaque   int32
+	fallback *fallback // nil after the first request
+
+	mu     sync.Mutex // for Close and RemoteAddr, because the first request may replace conn
+	conn   net.Conn
+	closed bool
 }
+
+type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
 
 // Dial connects to the name server at addr, a host and a port as RocketMQ writes them. With TLS, the
 // first request does the handshake.
@@ -63,19 +70,41 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	c := &Client{addr: addr, timeout: timeout, maxFrame: o.MaxFrame}
+	c.use(conn)
 	if o.TLS != nil {
 		secure := o.TLS().Clone()
 		secure.ServerName, _, _ = addrlist.Cut(addr)
-		conn = tls.Client(conn, secure)
+		c.encrypt(secure, dial, addrlist.Standard(addr))
 	}
-	return &Client{addr: addr, timeout: timeout, maxFrame: o.MaxFrame, conn: conn, r: bufio.NewReader(conn)}, nil
+	return c, nil
+}
+
+// use replaces the connection.
+func (c *Client) use(conn net.Conn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.conn, c.r = conn, bufio.NewReader(conn)
+	if c.closed {
+		_ = conn.Close() // nothing has been sent
+	}
 }
 
 // Close closes the connection and ends a request in progress.
-func (c *Client) Close() error { return c.conn.Close() }
+func (c *Client) Close() error {
+	c.mu.Lock()
+	conn := c.conn
+	c.closed = true
+	c.mu.Unlock()
+	return conn.Close()
+}
 
 // RemoteAddr returns the address of the server, which may have been found by name.
-func (c *Client) RemoteAddr() net.Addr { return c.conn.RemoteAddr() }
+func (c *Client) RemoteAddr() net.Addr {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.conn.RemoteAddr()
+}
 
 // Error is a response with a failure status.
 type Error struct {
@@ -116,11 +145,7 @@ func Is(err error, code wire.ResponseCode) bool {
 func (c *Client) Call(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	stop := context.AfterFunc(ctx, func() { _ = c.conn.SetDeadline(time.Unix(1, 0)) })
-	resp, err := c.exchange(code, ext, body)
-	if !stop() {
-		err = context.Cause(ctx) // the connection's own error is only a timeout
-	}
+	resp, err := c.exchangeOrFallBack(ctx, code, ext, body)
 	if err != nil {
 		_ = c.conn.Close() // a late response must not be taken for another request's
 		return nil, fmt.Errorf("request %d to %s: %w", code, c.addr, err)
@@ -149,13 +174,29 @@ func (c *Client) encodeNext(code wire.RequestCode, ext wire.Fields, body []byte)
 	return req.AppendTo(nil, wire.JSONHeader)
 }
 
+// exchangeUntil is exchange, but fails when ctx ends.
+func (c *Client) exchangeUntil(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
+	conn := c.conn
+	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	resp, err := c.exchange(code, ext, body)
+	if !stop() {
+		err = context.Cause(ctx) // the connection's own error is only a timeout
+	}
+	return resp, err
+}
+
+// unsentError is a failure to send a request, which includes the TLS handshake.
+type unsentError struct{ error }
+
+func (e unsentError) Unwrap() error { return e.error }
+
 func (c *Client) exchange(code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
 	out, err := c.encodeNext(code, ext, body)
 	if err != nil {
 		return nil, err
 	}
 	if _, err = c.conn.Write(out); err != nil {
-		return nil, err
+		return nil, unsentError{error: err}
 	}
 	resp, err := c.readResponse()
 	if err == nil && resp.Opaque != c.opaque {

@@ -47,6 +47,11 @@ func (w *Watcher) needsPolls() bool { return w.state.Load().mayBeBehind || w.set
 // needed.
 func (p *peer) pollOverOneLink(ctx context.Context, next *time.Timer) (err error) {
 	client, err := p.w.Dial(ctx, p.addr)
+	if err == nil {
+		if err = client.Establish(ctx); err != nil {
+			_ = client.Close() // it has failed
+		}
+	}
 	if err != nil {
 		p.noteUnlinked(err)
 		return err

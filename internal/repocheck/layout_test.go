@@ -83,6 +83,7 @@ var rooms = map[string]room{
 	"internal/kvfile":             {ours: []string{"internal/input/textfile"}, stdOnly: true},
 	"internal/input/textfile":     {},              // the encodings of text files
 	"internal/input/fileperm":     {stdOnly: true}, // why access to a file was denied
+	"internal/clientcert":         {stdOnly: true}, // client certificates that a server may refuse
 	"internal/input/addrlist":     {stdOnly: true}, // RocketMQ's addresses
 	"internal/input/javaopt":      {stdOnly: true}, // system properties in JAVA_OPT
 	"internal/admission/share":    {stdOnly: true}, // what each address uses
@@ -91,12 +92,12 @@ var rooms = map[string]room{
 	"internal/text/lang":          {ours: []string{"registry", "api"}, stdOnly: true},
 	"internal/headline":           {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}, stdOnly: true},
 	// A client for other name servers; its tests use a real one.
-	"internal/nsclient": {ours: []string{"internal/input/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
+	"internal/nsclient": {ours: []string{"internal/clientcert", "internal/input/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.
 	"internal/peers":          {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/testing/nstest"}},
 	"internal/testing/nstest": {ours: []string{"remoting/wire"}},
 	// Finds the brokers that have stopped responding.
-	"internal/brokerprobe": {ours: []string{"internal/input/addrlist", "registry", "remoting/wire"}, stdOnly: true},
+	"internal/brokerprobe": {ours: []string{"internal/clientcert", "internal/input/addrlist", "registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {
 		ours: []string{"internal/input/reload", "internal/input/textfile", "internal/nsclient", "remoting/wire"},

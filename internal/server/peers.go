@@ -31,7 +31,7 @@ func (n *node) watchPeers(o peers.Options) error {
 
 // clientTLS returns a function that returns the current TLS configuration for connections to peers or
 // brokers, or nil for plain connections. The certificate of the remoting port, if there is one, serves as
-// the client certificate. mode is the value of peers.tls or console.tls.
+// the client certificate wherever it is accepted. mode is the value of peers.tls or console.tls.
 func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, error) {
 	if mode == "off" {
 		return nil, nil
