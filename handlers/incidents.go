@@ -53,9 +53,9 @@ func (h *Handler) peerIncidents() (out []api.Incident) {
 			if alone {
 				x.Level, x.Effect = "bad", lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
-		case p.Differences > 0 && !h.onlyPartialWipes(h.deps.Peers.Report(p.Peer).Items):
+		case p.Differences > 0 && !h.onlyPartialWipes(h.deps.Peers.Differences(p.Peer)):
 			var names []string
-			for _, d := range h.deps.Peers.Report(p.Peer).Items {
+			for _, d := range h.deps.Peers.Differences(p.Peer) {
 				names = append(names, peers.Name(&d))
 			}
 			x.What = lang.Say("Name server {peer} is out of sync: {names}", "peer", p.Peer, "names", lang.NamesOf(names, len(names)))

@@ -25,7 +25,7 @@ func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := peerTable(all...)
 		for _, p := range out.Items {
-			items := h.deps.Peers.Report(p.Peer).Items
+			items := h.deps.Peers.Differences(p.Peer)
 			for i := 0; i < min(len(items), maxNoted) && mayList(c) == nil; i++ {
 				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.Describe(&items[i])))
 			}

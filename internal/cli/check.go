@@ -39,7 +39,7 @@ func (c *Check) Run(e *Env) error {
 	case c.Timeout <= 0:
 		return UsageError("--timeout must be positive, such as 10s")
 	}
-	options := nsclient.Options{Timeout: c.Timeout}
+	options := nsclient.Options{Timeout: c.Timeout, Names: nsclient.NewNames(nil)}
 	if options.TLS, err = c.tlsConfig(); err != nil {
 		return err
 	}

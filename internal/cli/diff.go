@@ -2,7 +2,9 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,11 +26,42 @@ type Diff struct {
 const KindSetting = "setting"
 
 // Run compares two name servers as a server compares itself with its peers. The servers are read
-// one after the other, so a change in between shows as a difference.
+// one after the other, so a change in between shows as a difference. If a DNS name has several nodes,
+// the first node is compared with each of the others.
 func (c *Diff) Run(e *Env) error {
+	written := []string{c.A, c.B}
+	for i, arg := range written {
+		var err error
+		if written[i], err = remotingAddr(arg); err != nil {
+			return err
+		}
+	}
+	o := nsclient.Options{Timeout: c.Timeout, Names: nsclient.NewNames(nil)}
+	nodes := o.Names.Resolve(e.Ctx, written)
+	if slices.Equal(nodes, written) {
+		nodes = []string{c.A, c.B}
+	}
+	var result error
+	for _, other := range nodes[1:] {
+		switch err := diffNodes(e, nodes[0], other, o); {
+		case errors.Is(err, ErrDifferent):
+			result = err
+		case err != nil:
+			return err
+		}
+	}
+	return result
+}
+
+// diffNodes prints the differences between two nodes, and returns [ErrDifferent] if there are any.
+func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 	var servers [2]*nsclient.Client
-	for i, addr := range []string{c.A, c.B} {
-		client, err := DialRemoting(e, addr, c.Timeout)
+	for i, arg := range []string{addrA, addrB} {
+		addr, err := remotingAddr(arg)
+		if err != nil {
+			return err
+		}
+		client, err := dialRemoting(e, addr, o)
 		if err != nil {
 			return err
 		}
@@ -37,7 +70,7 @@ func (c *Diff) Run(e *Env) error {
 	}
 	found, err := peers.Compare(e.Ctx, servers[0], servers[1], []string{registry.OrderNamespace})
 	if err != nil {
-		return ExplainError(err, c.A+" or "+c.B)
+		return ExplainError(err, addrA+" or "+addrB)
 	}
 	tb := texttable.New("KIND", "NAME", "A", "B")
 	for _, d := range found.Differences {
@@ -57,7 +90,7 @@ func (c *Diff) Run(e *Env) error {
 			tb.Row(KindSetting, key, a, b)
 		}
 	}
-	tb.Note("A %s  B %s  different %d", c.A, c.B, tb.Rows())
+	tb.Note("A %s  B %s  different %d", addrA, addrB, tb.Rows())
 	for _, n := range found.Notes {
 		tb.Note("not compared: %s", n)
 	}

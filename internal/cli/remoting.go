@@ -12,16 +12,29 @@ import (
 
 // DialRemoting connects to the remoting port of a name server.
 func DialRemoting(e *Env, addr string, timeout time.Duration) (*nsclient.Client, error) {
+	addr, err := remotingAddr(addr)
+	if err != nil {
+		return nil, err
+	}
+	return dialRemoting(e, addr, nsclient.Options{Timeout: timeout})
+}
+
+// remotingAddr checks an argument, and returns it in standard form.
+func remotingAddr(addr string) (string, error) {
 	if addrs := addrlist.Split(addr); len(addrs) == 1 {
 		addr = addrs[0]
 	}
 	if isAddressServer(addr) {
-		return nil, UsageError("address servers are not supported. Pass one of the addresses that the URL returns, such as 127.0.0.1:9876")
+		return "", UsageError("address servers are not supported. Pass one of the addresses that the URL returns, such as 127.0.0.1:9876")
 	}
 	if !addrlist.Valid(addr) {
-		return nil, UsageError("%q is not an address such as 127.0.0.1:9876", addr)
+		return "", UsageError("%q is not an address such as 127.0.0.1:9876", addr)
 	}
-	client, err := nsclient.Dial(e.Ctx, addr, nsclient.Options{Timeout: timeout})
+	return addr, nil
+}
+
+func dialRemoting(e *Env, addr string, o nsclient.Options) (*nsclient.Client, error) {
+	client, err := nsclient.Dial(e.Ctx, addr, o)
 	if err != nil {
 		return nil, ExplainError(err, addr)
 	}

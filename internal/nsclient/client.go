@@ -35,6 +35,8 @@ type Options struct {
 	TLS func() *tls.Config
 	// Dial connects; nil uses TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
+	// Names has expanded the list that the address is from; it may be nil. TLS then verifies the name in that list.
+	Names *Names
 	// MaxFrame is the maximum size of a response in bytes; 0 is [wire.DefaultMaxFrame].
 	MaxFrame int
 }
@@ -62,6 +64,9 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	timeout := cmp.Or(o.Timeout, DefaultTimeout)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	if err := o.Names.checkIsOneNode(ctx, addr); err != nil {
+		return nil, err
+	}
 	dial := o.Dial
 	if dial == nil {
 		dial = new(net.Dialer).DialContext
@@ -74,7 +79,7 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	c.use(conn)
 	if o.TLS != nil {
 		secure := o.TLS().Clone()
-		secure.ServerName, _, _ = addrlist.Cut(addr)
+		secure.ServerName, _, _ = addrlist.Cut(o.Names.written(addr))
 		c.encrypt(secure, dial, addrlist.Standard(addr))
 	}
 	return c, nil

@@ -80,8 +80,9 @@ func (st *state) isCurrentFor(s *registry.Snapshot) bool {
 
 // inventories returns that of each peer, nil for those that have neither answered nor failed yet.
 func (w *Watcher) inventories() []*inventory {
-	all := make([]*inventory, len(w.peers))
-	for i, p := range w.peers {
+	peers := w.all()
+	all := make([]*inventory, len(peers))
+	for i, p := range peers {
 		all[i] = p.inventory.Load()
 	}
 	return all

@@ -4,6 +4,10 @@
 // brokers have registered again. Peers may be Java name servers; they are read with the requests of
 // RocketMQ's own tools and clients.
 //
+// # The list of peers
+//
+// A DNS name with several addresses stands for a peer at each of them, so peers come and go (list.go).
+//
 // # Comparing
 //
 // [Compare] compares two servers once. A [Watcher] compares this server with its peers repeatedly. It

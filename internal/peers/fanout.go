@@ -40,40 +40,59 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 	// This server has made the change, so it continues even if the caller disconnects.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fanoutTimeout)
 	defer cancel()
-	others := w.others()
-	outcomes := make([]Outcome, len(others))
+	addrs := w.currentAddrs(ctx)
+	outcomes := make([]Outcome, len(addrs))
 	var wg sync.WaitGroup
-	for i, p := range others {
-		wg.Go(func() { outcomes[i] = p.apply(ctx, change) })
+	for i, addr := range addrs {
+		wg.Go(func() { outcomes[i] = w.apply(ctx, addr, change) })
 	}
 	wg.Wait()
 	w.recheckWipes()
 	return slices.DeleteFunc(outcomes, func(o Outcome) bool { return errors.Is(o.Err, ErrSame) })
 }
 
+// currentAddrs looks up the peers again, so that a change also reaches a node that has just been added.
+func (w *Watcher) currentAddrs(ctx context.Context) []string {
+	ctx, cancel := context.WithTimeout(ctx, fanoutTimeout/4)
+	defer cancel()
+	return slices.Compact(slices.Sorted(slices.Values(w.opts.Client.Names.Resolve(ctx, w.opts.Addrs))))
+}
+
 // others returns the peers that are not known to be this server.
 func (w *Watcher) others() []*peer {
-	return slices.DeleteFunc(slices.Clone(w.peers), func(p *peer) bool { return p.last.Load().State == Self })
+	return slices.DeleteFunc(slices.Clone(w.all()), (*peer).isSelf)
 }
 
 // identify returns a peer's brokers, or [ErrSame]. From then on, the peer answers from its own registry.
-func (p *peer) identify(ctx context.Context, client *nsclient.Client) (*nsclient.Node, error) {
-	node, err := nodeOf(ctx, client, !p.w.opts.Mirror)
-	if err == nil && node.Epoch == p.w.opts.Registry.Snapshot().Epoch {
+func (w *Watcher) identify(ctx context.Context, client *nsclient.Client) (*nsclient.Node, error) {
+	node, err := nodeOf(ctx, client, !w.opts.Mirror)
+	if err == nil && node.Epoch == w.opts.Registry.Snapshot().Epoch {
 		return nil, ErrSame
 	}
 	return node, err
 }
 
-func (p *peer) apply(ctx context.Context, change Change) Outcome {
-	client, err := p.w.Dial(ctx, p.addr)
+// apply makes a change on one peer. The outcome has [ErrSame] if that is this server.
+func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome {
+	p := w.find(addr)
+	wasSelf := p != nil && p.isSelf()
+	same := Outcome{Peer: addr, Err: ErrSame}
+	if wasSelf && !w.opts.Client.Names.IsName(addr) { // a name may lead to another node by now
+		return same
+	}
+	client, err := w.Dial(ctx, addr)
 	if err != nil {
-		return Outcome{Peer: p.addr, Err: err}
+		if _, nodesUnknown := errors.AsType[nsclient.LookupError](err); wasSelf && !nodesUnknown {
+			return same // this server cannot reach itself while it drains
+		}
+		return Outcome{Peer: addr, Err: err}
 	}
 	defer func() { _ = client.Close() }() // the response has been read
-	out := Outcome{Peer: p.addr, Connected: true}
-	node, err := p.identify(ctx, client)
+	out := Outcome{Peer: addr, Connected: true}
+	node, err := w.identify(ctx, client)
 	switch {
+	case err != nil && wasSelf:
+		return same
 	case err != nil:
 		out.Err = err
 	case change.Code == wire.WipeWritePermOfBroker || change.Code == wire.AddWritePermOfBroker:

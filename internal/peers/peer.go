@@ -21,6 +21,8 @@ type peer struct {
 	last     atomic.Pointer[Report]
 	requests chan chan struct{}   // from [Watcher.Check]
 	seen     map[string]time.Time // when differences were first found, if the last comparison found them too
+	moved    chan struct{}        // tells poll that the address no longer belongs to this server
+	left     chan struct{}        // closed when it is no longer a peer
 
 	inventory atomic.Pointer[inventory] // nil until the peer has answered or failed
 }
@@ -113,6 +115,9 @@ func (p *peer) compareOnce(ctx context.Context) time.Duration {
 		if r.Pending > 0 {
 			wait = p.w.opts.Recheck
 		}
+	}
+	if old.State == Self && state != Self {
+		signal(p.moved)
 	}
 	if state != old.State {
 		r.State, r.Since = state, api.TimeOf(now)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,7 +16,8 @@ import (
 // Options configure a [Watcher]. Registry and Addrs are required.
 type Options struct {
 	Registry *registry.Registry
-	// Addrs are the remoting addresses of the peers. They may include this server.
+	// Addrs are the remoting addresses of the peers. They may include this server. Client.Names expands the
+	// DNS names among them.
 	Addrs []string
 	// Interval is the time between two comparisons with a peer (30 s).
 	Interval time.Duration
@@ -39,7 +39,7 @@ type Options struct {
 type Watcher struct {
 	opts  Options
 	began time.Time
-	peers []*peer // sorted by address
+	peers atomic.Pointer[[]*peer] // see all
 
 	state   atomic.Pointer[state]
 	judge   *judge           // only publishStates uses it
@@ -65,11 +65,8 @@ func New(o Options) *Watcher {
 		opts: o, began: time.Now(),
 		news: make(chan struct{}, 1), refresh: make(chan chan *state), stopped: make(chan struct{}), wipesDue: make(chan struct{}, 1),
 	}
-	for _, addr := range slices.Compact(slices.Sorted(slices.Values(o.Addrs))) {
-		p := &peer{w: w, addr: addr, requests: make(chan chan struct{})}
-		p.last.Store(&Report{Peer: api.Peer{Peer: addr, State: Unknown, Since: api.TimeOf(w.began), ByKind: map[string]int{}, Notes: []string{}}})
-		w.peers = append(w.peers, p)
-	}
+	w.peers.Store(new([]*peer))
+	w.setPeers(o.Addrs, w.began)
 	if o.Mirror {
 		w.state.Store(neverBehind)
 		return w
@@ -91,13 +88,8 @@ func (w *Watcher) Run(ctx context.Context) {
 		w.running.Store(true)
 		wg.Go(func() { w.publishStates(ctx) })
 		wg.Go(func() { w.settleWipes(ctx) })
-		for _, p := range w.peers {
-			wg.Go(func() { p.poll(ctx) })
-		}
 	}
-	for _, p := range w.peers {
-		wg.Go(func() { p.run(ctx) })
-	}
+	w.runPeers(ctx)
 }
 
 // Interval returns the time between two comparisons with a peer, 0 if there are no peers.
@@ -115,19 +107,23 @@ func (w *Watcher) Dial(ctx context.Context, addr string) (*nsclient.Client, erro
 
 // Check compares a peer now, and waits until [Watcher.Report] has the result or ctx ends.
 func (w *Watcher) Check(ctx context.Context, addr string) error {
-	p := w.find(addr)
+	p, notAPeer := w.find(addr), fmt.Errorf("%s is not a peer", addr)
 	if p == nil {
-		return fmt.Errorf("%s is not a peer", addr)
+		return notAPeer
 	}
 	done := make(chan struct{})
 	select {
 	case p.requests <- done:
+	case <-p.left:
+		return notAPeer
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	select {
 	case <-done:
 		return nil
+	case <-p.left:
+		return notAPeer
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -164,8 +160,9 @@ func (w *Watcher) List() []api.Peer {
 	if w == nil {
 		return nil
 	}
-	out := make([]api.Peer, len(w.peers))
-	for i, p := range w.peers {
+	all := w.all()
+	out := make([]api.Peer, len(all))
+	for i, p := range all {
 		out[i] = p.last.Load().Peer
 	}
 	return out
@@ -195,13 +192,20 @@ func (w *Watcher) Report(addr string) *Report {
 	return nil
 }
 
+// Differences returns the confirmed differences from a peer. There are none if addr is not a peer, which
+// it may have been a moment ago. They must not be changed.
+func (w *Watcher) Differences(addr string) []api.PeerDifference {
+	if r := w.Report(addr); r != nil {
+		return r.Items
+	}
+	return nil
+}
+
 // find returns the peer with this address, or nil.
 func (w *Watcher) find(addr string) *peer {
-	if w != nil {
-		for _, p := range w.peers {
-			if p.addr == addr {
-				return p
-			}
+	for _, p := range w.all() {
+		if p.addr == addr {
+			return p
 		}
 	}
 	return nil

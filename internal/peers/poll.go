@@ -30,7 +30,11 @@ func (p *peer) poll(ctx context.Context) {
 		err := p.pollOverOneLink(ctx, next)
 		if errors.Is(err, ErrSame) {
 			p.note(&inventory{addr: p.addr, self: true})
-			return
+			select {
+			case <-p.moved:
+			case <-ctx.Done():
+			}
+			continue
 		}
 		if err != nil {
 			select {

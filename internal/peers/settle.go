@@ -85,10 +85,13 @@ func (w *Watcher) settleOnce(ctx context.Context, st *state) {
 // witnesses returns the peers of this cluster that answer and have heard from a broker with a restored wipe.
 func (w *Watcher) witnesses(st *state) (witnesses []*peer) {
 	brokers := slices.Collect(maps.Keys(w.restoredWipes))
-	for i, in := range st.inventories {
+	for _, in := range st.inventories {
 		answers := in != nil && in.link != nil && !slices.Contains(st.foreign, in.addr)
-		if answers && slices.ContainsFunc(brokers, in.hasHeardMaster) {
-			witnesses = append(witnesses, w.peers[i])
+		if !answers || !slices.ContainsFunc(brokers, in.hasHeardMaster) {
+			continue
+		}
+		if p := w.find(in.addr); p != nil && p.inventory.Load() != nil { // else it has just left the list
+			witnesses = append(witnesses, p)
 		}
 	}
 	return witnesses

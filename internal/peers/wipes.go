@@ -190,7 +190,7 @@ func (p *peer) readWritePerms(ctx context.Context, sample sample) writePerms {
 		return nil
 	}
 	defer func() { _ = client.Close() }() // the responses have been read
-	node, err := p.identify(ctx, client)
+	node, err := p.w.identify(ctx, client)
 	if err != nil {
 		return nil
 	}

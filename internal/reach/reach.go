@@ -62,7 +62,9 @@ type Broker struct {
 func (b Broker) Usable() bool { return b.Result == OK && !b.Shared }
 
 // Check gets the route of a topic from each name server and tries every broker in the routes.
+// o.Names expands the DNS names in the list.
 func Check(ctx context.Context, nameServers []string, topic string, o nsclient.Options) Report {
+	nameServers = o.Names.Resolve(ctx, nameServers)
 	report := Report{Topic: topic, NameServers: make([]NameServer, len(nameServers)), Brokers: []Broker{}}
 	concurrently(len(nameServers), func(i int) {
 		report.NameServers[i] = lookUp(ctx, nameServers[i], topic, o)
@@ -72,6 +74,7 @@ func Check(ctx context.Context, nameServers []string, topic string, o nsclient.O
 	}
 	slices.SortStableFunc(report.Brokers, compareBrokers)
 	report.Brokers = slices.CompactFunc(report.Brokers, func(a, b Broker) bool { return compareBrokers(a, b) == 0 })
+	o.Names = nil // a broker's name is one broker
 	concurrently(len(report.Brokers), func(i int) { report.Brokers[i].probe(ctx, o) })
 	return report
 }

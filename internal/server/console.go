@@ -6,6 +6,7 @@ import (
 	"errors"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"fingerpost/config"
@@ -113,35 +114,38 @@ func (n *consoleNode) mirrorNameServers() error {
 	client.Timeout = mirrorTimeout
 	n.mirror = mirror.New(mirror.Options{Registry: n.registry, Addrs: n.nameServers, Client: client, Log: n.log.With("face", "mirror")})
 	n.startTask("mirroring name servers", n.mirror.Run)
-	o.Servers = func() []string { return n.nameServers }
+	o.Servers = func() []string { return n.network.Names.Resolve(n.ctx, n.nameServers) }
 	o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
-	n.askBrokers(o)
+	n.askBrokers(o, n.nameServers)
 
 	n.caughtUp = n.mirror.Ready
 	n.overview.SetMirror(n.mirror)
-	for i, addr := range n.nameServers {
-		n.startTask("following "+addr, func(ctx context.Context) { n.compareOnChange(ctx, i) })
-	}
+	n.startTask("following name servers", n.compareOnChange)
 	return nil
 }
 
 // compareOnChange compares a mirrored name server as soon as it stops answering or is back, until ctx
 // ends.
-func (n *consoleNode) compareOnChange(ctx context.Context, index int) {
+func (n *consoleNode) compareOnChange(ctx context.Context) {
+	var checks sync.WaitGroup
+	defer checks.Wait()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	last := peers.Unknown
+	var last map[string]string // states by address
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
-		server := n.mirror.NameServers()[index]
-		if last != peers.Unknown && server.State != last {
-			_ = n.peers.Check(ctx, server.Address) // fails only when ctx ends
+		states := make(map[string]string)
+		for _, server := range n.mirror.NameServers() {
+			states[server.Address] = server.State
+			if before := cmp.Or(last[server.Address], peers.Unknown); before != peers.Unknown && server.State != before {
+				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only if the result is no longer needed
+			}
 		}
-		last = server.State
+		last = states
 	}
 }
 
@@ -162,9 +166,9 @@ func (n *node) embedConsole() error {
 	}
 	o.Servers = func() []string {
 		cfg := n.store.Current()
-		return append([]string{RemotingAddr(cfg)}, cfg.Peers...)
+		return append([]string{RemotingAddr(cfg)}, n.network.Names.Resolve(n.ctx, cfg.Peers)...)
 	}
-	n.askBrokers(o)
+	n.askBrokers(o, nil)
 	return nil
 }
 
@@ -179,7 +183,7 @@ func (n *node) consoleOptions() (console.Options, error) {
 	return console.Options{
 		Registry:      n.registry,
 		ExporterNames: cfg.Console.Metrics == "exporter",
-		Server:        nsclient.Options{TLS: serverTLS, MaxFrame: maxFrame},
+		Server:        nsclient.Options{Names: n.network.Names, TLS: serverTLS, MaxFrame: maxFrame},
 		Broker: brokers.Options{
 			Options:    nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame},
 			CurrentKey: key,
@@ -191,13 +195,14 @@ func (n *node) consoleOptions() (console.Options, error) {
 }
 
 // askBrokers starts the requests to brokers, and adds their figures and operations to the REST API.
-func (n *node) askBrokers(o console.Options) {
+// mirrored are the name servers of a console.
+func (n *node) askBrokers(o console.Options, mirrored []string) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)
 	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) {
 		nameServers := func(host string) string {
 			if d.Mirrored {
-				return strings.Join(o.Servers(), ";")
+				return strings.Join(n.network.Names.Expand(mirrored), ";")
 			}
 			own := d.Addresses(host)
 			return cmp.Or(own.Remote, own.Local)

@@ -43,7 +43,7 @@ func (n *node) nameServersFor(unit string) string {
 	}
 	isOwn := func(addr string) bool { return slices.Contains(own, addr) }
 	if len(list) == 0 && !replaced {
-		if list = cfg.Peers; len(own) > 0 && !slices.ContainsFunc(list, isOwn) {
+		if list = n.network.Names.Expand(cfg.Peers); len(own) > 0 && !slices.ContainsFunc(list, isOwn) {
 			list = append([]string{own[0]}, list...)
 		}
 	}

@@ -4,16 +4,20 @@ import (
 	"context"
 	"fmt"
 	"net"
+
+	"fingerpost/internal/nsclient"
 )
 
 // Network is where a node listens, and where it connects to peers and brokers.
 type Network struct {
 	Listen func(ctx context.Context, network, addr string) (net.Listener, error)
 	Dial   func(ctx context.Context, network, addr string) (net.Conn, error)
+	// Names expands the DNS names in lists of name servers. If it is nil, each name is one node.
+	Names *nsclient.Names
 }
 
 func systemNetwork() Network {
-	return Network{Listen: new(net.ListenConfig).Listen, Dial: new(net.Dialer).DialContext}
+	return Network{Listen: new(net.ListenConfig).Listen, Dial: new(net.Dialer).DialContext, Names: nsclient.NewNames(nil)}
 }
 
 // listen opens a TCP port. An error names the setting of the address.

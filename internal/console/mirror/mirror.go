@@ -29,7 +29,7 @@ type Options struct {
 	// Addrs are the remoting addresses of the name servers. If they disagree, the one that has run
 	// the longest is right, and of equals the first.
 	Addrs []string
-	// Client configures the connections to them.
+	// Client configures the connections to them. Its Names expands the DNS names in Addrs.
 	Client nsclient.Options
 	// Interval is the time between two readings of the brokers (5 s).
 	Interval time.Duration
@@ -70,9 +70,7 @@ func New(o Options) *Mirror {
 	m := &Mirror{Options: o, again: make(chan struct{}, 1), read: make(chan struct{})}
 	m.problem.Store(new(errors.New("the name servers have not been read yet")))
 	m.hasRead = sync.OnceFunc(func() { close(m.read) })
-	for _, addr := range o.Addrs {
-		m.servers = append(m.servers, &server{addr: addr})
-	}
+	m.setServers(o.Addrs)
 	m.publishStatus()
 	return m
 }
@@ -81,7 +79,13 @@ func New(o Options) *Mirror {
 func (m *Mirror) Run(ctx context.Context) {
 	tick := time.NewTicker(m.Interval)
 	defer tick.Stop()
+	names := m.Client.Names
+	names.Resolve(ctx, m.Addrs)
+	var following sync.WaitGroup
+	defer following.Wait()
+	following.Go(func() { names.Follow(ctx, m.Addrs, func() {}) })
 	for ctx.Err() == nil {
+		m.setServers(names.Expand(m.Addrs))
 		m.readBrokers(ctx)
 		m.readSettings(ctx)
 		m.readTopics(ctx)

@@ -46,6 +46,23 @@ type member struct {
 	wire.BrokerAddr
 }
 
+// setServers replaces the list of servers, and keeps what is known of those that stay.
+func (m *Mirror) setServers(addrs []string) {
+	old := m.servers
+	m.servers = nil
+	for _, addr := range addrs {
+		s := &server{addr: addr}
+		if i := slices.IndexFunc(old, func(s *server) bool { return s.addr == addr }); i >= 0 {
+			s = old[i]
+			old = slices.Delete(old, i, i+1)
+		}
+		m.servers = append(m.servers, s)
+	}
+	for _, s := range old {
+		s.close()
+	}
+}
+
 func (s *server) close() {
 	if s.client != nil {
 		_ = s.client.Close() // nothing is sent any more

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"slices"
 	"time"
 
 	"fingerpost/api"
@@ -24,7 +25,7 @@ func (m *Mirror) Awaited() []string { return m.status.Load().awaited }
 // publishStatus updates the results of NameServers and Awaited.
 func (m *Mirror) publishStatus() {
 	old, next := m.status.Load(), &status{awaited: m.awaited.names()}
-	for i, s := range m.servers {
+	for _, s := range m.servers {
 		state := api.NameServer{Address: s.addr, State: peers.Unknown, Since: api.TimeOf(time.Now())}
 		switch {
 		case s.err != nil:
@@ -35,8 +36,11 @@ func (m *Mirror) publishStatus() {
 				state.Error = s.topicsErr.Error()
 			}
 		}
-		if old != nil && old.servers[i].State == state.State {
-			state.Since = old.servers[i].Since
+		if old != nil {
+			isUnchanged := func(x api.NameServer) bool { return x.Address == state.Address && x.State == state.State }
+			if i := slices.IndexFunc(old.servers, isUnchanged); i >= 0 {
+				state.Since = old.servers[i].Since
+			}
 		}
 		next.servers = append(next.servers, state)
 	}

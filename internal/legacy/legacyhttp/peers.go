@@ -1,6 +1,7 @@
 package legacyhttp
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -31,6 +32,6 @@ func (a *API) checkPeer(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := a.Peers.Check(ctx, addr); err != nil {
 		return httpapi.Reply{}, &httpapi.Problem{Code: "overloaded", RetryAfter: time.Second, Cause: err}
 	}
-	out := a.Peers.Report(addr).Peer
+	out := cmp.Or(a.Peers.Report(addr), before).Peer // it may have left the list
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table { return a.PeerLists.Table(out) }}, nil
 }

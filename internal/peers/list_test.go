@@ -1,0 +1,76 @@
+package peers_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/internal/peers"
+	"fingerpost/remoting/wire"
+)
+
+func TestANameStandsForAllItsAddresses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const self, second, third = "10.1.0.1:1", "10.1.0.2:1", "10.1.0.3:1"
+		s := newSet(t, self, second, third)
+		s.register(brokerA, self, second, third)
+		var inDNS atomic.Pointer[[]string]
+		publish := func(addrs ...string) { inDNS.Store(&addrs) }
+		names := nsclient.NewNames(func(context.Context, string, string) (ips []netip.Addr, err error) {
+			for _, addr := range *inDNS.Load() {
+				ips = append(ips, netip.MustParseAddrPort(addr).Addr())
+			}
+			if ips == nil {
+				return nil, errors.New("no such host")
+			}
+			return ips, nil
+		})
+		publish(self, second)
+		w := s.watch(self, func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"ns:1"}, names })
+		wantPeers := func(want string) {
+			t.Helper()
+			time.Sleep(6 * time.Second)
+			synctest.Wait()
+			var got []string
+			for _, p := range w.List() {
+				got = append(got, p.Peer+" "+p.State)
+			}
+			if strings.Join(got, ", ") != want {
+				t.Errorf("peers %q, want %s", got, want)
+			}
+		}
+		wantWipe := func(want string) {
+			t.Helper()
+			wipe := peers.Change{Code: wire.WipeWritePermOfBroker, Fields: wire.Fields{{Name: wire.FieldBrokerName, Value: brokerA.name}}}
+			var got []string
+			for _, o := range w.FanOut(t.Context(), wipe) {
+				got = append(got, fmt.Sprint(o.Peer, " ", o.Err))
+			}
+			if strings.Join(got, ", ") != want {
+				t.Errorf("outcomes %q, want %s", got, want)
+			}
+		}
+		wantPeers("10.1.0.1:1 self, 10.1.0.2:1 reachable")
+
+		publish(self, second, third)
+		wantWipe("10.1.0.2:1 <nil>, 10.1.0.3:1 <nil>") // before the next regular lookup
+		if s.nodes[third].reg.Snapshot().Wiped(brokerA.name) == nil {
+			t.Error("the new node still allows writes")
+		}
+		wantPeers("10.1.0.1:1 self, 10.1.0.2:1 reachable, 10.1.0.3:1 reachable")
+
+		publish()
+		wantPeers("10.1.0.1:1 self, 10.1.0.2:1 reachable, 10.1.0.3:1 reachable, ns:1 unreachable")
+		wantWipe("10.1.0.2:1 <nil>, 10.1.0.3:1 <nil>, ns:1 dial tcp: no such host")
+
+		publish(self, third)
+		wantPeers("10.1.0.1:1 self, 10.1.0.3:1 reachable")
+	})
+}
