@@ -30,7 +30,7 @@ func TestFilesAsPeopleWriteThem(t *testing.T) {
 		{file: "dataDir=\xb6\xa9", key: "dataDir", want: "¶©", message: "line 1: the value of dataDir looks like GBK"},
 		{file: "kvConfigPath=kv # topics", key: "kvConfigPath", want: "kv # topics", message: "line 1: kvConfigPath is read as"},
 		{file: "configBlackList='a'", key: "configBlackList", want: "'a'", message: "quotes"},
-		{file: "configBlackList=a ; b;", key: "configBlackList", want: "a;b"},
+		{file: "configBlackList=a ; b;", key: "configBlackList", want: "a;b", message: `Java reads "a ; b"`},
 		{file: `dataDir="/data"`, key: "dataDir", want: `"/data"`, message: "quotes"},
 		{file: "dataDir=${user.home}/a", key: "dataDir", want: "${user.home}/a", message: "not expanded"},
 		{file: `dataDir=D:\mq\data`, key: "dataDir", want: "D:mqdata", message: "between directories"},

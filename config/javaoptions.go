@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -118,8 +119,12 @@ func (l *loader) tlsFile(options values) {
 		l.fail("%s: %w", tlsFileKey, err)
 		return
 	}
+	ps := l.properties(path, []byte(text))
+	if undecoded, err := os.ReadFile(path); err == nil {
+		l.warnOfJavaReading(path, undecoded, ps, tlsFileReader)
+	}
 	_, hasMode := options[tlsModeKey]
-	for _, p := range l.properties(path, []byte(text)) {
+	for _, p := range ps {
 		v := value{text: p.value, origin: FromEnv, where: fmt.Sprintf("%s line %d", path, p.line)}
 		l.noteTLS(p.key, v)
 		if !strings.HasPrefix(p.key, "tls.client.") && (p.key != tlsModeKey || !hasMode) {

@@ -194,7 +194,9 @@ func (l *loader) file(f File, path string) {
 		l.fail("%s: the file %s does not exist", by, path)
 		return
 	}
-	for _, p := range l.properties(path, data) {
+	ps := l.properties(path, data)
+	l.warnOfJavaReading(path, data, ps, mainFileReader)
+	for _, p := range ps {
 		key, where := mainKey(p.key), fmt.Sprintf("%s line %d", path, p.line)
 		if key == "configStorePath" {
 			continue // changes are saved in the file that was read
