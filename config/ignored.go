@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"fingerpost/internal/input/textfile"
 )
 
 // javaSettings are settings of the Java NameServer that have no effect here. They are kept in
@@ -88,7 +90,7 @@ var missing = map[string]string{
 	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",
 	"serverSocketSndBufSize":    "this server lets the operating system size socket buffers",
 	"tls.config.file":           "that file is read only if JAVA_OPT_EXT names it with -D, as in Java",
-	"tls.server.keyPassword":    "this server reads only keys without a password: openssl pkey -in KEY -out NEW writes one",
+	"tls.server.keyPassword":    textfile.EncryptedKeyAdvice,
 }
 
 // secrets are the Java settings that are never returned.

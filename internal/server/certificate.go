@@ -4,8 +4,10 @@ import (
 	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"log/slog"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -64,6 +66,9 @@ func checkSuites(conf *tls.Config, pair tls.Certificate) error {
 	return nil
 }
 
+// encryptedKey matches an encrypted key in PKCS #8 or in OpenSSL's traditional format.
+var encryptedKey = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
+
 func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	cert, err := textfile.ReadPEM(certFile)
 	if err != nil {
@@ -73,7 +78,11 @@ func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	return tls.X509KeyPair(cert, key)
+	pair, err := tls.X509KeyPair(cert, key)
+	if err != nil && encryptedKey.Match(key) {
+		return tls.Certificate{}, errors.New("the key is encrypted, but " + textfile.EncryptedKeyAdvice)
+	}
+	return pair, err
 }
 
 // certPool reads a PEM file of trusted authorities.

@@ -47,6 +47,11 @@ func ReadAtMost(name string, limit int) (string, error) {
 	return text, nil
 }
 
+// EncryptedKeyAdvice says how to decrypt a private key. RocketMQ's TLS guide encrypts keys with RC4, which
+// OpenSSL 3 has only in its legacy provider.
+const EncryptedKeyAdvice = "this server reads only keys without a password: " +
+	"openssl pkey -provider legacy -provider default -in KEY -out NEW writes one (before OpenSSL 3, leave out both -provider options)"
+
 // ReadPEM is [Read] for certificates and keys. A chain is often several files joined, each with its
 // byte order mark.
 func ReadPEM(name string) ([]byte, error) {
