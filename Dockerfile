@@ -24,7 +24,8 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
       -ldflags "-s -w -X main.version=${VERSION} -X main.commit=${COMMIT}" \
       -o /out/fingerpost ./cmd/fingerpost && \
     bash deploy/licenses.sh >/out/THIRD-PARTY-LICENSES && \
-    mkdir /out/bin && ln -s /fingerpost /out/bin/sh && ln -s /fingerpost /out/mqnamesrv && \
+    mkdir /out/bin && ln -s /fingerpost /out/bin/sh && ln -s /fingerpost /out/bin/bash && \
+    ln -s /fingerpost /out/mqnamesrv && \
     mkdir -m 1777 /out/data
 
 FROM scratch
@@ -36,8 +37,8 @@ LABEL org.opencontainers.image.title="Fingerpost" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${COMMIT}"
 COPY LICENSE NOTICE /
-# The program answers to "sh mqnamesrv" and "./mqnamesrv", so that this image can replace RocketMQ's. Any user may write
-# to /data, because manifests for those images choose their own.
+# The program answers to "sh mqnamesrv", "bash mqnamesrv" and "./mqnamesrv", so that this image can replace RocketMQ's.
+# Any user may write to /data, because manifests for those images choose their own.
 COPY --from=build /out /
 # One volume holds the files shared with the Java NameServer (below HOME) and Fingerpost's own state.
 ENV HOME=/data XDG_STATE_HOME=/data

@@ -24,11 +24,11 @@ var (
 
 // arguments returns the arguments of a command line. Containers start RocketMQ's name server with
 // "sh mqnamesrv", "./mqnamesrv" or "nameserver". The image has no shell, but links to this program
-// named sh and mqnamesrv, so that only the image's name must be replaced. asJava is whether the line is
-// one of these.
+// named sh, bash and mqnamesrv, so that only the image's name must be replaced. asJava is whether the line
+// is one of these.
 func arguments(line []string, warnings io.Writer) (args []string, asJava bool, err error) {
 	words := line
-	if name(line[0]) != "mqnamesrv" && name(line[0]) != "sh" {
+	if !slices.Contains([]string{"mqnamesrv", "sh", "bash"}, name(line[0])) {
 		words = line[1:]
 	}
 	needsShell := false

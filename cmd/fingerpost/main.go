@@ -16,7 +16,8 @@ func main() {
 	if !signal.Ignored(syscall.SIGHUP) { // as with nohup
 		ctx, _ = signal.NotifyContext(ctx, syscall.SIGHUP) // a terminal that is closed sends several
 	}
-	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
+	// Many systemd units for RocketMQ stop it with SIGQUIT. SIGABRT still dumps all stacks.
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM, syscall.SIGQUIT)
 	context.AfterFunc(ctx, stop) // so that a second signal ends the process
 	args, asJava, err := arguments(os.Args, os.Stderr)
 	if err != nil {

@@ -80,7 +80,7 @@ func TestSignals(t *testing.T) {
 // A closed terminal ends the server as well as a signal to stop does.
 func TestOneSignalEndsItWell(t *testing.T) {
 	t.Parallel()
-	for _, s := range []os.Signal{os.Interrupt, syscall.SIGHUP} {
+	for _, s := range []os.Signal{os.Interrupt, syscall.SIGHUP, syscall.SIGQUIT} {
 		if signal.Ignored(s) { // by nohup go test
 			continue
 		}
