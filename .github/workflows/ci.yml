@@ -11,28 +11,28 @@ env:
   GO_RELEASE: "1.26" # as in go.mod and the Dockerfile; its latest patch is tested and released
 jobs:
   run:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # some checks compare with earlier commits
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: ${{ env.GO_RELEASE }}
           check-latest: true
           cache-dependency-path: "**/*.sum"
-      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes' API server
+      - uses: mamba-org/setup-micromamba@v3 # for Kubernetes' API server
       # Steps install packages and make users, and HOME is where caches lie.
       - run: sudo --preserve-env=HOME,PATH,CI env "PATH=$PATH" .ci/run
         env:
           CI: true
   vuln:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
           go-version: ${{ env.GO_RELEASE }} # the standard library is checked too
           check-latest: true
@@ -40,7 +40,7 @@ jobs:
   release:
     if: github.ref_type == 'tag'
     needs: [run, vuln]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:
       contents: write # the release and its files
@@ -48,18 +48,18 @@ jobs:
     env:
       TAG: ${{ github.ref_name }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: ${{ env.GO_RELEASE }}
           check-latest: true
           cache: false
       - name: Build the archives, packages and checksums
         run: VERSION=$TAG make release
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
@@ -72,7 +72,8 @@ jobs:
           docker buildx build --push --platform linux/amd64,linux/arm64 "${tags[@]}" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             --build-arg "VERSION=${TAG#v}" --build-arg "COMMIT=$(git rev-parse --short=12 HEAD)" .
-      # The release may exist: GitHub's form creates it together with the tag.
+      # The release may exist: GitHub's form creates it together with the tag. If it is
+      # immutable, the upload fails, so CONTRIBUTING.md says to push tags with Git.
       - name: Attach the files to the release
         env:
           GH_TOKEN: ${{ github.token }}
