@@ -161,6 +161,10 @@ class Manifests(unittest.TestCase):
         (volume,) = (volume for volume in node["spec"]["volumes"] if volume["name"] == mount["name"])
         self.assertIn(file.name, self.overlay.get("secret", volume["secret"]["secretName"])["data"])
 
+    def test_the_overlay_sets_the_size_of_the_volumes(self) -> None:
+        (claim,) = self.overlay.get("statefulset", "fingerpost")["spec"]["volumeClaimTemplates"]
+        self.assertEqual(claim["spec"]["resources"]["requests"]["storage"], "20Gi")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -96,4 +96,5 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
+            # Some storage classes need more: see the overlay in docs/install.md.
             storage: 64Mi
