@@ -97,3 +97,23 @@ func TestPlannedTopicChanges(t *testing.T) {
 		t.Errorf("got %+v", p.request)
 	}
 }
+
+func TestDeletionInOneCluster(t *testing.T) {
+	p := new(fakePlanner)
+	e := newEnv(t, func(d *Deps) { d.Console = p })
+	const path = "/api/v1/topics/Orders/brokers?force=true&cluster="
+	e.admin("DELETE", path, "").problem(t, 404, "cluster-not-found")
+	e.admin("DELETE", path+"Test", "").ok(t, 200)
+	if p.request.Cluster != "Test" {
+		t.Errorf("got %+v", p.request)
+	}
+}
+
+func TestOnlyNewTopicNamesAreChecked(t *testing.T) {
+	e := newEnv(t, func(d *Deps) { d.Console = new(fakePlanner) })
+	const path = "/api/v1/topics/shop.orders/brokers?force=true"
+	e.admin("PUT", path, `{}`).problem(t, 400, "malformed-path")
+	e.admin("DELETE", path, "").ok(t, 200)
+	e.broker("broker-a", 0, "10.0.0.1:10911", "shop.orders")
+	e.admin("PUT", path, `{}`).ok(t, 200)
+}

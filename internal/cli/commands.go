@@ -88,18 +88,15 @@ func (c *ShowTopic) Run(e *Env) error {
 // DeleteTopic is `fingerpost topics delete`.
 type DeleteTopic struct {
 	Topic   string  `arg:"" help:"The topic."`
-	Cluster *string `xor:"where" help:"Delete the topic only from the brokers of this cluster."`
-	Brokers bool    `xor:"where" help:"Delete it on all brokers too, with its messages, and on all name servers. Needs a console."`
+	Cluster *string `help:"Delete the topic only from the brokers of this cluster."`
+	Brokers bool    `help:"Delete it on all brokers too, with its messages, and on all name servers. Needs a console."`
 	Force   bool    `help:"With --brokers, delete the topic despite the risks for which this was refused."`
 	PeerChange
 }
 
 // Run removes a topic.
 func (c *DeleteTopic) Run(e *Env) error {
-	if c.Brokers {
-		return c.sendTopicChange(e, http.MethodDelete, c.Topic, map[string]bool{"force": c.Force}, nil)
-	}
-	if c.Force {
+	if c.Force && !c.Brokers {
 		return UsageError("--force needs --brokers")
 	}
 	query := url.Values{}
@@ -108,6 +105,9 @@ func (c *DeleteTopic) Run(e *Env) error {
 			return UsageError("--cluster needs a name")
 		}
 		query.Set("cluster", *c.Cluster)
+	}
+	if c.Brokers {
+		return c.sendTopicChange(e, http.MethodDelete, c.Topic, query, map[string]bool{"force": c.Force}, nil)
 	}
 	return c.send(e, http.MethodDelete, query, nil, "topics", c.Topic)
 }
@@ -263,12 +263,11 @@ func (c *PutTopic) Run(e *Env) error {
 	if perm, given := map[string]int32{"rw": 6, "r": 4, "w": 2, "none": 0}[c.Perm]; given {
 		body.Perm = &perm
 	}
-	return c.sendTopicChange(e, http.MethodPut, c.Topic, map[string]bool{"force": c.Force, "createOnly": c.Create}, body)
+	return c.sendTopicChange(e, http.MethodPut, c.Topic, url.Values{}, map[string]bool{"force": c.Force, "createOnly": c.Create}, body)
 }
 
 // sendTopicChange sends a change of a topic to a console and prints its steps.
-func (c *Change) sendTopicChange(e *Env, method, topic string, flags map[string]bool, body any) error {
-	query := url.Values{}
+func (c *Change) sendTopicChange(e *Env, method, topic string, query url.Values, flags map[string]bool, body any) error {
 	for name, set := range flags {
 		if set { // older servers reject parameters that they do not know
 			query.Set(name, "true")

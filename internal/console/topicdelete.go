@@ -22,9 +22,9 @@ func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers
 	if i := slices.IndexFunc(steps, hasFailed); i >= 0 { // that broker would register the topic again
 		blocked = errors.New(plan.Language.Text("not tried, because broker {broker} may still have the topic", "broker", steps[i].Name))
 	}
-	hasOrder := slices.ContainsFunc(servers, func(s *topicplan.Server) bool { return s.HasOrder })
-	if hasOrder && blocked == nil && !plan.DryRun {
-		c.expectOrder(plan, "")
+	withOrder := slices.IndexFunc(servers, func(s *topicplan.Server) bool { return changesOrder(plan, s) })
+	if withOrder >= 0 && blocked == nil && !plan.DryRun {
+		c.expectOrder(plan, plan.OrderAfterDeletion(servers[withOrder].Order))
 	}
 	return append(steps, parallel(servers, func(server *topicplan.Server) api.TopicStep {
 		step := api.TopicStep{Where: onNameServer, Addr: server.Addr, Action: remove, Result: planned}
@@ -34,17 +34,17 @@ func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers
 		var retryTopics []string
 		if !plan.DryRun {
 			step = withResult(step, c.onServer(ctx, server.Addr, func(client *nsclient.Client) (err error) {
-				if retryTopics, err = c.orphanedRetryTopics(ctx, client, plan.Topic); err != nil {
+				if retryTopics, err = c.orphanedRetryTopics(ctx, client, plan); err != nil {
 					return err
 				}
-				return deleteOnServer(ctx, client, server, plan.Topic, retryTopics)
+				return deleteOnServer(ctx, client, server, plan, retryTopics)
 			}))
 		}
 		switch {
 		case hasFailed(step):
 		case len(retryTopics) > 0:
 			step.Detail = plan.Language.Text("also deleted {names}", "names", strings.Join(retryTopics, ", "))
-		case len(server.Queues) == 0 && !server.HasOrder:
+		case len(deletedQueues(plan, server.Queues)) == 0 && !changesOrder(plan, server):
 			step.Result = unchanged
 		}
 		return step
@@ -64,22 +64,55 @@ func (c *Console) deleteOnBroker(ctx context.Context, plan *topicplan.Plan, targ
 	return nil
 }
 
-func deleteOnServer(ctx context.Context, client *nsclient.Client, server *topicplan.Server, topic string, retryTopics []string) error {
-	for _, name := range append([]string{topic}, retryTopics...) {
-		if _, err := client.Call(ctx, wire.DeleteTopicInNamesrv, wire.Fields{{Name: wire.FieldTopic, Value: name}}, nil); err != nil {
+// deletedQueues returns the part of a route that a deletion removes.
+func deletedQueues(plan *topicplan.Plan, queues []wire.QueueData) []wire.QueueData {
+	return slices.DeleteFunc(slices.Clone(queues), func(q wire.QueueData) bool { return !plan.DeletesFrom(q.Broker) })
+}
+
+// changesOrder reports whether a deletion removes or shortens a server's entry in ORDER_TOPIC_CONFIG.
+func changesOrder(plan *topicplan.Plan, server *topicplan.Server) bool {
+	after := plan.OrderAfterDeletion(server.Order)
+	return server.HasOrder && (after == "" || after != server.Order)
+}
+
+func deleteOnServer(ctx context.Context, client *nsclient.Client, server *topicplan.Server, plan *topicplan.Plan, retryTopics []string) error {
+	for _, name := range append([]string{plan.Topic}, retryTopics...) {
+		fields := wire.Fields{{Name: wire.FieldTopic, Value: name}}
+		if plan.Cluster != "" {
+			fields = append(fields, wire.Field{Name: wire.FieldClusterName, Value: plan.Cluster})
+		}
+		if _, err := client.Call(ctx, wire.DeleteTopicInNamesrv, fields, nil); err != nil {
 			return err
 		}
 	}
-	if !server.HasOrder {
+	if changesOrder(plan, server) {
+		code, fields := wire.DeleteKVConfig, orderKey(plan.Topic)
+		if order := plan.OrderAfterDeletion(server.Order); order != "" {
+			code, fields = wire.PutKVConfig, append(fields, wire.Field{Name: wire.FieldValue, Value: order})
+		}
+		if _, err := client.Call(ctx, code, fields, nil); err != nil {
+			return err
+		}
+	}
+	return checkOtherClusters(ctx, client, server, plan)
+}
+
+// checkOtherClusters fails if a name server has lost the route to the clusters that keep the topic.
+// Java's ignores the cluster before 4.9.4.
+func checkOtherClusters(ctx context.Context, client *nsclient.Client, server *topicplan.Server, plan *topicplan.Plan) error {
+	if len(deletedQueues(plan, server.Queues)) == len(server.Queues) {
 		return nil
 	}
-	_, err := client.Call(ctx, wire.DeleteKVConfig, orderKey(topic), nil)
+	queues, err := routeQueues(ctx, client, plan.Topic)
+	if err == nil && len(queues) == 0 {
+		return errors.New(plan.Language.Text("this name server also deleted the route to the other clusters: update the topic there to restore it"))
+	}
 	return err
 }
 
 // orphanedRetryTopics returns the pop retry topics that brokers deleted along with a topic and
 // that still have a route. The name is not enough: %RETRY%g_T can also belong to a group g_T.
-func (c *Console) orphanedRetryTopics(ctx context.Context, client *nsclient.Client, topic string) ([]string, error) {
+func (c *Console) orphanedRetryTopics(ctx context.Context, client *nsclient.Client, plan *topicplan.Plan) ([]string, error) {
 	snapshot := c.o.Registry.Snapshot()
 	names, err := client.Topics(ctx)
 	if nsclient.Refused(err) { // listing can be disabled
@@ -89,7 +122,7 @@ func (c *Console) orphanedRetryTopics(ctx context.Context, client *nsclient.Clie
 	}
 	var orphans []string
 	for _, name := range names {
-		endsWithTopic := strings.HasSuffix(name, "_"+topic) || strings.HasSuffix(name, "+"+topic)
+		endsWithTopic := strings.HasSuffix(name, "_"+plan.Topic) || strings.HasSuffix(name, "+"+plan.Topic)
 		if !strings.HasPrefix(name, convert.RetryPrefix) || !endsWithTopic {
 			continue
 		}
@@ -97,6 +130,7 @@ func (c *Console) orphanedRetryTopics(ctx context.Context, client *nsclient.Clie
 		if err != nil {
 			return nil, err
 		}
+		queues = deletedQueues(plan, queues)
 		mayExist := func(q wire.QueueData) bool {
 			g := snapshot.Group(q.Broker)
 			if g == nil || g.Addr(0) == "" {

@@ -116,6 +116,31 @@ func TestChangesFollowTheBrokers(t *testing.T) {
 			after: responds(map[int32]string{201: `{"subscriptionGroupTable":{"G":{},"G_T":{}}}`}),
 			want:  "false a/delete/failed b/delete/unchanged", detail: "G_T. Retries that are due and would be lost: 5.", keepsConfig: true,
 		},
+		"a broker that keeps retry topics": {
+			request: topicplan.Request{Delete: true}, prepare: withRetryTopic,
+			after: responds(map[int32]string{
+				201: `{"subscriptionGroupTable":{"G":{},"G_T":{}}}`, 26: "clearRetryTopicWhenDeleteTopic=false\n",
+			}),
+			want: deleted, unsent: "n1:9876 216 %RETRY%G_T",
+		},
+		"deleting in the topic's cluster": {
+			request: topicplan.Request{Delete: true, Cluster: "one"}, prepare: func(w *world) { w.order = "a:4;z:4" },
+			want: deleted, sent: "n1:9876 100 Tz:4", unsent: "n1:9876 102 T",
+		},
+		"deleting in another cluster": {
+			request: topicplan.Request{Delete: true, Cluster: "two"},
+			prepare: func(w *world) { w.topics["z:10911"]["T"], w.order = halfClosed, "a:4" },
+			want:    "true z/delete/done n1/delete/unchanged n2/delete/unchanged", keepsConfig: true, unsent: "n1:9876 102 T",
+		},
+		"a name server that ignores the cluster": {
+			request: topicplan.Request{Delete: true, Cluster: "two"},
+			after: func(w *world, req, resp *wire.Command) {
+				if req.Code == 105 && slices.ContainsFunc(w.asked, func(s string) bool { return strings.HasSuffix(s, " 216 T") }) {
+					resp.Code = int32(wire.TopicNotExist)
+				}
+			},
+			want: "false z/delete/unchanged n1/delete/failed n2/delete/failed", detail: "other clusters", keepsConfig: true,
+		},
 		"the retry topic of a group with offsets": {
 			request: topicplan.Request{Delete: true}, prepare: withRetryTopic,
 			after: responds(map[int32]string{43: `{"offsetTable":{"T@G":{0:1},"%RETRY%G_T@G_T":{0:2}}}`}),

@@ -27,6 +27,9 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 	}
 	known = parallel(known, func(b *topicplan.Broker) *topicplan.Broker {
 		concerned := len(clusters) == 0 || clusters[b.Cluster] || r.Selects(b) || r.CreateOnly
+		if r.Cluster != "" {
+			concerned = b.Cluster == r.Cluster
+		}
 		if concerned && b.Err == nil {
 			b.Err = c.readBroker(ctx, r, servers, b)
 			closed := b.Wiped || routeWithholdsWrites(b, servers)

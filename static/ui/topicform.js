@@ -40,9 +40,11 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   // Once a new topic is on some broker, a retry only copies it to the others.
   const [created, setCreated] = useState(false);
   const [force, setForce] = useState(false);
+  const [cluster, setCluster] = useState(''); // of a deletion; empty for all
+  const [holders] = useState(() => [...new Set((was?.queues ?? []).map((q) => store.clusterOf.get(q.brokerName)))].filter(Boolean).sort());
   const createOnly = !was && !created;
   const address = (dryRun) => {
-    const query = new URLSearchParams(Object.entries({ dryRun, createOnly, force }).filter(([, set]) => set)).toString();
+    const query = new URLSearchParams(Object.entries({ cluster, dryRun, createOnly, force }).filter(([, set]) => set)).toString();
     return at('topics', name, 'brokers') + (query && '?' + query);
   };
   const wanted = created ? { clusterNames: settings.clusterNames } : settings;
@@ -63,10 +65,10 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
     }
     setBusy(false);
   };
-  useEffect(() => { if (remove) run(true); }, []);
+  useEffect(() => { if (remove) run(true); }, [cluster]);
   const close = () => {
     onClose();
-    if (remove && made && steps.done) go(['topics']);
+    if (remove && made && steps.done && !cluster) go(['topics']);
   };
   const change = (patch) => {
     setSettings({ ...settings, ...patch });
@@ -77,11 +79,21 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   const queues = (id, label) => html`<label class="field"><span>${label}</span><input class="in" type="number" min="1" max="1024" value=${settings[id]} required=${!was} placeholder=${t('no change')} onInput=${(e) => change({ [id]: e.target.value })} /></label>`;
   const choice = (id, label, options, text = (o) => o) => html`<label class="field"><span>${label}</span><select class="in" value=${settings[id]} onChange=${(e) => change({ [id]: e.target.value })}>
     ${settings[id] === '' && html`<option value="">${t('no change')}</option>`}${options.map((o) => html`<option key=${o} value=${o} selected=${o === settings[id]}>${text(o)}</option>`)}</select></label>`;
+  const chooseCluster = (/** @type {string} */ chosen) => {
+    change({}); // the plan and the confirmation were for other brokers
+    setSure('');
+    setCluster(chosen);
+  };
+  const scope = cluster ? t('The topic is deleted on the brokers of cluster {cluster}, and stays in the others. Its messages there can then no longer be read.', { cluster })
+    : t('The topic is deleted on all its brokers and on all NameServers. Its messages can then no longer be read.');
+  const clusterChoice = holders.length > 1 && html`<label class="field"><span>${t('Cluster')}</span>
+    <select class="in" value=${cluster} disabled=${busy} onChange=${(e) => chooseCluster(e.target.value)}>
+      <option value="">${t('All clusters')}</option>${holders.map((c) => html`<option key=${c} value=${c}>${c}</option>`)}</select></label>`;
   const title = remove ? t('Delete the topic {topic}?', { topic: name }) : was ? t('Change {key}', { key: name }) : t('New topic');
   const action = made ? (steps.done ? t('Close') : t('Try again')) : remove ? t('Delete') : !steps ? t('Check') : was ? t('Change') : t('Create');
   const next = () => (made && steps.done ? close() : run(!steps));
   return html`<${Dialog} title=${title} wide onClose=${close} onSubmit=${next}>
-    ${remove ? html`<div class="stack tight"><p>${t('The topic is deleted on all its brokers and on all NameServers. Its messages can then no longer be read.')}</p>${!made && html`<${InUse} topic=${name} />`}</div>`
+    ${remove ? html`<div class="stack tight">${!made && clusterChoice}<p>${scope}</p>${!made && html`<${InUse} topic=${name} />`}</div>`
       : !made && html`<fieldset disabled=${busy || created}><div class="facts">
         ${!was && html`<label class="field"><span>${t('Name')}</span><input class="in mono" value=${name} required maxlength="127" autofocus autocomplete="off" spellcheck=${false} onInput=${(e) => { setName(e.target.value); change({}); }} /></label>`}
         ${!was && clusters.length > 1 && choice('clusterNames', t('Cluster'), clusters)}

@@ -44,7 +44,7 @@ func (b *Broker) RetryTopics(ctx context.Context, topic string, state TopicState
 			}
 		}
 	}
-	if len(found) == 0 {
+	if len(found) == 0 || b.keepsRetryTopics(ctx) {
 		return nil
 	}
 	groups, err := b.groupNames(ctx)
@@ -56,6 +56,13 @@ func (b *Broker) RetryTopics(ctx context.Context, topic string, state TopicState
 	}
 	slices.SortFunc(found, func(x, y RetryTopic) int { return strings.Compare(x.Name, y.Name) })
 	return found
+}
+
+// keepsRetryTopics reports whether a broker is known to have clearRetryTopicWhenDeleteTopic=false. It
+// reads the settings as [Broker.Permission] does.
+func (b *Broker) keepsRetryTopics(ctx context.Context) bool {
+	resp, err := b.call(ctx, getBrokerSettings, nil)
+	return err == nil && settingIn(resp.Body, "clearRetryTopicWhenDeleteTopic") == "false"
 }
 
 // otherUsers returns the groups besides retry.Group that may keep retries in a topic. %RETRY%a_b_c

@@ -35,7 +35,9 @@ import (
 //	@Router	/api/v1/topics/{topic}/brokers [put]
 func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
-	if !convert.IsTopicName(name) {
+	// Old brokers accept other names, such as shop.orders, so only a new topic's name is checked.
+	exists := c.Snap.Topic(name) != nil || len(a.Overview.LeftWith(name)) > 0
+	if !exists && !convert.IsTopicName(name) {
 		return httpapi.Reply{}, malformedTopic()
 	}
 	body, err := httpapi.Decode[api.TopicSettings](c, httpapi.MaxBody)
@@ -45,27 +47,30 @@ func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Settings: body, CreateOnly: c.Query.Flag("createOnly")})
 }
 
-// deleteTopicOnBrokers deletes a topic everywhere.
+// deleteTopicOnBrokers deletes a topic everywhere, or in one cluster.
 //
 //	@ID	deleteTopicOnBrokers
 //	@Summary	Delete a topic on all brokers and name servers
 //	@Description	[215, 216] Its messages are lost. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
 //	@Tags	console
 //	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	force	query	boolean	false	"Apply the change despite findings with the severity risk."
 //	@Success	200	{object}	api.TopicSteps	"all steps succeeded"
 //	@Success	207	{object}	api.TopicSteps	"some steps failed, or the change was refused"
+//	@Failure	404	{object}	api.Problem	"broker-not-found, cluster-not-found"
 //	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]
 func (a *API) deleteTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
-	name := c.Param("topic")
-	// Brokers create pop retry topics with the name %RETRY%GROUP+TOPIC.
-	isPopRetry := strings.HasPrefix(name, convert.RetryPrefix) && convert.IsTopicName(strings.Replace(name, "+", "_", 1))
-	if !convert.IsTopicName(name) && !isPopRetry {
-		return httpapi.Reply{}, malformedTopic()
+	cluster := c.Query.One("cluster")
+	if c.Query.Has("cluster") && cluster == "" { // an unset variable must not mean all clusters
+		return httpapi.Reply{}, &registry.Error{
+			Kind: registry.NotFound, Code: "cluster-not-found",
+			Message: "no broker of cluster {cluster} is registered", Args: []any{"cluster", `""`},
+		}
 	}
-	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Delete: true})
+	return a.changeOnBrokers(c, topicplan.Request{Topic: c.Param("topic"), Delete: true, Cluster: cluster})
 }
 
 func malformedTopic() error {
@@ -90,7 +95,7 @@ func (a *API) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Rep
 	}
 	out, err := a.Source.ChangeTopic(ctx, r)
 	if r.Delete && out.Done {
-		a.Overview.TopicDeleted(r.Topic, "")
+		a.Overview.TopicDeleted(r.Topic, r.Cluster)
 	}
 	if refusal, ok := errors.AsType[*registry.Error](err); ok && mustBeAbsent && refusal.Kind == registry.Conflict {
 		return httpapi.Reply{}, httpapi.NewProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")

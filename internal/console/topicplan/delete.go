@@ -7,20 +7,11 @@ import (
 	"fingerpost/internal/console/brokers"
 )
 
-// Delete plans to delete a topic on all masters of its clusters.
+// Delete plans to delete a topic on all masters of its clusters, or of the cluster that the request names.
 func Delete(state State, r Request) (*Plan, error) {
-	clusters := make(map[string]bool)
-	for _, b := range state.Brokers {
-		if b.Listed {
-			clusters[b.Cluster] = true
-		}
-	}
-	// Without a route the topic may be on any broker.
-	targets := state.where(func(b *Broker) bool {
-		return b.holds() || !b.Offline && (len(clusters) == 0 || clusters[b.Cluster])
-	})
-	if len(targets) == 0 {
-		return nil, ErrNoBroker
+	targets, err := deletionTargets(state, r.Cluster)
+	if err != nil {
+		return nil, err
 	}
 	p := &Plan{Request: r}
 	for _, b := range targets {
@@ -49,6 +40,50 @@ func Delete(state State, r Request) (*Plan, error) {
 	p.warnOfOrderEntries(state.Servers)
 	p.warnOfSystemTopic(state)
 	return p, nil
+}
+
+// deletionTargets returns the brokers that may have the topic, within a cluster unless that is "".
+func deletionTargets(state State, cluster string) ([]*Broker, error) {
+	clusters := make(map[string]bool)
+	for _, b := range state.Brokers {
+		if b.Listed {
+			clusters[b.Cluster] = true
+		}
+	}
+	if cluster != "" {
+		if !slices.ContainsFunc(state.Brokers, func(b *Broker) bool { return b.Cluster == cluster }) {
+			return nil, notFound("cluster-not-found", "no broker of cluster {cluster} is registered", "cluster", cluster)
+		}
+		clusters = map[string]bool{cluster: true}
+	}
+	targets := state.where(func(b *Broker) bool {
+		elsewhere := cluster != "" && b.Cluster != cluster && b.Cluster != "" // an unknown cluster may be this one
+		// Without a route the topic may be on any broker.
+		return !elsewhere && (b.holds() || !b.Offline && (len(clusters) == 0 || clusters[b.Cluster]))
+	})
+	if len(targets) == 0 {
+		return nil, ErrNoBroker
+	}
+	return targets, nil
+}
+
+// DeletesFrom reports whether a deletion takes a broker out of the topic's routes.
+func (p *Plan) DeletesFrom(broker string) bool {
+	return p.Cluster == "" || slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Broker.Name == broker })
+}
+
+// OrderAfterDeletion returns what a deletion leaves of an entry in ORDER_TOPIC_CONFIG: the brokers of
+// other clusters. If it is "", the entry is deleted.
+func (p *Plan) OrderAfterDeletion(before string) string {
+	original := strings.Split(strings.TrimRight(before, ";"), ";")
+	kept := slices.DeleteFunc(slices.Clone(original), func(entry string) bool {
+		broker, _, _ := strings.Cut(entry, ":")
+		return p.DeletesFrom(broker)
+	})
+	if len(kept) == len(original) {
+		return before
+	}
+	return strings.Join(kept, ";")
 }
 
 // warnOfMessages names the messages that are lost with the topic.
@@ -97,13 +132,20 @@ func (p *Plan) checkRetryTopics(b *Broker) {
 	}
 }
 
-// warnOfOrderEntries names the order configuration, which is deleted too.
+// warnOfOrderEntries names the order configuration, which is deleted or shortened too.
 func (p *Plan) warnOfOrderEntries(servers []*Server) {
 	var named []string
 	for _, s := range servers {
-		if s.Order != "" && !slices.Contains(named, s.Order) {
-			named = append(named, s.Order)
+		after := p.OrderAfterDeletion(s.Order)
+		if after == s.Order || slices.Contains(named, s.Order) {
+			continue
+		}
+		named = append(named, s.Order)
+		if after == "" {
 			p.report(Warning, "order-config", "", "The topic's entry in ORDER_TOPIC_CONFIG is deleted too: {value}", "value", s.Order)
+		} else {
+			p.report(Warning, "order-config", "",
+				"The topic's entry in ORDER_TOPIC_CONFIG becomes {value}, so sharding keys move to other queues.", "value", after)
 		}
 	}
 }

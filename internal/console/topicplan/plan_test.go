@@ -127,7 +127,10 @@ func TestPlans(t *testing.T) {
 	expect("close fifo", permit(4), "a 8/8 4 FIFO, warning message-order", holder("a", fifo))
 	expect("new fifo", retype("FIFO"), "b 8/8 6 FIFO", empty)
 	expect("new lite", retype("LITE"), "b 8/8 6 LITE", empty)
-	expect("lite on 5.3.3", retype("LITE"), "risk attributes-unsupported", holder("a", absent, func(b *Broker) { b.Version = lastWithoutNewTypes }))
+	version := func(v wire.Version) *Broker { return holder("a", absent, func(b *Broker) { b.Version = v }) }
+	expect("lite on 5.4.0", retype("LITE"), "risk attributes-unsupported", version(493))
+	expect("priority on 5.3.4", retype("PRIORITY"), "risk attributes-unsupported", version(481))
+	expect("priority on 5.4.0", retype("PRIORITY"), "a 8/8 6 PRIORITY", version(493))
 	expect("extend mixed versions", extend, "b 8/8 6 NORMAL", holder("a", normal), empty, holder("c", old))
 	expect("extend disagreeing", extend, "risk settings-differ", holder("a", perm(4)), empty, holder("c"))
 	expect("extend offline", extend, "risk settings-unknown", holder("a", offline), empty)

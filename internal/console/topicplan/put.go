@@ -9,8 +9,11 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// lastWithoutNewTypes is 5.3.3, which knows neither LITE nor PRIORITY.
-const lastWithoutNewTypes wire.Version = 479
+// firstWithPriority is 5.4.0.
+const firstWithPriority wire.Version = 493
+
+// firstWithType has the first version that knows a message type, for those that 5.0 lacks.
+var firstWithType = map[string]wire.Version{priorityType: firstWithPriority, liteType: wire.V5_5_0}
 
 // Put plans to create or change a topic. Errors are of the type [*registry.Error], with the kind
 // Conflict if the topic exists although the request is create-only.
@@ -163,7 +166,7 @@ func (p *Plan) change(b *Broker) {
 // supported returns the part of a configuration that the broker can store.
 func (p *Plan) supported(b *Broker, c brokers.TopicConfig) brokers.TopicConfig {
 	if !b.before5() {
-		if kind := MessageType(c); b.Version <= lastWithoutNewTypes && (kind == liteType || kind == priorityType) {
+		if kind := MessageType(c); b.Version < firstWithType[kind] {
 			p.report(Risk, "attributes-unsupported", b.Name,
 				"The broker is too old for the message type {type}, and refuses the change.", "type", kind)
 		}

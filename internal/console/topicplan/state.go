@@ -17,6 +17,8 @@ type Request struct {
 	// Delete deletes the topic. Otherwise it gets the Settings.
 	Delete   bool
 	Settings api.TopicSettings
+	// Cluster limits a deletion to the brokers of one cluster; "" means all.
+	Cluster string
 	// CreateOnly rejects the request if any broker has the topic.
 	CreateOnly bool
 	// Force overrides findings with the severity [Risk].
