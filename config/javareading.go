@@ -46,6 +46,10 @@ func tlsFileReader(key string) javaReader {
 		return readBoolean
 	case tlsClientAuthKey:
 		return readClientAuth
+	case tlsProtocolsKey, tlsCiphersKey:
+		return func(text string) (java, ours string, ok bool) {
+			return strings.TrimRight(text, ","), strings.Join(strings.FieldsFunc(text, separatesTLSNames), ","), true
+		}
 	case tlsCertKey, "tls.server.keyPath", "tls.server.trustCertPath":
 		return func(text string) (java, ours string, ok bool) { return text, strings.TrimSpace(text), true }
 	}
@@ -130,6 +134,8 @@ func adviceOnReading(p property, text string, found bool) string {
 		return check + "remove the blanks around it"
 	case text != p.value:
 		return check + `write characters other than ASCII as \uXXXX`
+	case p.key == tlsProtocolsKey, p.key == tlsCiphersKey:
+		return check + "separate the names with commas alone"
 	case p.key == "configBlackList":
 		return check + "separate the entries with semicolons alone"
 	}

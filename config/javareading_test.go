@@ -39,6 +39,8 @@ func TestTLSLinesThatJavaReadsDifferently(t *testing.T) {
 		base + "tls.server.need.client.auth=optional   ": `line 5: tls.server.need.client.auth is read as "optional", but Java reads "none"`,
 		base + "tls.server.authClient=true ":             `Java reads "false"`,
 		base + "tls.server.keyPath=k ":                   `Java reads "k "`,
+		base + "tls.protocols=TLSv1.2, TLSv1.3":          "commas alone",
+		base + "tls.protocols=TLSv1.2,TLSv1.3":           "",
 		"\ufeff" + base:                                  "line 1: tls.test.mode.enable",
 	} {
 		path := filepath.Join(t.TempDir(), "tls.properties")

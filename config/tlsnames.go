@@ -60,6 +60,8 @@ func protocolsOf(list string) selection { return selectFrom(offeredProtocols, ol
 
 func suitesOf(list string) selection { return selectFrom(offeredSuites, suiteName, list) }
 
+func separatesTLSNames(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
+
 // selectFrom parses a list of names. otherName matches those that exist but are not offered.
 func selectFrom(offers []offer, otherName *regexp.Regexp, list string) selection {
 	s := selection{example: offers[0].names[0]}
@@ -68,8 +70,7 @@ func selectFrom(offers []offer, otherName *regexp.Regexp, list string) selection
 			s.ids = append(s.ids, o.id)
 		}
 	}
-	isSeparator := func(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
-	for name := range strings.FieldsFuncSeq(list, isSeparator) {
+	for name := range strings.FieldsFuncSeq(list, separatesTLSNames) {
 		isName := func(other string) bool { return strings.EqualFold(name, other) }
 		switch i := slices.IndexFunc(offers, func(o offer) bool { return slices.ContainsFunc(o.names, isName) }); {
 		case i >= 0:
