@@ -60,7 +60,7 @@ func TestReadsOfAServerThatIsBehind(t *testing.T) {
 	notReady := func(paths ...string) {
 		t.Helper()
 		for _, path := range paths {
-			a := e.get(v1 + path)
+			a := e.await(v1+path, http.StatusServiceUnavailable) // a peer's answer is reused for a moment
 			if a.problem(t, http.StatusServiceUnavailable, "name-server-not-ready"); a.Header.Get("Retry-After") == "" {
 				t.Errorf("%s: no Retry-After", path)
 			}
