@@ -20,7 +20,9 @@ type Options struct {
 	// Name and Password are sent with basic authentication, instead of a token.
 	Name, Password string
 	// HTTP sends the requests; nil uses a client that follows no redirects and has no timeout
-	// except the context's. A client with a Timeout also limits long polls and watches.
+	// except the context's. A client with a Timeout also limits long polls and watches. In a
+	// transport of your own, set [http.HTTP2Config.SendPingTimeout]: otherwise only KeepAlive, Watch
+	// and [Nodes] notice an HTTP/2 connection that was dropped silently.
 	HTTP *http.Client
 	// Language is the language of problems: "en" or "zh-CN"; "" leaves it to the server.
 	Language string
@@ -62,8 +64,10 @@ func New(baseURL string, o Options) (*Client, error) {
 	}
 	c := &Client{base: strings.TrimSuffix(u.String(), "/"), opts: o, http: o.HTTP}
 	if c.http == nil {
+		transport := http.DefaultTransport.(*http.Transport).Clone()
+		transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
 		c.http = &http.Client{
-			Transport:     http.DefaultTransport.(*http.Transport).Clone(),
+			Transport:     transport,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		}
 	}

@@ -24,7 +24,8 @@ type request struct {
 	body   any // encoded as JSON unless nil
 	accept string
 
-	state      *State // sent as a precondition, and updated from the response
+	state      *State  // sent as a precondition, and updated from the response
+	epoch      *string // if not nil, is set to the epoch of the process that responds, also with an error
 	effect     Effect
 	createOnly bool // the resource must not exist yet
 	outsideAPI bool // the path is not below /api/v1
@@ -151,6 +152,9 @@ func (c *Client) send(ctx context.Context, r request) (*http.Response, error) {
 	resp, err := c.roundTrip(req, r)
 	if err != nil {
 		return nil, fmt.Errorf("api: %w", err)
+	}
+	if r.epoch != nil {
+		*r.epoch = resp.Header.Get("Namesrv-Epoch")
 	}
 	return resp, nil
 }

@@ -19,12 +19,16 @@ type RouteOptions struct {
 
 // Route returns the route of a topic.
 func (c *Client) Route(ctx context.Context, topic string, o RouteOptions) (*TopicRoute, error) {
+	return fetch[TopicRoute](ctx, c, routeRequest(topic, o))
+}
+
+func routeRequest(topic string, o RouteOptions) request {
 	q := url.Values{
 		"zone":         optional(o.Zone),
 		"actingMaster": optional(o.ActingMaster),
 		"advertised":   optional(o.Advertised),
 	}
-	return fetch[TopicRoute](ctx, c, resource("topics", topic, "route").withQuery(q).reading(o.Read))
+	return resource("topics", topic, "route").withQuery(q).reading(o.Read)
 }
 
 // RoutesOptions select a page of routes.

@@ -3,11 +3,28 @@ package api
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
 	"time"
 )
+
+// An HTTP/2 connection that has been silent for pingAfter is closed unless it answers a ping within
+// pingTimeout.
+const (
+	pingAfter   = 10 * time.Second
+	pingTimeout = 5 * time.Second
+)
+
+// withTimeout returns a client that gives up when the server has been silent for this long.
+func (c *Client) withTimeout(timeout time.Duration) *Client {
+	limited := *c
+	limited.timeout = timeout
+	return &limited
+}
 
 // roundTrip sends a request, and ends it if the server is silent for longer than the client or the
 // request allow. The time that the caller takes between reads of the body does not count.
@@ -16,24 +33,39 @@ func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error)
 		return c.http.Do(req)
 	}
 	ctx, cancel := context.WithCancel(req.Context())
+	var secure atomic.Pointer[tls.Conn]
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) {
+		conn, _ := info.Conn.(*tls.Conn)
+		secure.Store(conn)
+	}})
+	// A firewall may have dropped the connection, and the idle ones with it. Cancelling closes a
+	// connection of HTTP/1, but HTTP/2 would go on using it.
+	abandon := func() {
+		c.http.CloseIdleConnections()
+		if conn := secure.Load(); conn != nil {
+			_ = conn.NetConn().Close() // it is given up in any case
+		}
+	}
 	wait, _ := time.ParseDuration(r.query.Get("wait")) // 0 unless it is a long poll
 	wait = max(wait+wait/20, 0)                        // the server adds up to 5%
-	resp, err := within(cmp.Or(c.timeout, r.maxSilence)+wait, cancel, func() (*http.Response, error) {
+	resp, err := within(cmp.Or(c.timeout, r.maxSilence)+wait, cancel, abandon, func() (*http.Response, error) {
 		return c.http.Do(req.WithContext(ctx))
 	})
 	if err != nil {
 		cancel()
 		return nil, err
 	}
-	resp.Body = &timedBody{body: resp.Body, limit: cmp.Or(r.maxSilence, c.timeout), cancel: cancel}
+	resp.Body = &timedBody{body: resp.Body, limit: cmp.Or(r.maxSilence, c.timeout), cancel: cancel, abandon: abandon}
 	return resp, nil
 }
 
-// within runs a step of a request, and cancels the request if the step takes longer than limit.
-func within[T any](limit time.Duration, cancel context.CancelFunc, step func() (T, error)) (T, error) {
+// within runs a step of a request. If the step takes longer than limit, it cancels the request, and
+// then abandons its connection.
+func within[T any](limit time.Duration, cancel, abandon func(), step func() (T, error)) (T, error) {
 	timer := time.AfterFunc(limit, cancel)
 	result, err := step()
 	if expired := !timer.Stop(); expired && err != nil {
+		abandon()
 		err = fmt.Errorf("the server has sent nothing for %s", limit)
 	}
 	return result, err
@@ -41,13 +73,14 @@ func within[T any](limit time.Duration, cancel context.CancelFunc, step func() (
 
 // timedBody is the body of a response in which each read has a time limit.
 type timedBody struct {
-	body   io.ReadCloser
-	limit  time.Duration
-	cancel context.CancelFunc
+	body    io.ReadCloser
+	limit   time.Duration
+	cancel  context.CancelFunc
+	abandon func()
 }
 
 func (b *timedBody) Read(p []byte) (int, error) {
-	return within(b.limit, b.cancel, func() (int, error) { return b.body.Read(p) })
+	return within(b.limit, b.cancel, b.abandon, func() (int, error) { return b.body.Read(p) })
 }
 
 func (b *timedBody) Close() error {

@@ -38,6 +38,7 @@ type fakeState struct {
 	queues     int32 // of every topic; with 0 there are no topics
 	registered bool
 	requests   int
+	epoch      string
 }
 
 // fakeCluster is a transport to the nodes http://0, http://1 and http://2, for simulated time.
@@ -51,8 +52,9 @@ func newFakeCluster(t *testing.T) *fakeCluster {
 	t.Helper()
 	c := new(fakeCluster)
 	c.changeAll(func(s *fakeState) { *s = fakeState{fault: healthy, queues: 1} })
+	options := Options{HTTP: &http.Client{Transport: struct{ http.RoundTripper }{c}}} // without the methods of Nodes
 	var err error
-	if c.Nodes, err = NewNodes([]string{"http://0", "http://1", "http://2"}, Options{HTTP: &http.Client{Transport: c}}); err != nil {
+	if c.Nodes, err = NewNodes([]string{"http://0", "http://1", "http://2"}, options); err != nil {
 		t.Fatal(err)
 	}
 	return c
@@ -103,6 +105,7 @@ func (s *fakeState) etag() string {
 }
 
 func (s *fakeState) respond(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Namesrv-Epoch", s.epoch)
 	send := func(body any) { _ = json.NewEncoder(w).Encode(body) }
 	refuse := func(status int, code string) {
 		w.Header().Set("Content-Type", "application/problem+json")

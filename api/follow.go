@@ -14,6 +14,9 @@ import (
 // answers. A paused node is noticed after this time plus nodeTimeout.
 const followWait = 5 * time.Second
 
+// registrationPeriod is the longest time between two registrations of a RocketMQ broker.
+const registrationPeriod = time.Minute
+
 // Follow describes the routes that [Nodes.Follow] keeps current.
 type Follow struct {
 	Topics []string
@@ -28,12 +31,14 @@ type Follow struct {
 }
 
 // Follow keeps the routes of topics in memory until ctx is done, with one long poll for each. It
-// returns at once.
+// returns at once. Its goroutines end with ctx, and nothing waits for them: a call of f.Notify may
+// still be running then.
 //
 // The function that it returns gives the route of one of these topics, which must not be modified.
 // It waits only until the first lookup has ended. While no node answers, it gives the last route.
 // Its error is a *[Problem] with the code topic-not-found if a ready node says so and no other has
-// the topic, or else says why no node has answered yet.
+// the topic, or else says why no node has answered yet. Brokers may not have reached a node that
+// has just started, so a route stays for a minute unless the process that sent it says that it is gone.
 func (n *Nodes) Follow(ctx context.Context, f Follow) func(topic string) (*TopicRoute, error) {
 	var notifying sync.Mutex
 	followers := make(map[string]*follower, len(f.Topics))
@@ -47,6 +52,7 @@ func (n *Nodes) Follow(ctx context.Context, f Follow) func(topic string) (*Topic
 			options: f.Options,
 			node:    int(n.preferred.Load()),
 			begun:   make(chan struct{}),
+			lacking: make(map[string]time.Time),
 		}
 		go followers[topic].run(ctx, func(route *TopicRoute, err error) {
 			notifying.Lock()
@@ -71,6 +77,8 @@ type follower struct {
 	topic   string
 	options RouteOptions
 	node    int // the index of the node that answered last
+	// lacking says, by epoch, since when a process has said that the known route does not exist.
+	lacking map[string]time.Time
 
 	known atomic.Pointer[lookup] // the last answer, or the last failure if there has been none
 	begun chan struct{}          // closed when known is set
@@ -80,6 +88,7 @@ type follower struct {
 type lookup struct {
 	route *TopicRoute
 	etag  string
+	epoch string // of the process that answered
 	err   error
 	// answered is whether a node has sent the route, or has said that there is none.
 	answered bool
@@ -140,36 +149,60 @@ func (f *follower) publish(l lookup) {
 func (f *follower) lookUp(ctx context.Context, known lookup, wait time.Duration) lookup {
 	var missing lookup
 	var failures []error
+	isGone := false
 	for _, i := range f.nodes.order(f.node) {
 		found := f.ask(ctx, i, known, wait)
 		wait = 0
 		switch {
 		case found.route != nil:
 			f.node = i
+			clear(f.lacking)
 			return found
 		case !found.answered:
 			failures = append(failures, f.nodes.named(i, found.err))
-		case !missing.answered:
-			f.node, missing = i, found
+		default:
+			isGone = isGone || f.provesGone(found, known)
+			if !missing.answered {
+				f.node, missing = i, found
+			}
 		}
 	}
-	if missing.answered {
+	switch {
+	case isGone:
 		return missing
+	case missing.answered:
+		return known
 	}
 	return lookup{err: errors.Join(failures...)}
+}
+
+// provesGone reports whether a topic-not-found outweighs the known route: the process has had the
+// route itself, or brokers have had time to register with it.
+func (f *follower) provesGone(missing, known lookup) bool {
+	if known.route == nil || missing.epoch == known.epoch {
+		return true
+	}
+	if _, seen := f.lacking[missing.epoch]; !seen {
+		f.lacking[missing.epoch] = time.Now()
+	}
+	return time.Since(f.lacking[missing.epoch]) >= registrationPeriod
 }
 
 func (f *follower) ask(ctx context.Context, node int, known lookup, wait time.Duration) lookup {
 	options := f.options
 	options.Read = Read{State: &State{ETag: known.etag}, Wait: wait}
-	route, err := f.nodes.reader(node).Route(ctx, f.topic, options)
+	var epoch string
+	r := routeRequest(f.topic, options)
+	r.epoch = &epoch
+	route, err := fetch[TopicRoute](ctx, f.nodes.reader(node), r)
 	switch {
 	case errors.Is(err, ErrUnchanged) && known.route != nil:
+		known.epoch = epoch
 		return known
 	case err != nil:
-		return lookup{err: err, answered: hasCode(err, "topic-not-found")}
+		return lookup{err: err, epoch: epoch, answered: hasCode(err, "topic-not-found")}
 	case route.QueueDatas == nil: // the API's lists are never null
 		return lookup{err: errors.New("api: the response is not a route")}
 	}
-	return lookup{route: route, etag: options.State.ETag, answered: true}
+	return lookup{route: route, etag: options.State.ETag, epoch: epoch, answered: true}
 }

@@ -136,3 +136,29 @@ func TestFollowThroughRandomFaults(t *testing.T) {
 		})
 	}
 }
+
+func TestFollowKeepsTheRouteWhileNodesAreNew(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		current, notified := c.follow(t.Context())
+		expect(t, "first route", current(), "1")
+		restart := func(epoch string) { c.changeAll(func(s *fakeState) { s.epoch, s.queues = epoch, 0 }) }
+		for _, epoch := range []string{"second", "third"} {
+			restart(epoch)
+			time.Sleep(55 * time.Second)
+		}
+		c.changeAll(func(s *fakeState) { s.queues = 1 })
+		time.Sleep(10 * time.Second)
+		expect(t, "after restarts", notified(), "1")
+
+		c.changeAll(func(s *fakeState) { s.queues = 0 })
+		time.Sleep(time.Second)
+		expect(t, "when the process that had it loses it", current(), "not found")
+
+		c.changeAll(func(s *fakeState) { s.queues = 1 })
+		time.Sleep(10 * time.Second)
+		restart("fourth")
+		time.Sleep(65 * time.Second)
+		expect(t, "when no broker returns", notified(), "not found; 1; not found")
+	})
+}

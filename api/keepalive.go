@@ -73,6 +73,15 @@ type lease struct {
 	version    *DataVersion  // of the registered topics; nil if the registration has none
 	interval   time.Duration // between heartbeats
 	backoff    time.Duration
+
+	owned  bool      // whether the server had this broker when it last said so
+	lost   bool      // whether the server has ever lost it
+	sentAt time.Time // of the last request
+	// registeredAt is when the last attempt to register ended. One that failed may have been applied.
+	registeredAt time.Time
+	// mayRegister, if not nil, is asked before registering where the broker is not. While it says no,
+	// heartbeats are sent instead, which show whether another instance has registered.
+	mayRegister func(ctx context.Context, again bool) bool
 }
 
 func newLease(c *Client, k KeepAlive) *lease {
@@ -93,9 +102,11 @@ func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
 			event.Node = l.client.base
 			switch {
 			case event.Err == nil:
-				l.backoff = 0
+				l.backoff, l.owned = 0, true
 			case l.registered && isNotFound(event.Err):
-				l.registered = false
+				l.registered, l.owned, l.lost = false, false, true
+			case hasCode(event.Err, "member-not-found"): // mayRegister has said no
+				event.Next = l.retryDelay(event.Err, time.Since(began))
 			default:
 				event.Next, refused = l.retryDelay(event.Err, time.Since(began)), !isTemporary(event.Err)
 			}
@@ -109,16 +120,20 @@ func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
 
 // renew sends the request that is due.
 func (l *lease) renew(ctx context.Context) KeepAliveEvent {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	needsConsent := !l.registered && !l.owned && l.mayRegister != nil
+	heldBack := needsConsent && !l.mayRegister(ctx, l.lost)
+	l.sentAt = time.Now()
+	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout) // for a response that trickles
 	defer cancel()
-	if l.registered {
+	if l.registered || heldBack {
 		return l.heartbeat(ctx)
 	}
 	return l.register(ctx)
 }
 
 func (l *lease) register(ctx context.Context) KeepAliveEvent {
-	resp, err := l.client.Register(ctx, l.BrokerName, l.BrokerID, l.Registration, RegisterOptions{})
+	resp, err := l.client.withTimeout(requestTimeout).Register(ctx, l.BrokerName, l.BrokerID, l.Registration, RegisterOptions{})
+	l.registeredAt = time.Now()
 	if err != nil {
 		return KeepAliveEvent{Err: err}
 	}
@@ -131,7 +146,14 @@ func (l *lease) register(ctx context.Context) KeepAliveEvent {
 }
 
 func (l *lease) heartbeat(ctx context.Context) KeepAliveEvent {
-	pulse, err := fetch[Pulse](ctx, l.client, l.withAddress(heartbeatRequest(l.BrokerName, l.BrokerID, l.version)))
+	timeout := requestTimeout
+	if isRetry := l.backoff > 0; !isRetry {
+		timeout = min(timeout, l.interval) // which leaves time to repeat it on a new connection
+	}
+	pulse, err := fetch[Pulse](ctx, l.client.withTimeout(timeout), l.withAddress(heartbeatRequest(l.BrokerName, l.BrokerID, l.version)))
+	if isConflict(err) {
+		l.registered = true // so that it does not register over the other instance
+	}
 	if err != nil {
 		return KeepAliveEvent{Err: err}
 	}
@@ -179,6 +201,12 @@ func (l *lease) retryDelay(err error, took time.Duration) time.Duration {
 func isNotFound(err error) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return ok && p.Status == http.StatusNotFound && p.Code != CodeForeignAnswer
+}
+
+// isConflict reports whether the server itself, and not a proxy, has answered 409.
+func isConflict(err error) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && p.Status == http.StatusConflict && p.Code != CodeForeignAnswer
 }
 
 // jittered varies an interval by up to 10%, so that brokers that start together spread out.

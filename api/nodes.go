@@ -86,6 +86,9 @@ func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
 // When ctx is done, it unregisters the broker from all nodes, and the error names those where that
 // failed. It returns earlier, also after unregistering, if more than half of the nodes refuse the
 // broker, as when another has taken over. Until then it reports a refusal to k.Notify and tries again.
+//
+// While any node reports a takeover, it registers on no other. It also withdraws a registration that
+// it may have made after that takeover, so that two instances do not keep one node each.
 func (n *Nodes) KeepAlive(ctx context.Context, k KeepAlive) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -113,12 +116,18 @@ func (n *Nodes) KeepAlive(ctx context.Context, k KeepAlive) error {
 	}
 
 	failures := make([]error, len(n.clients))
+	rivals := newTakeovers(n.clients, k)
 	var running sync.WaitGroup
 	for i, c := range n.clients {
 		running.Go(func() {
 			l := newLease(c, k)
+			l.mayRegister = func(ctx context.Context, again bool) bool { return rivals.mayRegister(ctx, i, again) }
 			for event, refused := range l.renewals(ctx) {
+				rivals.record(i, l, event.Err)
 				observe(i, event, refused)
+				if event.Err == nil && rivals.mayPrecede(l.registeredAt) {
+					_ = l.unregister(ctx) // if it fails, it is repeated after the next heartbeat
+				}
 			}
 			failures[i] = n.named(i, l.unregister(context.WithoutCancel(ctx)))
 		})
@@ -141,9 +150,7 @@ func (n *Nodes) order(first int) []int {
 
 // reader returns a client of a node that gives up after nodeTimeout.
 func (n *Nodes) reader(node int) *Client {
-	c := *n.clients[node]
-	c.timeout = nodeTimeout
-	return &c
+	return n.clients[node].withTimeout(nodeTimeout)
 }
 
 // named adds the node's URL to an error, unless that is nil.

@@ -147,3 +147,59 @@ func TestKeepAliveEndsWhenMostNodesRefuse(t *testing.T) {
 		expect(t, "still on the other node", c.state(0).registered, false)
 	})
 }
+
+func TestKeepAliveOutlastsRefusalsOfHalfTheNodes(t *testing.T) {
+	for size, tolerated := range map[int]int{1: 0, 2: 1, 3: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newFakeCluster(t)
+			c.clients = c.clients[:size]
+			_, result := keepAlive(t, c.KeepAlive, nil)
+			for node := range tolerated + 1 {
+				expect(t, fmt.Sprintf("results with %d of %d refusing", node, size), len(result), 0)
+				c.fail(node, wrongToken)
+				time.Sleep(time.Minute)
+			}
+			expect(t, fmt.Sprintf("results with %d of %d refusing", tolerated+1, size), len(result), 1)
+		})
+	}
+}
+
+func TestKeepAliveDoesNotRegisterAgainDuringATakeover(t *testing.T) {
+	for _, untilRestart := range []time.Duration{0, time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newFakeCluster(t)
+			c.clients = c.clients[:2]
+			registrations := make(chan string, 100)
+			keepAlive(t, c.KeepAlive, func(event KeepAliveEvent) {
+				if event.Registered != nil {
+					registrations <- event.Node
+				}
+			})
+			time.Sleep(time.Minute)
+			c.fail(0, takenOver)
+			time.Sleep(untilRestart)
+			c.change(1, func(s *fakeState) { s.registered = false })
+			time.Sleep(time.Minute)
+			expect(t, "registrations, one on each node", len(registrations), 2)
+			c.fail(0, healthy)
+			time.Sleep(3 * fakeBeat)
+			expect(t, "after the other instance has left", c.registrations(), "true true false")
+		})
+	}
+}
+
+func TestKeepAliveWithdrawsARegistrationThatFollowedATakeover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.clients = c.clients[:2]
+		keepAlive(t, c.KeepAlive, nil)
+		time.Sleep(time.Minute)
+		c.fail(0, dead)
+		c.change(1, func(s *fakeState) { s.registered = false })
+		time.Sleep(time.Minute)
+		expect(t, "while the takeover is hidden", c.state(1).registered, true)
+		c.fail(0, takenOver)
+		time.Sleep(3 * fakeBeat)
+		expect(t, "once it is reported", c.state(1).registered, false)
+	})
+}

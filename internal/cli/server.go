@@ -143,7 +143,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := newTransport()
 	if s.CACert != "" {
 		if transport.TLSClientConfig, err = trustedTLS(s.CACert); err != nil {
 			return nil, "", err
@@ -157,6 +157,14 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 		return nil, "", UsageError("--server: %s", strings.TrimPrefix(err.Error(), "api: "))
 	}
 	return client, addr, nil
+}
+
+// newTransport returns a transport that closes an HTTP/2 connection which no longer answers pings.
+// Otherwise one that a firewall has dropped silently would be used again.
+func newTransport() *http.Transport {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 5 * time.Second}
+	return transport
 }
 
 // IsURL reports whether an address has a scheme.

@@ -1,0 +1,34 @@
+package api_test
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/testing/nstest"
+)
+
+func TestClientLeavesADroppedConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := nstest.ServeFirewalled(t, "https", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+		defer server.Close()
+		client, err := api.New("https://node", api.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.CloseIdleConnections()
+		nstest.Connect(api.TransportOf(client), func(string) *nstest.Firewalled { return server })
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for range 2 {
+			if _, err := api.Get[any](ctx, client, nil, "version"); err != nil {
+				t.Fatal(err)
+			}
+			server.DropConnections()
+			time.Sleep(20 * time.Second)
+		}
+	})
+}

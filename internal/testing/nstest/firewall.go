@@ -1,0 +1,102 @@
+package nstest
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// Firewalled is an HTTP server in memory, for a synctest bubble, behind a firewall that can drop its
+// connections silently.
+type Firewalled struct {
+	pipes  *Pipes
+	server *http.Server
+	drops  atomic.Int64
+}
+
+// ServeFirewalled serves HTTP or, for the scheme https, HTTP/2 with a self-signed certificate.
+func ServeFirewalled(t testing.TB, scheme string, handler http.Handler) *Firewalled {
+	t.Helper()
+	f := &Firewalled{pipes: NewPipes(), server: &http.Server{
+		Handler:           handler,
+		ReadHeaderTimeout: time.Minute,
+		ErrorLog:          slog.NewLogLogger(slog.DiscardHandler, slog.LevelError),
+	}}
+	if scheme != "https" {
+		go func() { _ = f.server.Serve(f.pipes) }() // it ends with Close
+		return f
+	}
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	template := new(x509.Certificate)
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.server.TLSConfig = &tls.Config{
+		MinVersion:   tls.VersionTLS13,
+		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}},
+	}
+	go func() { _ = f.server.ServeTLS(f.pipes, "", "") }() // it ends with Close
+	return f
+}
+
+// Connect makes a transport reach servers in memory, and accept their certificates.
+func Connect(transport *http.Transport, server func(addr string) *Firewalled) {
+	transport.Proxy, transport.ForceAttemptHTTP2 = nil, true
+	transport.TLSClientConfig = &tls.Config{InsecureSkipVerify: true} //nolint:gosec // the server is in this process
+	transport.DialContext = func(_ context.Context, _, addr string) (net.Conn, error) { return server(addr).dial() }
+}
+
+// DropConnections discards from now on all that the open connections send, and their ends. New ones work.
+func (f *Firewalled) DropConnections() { f.drops.Add(1) }
+
+// Close stops the server.
+func (f *Firewalled) Close() {
+	_ = f.server.Close() // pipes close without an error
+	_ = f.pipes.Close()
+}
+
+func (f *Firewalled) dial() (net.Conn, error) {
+	inner, err := f.pipes.Dial()
+	if err != nil {
+		return nil, err
+	}
+	client, outer := net.Pipe()
+	drops := f.drops.Load()
+	isDropped := func() bool { return f.drops.Load() != drops }
+	go forward(inner, outer, isDropped)
+	go forward(outer, inner, isDropped)
+	return client, nil
+}
+
+// forward copies one direction of a connection. Like a socket, it buffers, so that both ends can write at once.
+func forward(to, from net.Conn, isDropped func() bool) {
+	packets := make(chan []byte, 256)
+	go func() {
+		defer close(packets)
+		buffer := make([]byte, 4096)
+		for {
+			n, err := from.Read(buffer)
+			if err != nil {
+				return
+			}
+			packets <- append([]byte(nil), buffer[:n]...)
+		}
+	}()
+	for packet := range packets {
+		if !isDropped() {
+			_, _ = to.Write(packet) // the other direction notices a closed end
+		}
+	}
+	if !isDropped() {
+		_ = to.Close()
+	}
+}
