@@ -7,6 +7,7 @@ const TOKEN = process.env.TOKEN;
 const TOKEN_FILE = TOKEN ? '' : process.env.TOKEN_FILE;
 const WAIT_SECONDS = 5; // of a long poll
 const TIMEOUT_SECONDS = 5; // in addition
+const REGISTRATION_SECONDS = 60; // the longest time between two registrations of a broker
 
 /** @returns {Record<string, string>} */
 function authorization() {
@@ -30,27 +31,31 @@ async function checkRefusal(server, response) {
 }
 
 /**
- * Yields the route and each change of it. Ends if the server does not have the topic.
+ * Yields the epoch of the server's process with the route of each response. Ends with null for no route.
  * @param {string} server
  * @param {string} topic
- * @returns {AsyncGenerator<object>}
+ * @returns {AsyncGenerator<{epoch: string | null, route: object | null}>}
  */
 async function* routes(server, topic) {
   const url = `${server}/api/v1/topics/${encodeURIComponent(topic)}/route`;
   let etag = '';
+  let route = null;
   for (;;) {
     const headers = authorization();
     if (etag) headers['If-None-Match'] = etag;
     const signal = AbortSignal.timeout(1000 * (TIMEOUT_SECONDS + (etag ? WAIT_SECONDS : 0)));
     const response = await fetch(etag ? `${url}?wait=${WAIT_SECONDS}s` : url, { headers, signal });
+    const epoch = response.headers.get('Namesrv-Epoch');
     if (response.ok) {
-      const route = await response.json();
+      route = await response.json();
       etag = response.headers.get('ETag') ?? '';
       if (!etag || !route?.queueDatas) throw new Error('the response is not a route');
-      yield route;
     } else if (!etag || response.status !== 304) {
-      return await checkRefusal(server, response);
+      await checkRefusal(server, response);
+      yield { epoch, route: null };
+      return;
     }
+    yield { epoch, route };
     await sleep(100); // nodes behind a balancer that disagree answer every long poll at once
   }
 }
@@ -62,19 +67,33 @@ async function* routes(server, topic) {
  */
 async function* follow(topic) {
   let [tried, notFound] = [0, false]; // since the last route
+  // By epoch, from when a process is believed if it lacks the route. Brokers may not have reached a new one yet.
+  /** @type {Map<string | null, number>} */
+  let believedFrom = new Map();
   for (let next = 0; ; next++) {
     const server = SERVERS[next % SERVERS.length];
     try {
-      for await (const route of routes(server, topic)) {
-        [tried, notFound] = [0, false];
-        yield route;
+      for await (const { epoch, route } of routes(server, topic)) {
+        const now = performance.now() / 1000;
+        if (route) {
+          [tried, notFound, believedFrom] = [0, false, new Map([[epoch, now]])];
+          yield route;
+        } else if (believedFrom.size === 0) {
+          notFound = true;
+        } else {
+          const from = believedFrom.get(epoch) ?? now + REGISTRATION_SECONDS;
+          believedFrom.set(epoch, from);
+          notFound ||= from <= now;
+        }
       }
-      notFound = true;
     } catch (error) {
       console.error(`${server}: ${(error instanceof Error && error.cause) || error}`);
     }
     if (++tried === SERVERS.length) {
-      if (notFound) yield null;
+      if (notFound) {
+        believedFrom.clear();
+        yield null;
+      }
       [tried, notFound] = [0, false];
       await sleep(1000);
     }

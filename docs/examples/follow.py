@@ -20,6 +20,7 @@ TOKEN = os.environ.get("TOKEN")
 TOKEN_FILE = None if TOKEN else os.environ.get("TOKEN_FILE")
 WAIT_SECONDS = 5  # of a long poll
 TIMEOUT_SECONDS = 5  # in addition
+REGISTRATION_SECONDS = 60  # the longest time between two registrations of a broker
 
 
 def authorization() -> dict[str, str]:
@@ -39,8 +40,8 @@ def check_refusal(server: str, error: HTTPError) -> None:
     raise error
 
 
-def routes(server: str, topic: str) -> Iterator[object]:
-    """Yields the route and each change of it. Ends if the server does not have the topic."""
+def routes(server: str, topic: str) -> Iterator[tuple[str | None, object]]:
+    """Yields the epoch of the server's process with the route of each response. Ends with None for no route."""
     url, etag = f"{server}/api/v1/topics/{quote(topic, safe='')}/route", ""
     while True:
         request, timeout = Request(url, headers=authorization()), TIMEOUT_SECONDS
@@ -53,27 +54,36 @@ def routes(server: str, topic: str) -> Iterator[object]:
                 route, etag = json.load(response), response.headers["ETag"]
             if not (etag and isinstance(route, dict) and "queueDatas" in route):
                 raise ValueError("the response is not a route")
-            yield route
+            yield response.headers["Namesrv-Epoch"], route
         except HTTPError as error:
             if not (etag and error.code == 304):
-                return check_refusal(server, error)
+                check_refusal(server, error)
+                yield error.headers["Namesrv-Epoch"], None
+                return
+            yield error.headers["Namesrv-Epoch"], route
         time.sleep(0.1)  # nodes behind a balancer that disagree answer every long poll at once
 
 
 def follow(topic: str) -> Iterator[object]:
     """Yields routes from one server after the other, and None if none of those that answer has the topic."""
     tried, not_found = 0, False  # since the last route
+    # By epoch, from when a process is believed if it lacks the route. Brokers may not have reached a new one yet.
+    believed_from: dict[str | None, float] = {}
     for server in itertools.cycle(SERVERS):
         try:
-            for route in routes(server, topic):
-                tried, not_found = 0, False
-                yield route
-            not_found = True
+            for epoch, route in routes(server, topic):
+                now = time.monotonic()
+                if route is not None:
+                    tried, not_found, believed_from = 0, False, {epoch: now}
+                    yield route
+                elif not believed_from or believed_from.setdefault(epoch, now + REGISTRATION_SECONDS) <= now:
+                    not_found = True
         except (OSError, HTTPException, ValueError) as error:
             print(f"{server}: {error}", file=sys.stderr)
         tried += 1
         if tried == len(SERVERS):
             if not_found:
+                believed_from = {}
                 yield None
             tried, not_found = 0, False
             time.sleep(1)

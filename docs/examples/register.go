@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -31,11 +32,14 @@ var (
 	maxDelay  = max(1, min(15, ttl/3000)) // seconds; no longer than between heartbeats
 	statement = fmt.Sprintf(`{"clusterName":"DefaultCluster","brokerAddr":%q,"heartbeatTimeoutMillis":%s,
 		"topicConfigTable":{"Bridged":{"readQueueNums":4,"writeQueueNums":4}}}`, address, env("TTL", "60000"))
-	client    = http.Client{Timeout: 10 * time.Second}
+	client    = http.Client{Timeout: 10 * time.Second, Transport: transport}
 	token     = os.Getenv("TOKEN")
 	state     = env("XDG_STATE_HOME", os.Getenv("HOME")+"/.local/state")
 	tokenFile = env("TOKEN_FILE", state+"/fingerpost/admin-token")
 )
+
+// transport speaks only HTTP/1, which gives up a connection after a timeout. A firewall may have dropped it.
+var transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{}}
 
 func env(name, otherwise string) string {
 	if v := os.Getenv(name); v != "" {
@@ -74,7 +78,7 @@ func ask(ctx context.Context, method, url, body string) (int, []byte, error) {
 	return resp.StatusCode, bytes.TrimSpace(answer), err
 }
 
-func keep(ctx context.Context, server string) {
+func keep(ctx context.Context, stop func(), server string) {
 	known, delay := false, 1
 	for ctx.Err() == nil {
 		method, path, body := "PUT", place, statement
@@ -101,6 +105,9 @@ func keep(ctx context.Context, server string) {
 		case fromNameServer && !temporary: // 409: another has the place
 			fmt.Println(server, string(answer))
 			refused.Store(true)
+			if known && status == 409 { // taken over: leave the other servers to the successor too
+				stop()
+			}
 			return
 		case ctx.Err() == nil:
 			fmt.Printf("%s %v; retrying in %d s\n", server, cmp.Or(err, fmt.Errorf("status %d", status)), delay)
@@ -125,7 +132,7 @@ func main() {
 	defer stop()
 	var all sync.WaitGroup
 	for _, server := range servers {
-		all.Go(func() { keep(ctx, server) })
+		all.Go(func() { keep(ctx, stop, server) })
 	}
 	all.Wait()
 	if refused.Load() {

@@ -23,7 +23,9 @@ class Register {
         + "\",\"heartbeatTimeoutMillis\":" + env("TTL", "60000")
         + ",\"topicConfigTable\":{\"Bridged\":{\"readQueueNums\":4,\"writeQueueNums\":4}}}";
     static final Pattern NEXT = Pattern.compile("\"nextHeartbeatMillis\":(\\d+)");
-    static final HttpClient CLIENT = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
+    // HTTP/2 would go on using a connection that a firewall has dropped.
+    static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(Duration.ofSeconds(5)).build();
     static final CountDownLatch OVER = new CountDownLatch(1);
     // Seconds; no longer than between heartbeats.
     static final int MAX_DELAY = Math.max(1, Math.min(15, Integer.parseInt(env("TTL", "60000")) / 3000));
@@ -72,6 +74,9 @@ class Register {
                 if (fromNameServer && !temporary) {
                     System.out.println(server + " " + answer.body().trim());
                     refused = true;
+                    if (known && status == 409) { // taken over: leave the other servers to the successor too
+                        OVER.countDown();
+                    }
                     return; // 409: another has the place
                 }
                 reason = "status " + status;

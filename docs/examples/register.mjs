@@ -23,13 +23,28 @@ const over = new AbortController();
 for (const end of ["SIGINT", "SIGTERM"]) process.once(end, () => over.abort());
 const wait = (millis) => pause(millis, null, { signal: over.signal }).catch(() => {});
 
-const ask = async (server, method, path, body) =>
+const ask = async (server, method, path, body, timeout = 10000) =>
   fetch(server + path, {
     method,
     headers: { Authorization: `Bearer ${TOKEN || readFileSync(tokenFile, "utf8").trim()}`, "Content-Type": "application/json" },
     body: body && JSON.stringify(body),
-    signal: AbortSignal.timeout(10000),
+    signal: AbortSignal.timeout(timeout),
   });
+
+const servers = (NAMESERVERS || "http://127.0.0.1:8876").trim().split(/\s+/);
+
+/**
+ * @param {string} server
+ * @returns {Promise<boolean>}
+ */
+async function reportsTakeover(server) {
+  try {
+    const answer = await ask(server, "POST", `${place}/heartbeat${mine}`, undefined, 1000);
+    return (await answer.text()).includes('"urn:problem:') && answer.status === 409;
+  } catch {
+    return false;
+  }
+}
 
 async function keep(server) {
   let known = false, delay = 1;
@@ -50,13 +65,16 @@ async function keep(server) {
       const fromNameServer = body.includes('"urn:problem:'); // a proxy can send any status
       if (fromNameServer && status === 404 && known) { // forgotten, or restarted: register again
         console.log(server, "has lost the registration");
-        known = false;
+        const takeovers = await Promise.all(servers.filter((other) => other !== server).map(reportsTakeover));
+        if (takeovers.includes(true)) await wait(1000 * maxDelay); // that server's next heartbeat ends the program
+        else known = false;
         continue;
       }
       const temporary = status >= 500 || [408, 429].includes(status) || (status === 401 && !TOKEN);
       if (fromNameServer && !temporary) { // 409: another has the place
         console.log(server, body);
         process.exitCode = 1;
+        if (known && status === 409) over.abort(); // taken over: leave the other servers to the successor too
         return;
       }
       reason = `status ${status}`;
@@ -70,4 +88,4 @@ async function keep(server) {
   await ask(server, "DELETE", place + mine).catch((failure) => console.log(server, String(failure)));
 }
 
-await Promise.all((NAMESERVERS || "http://127.0.0.1:8876").trim().split(/\s+/).map(keep));
+await Promise.all(servers.map(keep));

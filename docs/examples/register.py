@@ -31,12 +31,12 @@ over = threading.Event()
 refused = []  # servers that another broker or a wrong token keeps this one out of
 
 
-def ask(server, method, path, body=None):
+def ask(server, method, path, body=None, timeout=10):
     token = TOKEN or TOKEN_FILE.read_text().strip()
     headers = {"Authorization": "Bearer " + token, "Content-Type": "application/json"}
     data = json.dumps(body).encode() if body else None
     try:
-        answer = urllib.request.urlopen(urllib.request.Request(server + path, data, headers, method=method), timeout=10)
+        answer = urllib.request.urlopen(urllib.request.Request(server + path, data, headers, method=method), timeout=timeout)
     except urllib.error.HTTPError as refusal:
         answer = refusal
     with answer:
@@ -45,6 +45,14 @@ def ask(server, method, path, body=None):
 
 def say(server, text):
     print("%s %s\n" % (server, text), end="", flush=True)  # one write, so that threads do not mix their lines
+
+
+def reports_takeover(server: str) -> bool:
+    try:
+        status, body = ask(server, "POST", PLACE + "/heartbeat" + MINE, timeout=1)
+    except (OSError, http.client.HTTPException):
+        return False
+    return status == 409 and '"urn:problem:' in body
 
 
 def keep(server):
@@ -62,12 +70,17 @@ def keep(server):
             from_name_server = '"urn:problem:' in body  # a proxy can send any status
             if from_name_server and status == 404 and known:  # forgotten, or restarted: register again
                 say(server, "has lost the registration")
+                if any(reports_takeover(other) for other in SERVERS if other != server):
+                    over.wait(MAX_DELAY)  # that server's next heartbeat ends the program
+                    continue
                 known = False
                 continue
             temporary = status >= 500 or status in (408, 429) or (status == 401 and not TOKEN)
             if from_name_server and not temporary:  # 409: another has the place
                 say(server, body)
                 refused.append(server)
+                if known and status == 409:  # taken over: leave the other servers to the successor too
+                    over.set()
                 return
             reason = "status %d" % status
         except (OSError, http.client.HTTPException, ValueError) as failure:  # the latter two: a broken answer

@@ -57,6 +57,7 @@ keep() {
         ;;
       refused) # 409: another has the place
         echo "$1 $answer"
+        [ "$code/$known" != 409/yes ] || kill -USR1 $$ # taken over: leave the other servers to the successor too
         exit 1
         ;;
     esac
@@ -67,6 +68,7 @@ keep() {
 
 kids=''
 trap 'kill -TERM $kids' INT TERM
+trap 'taken=1; kill -TERM $kids 2>/dev/null' USR1
 for server in ${NAMESERVERS:-http://127.0.0.1:8876}; do
   keep "$server" &
   kids="$kids $!"
@@ -75,4 +77,4 @@ for kid in $kids; do
   wait "$kid" || status=$? # refused, or a signal came first
 done
 wait
-exit "${status:-0}"
+exit "${taken:-${status:-0}}"
