@@ -57,7 +57,7 @@ func TestGoClient(t *testing.T) {
 	for _, c := range clients {
 		waitForRoute(t, c, "Greetings", true, out.String)
 	}
-	out.expect(t, `Greetings .*127\.0\.0\.1:10911`)
+	out.expect(t, `Greetings .*127\.0\.0\.1:20911`)
 
 	nodes[0].end(t)
 	second := api.Registration{

@@ -34,7 +34,7 @@ var rooms = map[string]room{
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
 	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
-	"api":           {stdOnly: true},
+	"api":           {stdOnly: true, tests: []string{"internal/testing/nstest"}},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/text/negotiate", "internal/watch"},
 		// Its tests run the real dashboard.
@@ -50,7 +50,7 @@ var rooms = map[string]room{
 			"internal/watch", "registry", "remoting/wire",
 		},
 		tests: []string{
-			"internal/admission/httpconn", "internal/console/consolehttp", "internal/console/topicplan", "remoting", "web",
+			"internal/admission/httpconn", "internal/console/consolehttp", "internal/console/topicplan", "remoting", "web", "internal/testing/nstest",
 		},
 	},
 	// What all operations of the REST API share.
@@ -128,7 +128,7 @@ var rooms = map[string]room{
 	"internal/cli": {ours: []string{
 		"api", "registry", "internal/advertise", "internal/reach", "internal/auth", "internal/convert", "remoting/wire",
 		"internal/text/lang", "internal/nsclient", "internal/peers", "internal/text/texttable", "internal/input/addrlist", "internal/input/textfile",
-	}},
+	}, tests: []string{"internal/testing/nstest"}},
 	// Text tables, for text responses of the API and for the command line.
 	"internal/text/texttable": {},
 	"internal/text/typo":      {stdOnly: true}, // how similar names are
