@@ -33,18 +33,18 @@ func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error)
 		return c.http.Do(req)
 	}
 	ctx, cancel := context.WithCancel(req.Context())
-	var secure atomic.Pointer[tls.Conn]
+	var isShared atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) {
-		conn, _ := info.Conn.(*tls.Conn)
-		secure.Store(conn)
+		conn, isTLS := info.Conn.(*tls.Conn)
+		isShared.Store(isTLS && conn.ConnectionState().NegotiatedProtocol == "h2")
 	}})
 	// A firewall may have dropped the connection, and the idle ones with it. Cancelling closes a
 	// connection of HTTP/1, but HTTP/2 would go on using it.
 	abandon := func() {
-		c.http.CloseIdleConnections()
-		if conn := secure.Load(); conn != nil {
-			_ = conn.NetConn().Close() // it is given up in any case
+		if isShared.Load() {
+			c.retireConnection()
 		}
+		c.http.CloseIdleConnections()
 	}
 	wait, _ := time.ParseDuration(r.query.Get("wait")) // 0 unless it is a long poll
 	wait = max(wait+wait/20, 0)                        // the server adds up to 5%
@@ -57,6 +57,23 @@ func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error)
 	}
 	resp.Body = &timedBody{body: resp.Body, limit: cmp.Or(r.maxSilence, c.timeout), cancel: cancel, abandon: abandon}
 	return resp, nil
+}
+
+// retireConnection keeps new requests off the HTTP/2 connection to the server. It does not close it, because the
+// server may only be slow, and other requests may still get their responses. Go retires a connection as soon as
+// it carries a request that asks to close it, so that request needs no response.
+func (c *Client) retireConnection() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: cancel})
+	req, err := http.NewRequestWithContext(ctx, http.MethodHead, c.base+"/livez", nil)
+	if err != nil {
+		return
+	}
+	req.Close = true
+	if resp, err := c.http.Do(req); err == nil {
+		_ = resp.Body.Close() // it is empty
+	}
 }
 
 // within runs a step of a request. If the step takes longer than limit, it cancels the request, and
