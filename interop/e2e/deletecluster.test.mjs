@@ -1,6 +1,7 @@
 // The console's dialog for deleting a topic that two clusters share.
-import test from 'node:test';
+
 import assert from 'node:assert/strict';
+import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
 import { Browser } from './lib/browser.mjs';
 import { demo } from './lib/demo.mjs';
@@ -11,7 +12,9 @@ test('a topic is deleted in the chosen cluster only', async (t) => {
   const server = await Server.start();
   t.after(() => server.stop());
   const fleet = await demo(server, { topics: 20 });
-  t.after(() => fleet.forEach((b) => b.stop()));
+  t.after(() => {
+    for (const broker of fleet) broker.stop();
+  });
   const other = new Broker(server.remoting, { cluster: 'Test', name: 'test-a' });
   other.serve({ OrderCreated: { read: 8, write: 8 }, Spare: { read: 1, write: 1 } });
   await other.register();
@@ -34,5 +37,12 @@ test('a topic is deleted in the chosen cluster only', async (t) => {
   await confirmation.fill('OrderCreated');
   await dialog.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByRole('button', { name: 'Try again' }).waitFor();
-  assert.deepEqual(changes.map((c) => [c.cluster, c.dryRun]), [[undefined, true], ['Test', true], ['Test', false]]);
+  assert.deepEqual(
+    changes.map((c) => [c.cluster, c.dryRun]),
+    [
+      [undefined, true],
+      ['Test', true],
+      ['Test', false],
+    ],
+  );
 });
