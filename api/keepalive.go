@@ -121,7 +121,7 @@ func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
 // renew sends the request that is due.
 func (l *lease) renew(ctx context.Context) KeepAliveEvent {
 	needsConsent := !l.registered && !l.owned && l.mayRegister != nil
-	heldBack := needsConsent && !l.mayRegister(ctx, l.lost)
+	heldBack := needsConsent && !l.mayRegister(ctx, l.lost || l.backoff > 0)
 	l.sentAt = time.Now()
 	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout) // for a response that trickles
 	defer cancel()

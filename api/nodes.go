@@ -87,8 +87,9 @@ func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
 // failed. It returns earlier, also after unregistering, if more than half of the nodes refuse the
 // broker, as when another has taken over. Until then it reports a refusal to k.Notify and tries again.
 //
-// While any node reports a takeover, it registers on no other. It also withdraws a registration that
-// it may have made after that takeover, so that two instances do not keep one node each.
+// While any node reports a takeover, it registers on no other. Unless it still holds more nodes than it
+// has lost, it also withdraws a registration that it may have made after that takeover, so that two
+// instances do not keep one node each.
 func (n *Nodes) KeepAlive(ctx context.Context, k KeepAlive) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -125,7 +126,7 @@ func (n *Nodes) KeepAlive(ctx context.Context, k KeepAlive) error {
 			for event, refused := range l.renewals(ctx) {
 				rivals.record(i, l, event.Err)
 				observe(i, event, refused)
-				if event.Err == nil && rivals.mayPrecede(l.registeredAt) {
+				if event.Err == nil && rivals.mustWithdraw(l.registeredAt) {
 					_ = l.unregister(ctx) // if it fails, it is repeated after the next heartbeat
 				}
 			}

@@ -24,6 +24,8 @@ type takeovers struct {
 // standing is the state of the broker on one node.
 type standing struct {
 	takenOver bool
+	// holds is whether the node had the broker when it last said so.
+	holds bool
 	// heldAt is when the last successful request was sent. A takeover came after it.
 	heldAt time.Time
 }
@@ -38,9 +40,38 @@ func (t *takeovers) record(node int, l *lease, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.nodes[node].takenOver = l.registered && isConflict(err)
-	if err == nil {
-		t.nodes[node].heldAt = l.sentAt
+	switch {
+	case err == nil:
+		t.nodes[node].holds, t.nodes[node].heldAt = true, l.sentAt
+	case isConflict(err), isNotFound(err):
+		t.nodes[node].holds = false
 	}
+}
+
+// count returns the number of nodes whose standing matches.
+func (t *takeovers) count(matches func(standing) bool) (n int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, s := range t.nodes {
+		if matches(s) {
+			n++
+		}
+	}
+	return n
+}
+
+// mustWithdraw reports whether a registration at this time must give way to a takeover. An instance that holds
+// more nodes than it has lost stays, because the other one may be dead.
+func (t *takeovers) mustWithdraw(registeredAt time.Time) bool {
+	lost, held := t.count(func(s standing) bool { return s.takenOver }), t.count(func(s standing) bool { return s.holds })
+	return lost >= held && t.mayPrecede(registeredAt)
+}
+
+// hasHeld reports whether a node has ever had the broker. Otherwise a conflict there is with a predecessor.
+func (t *takeovers) hasHeld(node int) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !t.nodes[node].heldAt.IsZero()
 }
 
 // mayPrecede reports whether a node reports a takeover that may have happened by this time. If two
@@ -52,7 +83,7 @@ func (t *takeovers) mayPrecede(moment time.Time) bool {
 }
 
 // mayRegister reports whether no node reports a takeover. Before the broker registers again, it asks the
-// other nodes, whose next heartbeats may not be due yet. A first registration is meant to take over.
+// other nodes, whose next heartbeats may not be due yet. A first attempt is meant to take over.
 func (t *takeovers) mayRegister(ctx context.Context, node int, again bool) bool {
 	if t.mayPrecede(time.Now()) {
 		return false
@@ -65,7 +96,7 @@ func (t *takeovers) mayRegister(ctx context.Context, node int, again bool) bool 
 	var reported atomic.Bool
 	var asking sync.WaitGroup
 	for i, c := range t.clients {
-		if i == node {
+		if i == node || !t.hasHeld(i) {
 			continue
 		}
 		asking.Go(func() {

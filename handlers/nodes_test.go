@@ -184,3 +184,33 @@ func TestNodesKeepOneOwnerThroughRandomFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestDeadRivalOnOneNodeLeavesTheOthersAlone(t *testing.T) {
+	credentials := keeperOf(auth.Options{}, "bridge registrar bridge-*")
+	synctest.Test(t, func(t *testing.T) {
+		c := &simulatedCluster{
+			t: t, scheme: "http", timeout: 9 * time.Second, credentials: credentials,
+			nodes: make(map[string]*simulatedNode), running: make(map[string]bool),
+		}
+		for i := range 3 {
+			c.restart(nodeAddr(i))
+		}
+		ctx, stop := context.WithCancel(t.Context())
+		defer c.ended.Wait()
+		defer stop()
+		c.startInstance(ctx)
+		c.pass(time.Second)
+		reg := c.node(nodeAddr(0)).registry
+		rival := reg.Snapshot().Member("bridge-1", 0).MemberInfo
+		rival.Addr, rival.Timeout = "10.0.0.99:10911", time.Minute
+		worked(reg.Register(registry.Registration{MemberInfo: rival}, nil, registry.Cause{}))(t)
+		c.pass(2 * c.timeout)
+		for _, i := range []int{1, 2} {
+			if c.node(nodeAddr(i)).registry.Snapshot().Member("bridge-1", 0) == nil {
+				t.Errorf("node %d has lost the live broker", i)
+			}
+		}
+		c.pass(time.Minute)
+		c.expectOneOwner("after the rival has expired")
+	})
+}

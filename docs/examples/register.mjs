@@ -46,9 +46,17 @@ async function reportsTakeover(server) {
   }
 }
 
+const held = new Set(); // servers that have had this broker
+
 async function keep(server) {
-  let known = false, delay = 1;
+  let known = false, first = true, delay = 1;
   while (!over.signal.aborted) {
+    const others = known || first ? [] : [...held].filter((other) => other !== server);
+    if ((await Promise.all(others.map(reportsTakeover))).includes(true)) {
+      await wait(1000 * maxDelay); // that server's next heartbeat ends the program
+      continue;
+    }
+    first = false;
     let reason;
     try {
       const answer = await (known ? ask(server, "POST", `${place}/heartbeat${mine}`) : ask(server, "PUT", place, statement));
@@ -57,6 +65,7 @@ async function keep(server) {
       if (answer.ok && body.includes('"nextHeartbeatMillis":')) {
         const interval = JSON.parse(body).nextHeartbeatMillis;
         if (!known) console.log(server, "registered");
+        held.add(server);
         known = true;
         delay = 1;
         await wait(interval * (0.9 + Math.random() / 5));
@@ -65,9 +74,7 @@ async function keep(server) {
       const fromNameServer = body.includes('"urn:problem:'); // a proxy can send any status
       if (fromNameServer && status === 404 && known) { // forgotten, or restarted: register again
         console.log(server, "has lost the registration");
-        const takeovers = await Promise.all(servers.filter((other) => other !== server).map(reportsTakeover));
-        if (takeovers.includes(true)) await wait(1000 * maxDelay); // that server's next heartbeat ends the program
-        else known = false;
+        known = false;
         continue;
       }
       const temporary = status >= 500 || [408, 429].includes(status) || (status === 401 && !TOKEN);

@@ -29,6 +29,7 @@ if not TOKEN and not os.access(TOKEN_FILE, os.R_OK):
     sys.exit("cannot read %s: set TOKEN or TOKEN_FILE" % TOKEN_FILE)
 over = threading.Event()
 refused = []  # servers that another broker or a wrong token keeps this one out of
+held = set()  # servers that have had this broker
 
 
 def ask(server, method, path, body=None, timeout=10):
@@ -56,13 +57,18 @@ def reports_takeover(server: str) -> bool:
 
 
 def keep(server):
-    known, delay = False, 1
+    known, first, delay = False, True, 1
     while not over.is_set():
+        if not known and not first and any(reports_takeover(other) for other in held - {server}):
+            over.wait(MAX_DELAY)  # that server's next heartbeat ends the program
+            continue
+        first = False
         try:
             status, body = ask(server, "POST", PLACE + "/heartbeat" + MINE) if known else ask(server, "PUT", PLACE, STATEMENT)
             if status < 300 and '"nextHeartbeatMillis":' in body:
                 interval = json.loads(body)["nextHeartbeatMillis"] / 1000
                 if not known:
+                    held.add(server)
                     say(server, "registered")
                 known, delay = True, 1
                 over.wait(interval * random.uniform(0.9, 1.1))
@@ -70,9 +76,6 @@ def keep(server):
             from_name_server = '"urn:problem:' in body  # a proxy can send any status
             if from_name_server and status == 404 and known:  # forgotten, or restarted: register again
                 say(server, "has lost the registration")
-                if any(reports_takeover(other) for other in SERVERS if other != server):
-                    over.wait(MAX_DELAY)  # that server's next heartbeat ends the program
-                    continue
                 known = False
                 continue
             temporary = status >= 500 or status in (408, 429) or (status == 401 and not TOKEN)
