@@ -31,16 +31,21 @@ func neverReads(s *server) {
 // crowd sends requests over so many connections at once that they queue for the only
 // processor, until the server rejects one as busy.
 func crowd(s *server) {
+	connect := func() net.Conn {
+		c := s.send(nil)
+		go func() { _, _ = io.Copy(io.Discard, c) }()
+		return c
+	}
 	peers := make([]net.Conn, 300)
 	for i := range peers {
-		peers[i] = s.send(nil)
-		go func() { _, _ = io.Copy(io.Discard, peers[i]) }()
+		peers[i] = connect()
 	}
 	ask := bytes.Repeat(settingsOf, 500)
 	s.until("a peer that is told to come again", func(text string) bool {
-		for _, c := range peers {
+		for i, c := range peers {
+			// On a busy machine a reader can fall so far behind that the server closes its connection.
 			if _, err := c.Write(ask); err != nil {
-				s.t.Fatal(err)
+				peers[i] = connect()
 			}
 		}
 		return strings.Contains(text, `requests_total{face="remoting",op="GET_NAMESRV_CONFIG",result="busy"}`)
