@@ -39,7 +39,7 @@ type Config struct {
 	HTTP      HTTP      `group:"REST API and dashboard"`
 	Auth      Auth      `group:"REST API and dashboard"`
 
-	Peers    []string `key:"peers" check:"hostPort" doc:"remoting addresses of the other name servers; this one compares itself with them, and serves their routes while it is behind"`
+	Peers    []string `key:"peers" check:"hostPort" doc:"remoting addresses of the other name servers; this server compares its routes with theirs, relays their routes while it lacks brokers that they have, and sends them changes that are meant for all servers"`
 	PeersTLS string   `key:"peers.tls" default:"off" enum:"off on unverified" doc:"TLS to the other name servers; unverified does not check their certificates"`
 	Console  Console  `group:"Console"`
 
@@ -66,7 +66,7 @@ type Remoting struct {
 type Access struct {
 	Brokers    []string `key:"remoting.access.brokerAddresses" check:"network" doc:"addresses and networks from which brokers may register; empty means everywhere"`
 	Admins     []string `key:"remoting.access.adminAddresses" check:"network" doc:"addresses and networks from which mqadmin and consoles may send requests; empty means those of remoting.access.brokerAddresses"`
-	Protection string   `key:"remotingProtection" default:"on" enum:"off log on" doc:"requests from addresses that remoting.access does not list are refused if this is unset or on, only logged with log, and served with off; on without any list refuses all brokers and administrators"`
+	Protection string   `key:"remotingProtection" default:"on" enum:"off log on" doc:"how to treat requests from addresses outside the remoting.access lists: unset or on refuses them, log serves and logs them, off serves them; if no list is set, on refuses all brokers and administrators"`
 }
 
 // TLS are the TLS settings of the remoting port.
@@ -87,13 +87,13 @@ type HTTP struct {
 	Listen          string   `key:"http.listen" default:"127.0.0.1:8876" check:"hostPort" doc:"address of the REST API and the dashboard; port 0 picks a free one, empty turns HTTP off"`
 	BasePath        string   `key:"http.basePath" check:"basePath" doc:"path prefix of everything that is served over HTTP, for a reverse proxy"`
 	ExternalURL     string   `key:"http.externalURL" check:"webURL" doc:"URL under which browsers reach the server through a reverse proxy"`
-	AllowedHosts    []string `key:"http.allowedHosts" doc:"host names that HTTP requests may use, in addition to localhost"`
+	AllowedHosts    []string `key:"http.allowedHosts" doc:"host names that HTTP requests may use, in addition to localhost; empty allows any name, unless HTTP listens on localhost"`
 	CORSOrigins     []string `key:"http.corsOrigins" check:"origin" doc:"web origins that may call the REST API (CORS)"`
 	TrustedProxies  []string `key:"http.trustedProxies" check:"network" doc:"addresses and networks of reverse proxies whose X-Forwarded headers are trusted"`
 	InsecureNoAuth  bool     `key:"http.insecureNoAuth" doc:"disable HTTP authentication; for test environments only"`
-	NSAddrListen    string   `key:"http.nsaddr.listen" check:"hostPort" doc:"address that serves the list of name servers to clients with a domain, without authentication; they use port 8080 by default"`
-	NSAddrSelf      string   `key:"http.nsaddr.self" check:"hostPort" doc:"address of this server in the list of name servers; by default the one that the remoting port binds to; needed if that is 0.0.0.0 and peers has only others"`
-	NSAddrAddresses []string `key:"http.nsaddr.addresses" check:"hostPort" doc:"name servers in the list; by default the peers and this server"`
+	NSAddrListen    string   `key:"http.nsaddr.listen" check:"hostPort" doc:"address at which brokers and clients can fetch the list of name servers, without authentication; by default they expect port 8080"`
+	NSAddrSelf      string   `key:"http.nsaddr.self" check:"hostPort" doc:"address of this server in the list of name servers; the default is the address of the remoting port; required if bindAddress is 0.0.0.0 and peers lists only other servers"`
+	NSAddrAddresses []string `key:"http.nsaddr.addresses" check:"hostPort" doc:"addresses in the list of name servers that clients fetch; the default is this server and its peers"`
 	MetricsAuth     bool     `key:"http.metricsAuth" doc:"require the role viewer for metrics"`
 	Pprof           bool     `key:"http.pprof" doc:"serve Go profiles at /debug/pprof/ to administrators"`
 	CertFile        string   `key:"http.tls.certFile" needs:"http.tls.keyFile" doc:"PEM file with the certificate chain for HTTPS; empty means plain HTTP"`
@@ -106,14 +106,14 @@ type HTTP struct {
 type Auth struct {
 	AnonymousRole string `key:"auth.anonymousRole" default:"auto" enum:"auto none viewer" doc:"role of HTTP requests without credentials; auto is viewer if HTTP listens on localhost and no credentials are configured, else none"`
 	TokensFile    string `key:"auth.tokensFile" doc:"file with the tokens for the REST API"`
-	UsersFile     string `key:"auth.usersFile" doc:"file with user names and passwords"`
+	UsersFile     string `key:"auth.usersFile" doc:"file with user names, roles and password hashes"`
 }
 
 // Console are the settings of what asks brokers for their traffic.
 type Console struct {
 	KeyFile      string   `key:"console.keyFile" needs:"console.signTo" doc:"file with the key for reading from brokers with access control: accessKey and secretKey, as in mqadmin's tools.yml"`
-	AdminKeyFile string   `key:"console.adminKeyFile" needs:"console.signTo" doc:"like console.keyFile, with a key that may change topics; used only for that"`
-	SignTo       []string `key:"console.signTo" check:"network" doc:"addresses and networks of the brokers that get signed requests; a captured request can be replayed at any broker"`
+	AdminKeyFile string   `key:"console.adminKeyFile" needs:"console.signTo" doc:"file like console.keyFile, with a key that may change topics; the console uses this key only for topic changes"`
+	SignTo       []string `key:"console.signTo" check:"network" doc:"addresses and networks of the brokers that get signed requests; list only trusted ones, because a captured request can be replayed at any broker"`
 	TLS          string   `key:"console.tls" default:"off" enum:"off on unverified" doc:"TLS to brokers; unverified does not check their certificates"`
 	Metrics      string   `key:"console.metrics" default:"rocketmq" enum:"rocketmq exporter" doc:"names of the metrics at /metrics/brokers: those of RocketMQ 5 brokers, or of RocketMQ's exporter"`
 }

@@ -9,15 +9,15 @@ type Rules struct {
 	OrderMessageEnable                bool          `key:"orderMessageEnable" java:"" live:"" doc:"include the order configuration of a topic in its route"`
 	ReturnOrderTopicConfigToBroker    bool          `key:"returnOrderTopicConfigToBroker" java:"" live:"" default:"true" doc:"send the order configuration of all topics to a broker that registers"`
 	DeleteTopicWithBrokerRegistration bool          `key:"deleteTopicWithBrokerRegistration" java:"" live:"" doc:"remove a topic from a broker when the broker's registration no longer lists it"`
-	NotifyMinBrokerIDChanged          bool          `key:"notifyMinBrokerIdChanged" java:"" live:"" doc:"notify the brokers of a group when its lowest broker id changes"`
+	NotifyMinBrokerIDChanged          bool          `key:"notifyMinBrokerIdChanged" java:"" live:"" doc:"notify the brokers that share a brokerName when the lowest broker id among them changes"`
 	EnableAllTopicList                bool          `key:"enableAllTopicList" java:"" live:"" default:"true" doc:"answer requests for the list of all topics"`
 	EnableTopicList                   bool          `key:"enableTopicList" java:"" live:"" default:"true" doc:"answer requests for the topics of a cluster or a unit"`
 	NeedWaitForService                bool          `key:"needWaitForService" java:"" live:"" doc:"refuse route requests for the first waitSecondsForService seconds after the start"`
-	WaitForService                    time.Duration `key:"waitSecondsForService" java:"" live:"" default:"45" max:"2147483647" liveMax:"600" unit:"1s" doc:"seconds after the start during which route requests are refused, if needWaitForService is on; at most 600 count"`
+	WaitForService                    time.Duration `key:"waitSecondsForService" java:"" live:"" default:"45" max:"2147483647" liveMax:"600" unit:"1s" doc:"seconds after the start during which route requests are refused, if needWaitForService is on; values above 600 count as 600"`
 
 	// AdvertiseAddresses is not applied by the registry. It is here so that a change is a new revision
 	// of all routes.
-	AdvertiseAddresses string `key:"advertise.addresses" group:"Advertised addresses" live:"" check:"advertiseRules" doc:"rules FROM=TO that replace broker addresses for the callers of advertise.listen and for advertise.clients"`
+	AdvertiseAddresses string `key:"advertise.addresses" group:"Advertised addresses" live:"" check:"advertiseRules" doc:"rules of the form FROM=TO that replace broker addresses in responses to clients that use advertise.listen or are listed in advertise.clients"`
 }
 
 // DefaultRules returns the default rules.
