@@ -12,9 +12,9 @@ data:
   # A new node without data answers "not ready" until brokers had time to register. Until then
   # its readiness probe fails too, so that a rolling update waits.
   FINGERPOST_NEED_WAIT_FOR_SERVICE: "true"
-  # A restarted node answers at once with its previous data: see docs/production.md.
+  # A restarted node answers at once with its previous data: see docs/high-availability.md.
   FINGERPOST_WARM_RESTART_ENABLED: "true"
-  # A broker that stops responding leaves the routes after this time. If brokers register another
+  # Producers avoid a broker that has not responded for this time. If brokers register another
   # address than their pod's, such as a Service's, list it and the pods' network in
   # FINGERPOST_REMOTING_ACCESS_BROKER_ADDRESSES: see docs/security.md.
   FINGERPOST_BROKER_PROBE_TIMEOUT: 10s
