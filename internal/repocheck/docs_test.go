@@ -269,35 +269,32 @@ func TestReadmeOpensWithTheTwoCommands(t *testing.T) {
 	}
 }
 
-// TestReadmeNamesEveryDependency compares the table of modules with go.mod.
-func TestReadmeNamesEveryDependency(t *testing.T) {
+// TestDecisionsNameEveryDependency checks that each direct requirement in go.mod has a row in the tables of libraries.
+func TestDecisionsNameEveryDependency(t *testing.T) {
 	atRoot(t)
 	mod, err := os.ReadFile("go.mod")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"README.md", "README.zh-CN.md"} {
+	var direct []string
+	for _, m := range requirement.FindAllStringSubmatch(string(mod), -1) {
+		if isDirect := m[2] == ""; isDirect {
+			direct = append(direct, majorVersion.ReplaceAllString(m[1], ""))
+		}
+	}
+	if len(direct) == 0 {
+		t.Fatal("go.mod requires nothing directly; run go mod tidy")
+	}
+	for _, name := range []string{"docs/decisions.md", "docs/zh-CN/decisions.md"} {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		named := func(module string) bool {
-			module = majorVersion.ReplaceAllString(module, "")
-			short, ours := strings.CutPrefix(module, "golang.org/")
-			return strings.Contains(string(text), module) || ours && strings.Contains(string(text), "`"+short+"`")
-		}
-		direct := 0
-		for _, m := range requirement.FindAllStringSubmatch(string(mod), -1) {
-			if m[2] != "" {
-				continue
+		rows := libraryRow.FindAllStringSubmatch(string(text), -1)
+		for _, module := range direct {
+			if !slices.ContainsFunc(rows, func(row []string) bool { return strings.Contains(row[1], module) }) {
+				t.Errorf("%s has no row that says what %s is for and why it was chosen", name, module)
 			}
-			direct++
-			if !named(m[1]) {
-				t.Errorf("%s does not say what %s is for", name, m[1])
-			}
-		}
-		if direct == 0 {
-			t.Errorf("go.mod requires nothing directly; run go mod tidy")
 		}
 	}
 }
@@ -305,6 +302,8 @@ func TestReadmeNamesEveryDependency(t *testing.T) {
 var (
 	requirement  = regexp.MustCompile(`(?m)^\t(?:require )?(\S+) v\S+( // indirect)?$`)
 	majorVersion = regexp.MustCompile(`/v[0-9]+$`)
+	// libraryRow matches a table row with a library, its use and the reason for it.
+	libraryRow = regexp.MustCompile(`(?m)^\| ([^|\n]+) \| [^|\n]+ \| [^|\n]+ \|\r?$`)
 )
 
 // The log has the texts for which the page on problems explains what to do.
