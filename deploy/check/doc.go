@@ -1,6 +1,18 @@
 // Package check tests the Compose files, with the library of docker compose, and the systemd units.
 // It is a separate module, so that the server does not depend on that library.
 //
-// The scripts beside it install and run the package, the image and the manifests: docs/install.md
-// lists what each of them tests.
+// The scripts beside it take their commands from the manual. Each CI run tests the following:
+//
+//   - The package and the archive are installed, and upgraded from each release, with apt in a
+//     Debian 12 chroot and a stand-in for systemctl.
+//   - The image is built with buildah and run in a chroot as its user: the manual's commands,
+//     "sh mqnamesrv", the health check and SIGTERM.
+//   - The Compose files load, and their ports and settings fit together.
+//   - Each kustomization and the manual's overlay are applied to an API server under Pod Security
+//     "restricted", which admits their pods.
+//
+// Before a release, "make rehearsal" repeats the first test under systemd on Debian 13 and the second
+// with Docker, and starts both Compose files with real brokers and Prometheus.
+//
+// docs/install.md lists what is not tested.
 package check
