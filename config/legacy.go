@@ -8,7 +8,7 @@ import (
 )
 
 // Legacy are the deprecated settings. They have their effect, but the help and the manual leave
-// them out; docs/upgrade.md lists them. A field without a default is zero unless it was given, and
+// them out; docs/deprecated.md lists them. A field without a default is zero unless it was given, and
 // the server then uses its built-in value, which the tag builtin repeats for display. Where zero is
 // a valid value, [Config.Given] tells the two apart.
 type Legacy struct {

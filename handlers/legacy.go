@@ -7,7 +7,7 @@ import (
 	"fingerpost/internal/legacy/legacyhttp"
 )
 
-// mountLegacy adds what programs written against earlier releases need: see docs/upgrade.md. Deprecated code
+// mountLegacy adds what programs written against earlier releases need: see docs/deprecated.md. Deprecated code
 // reaches this package only through the functions that are listed here.
 func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy

@@ -80,10 +80,10 @@ func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
 				t.Errorf("%s says of %s %q, the scrape %q", page, m[1], m[2], help)
 			}
 		}
-		// Deprecated metrics are documented only on the page about upgrades.
-		upgrade := read(strings.Replace(page, "monitoring", "upgrade", 1))
+		// Deprecated metrics are documented only on the page of deprecated features.
+		deprecated := read(strings.Replace(page, "monitoring", "deprecated", 1))
 		current := slices.DeleteFunc(slices.Clone(ours), func(name string) bool {
-			return !slices.Contains(listed, name) && strings.Contains(upgrade, "\n| `"+name+"` |")
+			return !slices.Contains(listed, name) && strings.Contains(deprecated, "\n| `"+name+"` |")
 		})
 		if diff := cmp.Diff(current, listed); diff != "" {
 			t.Errorf("the list in %s, which is in order (-scrape +page):\n%s", page, diff)

@@ -12,7 +12,7 @@ import (
 	"fingerpost/web"
 )
 
-// applyLegacy adds what programs and files of earlier releases need: see docs/upgrade.md. No other file of this
+// applyLegacy adds what programs and files of earlier releases need: see docs/deprecated.md. No other file of this
 // package imports deprecated code.
 func (n *node) applyLegacy() error {
 	old, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})

@@ -10,7 +10,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Collect exports the deprecated metrics, which docs/upgrade.md lists.
+// Collect exports the deprecated metrics, which docs/deprecated.md lists.
 func (n *Node) Collect(to chan<- prometheus.Metric) {
 	tail, now := n.Registry.Tail(), time.Now()
 	collectCensus(to, legacy.TakeCensus(tail, now))
