@@ -12,7 +12,7 @@ import (
 // the server then uses its built-in value, which the tag builtin repeats for display. Where zero is
 // a valid value, [Config.Given] tells the two apart.
 type Legacy struct {
-	Forms bool `key:"legacy.forms" doc:"use the forms of release 437f1f9 where later releases differ"`
+	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
 	ClientAccess    string        `key:"remoting.access.client" default:"auto" enum:"auto open listed signed either both closed" doc:"what requests for routes and clusters require"`
 	BrokerAccess    string        `key:"remoting.access.broker" default:"auto" enum:"auto open listed signed either both closed" doc:"what the requests of brokers require"`
@@ -76,7 +76,7 @@ type Legacy struct {
 	MaxHeavy               int           `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 }
 
-// toLegacyForm changes the setting's item to the form of release 437f1f9.
+// toLegacyForm changes the setting's item to the form of release 0.1.0.
 func (s *Setting) toLegacyForm(item *api.ConfigItem) {
 	switch {
 	case s.size:

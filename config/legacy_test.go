@@ -10,7 +10,7 @@ import (
 )
 
 func TestPrintedSettingsOfReleasesOpen(t *testing.T) {
-	for _, release := range []string{"437f1f9", "e2171ea"} {
+	for _, release := range []string{"0.1.0", "0.2.0"} {
 		text, err := os.ReadFile("testdata/printed-" + release + ".properties")
 		if err != nil {
 			t.Fatal(err)

@@ -118,7 +118,7 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 	return warnings, nil
 }
 
-// refusesRemotely reports whether request 318 fails if it has this setting. Release 437f1f9 ignored
+// refusesRemotely reports whether request 318 fails if it has this setting. Release 0.1.0 ignored
 // those that need a restart.
 func (s *Store) refusesRemotely(row *Setting) bool {
 	ignored := row.NextStart && (row.Deprecated || s.Current().Legacy.Forms)

@@ -20,7 +20,7 @@ const fullRegistration = `{"clusterName":"C","brokerAddr":"127.0.0.1:1","haServe
 	"topicConfigTable":{"A":{"readQueueNums":4,"writeQueueNums":2},
 	"B":{"readQueueNums":1,"writeQueueNums":1,"order":true,"attributes":{"message.type":"FIFO"}}}}`
 
-// The hashes are those that release 437f1f9 returns after the same requests.
+// The hashes are those that release 0.1.0 returns after the same requests.
 func TestDigestsEqualThoseOfTheFirstRelease(t *testing.T) {
 	e := newEnv(t)
 	c, ctx := e.client(), t.Context()

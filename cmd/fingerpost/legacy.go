@@ -16,12 +16,12 @@ func (a *app) oldForms(configFile string) bool {
 }
 
 // onlyWarmingUp reports whether a response of /readyz?verbose fails only because the server waits
-// for its brokers, which `health` of release 437f1f9 accepted.
+// for its brokers, which `health` of release 0.1.0 accepted.
 func onlyWarmingUp(checks string) bool {
 	return strings.Count(checks, "[-] ") == 1 && strings.Contains(checks, "[-] warmed-up ")
 }
 
-// showConfigCmd is `fingerpost config show` with the output forms of release 437f1f9.
+// showConfigCmd is `fingerpost config show` with the output forms of release 0.1.0.
 type showConfigCmd struct {
 	configCmd
 	Output string `hidden:"" short:"o" enum:"text,json" default:"text"`

@@ -42,7 +42,7 @@ func (f *legacyEventFilters) addTo(query url.Values) {
 	query.Set("until", f.Until)
 }
 
-// indented returns JSON as release 437f1f9 printed it, and anything else unchanged.
+// indented returns JSON as release 0.1.0 printed it, and anything else unchanged.
 func indented(response []byte) []byte {
 	var out bytes.Buffer
 	if json.Indent(&out, response, "", "  ") != nil {

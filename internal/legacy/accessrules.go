@@ -163,9 +163,9 @@ func AccessWarnings(c *config.Config) []string {
 	return nil
 }
 
-// listWarnings names what plain address lists leave open and release 437f1f9 closed.
+// listWarnings names what plain address lists leave open and release 0.1.0 closed.
 func listWarnings(lists *config.Access) []string {
-	const format = "%s, which release 437f1f9 refused with these settings; to refuse it, set %s; " +
+	const format = "%s, which release 0.1.0 refused with these settings; to refuse it, set %s; " +
 		"to accept it, remove remotingProtection=on; the lists still apply"
 	var warnings []string
 	if len(lists.Brokers) == 0 {

@@ -2,7 +2,7 @@ package legacy
 
 // HTTP is what the REST API needs for deprecated features. The zero value changes nothing.
 type HTTP struct {
-	// Forms selects the forms of release 437f1f9 where later releases differ.
+	// Forms selects the forms of release 0.1.0 where later releases differ.
 	Forms  bool
 	Limits HTTPLimits
 	// NameServers returns the list of name servers for a unit. It is nil unless http.nsaddr.enabled is on.

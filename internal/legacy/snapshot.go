@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// snapshotV1 is the body of the warm restart file of release 437f1f9. Groups refer to Names, Configs
+// snapshotV1 is the body of the warm restart file of release 0.1.0. Groups refer to Names, Configs
 // and Specs by index. Fields that the registry derives itself are omitted.
 type snapshotV1 struct {
 	Names    []string
@@ -37,7 +37,7 @@ type memberV1 struct {
 	Left       time.Duration // remaining timeout of an unconfirmed member
 }
 
-// DecodeSnapshot reads a warm restart file of release 437f1f9: a line with the format version, the
+// DecodeSnapshot reads a warm restart file of release 0.1.0: a line with the format version, the
 // time in nanoseconds, the length of the body and the SHA-256 of everything else, then a gob.
 func DecodeSnapshot(data []byte) (img *registry.Image, taken time.Time, err error) {
 	line, body, _ := bytes.Cut(data, []byte("\n"))

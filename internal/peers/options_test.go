@@ -69,7 +69,7 @@ func TestWarmUp(t *testing.T) {
 	}
 }
 
-// Release 437f1f9 lists services in request 106. They count here if, and only if, the peer lists them.
+// Release 0.1.0 lists services in request 106. They count here if, and only if, the peer lists them.
 func TestServicesThatAPeerLists(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -126,7 +126,7 @@ func TestLegacyMetricsCount(t *testing.T) {
 	s.awaitMetrics("member_moves_total 1", "name_clashes_total 1", `conflicts{kind="name-in-two-clusters"} 1`)
 }
 
-// These are the variables of the Compose and Kubernetes files of release 437f1f9, with loopback
+// These are the variables of the Compose and Kubernetes files of release 0.1.0, with loopback
 // addresses.
 func TestReleasedDeployments(t *testing.T) {
 	t.Parallel()

@@ -129,7 +129,7 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 	if err := w.registry.Restore(s.Image, cause); err != nil || s.Day == nil {
 		return err
 	}
-	for _, broker := range s.Day.Wiped { // release e2171ea saved wipes only there
+	for _, broker := range s.Day.Wiped { // release 0.2.0 saved wipes only there
 		if w.registry.Snapshot().Wiped(broker) == nil {
 			w.registry.WipeWritePerm(broker, cause)
 		}

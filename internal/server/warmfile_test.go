@@ -58,7 +58,7 @@ func TestReleasedSnapshotsOpenWhole(t *testing.T) {
 	if err := json.Unmarshal(contentOf(t, "testdata/routes.json"), &want); err != nil {
 		t.Fatal(err)
 	}
-	for _, release := range []string{"437f1f9", "e2171ea"} {
+	for _, release := range []string{"0.1.0", "0.2.0"} {
 		w := restoreFrom(t, contentOf(t, "testdata/"+release+".snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64})
 		w.save(true) // so the routes also pass through the current format
 		s := startLive(t, map[string]string{"dataDir": filepath.Dir(w.file.Path()), "warmRestart.enabled": "true"})
@@ -78,7 +78,7 @@ func TestReleasedSnapshotsOpenWhole(t *testing.T) {
 }
 
 func TestWarmRestartMaxAgeAndLimit(t *testing.T) {
-	file := contentOf(t, "testdata/437f1f9.snapshot")
+	file := contentOf(t, "testdata/0.1.0.snapshot")
 	if w := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Second}); w.registry.Snapshot().TopicCount() > 0 {
 		t.Error("a file above the maximum age was restored")
 	}
@@ -92,7 +92,7 @@ func TestWarmRestartMaxAgeAndLimit(t *testing.T) {
 }
 
 func TestDamagedVersion1IsRefused(t *testing.T) {
-	file := contentOf(t, "testdata/437f1f9.snapshot")
+	file := contentOf(t, "testdata/0.1.0.snapshot")
 	for i := range file {
 		flipped := bytes.Clone(file)
 		flipped[i] ^= 0x40
@@ -108,7 +108,7 @@ func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 		path := filepath.Join(t.TempDir(), registryFile)
 		files := map[string]string{
 			path:          "fingerpost-registry 2\nunknown",
-			path + ".bak": string(contentOf(t, "testdata/e2171ea.snapshot")),
+			path + ".bak": string(contentOf(t, "testdata/0.2.0.snapshot")),
 		}
 		for name, content := range files {
 			put(t, name, content)
@@ -131,11 +131,11 @@ func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 }
 
 func FuzzDecodeRegistry(f *testing.F) {
-	version1 := contentOf(f, "testdata/437f1f9.snapshot")
+	version1 := contentOf(f, "testdata/0.1.0.snapshot")
 	_, body, _ := bytes.Cut(version1, []byte("\n"))
 	f.Add(body)
 	f.Add(version1)
-	f.Add(contentOf(f, "testdata/e2171ea.snapshot"))
+	f.Add(contentOf(f, "testdata/0.2.0.snapshot"))
 	f.Fuzz(func(_ *testing.T, data []byte) {
 		// Also with a valid first line, so that mutations get past the checksum.
 		head := fmt.Sprintf("fingerpost-registry 1 0 %d ", len(data))

@@ -1,4 +1,4 @@
-// .ci/released compiles this file into the tests of cmd/fingerpost in release 437f1f9, so
+// .ci/released compiles this file into the tests of cmd/fingerpost in release 0.1.0, so
 // package api is the Go client of that release.
 
 package main

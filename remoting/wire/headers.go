@@ -56,7 +56,7 @@ const (
 )
 
 // Fields of the response to a request with FieldPeer, which say what the server's answers are worth.
-// Release 079360ca and earlier ones send none of them.
+// Release 0.4.0 and earlier ones send none of them.
 const (
 	// FieldRevision is the revision of the registry. Routes stay the same as long as it does.
 	FieldRevision = "fingerpostRevision"

@@ -11,10 +11,10 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 )
 
-// The alert rules of release 437f1f9, and the queries of its Grafana panels, one per line.
+// The alert rules of release 0.1.0, and the queries of its Grafana panels, one per line.
 const (
-	releasedRules  = "testdata/437f1f9.rules.yml"
-	releasedPanels = "testdata/437f1f9.panels.txt"
+	releasedRules  = "testdata/0.1.0.rules.yml"
+	releasedPanels = "testdata/0.1.0.panels.txt"
 )
 
 // releasedFaults are the faults of the released alerts that use deprecated metrics or labels.

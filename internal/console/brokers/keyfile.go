@@ -104,7 +104,7 @@ var (
 	noKeyValue = regexp.MustCompile(`^(|~|null|[>|][-+\d]*)$`)
 )
 
-// parseKeyLines reads the files that release e2171ea accepted and YAML does not, such as those without a
+// parseKeyLines reads the files that release 0.2.0 accepted and YAML does not, such as those without a
 // space after the colon, or with an unquoted secret that begins with @ or *.
 func parseKeyLines(text string) (key Key, ok bool) {
 	fields := map[string]*string{"accessKey": &key.Access, "secretKey": &key.Secret}

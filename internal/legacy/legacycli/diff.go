@@ -31,7 +31,7 @@ type difference struct {
 	B    *string `json:"b"`
 }
 
-// wantsInventories reports whether the caller expects the output of release 437f1f9.
+// wantsInventories reports whether the caller expects the output of release 0.1.0.
 func wantsInventories(e *cli.Env, c *cli.Diff) bool {
 	hasFlag := len(c.Kind) > 0 || cmp.Or(c.Form, c.URL, c.ConfigFile, c.TokenFile, c.CACert) != ""
 	return hasFlag || cli.IsURL(c.A) || cli.IsURL(c.B) || e.OldForms("")

@@ -21,7 +21,7 @@ type subject struct {
 	broker     string // of a member or route
 }
 
-// inventory describes everything that a name server has, in the words of release 437f1f9.
+// inventory describes everything that a name server has, in the words of release 0.1.0.
 type inventory map[subject]*string
 
 // inventorySettings are the settings that affect responses.
