@@ -15,7 +15,8 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download
 COPY . .
-ARG VERSION=dev
+# `make image` sets both. Without a version, the program reports a development build of the next release.
+ARG VERSION
 ARG COMMIT=unknown
 ARG TARGETARCH
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
@@ -29,7 +30,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
     mkdir -m 1777 /out/data
 
 FROM scratch
-ARG VERSION=dev
+ARG VERSION
 ARG COMMIT=unknown
 LABEL org.opencontainers.image.title="Fingerpost" \
       org.opencontainers.image.description="A name server compatible with Apache RocketMQ: remoting, REST and a live dashboard on one registry" \

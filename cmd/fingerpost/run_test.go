@@ -257,14 +257,6 @@ func TestHelp(t *testing.T) {
 	}
 }
 
-func TestVersion(t *testing.T) {
-	t.Parallel()
-	status, stdout, _ := runCommand(t, t.TempDir(), nil, "version")
-	if status != 0 || !strings.HasPrefix(stdout, "fingerpost ") || !strings.Contains(stdout, "compatible with Apache RocketMQ 5.") || strings.Count(stdout, "\n") != 1 {
-		t.Errorf("exit status %d, %q", status, stdout)
-	}
-}
-
 func TestPrintConfigItem(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

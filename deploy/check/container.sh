@@ -4,7 +4,8 @@
 # shellcheck source=lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 export GOPROXY=file:///modules # in the stand-in for the golang image
-image=fingerpost:1.0.0
+version=$(manual_version)
+image=fingerpost:$version
 api=http://127.0.0.1:8876/api/v1
 
 # healthy NAME waits until the image's health check passes in a container.
@@ -31,7 +32,7 @@ config=$(docker inspect $image | jq -c '.[0].Config | [.User, (.ExposedPorts | k
 cd "$(mktemp -d)"
 register_and_look_up
 healthy ns
-curl -fsS $api/version | contains '"version": ?"1.0.0"'
+curl -fsS $api/version | contains "\"version\": ?\"$version\""
 curl -fsS $api/version | contains "$(git -C "$root" rev-parse --short=7 HEAD 2>/dev/null || echo unknown)"
 curl -fsS http://127.0.0.1:8876/ui/ | contains app.js
 refused 'No route for topic' docker exec ns /fingerpost check -n 127.0.0.1:9876 Missing # over the remoting port

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs package.sh in a Debian chroot, with real apt and dpkg and a stand-in for systemctl.
-#   bash deploy/check/debian.sh DIST    DIST has the files of deploy/release for version 1.0.0
+#   bash deploy/check/debian.sh DIST    DIST has the files of deploy/release for the version in the manual
 # shellcheck source=host.sh
 . "$(dirname "${BASH_SOURCE[0]}")/host.sh"
 needs_root

@@ -64,22 +64,24 @@ SCRIPT
 }
 
 # copy_released_packages DIRECTORY copies the Debian package of each recorded release, which that
-# release's own tools build once.
+# release's own tools build once. A release without a tag gets the version 1.0.0, as in its manual.
 copy_released_packages() {
-  local record release source arch
+  local releases number record version source arch
   arch=$(go env GOARCH)
   mkdir -p "$1"
-  for record in "$root"/internal/testing/released/testdata/*/; do
-    release=$(basename "$record")
-    source=$(bash "$root/.ci/build-release" "$release")
-    if [ ! -e "$source/dist/SHA256SUMS" ]; then
+  releases=$(bash "$root/.ci/releases")
+  while read -r -u 3 number record; do
+    version=1.0.0
+    [ "$record" != "v$number" ] || version=$number
+    source=$(bash "$root/.ci/build-release" "$record")
+    if ! grep -qsF "fingerpost_${version}_$arch.deb" "$source/dist/SHA256SUMS"; then
       rm -rf "$source/dist"
       if [ -d "$source/deploy/release" ]; then # a Go program in the first release
-        go run -C "$source" ./deploy/release -version 0.1.0 -commit "$release" -time 1 -targets "linux/$arch"
+        go run -C "$source" ./deploy/release -version "$version" -commit "$record" -time 1 -targets "linux/$arch"
       else
-        VERSION=0.1.0 COMMIT=$release SOURCE_DATE_EPOCH=1 "$source/deploy/release" "$source/dist" "linux/$arch"
-      fi >"$source/dist.log" 2>&1 || fail "the package of $release: $(cat "$source/dist.log")"
+        VERSION=$version COMMIT=$record SOURCE_DATE_EPOCH=1 "$source/deploy/release" "$source/dist" "linux/$arch"
+      fi >"$source/dist.log" 2>&1 || fail "the package of $number: $(cat "$source/dist.log")"
     fi
-    cp "$source"/dist/*.deb "$1/$release.deb"
-  done
+    cp "$source"/dist/*.deb "$1/$number.deb"
+  done 3<<<"$releases"
 }

@@ -45,6 +45,11 @@ block() {
     END { exit !inside }' "$root"/docs/*.md || fail "the manual has no block $1"
 }
 
+# manual_version prints the version that the commands in the manual build and install.
+manual_version() {
+  block debian | grep -oP 'fingerpost_\K[^_]+(?=_amd64\.deb)' || fail "the manual installs no package"
+}
+
 # follow NAME runs a block in this shell, as a reader who pastes it would.
 follow() {
   local lines

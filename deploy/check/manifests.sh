@@ -11,7 +11,7 @@ if [ "${1:-}" != --inside ]; then
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
   go build -C "$root" -o "$work/fingerpost" ./cmd/fingerpost
-  PATH=$work:$PATH isolated bash "$0" --inside "$work"
+  MANUAL_VERSION=$(manual_version) PATH=$work:$PATH isolated bash "$0" --inside "$work"
   exit
 fi
 

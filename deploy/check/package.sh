@@ -7,7 +7,8 @@ cp -r "$root/dist" ~/dist
 cd ~/dist
 settings=/etc/fingerpost/fingerpost.properties
 api=http://127.0.0.1:8876/api/v1
-arch=$(dpkg --print-architecture)
+version=$(manual_version)
+package=./fingerpost_${version}_$(dpkg --print-architecture).deb
 
 purge() {
   sudo apt-get -qqy purge fingerpost </dev/null >/dev/null
@@ -16,6 +17,7 @@ purge() {
 
 check 'the Debian package, as the manual installs it'
 follow debian
+commit=$(fingerpost version | grep -oP '\(\K[0-9a-f]+')
 follow service-token
 register_and_look_up
 fingerpost ui | contains 'http://127.0.0.1:8876/ui/#/\?signin='
@@ -52,10 +54,10 @@ for old in released/*.deb; do
   before=$(sudo cat $settings)
   contains '^orderMessageEnable *= *true' <<<"$before"
 
-  sudo apt-get -qqy install "./fingerpost_1.0.0_$arch.deb" </dev/null >/dev/null # a prompt would read EOF and fail
+  sudo apt-get -qqy install "$package" </dev/null >/dev/null # a downgrade would fail, and so would a prompt
   ready
   [ "$(sudo cat $settings)" = "$before" ] || fail "the upgrade changed the settings"
-  curl -fsS $api/version | contains '"version": ?"1.0.0"'
+  curl -fsS $api/version | contains "\"version\": ?\"$version\", ?\"commit\": ?\"$commit\""
   curl -fsS -H "$admin" $api/kv/shop/city | contains Hangzhou
   sudo -u fingerpost cat /etc/fingerpost/console.properties | contains '^dataDir='
   purge

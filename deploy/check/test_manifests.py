@@ -154,7 +154,7 @@ class Manifests(unittest.TestCase):
 
     def test_the_overlay_names_the_image_and_the_tokens(self):
         for pod in self.overlay.pods():
-            self.assertEqual(container(pod)["image"], "registry.example.com/fingerpost:1.0.0")
+            self.assertEqual(container(pod)["image"], "registry.example.com/fingerpost:" + os.environ["MANUAL_VERSION"])
         node = self.overlay.get("pod", NODES[0])
         file = Path(self.overlay.settings(node)["FINGERPOST_AUTH_TOKENS_FILE"])
         (mount,) = (mount for mount in container(node)["volumeMounts"] if mount["mountPath"] == str(file.parent))

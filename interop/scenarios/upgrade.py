@@ -12,7 +12,6 @@ from report import Report, Section, lab, produced, rmqwire
 from rolling import knows, stored
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RECORDS = ROOT / "internal/testing/released/testdata"
 RATE = 200  # messages a second
 LONGEST = 500  # seconds of traffic
 KEYS = {"plain": "value", "键 /%": '值"\\\n'}
@@ -24,10 +23,11 @@ def upgrade(report: Report, world: Any, versions: tuple[str, str]) -> None:
         report.say("skipped: it upgrades Fingerpost")
         return
     world.stop()
-    releases = sorted(path.name for path in RECORDS.iterdir() if path.is_dir())
+    listing = subprocess.check_output(["bash", str(ROOT / ".ci/releases")], text=True)
+    releases = [line.split() for line in listing.splitlines()]
     report.need("releases are recorded", releases)
-    for number, release in enumerate(releases):
-        cluster = Cluster(Section(report, world, versions[-1], f"{number:02}", 5), release)
+    for number, (release, revision) in enumerate(releases):
+        cluster = Cluster(Section(report, world, versions[-1], f"{number:02}", 5), release, revision)
         try:
             cluster.start(versions)
             cluster.upgrade()
@@ -38,11 +38,12 @@ def upgrade(report: Report, world: Any, versions: tuple[str, str]) -> None:
 class Cluster:
     """Three name servers that begin as one release, two brokers and a producer."""
 
-    def __init__(self, section: Section, release: str) -> None:
+    def __init__(self, section: Section, release: str, revision: str) -> None:
         self.section = section
         self.report = section.report
         self.world = section.world
         self.release = release
+        self.revision = revision  # the tag or commit from which the release is built
         self.ports = {f"{release}-n{i}": port for i, port in enumerate(section.ports[2:], 1)}
         self.addresses = ";".join(f"{lab.LOOPBACK}:{port}" for port in self.ports.values())
         self.topic = section.topic("upgrade")
@@ -50,7 +51,7 @@ class Cluster:
         self.producer = lab.Probe(section.version)
 
     def start(self, versions: tuple[str, str]) -> None:
-        source = subprocess.check_output(["bash", str(ROOT / ".ci/build-release"), self.release], text=True)
+        source = subprocess.check_output(["bash", str(ROOT / ".ci/build-release"), self.revision], text=True)
         binary = pathlib.Path(source.strip()) / "fingerpost"
         settings = {"peers": self.addresses, "warmRestart.enabled": "true"}
         for name, port in self.ports.items():

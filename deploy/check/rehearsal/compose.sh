@@ -4,7 +4,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$root"
 programs=$(mktemp -d)
-tar -xzf dist/fingerpost_1.0.0_linux_amd64.tar.gz --strip-components=1 -C "$programs"
+tar -xzf "dist/fingerpost_$(manual_version)_linux_amd64.tar.gz" --strip-components=1 -C "$programs"
 PATH=$PATH:$programs
 compose=(docker compose -f deploy/compose/compose.yaml)
 declare -A ports=([ns1]=8876 [ns2]=8877 [ns3]=8878 [console]=8879)

@@ -43,7 +43,7 @@ ln -s ../rehearsal.service "$guest/etc/systemd/system/multi-user.target.wants/"
 check 'the source and the release files'
 mkdir "$guest/src"
 git ls-files -coz --exclude-standard | tar -c --ignore-failed-read --null -T - | tar -x -C "$guest/src"
-VERSION=1.0.0 deploy/release "$guest/src/dist" linux/amd64 >/dev/null
+VERSION=$(manual_version) deploy/release "$guest/src/dist" linux/amd64 >/dev/null
 copy_released_packages "$guest/src/dist/released"
 chmod -R a+rX "$guest/src"
 

@@ -6,6 +6,8 @@
 //
 //	make record RELEASE=TAG
 //
+// Then add its row to the table in docs/upgrade.md, and raise cmd/fingerpost/next-version.txt.
+//
 // Records are never edited. Where two releases contradict each other, superseded.txt in the
 // earlier record names what the later one has replaced.
 package released

@@ -44,16 +44,11 @@ func TestReleases(t *testing.T) {
 		recordRelease(t, program(*releaseBinary), record(filepath.Join("testdata", *releaseName)))
 		return
 	}
-	releases, err := os.ReadDir("testdata")
-	check(t, err)
 	current := build(t)
-	for _, release := range releases {
-		if !release.IsDir() {
-			continue
-		}
-		r := record(filepath.Join("testdata", release.Name()))
+	for _, release := range listedReleases(t, upgradePage) {
+		r := release.record()
 		for kind, observe := range observers {
-			t.Run(release.Name()+"/"+kind, func(t *testing.T) {
+			t.Run(release.number+"/"+kind, func(t *testing.T) {
 				t.Parallel()
 				promised := r.facts(t, kind)
 				if len(promised) == 0 {
@@ -61,7 +56,7 @@ func TestReleases(t *testing.T) {
 				}
 				lost := promised.without(observe(t, current, r)).without(r.facts(t, "superseded"))
 				if len(lost) > 0 {
-					t.Errorf("lost since release %s:\n%s", release.Name(), lost)
+					t.Errorf("lost since release %s:\n%s", release.number, lost)
 				}
 			})
 		}
