@@ -11,7 +11,7 @@ api=http://127.0.0.1:8876/api/v1
 # healthy NAME waits until the image's health check passes in a container.
 healthy() {
   local command
-  mapfile -t command < <(docker inspect $image | jq -r '.[0].Config.Healthcheck.Test[]')
+  mapfile -t command < <(docker inspect "$image" | jq -r '.[0].Config.Healthcheck.Test[]')
   [ "${command[0]:-}" = CMD ] || fail "the image has no health check that runs without a shell"
   await docker exec "$1" "${command[@]:1}"
 }
@@ -27,7 +27,7 @@ check 'the image, as the manual builds and runs it'
 cd "$root"
 follow docker
 [ -n "$FINGERPOST_TOKEN" ] || fail "the manual's line created no token"
-config=$(docker inspect $image | jq -c '.[0].Config | [.User, (.ExposedPorts | keys), .Healthcheck.Test[2:]]')
+config=$(docker inspect "$image" | jq -c '.[0].Config | [.User, (.ExposedPorts | keys), .Healthcheck.Test[2:]]')
 [ "$config" = '["65532:65532",["8876/tcp","9876/tcp"],["health","--live"]]' ] || fail "the image's user, ports and health check are $config"
 cd "$(mktemp -d)"
 register_and_look_up
@@ -46,11 +46,11 @@ await docker exec -e FINGERPOST_TOKEN ns /fingerpost ui
 stops ns
 
 check 'the default command, and those of the Java image'
-docker run -d --name ns --read-only --cap-drop ALL $image
+docker run -d --name ns --read-only --cap-drop ALL "$image"
 healthy ns
 docker exec ns /fingerpost kv put shop city Hangzhou # finds the admin token, and writes to the volume
 stops ns
-for command in "$image sh mqnamesrv" "--entrypoint sh $image mqnamesrv" "--entrypoint /bin/bash $image mqnamesrv" \
+for command in "$image sh mqnamesrv" "--entrypoint sh "$image" mqnamesrv" "--entrypoint /bin/bash $image mqnamesrv" \
   "-u 3000 --entrypoint ./mqnamesrv $image"; do
   # shellcheck disable=SC2086
   docker run -d --name ns --read-only -e FINGERPOST_HTTP_LISTEN=127.0.0.1:8877 $command
@@ -64,12 +64,12 @@ chmod 755 .
 follow tokens-file
 mounted=(-v ./tokens:/etc/fingerpost/tokens:ro -e FINGERPOST_AUTH_TOKENS_FILE=/etc/fingerpost/tokens)
 docker run -d --name ns -p 127.0.0.1:8876:8876 "${mounted[@]}" -e FINGERPOST_HTTP_LISTEN=0.0.0.0:8876 \
-  -e FINGERPOST_AUTH_ANONYMOUS_ROLE=viewer $image
+  -e FINGERPOST_AUTH_ANONYMOUS_ROLE=viewer "$image"
 register_and_look_up
 stops ns
 chmod 640 tokens
 refused "runs as user 65532, and /etc/fingerpost/tokens belongs to $(id -u):$(id -g) with mode 0640.* chown 65532" \
-  timeout 120 docker run --rm "${mounted[@]}" $image
+  timeout 120 docker run --rm "${mounted[@]}" "$image"
 
 check "the target's architecture reaches the compiler"
 # Go refuses this architecture. A quiet build prints only the step that failed.
