@@ -50,7 +50,7 @@ docker run -d --name ns --read-only --cap-drop ALL "$image"
 healthy ns
 docker exec ns /fingerpost kv put shop city Hangzhou # finds the admin token, and writes to the volume
 stops ns
-for command in "$image sh mqnamesrv" "--entrypoint sh "$image" mqnamesrv" "--entrypoint /bin/bash $image mqnamesrv" \
+for command in "$image sh mqnamesrv" "--entrypoint sh $image mqnamesrv" "--entrypoint /bin/bash $image mqnamesrv" \
   "-u 3000 --entrypoint ./mqnamesrv $image"; do
   # shellcheck disable=SC2086
   docker run -d --name ns --read-only -e FINGERPOST_HTTP_LISTEN=127.0.0.1:8877 $command
