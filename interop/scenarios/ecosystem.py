@@ -4,6 +4,7 @@ import subprocess
 from report import Section, lab, produced, received, safely
 
 import clients
+import guide
 
 GRPC = [clients.Client("grpc-java", "java", "Client"), clients.Client("grpc-node", "node"), clients.Client("grpc-python", "python")]
 SPRING = [clients.Client("spring", "java", "program.Program", properties={"spring-boot.version": "2.7.18"}),
@@ -23,6 +24,7 @@ def grpc(report, world, version):
             report.eventually("broker %s registers" % name, lambda: s.ids(name), 45, needed=True)
         s.admin("updateTopic", "-c", s.cluster, "-t", topic, "-a", "+message.type=NORMAL")
         report.eventually("a topic has a route over both", lambda: set(s.brokers_of(topic)) == {"a", "b"}, 15, needed=True)
+        guide.create_topic_and_group(report, s)
         server = lab.start_proxy(version, s.namesrv, s.cluster, ports[2], ports[3], world.root / ("proxy-" + s.mark))
         s.servers["proxy"] = server
         took = safely(lambda: server.wait_ready(120))
@@ -38,6 +40,10 @@ def grpc(report, world, version):
             report.check("%s gets what all of them sent" % client.label, received(text)[0] == want, text, "%d messages" % want)
         text = s.probe.run("consume", s.namesrv, "remoting_" + s.cluster, topic, want, 60)[1]
         report.check("and so does a client that asks the name server", received(text)[0] == want, text)
+        projects = [guide.Project(world.root, c.kind, c.home(), server.addr) for c in able if c.kind != "java"]
+        guide.send_and_receive(report, projects)
+        if world.args.fingerpost:
+            guide.choose_queues(report, s)
         if world.can_restart:
             away(report, world, s, server, able)
     finally:

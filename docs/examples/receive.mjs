@@ -1,0 +1,26 @@
+// Prints the messages of the topic Orders, as a consumer of the group billing.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { SimpleConsumer } from 'rocketmq-client-nodejs';
+
+const endpoints = process.env.ROCKETMQ_PROXY ?? '127.0.0.1:8081';
+
+const consumer = new SimpleConsumer({
+  endpoints,
+  namespace: '',
+  consumerGroup: 'billing',
+  subscriptions: new Map([['Orders', '*']]),
+  requestTimeout: 10_000,
+  awaitDuration: 5_000,
+});
+await consumer.startup();
+for (;;) {
+  try {
+    for (const message of await consumer.receive(16, 30_000)) {
+      console.log('received', message.messageId, message.body.toString());
+      await consumer.ack(message);
+    }
+  } catch (error) {
+    console.error(`retrying after: ${error}`);
+    await sleep(1000);
+  }
+}
