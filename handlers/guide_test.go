@@ -11,11 +11,11 @@ import (
 	"fingerpost/registry"
 )
 
-// The guide lists exactly the operations below /api/v1 that are not deprecated, and every problem code, in both languages.
+// The reference lists exactly the operations below /api/v1 that are not deprecated, and every problem code, in both languages.
 func TestGuideIsComplete(t *testing.T) {
 	// The codes for refusals of the registry that have no own code, and those of fanout.
 	spare := []string{"not-found", "peer-unreachable", "peer-no-answer", "peer-refused"}
-	for _, page := range []string{"../docs/rest.md", "../docs/zh-CN/rest.md"} {
+	for _, page := range []string{"../docs/rest-reference.md", "../docs/zh-CN/rest-reference.md"} {
 		b, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

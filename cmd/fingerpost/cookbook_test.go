@@ -29,15 +29,15 @@ func requireTools(t *testing.T, tools ...string) {
 	}
 }
 
-// cookbook returns the commands of the last shell block of a page. A command may take several
-// lines.
+// cookbook returns the commands of the block of a page that is marked for TestCookbook. A command
+// may take several lines.
 func cookbook(t *testing.T, page string) []string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("../../docs", page))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, block, ok := strings.Cut(string(text), "\n```sh\n")
+	_, block, ok := strings.Cut(string(text), "\n<!-- run by TestCookbook -->\n```sh\n")
 	block, _, closed := strings.Cut(block, "\n```")
 	if !ok || !closed {
 		t.Fatalf("%s has no block of commands", page)
