@@ -37,7 +37,7 @@ test('the API page', async (t) => {
     await input(name).fill(value);
     await input(name).press('Enter');
   };
-  const response = (status) => page.getByRole('region', { name: `Response ${status}` });
+  const response = (status) => page.getByRole('group', { name: `Response ${status}` });
   const definition = (name) => page.locator('.api-definition', { has: page.getByText(name, { exact: true }) }).first();
 
   await t.test('every operation opens', async () => {
@@ -70,10 +70,10 @@ test('the API page', async (t) => {
   });
 
   await t.test('headers are sent and shown', async () => {
-    const [, etag] = (await page.getByRole('region', { name: 'Response headers' }).innerText()).match(/^etag: (.*)/m);
+    const [, etag] = (await page.getByRole('group', { name: 'Response headers' }).innerText()).match(/^etag: (.*)/m);
     await enter('If-None-Match', etag);
     await page.getByText('Response 304').waitFor();
-    assert.ok((await page.getByRole('region', { name: 'curl' }).innerText()).includes(`If-None-Match: ${etag}`));
+    assert.ok((await page.getByRole('group', { name: 'curl' }).innerText()).includes(`If-None-Match: ${etag}`));
   });
 
   await t.test('a change is sent only after a confirmation', async () => {
@@ -151,7 +151,7 @@ test('names of dots, and topics without a broker', async (t) => {
     assert.deepEqual(await browser.axe(), []);
 
     // The command on the page works for a client that leaves the path as it is.
-    const command = await page.getByRole('region', { name: 'Delete' }).innerText();
+    const command = await page.getByRole('group', { name: 'Delete' }).innerText();
     assert.match(command, /^curl --path-as-is .* -X DELETE /);
     const headers = { Authorization: `Bearer ${server.token}` };
     const deletion = request(server.base, { method: 'DELETE', path: command.split(server.base)[1], headers });
@@ -163,7 +163,7 @@ test('names of dots, and topics without a broker', async (t) => {
   await t.test('topics show their routes', async () => {
     for (const name of ['.', '..']) {
       await browser.show(server, `#/topics/${name}`);
-      await page.getByRole('region', { name: 'TopicRouteData' }).getByText('broker-a').waitFor();
+      await page.getByRole('group', { name: 'TopicRouteData' }).getByText('broker-a').waitFor();
     }
   });
 

@@ -21,7 +21,7 @@ test('signing in', async (t) => {
   await t.test('the page names a command that works, and the file', async () => {
     await browser.show(server, '');
     await page.locator('#account').click();
-    const command = await page.getByRole('region', { name: 'Command' }).innerText();
+    const command = await page.getByRole('group', { name: 'Command' }).innerText();
     assert.ok(execSync(command, { encoding: 'utf8' }).startsWith(server.base + '/ui/'), command + ' leads to this server');
     await page.getByText(path.join(server.dir, 'admin-token'), { exact: true }).waitFor();
     assert.deepEqual(await browser.axe(), []);

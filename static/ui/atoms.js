@@ -153,7 +153,7 @@ export function Copy({ text, label }) {
 
 /** Text to take elsewhere: a command line, a piece of JSON. */
 export function Code({ text, label }) {
-  return html`<div class="code"><pre tabindex="0" role="region" aria-label=${label ?? t('Text')}>${text}</pre><${Copy} text=${text} /></div>`;
+  return html`<div class="code"><pre tabindex="0" role="group" aria-label=${label ?? t('Text')}>${text}</pre><${Copy} text=${text} /></div>`;
 }
 
 // A member on a 12 by 12 grid: a master is full, a slave hollow, who is late half full.

@@ -25,7 +25,7 @@ const DEMO_REGISTRATION = {
 function Command({ before, address = '', after = '' }) {
   const text = before + address + after;
   return html`<div class="code">
-    <pre tabindex="0" role="region" aria-label=${text}>${before}<b>${address}</b>${after}</pre>
+    <pre tabindex="0" role="group" aria-label=${text}>${before}<b>${address}</b>${after}</pre>
     <${Copy} text=${text} label=${t('Copy {text}', { text })} />
   </div>`;
 }
