@@ -197,17 +197,15 @@ func (l *lease) retryDelay(err error, took time.Duration) time.Duration {
 	return min(delay, max(l.interval-took, 0))
 }
 
-// isNotFound reports whether the server itself, and not a proxy, has answered 404.
-func isNotFound(err error) bool {
+// serverAnswered reports whether the server itself, and not a proxy, has answered with the status.
+func serverAnswered(err error, status int) bool {
 	p, ok := errors.AsType[*Problem](err)
-	return ok && p.Status == http.StatusNotFound && p.Code != CodeForeignAnswer
+	return ok && p.Status == status && p.Code != CodeForeignAnswer
 }
 
-// isConflict reports whether the server itself, and not a proxy, has answered 409.
-func isConflict(err error) bool {
-	p, ok := errors.AsType[*Problem](err)
-	return ok && p.Status == http.StatusConflict && p.Code != CodeForeignAnswer
-}
+func isNotFound(err error) bool { return serverAnswered(err, http.StatusNotFound) }
+
+func isConflict(err error) bool { return serverAnswered(err, http.StatusConflict) }
 
 // jittered varies an interval by up to 10%, so that brokers that start together spread out.
 func jittered(interval time.Duration) time.Duration {
