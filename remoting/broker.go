@@ -21,12 +21,12 @@ func (c *conn) registerBroker(req *wire.Command, a *answer) {
 	c.srv.Stats.registrationSizes.observe(len(req.Body))
 	h := req.Ext.RegisterBrokerHeader()
 	if err := h.Broker.Check(true); err != nil {
-		c.srv.Stats.Invalid.Add(1)
+		c.noteInvalid(h.Broker.Name.Value, err)
 		a.refuse(wire.SystemError, err.Error())
 		return
 	}
 	if h.BodyCRC.Value != 0 && int32(h.BodyCRC.Value) != wire.BodyCRC(req.Body) {
-		c.srv.Stats.Invalid.Add(1)
+		c.noteInvalid(h.Broker.Name.Value, errBodyCRC)
 		a.fail(wire.SystemError, "crc32 not match")
 		return
 	}
@@ -43,7 +43,7 @@ func (c *conn) registerBroker(req *wire.Command, a *answer) {
 		}
 		reg, err := c.registration(req, &h)
 		if err != nil {
-			c.srv.Stats.Invalid.Add(1)
+			c.noteInvalid(reg.Name, err)
 			a.refuse(wire.SystemError, err.Error())
 			return
 		}
@@ -54,7 +54,7 @@ func (c *conn) registerBroker(req *wire.Command, a *answer) {
 			topicBuffers.Put(&reg.Topics)
 		}
 		if err != nil {
-			c.refuseRegistration(a, err)
+			c.refuseRegistration(a, reg.Name, err)
 		} else {
 			c.srv.Stats.Registered.Add(1)
 		}
@@ -82,7 +82,7 @@ func (c *conn) registerBroker(req *wire.Command, a *answer) {
 // refuseRegistration responds to a refused registration. To an older state and to a single topic it
 // responds as Java does: the former is success without a master address, and only the log and the
 // history contain the reason. Other conflicts fail with their text.
-func (c *conn) refuseRegistration(a *answer, err error) {
+func (c *conn) refuseRegistration(a *answer, broker string, err error) {
 	e, ok := errors.AsType[*registry.Error](err)
 	if ok && e.Kind == registry.Conflict {
 		c.srv.Stats.Refused.Add(1)
@@ -94,9 +94,22 @@ func (c *conn) refuseRegistration(a *answer, err error) {
 			return
 		}
 	} else {
-		c.srv.Stats.Invalid.Add(1)
+		c.noteInvalid(broker, err)
 	}
 	c.refuse(a, err)
+}
+
+var errBodyCRC = errors.New("the body does not match its CRC")
+
+// noteInvalid counts an invalid registration, and logs who sent it and what is wrong.
+func (c *conn) noteInvalid(broker string, err error) {
+	c.srv.Stats.Invalid.Add(1)
+	broker = strings.Clone(broker) // the request's buffer is reused
+	if e, ok := errors.AsType[*wire.BodyError](err); ok && e.Limit {
+		c.warn("registration refused because it exceeds a limit", "broker", broker, "err", err)
+		return
+	}
+	c.warn("registration refused because it is invalid", "broker", broker, "err", err)
 }
 
 // fingerprint returns a hash of the sender, the fields and the body of a registration. If its CRC is
@@ -139,9 +152,6 @@ func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (re
 	}
 	body, err := c.srv.Limits.Wire.DecodeRegister(req.Body, req.Version, h.Compressed, time.Now().UnixMilli())
 	if err != nil {
-		if e, ok := errors.AsType[*wire.BodyError](err); ok && e.Limit {
-			c.warn("registration refused because it exceeds a limit", "broker", reg.Name, "err", err)
-		}
 		return reg, err
 	}
 	if body.Skipped > 0 {

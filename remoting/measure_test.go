@@ -107,3 +107,23 @@ func TestAnswersAreCountedByResult(t *testing.T) {
 		t.Errorf("%d registrations that cannot be read are counted, want 1", n)
 	}
 }
+
+// The alert on invalid registrations sends operators to the log, which must name the sender and the fault.
+func TestInvalidRegistrationsAreLogged(t *testing.T) {
+	complete := []string{"brokerName", "a", "brokerAddr", "h:1", "clusterName", "c", "brokerId", "0", "haServerAddr", "h:2"}
+	for name, test := range map[string]struct {
+		fields []string
+		body   string
+		fault  string
+	}{
+		"a missing field":  {fields: []string{"brokerName", "a"}, fault: "clusterName"},
+		"a wrong CRC":      {fields: append([]string{"bodyCrc32", "1"}, complete...), body: "{}", fault: "CRC"},
+		"a malformed body": {fields: complete, body: "{not JSON", fault: "body"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := startPipes(t)
+			call(t, b.client(wire.JSONHeader), wire.RegisterBroker, fields(test.fields...), []byte(test.body))
+			b.log.wants(t, "registration refused because it is invalid", "peer", "pipe", "broker", "a", "err", test.fault)
+		})
+	}
+}

@@ -153,7 +153,8 @@ func TestShutdownEndsEveryState(t *testing.T) {
 			}
 		}
 		for _, e := range b.log.find("") {
-			if e.level > 0 {
+			aboutFiller := e.msg == "registration refused because it is invalid" // the large request has no fields
+			if e.level > 0 && !aboutFiller {
 				t.Errorf("the log complains: %s %v", e.msg, e.attrs)
 			}
 		}
