@@ -57,7 +57,7 @@ var recipes = []recipe{
 	{"fingerpost curlrc ~/", 0, []string{`^$`}},
 	{"ncurl() {", 0, nil},
 	{"ncurl -X PUT $N/brokers/demo", 0, []string{`"owner":"token:admin"`, `"nextHeartbeatMillis":30000`}},
-	{"ncurl -X POST $N/brokers/demo", 0, []string{`"nextHeartbeatMillis":30000`}},
+	{`ncurl -X POST "$N/brokers/demo`, 0, []string{`"nextHeartbeatMillis":30000`}},
 	{`curl "$N/overview?format=text"`, 0, []string{`^All topics are writable and readable.`, `(?m)^Demo +1 +1 +1 +1$`}},
 	{"curl $N/topics/Greetings/route", 0, []string{`^{"brokerDatas":\[{"brokerAddrs":{"0":"10.0.0.9:10911"},"brokerName":"demo"`}},
 	{`curl "$N/topics/Greetings/route?format=text"`, 0, []string{`^BROKER +CLUSTER`, `demo +Demo`, `writable queues 8`}},
@@ -76,7 +76,7 @@ var recipes = []recipe{
 	{"ncurl -X DELETE $N/kv/ORDER_TOPIC_CONFIG/Greetings", 0, []string{`^$`}},
 	{`ncurl -X DELETE "$N/brokers/demo/write-perm?dryRun=true"`, 0, []string{`"writePerm":"wiped"`, `"dryRun":true`}},
 	{`ncurl -X DELETE "$N/topics/Greetings?dryRun=true`, 0, []string{`"topic":"Greetings","removedFrom":\["demo"\]`}},
-	{"ncurl -X DELETE $N/brokers/demo", 0, []string{`^$`}},
+	{`ncurl -X DELETE "$N/brokers/demo/members`, 0, []string{`^$`}},
 	{`curl "$N/events?actor=token:admin`, 0, []string{`unregisterMember`, `putKV`}},
 	{"curl 'http://127.0.0.1:8876/readyz?verbose'", 0, []string{`(?m)^\[\+\] warmed-up ok`, `(?m)^ok$`}},
 }

@@ -15,11 +15,11 @@ type cost struct {
 
 // The names of the costs.
 const (
-	costSteering  = "producers that were steered depend on the other masters"
+	costSteering  = "producers depend on the other masters"
 	costShortWait = "a silent broker leaves a few seconds later"
 	costStandIn   = "a saved or relayed route can be out of date"
-	costMemory    = "a stale wipe outlasts a broken connection"
-	costLuck      = "Java's wrong answer can be the luckier one"
+	costMemory    = `a node that missed "allow writes" can keep a broker read-only for longer`
+	costLuck      = "clients can be slower to use a broker that returns quickly"
 )
 
 var costs = []cost{
