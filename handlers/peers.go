@@ -40,6 +40,10 @@ func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
 func peerTable(all ...api.Peer) *texttable.Table {
 	tb := texttable.New("PEER", "STATE", "SOFTWARE", "BROKERS", "MEMBERS", "TOPICS", "DIFFERENCES", "PENDING", "CHECKED", "ERROR")
 	for _, p := range all {
+		if p.CheckedAt == nil { // never compared, so its counts are unknown
+			tb.Row(p.Peer, p.State, p.Software, "", "", "", "", "", "", p.LastError)
+			continue
+		}
 		tb.Row(p.Peer, p.State, p.Software, p.BrokerCount, p.MemberCount, p.TopicCount, p.Differences, p.Pending, p.CheckedAt, p.LastError)
 	}
 	return tb

@@ -238,3 +238,19 @@ func TestPeersReportAKeyWithDifferentValues(t *testing.T) {
 	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"second"}`).ok(t, 200)
 	e.awaitPeer("reachable", 0)
 }
+
+// A peer that was never compared has no counts, rather than no brokers and no differences.
+func TestPeerTableShowsUnknownCountsAsUnknown(t *testing.T) {
+	table := peerTable(
+		api.Peer{Peer: "a:1", State: "self"},
+		api.Peer{Peer: "b:1", State: "unreachable", LastError: "refused"},
+	)
+	var got []string
+	for line := range strings.Lines(string(table.Bytes())) {
+		got = append(got, strings.Join(strings.Fields(line), " "))
+	}
+	want := []string{"a:1 self - - - - - - - -", "b:1 unreachable - - - - - - - refused"}
+	if d := cmp.Diff(want, got[1:]); d != "" {
+		t.Error(d)
+	}
+}
