@@ -129,6 +129,13 @@ func TestShutdownByDeadline(t *testing.T) {
 	})
 }
 
+// largeAndValid returns a registration of about n bytes that the server accepts.
+func largeAndValid(n int) []byte {
+	const broker = `{"brokerName":"a","brokerAddr":"h:1","clusterName":"c","brokerId":"0","haServerAddr":"h:2"}`
+	head := strings.Replace(registerHead, "{}", broker, 1)
+	return rawFrame(0, []byte(head), []byte("{"+strings.Repeat(" ", n-len(head))+"}"))
+}
+
 // Connections in any state end with the server: before their first byte, within a handshake or
 // a PROXY header, within a large request, or waiting for memory.
 func TestShutdownEndsEveryState(t *testing.T) {
@@ -139,7 +146,7 @@ func TestShutdownEndsEveryState(t *testing.T) {
 		p[1].send(t, []byte("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03a"))
 		p[2].send(t, []byte(v2TCP4[:17]))
 		p[3].send(t, claimed(most, 100<<10))
-		p[4].send(t, large(most))
+		p[4].send(t, largeAndValid(most))
 		p[5].send(t, rawFrame(0, []byte(goodHead), nil))
 		begin := time.Now()
 		b.stop()
@@ -153,8 +160,7 @@ func TestShutdownEndsEveryState(t *testing.T) {
 			}
 		}
 		for _, e := range b.log.find("") {
-			aboutFiller := e.msg == "registration refused because it is invalid" // the large request has no fields
-			if e.level > 0 && !aboutFiller {
+			if e.level > 0 {
 				t.Errorf("the log complains: %s %v", e.msg, e.attrs)
 			}
 		}

@@ -32,7 +32,7 @@ test('every view in two languages and two themes', async (t) => {
         for (const view of views) {
           await t.test(`${theme} ${view}`, async () => {
             await browser.show(server, view);
-            await browser.quiet(view, /404.*nowhere/); // a page's last response can arrive when the next page is shown
+            await browser.quiet(view, /404.*\/topics\/nowhere/); // that page's last response can arrive on the next page
             assert.deepEqual(await browser.axe(), []);
             const text = await browser.page.evaluate(() => document.querySelector('main').innerText);
             assert.doesNotMatch(text, /undefined|\[object|NaN|Invalid Date|(^|\s)(nav|col|state|change|op|kind|role|problem|type|tile|fact|kv|config)\.[a-z]\w+/, 'a text that is none');
