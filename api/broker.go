@@ -101,7 +101,7 @@ type Member struct {
 	// Probe is absent unless brokerProbe.timeout is set and the broker's probes have a result.
 	Probe *Probe `json:"probe,omitempty"`
 
-	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart and has not registered since.
+	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart or has lost its connection, and has not registered since.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Deprecated: Suspect is whether the broker is kept past its timeout because most brokers expired at once.
 	Suspect bool `json:"suspect,omitempty"`

@@ -73,7 +73,7 @@ type TopicPart struct {
 	// the resource of a single topic has this field.
 	Unlisted bool `json:"unlisted,omitempty"`
 
-	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart and has not registered since.
+	// Deprecated: Unconfirmed is whether the broker was restored by a warm restart or has lost its connection, and has not registered since.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 

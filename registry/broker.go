@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"fingerpost/internal/topicname"
 )
 
 // Holder is what a registration depends on: a broker's connection. Holders are compared by
@@ -174,9 +176,10 @@ type Live struct {
 	recentTopics
 	// owes is whether the next registration must be compared even if it repeats the last one,
 	// which did not name all topics that the broker has or had.
-	owes         bool
+	owes bool
+	// unconfirmed is nil for a confirmed member, and otherwise bySavedFile or the end of its last connection.
+	unconfirmed  *Cause
 	counts       bool        // whether its topics are those of the group
-	saved        bool        // see Unconfirmed
 	savedVersion DataVersion // what a saved member had last registered; Version is then unset
 	responded    bool        // whether it had responded to probes before this registration
 	keepsVersion bool        // KeepVersion of the last registration
@@ -221,12 +224,7 @@ type lease struct {
 	// ended, it is the complement, which is negative, and the lease cannot be renewed.
 	seen    atomic.Int64
 	holders atomic.Pointer[[]Holder] // see held; written under Registry.mu
-	// closedBy is the end of the last connection that the member has outlasted, or nil. It is guarded by
-	// Registry.mu.
-	closedBy *Cause
-	// standsIn is whether the member has not registered since it was restored, or since probes kept it.
-	standsIn atomic.Bool
-	sender   sender
+	sender  sender
 }
 
 // touch renews the lease, and returns false if it has ended.
@@ -291,9 +289,10 @@ type table struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
-	saved  bool // whether the topics are a stand-in, such as saved ones, until a full registration
-	own    *owner
-	h      uint64
+	// unconfirmed are the topics that the broker has not named since it was unconfirmed itself.
+	unconfirmed index[*Listed]
+	own         *owner
+	h           uint64
 }
 
 func (t *table) key() string  { return t.broker }
@@ -320,8 +319,6 @@ func appendLiveKey(b []byte, cluster, addr string) []byte {
 	return strconv.AppendInt(b, int64(len(cluster)), 10)
 }
 
-// syncTopicPrefix is the prefix of the topics from whose routes brokers read the true ids of
-// their group. Their routes never show acting masters.
-const syncTopicPrefix = "rmq_sys_SYNC_BROKER_MEMBER_"
-
-func isSyncTopic(topic string) bool { return strings.HasPrefix(topic, syncTopicPrefix) }
+// isSyncTopic reports whether brokers read the true ids of their group from the topic's route, which therefore
+// never shows an acting master.
+func isSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }

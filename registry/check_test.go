@@ -231,7 +231,7 @@ func (c *checker) holders(r *Registry) {
 // routes: cached routes equal newly built ones and are consistent.
 func (c *checker) routes() {
 	for t := range c.s.topics.all() {
-		got, fresh := c.s.RouteOf(t), c.s.unlessOrdered(t, c.s.buildRoute(t, c.s.rules.SupportActingMaster))
+		got, fresh := c.s.RouteOf(t), c.s.ifSteerable(t, c.s.buildRoute(t, c.s.rules.SupportActingMaster))
 		if d := cmp.Diff(fresh, got, cmpopts.IgnoreUnexported(Route{}), cmpopts.IgnoreFields(Route{}, "Memo")); d != "" {
 			c.Errorf("topic %s: the remembered route differs (-fresh +remembered):\n%s", t.Name, d)
 		}

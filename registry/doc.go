@@ -25,7 +25,8 @@
 //
 // A member is a registered broker. It is removed when its registrations and heartbeats stop, or
 // when its [Holder] ends, if it has one and no probe finds it alive. A removal never affects a later registration: a member
-// that has registered over a new connection no longer depends on the old one.
+// that has registered over a new connection no longer depends on the old one. A member that was restored, or that
+// stays without its connection, is [Live.Unconfirmed].
 //
 // # Locks
 //

@@ -46,7 +46,7 @@ func (d *draft) table(broker string) *table {
 	case t.own == d.owner:
 		return t
 	default:
-		t = &table{broker: broker, topics: t.topics, wipe: t.wipe, saved: t.saved, own: d.owner, h: t.h}
+		t = &table{broker: broker, topics: t.topics, wipe: t.wipe, unconfirmed: t.unconfirmed, own: d.owner, h: t.h}
 	}
 	d.next.tables.put(t, d.owner)
 	return t

@@ -51,7 +51,7 @@ func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (
 func (r *Registry) Renew(name string, id int64, by Claim) (*Live, error) {
 	l := r.Snapshot().Member(name, id)
 	err := by.check(l, takenOver)
-	if l != nil && l.saved || err == nil && !r.renew(l, name, nil) {
+	if l != nil && l.Unconfirmed() || err == nil && !r.renew(l, name, nil) {
 		err = &Error{Kind: NotFound, Code: "member-not-found", Message: "the member must register again"}
 	}
 	if err != nil {

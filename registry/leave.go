@@ -50,28 +50,27 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 		wasPaused := now.Before(r.notePause(now))
 		for _, key := range slices.Sorted(maps.Keys(r.holders[h])) {
 			l := d.next.lives.get(key)
-			if others := l.lease.heldWithout(h); len(others) > 0 || wasPaused || d.awaitsProbe(l) {
-				d.bind(key, l.lease, others...)
-				r.outlast(l.lease, cause)
+			if len(l.lease.held()) > 1 || wasPaused || d.awaitsProbe(l) {
+				d.outlast(l, h, cause)
 			} else if d.removeLive(l, OpDisconnected, l.ID) {
 				n++
 			}
 		}
-		r.signalDisconnected()
 	})
+	r.signalProber()
 	return n
 }
 
 // Unbind is called instead of Release if the members are alive although their connection has ended.
-// They stay without one until they register again, expire or fail a probe.
+// They stay unconfirmed until they register again, expire or fail a probe.
 func (r *Registry) Unbind(h Holder) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for key, l := range r.holders[h] {
-		r.bind(key, l, l.heldWithout(h)...)
-		r.outlast(l, Cause{Face: "remoting", Action: "connectionClosed"})
-	}
-	r.signalDisconnected()
+	closed := Cause{Face: "remoting", Action: "connectionClosed"}
+	r.update(closed, func(d *draft) {
+		for key := range r.holders[h] {
+			d.outlast(d.next.lives.get(key), h, closed)
+		}
+	})
+	r.signalProber()
 }
 
 // Held returns the members whose last heartbeat came over h, sorted by name and id.
@@ -117,7 +116,7 @@ func (d *draft) removeFromGroup(l *Live, idSent int64) {
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
 	smallest := d.reduced[g.Name]
-	if idSent == old.Members[0].ID {
+	if d.isLossOfMinID(l, old, idSent) {
 		smallest = l.Addr
 	}
 	d.reduced[g.Name] = smallest
@@ -135,12 +134,8 @@ func (d *draft) updateReduced() {
 		if g.smallest() > 0 {
 			d.setPerms(broker, withoutWrite)
 		}
-		if removed := d.reduced[broker]; removed != "" && d.next.rules.NotifyMinBrokerIDChanged {
-			n := MinIDChange{Broker: g.Name, MinID: g.Members[0].ID, MinAddr: g.Members[0].Addr, OfflineAddr: removed}
-			for _, m := range g.Members {
-				n.NoticeToAddr = append(n.NoticeToAddr, m.Addr)
-			}
-			d.addMinIDChange(n, g)
+		if removed := d.reduced[broker]; removed != "" {
+			d.notifyLostMinID(g, removed)
 		}
 	}
 }

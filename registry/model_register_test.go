@@ -60,7 +60,7 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 		g = &modelGroup{cluster: in.Cluster, members: map[int64]modelMember{}}
 		m.groups[in.Name] = g
 	} else {
-		before, _ = g.smallest()
+		before, _ = m.smallestConfirmed(g, "")
 	}
 	was := g.cluster
 	holder, first := g.members[in.ID]
@@ -94,31 +94,36 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	next := &modelLive{info: in, counts: counts, seen: m.now, conn: reg.conn}
 	next.info.Probe = m.probeAfterRegistration(live)
 	returned := own == nil || !own.counts || own.info.ID != in.ID || own.info.Acting != in.Acting
-	if own != nil {
+	next.unconfirmed = own != nil && own.unconfirmed && in.Source == FromRemoting && len(said) == 1
+	if own != nil && !own.unconfirmed {
 		next.listed, next.round, next.since, next.began, next.owes = own.listed, own.round, own.since, own.began, own.owes
 	}
 	switch {
 	case !reg.given:
 		next.counts = own != nil && own.counts && own.info.ID == in.ID
 	case !reg.recognised:
-		next.hear(said, reg.replace, own == nil || own.listed == nil, m.now, m.excused)
+		next.hear(said, reg.replace, next.listed == nil, m.now, m.excused)
 	}
 	if counts {
 		m.take(reg, said, returned, own == nil || own.info.Version != in.Version, next, acts && g.acting, &a)
 	}
 	if !reg.recognised {
-		next.owes = len(next.listed) > len(said) || next.counts && m.rules.DeleteTopicWithBrokerRegistration && len(m.topicsOf(in.Name)) > len(said)
+		mayLoseTopics := m.rules.DeleteTopicWithBrokerRegistration || len(m.unconfirmed[in.Name]) > 0
+		next.owes = next.unconfirmed || len(next.listed) > len(said) || next.counts && mayLoseTopics && len(m.topicsOf(in.Name)) > len(said)
 	}
 	m.lives[liveID{in.Cluster, in.Addr}] = next
 
 	if master, ok := g.members[0]; ok && in.ID != 0 {
-		if l := m.lives[liveID{in.Cluster, master.addr}]; l != nil {
+		if l := m.lives[liveID{in.Cluster, master.addr}]; l != nil && !l.unconfirmed {
 			a.master, a.masterHA, a.masterHasHA = master.addr, l.info.HAAddr, l.info.HasHA
 		}
 	}
-	if m.rules.NotifyMinBrokerIDChanged && in.ID < before {
+	if m.rules.NotifyMinBrokerIDChanged && in.ID < before && !next.unconfirmed {
 		n := MinIDChange{Broker: in.Name, MinID: in.ID, MinAddr: in.Addr, HAAddr: in.HAAddr, HasHA: in.HasHA}
-		a.notices = m.notify(nil, n, func(id int64) bool { return id != in.ID || len(g.members) == 1 })
+		hasOthers := slices.ContainsFunc(slices.Collect(maps.Values(g.members)), func(x modelMember) bool {
+			return x.addr != in.Addr && !m.lives[liveID{x.cluster, x.addr}].unconfirmed
+		})
+		a.notices = m.notify(nil, n, func(id int64) bool { return id != in.ID || !hasOthers })
 	}
 	a.notices = append(a.notices, m.end()...)
 	return a
@@ -155,19 +160,31 @@ func (m *model) take(reg modelReg, said map[string]TopicConfig, returned, versio
 			spec.Perm &^= PermWrite
 		}
 		open := readOnly && versioned && p.spec.Perm&PermWrite != 0
-		if has && p.registered == c && !open && (!returned || p.spec == spec) {
+		closed := reg.info.ID == 0 && m.groups[name].acting && versioned && !m.wiped[name] && c.Perm&^p.spec.Perm&PermWrite != 0
+		if has && p.registered == c && !open && !closed && (!returned || p.spec == spec) {
 			continue
 		}
 		m.put(topic, name, modelPart{spec: spec, registered: c})
 		changed = true
 	}
+	wasUnconfirmed := m.unconfirmed[name]
+	delete(m.unconfirmed, name)
 	for _, topic := range m.topicsOf(name) {
 		_, listed := next.listed[topic]
 		overdue := m.rules.DeleteTopicWithBrokerRegistration && m.now-max(next.since, m.changed[topic], m.excused) >= 90*time.Second
-		if !listed && (reg.replace || overdue) {
+		unconfirmed := slices.Contains(wasUnconfirmed, topic)
+		switch {
+		case listed:
+		case reg.replace, overdue, unconfirmed && m.now-max(next.since, m.excused) >= 90*time.Second:
 			m.dropPart(topic, name)
 			changed = true
+		case unconfirmed:
+			m.unconfirmed[name] = append(m.unconfirmed[name], topic)
 		}
+	}
+	if returned && reg.info.ID == 0 && m.wiped[name] {
+		m.eachPart(name, func(p *modelPart) { p.spec.Perm = p.registered.Perm })
+		changed = true
 	}
 	for _, x := range reg.mappings {
 		if _, serves := m.topics[x.Topic][x.Broker]; serves {
@@ -225,7 +242,7 @@ func (m *model) refuse(reg modelReg, topics int) string {
 			}
 		}
 	}
-	if rival != nil && rival.info.Cluster == in.Cluster && rival.info.Version.State > in.Version.State &&
+	if rival != nil && !rival.unconfirmed && rival.info.Cluster == in.Cluster && rival.info.Version.State > in.Version.State &&
 		(rival.info.Source == FromRemoting || in.Source == FromREST) {
 		return "stale-state-version"
 	}

@@ -84,7 +84,7 @@ func (p *pair) compareRoutes(t *rapid.T) {
 				hasOtherMaster = true
 			}
 		}
-		if !hasOtherMaster || s.declaresOrder(topic) {
+		if !hasOtherMaster || !s.isSteerable(topic) {
 			steered = topic.Queues()
 		}
 		p.same(t, "queues of "+topic.Name, steered, shown.Queues)

@@ -21,7 +21,9 @@ type model struct {
 	mappings  map[string]map[string]*Mapping  // topic, broker
 	changed   map[string]time.Duration        // last change of each topic, as the registry says
 	wiped     map[string]bool
-	kv        KV
+	// unconfirmed has the topics of each broker that it has not named since it lost its connection.
+	unconfirmed map[string][]string
+	kv          KV
 
 	// Notices that the current transaction has to send to members; leave adds them.
 	reduced []string
@@ -37,6 +39,7 @@ type modelLive struct {
 	// since and began are when the last round of registrations began, and this one.
 	since, began time.Duration
 	owes, counts bool
+	unconfirmed  bool
 	seen         time.Duration
 	conn         string // over which it was last heard of, "" for none
 	// earlier is the connection of the registration, if it is another one and still open.
@@ -71,6 +74,7 @@ func newModel() *model {
 	return &model{
 		rules: DefaultRules(), lives: map[liveID]*modelLive{}, groups: map[string]*modelGroup{},
 		lastPause: -time.Hour, topics: map[string]map[string]modelPart{}, mappings: map[string]map[string]*Mapping{}, wiped: map[string]bool{}, kv: KV{},
+		unconfirmed: map[string][]string{},
 	}
 }
 
@@ -89,6 +93,15 @@ func (g *modelGroup) smallest() (id int64, ok bool) {
 		return 0, false
 	}
 	return slices.Min(slices.Collect(maps.Keys(g.members))), true
+}
+
+// smallestConfirmed is smallest for the members that are confirmed or have the address except.
+func (m *model) smallestConfirmed(g *modelGroup, except string) (id int64, ok bool) {
+	known := modelGroup{members: maps.Clone(g.members)}
+	maps.DeleteFunc(known.members, func(_ int64, x modelMember) bool {
+		return x.addr != except && m.lives[liveID{x.cluster, x.addr}].unconfirmed
+	})
+	return known.smallest()
 }
 
 // acts returns the id of the member that replaces a missing master: the smallest above 0.
@@ -139,7 +152,7 @@ func (m *model) end() (notices []MinIDChange) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.minGone)) {
 		if g := m.groups[name]; g != nil && g.acting && m.rules.NotifyMinBrokerIDChanged {
-			id, _ := g.smallest()
+			id, _ := m.smallestConfirmed(g, "")
 			n := MinIDChange{Broker: name, MinID: id, MinAddr: g.members[id].addr, OfflineAddr: m.minGone[name]}
 			notices = m.notify(notices, n, func(int64) bool { return true })
 		}
@@ -152,7 +165,7 @@ func (m *model) notify(to []MinIDChange, n MinIDChange, want func(id int64) bool
 	g := m.groups[n.Broker]
 	for _, id := range slices.Sorted(maps.Keys(g.members)) {
 		x := g.members[id]
-		if want(id) && m.lives[liveID{x.cluster, x.addr}].info.Source != FromREST {
+		if l := m.lives[liveID{x.cluster, x.addr}]; want(id) && !l.unconfirmed && l.info.Source != FromREST {
 			n.NoticeToAddr = append(n.NoticeToAddr, x.addr)
 		}
 	}
@@ -198,7 +211,7 @@ func (m *model) topicsOf(broker string) (out []string) {
 func (m *model) unplace(l *modelLive, idSaid int64) {
 	name := l.info.Name
 	g := m.groups[name]
-	smallest, _ := g.smallest()
+	smallest, _ := m.smallestConfirmed(g, l.info.Addr)
 	delete(g.members, l.info.ID)
 	if len(g.members) == 0 {
 		for _, t := range m.topicsOf(name) {
@@ -206,6 +219,7 @@ func (m *model) unplace(l *modelLive, idSaid int64) {
 		}
 		delete(m.groups, name)
 		delete(m.wiped, name)
+		delete(m.unconfirmed, name)
 		return
 	}
 	g.settle()
@@ -264,7 +278,10 @@ func (m *model) release(conn string) (left int, notices []MinIDChange) {
 			continue
 		}
 		if m.now < m.excused {
-			l.conn = ""
+			if !l.unconfirmed && l.counts && m.placed(l) {
+				m.unconfirmed[l.info.Name] = m.topicsOf(l.info.Name)
+			}
+			l.conn, l.unconfirmed, l.owes = "", true, true
 			continue
 		}
 		if m.placed(l) {

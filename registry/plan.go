@@ -13,9 +13,8 @@ import (
 //	 … that somebody has wiped or changed here    the same: that stays until the broker registers it otherwise
 //	 … and the broker has just come or returned   its word counts, not what was here
 //	it does not name a topic                      the broker still has it: this may be a part of its list
-//	 … and none has named it for a full round     it has left: see recentTopics
+//	 … and none has named it for a full round     it has left, and is removed if it is unconfirmed or the rules say so
 //	 … and the sender is a service over REST      it leaves at once
-//	 … and the topic was only a stand-in          it leaves with the broker's first full registration
 //	it is a slave whose master is registered      nothing
 
 // plan is the effect of a registration on a state. It remains valid while the state that it
@@ -41,9 +40,9 @@ type plan struct {
 	table        index[*Listed] // the broker's topics, if it had none before
 	changed      []*Listed      // new and changed topics
 	removed      []*Listed      // topics removed from the broker
-	// hasSaved is whether the broker's topics are only a stand-in, and replacesSaved whether this is the full
-	// registration that ends that.
-	hasSaved, replacesSaved bool
+	unconfirmed  index[*Listed] // the broker's topics that stay unconfirmed
+	// isReturn is whether the member has just come or changed its role, while the broker already had topics here.
+	isReturn bool
 }
 
 // plan returns the effect of a registration.
@@ -60,8 +59,12 @@ func (s *Snapshot) plan(reg *Registration, now time.Time) *plan {
 	}
 	p.findConflict()
 	last := cmp.Or(p.own, new(Live))
+	if !last.Unconfirmed() { // else its first round begins
+		p.recentTopics = last.recentTopics
+	}
+	p.unconfirmed = s.table(reg.Name).unconfirmed
 	if reg.Topics == nil {
-		p.recentTopics, p.counts = last.recentTopics, last.counts && last.ID == reg.ID
+		p.counts = last.counts && last.ID == reg.ID
 		p.recentTopics.latest = 0
 		return p
 	}
@@ -140,7 +143,7 @@ func (p *plan) checkConflicts() *Error {
 	case rest && !reg.Takeover && p.checkOwner() != nil:
 		return p.checkOwner()
 
-	case p.rival != nil && p.rival.Cluster == reg.Cluster && p.rival.Version.State > reg.Version.State &&
+	case p.rival != nil && !p.rival.Unconfirmed() && p.rival.Cluster == reg.Cluster && p.rival.Version.State > reg.Version.State &&
 		(rest || p.rival.Source == FromRemoting):
 		return conflict(staleState, "", "the broker id is in use by {addr} with a higher state version", "addr", p.rival.Addr)
 
@@ -176,16 +179,9 @@ func (p *plan) findConflict() {
 // compareTopics determines which topics are listed, changed and removed. last is the member's last
 // registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
-	recent := last.recentTopics
-	standsIn := last.lease != nil && last.lease.standsIn.Load()
-	if standsIn { // the broker has confirmed none of them yet
-		recent = recentTopics{}
-	}
+	recent := p.recentTopics
 	p.recentTopics, p.table = recent.add(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latest]
-	p.hasSaved = p.counts && p.before.table != nil && (p.before.table.saved || standsIn) && !p.reg.Saved
-	p.replacesSaved = p.hasSaved && len(p.topics) > 0 && !p.isPartial()
-	replaces := p.reg.Replace || p.replacesSaved
 	if p.reg.Replace {
 		p.recentTopics.topics, p.recentTopics.recent = p.topics, p.recentTopics.latest
 	}
@@ -200,31 +196,52 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		p.changed = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.table.all())
 		return
 	}
-	returned := !last.counts || last.ID != p.reg.ID || last.Acting != p.reg.Acting
-	// With a new data version, a slave that acts as master makes all of its topics read-only.
-	closes := p.readOnly && last.Version != p.reg.Version
+	p.isReturn = !last.counts || last.ID != p.reg.ID || last.Acting != p.reg.Acting
+	// With a new data version, a slave that acts as master makes the topics that it names read-only, and the master
+	// makes them writable again. Each part of a list has a new version.
+	isNewVersion := last.Version != p.reg.Version
+	closes := isNewVersion && p.readOnly
+	opens := isNewVersion && p.reg.ID == 0 && p.group.Acting && p.before.table.wipe == nil
 	// What was registered last is what the broker has here if nobody has changed that since.
-	untouched := !returned && !closes && last.basis.table == p.before.table
+	untouched := !p.isReturn && !closes && !opens && last.basis.table == p.before.table
 	for i, l := range p.topics {
 		if untouched && i < recent.latest && recent.topics[i] == l {
 			continue
 		}
 		registered, seen := s.part(l, p.before.table)
-		if registered == nil || registered.Config != l.Config || closes && seen.Writable() || returned && seen != p.spec(l) {
+		switchesPerm := closes && seen.Writable() || opens && !seen.Writable() && l.Config.Writable()
+		if registered == nil || registered.Config != l.Config || switchesPerm || p.isReturn && seen != p.spec(l) {
 			p.changed = append(p.changed, l)
 		}
 	}
-	if replaces || p.before.rules.DeleteTopicWithBrokerRegistration {
-		listed := make(map[string]bool, len(p.recentTopics.topics))
-		for _, l := range p.recentTopics.topics {
-			listed[l.Name] = true
+	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0 {
+		p.sortOutUnlisted(s, now)
+	}
+}
+
+// sortOutUnlisted determines which of the topics that the member has not named recently are removed, and which
+// stay unconfirmed.
+func (p *plan) sortOutUnlisted(s *Snapshot, now time.Time) {
+	listed := make(map[string]bool, len(p.recentTopics.topics))
+	for _, l := range p.recentTopics.topics {
+		listed[l.Name] = true
+	}
+	var unconfirmed []*Listed
+	for l := range p.before.table.topics.all() {
+		if listed[l.Name] {
+			continue
 		}
-		for l := range p.before.table.topics.all() {
-			if !listed[l.Name] && (replaces || s.complete(&p.recentTopics, s.topics.getHashed(l.Name, l.h), now)) {
-				p.removed = append(p.removed, l)
-			}
+		isUnconfirmed := p.unconfirmed.getHashed(l.Name, l.h) != nil
+		hasLeft := isUnconfirmed && s.spansRound(&p.recentTopics, now) ||
+			p.before.rules.DeleteTopicWithBrokerRegistration && s.complete(&p.recentTopics, s.topics.getHashed(l.Name, l.h), now)
+		switch {
+		case p.reg.Replace || hasLeft:
+			p.removed = append(p.removed, l)
+		case isUnconfirmed:
+			unconfirmed = append(unconfirmed, l)
 		}
 	}
+	p.unconfirmed = indexOf(unconfirmed)
 }
 
 // part returns the registered configuration of a topic in a broker's table and the queues that

@@ -12,6 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
+
+	"fingerpost/internal/topicname"
 )
 
 // TestAgainstModel applies random operations to a registry and to its model, and compares
@@ -144,7 +146,7 @@ var (
 	anyName    = rapid.SampledFrom([]string{"a", "b", "g"})
 	anyAddr    = rapid.SampledFrom([]string{"@1", "@2", "@3", "@4"})
 	anyID      = rapid.SampledFrom([]int64{0, 0, 1, 1, 2, -1})
-	anyTopic   = rapid.SampledFrom([]string{"T1", "T2", "T3", "T4", syncTopicPrefix + "g"})
+	anyTopic   = rapid.SampledFrom([]string{"T1", "T2", "T3", "T4", topicname.SyncPrefix + "g"})
 	anyConn    = rapid.SampledFrom([]string{"k1", "k2", "k3", ""})
 	anyPerm    = rapid.SampledFrom([]int32{6, 6, 6, 4, 2, 7, 0})
 	anyQueues  = rapid.SampledFrom([]int32{8, 8, 4})

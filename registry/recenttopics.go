@@ -88,11 +88,15 @@ func (l recentTopics) reorder(s *Snapshot, ts Topics, before []*Listed) (recentT
 	return l, x
 }
 
+// spansRound reports whether the list has all topics that the broker had a full round ago.
+func (s *Snapshot) spansRound(l *recentTopics, now time.Time) bool {
+	return now.Sub(latest(l.since, s.reg.pauses.excusedUntil())) >= fullRound
+}
+
 // complete reports whether the list would have a topic that the broker has here, because neither of
 // them is new.
 func (s *Snapshot) complete(l *recentTopics, t *Topic, now time.Time) bool {
-	since := latest(latest(l.since, s.reg.pauses.excusedUntil()), time.UnixMilli(t.ChangedMillis))
-	return now.Sub(since) >= fullRound
+	return s.spansRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= fullRound
 }
 
 // ListedTopics yields the topics for which [Live.Lists] is true.

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"cmp"
 	"hash/maphash"
 	"net/netip"
 	"slices"
@@ -46,7 +45,7 @@ type Registered struct {
 	// Revision contains the registration.
 	Created, Changed bool
 	Revision         uint64
-	// MasterAddr and MasterHAAddr are the addresses of the live master, for slaves only.
+	// MasterAddr and MasterHAAddr are the addresses of the confirmed master, for slaves only.
 	// MasterHasHA is whether the master has sent an HA address.
 	MasterAddr, MasterHAAddr string
 	MasterHasHA              bool
@@ -91,7 +90,6 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 		}
 		res = d.register(p, h)
 		res.Live.lease.sender.note(h)
-		res.Live.lease.standsIn.Store(reg.Saved)
 		if h == nil {
 			d.bind(p.key, res.Live.lease)
 		} else {
@@ -140,7 +138,7 @@ func (r *Registry) Reaffirm(cluster, addr string, print Fingerprint, h Holder) (
 	if l == nil || print == (Fingerprint{}) || l.print != print || l.owes || !s.unchanged(l) || !l.lease.touch(r.now()) {
 		return res, false
 	}
-	if l.lease.standsIn.Load() || l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
+	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
 		return res, false
 	}
 	if h != nil && !slices.Equal(l.lease.held(), []Holder{h}) && !r.rebind(l, h, true) {
@@ -171,7 +169,7 @@ func (s *Snapshot) addMaster(res *Registered) {
 		return
 	}
 	if addr := g.Addr(0); addr != "" {
-		if m := s.Live(l.Cluster, addr); m != nil {
+		if m := s.Live(l.Cluster, addr); m != nil && !m.Unconfirmed() {
 			res.MasterAddr, res.MasterHAAddr, res.MasterHasHA = addr, m.HAAddr, m.HasHA
 		}
 	}
@@ -225,7 +223,7 @@ func (d *draft) register(p *plan, h Holder) Registered {
 	if len(p.changed) > 0 {
 		tab := d.table(name)
 		if p.before.table == nil {
-			tab.topics, tab.saved = p.table, p.reg.Saved
+			tab.topics = p.table
 		}
 		for _, l := range p.changed {
 			d.setQueue(l, tab, p.spec(l))
@@ -247,13 +245,16 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		}
 	}
 	d.endWipeAfterRegistration(p, h)
-	if p.hasSaved {
-		d.table(name).saved = !p.replacesSaved
+	switch {
+	case p.reg.Saved && p.counts:
+		d.unconfirmTopics(name)
+	case p.unconfirmed.len() < d.next.table(name).unconfirmed.len():
+		d.table(name).unconfirmed = p.unconfirmed
 	}
 	res.Live = d.newLive(p)
 	d.next.lives.put(res.Live, d.owner)
 	d.reportMember(res.Live, p)
-	d.notifyNewMinID(p)
+	d.notifyNewMinID(p, res.Live)
 	res.Changed = !d.change.empty()
 	d.next.addMaster(&res)
 	return res
@@ -264,9 +265,9 @@ func (d *draft) newLive(p *plan) *Live {
 	now := d.reg.now()
 	l := &Live{
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), print: p.reg.Print, k: p.key, h: hashString(p.key),
-		recentTopics: p.recentTopics, counts: p.counts, saved: p.reg.Saved, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
+		recentTopics: p.recentTopics, counts: p.counts, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
 		basis: basis{table: d.next.tables.get(p.reg.Name), rules: d.next.rules}, group: d.next.groups.get(p.reg.Name).Revision,
-		lease: &lease{pauses: d.reg.pauses},
+		lease: &lease{pauses: d.reg.pauses}, unconfirmed: p.unconfirmedAfter(), savedVersion: p.reg.savedVersion,
 	}
 	l.Probe = ProbeStatus{}
 	if p.live != nil {
@@ -277,13 +278,9 @@ func (d *draft) newLive(p *plan) *Live {
 			l.Revision = p.live.Revision
 		}
 	}
-	l.saved = l.saved || p.own != nil && p.own.saved && p.isPartial()
-	if l.saved {
-		l.savedVersion = cmp.Or(p.reg.savedVersion, l.Version)
-	}
 	l.lease.touch(now)
-	l.owes = l.saved || l.latest < len(l.topics) ||
-		l.counts && d.next.rules.DeleteTopicWithBrokerRegistration && l.latest < d.next.BrokerTopicCount(l.Name)
+	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0
+	l.owes = l.Unconfirmed() || l.latest < len(l.topics) || l.counts && mayLoseTopics && l.latest < d.next.BrokerTopicCount(l.Name)
 	return l
 }
 
@@ -320,41 +317,6 @@ func (d *draft) reportMember(l *Live, p *plan) {
 		ch.Before = new(before.MemberInfo)
 	}
 	d.change.Members = append(d.change.Members, ch)
-}
-
-// notifyNewMinID adds the notice to the group's members after a registration with a smaller id.
-// For the first member of a group this is only the case if its id is negative, as in Java.
-func (d *draft) notifyNewMinID(p *plan) {
-	reg := p.reg
-	if !d.next.rules.NotifyMinBrokerIDChanged {
-		return
-	}
-	var before int64
-	if g := p.before.group; g != nil {
-		before = g.Members[0].ID
-	}
-	if reg.ID >= before {
-		return
-	}
-	first := p.group.Members[0]
-	n := MinIDChange{Broker: reg.Name, MinID: first.ID, MinAddr: first.Addr, HAAddr: reg.HAAddr, HasHA: reg.HasHA}
-	for _, m := range p.group.Members {
-		if m.ID != first.ID || len(p.group.Members) == 1 {
-			n.NoticeToAddr = append(n.NoticeToAddr, m.Addr)
-		}
-	}
-	d.addMinIDChange(n, p.group)
-}
-
-// addMinIDChange adds a notice. Members registered over REST do not get it.
-func (d *draft) addMinIDChange(n MinIDChange, g *Group) {
-	n.NoticeToAddr = slices.DeleteFunc(n.NoticeToAddr, func(addr string) bool {
-		i := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == addr })
-		return d.next.LiveOf(g.Members[i]).Source == FromREST
-	})
-	if len(n.NoticeToAddr) > 0 {
-		d.change.MinIDs = append(d.change.MinIDs, n)
-	}
 }
 
 // same reports whether two registrations say the same of the member. Their data versions may differ:

@@ -51,7 +51,7 @@ type Registry struct {
 	paused    time.Duration // since the last Sweep
 	restored  atomic.Bool   // whether Restore has registered members
 
-	disconnected chan<- struct{} // see KeepDisconnected
+	wakeProber chan<- struct{} // see KeepDisconnected
 }
 
 // New returns an empty registry with a new epoch.

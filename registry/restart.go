@@ -1,14 +1,18 @@
 package registry
 
-import "sync/atomic"
+import (
+	"cmp"
+	"sync/atomic"
+)
 
 // A broker's restart ends its wipe. Usually the broker leaves the registry in between, and the wipe goes
 // with it. But this server may miss that: it was down itself, or the broker's machine was reset and closed no
 // connection. The registration of the new process then comes over a new connection, and shows the restart
 // in one of two ways:
 //
-//   - Its request number is lower than that of the last registration.
-//   - Its data version is a new one whose counter has not increased. This is rare, because RocketMQ's brokers
+//   - Its request number has started over, and is less than half of the last one. A number that is only a little lower
+//     proves nothing: a broker that knows this server under two names registers over two connections in parallel.
+//   - Its data version is a later one whose counter has not increased. This is rare, because RocketMQ's brokers
 //     save their data version.
 
 // requestCounter is a [Holder] that knows the number of the request that it is serving.
@@ -49,23 +53,20 @@ func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
 	if h == nil || l.lease.sender.is(h) {
 		return false
 	}
-	if n, ok := requestNumber(h); ok && n < l.lease.sender.request.Load() {
+	if n, ok := requestNumber(h); ok && n < l.lease.sender.request.Load()/2 {
 		return true
 	}
 	last := l.lastVersion()
-	return version.Timestamp != last.Timestamp && version.Counter <= last.Counter
+	return version.Timestamp > last.Timestamp && version.Counter <= last.Counter
 }
 
 // lastVersion returns the data version that the broker last registered, with this process or an earlier one.
 func (l *Live) lastVersion() DataVersion {
-	if l.saved {
-		return l.savedVersion
-	}
-	return l.Version
+	return cmp.Or(l.savedVersion, l.Version)
 }
 
-// endWipeAfterRegistration ends a wipe if the registration shows a restart of the master or has made all topics
-// writable. It also reports the end of a wipe that left the registry with its broker set.
+// endWipeAfterRegistration ends a wipe if the registration shows a restart or the return of the master, or has made
+// all topics writable. It also reports the end of a wipe that left the registry with its broker set.
 func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
@@ -75,12 +76,15 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	case isWiped && isMaster && p.own != nil && p.own.hasRestarted(h, p.reg.Version):
 		d.setPerms(name, registeredPerm)
 		d.endWipe(name, WipeEndedByRestart)
-	case isWiped && len(p.changed)+len(p.removed) > 0:
+	case isWiped && isMaster && p.isReturn:
 		code := ""
 		if isFromMaster && p.own == nil {
 			code = WipeEndedByReturn
 		}
+		d.setPerms(name, registeredPerm) // also for the topics of later parts of its list
 		d.endWipe(name, code)
+	case isWiped && len(p.changed)+len(p.removed) > 0:
+		d.endWipe(name, "")
 	}
 	if isMaster && d.reg.leftWiped[name] && d.next.BrokerTopicCount(name) > 0 {
 		delete(d.reg.leftWiped, name)

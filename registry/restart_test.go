@@ -1,9 +1,6 @@
 package registry
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 // numbered is the connection of a broker that numbers its requests.
 type numbered struct{ request uint32 }
@@ -68,72 +65,38 @@ func TestRequestsOutOfOrderAreNoRestart(t *testing.T) {
 	b.want("T", b.perms("T"), "a:4")
 }
 
-func TestFirstFullRegistrationReplacesSavedTopics(t *testing.T) {
-	old := newBed(t)
-	a, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
-	old.must(a, "a")
-	old.must(slave, "s")
-	b := old.restarted().restarted()
-	has := func(topic string) bool { return b.Snapshot().Topic(topic) != nil }
-
-	b.must(slave, "s")
-	a.topics = "New"
-	if res := b.must(a, "a"); !res.Live.Unconfirmed() || !has("T") || !has("New") {
-		t.Error("a single topic counts as a full registration")
-	}
-	a.topics = "T U New"
-	if res := b.must(a, "a"); res.Live.Unconfirmed() || has("Gone") || !has("T") {
-		t.Error("the saved topics were not replaced")
-	}
-	a.topics = "T U"
-	if b.must(a, "a"); !has("New") {
-		t.Error("a later registration replaces the topics too")
-	}
-	check(t, b.Registry)
+func TestParallelRegistrationsAreNoRestart(t *testing.T) {
+	b, first, second := newBed(t), &numbered{request: 10}, new(numbered)
+	b.registerOver(first, DataVersion{Timestamp: 1000, Counter: 5})
+	b.WipeWritePerm("a", Cause{})
+	first.request, second.request = 21, 20
+	b.registerOver(first, DataVersion{Timestamp: 2000, Counter: 6})
+	b.registerOver(second, DataVersion{Timestamp: 2000, Counter: 6})
+	b.want("after a lower request number", b.perms("T"), "a:4")
+	first.request = 19
+	b.registerOver(first, DataVersion{Timestamp: 1000, Counter: 5})
+	b.want("after an earlier data version", b.perms("T"), "a:4")
 }
 
-func TestPartOfATopicListReplacesNothing(t *testing.T) {
-	old := newBed(t)
-	a := broker{cluster: "c", name: "a", addr: "@a", topics: selfTestTopic + " T U Gone"}
-	old.must(a, "a")
-	b := old.restarted()
-	a.topics = "T New"
-	if res := b.must(a, "a"); !res.Live.Unconfirmed() || b.Snapshot().TopicCount() != 5 {
-		t.Errorf("after a part the topics are %q", b.Snapshot().TopicNames())
-	}
-	a.topics = selfTestTopic + " U"
-	b.must(a, "a")
-	b.want("after the other part", strings.Join(b.Snapshot().TopicNames(), " "), "New SELF_TEST_TOPIC T U")
-}
-
-func TestBrokerThatProbesKeptReplacesItsTopics(t *testing.T) {
-	for _, probes := range []bool{true, false} {
+func TestReturnOfAMasterOpensAllPartsOfItsList(t *testing.T) {
+	for name, acting := range map[string]Acting{"wiped": ActingOff, "read-only while a slave acted": ActingOn} {
 		b := newBed(t)
-		if probes {
-			b.KeepDisconnected(make(chan struct{}, 1))
-		}
-		a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
-		b.SetProbeResults([]ProbeResult{{Of: b.must(a, "first").Live, State: ProbeResponding}}, Cause{})
-		a.topics = "T U"
+		a := broker{cluster: "c", name: "a", addr: "@a", acting: acting, topics: "T U V W"}
 		b.must(a, "first")
-		b.Release(b.conn("first"), Cause{})
-		if kept := b.Snapshot().Topic("Gone") != nil; kept != probes {
-			t.Errorf("with probes %v, the broker's topics stay: %v", probes, kept)
+		b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", acting: acting}, "s")
+		if acting == ActingOff {
+			b.WipeWritePerm("a", Cause{})
 		}
-		b.must(a, "second")
-		b.want("topics", strings.Join(b.Snapshot().TopicNames(), " "), "T U")
-	}
-}
-
-func TestMasterReplacesTheSavedTopicsOfItsSlave(t *testing.T) {
-	old := newBed(t)
-	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
-	old.must(a, "a")
-	old.must(broker{cluster: "c", name: "a", id: 1, addr: "@s"}, "s")
-	old.Release(old.conn("a"), Cause{})
-	b := old.restarted()
-	a.topics = "T U"
-	if b.must(a, "a"); b.Snapshot().Topic("Gone") != nil {
-		t.Error("the saved topic stays")
+		b.Release(b.conn("first"), Cause{})
+		b.want(name+", without the master", b.perms("W"), "a:4")
+		for _, a.topics = range []string{"T U", "V W"} {
+			a.version++
+			b.must(a, "second")
+		}
+		b.want(name+", first part", b.perms("T"), "a:6")
+		b.want(name+", second part", b.perms("W"), "a:6")
+		if b.Snapshot().Wiped("a") != nil {
+			t.Errorf("%s: the broker shows as wiped", name)
+		}
 	}
 }

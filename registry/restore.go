@@ -96,7 +96,7 @@ func (s *Snapshot) overrides(tab *table) map[string]QueueSpec {
 // Restore registers the members of an image, so that routes are available before the brokers
 // register again. Restored members expire after at most two minutes without a heartbeat. Their
 // data versions are not restored, so brokers that ask are told to register again; over REST the first
-// heartbeat says so. A broker's first full registration replaces its saved topics.
+// heartbeat says so. Until then they are [Live.Unconfirmed].
 func (r *Registry) Restore(img *Image, cause Cause) error {
 	missing := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
 	for _, m := range img.Members {
@@ -132,7 +132,6 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 		return
 	}
 	tab := d.table(m.Name)
-	tab.saved = true // also for a slave, whose registration has added no topics
 	for _, l := range topics {
 		l.h = hashString(l.Name)
 		queues, overridden := m.Overrides[l.Name]
@@ -151,22 +150,5 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 		tab.wipe.Revision = d.revision()
 		d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: OpWiped, Broker: m.Name, Topics: m.Wipe.Topics})
 	}
+	d.unconfirmTopics(m.Name)
 }
-
-// selfTestTopic is a topic that every RocketMQ broker has.
-const selfTestTopic = "SELF_TEST_TOPIC"
-
-// isPartial reports whether a registration over remoting names only some of the broker's topics, as it does
-// after topics were created: it has a single topic, or lacks the one that all brokers have.
-func (p *plan) isPartial() bool {
-	topics := p.reg.Topics
-	if p.reg.Source == FromREST || len(topics) == 0 {
-		return false
-	}
-	hasSelfTest := p.before.table != nil && p.before.table.topics.get(selfTestTopic) != nil
-	listsSelfTest := slices.ContainsFunc(topics, func(l Listed) bool { return l.Name == selfTestTopic })
-	return topics.single() || hasSelfTest && !listsSelfTest
-}
-
-// Unconfirmed reports whether the member was restored and has not sent a full registration since.
-func (l *Live) Unconfirmed() bool { return l.saved }

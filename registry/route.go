@@ -74,7 +74,7 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 		rt = s.buildRoute(t, s.rules.SupportActingMaster)
 		memo.Store(rt)
 	}
-	return s.unlessOrdered(t, rt)
+	return s.ifSteerable(t, rt)
 }
 
 // RegisteredRoute is [Snapshot.RouteOf] as if nobody were suspended.
@@ -103,7 +103,7 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 	if !s.rules.SupportActingMaster {
 		return s.RouteOf(t)
 	}
-	return s.unlessOrdered(t, s.buildRoute(t, false))
+	return s.ifSteerable(t, s.buildRoute(t, false))
 }
 
 // hasOwnRoute reports whether the topic's route depends on more than its layout and the groups.

@@ -169,7 +169,9 @@ func (s *Snapshot) BrokerTopicCount(broker string) int {
 }
 
 // table returns the table of a broker, which is empty if it has none.
-func (s *Snapshot) table(broker string) *table { return cmp.Or(s.tables.get(broker), new(table)) }
+func (s *Snapshot) table(broker string) *table { return cmp.Or(s.tables.get(broker), emptyTable) }
+
+var emptyTable = new(table)
 
 // BrokerTopics yields the topics of the broker with their registered configurations, in no
 // particular order.

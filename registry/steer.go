@@ -3,17 +3,23 @@ package registry
 import (
 	"slices"
 	"strings"
+
+	"fingerpost/internal/topicname"
 )
 
 // A suspension is one name server's guess, so it only steers producers: routes show the queues of a
 // suspended master without write permission. Readable queues and addresses never change, because the
 // consumers of a group ask different name servers and must all divide the same queues.
 //
-// A route stays as it was registered if it would have no writable master left, or if its topic declares an
-// order. The producers of such a topic choose a queue by key, and must not see the number of queues change.
+// A route stays as it was registered if it would have no writable master left, or unless any master is known to do
+// for its topic. The producers of an ordered topic choose a queue by key, a reply must reach the broker of the
+// requester, and a topic that is created from the route of TBW102 stays on the brokers that were writable there.
 
-// fifoAttribute is the line of [TopicConfig.Attributes] that declares a FIFO topic.
-const fifoAttribute = "message.type=FIFO"
+// typeAttribute begins the line of [TopicConfig.Attributes] that has the message type.
+const typeAttribute = "message.type="
+
+// unorderedTypes are the message types for which any queue will do. MIXED allows FIFO messages.
+var unorderedTypes = []string{"NORMAL", "DELAY", "TRANSACTION", "UNSPECIFIED"}
 
 // steered returns the route without write permission on suspended masters. It returns r itself if there
 // are none, or if producers have no other master.
@@ -43,25 +49,38 @@ func (r *Route) steered() *Route {
 	return out
 }
 
-// unlessOrdered returns a route of the topic, or its registered form if the topic declares an order.
+// ifSteerable returns a route of the topic, or its registered form if a suspension must not change it.
 // Topics with equal queues share a cached route, so this is decided for each lookup.
-func (s *Snapshot) unlessOrdered(t *Topic, rt *Route) *Route {
-	if rt.registered != nil && s.declaresOrder(t) {
+func (s *Snapshot) ifSteerable(t *Topic, rt *Route) *Route {
+	if rt.registered != nil && !s.isSteerable(t) {
 		return rt.registered
 	}
 	return rt
 }
 
-// declaresOrder reports whether the topic is static, has an order configuration, or is registered as
-// ordered by any of its brokers.
-func (s *Snapshot) declaresOrder(t *Topic) bool {
+// isSteerable reports whether the topic belongs to applications, and nothing ties its messages to a queue.
+func (s *Snapshot) isSteerable(t *Topic) bool {
 	if _, hasOrderConfig := s.KV(OrderNamespace, t.Name); hasOrderConfig || t.mappings != nil {
-		return true
+		return false
 	}
-	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool {
+	for _, q := range t.layout.queues {
 		registered, _ := s.Registered(q.Broker, t.Name)
-		return registered.Order || strings.Contains(registered.Attributes, fifoAttribute)
-	})
+		if !registered.isUnordered() || !topicname.IsNormal(t.Name, q.Broker, s.Group(q.Broker).Cluster) {
+			return false
+		}
+	}
+	return true
+}
+
+// isUnordered reports whether the topic declares no order, and has no message type or one that needs none.
+func (c TopicConfig) isUnordered() bool {
+	for line := range strings.SplitSeq(c.Attributes, "\n") {
+		messageType, isType := strings.CutPrefix(line, typeAttribute)
+		if isType && !slices.Contains(unorderedTypes, messageType) {
+			return false
+		}
+	}
+	return !c.Order
 }
 
 // LeavesOut reports whether the route of a topic leaves out a member of one of its brokers.

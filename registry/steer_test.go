@@ -103,6 +103,36 @@ func TestOrderedTopicsAreNotSteered(t *testing.T) {
 	b.want("Plain, which has the same queues", b.perms("Plain"), "a:4 b:6")
 }
 
+func TestOnlyWhatIsKnownToBeSafeIsSteered(t *testing.T) {
+	const steered, asRegistered = "a:4 b:6", "a:6 b:6"
+	for _, x := range []struct{ topic, messageType, want string }{
+		{topic: "Orders", want: steered},
+		{topic: "Orders", messageType: "NORMAL", want: steered},
+		{topic: "Orders", messageType: "DELAY", want: steered},
+		{topic: "Orders", messageType: "TRANSACTION", want: steered},
+		{topic: "Orders", messageType: "UNSPECIFIED", want: steered},
+		{topic: "Orders", messageType: "FIFO", want: asRegistered},
+		{topic: "Orders", messageType: "LITE", want: asRegistered},
+		{topic: "Orders", messageType: "MIXED", want: asRegistered},
+		{topic: "Orders", messageType: "NOT_INVENTED_YET", want: asRegistered},
+		{topic: "TBW102", want: asRegistered},
+		{topic: "c_REPLY_TOPIC", want: asRegistered},
+		{topic: "%RETRY%billing", want: asRegistered},
+		{topic: "rmq_sys_REVIVE_LOG_c", want: asRegistered},
+		{topic: "c", want: asRegistered}, // the cluster's own
+	} {
+		b := newBed(t)
+		b.must(broker{cluster: "c", name: "a", addr: "@a", topics: x.topic + " A"}, "a")
+		b.must(broker{cluster: "c", name: "b", addr: "@b", topics: x.topic + " B", change: func(r *Registration) {
+			if x.messageType != "" {
+				r.Topics[0].Config.Attributes = FormatAttributes(map[string]string{"message.type": x.messageType, "a": "b"})
+			}
+		}}, "b")
+		b.suspend("a", 0)
+		b.want(x.topic+" "+x.messageType, b.perms(x.topic), x.want)
+	}
+}
+
 func TestZoneKeepsItsLastWritableMaster(t *testing.T) {
 	b := newBed(t)
 	for name, zone := range map[string]string{"a": "east", "b": "east", "c": "west"} {

@@ -33,7 +33,7 @@ func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
 
 // Suspect reports whether the member has expired and stays because of [Registry.KeepExpired].
 func (l *Live) Suspect(now time.Time) bool {
-	return l.lease.keepExpired.Load() && !l.saved && l.lease.silent(now, l.Timeout)
+	return l.lease.keepExpired.Load() && !l.Unconfirmed() && l.lease.silent(now, l.Timeout)
 }
 
 // expire removes the registrations that have expired, and returns those that were members of a

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"fingerpost/internal/advertise"
+	"fingerpost/internal/topicname"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -83,7 +84,8 @@ func (c *conn) advertised(s *registry.Snapshot) *advertise.Table {
 	return advertise.Of(s)
 }
 
-const syncTopicPrefix = "rmq_sys_SYNC_BROKER_MEMBER_"
+// isSyncTopic reports whether the members of a broker set learn of each other from the route of a topic.
+func isSyncTopic(topic []byte) bool { return bytes.HasPrefix(topic, []byte(topicname.SyncPrefix)) }
 
 // advertisedRoute returns the route of a topic with the addresses for this connection.
 func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *registry.Route) *registry.Route {
@@ -92,7 +94,7 @@ func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *regist
 		return route
 	}
 	// With this lookup a broker finds the other members of its set, even before it registers.
-	if c.port == mainPort && bytes.HasPrefix(topic, []byte(syncTopicPrefix)) {
+	if c.port == mainPort && isSyncTopic(topic) {
 		return route
 	}
 	return table.Route(route)

@@ -69,11 +69,18 @@ func encodeClusterInfo(groups []*registry.Group) []byte {
 // the remark that Java's has.
 func (c *conn) memberGroup(req *wire.Command, a *answer) {
 	out := wire.MemberGroup{Cluster: req.Ext.Text(wire.FieldClusterName), Name: req.Ext.Text(wire.FieldBrokerName)}
-	if g := c.srv.Registry.Snapshot().Group(out.Name.Value); g != nil {
-		out.Addrs = addrs(g.Members)
+	s := c.srv.Registry.Snapshot()
+	if g := s.Group(out.Name.Value); g != nil {
+		out.Addrs = addrs(confirmedMembers(s, g.Members))
 	}
 	a.Remark, a.HasRemark = "not set any response code", true
 	a.Body = out.AppendJSON(nil)
+}
+
+// confirmedMembers returns the members of which a broker may be told. A slave copies the commit log of whoever is at
+// its master's address, and another broker may have the address of an unconfirmed member.
+func confirmedMembers(s *registry.Snapshot, members []registry.Member) []registry.Member {
+	return slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return s.LiveOf(m).Unconfirmed() })
 }
 
 // systemTopics serves 304. Brokers create a topic named after each cluster and broker.

@@ -1,8 +1,6 @@
 package remoting
 
 import (
-	"bytes"
-	"errors"
 	"strconv"
 	"strings"
 	"time"
@@ -39,14 +37,10 @@ func (c *conn) asksPeer() bool {
 // peerRoute is [peers.Watcher.Route] for this connection: nil without an error if it gets this server's
 // own route.
 func (c *conn) peerRoute(topic, zone []byte) (*registry.Route, error) {
-	if !c.asksPeer() || bytes.HasPrefix(topic, []byte(syncTopicPrefix)) {
+	if !c.asksPeer() || isSyncTopic(topic) {
 		return nil, nil
 	}
-	route, err := c.srv.Peers.Route(peers.Query{Topic: string(topic), Zone: string(zone)})
-	if errors.Is(err, peers.ErrNoAnswer) {
-		return nil, nil // this server says what it knows, as Java does
-	}
-	return route, err
+	return c.srv.Peers.Route(peers.Query{Topic: string(topic), Zone: string(zone)})
 }
 
 // peerGroups is like peerRoute for the brokers of request 106.
@@ -54,7 +48,7 @@ func (c *conn) peerGroups() []*registry.Group {
 	if !c.asksPeer() {
 		return nil
 	}
-	groups, _ := c.srv.Peers.GroupsForTools() // as above
+	groups, _ := c.srv.Peers.GroupsForTools() // without them, this server says what it knows
 	return groups
 }
 
@@ -65,16 +59,16 @@ const warmUp = time.Minute
 // describeToPeer tells another Fingerpost what the answers of this server are worth.
 func (c *conn) describeToPeer(s *registry.Snapshot, a *answer) {
 	a.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
-	var restored []string
+	var unconfirmed []string
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			if s.LiveOf(m).Unconfirmed() {
-				restored = append(restored, m.Addr)
+				unconfirmed = append(unconfirmed, m.Addr)
 			}
 		}
 	}
-	if len(restored) > 0 {
-		a.Ext.Set(wire.FieldRestored, strings.Join(restored, " "))
+	if len(unconfirmed) > 0 {
+		a.Ext.Set(wire.FieldRestored, strings.Join(unconfirmed, " "))
 	}
 	if time.Since(c.srv.Registry.Started()) < warmUp || c.srv.Peers.MayBeBehind() {
 		a.Ext.Set(wire.FieldWarmingUp, "true")

@@ -30,7 +30,7 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	}
 	rt, err := c.routeFromPeerOrHere(q.topic, zone)
 	if err != nil {
-		if errors.Is(err, peers.ErrBusy) {
+		if isUndecided(err) {
 			c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
 			c.batch.answers[resultBusy]++
 			return true
@@ -57,6 +57,8 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	return true
 }
 
+var errUnconfirmed = &registry.Error{Kind: registry.TopicNotFound, Message: "no member of the broker is confirmed"}
+
 // route returns the route of a topic with the addresses that this connection gets.
 func (c *conn) route(topic []byte) (*registry.Route, error) {
 	s := c.srv.Registry.Snapshot()
@@ -64,8 +66,14 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.role == comparing {
+	switch {
+	case c.role == comparing:
 		rt = rt.Registered()
+	case isSyncTopic(topic):
+		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
+		if slices.ContainsFunc(rt.Brokers, func(b registry.RouteBroker) bool { return len(b.Addrs) == 0 }) {
+			return nil, errUnconfirmed
+		}
 	}
 	return c.advertisedRoute(s, topic, rt), nil
 }
@@ -86,6 +94,12 @@ func (c *conn) routeFromPeerOrHere(topic, zone []byte) (*registry.Route, error) 
 // isNoRoute reports whether the error of a lookup means that the topic has no route.
 func isNoRoute(err error) bool {
 	return registry.KindOf(err) == registry.TopicNotFound || errors.Is(err, peers.ErrNoRoute)
+}
+
+// isUndecided reports whether this server lacks the topic, and the peers that may have it have not said so. The
+// response is then "busy", because after "no route" a proxy would drop the route that it has.
+func isUndecided(err error) bool {
+	return errors.Is(err, peers.ErrBusy) || errors.Is(err, peers.ErrNoAnswer)
 }
 
 func dialectOf(strict bool) wire.Dialect {
@@ -112,7 +126,7 @@ func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 	zone := requestedZone(req)
 	rt, err := c.routeFromPeerOrHere([]byte(topic.Value), []byte(zone))
 	switch {
-	case errors.Is(err, peers.ErrBusy): // after "no route", a proxy would drop the route that it has
+	case isUndecided(err):
 		a.refuse(wire.SystemBusy, remarkOverload)
 		return
 	case err != nil && isNoRoute(err):

@@ -29,7 +29,7 @@ func VersionConstant(version string) string {
 
 var underscores = strings.NewReplacer(".", "_", "-", "_")
 
-// hasUnconfirmed reports whether a member was restored by a warm restart and has not registered since.
+// hasUnconfirmed reports whether a member of the group is [registry.Live.Unconfirmed].
 func (v *View) hasUnconfirmed(g *registry.Group) bool {
 	return slices.ContainsFunc(g.Members, func(m registry.Member) bool { return v.LiveOf(m).Unconfirmed() })
 }

@@ -7,17 +7,18 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/topicname"
 	"fingerpost/registry"
 )
 
 // The types of topics, derived from their names.
 const (
-	TypeNormal = "normal"
-	TypeRetry  = "retry"
-	TypeDLQ    = "dlq"
-	TypeLMQ    = "lmq"
-	TypeSystem = "system"
-	TypeReply  = "reply"
+	TypeNormal = topicname.Normal
+	TypeRetry  = topicname.Retry
+	TypeDLQ    = topicname.DLQ
+	TypeLMQ    = topicname.LMQ
+	TypeSystem = topicname.System
+	TypeReply  = topicname.Reply
 )
 
 // TopicTypes returns all types of topics.
@@ -28,46 +29,17 @@ func TopicTypes() []string {
 // RetryPrefix and DLQPrefix precede a consumer group in the names of its retry topics and its dead
 // letter topic.
 const (
-	RetryPrefix = "%RETRY%"
-	DLQPrefix   = "%DLQ%"
+	RetryPrefix = topicname.RetryPrefix
+	DLQPrefix   = topicname.DLQPrefix
 )
 
 // TopicType returns the type of a topic. Brokers also create topics named after clusters and
 // brokers for themselves.
 func (v *View) TopicType(name string) string {
-	if t := typeByName(name); t != TypeNormal || v.Group(name) == nil && v.Clusters()[name] == nil {
+	if t := topicname.Type(name); t != TypeNormal || v.Group(name) == nil && v.Clusters()[name] == nil {
 		return t
 	}
 	return TypeSystem
-}
-
-// IsNormal reports whether a topic of a broker is one of applications, as far as the names tell.
-// cluster is "" if it is unknown.
-func IsNormal(topic, broker, cluster string) bool {
-	return topic != broker && topic != cluster && typeByName(topic) == TypeNormal
-}
-
-func typeByName(name string) string {
-	switch name {
-	case "TBW102", "SCHEDULE_TOPIC_XXXX", "BenchmarkTest", "TRANS_CHECK_MAX_TIME_TOPIC", "SELF_TEST_TOPIC", "OFFSET_MOVED_EVENT", "CHECKPOINT_TOPIC",
-		// Unlike rmq_sys_, this prefix is not reserved: applications may use it.
-		"RMQ_SYS_TRACE_TOPIC", "RMQ_SYS_TRANS_HALF_TOPIC", "RMQ_SYS_TRANS_OP_HALF_TOPIC",
-		"RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC", "RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC":
-		return TypeSystem
-	}
-	switch {
-	case strings.HasPrefix(name, RetryPrefix):
-		return TypeRetry
-	case strings.HasPrefix(name, DLQPrefix):
-		return TypeDLQ
-	case strings.HasPrefix(name, "%LMQ%"):
-		return TypeLMQ
-	case strings.HasSuffix(name, "_REPLY_TOPIC"):
-		return TypeReply
-	case strings.HasPrefix(name, "rmq_sys_"):
-		return TypeSystem
-	}
-	return TypeNormal
 }
 
 // attributeType is the attribute with the message type, sent by brokers of 5.x.

@@ -9,6 +9,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/topicname"
 	"fingerpost/registry"
 )
 
@@ -183,7 +184,7 @@ func movesByBroker(c *registry.Change) map[string]topicMoves {
 		m.came = m.came || x.Op == registry.OpCreated
 		m.left = m.left || x.Op == registry.OpDeleted
 		for _, topic := range x.Topics {
-			if convert.IsNormal(topic, x.Broker, clusterOf[x.Broker]) {
+			if topicname.IsNormal(topic, x.Broker, clusterOf[x.Broker]) {
 				m.count++
 			}
 		}
@@ -264,7 +265,7 @@ func (t *summarizer) topics() {
 	for _, normal := range []bool{true, false} {
 		for _, x := range t.c.Topics {
 			for _, topic := range x.Topics {
-				if convert.IsNormal(topic, x.Broker, "") == normal {
+				if topicname.IsNormal(topic, x.Broker, "") == normal {
 					t.topic(topic, x)
 				}
 			}

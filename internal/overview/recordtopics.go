@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"fingerpost/internal/convert"
+	"fingerpost/internal/topicname"
 	"fingerpost/registry"
 )
 
@@ -71,7 +71,7 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 	expects := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
 	hadBefore, room := hasTopic(before, m.Broker), rs.room()
 	remember := func(topic string, writable bool) {
-		if room <= 0 || len(topic) > maxTopicName || !convert.IsNormal(topic, m.Broker, r.cluster) {
+		if room <= 0 || len(topic) > maxTopicName || !topicname.IsNormal(topic, m.Broker, r.cluster) {
 			return
 		}
 		_, routed := before.Registered(m.Broker, topic)

@@ -25,15 +25,16 @@ type room struct {
 }
 
 // rooms has a row for each package. Packages that serve a port never import each other, the
-// registry imports none of ours, and cmd and internal/server connect them. A package without a
+// registry imports only the names of topics, and cmd and internal/server connect them. A package without a
 // row and a row without a package fail the test, so this is also an overview of the code.
 var rooms = map[string]room{
 	"registry": {
+		ours:     []string{"internal/topicname"},
 		stdOnly:  true,
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true, tests: []string{"internal/testing/nstest"}},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/text/negotiate", "internal/watch"},
@@ -70,11 +71,11 @@ var rooms = map[string]room{
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
 	"internal/auth":    {ours: []string{"internal/input/reload", "internal/admission/share", "internal/input/textfile"}},
-	"internal/convert": {ours: []string{"registry", "api", "internal/advertise", "internal/text/lang", "remoting/wire"}, stdOnly: true},
+	"internal/convert": {ours: []string{"internal/topicname", "registry", "api", "internal/advertise", "internal/text/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
+	"internal/overview": {ours: []string{"internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
@@ -90,7 +91,8 @@ var rooms = map[string]room{
 	"internal/admission/httpconn": {ours: []string{"internal/admission/share"}, stdOnly: true},
 	"internal/input/reload":       {stdOnly: true}, // files that are read again when they change
 	"internal/text/lang":          {ours: []string{"registry", "api"}, stdOnly: true},
-	"internal/headline":           {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}, stdOnly: true},
+	"internal/topicname":          {stdOnly: true},
+	"internal/headline":           {ours: []string{"internal/topicname", "registry", "api", "internal/convert", "internal/text/lang"}, stdOnly: true},
 	// A client for other name servers; its tests use a real one.
 	"internal/nsclient": {ours: []string{"internal/clientcert", "internal/input/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
 	// Compares this registry with those of other name servers; its tests use several real ones.

@@ -40,7 +40,7 @@ func collectCensus(to chan<- prometheus.Metric, c legacy.Census) {
 		handlers.Gauge(to, "cluster_groups_without_master", "Broker sets without a master, by cluster.", size.WithoutMaster, "cluster", name)
 	}
 	handlers.Gauge(to, "groups_without_master", "Broker sets without a master.", withoutMaster)
-	handlers.Gauge(to, "unconfirmed_brokers", "Restored brokers that have not registered since the restart.", c.Unconfirmed)
+	handlers.Gauge(to, "unconfirmed_brokers", "Brokers that were restored or have lost their connection, and have not registered since.", c.Unconfirmed)
 	handlers.Gauge(to, "suspect_brokers", "Expired brokers that massExpiry.hold keeps.", c.Suspect)
 	handlers.Gauge(to, "kv_entries", "Keys in the key-value table.", c.Keys)
 	for _, kind := range legacy.ConflictKinds {

@@ -1,0 +1,191 @@
+package registry
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// waysToUnconfirm return a registry in which all members of b are unconfirmed.
+var waysToUnconfirm = map[string]func(b *bed) *bed{
+	"saved": func(b *bed) *bed {
+		rules := b.Snapshot().Rules()
+		return b.restarted().restarted(func(r *Rules) { *r = rules })
+	},
+	"kept by probes": func(b *bed) *bed {
+		b.KeepDisconnected(make(chan struct{}, 1))
+		for l := range b.Snapshot().lives.all() {
+			b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeResponding}}, Cause{})
+		}
+		for _, c := range b.conns {
+			b.Release(c, Cause{})
+		}
+		return b
+	},
+	"unbound": func(b *bed) *bed {
+		for _, c := range b.conns {
+			b.Unbind(c)
+		}
+		return b
+	},
+}
+
+// whenUnconfirmed runs a test for each way in which the brokers can become unconfirmed.
+func whenUnconfirmed(t *testing.T, setUp func(*bed), test func(*bed)) {
+	for name, unconfirm := range waysToUnconfirm {
+		t.Run(name, func(t *testing.T) {
+			before := newBed(t, func(r *Rules) { r.NotifyMinBrokerIDChanged = true })
+			setUp(before)
+			b := unconfirm(before)
+			test(b)
+			check(t, b.Registry)
+		})
+	}
+}
+
+func (b *bed) topicNames() string { return strings.Join(b.Snapshot().TopicNames(), " ") }
+
+func TestUnconfirmedTopicsLeaveAfterAFullRound(t *testing.T) {
+	a := broker{cluster: "c", name: "a", addr: "@a", topics: "SELF_TEST_TOPIC T U V Gone"}
+	other := broker{cluster: "c", name: "b", addr: "@b", topics: "T Gone"}
+	whenUnconfirmed(t, func(b *bed) {
+		b.must(a, "a")
+		b.must(other, "b")
+		b.WipeWritePerm("a", Cause{})
+	}, func(b *bed) {
+		a, other := a, other
+		other.topics = "T U"
+		registerInParts := func() {
+			for _, a.topics = range []string{"SELF_TEST_TOPIC T", "U V"} {
+				b.must(a, "a2")
+				b.want("V", b.perms("V"), "a:4")
+			}
+			b.must(other, "b2")
+		}
+		for range fullRound / round {
+			registerInParts()
+			b.want("within the round", b.topicNames(), "Gone SELF_TEST_TOPIC T U V")
+			b.pass(round)
+		}
+		registerInParts()
+		b.want("after the round", b.topicNames(), "SELF_TEST_TOPIC T U V")
+
+		a.topics = "T U"
+		for range 10 {
+			b.pass(round)
+			b.must(a, "a2")
+			b.must(other, "b2")
+		}
+		b.want("confirmed topics, which Java keeps too", b.topicNames(), "SELF_TEST_TOPIC T U V")
+	})
+}
+
+func TestBrokerWithUnconfirmedTopicsIsAskedToRegister(t *testing.T) {
+	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
+	whenUnconfirmed(t, func(b *bed) { b.must(a, "a") }, func(b *bed) {
+		a := a
+		a.topics = "T U"
+		var rounds time.Duration
+		for ; rounds < 10; rounds++ {
+			if _, _, changed := b.Probe("c", "@a", "a", new(DataVersion), b.conn("a2")); !changed {
+				break
+			}
+			b.must(a, "a2")
+			b.pass(round)
+		}
+		if want := fullRound/round + 1; rounds != want || b.topicNames() != "T U" {
+			b.Errorf("after %d registrations, want %d, the topics are %q", rounds, want, b.topicNames())
+		}
+	})
+}
+
+func TestSingleTopicConfirmsNobody(t *testing.T) {
+	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}
+	whenUnconfirmed(t, func(b *bed) { b.must(a, "a") }, func(b *bed) {
+		if l := b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "New"}, "a2").Live; !l.Unconfirmed() {
+			b.Errorf("a single topic has confirmed the broker")
+		}
+		b.want("topics", b.topicNames(), "New T U")
+		if b.must(a, "a2").Live.Unconfirmed() {
+			b.Errorf("its list has not confirmed the broker")
+		}
+	})
+}
+
+func TestMasterEndsTheSavedTopicsOfItsSlave(t *testing.T) {
+	old := newBed(t)
+	a, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
+	old.must(a, "a")
+	old.must(slave, "s")
+	old.Release(old.conn("a"), Cause{})
+	b := old.restarted()
+	a.topics = "T U"
+	for range fullRound/round + 1 {
+		b.must(slave, "s")
+		b.must(a, "a")
+		b.pass(round)
+	}
+	b.want("topics", b.topicNames(), "T U")
+}
+
+func TestSlaveIsNotGivenAnUnconfirmedMaster(t *testing.T) {
+	master, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
+	whenUnconfirmed(t, func(b *bed) { b.must(master, "a") }, func(b *bed) {
+		b.want("the slave's master", b.must(slave, "s").MasterAddr, "")
+		b.want("the route", b.routed("T"), "0=@a 1=@s")
+		b.must(master, "a2")
+		b.want("the slave's master once that has registered", b.must(slave, "s").MasterAddr, "@a")
+	})
+}
+
+func TestUnconfirmedMemberKeepsNobodyOut(t *testing.T) {
+	whenUnconfirmed(t, func(b *bed) {
+		b.must(broker{cluster: "c", name: "a", addr: "@old", topics: "T U", change: func(r *Registration) { r.Version.State = 5 }}, "a")
+	}, func(b *bed) {
+		b.must(broker{cluster: "c", name: "a", addr: "@new", topics: "T U"}, "new")
+		b.want("a", b.addrs("a"), "0=@new")
+	})
+}
+
+// notices returns the notices so far, each as the smallest member and the recipients.
+func (b *bed) notices() string {
+	var all []string
+	changes, _ := b.History()
+	for _, c := range changes {
+		for _, n := range c.MinIDs {
+			all = append(all, n.MinAddr+" to "+strings.Join(n.NoticeToAddr, " "))
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
+func TestNoticesIgnoreUnconfirmedMembers(t *testing.T) {
+	member := func(id int64, addr string) broker {
+		return broker{cluster: "c", name: "a", id: id, addr: addr, acting: ActingOn, topics: "T U"}
+	}
+	setUp := func(b *bed) {
+		b.must(member(0, "@0"), "0")
+		b.must(member(1, "@1"), "1")
+		b.must(member(2, "@2"), "2")
+	}
+	t.Run("the master leaves", func(t *testing.T) {
+		whenUnconfirmed(t, setUp, func(b *bed) {
+			b.must(member(2, "@2"), "2 again")
+			want := "@2 to @2"
+			if b.Snapshot().Member("a", 0).isSaved() {
+				want = ""
+			}
+			if _, err := b.Unregister("c", "a", "@0", 0, Cause{}); err != nil {
+				b.Fatal(err)
+			}
+			b.want("notices", b.notices(), want)
+		})
+	})
+	t.Run("the master registers", func(t *testing.T) {
+		whenUnconfirmed(t, setUp, func(b *bed) {
+			b.must(member(2, "@2"), "2 again")
+			b.must(member(0, "@0"), "0 again")
+			b.want("notices", b.notices(), "@0 to @2")
+		})
+	})
+}
