@@ -24,8 +24,8 @@ type Node struct {
 	Services bool
 	// Revision changes whenever a route may have. It is "" if the server does not tell.
 	Revision string
-	// Restored are the addresses of the members that the server knows only from its warm restart.
-	Restored []string
+	// Unconfirmed are the addresses of the members that the server has restored, or keeps without a connection.
+	Unconfirmed []string
 	// WarmingUp is whether the server says that running brokers may not have registered with it yet.
 	WarmingUp bool
 }
@@ -63,8 +63,8 @@ func askNode(ctx context.Context, c caller, fields ...wire.Field) (*Node, error)
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
 		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
 		Services: resp.Ext.Text(wire.FieldPeer).Present, Revision: resp.Ext.Text(wire.FieldRevision).Value,
-		Restored:  slices.Collect(strings.FieldsSeq(resp.Ext.Text(wire.FieldRestored).Value)),
-		WarmingUp: resp.Ext.Text(wire.FieldWarmingUp).Present,
+		Unconfirmed: slices.Collect(strings.FieldsSeq(resp.Ext.Text(wire.FieldRestored).Value)),
+		WarmingUp:   resp.Ext.Text(wire.FieldWarmingUp).Present,
 	}, nil
 }
 

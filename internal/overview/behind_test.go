@@ -72,6 +72,19 @@ func TestBehindClaimsNothingAboutTopics(t *testing.T) {
 	}
 }
 
+func TestSavedBrokersDoNotShowThatBrokersCanRegister(t *testing.T) {
+	restarted := registry.New(registry.Options{})
+	if err := restarted.Restore(newScene(t, registry.Options{}).Snapshot().Image(), registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+	w := New(restarted)
+	w.SetRouteSource(func() string { return peerAhead })
+	const want = "This name server has no brokers and serves routes from ns2:9876."
+	if err := w.Current().CheckHasBrokers(); err == nil || w.Now(lang.English).Answer.Text != want {
+		t.Errorf("the check returns %v with the answer %q", err, w.Now(lang.English).Answer.Text)
+	}
+}
+
 func TestBehindIsRemembered(t *testing.T) {
 	inTime(t, func(s *scene) {
 		var source atomic.Value

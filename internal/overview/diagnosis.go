@@ -43,8 +43,21 @@ func diagnose(f *facts) *Diagnosis {
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
 	d.Reach.UnwritableSince = f.unwritableSince(damage, startsOf(findings))
-	d.hasNoBrokers = !f.isMirror && len(f.Groups()) == 0 && (len(d.clusters) > 0 || f.routeSource != "")
+	hasLostAll := len(f.Groups()) == 0 && len(d.clusters) > 0
+	d.hasNoBrokers = !f.isMirror && (hasLostAll || f.routeSource != "" && !f.hasConfirmedBroker())
 	return d
+}
+
+// hasConfirmedBroker reports whether a broker is known to reach this server.
+func (f *facts) hasConfirmedBroker() bool {
+	for _, g := range f.Groups() {
+		for _, m := range g.Members {
+			if !f.LiveOf(m).Unconfirmed() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Reader is who an overview is for.

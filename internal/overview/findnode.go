@@ -74,7 +74,7 @@ func (f *facts) qualifyAsBehind(found []finding) []finding {
 		},
 		headline: lang.Say("This name server is catching up and serves routes from {peer}.", "peer", peer),
 	}
-	if len(f.Groups()) == 0 {
+	if !f.hasConfirmedBroker() {
 		x.headline = lang.Say("This name server has no brokers and serves routes from {peer}.", "peer", peer)
 		x.What = lang.Say("No broker is registered here")
 		x.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")

@@ -48,8 +48,8 @@ func (j *judge) goneMembers(related []*inventory) map[memberKey]bool {
 	}
 	gone := make(map[memberKey]bool)
 	for key, l := range j.own {
-		hasHeard := func(in *inventory) bool { return in.link != nil && in.members[key].heard }
-		if !l.heard && isMissed(key, l) && !slices.ContainsFunc(related, hasHeard) {
+		hasConfirmed := func(in *inventory) bool { return in.link != nil && in.members[key].confirmed }
+		if !l.confirmed && isMissed(key, l) && !slices.ContainsFunc(related, hasConfirmed) {
 			gone[key] = true
 		}
 	}
@@ -57,7 +57,7 @@ func (j *judge) goneMembers(related []*inventory) map[memberKey]bool {
 		// A member that leaves while others stay has probably stopped, and a peer that lists it has not
 		// noticed. If all leave, it is probably this server that is cut off. Then it takes a second
 		// server to declare one gone, and one of the last to leave is doubted only once another is back.
-		leftAlone := d.heard && d.at.After(j.emptiedAt)
+		leftAlone := d.confirmed && d.at.After(j.emptiedAt)
 		lostWithTheLast := j.empty && j.emptiedAt.Sub(d.at) < sameLoss
 		if leftAlone && !j.empty || !lostWithTheLast && isMissed(key, d.listing) {
 			gone[key] = true

@@ -47,7 +47,7 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 		wg.Go(func() { outcomes[i] = w.apply(ctx, addr, change) })
 	}
 	wg.Wait()
-	w.recheckWipes()
+	signal(w.wipes.due)
 	return slices.DeleteFunc(outcomes, func(o Outcome) bool { return errors.Is(o.Err, ErrSame) })
 }
 
@@ -55,51 +55,32 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 func (w *Watcher) currentAddrs(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, fanoutTimeout/4)
 	defer cancel()
-	return slices.Compact(slices.Sorted(slices.Values(w.opts.Client.Names.Resolve(ctx, w.opts.Addrs))))
-}
-
-// others returns the peers that are not known to be this server.
-func (w *Watcher) others() []*peer {
-	return slices.DeleteFunc(slices.Clone(w.all()), (*peer).isSelf)
-}
-
-// identify returns a peer's brokers, or [ErrSame]. From then on, the peer answers from its own registry.
-func (w *Watcher) identify(ctx context.Context, client *nsclient.Client) (*nsclient.Node, error) {
-	node, err := nodeOf(ctx, client, !w.opts.Mirror)
-	if err == nil && node.Epoch == w.opts.Registry.Snapshot().Epoch {
-		return nil, ErrSame
-	}
-	return node, err
+	return slices.Compact(slices.Sorted(slices.Values(w.list.opts.Client.Names.Resolve(ctx, w.list.opts.Addrs))))
 }
 
 // apply makes a change on one peer. The outcome has [ErrSame] if that is this server.
 func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome {
-	p := w.find(addr)
-	wasSelf := p != nil && p.isSelf()
+	r := newReader(w.list, addr) // for a node that the list does not have yet
+	if p := w.list.find(addr); p != nil {
+		r = p.reader
+	}
 	same := Outcome{Peer: addr, Err: ErrSame}
-	if wasSelf && !w.opts.Client.Names.IsName(addr) { // a name may lead to another node by now
+	if r.isSelf.Load() && !w.list.opts.Client.Names.IsName(addr) { // a name may lead to another node by now
 		return same
 	}
-	client, err := w.Dial(ctx, addr)
-	if err != nil {
-		if _, nodesUnknown := errors.AsType[nsclient.LookupError](err); wasSelf && !nodesUnknown {
-			return same // this server cannot reach itself while it drains
+	out := Outcome{Peer: addr}
+	out.Err = r.visit(ctx, func(s session) (err error) {
+		if change.Code == wire.WipeWritePermOfBroker || change.Code == wire.AddWritePermOfBroker {
+			out.TopicCount, err = change.setWritePerm(ctx, s.Client, s.node)
+			return err
 		}
-		return Outcome{Peer: addr, Err: err}
-	}
-	defer func() { _ = client.Close() }() // the response has been read
-	out := Outcome{Peer: addr, Connected: true}
-	node, err := w.identify(ctx, client)
-	switch {
-	case err != nil && wasSelf:
+		return change.sendIfNeeded(ctx, s.Client)
+	})
+	if r.isSelf.Load() && !isUnresolved(out.Err) { // this server cannot reach itself while it drains
 		return same
-	case err != nil:
-		out.Err = err
-	case change.Code == wire.WipeWritePermOfBroker || change.Code == wire.AddWritePermOfBroker:
-		out.TopicCount, out.Err = change.setWritePerm(ctx, client, node)
-	default:
-		out.Err = change.sendIfNeeded(ctx, client)
 	}
+	_, unconnected := errors.AsType[dialError](out.Err)
+	out.Connected = !unconnected
 	return out
 }
 

@@ -41,8 +41,9 @@ type Query struct {
 // answers for a topic that is registered here. It waits for two seconds at most.
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
-	st := w.informed()
-	if !st.behind {
+	st := w.relaying().informed()
+	// A server that waits for service refuses all lookups from its start, so that it never begins to refuse them later.
+	if !st.behind || st.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}
 	if len(q.Topic) > maxTopicLength || !utf8.ValidString(q.Topic) {
@@ -68,7 +69,7 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	if !w.Behind() {
 		return nil, nil
 	}
-	return nil, unlessRegistered(w.opts.Registry.Snapshot(), q.Topic, failure)
+	return nil, unlessRegistered(w.relay.registry.Snapshot(), q.Topic, failure)
 }
 
 // unlessRegistered returns err if this server has nothing to say about a topic.
@@ -128,7 +129,7 @@ func (a *answer) mergeWithOwn(q Query, src *source, s *registry.Snapshot) (*regi
 // Groups is like [Watcher.Route] for all brokers, sorted by name. They are those of the last poll, and
 // must not be changed. It fails only with [ErrNoAnswer].
 func (w *Watcher) Groups() ([]*registry.Group, error) {
-	st := w.informed()
+	st := w.relaying().informed()
 	for _, src := range st.sources {
 		if src.link.isOpen() {
 			return src.merged, nil

@@ -43,6 +43,13 @@ func wantRoute(t *testing.T, c *nsclient.Client, topic, want string) {
 	}
 }
 
+func wantBusy(t *testing.T, c *nsclient.Client, topic string) {
+	t.Helper()
+	if _, err := c.Route(t.Context(), topic); !nsclient.Is(err, wire.SystemBusy) {
+		t.Errorf("the lookup of %s returns %v, want the code for a busy server", topic, err)
+	}
+}
+
 func wantBrokers(t *testing.T, c *nsclient.Client, want string) {
 	t.Helper()
 	info, err := c.ClusterInfo(t.Context())
@@ -214,7 +221,7 @@ func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
 
 		s.freeze("c:1")
 		time.Sleep(time.Hour)
-		wantRoute(t, s.client("a:1"), "Both", "")
+		wantBusy(t, s.client("a:1"), "Both")
 		if _, err := w.Route(peers.Query{Topic: "Both"}); !errors.Is(err, peers.ErrNoAnswer) {
 			t.Errorf("a node that is cut off from brokers and peers returns %v", err)
 		}
@@ -265,7 +272,7 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 	})
 }
 
-func TestWarmRestartIsBehindIfTopicsHaveChanged(t *testing.T) {
+func TestSavedBrokerDoesNotCountAsCaughtUp(t *testing.T) {
 	for _, changed := range []bool{false, true} {
 		t.Run(fmt.Sprintf("changed=%v", changed), func(t *testing.T) {
 			inSet(t, func(t *testing.T, s *set) {
@@ -278,18 +285,37 @@ func TestWarmRestartIsBehindIfTopicsHaveChanged(t *testing.T) {
 				}
 				w := s.watch("a:1", nil)
 				synctest.Wait()
-				if w.Behind() != changed {
-					t.Errorf("behind: %v", w.Behind())
+				if !w.Behind() || w.CaughtUp() == nil {
+					t.Errorf("behind: %v, caught up: %v", w.Behind(), w.CaughtUp())
 				}
 				if changed {
 					wantRoute(t, s.client("a:1"), "New", brokerA.addr)
 				}
-				if s.register(grown, "a:1"); w.Behind() {
+				if s.register(grown, "a:1"); w.Behind() || w.CaughtUp() != nil {
 					t.Error("still behind after the registration")
 				}
 			})
 		})
 	}
+}
+
+func TestNodeThatWaitsForServiceNeverBeginsToRefuse(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		s.register(brokerB, "b:1")
+		reg := s.nodes["a:1"].reg
+		rules := reg.Snapshot().Rules()
+		rules.NeedWaitForService = true
+		reg.SetRules(rules, nil, registry.Cause{})
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		if _, err := c.Route(t.Context(), "Both"); !nsclient.Is(err, wire.SystemError) {
+			t.Errorf("during the wait a lookup returns %v", err)
+		}
+		s.register(brokerA, "a:1")
+		time.Sleep(rules.WaitForService)
+		wantRoute(t, c, "Both", bothAddrs)
+	})
 }
 
 func TestSuspensionIsFetchedButNoDifference(t *testing.T) {

@@ -19,8 +19,7 @@ func keyOf(broker string, m registry.Member) memberKey {
 // listing is what a server knows of a member.
 type listing struct {
 	registry.Member
-	// heard is whether the member has registered with the server's process. Otherwise it was restored.
-	heard bool
+	confirmed bool // see [registry.Live.Unconfirmed]
 }
 
 // roster is the members of a server.
@@ -30,7 +29,7 @@ func rosterOf(s *registry.Snapshot) roster {
 	r := make(roster)
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			r[keyOf(g.Name, m)] = listing{Member: m, heard: !s.LiveOf(m).Unconfirmed()}
+			r[keyOf(g.Name, m)] = listing{Member: m, confirmed: !s.LiveOf(m).Unconfirmed()}
 		}
 	}
 	return r
@@ -46,8 +45,7 @@ func (r roster) count(f func(listing) bool) (n int) {
 	return n
 }
 
-func isHeard(l listing) bool    { return l.heard }
-func isRestored(l listing) bool { return !l.heard }
+func isConfirmed(l listing) bool { return l.confirmed }
 
 // isBroker reports whether the member is a real broker. Services keep their registration in other ways,
 // so they do not show that brokers can reach a server.
@@ -66,12 +64,11 @@ func (r roster) overlaps(other roster) bool {
 // inventory is what a peer last said about its brokers. It is immutable. It outlasts the peer's
 // answers: a server that is cut off from brokers and peers alike still knows that it is behind.
 type inventory struct {
-	addr    string
-	groups  []*registry.Group // sorted by name
-	members roster
-	heard   int                        // number of members that it has heard from
-	lists   func(registry.Member) bool // whether the peer would list a member of this server
-	topics  string                     // digest, "" unless the peer is a Fingerpost
+	addr      string
+	groups    []*registry.Group // sorted by name
+	members   roster
+	confirmed int                        // number of confirmed members
+	lists     func(registry.Member) bool // whether the peer would list a member of this server
 	// warmingUp is whether the peer may lack running brokers.
 	warmingUp bool
 
@@ -87,30 +84,30 @@ type inventory struct {
 func inventoryOf(addr string, node *nsclient.Node, isListed func(memberKey) bool) *inventory {
 	in := &inventory{
 		addr: addr, groups: groupsOf(node.ClusterInfo), members: make(roster),
-		lists: listedBy(node), topics: node.Topics, warmingUp: node.WarmingUp,
+		lists: listedBy(node), warmingUp: node.WarmingUp,
 	}
-	restored := slices.Sorted(slices.Values(node.Restored))
+	unconfirmed := slices.Sorted(slices.Values(node.Unconfirmed))
 	for _, g := range in.groups {
 		for i := range g.Members {
 			m := &g.Members[i]
 			key := keyOf(g.Name, *m)
 			m.Service = !isListed(key)
-			_, wasRestored := slices.BinarySearch(restored, m.Addr)
-			in.members[key] = listing{Member: *m, heard: !wasRestored}
+			_, isUnconfirmed := slices.BinarySearch(unconfirmed, m.Addr)
+			in.members[key] = listing{Member: *m, confirmed: !isUnconfirmed}
 		}
 	}
-	in.heard = in.members.count(isHeard)
+	in.confirmed = in.members.count(isConfirmed)
 	return in
 }
 
 // isComplete reports whether the absence of a member says that it is gone: the peer answers, and has
 // had the time to hear from all brokers.
-func (in *inventory) isComplete() bool { return in.link != nil && !in.warmingUp && in.heard > 0 }
+func (in *inventory) isComplete() bool { return in.link != nil && !in.warmingUp && in.confirmed > 0 }
 
-// hasHeardMaster reports whether the peer has heard from the master of a broker.
-func (in *inventory) hasHeardMaster(broker string) bool {
+// hasConfirmedMaster reports whether the master of a broker is confirmed on the peer.
+func (in *inventory) hasConfirmedMaster(broker string) bool {
 	g := groupNamed(in.groups, broker)
-	return g != nil && in.members[memberKey{broker: broker, addr: g.Addr(0)}].heard
+	return g != nil && in.members[memberKey{broker: broker, addr: g.Addr(0)}].confirmed
 }
 
 // zoneNamed returns a zone as the peer's brokers spell it, or "" if none is in it.

@@ -47,7 +47,10 @@ type departure struct {
 }
 
 func newJudge(warmUp time.Duration, now time.Time) *judge {
-	return &judge{warmUp: warmUp, readyBy: now.Add(warmUp), catchUpBy: now.Add(warmUp), departures: make(map[memberKey]departure)}
+	return &judge{
+		warmUp: warmUp, readyBy: now.Add(warmUp), catchUpBy: now.Add(warmUp), pollsBegan: now,
+		departures: make(map[memberKey]departure),
+	}
 }
 
 // isEmpty reports whether a server has no member or, with needsBrokers, only services.
@@ -69,7 +72,8 @@ func (j *judge) next(s *registry.Snapshot, inventories []*inventory, now time.Ti
 	j.noteEmptiness(s, related, now)
 	st := &state{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: j.needsBrokers, foreign: foreign}
 
-	alwaysOpen := j.empty || j.own.count(isRestored) > 0
+	// A lost connection alone does not begin the polls, because probes or a registration settle that soon.
+	alwaysOpen := j.empty || !j.pollsBegan.IsZero() && j.own.count(isConfirmed) < len(j.own)
 	if alwaysOpen || now.Before(j.catchUpBy) {
 		j.compare(st, related, now)
 	}
@@ -131,39 +135,33 @@ func (j *judge) compare(st *state, related []*inventory, now time.Time) {
 	st.behind = st.behind || overruled
 	most := 0
 	for _, in := range related {
-		unheard, lacking := j.lag(st.snapshot, in, gone)
+		lacking := j.lacking(in, gone)
 		st.behind = st.behind || lacking > 0
 		st.peerIsBusy = st.peerIsBusy || lacking > 0 && in.busy
-		if lacking > 0 && in.heard > most {
-			most = in.heard
+		if lacking > 0 && in.confirmed > most {
+			most = in.confirmed
 			st.catchingUp = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", most-lacking, most)
 		}
-		if in.link != nil && (unheard > 0 || overruled && in.isComplete()) {
-			st.sources = append(st.sources, newSource(in, unheard, st.snapshot, j.own, gone))
+		if in.link != nil && (lacking > 0 || overruled && in.isComplete()) {
+			st.sources = append(st.sources, newSource(in, lacking, st.snapshot, j.own, gone))
 		}
 	}
 	if !st.behind {
 		st.sources = nil
 	}
 	slices.SortStableFunc(st.sources, func(a, b *source) int {
-		return cmp.Or(cmp.Compare(b.unheard, a.unheard), cmp.Compare(b.heard, a.heard))
+		return cmp.Or(cmp.Compare(b.lacking, a.lacking), cmp.Compare(b.confirmed, a.confirmed))
 	})
 }
 
-// lag returns the number of members that a peer has heard from and this server has not. lacking leaves
-// out those that this server has restored exactly as the peer has them.
-func (j *judge) lag(s *registry.Snapshot, in *inventory, gone map[memberKey]bool) (unheard, lacking int) {
+// lacking returns the number of members that are confirmed on a peer but not here.
+func (j *judge) lacking(in *inventory, gone map[memberKey]bool) (n int) {
 	for key, theirs := range in.members {
-		ours, restored := j.own[key]
-		if !theirs.heard || ours.heard || gone[key] {
-			continue
-		}
-		unheard++
-		if isUpToDate := restored && ours.ID == theirs.ID && in.topics == s.TopicsDigest(); !isUpToDate {
-			lacking++
+		if theirs.confirmed && !j.own[key].confirmed && !gone[key] {
+			n++
 		}
 	}
-	return unheard, lacking
+	return n
 }
 
 // nextDeadline returns the first time after now at which the state may change by itself, or zero.

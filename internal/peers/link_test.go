@@ -111,7 +111,7 @@ func refuseAsBusy(c net.Conn) {
 	}
 }
 
-func TestOverloadedPeerDoesNotMeanNoRoute(t *testing.T) {
+func TestOverloadedOrDeadPeerDoesNotMeanNoRoute(t *testing.T) {
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "b:1")
 		s.watch("a:1", nil)
@@ -120,12 +120,10 @@ func TestOverloadedPeerDoesNotMeanNoRoute(t *testing.T) {
 		s.nodes["b:1"].change(func(n *node) { n.odd = refuseAsBusy })
 		s.nodes["b:1"].stop()
 		time.Sleep(2 * poll)
-		if _, err := c.Route(t.Context(), "A"); !nsclient.Is(err, wire.SystemBusy) {
-			t.Errorf("got %v, want the code for a busy server", err)
-		}
+		wantBusy(t, c, "A")
 		s.nodes["b:1"].change(func(n *node) { n.down = true })
 		time.Sleep(poll)
-		wantRoute(t, c, "A", "")
+		wantBusy(t, c, "A")
 	})
 }
 

@@ -4,70 +4,107 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
-
-	"fingerpost/api"
+	"sync/atomic"
 )
 
-// all returns the peers, sorted by address. The slice must not be changed.
-func (w *Watcher) all() []*peer {
-	if w == nil {
-		return nil
-	}
-	return *w.peers.Load()
+// list has a peer for each node of [Options.Addrs]. Its methods may be called concurrently.
+type list struct {
+	opts  Options
+	peers atomic.Pointer[[]*peer]
+
+	outdated chan struct{} // tells run that a DNS name may have other addresses
+	news     chan struct{} // tells the relay that the peers or their inventories have changed
 }
 
-// setPeers replaces the list of peers, keeps those that stay, and returns those that have left.
-func (w *Watcher) setPeers(addrs []string, now time.Time) (left []*peer) {
+// peer is a node of the list.
+type peer struct {
+	*reader
+	comparer *comparer
+}
+
+func newList(o Options) *list {
+	l := &list{opts: o, outdated: make(chan struct{}, 1), news: make(chan struct{}, 1)}
+	l.peers.Store(new([]*peer))
+	l.set(o.Addrs)
+	return l
+}
+
+// all returns the peers, sorted by address. The slice must not be changed.
+func (l *list) all() []*peer { return *l.peers.Load() }
+
+// others returns the peers that are not known to be this server.
+func (l *list) others() []*peer {
+	return slices.DeleteFunc(slices.Clone(l.all()), func(p *peer) bool { return p.isSelf.Load() })
+}
+
+// find returns the peer with this address, or nil.
+func (l *list) find(addr string) *peer {
+	for _, p := range l.all() {
+		if p.addr == addr {
+			return p
+		}
+	}
+	return nil
+}
+
+// inventories returns that of each peer, nil for those that have neither answered nor failed yet.
+func (l *list) inventories() []*inventory {
+	peers := l.all()
+	all := make([]*inventory, len(peers))
+	for i, p := range peers {
+		all[i] = p.inventory.Load()
+	}
+	return all
+}
+
+// set replaces the peers, keeps those that stay, and returns those that have left.
+func (l *list) set(addrs []string) (left []*peer) {
 	var next []*peer
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(addrs))) {
-		p := w.find(addr)
+		p := l.find(addr)
 		if p == nil {
-			p = &peer{w: w, addr: addr, requests: make(chan chan struct{}), moved: make(chan struct{}, 1), left: make(chan struct{})}
-			p.last.Store(&Report{Peer: api.Peer{Peer: addr, State: Unknown, Since: api.TimeOf(now), ByKind: map[string]int{}, Notes: []string{}}})
+			r := newReader(l, addr)
+			p = &peer{reader: r, comparer: newComparer(r, l.opts)}
 		}
 		next = append(next, p)
 	}
-	old := *w.peers.Swap(&next)
+	old := *l.peers.Swap(&next)
+	signal(l.news)
 	return slices.DeleteFunc(slices.Clone(old), func(p *peer) bool { return slices.Contains(next, p) })
 }
 
-// runPeers runs a peer for each node of [Options.Addrs], and follows the DNS names in it, until ctx ends.
-func (w *Watcher) runPeers(ctx context.Context) {
+// run follows the DNS names until ctx ends. It calls serve for each peer in a goroutine, with a context that
+// ends when the peer leaves the list.
+func (l *list) run(ctx context.Context, serve func(context.Context, *peer)) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	names, stops := w.opts.Client.Names, make(map[*peer]context.CancelFunc)
-	update := func() {
-		for _, p := range w.setPeers(names.Expand(w.opts.Addrs), time.Now()) {
-			close(p.left)
+	names, addrs := l.opts.Client.Names, l.opts.Addrs
+	// A slow lookup must not delay the other peers for long.
+	first, cancel := context.WithTimeout(ctx, firstPollWait)
+	names.Resolve(first, addrs)
+	cancel()
+	wg.Go(func() { names.Follow(ctx, addrs, func() { signal(l.outdated) }) })
+
+	stops := make(map[*peer]context.CancelFunc)
+	for {
+		for _, p := range l.set(names.Expand(addrs)) {
+			close(p.comparer.left)
 			if stop := stops[p]; stop != nil {
 				stop()
 			}
 			delete(stops, p)
 		}
-		for _, p := range w.all() {
+		for _, p := range l.all() {
 			if stops[p] == nil {
-				stops[p] = p.start(ctx, &wg)
+				whileListed, stop := context.WithCancel(ctx)
+				stops[p] = stop
+				wg.Go(func() { serve(whileListed, p) })
 			}
 		}
-		signal(w.news)
+		select {
+		case <-l.outdated:
+		case <-ctx.Done():
+			return
+		}
 	}
-	// A slow lookup must not delay the other peers for long.
-	first, cancel := context.WithTimeout(ctx, firstPollWait)
-	names.Resolve(first, w.opts.Addrs)
-	cancel()
-	update()
-	names.Follow(ctx, w.opts.Addrs, update)
 }
-
-// start starts the goroutines of a peer, and returns a function that ends them.
-func (p *peer) start(ctx context.Context, wg *sync.WaitGroup) context.CancelFunc {
-	ctx, stop := context.WithCancel(ctx)
-	if !p.w.opts.Mirror {
-		wg.Go(func() { p.poll(ctx) })
-	}
-	wg.Go(func() { p.run(ctx) })
-	return stop
-}
-
-func (p *peer) isSelf() bool { return p.last.Load().State == Self }

@@ -74,3 +74,51 @@ func TestANameStandsForAllItsAddresses(t *testing.T) {
 		wantPeers("10.1.0.1:1 self, 10.1.0.3:1 reachable")
 	})
 }
+
+func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
+	const self, second, third = "10.1.0.1:1", "10.1.0.2:1", "10.1.0.3:1"
+	for name, x := range map[string]struct {
+		lookupTime, failsFor time.Duration
+	}{
+		"the first lookups fail": {failsFor: 1500 * time.Millisecond},
+		"lookups are slow":       {lookupTime: 1200 * time.Millisecond},
+		"all lookups fail":       {failsFor: time.Hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, began := newSet(t, self, second, third), time.Now()
+				s.fetches = true
+				s.register(brokerA, second, third)
+				names := nsclient.NewNames(func(ctx context.Context, _, _ string) (ips []netip.Addr, err error) {
+					select {
+					case <-time.After(x.lookupTime):
+					case <-ctx.Done():
+						return nil, ctx.Err()
+					}
+					if time.Since(began) < x.failsFor {
+						return nil, errors.New("server misbehaving")
+					}
+					for _, addr := range []string{self, second, third} {
+						ips = append(ips, netip.MustParseAddrPort(addr).Addr())
+					}
+					return ips, nil
+				})
+				w := s.watch(self, func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"ns:1"}, names })
+				c := s.client(self)
+				for ; time.Since(began) < 3*time.Second; time.Sleep(100 * time.Millisecond) {
+					if _, err := c.Route(t.Context(), "A"); nsclient.Is(err, wire.TopicNotExist) || w.CaughtUp() == nil {
+						t.Fatalf("after %v the lookup returns %v, and the readiness check %v", time.Since(began), err, w.CaughtUp())
+					}
+				}
+				if x.failsFor < time.Hour {
+					wantRoute(t, c, "A", brokerA.addr)
+					return
+				}
+				time.Sleep(nsclient.DefaultTimeout)
+				if wantRoute(t, c, "A", ""); w.CaughtUp() != nil {
+					t.Errorf("a node that reaches no peer still waits: %v", w.CaughtUp())
+				}
+			})
+		})
+	}
+}

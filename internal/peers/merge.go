@@ -9,14 +9,14 @@ import (
 
 // source is a peer to ask, with the rules by which its answers and this server's are merged. Each
 // broker is taken from the server that knows it better, so a peer that lacks a broker takes nothing
-// away that this server has heard itself. A source is immutable.
+// away that is confirmed here. A source is immutable.
 type source struct {
 	*inventory
-	// unheard is the number of members that it has heard from and this server has not.
-	unheard int
+	// lacking is the number of members that are confirmed there but not here.
+	lacking int
 	// keepsOwn has the brokers for which this server's word counts. For all others the peer's does.
 	keepsOwn map[string]bool
-	// extra are, by broker, the members that only the server whose word does not count has heard from.
+	// extra are, by broker, the members that only the server whose word does not count has confirmed.
 	extra map[string][]registry.Member
 	gone  map[memberKey]bool
 	// merged are the brokers of both servers, sorted by name.
@@ -26,27 +26,24 @@ type source struct {
 // How well a server knows a broker. Its master decides about the topics.
 const (
 	unknown = iota
-	restoredSlave
-	heardSlave
-	restoredMaster
-	heardMaster
+	unconfirmed
+	confirmedSlave
+	confirmedMaster
 )
 
 func (l listing) knowledge() int {
 	switch {
-	case l.ID == 0 && l.heard:
-		return heardMaster
+	case !l.confirmed:
+		return unconfirmed
 	case l.ID == 0:
-		return restoredMaster
-	case l.heard:
-		return heardSlave
+		return confirmedMaster
 	}
-	return restoredSlave
+	return confirmedSlave
 }
 
-func newSource(in *inventory, unheard int, s *registry.Snapshot, own roster, gone map[memberKey]bool) *source {
+func newSource(in *inventory, lacking int, s *registry.Snapshot, own roster, gone map[memberKey]bool) *source {
 	src := &source{
-		inventory: in, unheard: unheard, gone: gone, merged: []*registry.Group{},
+		inventory: in, lacking: lacking, gone: gone, merged: []*registry.Group{},
 		keepsOwn: make(map[string]bool), extra: make(map[string][]registry.Member),
 	}
 	ours, theirs := make(map[string]int), make(map[string]int)
@@ -56,7 +53,7 @@ func newSource(in *inventory, unheard int, s *registry.Snapshot, own roster, gon
 		}
 	}
 	for key, l := range in.members {
-		if l.heard && !gone[key] { // what the peer has only restored is no evidence
+		if !gone[key] {
 			theirs[key.broker] = max(theirs[key.broker], l.knowledge())
 		}
 	}
@@ -82,7 +79,7 @@ func (src *source) addGroup(g, other *registry.Group, others roster) {
 		for _, m := range other.Members {
 			key := keyOf(g.Name, m)
 			isListed := slices.ContainsFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr })
-			if others[key].heard && !isListed && !src.gone[key] {
+			if others[key].confirmed && !isListed && !src.gone[key] {
 				src.extra[g.Name] = append(src.extra[g.Name], m)
 			}
 		}

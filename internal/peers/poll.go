@@ -15,60 +15,59 @@ const pollInterval = 900 * time.Millisecond
 
 var errAdvertised = errors.New("the peer's address is that of its advertise.listen")
 
-// poll keeps the inventory current until ctx ends, while this server needs it. At other times the
-// comparisons update it, and there is no connection.
-func (p *peer) poll(ctx context.Context) {
+// poll keeps the inventory current until ctx ends, while the relay needs it. At other times visits update it,
+// and there is no lasting connection.
+func (r *reader) poll(ctx context.Context, demand *relay) {
 	for ctx.Err() == nil {
-		if st := p.w.state.Load(); !p.w.needsPolls() {
-			select {
-			case <-st.replaced:
-			case <-ctx.Done():
-			}
+		st := demand.state.Load()
+		r.isPolled.Store(demand.needsPolls())
+		if !r.isPolled.Load() {
+			waitFor(ctx, st.replaced)
 			continue
 		}
 		next := time.NewTimer(pollInterval)
-		err := p.pollOverOneLink(ctx, next)
-		if errors.Is(err, ErrSame) {
-			p.note(&inventory{addr: p.addr, self: true})
-			select {
-			case <-p.moved:
-			case <-ctx.Done():
-			}
-			continue
-		}
-		if err != nil {
-			select {
-			case <-next.C:
-			case <-ctx.Done():
-			}
+		switch err := r.pollOverOneLink(ctx, next, demand.needsPolls); {
+		case errors.Is(err, ErrSame):
+			r.note(&inventory{addr: r.addr, self: true})
+			waitFor(ctx, r.moved)
+		case err != nil:
+			waitFor(ctx, next.C)
 		}
 	}
 }
 
-func (w *Watcher) needsPolls() bool { return w.state.Load().mayBeBehind || w.settling.Load() }
+func waitFor[T any](ctx context.Context, c <-chan T) {
+	select {
+	case <-c:
+	case <-ctx.Done():
+	}
+}
 
 // pollOverOneLink connects to the peer and polls it whenever next fires, until that fails or is no longer
 // needed.
-func (p *peer) pollOverOneLink(ctx context.Context, next *time.Timer) (err error) {
-	client, err := p.w.Dial(ctx, p.addr)
+func (r *reader) pollOverOneLink(ctx context.Context, next *time.Timer, isNeeded func() bool) (err error) {
+	client, err := r.dial(ctx)
 	if err == nil {
 		if err = client.Establish(ctx); err != nil {
 			_ = client.Close() // it has failed
 		}
 	}
 	if err != nil {
-		p.noteUnlinked(err)
+		// A name that is not resolved yet is a peer that has not responded yet, and gets as much time.
+		if !isUnresolved(err) || time.Since(r.added) >= nsclient.DefaultTimeout {
+			r.noteUnlinked(err)
+		}
 		return err
 	}
 	l := newLink(client.Pipeline())
 	defer l.pipeline.Close()
-	defer func() { p.noteUnlinked(err) }()
+	defer func() { r.noteUnlinked(err) }()
 	var last *nsclient.Node
 	for {
-		if last, err = p.pollOnce(ctx, l, last); err != nil {
+		if last, err = r.pollOnce(ctx, l, last); err != nil {
 			return err
 		}
-		if !p.w.needsPolls() {
+		if !isNeeded() {
 			return nil
 		}
 		select {
@@ -84,17 +83,18 @@ func (p *peer) pollOverOneLink(ctx context.Context, next *time.Timer) (err error
 
 // pollOnce asks the peer for its brokers, which also tells it to answer the link from its own registry.
 // last is the previous result on this link, or nil.
-func (p *peer) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
+func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	node, err := l.pipeline.NodeForFetching(ctx)
 	if err == nil && node.Advertised { // on the peer's main port, the first request has ended that
 		node, err = l.pipeline.NodeForFetching(ctx)
 	}
+	if err == nil {
+		err = r.identify(node)
+	}
 	switch {
 	case err != nil:
 		return nil, err
-	case node.Epoch == p.w.opts.Registry.Snapshot().Epoch:
-		return nil, ErrSame
 	case node.Advertised:
 		return nil, errAdvertised
 	case last != nil && isUnchanged(last, node):
@@ -106,14 +106,11 @@ func (p *peer) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsc
 	if err != nil {
 		return nil, err
 	}
-	in := inventoryOf(p.addr, node, isListed)
+	in := inventoryOf(r.addr, node, isListed)
 	in.link = l
-	p.note(in)
-	if last == nil && p.last.Load().State == Unreachable {
-		select {
-		case p.requests <- make(chan struct{}): // so that it is not reported as unreachable while it supplies routes
-		default: // a comparison is under way
-		}
+	r.note(in)
+	if last == nil {
+		signal(r.linked)
 	}
 	return node, nil
 }
@@ -121,7 +118,7 @@ func (p *peer) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsc
 // isUnchanged reports whether a peer is known to answer as it did before.
 func isUnchanged(before, now *nsclient.Node) bool {
 	sameRoutes := now.Revision != "" && now.Revision == before.Revision
-	return sameRoutes && now.WarmingUp == before.WarmingUp && slices.Equal(now.Restored, before.Restored)
+	return sameRoutes && now.WarmingUp == before.WarmingUp && slices.Equal(now.Unconfirmed, before.Unconfirmed)
 }
 
 // listedForTools returns a function that reports whether a member of the peer is not a service.
@@ -144,32 +141,15 @@ func listedForTools(ctx context.Context, l *link, node *nsclient.Node) (func(mem
 
 func listsAll(memberKey) bool { return true }
 
-// note replaces the inventory.
-func (p *peer) note(in *inventory) {
-	p.inventory.Store(in)
-	signal(p.w.news)
-}
-
 // noteUnlinked records that there is no link to the peer, because of err unless that is nil.
-func (p *peer) noteUnlinked(err error) {
-	unlinked := inventory{addr: p.addr}
-	if last := p.inventory.Load(); last != nil {
+func (r *reader) noteUnlinked(err error) {
+	unlinked := inventory{addr: r.addr}
+	if last := r.inventory.Load(); last != nil {
 		if last.failed && err != nil && last.busy == isOverloaded(err) {
 			return
 		}
 		unlinked = *last
 	}
 	unlinked.link, unlinked.failed, unlinked.busy = nil, err != nil, isOverloaded(err)
-	p.note(&unlinked)
-}
-
-// noteCompared records the brokers that a comparison has found, unless polls keep the inventory current.
-func (p *peer) noteCompared(node *nsclient.Node) {
-	last := p.inventory.Load()
-	if last == nil || last.link != nil || p.w.needsPolls() {
-		return
-	}
-	if p.inventory.CompareAndSwap(last, inventoryOf(p.addr, node, listsAll)) {
-		signal(p.w.news)
-	}
+	r.note(&unlinked)
 }

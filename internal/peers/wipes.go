@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fingerpost/internal/nsclient"
@@ -34,15 +35,31 @@ type PartialWipe struct {
 
 // PartialWipes returns what [Watcher.WatchWipes] last found, sorted by broker. It must not be changed.
 func (w *Watcher) PartialWipes() []PartialWipe {
-	if w == nil || w.partialWipes.Load() == nil {
+	if w == nil {
 		return nil
 	}
-	return *w.partialWipes.Load()
+	return w.wipes.last()
 }
 
 // WatchWipes keeps [Watcher.PartialWipes] up to date until ctx ends.
-func (w *Watcher) WatchWipes(ctx context.Context) {
-	interval := min(wipeInterval, w.opts.Interval)
+func (w *Watcher) WatchWipes(ctx context.Context) { w.wipes.run(ctx) }
+
+// wipeComparer compares the write permissions of all peers repeatedly.
+type wipeComparer struct {
+	list  *list
+	found atomic.Pointer[[]PartialWipe]
+	due   chan struct{} // asks run for a reading soon
+}
+
+func (w *wipeComparer) last() []PartialWipe {
+	if found := w.found.Load(); found != nil {
+		return *found
+	}
+	return nil
+}
+
+func (w *wipeComparer) run(ctx context.Context) {
+	interval := min(wipeInterval, w.list.opts.Interval)
 	var readAt time.Time
 	var wipedThen []string
 	for requested := false; ; {
@@ -51,14 +68,14 @@ func (w *Watcher) WatchWipes(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		tail := w.opts.Registry.Tail()
+		tail := w.list.opts.Registry.Tail()
 		wiped := wipedBrokers(tail.Snapshot)
 		if requested || !slices.Equal(wiped, wipedThen) || time.Since(readAt) >= interval {
 			w.publishWipes(w.findPartialWipes(ctx, tail.Snapshot))
 			readAt, wipedThen, requested = time.Now(), wiped, false
 		}
 		select {
-		case <-w.wipesDue:
+		case <-w.due:
 			requested = true
 		case <-tail.Changed:
 		case <-time.After(time.Until(readAt.Add(interval - wipeDelay))):
@@ -68,29 +85,18 @@ func (w *Watcher) WatchWipes(ctx context.Context) {
 	}
 }
 
-// recheckWipes makes WatchWipes read the write permissions soon.
-func (w *Watcher) recheckWipes() { signal(w.wipesDue) }
-
-// signal wakes the reader of a channel with a buffer of one, unless that is already due.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
 // publishWipes stores a result. If it is new, the last comparisons are outdated, and are repeated.
-func (w *Watcher) publishWipes(found []PartialWipe) {
-	same := slices.EqualFunc(found, w.PartialWipes(), func(a, b PartialWipe) bool {
+func (w *wipeComparer) publishWipes(found []PartialWipe) {
+	same := slices.EqualFunc(found, w.last(), func(a, b PartialWipe) bool {
 		return a.Broker == b.Broker && slices.Equal(a.Wiped, b.Wiped)
 	})
-	w.partialWipes.Store(&found)
+	w.found.Store(&found)
 	if same {
 		return
 	}
-	for _, p := range w.others() {
+	for _, p := range w.list.others() {
 		select {
-		case p.requests <- make(chan struct{}):
+		case p.comparer.requests <- make(chan struct{}):
 		default: // it is being compared
 		}
 	}
@@ -141,15 +147,15 @@ func sampleOf(s *registry.Snapshot) sample {
 	return out
 }
 
-func (w *Watcher) findPartialWipes(ctx context.Context, s *registry.Snapshot) (found []PartialWipe) {
-	sample, others := sampleOf(s), w.others()
+func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapshot) (found []PartialWipe) {
+	sample, others := sampleOf(s), w.list.others()
 	if len(sample.topics) == 0 {
 		return nil
 	}
 	there := readWritePermsOf(ctx, others, sample)
 	for _, broker := range slices.Sorted(maps.Keys(sample.topics)) {
 		wipe := PartialWipe{Broker: broker}
-		if !w.opts.Mirror {
+		if !w.list.opts.Mirror {
 			wipe.count("", sample.here)
 		}
 		for i, p := range others {
@@ -184,28 +190,29 @@ func readWritePermsOf(ctx context.Context, others []*peer, sample sample) []writ
 }
 
 // readWritePerms returns nil for a peer that fails, which the comparison reports.
-func (p *peer) readWritePerms(ctx context.Context, sample sample) writePerms {
-	client, err := p.w.Dial(ctx, p.addr)
-	if err != nil {
+func (r *reader) readWritePerms(ctx context.Context, sample sample) (perms writePerms) {
+	_ = r.visit(ctx, func(s session) error {
+		perms = s.writePerms(ctx, sample)
 		return nil
-	}
-	defer func() { _ = client.Close() }() // the responses have been read
-	node, err := p.w.identify(ctx, client)
-	if err != nil {
-		return nil
-	}
-	if node.Topics == sample.digest {
+	})
+	return perms
+}
+
+// writePerms returns nil if a request fails.
+func (s session) writePerms(ctx context.Context, sample sample) writePerms {
+	if s.node.Topics == sample.digest {
 		return sample.here
 	}
 	perms, routes := make(writePerms), make(map[string]*wire.Route)
-	for _, b := range node.Brokers {
+	for _, b := range s.node.Brokers {
 		topic := sample.topics[b.Name]
 		hasMaster := slices.ContainsFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
 		if topic == "" || !hasMaster {
 			continue
 		}
 		if routes[topic] == nil {
-			routes[topic], err = client.Route(ctx, topic)
+			var err error
+			routes[topic], err = s.Route(ctx, topic)
 			if nsclient.Is(err, wire.TopicNotExist) {
 				routes[topic] = new(wire.Route)
 			} else if err != nil {

@@ -60,8 +60,8 @@ const (
 const (
 	// FieldRevision is the revision of the registry. Routes stay the same as long as it does.
 	FieldRevision = "fingerpostRevision"
-	// FieldRestored has the addresses, separated by spaces, of the members that a warm restart has
-	// restored and that have not registered since.
+	// FieldRestored has the addresses, separated by spaces, of the unconfirmed members: those that a warm
+	// restart has restored, or that have lost their connection, and that have not registered since.
 	FieldRestored = "fingerpostRestored"
 	// FieldWarmingUp is "true" if running brokers may not have registered with the server yet.
 	FieldWarmingUp = "fingerpostWarmingUp"

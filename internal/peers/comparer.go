@@ -14,35 +14,40 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// peer is a peer of a [Watcher]. Only run uses seen.
-type peer struct {
-	w        *Watcher
-	addr     string
+// comparer compares this server with one peer repeatedly, and keeps a report. Only run uses seen.
+type comparer struct {
+	peer     *reader
+	opts     Options
 	last     atomic.Pointer[Report]
-	requests chan chan struct{}   // from [Watcher.Check]
+	requests chan chan struct{}   // for a comparison at once; the channel is closed after it
 	seen     map[string]time.Time // when differences were first found, if the last comparison found them too
-	moved    chan struct{}        // tells poll that the address no longer belongs to this server
 	left     chan struct{}        // closed when it is no longer a peer
+}
 
-	inventory atomic.Pointer[inventory] // nil until the peer has answered or failed
+func newComparer(peer *reader, o Options) *comparer {
+	x := &comparer{peer: peer, opts: o, requests: make(chan chan struct{}), left: make(chan struct{})}
+	x.last.Store(&Report{Peer: api.Peer{
+		Peer: peer.addr, State: Unknown, Since: api.TimeOf(peer.added), ByKind: map[string]int{}, Notes: []string{},
+	}})
+	return x
 }
 
 // checkInterval is the time after which a peer is at least asked for its brokers. It is compared at
 // once if it does not answer or if some have come or left.
 const checkInterval = 30 * time.Second
 
-// run compares the peer repeatedly until ctx ends.
-func (p *peer) run(ctx context.Context) {
+// run compares the peer repeatedly until ctx ends. isForeign reports whether it belongs to another cluster.
+func (x *comparer) run(ctx context.Context, isForeign func() bool) {
 	var requested chan struct{}
 	for {
-		wait := p.compareOnce(ctx)
+		wait := x.compareOnce(ctx, isForeign)
 		if ctx.Err() != nil {
 			return
 		}
 		if requested != nil {
 			close(requested)
 		}
-		requested = p.waitUntilDue(ctx, wait)
+		requested = x.waitUntilDue(ctx, wait)
 		if ctx.Err() != nil {
 			return
 		}
@@ -51,30 +56,35 @@ func (p *peer) run(ctx context.Context) {
 
 // waitUntilDue returns when the next comparison is due or ctx ends. If [Watcher.Check] requested the
 // comparison, it returns the channel to close afterwards.
-func (p *peer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
+func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
+	var linked chan struct{} // a peer must not be reported as unreachable while it supplies routes
+	if x.last.Load().State == Unreachable {
+		linked = x.peer.linked
+	}
 	for ; ; wait -= checkInterval {
 		select {
 		case <-time.After(min(wait, checkInterval)):
-		case done := <-p.requests:
+		case done := <-x.requests:
 			return done
+		case <-linked:
+			return nil
 		case <-ctx.Done():
 			return nil
 		}
-		if wait <= checkInterval || !p.isAsBefore(ctx) {
+		if wait <= checkInterval || !x.isAsBefore(ctx) {
 			return nil
 		}
 	}
 }
 
 // isAsBefore reports whether the peer has as many members as when it was compared.
-func (p *peer) isAsBefore(ctx context.Context) bool {
-	client, err := p.w.Dial(ctx, p.addr)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = client.Close() }() // the response has been read
-	node, err := nodeOf(ctx, client, !p.w.opts.Mirror)
-	return err == nil && members(node.ClusterInfo) == p.last.Load().MemberCount
+func (x *comparer) isAsBefore(ctx context.Context) bool {
+	count := 0
+	err := x.peer.visit(ctx, func(s session) error {
+		count = members(s.node.ClusterInfo)
+		return nil
+	})
+	return err == nil && count == x.last.Load().MemberCount
 }
 
 func members(info *wire.ClusterInfo) (count int) {
@@ -85,62 +95,57 @@ func members(info *wire.ClusterInfo) (count int) {
 }
 
 // compareOnce compares the peer and returns the time until the next comparison.
-func (p *peer) compareOnce(ctx context.Context) time.Duration {
+func (x *comparer) compareOnce(ctx context.Context, isForeign func() bool) time.Duration {
 	began := time.Now()
-	c, err := p.compare(ctx)
+	c, err := x.compare(ctx)
 	if ctx.Err() != nil {
 		return 0
 	}
-	now, old := time.Now(), p.last.Load()
+	now, old := time.Now(), x.last.Load()
 	r := *old
 	r.LastError = ""
-	state, wait := Reachable, p.w.opts.Interval
+	state, wait := Reachable, x.opts.Interval
 	// This server cannot reach itself while it drains.
 	stillSelf := err != nil && old.State == Self
 	switch {
 	case errors.Is(err, ErrSame), stillSelf:
 		state, r.Software = Self, fingerpost
 	case err != nil:
-		state, wait = Unreachable, p.w.opts.Recheck
+		state, wait = Unreachable, x.opts.Recheck
 		r.LastError = err.Error()
 	default:
 		r.CheckedAt = api.TimeOf(now)
 		r.TookMillis = now.Sub(began).Milliseconds()
 		r.describe(c)
-		p.noteCompared(c.Node)
-		p.confirm(&r, c, now)
-		if r.Differences > 0 && p.isForeign() { // servers that start together have different brokers for a moment
+		x.confirm(&r, c, now)
+		if r.Differences > 0 && isForeign() { // servers that start together have different brokers for a moment
 			r.Notes = append(r.Notes, NoteForeign)
 		}
 		if r.Pending > 0 {
-			wait = p.w.opts.Recheck
+			wait = x.opts.Recheck
 		}
-	}
-	if old.State == Self && state != Self {
-		signal(p.moved)
 	}
 	if state != old.State {
 		r.State, r.Since = state, api.TimeOf(now)
 	}
-	p.last.Store(&r)
-	p.reportChanges(old, &r)
+	x.last.Store(&r)
+	x.reportChanges(old, &r)
 	return wait
 }
 
 // compare connects to the peer and compares it with this server.
-func (p *peer) compare(ctx context.Context) (*Comparison, error) {
-	client, err := p.w.Dial(ctx, p.addr)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = client.Close() }() // the comparison is complete
-	namespaces := p.w.opts.Registry.Snapshot().KVNamespaces()
+func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
+	namespaces := x.opts.Registry.Snapshot().KVNamespaces()
 	namespaces = namespaces[:min(len(namespaces), maxNamespaces)]
 	if !slices.Contains(namespaces, registry.OrderNamespace) {
 		namespaces = append(namespaces, registry.OrderNamespace)
 	}
-	local := localServer{registry: p.w.opts.Registry, services: !p.w.opts.Mirror}
-	return compareAtRate(ctx, local, client, namespaces, p.w.opts.RoutesPerSecond)
+	local := localServer{registry: x.opts.Registry, services: !x.opts.Mirror}
+	err = x.peer.visit(ctx, func(s session) error {
+		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond)
+		return err
+	})
+	return c, err
 }
 
 // maxNamespaces is the maximum number of namespaces to compare.
@@ -171,7 +176,7 @@ const maxKept = 10_000
 
 // confirm divides the differences into confirmed ones, which have lasted for [Options.Recheck], and
 // pending ones. It forgets differences that were not found again.
-func (p *peer) confirm(r *Report, c *Comparison, now time.Time) {
+func (x *comparer) confirm(r *Report, c *Comparison, now time.Time) {
 	found := c.Differences
 	if len(found) > maxKept {
 		found, r.Notes = found[:maxKept], append(r.Notes, NoteTruncated)
@@ -180,23 +185,23 @@ func (p *peer) confirm(r *Report, c *Comparison, now time.Time) {
 	seen := make(map[string]time.Time)
 	for _, d := range found {
 		name := Describe(&d)
-		since, again := p.seen[name]
+		since, again := x.seen[name]
 		if !again {
 			since = now
 		}
 		seen[name] = since
-		if now.Sub(since) < p.w.opts.Recheck {
+		if now.Sub(since) < x.opts.Recheck {
 			r.Pending++
 			continue
 		}
 		if d.Kind == KindBroker && d.Difference == "only-here" {
-			d.TopicCount = p.w.opts.Registry.Snapshot().BrokerTopicCount(d.BrokerName)
+			d.TopicCount = x.opts.Registry.Snapshot().BrokerTopicCount(d.BrokerName)
 		}
 		d.Since = api.TimeOf(since)
 		r.Items = append(r.Items, d)
 		r.ByKind[d.Kind]++
 	}
-	p.seen, r.Differences = seen, len(r.Items)
+	x.seen, r.Differences = seen, len(r.Items)
 }
 
 // maxNamed is the maximum number of differences named in an event.
@@ -204,10 +209,10 @@ const maxNamed = 5
 
 // reportChanges reports events if the peer has become reachable or unreachable, or if its
 // differences have changed.
-func (p *peer) reportChanges(old, r *Report) {
+func (x *comparer) reportChanges(old, r *Report) {
 	report := func(c registry.PeerChange) {
-		c.Peer = p.addr
-		p.w.opts.Registry.Report(registry.Change{
+		c.Peer = x.peer.addr
+		x.opts.Registry.Report(registry.Change{
 			Cause: registry.Cause{Face: "server", Action: "comparePeers"}, Peers: []registry.PeerChange{c},
 		})
 	}
