@@ -1,4 +1,4 @@
-# Checks each change with .ci/run. A tag such as v0.5.0 that passes is published.
+# Checks each change with .ci/run. A tag such as v0.6.0 that passes is published.
 name: ci
 on:
   push:

@@ -63,8 +63,11 @@ SCRIPT
   chmod 755 "$1/usr/local/bin/go"
 }
 
+# knows_its_number TAG_OR_COMMIT succeeds for 0.5.0 and later releases, whose packages also have the epoch.
+knows_its_number() { git -C "$root" cat-file -e "$1:cmd/fingerpost/next-version.txt" 2>/dev/null; }
+
 # copy_released_packages DIRECTORY copies the Debian package of each recorded release, which that
-# release's own tools build once. A release without a tag gets the version 1.0.0, as in its manual.
+# release's own tools build once. A release that does not know its number gets the version 1.0.0, as in its manual.
 copy_released_packages() {
   local releases number record version source arch
   arch=$(go env GOARCH)
@@ -72,7 +75,7 @@ copy_released_packages() {
   releases=$(bash "$root/.ci/releases")
   while read -r -u 3 number record; do
     version=1.0.0
-    [ "$record" != "v$number" ] || version=$number
+    if knows_its_number "$record"; then version=$number; fi
     source=$(bash "$root/.ci/build-release" "$record")
     if ! grep -qsF "fingerpost_${version}_$arch.deb" "$source/dist/SHA256SUMS"; then
       rm -rf "$source/dist"

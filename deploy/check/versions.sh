@@ -20,10 +20,10 @@ ascending() {
 check 'a development build upgrades every release'
 releases=$(bash "$root/.ci/releases")
 while read -r number record; do
-  if [ "$record" = "v$number" ]; then
-    built_as=("$(package "$number")")
+  if knows_its_number "$record"; then
+    built_as=("$(package "$number-dev")" "$(package "$number")")
   else
-    # A release without a tag was named after its commit, or by the builder: 1.0.0 in its manual, or its number.
+    # An earlier release was named after its commit, or by the builder: 1.0.0 in its manual, or its number.
     time=$(TZ=UTC git -C "$root" log -1 --format=%cd --date=format-local:%Y%m%d%H%M%S "$record")
     built_as=("0.0~git$time.$record" 1.0.0 "$number")
   fi

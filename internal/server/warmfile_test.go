@@ -77,6 +77,18 @@ func TestReleasedSnapshotsOpenWhole(t *testing.T) {
 	}
 }
 
+// From 0.5.0 on, the file has the host that registered a broker, without which a saved broker is not probed.
+func TestReleasedSnapshotAllowsProbes(t *testing.T) {
+	file := contentOf(t, "../testing/released/testdata/1c6c91b5/home/fingerpost/registry.snapshot")
+	restored := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot()
+	if got := restored.Member("a", 0).From; got.String() != "127.0.0.1" {
+		t.Errorf("a broker that registered over remoting is from %s", got)
+	}
+	if got := restored.Member("bridge", 0).From; got.IsValid() {
+		t.Errorf("a broker that registered over REST is from %s", got)
+	}
+}
+
 func TestWarmRestartMaxAgeAndLimit(t *testing.T) {
 	file := contentOf(t, "testdata/0.1.0.snapshot")
 	if w := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Second}); w.registry.Snapshot().TopicCount() > 0 {

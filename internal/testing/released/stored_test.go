@@ -47,6 +47,7 @@ func recordFiles(t *testing.T, p program, r record) {
 	left := s.register(nstest.BrokerConfig{Cluster: "C", Name: "left", Addr: "127.0.0.1:5"})
 	_, err := nstest.Must(left.Unregister())
 	check(t, err)
+	s.wipeBeforeReturns()
 	m.Settings = changeSettings(s)
 	s.stop()
 	m.Written = time.Now().UTC()
@@ -124,6 +125,7 @@ func observeStored(t *testing.T, p program, r record) facts {
 
 	s := p.serve(t, dir, "--warm-restart-enabled")
 	f.addRegistry(s)
+	f.addReturns(s)
 	for _, item := range s.settings() {
 		if _, changed := m.Settings[item.Key]; changed {
 			value := strings.Replace(fmt.Sprint(item.Value), "32MiB", "33554432", 1) // releases differ in the unit
