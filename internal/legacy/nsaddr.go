@@ -96,7 +96,11 @@ func (l *DNSList) resolve(ctx context.Context) (all, local []string, err error) 
 		return nil, nil, errors.New("the name has no address")
 	}
 	interfaces, _ := net.InterfaceAddrs() // without them, this server stays in the list while it stops
+	hasOthers := slices.ContainsFunc(ips, netip.Addr.IsGlobalUnicast)
 	for _, ip := range ips {
+		if ip.IsLoopback() && hasOthers { // Debian also maps a host's own name to 127.0.1.1
+			continue
+		}
 		address := net.JoinHostPort(ip.Unmap().String(), l.port)
 		all = append(all, address)
 		for _, own := range interfaces {

@@ -18,10 +18,11 @@ func TestDNSListKeepsAddressesWhileLookupsFail(t *testing.T) {
 			err                error
 			healthy            bool
 		}{
-			{answer: "192.0.2.1 ::ffff:127.0.0.1 192.0.2.1", all: "127.0.0.1:1;192.0.2.1:1", local: "127.0.0.1:1", healthy: true},
-			{err: errors.New("timeout"), all: "127.0.0.1:1;192.0.2.1:1", local: "127.0.0.1:1"},
-			{answer: "", all: "127.0.0.1:1;192.0.2.1:1", local: "127.0.0.1:1"},
+			{answer: "127.0.0.2 ::ffff:127.0.0.1 127.0.0.2", all: "127.0.0.1:1;127.0.0.2:1", local: "127.0.0.1:1", healthy: true},
+			{err: errors.New("timeout"), all: "127.0.0.1:1;127.0.0.2:1", local: "127.0.0.1:1"},
+			{answer: "", all: "127.0.0.1:1;127.0.0.2:1", local: "127.0.0.1:1"},
 			{answer: "2001:db8::1", all: "[2001:db8::1]:1", healthy: true},
+			{answer: "127.0.1.1 192.0.2.1 ::ffff:127.0.0.1 ::1", all: "192.0.2.1:1", healthy: true},
 		}
 		began := time.Now()
 		list := NewDNSList("names.example:1", slog.New(slog.DiscardHandler))

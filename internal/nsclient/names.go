@@ -141,10 +141,14 @@ func (n *Names) resolve(ctx context.Context, entry string) resolution {
 
 // onePerNode returns the sorted addresses of the IP version that has more of them, or else of IPv4. A node
 // may have one of each, and nothing shows which belong together: a Java name server has no identity.
+//
+// Loopback addresses count only if there are no others, because Debian also maps a host's own name to 127.0.1.1.
 func onePerNode(ips []netip.Addr) []netip.Addr {
+	hasOthers := slices.ContainsFunc(ips, netip.Addr.IsGlobalUnicast) // private ones too, but not link-local ones
 	var v4, v6 []netip.Addr
 	for _, ip := range ips {
 		switch ip = ip.Unmap(); {
+		case ip.IsLoopback() && hasOthers:
 		case ip.Is4():
 			v4 = append(v4, ip)
 		case !ip.IsLinkLocalUnicast(): // every interface has one besides its other address
