@@ -5,11 +5,20 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/chi/v5/middleware"
 
+	"fingerpost/api"
 	"fingerpost/config"
+	"fingerpost/internal/peers"
+)
+
+// A request for the list waits for recognitionWait at most, because Java clients give up after three seconds.
+const (
+	recognitionWait = time.Second
+	recognitionPoll = 10 * time.Millisecond
 )
 
 // ownAddrs returns the addresses of this server, the one for clients first: the one in the
@@ -41,17 +50,79 @@ func (n *node) nameServersFor(unit string) string {
 			list, own, replaced = other, append(own, local...), true
 		}
 	}
-	isOwn := func(addr string) bool { return slices.Contains(own, addr) }
+	var recognised []string
+	if n.started.Load() {
+		recognised = n.peers.OwnAddrs()
+	}
 	if len(list) == 0 && !replaced {
-		if list = n.network.Names.Expand(cfg.Peers); len(own) > 0 && !slices.ContainsFunc(list, isOwn) {
-			list = append([]string{own[0]}, list...)
-		}
+		list = defaultList(n.network.Names.Expand(cfg.Peers), own, recognised, cfg.HTTP.NSAddrSelf)
 	}
 	if n.leaving.Load() {
-		own = append(own, n.peers.OwnAddrs()...)
-		list = slices.DeleteFunc(slices.Clone(list), isOwn)
+		list = slices.DeleteFunc(slices.Clone(list), isIn(slices.Concat(own, recognised)))
 	}
 	return strings.Join(list, ";")
+}
+
+// defaultList returns this server and its peers. A broker connects once for each entry, so the server keeps only
+// one of its addresses: own are those from its settings, and recognised are the peers that have turned out to be
+// itself. self is http.nsaddr.self. Any other entry stays, because it may be another node.
+func defaultList(nodes, own, recognised []string, self string) (list []string) {
+	if len(own) > 0 && !slices.ContainsFunc(nodes, isIn(own)) {
+		list = append(list, own[0])
+	}
+	for _, addr := range nodes {
+		if !slices.Contains(list, addr) {
+			list = append(list, addr)
+		}
+	}
+	isThisServer := isIn(slices.Concat(own, recognised))
+	rank := func(addr string) int {
+		isInPeers := slices.Contains(nodes, addr) // so the other servers are likely to list it too
+		switch {
+		case addr == self:
+			return 0
+		case isInPeers && !loopback(addr):
+			return 1
+		case !loopback(addr):
+			return 2
+		case isInPeers:
+			return 3
+		}
+		return 4
+	}
+	best := ""
+	for _, addr := range list {
+		if isThisServer(addr) && (best == "" || rank(addr) < rank(best)) {
+			best = addr
+		}
+	}
+	return slices.DeleteFunc(list, func(addr string) bool { return isThisServer(addr) && addr != best })
+}
+
+func isIn(addrs []string) func(string) bool {
+	return func(addr string) bool { return slices.Contains(addrs, addr) }
+}
+
+// awaitNameServers is nameServersFor, but first gives the server a moment to recognise itself among its peers.
+// A broker would keep a list that names the server twice for up to two minutes.
+func (n *node) awaitNameServers(unit string) string {
+	deadline := time.Now().Add(recognitionWait)
+	for n.mayBeUnrecognised() && time.Now().Before(deadline) {
+		if !sleep(n.ctx, recognitionPoll) {
+			break
+		}
+	}
+	return n.nameServersFor(unit)
+}
+
+// mayBeUnrecognised reports whether the list is made of peers of which one has not been tried yet.
+func (n *node) mayBeUnrecognised() bool {
+	cfg := n.store.Current()
+	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {
+		return false
+	}
+	isUntried := func(p api.Peer) bool { return p.State == peers.Unknown }
+	return !n.started.Load() || slices.ContainsFunc(n.peers.List(), isUntried)
 }
 
 // serveAddressList serves the addresses of the name servers, without authentication, to brokers and
@@ -70,7 +141,7 @@ func (n *node) serveAddressList() error {
 	mux.Use(middleware.GetHead)
 	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, r *http.Request) { // nsaddr, or nsaddr-UNIT
 		_, unit, _ := strings.Cut(chi.URLParam(r, "list"), "-")
-		list := n.nameServersFor(unit)
+		list := n.awaitNameServers(unit)
 		if list == "" && n.tuning.refuseEmptyList {
 			w.Header().Set("Retry-After", "10")
 			http.Error(w, "no name server address is known", http.StatusServiceUnavailable)

@@ -28,7 +28,7 @@ func (n *node) applyLegacy() error {
 	n.kvSaved.observer, n.settingsSaved.observer, n.registrySaved.observer = &old.KVSaves, &old.SettingsSaves, &old.RegistrySaves
 	n.moreChecks = append(n.moreChecks, old.Checks()...)
 	n.collectors = append(n.collectors, handlers.Collector(old.Collect))
-	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Legacy = old.HTTP(n.nameServersFor) })
+	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Legacy = old.HTTP(n.awaitNameServers) })
 	return nil
 }
 

@@ -59,6 +59,7 @@ type node struct {
 	collectors []prometheus.Collector
 	extendAPI  []func(*handlers.Deps)
 
+	started  atomic.Bool // until then, a service that started before peers was set must not read it
 	leaving  atomic.Bool // set by a drain or a graceful stop
 	stopping steps
 	failed   chan error // receives the error of a service that ended unexpectedly
@@ -119,8 +120,9 @@ func (n *node) followRegistry(beforeSweep func()) {
 	n.startTask("the check for expired brokers", n.sweeper.run)
 }
 
-// announce logs what the node serves, with the real ports.
+// announce ends the start, and logs what the node serves, with the real ports.
 func (n *node) announce(where ...any) {
+	n.started.Store(true)
 	if n.http != nil {
 		where = append(where, "http", n.http.addr)
 	}
