@@ -23,6 +23,9 @@ type Options struct {
 	// except the context's. A client with a Timeout also limits long polls and watches. In a
 	// transport of your own, set [http.HTTP2Config.SendPingTimeout]: otherwise only KeepAlive, Watch
 	// and [Nodes] notice an HTTP/2 connection that was dropped silently.
+	//
+	// If HTTP is nil and the program has wrapped [http.DefaultTransport] before it calls [New], the
+	// requests go through that wrapper, which counts as a transport of your own.
 	HTTP *http.Client
 	// Language is the language of problems: "en" or "zh-CN"; "" leaves it to the server.
 	Language string
@@ -64,14 +67,24 @@ func New(baseURL string, o Options) (*Client, error) {
 	}
 	c := &Client{base: strings.TrimSuffix(u.String(), "/"), opts: o, http: o.HTTP}
 	if c.http == nil {
-		transport := http.DefaultTransport.(*http.Transport).Clone()
-		transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
 		c.http = &http.Client{
-			Transport:     transport,
+			Transport:     defaultTransport(),
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		}
 	}
 	return c, nil
+}
+
+// defaultTransport returns a copy of [http.DefaultTransport] that sends pings. A wrapper cannot be copied, and is
+// used as it is: the program has put it there to trace, restrict or mock all its requests.
+func defaultTransport() http.RoundTripper {
+	standard, ok := http.DefaultTransport.(*http.Transport)
+	if !ok {
+		return http.DefaultTransport
+	}
+	transport := standard.Clone()
+	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
+	return transport
 }
 
 // CloseIdleConnections closes unused connections.

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -160,11 +161,17 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 }
 
 // newTransport returns a transport that closes an HTTP/2 connection which no longer answers pings.
-// Otherwise one that a firewall has dropped silently would be used again.
+// Otherwise one that a firewall has dropped silently would be used again. It is no copy of
+// [http.DefaultTransport], which any imported package may have wrapped.
 func newTransport() *http.Transport {
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 5 * time.Second}
-	return transport
+	return &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
+		TLSHandshakeTimeout: 10 * time.Second,
+		IdleConnTimeout:     90 * time.Second,
+		ForceAttemptHTTP2:   true,
+		HTTP2:               &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 5 * time.Second},
+	}
 }
 
 // IsURL reports whether an address has a scheme.

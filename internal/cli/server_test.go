@@ -11,6 +11,10 @@ import (
 )
 
 func TestTransportLeavesADroppedConnection(t *testing.T) {
+	original := http.DefaultTransport
+	http.DefaultTransport = struct{ http.RoundTripper }{RoundTripper: original} // a wrapper must make no difference
+	defer func() { http.DefaultTransport = original }()
+
 	synctest.Test(t, func(t *testing.T) {
 		server := nstest.ServeFirewalled(t, "https", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 		defer server.Close()
