@@ -9,17 +9,13 @@ data:
   # Whoever reaches the port may read. A change needs the token that each node makes at
   # its first start, or tokens of your own: see docs/install.md.
   FINGERPOST_AUTH_ANONYMOUS_ROLE: viewer
-  # A new node without data answers "not ready" until brokers had time to register. Until then
-  # its readiness probe fails too, so that a rolling update waits.
-  FINGERPOST_NEED_WAIT_FOR_SERVICE: "true"
-  # A restarted node answers at once with its previous data: see docs/high-availability.md.
-  FINGERPOST_WARM_RESTART_ENABLED: "true"
   # Producers avoid a broker that has not responded for this time. If brokers register another
   # address than their pod's, such as a Service's, list it and the pods' network in
   # FINGERPOST_REMOTING_ACCESS_BROKER_ADDRESSES: see docs/security.md.
   FINGERPOST_BROKER_PROBE_TIMEOUT: 10s
   # A terminating node keeps answering for this time, while it receives no new connections.
   FINGERPOST_SHUTDOWN_GRACE: 5s
+  # A restarted node serves the routes of the others until the brokers have registered with it.
   FINGERPOST_PEERS: fingerpost-0.fingerpost:9876;fingerpost-1.fingerpost:9876;fingerpost-2.fingerpost:9876
   # Brokers and clients can fetch the list of nodes from fingerpost-http:8080.
   FINGERPOST_HTTP_NSADDR_LISTEN: 0.0.0.0:8080

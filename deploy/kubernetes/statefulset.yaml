@@ -10,6 +10,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: fingerpost
+  # A rollout waits for readiness, which does not prove that brokers can register: see docs/install.md.
   updateStrategy:
     type: RollingUpdate
   template:
