@@ -96,7 +96,7 @@ type Member struct {
 	// Advertised is absent unless advertise.addresses is set and the broker is online.
 	Advertised *AdvertisedAddress `json:"advertised,omitempty"`
 	// Suspended is whether the broker has stopped responding to probes. Routes then show a master's
-	// queues without write permission, unless the topic is ordered or has no other writable master.
+	// queues without write permission, for an application's unordered topics that have another writable master.
 	Suspended bool `json:"suspended,omitempty"`
 	// Probe is absent unless brokerProbe.timeout is set and the broker's probes have a result.
 	Probe *Probe `json:"probe,omitempty"`

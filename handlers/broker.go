@@ -157,6 +157,9 @@ func stateText(m api.Member) string {
 	if m.Suspended {
 		return m.Probe.State
 	}
+	if m.Unconfirmed { //nolint:staticcheck // the state that programs read stays live
+		return "unconfirmed"
+	}
 	return m.State
 }
 

@@ -17,11 +17,12 @@ func (r *Registry) renew(l *Live, name string, h Holder) bool {
 		(h == nil || l.Name != name || l.Source == FromREST || l.lease.heldBy(h) || r.rebind(l, h, false))
 }
 
-// rebind binds l's lease to h after a registration or a heartbeat, unless the lease has ended.
+// rebind binds l's lease to h after a registration or a heartbeat, unless the lease has ended. It also
+// refuses a repeated registration of a member that has just become unconfirmed, which only Register can confirm.
 func (r *Registry) rebind(l *Live, h Holder, registered bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if cur := r.Snapshot().lives.get(l.k); cur == nil || cur.lease != l.lease {
+	if cur := r.Snapshot().lives.get(l.k); cur == nil || cur.lease != l.lease || registered && cur.Unconfirmed() {
 		return false
 	}
 	if held := l.lease.held(); !registered && len(held) > 0 && held[0] != h {

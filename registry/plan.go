@@ -11,6 +11,7 @@ import (
 //	it names a topic                              the broker has it from now on
 //	 … as the broker registered it before         nothing, whatever its data version is
 //	 … that somebody has wiped or changed here    the same: that stays until the broker registers it otherwise
+//	 … and the group may have an acting master    a new data version sets its write permission, unless it is wiped
 //	 … and the broker has just come or returned   its word counts, not what was here
 //	it does not name a topic                      the broker still has it: this may be a part of its list
 //	 … and none has named it for a full round     it has left, and is removed if it is unconfirmed or the rules say so

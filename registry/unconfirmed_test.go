@@ -112,6 +112,24 @@ func TestSingleTopicConfirmsNobody(t *testing.T) {
 	})
 }
 
+func TestRepeatThatOverlapsTheEndOfTheOldConnectionConfirms(t *testing.T) {
+	first, second := new(numbered), new(numbered)
+	var meanwhile func()
+	b := &bed{TB: t, Registry: New(Options{Now: func() time.Time {
+		if do := meanwhile; do != nil {
+			meanwhile = nil
+			do()
+		}
+		return clockStart
+	}})}
+	b.registerOver(first, DataVersion{})
+	meanwhile = func() { b.Unbind(first) }
+	b.registerOver(second, DataVersion{})
+	if b.Snapshot().Member("a", 0).Unconfirmed() {
+		t.Error("the broker has registered over its new connection, and is unconfirmed")
+	}
+}
+
 func TestMasterEndsTheSavedTopicsOfItsSlave(t *testing.T) {
 	old := newBed(t)
 	a, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}

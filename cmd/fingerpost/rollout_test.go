@@ -45,19 +45,20 @@ func TestRollingRestartIgnoresRelayedBrokers(t *testing.T) {
 	}
 }
 
-// A saved broker stops counting after half of its timeout, while it is still in the routes.
-func TestRollingRestartOutwaitsSavedBrokers(t *testing.T) {
+func TestRollingRestartIgnoresSavedBrokers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	args := []string{"--warm-restart-enabled=true", "--data-dir=" + dir, "--warm-restart-limit=10s"}
+	args := []string{"--warm-restart-enabled=true", "--data-dir=" + dir}
 	node := start(t, dir, args...)
 	registerAt(t, node, "10.0.0.1:10911")
 	node.end(t)
 
 	node = start(t, dir, args...)
-	waitFor(t, func() bool { return countAsDocumented(t, node) == 0 })
-	if _, table := get(t, node.url(t)+"/api/v1/brokers?format=text", ""); !strings.Contains(table, " late ") {
-		t.Errorf("the saved broker is not late:\n%s", table)
+	if n := countAsDocumented(t, node); n != 0 {
+		t.Errorf("%d brokers count although none has registered", n)
+	}
+	if _, table := get(t, node.url(t)+"/api/v1/brokers?format=text", ""); !strings.Contains(table, " unconfirmed ") {
+		t.Errorf("the saved broker is not shown as unconfirmed:\n%s", table)
 	}
 	registerAt(t, node, "10.0.0.1:10911")
 	if n := countAsDocumented(t, node); n != 1 {

@@ -57,7 +57,7 @@ func (j *judge) goneMembers(related []*inventory) map[memberKey]bool {
 		// A member that leaves while others stay has probably stopped, and a peer that lists it has not
 		// noticed. If all leave, it is probably this server that is cut off. Then it takes a second
 		// server to declare one gone, and one of the last to leave is doubted only once another is back.
-		leftAlone := d.confirmed && d.at.After(j.emptiedAt)
+		leftAlone := d.at.After(j.emptiedAt)
 		lostWithTheLast := j.empty && j.emptiedAt.Sub(d.at) < sameLoss
 		if leftAlone && !j.empty || !lostWithTheLast && isMissed(key, d.listing) {
 			gone[key] = true

@@ -187,6 +187,42 @@ func TestBrokerThatWasSeenToLeaveIsNotRelayed(t *testing.T) {
 	})
 }
 
+// connection is that of a broker.
+type connection struct{ _ byte }
+
+func (*connection) Evict(string) {}
+
+func TestBrokerThatLeftWhileUnconfirmedIsNotRelayed(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.register(brokerC, all...)
+		s.restart("a:1")
+		s.register(brokerC, "a:1")
+		reg, conn := s.nodes["a:1"].reg, new(connection)
+		a := registry.MemberInfo{Cluster: "c", Name: brokerA.name, Addr: brokerA.addr, Timeout: time.Hour}
+		if _, err := reg.Register(registry.Registration{MemberInfo: a}, conn, registry.Cause{}); err != nil {
+			t.Fatal(err)
+		}
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		reg.Unbind(conn)
+		wantRoute(t, c, "Both", bothAddrs)
+		s.remove(brokerA, "a:1")
+		wantRoute(t, c, "Both", brokerB.addr)
+	})
+}
+
+func TestSlaveOfANewPeerDoesNotHideASavedMaster(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.register(slaveA, all...)
+		s.restartWarm("a:1")
+		s.restart("b:1")
+		s.restart("c:1")
+		s.register(slaveA, "b:1")
+		s.watch("a:1", nil)
+		wantRoute(t, s.client("a:1"), "A", brokerA.addr+" "+slaveA.addr)
+	})
+}
+
 func TestEmptyNodeLeavesOutWhatItAndAPeerSawLeaveEarlier(t *testing.T) {
 	for gap, want := range map[time.Duration]string{time.Second: bothAddrs, 20 * time.Second: brokerB.addr} {
 		t.Run(gap.String(), func(t *testing.T) {

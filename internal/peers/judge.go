@@ -34,13 +34,14 @@ type judge struct {
 	pollsBegan time.Time
 
 	own          roster
+	registered   map[memberKey]bool // those of own that have been confirmed at some time
 	departures   map[memberKey]departure
 	needsBrokers bool // whether this server or a peer has had a real broker
 	empty        bool
 	emptiedAt    time.Time // when this server last became empty
 }
 
-// departure is a member that has left this server.
+// departure is a member that had registered with this process, and has left.
 type departure struct {
 	listing
 	at time.Time
@@ -49,7 +50,7 @@ type departure struct {
 func newJudge(warmUp time.Duration, now time.Time) *judge {
 	return &judge{
 		warmUp: warmUp, readyBy: now.Add(warmUp), catchUpBy: now.Add(warmUp), pollsBegan: now,
-		departures: make(map[memberKey]departure),
+		registered: make(map[memberKey]bool), departures: make(map[memberKey]departure),
 	}
 }
 
@@ -91,8 +92,14 @@ func (j *judge) next(s *registry.Snapshot, inventories []*inventory, now time.Ti
 
 func (j *judge) noteDepartures(own roster, now time.Time) {
 	for key, l := range j.own {
-		if _, stays := own[key]; !stays {
+		if _, stays := own[key]; !stays && j.registered[key] {
 			j.departures[key] = departure{listing: l, at: now}
+			delete(j.registered, key)
+		}
+	}
+	for key, l := range own {
+		if l.confirmed {
+			j.registered[key] = true
 		}
 	}
 	maps.DeleteFunc(j.departures, func(key memberKey, d departure) bool {

@@ -26,19 +26,22 @@ type source struct {
 // How well a server knows a broker. Its master decides about the topics.
 const (
 	unknown = iota
-	unconfirmed
+	unconfirmedSlave
 	confirmedSlave
+	unconfirmedMaster
 	confirmedMaster
 )
 
 func (l listing) knowledge() int {
 	switch {
-	case !l.confirmed:
-		return unconfirmed
-	case l.ID == 0:
+	case l.ID == 0 && l.confirmed:
 		return confirmedMaster
+	case l.ID == 0:
+		return unconfirmedMaster
+	case l.confirmed:
+		return confirmedSlave
 	}
-	return confirmedSlave
+	return unconfirmedSlave
 }
 
 func newSource(in *inventory, lacking int, s *registry.Snapshot, own roster, gone map[memberKey]bool) *source {
@@ -53,7 +56,7 @@ func newSource(in *inventory, lacking int, s *registry.Snapshot, own roster, gon
 		}
 	}
 	for key, l := range in.members {
-		if !gone[key] {
+		if l.confirmed && !gone[key] { // its unconfirmed members only fill gaps
 			theirs[key.broker] = max(theirs[key.broker], l.knowledge())
 		}
 	}

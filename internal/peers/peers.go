@@ -76,8 +76,3 @@ func (w *Watcher) Interval() time.Duration {
 	}
 	return w.list.opts.Interval
 }
-
-// Dial connects to a peer. The caller must close the client.
-func (w *Watcher) Dial(ctx context.Context, addr string) (*nsclient.Client, error) {
-	return nsclient.Dial(ctx, addr, w.list.opts.Client)
-}

@@ -79,12 +79,12 @@ func (w *settler) settleOnce(ctx context.Context, st *state) {
 				found.count(p.addr, perms[i])
 			}
 		}
-		isConfirmed := len(found.Wiped) == len(w.list.others()) || len(found.Wiped) > 0 && time.Since(w.began) >= *w.list.opts.WarmUp
+		peersAgree := len(found.Wiped) == len(w.list.others()) || len(found.Wiped) > 0 && time.Since(w.began) >= *w.list.opts.WarmUp
 		switch {
 		case len(found.Writable) > 0:
 			w.endWipe(broker, x)
 			delete(w.wipes, broker)
-		case isConfirmed && x.registered:
+		case peersAgree && x.registered:
 			delete(w.wipes, broker)
 		}
 		master := s.Member(broker, 0)
