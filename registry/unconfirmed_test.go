@@ -31,7 +31,7 @@ var waysToUnconfirm = map[string]func(b *bed) *bed{
 }
 
 // whenUnconfirmed runs a test for each way in which the brokers can become unconfirmed.
-func whenUnconfirmed(t *testing.T, setUp func(*bed), test func(*bed)) {
+func whenUnconfirmed(t *testing.T, setUp, test func(*bed)) {
 	for name, unconfirm := range waysToUnconfirm {
 		t.Run(name, func(t *testing.T) {
 			before := newBed(t, func(r *Rules) { r.NotifyMinBrokerIDChanged = true })
