@@ -56,9 +56,9 @@ bench: ## run all benchmarks, with allocations
 compare: ## compare the speed with the Java NameServer and a plain echo server; SET=quick or full; needs Java
 	bash interop/bench/compare.sh $(or $(SET),quick)
 
-simulate: ## play SCHEDULES (10000) random faults with and without the recommended settings; SEED= repeats a run
-	GOGC=800 SIMULATE_SCHEDULES=$(or $(SCHEDULES),10000) SIMULATE_SEED=$(or $(SEED),fresh) \
-		go test -run '^TestRandomSchedules$$' -count 1 -timeout 0 -v ./internal/testing/simulation
+simulate: ## play SCHEDULES (10000) random faults beside Java; SEED= repeats a run; GAINS=1 reports what each setting gains
+	GODEBUG=tracebacklabels=1 SIMULATE_GAINS=$(GAINS) SIMULATE_SCHEDULES=$(or $(SCHEDULES),10000) SIMULATE_SEED=$(or $(SEED),fresh) \
+		go test -run '^$(if $(GAINS),TestGains,TestRandomSchedules)$$' -count 1 -timeout 0 -v ./internal/testing/simulation
 
 chaos: ## CHAOS_FRAMES (1000000) bad frames, then broken brokers for CHAOS_TIME (10m), all checked
 	CHAOS_FRAMES=$(or $(CHAOS_FRAMES),1000000) CHAOS_CORPUS=$(wildcard $(shell go env GOCACHE)/fuzz/fingerpost) \

@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/overview"
 	"fingerpost/registry"
 )
 
@@ -40,7 +41,15 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	if err := n.startNameServer(); err != nil {
 		return nil, errors.Join(err, n.stop(false))
 	}
+	n.warm.omitDay()
 	return &Simulated{node: n}, nil
+}
+
+// omitDay stops saving what happened in the last day, which takes a quarter of a simulation's time and changes no route.
+func (w *warmRestart) omitDay() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.day, w.closed = overview.New(registry.New(registry.Options{})), !w.routes
 }
 
 // Snapshot returns the state of the server's registry.
@@ -48,6 +57,9 @@ func (s *Simulated) Snapshot() *registry.Snapshot { return s.node.registry.Snaps
 
 // Behind reports whether the server gets routes from its peers.
 func (s *Simulated) Behind() bool { return s.node.peers.Behind() }
+
+// Ready reports whether the server has caught up, which its readiness check requires.
+func (s *Simulated) Ready() bool { return s.node.caughtUp() == nil }
 
 // Stop stops the server as SIGTERM does.
 func (s *Simulated) Stop() error { return s.node.stop(true) }

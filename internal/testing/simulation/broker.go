@@ -1,9 +1,6 @@
 package simulation
 
 import (
-	"net"
-	"slices"
-	"sync"
 	"time"
 
 	"fingerpost/internal/testing/nstest"
@@ -13,10 +10,12 @@ import (
 // The rules of BrokerController and BrokerOuterAPI, with their default settings.
 const (
 	// A broker registers when it starts, after firstRegistration, and from then on once in a registrationPeriod.
-	firstRegistration   = 10 * time.Second
-	registrationPeriod  = 30 * time.Second
-	registrationTimeout = 24 * time.Second
+	firstRegistration  = 10 * time.Second
+	registrationPeriod = 30 * time.Second
 )
+
+// earlierRequests is how many requests the first process of a broker has sent before the play.
+const earlierRequests = 1_000_000
 
 const clusterName = "DefaultCluster"
 
@@ -27,8 +26,12 @@ type broker struct {
 	index brokerIndex
 	id    int64 // 0 for the master
 	// What is saved in topics.json, and thus survives a restart.
-	topics  [topicCount]bool
-	version wire.DataVersion
+	topics       [topicCount]bool
+	savedVersion wire.DataVersion
+	// version is ahead of savedVersion after a split registration.
+	version  wire.DataVersion
+	starts   int
+	stranger *process // see admitStranger
 	// run is the current process, or the last one.
 	run *brokerRun
 }
@@ -47,12 +50,12 @@ func (b *broker) start(p *process) {
 	if b.id == 0 {
 		b.world.wiped[b.index.group()] = false // operators rely on a restart to end a wipe
 	}
-	ln, err := p.listen(p.ctx, "tcp", b.addr)
-	if err != nil {
-		b.world.t.Errorf("broker %s: %v", b.index, err)
-		return
+	if b.starts++; b.starts == 1 {
+		r.caller.requests.Store(earlierRequests)
 	}
-	b.world.tasks.Go(func() { r.serve(ln) })
+	b.version = b.savedVersion
+	b.evictStranger()
+	b.serve(p)
 	b.world.tasks.Go(r.keepRegistering)
 }
 
@@ -70,13 +73,20 @@ func (b *broker) stop() {
 }
 
 func (b *broker) loseDisk() {
-	b.topics = [topicCount]bool{}
+	b.topics, b.world.topicsChanged = [topicCount]bool{}, true
 	b.version = wire.DataVersion{StateVersion: b.version.StateVersion, Timestamp: time.Now().UnixMilli()}
+	b.savedVersion = b.version
 }
 
 func (b *broker) nextVersion() {
 	b.version.Timestamp = time.Now().UnixMilli()
 	b.version.Counter++
+}
+
+// saveTopics records a change of the topics or of the role.
+func (b *broker) saveTopics() {
+	b.nextVersion()
+	b.savedVersion = b.version
 }
 
 // registerNow makes a running broker register some topics, or all of them.
@@ -87,23 +97,27 @@ func (b *broker) registerNow(topics ...wire.TopicConfig) {
 	}
 }
 
-// serve answers every request, which is all that a probe asks for.
-func (r *brokerRun) serve(ln net.Listener) {
+// serve opens the broker's port for a process, and answers every request, which is all that a probe asks for.
+func (b *broker) serve(p *process) {
+	ln, err := p.listen(p.ctx, "tcp", b.addr)
+	if err != nil {
+		b.world.fail("broker %s: %v", b.index, err)
+		return
+	}
+	b.world.tasks.Go(func() {
+		for accepted, err := ln.Accept(); err == nil; accepted, err = ln.Accept() {
+			b.world.tasks.Go(func() { answerAll(accepted.(*conn)) })
+		}
+	})
+}
+
+func answerAll(c *conn) {
+	defer c.Close()
 	for {
-		accepted, err := ln.Accept()
-		if err != nil {
+		req, err := readCommand(c)
+		if err != nil || writeCommand(c, wire.Response(wire.Success, req.Opaque)) != nil {
 			return
 		}
-		r.world.tasks.Go(func() {
-			c := accepted.(*conn)
-			defer c.Close()
-			for {
-				req, err := readCommand(c)
-				if err != nil || writeCommand(c, wire.Response(wire.Success, req.Opaque)) != nil {
-					return
-				}
-			}
-		})
 	}
 }
 
@@ -127,29 +141,10 @@ func (r *brokerRun) keepRegistering() {
 	}
 }
 
-// register registers with all nodes at the same time, and waits for them.
-func (r *brokerRun) register(topics []wire.TopicConfig) {
-	r.world.mu.Lock()
-	if r.stopping || r.caller.process.ctx.Err() != nil {
-		r.world.mu.Unlock()
-		return
-	}
-	r.followMaster()
-	fields, body := r.registration(topics)
-	r.world.mu.Unlock()
-
-	var calls sync.WaitGroup
-	for node := range nodeCount {
-		req := wire.Request(wire.RegisterBroker, slices.Clone(fields), body)
-		calls.Go(func() { _, _ = r.caller.call(node, req, registrationTimeout) }) // a failure is only logged
-	}
-	calls.Wait()
-}
-
 // followMaster copies the topics of the master, if that runs.
 func (b *broker) followMaster() {
 	if master := b.world.master(b.index.group()); master != b && master.isResponsive() {
-		b.topics, b.version = master.topics, master.version
+		b.topics, b.version, b.savedVersion = master.topics, master.version, master.version
 	}
 }
 
@@ -160,28 +155,4 @@ func (b *broker) identity() wire.BrokerIdentity {
 		Addr:    wire.TextOf(b.addr),
 		ID:      wire.IntOf(b.id),
 	}
-}
-
-// registration returns the request that registers some topics, or all for nil.
-func (b *broker) registration(topics []wire.TopicConfig) (wire.Fields, []byte) {
-	if topics == nil {
-		for _, name := range []string{"SELF_TEST_TOPIC", groupName(b.index.group())} {
-			topics = append(topics, wire.TopicConfig{Name: name, ReadQueues: 1, WriteQueues: 1, Perm: wire.DefaultPerm})
-		}
-		for topic, has := range b.topics {
-			if has {
-				topics = append(topics, b.world.cluster.topicConfig(topic))
-			}
-		}
-	}
-	header := wire.RegisterBrokerHeader{Broker: b.identity(), HAServerAddr: wire.TextOf(b.machine.ip.String() + ":10912")}
-	version := b.version
-	if b.world.cluster.version4 {
-		version.StateVersion = 0
-	} else {
-		header.EnableActingMaster = wire.Bool{Present: true}
-	}
-	body := nstest.RegisterJSON(&wire.RegisterBody{DataVersion: version, Topics: topics})
-	header.BodyCRC = wire.IntOf(int64(wire.BodyCRC(body)))
-	return nstest.RegisterFields(&header), body
 }

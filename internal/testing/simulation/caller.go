@@ -23,7 +23,7 @@ type caller struct {
 	process  *process
 	version  wire.Version
 	requests atomic.Int32
-	channels [nodeCount]channel
+	channels [nodeCount + 1]channel // the last one leads to the first node under another name
 }
 
 // channel is the connection to one node.
@@ -35,8 +35,8 @@ type channel struct {
 
 func (w *world) newCaller(p *process) *caller {
 	c := &caller{process: p, version: w.cluster.version()}
-	for i, n := range w.nodes {
-		c.channels[i] = channel{addr: n.addr, busy: make(chan struct{}, 1)}
+	for i := range c.channels {
+		c.channels[i] = channel{addr: w.nodes[i%nodeCount].addr, busy: make(chan struct{}, 1)}
 	}
 	return c
 }
@@ -68,8 +68,18 @@ func (c *caller) connect(node int) bool {
 
 // call sends a request to a node and returns the response.
 func (c *caller) call(node int, req *wire.Command, timeout time.Duration) (*wire.Command, error) {
-	ch, deadline := &c.channels[node], time.Now().Add(timeout)
+	return c.send(node, c.numbered(req), timeout)
+}
+
+// numbered fills in the header of a request.
+func (c *caller) numbered(req *wire.Command) *wire.Command {
 	req.Language, req.Version, req.Opaque = wire.Java, c.version, c.requests.Add(1)-1
+	return req
+}
+
+// send is call for a request that is numbered already.
+func (c *caller) send(node int, req *wire.Command, timeout time.Duration) (*wire.Command, error) {
+	ch, deadline := &c.channels[node], time.Now().Add(timeout)
 	select {
 	case ch.busy <- struct{}{}:
 		defer func() { <-ch.busy }()

@@ -6,24 +6,24 @@ import "strings"
 type cause uint
 
 const (
-	// suspension: the node has suspended a broker.
+	// suspension: the node or the peer that it asks has suspended a broker.
 	suspension cause = 1 << iota
-	// relay: the node is behind, and has answered with a peer's route.
-	relay
-	// restoredBroker: the node has a broker from its disk.
-	restoredBroker
-	// keptBroker: the node still has a broker that its twin has removed.
+	// relayedBroker: the node is behind, and has taken a broker from a peer that is wrong about it.
+	relayedBroker
+	// gapOnBoth: the node is behind, and lacks a broker that a peer lacks too.
+	gapOnBoth
+	// keptBroker: the node has an unconfirmed broker that its twin lacks, and is about to remove it.
 	keptBroker
-	// missingBroker: the node lacks a broker that answers it, and that its twin has.
+	// unprovenBroker: the same, but probes cannot show the node that the broker is of no use.
+	unprovenBroker
+	// missingBroker: the node lacks a broker that its twin has.
 	missingBroker
-	// keptWipe: the node has a wipe that its twin has not.
+	// keptWipe: the node has a wipe that its twin has forgotten together with the broker.
 	keptWipe
-	// missingWipe: the node lacks a wipe that its twin has.
-	missingWipe
-	// otherTopics: the node and its twin have different topics for a broker.
-	otherTopics
-	// unbrokenMemory: wipes or topics differ because the twin has removed a broker, and forgotten them, and the node has not.
-	unbrokenMemory
+	// keptTopic: the node has a topic on a broker that its twin has forgotten together with the broker.
+	keptTopic
+	// stillTrue: the route is true, and its twin's is not.
+	stillTrue
 	// outdatedTruth: the route was true when the client got it, and its twin's was not.
 	outdatedTruth
 	// otherPoll: a client and its twin have their routes from different nodes or polls.
@@ -33,8 +33,8 @@ const (
 )
 
 var causeNames = []string{
-	"suspension", "relay", "restoredBroker", "keptBroker", "missingBroker", "keptWipe", "missingWipe", "otherTopics",
-	"unbrokenMemory", "outdatedTruth", "otherPoll", "unknown",
+	"suspension", "relayedBroker", "gapOnBoth", "keptBroker", "unprovenBroker", "missingBroker", "keptWipe", "keptTopic",
+	"stillTrue", "outdatedTruth", "otherPoll", "unknown",
 }
 
 func (c cause) String() string {
@@ -61,100 +61,120 @@ type aspect func(route) route
 
 func wholeRoute(r route) route { return r }
 
-// causeOfHarm returns why the routes of the clients differ from those of their twins in a stretch. persistent are
-// the reasons that last for longer than the tolerance.
-func (tw *twins) causeOfHarm(s stretch, topic int, m measure) (all, persistent cause) {
-	part := wholeRoute
-	if m == unconsumed || m == consumedTwice {
+// causeOfHarm returns why the routes of the clients differ from those of their twins in a stretch. overdue are the
+// reasons for which one client has been given such a route for longer than their limit.
+func (tw *twins) causeOfHarm(s stretch, topic int, m measure) (all, overdue cause) {
+	part, askers, viewOf := wholeRoute, clientCount, (*moment).viewOfClient
+	switch m {
+	case unconsumed, consumedTwice:
 		part = route.forConsumers
+	case failedStarts:
+		askers, viewOf = nodeCount, (*moment).viewOfNewcomer
+	default:
 	}
-	seconds := make(map[cause]int)
-	for second := s.from; second < s.to; second++ {
-		var c cause
-		for client := range clientCount {
-			c |= tw.causeOfView(tw.ours[second].views[client][topic], tw.java[second].views[client][topic], topic, part)
-		}
-		for reason := cause(1); reason <= unknown; reason <<= 1 {
-			if c&reason != 0 {
-				seconds[reason]++
-				persistent.addIf(reason, seconds[reason] > tolerance)
+	for asker := range askers {
+		since := make(map[cause]int) // the first poll of a series with each reason
+		for second := s.from; second < s.to; second++ {
+			ours, java := viewOf(&tw.ours[second], asker, topic, second), viewOf(&tw.java[second], asker, topic, second)
+			c := tw.causeOfView(ours, java, second, topic, part)
+			for reason := cause(1); reason <= unknown; reason <<= 1 {
+				if c&reason == 0 {
+					delete(since, reason)
+					continue
+				}
+				if since[reason] == 0 {
+					since[reason] = ours.second
+				}
+				overdue.addIf(reason, ours.second-since[reason] > limitOf(reason))
 			}
+			all |= c
 		}
-		all |= c
 	}
-	return all, persistent
+	return all, overdue
 }
 
-func (tw *twins) causeOfView(ours, java view, topic int, part aspect) (c cause) {
+func (m *moment) viewOfClient(client, topic, _ int) view { return m.views[client][topic] }
+
+// viewOfNewcomer returns the route of a producer that starts in this second and asks a node.
+func (m *moment) viewOfNewcomer(node, topic, second int) view {
+	if !m.servesApps[node] {
+		return view{}
+	}
+	return view{route: m.nodes[node].served[topic], node: node, second: second}
+}
+
+func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect) (c cause) {
 	differing := part(ours.route).differences(part(java.route))
 	if differing == 0 {
 		return 0
 	}
+	wrongAt := func(second int) brokerSet {
+		return part(tw.ours[second].trueRoute(topic)).differences(part(ours.route))
+	}
 	then := &tw.ours[ours.second].facts
 	silent := then.running &^ then.fromApps.answering &^ then.fromNode[ours.node].answering
-	wrong := part(then.trueRoute(topic)).differences(part(ours.route)) | (silent & ours.route.members).wholeGroups()
-	c.addIf(outdatedTruth, differing&^wrong != 0)
+	wrong := wrongAt(ours.second) | (silent & ours.route.members).wholeGroups()
+	c.addIf(stillTrue, differing&^wrong&^wrongAt(now) != 0)
+	c.addIf(outdatedTruth, differing&^wrong&wrongAt(now) != 0)
 	if differing &= wrong; differing == 0 {
 		return c
 	}
 	// A node is observed before and after a poll, and may have changed in between.
 	for _, second := range []int{ours.second, max(0, ours.second-1)} {
-		if tw.ours[second].nodes[ours.node].served[topic] != ours.route {
-			continue
-		}
-		if onNode := tw.causeOnNode(second, ours.node, topic, part, differing); onNode != 0 {
-			return c | onNode
+		if node := tw.scene(second, ours.node, topic); node.route() == ours.route {
+			if onNode := node.causeOnNode(part, differing); onNode != 0 {
+				return c | onNode
+			}
 		}
 	}
 	if ours.node != java.node || ours.second != java.second {
 		return c | otherPoll
 	}
+	if node := tw.scene(ours.second, ours.node, topic); node.behind && !node.observed { // it answered too slowly to be observed
+		return c | relayedBroker
+	}
 	return c | unknown
 }
 
 // causeOnNode returns why a node and its twin differ in some groups.
-func (tw *twins) causeOnNode(second, node, topic int, part aspect, differing brokerSet) (c cause) {
-	ours, java := &tw.ours[second].nodes[node], &tw.java[second].nodes[node]
-	ourOwn, javaOwn := part(ours.own[topic]), part(java.own[topic])
-	if part(ours.served[topic]).differences(ourOwn)&differing != 0 {
-		c.addIf(relay, ours.behind)
-		c.addIf(suspension, !ours.behind)
+func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
+	java := &c.twins.java[c.second].nodes[c.node]
+	served, own, javas := part(c.route()), part(c.ownRoute()), part(java.own[c.topic])
+	differing &= served.differences(javas) | broken(javas == route{} && served != route{})
+	if c.behind {
+		relayed := served.differences(part(c.steeredRoute())) & differing
+		why.addIf(relayedBroker, relayed&served.members != 0)
+		why.addIf(missingBroker, relayed&javas.members&^served.members != 0)
+		differing &^= relayed & (served.members | javas.members).wholeGroups()
 	}
-	differing &= ourOwn.differences(javaOwn)
-	common := ours.registered & java.registered & differing
-	listed := common & ourOwn.members & javaOwn.members
-	c.addIf(restoredBroker, ours.restored&differing != 0)
-	c.addIf(keptBroker, ours.registered&^ours.restored&^java.registered&differing != 0)
-	missing, answering := java.registered&^ours.registered&differing, tw.ours[second].fromNode[node].answering
-	c.addIf(missingBroker, missing&answering != 0)
-	c.addIf(outdatedTruth, missing&^answering != 0)
-	c.addIf(keptWipe, javaOwn.writable&^ourOwn.writable&listed != 0)
-	c.addIf(missingWipe, ourOwn.writable&^javaOwn.writable&listed != 0)
-	// A slave keeps the saved topics of its master until that registers.
-	withOtherTopics := (ourOwn.members ^ javaOwn.members) & common
-	saved := tw.restoredBefore(second, node).wholeGroups() &^ ourOwn.masters.wholeGroups()
-	c.addIf(restoredBroker, withOtherTopics&saved != 0)
-	c.addIf(otherTopics, withOtherTopics&^saved != 0)
-	if memories := keptWipe | missingWipe | otherTopics; c&memories != 0 && common&^tw.outlasted(second, node) == 0 {
-		return c&^memories | unbrokenMemory
-	}
-	return c
+	why.addIf(suspension, served.differences(own)&differing&c.suspended != 0)
+
+	// An empty twin says "no route", so its clients keep the brokers that they have.
+	gaps := differing & c.world.running &^ served.members.wholeGroups() &^ javas.members.wholeGroups()
+	why.addIf(gapOnBoth, gaps != 0)
+
+	differing &= own.differences(javas)
+	kept := c.registered &^ java.registered & differing
+	unproven := c.unprobed | c.reach().strangers | c.reach().answering | ^c.reach().prompt
+	why.addIf(keptBroker, kept&^unproven != 0)
+	why.addIf(unprovenBroker, kept&unproven != 0)
+	why.addIf(missingBroker, java.registered&^c.registered&differing != 0)
+
+	common := c.registered & java.registered & differing
+	forgotten := c.forgottenByTwin(common)
+	wipes := javas.writable &^ own.writable & own.members & common
+	topics := own.members &^ javas.members & common
+	why.addIf(keptWipe, wipes&forgotten != 0)
+	why.addIf(keptTopic, topics&forgotten != 0)
+	lacking := (javas.members&^own.members | own.writable&^javas.writable&javas.members) & common
+	why.addIf(unknown, (wipes|topics)&^forgotten|lacking != 0)
+	return why
 }
 
-// restoredBefore returns the brokers that a node has had from its disk at some time before.
-func (tw *twins) restoredBefore(before, node int) (restored brokerSet) {
-	for second := range before {
-		restored |= tw.ours[second].nodes[node].restored
-	}
-	return restored
-}
-
-// outlasted returns the groups of which a node has kept a registered broker at some time before, while its twin did not.
-func (tw *twins) outlasted(before, node int) (kept brokerSet) {
-	for second := range before {
-		if ours, java := &tw.ours[second].nodes[node], &tw.java[second].nodes[node]; ours.observed && java.observed {
-			kept |= ours.registered &^ ours.restored &^ java.registered
-		}
-	}
-	return kept.wholeGroups()
+// forgottenByTwin returns those of some groups of which the node has had a broker at some time while its twin had not.
+func (c scene) forgottenByTwin(of brokerSet) brokerSet {
+	return of &^ c.never(c.second, of, func(c scene) brokerSet {
+		java := &c.twins.java[c.second].nodes[c.node]
+		return (c.registered&^c.arrived&java.arrived | c.registered&^java.registered).wholeGroups()
+	})
 }

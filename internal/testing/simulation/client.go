@@ -1,13 +1,11 @@
 package simulation
 
 import (
+	"errors"
 	"time"
 
 	"fingerpost/remoting/wire"
 )
-
-// pollPeriod is how often a client asks for the routes of its topics.
-const pollPeriod = 30 * time.Second
 
 // client is a model of a Java application (MQClientInstance) that produces and consumes each topic.
 type client struct {
@@ -33,10 +31,11 @@ func (c *client) run(phase time.Duration) {
 	nextSend, nextPoll := time.Now(), time.Now()
 	for alive := true; alive; alive = p.sleep(time.Until(nextSend)) {
 		isDue := !time.Now().Before(nextPoll)
-		nextPoll = nextTurn(nextPoll, pollPeriod)
+		nextPoll = nextTurn(nextPoll, c.world.settings.pollPeriod())
 		for topic := range topicCount {
 			if isDue || c.lacksQueues(topic) {
-				c.poll(topic)
+				responded := c.poll(topic)
+				isDue = isDue && responded // an error of the network ends the round
 			}
 		}
 		nextSend = nextTurn(nextSend, time.Second)
@@ -49,18 +48,20 @@ func (c *client) lacksQueues(topic int) bool {
 	return c.world.exists[topic] && c.views[topic].route.targets() == 0
 }
 
-// poll asks for a route. After an error, and also after "no route", the client keeps the one that it has.
-func (c *client) poll(topic int) {
+// poll asks for a route, and reports whether a node responded. After an error, and also after "no route", the client
+// keeps the route that it has.
+func (c *client) poll(topic int) (responded bool) {
 	if !c.chooseNode() {
-		return
+		return false
 	}
 	r, err := c.world.lookUp(c.caller, c.node, topic)
 	if err != nil || r == (route{}) {
-		return
+		return err == nil || errors.Is(err, errBusy)
 	}
 	c.world.mu.Lock()
 	defer c.world.mu.Unlock()
 	c.views[topic] = view{route: r, node: c.node, second: len(c.world.history)}
+	return true
 }
 
 // chooseNode keeps the node while its connection is open, and otherwise connects to the next. Version 4 tries all

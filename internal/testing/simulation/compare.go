@@ -2,6 +2,8 @@ package simulation
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -14,7 +16,7 @@ import (
 //   - It is brief, but the gains of the same schedule do not make up for it.
 //
 // A brief stretch can be luck: if a route changes a moment later in one twin, and a client polls in that moment, it
-// keeps the older route for a whole period. So costs.go accepts some causes only if they pass within the tolerance.
+// keeps the older route for a whole period. So costs.go accepts some causes for one poll only.
 
 const (
 	// tolerance is the period of polls in seconds, plus the time of a request that times out and one that succeeds.
@@ -23,10 +25,12 @@ const (
 	noise = 1e-6
 )
 
-// twins are the two plays of a schedule.
+// twins are two plays of a schedule: one with our settings, and one with Java's.
 type twins struct {
 	schedule
+	settings   settings
 	ours, java history
+	failures   []string // of both
 	// The harm by topic and second.
 	ourHarm, javaHarm [topicCount][]harm
 }
@@ -34,43 +38,68 @@ type twins struct {
 // finding is a broken rule, or a stretch of time in which we are worse than Java.
 type finding struct {
 	what string // the rule or the measure
-	// persistent is the part of the cause that lasts for longer than the tolerance. For a rule it is all of it.
-	cause, persistent cause
-	detail            string
+	// overdue is the part of the cause that lasts for longer than its cost allows.
+	cause, overdue cause
+	detail         string
 }
 
 func (f finding) String() string {
-	return fmt.Sprintf("%s: %s (cause: %v; persistent: %v)", f.what, f.detail, f.cause, f.persistent)
+	if f.cause == 0 {
+		return fmt.Sprintf("%s: %s", f.what, f.detail)
+	}
+	return fmt.Sprintf("%s: %s (cause: %v; overdue: %v)", f.what, f.detail, f.cause, f.overdue)
 }
 
 // isLike reports whether two findings are of the same kind.
 func (f finding) isLike(other finding) bool {
-	return f.what == other.what && f.cause == other.cause && f.persistent == other.persistent
+	return f.what == other.what && f.unexcused() == other.unexcused()
 }
 
-func playTwins(t *testing.T, s schedule) *twins {
-	tw := &twins{schedule: s, ours: play(t, s, true), java: play(t, s, false)}
-	for second := range tw.ours {
-		if tw.ours[second].facts != tw.java[second].facts {
-			t.Fatalf("the twins had different faults in second %d of %v", second-warmUp, s)
+// playTwins plays a schedule with each of some settings. They share Java's play, unless their rolling restarts differ.
+func playTwins(t *testing.T, s schedule, each ...settings) (all []*twins) {
+	var java outcome
+	var javaHarm [topicCount][]harm
+	var restarts []fault
+	for i, with := range each {
+		ours := play(t, s, with)
+		if i == 0 || !slices.Equal(ours.restarts, restarts) {
+			java, restarts = play(t, s.withRestarts(ours.restarts), likeJava), ours.restarts
+			javaHarm = java.history.harms(s.cluster)
 		}
+		sameFacts := func(a, b moment) bool { return a.facts == b.facts }
+		if !slices.EqualFunc(ours.history, java.history, sameFacts) {
+			t.Fatalf("the twins had different faults in %v", s)
+		}
+		all = append(all, &twins{
+			schedule: s,
+			settings: with,
+			ours:     ours.history,
+			java:     java.history,
+			failures: slices.Concat(ours.failures, java.failures),
+			ourHarm:  ours.history.harms(s.cluster),
+			javaHarm: javaHarm,
+		})
 	}
-	for topic := range topicCount {
-		isOrdered := s.cluster.isOrdered(topic)
-		tw.ourHarm[topic], tw.javaHarm[topic] = tw.ours.harms(topic, isOrdered), tw.java.harms(topic, isOrdered)
-	}
-	return tw
+	return all
 }
 
 // findings returns all findings, also those that are named costs.
 func (tw *twins) findings() []finding {
 	found := tw.brokenRules()
+	for _, failure := range tw.failures {
+		what, detail, _ := strings.Cut(failure, ": ")
+		found = append(found, finding{what: what, detail: detail})
+	}
 	for topic := range topicCount {
 		ours, java := total(tw.ourHarm[topic]), total(tw.javaHarm[topic])
-		for _, m := range []measure{failedSends, unconsumed, consumedTwice, skipped} {
+		for _, m := range []measure{failedSends, failedStarts, unconsumed, consumedTwice, skipped} {
 			for _, s := range tw.worseStretches(topic, m) {
-				if s.to-s.from > tolerance || ours[m] > java[m]+noise {
-					found = append(found, tw.worseIn(s, topic, m))
+				if s.to-s.from <= tolerance && ours[m] <= java[m]+noise {
+					continue
+				}
+				// Java's wrong route may happen to work, as when it has forgotten the wipe of the only master.
+				if f := tw.worseIn(s, topic, m); f.cause != stillTrue {
+					found = append(found, f)
 				}
 			}
 		}
@@ -105,19 +134,19 @@ func (tw *twins) worseStretches(topic int, m measure) []stretch {
 
 func (tw *twins) worseIn(s stretch, topic int, m measure) finding {
 	ours, java := total(tw.ourHarm[topic][s.from:s.to]), total(tw.javaHarm[topic][s.from:s.to])
-	all, persistent := tw.causeOfHarm(s, topic, m)
+	all, overdue := tw.causeOfHarm(s, topic, m)
 	return finding{
-		what:       measureNames[m],
-		cause:      all,
-		persistent: persistent,
-		detail:     fmt.Sprintf("%.0f against Java's %.0f for %s in %v", ours[m], java[m], topicNames[topic], s),
+		what:    measureNames[m],
+		cause:   all,
+		overdue: overdue,
+		detail:  fmt.Sprintf("%.0f against Java's %.0f for %s in %v", ours[m], java[m], topicLabels[topic], s),
 	}
 }
 
 func total(seconds ...[]harm) (sum harm) {
 	for _, harms := range seconds {
 		for _, h := range harms {
-			sum.add(h)
+			sum = sum.plus(h)
 		}
 	}
 	return sum

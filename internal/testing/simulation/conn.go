@@ -17,6 +17,8 @@ type conn struct {
 	addr  netip.AddrPort
 	peer  *conn
 	ready chan struct{} // wakes the reader
+	// accepted is whether this is the server's end.
+	accepted bool
 
 	// The following are guarded by network.mu.
 	received      bytes.Buffer
@@ -77,6 +79,9 @@ func (c *conn) readNow(b []byte) (int, error) {
 	}
 	switch {
 	case c.received.Len() > 0:
+		if client := c.peer.owner.name; c.accepted && client != "" {
+			c.owner.contacts[client] = contact{conn: c, at: time.Now()}
+		}
 		return c.received.Read(b)
 	case c.peerClosed:
 		return 0, io.EOF
@@ -176,8 +181,11 @@ func (c *conn) close() {
 func (c *conn) hasEnded() bool {
 	c.owner.network.mu.Lock()
 	defer c.owner.network.mu.Unlock()
-	return c.closed || c.peerClosed || c.wasReset
+	return !c.isOpen()
 }
+
+// isOpen is the opposite of hasEnded, for callers that hold network.mu.
+func (c *conn) isOpen() bool { return !c.closed && !c.peerClosed && !c.wasReset }
 
 func (c *conn) SetDeadline(t time.Time) error {
 	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))

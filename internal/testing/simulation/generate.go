@@ -30,7 +30,8 @@ func generate(seed uint64) schedule {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.drawCluster()
 	for range 1 + g.IntN(maxEpisodes) {
-		episode := pick(g, g.single, g.single, g.single, g.together, g.together, g.failover, g.maintenance, g.operation)
+		episode := pick(g, g.single, g.single, g.together, g.together, g.failover, g.maintenance, g.operation,
+			g.rollout, g.blackout, g.restart, g.partition, g.troubledWipe)
 		episode(g.IntN(episodeWindow))
 	}
 	slices.SortStableFunc(g.faults, func(a, b fault) int { return cmp.Compare(a.at, b.at) })
@@ -39,10 +40,17 @@ func generate(seed uint64) schedule {
 
 func pick[T any](g *generator, choices ...T) T { return choices[g.IntN(len(choices))] }
 
+func (g *generator) add(f fault) { g.faults = append(g.faults, f) }
+
 func (g *generator) oneIn(n int) bool { return g.IntN(n) == 0 }
 
 func (g *generator) drawCluster() {
-	g.cluster = cluster{shared: g.oneIn(2), version4: g.oneIn(2), ordered: g.oneIn(4), phases: g.Uint64N(1000)}
+	g.cluster = cluster{shared: g.oneIn(2), version4: g.oneIn(2), phases: g.Uint64N(1000)}
+	g.cluster.twoNames, g.cluster.dns, g.cluster.firewall = g.oneIn(8), g.oneIn(4), g.oneIn(12)
+	g.cluster.split = !g.cluster.version4 && g.oneIn(2)
+	if g.oneIn(2) {
+		g.cluster.jobs = pick(g, pick(g, steeredKinds, sparedKinds, []topicKind{orderFlag, "FIFO", "LITE"})...)
+	}
 	for range pick(g, 1, 2, 2, 2, 3, 3) {
 		g.cluster.slaves = append(g.cluster.slaves, pick(g, 0, 0, 0, 1, 1, 2))
 	}
@@ -75,7 +83,10 @@ func (g *generator) single(at int) {
 func (g *generator) outage(at int, process string) {
 	f := fault{at: at, lasts: g.duration(), kind: pick(g, kill, stop, freeze, powerOff, reboot, isolate), on: process}
 	f.diskLost = f.kind != freeze && f.kind != isolate && g.oneIn(5)
-	g.faults = append(g.faults, f)
+	if f.kind == kill && !isNode(process) && g.oneIn(2) {
+		f.kind = reuseAddress
+	}
+	g.add(f)
 }
 
 // pathFault adds a fault of a path that a node uses.
@@ -90,35 +101,11 @@ func (g *generator) pathFault(at int) {
 	if f.kind == delay {
 		f.millis = pick(g, 130, 710, 1900, 6100)
 	}
-	g.faults = append(g.faults, f)
+	g.add(f)
 }
 
-// together adds several faults or operations within a few seconds.
-func (g *generator) together(at int) {
-	for range 2 + g.IntN(2) {
-		pick(g, g.single, g.single, g.single, g.operation)(at + g.IntN(5))
-	}
-}
-
-// failover adds the outage of a master, after which a slave takes its role.
-func (g *generator) failover(at int) {
-	group := g.group()
-	g.outage(at, group+"0")
-	g.faults = append(g.faults, fault{at: at + 5 + g.IntN(15), kind: swapRoles, on: group})
-}
-
-// maintenance wipes and restarts some masters, one after another.
-func (g *generator) maintenance(at int) {
-	kind := pick(g, stop, reboot)
-	for group := range 1 + g.IntN(len(g.cluster.slaves)) {
-		drain, down := 30+g.IntN(30), 15+g.IntN(45)
-		g.faults = append(g.faults,
-			fault{at: at, lasts: drain + down + 1, kind: wipe, on: groupName(group)},
-			fault{at: at + drain, lasts: down, kind: kind, on: groupName(group) + "0"},
-		)
-		at += drain + down + 5 + g.IntN(40)
-	}
-}
+// anything adds a fault or an operation.
+func (g *generator) anything(at int) { pick(g, g.single, g.single, g.single, g.operation)(at) }
 
 // operation adds something that an operator does.
 func (g *generator) operation(at int) {
@@ -129,5 +116,5 @@ func (g *generator) operation(at int) {
 	if f.kind == wipe {
 		f.lasts = g.duration()
 	}
-	g.faults = append(g.faults, f)
+	g.add(f)
 }

@@ -1,18 +1,10 @@
 package simulation
 
-import (
-	"slices"
-	"time"
-)
-
 // Clients do not really send and consume. What they would suffer follows from the routes that they hold, as an
 // expected value, so it has no luck in it. Each client sends one message to each topic in each second.
 
 // sendAttempts is how often a producer tries a send that fails at once. A timeout leaves no time for another attempt.
 const sendAttempts = 3
-
-// reactionTime is how many seconds it takes at most until a producer avoids a broker that has fallen silent.
-const reactionTime = int((probeTimeout + pollPeriod) / time.Second)
 
 // measure is a kind of harm.
 type measure int
@@ -23,9 +15,9 @@ const (
 	// avoidableSends counts those of them that a writable master could have taken. A message of an ordered topic
 	// belongs in one queue, so it is never among them.
 	avoidableSends
-	// preventableSends counts those of them from which a name server could have steered the producer: no broker has
-	// changed for the reactionTime, and the brokers that are silent for the clients are so for the nodes too.
-	preventableSends
+	// failedStarts counts the producers that start, one in each second, and whose first send fails although a writable
+	// master could have taken it.
+	failedStarts
 	// unconsumed counts the seconds in which a queue could be read, but no member of the group reads it.
 	unconsumed
 	// consumedTwice counts the seconds in which several members read a queue.
@@ -38,7 +30,7 @@ const (
 var measureNames = [measureCount]string{
 	"failed sends",
 	"  that another master could have taken",
-	"    that a probe and a poll could have prevented",
+	"new producers whose first send fails",
 	"queue seconds without a consumer",
 	"queue seconds with two consumers",
 	"messages that broadcasting consumers skip",
@@ -47,31 +39,36 @@ var measureNames = [measureCount]string{
 // harm is an amount of each measure.
 type harm [measureCount]float64
 
-func (h *harm) add(other harm) {
+func (h harm) plus(other harm) harm {
 	for m := range h {
 		h[m] += other[m]
 	}
+	return h
 }
 
-// harms returns the harm to the clients of a topic in each second. There is none during the warm-up.
-func (h history) harms(topic int, isOrdered bool) []harm {
+// harms returns the harm to the clients of each topic in each second. There is none during the warm-up.
+func (h history) harms(c cluster) (byTopic [topicCount][]harm) {
+	for topic := range topicCount {
+		byTopic[topic] = h.harmsOf(topic, c.isOrdered(topic))
+	}
+	return byTopic
+}
+
+func (h history) harmsOf(topic int, isOrdered bool) []harm {
 	out := make([]harm, len(h))
 	var known [clientCount]brokerSet // the groups that each client has had in its route
-	changedAt := 0
+	attempts := sendAttempts
+	if isOrdered { // a send with a queue selector is not repeated
+		attempts = 1
+	}
 	for second := warmUp; second < len(h); second++ {
 		m, now := &h[second], &out[second]
-		if m.accepting(topic) != h[second-1].accepting(topic) || m.wiped != h[second-1].wiped {
-			changedAt = second
-		}
 		var stored [maxGroups]float64
 		for _, views := range m.views {
-			now[failedSends] += m.send(topic, views[topic].route.targets(), 0, 1, sendAttempts, &stored)
+			now[failedSends] += m.send(topic, views[topic].route.targets(), 0, 1, attempts, &stored)
 		}
 		if !isOrdered && m.accepting(topic)&^m.wiped != 0 {
-			now[avoidableSends] = now[failedSends]
-		}
-		if second-changedAt >= reactionTime && m.probesSeeAll() {
-			now[preventableSends] = now[avoidableSends]
+			now[avoidableSends], now[failedStarts] = now[failedSends], m.failedStart(topic, attempts)
 		}
 		if m.holders[topic]&m.masters == 0 { // nobody sends to a deleted topic
 			now[failedSends] = 0
@@ -97,15 +94,19 @@ func (f *facts) accepting(topic int) brokerSet {
 	return f.fromApps.answering & f.masters & f.holders[topic]
 }
 
-// probesSeeAll reports whether the clients can reach a node, and none of their nodes gets an answer from a broker
-// that they cannot reach.
-func (f *facts) probesSeeAll() bool {
-	for node, serves := range f.servesApps {
-		if serves && f.fromNode[node].answering&^f.fromApps.answering != 0 {
-			return false
+// failedStart returns the chance that the first send of a new producer fails. It asks any node that it can reach.
+func (m *moment) failedStart(topic, attempts int) float64 {
+	var failed, nodes float64
+	for node, serves := range m.servesApps {
+		if serves {
+			nodes++
+			failed += m.send(topic, m.nodes[node].served[topic].targets(), 0, 1, attempts, new([maxGroups]float64))
 		}
 	}
-	return slices.Contains(f.servesApps[:], true)
+	if nodes == 0 {
+		return 1
+	}
+	return failed / nodes
 }
 
 // send spreads messages evenly over the targets, adds those that are stored to their groups, and returns how many
@@ -123,7 +124,7 @@ func (f *facts) send(topic int, targets, last brokerSet, messages float64, attem
 		switch {
 		case f.accepting(topic).has(b):
 			stored[b.group()] += share
-		case (f.fromApps.answering | f.fromApps.refusing).has(b):
+		case (f.fromApps.answering | f.fromApps.refusing | f.fromApps.strangers).has(b):
 			failed += f.send(topic, targets, only(b), share, attempts-1, stored)
 		default:
 			failed += share
@@ -135,7 +136,7 @@ func (f *facts) send(topic int, targets, last brokerSet, messages float64, attem
 // consume returns how many of a topic's queues have no consumer, and how many have several. Each member of the group
 // divides the queues of its own route (AllocateMessageQueueAveragely). A real one does so up to 20 s after a poll.
 func (m *moment) consume(topic int) (none, several float64) {
-	available := m.fromApps.answering & m.holders[topic]
+	available := m.accepting(topic) // slaveReadEnable is off by default
 	var readers [maxGroups][queuesPerGroup]int
 	for i, views := range m.views {
 		r := views[topic].route
@@ -147,7 +148,7 @@ func (m *moment) consume(topic int) (none, several float64) {
 		}
 		from, to := shareOf(i, len(groups)*queuesPerGroup)
 		for queue := from; queue < to; queue++ {
-			if group := groups[queue/queuesPerGroup]; r.source(group)&available != 0 {
+			if group := groups[queue/queuesPerGroup]; r.masters&membersOf(group)&available != 0 {
 				readers[group][queue%queuesPerGroup]++
 			}
 		}
@@ -168,15 +169,4 @@ func (m *moment) consume(topic int) (none, several float64) {
 func shareOf(member, queues int) (from, to int) {
 	each, extra := queues/clientCount, queues%clientCount
 	return member*each + min(member, extra), (member+1)*each + min(member+1, extra)
-}
-
-// source returns the broker from which a consumer reads a group's queues: the master, or else the first member.
-func (r route) source(group int) brokerSet {
-	if master := r.masters & membersOf(group); master != 0 {
-		return master
-	}
-	for b := range (r.members & membersOf(group)).all() {
-		return only(b)
-	}
-	return 0
 }

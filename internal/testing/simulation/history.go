@@ -6,45 +6,68 @@ type history []moment
 // moment is the state of a world at the end of a second.
 type moment struct {
 	facts
-	nodes [nodeCount]nodeState
-	views [clientCount][topicCount]view
+	nodes  [nodeCount]nodeState
+	inputs [nodeCount]inputs
+	views  [clientCount][topicCount]view
 }
 
 // facts are what the schedule alone determines. They are the same in both twins.
 type facts struct {
 	running, masters brokerSet
+	// restartedOnce are the brokers in their second process, whose requests have far lower numbers than the first's.
+	restartedOnce brokerSet
 	// wiped are the brokers that the operators mean to be wiped.
 	wiped brokerSet
-	// holders are the brokers that have a topic.
-	holders [topicCount]brokerSet
+	// holders are the brokers that have a topic. topicsChanged is whether that has ever changed.
+	holders       [topicCount]brokerSet
+	topicsChanged bool
+	// newRoles are the groups of which a node may still have a member in its old role. newTopic are those whose last
+	// registration may have had a single topic. A node rightly refuses some registrations of both.
+	newRoles, newTopic brokerSet
 	// What the clients and each running node would find if they connected to the brokers.
 	fromApps reach
 	fromNode [nodeCount]reach
+	// links are those from each running node to the others.
+	links [nodeCount][nodeCount]link
 	// servesApps is whether a node is running and the clients can reach it.
 	servesApps [nodeCount]bool
 }
 
-// reach is how brokers respond to a machine. Those in neither set are silent or too slow.
-type reach struct{ answering, refusing brokerSet }
+// reach is how brokers respond to a machine. Those in none of the first four sets are too slow.
+type reach struct {
+	answering, refusing, silent brokerSet
+	// strangers are the brokers at whose address another one answers.
+	strangers brokerSet
+	// prompt are the brokers to which the path has neither a delay nor a firewall.
+	prompt brokerSet
+}
+
+// link is how one node responds to another.
+type link uint8
+
+const (
+	noLink link = iota
+	slowLink
+	promptLink
+)
+
+// For how many seconds a group counts among facts.newRoles and facts.newTopic.
+const (
+	newRolesTime = expiry + 2*sweepTime + pauseGrace
+	newTopicTime = 60
+)
 
 // record appends the present moment to the history.
 func (w *world) record() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	var m moment
-	for _, b := range w.brokers {
-		m.running.addIf(b.index, b.running)
-		m.masters.addIf(b.index, b.id == 0)
-		m.wiped.addIf(b.index, w.wiped[b.index.group()])
-		for topic, has := range b.topics {
-			m.holders[topic].addIf(b.index, has)
-		}
-	}
-	m.fromApps = w.reachFrom(w.apps.machine)
+	m := moment{facts: w.facts()}
 	for i, n := range w.nodes {
-		if n.isResponsive() {
-			m.nodes[i], m.fromNode[i] = n.state, w.reachFrom(n.machine)
-			m.servesApps[i] = w.isWithinReach(w.apps.machine, n.machine)
+		switch {
+		case n.isResponsive():
+			m.nodes[i], m.inputs[i] = n.state, n.inputs()
+		case n.running:
+			n.frozenAt = w.second()
 		}
 	}
 	for i, c := range w.clients {
@@ -53,21 +76,65 @@ func (w *world) record() {
 	w.history = append(w.history, m)
 }
 
+func (w *world) facts() facts {
+	f, now := facts{topicsChanged: w.topicsChanged}, w.second()
+	for _, b := range w.brokers {
+		group := b.index.group()
+		f.running.addIf(b.index, b.running)
+		f.masters.addIf(b.index, b.id == 0)
+		f.restartedOnce.addIf(b.index, b.starts == 2)
+		f.wiped.addIf(b.index, w.wiped[group])
+		f.newRoles.addIf(b.index, now-w.swappedAt[group] < newRolesTime)
+		f.newTopic.addIf(b.index, now-w.createdAt[group] < newTopicTime)
+		for topic, has := range b.topics {
+			f.holders[topic].addIf(b.index, has)
+		}
+	}
+	w.network.mu.Lock()
+	defer w.network.mu.Unlock()
+	f.fromApps = w.reachFrom(w.apps.machine)
+	for i, n := range w.nodes {
+		if !n.isResponsive() {
+			continue
+		}
+		f.fromNode[i], f.servesApps[i] = w.reachFrom(n.machine), w.network.isWithinReach(w.apps.machine, n.machine)
+		for j, peer := range w.nodes {
+			f.links[i][j] = w.linkBetween(n, peer)
+		}
+	}
+	return f
+}
+
+func (w *world) linkBetween(n, peer *node) link {
+	switch _, open := w.network.passage(n.machine, peer.machine); {
+	case n == peer:
+		return noLink
+	case w.network.isSlow(n.machine, peer.machine):
+		return slowLink
+	case open && peer.isResponsive():
+		return promptLink
+	}
+	return noLink
+}
+
 func (w *world) reachFrom(m *machine) (r reach) {
 	for _, b := range w.brokers {
-		if w.isWithinReach(m, b.machine) {
+		_, open := w.network.passage(m, b.machine)
+		r.silent.addIf(b.index, !open || b.running && !b.isResponsive())
+		r.prompt.addIf(b.index, !w.network.isSlow(m, b.machine) && !w.cluster.unprobeable().has(b.index))
+		if w.network.isWithinReach(m, b.machine) {
 			r.answering.addIf(b.index, b.isResponsive())
-			r.refusing.addIf(b.index, !b.running)
+			r.strangers.addIf(b.index, b.hasStranger())
+			r.refusing.addIf(b.index, !b.running && !b.hasStranger())
 		}
 	}
 	return r
 }
 
 // isWithinReach reports whether one machine can connect to another and get an answer before a request times out.
-func (w *world) isWithinReach(from, to *machine) bool {
-	w.network.mu.Lock()
-	defer w.network.mu.Unlock()
-	delay, open := w.network.passage(from, to)
+// n.mu must be held.
+func (n *network) isWithinReach(from, to *machine) bool {
+	delay, open := n.passage(from, to)
 	return open && 4*delay < requestTimeout
 }
 
@@ -75,23 +142,4 @@ func (w *world) isWithinReach(from, to *machine) bool {
 func (f *facts) trueRoute(topic int) route {
 	members := f.running & (f.holders[topic] & f.masters).wholeGroups()
 	return route{members: members, masters: members & f.masters, readable: members, writable: members &^ f.wiped}
-}
-
-// nodesAgree reports whether all nodes answer, and with the same routes.
-func (m *moment) nodesAgree() bool {
-	for _, n := range m.nodes {
-		if !n.observed || n.served != m.nodes[0].served {
-			return false
-		}
-	}
-	return true
-}
-
-// secondsToAgree returns how long after the last fault the nodes came to agree for good, if they did.
-func (h history) secondsToAgree() (seconds int, agree bool) {
-	last := h[len(h)-settleTime:]
-	for seconds = len(last); seconds > 0 && last[seconds-1].nodesAgree(); {
-		seconds--
-	}
-	return seconds, seconds < len(last)
 }

@@ -11,20 +11,26 @@ import (
 	"time"
 )
 
+// maxMachines is enough for the clients, the nodes and the brokers.
+const maxMachines = 1 + nodeCount + maxGroups*maxMembers
+
 // network is TCP between machines, in memory.
 type network struct {
 	// mu guards the network with its machines, processes and connections. Nobody waits while holding it.
 	mu        sync.Mutex
-	paths     map[[2]*machine]*path
+	paths     [maxMachines][maxMachines]path
 	listeners map[netip.AddrPort]*listener
 	conns     []*conn       // those that are open or have something left to send
 	changed   chan struct{} // closed and replaced by each change
 	machines  []*machine
 	lastPort  uint16
+	// blocked is a port for which a firewall drops all attempts to connect.
+	blocked netip.AddrPort
 }
 
 // machine is a host. Faults may overlap, so those that are in effect are counted.
 type machine struct {
+	index    int
 	ip       netip.Addr
 	off      int
 	isolated int
@@ -42,11 +48,23 @@ func (m *machine) lag() time.Duration {
 type path struct {
 	cut   int
 	delay time.Duration
+	// slowUntil is when all that was sent during a past delay has been answered.
+	slowUntil time.Time
+}
+
+func (p *path) addDelay(d time.Duration) {
+	p.slowUntil = time.Now().Add(max(time.Until(p.slowUntil), 2*p.delay))
+	p.delay += d
+}
+
+// isSlow reports whether something may be under way between two machines for some time. n.mu must be held.
+func (n *network) isSlow(a, b *machine) bool {
+	p := n.path(a, b)
+	return a != b && (p.delay > 0 || time.Now().Before(p.slowUntil))
 }
 
 func newNetwork() *network {
 	return &network{
-		paths:     make(map[[2]*machine]*path),
 		listeners: make(map[netip.AddrPort]*listener),
 		changed:   make(chan struct{}),
 		lastPort:  20000,
@@ -56,7 +74,7 @@ func newNetwork() *network {
 // addMachine returns a new machine. It has a loopback address, so that code that bypassed this network by mistake
 // would reach no other host.
 func (n *network) addMachine() *machine {
-	m := &machine{ip: netip.AddrFrom4([4]byte{127, 0, 1, byte(len(n.machines) + 1)})}
+	m := &machine{index: len(n.machines), ip: netip.AddrFrom4([4]byte{127, 0, 1, byte(len(n.machines) + 1)})}
 	n.machines = append(n.machines, m)
 	return m
 }
@@ -82,14 +100,7 @@ func (n *network) change(apply func()) {
 
 // path returns the path between two machines. n.mu must be held.
 func (n *network) path(a, b *machine) *path {
-	if b.ip.Less(a.ip) {
-		a, b = b, a
-	}
-	key := [2]*machine{a, b}
-	if n.paths[key] == nil {
-		n.paths[key] = new(path)
-	}
-	return n.paths[key]
+	return &n.paths[min(a.index, b.index)][max(a.index, b.index)]
 }
 
 // passage reports whether packets get from one machine to another, and how long they take. n.mu must be held.
@@ -134,7 +145,7 @@ func (p *process) connect(ctx context.Context, to netip.AddrPort) (*conn, error)
 	for shaken := false; ; {
 		n.mu.Lock()
 		delay, open := n.passage(p.machine, n.machines[i])
-		open = open && !p.isFrozen()
+		open = open && !p.isFrozen() && to != n.blocked
 		if open && shaken {
 			defer n.mu.Unlock()
 			return p.establish(to)
@@ -173,6 +184,7 @@ func (p *process) establish(to netip.AddrPort) (*conn, error) {
 	n.lastPort++
 	ours, theirs := newConn(p, netip.AddrPortFrom(p.machine.ip, n.lastPort)), newConn(ln.owner, to)
 	ours.peer, theirs.peer = theirs, ours
+	theirs.accepted = true
 	n.conns = append(n.conns, ours, theirs)
 	ln.backlog = append(ln.backlog, theirs)
 	signal(ln.ready)

@@ -65,7 +65,7 @@ func TestNetworkFailsLikeTCP(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := newNetwork()
-				client, server := n.startProcess(n.addMachine()), n.startProcess(n.addMachine())
+				client, server := n.startProcess(n.addMachine(), ""), n.startProcess(n.addMachine(), "")
 				defer time.Sleep(time.Second) // for the server to end
 				defer server.exit()
 				addr := startEcho(t, server)

@@ -10,13 +10,16 @@ import (
 type process struct {
 	network *network
 	machine *machine
+	name    string          // under which servers note its requests, or ""
 	ctx     context.Context // ends with the process
 	cancel  context.CancelFunc
 	thawed  atomic.Pointer[chan struct{}] // nil unless the process is frozen
+	// contacts are those with its clients, by their names. They are guarded by network.mu.
+	contacts map[string]contact
 }
 
-func (n *network) startProcess(m *machine) *process {
-	p := &process{network: n, machine: m}
+func (n *network) startProcess(m *machine, name string) *process {
+	p := &process{network: n, machine: m, name: name, contacts: make(map[string]contact)}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	return p
 }

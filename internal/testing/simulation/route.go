@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"fingerpost/registry"
-	"fingerpost/remoting/wire"
 )
 
 // brokerIndex identifies a broker by its group and its place in it, whatever its role is.
@@ -26,6 +25,9 @@ func groupNamed(name string) int { return int(name[0] - 'a') }
 
 // brokerSet is a set of brokers.
 type brokerSet uint16
+
+// allBrokers has every broker that a cluster can have.
+const allBrokers brokerSet = 1<<(maxGroups*maxMembers) - 1
 
 func only(b brokerIndex) brokerSet { return 1 << b }
 
@@ -109,30 +111,10 @@ func (r *route) addQueues(group int, perm int32) {
 	}
 }
 
-// lookUp asks a node for a route.
-func (w *world) lookUp(c *caller, node, topic int) (r route, err error) {
-	fields := wire.Fields{{Name: wire.FieldTopic, Value: topicNames[topic]}}
-	resp, err := c.call(node, wire.Request(wire.GetRouteInfoByTopic, fields, nil), requestTimeout)
-	switch {
-	case err != nil:
-		return r, err
-	case wire.ResponseCode(resp.Code) == wire.TopicNotExist:
-		return r, nil
-	case wire.ResponseCode(resp.Code) != wire.Success:
-		return r, fmt.Errorf("code %d: %s", resp.Code, resp.Remark)
+// steered returns the route without write permission on some masters, unless producers then had no master left.
+func (r route) steered(from brokerSet) route {
+	if r.targets()&^from != 0 {
+		r.writable &^= (from & r.masters).wholeGroups()
 	}
-	decoded, err := wire.DecodeRoute(resp.Body)
-	if err != nil {
-		w.t.Errorf("node %d sent a route that cannot be read: %v", node+1, err)
-		return r, err
-	}
-	for _, group := range decoded.Brokers {
-		for _, member := range group.Addrs {
-			r.addMember(w.brokerAt[member.Addr], member.ID)
-		}
-	}
-	for _, q := range decoded.Queues {
-		r.addQueues(groupNamed(q.Broker), q.Perm)
-	}
-	return r, nil
+	return r
 }

@@ -3,108 +3,67 @@ package simulation
 import (
 	"fmt"
 	"slices"
-	"time"
 )
 
-// rule is something that holds for each node and topic in every schedule.
+// The times that the manual names, in seconds.
+const (
+	// expiry is for how long a registration counts, and sweepTime how much later a node notices its end at most.
+	expiry    = 120
+	sweepTime = 6
+	// pauseGrace is for how long after its own pause a node counts no silence.
+	pauseGrace = 60
+	// catchUpTime is for how long a node waits for the brokers of its peers.
+	catchUpTime = 60
+	// peerWait is for how long a node that has started waits for the first response of a peer.
+	peerWait = 5
+	// fullRound is the time in which a broker names all its topics.
+	fullRound = 90
+	// registrationGap is the most that lies between two registrations of a broker that a node can hear.
+	registrationGap = 30 + 2*24
+)
+
+// rule is something that the manual says of each node, in every schedule.
 type rule struct {
 	name string
-	// patience is for how many seconds on end the rule may appear broken.
+	// perTopic is whether it is checked for each topic. Otherwise the topic is Orders.
+	perTopic bool
+	// patience is for how many seconds on end it may appear broken for one broker.
 	patience int
-	isBroken func(c comparison) bool
+	// offenders returns the brokers for which it appears broken.
+	offenders func(c scene) brokerSet
 }
 
-// comparison is one node and topic in one second of both twins.
-type comparison struct {
-	*facts
-	ours, java  *nodeState
-	allOfJava   []nodeState
-	reach       reach
-	served, own route // ours
-	// registeredAnywhere are the brokers that one of our nodes has.
-	registeredAnywhere brokerSet
-	topic              int
-	isOrdered          bool
-	isLast             bool // whether the play ends with this second
-}
+var rules = slices.Concat(memberRules, probeRules, topicRules, wipeRules, readinessRules, relayRules, endRules)
 
-// The time that a node has to notice something, in seconds.
-const (
-	probePatience        = int((probeTimeout + probeTimeout/2) / time.Second)
-	registrationPatience = int((registrationPeriod + registrationTimeout + connectTimeout) / time.Second)
-)
+// broken is the result of a rule that is not about particular brokers.
+func broken(isBroken bool) brokerSet {
+	if isBroken {
+		return allBrokers
+	}
+	return 0
+}
 
 // ruleSettles is the only rule whose breach a cost may explain.
 const ruleSettles = "in the end a node has the true route if Java's has"
 
-var rules = []rule{
+var endRules = []rule{
 	{
-		name:     "a suspension changes neither readable queues nor addresses",
-		isBroken: func(c comparison) bool { return !c.ours.behind && c.served.forConsumers() != c.own.forConsumers() },
-	},
-	{
-		name:     "a suspension spares the last writable master",
-		isBroken: func(c comparison) bool { return !c.ours.behind && c.own.targets() != 0 && c.served.targets() == 0 },
-	},
-	{
-		name:     "a suspension leaves an ordered topic alone",
-		isBroken: func(c comparison) bool { return !c.ours.behind && c.isOrdered && c.served != c.own },
-	},
-	{
-		name: "only a suspension changes where producers write",
-		isBroken: func(c comparison) bool {
-			return !c.ours.behind && (c.served.targets()^c.own.targets())&^c.ours.suspended != 0
+		name: "in the end no node is behind, and no broker is unconfirmed or suspended",
+		offenders: func(c scene) brokerSet {
+			return broken(c.isLast() && (c.behind || c.unconfirmed|c.suspended != 0))
 		},
 	},
 	{
-		name:     "a broker that answers is not suspended",
-		patience: probePatience,
-		isBroken: func(c comparison) bool { return c.ours.suspended&c.reach.answering != 0 },
-	},
-	{
-		name:     "a broker whose port refuses stays no longer than with Java",
-		patience: probePatience,
-		isBroken: func(c comparison) bool {
-			return c.ours.registered&c.reach.refusing&^(c.java.registered|c.ours.unprobed) != 0
-		},
-	},
-	{
-		name:     "a broker that answers is registered if it is with Java",
-		patience: registrationPatience,
-		isBroken: func(c comparison) bool { return c.java.registered&c.reach.answering&^c.ours.registered != 0 },
-	},
-	{
-		name:     "a restored broker that does not answer leaves or is suspended",
-		patience: registrationPatience,
-		isBroken: func(c comparison) bool {
-			return c.ours.restored&^(c.reach.answering|c.ours.suspended|c.ours.unprobed) != 0
-		},
-	},
-	{
-		name:     "a route has the masters that the node has heard itself",
-		isBroken: func(c comparison) bool { return c.own.masters&^c.ours.restored&^c.served.members != 0 },
-	},
-	{
-		name:     "a route has only brokers that some node has",
-		patience: probePatience,
-		isBroken: func(c comparison) bool { return c.served.members&^c.registeredAnywhere != 0 },
-	},
-	{
-		name:     "a node that has brokers catches up",
-		patience: settleTime,
-		isBroken: func(c comparison) bool { return c.ours.behind && c.ours.registered != 0 },
-	},
-	{
-		name:     "in the end no node is behind, and no broker is restored or suspended",
-		isBroken: func(c comparison) bool { return c.isLast && (c.ours.behind || c.ours.restored|c.ours.suspended != 0) },
-	},
-	{
-		name: ruleSettles,
-		isBroken: func(c comparison) bool {
+		name:     ruleSettles,
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			if !c.isLast() {
+				return 0
+			}
 			// Java's nodes may stay wrong for good, as when one misses a wipe. Which of them do is luck.
-			truth := c.trueRoute(c.topic)
-			servesTheSame := func(n nodeState) bool { return n.served[c.topic] == c.served }
-			return c.isLast && c.java.served[c.topic] == truth && !slices.ContainsFunc(c.allOfJava, servesTheSame)
+			java := c.twins.java[c.second].nodes[:]
+			servesTheSame := func(n nodeState) bool { return n.served[c.topic] == c.route() }
+			return broken(java[c.node].served[c.topic] == c.world.trueRoute(c.topic) && !slices.ContainsFunc(java, servesTheSame))
 		},
 	},
 }
@@ -112,11 +71,14 @@ var rules = []rule{
 // brokenRules returns a finding for each rule, node and topic that breaks it.
 func (tw *twins) brokenRules() (found []finding) {
 	for node := range nodeCount {
-		if last := len(tw.ours) - 1; !tw.ours[last].nodes[node].observed {
+		if last := len(tw.ours) - 1; !tw.ours[last].nodes[node].observed && !tw.ours[last-1].nodes[node].observed {
 			found = append(found, finding{what: "in the end each node answers", detail: nodeName(node)})
 		}
 		for topic := range topicCount {
 			for _, r := range rules {
+				if topic != orders && !r.perTopic {
+					continue
+				}
 				if f, isBroken := tw.check(r, node, topic); isBroken {
 					found = append(found, f)
 				}
@@ -127,44 +89,35 @@ func (tw *twins) brokenRules() (found []finding) {
 }
 
 func (tw *twins) check(r rule, node, topic int) (f finding, isBroken bool) {
-	appearsBroken := func(second int) bool {
-		c := tw.comparison(second, node, topic)
-		return c.ours.observed && c.java.observed && r.isBroken(c)
-	}
-	for _, s := range tw.stretches(appearsBroken) {
-		if s.to-s.from <= r.patience {
-			continue
+	var last brokerSet
+	var since [maxGroups * maxMembers]int
+	for second := range tw.ours {
+		var offenders brokerSet
+		c := tw.scene(second, node, topic)
+		if c.observed {
+			offenders = r.offenders(c)
 		}
-		c := tw.comparison(s.from, node, topic)
-		javas := c.java.served[topic]
-		why := tw.causeOnNode(s.from, node, topic, wholeRoute, c.served.differences(javas))
-		return finding{
-			what:       r.name,
-			cause:      why,
-			persistent: why,
-			detail:     fmt.Sprintf("in %v %s has %v for %s, and Java's %v", s, nodeName(node), c.served, topicNames[topic], javas),
-		}, true
+		for b := range offenders.all() {
+			if !last.has(b) {
+				since[b] = second
+			}
+			if second-since[b] >= r.patience {
+				return c.breach(r, offenders), true
+			}
+		}
+		last = offenders
 	}
 	return f, false
 }
 
-func (tw *twins) comparison(second, node, topic int) comparison {
-	m := &tw.ours[second]
-	var anywhere brokerSet
-	for i := range m.nodes {
-		anywhere |= m.nodes[i].registered
+func (c scene) breach(r rule, offenders brokerSet) finding {
+	f := finding{what: r.name, detail: fmt.Sprintf("%s in second %d, for %s", nodeName(c.node), c.second-warmUp, topicLabels[c.topic])}
+	if offenders != allBrokers {
+		f.detail += fmt.Sprint(" and ", offenders)
 	}
-	return comparison{
-		registeredAnywhere: anywhere,
-		facts:              &m.facts,
-		ours:               &m.nodes[node],
-		java:               &tw.java[second].nodes[node],
-		allOfJava:          tw.java[second].nodes[:],
-		reach:              m.fromNode[node],
-		served:             m.nodes[node].served[topic],
-		own:                m.nodes[node].own[topic],
-		topic:              topic,
-		isOrdered:          tw.cluster.isOrdered(topic),
-		isLast:             second == len(tw.ours)-1,
+	if r.name == ruleSettles {
+		javas := c.twins.java[c.second].nodes[c.node].served[c.topic]
+		f.cause = c.causeOnNode(wholeRoute, c.route().differences(javas))
 	}
+	return f
 }

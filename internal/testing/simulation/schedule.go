@@ -16,15 +16,6 @@ const (
 	queuesPerGroup = 4
 )
 
-// The topics.
-const (
-	orders = iota // on all groups
-	jobs          // begins on the first two groups; operators create, move and delete it
-	topicCount
-)
-
-var topicNames = [topicCount]string{"Orders", "Jobs"}
-
 // schedule is a cluster and what happens to it.
 type schedule struct {
 	cluster cluster
@@ -40,8 +31,16 @@ type cluster struct {
 	shared bool
 	// version4 is whether brokers and clients are those of RocketMQ 4.9 instead of 5.
 	version4 bool
-	// ordered is whether the topic Jobs declares an order.
-	ordered bool
+	// jobs is the kind of the topic Jobs.
+	jobs topicKind
+	// split is whether brokers register their topics in two parts (enableSplitRegistration).
+	split bool
+	// twoNames is whether brokers know node1 under two names, and thus register with it twice.
+	twoNames bool
+	// dns is whether the setting peers is one DNS name for all nodes.
+	dns bool
+	// firewall is whether no node can connect to a0.
+	firewall bool
 	// phases is the seed of the times at which processes start and clients poll.
 	phases uint64
 }
@@ -53,16 +52,10 @@ func (c cluster) version() wire.Version {
 	return wire.V5_5_0
 }
 
-func (c cluster) isOrdered(topic int) bool { return c.ordered && topic == jobs }
-
-func (c cluster) topicConfig(topic int) wire.TopicConfig {
-	return wire.TopicConfig{
-		Name:        topicNames[topic],
-		ReadQueues:  queuesPerGroup,
-		WriteQueues: queuesPerGroup,
-		Perm:        wire.DefaultPerm,
-		Order:       c.isOrdered(topic),
-	}
+// unprobeable returns the brokers to which no node can connect.
+func (c cluster) unprobeable() (s brokerSet) {
+	s.addIf(0, c.firewall)
+	return s
 }
 
 func (c cluster) brokers() (all brokerSet) {
@@ -75,6 +68,8 @@ func (c cluster) brokers() (all brokerSet) {
 }
 
 func nodeName(index int) string { return fmt.Sprintf("node%d", index+1) }
+
+func isNode(name string) bool { return strings.HasPrefix(name, "node") }
 
 // apps is the name of the clients' machine.
 const apps = "apps"
@@ -99,6 +94,15 @@ const (
 	kill   faultKind = "kill"
 	stop   faultKind = "stop" // gracefully
 	freeze faultKind = "freeze"
+
+	// Of a broker: it is killed, and a broker of another cluster gets its address.
+	reuseAddress faultKind = "reuseAddress"
+
+	// Of a node: its lookups of names fail, or take longer if the fault has millis.
+	breakDNS faultKind = "breakDNS"
+
+	// Of all nodes: each is stopped for as long as the fault lasts, when the one before it is ready again.
+	rollingRestart faultKind = "rollingRestart"
 
 	// Of the machine of a process.
 	powerOff faultKind = "powerOff"
@@ -130,8 +134,10 @@ func (s schedule) end() (end int) {
 func (s schedule) String() string {
 	var b strings.Builder
 	c := s.cluster
-	fmt.Fprintf(&b, "schedule{\n\tcluster: cluster{slaves: %#v%s%s%s%s},\n\tfaults: []fault{\n", c.slaves,
-		field("shared", c.shared), field("version4", c.version4), field("ordered", c.ordered), field("phases", int(c.phases)))
+	fmt.Fprintf(&b, "schedule{\n\tcluster: cluster{slaves: %#v%s},\n\tfaults: []fault{\n", c.slaves, strings.Join([]string{
+		field("shared", c.shared), field("version4", c.version4), field("jobs", c.jobs), field("split", c.split),
+		field("twoNames", c.twoNames), field("dns", c.dns), field("firewall", c.firewall), field("phases", int(c.phases)),
+	}, ""))
 	for _, f := range s.faults {
 		fmt.Fprintf(&b, "\t\t{at: %d, kind: %s%s%s%s%s%s},\n", f.at, f.kind,
 			field("on", f.on), field("to", f.to), field("lasts", f.lasts), field("millis", f.millis), field("diskLost", f.diskLost))

@@ -48,13 +48,14 @@ func (s *service) bringUp(n *network) {
 	if s.process != nil {
 		s.process.exit() // a graceful stop may not have ended
 	}
-	s.process, s.running = n.startProcess(s.machine), true
+	s.process, s.running = n.startProcess(s.machine, s.name), true
 	s.program.start(s.process)
 	s.addFreezes(0)
 }
 
-// addFreezes changes the number of freezes that are in effect.
+// addFreezes changes the number of freezes that are in effect. A process that is stopping is spared, because the
+// deadlines of its stop would pass while it stood still.
 func (s *service) addFreezes(n int) {
 	s.frozen += n
-	s.process.setFrozen(s.frozen > 0)
+	s.process.setFrozen(s.running && s.frozen > 0)
 }

@@ -71,7 +71,11 @@ func withSmallerCluster(s schedule) iter.Seq[schedule] {
 	changes := []func(*schedule){
 		func(s *schedule) { s.cluster.slaves = s.cluster.slaves[:len(s.cluster.slaves)-1] },
 		func(s *schedule) { s.cluster.shared = false },
-		func(s *schedule) { s.cluster.ordered = false },
+		func(s *schedule) { s.cluster.jobs = untyped },
+		func(s *schedule) { s.cluster.split = false },
+		func(s *schedule) { s.cluster.twoNames = false },
+		func(s *schedule) { s.cluster.dns = false },
+		func(s *schedule) { s.cluster.firewall = false },
 		func(s *schedule) { s.cluster.version4 = false },
 	}
 	for group := range s.cluster.slaves {

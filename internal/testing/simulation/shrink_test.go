@@ -7,7 +7,7 @@ import (
 
 func TestShrinkKeepsOnlyWhatFails(t *testing.T) {
 	s := schedule{
-		cluster: cluster{slaves: []int{1, 2, 1}, shared: true, ordered: true},
+		cluster: cluster{slaves: []int{1, 2, 1}, shared: true, jobs: orderFlag},
 		faults: []fault{
 			{at: 10, kind: kill, on: "c1", lasts: 20},
 			{at: 70, kind: powerOff, on: "b0", lasts: 90, diskLost: true},

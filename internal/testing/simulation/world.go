@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"os"
@@ -25,12 +26,11 @@ const (
 
 // world is one play of a schedule.
 type world struct {
-	t           *testing.T
-	cluster     cluster
-	recommended bool   // whether the nodes have the recommended settings
-	dir         string // has the disks of the nodes
-	began       time.Time
-	tasks       sync.WaitGroup
+	cluster  cluster
+	settings settings
+	dir      string // has the disks of the nodes
+	began    time.Time
+	tasks    sync.WaitGroup
 
 	network  *network
 	nodes    [nodeCount]*node
@@ -39,30 +39,55 @@ type world struct {
 	apps     *process
 	services map[string]*service    // by name
 	brokerAt map[string]brokerIndex // by address
-	agenda   map[int][]func()       // by the second of the schedule
 
 	// mu guards the following and the state of the models. Nobody waits while holding it.
-	mu sync.Mutex
+	mu     sync.Mutex
+	agenda map[int][]func() // by the second of the schedule
+	end    int              // the second at which the last fault ends
 	// wiped and exists are what the operators intend.
-	wiped    [maxGroups]bool
-	exists   [topicCount]bool
-	requests int // of operators
-	history  history
+	wiped  [maxGroups]bool
+	exists [topicCount]bool
+	// When each group last swapped roles, and got the topic Jobs.
+	swappedAt, createdAt [maxGroups]int
+	topicsChanged        bool
+	operations           []operation
+	outcome
+
+	failuresMu sync.Mutex // guards outcome.failures, and may be taken while mu is held
+}
+
+// outcome is what a play leaves.
+type outcome struct {
+	history history
+	// restarts are those that rolling restarts have made.
+	restarts []fault
+	// failures are errors that the models have met.
+	failures []string
 }
 
 // play plays a schedule in a bubble of its own.
-func play(t *testing.T, s schedule, recommended bool) history {
-	w := &world{t: t, cluster: s.cluster, recommended: recommended, dir: diskDir(t)}
+func play(t *testing.T, s schedule, with settings) outcome {
+	w := &world{cluster: s.cluster, settings: with, dir: diskDir(t)}
 	defer os.RemoveAll(w.dir)
 	synctest.Test(t, func(*testing.T) {
 		w.build()
 		for _, f := range s.faults {
 			w.plan(f)
 		}
-		w.run(warmUp + s.end() + settleTime)
+		w.run()
 	})
-	return w.history
+	return w.outcome
 }
+
+// fail records an error. Its text up to the first colon says of what kind it is.
+func (w *world) fail(format string, args ...any) {
+	w.failuresMu.Lock()
+	defer w.failuresMu.Unlock()
+	w.failures = append(w.failures, fmt.Sprintf(format, args...)+fmt.Sprintf(" in second %d", w.second()))
+}
+
+// second returns the present second of the schedule.
+func (w *world) second() int { return int(time.Since(w.began)/time.Second) - warmUp }
 
 // diskDir returns a new directory, in memory if the system has a place for that: nodes wait for each save.
 func diskDir(t *testing.T) string {
@@ -77,24 +102,42 @@ func (w *world) build() {
 	w.began, w.network = time.Now(), newNetwork()
 	w.services, w.brokerAt, w.agenda = make(map[string]*service), make(map[string]brokerIndex), make(map[int][]func())
 	w.exists = [topicCount]bool{orders: true, jobs: true}
-	w.apps = w.network.startProcess(w.network.addMachine())
+	w.apps = w.network.startProcess(w.network.addMachine(), "")
 	for i := range w.nodes {
 		n := &node{world: w, index: i}
 		n.service = service{name: nodeName(i), machine: w.network.addMachine(), program: n}
 		w.addService(&n.service, 9876, i, -warmUp)
 		w.nodes[i] = n
 	}
-	// Each time has its own stream, so that it stays the same when a shrunk cluster has fewer brokers.
-	phase := func(stream, n int) int { return rand.New(rand.NewPCG(w.cluster.phases, uint64(stream))).IntN(n) }
 	for index := range w.cluster.brokers().all() {
-		w.addBroker(index, 1-warmUp+phase(clientCount+int(index), warmUp-5))
+		w.addBroker(index, 1-warmUp+w.cluster.phase(clientCount+int(index), warmUp-5))
+	}
+	for group := range maxGroups {
+		w.swappedAt[group], w.createdAt[group] = -longAgo, -longAgo
+	}
+	if w.cluster.firewall {
+		w.network.blocked = netip.MustParseAddrPort(w.brokers[0].addr)
+	}
+	if w.cluster.jobs == orderConfig {
+		w.at(1-warmUp, w.configureOrder)
 	}
 	for i := range w.clients {
 		c := &client{world: w, caller: w.newCaller(w.apps), node: i % nodeCount}
 		w.clients[i] = c
-		first := time.Duration(phase(i, int(pollPeriod/time.Second)))*time.Second + time.Duration(703+61*i)*time.Millisecond
-		w.tasks.Go(func() { c.run(first + time.Second) })
+		w.tasks.Go(func() { c.run(w.cluster.firstPoll(i)) })
 	}
+}
+
+// phase returns a number below n. Each time has its own stream, so that it stays the same when a shrunk cluster has
+// fewer brokers.
+func (c cluster) phase(stream, n int) int {
+	return rand.New(rand.NewPCG(c.phases, uint64(stream))).IntN(n)
+}
+
+// firstPoll returns how long after the beginning of a play a client polls for the first time.
+func (c cluster) firstPoll(client int) time.Duration {
+	second := 1 + c.phase(client, int(pollPeriod/time.Second))
+	return time.Duration(second)*time.Second + time.Duration(703+61*client)*time.Millisecond
 }
 
 func (w *world) addBroker(index brokerIndex, startAt int) {
@@ -106,7 +149,7 @@ func (w *world) addBroker(index brokerIndex, startAt int) {
 		b.machine = w.network.addMachine()
 	}
 	b.topics = [topicCount]bool{orders: true, jobs: index.group() < 2}
-	b.nextVersion()
+	b.saveTopics()
 	w.addService(&b.service, 10911, nodeCount+int(index), startAt)
 	w.brokers, w.brokerAt[b.addr] = append(w.brokers, b), index
 }
@@ -124,11 +167,11 @@ func (w *world) addService(s *service, port uint16, rank, startAt int) {
 func (w *world) at(second int, step func()) { w.agenda[second] = append(w.agenda[second], step) }
 
 // run follows the agenda and records the history. Then it ends all processes.
-func (w *world) run(seconds int) {
-	w.history = make(history, 0, seconds)
-	for second := range seconds {
+func (w *world) run() {
+	w.history = make(history, 0, warmUp+w.end+settleTime)
+	for second := -warmUp; second < w.end+settleTime; second++ {
 		w.mu.Lock()
-		for _, step := range w.agenda[second-warmUp] {
+		for _, step := range w.agenda[second] {
 			step()
 		}
 		w.mu.Unlock()
@@ -139,6 +182,9 @@ func (w *world) run(seconds int) {
 	w.apps.exit()
 	for _, s := range w.services {
 		s.process.exit()
+	}
+	for _, b := range w.brokers {
+		b.evictStranger()
 	}
 	w.tasks.Wait()
 }

@@ -1,0 +1,156 @@
+package simulation
+
+// departureMemory is for how many seconds a node remembers that it has seen a broker leave.
+const departureMemory = 150
+
+// relayRules say what a node that is behind answers.
+var relayRules = []rule{
+	{
+		name:     "a master that is confirmed here is served as it is registered here",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			served, own := c.route(), c.ownRoute()
+			differing := served.masters ^ own.masters | (served.writable^own.writable)&^c.suspended
+			return c.masters & c.confirmed() & differing
+		},
+	},
+	{
+		name:      "a relayed route has the brokers on which the peers agree",
+		perTopic:  true,
+		patience:  pollLag,
+		offenders: func(c scene) brokerSet { return c.agreedByPeers(routeMembers) &^ c.route().members },
+	},
+	{
+		name:     "a relayed route has the write permissions on which the peers agree",
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			writable := c.agreedByPeers(func(peer scene) brokerSet { return peer.steeredRoute().targets() })
+			closed := c.agreedByPeers(func(peer scene) brokerSet { return peer.ownRoute().masters &^ peer.steeredRoute().writable })
+			return writable&^c.route().targets() | closed&c.route().targets()
+		},
+	},
+	{
+		name:     "a peer's confirmed master decides whether it has a topic",
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			return c.route().masters & c.agreedByPeers(func(peer scene) brokerSet { return peer.masters &^ peer.ownRoute().members })
+		},
+	},
+	{
+		name:     "a route has only brokers that are registered here or confirmed on a peer",
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			if c.hasLink(slowLink) {
+				return 0
+			}
+			return c.route().members &^ c.registered &^ c.onPeers(confirmedIn)
+		},
+	},
+	{
+		name:     "a node does not bring back a broker that it has seen leave while others stayed",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			relayed := c.route().members &^ c.registered
+			for i := 1; relayed != 0 && i <= min(c.age, departureMemory-2); i++ {
+				then := c.ago(i)
+				if !then.observed || then.confirmed()&c.ago(i-1).confirmed() == 0 {
+					break
+				}
+				if left := relayed & then.confirmed(); left != 0 {
+					return left
+				}
+			}
+			return 0
+		},
+	},
+	{
+		name:     "an unconfirmed broker is left out if a peer that is past its warm-up lacks it",
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			doubtful := c.route().members & c.unconfirmed
+			if doubtful == 0 || c.hasLink(slowLink) || !c.sharesBrokers() {
+				return 0
+			}
+			return doubtful &^ c.onPeers(confirmedIn) & c.onPeers(func(peer scene) brokerSet {
+				return ^peer.registered & broken(peer.age > catchUpTime && !peer.behind && !peer.hasReasonToAsk())
+			})
+		},
+	},
+	{
+		name:     "an unconfirmed broker fills a gap unless a peer knows better",
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			if c.hasLink(slowLink) {
+				return 0
+			}
+			return c.ownRoute().members &^ c.route().members &^ c.onPeers(func(peer scene) brokerSet {
+				return peer.confirmed().wholeGroups() | ^peer.registered&broken(peer.age >= catchUpTime-1)
+			})
+		},
+	},
+	{
+		name:     "tools get the brokers that are registered here, or those of the routes if the node is behind",
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			if !c.behind {
+				return c.listed ^ c.registered
+			}
+			return (c.agreedByPeers(registeredIn) | c.confirmed()&c.settled()) &^ c.listed
+		},
+	},
+	{
+		name:     `a node that is behind and gets no response says "system busy" for a topic that it lacks`,
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			isAlone := !c.hasLink(promptLink) && !c.hasLink(slowLink)
+			return broken(c.behind && isAlone && c.ownRoute() == route{} && !c.busy[c.topic])
+		},
+	},
+	{
+		name:     `only a node that is behind and lacks the topic says "system busy"`,
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			return broken(c.busy[c.topic] && (!c.behind || c.ownRoute() != route{}))
+		},
+	},
+}
+
+func routeMembers(c scene) brokerSet { return c.ownRoute().members }
+
+// agreedByPeers returns the brokers that the node must take from a peer, and that are in a set on each peer that it
+// may ask.
+func (c scene) agreedByPeers(set func(peer scene) brokerSet) brokerSet {
+	if !c.behind || c.hasLink(slowLink) {
+		return 0
+	}
+	agreed := c.missing() &^ (c.masters & c.confirmed()).wholeGroups() &^ c.world.newRoles
+	for peer := range c.peers() {
+		if c.linkTo(peer) == promptLink && peer.confirmed()&^c.confirmed() != 0 {
+			// Without its master, a peer knows a group no better than the node does.
+			knowsBetter := (peer.masters & peer.confirmed()).wholeGroups() | ^c.registered.wholeGroups()
+			agreed &= set(peer) & peer.confirmed() & knowsBetter
+		}
+	}
+	return agreed
+}
+
+// doubted returns those of some brokers that the node has seen leave, and need not take from a peer. A node that has
+// lost all its brokers is probably cut off, so it doubts only those that a peer lacks too.
+func (c scene) doubted(of brokerSet) brokerSet {
+	of &^= c.registered
+	if c.registered == 0 {
+		of &= c.onPeers(func(peer scene) brokerSet { return ^peer.registered })
+	}
+	hadOrHeard := func(c scene) brokerSet { return c.registered | c.heard&^c.silentFor(1, c.heard) }
+	seen := of &^ c.never(min(c.age, departureMemory+1), of, hadOrHeard)
+	if c.twins.settings.warmRestart && c.age <= departureMemory { // a saved one may have left before it was observed
+		seen |= of &^ c.ago(c.age).promptlyAnswering()
+	}
+	return seen
+}

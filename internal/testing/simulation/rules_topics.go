@@ -1,0 +1,71 @@
+package simulation
+
+// topicRules say when a broker has a topic on a node.
+var topicRules = []rule{
+	{
+		name:     "a master's topics are registered",
+		perTopic: true,
+		patience: registrationGap,
+		offenders: func(c scene) brokerSet {
+			if c.deletion {
+				return 0
+			}
+			return c.world.holders[c.topic] & c.world.masters & c.steadyMasters() &^ c.ownRoute().members
+		},
+	},
+	{
+		name:     "a topic does not leave a broker that has it",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			return c.always(registrationGap, c.lostTopic(), func(c scene) brokerSet {
+				return c.world.holders[c.topic] & c.world.masters
+			})
+		},
+	},
+	{
+		name:     "one registration never removes a topic",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			lost := c.lostTopic()
+			return lost &^ c.never(min(c.age, fullRound-2), lost, unconfirmedIn)
+		},
+	},
+	{
+		name:     "a topic that an unconfirmed master no longer has leaves after a full round",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			const deadline = fullRound + 30 + 2
+			if c.age <= deadline || c.awake <= deadline+pauseGrace {
+				return 0
+			}
+			wasUnconfirmed := c.ago(deadline+1).unconfirmed &^ c.ago(deadline + 1).world.holders[c.topic]
+			return c.always(deadline, c.ownRoute().masters&wasUnconfirmed, func(c scene) brokerSet {
+				return c.steadyMasters() &^ c.world.holders[c.topic] &^ c.silentFor(31, c.masters)
+			})
+		},
+	},
+	{
+		name:     "a deletion removes the topic",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			if !c.deletion || c.topic != jobs {
+				return 0
+			}
+			return c.silentFor(1, c.ownRoute().masters) &^ c.ago(1).world.holders[jobs] &^ c.world.holders[jobs]
+		},
+	},
+}
+
+// steadyMasters returns the confirmed masters whose next registration will arrive.
+func (c scene) steadyMasters() brokerSet {
+	return c.masters & c.confirmed() & c.promptlyAnswering() & c.current &^ c.world.newRoles
+}
+
+// lostTopic returns the masters that have stayed, but have lost the topic in this second without a deletion.
+func (c scene) lostTopic() brokerSet {
+	before, isKnown := c.previous()
+	if !isKnown || c.deletion || before.deletion {
+		return 0
+	}
+	return before.ownRoute().masters & c.masters &^ c.arrived &^ c.ownRoute().members
+}

@@ -1,0 +1,43 @@
+package simulation
+
+import "time"
+
+// probeTimeout is the recommended brokerProbe.timeout.
+const probeTimeout = 10 * time.Second
+
+// The values of the clients' pollNameServerInterval.
+const (
+	pollPeriod     = 30 * time.Second // the default
+	fastPollPeriod = 5 * time.Second  // what the manual advises
+)
+
+// settings are what differs between the plays of a schedule.
+type settings struct {
+	peers, probes, warmRestart bool
+	fastPolls                  bool
+}
+
+var (
+	// likeJava are the default settings. make diff compares them with the real Java NameServer.
+	likeJava        = settings{}
+	recommended     = settings{peers: true, probes: true}
+	withWarmRestart = settings{peers: true, probes: true, warmRestart: true}
+)
+
+// configurations are the settings that must keep the rules, and do no worse than Java.
+var configurations = []settings{recommended, withWarmRestart}
+
+func (s settings) pollPeriod() time.Duration {
+	if s.fastPolls {
+		return fastPollPeriod
+	}
+	return pollPeriod
+}
+
+// String names one of the configurations.
+func (s settings) String() string {
+	if s.warmRestart {
+		return "with warm restart"
+	}
+	return "recommended"
+}
