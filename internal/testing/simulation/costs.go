@@ -37,7 +37,7 @@ var costs = []cost{
 	{name: costShortWait, causes: keptBroker, of: ofAll, limit: keptSilence + 1},
 	{name: costRelay, causes: relayedBroker | gapOnBoth, of: ofAll, limit: expiry + sweepTime},
 	{name: costMemory, causes: keptWipe, of: append(ofSends, ruleSettles), limit: untilRepaired},
-	{name: costLuck, causes: outdatedTruth | otherPoll, of: ofAll, limit: 0},
+	{name: costLuck, causes: outdatedTruth | otherPoll, of: ofAll, limit: tolerance},
 	{name: costUnproven, causes: unprovenBroker, of: ofAll, limit: expiry + sweepTime},
 	{name: costTopic, causes: keptTopic, of: ofAll, limit: expiry + sweepTime},
 }

@@ -1,5 +1,7 @@
 package simulation
 
+import "time"
+
 // history has a moment for each second of a play, beginning with the warm-up.
 type history []moment
 
@@ -109,7 +111,7 @@ func (w *world) linkBetween(n, peer *node) link {
 	switch _, open := w.network.passage(n.machine, peer.machine); {
 	case n == peer:
 		return noLink
-	case w.network.isSlow(n.machine, peer.machine):
+	case w.network.isSlow(n.machine, peer.machine), !peer.running && time.Now().Before(peer.stoppedBy):
 		return slowLink
 	case open && peer.isResponsive():
 		return promptLink

@@ -62,8 +62,22 @@ func (n *node) observe(terminated context.Context, p *process, s *server.Simulat
 		outdated := o.last
 		outdated.observed = false
 		publish(outdated) // in case the node takes its time
+		asked := n.world.second()
 		o.last = o.look()
 		publish(o.last)
+		o.backdate(asked)
+	}
+}
+
+// backdate records a slow response as the one that a client gets that asks in the seconds since.
+func (o *observer) backdate(asked int) {
+	w := o.world
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for second := asked + warmUp; second < len(w.history); second++ {
+		if state := &w.history[second].nodes[o.index]; !state.observed && w.history[second].servesApps[o.index] {
+			*state = o.last
+		}
 	}
 }
 

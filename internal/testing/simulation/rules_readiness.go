@@ -42,10 +42,11 @@ var readinessRules = []rule{
 		},
 	},
 	{
-		name:     "a node without a confirmed broker, or with an unconfirmed one, is behind a peer that has more",
+		name:     "a node without a broker, or with a saved one, is behind a peer that has more",
 		patience: pollLag,
 		offenders: func(c scene) brokerSet {
-			return broken(!c.behind && c.hasReasonToAsk() && c.missing() != 0)
+			mustAsk := c.registered == 0 || !c.ready || c.unconfirmed&^c.heard != 0
+			return broken(!c.behind && mustAsk && c.missing() != 0)
 		},
 	},
 	{
@@ -55,7 +56,7 @@ var readinessRules = []rule{
 			if !isKnown || !before.behind || c.behind {
 				return 0
 			}
-			hadNone := func(c scene) brokerSet { return broken(c.observed && c.confirmed() == 0) }
+			hadNone := func(c scene) brokerSet { return broken(c.observed && c.registered == 0) }
 			if c.never(min(c.age, catchUpTime-2), allBrokers, hadNone) != 0 {
 				return 0
 			}

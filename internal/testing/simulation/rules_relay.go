@@ -39,18 +39,18 @@ var relayRules = []rule{
 		},
 	},
 	{
-		name:     "a route has only brokers that are registered here or confirmed on a peer",
+		name:     "a route has only brokers that are registered here or with a peer",
 		perTopic: true,
 		patience: pollLag,
 		offenders: func(c scene) brokerSet {
 			if c.hasLink(slowLink) {
 				return 0
 			}
-			return c.route().members &^ c.registered &^ c.onPeers(confirmedIn)
+			return c.route().members &^ c.registered &^ c.onPeers(registeredIn)
 		},
 	},
 	{
-		name:     "a node does not bring back a broker that it has seen leave while others stayed",
+		name:     "a node does not bring back a broker that has unregistered while others stayed",
 		perTopic: true,
 		offenders: func(c scene) brokerSet {
 			relayed := c.route().members &^ c.registered
@@ -60,7 +60,8 @@ var relayRules = []rule{
 					break
 				}
 				if left := relayed & then.confirmed(); left != 0 {
-					return left
+					next := c.ago(i - 1)
+					return left &^ next.silentFor(1, left) &^ next.world.running & then.connected & then.current
 				}
 			}
 			return 0

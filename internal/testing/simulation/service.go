@@ -2,6 +2,9 @@ package simulation
 
 import "time"
 
+// stopTime is how long a node may go on responding after it was told to stop.
+const stopTime = 6 * time.Second
+
 // program is a node or a broker. Its methods are called with world.mu held, and do not wait.
 type program interface {
 	start(*process)
@@ -21,6 +24,7 @@ type service struct {
 
 	process      *process // the current one, or the last
 	running      bool
+	stoppedBy time.Time // when a graceful stop has ended at the latest
 	down, frozen int // the number of faults that are in effect
 }
 
@@ -34,6 +38,7 @@ func (s *service) takeDown(kind faultKind) {
 		s.process.vanish()
 	case kind == stop && s.isResponsive():
 		s.program.stop()
+		s.stoppedBy = time.Now().Add(stopTime)
 	default:
 		s.process.exit()
 	}

@@ -1,0 +1,127 @@
+package simulation
+
+import "testing"
+
+// These schedules once did worse than Java. Most are as the search found and shrank them.
+var regressions = map[string]schedule{
+	// The consumers of each node divided other queues.
+	"nodes that cannot reach a master keep its queues readable": {
+		cluster: cluster{slaves: []int{0, 0}, shared: true, phases: 294},
+		faults:  []fault{{at: 29, kind: isolate, on: "node2", lasts: 58}},
+	},
+	"one node that cannot reach a master keeps its queues readable": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 294},
+		faults:  []fault{{at: 0, kind: cut, on: "node1", to: "b0", lasts: 60}},
+	},
+	// Java forgets a broker's topics with its connection, and a node that kept the broker went on routing them.
+	"a topic that was moved while a node was cut off leaves its old broker": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 459},
+		faults:  []fault{{at: 25, kind: isolate, on: "node2", lasts: 31}, {at: 35, kind: moveTopic, on: "b"}},
+	},
+	// Broadcasting consumers forgot their offsets.
+	"a master that pauses stays in the routes of consumers": {
+		cluster: cluster{slaves: []int{0, 0}, version4: true, phases: 133},
+		faults:  []fault{{at: 15, kind: freeze, on: "b0", lasts: 45}},
+	},
+	// A wiped master, or a slave, counted as an alternative, and the node offered no queue to write to.
+	"the last master that is not wiped stays writable": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 982},
+		faults: []fault{
+			{at: 9, kind: wipe, on: "a", lasts: 88},
+			{at: 31, kind: cut, on: "node1", to: "b0", lasts: 60},
+		},
+	},
+	"the only master stays writable although it has a slave": {
+		cluster: cluster{slaves: []int{1}, phases: 982},
+		faults:  []fault{{at: 0, kind: cut, on: "node1", to: "a0", lasts: 90}},
+	},
+	// The node routed to it for two minutes.
+	"a restored broker that has stopped leaves": {
+		cluster: cluster{slaves: []int{0}, phases: 710},
+		faults: []fault{
+			{at: 5, kind: kill, on: "node3", lasts: 135},
+			{at: 116, kind: stop, on: "a0", lasts: 44},
+		},
+	},
+	// The node routed it for good.
+	"a topic that is deleted while a node is down does not return": {
+		cluster: cluster{slaves: []int{0}, phases: 187},
+		faults: []fault{
+			{at: 27, kind: kill, on: "node2", lasts: 3},
+			{at: 29, kind: deleteTopic},
+		},
+	},
+	// The broker stayed wiped on that node for good.
+	"a saved wipe does not outlast the restart of its broker": {
+		cluster: cluster{slaves: []int{0}, phases: 874},
+		faults: []fault{
+			{at: 12, kind: wipe, on: "a", lasts: 66},
+			{at: 66, kind: stop, on: "a0", lasts: 3},
+			{at: 72, kind: kill, on: "node1", lasts: 3},
+		},
+	},
+	"machines are patched one after another": {
+		cluster: cluster{slaves: []int{0, 0}, shared: true, phases: 874},
+		faults: []fault{
+			{at: 0, kind: wipe, on: "a", lasts: 61},
+			{at: 40, kind: reboot, on: "a0", lasts: 20},
+			{at: 100, kind: wipe, on: "b", lasts: 61},
+			{at: 140, kind: reboot, on: "b0", lasts: 20},
+		},
+	},
+	// Warm nodes were ready at once, so all had only saved brokers, and removed the master instead of suspending it.
+	"a master pauses after a rolling restart": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 626},
+		faults:  []fault{{at: 11, kind: rollingRestart, lasts: 1}, {at: 19, kind: freeze, on: "b0", lasts: 9}},
+	},
+	// The first part was taken for the whole list, and the topics of the second returned writable.
+	"a wiped master registers in parts after it has lost its connection": {
+		cluster: cluster{slaves: []int{0, 0}, split: true, phases: 845},
+		faults:  []fault{{at: 27, kind: wipe, on: "b", lasts: 22}, {at: 42, kind: reset, on: "node2", to: "b0"}},
+	},
+	"the second part of a saved master's registration is late": {
+		cluster: cluster{slaves: []int{0, 0}, shared: true, split: true, phases: 781},
+		faults: []fault{
+			{at: 4, kind: powerOff, on: "a0", lasts: 3},
+			{at: 30, kind: cut, on: "node3", to: "b0", lasts: 9},
+		},
+	},
+	// The registration with the lower number looked like a restart.
+	"a wiped master knows a node under two names": {
+		cluster: cluster{slaves: []int{0, 0}, twoNames: true, phases: 658},
+		faults:  []fault{{at: 17, kind: wipe, on: "b", lasts: 26}},
+	},
+	// The harness froze the node while it stopped, which made the stop fail.
+	"a node is stopped and frozen in the same second": {
+		cluster: cluster{slaves: []int{0}, phases: 1},
+		faults:  []fault{{at: 0, kind: stop, on: "node1", lasts: 40}, {at: 0, kind: freeze, on: "node1", lasts: 30}},
+	},
+}
+
+func TestRegressions(t *testing.T) {
+	for name, s := range regressions {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, tw := range playTwins(t, s, s.configurations()...) {
+				reportAll(t, tw, unexplained(tw.findings()))
+			}
+		})
+	}
+}
+
+func TestBrokerThatAnswersOutlastsItsConnections(t *testing.T) {
+	t.Parallel()
+	tw := playTwins(t, schedule{
+		cluster: cluster{slaves: []int{0, 0}, phases: 420},
+		faults: []fault{
+			{at: 10, kind: reset, on: "node1", to: "b0"},
+			{at: 47, kind: isolate, on: "a0", lasts: 49}, // for so long that a registration times out
+		},
+	}, recommended)[0]
+	lacksABroker := func(h history) []stretch {
+		return tw.stretches(func(second int) bool { return h[second].nodes[0].registered != tw.cluster.brokers() })
+	}
+	if ours, java := lacksABroker(tw.ours), lacksABroker(tw.java); len(ours) != 0 || len(java) != 2 {
+		t.Errorf("node1 lacks a broker in %v, want never; Java's in %v, want twice", ours, java)
+	}
+}
