@@ -69,7 +69,7 @@ func isEmpty(s *registry.Snapshot, needsBrokers bool) bool {
 // next returns the state at a time that is not before that of the last call.
 func (j *judge) next(s *registry.Snapshot, inventories []*inventory, now time.Time) *state {
 	j.noteDepartures(rosterOf(s), now)
-	related, foreign := j.sortOutForeign(inventories)
+	related, foreign := j.sortOutForeign(inventories, now)
 	j.noteEmptiness(s, related, now)
 	st := &state{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: j.needsBrokers, foreign: foreign}
 
@@ -180,6 +180,7 @@ func (j *judge) nextDeadline(now time.Time) (first time.Time) {
 	}
 	consider(j.readyBy)
 	consider(j.catchUpBy)
+	consider(j.firstBrokerListedBy())
 	consider(j.pollsBegan.Add(firstPollWait))
 	for _, d := range j.departures {
 		consider(d.at.Add(rememberFor))
