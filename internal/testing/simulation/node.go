@@ -71,6 +71,9 @@ func (n *node) run(terminated context.Context, p *process, diskLost bool) error 
 	if !p.sleep(n.startTime) {
 		return nil
 	}
+	n.world.mu.Lock()
+	n.startedAt = n.world.second() // later than at first if the process was frozen
+	n.world.mu.Unlock()
 	lookUp := func(ctx context.Context, _, _ string) ([]netip.Addr, error) { return n.lookUpName(ctx, p) }
 	s, err := server.StartSimulated(server.SimulatedOptions{
 		Settings:    config.Source{Home: dir, State: dir, Flags: n.flags()},
