@@ -11,7 +11,7 @@ import (
 
 // sortOutForeign returns the peers that have members and belong to this server's cluster, and the
 // addresses of those that belong to another.
-func (j *judge) sortOutForeign(inventories []*inventory, now time.Time) (related []*inventory, foreign []string) {
+func (j *judge) sortOutForeign(inventories []*inventory) (related []*inventory, foreign []string) {
 	candidates := slices.DeleteFunc(slices.Clone(inventories), func(in *inventory) bool { return in == nil || len(in.members) == 0 })
 	known := maps.Clone(j.own)
 	for key, d := range j.departures {
@@ -23,7 +23,7 @@ func (j *judge) sortOutForeign(inventories []*inventory, now time.Time) (related
 	if !direct {
 		witnesses = candidates
 	}
-	nothingToShare := len(candidates) == 1 && (j.empty || j.own.count(isBroker) == 0 || now.Before(j.firstBrokerListedBy()))
+	nothingToShare := len(candidates) == 1 && j.own.count(isBroker) == 0
 	for _, in := range candidates {
 		vouches := func(other *inventory) bool { return (direct || other != in) && other.members.overlaps(in.members) }
 		if nothingToShare || slices.ContainsFunc(witnesses, vouches) {
@@ -33,15 +33,6 @@ func (j *judge) sortOutForeign(inventories []*inventory, now time.Time) (related
 		}
 	}
 	return related, foreign
-}
-
-// firstBrokerListedBy returns when the peers' inventories have the broker that has ended this server's emptiness, or a
-// time long past. A broker that has just started registers everywhere at once, but only the next poll shows that.
-func (j *judge) firstBrokerListedBy() time.Time {
-	if j.emptiedAt.IsZero() {
-		return time.Time{}
-	}
-	return j.catchUpBy.Add(2*pollInterval - j.warmUp)
 }
 
 // sameLoss is the time within which members that leave before the last one count as lost with it.

@@ -262,6 +262,7 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 				wantRoute(t, c, "Theirs", "")
 				s.register(brokerA, "a:1")
 				s.register(brokerB, "a:1")
+				time.Sleep(2 * time.Second) // the next poll might have shown a shared broker
 				if err := w.CaughtUp(); err != nil {
 					t.Error(err)
 				}

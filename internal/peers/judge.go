@@ -69,7 +69,7 @@ func isEmpty(s *registry.Snapshot, needsBrokers bool) bool {
 // next returns the state at a time that is not before that of the last call.
 func (j *judge) next(s *registry.Snapshot, inventories []*inventory, now time.Time) *state {
 	j.noteDepartures(rosterOf(s), now)
-	related, foreign := j.sortOutForeign(inventories, now)
+	related, foreign := j.sortOutForeign(inventories)
 	j.noteEmptiness(s, related, now)
 	st := &state{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: j.needsBrokers, foreign: foreign}
 
@@ -124,6 +124,15 @@ func (j *judge) noteEmptiness(s *registry.Snapshot, related []*inventory, now ti
 	}
 }
 
+// firstBrokerListedBy returns when the inventories have the broker that has ended this server's emptiness, or a time
+// long past.
+func (j *judge) firstBrokerListedBy() time.Time {
+	if j.empty || j.emptiedAt.IsZero() {
+		return time.Time{}
+	}
+	return j.catchUpBy.Add(2*pollInterval - j.warmUp)
+}
+
 // compare fills in the state of a server that may be behind.
 func (j *judge) compare(st *state, related []*inventory, now time.Time) {
 	if j.pollsBegan.IsZero() {
@@ -133,6 +142,14 @@ func (j *judge) compare(st *state, related []*inventory, now time.Time) {
 	if slices.ContainsFunc(st.inventories, isUnpolled) {
 		st.behind, st.catchingUp = true, errPeersUnknown
 		st.awaitsPeers = now.Sub(j.pollsBegan) < firstPollWait
+	}
+	if len(st.foreign) > 0 {
+		// The inventories are from different moments, so a peer of this cluster may briefly seem to share no broker.
+		mayShare := now.Before(j.firstBrokerListedBy())
+		st.behind = st.behind || mayShare
+		if mayShare || j.empty {
+			st.catchingUp = errPeersUnknown
+		}
 	}
 	gone := j.goneMembers(related)
 	overruled := false

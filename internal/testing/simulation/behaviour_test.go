@@ -93,6 +93,22 @@ var behaviours = map[string]schedule{
 			fault{at: 36, kind: wipe, on: "b", lasts: 12},
 		),
 	},
+	"a restarted node reaches only a peer that is behind itself": {
+		cluster: cluster{slaves: []int{1, 0, 0}, phases: 294},
+		faults: []fault{
+			{at: 0, kind: stop, on: "node2", lasts: 3},
+			{at: 2, kind: stop, on: "node1", lasts: 4, diskLost: true},
+			{at: 2, kind: cut, on: "node1", to: "node3", lasts: 30},
+		},
+	},
+	"a node and its only peer restart, the peer without its file": {
+		cluster: threeMasters,
+		faults: []fault{
+			{at: 0, kind: kill, on: "node3", lasts: 30},
+			{at: 0, kind: stop, on: "node1", lasts: 3},
+			{at: 0, kind: stop, on: "node2", lasts: 3, diskLost: true},
+		},
+	},
 	"all nodes restart together": {
 		cluster: withSlaves,
 		faults: []fault{
@@ -112,7 +128,7 @@ var behaviours = map[string]schedule{
 			{at: 0, kind: swapRoles, on: "a"},
 			{at: 25, kind: stop, on: "node1", lasts: 5},
 			{at: 26, kind: reuseAddress, on: "a1", lasts: 50},
-			{at: 27, kind: swapRoles, on: "a"},
+			{at: 27, kind: swapRoles, on: "a", diskLost: true},
 		},
 	},
 	"a topic is deleted while a node is down": {
@@ -131,6 +147,14 @@ var behaviours = map[string]schedule{
 			{at: 35, kind: powerOff, on: "a0", lasts: 3},
 			{at: 65, kind: stop, on: "node1", lasts: 8},
 			{at: 66, kind: stop, on: "b0", lasts: 3},
+		},
+	},
+	"a wiped master restarts unseen on a new disk, soon after its last start": {
+		cluster: twoMasters,
+		faults: []fault{
+			{at: 0, kind: kill, on: "a0", lasts: 3},
+			{at: 5, kind: wipe, on: "a", lasts: 30},
+			{at: 8, kind: powerOff, on: "a0", lasts: 3, diskLost: true},
 		},
 	},
 	"a wiped master with a slave returns": {

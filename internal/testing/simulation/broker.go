@@ -39,9 +39,13 @@ type broker struct {
 // brokerRun is one process of a broker.
 type brokerRun struct {
 	*broker
-	caller   *caller
-	due      chan []wire.TopicConfig // requests a registration at once: of these topics, or of all for nil
-	stopping bool                    // guarded by world.mu
+	caller *caller
+	due    chan []wire.TopicConfig // requests a registration at once: of these topics, or of all for nil
+
+	// The following are guarded by world.mu.
+	stopping bool
+	// When it last began to register a single topic, and more than one.
+	singleAt, listAt time.Time
 }
 
 func (b *broker) start(p *process) {

@@ -143,8 +143,9 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	differing &= served.differences(javas) | broken(javas == route{} && served != route{})
 	if c.behind {
 		relayed := served.differences(part(c.steeredRoute())) & differing
-		why.addIf(relayedBroker, relayed&served.members != 0)
-		why.addIf(missingBroker, relayed&javas.members&^served.members != 0)
+		lacksTopic := c.onPeers(func(peer scene) brokerSet { return (peer.masters &^ peer.ownRoute().members).wholeGroups() })
+		why.addIf(relayedBroker, relayed&(served.members|lacksTopic) != 0)
+		why.addIf(missingBroker, relayed&javas.members&^served.members&^lacksTopic != 0)
 		differing &^= relayed & (served.members | javas.members).wholeGroups()
 	}
 	why.addIf(suspension, served.differences(own)&differing&c.suspended != 0)

@@ -55,7 +55,7 @@ func (w *world) plan(f fault) {
 	case reset:
 		w.at(f.at, func() { w.network.reset(s.machine, w.machineOf(f.to)) })
 	case swapRoles:
-		w.at(f.at, func() { w.swapRoles(groupNamed(f.on)) })
+		w.at(f.at, func() { w.swapRoles(groupNamed(f.on), f.diskLost) })
 	case wipe:
 		w.at(f.at, func() { w.setWiped(groupNamed(f.on), true) })
 		w.at(end, func() { w.setWiped(groupNamed(f.on), false) })

@@ -16,8 +16,9 @@ type moment struct {
 // facts are what the schedule alone determines. They are the same in both twins.
 type facts struct {
 	running, masters brokerSet
-	// restartedOnce are the brokers in their second process, whose requests have far lower numbers than the first's.
-	restartedOnce brokerSet
+	// startedOver are the brokers whose registrations clearly show a restart. The requests of a second process have far
+	// lower numbers than those of the first, and the data version begins anew on a new disk.
+	startedOver brokerSet
 	// wiped are the brokers that the operators mean to be wiped.
 	wiped brokerSet
 	// holders are the brokers that have a topic. topicsChanged is whether that has ever changed.
@@ -84,7 +85,7 @@ func (w *world) facts() facts {
 		group := b.index.group()
 		f.running.addIf(b.index, b.running)
 		f.masters.addIf(b.index, b.id == 0)
-		f.restartedOnce.addIf(b.index, b.starts == 2)
+		f.startedOver.addIf(b.index, b.starts == 2 || !w.cluster.split && b.id == 0 && b.version.Counter == 0)
 		f.wiped.addIf(b.index, w.wiped[group])
 		f.newRoles.addIf(b.index, now-w.swappedAt[group] < newRolesTime)
 		f.newTopic.addIf(b.index, now-w.createdAt[group] < newTopicTime)

@@ -21,6 +21,8 @@ type inputs struct {
 	heard, connected, current brokerSet
 	// newProcess are the brokers from whose process the node has read in this second, after it last read from another.
 	newProcess brokerSet
+	// singleTopic are the brokers that have lately sent a single topic, and no other registration.
+	singleTopic brokerSet
 	// The groups whose wipe or restoration it has read in this second, and whether it has read a deletion.
 	wipes, restorations brokerSet
 	deletion            bool
@@ -52,6 +54,7 @@ func (n *node) inputs() inputs {
 		if !isHeard {
 			continue
 		}
+		in.singleTopic.addIf(b.index, b.run.singleAt.Sub(b.run.listAt) > requestTimeout)
 		sender := last.conn.peer.owner
 		in.silence[b.index] = int16(time.Since(last.at) / time.Second)
 		in.heard |= only(b.index)

@@ -20,6 +20,8 @@ type nodeState struct {
 	busy [topicCount]bool
 	// listed are the brokers that it lists for tools, and told those of which it tells other brokers.
 	listed, told brokerSet
+	// toldRoute is the route of Orders that a broker gets while the node is behind.
+	toldRoute route
 	// behind is whether it asks its peers for routes.
 	behind, ready bool
 
@@ -93,6 +95,9 @@ func (o *observer) look() nodeState {
 	}
 	o.seen = snapshot
 	err := o.ask(&state)
+	if err != nil { // the node may have closed an idle connection in this instant
+		err = o.ask(&state)
+	}
 	isUnchanged := snapshot == o.server.Snapshot() && behind == o.server.Behind()
 	state.observed = err == nil && isUnchanged && time.Since(began) < recordTime-observeTime
 	return state
@@ -101,6 +106,7 @@ func (o *observer) look() nodeState {
 // ask fills in what the node answers.
 func (o *observer) ask(state *nodeState) (failure error) {
 	w := o.world
+	state.told = 0
 	for topic := range topicCount {
 		var err error
 		state.served[topic], err = w.lookUp(o.client, o.index, topic)
@@ -113,15 +119,19 @@ func (o *observer) ask(state *nodeState) (failure error) {
 	}
 	listed, err := w.askForCluster(o.client, o.index)
 	state.listed, failure = listed, errors.Join(failure, err)
-	if state.registered == o.last.registered && state.unconfirmed == o.last.unconfirmed && o.last.observed {
-		state.told = o.last.told
+	hasSameMembers := state.registered == o.last.registered && state.unconfirmed == o.last.unconfirmed
+	if hasSameMembers && o.last.observed && state.behind == o.last.behind && state.own == o.last.own {
+		state.told, state.toldRoute = o.last.told, o.last.toldRoute
 		return failure
 	}
 	for group := range w.cluster.slaves {
 		told, err := w.askForMembers(o.broker, o.index, group)
 		state.told, failure = state.told|told, errors.Join(failure, err)
 	}
-	return failure
+	if state.behind {
+		state.toldRoute, err = w.lookUp(o.broker, o.index, orders)
+	}
+	return errors.Join(failure, err)
 }
 
 // stateOf returns what is in a registry.

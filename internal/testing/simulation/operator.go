@@ -16,7 +16,8 @@ type operation struct {
 }
 
 // swapRoles makes a slave the master, as a controller does. An old master that is away learns of it when it returns.
-func (w *world) swapRoles(group int) {
+// A controller that has lost its disk begins the state versions anew.
+func (w *world) swapRoles(group int, diskLost bool) {
 	old := w.master(group)
 	for _, b := range w.brokers {
 		if b.index.group() != group || b == old || !b.isResponsive() {
@@ -24,6 +25,9 @@ func (w *world) swapRoles(group int) {
 		}
 		old.id, b.id = b.id, 0
 		b.version.StateVersion = max(b.version.StateVersion, old.version.StateVersion) + 1
+		if diskLost {
+			b.version.StateVersion = 0
+		}
 		b.saveTopics()
 		w.swappedAt[group] = w.second()
 		w.wiped[group] = false // the new master's registration ends a wipe

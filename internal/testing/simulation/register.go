@@ -59,6 +59,11 @@ func (r *brokerRun) registerPart(topics []wire.TopicConfig) {
 		w.mu.Unlock()
 		return
 	}
+	if len(topics) == 1 {
+		r.singleAt = time.Now()
+	} else {
+		r.listAt = time.Now()
+	}
 	if w.cluster.split {
 		r.nextVersion()
 	}

@@ -91,6 +91,16 @@ var regressions = map[string]schedule{
 		cluster: cluster{slaves: []int{0, 0}, twoNames: true, phases: 658},
 		faults:  []fault{{at: 17, kind: wipe, on: "b", lasts: 26}},
 	},
+	// The list of one peer did not have the node's first broker yet, so that peer seemed to belong to another cluster.
+	"a node gets its first broker between the polls of its two peers": {
+		cluster: cluster{slaves: []int{1, 2}, shared: true, version4: true, phases: 251},
+		faults: []fault{
+			{at: 30, kind: powerOff, on: "node1", lasts: 36},
+			{at: 30, kind: powerOff, on: "node2", lasts: 33},
+			{at: 30, kind: powerOff, on: "node3", lasts: 35},
+			{at: 64, kind: freeze, on: "a0", lasts: 20},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},

@@ -21,6 +21,16 @@ var memberRules = []rule{
 		offenders: func(c scene) brokerSet { return c.confirmed() & c.settled() &^ c.connected },
 	},
 	{
+		name: "a single topic does not confirm a broker",
+		offenders: func(c scene) brokerSet {
+			before, isKnown := c.previous()
+			if !isKnown {
+				return 0
+			}
+			return c.always(2, before.unconfirmed&c.confirmed()&c.singleTopic, scene.promptlyAnswering)
+		},
+	},
+	{
 		name:     "an unconfirmed master does not keep its successor out",
 		patience: 1,
 		offenders: func(c scene) brokerSet {
@@ -48,14 +58,12 @@ var memberRules = []rule{
 			if c.awake != 2 {
 				return 0
 			}
-			pause := 2
-			for pause < c.age && !c.ago(pause).observed {
-				pause++
-			}
-			undisturbed := c.always(pause+1, c.ago(pause).confirmed()&c.settled()&c.promptlyAnswering(), func(c scene) brokerSet {
+			before := c.beforePause()
+			undisturbed := c.always(c.second-before.second+1, before.confirmed()&c.settled(), func(c scene) brokerSet {
 				return c.world.fromApps.answering
 			})
-			return c.always(1, undisturbed&^c.registered, scene.promptlyAnswering)
+			removed := ^c.registered | c.arrived | c.ago(1).arrived
+			return c.always(1, undisturbed&before.promptlyAnswering()&removed, scene.promptlyAnswering)
 		},
 	},
 	{

@@ -35,8 +35,13 @@ var probeRules = []rule{
 		},
 	},
 	{
-		name:      "a node's own pause suspends nobody",
-		offenders: func(c scene) brokerSet { return c.newlySuspended() & broken(c.awake < probeSeconds-1) },
+		name: "a node's own pause suspends nobody",
+		offenders: func(c scene) brokerSet {
+			if c.awake >= probeSeconds-1 {
+				return 0
+			}
+			return c.beforePause().always(probeGap+1, c.suspended, scene.promptlyAnswering)
+		},
 	},
 	{
 		name:      "a broker that the node has never reached is not suspended",

@@ -21,6 +21,21 @@ var relayRules = []rule{
 		offenders: func(c scene) brokerSet { return c.agreedByPeers(routeMembers) &^ c.route().members },
 	},
 	{
+		name:     "a broker in a relayed route has its slaves from here and from the peer",
+		perTopic: true,
+		patience: pollLag,
+		offenders: func(c scene) brokerSet {
+			slaves := c.confirmed()&^c.world.newRoles | c.onBestPeers(confirmedIn)
+			return slaves &^ c.world.masters & c.route().members.wholeGroups() &^ c.route().members
+		},
+	},
+	{
+		name: "a broker gets the node's own route",
+		offenders: func(c scene) brokerSet {
+			return broken(c.behind && c.toldRoute.forConsumers() != c.ownRoute().forConsumers())
+		},
+	},
+	{
 		name:     "a relayed route has the write permissions on which the peers agree",
 		perTopic: true,
 		patience: pollLag,
@@ -68,11 +83,14 @@ var relayRules = []rule{
 		},
 	},
 	{
-		name:     "an unconfirmed broker is left out if a peer that is past its warm-up lacks it",
+		name:     "a saved broker is left out if a peer that is past its warm-up lacks it",
 		perTopic: true,
 		patience: pollLag,
 		offenders: func(c scene) brokerSet {
 			doubtful := c.route().members & c.unconfirmed
+			if !c.behind { // a lost connection alone does not make the node ask
+				doubtful &^= c.heard
+			}
 			if doubtful == 0 || c.hasLink(slowLink) || !c.sharesBrokers() {
 				return 0
 			}
@@ -124,18 +142,31 @@ var relayRules = []rule{
 
 func routeMembers(c scene) brokerSet { return c.ownRoute().members }
 
-// agreedByPeers returns the brokers that the node must take from a peer, and that are in a set on each peer that it
-// may ask.
+// agreedByPeers returns those of onBestPeers for whose groups the peer's word counts.
 func (c scene) agreedByPeers(set func(peer scene) brokerSet) brokerSet {
+	return c.onBestPeers(func(peer scene) brokerSet {
+		// Without its master, a peer knows a group no better than the node does.
+		knowsBetter := (peer.masters & peer.confirmed()).wholeGroups() | ^c.registered.wholeGroups()
+		return set(peer) & knowsBetter &^ (c.masters & c.confirmed()).wholeGroups()
+	})
+}
+
+// onBestPeers returns the missing brokers that are in a set on each peer that the node may ask. It asks the one that
+// has most of them.
+func (c scene) onBestPeers(set func(peer scene) brokerSet) brokerSet {
 	if !c.behind || c.hasLink(slowLink) {
 		return 0
 	}
-	agreed := c.missing() &^ (c.masters & c.confirmed()).wholeGroups() &^ c.world.newRoles
+	missing := c.missing()
+	agreed, most := missing&^c.world.newRoles, 0
 	for peer := range c.peers() {
-		if c.linkTo(peer) == promptLink && peer.confirmed()&^c.confirmed() != 0 {
-			// Without its master, a peer knows a group no better than the node does.
-			knowsBetter := (peer.masters & peer.confirmed()).wholeGroups() | ^c.registered.wholeGroups()
-			agreed &= set(peer) & peer.confirmed() & knowsBetter
+		if c.linkTo(peer) == promptLink {
+			most = max(most, (peer.confirmed() & missing).len())
+		}
+	}
+	for peer := range c.peers() {
+		if c.linkTo(peer) == promptLink && (peer.confirmed()&^c.confirmed()).len() >= most {
+			agreed &= set(peer) & peer.confirmed()
 		}
 	}
 	return agreed

@@ -57,7 +57,7 @@ var wipeRules = []rule{
 			if !isKnown {
 				return 0
 			}
-			restarted := before.newProcess & before.current & c.current & c.world.restartedOnce & c.world.masters & c.settled()
+			restarted := before.newProcess & before.current & c.current & c.world.startedOver & c.world.masters & c.settled()
 			return c.never(2, restarted&c.wipedMasters(), func(c scene) brokerSet { return c.wipes })
 		},
 	},

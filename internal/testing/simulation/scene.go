@@ -41,6 +41,15 @@ func (c scene) previous() (before scene, isKnown bool) {
 	return before, c.age > 0 && before.observed
 }
 
+// beforePause returns the last scene in which the node was observed before it was last frozen, or else its first.
+func (c scene) beforePause() scene {
+	seconds := c.awake
+	for seconds < c.age && !c.ago(seconds).observed {
+		seconds++
+	}
+	return c.ago(seconds)
+}
+
 // always returns those of some brokers that were in a set in this second and in each of some seconds before.
 func (c scene) always(seconds int, of brokerSet, set func(scene) brokerSet) brokerSet {
 	for i := 0; i <= seconds && of != 0; i++ {

@@ -24,8 +24,8 @@ type service struct {
 
 	process      *process // the current one, or the last
 	running      bool
-	stoppedBy time.Time // when a graceful stop has ended at the latest
-	down, frozen int // the number of faults that are in effect
+	stoppedBy    time.Time // when a graceful stop has ended at the latest
+	down, frozen int       // the number of faults that are in effect
 }
 
 func (s *service) isResponsive() bool { return s.running && s.frozen == 0 }
