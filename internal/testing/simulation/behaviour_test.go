@@ -38,9 +38,9 @@ var behaviours = map[string]schedule{
 	"a node pauses": {
 		cluster: twoMasters,
 		faults: []fault{
-			{at: 0, kind: freeze, on: "node1", lasts: 15},
+			{at: 10, kind: freeze, on: "node1", lasts: 14},
 			{at: 0, kind: freeze, on: "node2", lasts: 135},
-			{at: 12, kind: freeze, on: "a0", lasts: 9},
+			{at: 20, kind: freeze, on: "a0", lasts: 9},
 		},
 	},
 	"brokers lose their connections, and then respond, fall silent or exit": {

@@ -22,6 +22,8 @@ const (
 	keptWipe
 	// keptTopic: the node has a topic on a broker that its twin has forgotten together with the broker.
 	keptTopic
+	// keptTopicOfSlaves: the same, while no registration of a master can show that the topic is gone.
+	keptTopicOfSlaves
 	// stillTrue: the route is true, and its twin's is not.
 	stillTrue
 	// outdatedTruth: the route was true when the client got it, and its twin's was not.
@@ -34,7 +36,7 @@ const (
 
 var causeNames = []string{
 	"suspension", "relayedBroker", "gapOnBoth", "keptBroker", "unprovenBroker", "missingBroker", "keptWipe", "keptTopic",
-	"stillTrue", "outdatedTruth", "otherPoll", "unknown",
+	"keptTopicOfSlaves", "stillTrue", "outdatedTruth", "otherPoll", "unknown",
 }
 
 func (c cause) String() string {
@@ -166,7 +168,9 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	wipes := javas.writable &^ own.writable & own.members & common
 	topics := own.members &^ javas.members & common
 	why.addIf(keptWipe, wipes&forgotten != 0)
-	why.addIf(keptTopic, topics&forgotten != 0)
+	hasMaster := (c.masters & c.confirmed()).wholeGroups()
+	why.addIf(keptTopic, topics&forgotten&hasMaster != 0)
+	why.addIf(keptTopicOfSlaves, topics&forgotten&^hasMaster != 0)
 	lacking := (javas.members&^own.members | own.writable&^javas.writable&javas.members) & common
 	why.addIf(unknown, (wipes|topics)&^forgotten|lacking != 0)
 	return why

@@ -11,6 +11,8 @@ type cost struct {
 	of     []string
 	// limit is for how many seconds on end a node may hand out such a route. A client keeps it until its next poll.
 	limit int
+	// unlimited are those of the causes during which that time has not begun.
+	unlimited cause
 }
 
 // The names of the costs.
@@ -39,13 +41,13 @@ var costs = []cost{
 	{name: costMemory, causes: keptWipe, of: append(ofSends, ruleSettles), limit: untilRepaired},
 	{name: costLuck, causes: outdatedTruth | otherPoll, of: ofAll, limit: tolerance},
 	{name: costUnproven, causes: unprovenBroker, of: ofAll, limit: expiry + sweepTime},
-	{name: costTopic, causes: keptTopic, of: ofAll, limit: expiry + sweepTime},
+	{name: costTopic, causes: keptTopic | keptTopicOfSlaves, of: ofAll, limit: expiry + sweepTime, unlimited: keptTopicOfSlaves},
 }
 
 // limitOf returns the limit of the cost that explains a reason.
 func limitOf(reason cause) int {
 	for _, c := range costs {
-		if c.causes&reason != 0 {
+		if c.causes&^c.unlimited&reason != 0 {
 			return c.limit
 		}
 	}

@@ -42,7 +42,7 @@ var examples = map[string][]schedule{
 	},
 	costLuck: {{ // Java's node1 is empty while a0 is away, so its clients keep a0
 		cluster: twoMasters,
-		faults:  append(cutOff("node1", 0, 70, "a0", "b0"), fault{at: 10, kind: kill, on: "a0", lasts: 30}),
+		faults:  append(cutOff("node1", 30, 70, "a0", "b0"), fault{at: 50, kind: kill, on: "a0", lasts: 6}),
 	}},
 	costUnproven: {{ // the probes reach a stranger, and no peer knows better
 		cluster: cluster{slaves: []int{0, 0}, jobs: orderFlag, phases: 294},

@@ -65,7 +65,7 @@ var relayRules = []rule{
 		},
 	},
 	{
-		name:     "a node does not bring back a broker that has unregistered while others stayed",
+		name:     "a node does not bring back a broker that it has seen leave while others stayed",
 		perTopic: true,
 		offenders: func(c scene) brokerSet {
 			relayed := c.route().members &^ c.registered
@@ -75,8 +75,7 @@ var relayRules = []rule{
 					break
 				}
 				if left := relayed & then.confirmed(); left != 0 {
-					next := c.ago(i - 1)
-					return left &^ next.silentFor(1, left) &^ next.world.running & then.connected & then.current
+					return left
 				}
 			}
 			return 0

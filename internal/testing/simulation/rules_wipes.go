@@ -102,10 +102,11 @@ func (c scene) neverRestarted() brokerSet {
 	return c.always(max(0, c.second-warmUp+1), allBrokers, func(c scene) brokerSet { return c.world.running })
 }
 
-// wipedBetweenParts returns those of some masters of which the node had only one topic when it read a wipe.
+// wipedBetweenParts returns those of some masters of which the node lacked a topic just before it read a wipe.
 func (c scene) wipedBetweenParts(of brokerSet) brokerSet {
 	return of &^ c.never(c.second, of, func(c scene) brokerSet {
-		return c.wiped & (c.own[orders].members ^ c.own[jobs].members) & c.wipes
+		before := c.ago(1)
+		return c.wipes &^ (before.own[orders].members & before.own[jobs].members)
 	})
 }
 
