@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/nsclient"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
 )
@@ -19,7 +20,9 @@ type Simulated struct{ node *node }
 type SimulatedOptions struct {
 	Settings config.Source
 	Network  Network
-	Log      *slog.Logger
+	// LookUp resolves the DNS names of peers, in place of Network.Names.
+	LookUp nsclient.LookUpFunc
+	Log    *slog.Logger
 	// TaskContext wraps the context of each background task, through which the simulation freezes it.
 	TaskContext func(context.Context) context.Context
 }
@@ -37,6 +40,7 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	}
 	n := newNode(context.Background(), Options{Settings: settings})
 	n.store, n.log, n.network = store, o.Log, o.Network
+	n.network.Names = nsclient.NewNames(o.LookUp)
 	n.tuning.overloadDelay, n.tuning.taskContext = 0, o.TaskContext
 	if err := n.startNameServer(); err != nil {
 		return nil, errors.Join(err, n.stop(false))

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 
 	"fingerpost/config"
-	"fingerpost/internal/nsclient"
 	"fingerpost/internal/server"
 	"fingerpost/registry"
 )
@@ -77,7 +76,8 @@ func (n *node) run(terminated context.Context, p *process, diskLost bool) error 
 	lookUp := func(ctx context.Context, _, _ string) ([]netip.Addr, error) { return n.lookUpName(ctx, p) }
 	s, err := server.StartSimulated(server.SimulatedOptions{
 		Settings:    config.Source{Home: dir, State: dir, Flags: n.flags()},
-		Network:     server.Network{Listen: p.listen, Dial: p.dial, Names: nsclient.NewNames(lookUp)},
+		Network:     server.Network{Listen: p.listen, Dial: p.dial},
+		LookUp:      lookUp,
 		Log:         slog.New(slog.DiscardHandler),
 		TaskContext: func(ctx context.Context) context.Context { return freezable{Context: ctx, process: p} },
 	})

@@ -27,7 +27,7 @@ var topicRules = []rule{
 		perTopic: true,
 		offenders: func(c scene) brokerSet {
 			lost := c.lostTopic()
-			return lost &^ c.never(min(c.age, fullRound-2), lost, unconfirmedIn)
+			return lost &^ c.ago(1).never(min(c.age-1, fullRound-3), lost, unconfirmedIn)
 		},
 	},
 	{
