@@ -124,14 +124,8 @@ func (j *judge) noteEmptiness(s *registry.Snapshot, related []*inventory, now ti
 	}
 }
 
-// firstBrokerListedBy returns when the inventories have the broker that has ended this server's emptiness, or a time
-// long past.
-func (j *judge) firstBrokerListedBy() time.Time {
-	if j.empty || j.emptiedAt.IsZero() {
-		return time.Time{}
-	}
-	return j.catchUpBy.Add(2*pollInterval - j.warmUp)
-}
+// firstBrokerListedBy returns when the inventories have the brokers that registered as this server began to catch up.
+func (j *judge) firstBrokerListedBy() time.Time { return j.catchUpBy.Add(2*pollInterval - j.warmUp) }
 
 // compare fills in the state of a server that may be behind.
 func (j *judge) compare(st *state, related []*inventory, now time.Time) {

@@ -161,7 +161,10 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	unproven := c.unprobed | c.reach().strangers | c.reach().answering | ^c.reach().prompt
 	why.addIf(keptBroker, kept&^unproven != 0)
 	why.addIf(unprovenBroker, kept&unproven != 0)
-	why.addIf(missingBroker, java.registered&^c.registered&differing != 0)
+	// After its own pause, the twin keeps brokers that have closed their connections, which a real Java node does not.
+	missing := java.registered &^ c.registered & differing
+	why.addIf(missingBroker, missing&^java.unconfirmed != 0)
+	why.addIf(outdatedTruth, missing&java.unconfirmed != 0)
 
 	common := c.registered & java.registered & differing
 	forgotten := c.forgottenByTwin(common)
@@ -177,9 +180,13 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 }
 
 // forgottenByTwin returns those of some groups of which the node has had a broker at some time while its twin had not.
+// After a warm restart, a registration may hide that before the first observation.
 func (c scene) forgottenByTwin(of brokerSet) brokerSet {
 	return of &^ c.never(c.second, of, func(c scene) brokerSet {
 		java := &c.twins.java[c.second].nodes[c.node]
+		if c.age == 0 && c.keptDisk && c.twins.settings.warmRestart {
+			return c.registered.wholeGroups()
+		}
 		return (c.registered&^c.arrived&java.arrived | c.registered&^java.registered).wholeGroups()
 	})
 }

@@ -1,5 +1,7 @@
 package simulation
 
+import "time"
+
 // Clients do not really send and consume. What they would suffer follows from the routes that they hold, as an
 // expected value, so it has no luck in it. Each client sends one message to each topic in each second.
 
@@ -56,7 +58,7 @@ func (h history) harms(c cluster) (byTopic [topicCount][]harm) {
 
 func (h history) harmsOf(topic int, isOrdered bool) []harm {
 	out := make([]harm, len(h))
-	var known [clientCount]brokerSet // the groups that each client has had in its route
+	var known brokerSet // the groups that have had the topic a poll ago or earlier, so that consumers have an offset there
 	attempts := sendAttempts
 	if isOrdered { // a send with a queue selector is not repeated
 		attempts = 1
@@ -76,11 +78,11 @@ func (h history) harmsOf(topic int, isOrdered bool) []harm {
 		now[unconsumed], now[consumedTwice] = m.consume(topic)
 
 		// A broadcasting consumer forgets the offset of a queue that leaves its route, and later continues at the end.
-		for i, views := range m.views {
+		known |= h[second-int(pollPeriod/time.Second)].holders[topic].wholeGroups()
+		for _, views := range m.views {
 			current := views[topic].route.readable.wholeGroups()
-			known[i] |= current
 			for group, messages := range stored {
-				if known[i]&^current&membersOf(group) != 0 {
+				if known&^current&membersOf(group) != 0 {
 					now[skipped] += messages
 				}
 			}

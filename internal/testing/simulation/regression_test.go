@@ -101,6 +101,17 @@ var regressions = map[string]schedule{
 			{at: 64, kind: freeze, on: "a0", lasts: 20},
 		},
 	},
+	// The only saved broker was not on the peers yet, so they seemed foreign, and the route lacked the master.
+	"a node boots with the old master while its peers know only the new one": {
+		cluster: cluster{slaves: []int{1}, shared: true, version4: true, jobs: "LITE", phases: 288},
+		faults: []fault{
+			{at: 6, kind: reboot, on: "a0", lasts: 28},
+			{at: 16, kind: swapRoles, on: "a"},
+			{at: 29, kind: powerOff, on: "node1", lasts: 33},
+			{at: 29, kind: powerOff, on: "node2", lasts: 33},
+			{at: 29, kind: powerOff, on: "node3", lasts: 31},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},
