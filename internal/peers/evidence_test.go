@@ -259,6 +259,7 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 				w := s.watch("a:1", nil)
 				c := s.client("a:1")
 				wantRoute(t, c, "Both", bothAddrs)
+				time.Sleep(2 * time.Second) // until the next poll, the node is busy for a topic that it lacks
 				wantRoute(t, c, "Theirs", "")
 				s.register(brokerA, "a:1")
 				s.register(brokerB, "a:1")
