@@ -132,6 +132,10 @@ func (r *brokerRun) keepRegistering() {
 	}
 	r.register(nil)
 	for next := time.Now().Add(firstRegistration); p.ctx.Err() == nil; {
+		if len(r.due) > 0 { // before the timer, between which select would choose at random
+			r.register(<-r.due)
+			continue
+		}
 		select {
 		case <-p.ctx.Done():
 		case topics := <-r.due:

@@ -26,7 +26,9 @@ func (c scene) reach() *reach { return &c.world.fromNode[c.node] }
 func (c scene) promptlyAnswering() brokerSet { return c.reach().answering & c.reach().prompt }
 
 // settled returns the brokers whose registrations the node has no reason to refuse or to replace.
-func (c scene) settled() brokerSet { return allBrokers &^ (c.world.newRoles | c.world.newTopic) }
+func (c scene) settled() brokerSet {
+	return allBrokers &^ (c.world.newRoles | c.world.newTopic | c.singleTopic)
+}
 
 func (c scene) isLast() bool { return c.second == len(c.twins.ours)-1 }
 
