@@ -43,7 +43,8 @@ func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, a *answer) (wi
 	if c.getsAdvertised(s) {
 		a.Ext.Set(wire.FieldAdvertised, "true")
 	}
-	c.advertiseMatch, c.role = notListed, roleOf(req)
+	c.advertiseMatch = notListed
+	c.role.Store(roleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		a.Ext.Set(wire.FieldPeer, "true")
 		c.describeToPeer(s, a)

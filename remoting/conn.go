@@ -63,7 +63,7 @@ type conn struct {
 	sampled time.Time // when a lookup was measured last
 
 	advertiseMatch advertiseMatch // decides about advertised addresses on the main port
-	role           role
+	role           atomic.Uint32  // a role
 
 	counted       bool // whether it is in srv.perAddress; guarded by Server.mu
 	checkLookups  bool // whether the guard must see its lookups

@@ -48,7 +48,8 @@ func (s *Server) dismissIdle() (clients int) {
 			continue
 		}
 		clients++
-		if c.lastUsed.Load() <= before {
+		// A peer that polls is never idle for long enough, and asks another node at once if a request fails.
+		if c.lastUsed.Load() <= before || c.role.Load() == fetching {
 			c.dismissed.Store(true)
 			c.base.SetReadDeadline(time.Now()) // wakes the reader, which calls updateDeadline
 		}

@@ -69,3 +69,16 @@ func TestDismissLosesNothing(t *testing.T) {
 		t.Errorf("answered %q, %v", answer, err)
 	}
 }
+
+func TestDismissDoesNotWaitForAPeerThatPolls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := startPipes(t)
+		poll := fields(wire.FieldDigests, "true", wire.FieldPeer, wire.PeerFetches)
+		succeed(t, b.client(wire.JSONHeader), wire.GetBrokerClusterInfo, poll, nil)
+		began := time.Now()
+		b.srv.Dismiss(t.Context())
+		if took := time.Since(began); took >= 900*time.Millisecond {
+			t.Errorf("the peer was dismissed after %v, when its next poll would have come", took)
+		}
+	})
+}

@@ -12,7 +12,7 @@ import (
 
 // role is what another name server or a console has said it uses a connection for. Their requests
 // are answered from this server's registry, so a request is passed on at most once.
-type role uint8
+type role = uint32
 
 const (
 	noPeer    role = iota
@@ -31,7 +31,7 @@ func roleOf(req *wire.Command) role {
 // asksPeer reports whether the connection gets routes and cluster info from a peer, because this server
 // is behind.
 func (c *conn) asksPeer() bool {
-	return c.srv.Peers != nil && c.role == noPeer && !c.isBroker() && c.srv.Peers.Behind()
+	return c.srv.Peers != nil && c.role.Load() == noPeer && !c.isBroker() && c.srv.Peers.Behind()
 }
 
 // peerRoute is [peers.Watcher.Route] for this connection: nil without an error if it gets this server's

@@ -67,7 +67,7 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 		return nil, err
 	}
 	switch {
-	case c.role == comparing:
+	case c.role.Load() == comparing:
 		rt = rt.Registered()
 	case isSyncTopic(topic):
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
