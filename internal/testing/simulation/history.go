@@ -1,7 +1,5 @@
 package simulation
 
-import "time"
-
 // history has a moment for each second of a play, beginning with the warm-up.
 type history []moment
 
@@ -16,6 +14,8 @@ type moment struct {
 // facts are what the schedule alone determines. They are the same in both twins.
 type facts struct {
 	running, masters brokerSet
+	// stopping are the brokers that do not count as running, but whose process may not have exited yet.
+	stopping brokerSet
 	// startedOver are the brokers whose registrations clearly show a restart. The requests of a second process have far
 	// lower numbers than those of the first, and the data version begins anew on a new disk.
 	startedOver brokerSet
@@ -84,6 +84,7 @@ func (w *world) facts() facts {
 	for _, b := range w.brokers {
 		group := b.index.group()
 		f.running.addIf(b.index, b.running)
+		f.stopping.addIf(b.index, b.isStopping())
 		f.masters.addIf(b.index, b.id == 0)
 		f.startedOver.addIf(b.index, b.starts == 2 || !w.cluster.split && b.id == 0 && b.version.Counter == 0)
 		f.wiped.addIf(b.index, w.wiped[group])
@@ -112,7 +113,7 @@ func (w *world) linkBetween(n, peer *node) link {
 	switch _, open := w.network.passage(n.machine, peer.machine); {
 	case n == peer:
 		return noLink
-	case w.network.isSlow(n.machine, peer.machine), !peer.running && time.Now().Before(peer.stoppedBy):
+	case w.network.isSlow(n.machine, peer.machine), peer.isStopping():
 		return slowLink
 	case open && peer.isResponsive():
 		return promptLink

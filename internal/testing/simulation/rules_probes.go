@@ -71,7 +71,7 @@ var probeRules = []rule{
 		name:     "a broker without a connection leaves when its port refuses",
 		patience: probeGap,
 		offenders: func(c scene) brokerSet {
-			return c.onProbation() & c.reach().refusing
+			return c.onProbation() & c.reach().refusing &^ c.world.stopping
 		},
 	},
 	{
@@ -81,7 +81,7 @@ var probeRules = []rule{
 			if !isKnown || c.awake <= pauseGrace {
 				return 0
 			}
-			return c.onProbation() & c.reach().refusing & before.connected & before.promptlyAnswering()
+			return c.onProbation() & c.reach().refusing & before.connected & before.promptlyAnswering() &^ c.world.stopping
 		},
 	},
 	{

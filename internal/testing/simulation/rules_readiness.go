@@ -94,7 +94,8 @@ func (c scene) missing() brokerSet {
 
 // awaited returns the missing brokers of which the node must have learned by now.
 func (c scene) awaited() brokerSet {
-	missing := c.missing()
+	// That a peer shares a broker again shows only at the next poll.
+	missing := c.always(min(c.age, pollLag), c.missing(), func(c scene) brokerSet { return broken(c.sharesBrokers()) })
 	if c.awake <= pollLag || missing == 0 {
 		return 0
 	}

@@ -43,6 +43,8 @@ var wipeRules = []rule{
 			}
 			ended := before.wipedMasters() & c.ownRoute().targets() &^ c.arrived &^ c.world.newRoles
 			ended = c.never(1, ended, func(c scene) brokerSet { return c.restorations | c.newProcess })
+			// After a cut, the registrations of an old and a new process arrive together, and either may come last.
+			ended &= c.world.wiped
 			// The file may be older than the broker's last restart.
 			ended &^= before.ago(1).savedWipes(ended) &^ before.ago(1).heard &^ c.neverRestarted()
 			maySettle := ended &^ c.never(2*peerWait, ended, writableOnAPeer)

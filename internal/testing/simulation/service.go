@@ -2,8 +2,9 @@ package simulation
 
 import "time"
 
-// stopTime is how long a node may go on responding after it was told to stop.
-const stopTime = 6 * time.Second
+// stopTime is how long a program may go on responding after it was told to stop. A node waits for its clients, and a
+// broker unregisters from one node after another.
+const stopTime = 7 * time.Second
 
 // program is a node or a broker. Its methods are called with world.mu held, and do not wait.
 type program interface {
@@ -29,6 +30,8 @@ type service struct {
 }
 
 func (s *service) isResponsive() bool { return s.running && s.frozen == 0 }
+
+func (s *service) isStopping() bool { return !s.running && time.Now().Before(s.stoppedBy) }
 
 // takeDown ends the process in the way of a kind of fault, until bringUp is called.
 func (s *service) takeDown(kind faultKind) {
