@@ -34,6 +34,8 @@ type setThen struct {
 	api.BrokerMap
 }
 
+func (s setThen) isAbsent() bool { return s.State == "" }
+
 const (
 	// maxPast bounds the memory for the past to a few megabytes: it is the number of brokers with their
 	// members, clusters and incidents with their brokers in all frames.
@@ -71,11 +73,7 @@ func (f *frame) add(next *frame) {
 // late.
 func (p *past) record(o *api.Overview) (late []api.BrokerMap) {
 	if p.now == nil {
-		p.now = newFrame(o.At.Time)
-		for _, f := range p.Frames {
-			p.now.add(f)
-			p.size += f.size()
-		}
+		p.tidy()
 	}
 	f := newFrame(o.At.Time)
 	f.Reach, f.Incidents = o.Reach, slices.Clone(o.Incidents)
@@ -99,7 +97,7 @@ func (p *past) record(o *api.Overview) (late []api.BrokerMap) {
 		}
 	}
 	for name, s := range p.now.Sets {
-		if s.State != "" && !there[name] {
+		if !s.isAbsent() && !there[name] {
 			f.Sets[name] = setThen{}
 		}
 	}
@@ -109,8 +107,31 @@ func (p *past) record(o *api.Overview) (late []api.BrokerMap) {
 	p.Frames = append(p.Frames, f)
 	p.now.add(f)
 	p.size += f.size()
-	p.thin(f.At)
+	frames := len(p.Frames)
+	if p.thin(f.At); len(p.Frames) < frames {
+		p.tidy()
+	}
 	return late
+}
+
+// tidy forgets the names that no frame needs, and sums the frames up anew. A frame needs to say that a broker is
+// not there only if it was there before, and a cluster is needed only if some frame has a broker of it.
+func (p *past) tidy() {
+	clusters := make(map[string]bool)
+	for _, f := range p.Frames {
+		for _, s := range f.Sets {
+			if !s.isAbsent() {
+				clusters[s.Cluster] = true
+			}
+		}
+	}
+	p.now, p.size = newFrame(time.Time{}), 0
+	for _, f := range p.Frames {
+		maps.DeleteFunc(f.Sets, func(name string, s setThen) bool { return s.isAbsent() && p.now.Sets[name].isAbsent() })
+		maps.DeleteFunc(f.Clusters, func(name string, _ api.Reach) bool { return !clusters[name] })
+		p.now.add(f)
+		p.size += f.size()
+	}
 }
 
 // thin drops what is older than a day. If there is too much, it joins the frames of each minute
@@ -146,6 +167,9 @@ func (p *past) join(one func(kept int, f, next *frame) bool) {
 		}
 		p.size -= f.size() + next.size()
 		f.add(next)
+		if len(kept) == 1 { // at once, or the names would count against the frames that follow
+			maps.DeleteFunc(f.Sets, func(_ string, s setThen) bool { return s.isAbsent() })
+		}
 		p.size += f.size()
 	}
 	clear(p.Frames[len(kept):])
@@ -192,7 +216,7 @@ func (p *past) at(t time.Time) *api.Overview {
 	}
 	sets := make(map[string][]api.BrokerMap)
 	for _, name := range slices.Sorted(maps.Keys(all.Sets)) {
-		if s := all.Sets[name]; s.State != "" {
+		if s := all.Sets[name]; !s.isAbsent() {
 			sets[s.Cluster] = append(sets[s.Cluster], s.BrokerMap)
 		}
 	}

@@ -1,0 +1,70 @@
+package overview
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+)
+
+// podsAt returns an answer in which a cluster and its brokers are named after a generation of pods.
+func podsAt(at time.Time, generation, brokers int) *api.Overview {
+	c := api.ClusterMap{ClusterName: fmt.Sprint("cluster-", generation), Reach: api.Reach{Topics: 7}}
+	for i := range brokers {
+		c.Sets = append(c.Sets, api.BrokerMap{BrokerName: fmt.Sprintf("pod-%d-%d", generation, i), State: well})
+	}
+	return &api.Overview{At: api.TimeOf(at), Clusters: []api.ClusterMap{c}}
+}
+
+func TestPastForgetsNames(t *testing.T) {
+	const brokers, generations = 200, maxPast/200 + 20
+	for _, c := range []struct {
+		interval time.Duration
+		kept     int // generations, at least
+		most     int
+	}{
+		{interval: 6 * time.Hour, kept: 5, most: 6},
+		{interval: time.Minute, kept: maxPast * 2 / 3 / (2 * brokers), most: maxPast / (2 * brokers)}, // the bound decides
+	} {
+		var p past
+		at := time.Now()
+		for generation := range generations {
+			at = at.Add(c.interval)
+			p.record(podsAt(at, generation, brokers))
+			if generation >= c.kept && len(p.Frames) < c.kept {
+				t.Fatalf("every %s: %d frames are left of %d", c.interval, len(p.Frames), generation+1)
+			}
+		}
+		if len(p.now.Sets) > c.most*brokers || len(p.now.Clusters) > c.most {
+			t.Errorf("every %s: %d brokers and %d clusters are remembered", c.interval, len(p.now.Sets), len(p.now.Clusters))
+		}
+		for back := range c.kept {
+			got := p.at(at.Add(-time.Duration(back) * c.interval)).Clusters
+			want := fmt.Sprint("cluster-", generations-1-back)
+			if len(got) != 1 || got[0].ClusterName != want || len(got[0].Sets) != brokers || got[0].Reach.Topics != 7 {
+				t.Fatalf("every %s: %d generations ago there were %d clusters, want all of %s", c.interval, back, len(got), want)
+			}
+		}
+	}
+}
+
+// Releases up to 0.5.0 saved every name that they had ever seen.
+func TestSavedPastForgetsNames(t *testing.T) {
+	now := time.Now()
+	first, second := newFrame(now.Add(-2*time.Hour)), newFrame(now.Add(-time.Hour))
+	for i := range maxPast {
+		first.Sets[fmt.Sprint("pod-", i)] = setThen{}
+	}
+	// A cluster that returns as it was is not saved again.
+	first.Clusters["returns"], first.Clusters["forgotten"] = api.Reach{Topics: 7}, api.Reach{Topics: 1}
+	second.Sets["a"] = setThen{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: well}}
+	p := past{Frames: []*frame{first, second}}
+	p.record(podsAt(now, 0, 1))
+	if len(p.Frames) != 3 || len(first.Sets) != 0 || len(first.Clusters) != 1 {
+		t.Fatalf("%d frames, of which the first has %d brokers and the clusters %v", len(p.Frames), len(first.Sets), first.Clusters)
+	}
+	if got := p.at(second.At).Clusters; len(got) != 1 || got[0].Reach.Topics != 7 {
+		t.Errorf("an hour ago: %+v", got)
+	}
+}
