@@ -30,10 +30,7 @@ generate: ## regenerate the API description and the pages of settings
 	go generate ./...
 
 module: ## rename the module everywhere, to publish it: NAME=github.com/you/fingerpost
-	old=$$(go list -m) && go mod edit -module $(NAME) && \
-		git grep -lz "\"$$old/" -- '*.go' | xargs -0 perl -pi -e "s|\"$$old/|\"$(NAME)/|g" && \
-		perl -pi -e "s|^module $$old\$$|module $(NAME)|; s|(module-path: \|prefix\()$$old|\$$1$(NAME)|" .golangci.yml internal/tools/*.mod && \
-		gofmt -w . && go vet ./...
+	bash .ci/rename-module $(NAME) && go vet ./...
 
 translations: ## list missing and unused Chinese translations
 	go test -count=1 -v -run TestTranslations ./internal/repocheck
@@ -61,7 +58,7 @@ simulate: ## play SCHEDULES (10000) random faults beside Java; SEED= repeats a r
 		go test -run '^$(if $(GAINS),TestGains,TestRandomSchedules)$$' -count 1 -timeout 0 -v ./internal/testing/simulation
 
 chaos: ## CHAOS_FRAMES (1000000) bad frames, then broken brokers for CHAOS_TIME (10m), all checked
-	CHAOS_FRAMES=$(or $(CHAOS_FRAMES),1000000) CHAOS_CORPUS=$(wildcard $(shell go env GOCACHE)/fuzz/fingerpost) \
+	CHAOS_FRAMES=$(or $(CHAOS_FRAMES),1000000) CHAOS_CORPUS=$(wildcard $(shell go env GOCACHE)/fuzz/$(shell go list -m)) \
 		go test -run '^TestMalformedFrames$$' -count 1 -timeout 0 -v ./remoting
 	go run ./internal/testing/chaos chaos -time $(or $(CHAOS_TIME),10m) $(ARGS)
 

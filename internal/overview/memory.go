@@ -141,7 +141,7 @@ func (w *Watcher) Remember(m *Memory) {
 	if age := time.Since(m.At); age < 0 || age > dayLong {
 		return
 	}
-	m.updateTemplates()
+	m.updateSentences()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.records, w.lastEnded, w.returnBy = m.records(), m.At, time.Now().Add(returnTime)

@@ -22,37 +22,38 @@ var reworded = sync.OnceValue(func() map[string]string {
 	return templates
 })
 
-// updateTemplates replaces the templates of earlier releases in all saved sentences.
-func (m *Memory) updateTemplates() {
+// updateSentences replaces the templates and values of earlier releases in all saved sentences.
+func (m *Memory) updateSentences() {
 	for i := range m.Left {
-		updateTemplate(&m.Left[i].Reason)
+		updateSentence(&m.Left[i].Reason)
 	}
 	for i := range m.News {
 		h := &m.News[i]
-		updateTemplate(&h.What)
+		updateSentence(&h.What)
 		for j := range h.Detail {
-			updateTemplate(&h.Detail[j])
+			updateSentence(&h.Detail[j])
 		}
 	}
 	for _, f := range m.Past.Frames {
 		for i := range f.Incidents {
 			x := &f.Incidents[i]
-			updateTemplate(&x.What)
-			updateTemplate(&x.Effect)
-			updateTemplate(&x.Help)
+			updateSentence(&x.What)
+			updateSentence(&x.Effect)
+			updateSentence(&x.Help)
 		}
 		for _, set := range f.Sets {
 			for _, member := range set.Members {
-				updateTemplate(member.Reason)
+				updateSentence(member.Reason)
 			}
 		}
 	}
 }
 
-func updateTemplate(s *api.Sentence) {
+func updateSentence(s *api.Sentence) {
 	if s == nil {
 		return
 	}
+	updateValues(s)
 	if current, ok := reworded()[s.Template]; ok {
 		s.Template = current
 	}

@@ -2,14 +2,12 @@ package overview
 
 import (
 	"context"
-	"encoding/gob"
 	"log/slog"
 	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/registry"
 )
@@ -58,8 +56,7 @@ type Watcher struct {
 
 // New returns a watcher, which follows the registry from now on.
 func New(r *registry.Registry) *Watcher {
-	gob.Register(api.Time{}) // values of sentences
-	gob.Register(api.Names{})
+	registerValues()
 	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), records: make(records), day: newDay(time.Now())}
 	w.subscribe()
 	return w

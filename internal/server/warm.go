@@ -105,7 +105,9 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if s.Day != nil {
+	if s.dayErr != nil {
+		w.log.Warn("the saved history of the last day cannot be read and is dropped", "file", w.file.Path(), "err", s.dayErr)
+	} else if s.Day != nil {
 		defer w.day.Remember(s.Day) // after the registry is restored
 	}
 	if !w.routes || s.Image == nil {

@@ -25,6 +25,8 @@ type savedRegistry struct {
 	Taken time.Time
 	Image *registry.Image // nil if warmRestart.enabled is off
 	Day   *overview.Memory
+
+	dayErr error // why the last day could not be read; it is not saved
 }
 
 func encodeRegistry(s savedRegistry) ([]byte, error) {
@@ -53,7 +55,25 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	if err != nil {
 		return s, err
 	}
-	return s, gob.NewDecoder(bytes.NewReader(whole)).Decode(&s)
+	if err := gob.NewDecoder(bytes.NewReader(whole)).Decode(&s); err != nil {
+		return decodeRoutes(whole, err)
+	}
+	return s, nil
+}
+
+// decodeRoutes skips the last day, which failed with dayErr, so that it does not cost the routes. It keeps the
+// wipes, which release 0.2.0 saved only there.
+func decodeRoutes(whole []byte, dayErr error) (savedRegistry, error) {
+	var routes struct {
+		Taken time.Time
+		Image *registry.Image
+		Day   struct{ Wiped []string }
+	}
+	if err := gob.NewDecoder(bytes.NewReader(whole)).Decode(&routes); err != nil {
+		return savedRegistry{}, err
+	}
+	day := &overview.Memory{Wiped: routes.Day.Wiped}
+	return savedRegistry{Taken: routes.Taken, Image: routes.Image, Day: day, dayErr: dayErr}, nil
 }
 
 // check returns an error if the file is broken, and should be replaced by its backup.

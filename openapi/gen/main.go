@@ -14,8 +14,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
+
+	"fingerpost/api"
 )
 
 // node is a JSON object.
@@ -64,7 +67,7 @@ func runSwag(ctx context.Context, root string) (node, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	b.WriteString("package more\n\nimport \"fingerpost/api\"\n\nvar _ api.Time\n")
+	fmt.Fprintf(&b, "package more\n\nimport %q\n\nvar _ api.Time\n", reflect.TypeFor[api.Time]().PkgPath())
 	for _, t := range extraTypes {
 		fmt.Fprintf(&b, "\n// @Success 200 {object} api.%s %q\n// @Router /%s [get]\nfunc %s() {}\n", t, t, t, t)
 	}

@@ -9,11 +9,15 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"fingerpost/registry"
 )
 
 // child is the program in a separate process.
@@ -38,7 +42,8 @@ func startChild() (_ *child, err error) {
 		}
 	}()
 	binary := filepath.Join(c.home, "fingerpost")
-	if out, err := exec.CommandContext(context.Background(), "go", "build", "-o", binary, "fingerpost/cmd/fingerpost").CombinedOutput(); err != nil {
+	module := path.Dir(reflect.TypeFor[registry.Registry]().PkgPath())
+	if out, err := exec.CommandContext(context.Background(), "go", "build", "-o", binary, module+"/cmd/fingerpost").CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("build the program: %w\n%s", err, out)
 	}
 	c.cmd = exec.CommandContext(context.Background(), binary, "--bind-address=127.0.0.1", "--listen-port=0", "--http-listen=127.0.0.1:0", "--log-format=json")

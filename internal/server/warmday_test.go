@@ -1,0 +1,89 @@
+package server
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/gob"
+	"math"
+	"path/filepath"
+	"reflect"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/config"
+	"fingerpost/internal/overview"
+	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
+)
+
+// savedWith returns a file with the brokers of release 0.2.0, of which a is wiped as that release saved it, and a
+// broker that left for a reason. pkg replaces the package in the names of the types of the reason's values.
+func savedWith(t *testing.T, reason api.Sentence, pkg string) []byte {
+	t.Helper()
+	image := restoreFrom(t, contentOf(t, "testdata/0.2.0.snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot().Image()
+	left := overview.Left{MemberInfo: registry.MemberInfo{Cluster: "east", Name: "left"}, At: time.Now(), Reason: reason}
+	saved := savedRegistry{
+		Taken: time.Now(), Image: image,
+		Day: &overview.Memory{At: time.Now(), Left: []overview.Left{left}, Wiped: []string{"a"}},
+	}
+	var body, file bytes.Buffer
+	if err := gob.NewEncoder(&body).Encode(saved); err != nil {
+		t.Fatal(err)
+	}
+	const released = "fingerpost/api"
+	if !bytes.Contains(body.Bytes(), []byte(released+".Time")) || !bytes.Contains(body.Bytes(), []byte(released+".Names")) {
+		t.Fatal("the values are not saved under the names that releases know")
+	}
+	if len(pkg) != len(released) {
+		t.Skipf("%s has another length than %s, so it cannot be put in its place", pkg, released)
+	}
+	z := gzip.NewWriter(&file)
+	if _, err := z.Write(bytes.ReplaceAll(body.Bytes(), []byte(released), []byte(pkg))); err != nil {
+		t.Fatal(err)
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return file.Bytes()
+}
+
+func reasonWithValues() api.Sentence {
+	return lang.Say("{broker} at {at}", "broker", lang.NamesOf([]string{"x", "y"}, 3), "at", time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))
+}
+
+func TestSavedHistoryThatCannotBeReadCostsNoRoutes(t *testing.T) {
+	settings := config.Legacy{WarmRestartMaxAge: time.Hour}
+	whole := restoreFrom(t, savedWith(t, reasonWithValues(), "fingerpost/api"), settings)
+	w := restoreFrom(t, savedWith(t, reasonWithValues(), "unknown.io/api"), settings)
+	got, want := w.registry.Snapshot(), whole.registry.Snapshot()
+	if got.TopicCount() == 0 || !reflect.DeepEqual(got.TopicNames(), want.TopicNames()) || got.Wiped("a") == nil {
+		t.Errorf("the topics are %v and the wipe is %v, want %v and a wipe", got.TopicNames(), got.Wiped("a"), want.TopicNames())
+	}
+	if len(w.day.Left()) != 0 || len(whole.day.Left()) != 1 {
+		t.Errorf("%v left, and %v according to the readable file", w.day.Left(), whole.day.Left())
+	}
+}
+
+// Until 0.5.0 a build saved values under its own import path. .ci/renamed runs this where that is another one.
+func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
+	file := savedWith(t, reasonWithValues(), reflect.TypeFor[api.Time]().PkgPath())
+	left := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Hour}).day.Left()
+	if len(left) != 1 || !reflect.DeepEqual(left[0].Reason, reasonWithValues()) {
+		t.Errorf("%#v left, want one with the reason %#v", left, reasonWithValues())
+	}
+}
+
+func TestSavedHistoryOfEveryReleaseOpens(t *testing.T) {
+	overview.New(registry.New(registry.Options{}))
+	files, err := filepath.Glob("../testing/released/testdata/*/home/fingerpost/" + registryFile)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %v: %v", files, err)
+	}
+	for _, name := range files {
+		s, err := warmOptionsOf(new(config.Config)).decode(contentOf(t, name))
+		if err != nil || s.dayErr != nil || len(s.Image.Members) == 0 {
+			t.Errorf("%s: %v; its history: %v", name, err, s.dayErr)
+		}
+	}
+}
