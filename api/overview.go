@@ -20,8 +20,8 @@ type Names struct {
 // Reach counts the topics that producers can write to and consumers can read from. A topic is
 // writable if at least one broker with a master has writable queues of it, and readable if at
 // least one broker has readable queues of it. An ordered topic is writable if that is true for all
-// brokers that its order configuration names. A suspended broker serves nobody, even if a route keeps
-// it. Topics of brokers that left are counted until those are forgotten; topics that brokers make for
+// brokers that its order configuration names. A suspended broker serves nobody, and a topic is not writable
+// while its route sends producers to one. Topics of brokers that left are counted until those are forgotten; topics that brokers make for
 // themselves are not. No topics are counted while clients get the routes of a peer, which an incident
 // of the kind behind says.
 type Reach struct {

@@ -78,11 +78,16 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	slices.SortFunc(out.Brokers, func(a, b api.BrokerExplanation) int { return strings.Compare(a.BrokerName, b.BrokerName) })
 	out.Notes = c.NoteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
-	out.Notes = c.NoteIf(out.Notes, out.WritableQueues > 0 && !c.Snap.Writable(t), "order-conf-fails", orderFails)
+	out.Notes = c.NoteIf(out.Notes, out.WritableQueues > 0 && failsByOrder(c.Snap, t), "order-conf-fails", orderFails)
 	return httpapi.Reply{Body: out}, nil
 }
 
-// orderFails says why a topic with writable queues is not writable.
+// failsByOrder reports whether producers follow an order configuration, and some of their sends fail.
+func failsByOrder(s *registry.Snapshot, t *registry.Topic) bool {
+	return s.Order(t) != "" && !s.Writable(t)
+}
+
+// orderFails says why such a topic is not writable although it has writable queues.
 const orderFails = "The order configuration lists unwritable queues, and producers still select them."
 
 // lossNotes returns notes about the brokers that no longer have a topic, and about those that its order

@@ -119,7 +119,7 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 		}
 	}
 	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writable)
-	if writable > 0 && !c.Snap.Writable(t) {
+	if writable > 0 && failsByOrder(c.Snap, t) {
 		tb.Note("%s", c.Language().Text(orderFails))
 	}
 	return tb

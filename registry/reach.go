@@ -15,17 +15,30 @@ import (
 // A suspended member serves nobody, although routes keep it. Consumers wait for a suspended master until
 // it expires.
 //
-// Producers of an ordered topic choose among the queues that its order configuration names if the
-// route has it. They go on choosing those of a broker without a master, and these sends fail.
+// If a route has an order configuration, producers choose among the queues that it names.
+// They go on choosing those of a broker without a master, and these sends fail.
 
-// Writable reports whether producers can write to a topic: to some queue, or to all that an order
-// configuration names.
+// Writable reports whether producers can write to a topic: to all queues that an order configuration names,
+// or else to some queue, while the route sends none of them to a suspended master.
 func (s *Snapshot) Writable(t *Topic) bool {
 	if order := s.Order(t); order != "" {
 		chosen, working := s.orderedQueues(t, order, "")
 		return chosen > 0 && working == chosen
 	}
-	return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
+	hasQueue := slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
+	return hasQueue && !s.sendsToSuspended(t)
+}
+
+// sendsToSuspended reports whether the route of a topic offers producers the queues of a suspended master.
+func (s *Snapshot) sendsToSuspended(t *Topic) bool {
+	for i, q := range t.layout.queues {
+		g := s.groups.get(q.Broker)
+		isSuspended := g.HasMaster() && !g.hasWorkingMaster()
+		if isSuspended && q.WriteQueues > 0 && s.RouteOf(t).Queues[i].Writable() {
+			return true
+		}
+	}
+	return false
 }
 
 // Readable reports whether consumers can read from a topic.

@@ -18,6 +18,8 @@ const (
 	unwritable harm = iota
 	// misordered is unwritable because producers follow an order configuration.
 	misordered
+	// unsteered is unwritable because the route sends some producers to a suspended master.
+	unsteered
 	unreadable
 	// unusable is neither writable nor readable.
 	unusable
@@ -101,7 +103,7 @@ func (f *facts) addLost(d *damage, topic string, brokers []string) *alike {
 	case len(a.blocks) == 0: // those who still have it have closed it, but it is not read-only on purpose
 		d.add(f.blocksOfAbsent(brokers), unwritable, 1, topic)
 		d.correct(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
-	case a.ordered: // only the brokers in its order configuration matter, and its blocks name those
+	case a.hasOrderConf, isUnsteered(f.View, t): // only the brokers that producers still choose matter, and its blocks name those
 		return nil
 	default:
 		d.add(slices.Concat(a.blocks, f.blocksOfAbsent(brokers)), unwritable, 1, topic)
@@ -138,13 +140,15 @@ func (f *facts) addMissed(d *damage, topic string, brokers []string) {
 func (f *facts) addRegistered(d *damage, a *alike, topics int) {
 	blocks, h := slices.Clone(a.blocks), unwritable
 	switch {
-	case a.ordered && len(blocks) > 0:
+	case a.hasOrderConf && len(blocks) > 0:
 		h = misordered
 		for i, b := range blocks {
 			if s := f.set(b.broker); !s.hasMaster() && len(s.left) > 0 { // which says more than that it is named
 				blocks[i].kind = noMaster
 			}
 		}
+	case isUnsteered(f.View, a.Topic):
+		h = unsteered
 	case len(blocks) > 0:
 	case !f.Readable(a.Topic) && !WriteOnly(a.Topic):
 		h = unreadable
@@ -168,7 +172,7 @@ func (f *facts) lateBlocks(a *alike) (late []block) {
 		case f.WritableQueues(a.Topic, q) == 0:
 		case f.isLate(f.Snapshot.Member(q.Broker, 0)):
 			late = append(late, block{broker: q.Broker, kind: silent})
-		case !a.ordered: // one master in time is enough, but an ordered topic needs all
+		case !a.hasOrderConf: // one master in time is enough, but an order configuration needs all
 			return nil
 		}
 	}

@@ -236,6 +236,8 @@ func effectOf(outages []*outage, brokers []string) api.Sentence {
 		return lang.Say("Clients can neither write to nor read {topics}.", "topics", topics)
 	case allAre(misordered):
 		return lang.Say("Producers still send there for {topics}, following the order configuration.", "topics", topics)
+	case slices.ContainsFunc(outages, func(o *outage) bool { return o.harm == unsteered }):
+		return lang.Say("Producers still send there for {topics}, which a suspension cannot steer to other masters.", "topics", topics)
 	case allAre(unreadable):
 		return lang.Say("Consumers cannot read {topics}.", "topics", topics)
 	case allAre(atRisk):

@@ -79,6 +79,46 @@ func TestOrderedTopicNeedsItsSuspendedMaster(t *testing.T) {
 	s.want(5, 3, 4, "suspended bad 2 a")
 }
 
+// declare registers a master with one topic that has this configuration, and one like it that is unordered.
+func (s *scene) declare(name string, c registry.TopicConfig) {
+	s.t.Helper()
+	c.QueueSpec = registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, Addr: name + ":1", Timeout: time.Hour}}
+	reg.Topics.Add("Declared", c)
+	reg.Topics.Add("Plain", registry.TopicConfig{QueueSpec: c.QueueSpec})
+	if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func TestTopicsThatASuspensionCannotSteerAreNamed(t *testing.T) {
+	for name, c := range map[string]struct {
+		config registry.TopicConfig
+		kv     registry.KV
+	}{
+		"FIFO":       {config: registry.TopicConfig{Attributes: "message.type=FIFO"}},
+		"MIXED":      {config: registry.TopicConfig{Attributes: "message.type=MIXED"}},
+		"order=true": {config: registry.TopicConfig{Order: true}},
+		"an order configuration that routes lack": {kv: registry.KV{registry.OrderNamespace: {"Declared": "x:4;y:4"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newScene(t, registry.Options{KV: c.kv})
+				for _, broker := range []string{"x", "y", "z"} {
+					s.declare(broker, c.config)
+				}
+				s.suspend("x", 0)
+				a := s.want(7, 6, 7, "suspended bad 1 x")
+				wantText(t, a, "Affected topics: Declared\n", "Producers still send there for 1 topic, which a suspension cannot steer")
+				s.leave("z", 0) // which routes leave out, so it plays no part
+				s.want(7, 6, 7, "suspended bad 1 x", "gone warn 0 z")
+				s.WipeWritePerm("x", registry.Cause{}) // which does steer producers
+				s.want(7, 7, 7, "gone warn 0 z", "suspended warn 0 x", "writes-stopped warn 0 x")
+			})
+		})
+	}
+}
+
 func TestBrokersThatCannotBeProbed(t *testing.T) {
 	helps := make(map[string]bool)
 	for _, reason := range registry.ProbeReasons() {

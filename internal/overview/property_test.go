@@ -137,7 +137,12 @@ func contradictionOnMap(d *Diagnosis, a *Answer) string {
 func TestViewsNeverContradictEachOther(t *testing.T) {
 	for seed := range uint64(80) {
 		synctest.Test(t, func(t *testing.T) {
-			h := &history{scene: newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"}), random: rand.New(rand.NewPCG(seed, 0))}
+			// With an empty order configuration, no suspension steers Both2.
+			orders := map[string]string{"Both1": "a:4;b:4"}
+			if seed%2 == 1 {
+				orders["Both2"] = ""
+			}
+			h := &history{scene: newOrderedScene(t, orders), random: rand.New(rand.NewPCG(seed, 0))}
 			h.timeout = time.Minute
 			h.w.SetRouteSource(func() string { return h.peer })
 			h.repair()

@@ -26,17 +26,18 @@ type topicStats struct {
 
 // alikeKey is equal for topics that are alike.
 type alikeKey struct {
-	queues  *registry.QueueData
-	closed  bool   // on purpose, which wiped queues do not tell
-	ordered string // the name of an ordered topic
+	queues   *registry.QueueData
+	closed   bool   // on purpose, which wiped queues do not tell
+	writable bool   // a suspension steers only some of the topics that have the same queues
+	orderOf  string // the name of a topic whose route has an order configuration
 }
 
 func keyOf(v *convert.View, t *registry.Topic) alikeKey {
 	queues := t.Queues()
 	isOpen := slices.ContainsFunc(queues, func(q registry.QueueData) bool { return takesWrites(v.Snapshot, t.Name, q) })
-	key := alikeKey{queues: &queues[0], closed: !isOpen}
+	key := alikeKey{queues: &queues[0], closed: !isOpen, writable: v.Writable(t)}
 	if v.Order(t) != "" {
-		key.ordered = t.Name
+		key.orderOf = t.Name
 	}
 	return key
 }
@@ -54,7 +55,7 @@ type alike struct {
 	*registry.Topic // one of them
 	n               int
 	names           firstNames
-	ordered         bool // an ordered topic is alone
+	hasOrderConf    bool // in its route; such a topic is alone
 	writable        bool
 	blocks          []block // why they are not writable, empty if that is on purpose
 }
@@ -74,7 +75,7 @@ func count(v *convert.View) *topicStats {
 		key := keyOf(v, t)
 		a := c.byKey[key]
 		if a == nil {
-			a = &alike{ordered: key.ordered != ""}
+			a = &alike{hasOrderConf: key.orderOf != "", writable: key.writable}
 			c.byKey[key] = a
 			for _, q := range t.Queues() {
 				c.open[q.Broker] = c.open[q.Broker] || takesWrites(v.Snapshot, t.Name, q)
@@ -98,7 +99,6 @@ func count(v *convert.View) *topicStats {
 }
 
 func (c *topicStats) add(v *convert.View, a *alike) {
-	a.writable = v.Writable(a.Topic)
 	if !a.writable {
 		a.blocks = c.blocksOf(v, a.Topic)
 	}
@@ -150,6 +150,9 @@ func takesWrites(s *registry.Snapshot, topic string, q registry.QueueData) bool 
 // blocksOf returns why topics are not writable. A topic that brokers registered without write
 // permission or queues is closed on purpose, unless a broker has closed all of its topics.
 func (c *topicStats) blocksOf(v *convert.View, t *registry.Topic) (out []block) {
+	if isUnsteered(v, t) {
+		return suspendedInRoute(v, t)
+	}
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
@@ -164,6 +167,23 @@ func (c *topicStats) blocksOf(v *convert.View, t *registry.Topic) (out []block) 
 			out = append(out, block{g.Name, stopped})
 		default:
 			out = append(out, block{g.Name, closed})
+		}
+	}
+	return out
+}
+
+// isUnsteered reports whether a topic is not writable only because its route keeps a suspended master beside
+// masters that work.
+func isUnsteered(v *convert.View, t *registry.Topic) bool {
+	hasQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
+	return hasQueue && v.Order(t) == "" && !v.Writable(t)
+}
+
+// suspendedInRoute returns the suspended masters to which the route of a topic sends producers.
+func suspendedInRoute(v *convert.View, t *registry.Topic) (out []block) {
+	for _, q := range v.RouteOf(t).Queues {
+		if q.Writable() && q.WriteQueues > 0 && masterIsSuspended(v.Group(q.Broker)) {
+			out = append(out, block{broker: q.Broker, kind: suspended})
 		}
 	}
 	return out
