@@ -3,6 +3,7 @@ package handlers
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/nsclient"
+	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
 )
@@ -125,6 +127,15 @@ func TestFanoutNamesServersWithoutTheBroker(t *testing.T) {
 	expectEqual(t, "wiped here", e.reg.Snapshot().Wiped("there") != nil, true)
 }
 
+// incidentsNow returns the incidents of a kind from a new diagnosis. That of the handler may be a second old.
+func incidentsNow(h *Handler, kind string) []api.Incident {
+	w := overview.New(h.deps.Registry)
+	w.Mirrors = h.deps.Mirrored
+	w.SetServer(h.serverState)
+	incidents := w.Current().Answer(overview.Reader{MayListTopics: true}).Incidents
+	return slices.DeleteFunc(incidents, func(x api.Incident) bool { return x.Kind != kind })
+}
+
 // watchWipes looks for partial wipes until the test ends, and returns a function that waits for their incidents.
 func watchWipes(t *testing.T, h *Handler) func(n int) []api.Incident {
 	ctx, cancel := context.WithCancel(t.Context())
@@ -137,7 +148,9 @@ func watchWipes(t *testing.T, h *Handler) func(n int) []api.Incident {
 	return func(n int) []api.Incident {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
-			if found := h.partialWipeIncidents(); len(found) == n {
+			if len(h.deps.Peers.PartialWipes()) == n {
+				found := incidentsNow(h, "partly-stopped")
+				expectEqual(t, "incidents", len(found), n)
 				return found
 			}
 		}
@@ -162,7 +175,7 @@ func TestPartialWipe(t *testing.T) {
 	text := e.get(v1+"/brokers?format=text").ok(t, 200).String()
 	expectEqual(t, text, strings.Contains(text, "Writes to a are stopped on 1 of 2 name servers"), true)
 	e.awaitPeer("reachable", 2)
-	expectEqual(t, "explained", e.h.onlyPartialWipes(e.h.deps.Peers.Report("peer:9876").Items), true)
+	expectEqual(t, "unexplained differences", len(incidentsNow(e.h, "peer")), 0)
 
 	e.reg.WipeWritePerm("a", registry.Cause{})
 	await(0)

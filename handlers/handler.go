@@ -57,7 +57,7 @@ func New(d Deps) (*Handler, error) {
 	h.metrics = newMemberMetrics(d.Registerer)
 	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.Face, "stream")
 	d.Registerer.MustRegister(Collector(h.collectRegistry))
-	d.Overview.Report(h.ownIncidents)
+	d.Overview.SetServer(h.serverState)
 	d.Overview.SetRouteSource(h.routeSource)
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })

@@ -47,12 +47,30 @@ func Matches(f *convert.Filter, h *api.Headline) bool {
 	return false // of an earlier version
 }
 
+// WithoutTopicNames returns the headlines for callers who may not list topics.
+func WithoutTopicNames(headlines []api.Headline) []api.Headline {
+	out := make([]api.Headline, 0, len(headlines))
+	for _, h := range headlines {
+		if subjectOf(&h, "peer") != nil {
+			h.Detail = nil // lists the differences
+		}
+		if subjectOf(&h, "topic") == nil {
+			out = append(out, h)
+		}
+	}
+	return out
+}
+
+// subjectOf returns the names that a headline is about if its event is of that thing, and otherwise nil. Unlike
+// the template, this also holds for the events of earlier releases.
+func subjectOf(h *api.Headline, thing string) any { return h.What.Values[thing] }
+
 // mayShow reports whether a headline is free of hidden topic names.
 func mayShow(f *convert.Filter, h *api.Headline) bool {
 	if !f.HideTopics {
 		return true
 	}
-	if topic, ok := h.What.Values["topic"]; ok {
+	if topic := subjectOf(h, "topic"); topic != nil {
 		name, isSingle := topic.(string)
 		return isSingle && slices.Contains(f.Topics, name)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fingerpost/api"
+	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -57,10 +57,7 @@ func TestBehindClaimsNothingAboutTopics(t *testing.T) {
 	} {
 		s := newScene(t, registry.Options{})
 		s.w.SetRouteSource(func() string { return peerAhead })
-		s.w.Report(func() []api.Incident {
-			outOfSync := lang.Say("Name server {peer} is out of sync: {names}", "peer", peerAhead, "names", "a")
-			return []api.Incident{{ID: "peer", Kind: "peer", Level: warn, What: outOfSync}, {ID: "check", Kind: "check", Level: warn}}
-		})
+		s.w.SetServer(func() Server { return Server{IsDrained: true, Peers: []peers.Report{outOfSync("Secret")}} })
 		c.do(s)
 		a := s.want(0, 0, 0, "behind warn 0 ", "check warn 0 ")
 		if a.Answer.Text != c.answer || s.w.Current().hasNoBrokers != c.noBrokers {

@@ -62,7 +62,10 @@ func (w *Watcher) At(now *Diagnosis, t time.Time, reader Reader) *Answer {
 	o.News = headlines
 	o.Answer, o.Note = headlineThen(o, now)
 	if !reader.MayListTopics {
-		hideTopicNames(o)
+		o.News = headline.WithoutTopicNames(o.News)
+		for i, x := range savedFindings(o.Incidents) {
+			o.Incidents[i] = x.public()
+		}
 	}
 	return newAnswer(o, now, reader.Language)
 }

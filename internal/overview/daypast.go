@@ -244,7 +244,7 @@ func (p *past) trouble(since time.Time) []api.Trouble {
 		if len(f.Incidents) > 0 {
 			first, _ = kindOf(f.Incidents[0].Kind)
 		}
-		switch peer := routeSourceOf(f.Incidents); {
+		switch peer := savedRouteSource(f.Incidents); {
 		case peer != "":
 			is, level, what = behind, warn, lang.Say("Routes from {peer}", "peer", peer)
 		case unwritable > 0:

@@ -88,7 +88,7 @@ func (d *Diagnosis) Answer(reader Reader) *Answer {
 		Incidents: incidentsOf(d.findings, reader.MayListTopics),
 	}
 	if !reader.MayListTopics {
-		hideTopicNames(o)
+		o.News = headline.WithoutTopicNames(o.News)
 	}
 	o.Answer, o.Note = d.headline(o.Incidents)
 	a, _ := d.answers.LoadOrStore(reader, newAnswer(o, d, reader.Language))

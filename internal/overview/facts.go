@@ -22,9 +22,8 @@ type facts struct {
 	// starts is when the previous findings began, by ID.
 	starts map[string]time.Time
 
-	// reported are the findings of other packages.
-	reported []api.Incident
-	traffic  *Traffic // nil unless the console has read brokers recently
+	server  Server
+	traffic *Traffic // nil unless the console has read brokers recently
 	node
 }
 

@@ -85,9 +85,9 @@ func (f *facts) findMaster(s *set, isBlocking func(kind string) bool) *finding {
 		x.Kind, x.Since = missingTopics, api.TimeOf(s.since)
 		x.Help = lang.Say("Restore the broker's store, or create the topics again. If they are no longer needed, forget them.")
 	case f.isLate(master):
-		x.Kind, x.Since = silent, api.TimeOf(master.LastSeen())
+		x.Kind, x.Since, x.expiresAt = silent, api.TimeOf(master.LastSeen()), master.ExpiresAt()
 		x.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", master.LastSeen())
-		x.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", master.ExpiresAt())
+		x.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", x.expiresAt)
 		x.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(master.Addr))
 	default:
 		return nil
@@ -201,7 +201,7 @@ func (x *finding) withOutages(outages []*outage) finding {
 	x.Topics, x.TopicNames = countTopics(outages)
 	switch x.Kind {
 	case silent:
-		x.Effect = lang.Say("Expiring {left}. That leaves {topics} without a writable broker.", "left", x.Effect.Values["left"], "topics", x.Topics)
+		x.Effect = lang.Say("Expiring {left}. That leaves {topics} without a writable broker.", "left", x.expiresAt, "topics", x.Topics)
 		return *x
 	case missingTopics:
 		x.What = lang.Say("{broker} came back without {topics}", "broker", x.BrokerNames[0], "topics", x.Topics)

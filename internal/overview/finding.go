@@ -15,7 +15,7 @@ const (
 	warn = "warn"
 )
 
-// The kinds of findings that this package names.
+// The kinds of findings.
 const (
 	gone              = "gone"
 	noMaster          = "no-master"
@@ -37,6 +37,11 @@ const (
 	brokerBusy        = "broker-busy"
 	statisticsUnread  = "statistics-unread"
 	groupKind         = "group"
+	checkKind         = "check"
+	peerKind          = "peer"
+	partlyStopped     = "partly-stopped"
+	advertiseKind     = "advertise"
+	controller        = "controller"
 )
 
 // finding is one problem. Its ID names the subject, such as the master of a broker set, and stays the same when
@@ -57,14 +62,23 @@ type finding struct {
 	fromConsole bool
 	// publicEffect, if it is set, replaces an effect that may name topics.
 	publicEffect api.Sentence
+	// outOfSyncPeer is the address of the peer if it is about the differences from one.
+	outOfSyncPeer string
+	// expiresAt is when a silent master expires.
+	expiresAt time.Time
 	// lag is that of a consumer group.
 	lag int64
 }
 
-func findingsOf(incidents []api.Incident) []finding {
-	out := make([]finding, len(incidents))
-	for i, x := range incidents {
-		out[i].Incident = x
+// public returns the incident for callers who may not list topics. The number of topics remains.
+func (x *finding) public() api.Incident {
+	out := x.Incident
+	out.TopicNames = nil
+	if x.publicEffect.Template != "" {
+		out.Effect = x.publicEffect
+	}
+	if x.outOfSyncPeer != "" {
+		out.What = lang.Say("Peer {peer} is out of sync", "peer", x.outOfSyncPeer)
 	}
 	return out
 }
@@ -113,7 +127,7 @@ func kindOf(code string) (k kind, position int) {
 // read the clock.
 func (f *facts) find() ([]finding, *damage) {
 	d := f.damage()
-	found := slices.Concat(f.findBrokers(d), f.findUnprobed(), f.findForeignServices(), findingsOf(f.reported), f.findInTraffic())
+	found := slices.Concat(f.findBrokers(d), f.findUnprobed(), f.findForeignServices(), f.findInServer(), f.findInTraffic())
 	found = oneForEachSubject(f.qualify(found))
 	for i := range found {
 		x := &found[i]

@@ -18,7 +18,7 @@ func (f *facts) qualify(found []finding) []finding {
 	if in := f.ReadyIn(); in > 0 {
 		found = append(found, finding{
 			Incident: api.Incident{
-				ID: "check/warmed-up", Level: warn, Kind: "check", BrokerNames: []string{},
+				ID: checkKind + "/warmed-up", Level: warn, Kind: checkKind, BrokerNames: []string{},
 				What:   lang.Say("This server is waiting for brokers to register"),
 				Effect: lang.Say("Clients get no routes from it until then."),
 				Help:   lang.Say("The settings needWaitForService and waitSecondsForService decide how long it waits."),
@@ -84,28 +84,15 @@ func (f *facts) qualifyAsBehind(found []finding) []finding {
 		if isAbsence {
 			x.offline, x.suspended = append(x.offline, other.offline...), append(x.suspended, other.suspended...)
 		}
-		return isAbsence || isOutOfSync(&other.Incident)
+		return isAbsence || other.outOfSyncPeer != ""
 	})
 	return append(found, x)
-}
-
-func isOutOfSync(x *api.Incident) bool { return x.Kind == "peer" && hasValue(x.What, "names") }
-
-// routeSourceOf returns the peer whose routes clients got during these incidents, or "".
-func routeSourceOf(incidents []api.Incident) string {
-	for i := range incidents {
-		if x := &incidents[i]; x.Kind == behind {
-			peer, _ := x.Effect.Values["peer"].(string)
-			return peer
-		}
-	}
-	return ""
 }
 
 // qualifyAsMirror says when a console cannot read its name servers, or their topics.
 func (f *facts) qualifyAsMirror(found []finding) []finding {
 	for i := range found {
-		if x := &found[i]; x.Kind == "peer" && x.Level == bad {
+		if x := &found[i]; x.Kind == peerKind && x.Level == bad {
 			x.headline, x.note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
 			if len(f.Groups()) == 0 {
 				x.headline, x.note = lang.Say("The brokers could not be read from the name servers."), api.Sentence{}

@@ -36,8 +36,8 @@ func (f *facts) findInTraffic() (found []finding) {
 	return found
 }
 
-// FullDisk returns the incident of a broker that refuses messages because a disk is full.
-func FullDisk(broker string) api.Incident {
+// fullDisk returns the incident of a broker that refuses messages because a disk is full.
+func fullDisk(broker string) api.Incident {
 	return api.Incident{
 		ID: diskFull + "/" + broker, Level: bad, Kind: diskFull, BrokerNames: []string{broker},
 		What:   lang.Say("The disk is full on {broker}", "broker", broker),
@@ -51,7 +51,7 @@ func findRefusal(b *api.BrokerTraffic) *finding {
 	x := &finding{Incident: api.Incident{ID: masterOf(b.BrokerName), Level: bad, Kind: brokerRefusing, BrokerNames: []string{b.BrokerName}}}
 	switch b.Refusal {
 	case "disk-full":
-		x.Incident = FullDisk(b.BrokerName)
+		x.Incident = fullDisk(b.BrokerName)
 	case "store-blocked":
 		x.What = lang.Say("{broker} refuses messages because a write to its commit log hangs", "broker", b.BrokerName)
 		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")

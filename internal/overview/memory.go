@@ -156,6 +156,6 @@ func (w *Watcher) Remember(m *Memory) {
 		}
 	}
 	if n := len(m.Past.Frames); n > 0 {
-		w.starts = startsOf(findingsOf(m.Past.Frames[n-1].Incidents))
+		w.starts = startsOf(savedFindings(m.Past.Frames[n-1].Incidents))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -336,7 +337,9 @@ func TestAnswerIsSharedAndFresh(t *testing.T) {
 func TestMirrorOfNobody(t *testing.T) {
 	s := newScene(t, registry.Options{})
 	s.w.Mirrors = true
-	s.w.Report(func() []api.Incident { return []api.Incident{{Kind: "peer", Level: bad}} })
+	s.w.SetServer(func() Server {
+		return Server{Peers: []peers.Report{{Peer: api.Peer{Peer: peerAhead, State: peers.Unreachable}}}}
+	})
 	if a := s.w.Now(lang.English); a.Answer.Text != "No name server is responding." || a.Note.Text != "Showing the last known state of the brokers." {
 		t.Errorf("%s %s", a.Answer.Text, a.Note.Text)
 	}

@@ -19,10 +19,9 @@ const (
 	maxHeadlines = 20
 )
 
-// sources are the other packages that a diagnosis asks. Each may be nil, and none may call the watcher, except
-// for [Watcher.NameServers].
+// sources are the other packages that a diagnosis asks. Each may be nil, and none may call the watcher.
 type sources struct {
-	incidents   func() []api.Incident
+	server      func() Server
 	routeSource func() string
 	peers       Peers
 }
@@ -46,8 +45,8 @@ func (w *Watcher) setSource(set func(*sources)) {
 	set(&w.sources)
 }
 
-// Report adds the incidents that f returns to the findings of all later diagnoses.
-func (w *Watcher) Report(f func() []api.Incident) { w.setSource(func(s *sources) { s.incidents = f }) }
+// SetServer makes later diagnoses call f for the state of this server.
+func (w *Watcher) SetServer(f func() Server) { w.setSource(func(s *sources) { s.server = f }) }
 
 // SetRouteSource makes later diagnoses call f, which returns the peer whose routes clients get, or ""
 // if they get those of the registry.
@@ -124,8 +123,8 @@ func (w *Watcher) gather() *facts {
 		f.sets, f.lost, f.missed, f.starts = setsOf(w.records, s), w.records.lost(s), w.records.missed(s), w.starts
 	})
 	f.stats = w.topicStats(f.View)
-	if w.sources.incidents != nil {
-		f.reported = w.sources.incidents()
+	if w.sources.server != nil {
+		f.server = w.sources.server()
 	}
 	if w.sources.routeSource != nil {
 		f.routeSource = w.sources.routeSource()

@@ -82,7 +82,7 @@ func (d *Diagnosis) aboutTheRest() api.Sentence {
 // headlineThen returns the sentence at the top for an earlier moment, and the one below.
 func headlineThen(then *api.Overview, now *Diagnosis) (answer, note api.Sentence) {
 	at, reach := then.At.Time, then.Reach
-	if peer := routeSourceOf(then.Incidents); peer != "" {
+	if peer := savedRouteSource(then.Incidents); peer != "" {
 		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
 	}
 	var differ, troubled []string

@@ -17,7 +17,7 @@ const (
 )
 
 // incidentsOf returns the findings as the incidents of the API, in their order. Many that are alike become
-// one. Unless mayListTopics is set, it leaves out the names of groups, and the errors of brokers.
+// one. Unless mayListTopics is set, it leaves out the names of topics and groups, and the errors of brokers.
 func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 	alike := make(map[string][]finding)
 	for _, x := range findings {
@@ -32,8 +32,8 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 	}
 	out, seen := []api.Incident{}, make(map[string]int)
 	for _, x := range findings {
-		if !mayListTopics && x.publicEffect.Template != "" {
-			x.Effect = x.publicEffect
+		if !mayListTopics {
+			x.Incident = x.public()
 		}
 		likeness := x.likeness()
 		position, peers := seen[likeness], alike[likeness]
@@ -45,7 +45,7 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 		case likeness == groupKind, likeness == "", len(peers) <= maxAlike:
 			out = append(out, x.Incident)
 		case position == 0:
-			out = append(out, joinBrokers(x.Incident, peers))
+			out = append(out, joinBrokers(x.Incident, peers, mayListTopics))
 		}
 	}
 	return out
@@ -63,7 +63,7 @@ func (x *finding) likeness() string {
 }
 
 // joinBrokers returns one incident for findings that are alike. x is the first of them.
-func joinBrokers(x api.Incident, findings []finding) api.Incident {
+func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Incident {
 	x.ID, x.BrokerNames, x.Restorable = findings[0].likeness(), nil, nil
 	var outages []*outage
 	isListed := make(map[*outage]bool)
@@ -87,6 +87,9 @@ func joinBrokers(x api.Incident, findings []finding) api.Incident {
 	x.What = k.ofMany(all(x.BrokerNames))
 	if x.Topics, x.TopicNames = countTopics(outages); x.Topics > 0 {
 		x.Effect = effectOf(outages, x.BrokerNames)
+	}
+	if !withNames {
+		x.TopicNames = nil
 	}
 	return x
 }
@@ -112,26 +115,3 @@ func joinGroups(findings []finding, withNames bool) api.Incident {
 	}
 	return x
 }
-
-// hideTopicNames is for callers who may not list topics. The numbers of topics remain.
-func hideTopicNames(o *api.Overview) {
-	news := make([]api.Headline, 0, len(o.News))
-	for _, h := range o.News {
-		if hasValue(h.What, "peer") {
-			h.Detail = nil // lists the differences
-		}
-		if !hasValue(h.What, "topic") {
-			news = append(news, h)
-		}
-	}
-	o.News = news
-	for i := range o.Incidents {
-		x := &o.Incidents[i]
-		x.TopicNames = nil
-		if isOutOfSync(x) {
-			x.What = lang.Say("Peer {peer} is out of sync", "peer", x.What.Values["peer"])
-		}
-	}
-}
-
-func hasValue(s api.Sentence, name string) bool { return s.Values[name] != nil }

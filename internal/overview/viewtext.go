@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"fingerpost/api"
@@ -40,7 +41,8 @@ func (a *Answer) Text() []byte {
 			}
 		}
 	}
-	if len(a.Clusters) > 0 && routeSourceOf(a.Incidents) == "" { // else the counts are unknown
+	isBehind := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == behind }) // so the counts are unknown
+	if len(a.Clusters) > 0 && !isBehind {
 		b.WriteByte('\n')
 		b.Write(a.clusterTable().Bytes())
 	}

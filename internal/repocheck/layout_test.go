@@ -75,7 +75,7 @@ var rooms = map[string]room{
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
+	"internal/overview": {ours: []string{"internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers"}},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.

@@ -1,4 +1,4 @@
-package handlers
+package overview
 
 import (
 	"slices"
@@ -8,29 +8,25 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// setupIncidents returns what the settings of this server ask for, and clients or brokers do not get.
-func (h *Handler) setupIncidents() []api.Incident {
-	if h.deps.Mirrored { // a console serves neither
+// findUnmetSettings returns what the settings of this server ask for, and clients or brokers do not get.
+func (f *facts) findUnmetSettings() []finding {
+	if f.isMirror { // a console serves neither
 		return nil
 	}
-	out := advertiseIncidents(advertise.Of(h.deps.Registry.Snapshot()))
-	if slices.ContainsFunc(h.deps.Settings.Items(), asksForController) {
-		out = append(out, api.Incident{
-			ID: "controller", Level: "warn", Kind: "controller", BrokerNames: []string{},
+	found := findUnadvertised(advertise.Of(f.Snapshot))
+	if f.server.WantsController {
+		found = append(found, finding{Incident: api.Incident{
+			ID: controller, Level: warn, Kind: controller, BrokerNames: []string{},
 			What:   lang.Say("enableControllerInNamesrv is set, but this server has no controller"),
 			Effect: lang.Say("Brokers that rely on it cannot start or elect a new master."),
 			Help:   lang.Say("Run RocketMQ's controller as a separate process, then set enableControllerInNamesrv=false."),
-		})
+		}})
 	}
-	return out
+	return found
 }
 
-func asksForController(item api.ConfigItem) bool {
-	return item.Key == "enableControllerInNamesrv" && item.Value == "true"
-}
-
-// advertiseIncidents returns an incident for each reason why brokers have no advertised address of their own.
-func advertiseIncidents(table *advertise.Table) (out []api.Incident) {
+// findUnadvertised returns a finding for each reason why brokers have no advertised address of their own.
+func findUnadvertised(table *advertise.Table) (found []finding) {
 	var duplicate, failed, unmatched []string
 	for _, e := range table.Entries() {
 		if e.Duplicate {
@@ -45,10 +41,10 @@ func advertiseIncidents(table *advertise.Table) (out []api.Incident) {
 	}
 	add := func(reason string, names []string, what, effect api.Sentence) {
 		if len(names) > 0 {
-			out = append(out, api.Incident{
-				ID: "advertise/" + reason, Level: "warn", Kind: "advertise", BrokerNames: names, What: what, Effect: effect,
+			found = append(found, finding{Incident: api.Incident{
+				ID: advertiseKind + "/" + reason, Level: warn, Kind: advertiseKind, BrokerNames: names, What: what, Effect: effect,
 				Help: lang.Say("Give each broker its own address in advertise.addresses, then run fingerpost check where the clients run."),
-			})
+			}})
 		}
 	}
 	duplicate, failed, unmatched = slices.Compact(duplicate), slices.Compact(failed), slices.Compact(unmatched)
@@ -58,5 +54,5 @@ func advertiseIncidents(table *advertise.Table) (out []api.Incident) {
 		lang.Say("Requests of outside clients can reach the wrong broker."))
 	add("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}", "broker", listed(failed)), registered)
 	add("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}", "broker", listed(unmatched)), registered)
-	return out
+	return found
 }

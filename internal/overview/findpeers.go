@@ -1,0 +1,117 @@
+package overview
+
+import (
+	"slices"
+	"strings"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/peers"
+	"fingerpost/internal/text/lang"
+)
+
+// peerStates returns the peers. A mirror reads them more often than they are compared, so its states
+// take precedence.
+func (f *facts) peerStates() []peers.Report {
+	states := slices.Clone(f.server.Peers)
+	for _, server := range f.nameServers {
+		if i := slices.IndexFunc(states, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
+			states[i].State, states[i].Since = server.State, server.Since
+		}
+	}
+	return states
+}
+
+// findPeers returns a finding for each peer that is unreachable or out of sync.
+func (f *facts) findPeers() (found []finding) {
+	states := f.peerStates()
+	isAlone := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
+	for i := range states {
+		p, addr := &states[i], states[i].Peer.Peer
+		x := finding{Incident: api.Incident{ID: peerKind + "/" + addr, Level: warn, Kind: peerKind, BrokerNames: []string{}}}
+		switch {
+		case p.State == peers.Unreachable:
+			x.Since = p.Since
+			x.What = lang.Say("Name server {peer} is not responding", "peer", addr)
+			x.Effect = lang.Say("Clients fail over to the other name servers.")
+			x.Help = lang.Say("Check that it is running and reachable from this server.")
+			if isAlone {
+				x.Level, x.Effect = bad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
+			}
+		case p.Differences > 0 && !f.onlyPartialWipes(p.Items):
+			describeOutOfSync(&x, p)
+		default:
+			continue
+		}
+		found = append(found, x)
+	}
+	return found
+}
+
+func describeOutOfSync(x *finding, p *peers.Report) {
+	var names []string
+	for i := range p.Items {
+		names = append(names, peers.Name(&p.Items[i]))
+	}
+	x.outOfSyncPeer = p.Peer.Peer
+	x.What = lang.Say("Name server {peer} is out of sync: {names}", "peer", x.outOfSyncPeer, "names", lang.NamesOf(names, len(names)))
+	x.Effect = lang.Say("Clients may get different routes from the two servers.")
+	switch {
+	case slices.Contains(p.Notes, peers.NoteForeign):
+		x.Help = lang.Say("It shares no broker with the other name servers. Check that its address belongs in the setting peers.")
+	case p.ByKind[peers.KindKV] == p.Differences:
+		x.Effect = lang.Say("These keys differ between the two servers.")
+		x.Help = lang.Say("Repeat the last change of each key on all name servers, as with “fingerpost kv put --all-servers”.")
+	case p.ByKind[peers.KindBroker]+p.ByKind[peers.KindMember] == 0:
+		x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them: repeat it on the other.")
+	default:
+		x.Help = lang.Say("Check that all brokers list both servers in namesrvAddr.")
+	}
+}
+
+// onlyPartialWipes reports whether partial wipes explain all differences from a peer.
+func (f *facts) onlyPartialWipes(differences []api.PeerDifference) bool {
+	for _, d := range differences {
+		onlyPerm := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
+		if !onlyPerm || !slices.ContainsFunc(f.server.PartialWipes, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {
+			return false
+		}
+	}
+	return true
+}
+
+// findPartialWipes returns a finding for each broker whose writes are stopped on some name servers only.
+func (f *facts) findPartialWipes() (found []finding) {
+	for _, wipe := range f.server.PartialWipes {
+		effect := lang.Say("They are stopped only on {addr}. Producers that ask another name server still send to it.",
+			"addr", lang.NamesOf(wipe.Wiped, len(wipe.Wiped)))
+		if wipedHere := wipe.Wiped[0] == ""; wipedHere {
+			effect = lang.Say("Producers that ask {addr} still send to it.", "addr", lang.NamesOf(wipe.Writable, len(wipe.Writable)))
+		}
+		found = append(found, finding{Incident: api.Incident{
+			ID: partlyStopped + "/" + wipe.Broker, Level: warn, Kind: partlyStopped, BrokerNames: []string{wipe.Broker},
+			What: DescribePartialWipe(wipe), Effect: effect, Help: f.partialWipeHelp(wipe),
+		}})
+	}
+	return found
+}
+
+// DescribePartialWipe says on how many name servers writes to a broker are stopped.
+func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
+	return lang.Say("Writes to {broker} are stopped on {n} of {all} name servers",
+		"broker", wipe.Broker, "n", len(wipe.Wiped), "all", len(wipe.Wiped)+len(wipe.Writable))
+}
+
+// partialWipeHelp names commands that work here: a console changes no name server.
+func (f *facts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
+	broker := convert.ShellWord(wipe.Broker)
+	arguments := broker + " --all-servers"
+	stop, allow := "fingerpost brokers wipe ", "fingerpost brokers restore "
+	if f.isMirror {
+		servers := strings.Join(slices.Concat(wipe.Wiped, wipe.Writable), ";")
+		arguments = "-b " + broker + " -n " + convert.ShellWord(servers)
+		stop, allow = "mqadmin wipeWritePerm ", "mqadmin addWritePerm "
+	}
+	return lang.Say("Run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
+		"command", stop+arguments, "command2", allow+arguments)
+}

@@ -1,0 +1,35 @@
+package overview
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/peers"
+	"fingerpost/internal/text/lang"
+)
+
+// outOfSync returns a peer that lacks a topic.
+func outOfSync(topic string) peers.Report {
+	return peers.Report{
+		Peer:  api.Peer{Peer: peerAhead, State: peers.Reachable, Differences: 1},
+		Items: []api.PeerDifference{{Kind: peers.KindTopic, Topic: topic}},
+	}
+}
+
+func TestDifferencesFromAPeerAreHiddenNowAndInThePast(t *testing.T) {
+	inTime(t, func(s *scene) {
+		s.w.SetServer(func() Server { return Server{Peers: []peers.Report{outOfSync("Secret")}} })
+		time.Sleep(time.Minute)
+		then := time.Now()
+		time.Sleep(time.Minute)
+		for _, at := range []time.Time{then, time.Now().Add(time.Hour)} {
+			public := s.w.At(s.w.Current(), at, Reader{Language: lang.English})
+			if bytes.Contains(public.JSON, []byte("Secret")) || public.Incidents[0].What.Text != "Peer ns2:9876 is out of sync" {
+				t.Errorf("at %s everybody gets %s", at, public.JSON)
+			}
+			wantText(t, s.w.Then(lang.English, at), "Name server ns2:9876 is out of sync: Secret")
+		}
+	})
+}

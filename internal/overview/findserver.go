@@ -1,0 +1,72 @@
+package overview
+
+import (
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/peers"
+	"fingerpost/internal/text/lang"
+)
+
+// Server is what the registry does not show about this server. It must not be changed.
+type Server struct {
+	IsStopping, IsDrained bool
+	FailedChecks          []FailedCheck
+	// WantsController is whether the settings ask for RocketMQ's controller.
+	WantsController bool
+	Peers           []peers.Report
+	PartialWipes    []peers.PartialWipe
+	// FullDisks are the brokers that a console knows to refuse messages because a disk is full.
+	FullDisks []string
+}
+
+// FailedCheck is a health check that fails.
+type FailedCheck struct {
+	Name string
+	Err  error
+}
+
+// findInServer returns what is wrong with this server, its peers and the disks of brokers.
+func (f *facts) findInServer() []finding {
+	found := slices.Concat(f.findFailedChecks(), f.findPeers(), f.findPartialWipes(), f.findUnmetSettings())
+	for _, broker := range f.server.FullDisks {
+		found = append(found, finding{Incident: fullDisk(broker)})
+	}
+	return found
+}
+
+// findFailedChecks returns a finding for each check of this server that fails, so that the overview always
+// says why /healthz does.
+func (f *facts) findFailedChecks() (found []finding) {
+	add := func(check string, what, effect, help api.Sentence) {
+		found = append(found, finding{Incident: api.Incident{
+			ID: checkKind + "/" + check, Level: warn, Kind: checkKind, BrokerNames: []string{}, What: what, Effect: effect, Help: help,
+		}})
+	}
+	elsewhere := lang.Say("Its clients move to the other name servers.")
+	if f.server.IsStopping {
+		add("not-stopping", lang.Say("This server is about to stop"), elsewhere, lang.Say("Wait until it is ready again before you stop another one."))
+	} else if f.server.IsDrained {
+		add("not-draining", lang.Say("This server was taken out of service"), elsewhere,
+			lang.Say("Run “{command}” to put it back into service.", "command", "fingerpost drain --cancel"))
+	}
+	for _, c := range f.server.FailedChecks {
+		if f.hasOwnFinding(c.Name) {
+			continue
+		}
+		help := lang.Say("Check its log for the cause.")
+		if c.Name == "certificates" { // the log has nothing about one that expires
+			help = lang.Say("Replace its file. No restart is needed.")
+		}
+		add(c.Name, lang.Say("The check {name} of this server fails", "name", c.Name), lang.Say("{detail}", "detail", c.Err.Error()), help)
+	}
+	return found
+}
+
+// hasOwnFinding reports whether other findings say why a check fails.
+func (f *facts) hasOwnFinding(check string) bool {
+	if check == "caught-up" && f.isMirror {
+		return slices.ContainsFunc(f.peerStates(), func(p peers.Report) bool { return p.State == peers.Unreachable })
+	}
+	return check == "caught-up" || check == "peers-agree"
+}
