@@ -19,7 +19,8 @@ type TopicSummary struct {
 	// PermMixed is whether the permissions on the brokers differ.
 	PermMixed bool `json:"permMixed"`
 	// Writable is whether producers can write to the topic: some broker with a master grants it,
-	// or all that an order configuration names do. Readable is whether consumers can read it.
+	// or all that an order configuration names do. It is false while the route sends producers to a suspended master.
+	// Readable is whether consumers can read it.
 	Writable bool `json:"writable" example:"true"`
 	Readable bool `json:"readable" example:"true"`
 	// Unit and UnitSub are the topic's flags.
