@@ -24,19 +24,21 @@ func (s *scene) loseAll() {
 }
 
 func TestLosingAllBrokers(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.loseAll()
-	a := s.want(5, 0, 0, "gone bad 3 a", "gone bad 3 b", "gone bad 1 c")
-	if !s.w.Current().hasNoBrokers || a.Answer.Text != "This name server has lost all its brokers." {
-		t.Errorf("NoBrokers is %t with the answer %q", s.w.Current().hasNoBrokers, a.Answer.Text)
-	}
-	if !strings.HasPrefix(a.Note.Text, "5 topics have not been writable since ") {
-		t.Errorf("the note is %q", a.Note.Text)
-	}
-	s.come("c", 0, "OnlyC")
-	if s.w.Current().hasNoBrokers {
-		t.Error("NoBrokers is true with a broker")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.loseAll()
+		a := s.want(5, 0, 0, "gone bad 3 a", "gone bad 3 b", "gone bad 1 c")
+		if !s.w.Current().hasNoBrokers || a.Answer.Text != "This name server has lost all its brokers." {
+			t.Errorf("NoBrokers is %t with the answer %q", s.w.Current().hasNoBrokers, a.Answer.Text)
+		}
+		if !strings.HasPrefix(a.Note.Text, "5 topics have not been writable since ") {
+			t.Errorf("the note is %q", a.Note.Text)
+		}
+		s.come("c", 0, "OnlyC")
+		if s.w.Current().hasNoBrokers {
+			t.Error("NoBrokers is true with a broker")
+		}
+	})
 }
 
 func TestNewNodeHasLostNothing(t *testing.T) {
@@ -113,17 +115,19 @@ type peersAhead bool
 func (p peersAhead) Behind() bool { return bool(p) }
 
 func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
-	s := &scene{Registry: registry.New(registry.Options{}), t: t}
-	s.w = New(s.Registry)
-	s.w.SetPeers(peersAhead(true))
-	const want = "This name server may lack brokers, and no peer supplies their routes."
-	if a := s.want(0, 0, 0, "registering warn 0 "); a.Answer.Text != want {
-		t.Errorf("without brokers the answer is %q", a.Answer.Text)
-	}
-	s.come("c", 0, "OnlyC")
-	if a := s.want(1, 1, 1, "registering warn 0 "); a.Answer.Text != want {
-		t.Errorf("with a broker the answer is %q", a.Answer.Text)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := &scene{Registry: registry.New(registry.Options{}), t: t}
+		s.w = New(s.Registry)
+		s.w.SetPeers(peersAhead(true))
+		const want = "This name server may lack brokers, and no peer supplies their routes."
+		if a := s.want(0, 0, 0, "registering warn 0 "); a.Answer.Text != want {
+			t.Errorf("without brokers the answer is %q", a.Answer.Text)
+		}
+		s.come("c", 0, "OnlyC")
+		if a := s.want(1, 1, 1, "registering warn 0 "); a.Answer.Text != want {
+			t.Errorf("with a broker the answer is %q", a.Answer.Text)
+		}
+	})
 }
 
 func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {

@@ -35,6 +35,15 @@ func (s *scene) run(w *Watcher) (stop func()) {
 	return func() { cancel(); wg.Wait() }
 }
 
+// pass lets a long time pass without a running watcher, which would make a diagnosis every few seconds.
+func (s *scene) pass(d time.Duration) {
+	const steps = 100
+	for range steps {
+		s.w.record()
+		time.Sleep(d / steps)
+	}
+}
+
 // at registers a member at an address.
 func (s *scene) at(name string, id int64, addr string) {
 	s.t.Helper()
@@ -470,7 +479,8 @@ func TestRestlessThings(t *testing.T) {
 
 // Whoever comes with very long names and leaves cannot fill the memory for a day.
 func TestLongNamesAreNotRemembered(t *testing.T) {
-	inTime(t, func(s *scene) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
 		s.come("long", 0, "Short", strings.Repeat("x", 100_000))
 		s.leave("long", 0)
 		s.w.Left()
@@ -487,7 +497,7 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 		if n := len(s.w.Now(lang.English).JSON); n > 50_000 {
 			t.Errorf("the overview has %d bytes", n)
 		}
-		time.Sleep(dayLong + time.Minute)
+		s.pass(dayLong + time.Minute)
 		if s.w.Now(lang.English); len(s.w.records) > 0 {
 			t.Errorf("after a day topics of %d brokers are remembered", len(s.w.records))
 		}

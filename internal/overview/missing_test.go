@@ -39,13 +39,13 @@ func (s *scene) restarted(m *Memory) *scene {
 }
 
 func TestBrokerThatReturnsEmptyKeepsTheIncidentOpen(t *testing.T) {
-	inTime(t, func(s *scene) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
 		s.leave("c", 0)
 		left := time.Now()
-		time.Sleep(time.Minute)
+		s.pass(time.Minute)
 		s.come("c", 0)
-		time.Sleep(25 * time.Hour)
-		synctest.Wait()
+		s.pass(25 * time.Hour)
 		a := s.want(5, 4, 4, "missing-topics bad 1 c")
 		if !a.Reach.UnwritableSince.Equal(left) {
 			s.t.Errorf("since %v, want %v", a.Reach.UnwritableSince, left)

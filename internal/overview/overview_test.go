@@ -110,17 +110,19 @@ func (s *scene) want(topics, writable, readable int, incidents ...string) *Answe
 }
 
 func TestCausesThatActTogetherNameEachOther(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.want(5, 5, 5)
-	s.leave("a", 0)
-	s.want(5, 4, 5, "no-master bad 1 a")
-	s.WipeWritePerm("b", registry.Cause{})
-	a := s.want(5, 1, 5, "no-master bad 3 a", "writes-stopped bad 3 b")
-	wantText(t, a, "for 3 topics, partly because of b.", "for 3 topics, partly because of a.", "fingerpost brokers restore b\n")
-	s.RestoreWritePerm("b", registry.Cause{})
-	s.want(5, 4, 5, "no-master bad 1 a")
-	s.come("a", 0, "OnlyA", "Both1", "Both2")
-	s.want(5, 5, 5)
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.want(5, 5, 5)
+		s.leave("a", 0)
+		s.want(5, 4, 5, "no-master bad 1 a")
+		s.WipeWritePerm("b", registry.Cause{})
+		a := s.want(5, 1, 5, "no-master bad 3 a", "writes-stopped bad 3 b")
+		wantText(t, a, "for 3 topics, partly because of b.", "for 3 topics, partly because of a.", "fingerpost brokers restore b\n")
+		s.RestoreWritePerm("b", registry.Cause{})
+		s.want(5, 4, 5, "no-master bad 1 a")
+		s.come("a", 0, "OnlyA", "Both1", "Both2")
+		s.want(5, 5, 5)
+	})
 }
 
 func TestWhatIsWrongAndWhatHelps(t *testing.T) {
@@ -172,80 +174,92 @@ func TestManyCausesOfAKindAreOne(t *testing.T) {
 }
 
 func TestWhatTakesNoTopicDownIsAWarning(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.leave("b", 1)
-	wantText(t, s.want(5, 5, 5, "slave-gone warn 0 b"), "A slave of b went offline\nAll topics still have routes.\n")
-	s.come("b", 0, "Both1", "Both2") // OnlyB is still here
-	s.DeleteTopic("OnlyB", "", registry.Cause{})
-	s.WipeWritePerm("b", registry.Cause{})
-	wantText(t, s.want(4, 4, 4, "writes-stopped warn 0 b", "slave-gone warn 0 b"), "Writes to b are stopped\n2 problems need attention.\n")
-	s.leave("b", 0)
-	s.want(4, 4, 4, "gone warn 0 b")
-	s.come("b", 0, "Both1", "Both2")
-	s.come("b", 1, "Both1", "Both2")
-	s.leave("b", 0)
-	s.want(4, 4, 4, "no-master warn 0 b")
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.leave("b", 1)
+		wantText(t, s.want(5, 5, 5, "slave-gone warn 0 b"), "A slave of b went offline\nAll topics still have routes.\n")
+		s.come("b", 0, "Both1", "Both2") // OnlyB is still here
+		s.DeleteTopic("OnlyB", "", registry.Cause{})
+		s.WipeWritePerm("b", registry.Cause{})
+		wantText(t, s.want(4, 4, 4, "writes-stopped warn 0 b", "slave-gone warn 0 b"), "Writes to b are stopped\n2 problems need attention.\n")
+		s.leave("b", 0)
+		s.want(4, 4, 4, "gone warn 0 b")
+		s.come("b", 0, "Both1", "Both2")
+		s.come("b", 1, "Both1", "Both2")
+		s.leave("b", 0)
+		s.want(4, 4, 4, "no-master warn 0 b")
+	})
 }
 
 func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.leave("c", 0)
-	s.want(5, 4, 4, "gone bad 1 c")
-	s.leave("a", 0)
-	s.leave("a", 1)
-	s.want(5, 3, 3, "gone bad 1 a", "gone bad 1 c")
-	s.WipeWritePerm("b", registry.Cause{})
-	s.want(5, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b", "gone bad 1 c")
-	s.w.Forget("c")
-	s.want(4, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b")
-	s.come("a", 0, "Both1", "Both2") // without OnlyA
-	s.want(4, 2, 3, "missing-topics bad 1 a", "writes-stopped bad 1 b", "slave-gone warn 0 a")
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.leave("c", 0)
+		s.want(5, 4, 4, "gone bad 1 c")
+		s.leave("a", 0)
+		s.leave("a", 1)
+		s.want(5, 3, 3, "gone bad 1 a", "gone bad 1 c")
+		s.WipeWritePerm("b", registry.Cause{})
+		s.want(5, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b", "gone bad 1 c")
+		s.w.Forget("c")
+		s.want(4, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b")
+		s.come("a", 0, "Both1", "Both2") // without OnlyA
+		s.want(4, 2, 3, "missing-topics bad 1 a", "writes-stopped bad 1 b", "slave-gone warn 0 a")
+	})
 }
 
 // Who deletes a topic does not miss it, also if one of its brokers has left.
 func TestDeletedTopicIsNotMissed(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.leave("a", 0)
-	s.leave("a", 1)
-	s.want(5, 4, 4, "gone bad 1 a")
-	s.DeleteTopic("Both1", "", registry.Cause{})
-	s.want(4, 3, 3, "gone bad 1 a")
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.leave("a", 0)
+		s.leave("a", 1)
+		s.want(5, 4, 4, "gone bad 1 a")
+		s.DeleteTopic("Both1", "", registry.Cause{})
+		s.want(4, 3, 3, "gone bad 1 a")
+	})
 }
 
 // A topic is lost with the only broker that takes messages, even if others serve consumers.
 func TestOnlyReadOnlyBrokersAreLeft(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.come("d", 0, "-OnlyC", "Open")
-	s.want(6, 6, 6)
-	s.leave("c", 0)
-	s.want(6, 5, 6, "gone bad 1 c")
-	s.come("c", 0, "OnlyC")
-	s.leave("d", 0)
-	s.want(6, 5, 5, "gone bad 1 d") // Open
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.come("d", 0, "-OnlyC", "Open")
+		s.want(6, 6, 6)
+		s.leave("c", 0)
+		s.want(6, 5, 6, "gone bad 1 c")
+		s.come("c", 0, "OnlyC")
+		s.leave("d", 0)
+		s.want(6, 5, 5, "gone bad 1 d") // Open
+	})
 }
 
 func TestClosedOnPurpose(t *testing.T) {
-	s := newScene(t, registry.Options{})
-	s.come("d", 0, "-Archive", "Open")
-	if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "All topics are writable and readable." {
-		t.Errorf("%+v: %s", a.Reach, a.Answer.Text)
-	}
-	s.come("e", 0, "-Archive", "Open")
-	s.come("e", 1, "-Archive", "Open")
-	s.leave("e", 0)
-	s.want(7, 6, 7, "no-master warn 0 e") // Archive has lost nothing
-	s.WipeWritePerm("d", registry.Cause{})
-	s.want(7, 5, 7, "no-master bad 1 e", "writes-stopped bad 1 d")
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, registry.Options{})
+		s.come("d", 0, "-Archive", "Open")
+		if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "All topics are writable and readable." {
+			t.Errorf("%+v: %s", a.Reach, a.Answer.Text)
+		}
+		s.come("e", 0, "-Archive", "Open")
+		s.come("e", 1, "-Archive", "Open")
+		s.leave("e", 0)
+		s.want(7, 6, 7, "no-master warn 0 e") // Archive has lost nothing
+		s.WipeWritePerm("d", registry.Cause{})
+		s.want(7, 5, 7, "no-master bad 1 e", "writes-stopped bad 1 d")
+	})
 }
 
 // A topic that was closed on purpose stays closed on purpose if it once was ordered.
 func TestOrderedTopicClosedOnPurpose(t *testing.T) {
-	s := newOrderedScene(t, map[string]string{"Archive": "d:4", "Half": "a:4;d:4"})
-	s.come("d", 0, "-Archive", "Open")
-	s.want(7, 6, 7)
-	s.come("a", 0, "OnlyA", "Both1", "Both2", "Half")
-	s.come("d", 0, "-Archive", "Open", "-Half")
-	s.want(8, 6, 8, "order-conf bad 1 d")
+	synctest.Test(t, func(t *testing.T) {
+		s := newOrderedScene(t, map[string]string{"Archive": "d:4", "Half": "a:4;d:4"})
+		s.come("d", 0, "-Archive", "Open")
+		s.want(7, 6, 7)
+		s.come("a", 0, "OnlyA", "Both1", "Both2", "Half")
+		s.come("d", 0, "-Archive", "Open", "-Half")
+		s.want(8, 6, 8, "order-conf bad 1 d")
+	})
 }
 
 // Topics are not writable since the last of their brokers was lost, and the first of them says since when.
@@ -281,27 +295,33 @@ func TestSinceWhen(t *testing.T) {
 }
 
 func TestOrderedTopicNeedsAllItsBrokers(t *testing.T) {
-	s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"})
-	s.want(5, 5, 5)
-	s.leave("a", 0)
-	s.want(5, 3, 5, "no-master bad 2 a")
-	s.leave("a", 1)
-	s.want(5, 3, 4, "gone bad 2 a")
+	synctest.Test(t, func(t *testing.T) {
+		s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"})
+		s.want(5, 5, 5)
+		s.leave("a", 0)
+		s.want(5, 3, 5, "no-master bad 2 a")
+		s.leave("a", 1)
+		s.want(5, 3, 4, "gone bad 2 a")
+	})
 }
 
 func TestOrderedTopicWithTooManyQueues(t *testing.T) {
-	s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:8"})
-	s.want(5, 4, 5, "order-conf bad 1 b")
-	s.WipeWritePerm("a", registry.Cause{}) // which producers of ordered topics do not notice
-	s.want(5, 3, 5, "writes-stopped bad 1 a", "order-conf bad 1 b")
+	synctest.Test(t, func(t *testing.T) {
+		s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:8"})
+		s.want(5, 4, 5, "order-conf bad 1 b")
+		s.WipeWritePerm("a", registry.Cause{}) // which producers of ordered topics do not notice
+		s.want(5, 3, 5, "writes-stopped bad 1 a", "order-conf bad 1 b")
+	})
 }
 
 // Whatever else is wrong with a broker says more than that an order configuration names it.
 func TestOrderedTopicOfABrokerThatLeft(t *testing.T) {
-	s := newOrderedScene(t, map[string]string{"Both1": "a:4;c:4"})
-	s.want(5, 4, 5, "order-conf bad 1 c")
-	s.leave("c", 0)
-	s.want(5, 3, 4, "gone bad 2 c")
+	synctest.Test(t, func(t *testing.T) {
+		s := newOrderedScene(t, map[string]string{"Both1": "a:4;c:4"})
+		s.want(5, 4, 5, "order-conf bad 1 c")
+		s.leave("c", 0)
+		s.want(5, 3, 4, "gone bad 2 c")
+	})
 }
 
 // Clients read nothing of a configuration with an entry without a number. The broker of that entry is named.

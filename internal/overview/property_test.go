@@ -135,7 +135,11 @@ func contradictionOnMap(d *Diagnosis, a *Answer) string {
 }
 
 func TestViewsNeverContradictEachOther(t *testing.T) {
-	for seed := range uint64(80) {
+	seeds := uint64(80)
+	if testing.Short() {
+		seeds = 8
+	}
+	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
 			// With an empty order configuration, no suspension steers Both2.
 			orders := map[string]string{"Both1": "a:4;b:4"}
