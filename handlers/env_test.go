@@ -82,7 +82,6 @@ func newEnv(t testing.TB, opts ...option) *env {
 func complete(t testing.TB, d *Deps) {
 	if d.Overview == nil {
 		w := overview.New(d.Registry)
-		w.Mirrors = d.Mirrored
 		ctx, cancel := context.WithCancel(context.Background())
 		var wg sync.WaitGroup
 		wg.Go(func() { w.Run(ctx) })

@@ -127,13 +127,13 @@ func TestFanoutNamesServersWithoutTheBroker(t *testing.T) {
 	expectEqual(t, "wiped here", e.reg.Snapshot().Wiped("there") != nil, true)
 }
 
-// incidentsNow returns the incidents of a kind from a new diagnosis. That of the handler may be a second old.
-func incidentsNow(h *Handler, kind string) []api.Incident {
+// incidentsNow returns the incidents whose IDs begin with prefix, from a new diagnosis. That of the handler may be a second old.
+func incidentsNow(h *Handler, prefix string) []api.Incident {
 	w := overview.New(h.deps.Registry)
 	w.Mirrors = h.deps.Mirrored
 	w.SetServer(h.serverState)
 	incidents := w.Current().Answer(overview.Reader{MayListTopics: true}).Incidents
-	return slices.DeleteFunc(incidents, func(x api.Incident) bool { return x.Kind != kind })
+	return slices.DeleteFunc(incidents, func(x api.Incident) bool { return !strings.HasPrefix(x.ID, prefix) })
 }
 
 // watchWipes looks for partial wipes until the test ends, and returns a function that waits for their incidents.
@@ -149,7 +149,7 @@ func watchWipes(t *testing.T, h *Handler) func(n int) []api.Incident {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
 			if len(h.deps.Peers.PartialWipes()) == n {
-				found := incidentsNow(h, "partly-stopped")
+				found := incidentsNow(h, "partly-stopped/")
 				expectEqual(t, "incidents", len(found), n)
 				return found
 			}
@@ -175,7 +175,7 @@ func TestPartialWipe(t *testing.T) {
 	text := e.get(v1+"/brokers?format=text").ok(t, 200).String()
 	expectEqual(t, text, strings.Contains(text, "Writes to a are stopped on 1 of 2 name servers"), true)
 	e.awaitPeer("reachable", 2)
-	expectEqual(t, "unexplained differences", len(incidentsNow(e.h, "peer")), 0)
+	expectEqual(t, "unexplained differences", len(incidentsNow(e.h, "peer/peer:9876")), 0)
 
 	e.reg.WipeWritePerm("a", registry.Cause{})
 	await(0)

@@ -118,7 +118,7 @@ func TestOverviewHelpsWithPeers(t *testing.T) {
 
 func TestOverviewOfAPeerThatIsDown(t *testing.T) {
 	for mirrored, want := range map[bool]string{false: "warn", true: "bad"} { // a console has nothing else
-		e := newEnv(t, withPeer(t, &peer{down: true}), func(d *Deps) { d.Mirrored = mirrored })
+		e := newEnv(t, withPeer(t, &peer{down: true}), func(d *Deps) { d.Mirrored, d.Overview.Mirrors = mirrored, mirrored })
 		e.awaitPeer("unreachable", 0)
 		var o api.Overview
 		e.get("/api/v1/overview").ok(t, 200).into(t, &o)

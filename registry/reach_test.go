@@ -25,6 +25,13 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		}
 	}
 	wipe := func(name string) func(*Registry) { return func(r *Registry) { r.WipeWritePerm(name, Cause{}) } }
+	suspend := func(name string) func(*Registry) {
+		return func(r *Registry) {
+			for _, state := range []ProbeState{ProbeResponding, ProbeSuspended} {
+				r.SetProbeResults([]ProbeResult{{Of: r.Snapshot().Member(name, 0), State: state}}, Cause{})
+			}
+		}
+	}
 	rules := func(change func(*Rules)) func(*Registry) {
 		return func(r *Registry) {
 			x := r.Snapshot().Rules()
@@ -47,6 +54,10 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		{"both masters left", []func(*Registry){leave("a", 0), leave("b", 0)}, 0, false, true},
 		{"both masters left, slaves act", []func(*Registry){rules(func(x *Rules) { x.SupportActingMaster = true }), leave("a", 0), leave("b", 0)}, 0, false, true},
 		{"all of one broker left", []func(*Registry){leave("a", 0, 1)}, 4, true, true},
+		{"suspended", []func(*Registry){suspend("a")}, 4, true, true},
+		{"suspended, but not steered", []func(*Registry){order("a:2"), suspend("a")}, 4, false, true},
+		{"suspended, not steered, but wiped", []func(*Registry){order("a:2"), suspend("a"), wipe("a")}, 4, true, true},
+		{"suspended, not steered, but without queues", []func(*Registry){order("a:2"), again("a", QueueSpec{3, 0, 6, 0}), suspend("a")}, 4, true, true},
 		{"read only", []func(*Registry){again("a", QueueSpec{4, 4, 4, 0}), again("b", QueueSpec{4, 4, 4, 0})}, 0, false, true},
 		{"write only", []func(*Registry){again("a", QueueSpec{4, 4, 2, 0}), again("b", QueueSpec{4, 4, 2, 0})}, 8, true, false},
 		{"no queues", []func(*Registry){again("a", QueueSpec{0, 0, 6, 0}), again("b", QueueSpec{0, 0, 6, 0})}, 0, false, false},
