@@ -3,6 +3,7 @@ package overview
 import (
 	"bytes"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/api"
@@ -22,8 +23,10 @@ func TestDifferencesFromAPeerAreHiddenNowAndInThePast(t *testing.T) {
 	inTime(t, func(s *scene) {
 		s.w.SetServer(func() Server { return Server{Peers: []peers.Report{outOfSync("Secret")}} })
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		then := time.Now()
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		for _, at := range []time.Time{then, time.Now().Add(time.Hour)} {
 			public := s.w.At(s.w.Current(), at, Reader{Language: lang.English})
 			if bytes.Contains(public.JSON, []byte("Secret")) || public.Incidents[0].What.Text != "Peer ns2:9876 is out of sync" {
