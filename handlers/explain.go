@@ -8,6 +8,7 @@ import (
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/orderconf"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -131,9 +132,9 @@ func (h *Handler) lossNotes(c *httpapi.Call, topic, order string) []api.Note {
 			}
 		}
 	}
-	for entry := range strings.SplitSeq(order, ";") {
-		broker, _, ok := strings.Cut(entry, ":")
-		if !ok || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxErrors {
+	for _, entry := range orderconf.Parse(order) {
+		broker := entry.Broker
+		if !entry.Valid || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxErrors {
 			continue
 		}
 		if l := lastOf(broker); l != nil {

@@ -2,13 +2,13 @@ package handlers
 
 import (
 	"net/http"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"fingerpost/api"
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
+	"fingerpost/internal/orderconf"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
@@ -164,12 +164,18 @@ func checkOrder(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	wrong := func(code, english string, args ...any) *httpapi.Problem {
 		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(english, args...)}})
 	}
+	malformed := func() *httpapi.Problem {
+		return wrong("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
+	}
+	entries := orderconf.Parse(value)
+	if endsInEmptyEntry := strings.HasSuffix(value, ";;"); endsInEmptyEntry || len(entries) == 0 {
+		return malformed()
+	}
 	t, seen := c.Snap.Topic(topic), make(map[string]bool)
-	for part := range strings.SplitSeq(strings.TrimSuffix(value, ";"), ";") {
-		broker, count, _ := strings.Cut(part, ":")
-		n, err := strconv.ParseUint(count, 10, 31)
-		if broker == "" || err != nil || n == 0 || seen[broker] {
-			return wrong("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
+	for _, entry := range entries {
+		broker, n := entry.Broker, entry.Queues
+		if broker == "" || n == 0 || seen[broker] {
+			return malformed()
 		}
 		seen[broker] = true
 		if c.Snap.Group(broker) == nil {
@@ -178,7 +184,7 @@ func checkOrder(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 		if t == nil {
 			continue // it may come later
 		}
-		if q, _ := t.Queue(broker); int64(n) > int64(q.WriteQueues) { //nolint:gosec // at most 31 bits
+		if q, _ := t.Queue(broker); n > int(q.WriteQueues) {
 			return wrong("order-conf-queues", "names {n} queues of the broker {broker}, which has only {max} for the topic",
 				"n", n, "broker", broker, "max", q.WriteQueues)
 		}

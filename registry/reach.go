@@ -2,8 +2,8 @@ package registry
 
 import (
 	"slices"
-	"strconv"
-	"strings"
+
+	"fingerpost/internal/orderconf"
 )
 
 // What clients can use, as the Java client decides it:
@@ -80,19 +80,17 @@ func (s *Snapshot) Order(t *Topic) string {
 // topic that they registered without write permission, but not if it was wiped here. If the
 // configuration is invalid, the Java client has no queue.
 func (s *Snapshot) orderedQueues(t *Topic, order, broker string) (chosen, working int) {
-	for entry := range strings.SplitSeq(strings.TrimRight(order, ";"), ";") {
-		name, count, _ := strings.Cut(entry, ":")
-		n, err := strconv.Atoi(count)
-		if err != nil {
+	for _, e := range orderconf.Parse(order) {
+		if !e.Valid {
 			return 0, 0
 		}
-		if n <= 0 || broker != "" && broker != name {
+		if broker != "" && broker != e.Broker {
 			continue
 		}
-		chosen += n
-		registered, _ := s.Registered(name, t.Name)
-		if q := t.layout.find(name); q != nil && s.groups.get(name).hasWorkingMaster() && registered.Writable() {
-			working += min(n, int(max(q.ReadQueues, q.WriteQueues)))
+		chosen += e.Queues
+		registered, _ := s.Registered(e.Broker, t.Name)
+		if q := t.layout.find(e.Broker); q != nil && s.groups.get(e.Broker).hasWorkingMaster() && registered.Writable() {
+			working += min(e.Queues, int(max(0, q.ReadQueues, q.WriteQueues)))
 		}
 	}
 	return chosen, working

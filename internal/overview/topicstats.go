@@ -3,11 +3,10 @@ package overview
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/orderconf"
 	"fingerpost/registry"
 )
 
@@ -173,13 +172,12 @@ func (c *topicStats) blocksOf(v *convert.View, t *registry.Topic) (out []block) 
 // no messages to it.
 func (c *topicStats) orderBlocks(v *convert.View, t *registry.Topic) (out []block) {
 	order, _ := v.KV(registry.OrderNamespace, t.Name)
-	for entry := range strings.SplitSeq(strings.TrimRight(order.Value, ";"), ";") {
-		broker, count, _ := strings.Cut(entry, ":")
-		chosen, err := strconv.Atoi(count)
+	for _, entry := range orderconf.Parse(order.Value) {
+		broker, chosen := entry.Broker, entry.Queues
 		switch q, has := t.Queue(broker); {
-		case err != nil: // producers have no queue at all
+		case !entry.Valid: // producers have no queue at all
 			return []block{{cmp.Or(broker, t.Queues()[0].Broker), orderConf}}
-		case chosen <= 0, has && v.WritableQueues(t, q) >= chosen:
+		case chosen == 0, has && v.WritableQueues(t, q) >= chosen:
 		case has && !v.Group(broker).HasMaster():
 			out = append(out, block{broker, noMaster})
 		case has && masterIsSuspended(v.Group(broker)):

@@ -25,11 +25,11 @@ type room struct {
 }
 
 // rooms has a row for each package. Packages that serve a port never import each other, the
-// registry imports only the names of topics, and cmd and internal/server connect them. A package without a
+// registry imports only the names of topics and the order configuration, and cmd and internal/server connect them. A package without a
 // row and a row without a package fail the test, so this is also an overview of the code.
 var rooms = map[string]room{
 	"registry": {
-		ours:     []string{"internal/topicname"},
+		ours:     []string{"internal/orderconf", "internal/topicname"},
 		stdOnly:  true,
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
@@ -47,7 +47,7 @@ var rooms = map[string]room{
 		ours: []string{
 			"api", "internal/advertise", "internal/auth", "internal/convert", "internal/headline", "internal/httpapi",
 			"internal/httpapi/generic", "internal/legacy", "internal/legacy/legacyhttp", "internal/nsclient",
-			"internal/overview", "internal/peers", "internal/text/lang", "internal/text/negotiate", "internal/text/texttable",
+			"internal/orderconf", "internal/overview", "internal/peers", "internal/text/lang", "internal/text/negotiate", "internal/text/texttable",
 			"internal/watch", "registry", "remoting/wire",
 		},
 		tests: []string{
@@ -75,7 +75,7 @@ var rooms = map[string]room{
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
+	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable"}},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
@@ -92,6 +92,7 @@ var rooms = map[string]room{
 	"internal/input/reload":       {stdOnly: true}, // files that are read again when they change
 	"internal/text/lang":          {ours: []string{"registry", "api"}, stdOnly: true},
 	"internal/topicname":          {stdOnly: true},
+	"internal/orderconf":          {stdOnly: true},
 	"internal/headline":           {ours: []string{"internal/topicname", "registry", "api", "internal/convert", "internal/text/lang"}, stdOnly: true},
 	// A client for other name servers; its tests use a real one.
 	"internal/nsclient": {ours: []string{"internal/clientcert", "internal/input/addrlist", "remoting/wire"}, tests: []string{"remoting", "registry", "internal/testing/nstest"}, stdOnly: true},
@@ -102,7 +103,7 @@ var rooms = map[string]room{
 	"internal/brokerprobe": {ours: []string{"internal/clientcert", "internal/input/addrlist", "registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {
-		ours: []string{"internal/input/reload", "internal/input/textfile", "internal/nsclient", "remoting/wire"},
+		ours: []string{"internal/input/reload", "internal/input/textfile", "internal/nsclient", "internal/topicname", "remoting/wire"},
 	},
 	"internal/console/consolehttp": {
 		ours: []string{
@@ -116,7 +117,7 @@ var rooms = map[string]room{
 	},
 	"internal/console/traffic": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/console/brokers", "internal/convert"}},
 	"internal/console/topicplan": {
-		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/text/lang"},
+		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/orderconf", "internal/text/lang"},
 		tests: []string{"internal/nsclient"},
 	},
 	"internal/console": {

@@ -6,14 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"fingerpost/internal/topicname"
 	"fingerpost/remoting/wire"
 )
 
-const (
-	retryPrefix = "%RETRY%"
-	// deletesRetryTopics is 5.1.4, the first version that deletes retry topics along with a topic.
-	deletesRetryTopics wire.Version = 441
-)
+// deletesRetryTopics is 5.1.4, the first version that deletes retry topics along with a topic.
+const deletesRetryTopics wire.Version = 441
 
 // RetryTopic is a retry topic that a broker deletes along with a topic.
 type RetryTopic struct {
@@ -37,7 +35,7 @@ func (b *Broker) RetryTopics(ctx context.Context, topic string, state TopicState
 	var found []RetryTopic
 	for _, g := range state.Offsets {
 		for _, separator := range []string{"_", "+"} {
-			retry := RetryTopic{Name: retryPrefix + g.Group + separator + topic, Group: g.Group}
+			retry := RetryTopic{Name: topicname.RetryPrefix + g.Group + separator + topic, Group: g.Group}
 			if retry.Queues, retry.Err = b.Ends(ctx, retry.Name); !NoTopic(retry.Err) {
 				retry.Offsets = state.all[retry.Name]
 				found = append(found, retry)
@@ -72,7 +70,7 @@ func otherUsers(retry RetryTopic, all Positions, groups []string) []string {
 	for _, g := range all[retry.Name] {
 		users[g.Group] = true
 	}
-	name := strings.TrimPrefix(retry.Name, retryPrefix)
+	name := strings.TrimPrefix(retry.Name, topicname.RetryPrefix)
 	if slices.Contains(groups, name) {
 		users[name] = true
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/orderconf"
 )
 
 // Delete plans to delete a topic on all masters of its clusters, or of the cluster that the request names.
@@ -75,15 +76,12 @@ func (p *Plan) DeletesFrom(broker string) bool {
 // OrderAfterDeletion returns what a deletion leaves of an entry in ORDER_TOPIC_CONFIG: the brokers of
 // other clusters. If it is "", the entry is deleted.
 func (p *Plan) OrderAfterDeletion(before string) string {
-	original := strings.Split(strings.TrimRight(before, ";"), ";")
-	kept := slices.DeleteFunc(slices.Clone(original), func(entry string) bool {
-		broker, _, _ := strings.Cut(entry, ":")
-		return p.DeletesFrom(broker)
-	})
+	original := orderconf.Parse(before)
+	kept := slices.DeleteFunc(slices.Clone(original), func(e orderconf.Entry) bool { return p.DeletesFrom(e.Broker) })
 	if len(kept) == len(original) {
 		return before
 	}
-	return strings.Join(kept, ";")
+	return orderconf.Format(kept)
 }
 
 // warnOfMessages names the messages that are lost with the topic.

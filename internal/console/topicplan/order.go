@@ -1,9 +1,9 @@
 package topicplan
 
 import (
-	"fmt"
 	"slices"
-	"strings"
+
+	"fingerpost/internal/orderconf"
 )
 
 // Order returns a name server's entry in ORDER_TOPIC_CONFIG, such as "a:8;b:8", after some of the
@@ -12,13 +12,13 @@ func (p *Plan) Order(before string, applied []Step) string {
 	if before == "" {
 		return ""
 	}
-	original := strings.Split(strings.TrimRight(before, ";"), ";")
+	original := orderconf.Parse(before)
 	entries := slices.Clone(original)
 	for _, s := range applied {
 		if s.After == nil {
 			continue
 		}
-		entry := fmt.Sprintf("%s:%d", s.Broker.Name, s.After.WriteQueues)
+		entry := orderconf.NewEntry(s.Broker.Name, int(s.After.WriteQueues))
 		created := s.Broker.Config == nil
 		switch at := entryOf(entries, s.Broker.Name); {
 		case at >= 0 && (created || p.Settings.WriteQueueNums != nil):
@@ -30,11 +30,11 @@ func (p *Plan) Order(before string, applied []Step) string {
 	if slices.Equal(entries, original) {
 		return before
 	}
-	return strings.Join(entries, ";")
+	return orderconf.Format(entries)
 }
 
-func entryOf(entries []string, broker string) int {
-	return slices.IndexFunc(entries, func(entry string) bool { return strings.HasPrefix(entry, broker+":") })
+func entryOf(entries []orderconf.Entry, broker string) int {
+	return slices.IndexFunc(entries, func(e orderconf.Entry) bool { return e.Broker == broker })
 }
 
 // checkOrder reports what the steps mean for producers of ordered messages.
@@ -51,7 +51,7 @@ func (p *Plan) checkOrder(servers []*Server, holders []*Broker) {
 			mayHaveEntry = mayHaveEntry || s.After.Order
 		}
 		remaps = remaps || isFIFO && openQueues(before) != openQueues(s.After)
-		lists := func(server *Server) bool { return entryOf(strings.Split(server.Order, ";"), s.Broker.Name) >= 0 }
+		lists := func(server *Server) bool { return entryOf(orderconf.Parse(server.Order), s.Broker.Name) >= 0 }
 		if !writable(*s.After) && slices.ContainsFunc(servers, lists) {
 			p.report(Warning, "order-config", s.Broker.Name,
 				"ORDER_TOPIC_CONFIG still lists this broker, which rejects the messages that producers send to it.")
@@ -91,7 +91,7 @@ func (p *Plan) warnOfUnlisted(server *Server) {
 	if server.Order == "" {
 		return
 	}
-	entries := strings.Split(p.Order(server.Order, p.Steps), ";")
+	entries := orderconf.Parse(p.Order(server.Order, p.Steps))
 	for _, s := range p.Steps {
 		if s.After != nil && writable(*s.After) && entryOf(entries, s.Broker.Name) < 0 {
 			p.report(Warning, "order-config", s.Broker.Name,
