@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
-import { Browser, rewrite } from './lib/browser.mjs';
+import { Browser } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 
 test('counts', async (t) => {
@@ -42,16 +42,6 @@ test('counts', async (t) => {
     await shows('th.r', '8 queues on 2 brokers');
   });
 
-  await t.test('the list follows an order configuration that routes carry', async () => {
-    await rewrite(page, '**/route/explain', (route) => ({
-      ...route,
-      orderConf: { ...route.orderConf, carried: true },
-    }));
-    await browser.show(server, '#/topics');
-    await server.call('PUT', 'kv/ORDER_TOPIC_CONFIG/Orders', { value: 'broker-a:1;broker-b:2' });
-    await shows('.dt tr', /Orders.*2 \(of 8\) \/ 8/); // broker-a has no master
-  });
-
   await t.test('an incident names its topics', async () => {
     await browser.show(server, '#/');
     await page.locator('.affected').waitFor();
@@ -82,5 +72,57 @@ test('counts', async (t) => {
     await shows('.event', 'broker-a existed at startup');
     await shows('.event', 'Initial state');
     await browser.quiet('counts');
+  });
+});
+
+test('a topic with an order configuration has the counts of the server', async (t) => {
+  const server = await Server.start({ flags: ['--order-message-enable'] });
+  t.after(() => server.stop());
+  const brokers = [{ name: 'a' }, { name: 'a', id: 1 }, { name: 'b' }].map(
+    (options, i) => new Broker(server.remoting, { cluster: 'Trade', addr: `10.0.0.${i + 1}:10911`, ...options }),
+  );
+  for (const broker of brokers) {
+    t.after(() => broker.stop());
+    await broker.serve({ Orders: { read: 4, write: 4 }, TBW102: {} }).register();
+    broker.live();
+  }
+  const browser = await Browser.open({ viewport: { width: 1360, height: 850 } });
+  t.after(() => browser.close());
+  const shows = (selector, hasText) => browser.page.locator(selector, { hasText }).first().waitFor();
+  const setOrder = (value) => server.call('PUT', 'kv/ORDER_TOPIC_CONFIG/Orders', { value });
+  const listShows = (n) => shows('.dt tr:has-text("Orders") .num', new RegExp(`^${n} \\(of 8\\) / 8$`));
+  const allShow = async (n) => {
+    assert.equal((await server.call('GET', 'topics/Orders/route/explain')).writableQueues, n);
+    await listShows(n);
+    await browser.show(server, '#/topics/Orders');
+    await shows('th.w', `${n} queues on 2 brokers`);
+    await browser.show(server, '#/topics');
+    await listShows(n);
+  };
+  await browser.show(server, '#/topics');
+
+  await t.test('with a semicolon at the end', async () => {
+    await setOrder('a:2;b:2;');
+    await allShow(4);
+  });
+
+  await t.test('with a wiped broker, which producers still write to', async () => {
+    await server.call('DELETE', 'brokers/a/write-perm');
+    await shows('.dt tr:has-text("Orders")', 'mixed');
+    await allShow(4);
+  });
+
+  // Without an order configuration the wipe would leave 4 queues too, but not 3.
+  await t.test('with another configuration during the wipe', async () => {
+    await setOrder('a:1;b:2');
+    await allShow(3);
+  });
+
+  await t.test('without a master', async () => {
+    brokers[0].stop();
+    await shows('.dt tr:has-text("Orders")', 'not writable');
+    await browser.show(server, '#/topics/Orders');
+    await shows('th.w', '2 of 3 queues available');
+    await browser.quiet('an order configuration');
   });
 });

@@ -80,8 +80,13 @@ export const rate = (n) => (n === undefined ? '–' : number(n < 10 ? Math.round
 /** A part of a whole, from 0 to 1; a dash while it is unknown. */
 export const percent = (part) => (part === undefined ? '–' : Math.round(part * 100) + '%');
 
+/** The bits of a permission. */
+export const PERM_READ = 4;
+export const PERM_WRITE = 2;
+const PERM_INHERIT = 1;
+
 /** A permission as RocketMQ's tools write it: "RW-". */
-export const permText = (perm) => (perm & 4 ? 'R' : '-') + (perm & 2 ? 'W' : '-') + (perm & 1 ? 'X' : '-');
+export const permText = (perm) => (perm & PERM_READ ? 'R' : '-') + (perm & PERM_WRITE ? 'W' : '-') + (perm & PERM_INHERIT ? 'X' : '-');
 
 /** What most names begin with, up to a separator or a number. They are sorted. */
 export function sharedStart(names) {

@@ -1,5 +1,5 @@
 // Derives from the store the rows and numbers that views show.
-import { permText } from './format.js';
+import { PERM_WRITE, permText } from './format.js';
 
 // Topics and groups that RocketMQ reserves. Brokers register them automatically.
 const systemNames = new Set([
@@ -9,6 +9,9 @@ const systemNames = new Set([
 
 /** The types in the order in which chips show them. */
 export const types = ['normal', 'retry', 'dlq', 'lmq', 'reply', 'system'];
+
+/** The message types that a new topic can have. */
+export const messageTypes = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'LITE', 'MIXED'];
 
 /**
  * The type of a topic, by its name. Brokers register topics named after themselves and
@@ -183,8 +186,6 @@ export function topicCounts(store) {
   for (const [queues, n] of lists) for (const q of queues) out.set(q.brokerName, (out.get(q.brokerName) ?? 0) + n);
   return out;
 }
-
-const PERM_WRITE = 2;
 
 /**
  * Whether a broker set has topics, and none with write permission.

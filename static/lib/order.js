@@ -1,13 +1,19 @@
 // Parses and formats the order configuration of a topic, such as "broker-a:4;broker-b:4".
+// It follows the server's package orderconf, and is tested with the same cases.
 
-/** @returns {{broker: string, queues: number}[]|null} null if the text is of another form */
+const MAX_INT32 = 2 ** 31 - 1;
+
+/** @returns {{broker: string, queues: number}[]|null} null if producers cannot read the text */
 export function parseOrder(text) {
-  if (!text.trim()) return [];
+  const parts = text.split(';');
+  while (parts.at(-1) === '') parts.pop();
   const out = [];
-  for (const part of text.split(';')) {
-    const m = /^\s*([^:;\s]+):(\d{1,6})\s*$/.exec(part);
+  for (const part of parts) {
+    const m = /^([^:]*):([+-]?\d+)$/.exec(part);
     if (!m) return null;
-    out.push({ broker: m[1], queues: Number(m[2]) });
+    const queues = Number(m[2]);
+    if (queues > MAX_INT32 || queues < -MAX_INT32 - 1) return null;
+    out.push({ broker: m[1], queues: Math.max(0, queues) });
   }
   return out;
 }

@@ -1,21 +1,27 @@
-// Counts the queues of a topic that clients can use.
+// Counts the queues that clients can use, of a topic without an order configuration. Asking the server for each
+// row of a long list would be too slow, so both are tested with the cases in handlers/testdata/queues.json.
+import { PERM_READ, PERM_WRITE } from './format.js';
 
-const PERM_WRITE = 2;
-const PERM_READ = 4;
+/** @typedef {{name: string, hasMaster: boolean, masterSuspended: boolean, readsSuspended: boolean}} BrokerSet */
 
 /**
- * Producers need the write permission and a master, consumers the read permission and any member.
- * @param {import('./model.js').Queue[]} queues
- * @param {{masters: Set<string>, suspended: Set<string>}} brokers the names of those whose master works,
- *   and of those whose consumers are sent to a suspended member
- * @param {{broker: string, queues: number}[]|null} [order] an order configuration replaces the write queues
+ * The names of the broker sets that serve each kind of client.
+ * @param {BrokerSet[]} sets
  */
-export function usableQueues(queues, { masters, suspended }, order) {
+export const servingSets = (sets) => ({
+  producers: new Set(sets.filter((set) => set.hasMaster && !set.masterSuspended).map((set) => set.name)),
+  consumers: new Set(sets.filter((set) => !set.readsSuspended).map((set) => set.name)),
+});
+
+/**
+ * @param {import('./model.js').Queue[]} queues
+ * @param {ReturnType<typeof servingSets>} serving
+ */
+export function usableQueues(queues, { producers, consumers }) {
   const usable = { write: 0, read: 0 };
   for (const { brokerName, perm, writeQueueNums, readQueueNums } of queues) {
-    const ordered = order?.filter(({ broker }) => broker === brokerName).reduce((sum, row) => sum + row.queues, 0);
-    if (perm & PERM_WRITE && masters.has(brokerName)) usable.write += ordered ?? writeQueueNums;
-    if (perm & PERM_READ && !suspended.has(brokerName)) usable.read += readQueueNums;
+    if (perm & PERM_WRITE && producers.has(brokerName)) usable.write += Math.max(0, writeQueueNums);
+    if (perm & PERM_READ && consumers.has(brokerName)) usable.read += Math.max(0, readQueueNums);
   }
   return usable;
 }

@@ -1,4 +1,5 @@
 // What clients get from each broker of a topic, read from the server's explanation of its route.
+import { PERM_READ, PERM_WRITE } from './format.js';
 import { parseOrder } from './order.js';
 
 /**
@@ -11,7 +12,7 @@ const most = 24; // brokers that have a row each
 const few = 3; // brokers that are alike and have a row each nevertheless
 
 /** The order configuration that producers follow, or null. */
-export const orderOf = ({ orderConf }) => (orderConf.carried ? parseOrder(orderConf.value ?? '') : null);
+export const orderOf = ({ orderConf }) => (orderConf.carried && orderConf.value ? parseOrder(orderConf.value) : null);
 
 /** What producers get from a broker. @returns {Arm} */
 function writes(b, order) {
@@ -25,7 +26,7 @@ function writes(b, order) {
   if (master.suspended) return { state: 'off', why: 'suspended', queues, member: master, since: master.probe.since };
   const shut = { state: 'shut', queues, member: master };
   if (order && queues === 0) return { ...shut, why: 'not-ordered' };
-  if (!(b.registeredPerm & 2)) return { ...shut, why: 'read-only' };
+  if (!(b.registeredPerm & PERM_WRITE)) return { ...shut, why: 'read-only' };
   return b.wipedBy ? { ...shut, why: 'stopped', since: b.wipedBy.at, by: b.wipedBy.actor } : { ...shut, why: 'no-queues' };
 }
 
@@ -36,7 +37,7 @@ function reads(b) {
   if (member?.suspended) return { state: 'off', why: 'suspended', queues: 0, member, since: member.probe.since };
   if (!member) return { state: 'off', why: 'gone', queues: 0, member: b.gone[0], since: b.gone[0]?.goneSince };
   if (b.readableQueues > 0) return { state: 'open', queues: b.readableQueues, member };
-  return { state: 'shut', why: b.perm & 4 ? 'no-queues' : 'write-only', queues: b.readQueueNums, member };
+  return { state: 'shut', why: b.perm & PERM_READ ? 'no-queues' : 'write-only', queues: b.readQueueNums, member };
 }
 
 const ranks = { off: 0, shut: 1, open: 2 };

@@ -5,12 +5,11 @@ import { comma, gap, rich, t } from '../lib/i18n.js';
 import { go } from '../lib/router.js';
 import { curl, path as at, send } from '../lib/api.js';
 import { store } from '../lib/live.js';
+import { messageTypes } from '../lib/model.js';
 import { Dialog } from './dialog.js';
 import { Code, Icon, When } from './atoms.js';
 import { Loading, useGet } from './states.js';
 import { permText, TopicPlan } from './topicplan.js';
-
-const messageTypes = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'LITE', 'MIXED'];
 
 /** What the form begins with. A value in which the brokers differ is empty and stays as it is. */
 function settingsOf(topic, clusters) {

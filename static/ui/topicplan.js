@@ -1,5 +1,6 @@
 // The plan of a topic change, or its result: the findings, and before and after for each broker.
 
+import { PERM_READ, PERM_WRITE } from '../lib/format.js';
 import { comma, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { html } from '../vendor/preact.js';
@@ -28,14 +29,12 @@ import { Badge, Icon, Name } from './atoms.js';
 /** @typedef {{severity: string, brokerName?: string, detail: string}} Finding */
 /** @typedef {{dryRun: boolean, refused?: boolean, steps: Step[], findings?: Finding[]}} Plan */
 
-const READ = 4;
-const WRITE = 2;
 const badges = { done: ['ok', 'check'], failed: ['bad', 'warn'], unchanged: [''], planned: [''] };
 
 /** @param {number} perm */
 export function permText(perm) {
-  if (perm & READ) return perm & WRITE ? t('read and write') : t('read only');
-  return perm & WRITE ? t('write only') : t('no access');
+  if (perm & PERM_READ) return perm & PERM_WRITE ? t('read and write') : t('read only');
+  return perm & PERM_WRITE ? t('write only') : t('no access');
 }
 
 /** @param {Plan} plan */

@@ -11,7 +11,7 @@ import { html } from '../vendor/preact.js';
 import { topicColumns } from './topics/columns.js';
 import { useSelection, useTopicTraffic, useUnwritable } from './topics/data.js';
 import { FilterBar } from './topics/filterbar.js';
-import { useOrders } from './topics/order.js';
+import { useOrderedTopics } from './topics/order.js';
 import { ColumnMenu, DownloadMenu, NewTopicButton, useHiddenColumns } from './topics/toolbar.js';
 
 /** @typedef {import('../lib/model.js').Topic} Topic */
@@ -33,7 +33,7 @@ export default function Topics() {
   const { q = '', type = '', cluster = '', broker = '', writable = '', sort = 'topic' } = route.value.query;
   const filters = { q, type, cluster, broker, writable };
   const figures = useTopicTraffic();
-  const orders = useOrders();
+  const ordered = useOrderedTopics();
   const unwritable = useUnwritable(filters);
   const selection = useSelection(filters, unwritable.names);
   const { hidden, toggle } = useHiddenColumns(figures ? HIDDEN_WITH_TRAFFIC : []);
@@ -41,7 +41,7 @@ export default function Topics() {
   if (store.topicsHidden) return html`<${Head} title=${t('Topics')} /><${TopicsHidden} />`;
 
   const { rows, total } = selection;
-  const columns = topicColumns(figures, unwritable.names, orders);
+  const columns = topicColumns(figures, unwritable.names, ordered);
   const head = html`<${Head} title=${t('Topics')}
     text=${t('The topics that brokers have registered. Type to filter; start with re: for a regular expression.')}>
     ${ownsTopics.value && html`<${NewTopicButton} />`}

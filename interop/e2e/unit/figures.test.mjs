@@ -39,8 +39,8 @@ test('a curve tells zero from a gap', () => {
 test('usable queues need the permission, and a master for writes', () => {
   const on = (brokerName, perm, n) => ({ brokerName, perm, readQueueNums: n, writeQueueNums: n });
   const queues = [on('a', 6, 1), on('b', 4, 2), on('c', 2, 4), on('no-master', 6, 8)];
-  const masters = new Set(['a', 'b', 'c']);
-  assert.deepEqual(usableQueues(queues, { masters, suspended: new Set() }), { write: 5, read: 11 });
-  const suspended = new Set(queues.map((q) => q.brokerName));
-  assert.deepEqual(usableQueues(queues, { masters: new Set(), suspended }), { write: 0, read: 0 });
+  const producers = new Set(['a', 'b', 'c']);
+  const consumers = new Set(queues.map((q) => q.brokerName));
+  assert.deepEqual(usableQueues(queues, { producers, consumers }), { write: 5, read: 11 });
+  assert.deepEqual(usableQueues(queues, { producers: new Set(), consumers: new Set() }), { write: 0, read: 0 });
 });

@@ -1,8 +1,6 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
-import { about, bytes, day, duration, percent, permText, rate, sharedStart, short, utc, visible, when } from '../../../static/lib/format.js';
-import { typeOf as model } from '../../../static/lib/model.js';
-import { parseOrder, writeOrder } from '../../../static/lib/order.js';
+import { about, bytes, day, duration, percent, rate, sharedStart, short, utc, visible, when } from '../../../static/lib/format.js';
 import { table } from '../../../static/lib/export.js';
 
 test('durations have two units and the letters of the text tables', () => {
@@ -16,9 +14,8 @@ test('sentences have one unit, and a date only if it is not today', () => {
   assert.deepEqual([short(now - 86_400_000, now), day(now - 86_400_000, now), day(now - 10 * 86_400_000, now)], ['05-04 12:00', 'Mon', '04-25']);
 });
 
-test('bytes, permissions, instants', () => {
+test('bytes, instants', () => {
   assert.deepEqual([0, 1023, 1024, 65_536, 3 << 20].map(bytes), ['0 B', '1023 B', '1.0 KiB', '64.0 KiB', '3.0 MiB']);
-  assert.deepEqual([0, 2, 4, 6, 7].map(permText), ['---', '-W-', 'R--', 'RW-', 'RWX']);
   assert.equal(utc(0), '1970-01-01T00:00:00.000Z');
   assert.equal(utc(NaN), '');
   const now = new Date(2026, 4, 5, 12).getTime();
@@ -40,19 +37,6 @@ test('figures of brokers', () => {
 test('what hides or turns text around is made visible', () => {
   assert.equal(visible('a\u202eb\u0000c\u200bd\ufeff'), 'a\\u202eb\\u0000c\\u200bd\\ufeff');
   assert.equal(visible('名称 %RETRY%<b>'), '名称 %RETRY%<b>');
-});
-
-test('types of topics follow the server’s rules', () => {
-  const peers = new Set(['DefaultCluster', 'broker-a']);
-  const of = (n) => model(n, (x) => peers.has(x));
-  for (const [name, type] of [['%RETRY%g', 'retry'], ['%DLQ%g', 'dlq'], ['%LMQ%g', 'lmq'], ['a_REPLY_TOPIC', 'reply'], ['TBW102', 'system'], ['rmq_sys_x', 'system'], ['broker-a', 'system'], ['DefaultCluster', 'system'], ['RETRY', 'normal'], ['broker-b', 'normal']]) assert.equal(of(name), type, name);
-});
-
-test('order configurations', () => {
-  assert.deepEqual(parseOrder('broker-a:4;broker-b:8'), [{ broker: 'broker-a', queues: 4 }, { broker: 'broker-b', queues: 8 }]);
-  assert.deepEqual(parseOrder(''), []);
-  for (const bad of ['broker-a', 'a:b', 'a:4;', ':4', 'a:4,b:4']) assert.equal(parseOrder(bad), null, bad);
-  assert.equal(writeOrder(parseOrder(' a:4 ; b:5 ')), 'a:4;b:5');
 });
 
 test('CSV is quoted, and no cell is a formula', () => {

@@ -17,6 +17,8 @@ test('a board points where clients can go', () => {
   assert.deepEqual(look(broker('a', { writableQueues: 0, perm: 4, registeredPerm: 4 })), ['shut', 'read-only', 'open', undefined]);
   assert.deepEqual(look(broker('a', { readableQueues: 0, perm: 2 })), ['open', undefined, 'shut', 'write-only']);
   assert.deepEqual(look(broker('a', { writableQueues: 0 }), { carried: true, value: 'b:4' }), ['shut', 'not-ordered', 'open', undefined]);
+  assert.deepEqual(look(broker('a', { writableQueues: 0 }), { carried: true, value: 'b:4;' }), ['shut', 'not-ordered', 'open', undefined]);
+  assert.deepEqual(look(broker('a', { writableQueues: 0, registeredPerm: 4 }), { carried: true, value: '' }), ['shut', 'read-only', 'open', undefined]);
 });
 
 test('a suspended member serves nobody', () => {

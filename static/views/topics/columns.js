@@ -4,15 +4,14 @@
 import { caveat, isIncomplete, rateText, sumText } from '../../lib/figures.js';
 import { permText, utc } from '../../lib/format.js';
 import { number, t } from '../../lib/i18n.js';
-import { readOnly, store, useGroups } from '../../lib/live.js';
+import { readOnly, store } from '../../lib/live.js';
 import { flagsOf } from '../../lib/model.js';
-import { usableQueues } from '../../lib/queues.js';
 import { word } from '../../lib/words.js';
 import { Badge, Go, Name, Perm, When } from '../../ui/atoms.js';
-import { computed, html } from '../../vendor/preact.js';
+import { html } from '../../vendor/preact.js';
+import { queueCounts } from './queues.js';
 
 /** @typedef {import('../../lib/model.js').Topic} Topic */
-/** @typedef {import('./order.js').Orders} Orders */
 /** @typedef {import('./data.js').TopicTraffic} TopicTraffic */
 /**
  * @typedef {object} Accessors
@@ -24,14 +23,6 @@ import { computed, html } from '../../vendor/preact.js';
 
 // A console that reads other name servers only sees their routes, which lack these.
 const NOT_IN_ROUTES = ['message', 'updated'];
-
-const brokers = computed(() => {
-  const sets = useGroups();
-  return {
-    masters: new Set(sets.filter((set) => set.hasMaster && !set.masterSuspended).map((set) => set.name)),
-    suspended: new Set(sets.filter((set) => set.readsSuspended).map((set) => set.name)),
-  };
-});
 
 /**
  * Only brokers know the message type and permission of a topic.
@@ -47,18 +38,6 @@ function permChange(topic) {
   const mark = store.marks.get(topic.name)?.change;
   if (mark?.op !== 'changed' || mark.before?.perm === undefined || mark.after?.perm === undefined) return null;
   return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
-}
-
-/**
- * The queues that clients can use, and the total if that is more.
- * @param {Topic} topic
- * @param {Orders} orders
- */
-function queueCounts(topic, orders) {
-  const { write, read } = usableQueues(topic.queues, brokers.value, orders.get(topic.name));
-  /** @type {(n: number, all: number) => string} */
-  const count = (n, all) => (n >= all ? number(n) : t('{n} (of {all})', { n, all }));
-  return `${count(write, topic.writeQueues)} / ${count(read, topic.readQueues)}`;
 }
 
 /** @param {TopicTraffic} [figures] */
@@ -78,10 +57,10 @@ function exportedLag(figures) {
 /**
  * @param {boolean} withTraffic whether the traffic columns need room too
  * @param {Set<string>} unwritable
- * @param {Orders} orders
+ * @param {Set<string>} ordered
  * @returns {Column[]}
  */
-const routeColumns = (withTraffic, unwritable, orders) => [
+const routeColumns = (withTraffic, unwritable, ordered) => [
   {
     id: 'topic',
     label: t('Topic'),
@@ -136,7 +115,7 @@ const routeColumns = (withTraffic, unwritable, orders) => [
     cell: (topic) =>
       unwritable.has(topic.name)
         ? html`<span class="badge bad">${t('not writable')}</span>`
-        : queueCounts(topic, orders),
+        : queueCounts(topic, ordered),
     text: (topic) => `${topic.writeQueues}/${topic.readQueues}`,
   },
   {
@@ -208,10 +187,10 @@ const trafficColumns = (figures) => [
 /**
  * @param {Map<string, TopicTraffic>|null} figures the traffic by topic, if brokers are polled
  * @param {Set<string>} unwritable topics that cannot be written to, whatever their queues and permission say
- * @param {Orders} orders
+ * @param {Set<string>} ordered
  */
-export function topicColumns(figures, unwritable, orders) {
-  const columns = routeColumns(Boolean(figures), unwritable, orders).filter(
+export function topicColumns(figures, unwritable, ordered) {
+  const columns = routeColumns(Boolean(figures), unwritable, ordered).filter(
     ({ id }) => !(readOnly.value && NOT_IN_ROUTES.includes(id)),
   );
   return figures ? [...columns, ...trafficColumns(figures)] : columns;
