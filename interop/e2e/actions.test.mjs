@@ -12,6 +12,7 @@ test('changes from the page', async (t) => {
   t.after(() => server.stop());
   const b = new Broker(server.remoting, { cluster: 'C', name: 'broker-a', id: 0, addr: '10.0.0.1:10911' });
   await b.serve({ Keep: {}, Other: {} }).register();
+  b.live();
   t.after(() => b.stop());
   const browser = await Browser.open();
   t.after(() => browser.close());

@@ -13,7 +13,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   for (const [name, id] of [['trade-a', 0], ['trade-a', 1], ['trade-b', 0], ['solo', 0]]) {
     const b = new Broker(server.remoting, { cluster: 'TradeCluster', name, id, addr: `192.168.100.10${fleet.length + 1}:10911` });
     await b.serve(name === 'solo' ? { SoloSold: {}, SoloSent: {}, Closing: { perm: 2 } } : { OrderPaid: {}, '%RETRY%order-svc': {} }).register();
-    fleet.push(b);
+    fleet.push(b.live());
   }
   t.after(() => fleet.forEach((b) => b.stop()));
   const browser = await Browser.open();
