@@ -75,7 +75,7 @@ func (s *Snapshot) isSteerable(t *Topic) bool {
 // isUnordered reports whether the topic declares no order, and has no message type or one that needs none.
 func (c TopicConfig) isUnordered() bool {
 	for line := range strings.SplitSeq(c.Attributes, "\n") {
-		messageType, isType := strings.CutPrefix(line, typeAttribute)
+		messageType, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), typeAttribute) // as mqadmin writes it
 		if isType && !slices.Contains(unorderedTypes, messageType) {
 			return false
 		}

@@ -88,16 +88,17 @@ func TestOrderedTopicsAreNotSteered(t *testing.T) {
 	if _, _, err := b.PutKV(OrderNamespace, "Configured", "a:4;b:4", KVCondition{}, Cause{}); err != nil {
 		t.Fatal(err)
 	}
-	const topics = "Ordered Fifo Static Configured Plain"
+	const topics = "Ordered Fifo Static Configured Plain Plus"
 	b.must(broker{cluster: "c", name: "a", addr: "@a", topics: topics, change: func(r *Registration) {
 		r.Topics[0].Config.Order = true
 		r.Topics[1].Config.Attributes = FormatAttributes(map[string]string{"message.type": "FIFO", "queue.type": "SimpleCQ"})
+		r.Topics[5].Config.Attributes = "+message.type=FIFO"
 		r.Mappings = []*Mapping{{Topic: "Static", Broker: "a", TotalQueues: 4}}
 	}}, "a")
 	b.must(broker{cluster: "c", name: "b", addr: "@b", topics: topics}, "b")
 	b.suspend("a", 0)
 	b.want("Plain", b.perms("Plain"), "a:4 b:6")
-	for _, topic := range []string{"Ordered", "Fifo", "Static", "Configured"} {
+	for _, topic := range []string{"Ordered", "Fifo", "Static", "Configured", "Plus"} {
 		b.want(topic, b.perms(topic), "a:6 b:6")
 	}
 	b.want("Plain, which has the same queues", b.perms("Plain"), "a:4 b:6")
