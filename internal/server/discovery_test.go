@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"fingerpost/config"
-	"fingerpost/internal/nsclient"
 	"fingerpost/internal/testing/nstest"
 )
 
@@ -117,7 +116,8 @@ func TestAddressListNamesThisServerOnce(t *testing.T) {
 				dir, network := t.TempDir(), listNetwork{remoting: nstest.NewPipes(), list: nstest.NewPipes()}
 				s, err := StartSimulated(SimulatedOptions{
 					Settings:    config.Source{Home: dir, State: dir, Flags: flags},
-					Network:     Network{Listen: network.listen, Dial: network.dial, Names: nsclient.NewNames(network.lookUp)},
+					Network:     Network{Listen: network.listen, Dial: network.dial},
+					LookUp:      network.lookUp,
 					Log:         slog.New(slog.DiscardHandler),
 					TaskContext: func(ctx context.Context) context.Context { return ctx },
 				})
