@@ -213,9 +213,15 @@ func TestIndexLinksEveryPage(t *testing.T) {
 
 func TestLinksResolve(t *testing.T) {
 	atRoot(t)
+	read := make(map[string]page)
+	pageAt := func(name string) page {
+		if _, ok := read[name]; !ok {
+			read[name] = readPage(t, name)
+		}
+		return read[name]
+	}
 	for _, name := range pages(t) {
-		p := readPage(t, name)
-		for _, link := range p.links {
+		for _, link := range pageAt(name).links {
 			if strings.Contains(link, "://") || strings.HasPrefix(link, "mailto:") {
 				continue
 			}
@@ -228,7 +234,7 @@ func TestLinksResolve(t *testing.T) {
 				t.Errorf("%s links to %s, which is not there", name, link)
 				continue
 			}
-			if anchor != "" && path.Ext(target) == ".md" && !hasAnchor(readPage(t, target), anchor) {
+			if anchor != "" && path.Ext(target) == ".md" && !hasAnchor(pageAt(target), anchor) {
 				t.Errorf("%s links to %s, but %s has no such heading", name, link, target)
 			}
 		}
@@ -309,10 +315,10 @@ var (
 // The log has the texts for which the page on problems explains what to do.
 func TestLoggedTexts(t *testing.T) {
 	atRoot(t)
-	code := ""
+	var code strings.Builder
 	for _, s := range sources(t) {
 		if !s.isTest() {
-			code += string(s.text)
+			code.Write(s.text)
 		}
 	}
 	for _, name := range []string{"docs/troubleshooting.md", "docs/zh-CN/troubleshooting.md"} {
@@ -324,7 +330,7 @@ func TestLoggedTexts(t *testing.T) {
 		_, table, _ = strings.Cut(table, "|---|---|\n")
 		table, _, _ = strings.Cut(table, "\n\n")
 		for row := range strings.Lines(table) {
-			if logged := strings.Trim(strings.Split(row, "|")[1], " `"); !strings.Contains(code, logged) {
+			if logged := strings.Trim(strings.Split(row, "|")[1], " `"); !strings.Contains(code.String(), logged) {
 				t.Errorf("%s: nothing logs %q", name, logged)
 			}
 		}

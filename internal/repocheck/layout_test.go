@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -205,11 +206,22 @@ func (s source) imports() []string {
 	return paths
 }
 
-// sources parses every Go file of the module. It does not use the go command, because the test
-// cache does not know which files a child process reads, and would report "ok (cached)" after
-// a forbidden import was added.
+// sources returns every Go file of the module. All tests share them, so they must not be changed.
 func sources(t *testing.T) []source {
 	t.Helper()
+	all, err := parseSources()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(all) < 2 {
+		t.Fatalf("found %d Go files: is this the root of the module?", len(all))
+	}
+	return all
+}
+
+// parseSources does not use the go command, because the test cache does not know which files a
+// child process reads, and would report "ok (cached)" after a forbidden import was added.
+var parseSources = sync.OnceValues(func() ([]source, error) {
 	var all []source
 	err := filepath.WalkDir(".", func(p string, d fs.DirEntry, err error) error {
 		switch {
@@ -233,14 +245,8 @@ func sources(t *testing.T) []source {
 		all = append(all, source{slashed, path.Dir(slashed), file, fset, text})
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(all) < 2 {
-		t.Fatalf("found %d Go files: is this the root of the module?", len(all))
-	}
-	return all
-}
+	return all, err
+})
 
 // skipFolder tells WalkDir to skip folders that are not part of this module: hidden folders,
 // test data, other modules, and npm packages.

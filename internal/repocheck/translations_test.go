@@ -21,7 +21,8 @@ import (
 // exist. It does not fail, because not everybody who changes a text knows Chinese.
 func TestTranslations(t *testing.T) {
 	atRoot(t)
-	texts, code := dashboardTexts(t)
+	var code strings.Builder
+	texts := dashboardTexts(t, &code)
 	for _, p := range handlers.Problems() {
 		texts[p.Title], texts[p.Help] = true, true
 	}
@@ -35,7 +36,7 @@ func TestTranslations(t *testing.T) {
 	all := sources(t)
 	translated := translating(all)
 	for _, s := range all {
-		code += string(s.text)
+		code.Write(s.text)
 		if s.isTest() {
 			continue
 		}
@@ -80,7 +81,7 @@ func TestTranslations(t *testing.T) {
 	for text := range catalogue {
 		// Errors in the code begin with a lower-case letter and have no full stop.
 		core := strconv.Quote(strings.TrimSuffix(text[1:], "."))
-		if !texts[text] && !strings.Contains(code, core[1:len(core)-1]) {
+		if !texts[text] && !strings.Contains(code.String(), core[1:len(core)-1]) {
 			t.Logf("internal/text/lang/zh-CN.json has %q, which is used nowhere", text)
 		}
 	}
@@ -92,16 +93,16 @@ var dashboardText = regexp.MustCompile(`(?:\b(?:t|rich)\(|\btext: )(?:\['[^']*',
 
 var wordOfValue = regexp.MustCompile(`(?m)^  \S+: '([^']+)',$`)
 
-// dashboardTexts returns the texts of the dashboard and its code.
-func dashboardTexts(t *testing.T) (texts map[string]bool, code string) {
+// dashboardTexts returns the texts of the dashboard, and appends its code.
+func dashboardTexts(t *testing.T, code *strings.Builder) map[string]bool {
 	t.Helper()
-	texts = map[string]bool{}
+	texts := map[string]bool{}
 	err := fs.WalkDir(static.FS, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || path.Ext(name) != ".js" || strings.HasPrefix(name, "vendor/") {
 			return err
 		}
 		b, err := fs.ReadFile(static.FS, name)
-		code += string(b)
+		code.Write(b)
 		find := dashboardText
 		if name == "lib/words.js" {
 			find = wordOfValue
@@ -114,7 +115,7 @@ func dashboardTexts(t *testing.T) (texts map[string]bool, code string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return texts, code
+	return texts
 }
 
 // translating returns the functions with a parameter named english, whose argument is
