@@ -10,9 +10,26 @@ permissions:
 env:
   GO_RELEASE: "1.26" # as in go.mod and the Dockerfile; its latest patch is tested and released
 jobs:
-  run:
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 5
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v6
+      - id: list
+        run: |
+          jobs=$(bash .ci/run --jobs)
+          echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
+  run:
+    name: ${{ matrix.steps }}
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        steps: ${{ fromJSON(needs.plan.outputs.jobs) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
         with:
@@ -24,7 +41,7 @@ jobs:
           cache-dependency-path: "**/*.sum"
       - uses: mamba-org/setup-micromamba@v3 # for Kubernetes' API server
       # Steps install packages and make users, and HOME is where caches lie.
-      - run: sudo --preserve-env=HOME,PATH,CI env "PATH=$PATH" .ci/run
+      - run: sudo --preserve-env=HOME,PATH,CI env "PATH=$PATH" .ci/run install ${{ matrix.steps }}
         env:
           CI: true
   vuln:
