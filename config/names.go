@@ -3,6 +3,7 @@ package config
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"fingerpost/internal/text/typo"
 )
@@ -13,10 +14,18 @@ const EnvPrefix = "FINGERPOST_"
 // wordStart matches the start of a word within a key: listen|Port, external|URL, CA|File.
 var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
 
+// flagNames has the results of flagName by key. Each start needs those of all settings several times.
+var flagNames sync.Map
+
 // flagName returns a setting's name on the command line, without the dashes: "listen-port"
 // for listenPort, "http-external-url" for http.externalURL.
 func flagName(key string) string {
-	return strings.ToLower(strings.ReplaceAll(wordStart.ReplaceAllString(key, "$1$3-$2$4"), ".", "-"))
+	if name, ok := flagNames.Load(key); ok {
+		return name.(string)
+	}
+	name := strings.ToLower(strings.ReplaceAll(wordStart.ReplaceAllString(key, "$1$3-$2$4"), ".", "-"))
+	flagNames.Store(key, name)
+	return name
 }
 
 // envName returns a setting's environment variable: FINGERPOST_LISTEN_PORT for listenPort.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -13,6 +14,7 @@ import (
 	"fingerpost/internal/input/fileperm"
 	"fingerpost/internal/legacy/legacycli"
 	"fingerpost/internal/server"
+	"fingerpost/internal/text/lang"
 )
 
 // app is what commands need from their process.
@@ -82,10 +84,7 @@ func (a *app) run(args []string) int {
 func dispatch(a *app, args []string) error {
 	var cmds commands
 	language := cli.Language(a.env)
-	all := func(*config.Setting) bool { return true }
-	cmds.Serve.Plugins = kong.Plugins{newSettingFlags(language, all)}
-	cmds.Console.Plugins = kong.Plugins{newSettingFlags(language, ofConsole)}
-	cmds.Config.Show.Plugins = kong.Plugins{newSettingFlags(language, all)}
+	cmds.addSettingFlags(args, language)
 	done := false // whether kong has printed help and the program must end
 	parser, err := kong.New(&cmds,
 		kong.Name("fingerpost"), kong.Description(description), kong.Writers(a.stdout, a.stderr), kong.Exit(func(int) { done = true }),
@@ -114,6 +113,24 @@ func dispatch(a *app, args []string) error {
 		return fileperm.ForServer(err)
 	}
 	return fileperm.ForCommand(err)
+}
+
+// addSettingFlags gives the flags of settings to the commands that args may select. Building them for
+// all commands would take longer than most commands run.
+func (c *commands) addSettingFlags(args []string, language lang.Language) {
+	maySelect := func(name string) bool {
+		return slices.Contains(args, name) || slices.Contains(args, completeCommand)
+	}
+	all := func(*config.Setting) bool { return true }
+	if isDefault := len(args) == 0 || strings.HasPrefix(args[0], "-"); isDefault || maySelect("serve") {
+		c.Serve.Plugins = kong.Plugins{newSettingFlags(language, all)}
+	}
+	if maySelect("console") {
+		c.Console.Plugins = kong.Plugins{newSettingFlags(language, ofConsole)}
+	}
+	if maySelect("config") {
+		c.Config.Show.Plugins = kong.Plugins{newSettingFlags(language, all)}
+	}
 }
 
 // local returns how to reach the server configured on this machine.
