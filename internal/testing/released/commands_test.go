@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -11,6 +12,9 @@ var (
 	commandInHelp = regexp.MustCompile(`(?m)^  ([a-z-]+(?: [a-z-]+)*)  +\S`)
 	flagInHelp    = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?--(\[no-\])?([\w-]+=?)`)
 )
+
+// helpRuns has the result of each command line that asks for help. Most are the same for all releases.
+var helpRuns sync.Map
 
 // observeCommands reports commands and their flags. A flag that takes a value ends with "=".
 func observeCommands(t *testing.T, p program, r record) facts {
@@ -21,7 +25,9 @@ func observeCommands(t *testing.T, p program, r record) facts {
 		for _, flag := range flags {
 			args = append(args, strings.Fields(strings.Replace(flag, "=", " 0", 1))...)
 		}
-		output, err := p.command(t, dir, args...).Output()
+		cmd := p.command(t, dir, args...)
+		run, _ := helpRuns.LoadOrStore(cmd.String(), sync.OnceValues(cmd.Output))
+		output, err := run.(func() ([]byte, error))()
 		return string(output), err == nil && strings.HasPrefix(string(output), "Usage: fingerpost "+command)
 	}
 	candidates := r.facts(t, "commands")

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"fingerpost/internal/testing/nstest"
 )
 
 var (
@@ -23,6 +25,9 @@ var observers = map[string]func(*testing.T, program, record) facts{
 	"metrics":    observeMetrics,
 	"stored":     observeStored,
 }
+
+// ignoresRecord has the observers that report the same for every release, so that they run once.
+var ignoresRecord = map[string]bool{"operations": true, "responses": true, "metrics": true}
 
 // record is the directory that describes a release.
 type record string
@@ -44,22 +49,28 @@ func TestReleases(t *testing.T) {
 		recordRelease(t, program(*releaseBinary), record(filepath.Join("testdata", *releaseName)))
 		return
 	}
-	current := build(t)
-	for _, release := range listedReleases(t, upgradePage) {
-		r := release.record()
-		for kind, observe := range observers {
-			t.Run(release.number+"/"+kind, func(t *testing.T) {
-				t.Parallel()
-				promised := r.facts(t, kind)
-				if len(promised) == 0 {
-					t.Fatalf("%s has no record of %s", r, kind)
-				}
-				lost := promised.without(observe(t, current, r)).without(r.facts(t, "superseded"))
-				if len(lost) > 0 {
-					t.Errorf("lost since release %s:\n%s", release.number, lost)
-				}
-			})
-		}
+	nstest.Slow(t, "builds and runs the program")
+	current, releases := build(t), listedReleases(t, upgradePage)
+	for kind, observe := range observers {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			var offered facts
+			for _, release := range releases {
+				t.Run(release.number, func(t *testing.T) {
+					r := release.record()
+					promised := r.facts(t, kind)
+					if len(promised) == 0 {
+						t.Fatalf("%s has no record of %s", r, kind)
+					}
+					if offered == nil || !ignoresRecord[kind] {
+						offered = observe(t, current, r)
+					}
+					if lost := promised.without(offered).without(r.facts(t, "superseded")); len(lost) > 0 {
+						t.Errorf("lost since release %s:\n%s", release.number, lost)
+					}
+				})
+			}
+		})
 	}
 }
 
