@@ -73,6 +73,7 @@ func TestDrainTimeout(t *testing.T) {
 
 // A stop waits for a busy client as long as shutdown.drain says, beyond the default.
 func TestShutdownDrain(t *testing.T) {
+	nstest.Slow(t, "waits for the server to stop")
 	t.Parallel()
 	s := startLive(t, map[string]string{"shutdown.drain": "6s"})
 	s.stall()

@@ -129,6 +129,7 @@ func TestLegacyMetricsCount(t *testing.T) {
 // These are the variables of the Compose and Kubernetes files of release 0.1.0, with loopback
 // addresses.
 func TestReleasedDeployments(t *testing.T) {
+	nstest.Slow(t, "waits for the server to stop")
 	t.Parallel()
 	peer := startLive(t, nil).remoting
 	compose := map[string]string{

@@ -92,6 +92,7 @@ func (s *liveServer) writable(fields ...wire.Field) string {
 const withoutWrites = `"perm":4`
 
 func TestSilentBrokerLosesItsWritePermission(t *testing.T) {
+	nstest.Slow(t, "waits for probes")
 	t.Parallel()
 	s := startLive(t, map[string]string{"brokerProbe.timeout": "3s"})
 	a := s.probedBroker("a", "east")
@@ -134,6 +135,7 @@ func TestListedAddressesAreProbedWithoutProtection(t *testing.T) {
 }
 
 func TestNoProbesWithoutTheSetting(t *testing.T) {
+	nstest.Slow(t, "waits for probes")
 	t.Parallel()
 	off := startLive(t, nil)
 	spared := off.probedBroker("a", "")
@@ -177,6 +179,7 @@ func (s *liveServer) registerFrom(a *probedBroker, host string) {
 
 // The same bytes from another host are no repeated registration.
 func TestProbesGoOnlyToTheHostBehindAProxy(t *testing.T) {
+	nstest.Slow(t, "waits for probes")
 	t.Parallel()
 	s := startLive(t, map[string]string{"brokerProbe.timeout": "1s", "remoting.trustedProxies": "127.0.0.1"})
 	a := s.probedBroker("a", "")
@@ -187,6 +190,7 @@ func TestProbesGoOnlyToTheHostBehindAProxy(t *testing.T) {
 }
 
 func TestLongPollLearnsOfASuspension(t *testing.T) {
+	nstest.Slow(t, "waits for probes")
 	t.Parallel()
 	s := startLive(t, map[string]string{"brokerProbe.timeout": "3s"})
 	a := s.probedBroker("a", "")
