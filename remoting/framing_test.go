@@ -206,6 +206,7 @@ func TestOverTheHeaderLimit(t *testing.T) {
 // A registration above the maximum frame size is refused and logged; with a higher limit it is
 // accepted. Other connections are not affected.
 func TestHugeRegistration(t *testing.T) {
+	nstest.Slow(t, "sends many large requests")
 	const n = 70_000
 	r := one("huge", "h:1")
 	r.topics = r.topics[:0]

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
 
@@ -14,6 +15,7 @@ import (
 // routes must be consistent, the next connection must be served, and an idle connection must
 // end and release its resources.
 func FuzzConnection(f *testing.F) {
+	nstest.Slow(f, "starts a server for each of hundreds of seeds")
 	for _, c := range badCases() {
 		f.Add(c.plea.frame(theOpaque), uint16(0))
 	}

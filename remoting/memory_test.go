@@ -29,6 +29,7 @@ func kept(f func()) int {
 
 // An idle connection does not keep the memory of its last request.
 func TestSilentConnectionsKeepNothing(t *testing.T) {
+	nstest.Slow(t, "sends many large requests")
 	b := startTCP(t)
 	conns := make([]*nstest.Client, 16)
 	for i := range conns {
@@ -108,6 +109,7 @@ func answered(t *testing.T, c *nstest.Client, frame []byte) {
 
 // It does not keep the memory for decoding a registration either, even a refused one.
 func TestSilentConnectionsKeepNoRegistration(t *testing.T) {
+	nstest.Slow(t, "sends many large requests")
 	b := startTCP(t)
 	const size = 2 << 20
 	long := strings.Repeat("x", size)

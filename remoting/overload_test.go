@@ -244,6 +244,7 @@ func TestRefusedBrokerStaysConnected(t *testing.T) {
 // Many clients at once on a real port: each request is answered, with a route or with code 2,
 // until a refused client is closed, and no heartbeat is missed.
 func TestStampede(t *testing.T) {
+	nstest.Slow(t, "connects hundreds of clients")
 	b := startTCP(t, limits(func(l *remoting.Limits) { l.OverloadDelay = time.Millisecond }))
 	const brokers, clients, rounds, batch = 10, 300, 10, 16
 	names := make([]string, 0, brokers)

@@ -252,6 +252,7 @@ func TestRegistrationsGoBeforeHandshakes(t *testing.T) {
 // When twice as many clients start TLS as the server can serve, it serves half of them, instead of
 // computing for those that have waited too long.
 func TestTooManyHandshakes(t *testing.T) {
+	nstest.Slow(t, "connects hundreds of clients")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // for one slot
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withSlowKey())

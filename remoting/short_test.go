@@ -38,6 +38,7 @@ func (r *broker) registersSoon(t *testing.T, c *nstest.Client, within time.Durat
 // Many connections begin large registrations and stop. A live broker is served at once, and a new
 // one as soon as those who stall have been closed.
 func TestStalledRegistrations(t *testing.T) {
+	nstest.Slow(t, "sends many large requests")
 	for _, have := range []int{70 << 10, most - 1} {
 		synctest.Test(t, func(t *testing.T) {
 			b := startPipes(t, limits(func(l *remoting.Limits) { l.Memory = 16 * smallFrame }))

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"fingerpost/api"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 
@@ -71,6 +72,7 @@ func TestHello(t *testing.T) {
 // Clients that connect at any time to a busy registry, and request a snapshot after a reset,
 // end with the state of the registry.
 func TestEverybodyEndsWithTheTruth(t *testing.T) {
+	nstest.Slow(t, "sends very many changes")
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { endWithTheTruth(t, rand.New(rand.NewPCG(seed, 1))) })
@@ -196,6 +198,7 @@ func TestBatches(t *testing.T) {
 
 // A client that does not read loses changes and receives one reset; others lose none.
 func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
+	nstest.Slow(t, "sends very many changes")
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()

@@ -15,6 +15,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
@@ -161,6 +162,7 @@ var transports = map[string]transport{"socket": overSocket, "stream": overStream
 // A snapshot and the changes after it equal the registry, without a gap or a repeat, also after a
 // reconnect, after a restart, and for a reader that falls out of the history.
 func TestSnapshotPlusChangesIsTheRegistry(t *testing.T) {
+	nstest.Slow(t, "plays many random steps")
 	for name, connect := range transports {
 		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(name, seed), func(t *testing.T) {
@@ -242,6 +244,7 @@ func changeAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
 
 // With a filter, they equal the matching part of the registry at every revision, live or resumed.
 func TestSnapshotPlusChangesIsTheFilteredRegistry(t *testing.T) {
+	nstest.Slow(t, "plays many random steps")
 	filters := map[string]convert.Filter{
 		"topic":   {Topics: []string{"t10"}},
 		"pattern": {Topics: []string{"t1?"}},

@@ -1,6 +1,10 @@
 package simulation
 
-import "testing"
+import (
+	"testing"
+
+	"fingerpost/internal/testing/nstest"
+)
 
 // In these clusters b1 registers in second 1, a0 in 4, b0 in 9, a1 in 20 and c0 in 26, and so on every 30 seconds.
 var (
@@ -185,6 +189,7 @@ var behaviours = map[string]schedule{
 }
 
 func TestNodesBehaveAsTheManualSays(t *testing.T) {
+	nstest.Slow(t, "plays schedules on three nodes")
 	for name, s := range behaviours {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -196,6 +201,7 @@ func TestNodesBehaveAsTheManualSays(t *testing.T) {
 }
 
 func TestOnlySafeTopicsAreSteered(t *testing.T) {
+	nstest.Slow(t, "plays schedules on three nodes")
 	for _, kinds := range [][]topicKind{steeredKinds, orderedKinds, sparedKinds} {
 		for _, kind := range kinds {
 			t.Run(string(kind), func(t *testing.T) {

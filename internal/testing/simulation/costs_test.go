@@ -1,6 +1,10 @@
 package simulation
 
-import "testing"
+import (
+	"testing"
+
+	"fingerpost/internal/testing/nstest"
+)
 
 // examples has the schedules that show each cost.
 var examples = map[string][]schedule{
@@ -65,6 +69,7 @@ var examples = map[string][]schedule{
 
 // A cost that no longer shows must be removed, here and in the manual.
 func TestEachCostIsReal(t *testing.T) {
+	nstest.Slow(t, "plays schedules on three nodes")
 	for _, c := range costs {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -1,6 +1,10 @@
 package simulation
 
-import "testing"
+import (
+	"testing"
+
+	"fingerpost/internal/testing/nstest"
+)
 
 // These schedules once did worse than Java. Most are as the search found and shrank them.
 var regressions = map[string]schedule{
@@ -120,6 +124,7 @@ var regressions = map[string]schedule{
 }
 
 func TestRegressions(t *testing.T) {
+	nstest.Slow(t, "plays schedules on three nodes")
 	for name, s := range regressions {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"fingerpost/internal/testing/nstest"
 )
 
 const (
@@ -28,6 +30,7 @@ func TestMain(m *testing.M) {
 
 // TestRandomSchedules plays random schedules in each configuration.
 func TestRandomSchedules(t *testing.T) {
+	nstest.Slow(t, "plays schedules on three nodes")
 	r, began := newReport(), time.Now()
 	forEachSeed(t, func(t *testing.T, seed uint64) { search(t, seed, r) })
 	t.Log("\n" + r.summary(time.Since(began)))
