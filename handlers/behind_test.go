@@ -44,6 +44,7 @@ func (e *env) await(path string, status int, headers ...string) *answer {
 }
 
 func TestReadsOfAServerThatIsBehind(t *testing.T) {
+	t.Parallel()
 	e, p := newEnvBehind(t)
 	for path, want := range map[string]string{
 		"/topics/Orders/route":             `"0":"127.0.0.1:1"`,
@@ -82,6 +83,7 @@ func TestReadsOfAServerThatIsBehind(t *testing.T) {
 }
 
 func TestPeerOverrulesARestoredTopic(t *testing.T) {
+	t.Parallel()
 	e, p := newEnvBehind(t)
 	saved := p.reg.Snapshot().Image()
 	deleted := *saved.Topics[0]
@@ -100,6 +102,7 @@ func TestPeerOverrulesARestoredTopic(t *testing.T) {
 }
 
 func TestLongPollFollowsThePeer(t *testing.T) {
+	t.Parallel()
 	e, p := newEnvBehind(t)
 	etag := e.await(v1+"/topics/Orders/route", http.StatusOK).Header.Get("ETag")
 	go func() {
@@ -116,6 +119,7 @@ func TestLongPollFollowsThePeer(t *testing.T) {
 }
 
 func TestStreamHoldsItsSnapshotBack(t *testing.T) {
+	t.Parallel()
 	e, _ := newEnvBehind(t)
 	stream := e.openStream("snapshot&kind=topic&topic=Orders", http.Header{"Accept": {httpapi.MediaNDJSON}})
 	stream.until(t, "hello")

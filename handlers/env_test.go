@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -29,7 +30,10 @@ import (
 	"fingerpost/registry"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // the live heap is so small that the collector would hardly ever rest
+	goleak.VerifyTestMain(m)
+}
 
 const v1 = httpapi.Prefix
 
@@ -51,6 +55,10 @@ func newEnv(t testing.TB, opts ...option) *env {
 	t.Helper()
 	e := &env{t: t, reg: registry.New(registry.Options{}), set: newFakeSettings(), log: new(lines)}
 	file := filepath.Join(t.TempDir(), "admin-token")
+	e.token = auth.NewToken() // a token that the server creates would wait for the disk
+	if err := os.WriteFile(file, []byte(e.token), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	keeper, err := auth.New(auth.Options{AdminTokenFile: file, AnonymousRole: auth.Viewer})
 	if err != nil {
 		t.Fatal(err)
@@ -74,7 +82,6 @@ func newEnv(t testing.TB, opts ...option) *env {
 		e.h.Close()
 		e.srv.Close()
 	})
-	e.token, _ = auth.ReadToken(file)
 	return e
 }
 

@@ -9,6 +9,7 @@ import (
 )
 
 func TestNodeWithoutBrokersNamesItsPeer(t *testing.T) {
+	t.Parallel()
 	p := new(peer)
 	e := newEnv(t, withPeer(t, p))
 	member := registry.MemberInfo{Cluster: "c", Name: "b", Addr: "127.0.0.1:1", Timeout: time.Hour}

@@ -165,6 +165,8 @@ func (c *simulatedCluster) run(random *rand.Rand) {
 
 // The seed decides the faults. The client's jitter is not seeded, so the checks hold for any.
 func TestNodesKeepOneOwnerThroughRandomFaults(t *testing.T) {
+	nstest.Slow(t, "plays many random steps")
+	t.Parallel()
 	credentials := keeperOf(auth.Options{}, "bridge registrar bridge-*")
 	for _, scheme := range []string{"http", "https"} {
 		for seed := range uint64(8) {

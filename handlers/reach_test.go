@@ -28,6 +28,7 @@ import (
 // TestWhoCanWriteAgainstModel lets brokers come, go and change at random. After each step a producer
 // and a consumer try all topics, as the Java client does, and whatever the server says must agree.
 func TestWhoCanWriteAgainstModel(t *testing.T) {
+	t.Parallel()
 	keeper := keeperOf(auth.Options{AnonymousRole: auth.Viewer})
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {

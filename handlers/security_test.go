@@ -14,12 +14,15 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 
 // Every operation returns the status in its row for each role, and nothing can be changed
 // without credentials.
 func TestRoleMatrix(t *testing.T) {
+	nstest.Slow(t, "starts a server for each operation and role")
+	t.Parallel()
 	rows := make(map[string]*Operation)
 	for _, o := range Operations() {
 		rows[o.Method+" "+o.Pattern] = o

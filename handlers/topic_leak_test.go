@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 
@@ -145,6 +146,8 @@ func (e *env) everythingFrom(path string, header http.Header) string {
 }
 
 func TestNoReadShowsHiddenTopicNames(t *testing.T) {
+	nstest.Slow(t, "waits for the history, and then sends every read")
+	t.Parallel()
 	e := withSecretTopics(t)
 	var shownToAdmin []string
 	for _, path := range everyRead(e) {

@@ -12,6 +12,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 
@@ -158,6 +159,8 @@ func TestRoutes(t *testing.T) {
 
 // However many routes are requested, a response has a limited size, and the pages together have all.
 func TestRoutesOfManyBrokers(t *testing.T) {
+	nstest.Slow(t, "reads 1,000 routes of 60 brokers")
+	t.Parallel()
 	e := newEnv(t)
 	var topics []string
 	for i := range 1000 {

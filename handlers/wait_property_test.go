@@ -13,6 +13,7 @@ import (
 
 	"fingerpost/internal/auth"
 	"fingerpost/internal/overview"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 )
 
@@ -87,6 +88,8 @@ var longPolls = []string{
 }
 
 func TestALongPollEndsUnchangedOnlyIfNothingHasChanged(t *testing.T) {
+	nstest.Slow(t, "plays many random steps")
+	t.Parallel()
 	var mu sync.Mutex
 	statuses := make(map[int]int)
 	for seed := range uint64(4) {
