@@ -15,9 +15,10 @@ import (
 	"fingerpost/internal/testing/nstest"
 )
 
-// requireTools skips a test if a tool is missing. In CI the test fails.
+// requireTools skips a test with -short, or if a tool is missing. In CI a missing tool fails the test.
 func requireTools(t *testing.T, tools ...string) {
 	t.Helper()
+	nstest.Slow(t, "runs "+strings.Join(tools, ", "))
 	for _, tool := range tools {
 		if _, err := exec.LookPath(tool); err == nil {
 			continue

@@ -76,12 +76,12 @@ func exampleCommand(t *testing.T, file string) []string {
 	switch tool := registerExamples[file][0]; tool {
 	case "go":
 		program := filepath.Join(t.TempDir(), "register")
-		if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, path).CombinedOutput(); err != nil {
+		if out, err := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s", "-o", program, path).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		return []string{program}
 	case "java":
-		return []string{tool, "-XX:TieredStopAtLevel=1", path}
+		return []string{tool, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", path}
 	default:
 		return []string{tool, path}
 	}

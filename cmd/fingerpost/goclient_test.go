@@ -93,7 +93,7 @@ func buildGoClient(t *testing.T, dir, commands string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	commands = strings.NewReplacer("=../fingerpost", "="+root, "go run", "go build -o example").Replace(commands)
+	commands = strings.NewReplacer("=../fingerpost", "="+root, "go run", "go build -ldflags=-s -o example").Replace(commands)
 	for line := range strings.Lines(commands) {
 		words := strings.Fields(line)
 		c := exec.CommandContext(t.Context(), words[0], words[1:]...)

@@ -87,6 +87,7 @@ func (w *writer) check(t *testing.T, got func(key string) string) {
 // over REST and remoting. After a restart every acknowledged write is there, and no file is
 // broken. It runs three rounds, or KILL_ROUNDS.
 func TestKillRounds(t *testing.T) {
+	nstest.Slow(t, "starts and kills many processes")
 	t.Parallel()
 	rounds := 3
 	if text := os.Getenv(killRounds); text != "" {

@@ -2,22 +2,19 @@ package main
 
 import (
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// The test binary would also list what only tests import, so the program is built.
+// The build information of the test binary would also list what only tests import.
 func TestProgramLinksItsLibraries(t *testing.T) {
 	t.Parallel()
-	program := filepath.Join(t.TempDir(), "fingerpost.exe")
-	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s", "-o", program, ".")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
-	modules, err := exec.CommandContext(t.Context(), "go", "version", "-m", program).CombinedOutput()
+	requireTools(t, "go")
+	list := exec.CommandContext(t.Context(), "go", "list", "-buildvcs=false", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", ".")
+	modules, err := list.CombinedOutput()
 	if err != nil {
-		t.Fatalf("go version: %v\n%s", err, modules)
+		t.Fatalf("go list: %v\n%s", err, modules)
 	}
 	for _, module := range []string{
 		"github.com/go-chi/chi/v5",
@@ -25,7 +22,7 @@ func TestProgramLinksItsLibraries(t *testing.T) {
 		"github.com/coder/websocket",
 		"github.com/lmittmann/tint",
 	} {
-		if !strings.Contains(string(modules), "\tdep\t"+module+"\t") {
+		if !slices.Contains(strings.Fields(string(modules)), module) {
 			t.Errorf("the program does not link %s:\n%s", module, modules)
 		}
 	}
