@@ -23,6 +23,7 @@ func inEpoch(epoch string, response http.HandlerFunc) http.HandlerFunc {
 func TestFollowExamplesOutlastARestart(t *testing.T) {
 	t.Parallel()
 	runTogether(t, followExamples, func(t *testing.T, file string) {
+		requireTools(t, followExamples[file]) // before the server begins to expect requests
 		const tag = `"tag"`
 		notFound := respondWithProblem(http.StatusNotFound, "topic-not-found")
 		url, _ := serveExchanges(t, followedTopic, []exchange{

@@ -152,6 +152,7 @@ func TestRegisterExamplesRetry(t *testing.T) {
 func TestFollowExamplesRetry(t *testing.T) {
 	t.Parallel()
 	runTogether(t, followExamples, func(t *testing.T, file string) {
+		requireTools(t, followExamples[file]) // before the server begins to expect requests
 		const tag = `"tag"`
 		tokenFile := filepath.Join(t.TempDir(), "token")
 		put(t, tokenFile, "old\n")
