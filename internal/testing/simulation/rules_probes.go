@@ -117,6 +117,8 @@ var probeRules = []rule{
 				return 0
 			}
 			left := before.responding & c.settled() & (c.arrived | ^c.registered)
+			// The saved id of an unconfirmed broker may belong to another member of its group by now.
+			left &^= before.unconfirmed &^ c.registered & (c.confirmed() &^ before.confirmed()).wholeGroups()
 			return c.always(probeSeconds, left&^before.silentFor(expiry-2, left), scene.promptlyAnswering)
 		},
 	},
