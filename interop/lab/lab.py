@@ -101,7 +101,7 @@ def write_properties(path, settings):
     pathlib.Path(path).write_text("".join("%s=%s\n" % item for item in settings.items() if item[1] is not None))
 
 
-def _die_with_parent():
+def die_with_parent():
     ctypes.CDLL(None).prctl(1, signal.SIGKILL)      # PR_SET_PDEATHSIG; Linux only, elsewhere prctl is missing
 
 
@@ -115,7 +115,7 @@ class Server:
         with open(self.output, "ab") as out:
             self.process = subprocess.Popen(command, cwd=str(folder), stdin=subprocess.DEVNULL, stdout=out,
                                             stderr=subprocess.STDOUT, start_new_session=True,
-                                            preexec_fn=_die_with_parent if sys.platform == "linux" else None)
+                                            preexec_fn=die_with_parent if sys.platform == "linux" else None)
 
     @property
     def pid(self):
@@ -226,6 +226,9 @@ def broker_settings(namesrv, name, cluster, broker_id, port):
         "slaveReadEnable": "true",              # else a 5.x slave refuses every pull
         # Requests wait in a broker on a busy machine. After the default 200 ms it would refuse them.
         "waitTimeMillsInSendQueue": 30000, "waitTimeMillsInPullQueue": 30000, "waitTimeMillsInHeartbeatQueue": 31000,
+        # These save the CPU of a 5.x broker: each flush reads the whole timer wheel, by default every second,
+        # and the thread that saves transaction metrics spins throughout its first interval.
+        "timerFlushIntervalMs": 60000, "transactionMetricFlushInterval": 500,
     }
     for word in ("mapped", "maped"):            # 4.x spells it with one p
         values[word + "FileSizeCommitLog"] = 16 * 1024 * 1024
@@ -276,10 +279,13 @@ class Probe:
         command = java_command(self.version, "Probe", [], ["-Xms64m", "-Xmx256m"], self.jvm, [classes])
         self.process = subprocess.Popen(command, cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         stderr=subprocess.DEVNULL, text=True, encoding="utf-8", errors="replace",
-                                        preexec_fn=_die_with_parent if sys.platform == "linux" else None)
+                                        start_new_session=True,     # Linux shares the CPU among sessions
+                                        preexec_fn=die_with_parent if sys.platform == "linux" else None)
         self.lines = queue.Queue()
         threading.Thread(target=self._pump, args=(self.process, self.lines), daemon=True).start()
-        self._answer(60)
+        started, text = self._answer(60)
+        if not started:
+            raise RuntimeError("the probe did not start: " + text)
 
     @staticmethod
     def _pump(process, lines):
