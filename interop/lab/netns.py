@@ -75,7 +75,7 @@ class Network:
 
     def forward(self, listen: str, target: str) -> subprocess.Popen[bytes]:
         """Forwards an address of the gateway until the returned process ends."""
-        script = pathlib.Path(__file__).with_name("forwarder.py")
+        script = pathlib.Path(__file__).with_name("relay.py")
         return self._start(self.gateway.command(sys.executable, str(script), listen, target))
 
     def _new_namespace(self) -> Namespace:

@@ -24,7 +24,6 @@ def acting(report, world, version):
             text = s.probe.run("produce", s.namesrv, s.topic("act"), 20, "a")[1]
             report.check("20 messages are sent", produced(text)[:2] == (20, 0), text)
             report.eventually("and replicated", lambda: 0 < log_end(s, ("c", 0)) <= log_end(s, ("c", 1)), 45)
-            yield       # up to a minute until the slave copies the topic: other scenarios fit in
             report.eventually("and the slave knows the topic", lambda: slave_has(s, ("c", 1), s.topic("act")), SLAVE_COPIES)
             s.servers[("c", 0)].kill()
 

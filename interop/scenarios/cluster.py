@@ -26,7 +26,6 @@ def cluster(report, world, version):
         tools.on_cluster(s)
         restart.in_traffic(s)
         deletions(s)
-        yield       # a 5.x slave needs up to a minute to copy the topics: other scenarios fit in
         failures(s)
     finally:
         s.close()

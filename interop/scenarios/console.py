@@ -204,9 +204,8 @@ def console(report, world, versions):
     finally:
         (world.root / "stop").touch()
         old_tools.close()
-        for server in [consumers, *s.servers.values()]:
-            if server:
-                server.kill()       # a clean stop of a broker takes up to 25 s
+        if consumers:
+            consumers.kill()
         s.close()
         for server in servers.values():
             server.stop()

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 import goclient
-from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, STOCK, TOPIC, Cluster
+from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, STOCK, TOPIC, OutageCluster
 from report import Report, lab, produced
 from senders import Send, failed, summary
 
@@ -19,14 +19,14 @@ EXPIRY = 180  # seconds within which a node drops brokers that it does not hear;
 
 def empty(report: Report, world: Any, version: str) -> None:
     with contextlib.ExitStack() as cleanup:
-        cluster = Cluster(report, world, version, cleanup)
+        cluster = OutageCluster(report, world, version, cleanup)
         cluster.add_java()
         cluster.start([MASTER_A, MASTER_B], STOCK)
         cold(cluster, ROUNDS)
         silently_cut_off(cluster)
 
 
-def cold(cluster: Cluster, rounds: int) -> None:
+def cold(cluster: OutageCluster, rounds: int) -> None:
     """The first node restarts without its routes, and no registration arrives before the last producer."""
     for pair in reversed(cluster.pairs):  # ours last, so that it gets no time while a JVM starts
         pair.first.link.refuse()
@@ -35,7 +35,7 @@ def cold(cluster: Cluster, rounds: int) -> None:
     while_empty(cluster, "cold", rounds)
 
 
-def connections_reset(cluster: Cluster, rounds: int) -> None:
+def connections_reset(cluster: OutageCluster, rounds: int) -> None:
     """The connections from the brokers to our first node end, but the brokers still respond to its probes."""
     node = cluster.ours.first
     cluster.expect_responding()
@@ -45,7 +45,7 @@ def connections_reset(cluster: Cluster, rounds: int) -> None:
     start_producers(cluster, "reset", lambda done: done == rounds)
 
 
-def silently_cut_off(cluster: Cluster) -> None:
+def silently_cut_off(cluster: OutageCluster) -> None:
     """Nothing from the brokers arrives at the first node any more, so they expire there, one after the other."""
     for pair in cluster.pairs:
         pair.first.link.silence()
@@ -54,11 +54,11 @@ def silently_cut_off(cluster: Cluster) -> None:
     while_empty(cluster, "cut off", ROUNDS)
 
 
-def is_empty(cluster: Cluster) -> bool:
+def is_empty(cluster: OutageCluster) -> bool:
     return all(pair.first.registered() == 0 for pair in cluster.pairs)
 
 
-def while_empty(cluster: Cluster, scene: str, rounds: int) -> None:
+def while_empty(cluster: OutageCluster, scene: str, rounds: int) -> None:
     start_producers(cluster, scene, lambda done: done == rounds)
     cluster.report.check(f"{scene}: no broker has registered with the first node", is_empty(cluster))
     for pair in cluster.pairs:
@@ -66,7 +66,7 @@ def while_empty(cluster: Cluster, scene: str, rounds: int) -> None:
     cluster.expect_registered(f"{scene}: afterwards the brokers register with it again")
 
 
-def start_producers(cluster: Cluster, scene: str, is_over: Callable[[int], bool]) -> None:
+def start_producers(cluster: OutageCluster, scene: str, is_over: Callable[[int], bool]) -> None:
     """Starts rounds of producers that send one message each, until is_over says so for the number of rounds.
 
     Clients with both addresses may never ask the first node, so others are given that node alone.
@@ -89,7 +89,7 @@ def start_producers(cluster: Cluster, scene: str, is_over: Callable[[int], bool]
             cluster.report.say(f"{scene}, Java name servers, {clients}: {summary(made)}")
 
 
-def send_with_go(cluster: Cluster, namesrv: str) -> Send:
+def send_with_go(cluster: OutageCluster, namesrv: str) -> Send:
     began = time.time()
     text = goclient.run(cluster, "produce", namesrv, TOPIC, 1, "go")
     ok = produced(text)[:2] == (1, 0)

@@ -6,7 +6,7 @@ import contextlib
 import time
 from typing import Any
 
-from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, SLAVE_B, STOCK, Cluster, Pair
+from outagelab import MASTER_A, MASTER_B, PROBE_TIMEOUT, SLAVE_B, STOCK, OutageCluster, Pair
 from report import Report, lab
 from senders import Send, failed, summary
 
@@ -19,7 +19,7 @@ UNWRITABLE_WITHIN = PROBE_TIMEOUT + 2
 
 def frozen(report: Report, world: Any, version: str) -> None:
     with contextlib.ExitStack() as cleanup:
-        cluster = Cluster(report, world, version, cleanup)
+        cluster = OutageCluster(report, world, version, cleanup)
         cluster.add_java()
         cluster.start([MASTER_A, MASTER_B, SLAVE_B], STOCK)
         start_consumer(cluster)
@@ -29,12 +29,12 @@ def frozen(report: Report, world: Any, version: str) -> None:
         master_with_slave(cluster)
 
 
-def start_consumer(cluster: Cluster) -> None:
+def start_consumer(cluster: OutageCluster) -> None:
     cluster.senders.command(f"consume {cluster.ours.addresses} {SHORT_POLL * 1000}")
     expect_all_received(cluster, "a consumer gets them")
 
 
-def expect_all_received(cluster: Cluster, name: str) -> None:
+def expect_all_received(cluster: OutageCluster, name: str) -> None:
     senders = cluster.senders
     cluster.expect(
         name, lambda: senders.idle() and not senders.unreceived(), lambda: f"{len(senders.unreceived())} are missing"
@@ -45,7 +45,7 @@ def label(pair: Pair, poll: int) -> str:
     return f"{pair.label}/{poll}"
 
 
-def start_producers(cluster: Cluster) -> None:
+def start_producers(cluster: OutageCluster) -> None:
     """Spreads the producers over the poll interval, so that the figures do not depend on the moment of the freeze."""
     for pair in cluster.pairs:
         for poll in (DEFAULT_POLL, SHORT_POLL):
@@ -55,7 +55,7 @@ def start_producers(cluster: Cluster) -> None:
     time.sleep(DEFAULT_POLL)
 
 
-def short_pause(cluster: Cluster) -> None:
+def short_pause(cluster: OutageCluster) -> None:
     def is_whole_for(seconds: float) -> bool:
         return not lab.wait_until(lambda: not cluster.writes_go_to(MASTER_A, MASTER_B), seconds)[0]
 
@@ -66,7 +66,7 @@ def short_pause(cluster: Cluster) -> None:
     cluster.report.check("a pause of half the timeout changes no route", whole_during and whole_after)
 
 
-def measure(cluster: Cluster) -> None:
+def measure(cluster: OutageCluster) -> None:
     """Freezes the master that has no slave, and counts the sends of the producers."""
     report, senders = cluster.report, cluster.senders
     cluster.expect("the master is midway between two registrations", lambda: is_midway(cluster))
@@ -95,13 +95,13 @@ def measure(cluster: Cluster) -> None:
     report.check("at most a third as many sends fail as with Java", java > 0 and 3 * ours <= java, figures, figures)
 
 
-def is_midway(cluster: Cluster) -> bool:
+def is_midway(cluster: OutageCluster) -> bool:
     """Java counts from the last registration, so the middle of the period is its average case."""
-    since_registration = time.monotonic() - cluster.ours.first.link.registered[MASTER_A.name]
+    since_registration = time.monotonic() - cluster.ours.first.registered_at[MASTER_A.name]
     return 0 <= since_registration - STOCK.register_period / 2 < 1
 
 
-def watch_routes(cluster: Cluster) -> dict[str, float]:
+def watch_routes(cluster: OutageCluster) -> dict[str, float]:
     """Returns after the outage, with the seconds until neither node of a pair sent producers to the frozen master."""
     began = time.monotonic()
     unwritable_after: dict[str, float] = {}
@@ -113,13 +113,13 @@ def watch_routes(cluster: Cluster) -> dict[str, float]:
     return unwritable_after
 
 
-def expect_return(cluster: Cluster) -> None:
+def expect_return(cluster: OutageCluster) -> None:
     cluster.expect_writes("the thawed master is writable again", MASTER_A, MASTER_B)
     cluster.expect("messages reach both masters again", cluster.reaches_both_masters)
     expect_all_received(cluster, "no acknowledged message is lost")
 
 
-def master_with_slave(cluster: Cluster) -> None:
+def master_with_slave(cluster: OutageCluster) -> None:
     """Producers avoid the frozen master, and consumers get the route that they had."""
     report = cluster.report
     cluster.expect_responding()

@@ -13,7 +13,7 @@ import uuid
 from typing import Any
 
 from console import EXACT
-from incidentlab import SETTLES, Cluster, Json
+from incidentlab import SETTLES, ConsoleCluster, Json
 from report import Report, lab, rmqwire
 from scripted import Client
 
@@ -51,7 +51,7 @@ class Clients(Client):
         return {int(body) for body in self.events(group)}
 
 
-class GroupCluster(Cluster):
+class GroupCluster(ConsoleCluster):
     """Its mqadmin is that of 4.x, which reads brokers of both versions."""
 
     clients: Clients
@@ -75,8 +75,7 @@ class GroupCluster(Cluster):
             self.await_broker(suffix)
 
     def launch(self, suffix: str) -> None:
-        broker = self.section.broker(suffix, 0, self.broker_ports[suffix], EXACT, version=self.versions[suffix])
-        self.cleanup.callback(broker.kill)
+        self.section.broker(suffix, 0, self.broker_ports[suffix], EXACT, version=self.versions[suffix])
 
     def await_broker(self, suffix: str) -> None:
         self.report.eventually(f"broker {suffix} registers", lambda: self.section.ids(suffix), SETTLES, needed=True)

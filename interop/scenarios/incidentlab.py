@@ -8,6 +8,7 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
+from clusterlab import Cluster
 from console import EXACT, Console, progress
 from report import Report, Section, lab
 
@@ -20,16 +21,14 @@ QUEUES = 4  # of a topic on each broker
 SETTLES = 120  # seconds for whatever takes several rounds of the console, or a broker's start
 
 
-class Cluster:
-    """Starts servers, which cleanup stops, and reads what the console and mqadmin say of them."""
+class ConsoleCluster(Cluster):
+    """Reads what the console and mqadmin say of its servers."""
 
     console: Console
 
     def __init__(self, report: Report, world: Any, version: str, cleanup: contextlib.ExitStack) -> None:
-        self.report = report
+        super().__init__(report, world.root, version, cleanup)
         self.world = world
-        self.version = version
-        self.cleanup = cleanup
         self.section = Section(report, world, version, "incidents", 6)
         self.ports = iter(self.section.ports)
         cleanup.callback(self.section.close)
@@ -55,7 +54,7 @@ class Cluster:
         self.world.server = self.world.new_server("java", self.world.port, java=self.version)
 
     def start_broker(self, suffix: str, broker_id: int, settings: dict[str, str]) -> None:
-        self.cleanup.callback(self.section.broker(suffix, broker_id, next(self.ports), settings).kill)
+        self.section.broker(suffix, broker_id, next(self.ports), settings)
         self.report.eventually(
             f"broker {suffix}/{broker_id} registers",
             lambda: str(broker_id) in self.section.ids(suffix),
@@ -64,11 +63,9 @@ class Cluster:
         )
 
     def start_workload(self) -> None:
-        home = self.world.root / "workload"
-        lab.make_home(home, self.version)
-        source = str(lab.HERE / "java" / "Workload.java")
-        command = lab.java_command(self.version, source, [self.world.namesrv, FLOW], ["-Xms64m", "-Xmx256m"])
-        self.cleanup.callback(lab.Server("workload", command, home, "", False).kill)
+        home = self.root / "workload"
+        command = self.java_client(home, "Workload.java", self.world.namesrv, FLOW)
+        self.own(lab.Server("workload", command, home, "", False))
 
     def add_backlog(self) -> None:
         self.section.probe.run("produce", self.world.namesrv, BACKLOG, BATCH, "m")

@@ -10,11 +10,11 @@ from collections.abc import Callable
 from typing import Any
 
 from console import Console
-from incidentlab import BACKLOG, FLOW, QUEUES, Cluster
-from report import Report, lab
+from incidentlab import BACKLOG, FLOW, QUEUES, ConsoleCluster
+from report import Report, lab, rmqwire
 
 # isort: split
-from relay import Relay  # report has put the lab on the path
+from relay import CLIENT, SERVER, Origin, Relay  # report has put the lab on the path
 
 ROUND = 25  # seconds for one round of the console on a busy machine
 NOTICES = 12  # seconds until it knows that a nameserver stopped or is back
@@ -27,12 +27,12 @@ def incidents(report: Report, world: Any, version: str) -> None:
     if not world.args.fingerpost:
         report.say("left out: only Fingerpost has a console")
         return
-    scenes: list[Callable[[Cluster], None]] = [calm, failing_group]
+    scenes: list[Callable[[ConsoleCluster], None]] = [calm, failing_group]
     if world.args.set == "full":
         scenes += [hung_client, offsets_reset, slow_runtime_info, paused_master, access_denied]
     scenes += [namesrv_restart, killed_master]
     with contextlib.ExitStack() as cleanup:
-        cluster = Cluster(report, world, version, cleanup)
+        cluster = ConsoleCluster(report, world, version, cleanup)
         cluster.start()
         for scene in scenes:
             report.say(scene.__name__.replace("_", " "))
@@ -40,12 +40,12 @@ def incidents(report: Report, world: Any, version: str) -> None:
         report.check("no page of the console failed", not cluster.console.errors, cluster.console.errors)
 
 
-def calm(c: Cluster) -> None:
+def calm(c: ConsoleCluster) -> None:
     c.expect_group("healthy", state="fine", attention=None)
     c.expect_group("idle", lag=c.mqadmin_lag("idle"), stale=None)
 
 
-def failing_group(c: Cluster) -> None:
+def failing_group(c: ConsoleCluster) -> None:
     c.expect_group("failing", attention="failing")
     c.expect(
         "with dead letters and a reason", lambda: c.group("failing"), lambda g: g["deadLetters"] and g.get("reason")
@@ -54,7 +54,7 @@ def failing_group(c: Cluster) -> None:
     c.expect_metric("console_group_attention", 1, consumer_group="failing")
 
 
-def hung_client(c: Cluster) -> None:
+def hung_client(c: ConsoleCluster) -> None:
     """One of two clients hangs from its first message."""
     c.expect_group("half", stuckQueues=QUEUES)
     c.expect(
@@ -69,7 +69,7 @@ def hung_client(c: Cluster) -> None:
     c.expect_output("status", "Group half has stuck queues", "a thread dump on ")
 
 
-def offsets_reset(c: Cluster) -> None:
+def offsets_reset(c: ConsoleCluster) -> None:
     """A slow group skips its backlog, and is then rewound to the start."""
 
     def consumed() -> float:
@@ -99,29 +99,38 @@ def offsets_reset(c: Cluster) -> None:
     reset("1")
 
 
-def slow_runtime_info(direct: Cluster) -> None:
+def slow_runtime_info(direct: ConsoleCluster) -> None:
     """A second console reaches broker b through a relay, where request 28 times out."""
     c, addr = copy.copy(direct), direct.master("b").addr
+    withheld: set[int] = set()  # request codes
+
+    def withhold(origin: Origin, frame: bytes) -> bytes:
+        return b"" if origin.side == CLIENT and rmqwire.decode(frame)["code"] in withheld else frame
+
+    def redirect(origin: Origin, frame: bytes) -> bytes:
+        """Both addresses have the same length."""
+        return frame.replace(addr.encode(), broker.addr.encode()) if origin.side == SERVER else frame
+
     with contextlib.ExitStack() as cleanup:
-        broker = cleanup.enter_context(Relay(next(c.ports), addr))
-        namesrv = cleanup.enter_context(Relay(next(c.ports), c.world.namesrv, replace=(addr, broker.addr)))
+        broker = cleanup.enter_context(Relay(f"{lab.LOOPBACK}:{next(c.ports)}", addr, withhold))
+        namesrv = cleanup.enter_context(Relay(f"{lab.LOOPBACK}:{next(c.ports)}", c.world.namesrv, redirect))
         section = copy.copy(c.section)
         section.world = copy.copy(c.world)
         section.world.namesrv = namesrv.addr
         c.console = cleanup.enter_context(Console(section, "relayed"))
         c.expect("the broker is read through a relay", lambda: c.broker("b"), lambda b: "diskUsed" in b)
 
-        broker.withheld_code = RUNTIME_INFO
+        withheld.add(RUNTIME_INFO)
         c.expect("its disk and TPS are marked stale", lambda: c.broker("b"), lambda b: b.get("stale"))
         c.add_backlog()
         c.expect_group("idle", lag=c.mqadmin_lag("idle"), stale=None)
         c.expect_metric("broker_up", 1, node_id=c.name("b"))
 
-        broker.withheld_code = None
+        withheld.clear()
         c.expect("they are fresh again", lambda: c.broker("b"), lambda b: not b.get("stale"), 2 * ROUND)
 
 
-def paused_master(c: Cluster) -> None:
+def paused_master(c: ConsoleCluster) -> None:
     """A master without a slave stands still, as in a long GC pause."""
     lag = c.mqadmin_lag("idle")
     c.expect_group("idle", lag=lag)
@@ -137,7 +146,7 @@ def paused_master(c: Cluster) -> None:
     c.expect_metric("broker_up", 1, node_id=c.name("b"))
 
 
-def access_denied(c: Cluster) -> None:
+def access_denied(c: ConsoleCluster) -> None:
     """A broker with ACL joins, and the console has no key."""
     name, setting = c.name("acl"), "console.keyFile"
     if lab.is_five(c.version):
@@ -160,7 +169,7 @@ def access_denied(c: Cluster) -> None:
     c.expect("the log has the setting", c.console.server.output.read_text, lambda log: setting in log, ROUND)
 
 
-def namesrv_restart(c: Cluster) -> None:
+def namesrv_restart(c: ConsoleCluster) -> None:
     def expect_state(want: str) -> None:
         c.expect(
             f"the only nameserver is {want}",
@@ -183,7 +192,7 @@ def namesrv_restart(c: Cluster) -> None:
     c.expect("they register again", c.console.incidents, lambda kinds: "registering" not in kinds)
 
 
-def killed_master(c: Cluster) -> None:
+def killed_master(c: ConsoleCluster) -> None:
     """The slave lives on. One of 5.5.0 may have no consumer offsets, which leaves the last values read."""
     lag = c.mqadmin_lag("idle")
     c.expect_group("idle", lag=lag)

@@ -33,7 +33,6 @@ def lists(report, world, version):
             for letter in "ab":
                 create(s, letter, "new%d" % number)
             time.sleep(1)
-            yield
         gone = s.topic("gone")
         watch.ignored.add(gone)
         for broker in s.servers.values():
@@ -44,7 +43,6 @@ def lists(report, world, version):
                 create(s, "a", "late%d" % (time.monotonic() - deleted))
                 last = time.monotonic()
             time.sleep(1)
-            yield
         report.check("a topic that was deleted on its brokers leaves", not s.route(gone), s.route(gone),
                      "%.0f s" % (time.monotonic() - deleted))
         report.eventually("each created topic has its route", watch.complete, 30, lambda: watch.missing())
@@ -55,10 +53,8 @@ def lists(report, world, version):
         unlisted = [t for t in watch.topics() for part in api.ask("/topics/" + t.replace("%", "%25"))["brokers"] if part.get("unlisted")]
         report.check("none is called unlisted", not unlisted, unlisted)
         time.sleep(15)      # the last topic's broker sends its whole list once more
-        before, began = api.ask("/topics?limit=1")["revision"], time.monotonic()
-        while time.monotonic() - began < IDLE:
-            time.sleep(1)
-            yield
+        before = api.ask("/topics?limit=1")["revision"]
+        time.sleep(IDLE)
         after = api.ask("/topics?limit=1")["revision"]
         report.check("idle brokers change nothing for %d s" % IDLE, before == after, "%s, then %s: %s" % (before, after, api.ask("/events?limit=2")))
     finally:

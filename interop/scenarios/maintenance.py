@@ -8,7 +8,7 @@ import time
 import urllib.request
 from typing import Any
 
-from outagelab import MASTER_A, MASTER_B, PATIENCE, TOLERANT, WIPE_WRITE_PERM, Cluster, Node, OurNode, Pair
+from outagelab import MASTER_A, MASTER_B, PATIENCE, TOLERANT, WIPE_WRITE_PERM, Node, OurNode, OutageCluster, Pair
 from report import Report, rmqwire
 from senders import failed, summary
 
@@ -16,7 +16,7 @@ POLL = 1  # seconds: the producers' pollNameServerInterval
 QUIET_SENDS = 16  # in a row that avoid a broker; with all queues in the route, a producer changes broker after 4
 
 
-class MixedCluster(Cluster):
+class MixedCluster(OutageCluster):
     """Two nodes of ours and one of Java, which is their peer."""
 
     def start_ours(self) -> Pair:

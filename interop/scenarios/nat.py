@@ -26,7 +26,7 @@ from natlab import (
     SECOND,
     SLAVE_A,
     UNCONFIGURED,
-    Cluster,
+    NatCluster,
     addresses,
     max_offset,
 )
@@ -60,7 +60,7 @@ def main(scenario_set: str, prefix: str, folder: str, version: str, fingerpost: 
     report, root = Report(prefix), pathlib.Path(folder)
     try:
         with contextlib.ExitStack() as cleanup:
-            cluster = Cluster(cleanup, root, version, fingerpost, goclient)
+            cluster = NatCluster(report, root, version, cleanup, fingerpost, goclient)
             registration(report)
             without_settings(report, cluster)
             with_settings(report, cluster)
@@ -117,7 +117,7 @@ def registration(report: Report) -> None:
     )
 
 
-def without_settings(report: Report, cluster: Cluster) -> None:
+def without_settings(report: Report, cluster: NatCluster) -> None:
     outside = cluster.network.outside
     routes = outside.ip("-4 route").splitlines()
     report.need(
@@ -145,7 +145,7 @@ def without_settings(report: Report, cluster: Cluster) -> None:
     )
 
 
-def with_settings(report: Report, cluster: Cluster) -> None:
+def with_settings(report: Report, cluster: NatCluster) -> None:
     inside, outside = cluster.network.inside, cluster.network.outside
     expect_reachable(report, "check passes inside", lambda: cluster.check(inside, MAIN.inside), REGISTERED)
     expect_reachable(
@@ -210,7 +210,7 @@ def failing_ordered_message(report: Report, clients: list[Client]) -> None:
     report.check("and does not receive the next", outside.missing(following) == following, outside.tail())
 
 
-def failover(report: Report, cluster: Cluster, clients: list[Client]) -> None:
+def failover(report: Report, cluster: NatCluster, clients: list[Client]) -> None:
     for client in clients:
         client.command("suspend")
     expect_all(report, "the consumers are suspended", clients, lambda client: client.events("suspended"))

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import pathlib
 import subprocess
 from typing import NamedTuple
 
-from report import lab, rmqwire
+from clusterlab import CLIENT_HEAP, Cluster
+from report import Report, lab, rmqwire
 from scripted import EVENTS, ORDERS, Client
 
 # isort: split
 import netns
 
 PATIENCE = 180  # seconds for a step; clients repeat a failed heartbeat, lookup or pull only after 30
-HEAP = ["-Xms64m", "-Xmx256m"]
 
 
 class Port(NamedTuple):
@@ -76,13 +75,17 @@ BROKER_SETTINGS = {
 }
 
 
-class Cluster:
+class NatCluster(Cluster):
     def __init__(
-        self, cleanup: contextlib.ExitStack, root: pathlib.Path, version: str, fingerpost: str, goclient: str
+        self,
+        report: Report,
+        root: pathlib.Path,
+        version: str,
+        cleanup: contextlib.ExitStack,
+        fingerpost: str,
+        goclient: str,
     ) -> None:
-        self.cleanup = cleanup
-        self.root = root
-        self.version = version
+        super().__init__(report, root, version, cleanup)
         self.fingerpost = fingerpost
         self.goclient = goclient
         self.network = netns.Network(cleanup)
@@ -96,18 +99,14 @@ class Cluster:
     def _start_namesrv(self, port: Port, settings: dict[str, str]) -> None:
         folder = self.root / f"fingerpost-{port.number}"
         server = lab.start_fingerpost(self.fingerpost, port.number, folder, {"bindAddress": "0.0.0.0", **settings})
-        self.cleanup.callback(server.kill)
-        server.wait_ready()
+        self.own(server).wait_ready()
 
     def _start_broker(self, broker: Broker) -> lab.Server:
-        folder = self.root / f"{broker.name}-{broker.id}"
-        write_topics(folder / "store" / "config" / "topics.json")
+        # With the retry topics, consumers need not wait 30 s to find them.
+        retries = [f"%RETRY%{client}-{topic}" for client in CLIENTS for topic in (EVENTS, ORDERS)]
+        self.store_topics(broker.name, broker.id, [EVENTS, ORDERS, *retries], queues=1)
         namesrv = f"{UNCONFIGURED.inside};{MAIN.inside}"
-        server: lab.Server = lab.start_broker(
-            self.version, namesrv, broker.name, "nat", broker.id, broker.port.number, folder, BROKER_SETTINGS
-        )
-        self.cleanup.callback(server.kill)
-        return server
+        return self.run_broker("nat", broker.name, broker.id, broker.port.number, namesrv, BROKER_SETTINGS)
 
     def kill(self, broker: Broker) -> None:
         """Kills a broker and closes its forwarded port, as the end of a container does."""
@@ -117,9 +116,9 @@ class Cluster:
     def start_client(self, name: str, namesrv: str) -> Client:
         language, side, *_ = name.split("-")
         folder = self.root / name
-        lab.make_home(folder, self.version)
+        folder.mkdir()
         if language == "java":
-            command = lab.java_command(self.version, str(lab.HERE / "java" / "Scripted.java"), [namesrv, name], HEAP)
+            command = self.java_client(folder, "Scripted.java", namesrv, name)
         else:
             command = [self.goclient, "scripted", namesrv, name]
         namespace = self.network.inside if side == "inside" else self.network.outside
@@ -143,16 +142,8 @@ class Cluster:
     def mqadmin_outside(self, *words: str) -> str:
         """Runs in a new JVM, because mqadmin leaves its -n in a system property."""
         main = "org.apache.rocketmq.tools.command.MQAdminStartup"
-        command = lab.java_command(self.version, main, [*words, "-n", SECOND.outside], HEAP)
+        command = lab.java_command(self.version, main, [*words, "-n", SECOND.outside], CLIENT_HEAP)
         return self.run(self.network.outside, *command).stdout
-
-
-def write_topics(path: pathlib.Path) -> None:
-    """Saves waiting a minute for the slave to copy the topics, and 30 s for consumers to find their retry topics."""
-    names = [EVENTS, ORDERS, *(f"%RETRY%{client}-{topic}" for client in CLIENTS for topic in (EVENTS, ORDERS))]
-    topics = {name: {"topicName": name, "readQueueNums": 1, "writeQueueNums": 1, "perm": 6} for name in names}
-    path.parent.mkdir(parents=True)
-    path.write_text(json.dumps({"topicConfigTable": topics}))
 
 
 def addresses(namesrv: Port) -> set[str]:

@@ -7,19 +7,22 @@ import json
 import os
 import pathlib
 import signal
+import time
 import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-from report import Report, Stop, lab
+from clusterlab import Cluster
+from report import Report, Stop, lab, rmqwire
 from senders import Send, Senders, failed
 
 # isort: split
-from link import Link
+from relay import Origin, Relay
 
 TOPIC = "Orders"
 QUEUES = 4  # of the topic on each broker
 WRITE = 2  # the bit in perm
+REGISTER_BROKER = 103
 WIPE_WRITE_PERM = 205
 PROBE_TIMEOUT = 10  # seconds
 PATIENCE = 120  # seconds for a start, or a step that clients repeat only after 30
@@ -55,7 +58,17 @@ class Node:
         self.port = port
         self.addr = f"{lab.LOOPBACK}:{port}"
         self.cleanup = cleanup
-        self.link = cleanup.enter_context(Link(port + 1, self.addr))
+        self.registered_at: dict[str, float] = {}  # by broker name, in time.monotonic()
+        self.aliases: dict[str, str] = {}  # by broker address: one of the same length, which the name server gets
+        self.link = cleanup.enter_context(Relay(f"{lab.LOOPBACK}:{port + 1}", self.addr, self.edit_frame))
+
+    def edit_frame(self, _: Origin, frame: bytes) -> bytes:
+        command = rmqwire.decode(frame)
+        if command["code"] == REGISTER_BROKER:
+            self.registered_at[command["extFields"]["brokerName"]] = time.monotonic()
+        for address, alias in list(self.aliases.items()):
+            frame = frame.replace(address.encode(), alias.encode())
+        return frame
 
     def launch(self) -> Any:
         return lab.start_namesrv(JAVA_VERSION, self.port, self.folder)
@@ -142,17 +155,15 @@ class Pair(NamedTuple):
         return f"{self.first.addr};{self.second.addr}"
 
 
-class Cluster:
-    """Starts servers and clients, which cleanup stops."""
+class OutageCluster(Cluster):
+    """Its brokers reach each name server through a relay."""
 
     def __init__(self, report: Report, world: Any, version: str, cleanup: contextlib.ExitStack) -> None:
         if not world.args.fingerpost:
             raise Stop("only Fingerpost probes brokers and asks its peers")
         world.stop()
-        self.report = report
+        super().__init__(report, world.root, version, cleanup)
         self.world = world
-        self.version = version
-        self.cleanup = cleanup
         self.ports = iter(lab.free_ports(7, world.port_base))
         self.brokers: dict[Broker, Any] = {}
         self.broker_ports: dict[Broker, int] = {}
@@ -191,25 +202,15 @@ class Cluster:
         self.expect("messages reach both masters", self.reaches_both_masters)
 
     def start_broker(self, broker: Broker, timing: Timing) -> None:
-        # With the topic in its store, a slave need not wait a minute to copy it.
-        topic = {"topicName": TOPIC, "readQueueNums": QUEUES, "writeQueueNums": QUEUES, "perm": 6}
-        config = self.folder_of(broker) / "store" / "config"
-        config.mkdir(parents=True)
-        (config / "topics.json").write_text(json.dumps({"topicConfigTable": {TOPIC: topic}}))
+        self.store_topics(broker.name, broker.id, [TOPIC], QUEUES)
         self.broker_ports[broker] = next(self.ports)
         self.launch_broker(broker, timing)
 
-    def folder_of(self, broker: Broker) -> pathlib.Path:
-        return pathlib.Path(self.world.root, f"{broker.name}-{broker.id}")
-
     def launch_broker(self, broker: Broker, timing: Timing) -> None:
-        """Starts a broker's process, also again after a stop."""
         settings = {"registerNameServerPeriod": timing.register_period * 1000, "autoCreateTopicEnable": "false"}
         links = ";".join(node.link.addr for node in self.all_nodes())
-        port, folder = self.broker_ports[broker], self.folder_of(broker)
-        server = lab.start_broker(self.version, links, broker.name, "outage", broker.id, port, folder, settings)
-        self.cleanup.callback(server.kill)
-        self.brokers[broker] = server
+        port = self.broker_ports[broker]
+        self.brokers[broker] = self.run_broker("outage", broker.name, broker.id, port, links, settings)
 
     def reaches_both_masters(self) -> bool:
         sends = self.batch("warm-up", self.ours.addresses, 16)

@@ -7,7 +7,7 @@ from typing import Any
 
 from empty import cold, connections_reset
 from frozen import master_with_slave, start_consumer
-from outagelab import MASTER_A, MASTER_B, SLAVE_B, TOLERANT, Cluster
+from outagelab import MASTER_A, MASTER_B, SLAVE_B, TOLERANT, OutageCluster
 from report import Report
 
 ROUNDS = 3  # of new producers
@@ -15,7 +15,7 @@ ROUNDS = 3  # of new producers
 
 def outages(report: Report, world: Any, version: str) -> None:
     with contextlib.ExitStack() as cleanup:
-        cluster = Cluster(report, world, version, cleanup)
+        cluster = OutageCluster(report, world, version, cleanup)
         cluster.start([MASTER_A, MASTER_B, SLAVE_B], TOLERANT)
         start_consumer(cluster)
         cold(cluster, ROUNDS)

@@ -1,12 +1,12 @@
 """Two Java nameservers and one Fingerpost with three real brokers: they agree, until one broker is cut off from one node."""
 import json
 import re
-import socket
-import threading
 import urllib.error
 import urllib.request
 
 from report import Section, lab, rmqwire
+
+from relay import Relay
 
 INTERVAL = 30       # seconds between two comparisons of a peer
 REGISTERS = 60      # until brokers that have just started are everywhere
@@ -51,63 +51,6 @@ class Api:
         return float(found.group(1)) if found else None
 
 
-class Gate:
-    """A relay between a broker and a nameserver that can be closed."""
-
-    def __init__(self, port, target):
-        self.target, self.open, self.ends = target, True, []
-        self.listener = socket.create_server((lab.LOOPBACK, port))
-        self.addr = "%s:%d" % (lab.LOOPBACK, port)
-        threading.Thread(target=self._accept, daemon=True).start()
-
-    def _accept(self):
-        while True:
-            try:
-                near, _ = self.listener.accept()
-            except OSError:
-                return
-            try:
-                if not self.open:
-                    raise OSError("shut")
-                host, port = self.target.split(":")
-                far = socket.create_connection((host, int(port)), 10)
-            except OSError:
-                near.close()
-                continue
-            self.ends += [near, far]
-            for source, sink in ((near, far), (far, near)):
-                threading.Thread(target=self._copy, args=(source, sink), daemon=True).start()
-
-    @staticmethod
-    def _copy(source, sink):
-        try:
-            while True:
-                data = source.recv(65536)
-                if not data:
-                    break
-                sink.sendall(data)
-        except OSError:
-            pass
-        for end in (source, sink):
-            try:
-                end.shutdown(socket.SHUT_RDWR)
-            except OSError:
-                pass
-
-    def shut(self):
-        self.open = False
-        for end in self.ends:
-            try:
-                end.shutdown(socket.SHUT_RDWR)
-            except OSError:
-                pass
-        self.ends = []
-
-    def close(self):
-        self.shut()
-        self.listener.close()
-
-
 def peers(report, world, version):
     if not world.args.fingerpost:
         report.say("left out: only Fingerpost compares itself with its peers")
@@ -123,7 +66,7 @@ def peers(report, world, version):
             settings = {} if java else {"peers": ";".join(addrs.values())}
             servers[name] = world.new_server(name, port, java=java, settings=settings)
         world.namesrv = addrs["ours"]
-        gate = Gate(s.ports[-1], addrs["java2"])
+        gate = Relay("%s:%d" % (lab.LOOPBACK, s.ports[-1]), addrs["java2"])
         for letter, port in zip("abc", s.ports[0:9:3]):
             way = [addrs["java1"], gate.addr if letter == "c" else addrs["java2"], addrs["ours"]]
             s.broker(letter, 0, port, namesrv=";".join(way))
@@ -148,7 +91,7 @@ def compare(s, api, addrs, gate):
     report.check("ready once it has caught up", "[+] caught-up ok" in api.text("/readyz?verbose"), api.text("/readyz?verbose"))
     report.check("healthy while all agree", "[+] peers-agree ok" in api.text("/healthz?verbose"), api.text("/healthz?verbose"))
 
-    gate.shut()
+    gate.refuse()
     missing = ["broker only-here " + lost]
     report.eventually("a broker cut off from one node shows in the API", lambda: api.found(addrs["java2"]) == missing, 2 * INTERVAL,
                       lambda: api.found(addrs["java2"]))
@@ -156,7 +99,7 @@ def compare(s, api, addrs, gate):
     report.check("and not at the other node", api.found(addrs["java1"]) == [] and api.metric(addrs["java1"], "broker") == 0,
                  api.found(addrs["java1"]))
     report.check("and /healthz fails", "[-] peers-agree" in api.text("/healthz?verbose"), api.text("/healthz?verbose"))
-    gate.open = True
+    gate.repair()
     report.eventually("it is gone when the broker registers there again", lambda: api.agrees(3), REGISTERS + 2 * INTERVAL, api.peers)
     report.check("from the metric too", api.metric(addrs["java2"], "broker") == 0, api.metric(addrs["java2"], "broker"))
     ops = [c["op"] for e in reversed(api.ask("/events?kind=peer&limit=1000")["items"]) for c in e["changes"]

@@ -158,8 +158,6 @@ def plans(report: Report, world: Any, versions: tuple[str, str]) -> None:
             for case in (delete, unread, retries, lite, wiped, offline, read_only):
                 case(bench)
     finally:
-        for server in section.servers.values():
-            server.kill()  # a clean stop takes up to 25 s
         section.close()
 
 

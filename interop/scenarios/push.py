@@ -7,13 +7,11 @@ import json
 import os
 import subprocess
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from report import HERE, PROMPT, Report, Section
 from rest import Sidecar
-
-if TYPE_CHECKING:
-    from run import World
+from world import World
 
 EXAMPLES = HERE.parent.parent / "docs" / "examples"
 START_SECONDS = 60

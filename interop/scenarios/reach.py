@@ -98,7 +98,6 @@ def reach(report, world, version):
             sidecar.live()
             s.broker("a", 1, s.ports[3], exact).wait_ready()
             agree(s, said, "all is well", 1, all_well)
-            yield
             report.eventually("the slave knows the topics", lambda: all(slave_has(s, ("a", 1), t) for t in (both, a, ordered)), SLAVE_COPIES)
 
             s.servers[("a", 0)].kill()
@@ -118,10 +117,7 @@ def reach(report, world, version):
             sidecar.register()
             sidecar.live()
             report.eventually("the master is back", lambda: "0" in s.ids("a"), 60)
-            calm = time.monotonic() + CALM
-            while time.monotonic() < calm:
-                time.sleep(1)
-                yield
+            time.sleep(CALM)
             agree(s, said, "%d s after all are back" % CALM, 4, all_well)
             text = said.text("/healthz")
             report.check("nothing is left to do", text == "ok\n", text)

@@ -120,9 +120,7 @@ class Section:
     def close(self):
         self.probe.close()
         for server in self.servers.values():
-            server.terminate()
-        for server in self.servers.values():
-            server.stop()
+            server.kill()       # a clean stop of a broker takes up to 25 s
 
 
 def has_config(section, key):

@@ -17,14 +17,14 @@ from outagelab import (
     TOPIC,
     WIPE_WRITE_PERM,
     Broker,
-    Cluster,
+    OutageCluster,
     Timing,
 )
 from report import Report, lab, rmqwire
 from senders import failed, summary
 
 # isort: split
-from relay import Relay
+from relay import Origin, Relay
 
 POLL = 1  # seconds: the clients' pollNameServerInterval
 # Seconds in which a consumer acts on a new route: it polls, rebalances and saves its offsets. On a machine too busy for
@@ -36,25 +36,21 @@ PROBED_TOPIC = "TBW102"
 SERIAL = itertools.count()
 
 
-class Door(Relay):
-    """The address under which name servers and clients know a broker. It can drop the name servers' probes."""
+class ClusterWithDoor(OutageCluster):
+    """Name servers and clients know MASTER_B by the address of a door, which can drop the name servers' probes."""
 
     drops_probes = False
 
-    def edit_request(self, frame: bytes) -> bytes:
+    def edit_at_door(self, _: Origin, frame: bytes) -> bytes:
         is_probe = (rmqwire.decode(frame)["extFields"] or {}).get("topic") == PROBED_TOPIC
         return b"" if is_probe and self.drops_probes else frame
-
-
-class ClusterWithDoor(Cluster):
-    """MASTER_B is behind a door."""
 
     def launch_broker(self, broker: Broker, timing: Timing) -> None:
         if broker == MASTER_B:
             address = f"{lab.LOOPBACK}:{self.broker_ports[broker]}"
-            self.door = self.cleanup.enter_context(Door(next(self.ports), address))
+            door = self.cleanup.enter_context(Relay(f"{lab.LOOPBACK}:{next(self.ports)}", address, self.edit_at_door))
             for node in self.all_nodes():
-                node.link.aliases[address] = self.door.addr
+                node.aliases[address] = door.addr
         super().launch_broker(broker, timing)
 
 
@@ -66,7 +62,7 @@ def suspension(report: Report, world: Any, version: str) -> None:
         last_writable_master(cluster)
 
 
-def broadcast_over_pause(cluster: Cluster) -> None:
+def broadcast_over_pause(cluster: OutageCluster) -> None:
     """A broadcasting consumer of version 4 forgets its offsets of queues that leave the route, and skips messages."""
     senders = cluster.senders
     senders.command(f"broadcast {cluster.ours.addresses} {POLL * 1000}")
@@ -85,13 +81,13 @@ def broadcast_over_pause(cluster: Cluster) -> None:
     cluster.expect_writes("the master is writable again", MASTER_A, MASTER_B)
 
 
-def reads_every_queue(cluster: Cluster) -> bool:
+def reads_every_queue(cluster: OutageCluster) -> bool:
     """The consumer starts at the end of each queue, so it misses what is sent too early."""
     bodies = send_to_master_a(cluster, QUEUES)
     return bool(lab.wait_until(lambda: not cluster.senders.missing(bodies), 5)[0])
 
 
-def send_to_master_a(cluster: Cluster, count: int) -> list[str]:
+def send_to_master_a(cluster: OutageCluster, count: int) -> list[str]:
     """Sends to its queues in turn, like a producer that has not polled since the pause began. Returns the bodies."""
     bodies = [f"direct{next(SERIAL)}" for _ in range(count)]
     with rmqwire.Client(cluster.brokers[MASTER_A].addr, PATIENCE) as client:
@@ -120,7 +116,7 @@ def last_writable_master(cluster: ClusterWithDoor) -> None:
     cluster.expect_writes("after a wipe, one master is writable", MASTER_B)
     cluster.expect_responding()
 
-    cluster.door.drops_probes = True
+    cluster.drops_probes = True
     for node in nodes:
         node.link.silence()
     cluster.expect(

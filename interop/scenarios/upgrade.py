@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import pathlib
 import subprocess
 from typing import Any
 
 import goclient
+from clusterlab import Cluster
 from peers import Api
 from report import Report, Section, lab, produced, rmqwire
 from rolling import knows, stored
@@ -27,20 +29,19 @@ def upgrade(report: Report, world: Any, versions: tuple[str, str]) -> None:
     releases = [line.split() for line in listing.splitlines()]
     report.need("releases are recorded", releases)
     for number, (release, revision) in enumerate(releases):
-        cluster = Cluster(Section(report, world, versions[-1], f"{number:02}", 5), release, revision)
-        try:
+        with contextlib.ExitStack() as cleanup:
+            section = Section(report, world, versions[-1], f"{number:02}", 5)
+            cluster = ReleaseCluster(section, cleanup, release, revision)
             cluster.start(versions)
             cluster.upgrade()
-        finally:
-            cluster.close()
 
 
-class Cluster:
+class ReleaseCluster(Cluster):
     """Three name servers that begin as one release, two brokers and a producer."""
 
-    def __init__(self, section: Section, release: str, revision: str) -> None:
+    def __init__(self, section: Section, cleanup: contextlib.ExitStack, release: str, revision: str) -> None:
+        super().__init__(section.report, section.world.root, section.version, cleanup)
         self.section = section
-        self.report = section.report
         self.world = section.world
         self.release = release
         self.revision = revision  # the tag or commit from which the release is built
@@ -49,13 +50,15 @@ class Cluster:
         self.topic = section.topic("upgrade")
         self.nodes: dict[str, lab.Server] = {}
         self.producer = lab.Probe(section.version)
+        cleanup.callback(section.close)
+        cleanup.callback(self.producer.close)
 
     def start(self, versions: tuple[str, str]) -> None:
         source = subprocess.check_output(["bash", str(ROOT / ".ci/build-release"), self.revision], text=True)
         binary = pathlib.Path(source.strip()) / "fingerpost"
         settings = {"peers": self.addresses, "warmRestart.enabled": "true"}
         for name, port in self.ports.items():
-            self.nodes[name] = lab.start_fingerpost(binary, port, self.world.root / name, settings)
+            self.nodes[name] = self.own(lab.start_fingerpost(binary, port, self.root / name, settings))
             self.nodes[name].wait_ready()
         for letter, port, version in zip("ab", self.section.ports, versions):
             self.section.broker(letter, 0, port, version=version, namesrv=self.addresses)
@@ -97,7 +100,7 @@ class Cluster:
         queues = self.queues(name)
         check(f"{name} stops", self.nodes[name].stop())
         files = self.files(name)
-        node = self.nodes[name] = self.world.new_server(name, self.ports[name])
+        node = self.nodes[name] = self.own(self.world.new_server(name, self.ports[name]))
         restored = self.queues(name)
         check(f"{name} serves the saved route at once", restored == queues, restored)
         table = rmqwire.call(node.addr, 219, {"namespace": "N"})
@@ -122,12 +125,6 @@ class Cluster:
 
     def files(self, name: str) -> dict[str, bytes]:
         return {file: (self.nodes[name].folder / file).read_bytes() for file in FILES}
-
-    def close(self) -> None:
-        self.producer.close()
-        self.section.close()
-        for node in self.nodes.values():
-            node.stop()
 
 
 def connected_brokers(api: Api) -> int:
