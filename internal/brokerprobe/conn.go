@@ -1,20 +1,16 @@
 package brokerprobe
 
 import (
-	"bufio"
 	"context"
-	"crypto/tls"
 	"errors"
 	"io"
 	"net"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
-	"time"
 
-	"fingerpost/internal/clientcert"
 	"fingerpost/internal/input/addrlist"
+	"fingerpost/internal/nsclient"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -26,9 +22,8 @@ const (
 	// queryConsumerOffset is the request that confirms silence. It is as cheap, but does not wait for the
 	// broker's admin threads, which a tool may keep busy.
 	queryConsumerOffset wire.RequestCode = 14
-	// maxResponse bounds a response in bytes. Those of brokers fit into readBuffer.
+	// maxResponse bounds a response in bytes.
 	maxResponse = 16 << 10
-	readBuffer  = 512
 	// maxDetail bounds the text of an error, which may quote what the other side sent.
 	maxDetail = 200
 )
@@ -69,17 +64,36 @@ func newFailure(reason string, err error) *failure {
 	return &failure{reason: reason, detail: strings.ToValidUTF8(detail[:min(len(detail), maxDetail)], ""), timedOut: timedOut}
 }
 
-// conn is a connection to a broker.
-type conn struct {
-	base    net.Conn
-	w       io.Writer // base, or TLS over it
-	r       *bufio.Reader
-	release func() bool // undoes the closing of base when the target stops
+// dialError carries a failure of [prober.dialBroker] through the client.
+type dialError struct{ failed *failure }
+
+func (e dialError) Error() string { return e.failed.detail }
+
+// failureOf returns the failure that an error of the client stands for, or nil without an error.
+func failureOf(err error) *failure {
+	if e, ok := errors.AsType[nsclient.FallbackError](err); ok {
+		if second := failureOf(e.Second); second.reason != registry.ProbeRejected {
+			return second
+		}
+	}
+	if e, ok := errors.AsType[dialError](err); ok {
+		return e.failed
+	}
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, context.DeadlineExceeded):
+		return &failure{reason: registry.ProbeNoResponse, timedOut: true}
+	case errors.Is(err, io.EOF):
+		return &failure{reason: registry.ProbeRejected, detail: "connection closed"}
+	default:
+		return newFailure(registry.ProbeRejected, err)
+	}
 }
 
 // connect returns a new connection over which the broker has responded. If the broker rejects the
 // probe, it is sent again with TLS, or without if TLS worked before.
-func (t *target) connect(probe []byte) (*conn, *failure) {
+func (t *target) connect(probe []byte) (*nsclient.Client, *failure) {
 	usesTLS := t.usesTLS.Load()
 	c, failed := t.open(probe, usesTLS)
 	if failed == nil || failed.reason != registry.ProbeRejected {
@@ -97,87 +111,29 @@ func (t *target) connect(probe []byte) (*conn, *failure) {
 	return c, nil
 }
 
-// open connects and sends the first probe. If the broker rejects a client certificate, it tries once without.
-func (t *target) open(probe []byte, withTLS bool) (*conn, *failure) {
-	if !withTLS {
-		return t.openWith(probe, nil)
+// open connects and sends the first probe.
+func (t *target) open(probe []byte, withTLS bool) (*nsclient.Client, *failure) {
+	o := nsclient.Options{Timeout: t.prober.Timeout, MaxFrame: maxResponse, Dial: t.dial}
+	if withTLS {
+		o.TLS = t.prober.TLS
 	}
-	var offer clientcert.Offer
-	config := t.prober.TLS()
-	c, failed := t.openWith(probe, offer.Watch(config))
-	if failed == nil || failed.reason != registry.ProbeRejected || !offer.Made() {
-		return c, failed
+	c, err := nsclient.Dial(t.ctx, "", o) // without an address, TLS sends no server name
+	if err == nil {
+		err = c.Probe(t.ctx, probe)
 	}
-	c, second := t.openWith(probe, clientcert.Without(config))
-	if second != nil && second.reason == registry.ProbeRejected {
-		return nil, failed // it says what is wrong with the certificate
-	}
-	return c, second
-}
-
-// openWith is one attempt of open. config is nil for plain TCP.
-func (t *target) openWith(probe []byte, config *tls.Config) (*conn, *failure) {
-	base, failed := t.prober.dialBroker(t.ctx, t.member)
-	if failed != nil {
-		return nil, failed
-	}
-	stream := base
-	if config != nil {
-		stream = tls.Client(base, config)
-	}
-	c := &conn{base: base, w: stream, r: bufio.NewReaderSize(stream, readBuffer)}
-	c.release = context.AfterFunc(t.ctx, func() { _ = base.Close() })
-	if failed := c.probe(probe, t.prober.Timeout); failed != nil {
-		return nil, failed
+	if err != nil {
+		return nil, failureOf(err)
 	}
 	return c, nil
 }
 
-// close closes the connection, which may be nil.
-func (c *conn) close() {
-	if c != nil {
-		c.release()
-		_ = c.base.Close()
+// dial makes every connection of the client, whatever address that asks for.
+func (t *target) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	c, failed := t.prober.dialBroker(ctx, t.member)
+	if failed != nil {
+		return nil, dialError{failed: failed}
 	}
-}
-
-// probe sends a probe and waits for the response. After a failure the connection is closed.
-func (c *conn) probe(probe []byte, timeout time.Duration) *failure {
-	err := c.base.SetDeadline(time.Now().Add(timeout))
-	if err == nil {
-		_, err = c.w.Write(probe)
-	}
-	if err == nil {
-		err = readResponse(c.r)
-	}
-	if err == nil {
-		return nil
-	}
-	c.close()
-	switch {
-	case errors.Is(err, os.ErrDeadlineExceeded):
-		return &failure{reason: registry.ProbeNoResponse, timedOut: true}
-	case errors.Is(err, io.EOF):
-		return &failure{reason: registry.ProbeRejected, detail: "connection closed"}
-	default:
-		return newFailure(registry.ProbeRejected, err)
-	}
-}
-
-// readResponse reads a response with any code: a denial shows too that the broker is alive.
-func readResponse(r io.Reader) error {
-	frame, err := wire.ReadFrame(r, maxResponse)
-	if err != nil {
-		return err
-	}
-	var resp wire.Command
-	if err := resp.Decode(frame); err != nil {
-		return err
-	}
-	if !resp.IsResponse() {
-		return errors.New("a request came instead of a response")
-	}
-	return nil
+	return c, nil
 }
 
 // dialBroker connects to the registered address of a member. Anybody may register any address, so a name

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fingerpost/internal/nsclient"
 	"fingerpost/registry"
 )
 
@@ -19,7 +20,7 @@ type target struct {
 	usesTLS atomic.Bool
 	// swapped is whether the two requests have changed places.
 	swapped atomic.Bool
-	kept    *conn // of the regular probes, used only by run
+	kept    *nsclient.Client // of the regular probes, used only by run
 
 	// The following are guarded by prober.mu.
 	heard        time.Time // see evidence
@@ -46,7 +47,7 @@ func (t *target) in(s *registry.Snapshot) *registry.Live {
 
 // run sends a probe whenever one is due, over the same connection as long as that works.
 func (t *target) run() {
-	defer func() { t.kept.close() }()
+	defer func() { hangUp(t.kept) }()
 	var wait time.Duration
 	var notBefore time.Time
 	for {
@@ -73,7 +74,7 @@ func (t *target) run() {
 func (t *target) probe() (failed *failure) {
 	probe, _ := t.requests()
 	if t.kept != nil {
-		if failed = t.kept.probe(probe, t.prober.Timeout); failed != nil {
+		if failed = failureOf(t.kept.Probe(t.ctx, probe)); failed != nil {
 			t.kept = nil
 		}
 	}
@@ -85,6 +86,13 @@ func (t *target) probe() (failed *failure) {
 		t.swapped.Store(!t.swapped.Load())
 	}
 	return failed
+}
+
+// hangUp closes a connection, which may be nil.
+func hangUp(c *nsclient.Client) {
+	if c != nil {
+		c.Abort()
+	}
 }
 
 // requests returns the request of the regular probes, and that of a double check.
@@ -107,7 +115,7 @@ func (t *target) doubt(now time.Time) {
 	t.prober.workers.Go(func() {
 		_, other := t.requests()
 		c, failed := t.connect(other)
-		c.close()
+		hangUp(c)
 		if failed == nil || !failed.timedOut {
 			t.record(failed)
 		}

@@ -1,5 +1,5 @@
 // Package nsclient is a client of name servers over remoting, for Fingerpost and Java servers
-// alike. It is used to compare peers and by the command line.
+// alike. It is used to compare peers, by the command line, and to probe brokers.
 //
 // Connecting, requests and the size of responses are bounded. Failed requests are not retried,
 // because the server may have processed them.
@@ -150,7 +150,13 @@ func Is(err error, code wire.ResponseCode) bool {
 func (c *Client) Call(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	resp, err := c.exchangeOrFallBack(ctx, code, ext, body)
+	var resp *wire.Command
+	err := c.tryOrFallBack(ctx, wasNotProcessed, func() error {
+		return c.until(ctx, func() (err error) {
+			resp, err = c.exchange(code, ext, body)
+			return err
+		})
+	})
 	if err != nil {
 		_ = c.conn.Close() // a late response must not be taken for another request's
 		return nil, fmt.Errorf("request %d to %s: %w", code, c.addr, err)
@@ -179,15 +185,15 @@ func (c *Client) encodeNext(code wire.RequestCode, ext wire.Fields, body []byte)
 	return req.AppendTo(nil, wire.JSONHeader)
 }
 
-// exchangeUntil is exchange, but fails when ctx ends.
-func (c *Client) exchangeUntil(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
+// until calls exchange, and makes it fail when ctx ends.
+func (c *Client) until(ctx context.Context, exchange func() error) error {
 	conn := c.conn
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	resp, err := c.exchange(code, ext, body)
+	err := exchange()
 	if !stop() {
-		err = context.Cause(ctx) // the connection's own error is only a timeout
+		return context.Cause(ctx) // the connection's own error is only a timeout
 	}
-	return resp, err
+	return err
 }
 
 // unsentError is a failure to send a request, which includes the TLS handshake.

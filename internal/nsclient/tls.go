@@ -7,7 +7,6 @@ import (
 	"net"
 
 	"fingerpost/internal/clientcert"
-	"fingerpost/remoting/wire"
 )
 
 // fallback is how to connect again without a client certificate. With TLS 1.3, a client learns that its
@@ -46,22 +45,44 @@ func (c *Client) Establish(ctx context.Context) error {
 	return err
 }
 
-// exchangeOrFallBack is exchange. If the server refuses the client certificate, it tries once without.
-func (c *Client) exchangeOrFallBack(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error) {
+// FallbackError means that a request has failed with the client certificate, and then without it too. It reads as
+// the first error, which says what is wrong with the certificate.
+type FallbackError struct {
+	error
+	Second error
+}
+
+// Unwrap returns the first error.
+func (e FallbackError) Unwrap() error { return e.error }
+
+// tryOrFallBack calls try. If the server may have refused the client certificate, it tries once without.
+func (c *Client) tryOrFallBack(ctx context.Context, mayRepeat func(error) bool, try func() error) error {
 	first := c.fallback
 	c.fallback = nil
-	resp, err := c.exchangeUntil(ctx, code, ext, body)
-	if first == nil || !first.offer.Made() || !wasNotProcessed(err) {
-		return resp, err
+	err := try()
+	if err == nil || first == nil || !first.offer.Made() || !mayRepeat(err) {
+		return err
 	}
-	_ = c.conn.Close() // it has failed
-	if conn, dialErr := first.redial(ctx); dialErr == nil {
+	c.Abort()
+	conn, second := first.redial(ctx)
+	if second == nil {
 		c.use(conn)
-		if resp, secondErr := c.exchangeUntil(ctx, code, ext, body); secondErr == nil {
-			return resp, nil
-		}
+		second = try()
 	}
-	return nil, err // it says what is wrong with the certificate
+	if second != nil {
+		return FallbackError{error: err, Second: second}
+	}
+	return nil
+}
+
+// Abort closes the connection between two requests. Unlike [Client.Close], it does not send the TLS alert,
+// for which a frozen server may keep it waiting.
+func (c *Client) Abort() {
+	conn := c.conn
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn()
+	}
+	_ = conn.Close() // nothing more is expected of it
 }
 
 // wasNotProcessed reports whether a first request has failed with a TLS alert, or before it was sent.

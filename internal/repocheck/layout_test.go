@@ -99,7 +99,7 @@ var rooms = map[string]room{
 	"internal/peers":          {ours: []string{"registry", "api", "remoting/wire", "internal/nsclient"}, tests: []string{"remoting", "internal/testing/nstest"}},
 	"internal/testing/nstest": {ours: []string{"remoting/wire"}},
 	// Finds the brokers that have stopped responding.
-	"internal/brokerprobe": {ours: []string{"internal/clientcert", "internal/input/addrlist", "registry", "remoting/wire"}, stdOnly: true},
+	"internal/brokerprobe": {ours: []string{"internal/input/addrlist", "internal/nsclient", "registry", "remoting/wire"}, stdOnly: true},
 	// The console: what other name servers have, and what brokers say about themselves.
 	"internal/console/brokers": {
 		ours: []string{"internal/input/reload", "internal/input/textfile", "internal/nsclient", "remoting/wire"},
