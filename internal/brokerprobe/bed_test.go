@@ -53,12 +53,14 @@ func inBed(t *testing.T, test func(*bed)) {
 	})
 }
 
-// start probes until the test ends.
-func (b *bed) start() {
+// start probes until stop is called or the test ends.
+func (b *bed) start() (stop func()) {
+	ctx, stop := context.WithCancel(b.Context())
 	var wg sync.WaitGroup
-	wg.Go(func() { Run(b.Context(), b.Options) })
+	wg.Go(func() { Run(ctx, b.Options) })
 	b.Cleanup(wg.Wait)
 	synctest.Wait()
+	return stop
 }
 
 func (b *bed) pass(d time.Duration) {
@@ -128,6 +130,13 @@ func (b *bed) want(name string, state registry.ProbeState, reason string) {
 	}
 }
 
+func (b *bed) wantDials(want int) {
+	b.Helper()
+	if got := len(b.dials()); got != want {
+		b.Errorf("%d connections, want %d", got, want)
+	}
+}
+
 // keepsRevision fails if the registry reports a change while f runs.
 func (b *bed) keepsRevision(f func()) {
 	b.Helper()
@@ -154,6 +163,7 @@ type fakeBroker struct {
 	probes   int
 	stuck    wire.RequestCode // requests with this code wait for ever
 	conns    []net.Conn
+	last     wire.RequestCode // of the last probe
 }
 
 func response(code wire.ResponseCode, body []byte) []byte {
@@ -198,6 +208,7 @@ func (f *fakeBroker) serve(base net.Conn) {
 		var isDropped bool
 		f.with(func() {
 			f.probes++
+			f.last = code
 			thawed, delay, isDropped = f.thawed, f.delay, number <= f.dropped || code == f.stuck
 		})
 		if isDropped || !f.await(thawed, delay) {

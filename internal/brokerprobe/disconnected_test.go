@@ -17,10 +17,14 @@ func (b *bed) disconnectA() {
 
 // kill closes the broker's port and its connections.
 func (b *bed) kill(broker *fakeBroker) {
-	b.mu.Lock()
-	clear(b.brokers)
-	b.mu.Unlock()
+	b.closePorts()
 	broker.reset()
+}
+
+func (b *bed) closePorts() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	clear(b.brokers)
 }
 
 func (b *bed) wantRegistered(want bool) {
@@ -160,5 +164,47 @@ func TestBrokerThatReturnsFromASuspensionOutlastsItsConnection(t *testing.T) {
 		a.thaw()
 		b.pass(time.Minute)
 		b.want("a", responding, "")
+	})
+}
+
+func TestDoubleCheckOutweighsAConnectionThatWasDroppedSilently(t *testing.T) {
+	for _, isAlive := range []bool{true, false} {
+		inBed(t, func(b *bed) {
+			a := b.brokerA()
+			b.start()
+			a.with(func() { a.dropped = a.accepted })
+			b.pass(interval) // a probe is waiting
+			if !isAlive {
+				b.closePorts()
+			}
+			b.disconnectA()
+			b.wantRegistered(isAlive)
+			b.pass(time.Minute)
+			b.wantRegistered(isAlive)
+		})
+	}
+}
+
+func TestStoppingRemovesNobody(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		stop := b.start()
+		a.freeze()
+		b.disconnectA()
+		b.closePorts() // a dialer fails too once it has been stopped
+		stop()
+		b.pass(0)
+		b.wantRegistered(true)
+	})
+}
+
+func TestDoubleChecksDoNotOverlap(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		a.freeze()
+		b.pass(timeout * 3 / 4)
+		b.disconnectA()
+		b.wantDials(ConnectionsPerBroker)
 	})
 }

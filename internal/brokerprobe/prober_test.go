@@ -2,8 +2,6 @@ package brokerprobe
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -160,11 +158,7 @@ func TestBrokerThatEnforcesTLS(t *testing.T) {
 func TestBrokerThatRefusesTheClientCertificate(t *testing.T) {
 	inBed(t, func(b *bed) {
 		a := b.brokerA()
-		a.tls = serverTLS(b)
-		a.tls.ClientAuth, a.tls.ClientCAs = tls.VerifyClientCertIfGiven, x509.NewCertPool()
-		a.tls.MaxVersion = tls.VersionTLS12 // with 1.3 both sides write at once, which a pipe cannot do
-		own := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &a.tls.Certificates[0], nil }
-		b.TLS = func() *tls.Config { return &tls.Config{InsecureSkipVerify: true, GetClientCertificate: own} }
+		a.tls = b.offerCertificate()
 		b.start()
 		b.pass(time.Minute)
 		b.want("a", responding, "")
@@ -300,5 +294,88 @@ func TestOneHostCannotTakeAllProbes(t *testing.T) {
 		}
 		b.pass(interval)
 		b.want("c", responding, "")
+	})
+}
+
+func TestHostIsCountedWhileItHasTargets(t *testing.T) {
+	inBed(t, func(b *bed) {
+		p := newProber(b.Options)
+		b.Cleanup(p.workers.Wait)
+		names := []string{"127.0.0.1:1", "127.0.0.1:2"}
+		for _, name := range names {
+			register(b, b.Registry, name, name, "127.0.0.1")
+		}
+		p.startRound(b.Context())
+		for i, want := range []string{"map[127.0.0.1:1]", "map[]"} {
+			if _, err := b.Registry.Unregister("c", names[i], names[i], 0, registry.Cause{}); err != nil {
+				b.Fatal(err)
+			}
+			p.startRound(b.Context())
+			if got := fmt.Sprint(p.perHost); got != want {
+				b.Errorf("the counts are %s, want %s", got, want)
+			}
+		}
+	})
+}
+
+func TestMemberFromRESTIsNotProbed(t *testing.T) {
+	inBed(t, func(b *bed) {
+		info := registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:10911", Source: registry.FromREST, Timeout: time.Hour}
+		if _, err := b.Registry.Register(registry.Registration{MemberInfo: info}, nil, registry.Cause{}); err != nil {
+			b.Fatal(err)
+		}
+		b.start()
+		b.pass(time.Minute)
+		b.want("a", pending, "")
+	})
+}
+
+func TestReasonChangesOnceAProbeHasFailed(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.brokerA().freeze()
+		surplus := registry.ProbeResult{Of: b.Registry.Snapshot().Member("a", 0), State: unreachable, Reason: registry.ProbeTooMany}
+		b.Registry.SetProbeResults([]registry.ProbeResult{surplus}, registry.Cause{})
+		b.start()
+		b.pass(timeout - time.Millisecond)
+		b.want("a", unreachable, registry.ProbeTooMany)
+		b.wantDials(1) // there is no double check of a broker that has never responded
+		b.pass(interval)
+		b.want("a", unreachable, registry.ProbeNoResponse)
+	})
+}
+
+func TestSilenceIsFollowedByTheOtherRequest(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		a.with(func() { a.stuck = GetMaxOffset })
+		b.pass(interval + timeout)
+		a.with(func() {
+			if a.last != queryConsumerOffset {
+				b.Errorf("the request after the timeout is %d", a.last)
+			}
+		})
+		before := len(b.dials())
+		b.pass(time.Minute)
+		b.wantDials(before)
+		a.with(func() {
+			if a.open != 1 {
+				b.Errorf("%d open connections", a.open)
+			}
+		})
+	})
+}
+
+func TestRefusalIsFollowedByTheSameRequest(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.registerA()
+		b.start()
+		a := b.listen("127.0.0.1:10911")
+		b.pass(interval)
+		a.with(func() {
+			if a.last != GetMaxOffset {
+				b.Errorf("the request is %d", a.last)
+			}
+		})
 	})
 }

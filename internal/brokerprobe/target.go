@@ -56,7 +56,7 @@ func (t *target) run() {
 			return
 		case <-t.due:
 		}
-		if wait > 0 && time.Now().Before(notBefore) {
+		if time.Now().Before(notBefore) {
 			continue
 		}
 		failed := t.probe()

@@ -61,6 +61,24 @@ func TestOnlyAFullTimeoutOfSilenceSuspends(t *testing.T) {
 	})
 }
 
+func TestPauseGivesADoubleCheckItsTimeAgain(t *testing.T) {
+	now := time.Unix(1000, 0)
+	long, short := now.Add(-disconnectedWait(timeout)), now.Add(time.Millisecond-disconnectedWait(timeout))
+	for name, x := range map[string]struct {
+		evidence
+		want bool
+	}{
+		"no double check":         {evidence: evidence{running: long}},
+		"it has just begun":       {evidence: evidence{doubted: short, running: long}},
+		"this process was paused": {evidence: evidence{doubted: long, running: short}},
+		"its time is over":        {evidence: evidence{doubted: long, running: long}, want: true},
+	} {
+		if got := x.failsDoubleCheck(now, timeout); got != x.want {
+			t.Errorf("%s: %v, want %v", name, got, x.want)
+		}
+	}
+}
+
 func TestBackoff(t *testing.T) {
 	for reason, limit := range map[string]time.Duration{registry.ProbeNoConnection: 30 * time.Second, registry.ProbeRejected: 5 * time.Minute} {
 		wait := backoff(0, timeout, reason)
