@@ -38,6 +38,7 @@ type fakeState struct {
 	queues     int32 // of every topic; with 0 there are no topics
 	registered bool
 	requests   int
+	puts       int // those of the requests that are registrations
 	epoch      string
 }
 
@@ -78,7 +79,12 @@ func (c *fakeCluster) fail(node int, f fault)   { c.change(node, func(s *fakeSta
 
 func (c *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	node := int(r.URL.Host[0] - '0')
-	c.change(node, func(s *fakeState) { s.requests++ })
+	c.change(node, func(s *fakeState) {
+		s.requests++
+		if r.Method == http.MethodPut {
+			s.puts++
+		}
+	})
 	wait, _ := time.ParseDuration(r.URL.Query().Get("wait"))
 	for end := time.Now().Add(wait); ; {
 		if sleep(r.Context(), fakeLatency); r.Context().Err() != nil {

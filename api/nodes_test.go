@@ -203,3 +203,65 @@ func TestKeepAliveWithdrawsARegistrationThatFollowedATakeover(t *testing.T) {
 		expect(t, "once it is reported", c.state(1).registered, false)
 	})
 }
+
+func TestCancelledReadDoesNotCountAgainstANode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		expect(t, "the cancelled read", describe(c.readRoute(ctx, Read{})), "no answer")
+		expect(t, "the next read", describe(c.readRoute(t.Context(), Read{})), "1")
+		expect(t, "requests to the next node", c.state(1).requests, 0)
+	})
+}
+
+func TestKeepAliveKeepsARegistrationThatPrecededATakeover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.clients = c.clients[:2]
+		keepAlive(t, c.KeepAlive, nil)
+		time.Sleep(time.Minute)
+		c.fail(0, takenOver)
+		time.Sleep(time.Minute)
+		expect(t, "on the other node", c.state(1).registered, true)
+	})
+}
+
+func TestKeepAliveRegistersAgainDespiteAPredecessor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.fail(0, takenOver)
+		keepAlive(t, c.KeepAlive, nil)
+		time.Sleep(time.Minute)
+		c.change(1, func(s *fakeState) { s.registered = false })
+		time.Sleep(2 * fakeBeat)
+		expect(t, "registrations", c.registrations(), "false true true")
+	})
+}
+
+func TestOnlyOtherNodesAreAskedAboutATakeover(t *testing.T) {
+	for again, want := range map[bool]string{false: "0 0 0", true: "0 1 1"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newFakeCluster(t)
+			rivals := newTakeovers(c.clients, KeepAlive{BrokerName: "b"})
+			for node := range c.clients {
+				rivals.record(node, &lease{registered: true, sentAt: time.Now()}, nil)
+			}
+			expect(t, "consent", rivals.mayRegister(t.Context(), 0, again), true)
+			expect(t, "requests", fmt.Sprint(c.state(0).requests, c.state(1).requests, c.state(2).requests), want)
+		})
+	}
+}
+
+func TestLeaseThatWasHeldBackDoesNotRegisterOverItsSuccessor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.fail(0, takenOver)
+		l := newLease(c.clients[0], KeepAlive{BrokerName: "b"})
+		for _, consent := range []bool{false, true} {
+			l.mayRegister = func(context.Context, bool) bool { return consent }
+			expect(t, "conflict", isConflict(l.renew(t.Context()).Err), true)
+		}
+		expect(t, "registrations", c.state(0).puts, 0)
+	})
+}
