@@ -35,3 +35,22 @@ func TestDryRunsChangeNothing(t *testing.T) {
 	}
 	b.want("the preview", afterRevision(dumpOf(preview)), afterRevision(b.dump()))
 }
+
+func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
+	b := newBed(t)
+	reg := Registration{MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()}
+	if res, _, err := b.WouldRegister(reg); err != nil || !res.Created {
+		t.Errorf("a new member: %+v, %v", res, err)
+	}
+	if _, _, err := b.WouldRegister(Registration{}); err == nil {
+		t.Error("a member without a name would be accepted")
+	}
+	reg.Topics.Add("T", TopicConfig{})
+	_, _, err := b.WouldRegister(reg)
+	mustCode(t, err, singleTopic)
+
+	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	if m, err := b.Snapshot().WouldRemove("a", 0, Claim{Owner: "ops", Force: true}); err != nil || m.Addr != "@A" {
+		t.Errorf("a forced removal: %+v, %v", m, err)
+	}
+}

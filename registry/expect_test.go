@@ -54,3 +54,47 @@ func TestExpectedChangesGetTheirCause(t *testing.T) {
 	}
 	check("key", "ops")
 }
+
+func TestOnlyAChangeThatWasAnnouncedInFullGetsItsCause(t *testing.T) {
+	spec := QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: PermRead}
+	topic := func(op Op, broker, name string, after QueueSpec) []*TopicChange {
+		return []*TopicChange{{Op: op, Broker: broker, Topics: []string{name}, After: after}}
+	}
+	announced, key := topic(OpChanged, "a", "T", spec), KVChange{Namespace: "N", Key: "k", After: "v"}
+	othersKey := KVChange{Namespace: "N", Key: "theirs", After: "v"}
+	mapping := &TopicChange{Op: OpChanged, Broker: "a", Topics: []string{"Static"}, Mapping: true}
+	for name, x := range map[string]struct {
+		change Change
+		isOps  bool
+	}{
+		"topic and key":      {change: Change{Topics: announced, KV: []KVChange{key}}, isOps: true},
+		"with a mapping":     {change: Change{Topics: []*TopicChange{announced[0], mapping}}, isOps: true},
+		"fewer permissions":  {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 4})}, isOps: true},
+		"more permissions":   {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: PermReadWrite})}},
+		"other read queues":  {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 8, WriteQueues: 4})}},
+		"other write queues": {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 8})}},
+		"another broker":     {change: Change{Topics: topic(OpChanged, "b", "T", spec)}},
+		"another topic":      {change: Change{Topics: topic(OpChanged, "a", "U", spec)}},
+		"deleted instead":    {change: Change{Topics: topic(OpDeleted, "a", "T", spec)}},
+		"changed instead":    {change: Change{Topics: topic(OpChanged, "a", "Old", QueueSpec{})}},
+		"another namespace":  {change: Change{KV: []KVChange{{Namespace: "M", Key: "k", After: "v"}}}},
+		"another key":        {change: Change{KV: []KVChange{{Namespace: "N", Key: "l", After: "v"}}}},
+		"another value":      {change: Change{KV: []KVChange{{Namespace: "N", Key: "k", After: "w"}}}},
+		"after a surprise":   {change: Change{Topics: topic(OpChanged, "a", "U", spec), KV: []KVChange{key}}},
+		"of two actors":      {change: Change{KV: []KVChange{key, othersKey}}},
+		"with a member":      {change: Change{Topics: announced, Members: []MemberChange{{Broker: "a"}}}},
+		"with a wipe":        {change: Change{Topics: announced, WritePerms: []WritePermChange{{Broker: "a"}}}},
+		"nothing":            {},
+	} {
+		r := New(Options{})
+		r.Expect(Change{Cause: Cause{Actor: "ops"}, Topics: append(topic(OpDeleted, "a", "Old", QueueSpec{}), announced...), KV: []KVChange{key}})
+		r.Expect(Change{Cause: Cause{Actor: "others"}, KV: []KVChange{othersKey}})
+		want := ""
+		if x.isOps {
+			want = "ops"
+		}
+		if r.attribute(&x.change); x.change.Cause.Actor != want {
+			t.Errorf("%s: by %q, want %q", name, x.change.Cause.Actor, want)
+		}
+	}
+}

@@ -178,6 +178,9 @@ func BenchmarkSubscribers(b *testing.B) {
 // and on a large registry. Changes copy paths of the index, which grow with the logarithm of
 // the size, and must not copy anything proportional to the size.
 func TestCostsDoNotGrowWithTheRegistry(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it registers 30,000 topics")
+	}
 	small, large := newGrown(t, 1_000, 10), newGrown(t, 30_000, 10)
 	for _, c := range []struct {
 		name string

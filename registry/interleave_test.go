@@ -124,6 +124,9 @@ func permute(deeds []deed, f func([]deed)) {
 // TestEveryOrderOfCleanUps runs events that end and renew registrations in every order: late
 // events must remove only their own registration.
 func TestEveryOrderOfCleanUps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it plays 15,120 orders")
+	}
 	for _, x := range []struct {
 		name  string
 		deeds []deed

@@ -49,3 +49,18 @@ func TestDerivedConcurrently(t *testing.T) {
 		t.Errorf("%d values are cached, want %d", size, maxDerived)
 	}
 }
+
+func TestEncodedFormIsBuiltOnce(t *testing.T) {
+	var m Memo
+	for _, text := range []string{"first", "second"} {
+		got := m.Encoded(0, func() []byte {
+			if text != "first" {
+				t.Error("it is built again")
+			}
+			return []byte(text)
+		})
+		if string(got) != "first" {
+			t.Errorf("got %s", got)
+		}
+	}
+}

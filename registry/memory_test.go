@@ -152,6 +152,9 @@ func TestRefusalsKeepNoTopics(t *testing.T) {
 // TestHistoryOfNotices has two members that take the smallest id from each other, of which many others are told
 // each time.
 func TestHistoryOfNotices(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it fills the history")
+	}
 	b := newBed(t, func(r *Rules) { r.NotifyMinBrokerIDChanged = true })
 	for id := range int64(250) {
 		b.must(broker{cluster: "c", name: "a", addr: fmt.Sprint("@", id), id: 10 + id}, "")

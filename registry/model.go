@@ -48,9 +48,6 @@ type TopicConfig struct {
 // FormatAttributes returns attributes as sorted lines of key=value, so that equal sets are equal
 // strings.
 func FormatAttributes(attrs map[string]string) string {
-	if len(attrs) == 0 {
-		return ""
-	}
 	lines := make([]string, 0, len(attrs))
 	for k, v := range attrs {
 		lines = append(lines, k+"="+v)

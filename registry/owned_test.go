@@ -90,3 +90,20 @@ func TestRemoveNeedsTheClaim(t *testing.T) {
 		t.Error("something is left")
 	}
 }
+
+func TestOnlyAValidClaimRenews(t *testing.T) {
+	b := newBed(t)
+	res, err := restMember(t, b.Registry, "me", "h:1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.clock.advance(time.Second)
+	_, err = b.Renew("bridge", 0, Claim{Owner: "me", Addr: "h:2"})
+	mustCode(t, err, takenOver)
+	if seen := res.Live.LastSeen(); !seen.Equal(clockStart) {
+		t.Errorf("a refusal has renewed the lease at %v", seen)
+	}
+	if _, err := b.Renew("bridge", 0, Claim{Owner: "me", Addr: "h:1"}); err != nil || !res.Live.LastSeen().After(clockStart) {
+		t.Errorf("last seen at %v: %v", res.Live.LastSeen(), err)
+	}
+}

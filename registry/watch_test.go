@@ -68,6 +68,9 @@ func TestHistoryIsBoundedInNumber(t *testing.T) {
 
 // TestHistoryIsBoundedInSize makes few but large changes, with many parts or with long texts.
 func TestHistoryIsBoundedInSize(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it fills the history")
+	}
 	long := strings.Repeat("x", 1<<20)
 	for _, x := range []struct {
 		name string

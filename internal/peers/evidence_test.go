@@ -282,6 +282,9 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 }
 
 func TestServiceDoesNotHideTheLossOfAllBrokers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it polls for two simulated hours")
+	}
 	inSettledSet(t, func(t *testing.T, s *set) {
 		bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
 		s.register(bridge, "a:1")

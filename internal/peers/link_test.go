@@ -165,6 +165,9 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 }
 
 func TestCacheIsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it fills the cache")
+	}
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)

@@ -1,0 +1,54 @@
+package registry
+
+import (
+	"testing"
+	"time"
+)
+
+// A sweep ends a lease before it publishes the snapshot without the member.
+func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
+	b := newBed(t)
+	res, err := restMember(t, b.Registry, "me", "h:1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lease := res.Live.lease
+	lease.end()
+	defer lease.resume()
+	if b.Heartbeat("c", "h:1", "bridge", nil) {
+		t.Error("a heartbeat succeeds")
+	}
+	if _, known, _ := b.Probe("c", "h:1", "bridge", nil, nil); known {
+		t.Error("its data version is known")
+	}
+	_, err = b.Renew("bridge", 0, Claim{Owner: "me"})
+	mustCode(t, err, "member-not-found")
+	if lease.expire(clockStart.Add(time.Hour), time.Minute) {
+		t.Error("it expires a second time")
+	}
+}
+
+// A heartbeat reads its snapshot without the lock.
+func TestHeartbeatThatWasOvertakenBindsNothing(t *testing.T) {
+	a := broker{cluster: "c", name: "a", addr: "@A"}
+	for _, returns := range []bool{false, true} {
+		b := newBed(t)
+		stale := b.must(a, "k1").Live
+		b.Release(b.conn("k1"), Cause{})
+		if returns {
+			b.must(a, "k2")
+		}
+		stale.lease.resume() // as the heartbeat found it
+		if b.renew(stale, "a", b.conn("k3")) || b.Holds(b.conn("k3")) {
+			t.Errorf("the old lease is bound (the broker has returned: %v)", returns)
+		}
+	}
+}
+
+func TestHeartbeatWithAnotherNameBindsNothing(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k1")
+	if !b.Heartbeat("c", "@A", "b", b.conn("k2")) || b.Holds(b.conn("k2")) {
+		t.Error("the heartbeat has failed, or has bound the lease")
+	}
+}
