@@ -79,6 +79,7 @@ func TestWhatTheClientSends(t *testing.T) {
 		{options: Options{Name: "n"}, call: version, want: "GET /api/v1/version Authorization=Basic bjo="},
 		{call: func(c *Client) error { return errorOf(c.Health(ctx, Livez)) }, want: "GET /livez?format=json&verbose=true"},
 		{call: func(c *Client) error { return errorOf(c.KVNamespaces(ctx, Read{State: new(State)})) }, want: "GET /api/v1/kv"},
+		{call: func(c *Client) error { return errorOf(c.Topics(ctx, TopicsOptions{Unit: new(false)})) }, want: "GET /api/v1/topics?unit=false"},
 		{call: func(c *Client) error { return errorOf(c.Heartbeat(ctx, "b", 0, nil)) }, want: "POST /api/v1/brokers/b/members/0/heartbeat"},
 		{
 			call: func(c *Client) error { return errorOf(c.PutKV(ctx, "N", "k", "v", KVWrite{Create: true})) },

@@ -162,3 +162,32 @@ func TestFollowKeepsTheRouteWhileNodesAreNew(t *testing.T) {
 		expect(t, "when no broker returns", notified(), "not found; 1; not found")
 	})
 }
+
+func TestFirstLookupOfAMissingTopicAmongFailingNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.changeAll(func(s *fakeState) { s.queues, s.epoch = 0, "e" })
+		c.fail(0, dead)
+		f := &follower{nodes: c.Nodes, topic: "T", lacking: make(map[string]time.Time)}
+		found := f.lookUp(t.Context(), lookup{}, 0)
+		expect(t, "result", describe(found.route, found.err), "not found")
+		expect(t, "the node to ask next", f.node, 1)
+	})
+}
+
+func TestOneProofThatARouteIsGoneIsEnough(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.changeAll(func(s *fakeState) { s.queues, s.epoch = 0, "new" })
+		c.change(0, func(s *fakeState) { s.epoch = "old" })
+		f := &follower{nodes: c.Nodes, topic: "T", lacking: make(map[string]time.Time)}
+		found := f.lookUp(t.Context(), lookup{route: new(TopicRoute), epoch: "old", answered: true}, 0)
+		expect(t, "gone", hasCode(found.err, "topic-not-found"), true)
+	})
+}
+
+func TestUnchangedIsNoAnswerWithoutARoute(t *testing.T) {
+	c := (&canned{status: http.StatusNotModified}).client(t, Options{})
+	f := &follower{nodes: &Nodes{clients: []*Client{c}}, topic: "T"}
+	expect(t, "error", f.ask(t.Context(), 0, lookup{}, 0).err, ErrUnchanged)
+}

@@ -224,6 +224,7 @@ func TestKeepAliveKeepsARegistrationThatPrecededATakeover(t *testing.T) {
 		c.fail(0, takenOver)
 		time.Sleep(time.Minute)
 		expect(t, "on the other node", c.state(1).registered, true)
+		expect(t, "registrations there", c.state(1).puts, 1)
 	})
 }
 
