@@ -52,3 +52,17 @@ func TestHeartbeatWithAnotherNameBindsNothing(t *testing.T) {
 		t.Error("the heartbeat has failed, or has bound the lease")
 	}
 }
+
+func TestRepeatOfAnEndedLeaseMustRegister(t *testing.T) {
+	b, conn := newBed(t), new(numbered)
+	b.registerOver(conn, DataVersion{})
+	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, nil); !isRepeat || !b.Holds(conn) {
+		t.Error("a repeat without a connection has failed, or has unbound the lease")
+	}
+	lease := b.Snapshot().Member("a", 0).lease
+	lease.end()
+	defer lease.resume()
+	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, conn); isRepeat {
+		t.Error("it is taken for a repeat")
+	}
+}

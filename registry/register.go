@@ -164,14 +164,11 @@ func (s *Snapshot) unchanged(l *Live) bool {
 func (s *Snapshot) addMaster(res *Registered) {
 	l := res.Live
 	s.addOrderConfig(res)
-	g := s.groups.get(l.Name)
-	if l.ID == 0 || g == nil {
+	if l.ID == 0 {
 		return
 	}
-	if addr := g.Addr(0); addr != "" {
-		if m := s.Live(l.Cluster, addr); m != nil && !m.Unconfirmed() {
-			res.MasterAddr, res.MasterHAAddr, res.MasterHasHA = addr, m.HAAddr, m.HasHA
-		}
+	if m := s.Live(l.Cluster, s.groups.get(l.Name).Addr(0)); m != nil && !m.Unconfirmed() {
+		res.MasterAddr, res.MasterHAAddr, res.MasterHasHA = m.Addr, m.HAAddr, m.HasHA
 	}
 }
 

@@ -1,6 +1,10 @@
 package registry
 
-import "testing"
+import (
+	"slices"
+	"strconv"
+	"testing"
+)
 
 // numbered is the connection of a broker that numbers its requests.
 type numbered struct{ request uint32 }
@@ -98,5 +102,72 @@ func TestReturnOfAMasterOpensAllPartsOfItsList(t *testing.T) {
 		if b.Snapshot().Wiped("a") != nil {
 			t.Errorf("%s: the broker shows as wiped", name)
 		}
+	}
+}
+
+func TestOnlyANewConnectionWithLowerNumbersShowsARestart(t *testing.T) {
+	b, conn := newBed(t), &numbered{request: 500}
+	b.registerOver(conn, DataVersion{})
+	l := b.Snapshot().Member("a", 0)
+	conn.request = 1
+	later := DataVersion{Timestamp: 1000}
+	if l.hasRestarted(nil, later) || l.hasRestarted(conn, later) || l.hasRestarted(b.conn("without numbers"), DataVersion{}) {
+		t.Error("it has restarted")
+	}
+	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, new(numbered)); !isRepeat {
+		t.Error("the registration after a restart is compared although there is no wipe to end")
+	}
+}
+
+func TestWhoseReturnEndsAWipe(t *testing.T) {
+	master := broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}
+	slave := broker{cluster: "c", name: "a", addr: "@B", id: 1, topics: "T U"}
+	service, readOnly, promoted := master, master, slave
+	service.change = func(reg *Registration) { reg.Source = FromREST }
+	readOnly.topics, promoted.id = "T:4/4/4 U:4/4/4", 0
+	for name, x := range map[string]struct {
+		slaveStays bool
+		comes      broker
+		conn       string
+		want       []string // the codes of the events
+	}{
+		"the master":                {comes: master, conn: "k3", want: []string{WipeEndedByReturn}},
+		"the master over REST":      {comes: service, want: []string{WipeEndedByReturn}},
+		"a copy of it":              {comes: master},
+		"a read-only master":        {comes: readOnly, conn: "k3"},
+		"the master to its slave":   {slaveStays: true, comes: master, conn: "k3", want: []string{WipeEndedByReturn}},
+		"a copy of it to its slave": {slaveStays: true, comes: master, want: []string{""}},
+		"the slave as master":       {slaveStays: true, comes: promoted, conn: "k2", want: []string{""}},
+	} {
+		b := newBed(t)
+		b.must(master, "k1")
+		if x.slaveStays {
+			b.must(slave, "k2")
+		}
+		b.WipeWritePerm("a", Cause{})
+		b.Release(b.conn("k1"), Cause{})
+		_, sub := b.Subscribe(8)
+		b.must(x.comes, x.conn)
+		var got []string
+		for _, c := range collect(sub) {
+			for _, perm := range c.WritePerms {
+				got = append(got, perm.Code)
+			}
+		}
+		if !slices.Equal(got, x.want) {
+			t.Errorf("%s: %q, want %q", name, got, x.want)
+		}
+	}
+}
+
+func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {
+	r := New(Options{})
+	r.update(Cause{}, func(d *draft) {
+		for i := range maxLeftWiped + 1 {
+			d.rememberWipe(strconv.Itoa(i))
+		}
+	})
+	if n := len(r.leftWiped); n > maxLeftWiped {
+		t.Errorf("%d are remembered", n)
 	}
 }
