@@ -42,3 +42,33 @@ func TestRouteOfAJavaPeer(t *testing.T) {
 		t.Errorf("a route without brokers: %+v", got)
 	}
 }
+
+func TestBrokersWithoutAddressesOrQueuesAreLeftOut(t *testing.T) {
+	t.Parallel()
+	empty, noQueues := wire.BrokerData{Name: "a"}, wire.BrokerData{Name: "b", Addrs: []wire.BrokerAddr{{Addr: "b:1"}}}
+	if got := groupsOf(&wire.ClusterInfo{Brokers: []wire.BrokerData{empty}}); len(got) > 0 {
+		t.Errorf("the groups are %+v", got)
+	}
+	if got := routeOf("T", &wire.Route{Brokers: []wire.BrokerData{empty, noQueues}, Queues: []wire.QueueData{{Broker: "a"}}}, nil); got != nil {
+		t.Errorf("the route is %+v", got)
+	}
+}
+
+func TestActingID(t *testing.T) {
+	t.Parallel()
+	groups := []*registry.Group{{Name: "a", Members: []registry.Member{{ID: 1, Addr: "a:1"}, {ID: 2, Addr: "a:2"}}}}
+	master := []wire.BrokerAddr{{Addr: "a:2"}}
+	for name, x := range map[string]struct {
+		broker wire.BrokerData
+		want   int64
+	}{
+		"a slave acts":      {broker: wire.BrokerData{Name: "a", EnableActingMaster: true, Addrs: master}, want: 2},
+		"none may act":      {broker: wire.BrokerData{Name: "a", Addrs: master}},
+		"no master":         {broker: wire.BrokerData{Name: "a", EnableActingMaster: true, Addrs: []wire.BrokerAddr{{ID: 2, Addr: "a:2"}}}},
+		"an unknown broker": {broker: wire.BrokerData{Name: "b", EnableActingMaster: true, Addrs: master}},
+	} {
+		if got := actingID(&x.broker, groups); got != x.want {
+			t.Errorf("%s: %d, want %d", name, got, x.want)
+		}
+	}
+}

@@ -335,3 +335,73 @@ func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
 		}
 	})
 }
+
+func TestNameThatAPeerCannotReadIsNotPassedOn(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", nil)
+		for _, topic := range []string{strings.Repeat("x", 4097), "\xff"} {
+			if _, err := w.Route(peers.Query{Topic: topic}); !errors.Is(err, peers.ErrNoRoute) {
+				t.Errorf("a name of %d bytes: %v", len(topic), err)
+			}
+		}
+		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > 0 {
+			t.Errorf("%d lookups", n)
+		}
+	})
+}
+
+func TestBrokersComeFromAPeerOnlyWhileBehind(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true}, "b:1")
+		w := s.watch("a:1", nil)
+		if groups, err := w.GroupsForTools(); len(groups) != 1 || len(w.BrokersAhead()) != 2 {
+			t.Errorf("behind: %+v, %v", groups, err)
+		}
+		s.freeze("b:1")
+		synctest.Wait()
+		if groups, err := w.GroupsForTools(); groups != nil || !errors.Is(err, peers.ErrNoAnswer) {
+			t.Errorf("without the peer: %+v, %v", groups, err)
+		}
+	})
+}
+
+func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
+	var w *peers.Watcher
+	route, routeErr := w.Route(peers.Query{Topic: "\xff"})
+	groups, groupsErr := w.GroupsForTools()
+	if route != nil || groups != nil || errors.Join(routeErr, groupsErr, w.Agree()) != nil {
+		t.Errorf("%+v, %v, %+v, %v", route, routeErr, groups, groupsErr)
+	}
+	if w.Interval() != 0 || w.PartialWipes() != nil || w.Differences("a:1") != nil || w.BrokersAhead() != nil {
+		t.Error("something is known of peers")
+	}
+	w.Follow(t.Context(), func() { t.Error("something has changed") })
+}
+
+func TestFollowReportsChangesOnlyWhileBehind(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(2 * poll) // the first polls are over
+		changes := make(chan struct{}, 100)
+		go w.Follow(t.Context(), func() { changes <- struct{}{} })
+		want := func(what string, changed bool, change func()) {
+			synctest.Wait()
+			before := len(changes)
+			change()
+			time.Sleep(2 * poll)
+			if got := len(changes) > before; got != changed {
+				t.Errorf("%s: reported is %v", what, got)
+			}
+		}
+		want("nothing happens", false, func() {})
+		want("it catches up", true, func() { s.register(brokerA, "a:1") })
+		want("another broker comes", false, func() { s.register(brokerB, "a:1") })
+		want("it falls behind", true, func() {
+			s.remove(brokerB, "a:1")
+			s.remove(brokerA, "a:1")
+		})
+	})
+}

@@ -1,0 +1,187 @@
+package peers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// stub is a server with one broker, one topic and one key.
+type stub struct {
+	epoch    string
+	services bool // whether it lists a service on request
+	noBroker bool
+	mapping  int64 // the epoch of its static topic
+	value    string
+	failures map[string]error // by method
+}
+
+func (s stub) Node(context.Context) (*nsclient.Node, error) {
+	node := &nsclient.Node{ClusterInfo: new(wire.ClusterInfo), Epoch: s.epoch}
+	if !s.noBroker {
+		node.Brokers = []wire.BrokerData{{Name: "a"}}
+	}
+	return node, s.failures["Node"]
+}
+
+func (s stub) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
+	node, _ := s.Node(ctx)
+	if node.Services = s.services; s.services {
+		node.Brokers = append(node.Brokers, wire.BrokerData{Name: "service"})
+	}
+	return node, s.failures["NodeWithServices"]
+}
+
+func (s stub) Topics(context.Context) ([]string, error) { return []string{"T"}, s.failures["Topics"] }
+
+func (s stub) Route(context.Context, string) (*wire.Route, error) {
+	mappings := []wire.TopicMapping{{Broker: "a", Epoch: s.mapping}, {Broker: "elsewhere"}}
+	return &wire.Route{Queues: []wire.QueueData{{Broker: "a"}}, Mappings: mappings}, s.failures["Route"]
+}
+
+func (s stub) KVList(context.Context, string) ([]wire.Field, error) {
+	if err := s.failures["KVList"]; err != nil {
+		return nil, err
+	}
+	return []wire.Field{{Name: "k", Value: s.value}}, nil
+}
+
+func failing(method string, err error) stub { return stub{failures: map[string]error{method: err}} }
+
+func TestCompareTwoServers(t *testing.T) {
+	refused, broken := &nsclient.Error{Code: wire.NoPermission}, io.ErrClosedPipe
+	for name, x := range map[string]struct {
+		here, there stub
+		want        string
+		err         error
+	}{
+		"two without an epoch":    {},
+		"one server":              {here: stub{epoch: "e"}, there: stub{epoch: "e"}, err: ErrSame},
+		"services on both":        {here: stub{services: true}, there: stub{services: true}},
+		"services only here":      {here: stub{services: true}},
+		"services only there":     {there: stub{services: true}},
+		"another mapping":         {there: stub{mapping: 1}, want: "route T a value"},
+		"keys are refused":        {there: failing("KVList", refused)},
+		"no namespace":            {there: failing("KVList", &nsclient.Error{Code: wire.QueryNotFound}), want: "kv N k only-here"},
+		"topics are refused here": {here: failing("Topics", refused)},
+		"no broker in common":     {here: failing("Route", broken), there: stub{noBroker: true}, want: "broker a only-here"},
+		"brokers fail here":       {here: failing("NodeWithServices", broken), err: broken},
+		"brokers fail there":      {there: failing("Node", broken), err: broken},
+		"asking again fails":      {here: stub{services: true, failures: map[string]error{"Node": broken}}, err: broken},
+		"no need to ask again":    {here: failing("Node", broken)},
+		"topics fail here":        {here: failing("Topics", broken), err: broken},
+		"topics fail there":       {there: failing("Topics", broken), err: broken},
+		"a route fails here":      {here: failing("Route", broken), err: broken},
+		"keys fail":               {there: failing("KVList", broken), err: broken},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, err := Compare(t.Context(), x.here, x.there, []string{"N"})
+			var found []string
+			if err == nil {
+				for _, d := range c.Differences {
+					found = append(found, Describe(&d))
+				}
+			}
+			if got := strings.Join(found, "; "); got != x.want || !errors.Is(err, x.err) {
+				t.Errorf("%s: %q and %v, want %q and %v", name, got, err, x.want, x.err)
+			}
+		})
+	}
+}
+
+func TestNameSkipsEmptyParts(t *testing.T) {
+	if got := Name(&api.PeerDifference{BrokerName: "a", Key: new("")}); got != "a" {
+		t.Errorf("the name is %q", got)
+	}
+}
+
+// differences returns a report with a difference for each letter.
+func differences(letters string) *Report {
+	r := &Report{Peer: api.Peer{State: Reachable}}
+	for _, letter := range letters {
+		r.Items = append(r.Items, api.PeerDifference{Kind: KindTopic, Topic: string(letter), Difference: "value"})
+	}
+	return r
+}
+
+func TestEventsOfAComparison(t *testing.T) {
+	for _, x := range []struct{ before, after, want string }{
+		{before: "a", after: "a"},
+		{before: "ab", after: "a", want: "changed"},
+		{before: "a", want: "converged"},
+		{before: "a", after: "ab", want: "diverged topic b value"},
+		{after: "abcdefg", want: "diverged topic a value; topic b value; topic c value; topic d value; topic e value; and 2 more"},
+	} {
+		reg := registry.New(registry.Options{})
+		newComparer(new(reader), Options{Registry: reg}).reportChanges(differences(x.before), differences(x.after))
+		got := ""
+		for _, c := range reg.Tail().Changes {
+			got += fmt.Sprint(c.Peers[0].Op, " ", c.Peers[0].Detail)
+		}
+		if got = strings.TrimSpace(got); got != x.want {
+			t.Errorf("from %q to %q: %q, want %q", x.before, x.after, got, x.want)
+		}
+	}
+}
+
+func TestSoftwareOfAPeer(t *testing.T) {
+	for want, node := range map[string]nsclient.Node{
+		"fingerpost": {Epoch: "e", Language: wire.Java}, "java": {Language: wire.Java}, "other": {Language: wire.Go},
+	} {
+		node.ClusterInfo = new(wire.ClusterInfo)
+		var r Report
+		if r.describe(&Comparison{Node: &node}); r.Software != want {
+			t.Errorf("%s is taken for %s", want, r.Software)
+		}
+	}
+}
+
+func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
+	for asked, want := range map[int]bool{1: false, 2: true} {
+		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
+		r.describe(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesAsked: asked, routesTotal: 2})
+		if got := r.RoutesCheckedAt != nil; got != want {
+			t.Errorf("with %d of 2 routes: %v", asked, got)
+		}
+	}
+}
+
+func TestOnlyABrokerThatAPeerLacksHasItsTopicsCounted(t *testing.T) {
+	reg := registry.New(registry.Options{})
+	a := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "c", Name: "a", Addr: "a:1"}, Topics: registry.Topics{{Name: "T"}, {Name: "U"}}}
+	if _, err := reg.Register(a, nil, registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+	var r Report
+	newComparer(new(reader), Options{Registry: reg}).confirm(&r, &Comparison{Differences: []api.PeerDifference{
+		{Kind: KindBroker, BrokerName: "a", Difference: "only-here"},
+		{Kind: KindBroker, BrokerName: "a", Difference: "value"},
+		{Kind: KindMember, BrokerName: "a", Difference: "only-here"},
+	}}, time.Unix(1000, 0))
+	var counts []int
+	for _, d := range r.Items {
+		counts = append(counts, d.TopicCount)
+	}
+	if !slices.Equal(counts, []int{2, 0, 0}) || len(r.Notes) > 0 {
+		t.Errorf("the counts are %v, and the notes %q", counts, r.Notes)
+	}
+}
+
+func TestOnlyALongValueIsShortened(t *testing.T) {
+	for size, want := range map[int]any{maxValue: nil, maxValue + 1: maxValue + 1} {
+		if got := shortened(map[string]any{"value": strings.Repeat("x", size)})["valueBytes"]; got != want {
+			t.Errorf("%d bytes: the length is %v", size, got)
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package peers_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/peers"
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+// fields returns a header with the names and values.
+func fields(pairs ...string) (out wire.Fields) {
+	for i := 0; i < len(pairs); i += 2 {
+		out.Set(pairs[i], pairs[i+1])
+	}
+	return out
+}
+
+func TestFanOutChangesWhatAPeerHas(t *testing.T) {
+	topic := func(name, cluster string) wire.Fields {
+		return fields(wire.FieldTopic, name, wire.FieldClusterName, cluster)
+	}
+	key := func(name string) wire.Fields { return fields(wire.FieldNamespace, "N", "key", name) }
+	named := func(name string) wire.Fields { return fields(wire.FieldBrokerName, name) }
+	for name, x := range map[string]struct {
+		change peers.Change
+		err    error
+		topics string
+		sent   int
+	}{
+		"wipe":                      {change: peers.Change{Code: wire.WipeWritePermOfBroker, Fields: named("broker-a")}, topics: "2", sent: 1},
+		"restore":                   {change: peers.Change{Code: wire.AddWritePermOfBroker, Fields: named("broker-a")}, topics: "2", sent: 1},
+		"wipe as a dry run":         {change: peers.Change{Code: wire.WipeWritePermOfBroker, Fields: named("broker-a"), DryRun: true}},
+		"wipe an unknown broker":    {change: peers.Change{Code: wire.WipeWritePermOfBroker, Fields: named("x")}, err: peers.ErrNotOnPeer, sent: 1},
+		"the same as a dry run":     {change: peers.Change{Code: wire.WipeWritePermOfBroker, Fields: named("x"), DryRun: true}, err: peers.ErrNotOnPeer},
+		"delete a key":              {change: peers.Change{Code: wire.DeleteKVConfig, Fields: key("k")}, sent: 1},
+		"delete a key as a dry run": {change: peers.Change{Code: wire.DeleteKVConfig, Fields: key("k"), DryRun: true}},
+		"delete an unknown key":     {change: peers.Change{Code: wire.DeleteKVConfig, Fields: key("x")}, err: peers.ErrNotOnPeer},
+		"delete a topic":            {change: peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: topic("A", "")}, sent: 1},
+		"delete it in its cluster":  {change: peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: topic("A", "c")}, sent: 1},
+		"delete it in another":      {change: peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: topic("A", "x")}, err: peers.ErrNotOnPeer},
+		"delete an unknown topic":   {change: peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: topic("X", "c")}, err: peers.ErrNotOnPeer},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, all...)
+				s.put("b:1", "N", "k", "v")
+				w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"a:1", "b:1"} })
+				outcomes := w.FanOut(t.Context(), x.change)
+				if len(outcomes) != 1 {
+					t.Fatalf("the outcomes are %+v", outcomes)
+				}
+				got, topics := outcomes[0], ""
+				if got.TopicCount != nil {
+					topics = fmt.Sprint(*got.TopicCount)
+				}
+				if sent := s.nodes["b:1"].requests(x.change.Code); !errors.Is(got.Err, x.err) || topics != x.topics || sent != x.sent {
+					t.Errorf("%d requests, %q topics: %v", sent, topics, got.Err)
+				}
+			})
+		})
+	}
+}
+
+func TestFanOutReachesAPeerThatRefusesLookups(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, all...)
+		s.waitForService("b:1")
+		w := s.watch("a:1", nil)
+		w.FanOut(t.Context(), peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: fields(wire.FieldTopic, "A")})
+		if s.nodes["b:1"].reg.Snapshot().Topic("A") != nil {
+			t.Error("the topic is still there")
+		}
+	})
+}
+
+func TestFanOutDoesNotDialThisServerAgain(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, all...)
+		w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"a:1"} })
+		synctest.Wait()
+		s.freeze("a:1") // as during a drain
+		began := time.Now()
+		if got := w.FanOut(t.Context(), peers.Change{Code: wire.DeleteKVConfig}); len(got) > 0 || time.Since(began) > 0 {
+			t.Errorf("after %v, the outcomes are %+v", time.Since(began), got)
+		}
+	})
+}
+
+func (s *set) waitForService(addr string) {
+	rules := s.nodes[addr].reg.Snapshot().Rules()
+	rules.NeedWaitForService, rules.WaitForService = true, time.Minute
+	s.nodes[addr].reg.SetRules(rules, nil, registry.Cause{})
+}

@@ -1,0 +1,109 @@
+package peers
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"fingerpost/registry"
+)
+
+// routeFrom returns a route with a writable master for each letter.
+func routeFrom(brokers string) *registry.Route {
+	rt := new(registry.Route)
+	for name := range strings.SplitSeq(brokers, "") {
+		rt.Brokers = append(rt.Brokers, registry.RouteBroker{Name: name, Addrs: []registry.Member{{Addr: name}}})
+		rt.Queues = append(rt.Queues, registry.QueueData{Broker: name, QueueSpec: registry.QueueSpec{Perm: registry.PermReadWrite}})
+	}
+	return rt
+}
+
+func TestKnowledgeRanksMastersAboveSlaves(t *testing.T) {
+	slave := registry.Member{ID: 1}
+	last := unknown
+	for _, l := range []listing{{Member: slave}, {Member: slave, confirmed: true}, {}, {confirmed: true}} {
+		if l.knowledge() <= last {
+			t.Errorf("%+v ranks no higher than the one before", l)
+		}
+		last = l.knowledge()
+	}
+}
+
+func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
+	own, theirs := routeFrom("ab"), routeFrom("ab")
+	own.Mappings = []*registry.Mapping{{Broker: "a", Epoch: 1}, {Broker: "b", Epoch: 1}}
+	theirs.Mappings = []*registry.Mapping{{Broker: "a", Epoch: 2}, {Broker: "b", Epoch: 2}}
+	theirs.OrderConf, theirs.HasOrder = "a:1", true
+	got := (&source{keepsOwn: map[string]bool{"a": true}}).merge(own, theirs)
+	if len(got.Mappings) != 2 || got.Mappings[0].Epoch != 1 || got.Mappings[1].Epoch != 2 || got.OrderConf != "a:1" {
+		t.Errorf("the route is %+v", got)
+	}
+}
+
+// A route that is returned itself keeps its encoded forms.
+func TestMergeReturnsAWholeRouteItself(t *testing.T) {
+	src, own, theirs := &source{keepsOwn: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
+	if src.merge(own, nil) != own || src.merge(nil, theirs) != theirs {
+		t.Error("a route was copied")
+	}
+	src.gone = map[memberKey]bool{{broker: "a", addr: "a"}: true}
+	if got := src.merge(own, nil); got != nil {
+		t.Errorf("without its only member, the route is %+v", got)
+	}
+}
+
+func TestExtraMemberNeedsAFreeIDAndAddress(t *testing.T) {
+	src := &source{extra: map[string][]registry.Member{"a": {{Addr: "x"}, {ID: 1, Addr: "a"}, {ID: 2, Addr: "y"}}}}
+	if got, changed := src.mergeMembers("a", []registry.Member{{Addr: "a"}}); !changed || len(got) != 2 || got[1].Addr != "y" {
+		t.Errorf("the members are %+v", got)
+	}
+}
+
+func TestOnlyAConfirmedMemberThatIsMissingIsExtra(t *testing.T) {
+	other, others := &registry.Group{Name: "a"}, make(roster)
+	for i, addr := range []string{"listed", "restored", "gone", "new"} {
+		m := registry.Member{ID: int64(i), Addr: addr}
+		other.Members = append(other.Members, m)
+		others[keyOf("a", m)] = listing{Member: m, confirmed: addr != "restored"}
+	}
+	src := &source{extra: make(map[string][]registry.Member), gone: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
+	src.addGroup(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
+	if got := src.extra["a"]; len(got) != 1 || got[0].Addr != "new" {
+		t.Errorf("the extra members are %+v", got)
+	}
+}
+
+func TestWritableMasterNeedsBoth(t *testing.T) {
+	readOnly, slave := routeFrom("a"), routeFrom("a")
+	readOnly.Queues[0].Perm, slave.Brokers[0].Addrs[0].ID = registry.PermRead, 1
+	if got := fmt.Sprint(hasWritableMaster(routeFrom("a")), hasWritableMaster(readOnly), hasWritableMaster(slave)); got != "true false false" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
+	s, src := registry.New(registry.Options{}).Snapshot(), new(source)
+	a := &answer{route: routeFrom("a")}
+	a.route.Brokers[0].ActingID = 2
+	for _, x := range []struct {
+		query Query
+		want  int64
+	}{{}, {query: Query{TrueIDs: true}, want: 2}, {}} {
+		if rt, err := a.resolve(x.query, src, s); err != nil || rt.Brokers[0].Addrs[0].ID != x.want {
+			t.Errorf("%+v: %+v, %v", x.query, rt, err)
+		}
+	}
+	first := a.resolved.Load()
+	if _, err := a.resolve(Query{}, src, s); err != nil || a.resolved.Load() != first {
+		t.Errorf("the route was merged again: %v", err)
+	}
+}
+
+func TestZoneIsSpelledAsOnThePeer(t *testing.T) {
+	in := &inventory{groups: []*registry.Group{{Zone: "west"}, {Zone: "East", HasZone: true}}}
+	for zone, want := range map[string]string{"east": "East", "west": "", "": ""} {
+		if got := in.zoneNamed(zone); got != want {
+			t.Errorf("%q is %q, want %q", zone, got, want)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package peers_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "a:1", "b:1")
+		s.register(slaveA, all...)
+		s.register(brokerB, all...)
+		w := s.watch("a:1", nil)
+		go w.WatchWipes(t.Context())
+		want := func(after time.Duration, wipes string) {
+			t.Helper()
+			time.Sleep(after)
+			if got := fmt.Sprintf("%q", w.PartialWipes()); got != wipes {
+				t.Errorf("the partial wipes are %s, want %s", got, wipes)
+			}
+		}
+		wipe := func(addr string) { s.nodes[addr].reg.WipeWritePerm(brokerA.name, registry.Cause{}) }
+		want(0, "[]")
+		want(3*time.Second, "[]")
+		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > 0 {
+			t.Errorf("%d lookups on a peer with the same topics", n)
+		}
+		wipe("a:1")
+		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`)
+		wipe("b:1")
+		s.register(brokerC, all...)
+		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`) // other changes cause no reading
+		want(15*time.Second, "[]")
+	})
+}

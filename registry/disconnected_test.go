@@ -1,0 +1,86 @@
+package registry
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+)
+
+// probedBroker registers the broker a from a host, and gives it the results of probes.
+func (b *bed) probedBroker(conn string, states ...ProbeState) *Live {
+	fromHost := func(reg *Registration) { reg.From = netip.MustParseAddr("127.0.0.1") }
+	l := b.must(broker{cluster: "c", name: "a", addr: "@A", change: fromHost}, conn).Live
+	for _, state := range states {
+		b.SetProbeResults([]ProbeResult{{Of: l, State: state}}, Cause{})
+	}
+	return l
+}
+
+func TestWhoDependsOnProbes(t *testing.T) {
+	for name, x := range map[string]struct {
+		change func(*Live)
+		want   bool
+	}{
+		"responding":       {change: func(*Live) {}, want: true},
+		"suspended":        {change: func(l *Live) { l.Probe.State = ProbeSuspended }, want: true},
+		"responded before": {change: func(l *Live) { l.Probe.State, l.responded = ProbePending, true }, want: true},
+		"restored":         {change: func(l *Live) { l.Probe.State, l.unconfirmed = ProbePending, bySavedFile }, want: true},
+		"never responded":  {change: func(l *Live) { l.Probe.State = ProbePending }},
+		"unreachable":      {change: func(l *Live) { l.Probe.State, l.responded = ProbeUnreachable, true }},
+		"confirmed":        {change: func(l *Live) { l.unconfirmed = nil }},
+		"without a host":   {change: func(l *Live) { l.From = netip.Addr{} }},
+		"connected":        {change: func(l *Live) { l.lease.holders.Store(&[]Holder{new(conn)}) }},
+	} {
+		l := &Live{From: netip.MustParseAddr("127.0.0.1"), unconfirmed: new(Cause), lease: new(lease)}
+		l.Probe.State = ProbeResponding
+		if x.change(l); l.Disconnected() != x.want {
+			t.Errorf("%s: disconnected is %v", name, !x.want)
+		}
+	}
+}
+
+func TestFailedProbeRemovesOnlyTheDisconnectedRegistration(t *testing.T) {
+	b, closed := newBed(t), Cause{Action: "closed"}
+	b.KeepDisconnected(make(chan struct{}, 1))
+	earlier := b.probedBroker("k1")
+	b.Release(b.conn("k1"), closed)
+	b.want("without a response", b.addrs("a"), "")
+	b.RemoveDisconnected(earlier, Cause{})
+	b.SetProbeResults([]ProbeResult{{Of: earlier, State: ProbeResponding}}, Cause{})
+
+	l := b.probedBroker("k2", ProbeResponding)
+	b.RemoveDisconnected(l, Cause{})
+	b.want("with a connection", b.addrs("a"), "0=@A")
+	b.Release(b.conn("k2"), closed)
+	b.RemoveDisconnected(earlier, Cause{})
+	b.want("after the probe of an earlier registration", b.addrs("a"), "0=@A")
+	b.RemoveDisconnected(l, Cause{})
+	b.want("after its own probe", b.addrs("a"), "")
+	changes, _ := b.History()
+	b.want("the cause", changes[len(changes)-1].Cause.Action, closed.Action)
+}
+
+func TestKeepExpiredKeepsOnlyConfirmedMembersWithAPlace(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@Replaced"}, "k1")
+	kept := b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k2").Live
+	b.must(broker{cluster: "c", name: "b", addr: "@B"}, "k3")
+	b.Unbind(b.conn("k3"))
+	b.KeepExpired(true)
+	if kept.Suspect(b.clock.now()) {
+		t.Error("it is suspect before it has expired")
+	}
+	b.pass(DefaultTimeout + time.Minute)
+	b.want("the members", b.addrs("a")+b.addrs("b"), "0=@A")
+	if b.Snapshot().Live("c", "@Replaced") != nil {
+		t.Error("the replaced registration is kept")
+	}
+}
+
+func TestWhichChangesAreOfProbes(t *testing.T) {
+	for op, want := range map[Op]bool{OpSuspended: true, OpResumed: true, OpUnreachable: true, OpReachable: true, OpChanged: false} {
+		if got := (&MemberChange{Op: op}).OfProbe(); got != want {
+			t.Errorf("%v: %v", op, got)
+		}
+	}
+}
