@@ -18,6 +18,7 @@ func TestKeepAliveOfOneNodeEndsWithARefusal(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		expect(t, "refused", hasCode(c.clients[0].KeepAlive(ctx, KeepAlive{BrokerName: "b"}), "unauthenticated"), true)
+		expect(t, "requests", c.state(0).requests, 1)
 	})
 }
 
