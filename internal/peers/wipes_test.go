@@ -3,6 +3,7 @@ package peers_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/registry"
@@ -19,6 +20,7 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 		want := func(after time.Duration, wipes string) {
 			t.Helper()
 			time.Sleep(after)
+			synctest.Wait()
 			if got := fmt.Sprintf("%q", w.PartialWipes()); got != wipes {
 				t.Errorf("the partial wipes are %s, want %s", got, wipes)
 			}
