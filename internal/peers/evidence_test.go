@@ -121,9 +121,11 @@ func TestWhatPeersHaveOnlyRestoredIsNoEvidence(t *testing.T) {
 		for _, addr := range all {
 			s.restartWarm(addr)
 		}
+		s.mu.Lock() // nobody connects until all nodes have their watchers
 		for _, addr := range all {
 			watchers = append(watchers, s.watch(addr, nil))
 		}
+		s.mu.Unlock()
 		synctest.Wait()
 		for i, w := range watchers {
 			if w.Behind() || w.CaughtUp() != nil {
@@ -146,8 +148,10 @@ func TestNodesThatEachLackABroker(t *testing.T) {
 		s.register(brokerA, "a:1")
 		s.register(brokerB, "b:1")
 		s.register(slaveA, "b:1")
+		s.mu.Lock() // nobody connects until both nodes have their watchers
 		s.watch("a:1", nil)
 		s.watch("b:1", nil)
+		s.mu.Unlock()
 		for _, addr := range []string{"a:1", "b:1"} {
 			c := s.client(addr)
 			wantRoute(t, c, "Both", "10.0.0.1:10911 10.0.1.1:10911 10.0.0.2:10911")
