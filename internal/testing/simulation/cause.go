@@ -122,8 +122,10 @@ func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect) (c ca
 		return c
 	}
 	// A node is observed before and after a poll, and may have changed in between.
+	wasObserved := false
 	for _, second := range []int{ours.second, max(0, ours.second-1)} {
 		if node := tw.scene(second, ours.node, topic); node.route() == ours.route {
+			wasObserved = wasObserved || node.observed
 			if onNode := node.causeOnNode(part, differing); onNode != 0 {
 				return c | onNode
 			}
@@ -132,7 +134,7 @@ func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect) (c ca
 	if ours.node != java.node || ours.second != java.second {
 		return c | otherPoll
 	}
-	if node := tw.scene(ours.second, ours.node, topic); node.behind && !node.observed { // it answered too slowly to be observed
+	if node := tw.scene(ours.second, ours.node, topic); node.behind && !wasObserved { // the route was slow or brief
 		return c | relayedBroker
 	}
 	return c | unknown
@@ -164,7 +166,7 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	// After its own pause, the twin keeps brokers that have closed their connections, which a real Java node does not.
 	missing := java.registered &^ c.registered & differing
 	why.addIf(missingBroker, missing&^java.unconfirmed != 0)
-	why.addIf(outdatedTruth, missing&java.unconfirmed != 0)
+	why.addIf(stillTrue, missing&java.unconfirmed != 0)
 
 	common := c.registered & java.registered & differing
 	forgotten := c.forgottenByTwin(common)
@@ -175,7 +177,8 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	why.addIf(keptTopic, topics&forgotten&hasMaster != 0)
 	why.addIf(keptTopicOfSlaves, topics&forgotten&^hasMaster != 0)
 	lacking := (javas.members&^own.members | own.writable&^javas.writable&javas.members) & common
-	why.addIf(unknown, (wipes|topics)&^forgotten|lacking != 0)
+	why.addIf(unprovenBroker, lacking&c.unconfirmed.wholeGroups() != 0) // it has the topics that it had
+	why.addIf(unknown, (wipes|topics)&^forgotten|lacking&^c.unconfirmed.wholeGroups() != 0)
 	return why
 }
 

@@ -40,7 +40,9 @@ var topicRules = []rule{
 			}
 			wasUnconfirmed := c.ago(deadline+1).unconfirmed &^ c.ago(deadline + 1).world.holders[c.topic]
 			return c.always(deadline, c.ownRoute().masters&wasUnconfirmed, func(c scene) brokerSet {
-				return c.steadyMasters() &^ c.world.holders[c.topic] &^ c.silentFor(31, c.masters)
+				// A registration that was on its way during the deletion brings the topic back, also on the twin.
+				onTwin := c.twins.java[c.second].nodes[c.node].own[c.topic].members
+				return c.steadyMasters() &^ c.world.holders[c.topic] &^ c.silentFor(31, c.masters) &^ onTwin
 			})
 		},
 	},
