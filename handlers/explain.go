@@ -214,7 +214,7 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isSteered bool) (notes []api
 		case m.ID == 0 && isSteered:
 			notes = append(notes, c.Note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", values...))
 		default:
-			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, if the topic has another writable master and is not ordered.", values...))
+			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, for an application's unordered topic that has another writable master.", values...))
 		}
 	}
 	return notes

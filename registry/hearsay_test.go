@@ -16,6 +16,8 @@ func TestHeardOfOverAnotherConnection(t *testing.T) {
 				b := makeBed(t, Options{})
 				b.must(broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}, "own")
 				heard(b, "asked")
+				b.want("the last connection's members", infoNames(b.Held(b.conn("asked"))), "a @A")
+				b.want("the earlier one's", infoNames(b.Held(b.conn("own"))), "")
 				if n := b.Release(b.conn(order[0]), Cause{Action: "close"}); n != 0 || b.addrs("a") != "0=@A" {
 					t.Errorf("the first connection took %d members along, the group is %q", n, b.addrs("a"))
 				}

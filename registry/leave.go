@@ -80,7 +80,9 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	s := r.Snapshot()
 	out := make([]MemberInfo, 0, len(r.holders[h]))
 	for key := range r.holders[h] {
-		out = append(out, s.lives.get(key).MemberInfo)
+		if l := s.lives.get(key); l.lease.heldBy(h) {
+			out = append(out, l.MemberInfo)
+		}
 	}
 	slices.SortFunc(out, func(a, b MemberInfo) int {
 		return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))

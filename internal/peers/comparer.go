@@ -54,6 +54,14 @@ func (x *comparer) run(ctx context.Context, isForeign func() bool) {
 	}
 }
 
+// compareSoon starts a comparison, unless one is under way.
+func (x *comparer) compareSoon() {
+	select {
+	case x.requests <- make(chan struct{}):
+	default:
+	}
+}
+
 // waitUntilDue returns when the next comparison is due or ctx ends. If [Watcher.Check] requested the
 // comparison, it returns the channel to close afterwards.
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {

@@ -175,6 +175,22 @@ func TestPeerThatSuppliesRoutesIsNotReportedUnreachable(t *testing.T) {
 	})
 }
 
+func TestDifferencesEndWhenTheNodeHasCaughtUp(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1", "c:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(15 * time.Second)
+		if w.Agree() == nil {
+			t.Fatal("the missing broker is no difference")
+		}
+		s.register(brokerA, "a:1")
+		time.Sleep(poll)
+		if err := w.Agree(); err != nil {
+			t.Errorf("after the registration: %v", err)
+		}
+	})
+}
+
 func TestOneHopOnly(t *testing.T) {
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "c:1")

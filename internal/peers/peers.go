@@ -60,6 +60,7 @@ func (w *Watcher) Run(ctx context.Context) {
 	defer wg.Wait()
 	if w.relay != nil {
 		wg.Go(func() { w.relay.run(ctx) })
+		wg.Go(func() { w.Follow(ctx, w.recheckOnceCaughtUp) })
 	}
 	w.list.run(ctx, func(ctx context.Context, p *peer) {
 		if w.relay != nil {
@@ -67,6 +68,18 @@ func (w *Watcher) Run(ctx context.Context) {
 		}
 		p.comparer.run(ctx, func() bool { return w.relay.isForeign(p.addr) })
 	})
+}
+
+// recheckOnceCaughtUp repeats the comparisons that found differences while this server was behind.
+func (w *Watcher) recheckOnceCaughtUp() {
+	if w.Behind() {
+		return
+	}
+	for _, p := range w.list.all() {
+		if p.comparer.last.Load().Differences > 0 {
+			p.comparer.compareSoon()
+		}
+	}
 }
 
 // Interval returns the time between two comparisons with a peer, 0 if there are no peers.

@@ -95,10 +95,7 @@ func (w *wipeComparer) publishWipes(found []PartialWipe) {
 		return
 	}
 	for _, p := range w.list.others() {
-		select {
-		case p.comparer.requests <- make(chan struct{}):
-		default: // it is being compared
-		}
+		p.comparer.compareSoon()
 	}
 }
 

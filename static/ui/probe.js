@@ -21,7 +21,7 @@ function ProbeWarning({ id, probe, reason }) {
       ? [
           rich('Member {id} has been suspended since {since}: {reason}.', values),
           t(
-            'Producers are steered away from a suspended master if the topic has another writable master and is not ordered. Consumers keep their queues.',
+            'Producers are steered away from a suspended master for the unordered topics of applications that have another writable master. Consumers keep their queues.',
           ),
         ]
       : [
