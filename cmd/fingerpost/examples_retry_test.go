@@ -103,9 +103,12 @@ func TestRegisterExamplesRetry(t *testing.T) {
 		}
 		put(t, tokenFile, "old\n")
 		conflict := respondWithProblem(http.StatusConflict, "member-held-by-other")
-		registeredAgain := make(chan struct{})
+		secondWasAsked := make(chan struct{})
 		url, served := serveExchanges(t, "订单", []exchange{
-			{method: "PUT", token: "old", response: respondWith(http.StatusNotFound, "404 page not found")},
+			{method: "PUT", token: "old", response: func(w http.ResponseWriter, r *http.Request) {
+				close(secondWasAsked)
+				respondWith(http.StatusNotFound, "404 page not found")(w, r)
+			}},
 			{method: "PUT", token: "old", response: respondWith(http.StatusOK, `{"maintenance":true}`)},
 			{method: "PUT", token: "old", response: rotateAndRefuse(t, tokenFile)},
 			{method: "PUT", token: "new", response: respondWith(http.StatusCreated, `{"nextHeartbeatMillis":10}`)},
@@ -114,16 +117,13 @@ func TestRegisterExamplesRetry(t *testing.T) {
 			{method: "POST", token: "new", response: respondWithProblem(http.StatusRequestTimeout, "request-timeout")},
 			{method: "POST", token: "new", response: respondCutOff},
 			{method: "POST", token: "new", response: respondWithProblem(http.StatusNotFound, "member-not-found")},
-			{method: "PUT", token: "new", response: func(w http.ResponseWriter, r *http.Request) {
-				close(registeredAgain)
-				conflict(w, r)
-			}},
+			{method: "PUT", token: "new", response: conflict},
 		})
 		silent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			io.Copy(io.Discard, r.Body)
 			select {
-			case <-registeredAgain:
-				conflict(w, r)
+			case <-secondWasAsked: // after a timeout, the example would send the second server unscripted requests
+				respondWithProblem(http.StatusConflict, "address-in-use")(w, r)
 			case <-r.Context().Done():
 				if served.Load() == 0 {
 					t.Error("the second server got no request before the first had timed out")
