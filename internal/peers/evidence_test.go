@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fingerpost/internal/peers"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -286,9 +287,7 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 }
 
 func TestServiceDoesNotHideTheLossOfAllBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it polls for two simulated hours")
-	}
+	nstest.Slow(t, "polls for two simulated hours")
 	inSettledSet(t, func(t *testing.T, s *set) {
 		bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
 		s.register(bridge, "a:1")

@@ -14,6 +14,7 @@ import (
 
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -165,9 +166,7 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 }
 
 func TestCacheIsBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it fills the cache")
-	}
+	nstest.Slow(t, "fills the cache")
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)

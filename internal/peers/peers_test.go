@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"fingerpost/internal/peers"
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -220,9 +221,7 @@ func TestPassingDifference(t *testing.T) {
 
 // TestBoundedRate has a peer with more topics than it should be asked for in one second.
 func TestBoundedRate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compares 5,000 topics")
-	}
+	nstest.Slow(t, "compares 5,000 topics")
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSet(t, "a:1", "b:1")
@@ -244,9 +243,7 @@ func TestBoundedRate(t *testing.T) {
 
 // TestTruncated has a peer that has nothing of many topics.
 func TestTruncated(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compares 11,000 topics")
-	}
+	nstest.Slow(t, "compares 11,000 topics")
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSet(t, "a:1", "b:1")

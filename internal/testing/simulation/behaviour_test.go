@@ -188,9 +188,13 @@ var behaviours = map[string]schedule{
 	},
 }
 
-func TestNodesBehaveAsTheManualSays(t *testing.T) {
+func TestNodesBehaveAsTheManualSays(t *testing.T) { playAll(t, behaviours) }
+
+// playAll plays each schedule in its configurations, and reports what no cost explains.
+func playAll(t *testing.T, schedules map[string]schedule) {
+	t.Helper()
 	nstest.Slow(t, "plays schedules on three nodes")
-	for name, s := range behaviours {
+	for name, s := range schedules {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, tw := range playTwins(t, s, s.configurations()...) {

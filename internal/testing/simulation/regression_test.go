@@ -2,8 +2,6 @@ package simulation
 
 import (
 	"testing"
-
-	"fingerpost/internal/testing/nstest"
 )
 
 // These schedules once did worse than Java. Most are as the search found and shrank them.
@@ -123,17 +121,7 @@ var regressions = map[string]schedule{
 	},
 }
 
-func TestRegressions(t *testing.T) {
-	nstest.Slow(t, "plays schedules on three nodes")
-	for name, s := range regressions {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			for _, tw := range playTwins(t, s, s.configurations()...) {
-				reportAll(t, tw, unexplained(tw.findings()))
-			}
-		})
-	}
-}
+func TestRegressions(t *testing.T) { playAll(t, regressions) }
 
 func TestBrokerThatAnswersOutlastsItsConnections(t *testing.T) {
 	t.Parallel()
