@@ -2,11 +2,11 @@ package simulation
 
 import "slices"
 
-// waitForBrokers is how many seconds the manual says to wait for a node that has neither peers nor a warm restart.
+// waitForBrokers is how many seconds an operator waits for a node that has neither peers nor a warm restart.
 const waitForBrokers = 30
 
-// restartInTurn restarts a node in the next second, and the following ones as the manual says: each when the last one
-// is ready.
+// restartInTurn restarts a node in the next second, and each of the following ones when the last is ready. That is
+// what a Kubernetes rollout does; the manual's procedure also checks the brokers.
 func (w *world) restartInTurn(node, downtime int) {
 	restart := fault{at: w.second() + 1, lasts: downtime, kind: stop, on: nodeName(node)}
 	w.plan(restart)
