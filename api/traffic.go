@@ -42,7 +42,8 @@ type ConsumerGroup struct {
 	// Attention is why the group needs attention; absent if it does not. Offline means that
 	// messages wait and no consumer is connected, incomplete that a broker responds but leaves out a part.
 	// Messages are lost with subscriptions-differ (between its clients), offset-ahead (of the
-	// broker offset) and dead-letters (new ones in the last ten minutes).
+	// broker offset) and dead-letters (new ones in the last ten minutes). It remains until readings
+	// show a recovery, so also while State is unknown.
 	Attention string `json:"attention,omitempty" enums:"failing,stuck,stuck-queues,falling-behind,offline,incomplete,subscriptions-differ,offset-ahead,dead-letters" example:"failing"`
 	// Reason explains Attention in English.
 	Reason string `json:"reason,omitempty" example:"consumption fails: 4.0 retries/s, 3.9 dead letters/s"`
@@ -51,7 +52,7 @@ type ConsumerGroup struct {
 	RetriesPerSecond     *float64 `json:"retriesPerSecond,omitempty" example:"4"`
 	DeadLettersPerSecond *float64 `json:"deadLettersPerSecond,omitempty" example:"3.9"`
 	// StuckQueues is the number of queues where messages wait and the consumer offset does not
-	// move. StuckHosts are the hosts of the clients that hold them.
+	// move. StuckHosts are the hosts of the clients that are known to hold them.
 	StuckQueues int      `json:"stuckQueues,omitempty" example:"4"`
 	StuckHosts  []string `json:"stuckHosts,omitempty" example:"10.0.0.31"`
 	// OffsetsResetAt is when consumer offsets were last seen to jump, within the last hour.
@@ -61,6 +62,19 @@ type ConsumerGroup struct {
 	// LastDeadLetterAt is when the newest message in the group's DLQ arrived; absent if there is none
 	// or the time is unknown.
 	LastDeadLetterAt *Time `json:"lastDeadLetterAt,omitempty" swaggertype:"string" format:"date-time"`
+	// Cause is why messages wait. It is absent if they do not, or if Attention says it all.
+	Cause *GroupCause `json:"cause,omitempty"`
+}
+
+// GroupCause is the first step on a message's path to its consumer that is proven to fail.
+type GroupCause struct {
+	// Code names the step. It is unknown if there is no proof, and What then says what was checked.
+	Code string   `json:"code" enums:"unreadable-queues,no-master,group-missing,group-disabled,no-clients,not-connected,duplicate-client-id,unassigned-queues,client-silent,client-stuck,client-slow,unknown" example:"duplicate-client-id"`
+	What Sentence `json:"what"`
+	// Help is what to do; absent if the cause is unknown.
+	Help Sentence `json:"help,omitzero"`
+	// BrokerName is the broker on which the messages wait.
+	BrokerName string `json:"brokerName,omitempty" example:"broker-a"`
 }
 
 // BrokerIssue says why the figures of a broker do not come fresh from its master.
@@ -211,8 +225,11 @@ type BrokerTraffic struct {
 	// Refusal is why the broker refuses messages; absent if it is not known to. It is disk-full if the
 	// disk of its commit log or of its consume queues is full, store-blocked if a write to the commit
 	// log hangs, and overloaded if its send queue is at the limit where producers get "broker busy".
-	// The last two remain for about a minute after their last sign.
+	// The first lasts until the broker stores messages again. The last two begin with their second sign,
+	// and remain for about a minute after their last.
 	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded" example:"overloaded"`
+	// SlowWrites is whether WriteMillis has been a second or more for over a minute.
+	SlowWrites bool `json:"slowWrites,omitempty"`
 }
 
 // SlaveStatus is what a slave has of its master's data.
@@ -230,6 +247,11 @@ type SlaveStatus struct {
 	DiskUsed *float64 `json:"diskUsed,omitempty" example:"0.71"`
 	DiskFree string   `json:"diskFree,omitempty" example:"71.6 GiB"`
 	ReadAt   *Time    `json:"readAt,omitempty" swaggertype:"string" format:"date-time"`
+
+	// Replication is in-sync; lagging if the slave copies messages, but has been behind for 40 seconds;
+	// stalled if it has copied none of those that it lacks for that long; or unreachable if it has not
+	// responded for that long. It is absent if it is unknown.
+	Replication string `json:"replication,omitempty" enums:"in-sync,lagging,stalled,unreachable" example:"in-sync"`
 }
 
 // BrokerTrafficList is a list of masters, sorted by name.

@@ -2,11 +2,9 @@ package handlers
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
-	"fingerpost/api"
 	"fingerpost/internal/overview"
 )
 
@@ -39,9 +37,6 @@ func (h *Handler) readTraffic() {
 	defer cancel()
 	left := h.deps.Overview.LeftByTopic()
 	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, left)}
-	if slices.ContainsFunc(traffic.Groups, func(g api.ConsumerGroup) bool { return g.Attention != "" }) {
-		traffic.Topics = console.Topics(ctx, left)
-	}
 	summary.at = time.Now()
 	traffic.At = summary.at
 	h.deps.Overview.SetTraffic(traffic)

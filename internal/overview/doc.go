@@ -16,6 +16,6 @@
 // peers, findnode.go for a registry that is incomplete, and the others for what a console reads.
 // Its ID must name its subject, and its sentences need Chinese in package lang. It then shows in the headline, the
 // cards, the text and the past, and in the health checks if it takes topics down or has offline members. It needs
-// a row in kinds only if it has a special place in the order, can affect many brokers at once, or delays consumers.
+// a row in kinds only if it has a special place in the order, or can affect many brokers at once.
 // What logic needs to know about a finding is a field of it, and never read from its sentences.
 package overview

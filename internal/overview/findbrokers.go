@@ -16,6 +16,9 @@ import (
 // masterOf returns the ID of the finding about a set's master.
 func masterOf(broker string) string { return "broker/" + broker }
 
+// slavesOf returns the ID of the finding about a set's slaves.
+func slavesOf(broker string) string { return "slaves/" + broker }
+
 // subject returns the ID of the finding that a block belongs to.
 func (b block) subject() string {
 	switch b.kind {
@@ -163,7 +166,7 @@ func (f *facts) findSlaves(s *set) *finding {
 	if s.group == nil {
 		return nil
 	}
-	x := &finding{Incident: api.Incident{ID: "slaves/" + s.name, Level: warn, BrokerNames: []string{s.name}}, isMinor: true}
+	x := &finding{Incident: api.Incident{ID: slavesOf(s.name), Level: warn, BrokerNames: []string{s.name}}, isMinor: true}
 	x.Effect = lang.Say("Routes are unchanged. A slave that does not respond cannot stand in for its master.")
 	for _, m := range s.group.Members {
 		if l := f.LiveOf(m); m.ID != 0 && m.Suspended {

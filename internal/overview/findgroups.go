@@ -12,8 +12,6 @@ import (
 var (
 	severe     = []string{"subscriptions-differ", "offset-ahead", "failing", "stuck", "stuck-queues", "offline"}
 	bySeverity = slices.Concat(severe, []string{"falling-behind", "dead-letters", "incomplete"})
-	// delays are those that a broker can cause.
-	delays = []string{"stuck", "stuck-queues", "falling-behind", "incomplete"}
 )
 
 // findGroups returns the consumer groups that need attention, the worst first, and those that cannot be judged yet.
@@ -28,7 +26,7 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 		}
 	}
 	slices.SortStableFunc(troubled, func(a, b *api.ConsumerGroup) int {
-		return cmp.Or(cmp.Compare(slices.Index(bySeverity, a.Attention), slices.Index(bySeverity, b.Attention)), cmp.Compare(b.Lag, a.Lag))
+		return cmp.Compare(slices.Index(bySeverity, a.Attention), slices.Index(bySeverity, b.Attention))
 	})
 	for _, g := range troubled {
 		found = append(found, describeGroup(g))
@@ -47,9 +45,15 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 // isUnrated reports whether a group has lag, and the next reading will tell its state.
 func isUnrated(g *api.ConsumerGroup) bool {
 	lasts := func(issue api.BrokerIssue) bool { return issue.Source != "slave" && issue.Cause != "waiting" }
-	return g.State == "unknown" && g.Attention == "" && g.Lag > 0 && !slices.ContainsFunc(g.BrokerIssues, lasts)
+	return isUnjudged(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, lasts)
 }
 
+// isUnjudged reports whether a group has lag, and nobody can tell whether that is a problem.
+func isUnjudged(g *api.ConsumerGroup) bool {
+	return g.State == "unknown" && g.Attention == "" && g.Lag > 0
+}
+
+// describeGroup states the symptom, and puts the cause in its place if one is proven.
 func describeGroup(g *api.ConsumerGroup) finding {
 	x := api.Incident{
 		ID: groupKind + "/" + g.Group, Level: warn, Kind: groupKind, BrokerNames: []string{}, Groups: []string{g.Group},
@@ -86,74 +90,28 @@ func describeGroup(g *api.ConsumerGroup) finding {
 		x.Help = lang.Say("Look for errors in the consumers' logs. This warning ends ten minutes after the last dead letter.")
 	case "falling-behind":
 		x.What = lang.Say("Group {group} is falling behind", "group", g.Group)
-		x.Help = lang.Say("Add consumers, or investigate why they are slow.")
 	case "offline":
 		x.What = lang.Say("Group {group} has no consumer online", "group", g.Group)
-		x.Help = lang.Say("Start its consumers, or delete the group if it is no longer used.")
 	default:
 		x.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
-		x.Help = lang.Say("Look at the waiting message (see the group's page), or take a thread dump of its consumers.")
-		if len(g.StuckHosts) > 0 {
-			x.Help = lang.Say("Look at the waiting message (see the group's page), or take a thread dump on {host}.", "host", all(g.StuckHosts))
-		}
 	}
-	return finding{Incident: x, lag: g.Lag}
+	found := finding{Incident: x, lag: g.Lag}
+	found.explain(g.Cause)
+	return found
 }
 
-// blameBrokers points the advice for delayed groups to the first of the sorted findings that can delay them.
-func (f *facts) blameBrokers(found []finding) {
-	suspects := slices.DeleteFunc(slices.Clone(found), func(x finding) bool {
-		k, _ := kindOf(x.Kind)
-		return !k.delaysConsumers || x.ID != masterOf(x.BrokerNames[0])
-	})
-	if f.traffic == nil || len(suspects) == 0 {
-		return
-	}
-	delayed := make(map[string]*api.ConsumerGroup)
-	for i := range f.traffic.Groups {
-		if g := &f.traffic.Groups[i]; slices.Contains(delays, g.Attention) {
-			delayed[groupKind+"/"+g.Group] = g
+// explain adds what the console has found on the path of the waiting messages. cause may be nil.
+func (x *finding) explain(cause *api.GroupCause) {
+	switch {
+	case cause == nil && x.Help.Template == "":
+		x.Help = lang.Say("See the list of consumer groups.")
+	case cause == nil:
+	case cause.Code == "unknown":
+		x.Help = cause.What
+	default:
+		x.What, x.Help = cause.What, cause.Help
+		if cause.Code == "no-master" {
+			x.causeID = masterOf(cause.BrokerName)
 		}
 	}
-	for i := range found {
-		g := delayed[found[i].ID]
-		if g == nil {
-			continue
-		}
-		brokers := f.brokersOf(g)
-		if cause := slices.IndexFunc(suspects, func(x finding) bool { return brokers[x.BrokerNames[0]] }); cause >= 0 {
-			found[i].causeID, found[i].Help = suspects[cause].ID, checkBrokerFirst(suspects[cause].BrokerNames[0], g)
-		}
-	}
-}
-
-func checkBrokerFirst(broker string, g *api.ConsumerGroup) api.Sentence {
-	if len(g.StuckHosts) > 0 {
-		return lang.Say("Check {broker} first, which may be the cause. If the queues stay stuck, take a thread dump on {host}.",
-			"broker", broker, "host", all(g.StuckHosts))
-	}
-	return lang.Say("Check {broker} first, which is the likely cause.", "broker", broker)
-}
-
-// brokersOf returns the brokers that a group consumes from.
-func (f *facts) brokersOf(g *api.ConsumerGroup) map[string]bool {
-	brokers := make(map[string]bool)
-	for _, broker := range g.MissingBrokers {
-		brokers[broker] = true
-	}
-	for _, issue := range g.BrokerIssues {
-		brokers[issue.BrokerName] = true
-	}
-	for i := range f.traffic.Topics {
-		consumed := &f.traffic.Topics[i]
-		if !slices.Contains(consumed.Groups, g.Group) {
-			continue
-		}
-		if t := f.Snapshot.Topic(consumed.Topic); t != nil {
-			for _, q := range t.Queues() {
-				brokers[q.Broker] = true
-			}
-		}
-	}
-	return brokers
 }

@@ -31,6 +31,9 @@ const (
 	registering       = "registering"
 	topicsUnread      = "topics-unread"
 	diskFull          = "disk"
+	diskFilling       = "disk-filling"
+	slowWrites        = "slow-writes"
+	replication       = "replication"
 	brokerRefusing    = "broker-refusing"
 	brokerUnreachable = "broker-unreachable"
 	brokerDenied      = "broker-denied"
@@ -54,7 +57,7 @@ type finding struct {
 	outages []*outage
 	// offline and suspended describe its members, for the health check and the metrics.
 	offline, suspended []string
-	// causeID is that of the finding that probably causes this one, or "".
+	// causeID is that of the finding that causes this one, or "".
 	causeID string
 	// isMinor is whether it is about slaves or a REST member, which matter less than a real master.
 	isMinor bool
@@ -88,8 +91,6 @@ type kind struct {
 	code string
 	// ofMany is the cause for any number of brokers. It is nil if such findings are never joined.
 	ofMany func(brokers any) api.Sentence
-	// delaysConsumers is whether the broker's consumer groups may fall behind because of it.
-	delaysConsumers bool
 }
 
 func about(english string) func(any) api.Sentence {
@@ -98,18 +99,21 @@ func about(english string) func(any) api.Sentence {
 
 // kinds are in the order in which findings of the same level are listed. All others follow.
 var kinds = []kind{
-	{code: gone, ofMany: about("{broker} went offline"), delaysConsumers: true},
-	{code: noMaster, ofMany: about("No master is online for {broker}"), delaysConsumers: true},
+	{code: gone, ofMany: about("{broker} went offline")},
+	{code: noMaster, ofMany: about("No master is online for {broker}")},
 	{code: missingTopics, ofMany: about("Topics are missing on {broker}")},
-	{code: suspended, ofMany: about("No response to probes from {broker}"), delaysConsumers: true},
-	{code: silent, ofMany: about("No heartbeat from {broker}"), delaysConsumers: true},
+	{code: suspended, ofMany: about("No response to probes from {broker}")},
+	{code: silent, ofMany: about("No heartbeat from {broker}")},
 	{code: diskFull, ofMany: about("The disk is full on {broker}")},
-	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}"), delaysConsumers: true},
-	{code: brokerUnreachable, ofMany: about("No response from {broker}"), delaysConsumers: true},
-	{code: brokerBusy, ofMany: about("Slow responses from {broker}"), delaysConsumers: true},
+	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}")},
+	{code: replication, ofMany: about("Slaves of {broker} do not keep up")},
+	{code: slowWrites, ofMany: about("Messages are stored slowly by {broker}")},
+	{code: brokerUnreachable, ofMany: about("No response from {broker}")},
+	{code: brokerBusy, ofMany: about("Slow responses from {broker}")},
 	{code: stopped, ofMany: about("Writes to {broker} are stopped")},
 	{code: orderConf, ofMany: about("An order configuration lists queues that do not exist on {broker}")},
 	{code: slaveGone, ofMany: about("Slaves of {broker} went offline")},
+	{code: diskFilling, ofMany: about("The disk is nearly full on {broker}")},
 	{code: brokerDenied, ofMany: about("Access denied by {broker}")},
 	{code: statisticsUnread, ofMany: about("The statistics of {broker} cannot be read")},
 	{code: groupKind},
@@ -133,8 +137,6 @@ func (f *facts) find() ([]finding, *damage) {
 		x := &found[i]
 		x.Since = cmp.Or(api.TimeOf(f.starts[x.ID]), x.Since, api.TimeOf(f.Now))
 	}
-	sortFindings(found)
-	f.blameBrokers(found)
 	sortFindings(found)
 	return found, d
 }
@@ -186,8 +188,17 @@ func sortFindings(findings []finding) {
 			cmp.Compare(b.Topics, a.Topics),
 			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),
 			cmp.Compare(positionA, positionB),
+			olderGroupFirst(&a, &b),
 		)
 	})
+}
+
+// olderGroupFirst keeps the headline from swapping between consumer groups whose symptoms change.
+func olderGroupFirst(a, b *finding) int {
+	if a.Kind != groupKind || b.Kind != groupKind {
+		return 0
+	}
+	return a.Since.Compare(b.Since.Time)
 }
 
 func trueFirst(a, b bool) int {

@@ -11,9 +11,16 @@ import (
 type Traffic struct {
 	Brokers []api.BrokerTraffic
 	Groups  []api.ConsumerGroup
-	// Topics tell which brokers a group consumes from.
-	Topics []api.TopicTraffic
-	At     time.Time
+	At      time.Time
+}
+
+func (t *Traffic) unjudgedGroups() (n int) {
+	for i := range t.Groups {
+		if isUnjudged(&t.Groups[i]) {
+			n++
+		}
+	}
+	return n
 }
 
 // findInTraffic returns what is wrong according to the brokers themselves.
@@ -23,7 +30,7 @@ func (f *facts) findInTraffic() (found []finding) {
 	}
 	for i := range f.traffic.Brokers {
 		b := &f.traffic.Brokers[i]
-		for _, x := range []*finding{findRefusal(b), findUnread(b)} {
+		for _, x := range []*finding{findRefusal(b), findFillingDisk(b), findSlowWrites(b), findReplication(b), findUnread(b)} {
 			if x != nil {
 				found = append(found, *x)
 			}
@@ -34,36 +41,6 @@ func (f *facts) findInTraffic() (found []finding) {
 		found[i].fromConsole = true
 	}
 	return found
-}
-
-// fullDisk returns the incident of a broker that refuses messages because a disk is full.
-func fullDisk(broker string) api.Incident {
-	return api.Incident{
-		ID: diskFull + "/" + broker, Level: bad, Kind: diskFull, BrokerNames: []string{broker},
-		What:   lang.Say("The disk is full on {broker}", "broker", broker),
-		Effect: lang.Say("The broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
-		Help:   lang.Say("Free disk space, or shorten message retention with fileReservedTime."),
-	}
-}
-
-// findRefusal reports a master that refuses messages.
-func findRefusal(b *api.BrokerTraffic) *finding {
-	x := &finding{Incident: api.Incident{ID: masterOf(b.BrokerName), Level: bad, Kind: brokerRefusing, BrokerNames: []string{b.BrokerName}}}
-	switch b.Refusal {
-	case "disk-full":
-		x.Incident = fullDisk(b.BrokerName)
-	case "store-blocked":
-		x.What = lang.Say("{broker} refuses messages because a write to its commit log hangs", "broker", b.BrokerName)
-		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
-		x.Help = lang.Say("Check the disk, the page cache and the GC pauses of {addr}.", "addr", b.BrokerAddr)
-	case "overloaded":
-		x.What = lang.Say("{broker} is overloaded and refuses messages", "broker", b.BrokerName)
-		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
-		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.", "addr", b.BrokerAddr)
-	default:
-		return nil
-	}
-	return x
 }
 
 // findUnread reports a master whose offsets or statistics cannot be read. There is no finding for one that

@@ -80,6 +80,7 @@ func TestRetiredTemplatesKeepTheirTranslations(t *testing.T) {
 		"Check that they are running and can reach this server.",
 		"The masters of {broker} are suspended",
 		"This server needs attention",
+		"Free disk space, or shorten message retention with fileReservedTime.",
 	} {
 		if !lang.Chinese.Has(template) {
 			t.Errorf("%q is not in the catalogue", template)

@@ -52,7 +52,7 @@ func TestTrafficIncidents(t *testing.T) {
 		{Group: "svc-idle", Attention: "offline", Lag: 1},
 		{Group: "svc-off", Attention: "offline", Lag: 9000},
 		{Group: "svc-slow", Attention: "falling-behind", Lag: 70, Stale: true},
-		{Group: "svc-hung", Attention: "stuck-queues", StuckHosts: []string{"10.9.9.9"}},
+		{Group: "svc-hung", Attention: "stuck-queues", Cause: &api.GroupCause{Code: "unknown", What: lang.Say("Checked on 10.9.9.9.")}},
 		{Group: "svc-fails", Attention: "failing", DeadLetters: 1204},
 	}}
 	inTime(t, func(s *scene) {
@@ -62,7 +62,7 @@ func TestTrafficIncidents(t *testing.T) {
 			"Access denied by c", "no access to Secret", "console.keyFile",
 			"The statistics of b cannot be read", "Its disks and its load are not being watched. Cause: no response in 5 s",
 			"holds 1,204 messages", "svc-hung has stuck queues", "on 10.9.9.9",
-			"svc-off has no consumer online", "svc-idle and svc-slow also need attention",
+			"svc-idle has no consumer online", "svc-off and svc-slow also need attention",
 		)
 		wantHidden(s.t, a, "svc-healthy", "svc-partial", "unregistered")
 		a = s.withTraffic(traffic, false)
@@ -95,26 +95,70 @@ func TestHeadlineOfConsole(t *testing.T) {
 	})
 }
 
-func TestBrokerComesBeforeTheGroupsThatItDelays(t *testing.T) {
-	for what, broker := range map[string]api.BrokerTraffic{
-		"c is overloaded and refuses messages":                       {BrokerName: "c", Refusal: "overloaded"},
-		"c refuses messages because a write to its commit log hangs": {BrokerName: "c", Refusal: "store-blocked"},
-		"c responds slowly":             {BrokerName: "c", State: "busy", Error: "an answer took 1.2s", ReadAt: api.TimeOf(time.Now())},
-		"Waiting for a response from c": {Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}},
+func TestBrokerIsBlamedForAGroupOnlyWithProof(t *testing.T) {
+	proof := &api.GroupCause{Code: "no-master", BrokerName: "c", What: lang.Say("Messages wait on c"), Help: lang.Say("Bring c back.")}
+	for cause, want := range map[*api.GroupCause][]string{
+		proof: {"No response from c", "Messages wait on c"},
+		nil:   {"Group g has stuck queues", "No response from c"},
 	} {
 		inTime(t, func(s *scene) {
 			a := s.withTraffic(Traffic{
-				Brokers: []api.BrokerTraffic{broker},
-				Groups:  []api.ConsumerGroup{{Group: "on-c", Attention: "stuck"}, {Group: "on-a", Attention: "falling-behind"}},
-				Topics:  []api.TopicTraffic{{Topic: "OnlyC", Groups: []string{"on-c"}}, {Topic: "OnlyA", Groups: []string{"on-a"}}},
+				Brokers: []api.BrokerTraffic{{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "unreachable"}}},
+				Groups:  []api.ConsumerGroup{{Group: "g", Attention: "stuck", Cause: cause}},
 			}, true)
-			got := []string{a.Answer.Text, a.Incidents[0].What.Text, a.Incidents[1].Help.Text, a.Incidents[2].Help.Text}
-			want := []string{what, what, "Check c first, which is the likely cause.", "Add consumers, or investigate why they are slow."}
-			if !slices.Equal(got, want) {
+			if got := []string{a.Incidents[0].What.Text, a.Incidents[1].What.Text}; !slices.Equal(got, want) {
 				s.t.Errorf("got %q, want %q", got, want)
 			}
 		})
 	}
+}
+
+func TestFindingsOfBrokers(t *testing.T) {
+	slave := func(replication string) []api.SlaveStatus {
+		return []api.SlaveStatus{{BrokerAddr: "s:1", Replication: "in-sync"}, {BrokerAddr: "s:2", Replication: replication}}
+	}
+	for _, c := range []struct {
+		broker      api.BrokerTraffic
+		level, text string
+	}{
+		{broker: api.BrokerTraffic{Refusal: "overloaded"}, level: bad, text: "c is overloaded and refuses messages"},
+		{broker: api.BrokerTraffic{Refusal: "store-blocked"}, level: bad, text: "a write to its commit log hangs"},
+		{broker: api.BrokerTraffic{Refusal: "disk-full", DiskUsed: new(0.88)}, level: bad, text: "The disk is full on c"},
+		{broker: api.BrokerTraffic{DiskUsed: new(0.93)}, level: warn, text: "The disk of c is 93 % full"},
+		{broker: api.BrokerTraffic{State: "busy", Error: "slow", ReadAt: api.TimeOf(time.Now())}, level: warn, text: "c responds slowly"},
+		{broker: api.BrokerTraffic{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}}, level: warn, text: "Waiting for a response from c"},
+		{broker: api.BrokerTraffic{SlowWrites: true, WriteMillis: new(2500.0)}, level: bad, text: "is 2,500 ms"},
+		{broker: api.BrokerTraffic{Slaves: slave("stalled")}, level: warn, text: "at s:2 copies no messages"},
+		{broker: api.BrokerTraffic{Slaves: slave("stalled"), WriteMillis: new(4000.0)}, level: bad, text: "is 4,000 ms"},
+		{broker: api.BrokerTraffic{Slaves: slave("lagging")}, level: warn, text: "at s:2 lags behind"},
+		{broker: api.BrokerTraffic{Slaves: slave("unreachable")}, level: warn, text: "at s:2 does not respond"},
+	} {
+		inTime(t, func(s *scene) {
+			c.broker.BrokerName = "c"
+			a := s.withTraffic(Traffic{Brokers: []api.BrokerTraffic{c.broker}}, true)
+			if wantText(s.t, a, c.text); len(a.Incidents) != 1 || a.Incidents[0].Level != c.level {
+				s.t.Errorf("%s: got %+v", c.text, a.Incidents)
+			}
+		})
+	}
+}
+
+func TestHeadlineStaysWithTheOlderGroup(t *testing.T) {
+	inTime(t, func(s *scene) {
+		older := api.ConsumerGroup{Group: "older", Attention: "stuck-queues"}
+		s.withTraffic(Traffic{Groups: []api.ConsumerGroup{older}}, true)
+		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{{Group: "newer", Attention: "stuck", Lag: 9000}, older}}, true)
+		if a.Answer.Text != "Group older has stuck queues" {
+			s.t.Errorf("the headline is %q", a.Answer.Text)
+		}
+	})
+}
+
+func TestGreenSaysWhatItCouldNotJudge(t *testing.T) {
+	inTime(t, func(s *scene) {
+		job := api.ConsumerGroup{Group: "job", State: "unknown", Lag: 900, InPerSecond: new(5.0)}
+		wantText(s.t, s.withTraffic(Traffic{Groups: []api.ConsumerGroup{job}}, true), "All topics have routes.", "whether 1 group with lag can keep up")
+	})
 }
 
 // After the first read of an idle console, a stuck group cannot be told from a healthy one.

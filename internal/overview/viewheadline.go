@@ -39,6 +39,9 @@ func (d *Diagnosis) allWell() (answer, note api.Sentence) {
 	case d.Reach.Topics == 0:
 		return lang.Say("Ready. No topics yet."), note
 	case d.traffic != nil: // a broker may reject every message for a reason that it does not report
+		if n := d.traffic.unjudgedGroups(); n > 0 {
+			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
+		}
 		return lang.Say("All topics have routes."), note
 	}
 	return lang.Say("All topics are writable and readable."), note

@@ -116,7 +116,9 @@ var rooms = map[string]room{
 		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
 	},
-	"internal/console/traffic": {ours: []string{"registry", "api", "internal/input/addrlist", "internal/console/brokers", "internal/convert"}},
+	"internal/console/traffic": {
+		ours: []string{"registry", "api", "internal/input/addrlist", "internal/console/brokers", "internal/convert", "internal/text/lang"},
+	},
 	"internal/console/topicplan": {
 		ours:  []string{"registry", "api", "remoting/wire", "internal/console/brokers", "internal/convert", "internal/orderconf", "internal/text/lang"},
 		tests: []string{"internal/nsclient"},

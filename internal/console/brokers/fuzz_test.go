@@ -23,7 +23,7 @@ func FuzzAnswers(f *testing.F) {
 		for _, read := range []func(*wire.Reader){
 			(&Runtime{Table: map[string]string{}}).read, Positions{}.read, new(ends).read, d.read,
 			new(heldQueues).read, new(Connections).read, new(TopicConfig).read, topics{}.read, Subscriptions{}.read,
-			new(groupList).read, new(groupList).readTable,
+			new(groupList).read, Admissions{}.read, Assignment{}.read,
 		} {
 			_ = wire.Decode(body, "body", read)
 		}

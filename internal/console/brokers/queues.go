@@ -31,7 +31,7 @@ func (b *Broker) AllEnds(ctx context.Context, topic string, readQueues int32) ([
 		if listed {
 			continue
 		}
-		queue := QueueEnds{QueueID: id}
+		queue := QueueEnds{QueueID: id, Unlisted: true}
 		queue.Max, err = b.offset(ctx, getMaxOffset, topic, id)
 		if err == nil && queue.Max > 0 {
 			queue.Min, err = b.offset(ctx, getMinOffset, topic, id)

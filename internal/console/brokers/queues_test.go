@@ -16,7 +16,7 @@ func TestAllEndsIncludesReadOnlyQueues(t *testing.T) {
 		return resp
 	}}
 	got, err := f.client(t, Options{}).AllEnds(t.Context(), "orders", 2)
-	if want := []QueueEnds{{Max: 25}, {QueueID: 1, Min: 3, Max: 53}}; err != nil || !slices.Equal(got, want) {
+	if want := []QueueEnds{{Max: 25}, {QueueID: 1, Min: 3, Max: 53, Unlisted: true}}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v", got, err)
 	}
 }

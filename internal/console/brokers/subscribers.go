@@ -2,6 +2,7 @@ package brokers
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"fingerpost/remoting/wire"
@@ -59,14 +60,10 @@ func (b *Broker) groupsWithoutOffsets(ctx context.Context, all Positions) ([]str
 	return slices.DeleteFunc(names, func(name string) bool { return commits[name] }), err
 }
 
-// groupNames returns all consumer groups of the broker, sorted (request 201).
+// groupNames returns all consumer groups of the broker, sorted.
 func (b *Broker) groupNames(ctx context.Context) ([]string, error) {
-	var names groupList
-	if _, err := b.ask(ctx, getGroupNames, nil, names.readTable); err != nil {
-		return nil, err
-	}
-	slices.Sort(names)
-	return names, nil
+	all, err := b.Admissions(ctx)
+	return slices.Sorted(maps.Keys(all)), err
 }
 
 type groupList []string
@@ -77,11 +74,5 @@ func (l *groupList) read(r *wire.Reader) {
 			group, _ := r.Text()
 			*l = append(*l, kept(group))
 		})
-	})
-}
-
-func (l *groupList) readTable(r *wire.Reader) {
-	r.Object("subscriptionGroupTable", func() {
-		r.Each(func(name string) { *l = append(*l, kept(name)) })
 	})
 }

@@ -13,12 +13,15 @@ import (
 // application could repeat a signature.
 const getRunningInfo wire.RequestCode = 307
 
+func runningInfoOf(group, clientID string) wire.Fields {
+	return fields("consumerGroup", group, "clientId", clientID, "jstackEnable", "false")
+}
+
 // Subscriptions returns what one client of a group subscribes to, by topic (request 307). Brokers
 // themselves keep only the newest subscription of a group. Those with access control deny the request.
 func (b *Broker) Subscriptions(ctx context.Context, group, clientID string) (Subscriptions, error) {
 	all := Subscriptions{}
-	request := fields("consumerGroup", group, "clientId", clientID, "jstackEnable", "false")
-	if _, err := b.ask(ctx, getRunningInfo, request, all.read); err != nil {
+	if _, err := b.ask(ctx, getRunningInfo, runningInfoOf(group, clientID), all.read); err != nil {
 		return nil, err
 	}
 	return all, nil

@@ -13,7 +13,7 @@ type Positions map[string][]GroupPositions
 type GroupPositions struct {
 	Group  string
 	Queues []Position // those in which it has begun, sorted
-	// Pulled is how far the broker has handed out messages, sorted. Brokers of 4.x do not report it.
+	// Pulled is how far the broker has handed out messages, sorted. Brokers report it from 5.5.0 on.
 	Pulled []Position
 }
 
@@ -39,6 +39,8 @@ type QueueEnds struct {
 	Min, Max int64
 	// Last is when the last message was stored, zero if there is none.
 	Last time.Time
+	// Unlisted is whether the broker left the queue out of the topic's list, so that it was asked for.
+	Unlisted bool
 }
 
 // Connections are the connected consumers of a group (request 203).

@@ -47,13 +47,13 @@ func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
 		state, err := s.shown()
 		b := api.BrokerTraffic{
 			BrokerName: name, ClusterName: v.masters[name].cluster, BrokerAddr: s.addr, State: state,
-			ReadAt: timeOf(s.runtimeAt), Stale: s.runtimeStale(), Issue: s.issue(name), Slaves: s.slaves,
+			ReadAt: timeOf(s.runtimeAt), Stale: s.runtimeStale(), Issue: s.issue(name), Slaves: s.slaveStatuses(),
 		}
 		if err != nil {
 			b.Error = err.Error()
 		}
 		if s.readsMaster() {
-			b.Refusal = s.refusal()
+			b.Refusal, b.SlowWrites = s.refusal(), s.store.isSlow
 		}
 		r := s.runtime
 		b.Version = r.Version

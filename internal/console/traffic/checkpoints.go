@@ -23,11 +23,40 @@ func (r *reading) fetchedOf(p progress, g brokers.GroupPositions) uint32 {
 	return uint32(min(fetched, math.MaxUint32))
 }
 
-// commitsLater reports whether a group may be between two checkpoints. A stream job reads with a pull
-// consumer and commits its offsets minutes apart.
-func (c *consumption) commitsLater(conn *brokers.Connections) bool {
-	delay := time.Duration(c.delay) * time.Millisecond
-	return conn != nil && conn.Pull && c.fetched > 0 && delay < maxCheckpointAge
+// mayCheckpoint reports whether a group's consumers decide themselves when to commit. A stream job reads
+// with a pull consumer and commits minutes apart, and some jobs never tell brokers that they are connected.
+func (c consumerList) mayCheckpoint() bool {
+	return c.conn != nil && (c.conn.Pull || len(c.conn.Clients) == 0 && !c.vanished)
+}
+
+func (c *consumption) isWithinCheckpointAge() bool {
+	return time.Duration(c.delay)*time.Millisecond < maxCheckpointAge
+}
+
+// commitsLater reports whether a group may be between two checkpoints.
+func (c *consumption) commitsLater(list consumerList) bool {
+	return list.mayCheckpoint() && c.fetched > 0 && c.isWithinCheckpointAge() && (list.conn.Pull || c.fetchRate > 0)
+}
+
+// mayFetchUnseen reports whether a group may be between two checkpoints on a broker that does not report
+// what it has handed out. Such a broker only counts its deliveries of the last minute.
+func (v *view) mayFetchUnseen(t *sum, c *consumption) bool {
+	list := v.consumers[c.group]
+	if c.freshLag == 0 || c.out > 0 || !list.mayCheckpoint() || !c.isWithinCheckpointAge() {
+		return false
+	}
+	for _, b := range t.parts {
+		p, ok := b.progressOf(c.group)
+		if !ok || p.lag == 0 || p.seesFetch {
+			continue
+		}
+		delivered, asked := v.statuses[b.broker].evidence.groups[c.group].delivered[t.name]
+		leavesNewMessages := asked && delivered == 0 && b.in > 0
+		if delivered > 0 || list.conn.Pull && !leavesNewMessages {
+			return true
+		}
+	}
+	return false
 }
 
 // progressRate returns the lag and the rate by which a group's pace is judged. Between two checkpoints,
@@ -42,7 +71,7 @@ func (c *consumption) progressRate() (lag int64, perSecond float64) {
 // awaitsCheckpoint reports whether idle consumer offsets only wait for the group's next commit.
 func (c *consumption) awaitsCheckpoint(in float64) bool {
 	if !c.checkpoints {
-		return false
+		return c.unseen
 	}
 	fetching := paceOf(c.freshLag-c.fetched, in, c.fetchRate)
 	return fetching < fallingBehind || fetching == fallingBehind && orZero(c.out) == 0

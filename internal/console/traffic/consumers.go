@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -14,10 +15,11 @@ import (
 // consumerList is who consumes for a group. Consumers connect to every broker of their topics, so one
 // broker is asked for each group.
 type consumerList struct {
-	conn  *brokers.Connections // without retry topics; nil if no broker has answered
-	by    string               // the broker that answered
-	asked time.Time
-	size  int // number of consumers and topics
+	conn   *brokers.Connections // without retry topics; nil if no broker has answered
+	by     string               // the broker that answered
+	asked  time.Time
+	readAt time.Time // when a broker last answered
+	size   int       // number of consumers and topics
 
 	// emptySince is when brokers began to report no consumers, and vanished whether there were some before.
 	emptySince time.Time
@@ -65,9 +67,8 @@ func (m *master) askConsumers(ctx context.Context) error {
 			continue
 		}
 		asked++
-		conn, err := m.conn.Connections(ctx, group)
+		conn, err := m.readConsumers(ctx, group)
 		if err == nil {
-			conn.Topics = slices.DeleteFunc(conn.Topics, func(topic string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
 			m.w.keepConsumers(group, m.name, conn)
 		}
 		if !m.mayContinue(err) {
@@ -77,12 +78,41 @@ func (m *master) askConsumers(ctx context.Context) error {
 	return m.askSubscriptions(ctx)
 }
 
-// keepConsumers remembers who consumes for a group according to a broker.
+// readConsumers asks who consumes for a group on this broker.
+func (m *master) readConsumers(ctx context.Context, group string) (*brokers.Connections, error) {
+	conn, err := m.conn.Connections(ctx, group)
+	if err != nil {
+		return nil, err
+	}
+	conn.Topics = slices.DeleteFunc(conn.Topics, func(topic string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
+	slices.SortFunc(conn.Clients, func(a, b brokers.Client) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Addr, b.Addr)) })
+	return conn, nil
+}
+
+// hasListedClients reports whether the clients that are known of a group were listed by this broker.
+func (w *Watcher) hasListedClients(group, broker string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	list := w.consumers[group]
+	return list.by == broker && list.clientCount() > 0
+}
+
+// keepConsumers remembers who consumes for a group according to a broker. A broker without clients does not
+// overrule another that has lately listed some, because the clients may be unable to reach the first.
 func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	old := w.consumers[group]
-	c := consumerList{conn: conn, by: broker, asked: time.Now()}
+	sameID := func(a, b brokers.Client) bool { return a.ID == b.ID }
+	isSame := old.conn != nil && slices.EqualFunc(old.conn.Clients, conn.Clients, sameID)
+	isListedElsewhere := old.by != broker && old.clientCount() > 0 && time.Since(old.readAt) < 2*consumersInterval
+	if isListedElsewhere && (isSame || len(conn.Clients) == 0) {
+		return
+	}
+	if !isSame { // the clients rebalance
+		w.forgetHoldings(group, old.conn)
+	}
+	c := consumerList{conn: conn, by: broker, asked: time.Now(), readAt: time.Now()}
 	if len(conn.Clients) == 0 {
 		c.emptySince, c.vanished = old.emptySince, old.vanished
 		if c.emptySince.IsZero() {

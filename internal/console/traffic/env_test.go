@@ -21,24 +21,29 @@ import (
 
 // fake is a broker whose figures the test sets. Its answers take no time unless took is set.
 type fake struct {
-	mu        sync.Mutex
-	positions brokers.Positions
-	ends      map[string][]brokers.QueueEnds
-	conns     map[string]*brokers.Connections
-	runtime   map[string]string
-	sendWaits []string // what the runtime information shows in turn
-	err       error
-	errs      map[string]error // by kind, topic or group
-	took      time.Duration
-	hangs     bool
-	hangsOn   string // a kind of request
-	delay     time.Duration
-	delivered int64
-	waitLimit time.Duration              // 0 if the broker does not reveal it
-	held      map[string][]brokers.Queue // by client
-	asked     map[string]int             // requests by kind
-	open      int                        // clients
-	nextRound func()                     // runs once on the master's goroutine, which alone may change its readings
+	mu            sync.Mutex
+	positions     brokers.Positions
+	ends          map[string][]brokers.QueueEnds
+	conns         map[string]*brokers.Connections
+	runtime       map[string]string
+	sendWaits     []string // what the runtime information shows in turn
+	err           error
+	errs          map[string]error // by kind, topic or group
+	took          time.Duration
+	hangs         bool
+	hangsOn       string // a kind of request
+	delay         time.Duration
+	delivered     int64
+	waitLimit     time.Duration                 // 0 if the broker does not reveal it
+	held          map[string][]brokers.Queue    // by client
+	assigned      map[string]brokers.Assignment // by client
+	admitted      brokers.Admissions            // nil for all groups that have offsets or clients
+	createsGroups bool
+	listedQueues  int32 // of each topic; 0 for all
+	version       string
+	asked         map[string]int // requests by kind
+	open          int            // clients
+	nextRound     func()         // runs once on the master's goroutine, which alone may change its readings
 }
 
 func (f *fake) ask(ctx context.Context, kind, about string) error {
@@ -70,7 +75,7 @@ func (f *fake) Runtime(ctx context.Context) (*brokers.Runtime, error) {
 	if len(f.sendWaits) > 0 {
 		table["sendThreadPoolQueueHeadWaitTimeMills"] = f.sendWaits[f.asked["runtime"]%len(f.sendWaits)]
 	}
-	return &brokers.Runtime{Table: table, Version: "5.5.0"}, nil
+	return &brokers.Runtime{Table: table, Version: cmp.Or(f.version, "5.5.0")}, nil
 }
 
 func (f *fake) Positions(ctx context.Context) (brokers.Positions, error) {
@@ -90,13 +95,19 @@ func (f *fake) Positions(ctx context.Context) (brokers.Positions, error) {
 	return all, nil
 }
 
-func (f *fake) AllEnds(ctx context.Context, topic string, _ int32) ([]brokers.QueueEnds, error) {
+func (f *fake) AllEnds(ctx context.Context, topic string, queues int32) ([]brokers.QueueEnds, error) {
 	if err := f.ask(ctx, "ends", topic); err != nil {
 		return nil, err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return append([]brokers.QueueEnds(nil), f.ends[topic]...), nil
+	var all []brokers.QueueEnds
+	for _, e := range f.ends[topic] {
+		if e.Unlisted = f.listedQueues > 0 && e.QueueID >= f.listedQueues; !e.Unlisted || e.QueueID < queues {
+			all = append(all, e)
+		}
+	}
+	return all, nil
 }
 
 func (f *fake) Delay(ctx context.Context, _, _ string) (time.Duration, error) {
@@ -120,6 +131,43 @@ func (f *fake) HeldQueues(ctx context.Context, _, _, clientID string) ([]brokers
 	return f.held[clientID], err
 }
 
+func (f *fake) Assignment(ctx context.Context, _, clientID string) (brokers.Assignment, error) {
+	if err := f.ask(ctx, "assignment", clientID); err != nil {
+		return nil, err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return maps.Clone(f.assigned[clientID]), nil
+}
+
+func (f *fake) Admissions(ctx context.Context) (brokers.Admissions, error) {
+	if err := f.ask(ctx, "admissions", ""); err != nil {
+		return nil, err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.admitted != nil {
+		return maps.Clone(f.admitted), nil
+	}
+	all := brokers.Admissions{}
+	for group := range f.conns {
+		all[group] = brokers.Admission{}
+	}
+	for _, groups := range f.positions {
+		for _, g := range groups {
+			all[g.Group] = brokers.Admission{}
+		}
+	}
+	return all, nil
+}
+
+func (f *fake) CreatesGroups(ctx context.Context) (bool, error) {
+	err := f.ask(ctx, "settings", "")
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.createsGroups, err
+}
+
 func (f *fake) Connections(ctx context.Context, group string) (*brokers.Connections, error) {
 	if err := f.ask(ctx, "connections", group); err != nil {
 		return nil, err
@@ -129,7 +177,7 @@ func (f *fake) Connections(ctx context.Context, group string) (*brokers.Connecti
 	var c brokers.Connections
 	if known := f.conns[group]; known != nil {
 		c = *known
-		c.Topics = slices.Clone(c.Topics)
+		c.Topics, c.Clients = slices.Clone(c.Topics), slices.Clone(c.Clients)
 	}
 	return &c, nil
 }

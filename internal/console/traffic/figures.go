@@ -28,6 +28,8 @@ type Figures struct {
 	ReadAt time.Time
 	// Statistics are empty while the master cannot be read.
 	Statistics Statistics
+	// SlowWrites is that of [api.BrokerTraffic].
+	SlowWrites bool
 	// Slaves are the slaves as last compared with the master.
 	Slaves []api.SlaveStatus
 }
@@ -86,13 +88,13 @@ func (v *view) brokerFigures(name string) Figures {
 	m, s, topics := v.masters[name], v.statuses[name], v.snapshot.BrokerTopicCount(name)
 	f := Figures{
 		Cluster: m.cluster, Broker: name, Addr: s.addr, State: s.state, Issue: s.issue(name),
-		Slaves: s.slaves, Topics: make(map[string]TopicFigures, topics), Groups: make([]GroupFigures, 0, topics),
+		Slaves: s.slaveStatuses(), Topics: make(map[string]TopicFigures, topics), Groups: make([]GroupFigures, 0, topics),
 	}
 	if s.readAt != 0 {
 		f.ReadAt = time.UnixMilli(s.readAt)
 	}
 	if !s.runtimeStale() {
-		f.Runtime = *s.runtime
+		f.Runtime, f.SlowWrites = *s.runtime, s.store.isSlow
 	}
 	if s.readsMaster() {
 		f.Statistics = m.stats.snapshot()

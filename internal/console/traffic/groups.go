@@ -39,11 +39,17 @@ type group struct {
 	mayReconnect bool              // whether its consumers have vanished only just now
 	differences  map[string]string // as in consumerList
 	queuesAhead  int               // where the consumer offset is beyond the end
+	mayFetch     bool              // whether it fetches messages, or may, while its offsets stand still
+	isDeleted    bool              // whether only its offsets are left
+
+	backlogs []backlog
+	suspect  suspect // what to find out about it; without topics if nothing
+	trouble  trouble
 }
 
 // Groups returns all consumer groups, sorted by name. left has the brokers that left by topic.
 func (w *Watcher) Groups(ctx context.Context, left map[string][]string) []api.ConsumerGroup {
-	groups := w.viewWith(ctx, left).groups(func(*sum, *consumption) {})
+	groups := w.judge(w.viewWith(ctx, left), func(*sum, *consumption) {})
 	out := make([]api.ConsumerGroup, 0, len(groups))
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		out = append(out, groups[name].ConsumerGroup)
@@ -55,7 +61,7 @@ func (w *Watcher) Groups(ctx context.Context, left map[string][]string) []api.Co
 func (w *Watcher) Group(ctx context.Context, name string, left map[string][]string) (*api.ConsumerGroupDetail, bool) {
 	d := &api.ConsumerGroupDetail{Topics: []api.ConsumedTopic{}, Consumers: []api.Consumer{}}
 	v := w.viewWith(ctx, left)
-	g := v.groups(func(t *sum, c *consumption) {
+	g := w.judge(v, func(t *sum, c *consumption) {
 		if c.group == name && c.read {
 			d.Topics = append(d.Topics, v.consumedTopic(t, c))
 		}
@@ -105,10 +111,14 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 		for i := range t.groups {
 			c := &t.groups[i]
 			g := of(t, c.group)
-			g.add(t, c)
+			is, stuckQueues := g.add(t, c), v.stuckQueues(t, c)
 			g.queuesAhead += t.queuesAhead(c.group)
-			if queues := t.stuckQueues(c); queues != nil {
-				g.addStuck(queues, v.owners(t, c.group))
+			if stuckQueues != nil {
+				g.addStuck(t.name, stuckQueues, v.owners(c.group))
+			}
+			hasNoClients := g.conn != nil && len(g.conn.Clients) == 0 && t.kind != convert.TypeRetry
+			if is >= fallingBehind || stuckQueues != nil || c.unseen || hasNoClients {
+				g.addBacklogs(t, c, stuckQueues)
 			}
 			visit(t, c)
 		}
@@ -142,6 +152,8 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 	for _, g := range groups {
 		g.withheldBy = v.withholding(g.issues)
 		g.finish()
+		v.explain(g)
+		g.nameHolders()
 	}
 	return groups
 }
@@ -176,8 +188,8 @@ func (t *sum) queuesAhead(group string) (n int) {
 	return n
 }
 
-// add adds how far the group is with a topic.
-func (g *group) add(t *sum, c *consumption) {
+// add adds how far the group is with a topic, and returns how it keeps up there.
+func (g *group) add(t *sum, c *consumption) pace {
 	g.Stale = g.Stale || c.stale
 	g.issues.add(c.issues...)
 	if t.kind == convert.TypeRetry {
@@ -185,7 +197,7 @@ func (g *group) add(t *sum, c *consumption) {
 		g.retries += t.in
 		g.addFailures(t)
 		g.pop = g.pop || t.name != convert.RetryPrefix+g.Group
-		return
+		return fine
 	}
 	g.topics = append(g.topics, t.name)
 	g.lagAt = older(g.lagAt, t.at)
@@ -195,11 +207,10 @@ func (g *group) add(t *sum, c *consumption) {
 	g.in += t.in
 	g.out += c.out
 	g.delay, g.resetAt = max(g.delay, c.delay), max(g.resetAt, c.resetAt)
-	lag, out := c.progressRate()
-	is := paceOf(lag, t.in, out)
-	if g.pace = max(g.pace, is); is == catchingUp {
-		g.left = max(g.left, float64(lag)/(out-t.in))
-	}
+	g.mayFetch = g.mayFetch || c.checkpoints || c.unseen
+	is, left := c.pace(t.in)
+	g.pace, g.left = max(g.pace, is), max(g.left, left)
+	return is
 }
 
 // addFailures adds the arrivals in a retry topic or DLQ. Recent ones at an unknown rate rule out fine.
@@ -210,15 +221,15 @@ func (g *group) addFailures(t *sum) {
 	}
 }
 
-func (g *group) addStuck(queues []brokers.Queue, o owners) {
+func (g *group) addStuck(topic string, queues []brokers.Queue, o owners) {
 	g.pace = stuck
 	g.StuckQueues += len(queues)
 	if g.stuckClients == nil {
 		g.stuckClients = make(map[string]bool)
 	}
 	for _, q := range queues {
-		for _, id := range o.of(q) {
-			g.stuckClients[id] = true
+		if client, ok := o.holderOf(brokers.TopicQueue{Topic: topic, Queue: q}); ok {
+			g.stuckClients[client.ID] = true
 		}
 	}
 }
@@ -255,15 +266,22 @@ func (g *group) finish() {
 	if g.conn != nil && !g.awaitsConsumers() {
 		g.Clients = new(len(g.conn.Clients))
 		g.TopicCount = max(g.TopicCount, len(g.conn.Topics))
-		for _, c := range g.conn.Clients {
-			if g.stuckClients[c.ID] {
-				g.StuckHosts = append(g.StuckHosts, hostOf(c))
-			}
-		}
-		slices.Sort(g.StuckHosts)
-		g.StuckHosts = slices.Compact(g.StuckHosts)
 	}
-	g.Attention, g.Reason = g.attention()
+}
+
+// nameHolders sets the hosts of the clients that hold stuck queues, unless those clients are not to blame.
+func (g *group) nameHolders() {
+	if g.conn == nil || g.Cause == nil || !slices.Contains([]string{clientStuck, clientSilent, unproven}, g.Cause.Code) {
+		g.stuckClients = nil
+		return
+	}
+	for _, c := range g.conn.Clients {
+		if g.stuckClients[c.ID] {
+			g.StuckHosts = append(g.StuckHosts, hostOf(c))
+		}
+	}
+	slices.Sort(g.StuckHosts)
+	g.StuckHosts = slices.Compact(g.StuckHosts)
 }
 
 // consumedTopic returns a topic with a group's positions in all queues.
@@ -276,7 +294,7 @@ func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 	if t.kind == convert.TypeRetry {
 		out.Type = t.kind
 	}
-	stuckQueues, owners := t.stuckQueues(c), v.owners(t, c.group)
+	stuckQueues, owners := v.stuckQueues(t, c), v.owners(c.group)
 	for _, b := range t.parts {
 		p, ok := b.progressOf(c.group)
 		if !ok {
@@ -291,8 +309,9 @@ func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 			if position != noPosition {
 				row.Position = &position
 			}
-			if clients := owners.of(id); row.Stuck && len(clients) == 1 {
-				row.ClientID = clients[0]
+			if row.Stuck {
+				client, _ := owners.holderOf(brokers.TopicQueue{Topic: t.name, Queue: id})
+				row.ClientID = client.ID
 			}
 			out.Queues = append(out.Queues, row)
 		}

@@ -192,66 +192,6 @@ func TestFailingGroupGetsRetryTopicOnAnotherBroker(t *testing.T) {
 	})
 }
 
-func TestHungClient(t *testing.T) {
-	for _, hasOffset := range []bool{false, true} {
-		run(t, func(t *testing.T, b *bed) {
-			one, two := b.add("one", 0, "orders"), b.add("two", 0, "orders")
-			held := map[string][]brokers.Queue{"10.0.0.1@a": {{Broker: "one"}}}
-			if hasOffset {
-				held["10.0.0.2@b"] = []brokers.Queue{{Broker: "two"}}
-				two.commit("orders", "g", 0)
-			}
-			for _, f := range []*fake{one, two} {
-				f.held = held
-				f.conns["g"] = &brokers.Connections{Clients: []brokers.Client{{ID: "10.0.0.1@a"}, {ID: "10.0.0.2@b"}}}
-			}
-			for end := int64(100); end <= 600; end += 100 {
-				one.topic("orders", end)
-				two.topic("orders", end)
-				one.commit("orders", "g", end)
-				if g := b.group("g"); g.Lag < 100 || len(g.Topics[0].Queues) != 2 {
-					t.Fatalf("got %+v", g.ConsumerGroup)
-				}
-				b.stay(roundInterval)
-			}
-			g := b.group("g")
-			if g.Lag != 600 || g.Attention != "stuck-queues" || !slices.Equal(g.StuckHosts, []string{"10.0.0.2"}) || g.Topics[0].Queues[1].ClientID != "10.0.0.2@b" {
-				t.Errorf("with an offset %v: %+v", hasOffset, g.ConsumerGroup)
-			}
-			if n := one.count("held") + two.count("held"); n != 2 {
-				t.Errorf("%d requests to clients", n)
-			}
-		})
-	}
-}
-
-func TestHungClientIsNamedThroughASlave(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		b.add("one", 0, "orders")
-		slave := b.add("one", 1).orders(600, 100)
-		slave.held = map[string][]brokers.Queue{"10.0.0.2@b": {{Broker: "one"}}}
-		slave.conns["g"].Clients = []brokers.Client{{ID: "10.0.0.1@a"}, {ID: "10.0.0.2@b"}}
-		b.remove("one")
-		b.stay(3 * time.Minute)
-		if g := b.group("g"); g.State != "stuck" || !slices.Equal(g.StuckHosts, []string{"10.0.0.2"}) {
-			t.Errorf("got %+v", g.ConsumerGroup)
-		}
-	})
-}
-
-func TestOnlyClientHangsFromItsFirstMessage(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		one := b.add("one", 0, "orders", "%RETRY%g")
-		one.topic("orders", 30)
-		one.online("g", "orders")
-		one.conns["g"].Push = true
-		b.stay(90 * time.Second)
-		if g := b.group("g"); g.Lag != 30 || g.State != "stuck" || !strings.Contains(g.Reason, "10.0.0.9") {
-			t.Errorf("got %+v", g.ConsumerGroup)
-		}
-	})
-}
-
 func TestOffsetReset(t *testing.T) {
 	for name, c := range map[string]struct{ to, delivered int64 }{
 		"rewind": {to: 90}, "skip some": {to: 5000}, "skip all": {to: 9000}, "burst": {to: 5000, delivered: 4900},
@@ -328,7 +268,7 @@ func TestUnusualGroups(t *testing.T) {
 			one.online(group, topic)
 		}
 		one.conns["cache"].Broadcasting = true
-		b.stay(20 * time.Second)
+		b.stay(time.Minute + 5*time.Second)
 		for _, name := range []string{"pay", "pay_order", "tracer"} {
 			if g := b.group(name); g.State != "stuck" || g.Lag != 25 {
 				t.Errorf("got %+v", g.ConsumerGroup)

@@ -117,7 +117,7 @@ func TestOffsetAhead(t *testing.T) {
 func TestOffsetAheadOfASlaveIsNoFinding(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		b.add("one", 0, "orders")
-		b.add("one", 1).orders(75, 80)
+		b.add("one", 1).orders(75, 80).version = "4.9.7"
 		b.remove("one")
 		b.stay(time.Minute)
 		b.wantGroup("fine", "")

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
 )
@@ -43,7 +43,8 @@ type master struct {
 	w             *Watcher
 	name, cluster string
 	stop          context.CancelFunc
-	wake          chan struct{}
+	wake          chan struct{} // starts a round
+	alerted       chan struct{} // starts an inspection
 
 	// Guarded by w.mu.
 	registeredAt time.Time // when the broker was last seen in the registry
@@ -65,23 +66,30 @@ type master struct {
 	jumps        []jump
 	stats        statistics
 	slaves       sync.WaitGroup
+	askingSlaves atomic.Bool
+
+	interruptedAt      time.Time         // when the source last changed, other than at the start
+	slaveCopiesOffsets bool              // whether the slave that is read got the master's offsets
+	firstOfSlave       brokers.Positions // its offsets when it became the source, if it did not
 
 	waitLimit      time.Duration // see sendWaitLimit
 	waitLimitAsked time.Time
 
 	// Only the goroutine changes topics, so it reads them without the lock.
-	mu      sync.Mutex
-	status  status
-	topics  map[string]*reading
-	implied map[string][]string // by topic, the groups that consume it without an offset here
+	mu       sync.Mutex
+	status   status
+	topics   map[string]*reading
+	implied  map[string][]string // by topic, the groups that consume it without an offset here
+	suspects map[string]suspect  // by group; replaced, never changed
 }
 
 func newMaster(w *Watcher, g *registry.Group) *master {
 	addr := masterAddr(g)
 	return &master{
-		w: w, name: g.Name, cluster: g.Cluster, wake: make(chan struct{}, 1), followed: addr, waitLimit: defaultSendWait,
+		w: w, name: g.Name, cluster: g.Cluster, followed: addr, waitLimit: defaultSendWait,
+		wake: make(chan struct{}, 1), alerted: make(chan struct{}, 1),
 		clients: make(map[string]Broker), topics: make(map[string]*reading),
-		status: status{addr: addr, state: waiting, runtime: &brokers.Runtime{}, slaves: []api.SlaveStatus{}},
+		status: status{addr: addr, state: waiting, runtime: &brokers.Runtime{}},
 	}
 }
 
@@ -91,8 +99,13 @@ func (m *master) follow(addr string) {
 		return
 	}
 	m.followed = addr
+	signal(m.wake)
+}
+
+// signal wakes the goroutine that waits on a channel, now or when it next waits.
+func signal(c chan<- struct{}) {
 	select {
-	case m.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
@@ -111,12 +124,26 @@ func (m *master) run(ctx context.Context) {
 		case m.more:
 			pause = 0
 		}
+		if !m.rest(ctx, pause-time.Since(m.began)-m.early) {
+			return
+		}
+	}
+}
+
+// rest waits for the next round, and inspects new suspects meanwhile. It returns false if ctx has ended.
+func (m *master) rest(ctx context.Context, pause time.Duration) bool {
+	next := time.After(pause)
+	for {
 		select {
 		case <-ctx.Done():
-			return
+			return false
+		case <-m.alerted:
+			_ = m.inspect(ctx) // what fails stays unknown until the next round
 		case <-m.wake:
-		case <-time.After(pause - time.Since(m.began) - m.early):
+			return true
+		case <-next:
 			m.early = 0
+			return true
 		}
 	}
 }
@@ -176,14 +203,15 @@ func (m *master) round(ctx context.Context) {
 	if read {
 		m.askDetails(ctx)
 	}
-	if m.began.Sub(m.runtimeAsked) >= runtimeInterval {
+	readsMaster := read && !m.onSlave
+	if m.began.Sub(m.runtimeAsked) >= runtimeInterval || readsMaster && m.report().doubtsSlave() {
 		m.runtimeAsked = m.began
 		var runtime *brokers.Runtime
-		if read && !m.onSlave {
+		if readsMaster {
 			runtime = m.askRuntime(ctx)
 		}
 		m.askSlaves(ctx, slavesOf(g), runtime)
-	} else if read && !m.onSlave && m.isRuntimeDue() {
+	} else if readsMaster && m.isRuntimeDue() {
 		m.askRuntime(ctx)
 	}
 }
@@ -195,7 +223,7 @@ func (m *master) isRuntimeDue() bool {
 	if s.runtimeErr != nil || time.Since(time.UnixMilli(s.runtimeAt)) < tpsWindow {
 		return false
 	}
-	if s.pressure.refusal != "" {
+	if s.pressure.refusal != "" || s.store.isFull {
 		return true
 	}
 	if _, sent := s.runtime.Table["putTps"]; sent && s.runtime.Number(0, "putTps") != 0 {
@@ -217,7 +245,7 @@ func (m *master) chooseSource(ctx context.Context, g *registry.Group) (brokers.P
 		m.update(func(s *status) { s.addr = addr })
 		positions, err := m.readPositions(ctx, addr)
 		if err == nil {
-			m.onSlave, m.hasPositions = false, len(positions) > 0
+			m.onSlave, m.hasPositions, m.firstOfSlave = false, len(positions) > 0, nil
 			return positions, nil
 		}
 		masterErr = err
@@ -226,6 +254,9 @@ func (m *master) chooseSource(ctx context.Context, g *registry.Group) (brokers.P
 		for _, slave := range slavesOf(g) {
 			if positions, err := m.readPositions(ctx, slave.Addr); err == nil {
 				m.onSlave = true
+				if m.resumedAt >= m.began.UnixMilli() {
+					m.turnToSlave(ctx, positions)
+				}
 				return positions, masterErr
 			}
 		}
@@ -240,6 +271,9 @@ func (m *master) readPositions(ctx context.Context, addr string) (brokers.Positi
 	positions, err := m.conn.Positions(ctx)
 	m.mayContinue(err)
 	if err == nil && m.source != addr {
+		if m.resumedAt != 0 {
+			m.interruptedAt = time.Now()
+		}
 		m.source, m.resumedAt, m.runtimeAsked = addr, time.Now().UnixMilli(), time.Time{}
 	}
 	return positions, err
@@ -253,7 +287,7 @@ func (m *master) askDetails(ctx context.Context) {
 		askStatistics := func(ctx context.Context) error { return m.stats.ask(ctx, m) }
 		steps = append(steps, m.checkJumps, askStatistics)
 	}
-	steps = append(steps, m.askHolders)
+	steps = append(steps, m.inspect)
 	for _, ask := range steps {
 		if err := ask(ctx); brokers.Busy(err) || err != nil && time.Since(m.began) >= maxSlowRound {
 			m.more = false
@@ -268,6 +302,7 @@ func (m *master) askRuntime(ctx context.Context) *brokers.Runtime {
 	runtime, err := m.conn.Runtime(ctx)
 	m.update(func(s *status) {
 		if s.runtimeErr = err; err == nil {
+			s.store = s.nextStore(runtime)
 			s.runtime, s.runtimeAt = runtime, time.Now().UnixMilli()
 		}
 	})

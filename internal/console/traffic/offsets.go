@@ -14,11 +14,11 @@ import (
 
 // dueTopic is a topic whose ends are to be read.
 type dueTopic struct {
-	topic      string
-	readQueues int32
-	reported   []brokers.GroupPositions // by the source
-	groups     []brokers.GroupPositions // with those that it lacks
-	old        *reading
+	topic    string
+	config   registry.QueueSpec
+	reported []brokers.GroupPositions // by the source
+	groups   []brokers.GroupPositions // with those that it lacks
+	old      *reading
 }
 
 // readTopics reads the ends of the topics that are due.
@@ -31,7 +31,7 @@ func (m *master) readTopics(ctx context.Context, positions brokers.Positions) er
 			m.more = true
 			break
 		}
-		ends, err := m.conn.AllEnds(ctx, q.topic, q.readQueues)
+		ends, err := m.readEnds(ctx, q)
 		if err == nil {
 			m.put(q.topic, m.nextReading(q, ends))
 		} else {
@@ -46,7 +46,8 @@ func (m *master) readTopics(ctx context.Context, positions brokers.Positions) er
 }
 
 func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
-	r := newReading(q.groups, ends)
+	groups, ends := q.withRemovedQueues(ends)
+	r := newReading(groups, ends)
 	if m.onSlave {
 		r.markFromSlave(q.reported)
 	}
@@ -134,8 +135,11 @@ func (m *master) due(positions brokers.Positions) []dueTopic {
 	consuming := m.consuming()
 	due := make([]dueTopic, 0, v.BrokerTopicCount(m.name))
 	for t, config := range v.BrokerTopics(m.name) {
-		q := dueTopic{topic: t.Name, readQueues: config.ReadQueues, old: m.topics[t.Name]}
+		q := dueTopic{topic: t.Name, config: config.QueueSpec, old: m.topics[t.Name]}
 		q.reported = slices.DeleteFunc(positions[t.Name], func(g brokers.GroupPositions) bool { return isSystem(g.Group) })
+		if m.onSlave {
+			q.reported = m.currentOnSlave(q)
+		}
 		q.groups = withImplied(q.reported, m.implied[t.Name])
 		if m.onSlave && q.old != nil {
 			q.groups = q.old.complete(q.groups)

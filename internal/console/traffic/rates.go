@@ -1,32 +1,10 @@
 package traffic
 
 import (
-	"context"
 	"math"
 	"slices"
 	"time"
 )
-
-const (
-	// minJump is by how many messages an offset must outrun its usual rate to be checked, unless it
-	// reaches the end. Consumers work through queues in batches.
-	minJump = 100
-	// deliveredShare is the part of a jump that the broker must have delivered for it to be consumption.
-	deliveredShare = 0.9
-	// statisticsLag is how long a delivery takes to show in the broker's statistics.
-	statisticsLag = 12 * time.Second
-	// maxJumps bounds the jumps that wait for a check, and so the requests of a round.
-	maxJumps = 50
-)
-
-// jump is a sudden advance of a group's offsets: a burst of consumption, or a reset that skips messages.
-type jump struct {
-	topic, group string
-	messages     int64
-	// prefetched is how many messages clients fetch in a minute anyway, whether or not they consume them.
-	prefetched float64
-	at         time.Time
-}
 
 // compare derives rates and counters from the reading before, and returns the jumps, which it has not
 // counted. Readings are not continuous across an outage or a failover, and then give no rates.
@@ -45,7 +23,7 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 			continue
 		}
 		before := old.groups[at]
-		p.consumed, p.resetAt = before.consumed, before.resetAt
+		p.consumed, p.resetAt, p.isKnown = before.consumed, before.resetAt, true
 		if !sameQueues {
 			continue
 		}
@@ -57,14 +35,16 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 		case !continuous || p.stale || before.stale:
 			p.consumed += max(0, forward-back)
 			r.trackIdle(p, old, before, 0) // a stuck queue stays so, but an outage does not make one
+			p.behindFor = before.behindFor
 		case back > min(handful, forward): // a rebalance may take an offset back a little
-			p.resetAt = uint32(r.at / 1000)
+			jumps = append(jumps, jump{group: p.group.Value(), backwards: true, at: time.Now()})
 		case r.isJump(*p, before, forward, seconds):
 			jumps = append(jumps, jump{group: p.group.Value(), messages: forward, prefetched: r.in * time.Minute.Seconds(), at: time.Now()})
 		default:
 			p.consumed += forward
 			p.out = float64(forward) / seconds
 			r.trackIdle(p, old, before, seconds)
+			r.trackBehind(p, before, seconds)
 			r.carryDelay(p, old, before)
 		}
 	}
@@ -88,19 +68,6 @@ func (r *reading) movement(p progress, old *reading, before progress) (forward, 
 	return forward, back
 }
 
-// isJump reports whether a backlog has shrunk much faster than the group consumed before.
-func (r *reading) isJump(p, before progress, forward int64, seconds float64) bool {
-	if r.onSlave || isUsual(before.lag, r.in) || p.lag >= before.lag {
-		return false
-	}
-	caughtUp := isUsual(p.lag, r.in)
-	if math.IsNaN(before.out) {
-		return caughtUp && forward > minJump
-	}
-	excess := float64(forward) - 2*before.out*seconds
-	return excess > minJump || caughtUp && excess > handful
-}
-
 // trackIdle counts how long messages have waited in each queue without its offset moving.
 func (r *reading) trackIdle(p *progress, old *reading, before progress, seconds float64) {
 	for i, q := range old.queues {
@@ -121,55 +88,18 @@ func (p progress) idleFor(i int) time.Duration {
 	return time.Duration(p.idle[i]) * time.Second
 }
 
-func (m *master) noteJumps(topic string, jumps []jump) {
-	for _, j := range jumps[:min(len(jumps), maxJumps-len(m.jumps))] {
-		j.topic = topic
-		m.w.mu.Lock()
-		if conn := m.w.consumers[j.group].conn; conn != nil && len(conn.Clients) == 0 {
-			j.prefetched = 0 // it was offline
-		}
-		m.w.mu.Unlock()
-		m.jumps = append(m.jumps, j)
+// trackBehind counts for how long an unusual lag has not shrunk. A reading in which it shrinks takes its
+// time off, because consumers commit unevenly. Before the first reading only the delay tells.
+func (r *reading) trackBehind(p *progress, before progress, seconds float64) {
+	if isUsual(p.lag, r.in) || isUsual(before.lag, r.in) {
+		return
 	}
-}
-
-// checkJumps counts a jump as consumption if the broker has delivered that many more messages than
-// usual, or if the group's offsets jump in normal operation. Otherwise it is a reset.
-func (m *master) checkJumps(ctx context.Context) error {
-	for range len(m.jumps) {
-		j := m.jumps[0]
-		m.jumps = m.jumps[1:]
-		delivered, err := m.conn.Delivered(ctx, j.topic, j.group)
-		switch {
-		case err != nil: // it stays uncounted
-		case float64(delivered)-j.prefetched >= deliveredShare*float64(j.messages):
-			m.change(j.topic, j.group, func(p *progress) { p.consumed += j.messages })
-		case time.Since(j.at) < statisticsLag:
-			m.jumps = append(m.jumps, j)
-		default:
-			err = m.judgeUndelivered(ctx, j, delivered)
-		}
-		if !m.mayContinue(err) {
-			return err
+	behind := float64(before.behindFor) - seconds
+	if p.out <= r.in {
+		behind = float64(before.behindFor) + seconds
+		if !before.isKnown {
+			behind += float64(max(0, before.delay)) / 1000
 		}
 	}
-	return nil
-}
-
-// judgeUndelivered decides about a jump that the broker's deliveries do not explain. It asks for the
-// group's consumers again, because a group that catches up has often only just connected.
-func (m *master) judgeUndelivered(ctx context.Context, j jump, delivered int64) error {
-	conn, err := m.conn.Connections(ctx, j.group)
-	if err != nil {
-		return err // the jump stays uncounted
-	}
-	// Offsets pass over messages that a filter rejects, and pull consumers commit whenever they like.
-	// Nothing is known about consumers that have left, or that use a proxy.
-	unknownConsumers := len(conn.Clients) == 0 && delivered > 0
-	if conn.Pull || slices.Contains(conn.Filtered, j.topic) || unknownConsumers {
-		m.change(j.topic, j.group, func(p *progress) { p.consumed += j.messages })
-	} else {
-		m.change(j.topic, j.group, func(p *progress) { p.resetAt = uint32(j.at.Unix()) })
-	}
-	return nil
+	p.behindFor = uint8(math.Round(max(0, min(behind, 2*stuckAfter.Seconds()))))
 }

@@ -69,6 +69,9 @@ type progress struct {
 	delay     float32 // in milliseconds, -1 if unknown
 	delayAt   uint32  // when delay was asked for, in seconds since 1970
 	resetAt   uint32  // when the offsets were last reset, likewise
+	behindFor uint8   // for how many seconds an unusual lag has not shrunk; see trackBehind
+	isKnown   bool    // whether the reading before had the group too
+	seesFetch bool    // whether the broker reports what it has handed out
 	advanced  bool    // whether the oldest waiting message may have changed since delayAt
 	implied   bool    // whether the group has no offset at all here
 	stale     bool    // whether the offsets are older than the reading
@@ -148,6 +151,7 @@ func (r *reading) maxGroups() int { return maxPositions / max(16, len(r.queues))
 // newProgress returns how far a group is. In a queue without an offset, all stored messages wait.
 func (r *reading) newProgress(g brokers.GroupPositions) progress {
 	p := progress{group: unique.Make(g.Group), out: unknown, fetchRate: float32(unknown), implied: len(g.Queues) == 0}
+	p.seesFetch = len(g.Pulled) > 0
 	if slices.ContainsFunc(r.queues, func(q queue) bool { return validPosition(g, q.id) != q.end }) {
 		p.positions = make([]int64, len(r.queues))
 		for i, q := range r.queues {

@@ -15,9 +15,6 @@ const (
 )
 
 const (
-	// fullDisk is the used part of a disk above which a broker refuses messages. It is the default of
-	// diskSpaceWarningLevelRatio.
-	fullDisk = 0.9
 	// blockedMillis is how long one write may hold the commit log's lock until the broker refuses
 	// messages. It is the default of osPageCacheBusyTimeOutMills.
 	blockedMillis = 1000
@@ -40,6 +37,8 @@ const (
 type pressure struct {
 	refusal string // storeBlocked or overloaded; "" if it has ended
 	seen    time.Time
+	// lasts is whether an earlier round had a sign too. A single spike seldom fails a send.
+	lasts bool
 }
 
 // refusal returns why the broker refuses messages, or "" if it is not known to.
@@ -47,16 +46,12 @@ func (s status) refusal() string {
 	switch {
 	case time.Since(time.UnixMilli(s.runtimeAt)) >= maxRefusalAge:
 		return ""
-	case hasFullDisk(s.runtime):
+	case s.store.isFull && !s.store.grows:
 		return diskFull
+	case s.pressure.lasts:
+		return s.pressure.refusal
 	}
-	return s.pressure.refusal
-}
-
-// hasFullDisk reports whether the commit log or the consume queues are on a full disk. Either one stops
-// all writes.
-func hasFullDisk(r *brokers.Runtime) bool {
-	return r.Number(0, "commitLogDiskRatio") > fullDisk || r.Number(0, "consumeQueueDiskRatio") > fullDisk
+	return ""
 }
 
 // sendWait returns how long the oldest request in the send queue has been waiting, 0 if that is unknown.
@@ -76,7 +71,8 @@ func (m *master) checkPressure(ctx context.Context, r *brokers.Runtime) {
 	}
 	m.update(func(s *status) {
 		if refusal != "" {
-			s.pressure = pressure{refusal: refusal, seen: time.Now()}
+			isSecond := s.pressure.refusal != "" && s.pressure.seen.Before(m.began)
+			s.pressure = pressure{refusal: refusal, seen: time.Now(), lasts: s.pressure.lasts || isSecond}
 		} else if time.Since(s.pressure.seen) >= calmAfter {
 			s.pressure = pressure{}
 		}

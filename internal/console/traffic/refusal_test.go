@@ -30,7 +30,7 @@ func TestRefusals(t *testing.T) {
 			one := b.add("one", 0, "orders")
 			maps.Copy(one.runtime, c.runtime)
 			one.sendWaits, one.waitLimit = c.waits, c.limit
-			b.stay(5 * time.Second)
+			b.stay(roundInterval + 5*time.Second)
 			if got := b.Brokers(t.Context())[0].Refusal; got != c.want || (len(b.FullDisks()) > 0) != (c.want == "disk-full") {
 				t.Errorf("%s: refusal %q, full disks %q, want %q", name, got, b.FullDisks(), c.want)
 			}
@@ -42,6 +42,7 @@ func TestOverloadDoesNotFlap(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")
 		one.sendWaits = []string{"0", "195", "0"}
+		b.stay(calmAfter)
 		for range 20 {
 			b.stay(roundInterval)
 			if got := b.Brokers(t.Context())[0].Refusal; got != "overloaded" {

@@ -20,84 +20,131 @@ func slavesOf(g *registry.Group) []registry.Member {
 	return slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return m.ID <= 0 || !isBroker(m) })
 }
 
+// The values of [api.SlaveStatus.Replication], with unreachable.
+const (
+	inSync  = "in-sync"
+	lagging = "lagging"
+	stalled = "stalled"
+)
+
+// replicationGrace is how long a slave may be behind or silent. After a start it learns its master's
+// address only with a registration, of which there is one every 30 s.
+const replicationGrace = 40 * time.Second
+
+// slave is what is known of a slave.
+type slave struct {
+	api.SlaveStatus
+	// end and masterEnd are where both commit logs ended at comparedAt, which is zero if never.
+	end, masterEnd float64
+	comparedAt     time.Time
+	// The other times are zero unless the slave is in that state.
+	behindSince, stillSince, silentSince time.Time
+}
+
+func (s slave) isInTrouble() bool { return s.Replication != "" && s.Replication != inSync }
+
+// doubtsSlave reports whether a slave was behind or silent, so that it is asked in every round.
+func (s status) doubtsSlave() bool {
+	return slices.ContainsFunc(s.slaves, func(x slave) bool {
+		return x.end < x.masterEnd || !x.behindSince.IsZero() || !x.silentSince.IsZero()
+	})
+}
+
+func (s status) slaveStatuses() []api.SlaveStatus {
+	all := make([]api.SlaveStatus, len(s.slaves))
+	for i, x := range s.slaves {
+		all[i] = x.SlaveStatus
+	}
+	return all
+}
+
 // askSlaves compares the slaves with the master, whose figures are from just now, or nil. It does not
 // wait for them.
-func (m *master) askSlaves(ctx context.Context, slaves []registry.Member, ofMaster *brokers.Runtime) {
-	all, clients, last := make([]api.SlaveStatus, len(slaves)), make([]Broker, len(slaves)), m.report().slaves
-	for i, slave := range slaves {
-		all[i], clients[i] = api.SlaveStatus{BrokerID: slave.ID, BrokerAddr: slave.Addr}, m.client(slave.Addr)
-		if at := slices.IndexFunc(last, func(s api.SlaveStatus) bool { return s.BrokerAddr == slave.Addr }); at >= 0 {
-			all[i] = last[at]
-			all[i].BrokerID = slave.ID
-		}
+func (m *master) askSlaves(ctx context.Context, members []registry.Member, ofMaster *brokers.Runtime) {
+	if !m.askingSlaves.CompareAndSwap(false, true) {
+		return
 	}
-	ofMaster = cmp.Or(ofMaster, &brokers.Runtime{})
-	hasPositions := m.hasPositions
+	all, clients, last := make([]slave, len(members)), make([]Broker, len(members)), m.report().slaves
+	for i, member := range members {
+		if at := slices.IndexFunc(last, func(s slave) bool { return s.BrokerAddr == member.Addr }); at >= 0 {
+			all[i] = last[at]
+		}
+		all[i].BrokerID, all[i].BrokerAddr, clients[i] = member.ID, member.Addr, m.client(member.Addr)
+	}
+	masterEnd, hasPositions := logEnd(cmp.Or(ofMaster, &brokers.Runtime{})), m.hasPositions
 	m.slaves.Go(func() {
+		defer m.askingSlaves.Store(false)
 		ctx, cancel := context.WithTimeout(ctx, runtimeInterval/2)
 		defer cancel()
 		var asking sync.WaitGroup
 		for i, client := range clients {
-			asking.Go(func() { all[i] = askSlave(ctx, client, all[i], ofMaster, hasPositions) })
+			asking.Go(func() { all[i].ask(ctx, client, masterEnd, hasPositions) })
 		}
 		asking.Wait()
 		m.update(func(s *status) { s.slaves = all })
 	})
 }
 
-// askSlave returns the status that follows s. A slave that responds to either request is alive, and
-// keeps the figures that it did not send, with the time at which they were read.
-func askSlave(ctx context.Context, client Broker, s api.SlaveStatus, ofMaster *brokers.Runtime, masterHasPositions bool) api.SlaveStatus {
+// ask reads a slave. One that responds to either request is alive, and keeps the figures that it did
+// not send, with the time at which they were read.
+func (s *slave) ask(ctx context.Context, client Broker, masterEnd *float64, masterHasPositions bool) {
+	began := time.Now()
 	s.BehindBytes, s.Error = nil, ""
 	own, runtimeErr := client.Runtime(ctx)
 	if runtimeErr == nil {
 		s.Version, s.ReadAt = own.Version, api.TimeOf(time.Now())
 		s.DiskUsed, s.DiskFree = figure(own, "commitLogDiskRatio"), own.DiskFree()
-		if has, ends := figure(own, "commitLogMaxOffset"), figure(ofMaster, "commitLogMaxOffset"); has != nil && ends != nil {
-			s.BehindBytes = new(max(0, int64(*ends-*has)))
+		if end := logEnd(own); end != nil && masterEnd != nil {
+			s.compare(*end, *masterEnd)
 		}
 	}
 	positions, err := client.Positions(ctx)
 	if err == nil {
 		s.NoPositions = masterHasPositions && len(positions) == 0
 	}
-	if err != nil && runtimeErr != nil && stateOf(err) != busy {
-		return api.SlaveStatus{BrokerID: s.BrokerID, BrokerAddr: s.BrokerAddr, Error: err.Error()}
+	failed := err != nil && runtimeErr != nil
+	if failed && stateOf(err) != busy {
+		s.SlaveStatus = api.SlaveStatus{BrokerID: s.BrokerID, BrokerAddr: s.BrokerAddr, Error: err.Error(), Replication: s.Replication}
 	}
-	return s
+	s.noteSilence(failed && stateOf(err) == unreachable, began)
 }
 
-// complete adds the last known consumer offsets to those of a slave. A slave of 5.5.0 has only those
-// that consumers have committed to it.
-func (r *reading) complete(ofSlave []brokers.GroupPositions) []brokers.GroupPositions {
-	all := slices.Clone(ofSlave)
-	for _, p := range r.groups {
-		at := indexOf(all, p.group.Value())
-		if at < 0 {
-			at, all = len(all), append(all, brokers.GroupPositions{Group: p.group.Value()})
-		}
-		queues := slices.Clone(all[at].Queues)
-		for i, q := range r.queues {
-			if _, ok := all[at].In(q.id); !ok && r.position(p, i) != noPosition {
-				queues = append(queues, brokers.Position{QueueID: q.id, Next: r.position(p, i)})
-			}
-		}
-		slices.SortFunc(queues, func(a, b brokers.Position) int { return cmp.Compare(a.QueueID, b.QueueID) })
-		all[at].Queues = queues
+// noteSilence records whether the requests that began at some time got no response.
+func (s *slave) noteSilence(isSilent bool, began time.Time) {
+	if isSilent {
+		s.silentSince = cmp.Or(s.silentSince, began)
+	} else {
+		s.silentSince = time.Time{}
 	}
-	return all
+	switch {
+	case isSilent && time.Since(s.silentSince) >= replicationGrace:
+		s.Replication = unreachable
+	case s.Replication == unreachable, s.Replication == inSync && s.BehindBytes == nil:
+		s.Replication = ""
+	}
 }
 
-// markFromSlave marks a new reading as that of a slave, and as stale the groups whose lag rests on an
-// offset that the slave has not reported.
-func (r *reading) markFromSlave(reported []brokers.GroupPositions) {
-	r.onSlave = true
-	for g := range r.groups {
-		p := &r.groups[g]
-		at := indexOf(reported, p.group.Value())
-		for i, q := range r.queues {
-			isReported := at >= 0 && validPosition(reported[at], q.id) != noPosition
-			p.stale = p.stale || !isReported && q.lag(r.position(*p, i)) > 0
+// compare judges replication by where both commit logs end. The master was read first.
+func (s *slave) compare(end, masterEnd float64) {
+	now, isFirst := time.Now(), s.comparedAt.IsZero()
+	isStill := !isFirst && end == s.end
+	lacksOldMessages := end < min(s.masterEnd, masterEnd)
+	hasDiverged := isStill && end > masterEnd // as after the master has lost its store
+
+	switch {
+	case lacksOldMessages || hasDiverged:
+		s.behindSince, s.stillSince = cmp.Or(s.behindSince, s.comparedAt), cmp.Or(s.stillSince, s.comparedAt)
+		if !isStill {
+			s.stillSince = now
 		}
+		if now.Sub(s.stillSince) >= replicationGrace {
+			s.Replication = stalled
+		} else if now.Sub(s.behindSince) >= replicationGrace && !isStill {
+			s.Replication = lagging
+		}
+	case end >= masterEnd || !isFirst && !isStill:
+		s.Replication, s.behindSince, s.stillSince = inSync, time.Time{}, time.Time{}
 	}
+	s.BehindBytes = new(max(0, int64(masterEnd-end)))
+	s.end, s.masterEnd, s.comparedAt = end, masterEnd, now
 }

@@ -47,6 +47,23 @@ func paceOf(lag int64, in, out float64) pace {
 	return fallingBehind
 }
 
+// pace returns how a group keeps up with a topic, and the seconds until it has caught up. One reading is
+// not an incident: the offsets of a healthy group can take half a minute to pass a burst.
+func (c *consumption) pace(in float64) (is pace, left float64) {
+	lag, out := c.progressRate()
+	is = paceOf(lag, in, out)
+	isYoung := c.behindFor == 0 && c.delay <= 0 || c.delay > 0 && float64(c.delay) < float64(stuckAfter.Milliseconds())
+	switch {
+	case is == catchingUp:
+		return is, float64(lag) / (out - in)
+	case is < fallingBehind, c.behindFor >= stuckAfter && !c.unseen:
+		return is, 0
+	case isYoung && !c.unseen:
+		return fine, 0
+	}
+	return unsure, 0
+}
+
 // state returns the state of a group, and for one that catches up how long that takes.
 func (g *group) state() (state string, left time.Duration) {
 	pops := g.pop || g.conn != nil && g.conn.Pop
@@ -81,10 +98,11 @@ const maxLeft = 365 * 24 * 60 * 60
 
 func (g *group) isIncomplete() bool { return g.Stale || len(g.MissingBrokers) > 0 }
 
-// isOffline reports whether nobody consumes. Consumers behind a proxy show only in offsets that move.
+// isOffline reports whether nobody consumes. Consumers behind a proxy show only in offsets that move, and
+// some jobs only in what they fetch.
 func (g *group) isOffline() bool {
 	justReset := math.IsNaN(g.out) && g.OffsetsResetAt != nil
-	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset)
+	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset) && !g.mayFetch
 }
 
 // awaitsConsumers reports whether an idle group may lack consumers only because a broker has restarted.
@@ -138,13 +156,10 @@ func (g *group) attention() (code, reason string) {
 		if g.StuckQueues > 0 && g.out != 0 {
 			code, reason = "stuck-queues", fmt.Sprintf("the consumer offset does not move in %d of its queues", g.StuckQueues)
 		}
-		if len(g.StuckHosts) > 0 {
-			reason += "; check the client on " + strings.Join(g.StuckHosts, ", ")
-		}
 		return code, reason
 	case g.State == "falling-behind":
 		return g.State, "messages arrive faster than they are consumed"
-	case g.State == "offline" && g.Lag > 0:
+	case g.State == "offline" && g.Lag > 0 && !g.isDeleted:
 		return g.State, "messages wait and no consumer is online"
 	case g.hasNewDeadLetters():
 		return "dead-letters", "a message went to the DLQ in the last ten minutes; it holds " + deadLetters(g.DeadLetters)

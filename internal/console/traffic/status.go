@@ -55,7 +55,10 @@ type status struct {
 	runtimeAt  int64
 	runtimeErr error
 	pressure   pressure
-	slaves     []api.SlaveStatus
+	store      store
+	slaves     []slave
+
+	evidence evidence
 }
 
 func (m *master) report() status {

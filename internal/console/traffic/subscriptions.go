@@ -15,8 +15,8 @@ import (
 
 const (
 	// subscriptionInterval is the time between two requests to a client about its subscriptions. While
-	// it is silent, or those of its group differ, holderInterval applies.
-	subscriptionInterval = 30 * time.Minute
+	// it is silent, or those of its group differ, recheckInterval applies.
+	subscriptionInterval, recheckInterval = 30 * time.Minute, 2 * time.Minute
 	// maxSubscribers bounds these requests in a round.
 	maxSubscribers = 50
 	// maxNamed is how many different subscriptions, and how many topics of each, are put into words.
@@ -82,7 +82,7 @@ func (w *Watcher) dueSubscribers(broker string) map[string][]brokers.Client {
 		for _, client := range c.conn.Clients {
 			last, pause := c.subscribers[client], subscriptionInterval
 			if last.silent || c.differences != nil {
-				pause = holderInterval
+				pause = recheckInterval
 			}
 			if count < maxSubscribers && time.Since(last.asked) >= pause {
 				due[group] = append(due[group], client)

@@ -22,6 +22,7 @@ type view struct {
 	statuses  map[string]*status
 	consumers map[string]consumerList
 	holdings  map[holder]holding
+	troubles  map[string]trouble
 	left      map[string][]string // offline brokers by topic
 }
 
@@ -29,6 +30,7 @@ func (w *Watcher) view() *view {
 	v := &view{snapshot: w.opts.Registry.Snapshot(), now: time.Now()}
 	w.mu.Lock()
 	v.masters, v.consumers, v.holdings, v.left = w.masters, maps.Clone(w.consumers), maps.Clone(w.holdings), w.left
+	v.troubles = w.troubles
 	w.mu.Unlock()
 	v.statuses = make(map[string]*status, len(v.masters))
 	for name, m := range v.masters {
@@ -82,8 +84,10 @@ type consumption struct {
 	out               float64
 	fetched           int64
 	fetchRate         float64
+	behindFor         time.Duration // the longest of its parts
 
 	checkpoints bool // see commitsLater
+	unseen      bool // see mayFetchUnseen
 }
 
 // sums calls f for each topic that brokers are asked about, sorted by name. f must not keep the
@@ -234,6 +238,7 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 			c.freshLag += p.lag
 			c.idleLag += b.idleLag(p, stuckAfter)
 			c.out += p.out
+			c.behindFor = max(c.behindFor, time.Duration(p.behindFor)*time.Second)
 			c.fetched += int64(p.fetched)
 			c.fetchRate += float64(p.fetchRate)
 			continue
@@ -243,7 +248,7 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 			c.issues.add(s.topicIssue(b.broker, fromLastRead, &reading{at: s.masterReadAt}))
 		}
 	}
-	c.checkpoints = c.commitsLater(v.consumers[c.group].conn)
+	c.checkpoints, c.unseen = c.commitsLater(v.consumers[c.group]), v.mayFetchUnseen(t, c)
 }
 
 // progressOf returns how far a group that consumes the topic is on this broker. If a master has no

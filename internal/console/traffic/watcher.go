@@ -21,6 +21,9 @@ type Broker interface {
 	AllEnds(ctx context.Context, topic string, readQueues int32) ([]brokers.QueueEnds, error)
 	Delay(ctx context.Context, topic, group string) (time.Duration, error)
 	Connections(ctx context.Context, group string) (*brokers.Connections, error)
+	Admissions(ctx context.Context) (brokers.Admissions, error)
+	CreatesGroups(ctx context.Context) (bool, error)
+	Assignment(ctx context.Context, group, clientID string) (brokers.Assignment, error)
 	HeldQueues(ctx context.Context, topic, group, clientID string) ([]brokers.Queue, error)
 	Delivered(ctx context.Context, topic, group string) (int64, error)
 	SendWaitLimit(ctx context.Context) (time.Duration, error)
@@ -62,6 +65,7 @@ type Watcher struct {
 	masters   map[string]*master      // by broker name; replaced, never changed
 	consumers map[string]consumerList // by consumer group
 	holdings  map[holder]holding
+	troubles  map[string]trouble  // by consumer group; replaced, never changed
 	left      map[string][]string // offline brokers by topic, as last passed by a caller
 }
 
@@ -98,10 +102,7 @@ func (w *Watcher) want(ctx context.Context) {
 	w.mu.Lock()
 	w.wanted = time.Now()
 	w.mu.Unlock()
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	signal(w.wake)
 	ctx, cancel := context.WithTimeout(ctx, firstWait)
 	defer cancel()
 	for {
@@ -128,10 +129,10 @@ func (w *Watcher) follow(ctx context.Context, running *sync.WaitGroup) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	maps.DeleteFunc(w.consumers, func(_ string, c consumerList) bool { return time.Since(c.asked) > 2*maxPause }) // no broker has it
-	maps.DeleteFunc(w.holdings, func(_ holder, h holding) bool { return time.Since(h.asked) > maxPause })
+	maps.DeleteFunc(w.holdings, func(_ holder, h holding) bool { return time.Since(h.asked) > maxHoldingAge })
 	if time.Since(w.wanted) >= interest {
 		w.drop(func(*master) bool { return true })
-		w.masters, w.left = nil, nil
+		w.masters, w.left, w.troubles = nil, nil, nil
 		clear(w.consumers)
 		return
 	}
@@ -211,7 +212,7 @@ func (w *Watcher) survey() bool {
 		return false
 	}
 	implied := make(map[string]map[string][]string) // by broker and topic
-	groups := v.groups(func(t *sum, c *consumption) {
+	groups := w.judge(v, func(t *sum, c *consumption) {
 		for _, b := range t.parts {
 			if p, _ := b.progressOf(c.group); p.implied {
 				if implied[b.broker] == nil {

@@ -1,0 +1,47 @@
+package traffic
+
+import (
+	"slices"
+	"time"
+
+	"fingerpost/internal/console/brokers"
+)
+
+// backlog is the messages of a topic that wait for a group on one broker, when they should not.
+type backlog struct {
+	topic, broker string
+	queues        []brokers.TopicQueue
+	lag           int64
+	isStuck       bool // whether the queues are stuck, rather than just behind
+	isConsumed    bool // whether the group's offsets move in any queue of the topic on this broker
+	advances      bool // whether they have moved in one of these queues since the group fell behind
+	lacksMaster   bool // whether the figures are not fresh from the master
+	mayFetch      bool // whether the group may only be waiting for a checkpoint
+}
+
+// addBacklogs adds the backlogs of a topic: its stuck queues if there are any, and otherwise those with lag.
+func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue) {
+	for _, b := range t.parts {
+		p, ok := b.progressOf(c.group)
+		if !ok || p.lag == 0 {
+			continue
+		}
+		x := backlog{
+			topic: t.name, broker: b.broker, isStuck: stuckQueues != nil, isConsumed: p.out > 0,
+			lacksMaster: b.stale || b.onSlave, mayFetch: c.unseen,
+		}
+		for i, q := range b.queues {
+			id, lag := brokers.Queue{Broker: b.broker, ID: q.id}, q.lag(b.position(p, i))
+			if lag == 0 || x.isStuck && !slices.Contains(stuckQueues, id) {
+				continue
+			}
+			x.queues = append(x.queues, brokers.TopicQueue{Topic: t.name, Queue: id})
+			x.lag += lag
+			hasMoved := p.idleFor(i) < time.Duration(p.behindFor)*time.Second
+			x.advances = x.advances || hasMoved && lag > handful
+		}
+		if x.queues != nil {
+			g.backlogs = append(g.backlogs, x)
+		}
+	}
+}

@@ -1,0 +1,264 @@
+package traffic
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"fingerpost/internal/console/brokers"
+	"fingerpost/registry"
+)
+
+const works, waits = "10.0.0.1@works", "10.0.0.2@waits" // client ids
+
+// halves has the topic orders on two brokers. Group g keeps up on the first, and on the second it consumes
+// consumed of the 100 messages of each round.
+type halves struct {
+	*bed
+	one, two *fake
+	rounds   int64
+	consumed int64
+}
+
+func queueOn(broker string) brokers.TopicQueue {
+	return brokers.TopicQueue{Topic: "orders", Queue: brokers.Queue{Broker: broker}}
+}
+
+func newHalves(b *bed) *halves {
+	h := &halves{bed: b, one: b.add("one", 0, "orders"), two: b.add("two", 0, "orders")}
+	assigned := map[string]brokers.Assignment{works: {queueOn("one"): 0}, waits: {queueOn("two"): 80}}
+	h.both(func(f *fake) {
+		f.assigned, f.delay = assigned, time.Second
+		f.conns["g"] = &brokers.Connections{Push: true, Topics: []string{"orders"}, Clients: []brokers.Client{
+			{ID: works, Addr: "10.0.0.1:1", Language: "JAVA"}, {ID: waits, Addr: "10.0.0.2:1", Language: "JAVA"},
+		}}
+	})
+	return h
+}
+
+func (h *halves) both(change func(*fake)) {
+	for _, f := range []*fake{h.one, h.two} {
+		f.set(func() { change(f) })
+	}
+}
+
+func (h *halves) play(rounds int, each func()) {
+	for range rounds {
+		h.rounds++
+		h.one.topic("orders", 100*h.rounds)
+		h.one.commit("orders", "g", 100*h.rounds)
+		h.two.topic("orders", 100*h.rounds)
+		h.two.commit("orders", "g", h.consumed*h.rounds)
+		h.stay(roundInterval)
+		each()
+	}
+}
+
+// configure changes the topic orders on a broker.
+func (b *bed) configure(broker string, spec registry.QueueSpec) {
+	b.t.Helper()
+	info := b.reg.Snapshot().Member(broker, 0).MemberInfo
+	reg := registry.Registration{MemberInfo: info, Replace: true, Topics: registry.Topics{}}
+	reg.Topics.Add("orders", registry.TopicConfig{QueueSpec: spec})
+	reg.Topics.Add("TBW102", registry.TopicConfig{QueueSpec: spec})
+	if _, err := b.reg.Register(reg, nil, registry.Cause{}); err != nil {
+		b.t.Fatal(err)
+	}
+}
+
+func TestCauses(t *testing.T) {
+	denial, unsupported := answer(t, 16), answer(t, 3)
+	for name, c := range map[string]struct {
+		arrange    func(*halves)
+		code, says string
+		blamed     string // the client that is named as holding the stuck queue
+	}{
+		"no read permission": {
+			arrange: func(h *halves) { h.configure("two", registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 2}) },
+			code:    unreadableQueues, says: "no read permission on two",
+		},
+		"fewer read than write queues": {
+			arrange: func(h *halves) { h.configure("two", registry.QueueSpec{WriteQueues: 4, Perm: 6}) },
+			code:    unreadableQueues, says: "on two from 0 to 4",
+		},
+		"group not on the broker": {
+			arrange: func(h *halves) { h.two.admitted = brokers.Admissions{} },
+			code:    groupMissing, says: "does not exist on two",
+		},
+		"consumption disabled": {
+			arrange: func(h *halves) { h.two.admitted = brokers.Admissions{"g": {Disabled: true}} },
+			code:    groupDisabled, says: "consumeEnable",
+		},
+		"topic forbidden": {
+			arrange: func(h *halves) { h.two.admitted = brokers.Admissions{"g": {Forbidden: []string{"orders"}}} },
+			code:    groupDisabled, says: "forbidden to read orders",
+		},
+		"admission not revealed": {
+			arrange: func(h *halves) { h.two.errs["admissions"] = unsupported },
+			code:    unproven, says: "two has not said whether it admits", blamed: waits,
+		},
+		"clients cannot reach the broker": {
+			arrange: func(h *halves) { h.two.conns["g"] = nil },
+			code:    notConnected, says: "is connected to two",
+		},
+		"one id twice": {
+			arrange: func(h *halves) { h.both(func(f *fake) { f.conns["g"].Clients[1].ID = works }) },
+			code:    duplicateID, says: "the same id, " + works,
+		},
+		"nobody takes the queue": {
+			arrange: func(h *halves) { h.one.assigned[waits] = brokers.Assignment{queueOn("one"): 0} },
+			code:    unassignedQueues, says: "No client of group g holds",
+		},
+		"a client that may not list all its queues": {
+			arrange: func(h *halves) {
+				h.one.assigned[waits] = nil
+				h.both(func(f *fake) { f.conns["g"].Clients[1].Language = "CPP" })
+			},
+			code: unproven, says: "not known which clients hold",
+		},
+		"frozen client": {
+			arrange: func(h *halves) { h.both(func(f *fake) { f.errs[waits] = errors.New("timeout") }) },
+			code:    clientSilent, says: waits + " of group g does not respond", blamed: waits,
+		},
+		"hanging client": {arrange: func(*halves) {}, code: clientStuck, says: "thread dump on 10.0.0.2", blamed: waits},
+		"client that gets nothing": {
+			arrange: func(h *halves) { h.one.assigned[waits][queueOn("two")] = 0 },
+			code:    unproven, says: "its clients hold the queues", blamed: waits,
+		},
+		"slow client": {arrange: func(h *halves) { h.consumed = 20 }, code: clientSlow, says: "more slowly than they arrive"},
+		"access control": {
+			arrange: func(h *halves) {
+				h.two.errs["assignment"], h.two.held = denial, map[string][]brokers.Queue{waits: {{Broker: "two"}}}
+			},
+			code: unproven, says: "its clients hold the queues", blamed: waits,
+		},
+		"access control, and a client without an offset": {
+			arrange: func(h *halves) {
+				h.two.errs["assignment"], h.two.held = denial, map[string][]brokers.Queue{works: {{Broker: "one"}}}
+			},
+			code: unproven, says: "not known which clients hold",
+		},
+	} {
+		run(t, func(t *testing.T, b *bed) {
+			h := newHalves(b)
+			c.arrange(h)
+			h.play(14, func() {
+				if cause := b.group("g").Cause; cause != nil && cause.Code != unproven && cause.Code != c.code {
+					t.Errorf("%s: round %d has the cause %s", name, h.rounds, cause.Code)
+				}
+			})
+			g := b.group("g")
+			if g.Cause == nil {
+				t.Fatalf("%s: no cause in %+v", name, g.ConsumerGroup)
+			}
+			if text := g.Cause.What.Text + " " + g.Cause.Help.Text; g.Cause.Code != c.code || !strings.Contains(text, c.says) {
+				t.Errorf("%s: got %s: %s", name, g.Cause.Code, text)
+			}
+			host, _, _ := strings.Cut(c.blamed, "@")
+			if holder := g.Topics[0].Queues[1].ClientID; holder != c.blamed || strings.Join(g.StuckHosts, "") != host {
+				t.Errorf("%s: names %q on %q, want %q", name, holder, g.StuckHosts, c.blamed)
+			}
+		})
+	}
+}
+
+func TestHealthyGroupIsNotInspected(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		h.consumed = 100
+		h.play(20, func() {})
+		for _, kind := range []string{"admissions", "assignment", "held", "delivered", "settings"} {
+			if n := h.one.count(kind) + h.two.count(kind); n > 0 {
+				t.Errorf("%d requests for %s", n, kind)
+			}
+		}
+	})
+}
+
+func TestClientHangsFromItsFirstMessage(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders", "%RETRY%g")
+		one.topic("orders", 30)
+		one.online("g", "orders")
+		one.conns["g"].Push, one.assigned = true, map[string]brokers.Assignment{"c1": {queueOn("one"): 30}}
+		b.stay(90 * time.Second)
+		if g := b.group("g"); g.Lag != 30 || g.State != "stuck" || !slices.Equal(g.StuckHosts, []string{"10.0.0.9"}) {
+			t.Errorf("got %+v", g.ConsumerGroup)
+		}
+	})
+}
+
+func TestMissingMasterIsTheCauseRatherThanAClient(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders")
+		slave := b.add("one", 1).orders(600, 100)
+		slave.version, slave.assigned = "4.9.7", map[string]brokers.Assignment{"c1": {queueOn("one"): 30}}
+		b.remove("one")
+		b.stay(3 * time.Minute)
+		if g := b.group("g"); g.State != "stuck" || g.Cause.Code != noMaster || g.StuckHosts != nil {
+			t.Errorf("got %+v, %+v", g.ConsumerGroup, g.Cause)
+		}
+	})
+}
+
+func TestAHandfulOfMessagesCanBeStuck(t *testing.T) {
+	for push, want := range map[bool]string{true: "stuck", false: ""} {
+		run(t, func(t *testing.T, b *bed) {
+			b.add("one", 0, "orders").orders(103, 100).conns["g"].Push = push
+			b.stay(surelyStuckAfter + 2*time.Minute)
+			if g := b.group("g"); g.Attention != want {
+				t.Errorf("push %v: %+v", push, g.ConsumerGroup)
+			}
+		})
+	}
+}
+
+func TestDeletedGroup(t *testing.T) {
+	for creates, want := range map[bool]string{true: "", false: "offline"} {
+		run(t, func(t *testing.T, b *bed) {
+			one := b.add("one", 0, "orders").orders(900, 30)
+			one.conns["g"], one.createsGroups = nil, creates
+			b.stay(time.Minute)
+			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients {
+				t.Fatalf("before: %+v", g.ConsumerGroup)
+			}
+			one.set(func() { one.admitted = brokers.Admissions{} })
+			b.stay(90 * time.Second)
+			g := b.group("g")
+			if g.Attention != want || want != "" && !strings.Contains(g.Cause.Help.Text, "-r true") {
+				t.Errorf("the broker creates groups: %v: %+v, %+v", creates, g.ConsumerGroup, g.Cause)
+			}
+		})
+	}
+}
+
+func TestMessagesInRemovedQueues(t *testing.T) {
+	for name, c := range map[string]struct {
+		offsets     []int64
+		readsBefore bool
+		lag         int64
+	}{
+		"with offsets":                 {offsets: []int64{500, 100}, lag: 400},
+		"never consumed, but seen":     {offsets: []int64{500}, readsBefore: true, lag: 500},
+		"drained":                      {offsets: []int64{500, 500}, readsBefore: true},
+		"group began after the change": {offsets: []int64{500}},
+	} {
+		run(t, func(t *testing.T, b *bed) {
+			one := b.add("one", 0, "orders").orders(500, 500)
+			one.topic("orders", 500, 500)
+			one.commit("orders", "g", c.offsets...)
+			one.commit("orders", "retired", 500, 0)
+			if c.readsBefore {
+				b.stay(time.Second)
+			}
+			one.set(func() { one.listedQueues = 1 })
+			b.configure("one", registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6})
+			b.stay(3 * time.Minute)
+			if g := b.group("g"); g.Lag != c.lag || (g.Cause != nil && g.Cause.Code == unreadableQueues) != (c.lag > 0) {
+				t.Errorf("%s: %+v, %+v", name, g.ConsumerGroup, g.Cause)
+			}
+		})
+	}
+}

@@ -1,0 +1,166 @@
+package traffic
+
+import (
+	"errors"
+	"strconv"
+	"testing"
+	"time"
+)
+
+// One reading is not an incident, and a missing reading is not a recovery.
+
+func TestBurstIsNoIncident(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(1000, 1000)
+		one.delay = time.Second
+		b.stay(20 * time.Second)
+		one.orders(1160, 1000)
+		for second := range 120 {
+			if second == 55 {
+				one.orders(1160, 1160).set(func() { one.delivered = 160 })
+			}
+			if b.stay(time.Second); b.group("g").State != "fine" {
+				t.Fatalf("after %d s: %+v", second, b.group("g").ConsumerGroup)
+			}
+		}
+	})
+}
+
+func TestSpikeIsNoRefusal(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		one.sendWaits = []string{"195"}
+		for range 20 {
+			if got := b.Brokers(t.Context())[0].Refusal; got != "" {
+				t.Fatalf("got %q", got)
+			}
+			one.set(func() { one.sendWaits = nil })
+			b.stay(5 * time.Second)
+		}
+	})
+}
+
+func TestTroubleOutlastsAnOutage(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one, sent, failed := b.add("one", 0, "orders", "%RETRY%g"), int64(0), int64(0)
+		play := func(rounds int, perRound, failing int64) {
+			for range rounds {
+				sent, failed = sent+perRound, failed+failing
+				one.orders(sent, sent).topic("%RETRY%g", failed)
+				one.commit("%RETRY%g", "g", failed)
+				b.stay(roundInterval)
+			}
+		}
+		wantFailing := func(when string, rounds int, perRound int64) {
+			for range rounds {
+				if play(1, perRound, perRound); b.group("g").Attention != "failing" {
+					t.Fatalf("%s: %+v", when, b.group("g").ConsumerGroup)
+				}
+			}
+		}
+		play(3, 100, 100)
+		one.set(func() { one.hangs = true })
+		wantFailing("frozen", 8, 0)
+		b.remove("one")
+		wantFailing("expired", 8, 0)
+		b.add("one", 0, "orders", "%RETRY%g")
+		b.mu.Lock()
+		one = b.brokers["one:0"]
+		b.mu.Unlock()
+		wantFailing("back, without clients", 3, 0)
+		wantFailing("back", 8, 100)
+		if play(3, 100, 0); b.group("g").Attention != "" {
+			t.Errorf("recovered: %+v", b.group("g").ConsumerGroup)
+		}
+	})
+}
+
+func TestOldOffsetsOfASlave(t *testing.T) {
+	for _, masterWasRead := range []bool{true, false} {
+		run(t, func(t *testing.T, b *bed) {
+			b.add("one", 0, "orders", "%RETRY%g").orders(2000, 2000)
+			slave := b.add("one", 1).orders(2001, 305)
+			if masterWasRead {
+				b.stay(time.Minute)
+			}
+			b.remove("one")
+			b.stay(2 * time.Minute)
+			if g := b.group("g"); g.Lag > 1 || g.DelayMillis != nil || g.LagUnknown == masterWasRead || g.Attention != "" {
+				t.Errorf("master was read: %v: %+v", masterWasRead, g.ConsumerGroup)
+			}
+			slave.orders(2010, 2008)
+			b.stay(time.Minute)
+			if g := b.group("g"); g.Lag != 2 || g.Stale {
+				t.Errorf("after a commit to the slave: %+v", g.ConsumerGroup)
+			}
+		})
+	}
+}
+
+func TestRestartIsNoReset(t *testing.T) {
+	for _, to := range []int64{90, 9000} {
+		for _, noticed := range []bool{true, false} {
+			run(t, func(t *testing.T, b *bed) {
+				one := b.add("one", 0, "orders").orders(9000, 500)
+				b.stay(5 * time.Minute)
+				if noticed {
+					one.set(func() { one.err = errors.New("connection refused") })
+					b.stay(30 * time.Second)
+					one.set(func() { one.err = nil })
+				} else {
+					one.set(func() { one.runtime["bootTimestamp"] = strconv.FormatInt(time.Now().UnixMilli(), 10) })
+				}
+				b.stay(35 * time.Second)
+				one.orders(9000, to)
+				b.stay(time.Minute)
+				if at := b.group("g").OffsetsResetAt; at != nil {
+					t.Errorf("to %d, outage noticed: %v: reset at %v", to, noticed, at)
+				}
+			})
+		}
+	}
+}
+
+func TestJobOnABrokerThatDoesNotReportFetches(t *testing.T) {
+	for name, c := range map[string]struct {
+		listed    bool
+		delivered int64
+		want      string
+	}{
+		"fetches":              {listed: true, delivered: 300, want: "unknown"},
+		"fetches nothing":      {listed: true, want: "stuck"},
+		"not listed, fetches":  {delivered: 300, want: "unknown"},
+		"not listed, and gone": {want: "offline"},
+	} {
+		run(t, func(t *testing.T, b *bed) {
+			one := b.add("one", 0, "orders")
+			one.delivered = c.delivered
+			for i := range int64(12) {
+				one.orders(200+75*i, 90).set(func() {
+					if one.conns["g"].Pull = true; !c.listed {
+						one.conns["g"] = nil
+					}
+				})
+				if b.stay(roundInterval); c.want == "unknown" && b.group("g").Attention != "" {
+					t.Fatalf("%s, round %d: %+v", name, i, b.group("g").ConsumerGroup)
+				}
+			}
+			if g := b.group("g"); g.State != c.want || g.Cause == nil {
+				t.Errorf("%s: %+v", name, g.ConsumerGroup)
+			}
+		})
+	}
+}
+
+func TestGroupThatFetchesIsNotOffline(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		for i := range int64(12) {
+			one.job(200+75*i, 200+75*i, 90)
+			one.set(func() { one.conns["g"] = nil })
+			if b.stay(roundInterval); b.group("g").Attention != "" {
+				t.Fatalf("round %d: %+v", i, b.group("g").ConsumerGroup)
+			}
+		}
+	})
+}

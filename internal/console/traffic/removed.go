@@ -1,0 +1,64 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"fingerpost/internal/console/brokers"
+)
+
+// A broker keeps the messages of queues that were removed from a topic, but no longer lists those queues.
+// They are read for as long as messages wait in them.
+
+// readEnds reads the ends of a topic's queues, and of those that may have been removed from it.
+func (m *master) readEnds(ctx context.Context, q dueTopic) ([]brokers.QueueEnds, error) {
+	var extent int32
+	if n := len(q.old.queues); n > 0 {
+		extent = q.old.queues[n-1].id + 1
+	}
+	if q.old.at == 0 { // consumer offsets outlast their queues
+		for _, g := range q.reported {
+			extent = max(extent, int32(min(len(g.Queues), brokers.MaxQueues)))
+		}
+	}
+	if extent > max(q.config.ReadQueues, q.config.WriteQueues) {
+		if ends, err := m.conn.AllEnds(ctx, q.topic, extent); !brokers.Refused(err) {
+			return ends, err
+		}
+	}
+	return m.conn.AllEnds(ctx, q.topic, q.config.ReadQueues)
+}
+
+// withRemovedQueues leaves out the removed queues in which nothing waits. In the others it puts those
+// groups at the end that only began after the removal.
+func (q dueTopic) withRemovedQueues(ends []brokers.QueueEnds) ([]brokers.GroupPositions, []brokers.QueueEnds) {
+	isRemoved := func(e brokers.QueueEnds) bool { return e.Unlisted && e.QueueID >= q.config.ReadQueues }
+	if !slices.ContainsFunc(ends, isRemoved) {
+		return q.groups, ends
+	}
+	ends = slices.DeleteFunc(ends, func(e brokers.QueueEnds) bool {
+		return isRemoved(e) && !slices.ContainsFunc(q.groups, func(g brokers.GroupPositions) bool { return q.waitsIn(g, e) })
+	})
+	groups := slices.Clone(q.groups)
+	for i, g := range groups {
+		for _, e := range ends {
+			if _, begun := g.In(e.QueueID); isRemoved(e) && !begun && len(g.Queues) > 0 && !q.waitsIn(g, e) {
+				groups[i].Queues = append(slices.Clip(groups[i].Queues), brokers.Position{QueueID: e.QueueID, Next: e.Max})
+			}
+		}
+		slices.SortFunc(groups[i].Queues, func(a, b brokers.Position) int { return cmp.Compare(a.QueueID, b.QueueID) })
+	}
+	return groups, ends
+}
+
+// waitsIn reports whether messages in a removed queue wait for a group. Without an offset they do only if
+// the last reading already counted that queue for the group.
+func (q dueTopic) waitsIn(g brokers.GroupPositions, e brokers.QueueEnds) bool {
+	if position, begun := g.In(e.QueueID); begun {
+		return max(position, e.Min) < e.Max
+	}
+	_, hadGroup := q.old.find(g.Group)
+	hadQueue := slices.ContainsFunc(q.old.queues, func(old queue) bool { return old.id == e.QueueID })
+	return e.Min < e.Max && hadGroup && hadQueue && q.old.lastKnown(g.Group, e.QueueID) == noPosition
+}

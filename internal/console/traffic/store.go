@@ -1,0 +1,59 @@
+package traffic
+
+import (
+	"slices"
+	"time"
+
+	"fingerpost/internal/console/brokers"
+)
+
+const (
+	// A broker stops storing messages when more than fullDisk of a disk is used, and resumes at freedDisk.
+	// These are the defaults of diskSpaceWarningLevelRatio and diskSpaceCleanForciblyRatio. Brokers of 4.x
+	// may run with higher ones and do not reveal them.
+	fullDisk, freedDisk = 0.9, 0.85
+	// slowWriteMillis is a third of a producer's default timeout.
+	slowWriteMillis = 1000
+	// latencyWindow is a little longer than the minute for which a broker reports one latency.
+	latencyWindow = 65 * time.Second
+)
+
+// store is whether a master stores messages, and whether it does so in time.
+type store struct {
+	grows  bool // whether the commit log has grown since the reading before
+	isFull bool // whether a disk has been full, and the broker has not recovered since
+
+	slowSince time.Time // zero while writes are fast
+	isSlow    bool      // whether they have been slow in two of the broker's minutes
+}
+
+// nextStore returns the state that follows from new runtime information.
+func (s status) nextStore(r *brokers.Runtime) store {
+	next := store{grows: r.Number(0, "putTps") > 0}
+	if before, now := logEnd(s.runtime), logEnd(r); before != nil && now != nil {
+		next.grows = *now > *before
+	}
+	staysFull := s.store.isFull && !next.grows && usesMoreThan(r, freedDisk)
+	next.isFull = usesMoreThan(r, fullDisk) || staysFull
+
+	if r.Number(0, "putLatency99") >= slowWriteMillis {
+		next.slowSince = s.store.slowSince
+		if slices.ContainsFunc(s.slaves, slave.isInTrouble) {
+			// The slave explains it, and the broker reports the latency for up to two minutes after a recovery.
+			next.slowSince = time.Now().Add(latencyWindow)
+		} else if next.slowSince.IsZero() {
+			next.slowSince = time.Now()
+		}
+		next.isSlow = time.Since(next.slowSince) >= latencyWindow
+	}
+	return next
+}
+
+// logEnd returns the size of a broker's commit log since its creation, or nil.
+func logEnd(r *brokers.Runtime) *float64 { return figure(r, "commitLogMaxOffset") }
+
+// usesMoreThan reports whether the disk of the commit log, or that of the consume queues, is fuller than
+// a limit. Either one stops all writes.
+func usesMoreThan(r *brokers.Runtime, limit float64) bool {
+	return r.Number(0, "commitLogDiskRatio") > limit || r.Number(0, "consumeQueueDiskRatio") > limit
+}

@@ -1,0 +1,109 @@
+package overview
+
+import (
+	"math"
+	"slices"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// These findings follow a message into a master that responds: it stores the message in time, and its
+// slaves copy it.
+
+const (
+	// fillingDisk is the used part of a disk above which a broker deletes old messages early, and above which
+	// it does not recover from a full disk.
+	fillingDisk = 0.85
+	// slowWriteMillis is the write latency from which a slave that does not keep up delays producers.
+	slowWriteMillis = 1000
+)
+
+// fullDisk returns the incident of a broker that refuses messages because a disk is full.
+func fullDisk(broker string) api.Incident {
+	return api.Incident{
+		ID: diskFull + "/" + broker, Level: bad, Kind: diskFull, BrokerNames: []string{broker},
+		What:   lang.Say("The disk is full on {broker}", "broker", broker),
+		Effect: lang.Say("The broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
+		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
+	}
+}
+
+// findRefusal reports a master that refuses messages.
+func findRefusal(b *api.BrokerTraffic) *finding {
+	x := &finding{Incident: api.Incident{ID: masterOf(b.BrokerName), Level: bad, Kind: brokerRefusing, BrokerNames: []string{b.BrokerName}}}
+	switch b.Refusal {
+	case "disk-full":
+		x.Incident = fullDisk(b.BrokerName)
+	case "store-blocked":
+		x.What = lang.Say("{broker} refuses messages because a write to its commit log hangs", "broker", b.BrokerName)
+		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
+		x.Help = lang.Say("Check the disk, the page cache and the GC pauses of {addr}.", "addr", b.BrokerAddr)
+	case "overloaded":
+		x.What = lang.Say("{broker} is overloaded and refuses messages", "broker", b.BrokerName)
+		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
+		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.", "addr", b.BrokerAddr)
+	default:
+		return nil
+	}
+	return x
+}
+
+// findFillingDisk warns of a disk that is nearly full, or full on a broker that still stores messages.
+func findFillingDisk(b *api.BrokerTraffic) *finding {
+	if b.DiskUsed == nil || *b.DiskUsed <= fillingDisk || b.Stale {
+		return nil
+	}
+	return &finding{Incident: api.Incident{
+		ID: diskFull + "/" + b.BrokerName, Level: warn, Kind: diskFilling, BrokerNames: []string{b.BrokerName},
+		What:   lang.Say("The disk of {broker} is {n} % full", "broker", b.BrokerName, "n", int(math.Round(100**b.DiskUsed))),
+		Effect: lang.Say("By default, a broker deletes old messages early above 85 %. Once it has passed 90 %, it stores no new ones until it is back at 85 %."),
+		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
+	}}
+}
+
+// findSlowWrites reports a master that stores messages slowly, although its slaves keep up.
+func findSlowWrites(b *api.BrokerTraffic) *finding {
+	if !b.SlowWrites || b.WriteMillis == nil {
+		return nil
+	}
+	return &finding{Incident: api.Incident{
+		ID: masterOf(b.BrokerName), Level: bad, Kind: slowWrites, BrokerNames: []string{b.BrokerName},
+		What:   lang.Say("{broker} stores messages slowly", "broker", b.BrokerName),
+		Effect: writeLatency(*b.WriteMillis),
+		Help:   lang.Say("The cause is unknown. A write waits for the disk, and on a SYNC_MASTER also for the slaves."),
+	}}
+}
+
+func writeLatency(millis float64) api.Sentence {
+	return lang.Say("Write latency (p99) is {n} ms. By default, a producer gives up after 3,000 ms.", "n", int(millis))
+}
+
+// findReplication reports the first slave that does not copy its master's messages.
+func findReplication(b *api.BrokerTraffic) *finding {
+	at := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool { return s.Replication != "" && s.Replication != "in-sync" })
+	if at < 0 || b.Issue != nil {
+		return nil
+	}
+	slave := &b.Slaves[at]
+	x := &finding{isMinor: true, Incident: api.Incident{
+		ID: slavesOf(b.BrokerName), Level: warn, Kind: replication, BrokerNames: []string{b.BrokerName},
+		Effect: lang.Say("New messages have fewer copies. A master that waits for its slave (SYNC_MASTER) reports this to producers."),
+	}}
+	switch slave.Replication {
+	case "stalled":
+		x.What = lang.Say("The slave of {broker} at {addr} copies no messages", "broker", b.BrokerName, "addr", slave.BrokerAddr)
+		x.Help = lang.Say("Check that the slave can reach the master's replication address (brokerIP2 and haListenPort), and read its store.log.")
+	case "lagging":
+		x.What = lang.Say("The slave of {broker} at {addr} lags behind its master", "broker", b.BrokerName, "addr", slave.BrokerAddr)
+		x.Help = lang.Say("A new slave needs time to catch up. If the replication lag does not shrink, check the slave's disk and network.")
+	default:
+		x.What = lang.Say("The slave of {broker} at {addr} does not respond", "broker", b.BrokerName, "addr", slave.BrokerAddr)
+		x.Effect = lang.Say("It is not known whether the slave copies messages.")
+		x.Help = checkSilent(slave.BrokerAddr)
+	}
+	if b.WriteMillis != nil && *b.WriteMillis >= slowWriteMillis && !b.Stale {
+		x.Level, x.Effect, x.isMinor = bad, writeLatency(*b.WriteMillis), false
+	}
+	return x
+}
