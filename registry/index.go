@@ -231,13 +231,11 @@ func (n *node[V]) del(k string, h uint64, shift uint, o *owner) (*node[V], bool)
 // setKid stores a new version of a child node.
 func (n *node[V]) setKid(at int, bit uint64, kid *node[V]) {
 	n.kids[at] = kid
-	if len(kid.kids) == 0 && len(kid.vals) <= 1 {
-		// Replace a node that has only one value with the value.
+	if len(kid.kids) == 0 && len(kid.vals) == 1 {
+		// Replace a node that has only one value with the value, so that none ever becomes empty.
 		n.kids = slices.Delete(n.kids, at, at+1)
 		n.kidBits &^= bit
-		if len(kid.vals) == 1 {
-			n.vals = slices.Insert(n.vals, bits.OnesCount64(n.valueBits&(bit-1)), kid.vals[0])
-			n.valueBits |= bit
-		}
+		n.vals = slices.Insert(n.vals, bits.OnesCount64(n.valueBits&(bit-1)), kid.vals[0])
+		n.valueBits |= bit
 	}
 }

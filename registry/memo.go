@@ -15,10 +15,7 @@ func (m *Memo) Encoded(i int, build func() []byte) []byte {
 	if p := m.slots[i].Load(); p != nil {
 		return *p
 	}
-	b := build()
-	if m.slots[i].CompareAndSwap(nil, &b) {
-		return b
-	}
+	m.slots[i].CompareAndSwap(nil, new(build()))
 	return *m.slots[i].Load()
 }
 

@@ -71,14 +71,14 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
 	// A registration that is copied from elsewhere does not show whether the wipe has ended there.
-	isFromMaster := isMaster && (h != nil || p.reg.Source == FromREST)
+	isFromBroker := h != nil || p.reg.Source == FromREST
 	switch {
 	case isWiped && isMaster && p.own != nil && p.own.hasRestarted(h, p.reg.Version):
 		d.setPerms(name, registeredPerm)
 		d.endWipe(name, WipeEndedByRestart)
 	case isWiped && isMaster && p.isReturn:
 		code := ""
-		if isFromMaster && p.own == nil {
+		if isFromBroker && p.own == nil {
 			code = WipeEndedByReturn
 		}
 		d.setPerms(name, registeredPerm) // also for the topics of later parts of its list
@@ -89,7 +89,7 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	if isMaster && d.reg.leftWiped[name] && d.next.BrokerTopicCount(name) > 0 {
 		delete(d.reg.leftWiped, name)
 		d.undo = append(d.undo, func() { d.reg.leftWiped[name] = true })
-		if isFromMaster && !isWiped && !d.next.IsReadOnly(name) {
+		if isFromBroker && !isWiped && !d.next.IsReadOnly(name) {
 			d.reportRestored(name, WipeEndedByReturn)
 		}
 	}

@@ -138,7 +138,7 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 		if !overridden {
 			queues = l.Config.QueueSpec
 		}
-		if registered, seen := d.next.part(&l, tab); registered == nil || overridden && seen != queues {
+		if overridden || tab.topics.getHashed(l.Name, l.h) == nil {
 			d.setQueue(d.next.share(&l), tab, queues)
 		}
 	}

@@ -153,9 +153,7 @@ func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
 func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*Listed, int32) int32) (topics int, known bool, err error) {
 	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
-		if known = d.next.groups.get(broker) != nil; !known {
-			return nil
-		}
+		known = d.next.groups.get(broker) != nil
 		topics = d.setPerms(broker, perm)
 		wiped := d.next.Wiped(broker) != nil
 		if len(d.change.Topics) > 0 || wiped && op == OpRestored || !wiped && op == OpWiped && topics > 0 {
@@ -175,23 +173,17 @@ func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*List
 
 // setPerms sets the permission of each topic of a broker to the result of perm.
 func (d *draft) setPerms(broker string, perm func(*Listed, int32) int32) (topics int) {
-	if d.next.tables.get(broker) == nil {
-		return 0
-	}
-	tab := d.table(broker)
-	for l := range tab.topics.all() {
+	for l := range d.next.table(broker).topics.all() {
+		tab := d.table(broker)
 		_, q := d.next.part(l, tab)
 		q.Perm = perm(l, q.Perm)
 		d.setQueue(l, tab, q)
 	}
-	return tab.topics.len()
+	return d.next.BrokerTopicCount(broker)
 }
 
-// endWipe removes a broker's wipe after its registrations have restored all write permissions.
+// endWipe removes the wipe of a wiped broker if its registrations have restored all write permissions.
 func (d *draft) endWipe(broker, code string) {
-	if d.next.Wiped(broker) == nil {
-		return
-	}
 	for l := range d.next.tables.get(broker).topics.all() {
 		q := d.next.topics.get(l.Name).layout.find(broker)
 		if l.Config.Perm&PermWrite != 0 && !q.Writable() {

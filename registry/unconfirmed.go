@@ -55,10 +55,8 @@ func (d *draft) outlast(l *Live, h Holder, closed Cause) {
 
 // unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change them afterwards.
 func (d *draft) unconfirmTopics(broker string) {
-	if d.next.BrokerTopicCount(broker) > 0 {
-		tab := d.table(broker)
-		tab.unconfirmed = tab.topics
-	}
+	tab := d.table(broker)
+	tab.unconfirmed = tab.topics
 }
 
 // KeepDisconnected makes [Registry.Release] keep the members that have responded to probes: a firewall may have
