@@ -54,3 +54,19 @@ func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
 		t.Errorf("a forced removal: %+v, %v", m, err)
 	}
 }
+
+// A registration that takes an address from another broker is compared twice.
+func TestDryRunOfATakeoverCountsOneVersion(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	reg := Registration{MemberInfo: broker{cluster: "c", name: "b", addr: "@A"}.info(), Takeover: true, KeepVersion: true}
+	reg.Source = FromREST
+	reg.Topics.Add("T", TopicConfig{})
+	res, _, err := b.WouldRegister(reg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := res.Live.Version.Counter; got != 1 {
+		t.Errorf("the counter of its data version is %d, want 1", got)
+	}
+}

@@ -47,7 +47,8 @@ type plan struct {
 }
 
 // plan returns the effect of a registration.
-func (s *Snapshot) plan(reg *Registration, now time.Time) *plan {
+func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
+	reg := new(*sent) // a plan changes the data version, and may have to be made again
 	p := &plan{
 		reg: reg, key: liveKey(reg.Cluster, reg.Addr),
 		before: basis{group: s.groups.get(reg.Name), table: s.tables.get(reg.Name), rules: s.rules},

@@ -84,7 +84,7 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			p = cur.plan(&reg, r.now())
 		}
 		if p.refusal != nil {
-			r.reportRefusal(&reg.MemberInfo, p.refusal, cause)
+			r.reportRefusal(&p.reg.MemberInfo, p.refusal, cause)
 			d.next.addOrderConfig(&res)
 			return p.refusal
 		}
