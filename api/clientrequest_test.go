@@ -234,3 +234,12 @@ func TestWatchThatCannotBegin(t *testing.T) {
 	cancel()
 	expect(t, "not connected", watchUntil(ctx, c.clients[0], new(Watch), ""), "error")
 }
+
+func TestResultThatArrivesWithTheTimeoutCounts(t *testing.T) {
+	cancelled := make(chan struct{})
+	_, err := within(0, func() { close(cancelled) }, func() { t.Error("the connection is abandoned") }, func() (int, error) {
+		<-cancelled
+		return 1, nil
+	})
+	expect(t, "error", err, nil)
+}

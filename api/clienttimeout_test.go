@@ -64,3 +64,49 @@ func TestTimedOutReadLeavesAWriteOnTheSameConnectionAlone(t *testing.T) {
 		}
 	})
 }
+
+// A watch or a long poll keeps an HTTP/2 connection from being idle. HTTP/1 needs no request to retire a connection.
+func TestTimedOutReadLeavesADroppedConnectionThatIsInUse(t *testing.T) {
+	for name, x := range map[string]struct {
+		scheme    string
+		onlyHTTP1 bool
+	}{
+		"HTTP/2":          {scheme: "https"},
+		"HTTP/1":          {scheme: "http", onlyHTTP1: true},
+		"HTTP/1 with TLS": {scheme: "https", onlyHTTP1: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			server := nstest.ServeFirewalled(t, x.scheme, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+				switch r.URL.Path {
+				case "/api/v1/version":
+				case "/api/v1/watch":
+					<-r.Context().Done()
+				default:
+					t.Errorf("%s: the server gets %s %s", name, r.Method, r.URL)
+				}
+			}))
+			defer server.Close()
+			client, err := api.New(x.scheme+"://node", api.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer client.CloseIdleConnections()
+			transport := api.TransportOf(client)
+			nstest.Connect(transport, func(string) *nstest.Firewalled { return server })
+			transport.Protocols = new(http.Protocols)
+			transport.Protocols.SetHTTP1(true)
+			transport.Protocols.SetHTTP2(!x.onlyHTTP1)
+
+			go api.Get[any](t.Context(), client, nil, "watch")
+			synctest.Wait()
+			for i, wantsError := range []bool{false, true, false} {
+				if wantsError {
+					server.DropConnections()
+				}
+				if _, err := api.Get[any](t.Context(), api.WithTimeout(client, time.Second), nil, "version"); (err != nil) != wantsError {
+					t.Errorf("%s, read %d: %v", name, i+1, err)
+				}
+			}
+		})
+	}
+}

@@ -39,6 +39,7 @@ type fakeState struct {
 	registered bool
 	requests   int
 	puts       int // those of the requests that are registrations
+	deletes    int // and those that are removals
 	epoch      string
 }
 
@@ -81,8 +82,11 @@ func (c *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	node := int(r.URL.Host[0] - '0')
 	c.change(node, func(s *fakeState) {
 		s.requests++
-		if r.Method == http.MethodPut {
+		switch r.Method {
+		case http.MethodPut:
 			s.puts++
+		case http.MethodDelete:
+			s.deletes++
 		}
 	})
 	wait, _ := time.ParseDuration(r.URL.Query().Get("wait"))

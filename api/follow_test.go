@@ -191,3 +191,54 @@ func TestUnchangedIsNoAnswerWithoutARoute(t *testing.T) {
 	f := &follower{nodes: &Nodes{clients: []*Client{c}}, topic: "T"}
 	expect(t, "error", f.ask(t.Context(), 0, lookup{}, 0).err, ErrUnchanged)
 }
+
+func TestFollowReportsThatATopicIsMissingAtFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.changeAll(func(s *fakeState) { s.queues = 0 })
+		_, notified := c.follow(t.Context())
+		time.Sleep(time.Minute)
+		expect(t, "notifications", notified(), "not found")
+	})
+}
+
+func TestFollowKeepsItsLastFailureAfterTheEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster(t)
+		c.changeAll(func(s *fakeState) { s.fault = dead })
+		ctx, cancel := context.WithCancel(t.Context())
+		route := c.Follow(ctx, Follow{Topics: []string{"T"}})
+		_, failure := route("T")
+		for _, node := range c.clients {
+			expect(t, "the error names "+node.base, strings.Contains(failure.Error(), node.base+": "), true)
+		}
+		c.changeAll(func(s *fakeState) { s.fault = paused })
+		time.Sleep(2 * minBackoff) // the next lookup is waiting
+		cancel()
+		synctest.Wait()
+		for range 50 { // a select chooses at random
+			_, err := route("T")
+			expect(t, "after the end", err, failure)
+		}
+	})
+}
+
+func TestFollowBeginsNoNotificationAfterTheEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		calls, proceed := make(chan string, 2), make(chan struct{})
+		topics := []string{"T", "U"}
+		route := newFakeCluster(t).Follow(ctx, Follow{Topics: topics, Notify: func(topic string, _ *TopicRoute, _ error) {
+			calls <- topic
+			<-proceed
+		}})
+		for _, topic := range topics {
+			expect(t, topic, describe(route(topic)), "1")
+		}
+		<-calls // the other one waits for its turn
+		cancel()
+		close(proceed)
+		synctest.Wait()
+		expect(t, "further calls", len(calls), 0)
+	})
+}

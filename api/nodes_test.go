@@ -201,6 +201,8 @@ func TestKeepAliveWithdrawsARegistrationThatFollowedATakeover(t *testing.T) {
 		c.fail(0, takenOver)
 		time.Sleep(3 * fakeBeat)
 		expect(t, "once it is reported", c.state(1).registered, false)
+		time.Sleep(time.Minute)
+		expect(t, "removals", c.state(1).deletes, 1)
 	})
 }
 
