@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -197,4 +198,24 @@ func infoNames(infos []MemberInfo) string {
 	}
 	slices.Sort(out)
 	return strings.Join(out, ", ")
+}
+
+// wipeEnds returns the codes of all events so far that end a wipe.
+func (b *bed) wipeEnds() string {
+	codes := []string{}
+	changes, _ := b.History()
+	for _, c := range changes {
+		for _, perm := range c.WritePerms {
+			if perm.Op == OpRestored {
+				codes = append(codes, perm.Code)
+			}
+		}
+	}
+	return fmt.Sprintf("%q", codes)
+}
+
+// lastChange returns the newest change of the history.
+func (b *bed) lastChange() *Change {
+	changes, _ := b.History()
+	return changes[len(changes)-1]
 }

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -59,4 +60,21 @@ func TestOneDigestAtATime(t *testing.T) {
 	}
 	b.digesting.Unlock()
 	<-done
+}
+
+func TestDigestReadsASharedLayoutOnce(t *testing.T) {
+	b := makeBed(t, Options{})
+	allocsWith := func(names ...string) float64 {
+		for _, name := range names {
+			b.must(broker{cluster: "c", name: name, addr: "@" + name, topics: list(0, 200)}, "")
+		}
+		s := *b.Snapshot()
+		return testing.AllocsPerRun(1, func() {
+			s.digest = new(topicsDigest)
+			s.TopicsDigest()
+		})
+	}
+	if one, many := allocsWith("a"), allocsWith(strings.Fields(list(0, 30))...); many > 2*one {
+		t.Errorf("%v allocations with one broker, %v with many", one, many)
+	}
 }

@@ -56,8 +56,49 @@ func TestFailedProbeRemovesOnlyTheDisconnectedRegistration(t *testing.T) {
 	b.want("after the probe of an earlier registration", b.addrs("a"), "0=@A")
 	b.RemoveDisconnected(l, Cause{})
 	b.want("after its own probe", b.addrs("a"), "")
-	changes, _ := b.History()
-	b.want("the cause", changes[len(changes)-1].Cause.Action, closed.Action)
+	b.want("the cause", b.lastChange().Cause.Action, closed.Action)
+}
+
+func TestWhoOutlastsItsConnection(t *testing.T) {
+	again := func(b *bed) { b.probedBroker("k") }
+	for name, x := range map[string]struct {
+		states []ProbeState
+		then   func(*bed)
+		stays  bool
+	}{
+		"responding":                     {states: []ProbeState{ProbeResponding}, then: again, stays: true},
+		"registered after a suspension":  {states: []ProbeState{ProbeResponding, ProbeSuspended}, then: again, stays: true},
+		"registered twice, never probed": {then: again},
+		"probes have been switched off":  {states: []ProbeState{ProbeResponding}, then: func(b *bed) { b.KeepDisconnected(nil) }},
+		"registered from another host": {
+			states: []ProbeState{ProbeResponding},
+			then:   func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
+		},
+		"another address has taken its id": {
+			states: []ProbeState{ProbeResponding},
+			then:   func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@B"}, "k2") },
+		},
+	} {
+		b := newBed(t)
+		b.KeepDisconnected(make(chan struct{}, 1))
+		b.probedBroker("k", x.states...)
+		x.then(b)
+		b.Release(b.conn("k"), Cause{})
+		if stays := b.Snapshot().Live("c", "@A") != nil; stays != x.stays {
+			t.Errorf("%s: it stays: %v", name, stays)
+		}
+	}
+}
+
+func TestFailedProbeRemovesARestoredMemberThatOnlySentHeartbeats(t *testing.T) {
+	old := newBed(t)
+	old.probedBroker("k")
+	b := old.restarted()
+	b.Heartbeat("c", "@A", "a", b.conn("k"))
+	b.Unbind(b.conn("k"))
+	b.RemoveDisconnected(b.Snapshot().Member("a", 0), Cause{Action: "probe"})
+	b.want("the members", b.addrs("a"), "")
+	b.want("the cause", b.lastChange().Cause.Action, "probe")
 }
 
 func TestKeepExpiredKeepsOnlyConfirmedMembersWithAPlace(t *testing.T) {

@@ -70,3 +70,14 @@ func TestDryRunOfATakeoverCountsOneVersion(t *testing.T) {
 		t.Errorf("the counter of its data version is %d, want 1", got)
 	}
 }
+
+func TestDryRunSeesAChangeDuringItsComparison(t *testing.T) {
+	b := newBed(t)
+	b.Registry.now = func() time.Time { // it is read after the snapshot
+		b.Registry.now = b.clock.now
+		b.must(broker{cluster: "c", name: "a", addr: "@B", change: stateOf(9)}, "")
+		return b.clock.now()
+	}
+	_, _, err := b.WouldRegister(Registration{MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()})
+	mustCode(t, err, staleState)
+}

@@ -119,6 +119,11 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 	if now := b.Snapshot(); now.GroupsMemo() == s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo == &rt.Memo {
 		t.Error("a new member does not forget groups and routes")
 	}
+	s = b.Snapshot()
+	b.change(1)
+	if now := b.Snapshot(); now.names != s.names || now.digest != s.digest {
+		t.Error("a key forgets the names or the digest of the topics")
+	}
 }
 
 // TestRouteRevision checks that the revision of a route depends only on its groups, its order
@@ -147,6 +152,11 @@ func TestRouteRevision(t *testing.T) {
 			}
 		}, true},
 		{"a key", func() { b.change(1) }, false},
+		{"the end of a key", func() {
+			b.PutKV("N", "T", "value", KVCondition{}, Cause{})
+			b.DeleteKV("N", "T", KVCondition{}, Cause{})
+		}, false},
+		{"a setting that is no rule", func() { b.SetRules(b.Snapshot().Rules(), []ConfigChange{{Key: "k"}}, Cause{}) }, false},
 		{"the rules", func() {
 			r := b.Snapshot().Rules()
 			r.EnableTopicList = false

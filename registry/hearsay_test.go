@@ -29,6 +29,17 @@ func TestHeardOfOverAnotherConnection(t *testing.T) {
 	}
 }
 
+func TestHeartbeatOverItsOwnConnectionEndsOtherClaims(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c1", name: "a", addr: "@A"}, "own")
+	for _, conn := range []string{"asked", "own"} {
+		b.Heartbeat("c1", "@A", "a", b.conn(conn))
+	}
+	if n := b.Release(b.conn("own"), Cause{}); n != 1 {
+		t.Errorf("its own connection took %d members along", n)
+	}
+}
+
 // After a registration, only the connection of that registration counts.
 func TestRegistrationEndsEarlierClaims(t *testing.T) {
 	b := makeBed(t, Options{})

@@ -3,6 +3,7 @@ package registry
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 )
@@ -94,6 +95,9 @@ func TestCountsOfMovesAndRemovals(t *testing.T) {
 	if got := b.Counts().Topics[OpCreated]; got != 2 {
 		t.Errorf("%d topics were created, want 2", got)
 	}
+	if got := b.Counts().Topics[OpChanged]; got != 0 {
+		t.Errorf("%d mappings count as changed topics", got)
+	}
 	b.must(broker{cluster: "c", name: "a", addr: "@A", acting: ActingOff}, "k1") // changes, but stays
 	b.must(broker{cluster: "c", name: "a", addr: "@B"}, "k2")                    // takes the id
 	b.must(broker{cluster: "c", name: "a", addr: "@C", id: 1}, "k3")
@@ -109,5 +113,17 @@ func TestCountsOfMovesAndRemovals(t *testing.T) {
 	b.want("removals", fmt.Sprint(counts.Removals), "map[{remoting disconnected}:1 {remoting moved}:2 {remoting unregistered}:1]")
 	if (&MemberChange{Op: OpRejected, Code: inOtherCluster}).Conflict() {
 		t.Error("a refusal counts as a conflict")
+	}
+}
+
+func TestEqualChangesOfTopicsAreReportedTogether(t *testing.T) {
+	b := newBed(t)
+	var topics strings.Builder
+	for i := range 100 {
+		fmt.Fprintf(&topics, "T%d:%d/1/6 ", i, i%2)
+	}
+	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: topics.String()}, "k")
+	if got := len(b.lastChange().Topics); got != 2 {
+		t.Errorf("topics of two kinds make %d entries", got)
 	}
 }

@@ -208,3 +208,10 @@ func TestNamesThatLookAlike(t *testing.T) {
 		b.want(fmt.Sprintf("group %d", i), fmt.Sprint(b.Snapshot().Group(fmt.Sprint("b", i)) != nil), "true")
 	}
 }
+
+func TestIndexChangesTheNodesOfItsOwnerInPlace(t *testing.T) {
+	x, o, v := index[*item]{}, new(owner), &item{k: "k"}
+	if n := testing.AllocsPerRun(10, func() { x.put(v, o) }); n != 0 {
+		t.Errorf("replacing a value makes %v allocations", n)
+	}
+}

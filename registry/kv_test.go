@@ -197,3 +197,22 @@ func TestKeyTableIsACopy(t *testing.T) {
 		t.Error("both snapshots have the same table")
 	}
 }
+
+func TestKeyWithAnEmptyValueExists(t *testing.T) {
+	b := newBed(t)
+	exists := func() string {
+		_, ok := b.Snapshot().KV("N", "k")
+		return fmt.Sprint(ok)
+	}
+	b.PutKV("N", "k", "", KVCondition{}, Cause{})
+	b.want("after it is put", exists(), "true")
+	b.DeleteKV("N", "k", KVCondition{}, Cause{})
+	b.want("after it is deleted", exists(), "false")
+}
+
+func TestBrokersGetNoOtherNamespaceAsOrderConfiguration(t *testing.T) {
+	b := makeBed(t, Options{KV: KV{"N": {"T": "value"}}})
+	if order := b.must(master, "m").Order; order != nil {
+		t.Errorf("it is %v", order.Topics)
+	}
+}

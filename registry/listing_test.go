@@ -37,6 +37,8 @@ func TestUnlisted(t *testing.T) {
 	x.topics = "Kept Left"
 	b.must(x, "k1")
 	want("when it is listed again", "Declared")
+	b.must(broker{cluster: "c", name: "a", addr: "@S2", id: 2, topics: "Kept Left"}, "k3")
+	want("with a new slave", "Declared")
 	b.Release(b.conn("k1"), Cause{})
 	b.clock.advance(fullRound)
 	want("without anybody whose list counts", "")
@@ -199,5 +201,31 @@ func TestPauseIsNoRound(t *testing.T) {
 	b.must(x, "")
 	if n := b.Snapshot().BrokerTopicCount("a"); n < before {
 		t.Errorf("%d topics left", before-n)
+	}
+}
+
+func TestTopicLeavesAListWhoseOrderChanges(t *testing.T) {
+	b := newBed(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = true })
+	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
+	for i := range 2*fullRound/round + 1 {
+		b.must(a, "k")
+		b.pass(round)
+		a.topics = []string{"U T", "T U"}[i%2]
+	}
+	b.want("topics", b.topicNames(), "T U")
+}
+
+func TestWhoIsAskedToRegisterForATopicThatItDoesNotList(t *testing.T) {
+	for _, deletes := range []bool{false, true} {
+		b := newBed(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = deletes })
+		b.must(master, "m")
+		b.declare("Declared", "a")
+		for _, x := range []broker{master, slave} {
+			b.must(x, x.addr)
+			_, _, asked := b.Probe(x.cluster, x.addr, x.name, &DataVersion{Counter: x.version}, nil)
+			if asked != (deletes && x.id == 0) {
+				t.Errorf("id %d, topics are deleted: %v; it is asked: %v", x.id, deletes, asked)
+			}
+		}
 	}
 }

@@ -20,6 +20,35 @@ func TestOnlyTheMasterListsTopics(t *testing.T) {
 	if b.Snapshot().Lists("unknown", "T") {
 		t.Error("an unknown broker lists the topic")
 	}
+	if _, has := b.Snapshot().Topic("T").Queue("unknown"); has {
+		t.Error("an unknown broker has the topic")
+	}
+	withoutTopics := func(reg *Registration) { reg.Topics = nil }
+	if b.must(broker{cluster: "c", name: "a", addr: "@A", id: 2, change: withoutTopics}, "k1").Live.Lists("T") {
+		t.Error("the master has become a slave, and lists the topic")
+	}
+}
+
+func TestWhichBrokersAreReadOnly(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "read-only", addr: "@1", topics: "T:4/4/4 U:4/4/4"}, "")
+	b.must(broker{cluster: "c", name: "writable", addr: "@2", topics: "T:4/4/4 U"}, "")
+	b.must(broker{cluster: "c", name: "no master", addr: "@3", id: 1, acting: ActingOn, topics: "T:4/4/4 U:4/4/4"}, "")
+	b.must(broker{cluster: "c", name: "no topics", addr: "@4"}, "")
+	for _, name := range []string{"read-only", "writable", "no master", "no topics", "unknown"} {
+		if got := b.Snapshot().IsReadOnly(name); got != (name == "read-only") {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
+func TestBrokerWithoutAMasterLeavesATopicWritableOnOthers(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@A", id: 1, acting: ActingOff, topics: "T U"}, "")
+	b.must(broker{cluster: "c", name: "b", addr: "@B", topics: "T U"}, "")
+	if s := b.Snapshot(); !s.Writable(s.Topic("T")) {
+		t.Error("the topic is not writable")
+	}
 }
 
 func TestOrderConfigurationIgnoresANegativeCount(t *testing.T) {

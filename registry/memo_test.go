@@ -21,8 +21,8 @@ func TestDerivedCachesUpToItsBound(t *testing.T) {
 func TestDerivedSeparatesKeyTypes(t *testing.T) {
 	type otherKey int
 	var m Memo
-	Derived(&m, 1, func() int { return 7 })
-	if got := Derived(&m, otherKey(1), func() string { return "other" }); got != "other" {
+	Derived(&m, 0, func() int { return 7 })
+	if got := Derived(&m, otherKey(0), func() string { return "other" }); got != "other" {
 		t.Errorf("got %q", got)
 	}
 }

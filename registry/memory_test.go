@@ -3,6 +3,7 @@ package registry
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"weak"
@@ -252,5 +253,55 @@ func TestListOfAllTopicsHasEachOnce(t *testing.T) {
 	}
 	if n != 1003 {
 		t.Errorf("%d topics of b1", n)
+	}
+}
+
+func TestLayoutsWithEqualSumsStayApart(t *testing.T) {
+	layouts := &New(Options{}).layouts
+	if a, b := layouts.intern([]QueueData{{Broker: "a"}}, 1), layouts.intern([]QueueData{{Broker: "b"}}, 1); a == b {
+		t.Error("they are the same")
+	}
+}
+
+func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
+	h := history{changes: make([]*Change, 0, 100)}
+	value := strings.Repeat("x", historyBytes/2)
+	for range 2 {
+		h.add(&Change{KV: []KVChange{{After: value}}})
+	}
+	dropped := weak.Make(h.changes[0])
+	h.changes = slices.Grow(h.changes, 1) // so that the next one goes into the same array
+	h.add(&Change{KV: []KVChange{{After: value}}})
+	if runtime.GC(); dropped.Value() != nil {
+		t.Error("a change that was dropped is kept alive")
+	}
+	small := new(Change)
+	if n := testing.AllocsPerRun(100, func() { h.add(small) }); n != 0 {
+		t.Errorf("adding a change makes %v allocations", n)
+	}
+}
+
+// The costs are measured in indexes of the broker's topics, which take most of them.
+func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
+	const runs = 3
+	b, x := makeBed(t, Options{}), broker{cluster: "c", name: "a", addr: "@a", topics: list(0, 1000), change: stateOf(1)}
+	listed := b.must(x, "").Live.topics
+	oneIndex := testing.AllocsPerRun(runs, func() { indexOf(listed) })
+	topics := make(Topics, len(listed))
+	for i, l := range listed {
+		topics[i] = *l
+	}
+	for name, x := range map[string]struct {
+		broker
+		indexes float64
+	}{
+		"a new broker": {broker: broker{cluster: "c", name: "b", addr: "@b"}, indexes: 2}, // its own, and a copy of that of all topics
+		"a refusal":    {broker: broker{cluster: "c", name: "a", addr: "@b"}},
+	} {
+		n := testing.AllocsPerRun(runs, func() { b.WouldRegister(Registration{MemberInfo: x.info(), Topics: topics}) })
+		t.Log(name, n/oneIndex)
+		if n/oneIndex > x.indexes+0.25 {
+			t.Errorf("%s allocates as often as %.1f indexes, want %v", name, n/oneIndex, x.indexes)
+		}
 	}
 }

@@ -23,6 +23,11 @@ func TestWhoIsRefused(t *testing.T) {
 		want   string
 	}{
 		{"REST, from the address of another broker", held, broker{cluster: "c", name: "b", addr: "@a", change: byREST("me")}, "address-in-use"},
+		{
+			"REST, from the address of another broker, taking it over", held,
+			broker{cluster: "c", name: "b", addr: "@a", change: func(r *Registration) { byREST("me")(r); r.Takeover = true }},
+			"",
+		},
 		{"a broker, from the address of another broker", held, broker{cluster: "c", name: "b", addr: "@a", topics: "T U"}, ""},
 		{"REST, with a name of another cluster", held, broker{cluster: "d", name: "a", addr: "@b", id: 1, change: byREST("me")}, "broker-in-other-cluster"},
 		{"a broker, with a name of another cluster", held, broker{cluster: "d", name: "a", addr: "@b", id: 1, topics: "T U"}, ""},
@@ -40,8 +45,15 @@ func TestWhoIsRefused(t *testing.T) {
 			"",
 		},
 		{"an older state than the holder's", held, broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: stateOf(4)}, "stale-state-version"},
+		{
+			"REST, with an older state than its own member's",
+			broker{cluster: "c", name: "a", addr: "@a", change: func(r *Registration) { byREST("me")(r); r.Version.State = 5 }},
+			broker{cluster: "c", name: "a", addr: "@b", change: byREST("me")},
+			"stale-state-version",
+		},
 		{"the holder's state", held, broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: stateOf(5)}, ""},
 		{"one topic of an unknown broker", held, broker{cluster: "c", name: "b", addr: "@b", topics: "T"}, "single-topic"},
+		{"one topic of a saved broker", held, broker{cluster: "c", name: "b", addr: "@b", topics: "T", change: func(r *Registration) { r.Saved = true }}, ""},
 		{"one topic of a known broker", held, broker{cluster: "c", name: "a", addr: "@a", topics: "T", change: stateOf(5)}, ""},
 		{"no topic of an unknown broker", held, broker{cluster: "c", name: "b", addr: "@b"}, ""},
 	} {
@@ -114,6 +126,81 @@ func TestWhatARegistrationDoesToATopic(t *testing.T) {
 			b.must(x.x, "")
 			b.want("T", b.queue("T", "a"), x.want)
 		})
+	}
+}
+
+// A broker registers T with 4 queues and U, twice. In between, somebody may declare other queues for T. Then it
+// registers a third time.
+func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
+	const topics = "T:4/4/6 U:4/4/4"
+	master, actingSlave := broker{acting: ActingOn}, broker{id: 1, acting: ActingOn}
+	newVersion := func(x broker) broker {
+		x.version++
+		return x
+	}
+	declare := func(perm int32) func(*bed) {
+		return func(b *bed) {
+			b.DeclareTopic("T", []QueueData{{Broker: "a", QueueSpec: QueueSpec{ReadQueues: 2, WriteQueues: 2, Perm: perm}}}, Cause{})
+		}
+	}
+	wipe := func(b *bed) { b.WipeWritePerm("a", Cause{}) }
+	for name, x := range map[string]struct {
+		first, then broker
+		meanwhile   func(*bed)
+		want        string
+		changed     int
+	}{
+		"a new version opens":                   {first: master, meanwhile: declare(4), then: newVersion(master), want: "4/4/6/0", changed: 1},
+		"the same version does not":             {first: master, meanwhile: declare(4), then: master, want: "2/2/4/0"},
+		"nor one of a group that may not act":   {meanwhile: declare(4), then: broker{version: 1}, want: "2/2/4/0"},
+		"nor one of a wiped master":             {first: master, meanwhile: wipe, then: newVersion(master), want: "4/4/4/0"},
+		"a new version leaves what is writable": {first: master, meanwhile: declare(6), then: newVersion(master), want: "2/2/6/0"},
+		"an acting slave leaves what is closed": {first: actingSlave, meanwhile: declare(4), then: newVersion(actingSlave), want: "2/2/4/0"},
+		"an acting slave becomes the master":    {first: actingSlave, then: master, want: "4/4/6/0", changed: 1},
+		"an acting slave may no longer act":     {first: actingSlave, then: broker{id: 1, acting: ActingOff}, want: "4/4/6/0", changed: 1},
+	} {
+		b := newBed(t)
+		register := func(x broker) Registered {
+			x.cluster, x.name, x.addr, x.topics = "c", "a", "@a", topics
+			return b.must(x, "")
+		}
+		register(x.first)
+		if x.meanwhile != nil {
+			x.meanwhile(b)
+		}
+		register(x.first)
+		if got := register(x.then).ChangedTopics; got != x.changed {
+			t.Errorf("%s: %d topics have changed, want %d", name, got, x.changed)
+		}
+		b.want(name, b.queue("T", "a"), x.want)
+	}
+}
+
+// A registration is compared without the lock. Meanwhile, one of the members that it replaces changes, but its group
+// and its topics do not.
+func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {
+	at := func(cluster, name, addr string, change func(*Registration)) broker {
+		return broker{cluster: cluster, name: name, addr: addr, change: change}
+	}
+	for name, x := range map[string]struct {
+		before, meanwhile, comes broker
+		want                     string // the cluster and the address of the master of a
+	}{
+		"the holder of the id gets a higher state": {
+			before: at("c", "a", "@a", nil), meanwhile: at("c", "a", "@a", stateOf(9)), comes: at("c", "a", "@b", nil), want: "c @a",
+		},
+		"a broker takes the address in its earlier cluster": {
+			before: at("c", "a", "@a", byREST("me")), meanwhile: at("c", "a", "@a", nil), comes: at("d", "a", "@a", byREST("me")), want: "c @a",
+		},
+		"the address loses its id under its earlier name": {
+			before: at("c", "a", "@a", nil), meanwhile: at("c", "a", "@b", nil), comes: at("c", "b", "@a", nil), want: "c @b",
+		},
+	} {
+		b := newBed(t)
+		b.must(x.before, "")
+		b.meet(x.comes, func(b *bed) { b.must(x.meanwhile, "") })
+		l := b.Snapshot().Member("a", 0)
+		b.want(name, l.Cluster+" "+l.Addr, x.want)
 	}
 }
 

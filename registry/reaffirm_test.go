@@ -121,6 +121,23 @@ func TestMappingForAnotherBrokerIsNotRecognised(t *testing.T) {
 	b.recognise("owner of the topic", master, "m", false)
 }
 
+func TestOwnMappingIsRecognised(t *testing.T) {
+	b := newBed(t)
+	a := broker{cluster: "c1", name: "a", addr: "@a", topics: "T V", change: func(r *Registration) {
+		r.Print, r.Mappings = Fingerprint{Lo: 1}, []*Mapping{{Topic: "T", Broker: "a", TotalQueues: 1}}
+	}}
+	b.must(a, "k")
+	b.recognise("broker", a, "k", true)
+}
+
+func TestReplacedMemberOfAGroupThatLeftIsNotRecognised(t *testing.T) {
+	b := newBed(t)
+	b.must(master, "m")
+	b.must(broker{cluster: "c1", name: "a", addr: "@n"}, "n")
+	b.Release(b.conn("n"), Cause{})
+	b.recognise("master", master, "m", false)
+}
+
 var (
 	master = broker{cluster: "c1", name: "a", addr: "@m", version: 1, topics: "T U V", change: func(r *Registration) {
 		r.Print, r.HAAddr = Fingerprint{Hi: 1, Lo: 2, Len: 3}, "@ha"
@@ -208,6 +225,9 @@ func TestRecognisedRepeatMovesToItsConnection(t *testing.T) {
 		if _, ok := b.Reaffirm("c1", "@m", Fingerprint{Hi: 1, Lo: 2, Len: 3}, b.conn(conn)); !ok {
 			t.Fatalf("repeat %d is not recognised", i)
 		}
+		if b.Holds(b.conn("m")) {
+			t.Errorf("after repeat %d, the first connection holds it", i)
+		}
 	}
 	for _, conn := range []string{"m", "m3"} {
 		if n := b.Release(b.conn(conn), Cause{}); n != 0 {
@@ -254,7 +274,7 @@ func TestHotPathsDoNotAllocate(t *testing.T) {
 	b := newBed(t)
 	b.must(master, "m")
 	topic, missing := []byte("T"), []byte("no such topic, and with a name longer than others")
-	holder := b.conn("m")
+	holder, client := b.conn("m"), b.conn("client")
 	v := DataVersion{Counter: 1}
 	b.Snapshot().Route(topic)
 	for _, x := range []struct {
@@ -263,6 +283,8 @@ func TestHotPathsDoNotAllocate(t *testing.T) {
 	}{
 		{"a route", func() bool { rt, err := b.Snapshot().Route(topic); return err == nil && len(rt.Queues) == 1 }},
 		{"a missing route", func() bool { _, err := b.Snapshot().Route(missing); return err != nil }},
+		{"a route with true ids", func() bool { s := b.Snapshot(); return s.RouteWithoutActing(s.Topic("T")) != nil }},
+		{"the end of a client's connection", func() bool { return b.Release(client, Cause{}) == 0 }},
 		{"a heartbeat", func() bool { return b.Heartbeat("c1", "@m", "a", holder) }},
 		{"a heartbeat of nobody", func() bool { return !b.Heartbeat("c1", "@x", "a", holder) }},
 		{"a probe", func() bool { _, known, changed := b.Probe("c1", "@m", "a", &v, holder); return known && !changed }},

@@ -155,3 +155,15 @@ func TestConflictsAreCounted(t *testing.T) {
 	b.want("conflicts", fmt.Sprint(counts.Conflicts), "map[address-taken:1 broker-in-other-cluster:1 place-taken:1]")
 	b.want("refusals", fmt.Sprint(counts.Refusals), "map[{remoting stale-state-version}:4]")
 }
+
+func TestRememberedRefusalsAreBounded(t *testing.T) {
+	b := newBed(t)
+	for key := range uint64(maxRefusals) {
+		b.refusals[key] = clockStart
+	}
+	_, err := b.try(broker{cluster: "c", name: "a", addr: "@a", topics: "T"}, "")
+	mustCode(t, err, singleTopic)
+	if n := len(b.refusals); n > maxRefusals {
+		t.Errorf("%d are remembered", n)
+	}
+}

@@ -160,6 +160,95 @@ func TestWhoseReturnEndsAWipe(t *testing.T) {
 	}
 }
 
+func TestWhatDoesNotEndAWipe(t *testing.T) {
+	master := broker{cluster: "c", name: "a", addr: "@A", topics: "T U V"}
+	slave := broker{cluster: "c", name: "a", addr: "@B", id: 1, acting: ActingOff, topics: "U V"}
+	for name, do := range map[string]func(*bed){
+		"the slave restarts": func(b *bed) {
+			restarted := slave
+			restarted.change = func(reg *Registration) { reg.Version.Timestamp++ }
+			b.must(restarted, "k3")
+		},
+		"the slave stands in for the master": func(b *bed) {
+			b.Release(b.conn("k1"), Cause{})
+			b.must(slave, "k2")
+		},
+	} {
+		b := newBed(t)
+		b.must(master, "k1")
+		b.must(slave, "k2")
+		b.WipeWritePerm("a", Cause{})
+		do(b)
+		b.want(name, b.perms("T")+" "+b.wipeEnds(), "a:4 []")
+	}
+}
+
+func TestRestartWithoutAWipeChangesNoPermission(t *testing.T) {
+	b := newBed(t)
+	b.registerOver(new(numbered), DataVersion{})
+	b.DeclareTopic("T", []QueueData{{Broker: "a", QueueSpec: QueueSpec{Perm: PermRead}}}, Cause{})
+	b.registerOver(new(numbered), DataVersion{Timestamp: 1000})
+	b.want("T", b.perms("T")+" "+b.wipeEnds(), "a:4 []")
+}
+
+func TestWipeOfAReadOnlyBroker(t *testing.T) {
+	b := newBed(t)
+	a := broker{cluster: "c", name: "a", addr: "@A", topics: "T:4/4/4 U:4/4/4"}
+	b.must(a, "k")
+	b.WipeWritePerm("a", Cause{})
+	b.must(a, "k")
+	if b.Snapshot().Wiped("a") == nil {
+		t.Error("it is not wiped")
+	}
+	b.RestoreWritePerm("a", Cause{})
+	b.want("the end of the wipe", b.wipeEnds(), `["broker-read-only"]`)
+}
+
+func TestWipeOfABrokerWithoutTopicsChangesNothing(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	before := b.Snapshot()
+	if topics, known := b.WipeWritePerm("a", Cause{}); topics != 0 || !known || b.Snapshot() != before {
+		t.Errorf("%d topics, known: %v, wipe: %+v", topics, known, b.Snapshot().Wiped("a"))
+	}
+}
+
+func TestWipeThatLeftEndsOnceWhenTheMasterHasTopicsAgain(t *testing.T) {
+	master := broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}
+	slave := broker{cluster: "c", name: "a", addr: "@B", id: 1, acting: ActingOff, topics: "T U"}
+	leaveWiped := func(b *bed, x broker) {
+		b.must(x, "first")
+		b.WipeWritePerm(x.name, Cause{})
+		b.Release(b.conn("first"), Cause{})
+	}
+	for name, meanwhile := range map[string]func(*bed){
+		"the master returns without topics": func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
+		"its slave returns":                 func(b *bed) { b.must(slave, "s") },
+		"its slave returns and is wiped": func(b *bed) {
+			b.must(slave, "s")
+			b.WipeWritePerm("a", Cause{})
+		},
+		"another broker leaves wiped": func(b *bed) { leaveWiped(b, broker{cluster: "c", name: "b", addr: "@C", topics: "T U"}) },
+	} {
+		b := newBed(t)
+		leaveWiped(b, master)
+		meanwhile(b)
+		b.want(name, b.wipeEnds(), "[]")
+		b.must(master, "k")
+		b.want(name+", then the master registers", b.wipeEnds(), `["broker-returned"]`)
+	}
+}
+
+func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
+	r := New(Options{})
+	r.update(Cause{}, func(d *draft) { d.rememberWipe("a") })
+	d := r.newDraft(Cause{})
+	d.rememberWipe("a")
+	if d.rollBack(); !r.leftWiped["a"] {
+		t.Error("it is forgotten")
+	}
+}
+
 func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {
 	r := New(Options{})
 	r.update(Cause{}, func(d *draft) {

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -166,4 +167,83 @@ func TestRestoredWipe(t *testing.T) {
 	b.RestoreWritePerm("a", Cause{})
 	b.want("after it is undone", b.queue("T", "a"), writable)
 	check(t, b.Registry)
+}
+
+func TestRestoredSlaveKeepsWhatItsMasterLeft(t *testing.T) {
+	for _, wiped := range []bool{false, true} {
+		old := newBed(t)
+		old.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U", change: mapping("T", "a")}, "k1")
+		old.must(broker{cluster: "c", name: "a", addr: "@B", id: 1}, "k2")
+		if wiped {
+			old.WipeWritePerm("a", Cause{})
+		}
+		old.Release(old.conn("k1"), Cause{})
+		b := old.restarted()
+		b.want("after the restart", afterRevision(b.dump()), afterRevision(old.dump()))
+	}
+}
+
+func mapping(topic, broker string) func(*Registration) {
+	return func(r *Registration) { r.Mappings = []*Mapping{{Topic: topic, Broker: broker}} }
+}
+
+func TestImageHasEverythingOnce(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U", change: mapping("T", "a")}, "")
+	b.must(broker{cluster: "c", name: "a", addr: "@S", id: 1, topics: "T U"}, "")
+	b.must(broker{cluster: "c", name: "b", addr: "@B", topics: "T U", change: mapping("T", "b")}, "")
+	img := b.Snapshot().Image()
+	got := fmt.Sprint(len(img.Topics), " topics")
+	for _, m := range img.Members {
+		got += fmt.Sprintf(", %s %d/%d", m.Addr, len(m.Topics), len(m.Mappings))
+	}
+	b.want("the image", got, "2 topics, @A 2/1, @S 0/0, @B 2/1")
+}
+
+func TestOnlyAMemberThatCanBeProbedIsSavedWithItsHost(t *testing.T) {
+	for state, want := range map[ProbeState]bool{ProbeResponding: true, ProbeUnreachable: false} {
+		b := newBed(t)
+		b.probedBroker("k", state)
+		if got := b.Snapshot().Image().Members[0].From; got.IsValid() != want {
+			t.Errorf("%v: the host is %v", state, got)
+		}
+	}
+}
+
+func TestRestoreSkipsARefusedMember(t *testing.T) {
+	b := newBed(t)
+	img := &Image{Members: []ImageMember{{}, {MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()}}}
+	if err := b.Restore(img, byRestart); err != nil {
+		t.Fatal(err)
+	}
+	b.want("the next member", b.addrs("a"), "0=@A")
+}
+
+// Restore registers a member in one transaction, and adds its queues in another.
+func TestMemberThatLeftWhileItWasRestoredGetsNoTopics(t *testing.T) {
+	b := newBed(t)
+	b.update(byRestart, func(d *draft) { d.restoreQueues(&ImageMember{MemberInfo: MemberInfo{Name: "a"}}, Topics{{Name: "T"}}) })
+	b.want("topics", b.topicNames(), "")
+}
+
+func TestRestoredSlaveLeavesTheQueuesOfARegisteredMaster(t *testing.T) {
+	old, b := newBed(t), newBed(t)
+	old.must(broker{cluster: "c", name: "a", addr: "@S", id: 1, acting: ActingOff, topics: "T U"}, "")
+	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T:4/4/6 U"}, "")
+	if err := b.Restore(old.Snapshot().Image(), byRestart); err != nil {
+		t.Fatal(err)
+	}
+	b.want("T", b.queue("T", "a"), "4/4/6/0")
+}
+
+func TestRestoringTheSameAgainChangesNoTopic(t *testing.T) {
+	old := newBed(t)
+	old.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "")
+	old.must(broker{cluster: "c", name: "b", addr: "@B", topics: "T:4/4/6 U"}, "")
+	old.declare("T", "a")
+	b := old.restarted()
+	before := b.Snapshot().Topic("T")
+	if err := b.Restore(old.Snapshot().Image(), byRestart); err != nil || b.Snapshot().Topic("T") != before {
+		t.Errorf("T has changed, or it has failed: %v", err)
+	}
 }

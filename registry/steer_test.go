@@ -28,6 +28,9 @@ func TestSuspensionOnlySteersProducers(t *testing.T) {
 
 	b.suspend("a", 1)
 	b.want("with a suspended slave", b.perms("T"), "a:6 b:6")
+	if rt := before.RouteOf(before.Topic("T")); rt.Registered() != rt {
+		t.Error("without a suspension, the route is stored twice")
+	}
 
 	b.suspend("a", 0)
 	s := b.Snapshot()

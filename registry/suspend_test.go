@@ -1,9 +1,11 @@
 package registry
 
 import (
+	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 )
 
 // suspend has a member respond and then fall silent.
@@ -73,4 +75,68 @@ func TestSuspensionIsNotRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.want("T", next.perms("T"), "a:6 b:6")
+}
+
+// Each result or registration comes a second after the one before.
+func TestProbeStatesAndTheirEvents(t *testing.T) {
+	result := func(state ProbeState, reason string) func(*bed) {
+		return func(b *bed) {
+			b.SetProbeResults([]ProbeResult{{Of: b.Snapshot().Member("a", 0), State: state, Reason: reason}}, Cause{})
+		}
+	}
+	registration := func(change func(*Registration)) func(*bed) {
+		return func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@a", change: change}, "k") }
+	}
+	b := newBed(t)
+	registration(nil)(b)
+	_, sub := b.Subscribe(8)
+	var since time.Time
+	for _, step := range []struct {
+		name  string
+		do    func(*bed)
+		state ProbeState
+		event string
+	}{
+		{name: "a repeat before any probe", do: registration(nil), state: ProbePending},
+		{name: "it cannot be probed", do: result(ProbeUnreachable, ProbeTooMany), state: ProbeUnreachable, event: "unreachable"},
+		{name: "the same reason", do: result(ProbeUnreachable, ProbeTooMany), state: ProbeUnreachable},
+		{name: "another reason", do: result(ProbeUnreachable, ProbeRejected), state: ProbeUnreachable, event: "unreachable"},
+		{name: "a response at last", do: result(ProbeResponding, ""), state: ProbeResponding, event: "reachable"},
+		{name: "unreachable after a response", do: result(ProbeUnreachable, ProbeRejected), state: ProbeResponding},
+		{name: "a repeat", do: registration(nil), state: ProbeResponding},
+		{name: "silence", do: result(ProbeSuspended, ProbeNoResponse), state: ProbeSuspended, event: "suspended"},
+		{name: "a response while suspended", do: result(ProbeResponding, ""), state: ProbeResponding, event: "resumed"},
+		{name: "silence again", do: result(ProbeSuspended, ProbeNoResponse), state: ProbeSuspended, event: "suspended"},
+		{name: "a repeat while suspended", do: registration(nil), state: ProbePending, event: "resumed"},
+		{name: "the first response since", do: result(ProbeResponding, ""), state: ProbeResponding},
+		{name: "another host", do: registration(func(r *Registration) { r.From = netip.IPv6Loopback() }), state: ProbePending},
+		{name: "a response from there", do: result(ProbeResponding, ""), state: ProbeResponding},
+		{name: "silence there", do: result(ProbeSuspended, ProbeNoResponse), state: ProbeSuspended, event: "suspended"},
+		{name: "a change while suspended", do: registration(func(r *Registration) { r.HAAddr = "@ha" }), state: ProbePending, event: "changed"},
+		{name: "another change", do: registration(nil), state: ProbePending, event: "changed"},
+	} {
+		before := b.Snapshot().Member("a", 0)
+		b.clock.advance(time.Second)
+		step.do(b)
+		l, event, revision := b.Snapshot().Member("a", 0), "", before.Revision
+		for _, c := range collect(sub) {
+			event, revision = event+c.Members[0].Op.String(), c.Revision
+		}
+		if step.state != before.Probe.State {
+			since = b.clock.now()
+		}
+		b.want(step.name+": the state", fmt.Sprint(l.Probe.State, l.Probe.Since), fmt.Sprint(step.state, since))
+		b.want(step.name+": the event", event, step.event)
+		b.want(step.name+": the member's revision", fmt.Sprint(l.Revision), fmt.Sprint(revision))
+	}
+}
+
+func TestResultsOfAReplacedMemberAreIgnored(t *testing.T) {
+	b := newBed(t)
+	replaced := b.probedBroker("k1", ProbeResponding)
+	b.must(broker{cluster: "c", name: "a", addr: "@B"}, "k2")
+	before := b.Snapshot()
+	if b.SetProbeResults([]ProbeResult{{Of: replaced, State: ProbeSuspended}}, Cause{}); b.Snapshot() != before {
+		t.Error("the result has changed the registry")
+	}
 }

@@ -77,10 +77,13 @@ func TestSleepOfTheMachine(t *testing.T) {
 	now := time.Now()
 	r := New(Options{Now: func() time.Time { return now }})
 	r.Running(time.Second)
-	// The first field of a Time has the seconds of the wall clock above 30 bits of nanoseconds.
-	*(*uint64)(unsafe.Pointer(&now)) += 3600 << 30
-	if got := r.SilentSince(now).Sub(now); got != 2*round {
-		t.Errorf("silence counts after %v", got)
+	for i := range 2 {
+		now = now.Add(time.Second)
+		// The first field of a Time has the seconds of the wall clock above 30 bits of nanoseconds.
+		*(*uint64)(unsafe.Pointer(&now)) += 3600 << 30
+		if got := r.SilentSince(now).Sub(now); got != 2*round {
+			t.Errorf("after sleep %d, silence counts after %v", i+1, got)
+		}
 	}
 }
 

@@ -80,6 +80,41 @@ func TestUnconfirmedTopicsLeaveAfterAFullRound(t *testing.T) {
 	})
 }
 
+// registerForARound repeats a registration until the unconfirmed topics that it does not name have left.
+func (b *bed) registerForARound(x broker, conn string) {
+	for range fullRound/round + 1 {
+		b.must(x, conn)
+		b.pass(round)
+	}
+}
+
+func TestTopicThatIsDeclaredAmongUnconfirmedOnesStays(t *testing.T) {
+	whenUnconfirmed(t, func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}, "a") }, func(b *bed) {
+		b.declare("Declared", "a")
+		b.registerForARound(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "a2")
+		b.want("topics", b.topicNames(), "Declared T U")
+	})
+}
+
+func TestOnlyTheMemberWhoseTopicsCountMakesThemUnconfirmed(t *testing.T) {
+	master, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
+	for name, do := range map[string]func(*bed){
+		"a slave loses its connection": func(b *bed) {
+			b.must(slave, "s")
+			b.Unbind(b.conn("s"))
+		},
+		"a replaced master loses its connection": func(b *bed) { b.Unbind(b.conn("replaced")) },
+		"a slave is restored":                    func(b *bed) { b.Restore(&Image{Members: []ImageMember{{MemberInfo: slave.info()}}}, byRestart) },
+	} {
+		b := newBed(t)
+		b.must(broker{cluster: "c", name: "a", addr: "@replaced", topics: "T U Kept"}, "replaced")
+		b.must(master, "a")
+		do(b)
+		b.registerForARound(master, "a")
+		b.want(name, b.topicNames(), "Kept T U")
+	}
+}
+
 func TestBrokerWithUnconfirmedTopicsIsAskedToRegister(t *testing.T) {
 	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
 	whenUnconfirmed(t, func(b *bed) { b.must(a, "a") }, func(b *bed) {
@@ -197,6 +232,24 @@ func TestNoticesIgnoreUnconfirmedMembers(t *testing.T) {
 				b.Fatal(err)
 			}
 			b.want("notices", b.notices(), want)
+		})
+	})
+	t.Run("the first confirmed member leaves, then the last", func(t *testing.T) {
+		whenUnconfirmed(t, setUp, func(b *bed) {
+			b.must(member(1, "@1"), "1 again")
+			b.must(member(2, "@2"), "2 again")
+			b.Unregister("c", "a", "@1", 1, Cause{})
+			b.Unregister("c", "a", "@2", 2, Cause{})
+			b.want("notices", b.notices(), "@2 to @2")
+		})
+	})
+	t.Run("the master registers a single topic", func(t *testing.T) {
+		whenUnconfirmed(t, setUp, func(b *bed) {
+			b.must(member(2, "@2"), "2 again")
+			single := member(0, "@0")
+			single.topics = "New"
+			b.must(single, "0 again")
+			b.want("notices", b.notices(), "")
 		})
 	})
 	t.Run("the master registers", func(t *testing.T) {

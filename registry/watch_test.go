@@ -84,6 +84,7 @@ func TestHistoryIsBoundedInSize(t *testing.T) {
 		{"settings", func(b *bed, i int) {
 			b.SetRules(DefaultRules(), []ConfigChange{{Key: "k", Before: fmt.Sprint(i), After: long}}, Cause{})
 		}},
+		{"members", func(b *bed, _ int) { b.Report(Change{Members: []MemberChange{{After: &MemberInfo{Zone: long}}}}) }},
 		{"details", func(b *bed, _ int) { b.Report(Change{Peers: []PeerChange{{Detail: long}}}) }},
 	} {
 		t.Run(x.name, func(t *testing.T) {
