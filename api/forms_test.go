@@ -31,4 +31,5 @@ func TestOnlyTheZeroTimeIsOmitted(t *testing.T) {
 
 func TestProblemWithoutADetailHasItsTitle(t *testing.T) {
 	expect(t, "text", (&Problem{Code: "code", Title: "title"}).Error(), "code: title")
+	expect(t, "with a detail", (&Problem{Code: "code", Title: "title", Detail: "detail"}).Error(), "code: detail")
 }

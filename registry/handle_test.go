@@ -155,6 +155,7 @@ func TestRouteRevision(t *testing.T) {
 		{"the end of a key", func() {
 			b.PutKV("N", "T", "value", KVCondition{}, Cause{})
 			b.DeleteKV("N", "T", KVCondition{}, Cause{})
+			b.must(broker{cluster: "c", name: "y", addr: "@y"}, "") // so that the route is built again
 		}, false},
 		{"a setting that is no rule", func() { b.SetRules(b.Snapshot().Rules(), []ConfigChange{{Key: "k"}}, Cause{}) }, false},
 		{"the rules", func() {

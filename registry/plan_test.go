@@ -176,8 +176,8 @@ func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
 	}
 }
 
-// A registration is compared without the lock. Meanwhile, one of the members that it replaces changes, but its group
-// and its topics do not.
+// A registration is compared without the lock. Meanwhile, a member that it replaces changes, while the group and
+// the topics that it was compared with do not.
 func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {
 	at := func(cluster, name, addr string, change func(*Registration)) broker {
 		return broker{cluster: cluster, name: name, addr: addr, change: change}
@@ -191,6 +191,9 @@ func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {
 		},
 		"a broker takes the address in its earlier cluster": {
 			before: at("c", "a", "@a", byREST("me")), meanwhile: at("c", "a", "@a", nil), comes: at("d", "a", "@a", byREST("me")), want: "c @a",
+		},
+		"the address registers under another name": {
+			before: at("c", "a", "@a", nil), meanwhile: at("c", "b", "@b", nil), comes: at("c", "a", "@b", nil), want: "c @b",
 		},
 		"the address loses its id under its earlier name": {
 			before: at("c", "a", "@a", nil), meanwhile: at("c", "a", "@b", nil), comes: at("c", "b", "@a", nil), want: "c @b",

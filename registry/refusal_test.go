@@ -156,6 +156,17 @@ func TestConflictsAreCounted(t *testing.T) {
 	b.want("refusals", fmt.Sprint(counts.Refusals), "map[{remoting stale-state-version}:4]")
 }
 
+func TestRefusalsThatAlternateAreReportedOnceEach(t *testing.T) {
+	b := newBed(t)
+	for _, addr := range []string{"@a", "@b", "@a", "@b"} {
+		_, err := b.try(broker{cluster: "c", name: "a", addr: addr, topics: "T"}, "")
+		mustCode(t, err, singleTopic)
+	}
+	if changes, _ := b.History(); len(changes) != 2 {
+		t.Errorf("%d are reported", len(changes))
+	}
+}
+
 func TestRememberedRefusalsAreBounded(t *testing.T) {
 	b := newBed(t)
 	for key := range uint64(maxRefusals) {

@@ -116,7 +116,7 @@ func (r *Registry) reportRefusal(m *MemberInfo, why *Error, cause Cause) {
 	r.counts.Refusals[Ended{m.Source, why.Code}]++
 	now := r.now()
 	key := maphash.Comparable(seed, [...]string{m.Cluster, m.Name, strconv.FormatInt(m.ID, 10), m.Addr, why.Code})
-	if last, ok := r.refusals[key]; ok && now.Sub(last) < refusalInterval {
+	if now.Sub(r.refusals[key]) < refusalInterval {
 		return
 	}
 	if len(r.refusals) >= maxRefusals {

@@ -169,6 +169,17 @@ func TestRestoredWipe(t *testing.T) {
 	check(t, b.Registry)
 }
 
+func TestWipeWithoutTopicsIsNotRestored(t *testing.T) {
+	old := newBed(t)
+	old.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	old.declare("T", "a")
+	old.WipeWritePerm("a", Cause{})
+	old.DeleteTopic("T", "", Cause{})
+	if wipe := old.restarted().Snapshot().Wiped("a"); wipe != nil {
+		t.Errorf("the wipe is %+v", wipe)
+	}
+}
+
 func TestRestoredSlaveKeepsWhatItsMasterLeft(t *testing.T) {
 	for _, wiped := range []bool{false, true} {
 		old := newBed(t)

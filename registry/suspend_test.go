@@ -110,6 +110,7 @@ func TestProbeStatesAndTheirEvents(t *testing.T) {
 		{name: "a repeat while suspended", do: registration(nil), state: ProbePending, event: "resumed"},
 		{name: "the first response since", do: result(ProbeResponding, ""), state: ProbeResponding},
 		{name: "another host", do: registration(func(r *Registration) { r.From = netip.IPv6Loopback() }), state: ProbePending},
+		{name: "the first host again", do: registration(nil), state: ProbePending},
 		{name: "a response from there", do: result(ProbeResponding, ""), state: ProbeResponding},
 		{name: "silence there", do: result(ProbeSuspended, ProbeNoResponse), state: ProbeSuspended, event: "suspended"},
 		{name: "a change while suspended", do: registration(func(r *Registration) { r.HAAddr = "@ha" }), state: ProbePending, event: "changed"},
