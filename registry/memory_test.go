@@ -299,7 +299,6 @@ func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
 		"a refusal":    {broker: broker{cluster: "c", name: "a", addr: "@b"}},
 	} {
 		n := testing.AllocsPerRun(runs, func() { b.WouldRegister(Registration{MemberInfo: x.info(), Topics: topics}) })
-		t.Log(name, n/oneIndex)
 		if n/oneIndex > x.indexes+0.25 {
 			t.Errorf("%s allocates as often as %.1f indexes, want %v", name, n/oneIndex, x.indexes)
 		}
