@@ -90,7 +90,7 @@ const maxValue = 1 << 10
 
 // shortened replaces a long value with its length.
 func shortened(properties map[string]any) map[string]any {
-	if v, ok := properties["value"].(string); ok && len(v) > maxValue {
+	if v, _ := properties["value"].(string); len(v) > maxValue {
 		return map[string]any{"valueBytes": len(v)}
 	}
 	return properties

@@ -112,9 +112,6 @@ func (in *inventory) hasConfirmedMaster(broker string) bool {
 
 // zoneNamed returns a zone as the peer's brokers spell it, or "" if none is in it.
 func (in *inventory) zoneNamed(zone string) string {
-	if zone == "" {
-		return ""
-	}
 	for _, g := range in.groups {
 		if g.HasZone && strings.EqualFold(g.Zone, zone) {
 			return g.Zone

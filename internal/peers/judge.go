@@ -164,9 +164,6 @@ func (j *judge) compare(st *state, related []*inventory, now time.Time) {
 			st.sources = append(st.sources, newSource(in, lacking, st.snapshot, j.own, gone))
 		}
 	}
-	if !st.behind {
-		st.sources = nil
-	}
 	slices.SortStableFunc(st.sources, func(a, b *source) int {
 		return cmp.Or(cmp.Compare(b.lacking, a.lacking), cmp.Compare(b.confirmed, a.confirmed))
 	})

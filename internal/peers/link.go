@@ -174,7 +174,7 @@ func (l *link) sendQueued(now time.Time) {
 	for len(l.queue) > 0 && l.sent < l.window {
 		next := l.queue[0]
 		l.queue[0], l.queue = nil, l.queue[1:]
-		if now.Sub(next.queuedAt) >= queueTimeout && l.isOpen() {
+		if now.Sub(next.queuedAt) >= queueTimeout {
 			l.finish(next, nil, ErrBusy)
 			continue
 		}

@@ -78,10 +78,7 @@ func (o localServer) Route(_ context.Context, topic string) (*wire.Route, error)
 }
 
 func (o localServer) KVList(_ context.Context, namespace string) ([]wire.Field, error) {
-	table, err := o.registry.Snapshot().KVNamespace(namespace)
-	if err != nil {
-		return nil, &nsclient.Error{Code: wire.QueryNotFound}
-	}
+	table, _ := o.registry.Snapshot().KVNamespace(namespace) // a missing namespace is compared as an empty one
 	var out []wire.Field
 	for k, e := range table {
 		out = append(out, wire.Field{Name: k, Value: e.Value})

@@ -110,7 +110,7 @@ func (src *source) mergeMembers(broker string, members []registry.Member) (merge
 // It returns own itself if the peer changes nothing, and nil if no broker remains.
 func (src *source) merge(own, theirs *registry.Route) *registry.Route {
 	merged := src.mergeRoutes(own, theirs)
-	if merged != nil && merged != own && own != nil && !hasWritableMaster(merged) {
+	if merged != nil && own != nil && !hasWritableMaster(merged) {
 		// A suspension here may have counted on a broker that is not in the result.
 		return src.mergeRoutes(own.Registered(), theirs)
 	}

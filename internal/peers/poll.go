@@ -141,11 +141,11 @@ func listedForTools(ctx context.Context, l *link, node *nsclient.Node) (func(mem
 
 func listsAll(memberKey) bool { return true }
 
-// noteUnlinked records that there is no link to the peer, because of err unless that is nil.
+// noteUnlinked records that there is no link to the peer, because of err. That is nil only after a successful poll.
 func (r *reader) noteUnlinked(err error) {
 	unlinked := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {
-		if last.failed && err != nil && last.busy == isOverloaded(err) {
+		if last.failed && last.busy == isOverloaded(err) {
 			return
 		}
 		unlinked = *last

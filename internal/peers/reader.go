@@ -20,7 +20,7 @@ type reader struct {
 	isPolled  atomic.Bool               // whether polls keep the inventory current
 	isSelf    atomic.Bool               // whether this server itself gave the last response
 
-	moved  chan struct{} // tells poll that the address no longer belongs to this server
+	moved  chan struct{} // tells poll that another server has responded at the address
 	linked chan struct{} // tells the comparer that polls have begun to succeed
 }
 
@@ -44,22 +44,18 @@ func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
 	if err == nil {
 		return client, nil
 	}
-	if isUnresolved(err) {
-		signal(r.list.outdated) // the dial has looked the name up again
-	}
+	signal(r.list.outdated) // the dial may have looked a name up again
 	return nil, dialError{error: err}
 }
 
 // identify returns [ErrSame] if a response comes from this server.
 func (r *reader) identify(node *nsclient.Node) error {
 	isSelf := node.Epoch == r.list.opts.Registry.Snapshot().Epoch
-	wasSelf := r.isSelf.Swap(isSelf)
+	r.isSelf.Store(isSelf)
 	if isSelf {
 		return ErrSame
 	}
-	if wasSelf {
-		signal(r.moved)
-	}
+	signal(r.moved)
 	return nil
 }
 
