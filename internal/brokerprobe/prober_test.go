@@ -2,7 +2,9 @@ package brokerprobe
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"slices"
 	"testing"
@@ -377,5 +379,63 @@ func TestRefusalIsFollowedByTheSameRequest(t *testing.T) {
 				b.Errorf("the request is %d", a.last)
 			}
 		})
+	})
+}
+
+// A probe that waited for the registry's lock would block this test.
+func TestProbesWithoutNewsDoNotWaitForRegistrations(t *testing.T) {
+	inBed(t, func(b *bed) {
+		b.MaxBrokers = 6
+		a := b.brokerA()
+		b.listen("127.0.0.1:1")
+		for i, name := range []string{"b", "c", "d"} {
+			register(b, b.Registry, name, fmt.Sprint("127.0.0.1:", i+1), "127.0.0.1")
+		}
+		b.start()
+		a.freeze()
+		b.pass(2 * timeout)
+		b.Registry.If(func(*registry.Snapshot) error {
+			b.closePorts() // the probes of a now fail for another reason
+			b.pass(3 * timeout)
+			return errors.ErrUnsupported
+		}).WipeWritePerm("a", registry.Cause{})
+		b.want("a", suspended, registry.ProbeNoResponse)
+		b.want("b", responding, "")
+		b.want("c", unreachable, registry.ProbeNoConnection)
+		b.want("d", unreachable, registry.ProbeTooMany)
+	})
+}
+
+func TestResponseOfABrokerThatHasLeftIsIgnored(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		a.freeze()
+		b.start()
+		b.disconnectA()
+		b.keepsRevision(func() {
+			a.thaw()
+			b.pass(0)
+		})
+	})
+}
+
+func TestDoubleCheckThatTimesOutDoesNotExplainALaterSilence(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
+			if len(b.dials()) == 0 {
+				return b.connect(ctx, network, addr)
+			}
+			<-ctx.Done() // a firewall drops new connections
+			return nil, ctx.Err()
+		}
+		b.start()
+		a.freeze()
+		b.pass(timeout / 2) // the double check begins
+		a.thaw()
+		b.pass(timeout - time.Millisecond)
+		a.freeze()
+		b.pass(timeout - interval + time.Millisecond)
+		b.want("a", suspended, registry.ProbeNoResponse)
 	})
 }

@@ -199,8 +199,61 @@ func (n *node) requests(code wire.RequestCode) int {
 	return count
 }
 
+// dials returns the number of connection attempts since the last call.
+func (n *node) dials() (count int) {
+	n.change(func(n *node) { count, n.dialed = n.dialed, 0 })
+	return count
+}
+
+// move makes an address lead to the node of another one.
+func (s *set) move(addr, to string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.nodes[addr] = s.nodes[to]
+}
+
+// alter lets f change a node's responses.
+func (n *node) alter(f func(req, resp *wire.Command)) {
+	n.change(func(n *node) { n.odd = func(c net.Conn) { n.forward(c, f) } })
+}
+
+// forward serves a connection with the node's responses, as f changes them.
+func (n *node) forward(c net.Conn, f func(req, resp *wire.Command)) {
+	defer c.Close()
+	conn, err := n.ln.Dial()
+	if err != nil {
+		return
+	}
+	defer conn.Close()
+	server := &counted{Conn: conn, n: n}
+	for req := peers.ReadCommand(c); req != nil; req = peers.ReadCommand(c) {
+		peers.WriteCommand(server, req)
+		resp := peers.ReadCommand(server)
+		if resp == nil {
+			return
+		}
+		f(req, resp)
+		peers.WriteCommand(c, resp)
+	}
+}
+
+// refuse replaces a node's responses to one kind of request with a refusal.
+func (n *node) refuse(request wire.RequestCode, code wire.ResponseCode) {
+	n.alter(func(req, resp *wire.Command) {
+		if wire.RequestCode(req.Code) == request {
+			*resp = *wire.Response(code, req.Opaque)
+		}
+	})
+}
+
 // watch compares a node with all others until the test ends.
 func (s *set) watch(at string, change func(*peers.Options)) *peers.Watcher {
+	w, _ := s.watchUntilStopped(at, change)
+	return w
+}
+
+// watchUntilStopped is watch with a function that ends it earlier.
+func (s *set) watchUntilStopped(at string, change func(*peers.Options)) (_ *peers.Watcher, stop func()) {
 	n := s.nodes[at]
 	o := peers.Options{
 		Registry: n.reg, Client: nsclient.Options{Dial: s.dial},
@@ -220,8 +273,17 @@ func (s *set) watch(at string, change func(*peers.Options)) *peers.Watcher {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() { w.Run(ctx) })
-	s.t.Cleanup(func() { cancel(); wg.Wait() })
-	return w
+	stop = func() {
+		cancel()
+		wg.Wait()
+	}
+	s.t.Cleanup(stop)
+	return w, stop
+}
+
+// only is an option that replaces the peers.
+func only(addrs ...string) func(*peers.Options) {
+	return func(o *peers.Options) { o.Addrs = addrs }
 }
 
 // broker is a broker to register.

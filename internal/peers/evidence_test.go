@@ -156,6 +156,7 @@ func TestNodesThatEachLackABroker(t *testing.T) {
 		for _, addr := range []string{"a:1", "b:1"} {
 			c := s.client(addr)
 			wantRoute(t, c, "Both", "10.0.0.1:10911 10.0.1.1:10911 10.0.0.2:10911")
+			wantRoute(t, c, "A", brokerA.addr+" "+slaveA.addr)
 			wantRoute(t, c, "B", brokerB.addr)
 			wantBrokers(t, c, "10.0.0.1:10911 10.0.1.1:10911 10.0.0.2:10911 10.0.0.3:10911")
 		}
@@ -327,6 +328,21 @@ func TestNodeThatHasCaughtUpNeitherPollsNorAllocates(t *testing.T) {
 		if n := s.nodes["b:1"].requests(wire.GetBrokerClusterInfo); n > 0 {
 			t.Errorf("%d polls", n)
 		}
+		s.put("a:1", "N", "k", "v") // a change that leaves the brokers as they are
+		synctest.Wait()
+		if n := testing.AllocsPerRun(100, func() { w.Behind() }); n > 0 {
+			t.Errorf("%v allocations", n)
+		}
+	})
+}
+
+func TestNodeThatStaysBehindDoesNotAllocateToSaySo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // not in parallel, because it counts allocations
+		s := newSet(t, "a:1", "b:1")
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(warmUp + poll)
+		synctest.Wait()
 		if n := testing.AllocsPerRun(100, func() { w.Behind() }); n > 0 {
 			t.Errorf("%v allocations", n)
 		}

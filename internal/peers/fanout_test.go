@@ -1,12 +1,16 @@
 package peers_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net/netip"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -95,4 +99,67 @@ func (s *set) waitForService(addr string) {
 	rules := s.nodes[addr].reg.Snapshot().Rules()
 	rules.NeedWaitForService, rules.WaitForService = true, time.Minute
 	s.nodes[addr].reg.SetRules(rules, nil, registry.Cause{})
+}
+
+func wipeOf(name string) peers.Change {
+	return peers.Change{Code: wire.WipeWritePermOfBroker, Fields: fields(wire.FieldBrokerName, name)}
+}
+
+func TestFanOutReportsARefusedWipe(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, all...)
+		s.nodes["b:1"].refuse(wire.WipeWritePermOfBroker, wire.NoPermission)
+		got := s.watch("a:1", only("b:1")).FanOut(t.Context(), wipeOf(brokerA.name))
+		if len(got) != 1 || !got[0].Connected || !nsclient.Is(got[0].Err, wire.NoPermission) {
+			t.Errorf("the outcomes are %+v", got)
+		}
+	})
+}
+
+func TestFanOutWipesAServiceThatAPeerDoesNotList(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S"}}, all...)
+		s.nodes["b:1"].java = true
+		if got := s.watch("a:1", only("b:1")).FanOut(t.Context(), wipeOf("bridge")); len(got) != 1 || got[0].Err != nil {
+			t.Errorf("the outcomes are %+v", got)
+		}
+	})
+}
+
+func TestFanOutToANameThatHasLedToThisServer(t *testing.T) {
+	for name, x := range map[string]struct {
+		then        func(*set)
+		lookupFails bool
+		want        string
+	}{
+		"it still does":            {then: func(*set) {}},
+		"this server drains":       {then: func(s *set) { s.nodes["a:1"].change(func(n *node) { n.down = true }) }},
+		"it leads to another node": {then: func(s *set) { s.move("a:1", "b:1") }, want: "a:1 <nil>"},
+		"it is not resolved":       {then: func(*set) {}, lookupFails: true, want: "a:1 dial tcp: no such host"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, all...)
+				var fails atomic.Bool
+				names := nsclient.NewNames(func(context.Context, string, string) ([]netip.Addr, error) {
+					if fails.Load() {
+						return nil, errors.New("no such host")
+					}
+					return []netip.Addr{netip.IPv6Loopback()}, nil
+				})
+				self := s.nodes["a:1"]
+				w := s.watch("a:1", func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"a:1"}, names })
+				synctest.Wait()
+				x.then(s)
+				fails.Store(x.lookupFails)
+				got := ""
+				for _, o := range w.FanOut(t.Context(), wipeOf(brokerA.name)) {
+					got += fmt.Sprint(o.Peer, " ", o.Err)
+				}
+				if sent := self.requests(wire.WipeWritePermOfBroker); got != x.want || sent > 0 {
+					t.Errorf("the outcomes are %q, want %q; %d requests to itself", got, x.want, sent)
+				}
+			})
+		})
+	}
 }

@@ -393,7 +393,47 @@ func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
 	if w.Interval() != 0 || w.PartialWipes() != nil || w.Differences("a:1") != nil || w.BrokersAhead() != nil {
 		t.Error("something is known of peers")
 	}
+	if addr, _ := w.Ahead(); addr != "" || w.Check(t.Context(), "a:1") == nil {
+		t.Error("there is a peer")
+	}
 	w.Follow(t.Context(), func() { t.Error("something has changed") })
+}
+
+func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		w := peers.New(peers.Options{Registry: s.nodes["a:1"].reg, Addrs: []string{"b:1"}})
+		s.register(brokerB, "a:1")
+		wantRouteError(t, w, peers.ErrNoAnswer)
+	})
+}
+
+func TestMirrorIsComparedButNeverBehind(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
+		time.Sleep(recheck + poll)
+		if got := found(t, w, "b:1"); got != "broker broker-a only-there" || w.MayBeBehind() {
+			t.Errorf("found %q; it may be behind: %v", got, w.MayBeBehind())
+		}
+	})
+}
+
+func TestCatchingUpRepeatsOnlyComparisonsWithDifferences(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(recheck + 2*poll)
+		wantNoComparison := func(addr string, change func()) {
+			t.Helper()
+			before := w.Report(addr)
+			change()
+			if time.Sleep(2 * poll); w.Report(addr) != before {
+				t.Errorf("%s was compared again", addr)
+			}
+		}
+		wantNoComparison("b:1", func() { s.register(brokerA.withTopics("New"), "b:1") }) // still behind
+		wantNoComparison("c:1", func() { s.register(brokerA, "a:1") })
+	})
 }
 
 func TestFollowReportsChangesOnlyWhileBehind(t *testing.T) {
@@ -419,5 +459,7 @@ func TestFollowReportsChangesOnlyWhileBehind(t *testing.T) {
 			s.remove(brokerB, "a:1")
 			s.remove(brokerA, "a:1")
 		})
+		want("the peer loses its broker", true, func() { s.remove(brokerA, "b:1") })
+		want("the peer gets one", true, func() { s.register(brokerC, "b:1") })
 	})
 }

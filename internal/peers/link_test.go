@@ -115,16 +115,23 @@ func refuseAsBusy(c net.Conn) {
 func TestOverloadedOrDeadPeerDoesNotMeanNoRoute(t *testing.T) {
 	inSet(t, func(t *testing.T, s *set) {
 		s.register(brokerA, "b:1")
-		s.watch("a:1", nil)
+		w := s.watch("a:1", nil)
 		c := s.client("a:1")
 		wantRoute(t, c, "A", brokerA.addr)
 		s.nodes["b:1"].change(func(n *node) { n.odd = refuseAsBusy })
 		s.nodes["b:1"].stop()
 		time.Sleep(2 * poll)
 		wantBusy(t, c, "A")
+		wantRouteError(t, w, peers.ErrBusy)
 		s.nodes["b:1"].change(func(n *node) { n.down = true })
 		time.Sleep(poll)
 		wantBusy(t, c, "A")
+		wantRouteError(t, w, peers.ErrNoAnswer)
+
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go w.Follow(ctx, func() { t.Error("long polls were woken although the peer fails as before") })
+		time.Sleep(3 * poll)
 	})
 }
 
@@ -271,6 +278,59 @@ func TestSuspensionDoesNotCountOnABrokerThatIsGone(t *testing.T) {
 		s.watch("a:1", nil)
 		if got := writableIn(t, s.client("a:1"), ""); got != "broker-b" {
 			t.Errorf("%q are writable", got)
+		}
+	})
+}
+
+func TestOwnSuspensionAppliesToAMergedRoute(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		east, west := brokerA, brokerB
+		east.zone, west.zone = "East", "West"
+		s.register(east, "a:1", "b:1")
+		s.register(west, "a:1", "b:1")
+		s.suspend(east, "a:1")
+		third := brokerC.withTopics("Both") // the peer adds it to the route of every zone, because it has no master
+		s.register(third, "b:1")
+		s.register(broker{name: third.name, id: 1, addr: "10.0.1.3:10911"}, "b:1")
+		s.remove(third, "b:1")
+		s.nodes["b:1"].reg.WipeWritePerm(third.name, registry.Cause{})
+		s.watch("a:1", nil)
+		c := s.client("a:1")
+		for zone, want := range map[string]string{"": "broker-b", "East": "broker-a"} {
+			if got := writableIn(t, c, zone); got != want {
+				t.Errorf("in zone %q, %q are writable, want %q", zone, got, want)
+			}
+		}
+	})
+}
+
+func wantRouteError(t *testing.T, w *peers.Watcher, want error) {
+	t.Helper()
+	if _, err := w.Route(peers.Query{Topic: "A"}); !errors.Is(err, want) {
+		t.Errorf("the lookup returns %v, want %v", err, want)
+	}
+}
+
+func TestPeerThatRefusesLookups(t *testing.T) {
+	for code, want := range map[wire.ResponseCode]error{wire.SystemBusy: peers.ErrBusy, wire.SystemError: peers.ErrNoAnswer} {
+		t.Run(want.Error(), func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, "b:1")
+				s.nodes["b:1"].refuse(wire.GetRouteInfoByTopic, code)
+				wantRouteError(t, s.watch("a:1", nil), want)
+			})
+		})
+	}
+}
+
+func TestNodeThatCatchesUpDuringALookupAnswersItself(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		s.nodes["b:1"].lookupTime = 2 * time.Second
+		w := s.watch("a:1", nil)
+		time.AfterFunc(time.Second/2, func() { s.register(brokerA, "a:1") })
+		if route, err := w.Route(peers.Query{Topic: "Unknown"}); route != nil || err != nil {
+			t.Errorf("%+v, %v", route, err)
 		}
 	})
 }

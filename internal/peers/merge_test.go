@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -94,7 +95,7 @@ func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
 		}
 	}
 	first := a.resolved.Load()
-	if _, err := a.resolve(Query{}, src, s); err != nil || a.resolved.Load() != first {
+	if _, err := a.resolve(Query{}, src, s); err != nil || first == nil || a.resolved.Load() != first {
 		t.Errorf("the route was merged again: %v", err)
 	}
 }
@@ -104,6 +105,57 @@ func TestZoneIsSpelledAsOnThePeer(t *testing.T) {
 	for zone, want := range map[string]string{"east": "East", "west": "", "": ""} {
 		if got := in.zoneNamed(zone); got != want {
 			t.Errorf("%q is %q, want %q", zone, got, want)
+		}
+	}
+}
+
+func TestTrueIDsApplyToOwnRoutes(t *testing.T) {
+	reg := registry.New(registry.Options{})
+	rules := reg.Snapshot().Rules()
+	rules.SupportActingMaster = true
+	reg.SetRules(rules, nil, registry.Cause{})
+	acting := registry.MemberInfo{Name: "a", ID: 2, Addr: "a:2", Acting: registry.ActingOn}
+	mustRegister(t, reg, acting, topicWith("T", registry.PermRead))
+	src := &source{keepsOwn: map[string]bool{"a": true}}
+	for trueIDs, want := range map[bool]int64{false: 0, true: 2} {
+		rt, err := (&answer{route: routeFrom("b")}).resolve(Query{Topic: "T", TrueIDs: trueIDs}, src, reg.Snapshot())
+		if err != nil || len(rt.Brokers) != 2 || rt.Brokers[0].Addrs[0].ID != want {
+			t.Errorf("with true ids %v: %+v, %v", trueIDs, rt, err)
+		}
+	}
+	if _, err := new(answer).resolve(Query{Topic: "Unknown", TrueIDs: true}, src, reg.Snapshot()); !errors.Is(err, ErrNoRoute) {
+		t.Errorf("an unknown topic: %v", err)
+	}
+}
+
+func TestWhoseWordCountsForABroker(t *testing.T) {
+	// server returns a server with members of the broker a, such as "0? 1". Their ids are also their addresses.
+	server := func(members string) (*registry.Snapshot, roster) {
+		reg, r := registry.New(registry.Options{}), make(roster)
+		for word := range strings.FieldsSeq(members) {
+			m := registry.Member{ID: int64(word[0] - '0'), Addr: word[:1]}
+			mustRegister(t, reg, registry.MemberInfo{Name: "a", ID: m.ID, Addr: m.Addr, Acting: registry.ActingOn})
+			r[keyOf("a", m)] = listing{Member: m, confirmed: len(word) == 1}
+		}
+		return reg.Snapshot(), r
+	}
+	for name, x := range map[string]struct {
+		here, there, gone string
+		keepsOwn          bool
+		groups            int
+	}{
+		"its master is gone":             {here: "0? 1?", there: "1", gone: "0", groups: 1},
+		"the peer's master is gone":      {here: "1", there: "0 1", gone: "0", keepsOwn: true, groups: 1},
+		"the peer has restored a master": {here: "1", there: "0? 1", keepsOwn: true, groups: 1},
+		"only the peer has a member":     {here: "0?", there: "1?", gone: "0", groups: 1},
+		"no member remains":              {there: "0", gone: "0"},
+	} {
+		s, own := server(x.here)
+		peer, theirs := server(x.there)
+		gone := map[memberKey]bool{{broker: "a", addr: x.gone}: true}
+		src := newSource(&inventory{groups: peer.Groups(), members: theirs}, 0, s, own, gone)
+		if src.keepsOwn["a"] != x.keepsOwn || len(src.merged) != x.groups {
+			t.Errorf("%s: its own word counts: %v; %d brokers", name, src.keepsOwn["a"], len(src.merged))
 		}
 	}
 }

@@ -98,3 +98,14 @@ func TestServicesThatAPeerLists(t *testing.T) {
 		}
 	})
 }
+
+func TestServiceThatAFingerpostLacksIsADifference(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true}, "a:1")
+		w := s.watch("a:1", nil)
+		time.Sleep(recheck + poll)
+		if got := found(t, w, "b:1"); got != "broker bridge only-here" {
+			t.Errorf("found %q", got)
+		}
+	})
+}

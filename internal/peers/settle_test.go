@@ -88,6 +88,16 @@ func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
 	}{
 		"the broker has not registered yet": {then: func(*set) {}},
 		"the broker has registered":         {stays: true, then: func(s *set) { s.register(brokerA, "a:1") }},
+		"it has registered, and a peer has been down for the warm-up": {stays: true, then: func(s *set) {
+			s.freeze("c:1")
+			s.register(brokerA, "a:1")
+			time.Sleep(warmUp)
+		}},
+		"only its slave is left": {stays: true, then: func(s *set) {
+			s.register(slaveA, "a:1")
+			s.remove(brokerA, "a:1")
+		}},
+		"an operator has ended it": {then: func(s *set) { s.unwipe(brokerA, "a:1") }},
 		"an operator has wiped it anew": {stays: true, then: func(s *set) {
 			s.unwipe(brokerA, "a:1")
 			s.wipe(brokerA, "a:1")
@@ -110,4 +120,44 @@ func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
 			})
 		})
 	}
+}
+
+func (s *set) wantWiped(b broker, want bool) {
+	s.t.Helper()
+	if got := s.nodes["a:1"].reg.Snapshot().Wiped(b.name) != nil; got != want {
+		s.t.Errorf("%s is wiped: %v, want %v", b.name, got, want)
+	}
+}
+
+func TestEachRestoredWipeNeedsAPeerThatHasHeardFromItsBroker(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.wipe(brokerA, "a:1")
+		s.wipe(brokerB, "a:1", "b:1")
+		s.restartWarm("a:1")
+		s.restartWarm("b:1")
+		s.register(brokerA, "a:1")
+		s.register(brokerB, "b:1")
+		s.watch("a:1", only("b:1"))
+		time.Sleep(warmUp + 3*poll)
+		s.wantWiped(brokerA, true)
+		s.register(brokerA, "b:1")
+		time.Sleep(2 * poll)
+		s.wantWiped(brokerA, false)
+	})
+}
+
+func TestRestoredWipeWaitsForTheFirstPeerAfterCatchingUp(t *testing.T) {
+	inSettledSet(t, func(t *testing.T, s *set) {
+		s.wipe(brokerA, "a:1")
+		s.restartWarm("a:1")
+		s.register(brokerA, "a:1")
+		s.register(brokerB, "a:1")
+		s.move("c:1", "a:1")
+		s.watch("a:1", only("c:1"))
+		time.Sleep(5 * poll)
+		s.wantWiped(brokerA, true)
+		s.move("c:1", "b:1")
+		time.Sleep(interval)
+		s.wantWiped(brokerA, false)
+	})
 }

@@ -1,6 +1,7 @@
 package peers_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -31,7 +32,7 @@ func TestPeerDown(t *testing.T) {
 		if b.State != peers.Unreachable || b.LastError == "" || b.Since.Before(down) || b.CheckedAt.After(down) {
 			t.Errorf("the peer that is gone: %+v", b.Peer)
 		}
-		if c.State != peers.Reachable || c.LastError != "" || time.Since(c.CheckedAt.Time) > most {
+		if c.State != peers.Reachable || c.LastError != "" || down.Sub(c.Since.Time) < interval || time.Since(c.CheckedAt.Time) > most {
 			t.Errorf("the other one: %+v", c.Peer)
 		}
 		s.restart("b:1")
@@ -269,4 +270,41 @@ func TestCatchingUp(t *testing.T) {
 	})
 	var none *peers.Watcher
 	want(t, none, 0, 0, true)
+}
+
+func TestRarelyComparedPeerWithoutBrokersGoesDown(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "a:1")
+		w := s.watch("a:1", func(o *peers.Options) { o.Interval = time.Hour })
+		time.Sleep(recheck + poll)
+		if w.Agree() == nil || w.Differences("b:1") == nil || w.Interval() != time.Hour {
+			t.Fatalf("every %v: %+v", w.Interval(), w.List())
+		}
+		for _, addr := range []string{"b:1", "c:1"} {
+			s.nodes[addr].change(func(n *node) { n.down = true })
+		}
+		time.Sleep(interval)
+		if err := w.Agree(); err != nil || w.Report("b:1").State != peers.Unreachable {
+			t.Errorf("%v: %+v", err, w.List())
+		}
+	})
+}
+
+func TestComparisonThatIsStoppedHasNoResult(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, all...)
+		w, stop := s.watchUntilStopped("a:1", nil)
+		time.Sleep(2 * poll)
+		s.freeze("b:1")
+		s.nodes["c:1"].dials()
+		time.AfterFunc(time.Second, stop)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		if err := w.Check(ctx, "b:1"); err == nil || w.Report("b:1").State != peers.Reachable {
+			t.Errorf("%v: %+v", err, w.List())
+		}
+		if n := s.nodes["c:1"].dials(); n > 0 {
+			t.Errorf("%d connections to the peer that was not due", n)
+		}
+	})
 }

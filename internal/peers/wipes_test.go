@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -37,5 +38,21 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 		s.register(brokerC, all...)
 		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`) // other changes cause no reading
 		want(15*time.Second, "[]")
+	})
+}
+
+func TestMirrorShowsThePartialWipeOfAFanOutSoon(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, all...)
+		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
+		go w.WatchWipes(t.Context())
+		time.Sleep(2 * time.Second)
+		s.nodes["c:1"].change(func(n *node) { n.down = true })
+		w.FanOut(t.Context(), wipeOf(brokerA.name))
+		s.nodes["c:1"].change(func(n *node) { n.down = false })
+		time.Sleep(2 * time.Second)
+		if got := fmt.Sprintf("%q", w.PartialWipes()); got != `[{"broker-a" ["b:1"] ["c:1"]}]` {
+			t.Errorf("the partial wipes are %s", got)
+		}
 	})
 }

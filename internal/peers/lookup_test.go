@@ -1,0 +1,207 @@
+package peers
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/registry"
+	"fingerpost/remoting/wire"
+)
+
+const routeBody = `{"brokerDatas":[{"brokerName":"a","brokerAddrs":{0:"a:1"}}],"queueDatas":[{"brokerName":"a","perm":6}]}`
+
+// withLink runs a test with a link to a script, in simulated time.
+func withLink(t *testing.T, test func(*testing.T, *link, *script)) {
+	synctest.Test(t, func(t *testing.T) {
+		client, peer := connectToScript(t)
+		l := newLink(client.Pipeline())
+		defer l.pipeline.Close()
+		test(t, l, peer)
+	})
+}
+
+// asked is the outcome of a lookup in words, once it has one.
+type asked chan string
+
+// ask starts a lookup, and waits until it has ended or is blocked.
+func ask(l *link, key routeKey) asked {
+	outcome := make(asked, 1)
+	go func() { outcome <- inWords(l.route(key, nil, time.Now().Add(fetchTimeout))) }()
+	synctest.Wait()
+	return outcome
+}
+
+func inWords(a *answer, err error) string {
+	switch {
+	case errors.Is(err, ErrBusy):
+		return "shed"
+	case errors.Is(err, ErrNoAnswer):
+		return "no answer"
+	case isOverloaded(err):
+		return "overloaded"
+	case err != nil:
+		return "failed"
+	case a.route == nil:
+		return "no route"
+	}
+	return fmt.Sprint("brokers: ", len(a.route.Brokers))
+}
+
+func (a asked) want(t *testing.T, want string) {
+	t.Helper()
+	synctest.Wait()
+	got := "waiting"
+	if len(a) > 0 {
+		got = <-a
+	}
+	if got != want {
+		t.Errorf("the outcome is %q, want %q", got, want)
+	}
+}
+
+// askMany starts lookups of so many topics, and returns the last.
+func askMany(l *link, prefix string, count int) (last asked) {
+	for i := range count {
+		last = ask(l, routeKey{topic: fmt.Sprint(prefix, i)})
+	}
+	return last
+}
+
+func TestWhatAResponseMeans(t *testing.T) {
+	for _, x := range []struct{ body, zone, want string }{
+		{body: routeBody, zone: "east", want: "brokers: 1"},
+		{body: `{}`, zone: "east", want: "brokers: 0"},
+		{body: `{}`, want: "no route"},
+		{body: `[`, want: "failed"},
+	} {
+		withLink(t, func(t *testing.T, l *link, peer *script) {
+			outcome := ask(l, routeKey{topic: "T", zone: x.zone})
+			peer.respond(wire.Success, x.body)
+			outcome.want(t, x.want)
+		})
+	}
+}
+
+func TestHowLongARouteIsReused(t *testing.T) {
+	for name, x := range map[string]struct {
+		age     time.Duration
+		refusal wire.ResponseCode
+		want    string
+	}{
+		"the peer is busy":      {age: reuseFor, refusal: wire.SystemBusy, want: "brokers: 1"},
+		"the route is too old":  {age: reuseIfBusy, refusal: wire.SystemBusy, want: "overloaded"},
+		"it has another reason": {age: reuseFor, refusal: wire.SystemError, want: "failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withLink(t, func(t *testing.T, l *link, peer *script) {
+				key := routeKey{topic: "T"}
+				ask(l, key)
+				peer.respond(wire.Success, routeBody)
+				time.Sleep(x.age)
+				again := ask(l, key)
+				peer.respond(x.refusal, "")
+				again.want(t, x.want)
+			})
+		})
+	}
+}
+
+func TestWhyALinkHasEnded(t *testing.T) {
+	for name, x := range map[string]struct {
+		responses []wire.ResponseCode
+		want      string
+	}{
+		"after a route":           {responses: []wire.ResponseCode{wire.SystemBusy, wire.Success}, want: "no answer"},
+		"after a refusal":         {responses: []wire.ResponseCode{wire.SystemError}, want: "no answer"},
+		"the peer was overloaded": {responses: []wire.ResponseCode{wire.SystemBusy}, want: "overloaded"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withLink(t, func(t *testing.T, l *link, peer *script) {
+				key := routeKey{topic: "T"}
+				for _, code := range x.responses {
+					ask(l, key)
+					peer.respond(code, routeBody)
+				}
+				queued := askMany(l, "U", minWindow+1)
+				peer.hangUp()
+				queued.want(t, x.want)
+				ask(l, key).want(t, x.want) // even if its route is cached
+			})
+		})
+	}
+}
+
+func TestNewLookupsDoNotHideThatAPeerHasStalled(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link, _ *script) {
+		first := ask(l, routeKey{topic: "T"})
+		time.Sleep(stallTimeout / 2)
+		ask(l, routeKey{topic: "U"})
+		time.Sleep(stallTimeout / 2)
+		first.want(t, "no answer")
+	})
+}
+
+func TestLateAnswerDoesNotEndTheLink(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link, _ *script) {
+		if _, err := l.route(routeKey{topic: "T"}, nil, time.Now().Add(stallTimeout/2)); !errors.Is(err, ErrBusy) || !l.isOpen() {
+			t.Errorf("%v; the link is open: %v", err, l.isOpen())
+		}
+	})
+}
+
+func TestLookupIsShedAtOnceBehindASlowQueue(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link, peer *script) {
+		askMany(l, "T", 2*minWindow)
+		time.Sleep(2 * targetDelay)
+		peer.respond(wire.TopicNotExist, "")
+		ask(l, routeKey{topic: "U"}).want(t, "shed")
+	})
+}
+
+func TestWindowGrowsOnlyIfAFastPeerHasAQueue(t *testing.T) {
+	for name, x := range map[string]struct {
+		lookups int
+		delay   time.Duration
+		want    int
+	}{
+		"a fast peer": {lookups: minWindow + 1, want: minWindow + 1},
+		"a slow peer": {lookups: minWindow + 1, delay: 2 * targetDelay, want: minWindow},
+		"no queue":    {lookups: minWindow, want: minWindow},
+	} {
+		withLink(t, func(t *testing.T, l *link, peer *script) {
+			askMany(l, "T", x.lookups)
+			time.Sleep(x.delay)
+			peer.respond(wire.TopicNotExist, "")
+			askMany(l, "U", minWindow)
+			if got := len(peer.requests); got != x.want {
+				t.Errorf("%s: %d lookups are with the peer, want %d", name, got, x.want)
+			}
+		})
+	}
+}
+
+func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
+	l := newLink(nil)
+	for i, topic := range []string{"T", "T", "U", "V"} {
+		l.keep(&answer{key: routeKey{topic: topic}, size: maxCached / 2})
+		if want := []int{1, 1, 2, 2}[i]; len(l.answers) != want {
+			t.Errorf("%d answers after number %d, want %d", len(l.answers), i, want)
+		}
+	}
+}
+
+// The state names a link until the relay has learned of its end.
+func TestBrokersDoNotComeFromALinkThatHasEnded(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link, peer *script) {
+		w := New(Options{Registry: registry.New(registry.Options{})})
+		src := &source{inventory: &inventory{link: l}, merged: []*registry.Group{{Name: "a"}}}
+		w.relay.state.Store(&state{behind: true, sources: []*source{src}})
+		peer.hangUp()
+		if groups, err := w.Groups(); !errors.Is(err, ErrNoAnswer) {
+			t.Errorf("%+v, %v", groups, err)
+		}
+	})
+}

@@ -1,0 +1,186 @@
+package peers_test
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/peers"
+	"fingerpost/remoting/wire"
+)
+
+func TestPollIsOneRequest(t *testing.T) {
+	for _, java := range []bool{false, true} {
+		t.Run(fmt.Sprintf("java=%v", java), func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, "b:1")
+				s.nodes["b:1"].java = java
+				s.watch("a:1", nil)
+				time.Sleep(poll / 2)
+				s.nodes["b:1"].requests(wire.GetBrokerClusterInfo)
+				time.Sleep(poll)
+				if n := s.nodes["b:1"].requests(wire.GetBrokerClusterInfo); n != 1 {
+					t.Errorf("%d requests", n)
+				}
+			})
+		})
+	}
+}
+
+func TestOwnAddressIsPolledOnlyOnceAnotherNodeHasIt(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		self := s.nodes["a:1"]
+		w := s.watch("a:1", only("a:1"))
+		synctest.Wait()
+		self.requests(wire.GetBrokerClusterInfo)
+		time.Sleep(3 * poll)
+		if n := self.requests(wire.GetBrokerClusterInfo); n > 0 || w.Behind() {
+			t.Errorf("%d polls of itself; behind: %v", n, w.Behind())
+		}
+		s.move("a:1", "b:1")
+		time.Sleep(interval)
+		if addr, _ := w.Ahead(); addr != "a:1" || w.Report(addr).State != peers.Reachable {
+			t.Errorf("routes come from %q; the peers are %+v", addr, w.List())
+		}
+	})
+}
+
+func TestPollsResumeWithoutADelay(t *testing.T) {
+	for _, pause := range []time.Duration{poll / 2, poll} {
+		t.Run(pause.String(), func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, "a:1", "b:1")
+				s.watch("a:1", only("b:1"))
+				time.Sleep(pause)
+				s.remove(brokerA, "a:1")
+				began := time.Now()
+				if wantRoute(t, s.client("a:1"), "A", brokerA.addr); time.Since(began) > 0 {
+					t.Errorf("the lookup took %v", time.Since(began))
+				}
+			})
+		})
+	}
+}
+
+func TestWhichPeersSupplyRoutes(t *testing.T) {
+	isPeer := func(req *wire.Command) bool { return req.Ext.Text(wire.FieldDigests).Present }
+	for name, x := range map[string]struct {
+		alter func(req, resp *wire.Command)
+		want  string
+	}{
+		"it advertises addresses until it knows the node": {want: brokerA.addr, alter: func(req, resp *wire.Command) {
+			if req.Opaque == 1 {
+				resp.Ext.Set(wire.FieldAdvertised, "true")
+			}
+		}},
+		"it always advertises addresses": {alter: func(_, resp *wire.Command) { resp.Ext.Set(wire.FieldAdvertised, "true") }},
+		"it does not say which members are services": {alter: func(req, resp *wire.Command) {
+			if !isPeer(req) {
+				*resp = *wire.Response(wire.SystemError, req.Opaque)
+			}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *set) {
+				s.register(brokerA, "b:1")
+				s.nodes["b:1"].alter(x.alter)
+				s.watch("a:1", nil)
+				wantRoute(t, s.client("a:1"), "A", x.want)
+			})
+		})
+	}
+}
+
+func TestPollsDoNotHurryAComparisonThatFails(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		b := s.nodes["b:1"]
+		b.java = true
+		b.alter(func(req, resp *wire.Command) {
+			if wire.RequestCode(req.Code) == wire.GetAllTopicListFromNamesrv {
+				resp.Body = []byte("[")
+			}
+		})
+		w := s.watch("a:1", nil)
+		time.Sleep(poll)
+		b.dials()
+		time.Sleep(recheck / 2)
+		if n := b.dials(); n > 0 || w.Report("b:1").State != peers.Unreachable {
+			t.Errorf("%d comparisons: %+v", n, w.List())
+		}
+	})
+}
+
+// refusingCertificates returns the configuration of a server, and that of a client whose certificate it refuses.
+func refusingCertificates(t *testing.T) (server, client *tls.Config) {
+	t.Helper()
+	key, template := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), new(x509.Certificate)
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cert := tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
+	server = &tls.Config{
+		Certificates: []tls.Certificate{cert}, ClientAuth: tls.VerifyClientCertIfGiven, ClientCAs: x509.NewCertPool(),
+		MaxVersion: tls.VersionTLS12, // with 1.3 both sides write at once, which a pipe cannot do
+	}
+	offer := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
+	return server, &tls.Config{InsecureSkipVerify: true, GetClientCertificate: offer}
+}
+
+func TestPeerThatRefusesTheClientCertificateIsPolled(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "b:1")
+		server, client := refusingCertificates(t)
+		var open atomic.Int32
+		var isReady atomic.Bool
+		b := s.nodes["b:1"]
+		b.odd = func(c net.Conn) {
+			open.Add(1)
+			defer open.Add(-1)
+			b.forward(tls.Server(c, server), func(req, resp *wire.Command) {
+				if !isReady.Load() {
+					*resp = *wire.Response(wire.SystemError, req.Opaque)
+				}
+			})
+		}
+		s.watch("a:1", func(o *peers.Options) {
+			o.Addrs, o.Client.TLS = []string{"b:1"}, func() *tls.Config { return client }
+		})
+		time.Sleep(poll / 2)
+		if n := open.Load(); n > 0 {
+			t.Errorf("%d connections remain after failures", n)
+		}
+		isReady.Store(true)
+		time.Sleep(poll)
+		wantRoute(t, s.client("a:1"), "A", brokerA.addr)
+	})
+}
+
+func TestComparisonsKeepTrackOfAPeerThatIsNotPolled(t *testing.T) {
+	inSet(t, func(t *testing.T, s *set) {
+		s.register(brokerA, "a:1", "b:1")
+		w := s.watch("a:1", only("b:1"))
+		time.Sleep(2 * poll)
+		s.register(brokerB, "c:1")
+		s.move("b:1", "c:1")
+		for _, step := range []struct {
+			after     time.Duration
+			isForeign bool // only once the differences are confirmed
+		}{{after: interval}, {after: recheck, isForeign: true}} {
+			time.Sleep(step.after)
+			if notes := w.Report("b:1").Notes; slices.Contains(notes, peers.NoteForeign) != step.isForeign {
+				t.Errorf("%+v: the notes are %q", step, notes)
+			}
+		}
+	})
+}

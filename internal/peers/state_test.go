@@ -1,0 +1,127 @@
+package peers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+)
+
+// mustRegister adds two read-only topics, because a first registration must not have a single one.
+func mustRegister(t *testing.T, reg *registry.Registry, member registry.MemberInfo, topics ...registry.Topics) {
+	t.Helper()
+	member.Cluster, member.Timeout, member.Version.Counter = "c", time.Hour, int64(reg.Snapshot().Revision)
+	topics = append(topics, topicWith("R1", registry.PermRead), topicWith("R2", registry.PermRead))
+	r := registry.Registration{MemberInfo: member, Topics: slices.Concat(topics...), Replace: true}
+	if _, err := reg.Register(r, nil, registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// registryFrom returns a registry with these members: see rosterFrom.
+func registryFrom(t *testing.T, members string) *registry.Registry {
+	t.Helper()
+	register := func(reg *registry.Registry, confirmed bool) {
+		for key, l := range rosterFrom(members) {
+			if l.confirmed == confirmed {
+				mustRegister(t, reg, registry.MemberInfo{Name: key.broker, Addr: key.addr, Service: l.Service, Source: registry.FromREST})
+			}
+		}
+	}
+	saved, reg := registry.New(registry.Options{}), registry.New(registry.Options{})
+	register(saved, false)
+	if err := reg.Restore(saved.Snapshot().Image(), registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+	register(reg, true)
+	return reg
+}
+
+// summary describes a state. Each source has the number of members that this server lacks.
+func (st *state) summary() string {
+	var parts []string
+	switch {
+	case st.behind:
+		parts = append(parts, "behind")
+	case st.mayBeBehind:
+		parts = append(parts, "polls")
+	}
+	if st.catchingUp != nil {
+		progress, _, _ := strings.Cut(st.catchingUp.Error(), ":")
+		parts = append(parts, progress)
+	}
+	if st.peerIsBusy {
+		parts = append(parts, "busy")
+	}
+	for _, src := range st.sources {
+		parts = append(parts, fmt.Sprintf("%d from %s", src.lacking, src.addr))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func overloaded(in *inventory) { in.link, in.failed, in.busy = nil, true, true }
+
+func TestStatesOfAServer(t *testing.T) {
+	const soon, late = 2 * pollInterval, 2 * time.Minute // the warm-up is a minute
+	type step struct {
+		at    time.Duration
+		own   string
+		peers []*inventory
+		want  string
+	}
+	with := func(peers ...*inventory) []*inventory { return peers }
+	for name, steps := range map[string][]step{
+		"it lists itself": {{own: "a", peers: with(&inventory{self: true})}},
+		"the peer with the most counts": {
+			{own: "a", peers: with(linkedPeer("a b c"), linkedPeer("a b"), linkedPeer("a")), want: "behind, catching up 1/3, 2 from a b c, 1 from a b"},
+		},
+		"only a complete peer overrules": {
+			{own: "a b?", peers: with(linkedPeer("a"), linkedPeer("a", warmingUp)), want: "behind, 0 from a"},
+		},
+		"it stays ready": {
+			{peers: with(linkedPeer("")), want: "polls"},
+			{peers: with(linkedPeer("a")), want: "behind, 1 from a"},
+		},
+		"a lost connection begins no polls": {{own: "a b"}, {own: "a b?"}},
+		"an overloaded peer matters if it is ahead": {
+			{own: "a", peers: with(linkedPeer("a b", overloaded), linkedPeer("a")), want: "behind, catching up 1/2, busy"},
+			{own: "a", peers: with(linkedPeer("a", overloaded), linkedPeer("a b")), want: "behind, catching up 1/2, 1 from a b"},
+		},
+		"a peer may yet show a shared broker": {
+			{own: "a", peers: with(linkedPeer("x")), want: "behind, catching up"},
+			{at: soon, own: "a", peers: with(linkedPeer("x"), nil), want: "behind, catching up"},
+			{at: soon, own: "a", peers: with(linkedPeer("x"))},
+		},
+		"it cannot tell which peer is foreign": {
+			{at: soon, peers: with(linkedPeer("x"), linkedPeer("y")), want: "polls, catching up"},
+		},
+		"only a service remains":  {{own: "a s$"}, {at: late, own: "s$", want: "polls"}},
+		"only a peer has brokers": {{at: late, own: "s$", peers: with(linkedPeer("a s$")), want: "behind, 1 from a s$"}},
+		// Without a link, an inventory may be from a visit, which takes services for brokers.
+		"that peer is not polled": {{at: late, own: "s$", peers: with(linkedPeer("s", unlinked))}},
+		"what was lost with the last broker stays so": {
+			{own: "a b"},
+			{at: late, want: "polls"},
+			{at: late + 2*sameLoss, want: "polls"},
+			{at: late + 2*sameLoss, peers: with(linkedPeer("a b"), linkedPeer("a")), want: "behind, 2 from a b, 1 from a"},
+		},
+	} {
+		began := time.Unix(1000, 0)
+		j := newJudge(time.Minute, began)
+		for i, x := range steps {
+			if got := j.next(registryFrom(t, x.own).Snapshot(), x.peers, began.Add(x.at)).summary(); got != x.want {
+				t.Errorf("%s, step %d: %q, want %q", name, i, got, x.want)
+			}
+		}
+	}
+}
+
+func TestConfirmationOfAMemberIsAChange(t *testing.T) {
+	if isUnchanged(&nsclient.Node{Revision: "1", Unconfirmed: []string{"a:1"}}, &nsclient.Node{Revision: "1"}) {
+		t.Error("the peer is taken to answer as before")
+	}
+}
