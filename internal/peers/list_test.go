@@ -72,6 +72,11 @@ func TestANameStandsForAllItsAddresses(t *testing.T) {
 
 		publish(self, third)
 		wantPeers("10.1.0.1:1 self, 10.1.0.3:1 reachable")
+		s.nodes[second].dials()
+		time.Sleep(most)
+		if n := s.nodes[second].dials(); n > 0 {
+			t.Errorf("%d connections to a node that has left", n)
+		}
 	})
 }
 
@@ -121,4 +126,26 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 			})
 		})
 	}
+}
+
+// After a rolling restart in Kubernetes, all peers have new addresses.
+func TestNodeThatIsCutOffRemembersAPeerThatJoinedLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const self, old, later = "10.1.0.1:1", "10.1.0.2:1", "10.1.0.3:1"
+		s, began := newSet(t, self, old, later), time.Now()
+		s.fetches = true
+		s.register(brokerA, self, old, later)
+		names := nsclient.NewNames(func(context.Context, string, string) ([]netip.Addr, error) {
+			peer := old
+			if time.Since(began) > time.Second {
+				peer = later
+			}
+			return []netip.Addr{netip.MustParseAddrPort(self).Addr(), netip.MustParseAddrPort(peer).Addr()}, nil
+		})
+		s.watch(self, func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"ns:1"}, names })
+		time.Sleep(most)
+		s.nodes[later].change(func(n *node) { n.down = true })
+		s.remove(brokerA, self)
+		wantBusy(t, s.client(self), "A")
+	})
 }

@@ -20,8 +20,8 @@ var errAdvertised = errors.New("the peer's address is that of its advertise.list
 func (r *reader) poll(ctx context.Context, demand *relay) {
 	for ctx.Err() == nil {
 		st := demand.state.Load()
-		r.isPolled.Store(demand.needsPolls())
-		if !r.isPolled.Load() {
+		r.isPaused.Store(!demand.needsPolls())
+		if r.isPaused.Load() {
 			waitFor(ctx, st.replaced)
 			continue
 		}

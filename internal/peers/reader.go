@@ -16,8 +16,8 @@ type reader struct {
 	addr  string
 	added time.Time
 
-	inventory atomic.Pointer[inventory] // nil until a poll has succeeded or failed
-	isPolled  atomic.Bool               // whether polls keep the inventory current
+	inventory atomic.Pointer[inventory] // nil until the peer has answered or a poll has failed
+	isPaused  atomic.Bool               // whether the polls have paused, so that visits keep the inventory current
 	isSelf    atomic.Bool               // whether this server itself gave the last response
 
 	moved  chan struct{} // tells poll that another server has responded at the address
@@ -89,10 +89,11 @@ func (r *reader) visit(ctx context.Context, use func(session) error) error {
 	return use(session{Client: client, node: node})
 }
 
-// noteVisit replaces the inventory, unless polls keep it current.
+// noteVisit replaces the inventory while the polls pause.
 func (r *reader) noteVisit(node *nsclient.Node) {
 	last := r.inventory.Load()
-	if last != nil && !r.isPolled.Load() && r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, listsAll)) {
+	if r.isPaused.Load() {
+		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, listsAll)) // a poll that has resumed meanwhile knows better
 		signal(r.list.news)
 	}
 }
