@@ -3,6 +3,7 @@ package peers
 import (
 	"errors"
 	"fmt"
+	"io"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -132,6 +133,20 @@ func TestWhyALinkHasEnded(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAnswerJustBeforeTheEndOfALinkCounts(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link, _ *script) {
+		key := routeKey{topic: "T"}
+		pending := &lookup{key: key, done: make(chan struct{})}
+		l.lookups[key], l.progressAt = pending, time.Now()
+		outcome := ask(l, key)
+		l.mu.Lock() // so that the caller sees both at once
+		l.finish(pending, new(answer), nil)
+		l.pipeline.Abort(io.EOF)
+		l.mu.Unlock()
+		outcome.want(t, "no route")
+	})
 }
 
 func TestNewLookupsDoNotHideThatAPeerHasStalled(t *testing.T) {

@@ -42,8 +42,11 @@ func TestWhichTopicShowsAWipe(t *testing.T) {
 func TestWritePermsOfAPeer(t *testing.T) {
 	master, slave := []wire.BrokerAddr{{}}, []wire.BrokerAddr{{ID: 1}}
 	node := &nsclient.Node{ClusterInfo: &wire.ClusterInfo{Brokers: []wire.BrokerData{
-		{Name: "a", Addrs: master}, {Name: "b", Addrs: master}, {Name: "c", Addrs: master},
-		{Name: "headless", Addrs: slave}, {Name: "only-there", Addrs: master},
+		{Name: "a", Addrs: master},
+		{Name: "b", Addrs: master},
+		{Name: "c", Addrs: master},
+		{Name: "headless", Addrs: slave},
+		{Name: "only-there", Addrs: master},
 	}}}
 	wanted := sample{digest: "other", topics: map[string]string{"a": "First", "b": "T", "c": "T", "headless": "T"}}
 	const route = `{"queueDatas":[{"brokerName":"b","perm":6},{"brokerName":"c","perm":4},{"brokerName":"headless","perm":4}]}`

@@ -125,3 +125,18 @@ func TestConfirmationOfAMemberIsAChange(t *testing.T) {
 		t.Error("the peer is taken to answer as before")
 	}
 }
+
+func TestServerThatHasCaughtUpIsJudgedAgainOnlyIfItsMembersChange(t *testing.T) {
+	reg := registryFrom(t, "a")
+	r := New(Options{Registry: reg}).relay
+	before := r.publish()
+	if _, _, err := reg.PutKV("N", "k", "v", registry.KVCondition{}, registry.Cause{}); err != nil {
+		t.Fatal(err)
+	}
+	if r.publish() != before {
+		t.Error("a key has replaced the state")
+	}
+	if mustRegister(t, reg, registry.MemberInfo{Name: "b", Addr: "b"}); r.publish() == before {
+		t.Error("a member has not replaced the state")
+	}
+}
