@@ -64,7 +64,7 @@ func TestRouteIsByteForByteThatOfRemoting(t *testing.T) {
 	p, c := startAsAdmin(t, "--order-message-enable=true", "--support-acting-master=true")
 	conn := client(t, p)
 	for i, name := range []string{"broker-b", "broker-a", "broker-c"} {
-		b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: name, Zone: text("zone-" + name), EnableActingMaster: wire.BoolOf(i == 0), ID: int64(i % 2)})
+		b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: name, Zone: text("zone-" + name), EnableActingMaster: wire.BoolOf(i == 0), ID: int64(i % 2)})
 		b.Topic("Plain", 4)
 		b.Topic("Ordered", int32(i+1))
 		b.Topic("%RETRY%g", 1)
@@ -96,7 +96,7 @@ func TestRouteIsByteForByteThatOfRemoting(t *testing.T) {
 func TestRemotingChangesAreEvents(t *testing.T) {
 	t.Parallel()
 	p, c := startAsAdmin(t)
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
 	b.Topic("T", 4)
 	b.Topic("T2", 4)
 	tool := client(t, p)
@@ -261,7 +261,7 @@ func TestLargeRegistrationIsOneChange(t *testing.T) {
 	p, c := startAsAdmin(t)
 	ctx := t.Context()
 	before := noError(api.Get[api.EventList](ctx, c, nil, "events"))(t).Total
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
 	for i := range 10_000 {
 		b.Topic(fmt.Sprintf("T%05d", i), 4)
 	}

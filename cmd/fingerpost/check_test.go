@@ -54,7 +54,7 @@ func respondOnce(conn net.Conn) {
 
 func registerWithTopic(t *testing.T, nameServer, name, addr, topic string) {
 	t.Helper()
-	b := nstest.StartBroker(t, nameServer, nstest.BrokerConfig{Cluster: "c", Name: name, Addr: addr})
+	b := startBroker(t, nameServer, nstest.BrokerConfig{Cluster: "c", Name: name, Addr: addr})
 	b.Topic(topic, 4)
 	b.Topic(name, 1)
 	if _, err := nstest.Must(b.Register()); err != nil {

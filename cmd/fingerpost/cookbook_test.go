@@ -127,7 +127,7 @@ func registerBrokers(t *testing.T, addr string) *nstest.Broker {
 	t.Helper()
 	var first *nstest.Broker
 	for i, name := range []string{"broker-a", "broker-b"} {
-		b := nstest.StartBroker(t, addr, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: name, Addr: fmt.Sprintf("10.0.0.%d:10911", i+1)})
+		b := startBroker(t, addr, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: name, Addr: fmt.Sprintf("10.0.0.%d:10911", i+1)})
 		b.Topic("OrderCreated", 8)
 		b.Topic("%RETRY%order-svc", 1)
 		if i == 0 {

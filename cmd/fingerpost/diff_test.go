@@ -5,9 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
-	"fingerpost/internal/nsclient"
 	"fingerpost/internal/testing/nstest"
 )
 
@@ -20,7 +18,7 @@ func TestDiff(t *testing.T) {
 		t.Errorf("exit status %d, %s%s", status, stdout, stderr)
 	}
 	// broker-c is only at b; broker-a has other queues there; the order of one topic differs.
-	c := nstest.StartBroker(t, b.addr, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: "broker-c", Addr: "10.0.0.3:10911"})
+	c := startBroker(t, b.addr, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: "broker-c", Addr: "10.0.0.3:10911"})
 	c.Topic("OrderCreated", 8)
 	c.Topic("OnlyC", 8)
 	must(t)(c.Register())
@@ -60,9 +58,12 @@ func TestDiffWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { ln.Close() })
-	began := time.Now()
-	status, _, stderr := runCommand(t, t.TempDir(), nil, "diff", ln.Addr().String(), ln.Addr().String(), "--timeout=50ms")
-	if status != 1 || !strings.Contains(stderr, "increase --timeout") || time.Since(began) >= nsclient.DefaultTimeout {
-		t.Errorf("after %v exit status %d, %s", time.Since(began), status, stderr)
+	// A server that responds is too slow only if the flag is used in place of a default.
+	silent, responding := ln.Addr().String(), start(t, t.TempDir()).remoting(t)
+	for addr, timeout := range map[string]string{silent: "50ms", responding: "1ns"} {
+		status, _, stderr := runCommand(t, t.TempDir(), nil, "diff", addr, addr, "--timeout", timeout)
+		if status != 1 || !strings.Contains(stderr, "increase --timeout") {
+			t.Errorf("--timeout %s: exit status %d, %s", timeout, status, stderr)
+		}
 	}
 }

@@ -68,25 +68,6 @@ var registerExamples = map[string][]string{
 	"register.sh":   {"sh", "curl", "sed", "awk"},
 }
 
-// exampleCommand returns the command line that runs one of the registerExamples.
-func exampleCommand(t *testing.T, file string) []string {
-	t.Helper()
-	requireTools(t, registerExamples[file]...)
-	path := filepath.Join("../../docs/examples", file)
-	switch tool := registerExamples[file][0]; tool {
-	case "go":
-		program := filepath.Join(t.TempDir(), "register")
-		if out, err := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s", "-o", program, path).CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
-		return []string{program}
-	case "java":
-		return []string{tool, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", path}
-	default:
-		return []string{tool, path}
-	}
-}
-
 // Each example registers with two servers, registers again with the one that lost the
 // registration, and unregisters from both.
 func TestExamples(t *testing.T) {

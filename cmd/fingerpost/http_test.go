@@ -49,7 +49,7 @@ func TestOneRegistryTwoFaces(t *testing.T) {
 	t.Parallel()
 	p := start(t, t.TempDir())
 	base := p.url(t)
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
 	b.Topic("One", 4)
 	b.Topic("Two", 4)
 	must(t)(b.Register())

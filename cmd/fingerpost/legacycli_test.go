@@ -93,7 +93,7 @@ func TestDiffOfURLs(t *testing.T) {
 	user := &fixture{dir: t.TempDir()}
 	user.expect(t, "diff -o json "+a.base+" "+a.addr, 0, `"different": 0,\s+"differences": \[\]`)
 
-	c := nstest.StartBroker(t, b.addr, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: "broker-c", Addr: "10.0.0.3:10911"})
+	c := startBroker(t, b.addr, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: "broker-c", Addr: "10.0.0.3:10911"})
 	c.Topic("OrderCreated", 8)
 	c.Topic("OnlyC", 8)
 	must(t)(c.Register())

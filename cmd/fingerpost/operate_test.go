@@ -24,7 +24,7 @@ func scrapeOfEverything(t *testing.T) map[string]string {
 	cert, key := store(t, dir, newAuthority(t, "ns").issue(t, "localhost", time.Hour))
 	p := start(t, dir, "--peers", start(t, t.TempDir()).remoting(t), "--warm-restart-enabled", "--advertise-addresses", "*=127.0.0.1",
 		"--tls-server-cert-path", cert, "--tls-server-key-path", key)
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "a", Addr: "127.0.0.1:1"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "a", Addr: "127.0.0.1:1"})
 	if _, err := b.Register(); err != nil {
 		t.Fatal(err)
 	}

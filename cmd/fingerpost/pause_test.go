@@ -16,7 +16,7 @@ import (
 // those that have sent heartbeats and those that have closed their connections.
 func TestStoppedProcess(t *testing.T) {
 	nstest.Slow(t, "stops a process for seconds")
-	// Not parallel: beside other tests, the first brokers can expire before the last have registered.
+	// Not parallel yet: beside other tests, the first brokers can expire before the last have registered.
 	c, p := process(t, t.TempDir(), "--server-channel-max-idle-time-seconds=3")
 	addr := p.remoting(t)
 	brokers := make([]*nstest.Broker, 30)
@@ -32,7 +32,9 @@ func TestStoppedProcess(t *testing.T) {
 	if err := c.Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	<-time.After(7 * time.Second)
+	longEnough := time.After(7 * time.Second)
+	t.Parallel()
+	<-longEnough
 	for i, b := range brokers {
 		switch i % 3 {
 		case 1:

@@ -89,7 +89,7 @@ func TestPeersOverTLS(t *testing.T) {
 // registerAt registers a broker with a server.
 func registerAt(t *testing.T, p *program, addr string) {
 	t.Helper()
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a", Addr: addr})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a", Addr: addr})
 	b.Topic("T", 4)
 	b.Topic("U", 4)
 	if _, err := nstest.Must(b.Register()); err != nil {

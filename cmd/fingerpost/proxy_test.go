@@ -126,7 +126,7 @@ func TestBehindAProxy(t *testing.T) {
 	if target, err = url.Parse(p.url(t)); err != nil {
 		t.Fatal(err)
 	}
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
 	b.Topic("One", 1)
 	b.Topic("Two", 1)
 	must(t)(b.Register())

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/remoting/wire"
 )
 
 func TestMain(m *testing.M) {
@@ -27,7 +29,11 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "8"); err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m)
+	debug.SetGCPercent(400) // the live heap is so small that the collector would hardly ever rest
+	goleak.VerifyTestMain(m, goleak.Cleanup(func(status int) {
+		removeCompiledExamples()
+		os.Exit(status)
+	}))
 }
 
 // program is a running instance of the program.
@@ -51,10 +57,20 @@ func startIn(t *testing.T, dir string, env []string, args ...string) *program {
 	p := &program{dir: dir, env: append([]string{"HOME=" + dir}, env...), stdout: nstest.NewOutput(), stderr: nstest.NewOutput(), status: make(chan int, 1)}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	p.stop = cancel
-	args = append([]string{"--bind-address", "127.0.0.1", "--listen-port", "0", "--http-listen", "127.0.0.1:0"}, args...)
+	args = append([]string{"--bind-address", "127.0.0.1", "--listen-port", "0", "--http-listen", "127.0.0.1:0", keepIdleConnections}, args...)
 	go func() { p.status <- run(ctx, args, p.env, p.stdout, p.stderr) }()
 	t.Cleanup(func() { p.end(t) })
 	return p
+}
+
+// keepIdleConnections keeps the brokers of [startBroker] connected.
+const keepIdleConnections = "--server-channel-max-idle-time-seconds=3600"
+
+// startBroker starts a broker that stays live without heartbeats, however slow the machine is.
+func startBroker(t *testing.T, addr string, cfg nstest.BrokerConfig) *nstest.Broker {
+	t.Helper()
+	cfg.HeartbeatTimeoutMillis = wire.IntOf(time.Hour.Milliseconds())
+	return nstest.StartBroker(t, addr, cfg)
 }
 
 var errTestOver = errors.New("the test is over")

@@ -45,7 +45,7 @@ func TestOverRemoting(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, dir)
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a"})
 	b.Topic("One", 4)
 	b.Topic("Two", 4)
 	must(t)(b.Register())

@@ -30,7 +30,7 @@ func TestWarmRestart(t *testing.T) {
 	args := []string{"--warm-restart-enabled=true", "--data-dir=" + dir}
 	c, p := process(t, dir, args...)
 	p.stderr.Line(t, "no saved registry: routes become available as brokers register")
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Name: "broker-a", Cluster: "c"})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Name: "broker-a", Cluster: "c"})
 	b.Topic("Orders", 4)
 	b.Topic("Invoices", 4)
 	if _, err := nstest.Must(b.Register()); err != nil {

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"crypto/rand"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"sync"
+	"testing"
+)
+
+const examplesDir = "../../docs/examples"
+
+// exampleCommand returns the command line that runs one of the registerExamples. Examples are compiled
+// once and in advance, so that no time limit of a test includes the compiler.
+func exampleCommand(t *testing.T, file string) []string {
+	t.Helper()
+	requireTools(t, registerExamples[file]...)
+	compile, isCompiled := compilers[file]
+	if !isCompiled {
+		return []string{registerExamples[file][0], filepath.Join(examplesDir, file)}
+	}
+	run, err := compile()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+// compilers return the command lines of the compiled examples.
+var compilers = map[string]func() ([]string, error){
+	"register.go":   sync.OnceValues(compileGoExample),
+	"register.java": sync.OnceValues(compileJavaExample),
+}
+
+// compiledDir outlives the test that fills it.
+var compiledDir = filepath.Join(os.TempDir(), "fingerpost-examples-"+rand.Text())
+
+func removeCompiledExamples() { os.RemoveAll(compiledDir) }
+
+func compileGoExample() ([]string, error) {
+	program := filepath.Join(compiledDir, "register")
+	return []string{program}, runCompiler("go", "build", "-buildvcs=false", "-ldflags=-s", "-o", program, filepath.Join(examplesDir, "register.go"))
+}
+
+// compileJavaExample does what `java register.java` does: it compiles the file and chooses its first class.
+func compileJavaExample() ([]string, error) {
+	path := filepath.Join(examplesDir, "register.java")
+	source, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	class := regexp.MustCompile(`(?m)^(?:\w+ )*class (\w+)`).FindSubmatch(source)
+	if class == nil {
+		return nil, fmt.Errorf("%s has no class", path)
+	}
+	const quickStart, simpleGC = "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"
+	run := []string{"java", quickStart, simpleGC, "-cp", compiledDir, string(class[1])}
+	return run, runCompiler("javac", "-J"+quickStart, "-J"+simpleGC, "-d", compiledDir, path)
+}
+
+func runCompiler(tool string, args ...string) error {
+	if out, err := exec.Command(tool, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", tool, err, out)
+	}
+	return nil
+}
