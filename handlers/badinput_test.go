@@ -121,6 +121,7 @@ func TestAllErrorsAtOnce(t *testing.T) {
 }
 
 func TestBodiesThatAreTooLarge(t *testing.T) {
+	t.Parallel()
 	e := newEnv(t)
 	pad := func(n int) string {
 		const head = `{"clusterName":"C","brokerAddr":"h:1"`

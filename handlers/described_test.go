@@ -17,9 +17,11 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 )
 
+const descriptionFile = "../openapi/openapi.json"
+
 // description is the OpenAPI description, as served.
 var description = sync.OnceValues(func() (*openapi3.T, error) {
-	return openapi3.NewLoader().LoadFromFile("../openapi/openapi.json")
+	return openapi3.NewLoader().LoadFromFile(descriptionFile)
 })
 
 // isOwn has the operations that this package serves itself.
@@ -30,6 +32,10 @@ var isOwn = sync.OnceValue(func() map[string]bool {
 	}
 	return own
 })
+
+// asVersion30 makes kin-openapi use its own validator. For OpenAPI 3.1 it would compile a JSON Schema for
+// every response; [validateBody] does that once for each schema.
+var asVersion30 = &openapi3.T{OpenAPI: "3.0.3"}
 
 var localTime = regexp.MustCompile(`"\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:\d\d"`)
 
@@ -69,10 +75,13 @@ func (e *env) described(req *http.Request, a *answer) {
 	options.ExcludeResponseBody = strings.HasPrefix(a.Header.Get("Content-Type"), "text/")
 	options.WithCustomSchemaErrorFunc(func(err *openapi3.SchemaError) string { return err.Reason })
 	err = openapi3filter.ValidateResponse(context.Background(), &openapi3filter.ResponseValidationInput{
-		RequestValidationInput: &openapi3filter.RequestValidationInput{Request: req, Route: &routers.Route{Spec: doc, Operation: op, Method: method}},
+		RequestValidationInput: &openapi3filter.RequestValidationInput{Request: req, Route: &routers.Route{Spec: asVersion30, Operation: op, Method: method}},
 		Status:                 a.StatusCode, Header: a.Header, Body: io.NopCloser(bytes.NewReader(a.body)),
 		Options: options,
 	})
+	if err == nil && req.Method != http.MethodHead && !options.ExcludeResponseBody {
+		err = validateBody(op, a)
+	}
 	if err != nil {
 		e.t.Errorf("%s %s answers what the description does not: %v", req.Method, req.URL, err)
 	}

@@ -59,6 +59,7 @@ func TestKV(t *testing.T) {
 
 // The limits of a value and of the table, and a failing disk.
 func TestKVRefusals(t *testing.T) {
+	t.Parallel()
 	broken := false
 	e := newEnv(t, func(d *Deps) {
 		d.Registry = registry.New(registry.Options{KV: registry.KV{"n": {"old": "1"}}, SaveKV: func(registry.KV) error {

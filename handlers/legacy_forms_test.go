@@ -134,6 +134,7 @@ func TestLegacyFieldsAndText(t *testing.T) {
 }
 
 func TestLegacyPlainValues(t *testing.T) {
+	t.Parallel()
 	e := newEnv(t)
 	const key = v1 + "/kv/n/a%2Fb"
 	put := func(value string) *answer { return e.admin("PUT", key, value, "Content-Type", "text/plain") }

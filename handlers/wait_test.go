@@ -83,6 +83,7 @@ func TestWaitForARoute(t *testing.T) {
 }
 
 func TestWaitEnds(t *testing.T) {
+	t.Parallel()
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	tag := e.get("/api/v1/topics/T/route").Header.Get("Etag")

@@ -173,6 +173,7 @@ var testOnly = []string{
 	"testing",
 	"github.com/google/go-cmp",
 	"github.com/getkin/kin-openapi",
+	"github.com/santhosh-tekuri/jsonschema",
 	"go.uber.org/goleak",
 	"pgregory.net/rapid",
 }
