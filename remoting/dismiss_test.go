@@ -44,30 +44,32 @@ func TestDismiss(t *testing.T) {
 // A request that has begun to arrive is answered before the connection is closed. An
 // incomplete request is not waited for after ctx has ended.
 func TestDismissLosesNothing(t *testing.T) {
-	b := startPipes(t)
-	r := broker{cluster: "c1", name: "b1", addr: "a:1", topics: topics("T1", "T0"), counter: 1}
-	r.register(t, b.client(wire.JSONHeader))
-	req := wire.Request(wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
-	frame, err := req.AppendTo(nil, wire.JSONHeader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	conn := b.conn()
-	defer conn.Close()
-	// A write to a pipe returns when it was read: the server has the first half.
-	if _, err := conn.Write(frame[:len(frame)/2]); err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
-	defer cancel()
-	b.srv.Dismiss(ctx)
-	if _, err := conn.Write(frame[len(frame)/2:]); err != nil {
-		t.Fatal(err)
-	}
-	answer, err := io.ReadAll(conn)
-	if err != nil || len(answer) < 50 {
-		t.Errorf("answered %q, %v", answer, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := startPipes(t)
+		r := broker{cluster: "c1", name: "b1", addr: "a:1", topics: topics("T1", "T0"), counter: 1}
+		r.register(t, b.client(wire.JSONHeader))
+		req := wire.Request(wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
+		frame, err := req.AppendTo(nil, wire.JSONHeader)
+		if err != nil {
+			t.Fatal(err)
+		}
+		conn := b.conn()
+		defer conn.Close()
+		// A write to a pipe returns when it was read: the server has the first half.
+		if _, err := conn.Write(frame[:len(frame)/2]); err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
+		defer cancel()
+		b.srv.Dismiss(ctx)
+		if _, err := conn.Write(frame[len(frame)/2:]); err != nil {
+			t.Fatal(err)
+		}
+		answer, err := io.ReadAll(conn)
+		if err != nil || len(answer) < 50 {
+			t.Errorf("answered %q, %v", answer, err)
+		}
+	})
 }
 
 func TestDismissDoesNotWaitForAPeerThatPolls(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 // A disk that hangs does not keep the process from stopping. A pipe that nobody writes to
 // does as such a file does.
 func TestStopWithADiskThatHangs(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	log := nstest.NewOutput()
 	cfg := config.Default("", "")

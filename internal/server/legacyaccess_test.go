@@ -227,6 +227,7 @@ func TestLargeLocalUpdateIsApplied(t *testing.T) {
 }
 
 func TestSignedRequests(t *testing.T) {
+	t.Parallel()
 	keys := writeKeysFile(t)
 	n := startGuarded(t, behindProxy, "remotingProtection=on", ".client=signed", ".keysFile="+keys)
 	conn, valid := n.dial("192.0.2.1"), signedTopic("RocketMQ", "12345678", "")

@@ -28,6 +28,7 @@ func bridgeWithTopics(n int) string {
 }
 
 func TestConfiguredBodyLimits(t *testing.T) {
+	t.Parallel()
 	n := startGuarded(t, "http.maxBody=1KiB", "http.maxRegistrationBody=2KiB", "http.maxBatchBody=3KiB", "http.maxKVValue=100KiB",
 		"http.maxTopics=2", "http.maxKVEntries=1")
 	for _, c := range []struct {
@@ -104,6 +105,7 @@ func TestConfiguredWatchLimits(t *testing.T) {
 
 // The built-in timeouts are longer than this test waits.
 func TestConfiguredHTTPTimeouts(t *testing.T) {
+	t.Parallel()
 	n := startGuarded(t, "http.bodyTimeout=100ms", "http.idleTimeout=1s")
 	header := " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nAuthorization: Bearer " + n.token
 	for want, conn := range map[string]net.Conn{
