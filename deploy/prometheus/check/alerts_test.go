@@ -33,6 +33,7 @@ func adding(t *testing.T, s scrape, pairs []string, n int) scrape {
 // where that is impossible, and evaluates the rules: the alert must not fire before the fault
 // and must fire after its "for" time.
 func TestEveryAlertFires(t *testing.T) {
+	t.Parallel()
 	engine := newEngine(t)
 	known := make(map[string]bool)
 	for _, r := range alerts(t, rulesFile) {

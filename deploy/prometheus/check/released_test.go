@@ -40,6 +40,7 @@ var releasedFaults = map[string]fault{
 }
 
 func TestReleasedAlertsFire(t *testing.T) {
+	t.Parallel()
 	engine := newEngine(t)
 	for _, r := range alerts(t, releasedRules) {
 		f, ok := releasedFaults[r.Alert]
