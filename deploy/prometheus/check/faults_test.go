@@ -100,7 +100,7 @@ var faults = map[string]fault{
 	"FingerpostPeersDiffer": {
 		first: func(s *server) []string {
 			s.other = start(s.t, fault{})
-			return []string{"--peers", s.other.remoting}
+			return []string{"--peers", s.other.remoting, "--peers-interval", "5s"}
 		},
 		before: func(s *server) { s.shows(fmt.Sprintf("peer_up{peer=%q} 1", s.other.remoting)) },
 		fault: func(s *server) {
@@ -108,7 +108,7 @@ var faults = map[string]fault{
 			s.shows(fmt.Sprintf(`peer_differences{kind="broker",peer=%q} 1`, s.other.remoting))
 		},
 	},
-	"FingerpostSlowClients":  {fault: neverReads},
+	"FingerpostSlowClients":  {args: []string{"--remoting-write-timeout", "2s"}, fault: neverReads},
 	"FingerpostBusy":         {under: []string{"env", "GOMAXPROCS=1"}, fault: crowd},
 	"FingerpostSlowRequests": {fault: slowly},
 	"FingerpostTooManyFiles": {under: []string{"sh", "-c", `ulimit -n 512 && exec "$0" "$@"`}, fault: fillFiles},
