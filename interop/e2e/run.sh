@@ -29,15 +29,37 @@ if [ -z "$CHROMIUM" ]; then
   skipped=1
 fi
 
-out=$(mktemp)
+bash "$root/.ci/loopback-only" node --version # ends the script if there are no network namespaces
+out=$(mktemp -d)
+export root out
+
+# run_file FILE prints the report of a file when it ends. Each file has its own network, where no other
+# takes the port of a server that restarts. Every wait has a time limit; a test that hangs in another
+# way is stopped after twenty minutes.
+run_file() {
+  local report=$out/${1//\//-} status=0
+  bash "$root/.ci/loopback-only" node --test --test-timeout=1200000 --test-reporter=spec --test-reporter-destination=stdout \
+    --test-reporter=tap --test-reporter-destination="$report.tap" "$1" >"$report.log" 2>&1 || status=1
+  flock "$out" cat "$report.log"
+  return $status
+}
+export -f run_file
+
+# Two files run at a time, the longest first. Those that depend on timing run alone.
+together=() alone=()
+for file in "${files[@]}"; do
+  case $file in
+    keyboard.test.mjs | scale.test.mjs | trouble.test.mjs) alone+=("$file") ;;
+    views.test.mjs) together=("$file" "${together[@]}") ;;
+    *) together+=("$file") ;;
+  esac
+done
 status=0
-# Every wait has a time limit; a test that hangs in another way is stopped after ten minutes.
-bash "$root/.ci/loopback-only" node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec --test-reporter-destination=stdout \
-  --test-reporter=tap --test-reporter-destination="$out" "${files[@]}" || status=$?
-if [ "$status" -eq 3 ]; then rm -f "$out"; exit 3; fi
-passed=$(awk '/^# pass/ { print $3 }' "$out")
-failed=$(awk '/^# fail/ { f = $3 } /^# cancelled/ { c = $3 } END { print f + c }' "$out")
-rm -f "$out"
+printf '%s\n' "${together[@]}" | xargs -r -P 2 -n 1 bash -c 'run_file "$1"' bash || status=1
+for file in "${alone[@]}"; do run_file "$file" || status=1; done
+passed=$(awk '/^# pass/ { n += $3 } END { print n + 0 }' "$out"/*.tap)
+failed=$(awk '/^# (fail|cancelled)/ { n += $3 } END { print n + 0 }' "$out"/*.tap)
+rm -rf "$out"
 [ "$status" -eq 0 ] || [ "${failed:-0}" -gt 0 ] || failed=1
 if [ "$skipped" -eq 1 ] && [ "${CI:-}" = true ]; then
   failed=$((${failed:-0} + 1))
