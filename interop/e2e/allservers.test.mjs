@@ -20,6 +20,7 @@ test('changes on all name servers', async (t) => {
     });
     t.after(() => broker.stop());
     await broker.serve({ Keep: {}, Drop: {} }).register();
+    broker.live();
   }
   const browser = await Browser.open({});
   t.after(() => browser.close());

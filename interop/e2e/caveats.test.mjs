@@ -22,7 +22,7 @@ test('caveats', async (t) => {
     const broker = new Broker(node.remoting, { cluster: 'c', name, addr, timeoutMillis: 600_000 });
     t.after(() => broker.stop());
     await broker.serve(topics).register();
-    return broker;
+    return broker.live();
   };
   const topics = { Orders: {}, Refunds: {}, TBW102: {} };
 

@@ -15,8 +15,10 @@ test('names of any characters are text, and have an address', async (t) => {
   t.after(() => server.stop());
   const b = new Broker(server.remoting, { cluster: '<b>cluster</b>', name: 'broker<i>', id: 0, addr: '10.0.0.1:10911', zone: '<u>zone</u>' });
   await b.serve(Object.fromEntries(names.map((n) => [n, {}]))).register();
+  b.live();
   const twin = new Broker(server.remoting, { cluster: '<u>other</u>', name: 'broker<i>', id: 1, addr: '<i>10.0.0.2</i>:10911' });
   await twin.register();
+  twin.live();
   t.after(() => [b, twin].forEach((x) => x.stop()));
   const browser = await Browser.open();
   t.after(() => browser.close());
@@ -104,6 +106,7 @@ test('a page of another site can neither read nor write', async (t) => {
   t.after(() => server.stop());
   const b = new Broker(server.remoting, { cluster: 'SecretCluster', name: 'b', id: 0, addr: '10.0.0.1:10911' });
   await b.serve({ T: {}, U: {} }).register();
+  b.live();
   t.after(() => b.stop());
   const evil = http.createServer((_, res) => res.setHeader('Content-Type', 'text/html').end('<!doctype html><title>evil</title><body>'));
   await new Promise((r) => evil.listen(0, '127.0.0.1', r));

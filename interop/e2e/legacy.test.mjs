@@ -11,6 +11,7 @@ test('a server with legacy.forms', async (t) => {
   t.after(() => server.stop());
   const broker = new Broker(server.remoting, { cluster: 'C', name: 'broker-a', id: 0, addr: '10.0.0.1:10911' });
   await broker.serve({ Keep: {}, Other: {} }).register();
+  broker.live();
   t.after(() => broker.stop());
   const browser = await Browser.open();
   t.after(() => browser.close());

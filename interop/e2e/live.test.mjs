@@ -36,6 +36,7 @@ test('changes, a cut, a restart', async (t) => {
   await t.test('a broker that comes and goes', async () => {
     const b = new Broker(server.remoting, { cluster: 'NewCluster', name: 'newcomer', id: 0, addr: '10.9.9.9:10911' }).serve({ NewTopic: {}, OtherTopic: {} });
     await b.register();
+    b.live();
     await page.locator('.set', { hasText: 'newcomer' }).waitFor();
     await equal(browser, server);
     b.stop();
@@ -228,6 +229,7 @@ test('below a prefix of a reverse proxy', async (t) => {
   t.after(() => server.stop());
   const b = await new Broker(server.remoting, { cluster: 'C', name: 'b', id: 0, addr: '10.0.0.1:10911' }).serve({ T: {}, U: {} });
   await b.register();
+  b.live();
   t.after(() => b.stop());
   const proxy = await prefixProxy(server, '/mq');
   t.after(() => proxy.close());
@@ -254,6 +256,7 @@ test('a clock that is an hour off', async (t) => {
   t.after(() => server.stop());
   const b = new Broker(server.remoting, { cluster: 'C', name: 'b', id: 0, addr: '10.0.0.1:10911' }).serve({ T: {}, U: {} });
   await b.register();
+  b.live();
   t.after(() => b.stop());
   const browser = await Browser.open();
   t.after(() => browser.close());

@@ -181,6 +181,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
   await t.test('the master is back while another broker leaves with as many topics', async () => {
     const other = fleet['trade-d/0'] = new Broker(server.remoting, { cluster: 'TradeCluster', name: 'trade-d', addr: '10.8.3.10:10911' }).serve(names('Last', 4));
     await other.register();
+    other.live();
     await tile('trade-d').waitFor();
     await browser.show(server, '#/topics?writable=false');
     await page.locator('main .dt tbody tr', { hasText: 'Only3' }).waitFor();
@@ -189,6 +190,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
     await page.locator('main .dt tbody tr', { hasText: 'Last3' }).waitFor();
     assert.equal(await page.locator('main .dt tbody tr', { hasText: 'Only' }).count(), 0);
     await other.register();
+    other.live();
     await browser.show(server, '#/');
   });
 
@@ -242,6 +244,7 @@ test('before the first broker there are first steps', async (t) => {
   assert.deepEqual(await browser.axe(), []);
   const b = await new Broker(server.remoting, { cluster: 'C', name: 'first', id: 0, addr: '10.0.0.1:10911' }).serve({ T: {}, U: {} });
   await b.register();
+  b.live();
   t.after(() => b.stop());
   await browser.page.locator('.set', { hasText: 'first' }).waitFor();
   await browser.quiet('the first steps');

@@ -161,6 +161,7 @@ test('trouble while a page is open', async (t) => {
     server = await Server.start({ ...server.ports, dir: server.dir });
     b = new Broker(server.remoting, { cluster: 'C', name: 'broker-a', id: 0, addr: '10.0.0.1:10911' }).serve({ Keep: {}, Other: {} });
     await b.register();
+    b.live();
     await until('the new process', async () => !(await page.locator('.rev').innerText()).startsWith(epoch));
     await page.getByText(/Some changes before .* were missed/).waitFor();
   });

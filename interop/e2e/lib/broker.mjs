@@ -120,7 +120,8 @@ export class Broker {
 
   /** Sends heartbeats until it stops. */
   live(everyMillis = 10_000) {
-    this.#timer = setInterval(() => this.heartbeat().catch(() => {}), everyMillis);
+    this.rest();
+    this.#timer = setInterval(() => this.#socket?.writable && this.heartbeat().catch(() => {}), everyMillis);
     this.#timer.unref();
     return this;
   }
