@@ -16,6 +16,7 @@ import (
 // A server is ready when it knows the brokers that its peers know. It reports what differs
 // from theirs.
 func TestPeersOfAProgram(t *testing.T) {
+	nstest.Slow(t, "waits for three comparisons")
 	t.Parallel()
 	first := start(t, t.TempDir())
 	registerAt(t, first, "10.0.0.1:10911")
@@ -89,7 +90,7 @@ func TestPeersOverTLS(t *testing.T) {
 // registerAt registers a broker with a server.
 func registerAt(t *testing.T, p *program, addr string) {
 	t.Helper()
-	b := nstest.StartBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a", Addr: addr})
+	b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "c", Name: "broker-a", Addr: addr})
 	b.Topic("T", 4)
 	b.Topic("U", 4)
 	if _, err := nstest.Must(b.Register()); err != nil {

@@ -16,11 +16,11 @@ type reader struct {
 	addr  string
 	added time.Time
 
-	inventory atomic.Pointer[inventory] // nil until a poll has succeeded or failed
-	isPolled  atomic.Bool               // whether polls keep the inventory current
+	inventory atomic.Pointer[inventory] // nil until the peer has answered or a poll has failed
+	isPaused  atomic.Bool               // whether the polls have paused, so that visits keep the inventory current
 	isSelf    atomic.Bool               // whether this server itself gave the last response
 
-	moved  chan struct{} // tells poll that the address no longer belongs to this server
+	moved  chan struct{} // tells poll that another server has responded at the address
 	linked chan struct{} // tells the comparer that polls have begun to succeed
 }
 
@@ -44,22 +44,18 @@ func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
 	if err == nil {
 		return client, nil
 	}
-	if isUnresolved(err) {
-		signal(r.list.outdated) // the dial has looked the name up again
-	}
+	signal(r.list.outdated) // the dial may have looked a name up again
 	return nil, dialError{error: err}
 }
 
 // identify returns [ErrSame] if a response comes from this server.
 func (r *reader) identify(node *nsclient.Node) error {
 	isSelf := node.Epoch == r.list.opts.Registry.Snapshot().Epoch
-	wasSelf := r.isSelf.Swap(isSelf)
+	r.isSelf.Store(isSelf)
 	if isSelf {
 		return ErrSame
 	}
-	if wasSelf {
-		signal(r.moved)
-	}
+	signal(r.moved)
 	return nil
 }
 
@@ -93,10 +89,11 @@ func (r *reader) visit(ctx context.Context, use func(session) error) error {
 	return use(session{Client: client, node: node})
 }
 
-// noteVisit replaces the inventory, unless polls keep it current.
+// noteVisit replaces the inventory while the polls pause.
 func (r *reader) noteVisit(node *nsclient.Node) {
 	last := r.inventory.Load()
-	if last != nil && !r.isPolled.Load() && r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, listsAll)) {
+	if r.isPaused.Load() {
+		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, listsAll)) // a poll that has resumed meanwhile knows better
 		signal(r.list.news)
 	}
 }
