@@ -82,6 +82,7 @@ var rooms = map[string]room{
 	// A test program that runs the server; not part of the product.
 	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
 	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
+	"internal/testing/manual":     {},              // writes the generated tables of the manual, for tests
 	"internal/kvfile":             {ours: []string{"internal/input/textfile"}, stdOnly: true},
 	"internal/input/textfile":     {},              // the encodings of text files
 	"internal/input/fileperm":     {stdOnly: true}, // why access to a file was denied
@@ -299,7 +300,7 @@ func (r room) allows(s source, ours string) bool {
 	switch {
 	case ours == s.dir, slices.Contains(r.ours, ours):
 		return true
-	case s.isTest() && slices.Contains(r.tests, ours):
+	case s.isTest() && (slices.Contains(r.tests, ours) || ours == "internal/testing/manual"):
 		return true
 	}
 	return r.joins && !strings.HasPrefix(ours, "internal/testing/")
@@ -345,8 +346,9 @@ func TestTimeZonesAreBuiltIn(t *testing.T) {
 
 func TestTestModulesStayInTests(t *testing.T) {
 	atRoot(t)
+	helpers := []string{"internal/testing/manual", "internal/testing/nstest", "internal/testing/simulation"}
 	for _, s := range sources(t) {
-		if s.isTest() || s.dir == "internal/testing/nstest" || s.dir == "internal/testing/simulation" {
+		if s.isTest() || slices.Contains(helpers, s.dir) {
 			continue
 		}
 		for _, imp := range s.imports() {

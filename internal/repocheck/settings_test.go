@@ -1,28 +1,25 @@
 package repocheck
 
 import (
-	"bytes"
 	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"fingerpost/config"
+	"fingerpost/internal/testing/manual"
 	"fingerpost/internal/text/lang"
 )
 
 //go:generate go test . -run TestSettingsPages -update
 
-var update = flag.Bool("update", false, "write the pages of settings again instead of comparing them")
+var update = flag.Bool("update", false, "write the generated tables of the manual instead of comparing them")
 
 // settingsTables returns all settings as Markdown, with a table for each group.
 func settingsTables(l lang.Language) string {
@@ -68,34 +65,11 @@ func settingsTables(l lang.Language) string {
 	return out.String()
 }
 
-const (
-	tableBegin = "<!-- The tables come from config/settings.go: make generate. -->\n\n"
-	tableEnd   = "<!-- The end of the tables. -->\n"
-)
-
 // TestSettingsPages checks that the tables in the manual match the settings.
 func TestSettingsPages(t *testing.T) {
 	atRoot(t)
 	for file, l := range map[string]lang.Language{"docs/configuration.md": lang.English, "docs/zh-CN/configuration.md": lang.Chinese} {
-		was, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		before, rest, ok1 := bytes.Cut(was, []byte(tableBegin))
-		_, after, ok2 := bytes.Cut(rest, []byte(tableEnd))
-		if !ok1 || !ok2 {
-			t.Fatalf("%s lacks the comments between which its tables stand", file)
-		}
-		want := string(before) + tableBegin + settingsTables(l) + tableEnd + string(after)
-		if *update {
-			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			continue
-		}
-		if diff := cmp.Diff(want, string(was)); diff != "" {
-			t.Errorf("%s is not in step with config/settings.go: run make generate (-want +got):\n%s", file, diff)
-		}
+		manual.Check(t, manual.Table{Page: file, Source: "config/settings.go", Text: settingsTables(l)}, *update)
 	}
 }
 
