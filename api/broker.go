@@ -209,6 +209,9 @@ type WritePermChanged struct {
 	// ReadOnly is whether the broker itself has registered all its topics as read-only, as with
 	// brokerPermission=4. It then refuses messages although WritePerm is granted.
 	ReadOnly bool `json:"readOnly,omitempty"`
+	// UnwritableTopics are the topics that a wipe leaves without a writable master on this server, sorted
+	// by name and without system, retry and DLQ topics. It is absent if there are none.
+	UnwritableTopics *[]string `json:"unwritableTopics,omitempty" example:"OrderCreated,OrderPaid"`
 
 	// Deprecated: Lasts says how long a wipe lasts.
 	Lasts string `json:"lasts,omitempty" example:"until-next-changed-registration"`

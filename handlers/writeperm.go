@@ -12,7 +12,7 @@ import (
 //
 //	@ID	wipeWritePerm
 //	@Summary	Wipe the write permission of a broker
-//	@Description	[205] Routes show its topics as read-only until the broker restarts or registers changed topics. The broker itself still accepts messages.
+//	@Description	[205] Routes show its topics as read-only until the broker restarts or registers changed topics. The broker itself still accepts messages. The response names the topics that lose their last writable master, also in a dry run.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
@@ -67,9 +67,19 @@ func writePermChanged(c *httpapi.Call, perm string, topics int) httpapi.Reply {
 		DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision),
 	}
 	out.ReadOnly = perm == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
+	var unwritable []string
+	if perm == convert.Wiped {
+		unwritable = convert.UnwritableAfterWipe(c.Snap, out.BrokerName)
+	}
+	if len(unwritable) > 0 {
+		out.UnwritableTopics = &unwritable
+	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "WRITE", "TOPICS")
 		tb.Row(out.BrokerName, writeText(out.WritePerm, out.ReadOnly), out.TopicCount)
+		if len(unwritable) > 0 {
+			tb.Note("%s", texttable.Cell(c.Language().Format(convert.UnwritableNote(unwritable))))
+		}
 		if perm == convert.Wiped {
 			tb.Note("%s", c.Language().Format(convert.WipeLasts()))
 		}

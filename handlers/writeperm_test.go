@@ -51,3 +51,33 @@ func TestWipeSaysThatARestartEndsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestWipeNamesTheTopicsThatLoseTheirLastMaster(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:10911", "Shared", "Only", "BesideWiped", "%RETRY%billing", "TBW102")
+	e.broker("b", 0, "127.0.0.1:20911", "Shared")
+	e.broker("c", 0, "127.0.0.1:30911", "BesideWiped")
+	unwritable := func(method, path string) string {
+		var out api.WritePermChanged
+		e.admin(method, v1+"/brokers/"+path, "").ok(t, 200).into(t, &out)
+		if out.UnwritableTopics == nil {
+			return ""
+		}
+		return strings.Join(*out.UnwritableTopics, " ")
+	}
+	for _, step := range []struct{ method, path, want string }{
+		{method: "DELETE", path: "a/write-perm?dryRun=true", want: "Only"},
+		{method: "DELETE", path: "c/write-perm"},
+		{method: "DELETE", path: "a/write-perm?dryRun=true", want: "BesideWiped Only"},
+		{method: "DELETE", path: "a/write-perm", want: "BesideWiped Only"},
+		{method: "PUT", path: "a/write-perm"},
+	} {
+		if got := unwritable(step.method, step.path); got != step.want {
+			t.Errorf("%s %s names %q, want %q", step.method, step.path, got, step.want)
+		}
+	}
+	table := e.admin("DELETE", v1+"/brokers/a/write-perm?dryRun=true&format=text", "").ok(t, 200)
+	if !strings.Contains(string(table.body), "sends to them fail: BesideWiped, Only.") {
+		t.Errorf("the table does not name the topics:\n%s", table)
+	}
+}

@@ -29,6 +29,7 @@ type peerResponse struct {
 	WritePerm  string   `json:"writePerm"`
 	BrokerName string   `json:"brokerName"`
 	ReadOnly   bool     `json:"readOnly"`
+	Unwritable []string `json:"unwritableTopics"`
 }
 
 func (c *PeerChange) send(e *Env, method string, query url.Values, body any, path ...string) error {
@@ -81,6 +82,9 @@ func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
 		}
 		problem := cmp.Or(x.Problem, &api.Problem{Code: "ok"})
 		tb.Row(name, problem.Code, x.TopicCount, problem.Detail)
+	}
+	if len(r.Unwritable) > 0 {
+		tb.Note("%s", texttable.Cell(l.Format(convert.UnwritableNote(r.Unwritable))))
 	}
 	if r.WritePerm == convert.Wiped {
 		tb.Note("%s", l.Format(convert.WipeLasts()))

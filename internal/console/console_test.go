@@ -38,7 +38,9 @@ type world struct {
 	suspends bool
 	// maxOffset is what request 30 says of queue 7.
 	maxOffset int
-	after     func(w *world, req, resp *wire.Command)
+	// asking is the address whose response after sees.
+	asking string
+	after  func(w *world, req, resp *wire.Command)
 }
 
 // remote is a connection to an address at which requests are signed.
@@ -110,6 +112,8 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 		resp.Body = []byte(`{"brokerAddrTable":{},"clusterAddrTable":{}}`)
 	case 201, 203:
 		resp.Body = []byte(`{}`)
+	case 26:
+		resp.Body = []byte("autoCreateSubscriptionGroup=true\n")
 	case 300:
 		resp.Body = []byte(`{"groupList":["G"]}`)
 	case 43:
@@ -134,6 +138,7 @@ func (w *world) answer(addr string, req *wire.Command) *wire.Command {
 		resp.Body = []byte(`{"queueDatas":[` + strings.Join(queues, ",") + `],"brokerDatas":[]}`)
 	}
 	if w.after != nil {
+		w.asking = addr
 		w.after(w, req, resp)
 	}
 	return resp

@@ -56,22 +56,19 @@ func (c *Console) putOnBroker(ctx context.Context, plan *topicplan.Plan, s topic
 	if err != nil || stored == nil || !topicplan.Equal(*stored, *s.After) {
 		return cmp.Or(putErr, err, errors.New(plan.Language.Text("the broker accepted the change but did not store it")))
 	}
-	if before := s.Broker.Config; before != nil && stored.ReadQueues < before.ReadQueues && !plan.Force {
+	if before := s.Broker.Config; before != nil && stored.Queues() < before.Queues() && !plan.Force {
 		return c.checkRemovedQueues(ctx, plan, s)
 	}
 	return nil
 }
 
 // checkRemovedQueues restores a broker's configuration if a producer wrote to a removed queue
-// between the plan and the change.
+// between the plan and the change, or if that cannot be ruled out.
 func (c *Console) checkRemovedQueues(ctx context.Context, plan *topicplan.Plan, s topicplan.Step) error {
 	reader := brokers.New(s.Broker.Addr, c.o.Broker)
 	defer reader.Close()
 	before := *s.Broker.Config
-	queues, err := reader.AllEnds(ctx, plan.Topic, before.ReadQueues)
-	if err != nil {
-		return err
-	}
+	queues, readErr := reader.AllEnds(ctx, plan.Topic, before.Queues())
 	plannedEnd := make(map[int32]int64)
 	for _, q := range s.Broker.Queues {
 		plannedEnd[q.QueueID] = q.Max
@@ -79,12 +76,18 @@ func (c *Console) checkRemovedQueues(ctx context.Context, plan *topicplan.Plan, 
 	grew := func(q brokers.QueueEnds) bool {
 		return q.QueueID >= s.After.ReadQueues && q.Max > plannedEnd[q.QueueID]
 	}
-	if !slices.ContainsFunc(queues, grew) {
+	if readErr == nil && !slices.ContainsFunc(queues, grew) {
 		return nil
 	}
 	before.Attributes = nil // they have not changed
-	if err := c.asAdmin(s.Broker.Addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, before) }); err != nil {
-		return fmt.Errorf("%s: %w", plan.Language.Text("messages arrived in the removed queues: raise the read queues again"), err)
+	undoErr := c.asAdmin(s.Broker.Addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, before) })
+	switch {
+	case readErr != nil && undoErr != nil:
+		return fmt.Errorf("%s: %w", plan.Language.Text("messages may have arrived in the removed queues: raise the read queues again"), readErr)
+	case readErr != nil:
+		return fmt.Errorf("%s: %w", plan.Language.Text("undone, because the removed queues cannot be checked for new messages"), readErr)
+	case undoErr != nil:
+		return fmt.Errorf("%s: %w", plan.Language.Text("messages arrived in the removed queues: raise the read queues again"), undoErr)
 	}
 	return errors.New(plan.Language.Text("undone, because messages arrived in the removed queues: lower the write queues first"))
 }

@@ -63,7 +63,7 @@ func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.Top
 		}
 		return out, nil
 	}
-	out.Steps = apply(ctx, plan, state.Servers)
+	out.Steps = apply(ctx, plan, plan.Servers)
 	out.Done = !r.DryRun && !slices.ContainsFunc(out.Steps, hasFailed)
 	if !r.DryRun && c.o.Changed != nil {
 		c.o.Changed()
@@ -169,12 +169,12 @@ func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 // onServer calls f with a connection to a name server. A Fingerpost answers it with what is registered
 // there, so that a suspension does not look like a wiped write permission.
 func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
-	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ string) error { return f(client) })
+	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ *nsclient.Node) error { return f(client) })
 }
 
-// onProcess is like onServer, and also passes the epoch that identifies the process of a Fingerpost. The
-// epoch is "" for other servers.
-func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsclient.Client, epoch string) error) error {
+// onProcess is like onServer, and also passes what the server says of itself and its brokers, or nil if it
+// refuses that.
+func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsclient.Client, node *nsclient.Node) error) error {
 	client, err := nsclient.Dial(ctx, addr, c.o.Server)
 	if err != nil {
 		return err
@@ -183,11 +183,11 @@ func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsc
 	node, err := client.Node(ctx)
 	switch {
 	case nsclient.Refused(err):
-		return f(client, "")
+		return f(client, nil)
 	case err != nil:
 		return err
 	}
-	return f(client, node.Epoch)
+	return f(client, node)
 }
 
 // parallel calls f for all items at once, and returns the results in their order.

@@ -17,8 +17,10 @@ const (
 	brokerA = "a:10911"
 	// halfClosed is a topic whose write queues have been lowered.
 	halfClosed = `"topicName":"T","readQueueNums":8,"writeQueueNums":4,"perm":6`
-	checked    = " n1/check/done n2/check/done"
-	deleted    = "true a/delete/done b/delete/unchanged n1/delete/done n2/delete/done"
+	// halfRead is a topic whose write queues have been raised.
+	halfRead = `"topicName":"T","readQueueNums":4,"writeQueueNums":8,"perm":6`
+	checked  = " n1/check/done n2/check/done"
+	deleted  = "true a/delete/done b/delete/unchanged n1/delete/done n2/delete/done"
 )
 
 // responds replaces the bodies of responses, by request code.
@@ -27,6 +29,13 @@ func responds(bodies map[int32]string) func(*world, *wire.Command, *wire.Command
 		if body, ok := bodies[req.Code]; ok {
 			resp.Body = []byte(body)
 		}
+	}
+}
+
+func secondServerHasAnotherBroker(w *world, req, resp *wire.Command) {
+	if req.Code == 106 {
+		addr := map[string]string{"n1:9876": brokerA, "n2:9876": "other:10911"}[w.asking]
+		resp.Body = []byte(`{"brokerAddrTable":{"a":{"brokerName":"a","cluster":"one","brokerAddrs":{0:"` + addr + `"}}},"clusterAddrTable":{}}`)
 	}
 }
 
@@ -66,6 +75,63 @@ func TestChangesFollowTheBrokers(t *testing.T) {
 				}
 			},
 			want: "false a/change/failed", detail: "undone", keepsConfig: true,
+		},
+		"messages in a write queue that nobody reads": {
+			request: topicplan.Request{Settings: api.TopicSettings{WriteQueueNums: four}},
+			prepare: func(w *world) { w.topics[brokerA]["T"], w.maxOffset = halfRead, 52 },
+			want:    "false a/change/failed", detail: "unreadable: 50. Their queues: 7. Raise the read queues to 8",
+		},
+		"a message arrives in such a queue after the plan": {
+			request: topicplan.Request{Settings: api.TopicSettings{WriteQueueNums: four}},
+			prepare: func(w *world) { w.topics[brokerA]["T"] = halfRead },
+			after: func(w *world, req, _ *wire.Command) {
+				if req.Code == 17 {
+					w.maxOffset = 1
+				}
+			},
+			want: "false a/change/failed", detail: "undone",
+		},
+		"the removed queues cannot be read after the change": {
+			request: shrink,
+			after: func(w *world, req, resp *wire.Command) {
+				if req.Code == 30 && len(w.asked) > 0 {
+					resp.Code = int32(wire.SystemError)
+				}
+			},
+			want: "false a/change/failed", detail: "undone, because the removed queues cannot be checked", keepsConfig: true,
+		},
+		"offsets that cannot be read": {
+			request: topicplan.Request{Settings: shrink.Settings, Force: true}, after: responds(map[int32]string{43: "{"}),
+			want: "false a/change/failed", keepsConfig: true,
+		},
+		"no name server responds": {
+			request: topicplan.Request{Settings: api.TopicSettings{BrokerNames: []string{"a"}, ReadQueueNums: four}},
+			prepare: func(w *world) { w.down["n1:9876"], w.down["n2:9876"] = true, true },
+			want:    "false a/change/failed", keepsConfig: true,
+		},
+		"a further broker refuses a group without offsets": {
+			request: topicplan.Request{Settings: api.TopicSettings{BrokerNames: []string{"b"}}},
+			after: func(w *world, req, resp *wire.Command) {
+				responds(map[int32]string{300: `{"groupList":["screens"]}`})(w, req, resp)
+				if req.Code == 26 && w.asking != brokerA {
+					resp.Body = []byte("autoCreateSubscriptionGroup=false\n")
+				}
+			},
+			want: "false b/create/failed", detail: "would miss its messages: G, screens.",
+		},
+		"a name server of another environment": {
+			request: topicplan.Request{Delete: true}, after: secondServerHasAnotherBroker,
+			want: "false a/delete/failed b/delete/unchanged", detail: "n2:9876 has this broker at other:10911", keepsConfig: true,
+		},
+		"a forced deletion leaves it alone": {
+			request: topicplan.Request{Delete: true, Force: true}, after: secondServerHasAnotherBroker,
+			want: "false a/delete/done b/delete/unchanged n1/delete/done n2/delete/failed", detail: "left alone",
+			sent: "n1:9876 216 T", unsent: "n2:9876 216 T",
+		},
+		"a forced change leaves its order configuration alone": {
+			request: topicplan.Request{Settings: api.TopicSettings{WriteQueueNums: new(int32(2))}, Force: true},
+			prepare: func(w *world) { w.order = "a:4" }, after: secondServerHasAnotherBroker,
+			want: "false a/change/done n1/change/done n1/check/done n2/check/failed", detail: "left alone", unsent: "n2:9876 100 Ta:2",
 		},
 		"the broker ignores the change": {
 			request: shrink, after: func(w *world, _, _ *wire.Command) { w.topics[brokerA]["T"] = halfClosed },

@@ -37,7 +37,29 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 		}
 		return b
 	})
-	return topicplan.State{Brokers: known, Servers: servers, System: isSystemTopic(s, r.Topic)}
+	state := topicplan.State{Brokers: known, Servers: servers, System: isSystemTopic(s, r.Topic)}
+	if opened := topicplan.Opened(state, r); len(opened) > 0 {
+		parallel(known, func(b *topicplan.Broker) *topicplan.Broker {
+			if b.Err == nil && (b.Config != nil || slices.Contains(opened, b)) {
+				c.readAdmission(ctx, r.Topic, b)
+			}
+			return b
+		})
+	}
+	return state
+}
+
+// readAdmission asks a broker which consumer groups it admits, and which of them subscribe to the topic.
+func (c *Console) readAdmission(ctx context.Context, topic string, into *topicplan.Broker) {
+	b := brokers.New(into.Addr, c.o.Broker)
+	defer b.Close()
+	a := &into.Admission
+	a.Groups, a.GroupsErr = b.Admissions(ctx)
+	a.Creates, a.CreatesErr = b.CreatesGroups(ctx)
+	if hasSubscribers := into.Queues != nil; into.Config != nil && !hasSubscribers {
+		subscribers, complete, err := b.Subscribers(ctx, topic, into.TopicState)
+		into.Subscribers, into.MoreSubscribers = subscribers, err != nil || !complete
+	}
 }
 
 // readServers asks the name servers for a topic. A server that is listed twice is returned once: all nodes
@@ -49,8 +71,10 @@ func (c *Console) readServers(ctx context.Context, topic string) (servers []*top
 	}
 	all := parallel(c.o.Servers(), func(addr string) process {
 		p := process{server: &topicplan.Server{Addr: addr}}
-		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, epoch string) error {
-			p.epoch = epoch
+		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, node *nsclient.Node) error {
+			if node != nil {
+				p.epoch, p.server.Brokers = node.Epoch, node.Brokers
+			}
 			return readServer(ctx, client, topic, p.server)
 		})
 		return p
@@ -155,7 +179,7 @@ func (c *Console) readBroker(ctx context.Context, r topicplan.Request, servers [
 		return err
 	}
 	into.Subscribers, into.MoreSubscribers = subscribers, !complete
-	into.Queues, err = b.AllEnds(ctx, r.Topic, into.Config.ReadQueues)
+	into.Queues, err = b.AllEnds(ctx, r.Topic, into.Config.Queues())
 	return err
 }
 

@@ -40,7 +40,7 @@ test('changes on all name servers', async (t) => {
   };
   /** Presses a button and checks the request, which interop/scenarios/maintenance.py sends to real brokers. */
   const expectRequest = async (name, method) => {
-    const [request] = await Promise.all([page.waitForRequest(/write-perm/), press(name)]);
+    const [request] = await Promise.all([page.waitForRequest(/write-perm(?!.*dryRun)/), press(name)]);
     assert.equal(
       `${request.method()} ${request.url()}`,
       `${method} ${server.base}/api/v1/brokers/a/write-perm?fanout=peers`,
@@ -51,6 +51,9 @@ test('changes on all name servers', async (t) => {
     await browser.show(server, '#/brokers/a');
     await page.locator('#wipe').click();
     assert.ok(await dialog.getByLabel('On all name servers').isChecked());
+    await dialog.getByText('2 topics lose their last writable master').waitFor();
+    assert.deepEqual(await dialog.getByRole('listitem').allTextContents(), ['Drop', 'Keep']);
+    assert.deepEqual(await browser.axe(), []);
     await type('a');
     await expectRequest('Stop writes', 'DELETE');
     await closeAfterSuccess();

@@ -193,6 +193,11 @@ def shrink(b: Bench) -> None:
         b.refuses(f"put {topic} --perm w", "unconsumed-messages", GROUP)
         b.commit(broker, topic, 20)
         b.applies(f"put {topic} --queues 4")
+        unread = f"HalfRead-{broker}"
+        b.create(broker, unread, readQueueNums=4)
+        b.send(broker, unread, 20)
+        b.refuses(f"put {unread} --queues 4", "unconsumed-messages", f": 20. Their queues: {LAST_QUEUE}.")
+        b.applies(f"put {unread} --queues 8")
     b.create("new", "Later", attributes="+message.type=DELAY")
     b.refuses("put Later --queues 4", "pending-messages")
     b.applies("put Later --queues 4 --force")

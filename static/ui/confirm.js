@@ -8,6 +8,9 @@ import { readOnly, say } from '../lib/live.js';
 import { AllServers, showResults, useAllServers } from './allservers.js';
 import { Code, Icon } from './atoms.js';
 import { Loading } from './states.js';
+import { previewWipe } from './wipepreview.js';
+
+const previews = { wipe: previewWipe };
 
 /**
  * @param {object} p
@@ -18,12 +21,13 @@ import { Loading } from './states.js';
  * @param {string} [p.typed] what has to be typed before the button works
  * @param {{method: string, address: string, body?: any, headers?: object}} p.request
  * @param {boolean} [p.fanout] whether the request can go to all name servers
+ * @param {'wipe'} [p.kind] an action that has a preview of its own
  * @param {(result: any) => any} [p.preview] draws the outcome of a dry run, which is made first
  * @param {(result: any) => string} p.done what is said afterwards
  * @param {() => void} p.onClose
  * @param {(result: any) => void} [p.onDone]
  */
-export default function Confirm({ title, text, action, danger, typed, request, fanout, preview, done, onClose, onDone, wide }) {
+export default function Confirm({ title, text, action, danger, typed, request, fanout, kind, preview = previews[kind], done, onClose, onDone, wide }) {
   const [name, setName] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState(null);

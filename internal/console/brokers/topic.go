@@ -24,6 +24,10 @@ type TopicState struct {
 	all Positions // of all topics
 }
 
+// Queues returns the number of queues that can hold messages. A broker stores messages in all of them,
+// whichever of the two numbers is larger.
+func (c *TopicConfig) Queues() int32 { return max(c.ReadQueues, c.WriteQueues) }
+
 // TopicState returns a topic's configuration and consumer offsets.
 func (b *Broker) TopicState(ctx context.Context, name string) (state TopicState, err error) {
 	if state.Config, state.Static, err = b.topicConfig(ctx, name); err != nil {

@@ -1,6 +1,7 @@
 package topicplan
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -27,34 +28,79 @@ func (p *Plan) checkMessageType(b *Broker, before brokers.TopicConfig) {
 	}
 }
 
-// checkStoredMessages reports messages that a change hides and that are not known to be consumed.
-func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig) {
+// checkStoredMessages reports messages that a change hides and that are not known to be consumed. A group
+// that only other holders know has consumed nothing here.
+func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig, holders []*Broker) {
 	first := firstHidden(*b.Config, after)
+	if first >= b.Config.Queues() {
+		return
+	}
 	hidden := slices.DeleteFunc(slices.Clone(b.Queues), func(q brokers.QueueEnds) bool {
-		return q.QueueID < first || q.QueueID >= b.Config.ReadQueues
+		return q.QueueID < first || q.QueueID >= b.Config.Queues()
 	})
-	groups := b.groups()
+	groups := withGroups(b.Offsets, groupNames(holders...))
 	if stored := storedIn(hidden); stored > 0 && len(groups) == 0 {
+		ids := queuesWithUnconsumed(hidden, brokers.GroupPositions{})
 		p.report(Risk, "unconsumed-messages", b.Name,
-			"Messages without a consumer offset would become unreadable: {n}. Stop writes to their queues first, and wait until they are consumed or expired.",
-			"n", stored)
+			"Messages without a consumer offset would become unreadable: {n}. Their queues: {queues}. {advice}",
+			"n", stored, "queues", formatRanges(ids), "advice", p.howToEmpty(b, ids))
 	}
 	for _, g := range groups {
-		if n := unconsumed(hidden, g); n > 0 {
+		if ids := queuesWithUnconsumed(hidden, g); len(ids) > 0 {
 			p.report(Risk, "unconsumed-messages", b.Name,
-				"Messages that group {group} has not consumed would become unreadable: {n}. Stop writes to their queues first, and wait until they are consumed or expired.",
-				"group", g.Group, "n", n)
+				"Messages that group {group} has not consumed would become unreadable: {n}. Their queues: {queues}. {advice}",
+				"group", g.Group, "n", unconsumed(hidden, g), "queues", formatRanges(ids), "advice", p.howToEmpty(b, ids))
 		}
 	}
-	p.warnOfMoreSubscribers(b, hidden)
+	p.checkCountIsComplete(b, hidden)
 }
 
-// warnOfMoreSubscribers reports that groups which the broker did not name may lose messages of queues.
-func (p *Plan) warnOfMoreSubscribers(b *Broker, queues []brokers.QueueEnds) {
+// howToEmpty advises how to get the messages of some queues consumed.
+func (p *Plan) howToEmpty(b *Broker, ids []int32) string {
+	if slices.Max(ids) >= b.Config.ReadQueues {
+		return p.Language.Text("Raise the read queues to {n} first, and wait until the messages are consumed.", "n", b.Config.Queues())
+	}
+	return p.Language.Text("Stop writes to these queues first, and wait until the messages are consumed or expired.")
+}
+
+// checkCountIsComplete reports that more messages may be lost than were counted in the queues.
+func (p *Plan) checkCountIsComplete(b *Broker, queues []brokers.QueueEnds) {
 	if b.MoreSubscribers && storedIn(queues) > 0 {
-		p.report(Warning, "consumption-unknown", b.Name,
+		p.report(Risk, "consumption-unknown", b.Name,
 			"The broker does not name all online groups of the topic. Check those without consumer offsets, such as broadcasting groups.")
 	}
+	if all := int(b.Config.Queues()); all > brokers.MaxQueues && len(b.Queues) < all {
+		p.report(Risk, "consumption-unknown", b.Name,
+			"Only {n} of the topic's {total} queues were read. The others may hold unconsumed messages.", "n", len(b.Queues), "total", all)
+	}
+}
+
+// queuesWithUnconsumed returns the IDs of the queues in which messages wait for a group.
+func queuesWithUnconsumed(queues []brokers.QueueEnds, g brokers.GroupPositions) []int32 {
+	var ids []int32
+	for queue := range slices.Chunk(queues, 1) {
+		if unconsumed(queue, g) > 0 {
+			ids = append(ids, queue[0].QueueID)
+		}
+	}
+	return ids
+}
+
+// formatRanges formats ascending numbers, such as "3, 8-15".
+func formatRanges(ids []int32) string {
+	var ranges []string
+	for len(ids) > 0 {
+		n := 1
+		for n < len(ids) && ids[n] == ids[n-1]+1 {
+			n++
+		}
+		text := fmt.Sprint(ids[0])
+		if n > 1 {
+			text = fmt.Sprintf("%d-%d", ids[0], ids[n-1])
+		}
+		ranges, ids = append(ranges, text), ids[n:]
+	}
+	return strings.Join(ranges, ", ")
 }
 
 func storedIn(queues []brokers.QueueEnds) int64 { return unconsumed(queues, brokers.GroupPositions{}) }
@@ -91,7 +137,7 @@ func unconsumed(queues []brokers.QueueEnds, g brokers.GroupPositions) int64 {
 // checkPendingMessages reports that messages may still be on their way to removed queues. Brokers
 // keep them in system topics, with the queue ID that the producer chose.
 func (p *Plan) checkPendingMessages(b *Broker, after brokers.TopicConfig) {
-	if after.ReadQueues >= b.Config.ReadQueues {
+	if after.Queues() >= b.Config.Queues() {
 		return
 	}
 	severity := Warning

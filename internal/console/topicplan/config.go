@@ -37,6 +37,8 @@ func sameQueues(a, b brokers.TopicConfig) bool {
 
 func writable(c brokers.TopicConfig) bool { return c.Perm&registry.PermWrite != 0 }
 
+func readable(c brokers.TopicConfig) bool { return c.Perm&registry.PermRead != 0 }
+
 // openQueues returns the number of queues that producers choose from; c is nil without the topic.
 func openQueues(c *brokers.TopicConfig) int32 {
 	if c == nil || !writable(*c) {
@@ -80,13 +82,13 @@ func withSettings(c brokers.TopicConfig, s api.TopicSettings) brokers.TopicConfi
 	return c
 }
 
-// firstHidden returns the first queue that a change takes from consumers. It is at least
-// before.ReadQueues if there is none.
+// firstHidden returns the first queue whose messages a change takes from consumers. It is at least
+// before.Queues() if there is none.
 func firstHidden(before, after brokers.TopicConfig) int32 {
-	if losesRead := before.Perm&^after.Perm&registry.PermRead != 0; losesRead {
+	if readable(before) && !readable(after) {
 		return 0
 	}
-	return after.ReadQueues
+	return after.Queues()
 }
 
 // Update returns what to send to the broker. It leaves out the attributes that the broker already

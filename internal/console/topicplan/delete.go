@@ -19,7 +19,7 @@ func Delete(state State, r Request) (*Plan, error) {
 		step := Step{Broker: b}
 		switch {
 		case brokers.Answered(b.Err): // the admin key may work where the key for reads does not
-			p.report(Warning, "settings-unknown", b.Name,
+			p.report(Risk, "settings-unknown", b.Name,
 				"The topic cannot be read on this broker, so the messages and retry topics that are deleted with it are unknown: {error}",
 				"error", b.Err.Error())
 			p.checkWiped(b, true)
@@ -31,6 +31,7 @@ func Delete(state State, r Request) (*Plan, error) {
 		default:
 			p.checkWiped(b, true)
 			p.warnOfMessages(b)
+			p.warnOfLostConsumers(b, groupNames(b))
 			p.checkRetryTopics(b)
 			if b.before5() {
 				p.warnOfStaleOffsets(b)
@@ -38,7 +39,7 @@ func Delete(state State, r Request) (*Plan, error) {
 		}
 		p.Steps = append(p.Steps, step)
 	}
-	p.warnOfOrderEntries(state.Servers)
+	p.warnOfOrderEntries(p.checkServers(state.Servers))
 	p.warnOfSystemTopic(state)
 	return p, nil
 }
@@ -89,7 +90,11 @@ func (p *Plan) warnOfMessages(b *Broker) {
 	groups, stored := b.groups(), storedIn(b.Queues)
 	switch {
 	case MessageType(*b.Config) == liteType: // its groups have their offsets in light queues
-		p.report(Warning, "consumption-unknown", b.Name,
+		severity := Warning
+		if stored > 0 {
+			severity = Risk
+		}
+		p.report(severity, "consumption-unknown", b.Name,
 			"It is unknown which messages of a LITE topic are consumed. Stored messages that are deleted with it: {n}.", "n", stored)
 	case len(groups) == 0 && stored > 0:
 		p.report(Warning, "unconsumed-messages", b.Name,
@@ -101,7 +106,7 @@ func (p *Plan) warnOfMessages(b *Broker) {
 				"Messages that group {group} has not consumed are deleted with the topic: {n}.", "group", g.Group, "n", n)
 		}
 	}
-	p.warnOfMoreSubscribers(b, b.Queues)
+	p.checkCountIsComplete(b, b.Queues)
 	if expectsPending(*b.Config) {
 		p.report(Warning, "pending-messages", b.Name,
 			"Delayed messages and open transactions, if there are any, are not counted and can no longer be consumed.")

@@ -24,6 +24,8 @@ type Plan struct {
 	Request
 	Steps    []Step
 	Findings []api.TopicFinding
+	// Servers are the name servers. Those with an error are not changed.
+	Servers []*Server
 }
 
 // Step is the part of a plan for one broker.

@@ -20,7 +20,7 @@ var errDown = errors.New("down")
 // holder returns a 5.x broker of cluster C that has the topic with 8 empty queues.
 func holder(name string, traits ...func(*Broker)) *Broker {
 	b := &Broker{Name: name, Cluster: "C", Listed: true}
-	b.Version = wire.V5_5_0
+	b.Version, b.Admission.Creates = wire.V5_5_0, true
 	b.Config = &brokers.TopicConfig{Name: "T", ReadQueues: 8, WriteQueues: 8, Perm: 6}
 	for _, trait := range traits {
 		trait(b)
@@ -36,6 +36,11 @@ func static(b *Broker)     { b.Static = true }
 func wiped(b *Broker)      { b.Wiped = true }
 func subscribed(b *Broker) { b.Subscribers = []string{"G", "new"} }
 func stored(b *Broker)     { b.Queues = []brokers.QueueEnds{{QueueID: 7, Min: 10, Max: 50}} }
+
+// unreadQueues gives the broker 16 write queues, and messages in one that consumers do not read.
+func unreadQueues(b *Broker) {
+	b.Config.WriteQueues, b.Queues = 16, []brokers.QueueEnds{{QueueID: 12, Max: 5}}
+}
 
 func lite(b *Broker)          { typed(liteType)(b) }
 func unnamedGroups(b *Broker) { b.MoreSubscribers = true }
@@ -104,6 +109,7 @@ func TestPlans(t *testing.T) {
 		}
 	}
 	const pending, hides = "warning pending-messages", "risk unconsumed-messages"
+	const noProducers, noConsumers = "warning producers-cut-off", "warning consumers-cut-off"
 	const unconsumed = hides + ", " + pending
 	normal, fifo := typed("NORMAL"), typed("FIFO")
 
@@ -114,17 +120,32 @@ func TestPlans(t *testing.T) {
 	expect("second group without offset", shrink, unconsumed, holder("a", normal, stored, offset(50), subscribed))
 	expect("read permission", permit(2), hides, holder("a", stored))
 	expect("forced", Request{Settings: shrink.Settings, Force: true}, "a 4/4 6 NORMAL, "+unconsumed, holder("a", normal, stored))
-	expect("cannot be forced", Request{Settings: api.TopicSettings{ReadQueueNums: four}, Force: true}, "error unread-queues, "+pending, holder("a", normal))
+	expect("cannot be forced", Request{Settings: api.TopicSettings{ReadQueueNums: four}, Force: true}, "error unread-queues", holder("a", normal))
 	expect("delay", shrink, "risk pending-messages", holder("a", typed("DELAY")))
 	expect("transaction", shrink, "risk pending-messages", holder("a", typed("TRANSACTION")))
 	expect("untyped", shrink, "a 4/4 6 NORMAL, warning pending-messages", holder("a", old))
 	expect("fifo", shrink, "a 4/4 6 FIFO, "+pending+", warning message-order", holder("a", fifo))
 	expect("static", shrink, "risk static-topic, "+pending, holder("a", normal, static))
-	expect("static permission", permit(4), "a 8/8 4 NORMAL", holder("a", static))
+	expect("static permission", permit(4), "a 8/8 4 NORMAL, "+noProducers, holder("a", static))
+
+	eight := new(int32(8))
+	even := Request{Settings: api.TopicSettings{ReadQueueNums: eight, WriteQueueNums: eight}}
+	expect("write queues that nobody reads", even, unconsumed, holder("a", unreadQueues))
+	expect("reading them", Request{Settings: api.TopicSettings{ReadQueueNums: new(int32(16))}}, "a 16/16 6 NORMAL", holder("a", unreadQueues))
+	expect("closing them", permit(4), "a 16/8 4 NORMAL, "+noProducers, holder("a", unreadQueues))
+	expect("opening them", permit(6), "error unread-queues", holder("a", unreadQueues, perm(4)))
+	expect("too many queues to read", shrink, "risk consumption-unknown, "+pending,
+		holder("a", func(b *Broker) { b.Config.ReadQueues = brokers.MaxQueues + 1 }))
+	expect("unnamed groups", shrink, "risk consumption-unknown, "+pending, holder("a", stored, offset(50), unnamedGroups))
+	expect("a group of another broker", shrink, unconsumed+", "+pending, holder("a", stored, offset(50)), holder("b", subscribed))
+	expect("write-only without lag", permit(2), "a 8/8 2 NORMAL, "+noConsumers, holder("a", stored, offset(50)))
+	closeB := Request{Settings: api.TopicSettings{BrokerNames: []string{"b"}, Perm: four}}
+	expect("close one of two", closeB, "b 8/8 4 NORMAL", holder("a"), holder("b"))
+	expect("close the one beside a wiped one", closeB, "b 8/8 4 NORMAL, "+noProducers, holder("a", wiped), holder("b"))
 
 	expect("extend", extend, "b 8/8 4 FIFO", holder("a", fifo, perm(4)), empty)
 	expect("extend fifo", extend, "b 8/8 6 FIFO, warning message-order", holder("a", fifo), empty)
-	expect("close fifo", permit(4), "a 8/8 4 FIFO, warning message-order", holder("a", fifo))
+	expect("close fifo", permit(4), "a 8/8 4 FIFO, "+noProducers+", warning message-order", holder("a", fifo))
 	expect("new fifo", retype("FIFO"), "b 8/8 6 FIFO", empty)
 	expect("new lite", retype("LITE"), "b 8/8 6 LITE", empty)
 	version := func(v wire.Version) *Broker { return holder("a", absent, func(b *Broker) { b.Version = v }) }
@@ -149,27 +170,39 @@ func TestPlans(t *testing.T) {
 	expect("repeat on a named broker", extend, "b unchanged", holder("a", absent), holder("b"))
 	expect("create again", Request{}, "a 8/8 6 NORMAL, warning stale-offsets", holder("a", absent, old, offset(20)))
 
-	expect("delete on 4.x", remove, "a deleted, warning stale-offsets", holder("a", old, offset(20)))
-	expect("delete on 5.x", remove, "a deleted, b unchanged", holder("a", offset(20)), empty)
-	expect("delete with lag", remove, "a deleted, warning unconsumed-messages", holder("a", stored, offset(49)))
-	expect("delete without lag", remove, "a deleted", holder("a", stored, offset(50)))
+	expect("delete on 4.x", remove, "a deleted, "+noConsumers+", warning stale-offsets", holder("a", old, offset(20)))
+	expect("delete on 5.x", remove, "a deleted, b unchanged, "+noConsumers, holder("a", offset(20)), empty)
+	expect("delete with lag", remove, "a deleted, warning unconsumed-messages, "+noConsumers, holder("a", stored, offset(49)))
+	expect("delete without lag", remove, "a deleted, "+noConsumers, holder("a", stored, offset(50)))
 	expect("delete without a group", remove, "a deleted, warning unconsumed-messages", holder("a", stored))
-	expect("delete lite", remove, "a deleted, warning consumption-unknown", holder("a", stored, lite))
-	expect("delete with unnamed groups", remove, "a deleted, warning consumption-unknown", holder("a", stored, offset(50), unnamedGroups))
+	expect("delete lite", remove, "risk consumption-unknown", holder("a", stored, lite))
+	expect("delete empty lite", remove, "a deleted, warning consumption-unknown", holder("a", lite))
+	expect("delete with unnamed groups", remove, "risk consumption-unknown, "+noConsumers, holder("a", stored, offset(50), unnamedGroups))
 	expect("delete delay", remove, "a deleted, "+pending, holder("a", typed("DELAY")))
 	expect("delete own retries", remove, "a deleted, warning retry-topic", holder("a", retries(nil)))
 	expect("delete others' retries", remove, "risk retry-topic", holder("a", retries(nil, "G_T")))
 	expect("delete unknown retries", remove, "risk retry-topic", holder("a", retries(errDown)))
 	expect("delete offline", remove, "a fails, b deleted", holder("a", offline), holder("b"))
-	expect("delete with only the admin key", remove, "a deleted, warning settings-unknown", holder("a", denied))
+	expect("delete with only the admin key", remove, "risk settings-unknown", holder("a", denied))
+	expect("and forced", Request{Delete: true, Force: true}, "a deleted, risk settings-unknown", holder("a", denied))
 	expect("delete wiped", remove, "risk writes-stopped", holder("a", wiped))
+}
+
+func TestStrandedQueuesAreNamed(t *testing.T) {
+	b := holder("a", unreadQueues, offset(0))
+	b.Queues = []brokers.QueueEnds{{QueueID: 7, Max: 9}, {QueueID: 8, Max: 1}, {QueueID: 9, Max: 1}, {QueueID: 10}, {QueueID: 15, Max: 3}}
+	p, err := Put(State{Brokers: []*Broker{b}}, Request{Settings: api.TopicSettings{WriteQueueNums: new(int32(8))}})
+	const want = "group G has not consumed would become unreadable: 5. Their queues: 8-9, 15. Raise the read queues to 16 first"
+	if err != nil || !hasFinding(p, "a", "unconsumed-messages", want) {
+		t.Errorf("got %+v, %v", p, err)
+	}
 }
 
 func TestSystemTopic(t *testing.T) {
 	state := State{Brokers: []*Broker{holder("a")}, System: true}
-	readOnly := Request{Settings: api.TopicSettings{Perm: new(int32(4))}}
+	grow := Request{Settings: api.TopicSettings{ReadQueueNums: new(int32(9))}}
 	for want, got := range map[string]string{
-		"a 8/8 4 NORMAL, warning system-topic": summary(Put(state, readOnly)),
+		"a 8/9 6 NORMAL, warning system-topic": summary(Put(state, grow)),
 		"a deleted, warning system-topic":      summary(Delete(state, Request{Delete: true})),
 		"a unchanged":                          summary(Put(state, Request{})),
 	} {
@@ -182,7 +215,7 @@ func TestSystemTopic(t *testing.T) {
 func TestOrder(t *testing.T) {
 	state := State{Brokers: []*Broker{holder("a"), holder("b", absent)}, Servers: []*Server{{Order: "a:8"}, {Err: errDown}}}
 	p, err := Put(state, Request{Settings: api.TopicSettings{ClusterNames: []string{"C"}, WriteQueueNums: new(int32(4))}})
-	if got := summary(p, err); got != "warning message-order, risk order-config" {
+	if got := summary(p, err); got != "warning route-unknown, warning message-order, risk order-config" {
 		t.Fatalf("with a name server down: %s", got)
 	}
 	for before, want := range map[string]string{"": "", "a:8": "a:4;b:4", "aa:8;a:8;": "aa:8;a:4;b:4", "b:4;a:4;": "b:4;a:4;"} {
@@ -194,7 +227,7 @@ func TestOrder(t *testing.T) {
 		t.Errorf("after b failed: %q", got)
 	}
 	state.Brokers[1] = holder("b")
-	if got := summary(Put(state, Request{})); got != "a unchanged, b unchanged, warning order-config" {
+	if got := summary(Put(state, Request{})); got != "a unchanged, b unchanged, warning route-unknown, warning order-config" {
 		t.Errorf("with a broker that the entry omits: %s", got)
 	}
 }

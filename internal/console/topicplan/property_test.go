@@ -23,7 +23,10 @@ func randomBroker(r *rand.Rand, name string) *Broker {
 	if c.Attributes != nil && r.IntN(3) == 0 {
 		c.Attributes["reserve.time"] = "48"
 	}
-	for id := range c.ReadQueues {
+	if r.IntN(5) == 0 { // mqadmin allows it
+		c.WriteQueues = c.ReadQueues + 1
+	}
+	for id := range c.Queues() {
 		first := r.Int64N(3)
 		b.Queues = append(b.Queues, brokers.QueueEnds{QueueID: id, Min: first, Max: first + r.Int64N(3)})
 	}
@@ -98,9 +101,9 @@ func unnamed(c brokers.TopicConfig, s api.TopicSettings) []any {
 	return out
 }
 
-// readable counts, message by message, those that can be read, and those of them that some group
+// countReadable counts, message by message, those that can be read, and those of them that some group
 // has not consumed.
-func readable(b *Broker, c brokers.TopicConfig) (all, waiting int) {
+func countReadable(b *Broker, c brokers.TopicConfig) (all, waiting int) {
 	for _, q := range b.Queues {
 		for message := q.Min; message < q.Max && q.QueueID < c.ReadQueues && c.Perm&4 != 0; message++ {
 			consumers := 0
@@ -116,6 +119,12 @@ func readable(b *Broker, c brokers.TopicConfig) (all, waiting int) {
 		}
 	}
 	return all, waiting
+}
+
+// withAllQueuesRead returns the configuration with which consumers get the messages of all queues.
+func withAllQueuesRead(c brokers.TopicConfig) brokers.TopicConfig {
+	c.ReadQueues = max(c.ReadQueues, c.WriteQueues)
+	return c
 }
 
 // Without the override, no accepted change makes a stored, unconsumed message unreadable or alters
@@ -140,13 +149,16 @@ func TestAcceptedPlansLoseNothing(t *testing.T) {
 				originals = state.where(func(b *Broker) bool { return b.Listed })
 				extended += min(1, len(originals))
 			} else {
-				all, waiting := readable(s.Broker, *before)
-				allAfter, waitingAfter := readable(s.Broker, after)
+				all, waiting := countReadable(s.Broker, withAllQueuesRead(*before))
+				allAfter, waitingAfter := countReadable(s.Broker, withAllQueuesRead(after))
+				if after.ReadQueues < after.WriteQueues && !sameQueues(*before, after) {
+					t.Fatalf("seed %d: %+v to %+v leaves queues unread", seed, *before, after)
+				}
 				if waitingAfter < waiting || allAfter < all && !request.HidesQueues(*before) {
 					t.Fatalf("seed %d: %+v to %+v hides messages", seed, *before, after)
 				}
 				// A delayed message can be on its way to any queue, whatever the type of the topic.
-				if after.ReadQueues < before.ReadQueues && !hasFinding(p, s.Broker.Name, "pending-messages", "") {
+				if after.Queues() < before.Queues() && !hasFinding(p, s.Broker.Name, "pending-messages", "") {
 					t.Fatalf("seed %d: %+v to %+v says nothing of delayed messages", seed, *before, after)
 				}
 				if allAfter < all {
@@ -166,7 +178,7 @@ func TestAcceptedPlansLoseNothing(t *testing.T) {
 }
 
 // A deletion names every unconsumed message and every retry topic that goes with it. It needs the
-// override exactly if another group loses its retry topic.
+// override exactly if another group loses its retry topic, or if it is unknown which messages are consumed.
 func TestDeletionsNameEverything(t *testing.T) {
 	var withoutGroup, ownRetries, refused int
 	for seed := range uint64(5_000) {
@@ -175,12 +187,13 @@ func TestDeletionsNameEverything(t *testing.T) {
 		if err != nil {
 			continue
 		}
-		harmsOthers := false
+		harmsOthers, isUnknown := false, false
 		for _, b := range state.where(func(b *Broker) bool { return b.Config != nil }) {
-			everything := brokers.TopicConfig{ReadQueues: b.Config.ReadQueues, Perm: 4}
-			_, lost := readable(b, everything)
+			everything := brokers.TopicConfig{ReadQueues: b.Config.Queues(), Perm: 4}
+			_, lost := countReadable(b, everything)
 			named := hasFinding(p, b.Name, "unconsumed-messages", "")
 			if MessageType(*b.Config) == liteType {
+				isUnknown = isUnknown || storedIn(b.Queues) > 0
 				if !hasFinding(p, b.Name, "consumption-unknown", "") {
 					t.Fatalf("seed %d: %s has a LITE topic: %+v", seed, b.Name, p.Findings)
 				}
@@ -191,7 +204,7 @@ func TestDeletionsNameEverything(t *testing.T) {
 				withoutGroup++
 			}
 			for _, retry := range b.RetryTopics {
-				_, backlog := readable(&Broker{Queues: retry.Queues, TopicState: brokers.TopicState{Offsets: retry.Offsets}}, everything)
+				_, backlog := countReadable(&Broker{Queues: retry.Queues, TopicState: brokers.TopicState{Offsets: retry.Offsets}}, everything)
 				if !hasFinding(p, b.Name, "retry-topic", retry.Name) || !hasFinding(p, b.Name, "retry-topic", fmt.Sprintf(": %d.", backlog)) {
 					t.Fatalf("seed %d: %s loses %d retries in %s: %+v", seed, b.Name, backlog, retry.Name, p.Findings)
 				}
@@ -201,7 +214,7 @@ func TestDeletionsNameEverything(t *testing.T) {
 				harmsOthers = harmsOthers || retry.Others != nil
 			}
 		}
-		if p.Refused() != harmsOthers {
+		if p.Refused() != (harmsOthers || isUnknown) {
 			t.Fatalf("seed %d: refused is %t: %+v", seed, p.Refused(), p.Findings)
 		}
 		if harmsOthers {

@@ -43,10 +43,11 @@ func Put(state State, r Request) (*Plan, error) {
 		case b.Config == nil:
 			p.create(b, holders)
 		default:
-			p.change(b)
+			p.change(b, holders)
 		}
 	}
-	p.checkOrder(state.Servers, holders)
+	p.checkClients(holders)
+	p.checkOrder(p.checkServers(state.Servers), holders)
 	p.warnOfMissing(state, holders)
 	p.warnOfSystemTopic(state)
 	return p, nil
@@ -145,7 +146,7 @@ func (p *Plan) agree(a, b brokers.TopicConfig) bool {
 }
 
 // change adds the step for a broker with the topic.
-func (p *Plan) change(b *Broker) {
+func (p *Plan) change(b *Broker, holders []*Broker) {
 	before := *b.Config
 	after := p.supported(b, withSettings(before, p.Settings))
 	after.Name = p.Topic
@@ -154,11 +155,11 @@ func (p *Plan) change(b *Broker) {
 	if step.Unchanged {
 		return
 	}
-	if !sameQueues(before, after) {
-		p.checkQueueCounts(b, after, b.Static)
+	if resized := !sameQueues(before, after); resized || opens(&before, after) {
+		p.checkQueueCounts(b, after, b.Static && resized)
 	}
 	p.checkMessageType(b, before)
-	p.checkStoredMessages(b, after)
+	p.checkStoredMessages(b, after, holders)
 	p.checkPendingMessages(b, after)
 	p.checkWiped(b, writable(after))
 }

@@ -44,7 +44,7 @@ func (r *Request) Selects(b *Broker) bool {
 
 // HidesQueues reports whether consumers lose access to queues of a broker with this configuration.
 func (r *Request) HidesQueues(before brokers.TopicConfig) bool {
-	return r.Delete || firstHidden(before, withSettings(before, r.Settings)) < before.ReadQueues
+	return r.Delete || firstHidden(before, withSettings(before, r.Settings)) < before.Queues()
 }
 
 // NeedsQueues reports whether a plan needs [Broker.Queues] and [Broker.Subscribers] of a broker with
@@ -75,7 +75,7 @@ type Broker struct {
 	Err error
 
 	brokers.TopicState
-	// Queues has the offsets of all read queues.
+	// Queues has the offsets of all read and write queues.
 	Queues []brokers.QueueEnds
 	// Subscribers are the consumer groups of the topic, including those without consumer offsets.
 	Subscribers []string
@@ -83,6 +83,8 @@ type Broker struct {
 	MoreSubscribers bool
 	// RetryTopics are deleted along with the topic.
 	RetryTopics []brokers.RetryTopic
+	// Admission is read only if [Opened] returns any broker.
+	Admission Admission
 }
 
 // holds reports whether the broker has the topic, as far as is known.
@@ -103,6 +105,18 @@ func withGroups(offsets []brokers.GroupPositions, names []string) []brokers.Grou
 	return groups
 }
 
+// groupNames returns the consumer groups that any of the brokers knows for the topic, sorted.
+func groupNames(all ...*Broker) []string {
+	var names []string
+	for _, b := range all {
+		for _, g := range b.groups() {
+			names = append(names, g.Group)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 func (b *Broker) before5() bool { return b.Version < wire.V5_0_0 }
 
 // Server is the state of a topic on one name server.
@@ -110,6 +124,8 @@ type Server struct {
 	Addr string
 	// Err is why the fields below are unknown.
 	Err error
+	// Brokers are all that the server lists, at their registered addresses.
+	Brokers []wire.BrokerData
 	// Queues are those of the route.
 	Queues []wire.QueueData
 	// Order is the topic's entry in ORDER_TOPIC_CONFIG, if HasOrder.
