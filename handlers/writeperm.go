@@ -86,6 +86,9 @@ func writePermChanged(c *httpapi.Call, perm string, topics int) httpapi.Reply {
 		if out.ReadOnly {
 			noteReadOnly(c, tb, out.BrokerName)
 		}
+		if out.DryRun {
+			tb.Note("%s", c.Language().Text("dry run: nothing was changed"))
+		}
 		return tb
 	}}
 }

@@ -6,7 +6,9 @@ import { Icon, Name } from './atoms.js';
 
 /** @param {{unwritableTopics?: string[]}} dryRun */
 export function previewWipe({ unwritableTopics: topics = [] }) {
-  if (topics.length === 0) return html`<p class="muted">${t('No application topic loses its last writable master.')}</p>`;
+  if (topics.length === 0) {
+    return html`<p class="muted">${t('No application topic loses its last writable master.')}</p>`;
+  }
   const summary = t(
     [
       '{n} topic loses its last writable master, so sends to it will fail:',
