@@ -84,8 +84,8 @@ type Incident struct {
 	// Level is bad if somebody cannot write, read or consume now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
 	// Kind is no-master, writes-stopped, silent, gone, slave-gone, missing-topics, order-conf, suspended,
-	// unprobed, foreign-service, behind, registering, disk, partly-stopped, advertise, controller, peer or
-	// check; in a console also group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
+	// unprobed, foreign-service, unreadable-queues, behind, registering, disk, partly-stopped, advertise, controller, peer or
+	// check; in a console also partly-suspended, group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
 	// broker-denied or broker-busy. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.

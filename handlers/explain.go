@@ -192,6 +192,9 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 	if cluster := v.JoinedCluster(g, t); cluster != "" {
 		out.Notes = append(out.Notes, sharedTopicNote(c, g.Name, cluster, t.Name))
 	}
+	out.Notes = c.NoteIf(out.Notes, overview.HasUnreadableQueues(c.Snap, t, q), "unreadable-queues",
+		"On {broker} it has {write} write queues, but consumers read only {read}. Raise the read queues to {write}.",
+		"broker", g.Name, "write", q.WriteQueues, "read", q.ReadQueues)
 	out.Notes = append(out.Notes, probeNotes(c, g, isSteered)...)
 	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
 	return out

@@ -26,6 +26,7 @@ func TestOverviewNamesGroups(t *testing.T) {
 type fakeMirror []api.NameServer
 
 func (m fakeMirror) NameServers() []api.NameServer { return m }
+func (fakeMirror) Reports() overview.NodeReports   { return overview.NodeReports{} }
 func (fakeMirror) Awaited() []string               { return nil }
 
 // The mirror knows that a name server stopped or is back before the next comparison does.

@@ -48,6 +48,8 @@ func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, a *answer) (wi
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		a.Ext.Set(wire.FieldPeer, "true")
 		c.describeToPeer(s, a)
+	} else if c.advertised(s) == nil { // reports have the registered addresses
+		reportMembers(s, a)
 	}
 	return withServices
 }

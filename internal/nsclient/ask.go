@@ -28,6 +28,8 @@ type Node struct {
 	Unconfirmed []string
 	// WarmingUp is whether the server says that running brokers may not have registered with it yet.
 	WarmingUp bool
+	// Reports are by the address of a member.
+	Reports map[string]MemberReport
 }
 
 // Node returns all brokers and clusters, and what the server is (request 106).
@@ -65,6 +67,7 @@ func askNode(ctx context.Context, c caller, fields ...wire.Field) (*Node, error)
 		Services: resp.Ext.Text(wire.FieldPeer).Present, Revision: resp.Ext.Text(wire.FieldRevision).Value,
 		Unconfirmed: slices.Collect(strings.FieldsSeq(resp.Ext.Text(wire.FieldRestored).Value)),
 		WarmingUp:   resp.Ext.Text(wire.FieldWarmingUp).Present,
+		Reports:     decodeReports(resp.Ext.Text(FieldReports).Value),
 	}, nil
 }
 

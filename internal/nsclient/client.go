@@ -191,7 +191,7 @@ func (c *Client) until(ctx context.Context, exchange func() error) error {
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	err := exchange()
 	if !stop() {
-		return context.Cause(ctx) // the connection's own error is only a timeout
+		return whyEnded(ctx) // the connection's own error is only a timeout
 	}
 	return err
 }
@@ -229,4 +229,20 @@ func (c *Client) readResponse() (*wire.Command, error) {
 		return nil, errStrayResponse
 	}
 	return resp, nil
+}
+
+// timeoutError is a deadline that has passed, in words for people.
+type timeoutError struct{ error }
+
+func (timeoutError) Error() string { return "no response in time" }
+
+func (e timeoutError) Unwrap() error { return e.error }
+
+// whyEnded returns the cause of a context that has ended.
+func whyEnded(ctx context.Context) error {
+	err := context.Cause(ctx)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return timeoutError{error: err}
+	}
+	return err
 }

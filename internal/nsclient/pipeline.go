@@ -76,7 +76,7 @@ func (p *Pipeline) Call(ctx context.Context, code wire.RequestCode, ext wire.Fie
 	case r := <-results:
 		return r.resp, r.err
 	case <-ctx.Done():
-		return nil, p.failure(code, context.Cause(ctx))
+		return nil, p.failure(code, whyEnded(ctx))
 	}
 }
 

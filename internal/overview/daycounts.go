@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"slices"
 	"time"
 
 	"fingerpost/api"
@@ -39,6 +40,11 @@ func (c *counts) at(t time.Time) *row {
 		*r = row{Number: n}
 	}
 	return r
+}
+
+// hasBrokerChanges reports whether a broker came, changed or left during the day before a moment.
+func (c *counts) hasBrokerChanges(t time.Time) bool {
+	return slices.ContainsFunc(c.Rows, func(r row) bool { return r.Brokers > 0 && r.Number > stepOf(t)-daySteps })
 }
 
 // count counts a change. Topics that come and leave with their broker are not counted.

@@ -27,6 +27,8 @@ type Diagnosis struct {
 	traffic *Traffic
 	// hasNoBrokers is whether no broker is registered, although some were or a peer has some.
 	hasNoBrokers bool
+	// hadBrokers is whether any broker was registered during the last day.
+	hadBrokers bool
 
 	at           time.Time
 	took         time.Duration

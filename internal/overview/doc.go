@@ -12,7 +12,7 @@
 // # Adding a kind of finding
 //
 // Return it from one of the functions that [facts.find] calls: findbrokers.go is for a broker set's members,
-// findsetup.go for how brokers are set up, findserver.go, findsettings.go and findpeers.go for this server and its
+// findsetup.go and findqueues.go for how brokers and topics are set up, findserver.go, findsettings.go and findpeers.go for this server and its
 // peers, findnode.go for a registry that is incomplete, and the others for what a console reads.
 // Its ID must name its subject, and its sentences need Chinese in package lang. It then shows in the headline, the
 // cards, the text and the past, and in the health checks if it takes topics down or has offline members. It needs

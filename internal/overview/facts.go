@@ -39,6 +39,7 @@ type node struct {
 	isMirror     bool
 	nameServers  []api.NameServer
 	mirrorAwaits []string
+	reports      NodeReports
 }
 
 // set is a broker set with what it has now, and a copy of what its record says.
@@ -81,6 +82,15 @@ func (f *facts) set(name string) *set {
 
 // isLate reports whether a member has sent no heartbeat for a long time.
 func (f *facts) isLate(l *registry.Live) bool {
+	_, isLate := f.silenceOf(l)
+	return isLate
+}
+
+// silenceOf returns the times of a member that is late. A console gets no heartbeats, but its name servers do.
+func (f *facts) silenceOf(l *registry.Live) (s Silence, isLate bool) {
+	if s, isLate = f.reports.Late[l.Addr]; isLate {
+		return s, true
+	}
 	state, _ := f.State(l)
-	return state == convert.StateLate
+	return Silence{LastSeen: l.LastSeen(), ExpiresAt: l.ExpiresAt()}, state == convert.StateLate
 }

@@ -5,9 +5,11 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/input/addrlist"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
+	"fingerpost/remoting/wire"
 )
 
 // A broker set has up to four findings, one each about its master, its slaves, its write permission, and order
@@ -88,10 +90,14 @@ func (f *facts) findMaster(s *set, isBlocking func(kind string) bool) *finding {
 		x.Kind, x.Since = missingTopics, api.TimeOf(s.since)
 		x.Help = lang.Say("Restore the broker's store, or create the topics again. If they are no longer needed, forget them.")
 	case f.isLate(master):
-		x.Kind, x.Since, x.expiresAt = silent, api.TimeOf(master.LastSeen()), master.ExpiresAt()
-		x.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", master.LastSeen())
+		silence, _ := f.silenceOf(master)
+		x.Kind, x.Since, x.expiresAt = silent, api.TimeOf(silence.LastSeen), silence.ExpiresAt
+		x.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", silence.LastSeen)
 		x.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", x.expiresAt)
 		x.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(master.Addr))
+		if f.isMirror {
+			x.Help = lang.Say("Check that {host} is up and can reach the name servers.", "host", addrlist.Host(master.Addr))
+		}
 	default:
 		return nil
 	}
@@ -100,7 +106,7 @@ func (f *facts) findMaster(s *set, isBlocking func(kind string) bool) *finding {
 
 func (f *facts) describeAbsentMaster(x *finding, s *set) {
 	x.What = lang.Say("{broker} has no master", "broker", s.name)
-	x.Effect = lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and only with slaveReadEnable=true.")
+	x.Effect, x.slaveReads = f.readingFromSlaves(s)
 	x.Help = lang.Say("Start the master of {broker}.", "broker", s.name)
 	last := lastToLeave(s.left)
 	switch {
@@ -121,6 +127,31 @@ func (f *facts) describeAbsentMaster(x *finding, s *set) {
 	if last.Source == registry.FromREST {
 		x.Effect, x.isMinor = lang.Say("It is no longer in the routes of its topics."), true
 	}
+}
+
+// readingFromSlaves says who can read from a set without a master, after what producers do and alone. A slave
+// of 5.x rejects all pulls unless slaveReadEnable is set. One of 4.x serves them anyway.
+func (f *facts) readingFromSlaves(s *set) (effect, alone api.Sentence) {
+	var versions []wire.Version
+	if s.group != nil {
+		for _, m := range s.group.Members {
+			versions = append(versions, wire.Version(f.LiveOf(m).PeerVersion))
+		}
+	}
+	switch isKnown := len(versions) > 0 && slices.Min(versions) > 0; {
+	case isKnown && slices.Min(versions) >= wire.V5_0_0:
+		return lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and only with slaveReadEnable=true."),
+			lang.Say("Only some consumers can read from a slave, and only with slaveReadEnable=true.")
+	case isKnown && slices.Max(versions) < wire.V5_0_0:
+		return lang.Say("Producers send to other brokers. Only some consumers can read from a slave."),
+			lang.Say("Only some consumers can read from a slave.")
+	}
+	return lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true."),
+		slaveReadsOfAnyVersion()
+}
+
+func slaveReadsOfAnyVersion() api.Sentence {
+	return lang.Say("Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.")
 }
 
 // bringBack says what to do about a member that left.
@@ -151,6 +182,9 @@ func (f *facts) findWrites(s *set, isBlocking func(kind string) bool) *finding {
 		}
 		if f.isMirror { // a console cannot restore it
 			x.Restorable, x.Help = nil, lang.Say("Restore the write permission with mqadmin addWritePerm on all name servers.")
+		}
+		if f.reports.AreFingerposts { // addWritePerm would also open the topics that are read-only on purpose
+			x.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))
 		}
 	case isBlocking(closed):
 		x.What = lang.Say("Writes are disabled in the configuration of {broker}", "broker", s.name)

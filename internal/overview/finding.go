@@ -43,6 +43,8 @@ const (
 	checkKind         = "check"
 	peerKind          = "peer"
 	partlyStopped     = "partly-stopped"
+	partlySuspended   = "partly-suspended"
+	unreadableQueues  = "unreadable-queues"
 	advertiseKind     = "advertise"
 	controller        = "controller"
 )
@@ -65,6 +67,8 @@ type finding struct {
 	fromConsole bool
 	// publicEffect, if it is set, replaces an effect that may name topics.
 	publicEffect api.Sentence
+	// slaveReads says who can read from a set that has no master.
+	slaveReads api.Sentence
 	// outOfSyncPeer is the address of the peer if it is about the differences from one.
 	outOfSyncPeer string
 	// expiresAt is when a silent master expires.
@@ -79,6 +83,9 @@ func (x *finding) public() api.Incident {
 	out.TopicNames = nil
 	if x.publicEffect.Template != "" {
 		out.Effect = x.publicEffect
+	}
+	if x.Kind == unreadableQueues {
+		out.Help = raiseReadQueuesAnywhere()
 	}
 	if x.outOfSyncPeer != "" {
 		out.What = lang.Say("Peer {peer} is out of sync", "peer", x.outOfSyncPeer)
@@ -104,6 +111,7 @@ var kinds = []kind{
 	{code: missingTopics, ofMany: about("Topics are missing on {broker}")},
 	{code: suspended, ofMany: about("No response to probes from {broker}")},
 	{code: silent, ofMany: about("No heartbeat from {broker}")},
+	{code: partlySuspended, ofMany: about("Some name servers get no response from {broker}")},
 	{code: diskFull, ofMany: about("The disk is full on {broker}")},
 	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}")},
 	{code: replication, ofMany: about("Slaves of {broker} do not keep up")},
@@ -112,6 +120,7 @@ var kinds = []kind{
 	{code: brokerBusy, ofMany: about("Slow responses from {broker}")},
 	{code: stopped, ofMany: about("Writes to {broker} are stopped")},
 	{code: orderConf, ofMany: about("An order configuration lists queues that do not exist on {broker}")},
+	{code: unreadableQueues},
 	{code: slaveGone, ofMany: about("Slaves of {broker} went offline")},
 	{code: diskFilling, ofMany: about("The disk is nearly full on {broker}")},
 	{code: brokerDenied, ofMany: about("Access denied by {broker}")},
@@ -131,7 +140,11 @@ func kindOf(code string) (k kind, position int) {
 // read the clock.
 func (f *facts) find() ([]finding, *damage) {
 	d := f.damage()
-	found := slices.Concat(f.findBrokers(d), f.findUnprobed(), f.findForeignServices(), f.findInServer(), f.findInTraffic())
+	found := slices.Concat(
+		f.findBrokers(d), f.findPartialSuspensions(), f.findUnprobed(), f.findForeignServices(), f.findUnreadableQueues(),
+		f.findInServer(), f.findInTraffic(),
+	)
+	f.linkToUnreadableQueues(found)
 	found = oneForEachSubject(f.qualify(found))
 	for i := range found {
 		x := &found[i]

@@ -107,6 +107,10 @@ func (f *facts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"
 	stop, allow := "fingerpost brokers wipe ", "fingerpost brokers restore "
+	if f.reports.AreFingerposts {
+		return lang.Say("On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
+			"command", stop+broker, "command2", allow+broker)
+	}
 	if f.isMirror {
 		servers := strings.Join(slices.Concat(wipe.Wiped, wipe.Writable), ";")
 		arguments = "-b " + broker + " -n " + convert.ShellWord(servers)

@@ -21,14 +21,14 @@ func (f *facts) findUnprobed() (found []finding) {
 	}
 	for _, reason := range registry.ProbeReasons() {
 		if members[reason] != nil {
-			found = append(found, describeUnprobed(reason, members[reason]))
+			found = append(found, f.describeUnprobed(reason, members[reason]))
 		}
 	}
 	return found
 }
 
 // describeUnprobed describes members that are sorted by name.
-func describeUnprobed(reason string, members []*registry.Live) finding {
+func (f *facts) describeUnprobed(reason string, members []*registry.Live) finding {
 	first := slices.MinFunc(members, func(a, b *registry.Live) int { return a.Probe.Since.Compare(b.Probe.Since) })
 	x := api.Incident{ID: unprobed + "/" + reason, Level: warn, Kind: unprobed, Since: api.TimeOf(first.Probe.Since)}
 	var addrs []string
@@ -49,6 +49,9 @@ func describeUnprobed(reason string, members []*registry.Live) finding {
 		x.Help = lang.Say("There are too many brokers to probe. Check for registrations that do not belong here.")
 	default:
 		x.Help = checkSilent(all(addrs))
+	}
+	if f.isMirror { // the advice is about the server that probes
+		x.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
 	}
 	return finding{Incident: x}
 }

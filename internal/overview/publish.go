@@ -37,6 +37,7 @@ type Mirror interface {
 	NameServers() []api.NameServer
 	// Awaited returns the brokers that have not registered again since an outage of all name servers.
 	Awaited() []string
+	Reports() NodeReports
 }
 
 func (w *Watcher) setSource(set func(*sources)) {
@@ -108,6 +109,7 @@ func (w *Watcher) publishUnless(isGood func(*Diagnosis) bool) *Diagnosis {
 	w.withMemory(func() {
 		w.starts = startsOf(d.findings)
 		d.news, d.oldest = w.day.headlines(time.Now(), maxHeadlines), w.day.past.oldest()
+		d.hadBrokers = len(d.clusters) > 0 || w.day.counts.hasBrokerChanges(d.at)
 	})
 	d.took = time.Since(d.at)
 	w.published.Store(d)
@@ -131,7 +133,7 @@ func (w *Watcher) gather() *facts {
 	}
 	f.isBehind = f.hasPeers && w.sources.peers.Behind()
 	if m := w.mirror.Load(); m != nil {
-		f.nameServers, f.mirrorAwaits = (*m).NameServers(), (*m).Awaited()
+		f.nameServers, f.mirrorAwaits, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
 	}
 	return f
 }

@@ -24,7 +24,7 @@ func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentenc
 	case answer.Template != "":
 		return answer, note
 	}
-	return incidents[0].What, d.aboutTheRest()
+	return incidents[0].What, d.aboutTheRest(incidents)
 }
 
 func (d *Diagnosis) allWell() (answer, note api.Sentence) {
@@ -34,6 +34,8 @@ func (d *Diagnosis) allWell() (answer, note api.Sentence) {
 	switch {
 	case len(d.clusters) == 0 && d.isMirror:
 		return lang.Say("The name servers have no brokers, or have not been read yet."), lang.Say("Brokers appear here when their topics are known.")
+	case len(d.clusters) == 0 && d.hadBrokers:
+		return lang.Say("Ready. No broker is registered now."), lang.Say("Brokers appear here when they register.")
 	case len(d.clusters) == 0:
 		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
 	case d.Reach.Topics == 0:
@@ -61,19 +63,38 @@ func (d *Diagnosis) aboutTopics() (answer, note api.Sentence) {
 	default:
 		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", since.Time)
 	}
-	switch {
-	case unreadable > 0:
+	if unreadable > 0 {
 		return answer, cannotRead
-	case slices.ContainsFunc(d.findings, func(x finding) bool { return x.Kind == noMaster }):
-		// By default slaves refuse consumers, which a name server cannot know.
-		return answer, lang.Say("Only some consumers can read from a slave, and only with slaveReadEnable=true.")
 	}
-	return answer, lang.Say("Consumers can still read all of them.")
+	return answer, d.aboutConsumers()
+}
+
+// aboutConsumers is the note below topics that are not writable, while all have readable queues.
+func (d *Diagnosis) aboutConsumers() (note api.Sentence) {
+	isInDoubt := false
+	for i := range d.findings {
+		switch x := &d.findings[i]; x.Kind {
+		case noMaster:
+			if note.Template != "" && note.Template != x.slaveReads.Template {
+				return slaveReadsOfAnyVersion()
+			}
+			note = x.slaveReads
+		case gone, suspended, brokerUnreachable, unreadableQueues:
+			isInDoubt = isInDoubt || !x.isMinor
+		}
+	}
+	if note.Template != "" || isInDoubt {
+		return note
+	}
+	return lang.Say("Consumers can still read all of them.")
 }
 
 // aboutTheRest is the note below a headline that is the first finding.
-func (d *Diagnosis) aboutTheRest() api.Sentence {
+func (d *Diagnosis) aboutTheRest(incidents []api.Incident) api.Sentence {
+	isSeparate := func(x finding) bool { return x.causeID != d.findings[0].ID }
 	switch {
+	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], isSeparate):
+		return lang.Say("As a result, messages wait for {groups}.", "groups", len(d.findings)-1)
 	case len(d.findings) > 1:
 		return lang.Say("{problems} need attention.", "problems", len(d.findings))
 	case d.Reach.Topics > 0 && d.findings[0].Level == warn && d.findings[0].Kind != registering:

@@ -47,8 +47,8 @@ func (f *facts) setOnMap(s *set) api.BrokerMap {
 	for _, m := range s.group.Members {
 		x := f.Member(s.group, m)
 		on := onMap(&x)
-		if x.State == convert.StateLate {
-			on.ExpiresAt = x.ExpiresAt
+		if silence, isLate := f.silenceOf(f.LiveOf(m)); isLate {
+			on.State, on.ExpiresAt = convert.StateLate, api.TimeOf(silence.ExpiresAt)
 		}
 		if x.Suspended {
 			on.State, on.Since, on.Reason = suspended, x.Probe.Since, x.Probe.Reason
@@ -77,7 +77,8 @@ func (f *facts) stateOf(s *set) (state string, since time.Time) {
 	case f.Wiped(s.name) != nil:
 		return "stopped", f.Wiped(s.name).At
 	case f.isLate(master):
-		return convert.StateLate, master.LastSeen()
+		silence, _ := f.silenceOf(master)
+		return convert.StateLate, silence.LastSeen
 	}
 	return well, time.Time{}
 }

@@ -35,7 +35,7 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers", "internal/nsclient"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true, tests: []string{"internal/testing/nstest"}},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/text/negotiate", "internal/watch"},
@@ -76,7 +76,7 @@ var rooms = map[string]room{
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether everybody can write and read, and if not, why.
-	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers"}},
+	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers", "remoting/wire"}},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
@@ -113,7 +113,7 @@ var rooms = map[string]room{
 		},
 	},
 	"internal/console/mirror": {
-		ours:  []string{"registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
+		ours:  []string{"internal/overview", "registry", "api", "internal/headline", "remoting/wire", "internal/convert", "internal/nsclient", "internal/peers"},
 		tests: []string{"remoting", "internal/testing/nstest"}, stdOnly: true,
 	},
 	"internal/console/traffic": {

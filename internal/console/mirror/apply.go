@@ -74,13 +74,12 @@ func (m *Mirror) apply(read map[string]*topics) {
 				x.Acting = registry.ActingOn
 			}
 			s, t, leads := m.Registry.Snapshot(), read[name], a == master(b)
-			g, old := s.Group(name), s.Live(x.Cluster, x.Addr)
-			switch {
+			switch g := s.Group(name); {
 			case leads && t != nil:
 				m.register(x, t)
 			case g == nil || leads && g.Addr(a.ID) == "":
 				waits = true
-			case old != nil && old.MemberInfo == x && s.Placed(old):
+			case isRegistered(s, x):
 				m.Registry.Heartbeat(x.Cluster, x.Addr, name, nil)
 			default:
 				m.register(x, new(topics))
@@ -93,7 +92,28 @@ func (m *Mirror) apply(read map[string]*topics) {
 			_, _ = m.Registry.Unregister(x.Cluster, x.Name, x.Addr, x.ID, m.cause()) // invalid ones were never registered
 		}
 	}
-	m.members, m.complete = members, m.complete || !waits
+	m.members = members
+	m.applyProbes()
+	m.complete = m.complete || !waits
+}
+
+// isRegistered reports whether the registry has the member as it is described.
+func isRegistered(s *registry.Snapshot, x registry.MemberInfo) bool {
+	l := s.Live(x.Cluster, x.Addr)
+	if l == nil {
+		return false
+	}
+	x.Probe = l.Probe
+	return l.MemberInfo == x && s.Placed(l)
+}
+
+// hasTopics reports whether a broker has registered exactly these topics.
+func hasTopics(s *registry.Snapshot, broker string, list registry.Topics) bool {
+	differs := func(l registry.Listed) bool {
+		c, known := s.Registered(broker, l.Name)
+		return !known || c != l.Config
+	}
+	return s.BrokerTopicCount(broker) == len(list) && !slices.ContainsFunc(list, differs)
 }
 
 // selfTest is a topic that every broker registers with write permission.
@@ -123,8 +143,12 @@ func (m *Mirror) register(x registry.MemberInfo, t *topics) {
 		}
 	}
 	reg.Topics = t.list
-	if _, err := m.Registry.Register(reg, nil, m.cause()); err != nil {
-		m.Log.Warn("a broker cannot be shown", "broker", x.Name, "addr", x.Addr, "err", err)
+	// A registration would end the suspension.
+	staysSuspended := isRegistered(s, x) && s.Live(x.Cluster, x.Addr).Suspended() && (t.list == nil || hasTopics(s, x.Name, t.list))
+	if !staysSuspended {
+		if _, err := m.Registry.Register(reg, nil, m.cause()); err != nil {
+			m.Log.Warn("a broker cannot be shown", "broker", x.Name, "addr", x.Addr, "err", err)
+		}
 	}
 	switch acts := x.ID > 0 && x.Acting == registry.ActingOn; {
 	case len(t.list) == 0 || acts || open == (m.Registry.Snapshot().Wiped(x.Name) == nil):

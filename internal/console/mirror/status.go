@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
 )
 
@@ -12,6 +13,7 @@ import (
 type status struct {
 	servers []api.NameServer
 	awaited []string
+	reports overview.NodeReports
 }
 
 // NameServers returns the state of the name servers in the order of [Options.Addrs]. The result must
@@ -22,9 +24,12 @@ func (m *Mirror) NameServers() []api.NameServer { return m.status.Load().servers
 // all name servers. The result must not be changed.
 func (m *Mirror) Awaited() []string { return m.status.Load().awaited }
 
-// publishStatus updates the results of NameServers and Awaited.
+// Reports returns what the name servers know about members, beyond what is in the registry.
+func (m *Mirror) Reports() overview.NodeReports { return m.status.Load().reports }
+
+// publishStatus updates the results of NameServers, Awaited and Reports.
 func (m *Mirror) publishStatus() {
-	old, next := m.status.Load(), &status{awaited: m.awaited.names()}
+	old, next := m.status.Load(), &status{awaited: m.awaited.names(), reports: m.reports()}
 	for _, s := range m.servers {
 		state := api.NameServer{Address: s.addr, State: peers.Unknown, Since: api.TimeOf(time.Now())}
 		switch {

@@ -1,0 +1,39 @@
+package overview
+
+import (
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// NodeReports is what the name servers of a console know, and its registry cannot hold. It must not be changed.
+type NodeReports struct {
+	// SuspendedOn has, by address, the servers that have suspended a member that responds to others.
+	SuspendedOn map[string][]string
+	// Late has, by address, the members whose heartbeats are late on all servers.
+	Late map[string]Silence
+	// AreFingerposts is whether all servers are known to be Fingerposts.
+	AreFingerposts bool
+}
+
+// Silence is when a member sent its last heartbeat, and when it expires without another.
+type Silence struct{ LastSeen, ExpiresAt time.Time }
+
+// findPartialSuspensions returns a finding for each master that only some name servers have suspended.
+func (f *facts) findPartialSuspensions() (found []finding) {
+	for _, g := range f.Groups() {
+		servers := f.reports.SuspendedOn[g.Addr(0)]
+		if servers == nil {
+			continue
+		}
+		x := finding{Incident: api.Incident{
+			ID: masterOf(g.Name), Level: warn, Kind: partlySuspended, BrokerNames: []string{g.Name},
+			What:   lang.Say("The master of {broker} is suspended on some name servers", "broker", g.Name),
+			Effect: lang.Say("It responds to the others, but not to {addr}.", "addr", all(servers)),
+			Help:   lang.Say("Check the network between them and {addr}.", "addr", g.Addr(0)),
+		}}
+		found = append(found, x)
+	}
+	return found
+}

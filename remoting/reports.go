@@ -1,0 +1,37 @@
+package remoting
+
+import (
+	"slices"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+)
+
+// reportMembers tells a console what probes and heartbeats have shown of the members. Routes do not say it: those
+// of a console are not steered, and a suspension leaves many routes unchanged anyway.
+func reportMembers(s *registry.Snapshot, a *answer) {
+	var troubled, responding []nsclient.MemberReport
+	now := time.Now()
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			l, report := s.LiveOf(m), nsclient.MemberReport{Addr: m.Addr}
+			if l.Probe.State != registry.ProbePending {
+				report.Probe, report.Reason = l.Probe.State.String(), l.Probe.Reason
+			}
+			isLate := l.ExpiresAt().Sub(now) < l.Timeout/2
+			if isLate {
+				report.LastSeen, report.ExpiresAt = l.LastSeen(), l.ExpiresAt()
+			}
+			switch {
+			case isLate || report.Reason != "":
+				troubled = append(troubled, report)
+			case report.Probe != "":
+				responding = append(responding, report)
+			}
+		}
+	}
+	if reports := slices.Concat(troubled, responding); len(reports) > 0 {
+		a.Ext.Set(nsclient.FieldReports, nsclient.EncodeReports(reports))
+	}
+}
