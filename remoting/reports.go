@@ -2,6 +2,7 @@ package remoting
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"fingerpost/internal/nsclient"
@@ -33,5 +34,36 @@ func reportMembers(s *registry.Snapshot, a *answer) {
 	}
 	if reports := slices.Concat(troubled, responding); len(reports) > 0 {
 		a.Ext.Set(nsclient.FieldReports, nsclient.EncodeReports(reports))
+	}
+}
+
+// orderingFor returns what a console must know of a topic to tell whether a suspension steers it. It is zero for clients.
+func (c *conn) orderingFor(topic []byte) (o nsclient.Ordering) {
+	if c.role.Load() != comparing {
+		return o
+	}
+	s := c.srv.Registry.Snapshot()
+	t := s.Topic(string(topic))
+	if t == nil {
+		return o
+	}
+	for _, q := range t.Queues() {
+		registered, _ := s.Registered(q.Broker, t.Name)
+		o.IsOrdered = o.IsOrdered || registered.Order
+		for line := range strings.SplitSeq(registered.Attributes, "\n") {
+			if name, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), "message.type="); isType && name != "NORMAL" {
+				o.MessageType = name
+			}
+		}
+	}
+	return o
+}
+
+func reportOrdering(o nsclient.Ordering, a *answer) {
+	if o.IsOrdered {
+		a.Ext.Set(nsclient.FieldOrdered, "true")
+	}
+	if o.MessageType != "" {
+		a.Ext.Set(nsclient.FieldMessageType, o.MessageType)
 	}
 }

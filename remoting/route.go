@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -44,6 +45,9 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	}
 	if len(rt.Brokers) > manyBrokers {
 		return false // the general path accounts for a large body, and does not copy it
+	}
+	if c.orderingFor(q.topic) != (nsclient.Ordering{}) {
+		return false // the templates have no fields
 	}
 	if zone != nil {
 		rt = routeForZone(rt, zone)
@@ -144,6 +148,7 @@ func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
 		}
 		rt = routeForZone(rt, []byte(zone))
 	}
+	reportOrdering(c.orderingFor([]byte(topic.Value)), a)
 	a.Body = encodedRoute(rt, d)
 }
 

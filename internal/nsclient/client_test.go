@@ -224,6 +224,9 @@ func TestTimes(t *testing.T) {
 			c := dial(t, "peer:9876", o)
 			begin := time.Now()
 			_, err := c.Node(t.Context())
+			if err == nil || !strings.HasSuffix(err.Error(), ": no response in time") {
+				t.Errorf("the error is %v", err)
+			}
 			if took := time.Since(begin); !errors.Is(err, context.DeadlineExceeded) || took != time.Minute {
 				t.Errorf("%v after %v", err, took)
 			}

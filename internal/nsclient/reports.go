@@ -1,13 +1,23 @@
 package nsclient
 
 import (
+	"context"
 	"encoding/json"
 	"time"
+
+	"fingerpost/remoting/wire"
 )
 
 // FieldReports is in the response to the request of [Client.Node], if the server has any [MemberReport]. Java
 // servers, and releases up to 0.5.0, never send it.
 const FieldReports = "fingerpostReports"
+
+// Fields of a route after the request of [Client.Node], which say whether a suspension may steer the topic. Each is
+// absent if it has the default.
+const (
+	FieldOrdered     = "fingerpostOrdered"
+	FieldMessageType = "fingerpostMessageType"
+)
 
 // maxReportBytes keeps the field far below the size limit of a header.
 const maxReportBytes = 256 << 10
@@ -46,4 +56,21 @@ func decodeReports(value string) map[string]MemberReport {
 		byAddr[r.Addr] = r
 	}
 	return byAddr
+}
+
+// Ordering is what brokers have registered about the order of a topic's messages.
+type Ordering struct {
+	IsOrdered bool
+	// MessageType is "" for NORMAL.
+	MessageType string
+}
+
+// RouteWithOrdering is like [Client.Route]. The ordering is zero if the server does not tell.
+func (c *Client) RouteWithOrdering(ctx context.Context, topic string) (*wire.Route, Ordering, error) {
+	resp, err := c.Call(ctx, wire.GetRouteInfoByTopic, RouteFields(topic, ""), nil)
+	if err != nil {
+		return nil, Ordering{}, err
+	}
+	route, err := wire.DecodeRoute(resp.Body)
+	return route, Ordering{IsOrdered: resp.Ext.Text(FieldOrdered).Present, MessageType: resp.Ext.Text(FieldMessageType).Value}, err
 }

@@ -132,9 +132,10 @@ func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
 
 func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {
 	for advice, setUp := range map[string]func(*Watcher){
-		"permission.\n  fingerpost brokers restore c\n\n":    func(*Watcher) {},
-		"fingerpost brokers restore c --all-servers\n\n":     func(w *Watcher) { w.SetPeers(peersAhead(false)) },
-		"with mqadmin addWritePerm on all name servers.\n\n": func(w *Watcher) { w.Mirrors = true },
+		"permission.\n  fingerpost brokers restore c\n\n":             func(*Watcher) {},
+		"fingerpost brokers restore c --all-servers\n\n":              func(w *Watcher) { w.SetPeers(peersAhead(false)) },
+		"with mqadmin addWritePerm on all name servers.\n\n":          func(w *Watcher) { w.Mirrors = true },
+		"Run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NodeReports{AreFingerposts: true}) },
 	} {
 		s := newScene(t, registry.Options{})
 		setUp(s.w)

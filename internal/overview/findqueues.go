@@ -58,14 +58,15 @@ func (f *facts) raiseReadQueues(t *registry.Topic) api.Sentence {
 		if master == "" || !HasUnreadableQueues(f.Snapshot, t, q) {
 			continue
 		}
-		topic := convert.ShellWord(t.Name)
-		command := fmt.Sprintf("fingerpost topics put %s --broker %s --queues %d", topic, convert.ShellWord(q.Broker), q.WriteQueues)
-		if !f.isMirror { // updateTopic resets the settings that it is not given, and only a name server knows them
-			registered, _ := f.Snapshot.Registered(q.Broker, t.Name)
-			command = fmt.Sprintf("mqadmin updateTopic -b %s -t %s -r %d -w %[3]d -p %d", convert.ShellWord(master), topic, q.WriteQueues, registered.Perm)
-			if registered.Order {
-				command += " -o true"
-			}
+		var command string
+		switch registered, _ := f.Snapshot.Registered(q.Broker, t.Name); {
+		case f.isMirror:
+			command = fmt.Sprintf("fingerpost topics put %s --broker %s --queues %d", convert.ShellWord(t.Name), convert.ShellWord(q.Broker), q.WriteQueues)
+		case registered.Order || registered.SysFlag != 0:
+			continue // updateTopic would reset these, and its option -o rewrites the order configuration
+		default:
+			command = fmt.Sprintf("mqadmin updateTopic -b %s -t %s -r %d -w %[3]d -p %d",
+				convert.ShellWord(master), convert.ShellWord(t.Name), q.WriteQueues, registered.Perm)
 		}
 		return lang.Say("Raise the read queues to the number of write queues. For {topic} on {broker}, run “{command}”.",
 			"topic", t.Name, "broker", q.Broker, "command", command)

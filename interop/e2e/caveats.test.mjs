@@ -93,6 +93,15 @@ test('caveats', async (t) => {
     assert.equal(await page.locator('.says', { hasText: 'Writable and readable' }).count(), 0);
   });
 
+  await t.test('more write queues than read queues are not painted green', async () => {
+    await register(server, 'wide', '127.0.0.4:10911', { Wide: { read: 8, write: 16 }, TBW102: {} });
+    await browser.show(server, '#/topics/Wide');
+    await shows('Some queues are not readable. On wide it has 16 write queues, but consumers read only 8.');
+    await browser.show(server, '#/');
+    await shows('mqadmin updateTopic -b 127.0.0.4:10911 -t Wide -r 16 -w 16 -p 6');
+    assert.equal(await page.locator('.reach .ok', { hasText: 'Consumers can read' }).count(), 0);
+  });
+
   await t.test('a phone shows the differences of peers without scrolling sideways', async () => {
     await register(peer, 'a', '127.0.0.2:10911', { ...topics, Orders: { write: 2 } });
     await page.setViewportSize(PHONE);

@@ -101,6 +101,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
     assert.equal(await card.count(), 1);
     assert.match(await tile('trade-a').innerText(), /no master/);
     assert.match(await page.locator('.reach').innerText(), /11 of 15[\s\S]*15 of 15/);
+    assert.equal(await page.locator('.reach .ok').count(), 0, 'only some consumers can read from a slave');
     const drawn = await page.evaluate(() => [...globalThis.drawn].filter(Boolean));
     assert.deepEqual(drawn, ['trade-a']);
     assert.match(await page.title(), /^\(1\) /);

@@ -8,10 +8,10 @@ import { sharedStart, short, visible } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
 import { Glyph, Go, Icon, Name } from './atoms.js';
 import { Length } from './sentence.js';
-import { isBehind } from './sources.js';
+import { isBehind, unresponsiveBrokers } from './sources.js';
 
 const formOf = (sets) => (sets <= 6 ? 'large' : sets <= 24 ? 'roomy' : sets <= 120 ? 'compact' : 'dense');
-const shapes = { late: 'late', stopped: 'shut', suspended: 'late', 'no-master': 'torn', gone: 'torn' };
+const shapes = { late: 'late', stopped: 'shut', suspended: 'late', unresponsive: 'late', 'no-master': 'torn', gone: 'torn' };
 const manyInTrouble = 24;
 
 // The widths by name, in five steps by the number of topics, and who came since they were last
@@ -30,12 +30,14 @@ function layOut(sets) {
 /** @param {{overview: any, present: any}} p `present` is how things are now, if an earlier moment is shown */
 export function BrokerMap({ overview, present }) {
   const sets = overview.clusters.flatMap((c) => c.sets);
+  const unresponsive = new Set(unresponsiveBrokers(overview));
+  const marked = (s) => (s.state === 'well' && unresponsive.has(s.brokerName) ? { ...s, state: 'unresponsive' } : s);
   const form = formOf(sets.length);
   const { steps, came } = layOut(sets);
   const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, s.state])));
   return html`<section class=${'card map ' + form + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
       <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span><span>${t('wider: more topics')}</span></p></header>
-    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${c} counted=${!isBehind(overview)} form=${form} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
+    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${{ ...c, sets: c.sets.map(marked) }} counted=${!isBehind(overview)} form=${form} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
 }
 
 // On a phone with many sets only trouble is.
@@ -65,6 +67,7 @@ export function trouble({ state, since }) {
   const at = since ? { since: short(Date.parse(since), serverNow()) } : null;
   switch (state) {
     case 'late': return t('no heartbeat');
+    case 'unresponsive': return t('no response');
     case 'stopped': return at ? t('writes stopped {since}', at) : t('writes stopped');
     case 'suspended': return at ? t('suspended since {since}', at) : t('suspended');
     case 'no-master': return at ? t('no master since {since}', at) : t('no master');

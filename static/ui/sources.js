@@ -5,7 +5,7 @@ import { html, signal, useLayoutEffect } from '../vendor/preact.js';
 import { Go, Icon } from './atoms.js';
 
 /** @typedef {{address: string, state: 'unknown'|'reachable'|'unreachable', since?: string}} NameServer */
-/** @typedef {{nameServers?: NameServer[], incidents: {kind: string}[]}} Overview */
+/** @typedef {{nameServers?: NameServer[], incidents: {kind: string, level?: string, brokerNames?: string[]}[]}} Overview */
 
 // The number of mounted components whose figures are incomplete.
 const incompleteParts = signal(0);
@@ -47,6 +47,32 @@ export function routesAreUncertain(overview) {
   const doubts = ['registering', 'broker-unreachable', 'broker-refusing', 'disk', 'foreign-service'];
   return routesAreStale(overview) || overview.incidents.some(({ kind }) => doubts.includes(kind));
 }
+
+// The kinds of incidents during which some requests of producers or consumers may fail, although topics have routes.
+const MASTER_DOUBTS = ['silent', 'suspended', 'partly-suspended', 'broker-busy'];
+const WRITE_DOUBTS = [...MASTER_DOUBTS, 'slow-writes'];
+const READ_DOUBTS = [...MASTER_DOUBTS, 'no-master', 'gone', 'missing-topics', 'unreadable-queues'];
+
+/**
+ * Whether some producers may be unable to write to topics that count as writable.
+ * @param {Overview} overview
+ */
+export const writesAreUncertain = ({ incidents }) =>
+  incidents.some(({ kind, level }) => WRITE_DOUBTS.includes(kind) || (kind === 'replication' && level === 'bad'));
+
+/**
+ * Whether some consumers may be unable to read topics that count as readable.
+ * @param {Overview} overview
+ */
+export const readsAreUncertain = ({ incidents }) =>
+  incidents.some(({ kind, level }) => READ_DOUBTS.includes(kind) || (kind === 'group' && level === 'bad'));
+
+/**
+ * The names of the brokers whose masters are registered, but do not respond to the console.
+ * @param {Overview|null} overview
+ */
+export const unresponsiveBrokers = (overview) =>
+  (overview?.incidents ?? []).flatMap(({ kind, brokerNames = [] }) => (kind === 'broker-unreachable' ? brokerNames : []));
 
 /**
  * What the header shows instead of "Live", or null if all sources are current.

@@ -323,7 +323,7 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 		if s.node == nil {
 			return read, s.err
 		}
-		rt, err := s.client.Route(ctx, name)
+		rt, ordering, err := s.client.RouteWithOrdering(ctx, name)
 		if nsclient.Is(err, wire.TopicNotExist) {
 			continue // it was just deleted
 		}
@@ -335,10 +335,14 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 		if err != nil {
 			return read, err
 		}
+		config := registry.TopicConfig{Order: ordering.IsOrdered}
+		if ordering.MessageType != "" {
+			config.Attributes = registry.FormatAttributes(map[string]string{"message.type": ordering.MessageType})
+		}
 		for _, q := range rt.Queues {
 			if t := read[q.Broker]; t != nil {
-				spec := registry.QueueSpec{ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag}
-				t.list.Add(name, registry.TopicConfig{QueueSpec: spec})
+				config.QueueSpec = registry.QueueSpec{ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag}
+				t.list.Add(name, config)
 			}
 		}
 		for _, x := range rt.Mappings {

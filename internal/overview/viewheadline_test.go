@@ -1,0 +1,51 @@
+package overview
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
+)
+
+func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
+	const v497, v533 = 407, 479
+	for version, want := range map[int]string{
+		v497: "Only some consumers can read from a slave.",
+		v533: "Only some consumers can read from a slave, and only with slaveReadEnable=true.",
+		0:    "Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
+	} {
+		inTime(t, func(s *scene) {
+			slave := registry.Registration{MemberInfo: s.Snapshot().Member("a", 1).MemberInfo}
+			slave.PeerVersion = version
+			if _, err := s.Register(slave, nil, registry.Cause{}); err != nil {
+				s.t.Fatal(err)
+			}
+			s.leave("a", 0)
+			if got := s.w.Now(lang.English).Note.Text; got != want {
+				s.t.Errorf("the note for version %d is %q", version, got)
+			}
+			s.come("d", 0, "OnlyA")
+			if got := s.w.Now(lang.English).Incidents[0].Effect.Text; !strings.HasSuffix(got, want) {
+				s.t.Errorf("the effect for version %d is %q", version, got)
+			}
+		})
+	}
+}
+
+func TestOnlyTheFirstBrokerIsWaitedFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &scene{Registry: registry.New(registry.Options{}), t: t}
+		s.w = New(s.Registry)
+		const first = "Ready. Waiting for the first broker."
+		wantText(t, s.w.Now(lang.English), first)
+		s.come("c", 0, "OnlyC")
+		s.leave("c", 0)
+		s.w.Forget("c")
+		wantText(t, s.w.Now(lang.English), "Ready. No broker is registered now.")
+		time.Sleep(dayLong + time.Minute)
+		wantText(t, s.w.Now(lang.English), first)
+	})
+}
