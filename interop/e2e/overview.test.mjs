@@ -250,3 +250,23 @@ test('before the first broker there are first steps', async (t) => {
   await browser.page.locator('.set', { hasText: 'first' }).waitFor();
   await browser.quiet('the first steps');
 });
+
+test('a master that does not respond to the console is green nowhere', async (t) => {
+  const server = await Server.start();
+  t.after(() => server.stop());
+  const broker = new Broker(server.remoting, { cluster: 'C', name: 'frozen', addr: '127.0.0.2:10911' });
+  t.after(() => broker.stop());
+  await broker.serve({ T: {}, U: {} }).register();
+  broker.live();
+  const browser = await Browser.open();
+  t.after(() => browser.close());
+  const { page } = browser;
+  const what = { template: 'No response from {broker}', values: { broker: 'frozen' } };
+  const incident = { id: 'broker/frozen', level: 'warn', kind: 'broker-unreachable', brokerNames: ['frozen'], what, effect: what, help: what };
+  await rewrite(page, '**/api/v1/overview', (overview) => ({ ...overview, incidents: [incident] }));
+  await browser.show(server, '#/');
+  await page.locator('.set.late', { hasText: 'no response' }).waitFor();
+  assert.equal(await page.locator('.reach .ok').count(), 0);
+  await browser.show(server, '#/topics/T');
+  await page.locator('.says.warn', { hasText: 'Some writes may fail. No response from frozen' }).waitFor();
+});

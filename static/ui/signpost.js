@@ -11,7 +11,7 @@ import { present } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
 import { trouble } from './map.js';
 import { textOf } from './sentence.js';
-import { unresponsiveBrokers } from './sources.js';
+import { failureAmong } from './sources.js';
 
 const widths = [3, 6, 12, 63]; // the most queues of each thickness but the last
 const thickness = (queues) => 'q' + (widths.filter((n) => queues > n).length + 1);
@@ -113,8 +113,8 @@ function verdict(of, rows) {
   if (read === 0) return [rows.every(({ r }) => r.why === 'write-only') ? '' : 'bad', t('Writable, but not readable.')];
   const unread = of.brokers.flatMap((b) => b.notes).find((x) => x.code === 'unreadable-queues');
   if (unread) return ['warn', t('Some queues are not readable.'), unread.detail];
-  const broker = unresponsiveBrokers(present.value).find((name) => of.brokers.some((b) => b.brokerName === name));
-  if (broker) return ['warn', t('Writes and reads may fail.'), t('{broker} is in the route, but does not respond to the console.', { broker })];
+  const failure = failureAmong(present.value, of.brokers.filter((b) => b.writableQueues > 0).map((b) => b.brokerName));
+  if (failure) return ['warn', t('Some writes may fail.'), textOf(failure.what)];
   const n = shut.reduce((sum, row) => sum + row.brokers.length, 0);
   if (n > 0) return ['warn', t('Writable and readable.'), t(['{n} of {all} brokers is not writable.', '{n} of {all} brokers are not writable.'], { n, all: of.brokers.length })];
   return ['ok', t('Writable and readable.'), of.brokers.length === 1 && t('The topic is on a single broker.')];

@@ -67,6 +67,19 @@ export const writesAreUncertain = ({ incidents }) =>
 export const readsAreUncertain = ({ incidents }) =>
   incidents.some(({ kind, level }) => READ_DOUBTS.includes(kind) || (kind === 'group' && level === 'bad'));
 
+// The kinds of incidents in which a master fails, or may, while routes still send producers to it.
+const FAILING_IN_ROUTE = ['broker-unreachable', 'silent', 'partly-suspended', 'broker-refusing', 'disk', 'slow-writes'];
+
+/**
+ * The first such incident of one of these brokers.
+ * @param {Overview|null} overview
+ * @param {string[]} brokers
+ */
+export const failureAmong = (overview, brokers) =>
+  overview?.incidents.find(
+    ({ kind, brokerNames = [] }) => FAILING_IN_ROUTE.includes(kind) && brokerNames.some((name) => brokers.includes(name)),
+  );
+
 /**
  * The names of the brokers whose masters are registered, but do not respond to the console.
  * @param {Overview|null} overview
