@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
+	"fingerpost/internal/overview"
 )
 
 type failingConsole struct{ fakeConsole }

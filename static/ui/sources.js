@@ -77,7 +77,8 @@ const FAILING_IN_ROUTE = ['broker-unreachable', 'silent', 'partly-suspended', 'b
  */
 export const failureAmong = (overview, brokers) =>
   overview?.incidents.find(
-    ({ kind, brokerNames = [] }) => FAILING_IN_ROUTE.includes(kind) && brokerNames.some((name) => brokers.includes(name)),
+    ({ kind, brokerNames = [] }) =>
+      FAILING_IN_ROUTE.includes(kind) && brokerNames.some((name) => brokers.includes(name)),
   );
 
 /**
@@ -85,7 +86,9 @@ export const failureAmong = (overview, brokers) =>
  * @param {Overview|null} overview
  */
 export const unresponsiveBrokers = (overview) =>
-  (overview?.incidents ?? []).flatMap(({ kind, brokerNames = [] }) => (kind === 'broker-unreachable' ? brokerNames : []));
+  (overview?.incidents ?? []).flatMap(({ kind, brokerNames = [] }) =>
+    kind === 'broker-unreachable' ? brokerNames : [],
+  );
 
 /**
  * What the header shows instead of "Live", or null if all sources are current.
