@@ -92,7 +92,7 @@ func TestOddPeers(t *testing.T) {
 			},
 			want: "frame",
 		},
-		"silence":       {odd: func(c net.Conn) { _, _ = io.Copy(io.Discard, c) }, want: "deadline"},
+		"silence":       {odd: func(c net.Conn) { _, _ = io.Copy(io.Discard, c) }, want: "no response in time"},
 		"an early end":  {odd: func(c net.Conn) { _, _ = c.Read(make([]byte, 64<<10)); _ = c.Close() }, want: "EOF"},
 		"half a body":   {odd: answering(`{"brokerAddrTable":{"b":`), want: "cluster information"},
 		"another thing": {odd: answering(`[1,2,3]`), want: "cluster information"},
