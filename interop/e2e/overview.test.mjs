@@ -101,6 +101,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
     assert.equal(await card.count(), 1);
     assert.match(await tile('trade-a').innerText(), /no master/);
     assert.match(await page.locator('.reach').innerText(), /11 of 15[\s\S]*15 of 15/);
+    assert.equal(await page.locator('.reach .ok').count(), 0, 'only some consumers can read from a slave');
     const drawn = await page.evaluate(() => [...globalThis.drawn].filter(Boolean));
     assert.deepEqual(drawn, ['trade-a']);
     assert.match(await page.title(), /^\(1\) /);
@@ -248,4 +249,24 @@ test('before the first broker there are first steps', async (t) => {
   t.after(() => b.stop());
   await browser.page.locator('.set', { hasText: 'first' }).waitFor();
   await browser.quiet('the first steps');
+});
+
+test('a master that does not respond to the console is green nowhere', async (t) => {
+  const server = await Server.start();
+  t.after(() => server.stop());
+  const broker = new Broker(server.remoting, { cluster: 'C', name: 'frozen', addr: '127.0.0.2:10911' });
+  t.after(() => broker.stop());
+  await broker.serve({ T: {}, U: {} }).register();
+  broker.live();
+  const browser = await Browser.open();
+  t.after(() => browser.close());
+  const { page } = browser;
+  const what = { template: 'No response from {broker}', values: { broker: 'frozen' } };
+  const incident = { id: 'broker/frozen', level: 'warn', kind: 'broker-unreachable', brokerNames: ['frozen'], what, effect: what, help: what };
+  await rewrite(page, '**/api/v1/overview', (overview) => ({ ...overview, incidents: [incident] }));
+  await browser.show(server, '#/');
+  await page.locator('.set.late', { hasText: 'no response' }).waitFor();
+  assert.equal(await page.locator('.reach .ok').count(), 0);
+  await browser.show(server, '#/topics/T');
+  await page.locator('.says.warn', { hasText: 'Some writes may fail. No response from frozen' }).waitFor();
 });
