@@ -137,12 +137,11 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	o.Log = n.log.With("face", "dashboard")
 	o.Origins = originPatterns(cfg.HTTP.ExternalURL)
 	o.Authenticate = func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) }
-	d := n.deps(cfg, keeper)
+	d := n.deps(cfg, keeper, w.addr)
 	o.Registerer = d.Registerer
 	w.feed = web.NewFeed(o)
 	d.LinkCommand = linkCommand(&real)
 	d.Dashboard, d.Feed, d.OpenAPI = dashboard, w.feed, openapi.Handler(cfg.HTTP.BasePath)
-	d.Addresses = func(host string) api.Addresses { return addresses(n.store.Current(), w.addr, host) }
 	_, port, _ := net.SplitHostPort(w.addr) // servers may share the directory
 	d.SessionsFile = filepath.Join(cfg.DataDir, "sessions-"+port+".json")
 	if w.handler, err = handlers.New(d); err != nil {
@@ -234,8 +233,8 @@ func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
 	return k, err
 }
 
-// deps returns what the REST API depends on.
-func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Deps {
+// deps returns what the REST API depends on. listen is http.listen with the real port.
+func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator, listen string) handlers.Deps {
 	h := cfg.HTTP
 	metrics, scrape := n.metrics()
 	d := handlers.Deps{
@@ -250,6 +249,7 @@ func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator) handlers.Dep
 		MaxWatchers: h.MaxWatchers,
 		Version:     n.opts.Version,
 		Environment: func() string { return n.store.Current().ProductEnvName },
+		Addresses:   func(host string) api.Addresses { return addresses(n.store.Current(), listen, host) },
 	}
 	for _, extend := range n.extendAPI {
 		extend(&d)
