@@ -65,7 +65,7 @@ func TestFiguresOfBrokers(t *testing.T) {
 	for path, lines := range map[string][]string{
 		"/api/v1/groups?match=o*":  {"order-svc  catching-up  4m0s          18204", "total 1"},
 		"/api/v1/groups":           {"12.3", "broker-c"},
-		"/api/v1/groups/billing":   {"Orders  broker-a  0      -         7    7", "online: c@1 at 10.0.0.9:5"},
+		"/api/v1/groups/billing":   {"Orders  broker-a  0      -         7    7", "POSITION is the consumer offset", "online: c@1 at 10.0.0.9:5"},
 		"/api/v1/groups/order-svc": {"lag 18204", "without broker-c"},
 		"/api/v1/traffic/topics":   {`"topic": "Orders"`, `"laggingGroup": "order-svc"`},
 		"/api/v1/traffic/brokers":  {`"diskUsed": `, `"noPositions": true`},

@@ -109,7 +109,7 @@ var rooms = map[string]room{
 	"internal/console/consolehttp": {
 		ours: []string{
 			"api", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/httpapi",
-			"internal/httpapi/generic", "internal/overview", "internal/text/texttable", "registry",
+			"internal/httpapi/generic", "internal/overview", "internal/text/lang", "internal/text/texttable", "registry",
 		},
 	},
 	"internal/console/mirror": {

@@ -11,9 +11,19 @@ import { Badge, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, usePolled } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
+import { GroupCause } from '../ui/groupcause.js';
 import { GroupCommands } from '../ui/groupcommands.js';
 import { LagCurve } from '../ui/lagcurve.js';
 import { Refusals } from '../ui/refusals.js';
+
+/**
+ * The state that the page reports. Trouble lasts until readings show a recovery, whatever the state is meanwhile.
+ * @param {{state: string, attention?: string}} group
+ */
+function reportedState({ state, attention }) {
+  if (attention === 'stuck-queues') return 'stuck';
+  return attention && attention !== 'incomplete' ? attention : state;
+}
 
 /** The level of the sentence, the sentence, and what it means. */
 function verdict(g) {
@@ -31,12 +41,12 @@ function verdict(g) {
     failing: ['bad', t('Consumption is failing.'), reason, t('Check the logs of the consumers.')],
     'falling-behind': ['warn', t('The group is falling behind.'), waits, oldest, flow],
     'catching-up': ['', g.caughtUpInMillis === undefined ? t('The group is catching up.') : t('The group is catching up, with about {time} to go.', { time: about(g.caughtUpInMillis) }), waits, oldest],
-    stuck: ['bad', t('Consumption is stuck.'), reason || t('Consumers are online, but their offsets are not advancing.'), waits, oldest],
-    offline: [g.lag > 0 ? 'bad' : '', t('No consumer is connected.'), waits, oldest],
+    stuck: ['bad', t('Consumption is stuck.'), reason || (g.state === 'stuck' && t('Consumers are online, but their offsets are not advancing.')), waits, oldest],
+    offline: [g.attention || g.lag > 0 ? 'bad' : '', t('No consumer is connected.'), waits, oldest],
     broadcasting: ['', t('The group consumes in broadcasting mode.'), t('Each consumer receives every message and stores its offsets locally, so brokers report no lag.')],
     popping: ['', t('The group consumes in pop mode.'), t('The lag counts undelivered messages only. Brokers do not report how many are in flight.')],
     unknown: isIncomplete(g) ? ['warn', t('The state is unknown: data is stale or missing.')] : ['', t('The state is not known yet.'), waits],
-  }[g.state];
+  }[reportedState(g)];
 }
 
 const icons = { ok: 'check', warn: 'warn', bad: 'warn', '': 'info' };
@@ -53,16 +63,18 @@ export default function GroupPage({ path }) {
   }
   return html`${head}<${Got} from=${got}>${(g) => {
     const [level, says, ...notes] = verdict(g);
+    if (g.state === 'unknown' && reportedState(g) !== g.state) notes.push(t('No reading has shown a recovery yet.'));
     if (g.offsetsResetAt) notes.push(t('Consumer offsets were reset or jumped at {time}.', { time: localTime(g.offsetsResetAt) }));
     const used = new Set(g.topics.flatMap((x) => x.queues.map((q) => q.brokerName)));
     const brokers = masters.filter((b) => used.has(b.brokerName));
     return html`<${Refusals} brokers=${brokers} advice=${t('Check the broker before its consumers.')} />
       <p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
+      <${GroupCause} cause=${g.cause} level=${level} />
       <${BrokerIssues} issues=${g.brokerIssues} />
       ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('Incomplete data:')}${gap()}${caveat(g)}</span></p>`}
       <${Totals} g=${g} />
       <div class="duo"><div class="stack">${g.state !== 'broadcasting' && html`<${LagCurve} samples=${g.lagHistory} />`}<${Topics} g=${g} /></div>
-        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${GroupCommands} group=${g} brokers=${brokers} /></div></div>
+        <div class="stack"><${Online} consumers=${g.consumers} known=${g.clients !== undefined || !isIncomplete(g)} /><${GroupCommands} group=${g} /></div></div>
       <${Queues} g=${g} />`;
   }}<//>`;
 }
@@ -113,6 +125,6 @@ function Online({ consumers, known }) {
   const empty = known ? t('No consumer is connected to the brokers. Those that use gRPC connect to a proxy and are not listed.') : t('Unknown while brokers cannot be read.');
   return html`<section class="card"><header><h2>${t('Clients')}</h2><span class="faint small">${known ? number(consumers.length) : '–'}</span></header>
     ${consumers.length === 0 ? html`<p class="body muted">${empty}</p>`
-      : html`<ul class="body stack tight">${consumers.map((c) => html`<li key=${c.clientId}><span class="mono"><${Name} of=${c.clientId} /></span> ${c.stuck && stuckBadge()}<br /><span class="small faint">${[c.address, c.language, c.version].filter(Boolean).join(' · ')}</span>
+      : html`<ul class="body stack tight">${consumers.map((c) => html`<li key=${c.clientId + c.address}><span class="mono"><${Name} of=${c.clientId} /></span> ${c.stuck && stuckBadge()}<br /><span class="small faint">${[c.address, c.language, c.version].filter(Boolean).join(' · ')}</span>
         ${c.subscription && html`<p class="small">${t('Subscription:')}${gap()}<span class="mono"><${Name} of=${c.subscription} /></span></p>`}</li>`)}</ul>`}</section>`;
 }

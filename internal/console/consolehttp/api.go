@@ -16,7 +16,7 @@ import (
 )
 
 // Source asks brokers: see package console. The lists are sorted by name. left has the offline brokers by
-// topic, whose part is missing from sums.
+// topic, whose part is missing from sums. Each call returns its own copy of a group's cause, which the caller may change.
 type Source interface {
 	// Wait waits until the brokers have been asked once, for some seconds at most.
 	Wait(ctx context.Context)

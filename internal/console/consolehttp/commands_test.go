@@ -1,6 +1,7 @@
 package consolehttp
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,26 +18,30 @@ func stuckGroup() *api.ConsumerGroupDetail {
 		Topics: []api.ConsumedTopic{{
 			Topic: "T", Lag: 140, Queues: []api.ConsumedQueue{{BrokerName: "a", QueueID: 3, End: 145, Lag: 140, Stuck: true}},
 		}},
-		Consumers: []api.Consumer{{ClientID: "10.0.0.1@1#2"}, {ClientID: "10.0.0.2@b"}},
+		Consumers: []api.Consumer{{ClientID: "10.0.0.1@1#2"}, {ClientID: "10.0.0.2@b"}, {ClientID: "10.0.0.2@b"}},
 	}
 }
 
-func TestGroupHasFilledInCommands(t *testing.T) {
-	const skipOne = "resetOffsetByTime -n 'n1:9876;n2:9876' -g g -t T -s now -b a:10911 -q 3 -o 6\n"
-	for version, canSkip := range map[string]bool{"": false, "4.9.7": false, "5.1.4": false, "5.2.0": true, "5.10.0": true} {
-		brokers := []api.BrokerTraffic{{BrokerName: "a", BrokerAddr: "a:10911", Version: version}}
-		text := string(queueTable(stuckGroup(), brokers, "n1:9876;n2:9876").Bytes())
-		if strings.Contains(text, skipOne) != canSkip {
-			t.Errorf("version %q:\n%s", version, text)
+func TestGroupHasFilledInCommandsThatOnlyRead(t *testing.T) {
+	brokers := []api.BrokerTraffic{{BrokerName: "a", BrokerAddr: "a:10911", Version: "5.5.0"}}
+	text := string(queueTable(stuckGroup(), brokers, "n1:9876;n2:9876").Bytes())
+	var got []string
+	for line := range strings.Lines(text) {
+		if _, command, ok := strings.Cut(line, "sh bin/mqadmin "); ok {
+			got = append(got, strings.TrimSpace(command))
 		}
-		for _, want := range []string{
-			"-t T -b a -i 3 -o 5\n", "loses 140 messages", "-g g -i '10.0.0.1@1#2'\n", "-g g -i 10.0.0.2@b\n",
-			"2 retries due now, 1 dead letter; last dead letter 4m",
-		} {
-			if !strings.Contains(text, want) {
-				t.Errorf("want %q in:\n%s", want, text)
-			}
-		}
+	}
+	want := []string{
+		"queryMsgByOffset -n 'n1:9876;n2:9876' -t T -b a -i 3 -o 5",
+		"consumerStatus -n 'n1:9876;n2:9876' -g g -i '10.0.0.1@1#2'",
+		"consumerStatus -n 'n1:9876;n2:9876' -g g -i 10.0.0.2@b",
+		"queryMsgByKey -n 'n1:9876;n2:9876' -t %DLQ%g -k KEY",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the commands %q, want %q", got, want)
+	}
+	if want := "2 retries due now, 1 dead letter; last dead letter 4m"; !strings.Contains(text, want) {
+		t.Errorf("want %q in:\n%s", want, text)
 	}
 }
 

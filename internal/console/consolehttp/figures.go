@@ -8,6 +8,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -39,6 +40,9 @@ func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 		groups = slices.DeleteFunc(groups, func(g api.ConsumerGroup) bool { return g.Attention == "" })
 	}
 	out.Items, out.Page = httpapi.Page(c, groups, name)
+	for _, g := range out.Items {
+		writeCause(c, g.Cause)
+	}
 	out.BrokerIssues = a.brokerIssues(c)
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := groupTable(out.Items, a.knownBrokers(c))
@@ -50,6 +54,13 @@ func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 		noteIssues(tb, issues)
 		return tb
 	}}, nil
+}
+
+// writeCause writes a cause, which may be nil, in the caller's language.
+func writeCause(c *httpapi.Call, cause *api.GroupCause) {
+	if cause != nil {
+		lang.Write(c.Language(), &cause.What, &cause.Help)
+	}
 }
 
 // knownBrokers returns what is known about the brokers, without waiting for them again.
@@ -102,6 +113,7 @@ func (a *API) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("group")
 	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.LeftByTopic())
 	if ok {
+		writeCause(c, g.Cause)
 		table := func() *texttable.Table { return queueTable(g, a.knownBrokers(c), a.nameServers(c)) }
 		return httpapi.Reply{Body: g, Table: table}, nil
 	}

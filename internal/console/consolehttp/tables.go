@@ -25,6 +25,7 @@ func groupTable(groups []api.ConsumerGroup, brokers []api.BrokerTraffic) *textta
 		if g.Reason != "" && g.Attention != "incomplete" { // the notes on brokers explain that
 			notef(tb, "%s needs attention: %s%s", g.Group, g.Reason, lastDeadLetter(&g))
 		}
+		noteCause(tb, &g)
 	}
 	if slices.ContainsFunc(groups, func(g api.ConsumerGroup) bool { return g.Retrying > 0 }) {
 		notef(tb, "RETRYING counts the retries that are due, not those that still wait for their delay")
@@ -47,6 +48,8 @@ func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameSer
 			tb.Row(t.Topic, q.BrokerName, q.QueueID, known(q.Position), q.End, q.Lag, state, q.ClientID)
 		}
 	}
+	// Scripts may select columns by their released names.
+	notef(tb, "POSITION is the consumer offset, and END is the broker offset")
 	lag := cmp.Or(lagText(&g.ConsumerGroup), "unknown")
 	notef(tb, "%s: %s, lag %s, %s due now, %s%s", g.Group, g.State, lag, counted(g.Retrying, "retry", "retries"),
 		counted(g.DeadLetters, "dead letter", "dead letters"), lastDeadLetter(&g.ConsumerGroup))
@@ -57,6 +60,7 @@ func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameSer
 	if g.Reason != "" {
 		notef(tb, "needs attention: %s", g.Reason)
 	}
+	noteCause(tb, &g.ConsumerGroup)
 	if g.OffsetsResetAt != nil {
 		notef(tb, "consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
 	}
@@ -67,8 +71,19 @@ func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameSer
 			notef(tb, "%s subscribes to %s", client.ClientID, client.Subscription)
 		}
 	}
-	mqadmin{table: tb, nameServers: nameServers, brokers: brokers}.noteCommands(g)
+	mqadmin{table: tb, nameServers: nameServers}.noteCommands(g)
 	return tb
+}
+
+// noteCause says why the messages of a group wait and what to do, or else what has been checked.
+func noteCause(tb *texttable.Table, g *api.ConsumerGroup) {
+	if g.Cause == nil {
+		return
+	}
+	notef(tb, "%s: %s", g.Group, g.Cause.What.Text)
+	if help := g.Cause.Help.Text; help != "" {
+		notef(tb, "  %s", help)
+	}
 }
 
 // lastDeadLetter returns the end of a note that says when the last dead letter arrived, or "".
