@@ -91,26 +91,32 @@ test('search, open, stop writes, allow writes', async (t) => {
     await page.locator('dialog').waitFor({ state: 'detached' });
     await until('the wipe', async () => (await server.call('GET', `brokers/${name}`)).writePerm === 'wiped');
     await page.locator('#restore').waitFor();
-    assert.ok(await focused(page), 'the focus is somewhere after the dialog');
+    await until('the focus on the button', async () => (await focused(page))?.id === 'restore');
   });
 
   await t.test('allow writes', async () => {
-    await tabTo(page, 'the button', (f) => f.id === 'restore');
     await page.keyboard.press('Enter');
     await page.locator('dialog[open] .btn.primary:enabled').waitFor();
     await tabTo(page, 'the action', (f) => f.text === 'Allow writes', 12);
     await page.keyboard.press('Enter');
-    await page.locator('#wipe').waitFor();
+    await until('the focus on the button', async () => (await focused(page))?.id === 'wipe');
     assert.equal((await server.call('GET', `brokers/${name}`)).writePerm, 'granted');
   });
 
   await t.test('Escape closes a dialog and gives the focus back', async () => {
-    await tabTo(page, 'the button', (f) => f.id === 'wipe');
     await page.keyboard.press('Enter');
     await page.locator('dialog[open]').waitFor();
     await page.keyboard.press('Escape');
     await page.locator('dialog').waitFor({ state: 'detached' });
     assert.equal((await focused(page)).id, 'wipe');
+  });
+
+  await t.test('the button keeps the focus when a change arrives later', async () => {
+    for (const [method, id] of [['DELETE', 'restore'], ['PUT', 'wipe']]) {
+      await server.call(method, `brokers/${name}/write-perm`);
+      await page.locator('#' + id).waitFor();
+      assert.equal((await focused(page))?.id, id);
+    }
   });
 
   await t.test('rows, pages, theme, language, pause, help', async () => {

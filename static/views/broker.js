@@ -3,7 +3,7 @@ import { html, useMemo, useState } from '../vendor/preact.js';
 import { gap, rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { href, route, setQuery } from '../lib/router.js';
-import { forget, readOnlyText, restore, unregister, wipe } from '../lib/actions.js';
+import { forget, readOnlyText, unregister } from '../lib/actions.js';
 import { matcher } from '../lib/find.js';
 import { permText, visible } from '../lib/format.js';
 import { path as at, curl } from '../lib/api.js';
@@ -22,6 +22,7 @@ import { DataTable } from '../ui/table.js';
 import { Filter } from '../ui/filters.js';
 import { Events } from '../ui/events.js';
 import { Lazy } from '../ui/lazy.js';
+import { WriteButtons } from '../ui/writebuttons.js';
 
 const confirm = () => import('../ui/confirm.js');
 const health = () => import('../ui/health.js');
@@ -42,8 +43,7 @@ export default function BrokerPage({ path }) {
   const tabs = { members: t('Members'), ...(here && { topics: t('Topics') }), history: t('History'), ...(here && { raw: 'JSON' }) };
   const now = tab in tabs ? tab : 'members';
   return html`<${Head} crumb=${crumb} title=${visible(name)}>${role.value === 'admin' && g.gone.length > 0 && html`<button type="button" class="btn" id="forget" onClick=${() => ask(forget(name))}>${t('Forget')}…</button>`}
-    ${isAdmin.value && here && (g.wipe || partial) && html`<button type="button" class="btn primary" id="restore" onClick=${() => ask(restore(name))}>${t('Allow writes')}…</button>`}
-    ${isAdmin.value && here && (!g.wipe || partial) && html`<button type="button" class="btn danger" id="wipe" onClick=${() => ask(wipe(name))}>${t('Stop writes')}…</button>`}<//>
+    ${isAdmin.value && here && html`<${WriteButtons} name=${name} isWiped=${Boolean(g.wipe)} isPartial=${Boolean(partial)} ask=${ask} />`}<//>
     <div class="row"><span class="muted"><${Name} of=${g.cluster} />${g.zone && ' · ' + g.zone} · ${t(['{n} topic', '{n} topics'], { n: g.topics })}${g.allTopics > g.topics && ' · ' + t('{n} including system, retry and DLQ topics', { n: g.allTopics })}</span>
       ${!here ? html`<${Badge} level="bad" icon="expired">${t('offline')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
