@@ -105,7 +105,7 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 		out.Items = append(out.Items, sets[n])
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
-		tb := h.notePartialWipes(c, memberTable(c, out.Items...), out.Items...)
+		tb := h.notePartialWipes(c, h.memberTable(c, out.Items...), out.Items...)
 		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
@@ -134,13 +134,18 @@ func addGone(sets map[string]api.BrokerSet, m api.Member) {
 	sets[m.BrokerName] = set
 }
 
-// memberTable returns a table with one line per broker.
-func memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable.Table {
-	tb := texttable.New("BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION")
+// memberTable returns a table with one line per broker. A console adds what brokers report.
+func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable.Table {
+	masters := h.readMasters(c)
+	columns := []string{"BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION"}
+	tb := texttable.New(append(columns, masters.columns()...)...)
 	for _, s := range sets {
 		for _, m := range s.Members {
-			tb.Row(m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, stateText(m),
-				expiresIn(m), m.TopicCount, writeText(m.WritePerm, s.ReadOnly), m.Version)
+			cells := []any{
+				m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, stateText(m),
+				expiresIn(m), m.TopicCount, writeText(m.WritePerm, s.ReadOnly), m.Version,
+			}
+			tb.Row(append(cells, masters.cells(&m)...)...)
 			if p := m.Probe; p != nil && p.Reason != nil {
 				tb.Note("%s/%d  %s since %s: %s", texttable.Cell(m.BrokerName), m.BrokerID, p.State, p.Since, p.Reason.Text)
 			}
@@ -180,7 +185,7 @@ func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	set := h.view(c).BrokerSet(g)
-	table := func() *texttable.Table { return h.notePartialWipes(c, memberTable(c, set), set) }
+	table := func() *texttable.Table { return h.notePartialWipes(c, h.memberTable(c, set), set) }
 	return httpapi.Reply{Body: set, Version: brokerVersion(c, c.Snap).Digest, Table: table}, nil
 }
 

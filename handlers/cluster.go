@@ -63,7 +63,7 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	v := h.view(c)
 	cluster := v.Cluster(name)
-	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return clusterMemberTable(c, v, cluster) }}, nil
+	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return h.clusterMemberTable(c, v, cluster) }}, nil
 }
 
 // findCluster returns the name in the path, or a problem if there is no such cluster.
@@ -78,12 +78,12 @@ func findCluster(c *httpapi.Call) (string, error) {
 }
 
 // clusterMemberTable returns a table of a cluster's brokers, followed by their problems.
-func clusterMemberTable(c *httpapi.Call, v *convert.View, cluster api.Cluster) *texttable.Table {
+func (h *Handler) clusterMemberTable(c *httpapi.Call, v *convert.View, cluster api.Cluster) *texttable.Table {
 	sets := make([]api.BrokerSet, 0, len(cluster.BrokerNames))
 	for _, name := range cluster.BrokerNames {
 		sets = append(sets, v.BrokerSet(v.Group(name)))
 	}
-	tb := memberTable(c, sets...)
+	tb := h.memberTable(c, sets...)
 	for _, p := range cluster.Problems {
 		tb.Note("problem %s: %s", texttable.Cell(p.BrokerName), p.Code)
 	}

@@ -36,6 +36,18 @@ groups:
             {{ $labels.node_id }} denies the console access; check console.keyFile and console.signTo
           runbook_url: docs/monitoring-brokers.md#fingerpostbrokerdeniesaccess
           runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostbrokerdeniesaccess
+      - alert: FingerpostBrokerWritesDegraded
+        expr: >-
+          rocketmq_console_slow_writes == 1
+          or max without (slave_id, state) (rocketmq_console_slave_replication{state!="in-sync"})
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.node_id }} stores messages slowly, or one of its slaves is not in sync
+          runbook_url: docs/monitoring-brokers.md#fingerpostbrokerwritesdegraded
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostbrokerwritesdegraded
       - alert: FingerpostOffsetsStale
         expr: >-
           rocketmq_console_offsets_age_seconds > 120

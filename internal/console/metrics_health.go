@@ -3,6 +3,7 @@ package console
 import (
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"fingerpost/api"
@@ -10,11 +11,15 @@ import (
 )
 
 // healthFamilies are the console's own metrics, served with either set of names: how far the figures
-// can be trusted, and the consumer groups as the dashboard lists them.
+// can be trusted, whether brokers store and replicate messages, and the consumer groups as the dashboard lists them.
 var healthFamilies = []family{
 	gauge("rocketmq_broker_up", ofNodes(brokerUp)),
 	gauge("rocketmq_console_access_denied", ofNodes(accessDenied)),
 	gauge("rocketmq_console_offsets_age_seconds", ofNodes(offsetsAge)),
+	gauge("rocketmq_console_write_latency_seconds", ofNodes(writeLatency)),
+	gauge("rocketmq_console_slow_writes", ofNodes(slowWrites)),
+	gauge("rocketmq_console_slave_replication", ofSlaves(slaveReplication)),
+	gauge("rocketmq_console_slave_lag_bytes", ofSlaves(slaveLag)),
 	gauge("rocketmq_console_group_complete", ofGroups(groupComplete)),
 	gauge("rocketmq_console_group_lag_messages", ofGroups(groupLag)),
 	gauge("rocketmq_console_group_delay_seconds", ofGroups(groupDelay)),
@@ -24,6 +29,20 @@ var healthFamilies = []family{
 
 func ofNodes(value func(*traffic.Figures) float64) collector {
 	return eachBroker(func(f *traffic.Figures, add sampler) { add(value(f), node(f)...) })
+}
+
+// ofSlaves collects the samples of all slaves whose masters can be read, and adds the labels that name them.
+func ofSlaves(samples func(*api.SlaveStatus, sampler)) collector {
+	return eachBroker(func(f *traffic.Figures, add sampler) {
+		if f.Issue != nil {
+			return
+		}
+		for _, slave := range f.Slaves {
+			samples(&slave, func(value float64, labels ...string) {
+				add(value, append(node(f, "slave_id", strconv.FormatInt(slave.BrokerID, 10)), labels...)...)
+			})
+		}
+	})
 }
 
 func ofGroups(value func(*api.ConsumerGroup) float64) collector {
@@ -60,6 +79,33 @@ func offsetsAge(f *traffic.Figures) float64 {
 		return math.NaN()
 	}
 	return time.Since(f.ReadAt).Round(time.Second).Seconds()
+}
+
+// writeLatency returns the 99th percentile of the broker's last minute.
+func writeLatency(f *traffic.Figures) float64 {
+	if millis := f.Runtime.Number(0, "putLatency99"); millis >= 0 {
+		return millis / 1000
+	}
+	return math.NaN()
+}
+
+func slowWrites(f *traffic.Figures) float64 {
+	if math.IsNaN(writeLatency(f)) {
+		return math.NaN()
+	}
+	return oneIf(f.SlowWrites)
+}
+
+func slaveReplication(slave *api.SlaveStatus, add sampler) {
+	if slave.Replication != "" {
+		add(1, "state", slave.Replication)
+	}
+}
+
+func slaveLag(slave *api.SlaveStatus, add sampler) {
+	if slave.BehindBytes != nil {
+		add(float64(*slave.BehindBytes))
+	}
 }
 
 // isComplete reports whether the sums of a group have current figures of all its brokers.

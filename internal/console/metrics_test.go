@@ -5,11 +5,13 @@ import (
 	"maps"
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/traffic"
 	"fingerpost/registry"
@@ -80,6 +82,32 @@ func TestMetrics(t *testing.T) {
 		if t.Failed() {
 			t.Log(c.text)
 		}
+	}
+}
+
+func TestMetricsOfWritesAndSlaves(t *testing.T) {
+	slow := traffic.Figures{
+		Broker: "slow", State: "ok", SlowWrites: true, Runtime: brokers.Runtime{Table: map[string]string{"putLatency99": "4000.00"}},
+		Slaves: []api.SlaveStatus{{BrokerID: 1, Replication: "stalled", BehindBytes: new(int64(512))}, {BrokerID: 2}},
+	}
+	unread := traffic.Figures{
+		Broker: "unread", State: "unreachable", Issue: &api.BrokerIssue{},
+		Slaves: []api.SlaveStatus{{BrokerID: 1, Replication: "in-sync", BehindBytes: new(int64(0))}},
+	}
+	var text strings.Builder
+	if err := (&scrape{brokers: []traffic.Figures{slow, unread}}).write(&text, healthFamilies); err != nil {
+		t.Fatal(err)
+	}
+	const of = `{cluster="",node_type="broker",node_id="slow"`
+	want := []string{
+		`rocketmq_console_write_latency_seconds` + of + `} 4`,
+		`rocketmq_console_slow_writes` + of + `} 1`,
+		`rocketmq_console_slave_replication` + of + `,slave_id="1",state="stalled"} 1`,
+		`rocketmq_console_slave_lag_bytes` + of + `,slave_id="1"} 512`,
+	}
+	got := regexp.MustCompile(`(?m)^rocketmq_console_(write|slow|slave)_.*`).FindAllString(text.String(), -1)
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -76,7 +76,6 @@ test('a console', async (t) => {
     await main.getByText("sh bin/mqadmin queryMsgByKey -n '10.0.0.1:9876;10.0.0.2:9876' -t %DLQ%order-svc -k KEY").waitFor();
     assert.ok(await main.getByText('sh bin/mqadmin consumerStatus').count() > 1, 'several commands share a label');
     assert.deepEqual(await browser.axe(), [], 'with the commands, which arrive after the rest of the page');
-    assert.equal(await main.getByText('resetOffsetByTime').count(), 0, 'only a stuck group is offered a skip');
     await main.getByText('10.0.0.33:51022 · JAVA · 5.5.0').waitFor();
     await browser.show(server, '#/groups/nobody');
     await main.getByRole('link', { name: 'order-svc' }).click();

@@ -179,21 +179,60 @@ test('a console during an incident', async (t) => {
     assert.ok(width >= 192, `${width} px`);
   });
 
-  await t.test('a stuck group is offered its message, and a skip that says what is lost', async () => {
+  await t.test('a stuck group is offered only commands that read', async () => {
     await browser.show(server, '#/groups/coupons');
     await shows('.code', 'queryMsgByOffset -n 10.0.0.9:9876 -t Orders -b broker-b -i 0 -o 0');
-    await shows('.problem.warn', /never consume the messages that wait in Orders.*Messages lost: 900,/);
-    await shows('.code', 'resetOffsetByTime -n 10.0.0.9:9876 -g coupons -t Orders -s now');
     await shows('.code', 'consumerStatus -n 10.0.0.9:9876 -g coupons -i 10.0.0.31@1');
-    assert.equal(await page.getByText('Skip only that message').count(), 0, 'the version of the broker is unknown');
+    assert.equal(await page.locator('.code').count(), 2);
   });
 
-  await t.test('a broker of 5.2 or later can skip one message, and its refusal comes first', async () => {
+  await t.test('a proven cause is shown with its help, and an unknown one is no alarm', async () => {
+    const showWith = async (group) => {
+      const json = detailOf({ ...groups[2], ...group });
+      await page.route(`**/api/v1/groups/${group.group}`, (route) => route.fulfill({ json }));
+      await browser.show(server, `#/groups/${group.group}`);
+    };
+    const what = { template: 'Consumption is disabled for group {group} on {broker}' };
+    const help = { template: 'Set consumeEnable=true for the group there, with mqadmin updateSubGroup.' };
+    const cause = { code: 'group-disabled', what: { ...what, values: { group: 'off', broker: 'broker-b' } }, help };
+    await showWith({ group: 'off', cause });
+    await shows('.problem.bad', /Consumption is disabled for group off on broker-b\s*Set consumeEnable=true/);
+    assert.deepEqual(await browser.axe(), []);
+    await showWith({ group: 'odd', cause: { code: 'unknown', what: { template: 'The cause is unknown.' } } });
+    await shows('.problem.info', 'The cause is unknown.');
+    await showWith({ group: 'unread', state: 'unknown', attention: 'stuck', stuckQueues: undefined });
+    await shows('.says.bad', /Consumption is stuck\..*No reading has shown a recovery yet\./);
+  });
+
+  await t.test('a stalled slave and the latency that it causes stand out', async () => {
+    const stalled = { ...slave, replication: 'stalled', behindBytes: 3 << 20 };
+    const items = [{ ...masters[0], writeMillis: 4000, slaves: [stalled] }];
+    await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items } }));
+    await browser.show(server, '#/brokers/broker-a');
+    await page.reload();
+    await shows('.problem.bad', /Slave 1 copies no messages\..*haListenPort/);
+    await shows('.facts .badge.bad', '99% within 4,000 ms');
+    await shows('.facts .badge.bad', /replication stalled · 3.*MiB behind/);
+    assert.deepEqual(await browser.axe(), []);
+    await browser.show(server, '#/brokers?state=look');
+    await shows('.dt tr', /10\.0\.1\.1:10911.*replication stalled/);
+    await page.unroute('**/api/v1/traffic/brokers');
+  });
+
+  await t.test('a disk that is not yet free enough is still the reason for a refusal', async () => {
+    const items = [{ ...masters[0], refusal: 'disk-full', diskUsed: 0.88 }];
+    await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items } }));
+    await browser.show(server, '#/brokers/broker-a');
+    await page.reload();
+    await shows('.problem.bad', 'broker-a rejects messages because its disk is full.');
+    await page.unroute('**/api/v1/traffic/brokers');
+  });
+
+  await t.test('the refusal of a broker comes first', async () => {
     const broker = { ...masters[0], brokerName: 'broker-b', version: '5.5.0', refusal: 'overloaded' };
     const unread = { brokerName: 'broker-a', state: 'busy', error: 'request 28 timed out', slaves: [] };
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items: [unread, broker] } }));
     await page.reload();
-    await shows('.code', '-g coupons -t Orders -s now -b 10.0.0.1:10911 -q 0 -o 1');
     for (const hash of ['#/groups/coupons', '#/groups', '#/brokers/broker-b']) {
       await browser.show(server, hash);
       await shows('.problem.bad', 'broker-b is overloaded');

@@ -33,6 +33,11 @@ const words = {
   // Why a broker cannot be read
   denied: 'access denied',
   busy: 'slow',
+  // Writes and replication
+  'slow-writes': 'slow writes',
+  'in-sync': 'in sync',
+  lagging: 'replication lags',
+  stalled: 'replication stalled',
   // Steps of a change to a topic, and their results
   create: 'create',
   change: 'change',

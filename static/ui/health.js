@@ -2,14 +2,13 @@
 import { html } from '../vendor/preact.js';
 import { gap, t } from '../lib/i18n.js';
 import { serverNow } from '../lib/clock.js';
-import { about, bytes, percent, rate } from '../lib/format.js';
+import { about, percent, rate } from '../lib/format.js';
 import { isCurrent, isOutdated, lacksStatistics, localTime } from '../lib/figures.js';
 import { Icon, When } from './atoms.js';
 import { BrokerIssues, useFigures } from './figures.js';
 import { Refusals } from './refusals.js';
 import { Got } from './states.js';
-
-const outOfSync = 256 << 20; // bytes after which a master itself no longer counts on a slave
+import { replication, StoreProblems, writeLatency } from './writes.js';
 
 const states = {
   waiting: ['info', () => t('Querying the broker.')],
@@ -36,17 +35,18 @@ export default function Health({ broker }) {
     const current = isCurrent(b);
     return html`<section class="stack tight" aria-label=${t('Disk and traffic')}>
       <${Refusals} brokers=${[b]} />
+      <${StoreProblems} master=${b} />
       ${b.issue && html`<${BrokerIssues} issues=${[b.issue]} />`}
       ${!current && b.readAt && html`<${Line} level="warn">${t('Disk usage and TPS of the master were last read at {time}.', { time: localTime(b.readAt) })}<//>`}
       ${state && html`<${Line} level=${state[0]}>${state[1]()}${b.error && html`${gap()}<span class="mono small">${b.error}</span>`}<//>`}
       ${b.slaves.map((s) => html`<${Slave} key=${s.brokerAddr} s=${s} />`)}
       ${[b, ...b.slaves].some((member) => member.readAt) && html`<dl class="facts card body">${fact(t('Disk used'), disk(b))}${fact(t('Version'), b.version)}
         ${fact(t('Produce TPS'), current ? rate(b.inPerSecond) : '–')}${fact(t('Consume TPS'), current ? rate(b.outPerSecond) : '–')}
-        ${fact(t('Write latency'), b.writeMillis !== undefined && t('99% within {n} ms', { n: b.writeMillis }))}
+        ${fact(t('Write latency'), writeLatency(b))}
         ${fact(t('Wait in the send queue'), current && b.sendWaitMillis > 0 && t('{n} ms', { n: b.sendWaitMillis }))}
         ${fact(t('Oldest message'), b.oldestMessageAt && t('{time} old', { time: about(serverNow() - Date.parse(b.oldestMessageAt)) }))}
         ${fact(t('Started'), b.startedAt && html`<${When} at=${b.startedAt} />`)}
-        ${b.slaves.map((s) => fact(t('Slave {id}: replication lag', { id: s.brokerId }), s.behindBytes !== undefined && bytes(s.behindBytes)))}
+        ${b.slaves.map((s) => fact(t('Slave {id}: replication', { id: s.brokerId }), replication(b, s)))}
         ${b.slaves.map((s) => [fact(t('Slave {id}: disk used', { id: s.brokerId }), disk(s) && disk(s) + asOf(s)), fact(t('Slave {id}: version', { id: s.brokerId }), s.version)])}</dl>`}</section>`;
   }}<//>`;
 }
@@ -54,6 +54,5 @@ export default function Health({ broker }) {
 function Slave({ s }) {
   const id = s.brokerId;
   if (s.error) return html`<${Line} level="warn">${t('Slave {id} is not responding.', { id })}${gap()}<span class="mono small">${s.error}</span><//>`;
-  return html`${s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no consumer offsets. After a failover to it, consumers would restart from the earliest or latest offset. This is a bug in RocketMQ 5.5.0 slaves.', { id })}<//>`}
-    ${s.behindBytes > outOfSync && html`<${Line} level="warn">${t('Slave {id} has a high replication lag. Losing the master would lose the latest messages.', { id })}<//>`}`;
+  return s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no consumer offsets. After a failover to it, consumers would restart from the earliest or latest offset. This is a bug in RocketMQ 5.5.0 slaves.', { id })}<//>`;
 }

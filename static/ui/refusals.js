@@ -5,13 +5,14 @@ import { Icon } from './atoms.js';
 
 /** @typedef {{brokerName: string, refusal?: string, diskUsed?: number}} Broker */
 
-const fullDisk = 0.9;
+// A broker that has found a disk full refuses messages until no more than this part of it is used.
+const freedDisk = 0.85;
 
 /** @param {Broker} broker */
 function refusalText({ brokerName: broker, refusal, diskUsed = 1 }) {
   if (refusal === 'overloaded') return t('{broker} is overloaded and rejects messages as "broker busy".', { broker });
   if (refusal === 'store-blocked') return t('{broker} rejects messages because a write to its disk hangs.', { broker });
-  if (diskUsed > fullDisk) return t('{broker} rejects messages because its disk is full.', { broker });
+  if (diskUsed > freedDisk) return t('{broker} rejects messages because its disk is full.', { broker });
   return t('{broker} rejects messages because the disk with its consume queues is full.', { broker });
 }
 

@@ -26,13 +26,17 @@ const confirm = () => import('../ui/confirm.js');
 const name = (m) => m.brokerName + '\u0000' + String(m.brokerId).padStart(16, '0');
 const none = html`<span class="faint">–</span>`;
 
-// What a master and its slaves report, by address. `problem` is why one cannot be read.
+// What a master and its slaves report, by address. `problem` is why one cannot be read, or does not keep up.
 function figuresByAddress(master) {
   const stale = !isCurrent(master);
   const problem = ['denied', 'unreachable', 'busy'].includes(master.state) && master.state;
+  const slaveProblem = ({ error, replication }) => {
+    if (error) return problem === 'denied' ? problem : 'unreachable';
+    return !master.issue && replication !== 'in-sync' && replication;
+  };
   return [
-    [master.brokerAddr, { ...master, stale, problem, inPerSecond: stale ? undefined : master.inPerSecond }],
-    ...master.slaves.map((slave) => [slave.brokerAddr, { ...slave, stale: isOutdated(slave), problem: slave.error && (problem === 'denied' ? problem : 'unreachable') }]),
+    [master.brokerAddr, { ...master, stale, problem: problem || (master.slowWrites && 'slow-writes'), inPerSecond: stale ? undefined : master.inPerSecond }],
+    ...master.slaves.map((slave) => [slave.brokerAddr, { ...slave, stale: isOutdated(slave), problem: slaveProblem(slave) }]),
   ];
 }
 

@@ -29,8 +29,10 @@ type mockBroker struct {
 	state atomic.Pointer[brokerState]
 }
 
-// startBroker registers a healthy mock broker.
-func startBroker(s *server, name string) *mockBroker {
+// startBroker registers a healthy mock master.
+func startBroker(s *server, name string) *mockBroker { return startMember(s, name, 0) }
+
+func startMember(s *server, name string, id int) *mockBroker {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		s.t.Fatal(err)
@@ -48,7 +50,7 @@ func startBroker(s *server, name string) *mockBroker {
 		}
 	}()
 	const queues = `"readQueueNums":1,"writeQueueNums":1,"perm":6`
-	fields := fmt.Sprintf(`"clusterName":"c","brokerName":%q,"brokerId":"0","haServerAddr":"","brokerAddr":%q`, name, listener.Addr())
+	fields := fmt.Sprintf(`"clusterName":"c","brokerName":%q,"brokerId":"%d","haServerAddr":"","brokerAddr":%q`, name, id, listener.Addr())
 	topics := fmt.Sprintf(`"T%[1]s":{"topicName":"T%[1]s",%[2]s},"%%DLQ%%%[1]s":{"topicName":"%%DLQ%%%[1]s",%[2]s}`, name, queues)
 	answered(s.t, s.send(request(103, fields, `{"topicConfigSerializeWrapper":{"topicConfigTable":{`+topics+`}}}`)))
 	return b
@@ -84,6 +86,8 @@ func (b *mockBroker) respond(request int, topic string) (code int, body string) 
 	switch state := b.state.Load(); {
 	case state.denies:
 		return 16, ""
+	case request == 28:
+		return 0, `{"table":{"brokerVersionDesc":"V5_5_0","putLatency99":"1.50","commitLogMaxOffset":"100"}}`
 	case request == 43:
 		return 0, fmt.Sprintf(`{"offsetTable":{"T%[1]s@%[1]s":{0:5}}}`, b.name)
 	case request == 202 && strings.HasPrefix(topic, "%DLQ%"):
@@ -142,6 +146,25 @@ func aged(s scrape, n int) scrape {
 	return out
 }
 
+// degraded returns a scrape in which the broker "lagging" has slow writes, a slave in some state, or both. A console
+// takes a minute of real time to report either, so package traffic tests that in simulated time.
+func degraded(s scrape, slowWrites float64, replication string) scrape {
+	out := make(scrape, len(s))
+	for key, x := range s {
+		if x.labels.Get("node_id") == "lagging" {
+			switch x.labels.Get(labels.MetricName) {
+			case "rocketmq_console_slow_writes":
+				x.value = slowWrites
+			case "rocketmq_console_slave_replication":
+				x.labels = labels.NewBuilder(x.labels).Set("state", replication).Labels()
+				key = x.labels.String()
+			}
+		}
+		out[key] = x
+	}
+	return out
+}
+
 // consoleIncident returns the scrapes of a console whose brokers are healthy, then have one fault
 // each, and of the console when it has stopped.
 func consoleIncident(t *testing.T, names string) (healthy, faulty, stopped scrape) {
@@ -152,7 +175,11 @@ func consoleIncident(t *testing.T, names string) (healthy, faulty, stopped scrap
 		startBroker(s, "denying"): {denies: true},
 		startBroker(s, "down"):    {isDown: true},
 	}
-	var read []wantedSeries
+	startMember(s, "lagging", 1)
+	read := []wantedSeries{
+		{metric: "rocketmq_console_slow_writes", of: "lagging"},
+		{metric: "rocketmq_console_slave_replication", of: "lagging", isPositive: true},
+	}
 	for b := range faults {
 		read = append(read, wantedSeries{metric: "rocketmq_console_group_dlq_messages", of: b.name},
 			wantedSeries{metric: "rocketmq_broker_up", of: b.name, isPositive: true})
@@ -179,21 +206,28 @@ func TestConsoleAlertsAndPanels(t *testing.T) {
 			t.Parallel()
 			engine := newEngine(t)
 			healthy, faulty, stopped := consoleIncident(t, names)
+			incidents := map[string][]scrape{
+				"FingerpostConsoleDown": {stopped},
+				"FingerpostBrokerWritesDegraded": {
+					degraded(healthy, 1, "in-sync"), degraded(healthy, 0, "stalled"), degraded(healthy, 1, "lagging"),
+				},
+			}
 			for _, r := range alerts(t, consoleRules) {
-				t.Run(r.Alert, func(t *testing.T) {
-					h := newHistory(t, time.Hour)
-					h.next(t, healthy)
-					h.next(t, healthy)
-					if fires(t, engine, h, r.Expr) > 0 {
-						t.Fatal("it fires although nothing is wrong")
-					}
-					after := faulty
-					if r.Alert == "FingerpostConsoleDown" {
-						after = stopped
-					}
-					firesOnce := func() bool { return fires(t, engine, h, r.Expr) == 1 }
-					stands(t, r, h, int(time.Hour/step), func(n int) scrape { return aged(after, n) }, firesOnce)
-				})
+				if incidents[r.Alert] == nil {
+					incidents[r.Alert] = []scrape{faulty}
+				}
+				for _, after := range incidents[r.Alert] {
+					t.Run(r.Alert, func(t *testing.T) {
+						h := newHistory(t, time.Hour)
+						h.next(t, healthy)
+						h.next(t, healthy)
+						if fires(t, engine, h, r.Expr) > 0 {
+							t.Fatal("it fires although nothing is wrong")
+						}
+						firesOnce := func() bool { return fires(t, engine, h, r.Expr) == 1 }
+						stands(t, r, h, int(time.Hour/step), func(n int) scrape { return aged(after, n) }, firesOnce)
+					})
+				}
 			}
 			h := newHistory(t, time.Hour)
 			h.next(t, faulty)

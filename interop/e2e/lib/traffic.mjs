@@ -36,7 +36,7 @@ function detailOf(group) {
 
 const brokerList = () => [
   { brokerName: 'broker-a', brokerAddr: '10.0.0.21:10911', state: 'ok', readAt: ago(2000), version: '5.5.0', startedAt: ago(86_400_000 * 9), diskUsed: 0.712, diskFree: '71.6 GiB', inPerSecond: 4210.5, outPerSecond: 8110, writeMillis: 1.2, sendWaitMillis: 0,
-    oldestMessageAt: ago(86_400_000 * 3), slaves: [{ brokerId: 1, brokerAddr: '10.0.1.21:10911', behindBytes: 310 << 20, noPositions: true }] },
+    oldestMessageAt: ago(86_400_000 * 3), slaves: [{ brokerId: 1, brokerAddr: '10.0.1.21:10911', behindBytes: 310 << 20, replication: 'lagging', noPositions: true }] },
   { brokerName: 'broker-c', brokerAddr: '10.0.0.23:10911', state: 'unreachable', error: 'connection refused', slaves: [] },
   { brokerName: 'broker-d', brokerAddr: '10.0.0.24:10911', state: 'denied', error: 'username cannot be null.', slaves: [] },
 ].map((b) => ({ clusterName: 'DefaultCluster', ...b }));
