@@ -16,6 +16,14 @@ import (
 // connections like a port forwarder without a target.
 func listenAsBroker(t *testing.T) (addr, vipAddr string) {
 	t.Helper()
+	ln, vipAddr := listenWithVIP(t)
+	go acceptEach(ln, respondOnce)
+	return ln.Addr().String(), vipAddr
+}
+
+// listenWithVIP returns the listener of a broker whose VIP port closes connections.
+func listenWithVIP(t *testing.T) (ln net.Listener, vipAddr string) {
+	t.Helper()
 	for {
 		ln, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -27,9 +35,8 @@ func listenAsBroker(t *testing.T) (addr, vipAddr string) {
 			continue
 		}
 		t.Cleanup(func() { _ = vip.Close() })
-		go acceptEach(ln, respondOnce)
 		go acceptEach(vip, func(net.Conn) {})
-		return ln.Addr().String(), vip.Addr().String()
+		return ln, vip.Addr().String()
 	}
 }
 

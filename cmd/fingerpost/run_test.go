@@ -54,10 +54,15 @@ func start(t *testing.T, dir string, args ...string) *program {
 // startIn is start with additional environment variables.
 func startIn(t *testing.T, dir string, env []string, args ...string) *program {
 	t.Helper()
+	return launch(t, dir, env, append([]string{"--bind-address", "127.0.0.1", "--listen-port", "0", "--http-listen", "127.0.0.1:0", keepIdleConnections}, args...))
+}
+
+// launch runs the program with exactly these arguments until the test ends.
+func launch(t *testing.T, dir string, env, args []string) *program {
+	t.Helper()
 	p := &program{dir: dir, env: append([]string{"HOME=" + dir}, env...), stdout: nstest.NewOutput(), stderr: nstest.NewOutput(), status: make(chan int, 1)}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	p.stop = cancel
-	args = append([]string{"--bind-address", "127.0.0.1", "--listen-port", "0", "--http-listen", "127.0.0.1:0", keepIdleConnections}, args...)
 	go func() { p.status <- run(ctx, args, p.env, p.stdout, p.stderr) }()
 	t.Cleanup(func() { p.end(t) })
 	return p
