@@ -10,11 +10,11 @@ import { html, useLayoutEffect, useRef } from '../vendor/preact.js';
  * @param {{name: string, isWiped: boolean, isPartial: boolean, ask: (action: object) => void}} props
  */
 export function WriteButtons({ name, isWiped, isPartial, ask }) {
-  const restoreButton = useRef(null);
-  const wipeButton = useRef(null);
+  const restoreButton = useRef(/** @type {HTMLElement | null} */ (null));
+  const wipeButton = useRef(/** @type {HTMLElement | null} */ (null));
   const focused = [restoreButton.current, wipeButton.current].find((button) => button === document.activeElement);
   useLayoutEffect(() => {
-    if (focused && !focused.isConnected) (restoreButton.current ?? wipeButton.current).focus();
+    if (focused && !focused.isConnected) (restoreButton.current ?? wipeButton.current)?.focus();
   });
   const allow = html`<button type="button" class="btn primary" id="restore" key="first" ref=${restoreButton}
     onClick=${() => ask(restore(name))}>${t('Allow writes')}…</button>`;

@@ -65,7 +65,9 @@ function slaveProblems({ brokerId: id, replication: state }) {
     const help = t(
       "A new slave needs time to catch up. If the replication lag does not shrink, check the slave's disk and network.",
     );
-    return [[t('Slave {id} has a high replication lag. Losing the master would lose the latest messages.', { id }), help]];
+    return [
+      [t('Slave {id} has a high replication lag. Losing the master would lose the latest messages.', { id }), help],
+    ];
   }
   return [];
 }
