@@ -76,7 +76,7 @@ function slaveProblems({ brokerId: id, replication: state }) {
 export function StoreProblems({ master }) {
   if (master.issue) return null;
   const problems = master.slaves.flatMap(slaveProblems);
-  if (master.slowWrites) {
+  if (master.slowWrites && !master.slaves.some(isOutOfSync)) {
     problems.push([
       t('{reason}.', { reason: t('{broker} stores messages slowly', { broker: master.brokerName }) }),
       t('The cause is unknown. A write waits for the disk, and on a SYNC_MASTER also for the slaves.'),
