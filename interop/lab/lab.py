@@ -236,8 +236,8 @@ def broker_settings(namesrv, name, cluster, broker_id, port):
     return values
 
 
-def start_broker(version, namesrv, name, cluster, broker_id, port, store=None, settings=None, jvm=(), keep=False):
-    """A broker. It uses three ports: P, P+1 (replication) and P-2 (the fast port)."""
+def start_broker(version, namesrv, name, cluster, broker_id, port, store=None, settings=None, jvm=(), keep=False, prefix=()):
+    """A broker. It uses three ports: P, P+1 (replication) and P-2 (the fast port). prefix goes before its command."""
     folder, own = _folder(store, "broker")
     make_home(folder, version)
     values = broker_settings(namesrv, name, cluster, broker_id, port)
@@ -245,7 +245,7 @@ def start_broker(version, namesrv, name, cluster, broker_id, port, store=None, s
     write_properties(folder / "broker.properties", values)
     command = java_command(version, "org.apache.rocketmq.broker.BrokerStartup", ["-c", "broker.properties"],
                            ["-Xms128m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"], jvm)
-    return Server("broker %s %s/%s" % (version, name, broker_id), command, folder, "%s:%d" % (LOOPBACK, int(port)),
+    return Server("broker %s %s/%s" % (version, name, broker_id), list(prefix) + command, folder, "%s:%d" % (LOOPBACK, int(port)),
                   own and not keep)
 
 

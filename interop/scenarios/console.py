@@ -93,14 +93,14 @@ class Console(Api):
         self.server = lab.Server("console", [self.binary, "console", "--namesrv", s.world.namesrv, "--http-listen", lab.LOOPBACK + ":0",
                                              "--data-dir", "data", *flags], home, "", False)
         super().__init__(self.server)
-        self.over, self.errors = threading.Event(), []
+        self.over, self.errors, self.pages = threading.Event(), [], {}
         threading.Thread(target=self._look, daemon=True).start()
 
     def _look(self):
         while not self.over.wait(1):
             for page in self.PAGES:
                 try:
-                    self.ask(page)
+                    self.pages[page] = self.ask(page)
                 except (OSError, ValueError) as e:
                     self.errors.append("%s %r" % (page, e))
 

@@ -9,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from typing import Any
 
 from console import Console
+from consolelab import SETTLES, SLOWLY
 from grouplab import NEW, OLD, RESTARTED, GroupCluster
-from incidentlab import SETTLES
 from report import Report, lab
 
 FLOW = "Flow"  # has steady traffic
@@ -18,7 +18,6 @@ POISON = 7  # the message that the orderly consumer rejects for ever
 RETIRED_GROUPS = 25  # more than the console asks one broker about in a minute
 HEARTBEAT = 30  # seconds between two heartbeats of a client
 CLIENT_LIST_AGE = 60  # seconds after which the console asks a restarted broker for clients at once
-SLOWLY = 180  # seconds for what the console notices only after several pauses
 
 
 def groups(report: Report, world: Any, versions: tuple[str, str]) -> None:
@@ -40,7 +39,7 @@ def groups(report: Report, world: Any, versions: tuple[str, str]) -> None:
         c = GroupCluster(report, world, versions, cleanup)
         c.start()
         c.create_topic(FLOW, OLD, queues=3)
-        c.clients.run("flow", FLOW)
+        c.clients.run("flow", FLOW, 10)
         for tags in ("A||B", "B || A"):
             c.clients.run("pull", "healthy", FLOW, tags, "ACCEPTS")
         c.console = cleanup.enter_context(Console(c.section, "console"))
@@ -174,7 +173,7 @@ def quiet_topic(c: GroupCluster) -> None:
     c.create_topic("Archive", OLD)
     c.clients.run("send", "Archive", 100)
     for number in range(RETIRED_GROUPS):
-        c.commit(f"retired-{number:02}", "Archive", number + 1)
+        c.commit(OLD, f"retired-{number:02}", "Archive", number + 1)
     c.create_topic(topic, OLD)
     c.consume_and_stop(group, topic, 5)
     c.clients.run("send", topic, 3)

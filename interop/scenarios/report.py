@@ -80,11 +80,11 @@ class Section:
     def topic(self, word):
         return "%s_%s" % (word, self.cluster)
 
-    def broker(self, suffix, broker_id, port, settings=None, jvm=(), version=None, store=None, namesrv=None):
+    def broker(self, suffix, broker_id, port, settings=None, jvm=(), version=None, store=None, namesrv=None, prefix=()):
         name = "%s-%s" % (self.cluster, suffix)
         store = self.world.root / ("%s-%s-%s" % (self.cluster, suffix, broker_id if store is None else store))
         server = lab.start_broker(version or self.version, namesrv or self.namesrv, name, self.cluster, broker_id, port,
-                                  store, settings, jvm)
+                                  store, settings, jvm, prefix=prefix)
         self.servers[(suffix, broker_id)] = server
         return server
 

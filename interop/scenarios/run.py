@@ -8,7 +8,7 @@
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more at the end, alone and with new names, and
 says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
 failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
-console, plans, incidents, groups, nat, frozen, empty, outages, suspension, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
+console, plans, drill, groups, nat, frozen, empty, outages, suspension, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
 """
 import argparse
 import pathlib
@@ -23,11 +23,11 @@ from closed import acl, tls
 from cluster import cluster
 from console import console
 from discovery import cli, discovery
+from drill import drill
 from ecosystem import grpc, prepare, spring
 from empty import empty
 from frozen import frozen
 from groups import groups
-from incidents import incidents
 from lists import lists
 from maintenance import maintenance
 from nat import nat
@@ -54,11 +54,11 @@ PORT_BASE = 21000       # schedule.py takes 10000 ports from here
 FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7"), (acting, "5.5.0"), (cluster, "5.3.3"), (acting, "5.3.3"), (cluster, "4.9.7"), (cluster, "4.8.0"),
         (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
-        (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (incidents, "4.9.7"), (incidents, "5.5.0"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
+        (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (drill, "4.9.7"), (drill, "5.3.3"), (drill, "5.5.0"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
         (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (maintenance, "5.5.0"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
 # The long ones come first, so that none is left running on its own at the end.
-CI = [(cluster, "5.5.0"), (rolling, "5.5.0"), (incidents, "4.9.7"), (cluster, "4.9.7"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
+CI = [(drill, "4.9.7"), (cluster, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
       (nat, "5.5.0"), (outages, "5.5.0"), (acting, "5.5.0"), (swap, tuple(VERSIONS)), (suspension, "4.9.7"), (plans, ("4.9.7", "5.5.0")),
       (tls, "5.5.0"), (warm, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (mixed, ("4.8.0", "5.3.3")), (push, "5.5.0")]
 # These measure times, or count failed sends with the clients' stock timeouts: nothing runs beside them.
@@ -72,6 +72,7 @@ def main():
     where.add_argument("--fingerpost", metavar="BINARY")
     where.add_argument("--oracle", metavar="VERSION", help="start the Java nameserver and test that")
     where.add_argument("--namesrv", metavar="HOST:PORT")
+    parser.add_argument("--baseline", metavar="BINARY", help="an older Fingerpost, which the drill scores too")
     parser.add_argument("--set", default="full", choices=sorted(SETS), help="default %(default)s")
     parser.add_argument("--versions", help="of brokers: only scenarios about these alone, with commas between")
     parser.add_argument("--scenarios", help="only these, with commas between")
@@ -87,7 +88,7 @@ def main():
     if a.scenarios:
         plan = [(s, v) for s, v in plan if s.__name__ in a.scenarios.split(",")]
     if a.namesrv:
-        plan, a.overlap = [(s, v) for s, v in plan if s not in (swap, peers, rolling, lists, console, plans, incidents, groups, upgrade)], 1
+        plan, a.overlap = [(s, v) for s, v in plan if s not in (swap, peers, rolling, lists, console, plans, drill, groups, upgrade)], 1
     if not plan:
         parser.error("nothing to run: no scenario fits")
     versions = sorted({v for _, vs in plan for v in ([vs] if isinstance(vs, str) else vs)})

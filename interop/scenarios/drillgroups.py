@@ -1,0 +1,182 @@
+"""Scenes of the drill in which the fault lies with a group or its clients."""
+
+from __future__ import annotations
+
+import signal
+import time
+
+from drilllab import QUEUES, STEADY, STRICT, DrillCluster, Load
+from drillsight import Cause, at_group, best_so_far
+
+ROUND = 25  # seconds for one round of the console on a busy machine
+SLOW_TPS = 10  # the group slow consumes 2 messages a second, and commits them unevenly
+SETTLED = 200  # seconds after a broker was launched, from which the console takes a jump of offsets for a reset
+CLIENT_EXPIRES = 120  # seconds without a heartbeat after which a broker drops a client
+BACKLOG = 80
+
+
+def score(load: Load, case: str, truth: Cause, *also: Cause, culprit: str = "") -> None:
+    load.c.board.eventually(case, at_group(load.group, truth, also, culprit))
+    load.check_suffers()
+
+
+def failing(c: DrillCluster) -> None:
+    load = Load(c, "failing", STEADY)
+    load.run("REJECTS_ALL")
+    score(load, "a group rejects every message", Cause.FAILING, Cause.DEAD_LETTERS)
+    c.expect_group(load.group, attention="failing")
+    c.expect(
+        "with dead letters and a reason", lambda: c.group(load.group), lambda g: g["deadLetters"] and g.get("reason")
+    )
+    c.expect_metric("console_group_attention", 1, consumer_group=load.group)
+
+
+def hung_client(c: DrillCluster) -> None:
+    load = Load(c, "half", STEADY, queues=2 * QUEUES)
+    load.run("HANGS", "ACCEPTS")
+    score(load, "one of two clients hangs", Cause.CLIENT_STUCK, culprit="@half-0")
+    c.expect_group(load.group, stuckQueues=QUEUES)
+    c.expect(
+        "only the client that hangs is marked",
+        lambda: [client["clientId"] for client in c.group(load.group)["consumers"] if client.get("stuck")],
+        lambda ids: len(ids) == 1 and ids[0].endswith("@half-0"),
+    )
+    queues = c.queues(load.group, load.topic)
+    c.report.check("all queues are listed", len(queues) == 2 * QUEUES, queues)
+    lag = c.mqadmin_lag(load.group)
+    c.expect("the growing lag reaches that of mqadmin", lambda: c.group(load.group)["lag"], lambda ours: ours >= lag)
+
+
+def status_names_the_worst(c: DrillCluster) -> None:
+    """Comes last: status has room for three groups, and the clients of the two scenes above still run."""
+    c.expect_output("status", "Group failing is failing to consume")
+    c.expect_output("status", "@half-0 of group half has fetched messages", "a thread dump on ")
+
+
+def slow_client(c: DrillCluster) -> None:
+    """A slow group falls behind, skips its backlog, and is then rewound to the start."""
+    with Load(c, "slow", STEADY) as load:
+        load.run("SLOW", rate=10)
+        score(load, "a client is too slow", Cause.CLIENT_SLOW, culprit="@slow-0")
+        time.sleep(max(0, c.master(STEADY).started + SETTLED - time.monotonic()))
+        reset_offsets(load, "now")
+        reset_offsets(load, "1")
+
+
+def reset_offsets(load: Load, timestamp: str) -> None:
+    c, began = load.c, time.monotonic()
+
+    def consumed() -> float:
+        return float(c.metric("messages_out_total", consumer_group=load.group, topic=load.topic))
+
+    def observe() -> object:
+        groups.append(c.group(load.group))
+        counts.append(consumed())
+        return groups[-1].get("offsetsResetAt")
+
+    groups, counts = [c.group(load.group)], [consumed()]
+    c.admin("resetOffsetByTime", "-g", load.group, "-t", load.topic, "-s", timestamp)
+    c.expect(f"a reset to time {timestamp} is noticed", observe, lambda at: at != groups[0].get("offsetsResetAt"))
+    for _ in range(ROUND):
+        time.sleep(1)
+        observe()
+    wrong = [g for g in groups if g["state"] == "catching-up" or g.get("outPerSecond", 0) > SLOW_TPS]
+    c.report.check("and not taken for consumption", not wrong, wrong)
+    c.report.check("the counter only rises", counts == sorted(counts), counts)
+    most = SLOW_TPS * (time.monotonic() - began)
+    c.report.check("by no more than was consumed", counts[-1] - counts[0] <= most, counts)
+
+
+def frozen_client(c: DrillCluster) -> None:
+    """The incident ends by itself when the broker drops the client."""
+    with Load(c, "frozen-client", STEADY) as load:
+        other = c.new_clients("frozen-client")
+        load.consume("ACCEPTS")
+        other.run("pull", load.group, load.topic, "*", "ACCEPTS", c.world.namesrv, "frozen")
+        load.run()
+        load.await_consumed(2 * QUEUES)
+        other.process.send_signal(signal.SIGSTOP)
+        look = at_group(load.group, Cause.CLIENT_FROZEN, culprit="@frozen")
+        c.board.eventually("the process of a client is frozen", best_so_far(look), within=CLIENT_EXPIRES)
+        other.close()
+
+
+def shared_id(c: DrillCluster) -> None:
+    with Load(c, "twins", STEADY) as load:
+        load.run("SHARES_ITS_ID", "SHARES_ITS_ID")
+        score(load, "two clients have one id", Cause.SHARED_ID)
+
+
+def unassigned_queues(c: DrillCluster) -> None:
+    with Load(c, "unassigned", STEADY) as load:
+        load.run("TAKES_HALF_OF_THE_QUEUES")
+        score(load, "an allocation strategy leaves out queues", Cause.UNASSIGNED_QUEUES)
+
+
+def unreachable_broker(c: DrillCluster) -> None:
+    with Load(c, "cut-off", STEADY, STRICT) as load:
+        c.admin("updateSubGroup", "-b", c.master(STRICT).addr, "-g", load.group)
+        door = c.relay(c.master(STRICT).addr)
+        c.clients.run("pull", load.group, load.topic, "*", "ACCEPTS", c.with_detour(c.world.namesrv, door))
+        load.run()
+        load.await_consumed(5 * QUEUES)
+        door.refuse()
+        score(load, "the client cannot reach one of two brokers", Cause.NOT_CONNECTED)
+
+
+def disabled_group(c: DrillCluster) -> None:
+    with Load(c, "disabled", STEADY) as load:
+        load.run("ACCEPTS")
+        load.await_consumed(QUEUES)
+        c.admin("updateSubGroup", "-b", c.master(STEADY).addr, "-g", load.group, "-s", "false")
+        score(load, "consumption is disabled for a group", Cause.GROUP_DISABLED)
+
+
+def different_tags(c: DrillCluster) -> None:
+    with Load(c, "tags", STEADY, queues=3) as load:
+        for tag in "AB":
+            load.consume("ACCEPTS", tags=tag)
+        load.run()
+        score(load, "clients subscribe to different tags", Cause.SUBSCRIPTIONS_DIFFER)
+
+
+def some_dead_letters(c: DrillCluster) -> None:
+    with Load(c, "lossy", STEADY) as load:
+        load.run("REJECTS_EVERY_FIFTH")
+        score(load, "every fifth message ends in the DLQ", Cause.DEAD_LETTERS)
+
+
+def offset_ahead(c: DrillCluster) -> None:
+    """As after a topic was created anew."""
+    load = Load(c, "ahead", STEADY, queues=1)
+    load.send(BACKLOG)
+    c.admin("updateSubGroup", "-b", c.master(STEADY).addr, "-g", load.group)
+    c.commit(STEADY, load.group, load.topic, 3 * BACKLOG)
+    score(load, "a consumer offset is beyond the end", Cause.OFFSET_AHEAD)
+    c.commit(STEADY, load.group, load.topic, BACKLOG)
+
+
+def abandoned_group(c: DrillCluster) -> None:
+    """The consumer stops. The operator then deletes the group, which leaves its offsets."""
+    load = Load(c, "abandoned", STEADY)
+    load.abandon(BACKLOG)
+    score(load, "the only consumer has stopped", Cause.NO_CONSUMER)
+    c.expect_group(load.group, lag=c.mqadmin_lag(load.group), stale=None)
+    c.admin("deleteSubGroup", "-b", c.master(STEADY).addr, "-g", load.group)
+    c.board.eventually("a deleted group has left its offsets", at_group(load.group, None), may_lag=True)
+
+
+SCENES = [
+    slow_client,
+    abandoned_group,
+    unassigned_queues,
+    frozen_client,
+    unreachable_broker,
+    failing,
+    hung_client,
+    shared_id,
+    disabled_group,
+    different_tags,
+    some_dead_letters,
+    offset_ahead,
+]
