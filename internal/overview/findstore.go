@@ -13,7 +13,7 @@ import (
 
 const (
 	// fillingDisk is the used part of a disk above which a broker deletes old messages early, and above which
-	// it does not recover from a full disk.
+	// one of 5.x does not recover from a full disk.
 	fillingDisk = 0.85
 	// slowWriteMillis is the write latency from which a slave that does not keep up delays producers.
 	slowWriteMillis = 1000
@@ -57,7 +57,7 @@ func findFillingDisk(b *api.BrokerTraffic) *finding {
 	return &finding{Incident: api.Incident{
 		ID: diskFull + "/" + b.BrokerName, Level: warn, Kind: diskFilling, BrokerNames: []string{b.BrokerName},
 		What:   lang.Say("The disk of {broker} is {n} % full", "broker", b.BrokerName, "n", int(math.Round(100**b.DiskUsed))),
-		Effect: lang.Say("By default, a broker deletes old messages early above 85 %. Once it has passed 90 %, it stores no new ones until it is back at 85 %."),
+		Effect: lang.Say("By default, a broker deletes old messages early above 85 %, and stores no new ones above 90 %. From 5.0 on, it resumes only at 85 %."),
 		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
 	}}
 }

@@ -121,6 +121,22 @@ func TestRestartIsNoReset(t *testing.T) {
 	}
 }
 
+func TestResetOfAClientThatHasFetchedMessages(t *testing.T) {
+	for fetched, isReset := range map[int64]bool{80: true, 1200: false} {
+		run(t, func(t *testing.T, b *bed) {
+			h := newHalves(b)
+			h.consumed = 10
+			h.one.assigned[waits][queueOn("two")] = fetched
+			h.play(12, func() {})
+			h.consumed = 100
+			h.play(3, func() {})
+			if at := b.group("g").OffsetsResetAt; (at != nil) != isReset {
+				t.Errorf("%d messages were fetched: reset at %v", fetched, at)
+			}
+		})
+	}
+}
+
 func TestJobOnABrokerThatDoesNotReportFetches(t *testing.T) {
 	for name, c := range map[string]struct {
 		listed    bool

@@ -119,18 +119,23 @@ func (w *Watcher) forgetHoldings(group string, conn *brokers.Connections) {
 	}
 }
 
-// hadFetched reports whether a client of a group has lately reported unfinished messages of a topic.
-func (w *Watcher) hadFetched(group, topic string, clients []brokers.Client) bool {
+// unfinished returns how many messages of a topic on a broker the clients of a group have lately reported as
+// fetched and not finished. isKnown is false if a client holds a queue there and does not tell.
+func (w *Watcher) unfinished(group, topic, broker string, clients []brokers.Client) (total int64, isKnown bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, client := range clients {
-		for q, unfinished := range w.holdings[holder{group: group, clientID: client.ID}].queues {
-			if q.Topic == topic && unfinished != 0 {
-				return true
+		for q, count := range w.holdings[holder{group: group, clientID: client.ID}].queues {
+			if q.Topic != topic || q.Broker != broker {
+				continue
 			}
+			if count == unknownCount {
+				return 0, false
+			}
+			total += count
 		}
 	}
-	return false
+	return total, true
 }
 
 // owners is what the clients of a group have said about their queues.

@@ -2,15 +2,16 @@ package traffic
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"fingerpost/internal/console/brokers"
 )
 
 const (
-	// A broker stops storing messages when more than fullDisk of a disk is used, and resumes at freedDisk.
-	// These are the defaults of diskSpaceWarningLevelRatio and diskSpaceCleanForciblyRatio. Brokers of 4.x
-	// may run with higher ones and do not reveal them.
+	// A broker stops storing messages when more than fullDisk of a disk is used. One of 5.x resumes only at
+	// freedDisk. These are the defaults of diskSpaceWarningLevelRatio and diskSpaceCleanForciblyRatio. Brokers of
+	// 4.x may run with higher ones and do not reveal them.
 	fullDisk, freedDisk = 0.9, 0.85
 	// slowWriteMillis is a third of a producer's default timeout.
 	slowWriteMillis = 1000
@@ -33,7 +34,8 @@ func (s status) nextStore(r *brokers.Runtime) store {
 	if before, now := logEnd(s.runtime), logEnd(r); before != nil && now != nil {
 		next.grows = *now > *before
 	}
-	staysFull := s.store.isFull && !next.grows && usesMoreThan(r, freedDisk)
+	resumesEarly := strings.HasPrefix(r.Version, "4.")
+	staysFull := s.store.isFull && !next.grows && !resumesEarly && usesMoreThan(r, freedDisk)
 	next.isFull = usesMoreThan(r, fullDisk) || staysFull
 
 	if r.Number(0, "putLatency99") >= slowWriteMillis {

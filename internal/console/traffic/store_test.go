@@ -45,6 +45,22 @@ func TestFullDiskRefusesUntilMessagesAreStored(t *testing.T) {
 	})
 }
 
+func TestIdleBrokerWithAFreedDisk(t *testing.T) {
+	for version, want := range map[string]string{"4.9.7": "", "5.3.3": diskFull} {
+		run(t, func(t *testing.T, b *bed) {
+			one := b.add("one", 0, "orders")
+			one.version = version
+			for _, used := range []float64{0.92, 0.88} {
+				one.report("commitLogDiskRatio", used)
+				b.stay(time.Minute)
+			}
+			if got := b.broker().Refusal; got != want {
+				t.Errorf("%s: got %q, want %q", version, got, want)
+			}
+		})
+	}
+}
+
 func TestSlowWrites(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")
