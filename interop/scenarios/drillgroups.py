@@ -90,7 +90,7 @@ def reset_offsets(load: Load, timestamp: str) -> None:
 def frozen_client(c: DrillCluster) -> None:
     """The incident ends by itself when the broker drops the client."""
     with Load(c, "frozen-client", STEADY) as load:
-        other = c.new_clients("frozen-client")
+        other = c.spare_clients
         load.consume("ACCEPTS")
         other.run("pull", load.group, load.topic, "*", "ACCEPTS", c.world.namesrv, "frozen")
         load.run()

@@ -39,6 +39,7 @@ class DrillCluster(ConsoleCluster):
     """Each binary runs a name server, with which all brokers register, and a console that reads it."""
 
     clients: Clients
+    spare_clients: Clients  # in a JVM of their own, so that a scene can freeze it
     board: Scoreboard
     of_steady: lab.Server  # a name server that knows only the broker STEADY
 
@@ -65,8 +66,9 @@ class DrillCluster(ConsoleCluster):
         for suffix in self.broker_ports:
             self.launch(suffix)
         for suffix, relay in self.replication.items():
-            self.launch_broker(suffix, 1, next(self.ports), {"haMasterAddress": relay.addr})
-        self.clients = self.new_clients("clients")
+            detours = [self.with_detour(console.namesrv, relay) for console in self.nodes]
+            self.launch_broker(suffix, 1, next(self.ports), {"namesrvAddr": ";".join(detours)})
+        self.clients, self.spare_clients = self.new_clients("clients"), self.new_clients("spare-clients")
         self.admin("clusterList")  # starts its JVM meanwhile
         for suffix, broker_id in self.section.servers:
             self.await_broker(suffix, broker_id)
@@ -118,7 +120,7 @@ class DrillCluster(ConsoleCluster):
         def redirect(origin: Origin, frame: bytes) -> bytes:
             return frame.replace(door.target.encode(), door.addr.encode()) if origin.side == SERVER else frame
 
-        return str(self.relay(namesrv, edit=redirect).addr)
+        return str(self.cleanup.enter_context(Relay(f"{lab.LOOPBACK}:0", namesrv, redirect)).addr)
 
     def put_topic(self, addr: str, topic: str, read: int, write: int, perm: int = READ_WRITE) -> None:
         """Does what mqadmin updateTopic does."""

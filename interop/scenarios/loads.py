@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import threading
 import uuid
 from typing import Any, NamedTuple
@@ -9,6 +10,9 @@ from typing import Any, NamedTuple
 from consolelab import SETTLES
 from report import Report, lab
 from scripted import Client
+
+# A client that reconnects after a timeout may be listed twice for a while, which would be an incident of its own.
+KEEP_CONNECTIONS = "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false"
 
 
 class Counts(NamedTuple):
@@ -32,7 +36,10 @@ class Clients(Client):
         home = world.root / name
         lab.make_home(home, version)
         source = str(lab.HERE / "java" / "Loads.java")
-        super().__init__(name, lab.java_command(version, source, [world.namesrv], ["-Xms128m", "-Xmx512m"]), home)
+        command = lab.java_command(version, source, [world.namesrv], ["-Xms128m", "-Xmx512m"], [KEEP_CONNECTIONS])
+        dies_with_us = lab.die_with_parent if sys.platform == "linux" else None
+        # Linux shares the CPU among sessions, and each broker has its own.
+        super().__init__(name, command, home, start_new_session=True, preexec_fn=dies_with_us)
 
     def run(self, *words: object) -> str:
         """Returns the result of a command."""

@@ -23,19 +23,20 @@ from __future__ import annotations
 
 import pathlib
 import subprocess
+from typing import Any
 
 EVENTS = "Events"
 ORDERS = "Orders"
 
 
 class Client:
-    def __init__(self, name: str, command: list[str], folder: pathlib.Path) -> None:
+    def __init__(self, name: str, command: list[str], folder: pathlib.Path, **options: Any) -> None:
         self.name = name
         self.log = folder / "stdout.log"
         self.count = 0
         with self.log.open("w") as log:
             self.process = subprocess.Popen(
-                command, cwd=folder, stdin=subprocess.PIPE, stdout=log, stderr=subprocess.STDOUT, text=True
+                command, cwd=folder, stdin=subprocess.PIPE, stdout=log, stderr=subprocess.STDOUT, text=True, **options
             )
 
     def close(self) -> None:

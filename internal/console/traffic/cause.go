@@ -205,7 +205,7 @@ func (p *path) connected() *api.GroupCause {
 			return &api.GroupCause{
 				Code: duplicateID,
 				What: lang.Say("Clients of group {group} have the same id, {client}", "group", p.group.Group, "client", clients[i].ID),
-				Help: lang.Say("The clients at {addr1} and {addr2} take the same queues, and leave others without a consumer. Give each its own instanceName.",
+				Help: lang.Say("The clients at {addr1} and {addr2} take the same queues, and leave others without a consumer. Give each its own instanceName. If a client has only just reconnected, the broker drops its old connection within two minutes.",
 					"addr1", clients[i-1].Addr, "addr2", clients[i].Addr),
 			}
 		}

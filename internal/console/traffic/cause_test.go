@@ -164,6 +164,34 @@ func TestCauses(t *testing.T) {
 	}
 }
 
+func TestClientsAreCutOffFromTheBrokerThatListedThem(t *testing.T) {
+	refusal := answer(t, 1)
+	for _, cutOff := range []string{"one", "two"} {
+		run(t, func(t *testing.T, b *bed) {
+			h := newHalves(b)
+			other := map[string]*fake{"one": h.two, "two": h.one}[cutOff]
+			other.errs["connections"] = refusal
+			h.consumed = 100
+			h.play(6, func() {})
+			other.set(func() { clear(other.errs) })
+			h.both(func(f *fake) {
+				if f != other {
+					f.conns["g"] = nil
+				}
+			})
+			unlisted := 0
+			h.play(12, func() {
+				if clients := b.group("g").Clients; clients == nil || *clients != 2 {
+					unlisted++
+				}
+			})
+			if unlisted > 2 {
+				t.Errorf("cut off from %s: the clients were missing for %d rounds", cutOff, unlisted)
+			}
+		})
+	}
+}
+
 func TestHealthyGroupIsNotInspected(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		h := newHalves(b)

@@ -172,9 +172,12 @@ func (w *Watcher) claimPoll(group, broker string, moving bool) bool {
 	if c.conn != nil && (c.by == broker) != (len(c.conn.Clients) > 0) {
 		pause += consumersInterval
 	}
-	if c.mayReconnect() {
+	switch {
+	case c.mayReconnect() && c.by != broker: // so that it comes first: the clients may have lost only one broker
+		pause = reconnectInterval - roundInterval
+	case c.mayReconnect():
 		pause = reconnectInterval
-	} else if c.isUnconfirmed() {
+	case c.isUnconfirmed():
 		pause = min(pause, reconnectTime)
 	}
 	if time.Since(c.asked) < pause {

@@ -220,8 +220,8 @@ func TestOffsetReset(t *testing.T) {
 	}
 }
 
-// Push consumers fetch messages as they arrive, so deliveries alone do not prove consumption.
-func TestResetOfGroupThatPrefetches(t *testing.T) {
+// Push consumers fetch messages as they arrive, so deliveries prove neither consumption nor a reset.
+func TestJumpOfGroupThatPrefetches(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")
 		one.delivered = 960
@@ -231,7 +231,7 @@ func TestResetOfGroupThatPrefetches(t *testing.T) {
 		}
 		one.orders(960, 960)
 		b.stay(3 * roundInterval)
-		if g, f := b.group("g"), b.Figures(t.Context())[0]; g.OffsetsResetAt == nil || f.Groups[0].Consumed != 90 {
+		if g, f := b.group("g"), b.Figures(t.Context())[0]; g.OffsetsResetAt != nil || f.Groups[0].Consumed != 90 {
 			t.Errorf("got %+v, %+v", g.ConsumerGroup, f.Groups)
 		}
 	})

@@ -93,9 +93,9 @@ func (m *master) judgeUndelivered(ctx context.Context, j jump, delivered int64) 
 	// Offsets pass over messages that a filter rejects, and pull consumers commit whenever they like.
 	// Nothing is known about consumers that have left, or that use a proxy.
 	unknownConsumers := len(conn.Clients) == 0 && delivered > 0
-	// A client that hung or was slow may have finished what it had fetched, and what it has fetched since.
+	// Clients may have finished what they had fetched, and what they have fetched since.
 	fetched, isKnown := m.w.unfinished(j.group, j.topic, m.name, conn.Clients)
-	mayBeFinished := !isKnown || fetched > 0 && float64(fetched+delivered) >= deliveredShare*float64(j.messages)
+	mayBeFinished := !isKnown || float64(fetched+delivered) >= deliveredShare*float64(j.messages)
 	switch {
 	case conn.Pull || slices.Contains(conn.Filtered, j.topic) || unknownConsumers:
 		m.change(j.topic, j.group, func(p *progress) { p.consumed += j.messages })

@@ -33,7 +33,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
  * one command a line, with tabs between the words. Commands run side by side, and each ends with "done LABEL RESULT".
  *
  *   LABEL send       TOPIC COUNT                  bodies count up from 0 in each topic; tags are A and B in turn
- *   LABEL flow       TOPIC RATE                   sends RATE such messages a second, with the stock timeout
+ *   LABEL flow       TOPIC RATE                   sends RATE such messages a second
  *   LABEL halt       TOPIC                        ends the flow
  *   LABEL pull       GROUP TOPIC TAGS BEHAVIOUR [NAMESRV [INSTANCE]]   starts one more push consumer of the group
  *   LABEL pop        GROUP TOPIC TAGS BEHAVIOUR   the same, with queues assigned by the broker; needs 5.x
@@ -69,7 +69,6 @@ public class Loads {
 
     /** A cold JVM on a busy machine can miss the default of 3 s. */
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final int STOCK_TIMEOUT_MILLIS = 3_000;
     private static final int ROUTE_POLL_MILLIS = 10_000;
     private static final int POISON = 7;
     private static final Map<String, Topic> TOPICS = new ConcurrentHashMap<>();
@@ -99,11 +98,11 @@ public class Loads {
         switch (words[1]) {
             case "send":
                 for (int i = 0; i < Integer.parseInt(words[3]); i++) {
-                    send(words[2], TIMEOUT_MILLIS);
+                    send(words[2]);
                 }
                 return "";
             case "flow":
-                topic(words[2]).flow.scheduleWithFixedDelay(() -> send(words[2], STOCK_TIMEOUT_MILLIS),
+                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2]),
                         0, 1000 / Integer.parseInt(words[3]), TimeUnit.MILLISECONDS);
                 return "";
             case "halt":
@@ -151,12 +150,12 @@ public class Loads {
         client.setClientCallbackExecutorThreads(1);
     }
 
-    private static void send(String name, int timeoutMillis) {
+    private static void send(String name) {
         Topic topic = topic(name);
         int number = topic.next.getAndIncrement();
         Message message = new Message(name, number % 2 == 0 ? "A" : "B", String.valueOf(number).getBytes(UTF_8));
         try {
-            if (PRODUCER.send(message, timeoutMillis).getSendStatus() == SendStatus.SEND_OK) {
+            if (PRODUCER.send(message, TIMEOUT_MILLIS).getSendStatus() == SendStatus.SEND_OK) {
                 topic.sent.add(number);
                 return;
             }
