@@ -8,7 +8,7 @@ import time
 from console import Console
 from consolelab import SLOWLY, Json
 from drillgroups import BACKLOG
-from drilllab import LONE, PAIR, STEADY, SYNC, DrillCluster, Load
+from drilllab import LONE, PAIR, RATE, STEADY, SYNC, DrillCluster, Load
 from drillsight import Cause, Sight, Verdict, at_broker, at_group, broker_alarm, group_card, group_row
 from drillstore import blocked_replication, full_disk, idle_slave
 
@@ -21,7 +21,7 @@ def failovers(c: DrillCluster) -> None:
     idle = Load(c, "pair-idle", PAIR, STEADY)
     with Load(c, "pair-failing", PAIR, STEADY) as failing, Load(c, "pair-healthy", PAIR, STEADY) as healthy:
         failing.run("REJECTS_ALL")
-        healthy.run("ACCEPTS", rate=10)
+        healthy.run("ACCEPTS")
         idle.abandon(BACKLOG)
         idle_slave(c)
         c.expect("the slave catches up", lambda: c.broker(PAIR)["slaves"][0], has_copied)
@@ -112,7 +112,7 @@ def expired_master(c: DrillCluster) -> None:
         c.expect(
             "the group fails while replication works",
             lambda: [group_row(console, load.group) for console in c.nodes],
-            lambda rows: all(row["state"] == "failing" and row.get("inPerSecond", 0) > 1 for row in rows),
+            lambda rows: all(row["state"] == "failing" and row.get("inPerSecond", 0) > RATE / 2 for row in rows),
         )
         with c.board.throughout("a group fails while its master expires and returns", keeps_its_card):
             with c.frozen(SYNC):

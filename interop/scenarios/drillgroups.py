@@ -56,7 +56,7 @@ def status_names_the_worst(c: DrillCluster) -> None:
 def slow_client(c: DrillCluster) -> None:
     """A slow group falls behind, skips its backlog, and is then rewound to the start."""
     with Load(c, "slow", STEADY) as load:
-        load.run("SLOW", rate=10)
+        load.run("SLOW", rate=6)
         score(load, "a client is too slow", Cause.CLIENT_SLOW, culprit="@slow-0")
         time.sleep(max(0, c.master(STEADY).started + SETTLED - time.monotonic()))
         reset_offsets(load, "now")
@@ -120,7 +120,7 @@ def unreachable_broker(c: DrillCluster) -> None:
         c.clients.run("pull", load.group, load.topic, "*", "ACCEPTS", c.with_detour(c.world.namesrv, door))
         load.run()
         load.await_consumed(5 * QUEUES)
-        door.refuse()
+        door.close()
         score(load, "the client cannot reach one of two brokers", Cause.NOT_CONNECTED)
 
 

@@ -29,7 +29,7 @@ PAIR = "pair"  # has a slave, which cannot reach it at first
 SYNC = "sync"  # waits for its slave
 
 QUEUES = 4  # of a topic on each broker
-RATE = 4  # messages a second
+RATE = 2  # messages a second
 PROBE_TIMEOUT = "20s"  # so long that a busy machine causes no suspension
 UPDATE_TOPIC = 17  # request code
 READ_WRITE = 6

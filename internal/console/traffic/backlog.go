@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"slices"
-	"time"
 
 	"fingerpost/internal/console/brokers"
 )
@@ -14,7 +13,7 @@ type backlog struct {
 	lag           int64
 	isStuck       bool // whether the queues are stuck, rather than just behind
 	isConsumed    bool // whether the group's offsets move in any queue of the topic on this broker
-	advances      bool // whether they have moved in one of these queues since the group fell behind
+	advances      bool // whether they have moved in one of these queues since the reading before
 	lacksMaster   bool // whether the figures are not fresh from the master
 	mayFetch      bool // whether the group may only be waiting for a checkpoint
 }
@@ -37,8 +36,7 @@ func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue)
 			}
 			x.queues = append(x.queues, brokers.TopicQueue{Topic: t.name, Queue: id})
 			x.lag += lag
-			hasMoved := p.idleFor(i) < time.Duration(p.behindFor)*time.Second
-			x.advances = x.advances || hasMoved && lag > handful
+			x.advances = x.advances || p.idleFor(i) == 0 && lag > handful
 		}
 		if x.queues != nil {
 			g.backlogs = append(g.backlogs, x)

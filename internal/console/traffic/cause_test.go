@@ -192,6 +192,21 @@ func TestClientsAreCutOffFromTheBrokerThatListedThem(t *testing.T) {
 	}
 }
 
+func TestClientThatStopsWhileItIsBehindIsNotSlow(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		h.consumed = 20
+		h.play(8, func() {})
+		h.two.topic("orders", 100*h.rounds+200)
+		b.stay(roundInterval)
+		h.two.topic("orders", 100*h.rounds+400)
+		b.stay(roundInterval)
+		if g := b.group("g"); g.Cause == nil || g.Cause.Code == clientSlow {
+			t.Errorf("got %+v, %+v", g.ConsumerGroup, g.Cause)
+		}
+	})
+}
+
 func TestHealthyGroupIsNotInspected(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		h := newHalves(b)

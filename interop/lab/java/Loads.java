@@ -147,7 +147,6 @@ public class Loads {
         client.setInstanceName(instance);
         client.setMqClientApiTimeout(TIMEOUT_MILLIS);
         client.setPollNameServerInterval(ROUTE_POLL_MILLIS);
-        client.setClientCallbackExecutorThreads(1);
     }
 
     private static void send(String name) {
