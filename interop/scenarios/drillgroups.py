@@ -5,6 +5,7 @@ from __future__ import annotations
 import signal
 import time
 
+from consolelab import SLOWLY
 from drilllab import QUEUES, STEADY, STRICT, DrillCluster, Load
 from drillsight import Cause, at_group, best_so_far
 
@@ -12,6 +13,7 @@ ROUND = 25  # seconds for one round of the console on a busy machine
 SLOW_TPS = 10  # the group slow consumes 2 messages a second, and commits them unevenly
 SETTLED = 200  # seconds after a broker was launched, from which the console takes a jump of offsets for a reset
 CLIENT_EXPIRES = 120  # seconds without a heartbeat after which a broker drops a client
+UNFETCHED = 500  # a backlog of which the group slow has fetched less than half
 BACKLOG = 80
 
 
@@ -59,6 +61,7 @@ def slow_client(c: DrillCluster) -> None:
         load.run("SLOW", rate=6)
         score(load, "a client is too slow", Cause.CLIENT_SLOW, culprit="@slow-0")
         time.sleep(max(0, c.master(STEADY).started + SETTLED - time.monotonic()))
+        c.expect("its backlog grows", lambda: c.group(load.group)["lag"], lambda lag: lag >= UNFETCHED, SLOWLY)
         reset_offsets(load, "now")
         reset_offsets(load, "1")
 
