@@ -64,11 +64,12 @@ class ConsoleCluster(Cluster):
             needed=True,
         )
 
-    def request(self, addr: str, code: int, fields: Mapping[str, object], body: bytes = b"") -> None:
+    def request(self, addr: str, code: int, fields: Mapping[str, object], body: bytes = b"") -> bytes:
         with rmqwire.Client(addr, timeout=SETTLES) as client:
             response = client.call(code, fields, body)
         if response["code"] != 0:
             self.report.need(f"the broker at {addr} accepts request {code}", False, response)
+        return bytes(response["body"])
 
     def commit(self, suffix: str, group: str, topic: str, offset: int) -> None:
         """Stores an offset for queue 0."""

@@ -15,10 +15,11 @@ SETTLED = 200  # seconds after a broker was launched, from which the console tak
 CLIENT_EXPIRES = 120  # seconds without a heartbeat after which a broker drops a client
 UNFETCHED = 500  # a backlog of which the group slow has fetched less than half
 BACKLOG = 80
+ALL_GROUPS = 201  # request code
 
 
 def score(load: Load, case: str, truth: Cause, *also: Cause, culprit: str = "") -> None:
-    load.c.board.eventually(case, at_group(load.group, truth, also, culprit))
+    load.c.board.eventually(case, at_group(load.group, truth, also, culprit=culprit))
     load.check_suffers()
 
 
@@ -165,8 +166,15 @@ def abandoned_group(c: DrillCluster) -> None:
     load.abandon(BACKLOG)
     score(load, "the only consumer has stopped", Cause.NO_CONSUMER)
     c.expect_group(load.group, lag=c.mqadmin_lag(load.group), stale=None)
-    c.admin("deleteSubGroup", "-b", c.master(STEADY).addr, "-g", load.group)
-    c.board.eventually("a deleted group has left its offsets", at_group(load.group, None), may_lag=True)
+    delete = ["deleteSubGroup", "-b", c.master(STEADY).addr, "-g", load.group]
+    c.admin(*delete)
+    if f'"{load.group}"'.encode() in c.request(c.master(STEADY).addr, ALL_GROUPS, {}):  # 5.5.0 creates it again
+        look = at_group(load.group, Cause.NO_CONSUMER, names="-r true")
+    else:
+        look = at_group(load.group, None)
+    c.board.eventually("a deleted group has left its offsets", look, may_lag=True)
+    c.admin(*delete, "-r", "true")
+    c.expect_group(load.group, attention=None)
 
 
 SCENES = [

@@ -96,7 +96,7 @@ def group_alarm(console: Console, group: str) -> str:
     return " | ".join(filter(None, parts))
 
 
-def at_group(group: str, truth: Cause | None, also: Collection[Cause] = (), culprit: str = "") -> Look:
+def at_group(group: str, truth: Cause | None, also: Collection[Cause] = (), names: str = "", culprit: str = "") -> Look:
     """Looks at a group. culprit ends the id of the only client that may be marked."""
 
     def look(console: Console) -> Sight:
@@ -109,7 +109,7 @@ def at_group(group: str, truth: Cause | None, also: Collection[Cause] = (), culp
             marked = [client["clientId"] for client in console.group(group).get("consumers", []) if client.get("stuck")]
             if innocent := [client for client in marked if not (culprit and client.endswith(culprit))]:
                 return Sight(Verdict.WRONG, f"marks {', '.join(innocent)} | {alarm}")
-        return judge_text(alarm, truth, also)
+        return judge_text(alarm, truth, also, names)
 
     return look
 

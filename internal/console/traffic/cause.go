@@ -187,7 +187,7 @@ func (p *path) connected() *api.GroupCause {
 		return &api.GroupCause{
 			Code: noClients,
 			What: lang.Say("Group {group} has no consumer online", "group", p.group.Group),
-			Help: lang.Say("Start its consumers. If the group is no longer used, delete it together with its offsets."),
+			Help: lang.Say("Start its consumers. If the group is no longer used, delete it together with its offsets: give mqadmin deleteSubGroup the option -r true."),
 		}
 	case here.conn != nil && len(here.conn.Clients) == 0 && listedElsewhere:
 		return &api.GroupCause{

@@ -264,7 +264,7 @@ func TestDeletedGroup(t *testing.T) {
 			one := b.add("one", 0, "orders").orders(900, 30)
 			one.conns["g"], one.createsGroups = nil, creates
 			b.stay(time.Minute)
-			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients {
+			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients || !strings.Contains(g.Cause.Help.Text, "-r true") {
 				t.Fatalf("before: %+v", g.ConsumerGroup)
 			}
 			one.set(func() { one.admitted = brokers.Admissions{} })
