@@ -164,6 +164,49 @@ func TestCauses(t *testing.T) {
 	}
 }
 
+func TestClientsAreCutOffFromTheBrokerThatListedThem(t *testing.T) {
+	refusal := answer(t, 1)
+	for _, cutOff := range []string{"one", "two"} {
+		run(t, func(t *testing.T, b *bed) {
+			h := newHalves(b)
+			other := map[string]*fake{"one": h.two, "two": h.one}[cutOff]
+			other.errs["connections"] = refusal
+			h.consumed = 100
+			h.play(6, func() {})
+			other.set(func() { clear(other.errs) })
+			h.both(func(f *fake) {
+				if f != other {
+					f.conns["g"] = nil
+				}
+			})
+			unlisted := 0
+			h.play(12, func() {
+				if clients := b.group("g").Clients; clients == nil || *clients != 2 {
+					unlisted++
+				}
+			})
+			if unlisted > 2 {
+				t.Errorf("cut off from %s: the clients were missing for %d rounds", cutOff, unlisted)
+			}
+		})
+	}
+}
+
+func TestClientThatStopsWhileItIsBehindIsNotSlow(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		h.consumed = 20
+		h.play(8, func() {})
+		h.two.topic("orders", 100*h.rounds+200)
+		b.stay(roundInterval)
+		h.two.topic("orders", 100*h.rounds+400)
+		b.stay(roundInterval)
+		if g := b.group("g"); g.Cause == nil || g.Cause.Code == clientSlow {
+			t.Errorf("got %+v, %+v", g.ConsumerGroup, g.Cause)
+		}
+	})
+}
+
 func TestHealthyGroupIsNotInspected(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		h := newHalves(b)
@@ -221,7 +264,7 @@ func TestDeletedGroup(t *testing.T) {
 			one := b.add("one", 0, "orders").orders(900, 30)
 			one.conns["g"], one.createsGroups = nil, creates
 			b.stay(time.Minute)
-			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients {
+			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients || !strings.Contains(g.Cause.Help.Text, "-r true") {
 				t.Fatalf("before: %+v", g.ConsumerGroup)
 			}
 			one.set(func() { one.admitted = brokers.Admissions{} })
