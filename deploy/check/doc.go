@@ -8,11 +8,12 @@
 //   - The image is built with buildah and run in a chroot as its user: the manual's commands,
 //     "sh mqnamesrv", the health check and SIGTERM.
 //   - The Compose files load, and their ports and settings fit together.
-//   - Each kustomization and the manual's overlay are applied to an API server under Pod Security
-//     "restricted", which admits their pods.
+//   - Each kustomization is applied to an API server under Pod Security "restricted", which admits
+//     its pods.
 //
 // Before a release, "make rehearsal" repeats the first test under systemd on Debian 13 and the second
 // with Docker, and starts both Compose files with real brokers and Prometheus.
 //
-// docs/install.md lists what is not tested.
+// Nothing here runs a pod, Grafana, or the images of other projects: golang, RocketMQ and Prometheus.
+// The workflow that publishes a release is only linted. docs/compatibility.md lists the untested platforms.
 package check

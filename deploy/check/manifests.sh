@@ -43,11 +43,10 @@ check 'the overlay, as the manual applies it'
 kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restricted
 mkdir clone
 cp -r "$root/deploy" clone
-cd clone
+cd clone/deploy/kubernetes-example
 fingerpost token new --file tokens --name ops --role admin >/dev/null
-block overlay >kustomization.yaml
 follow kubernetes
-cd ..
+cd "$2"
 
 check 'each kustomization'
 python3 -B "$root/deploy/check/test_manifests.py"

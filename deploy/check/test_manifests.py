@@ -82,7 +82,8 @@ class Manifests(unittest.TestCase):
         cls.pods = [(namespace, pod) for namespace in cls.namespaces for pod in namespace.pods()]
 
     def test_every_kustomization_is_applied(self):
-        self.assertCountEqual([file.parent for file in DEPLOY.rglob("kustomization.yaml")], self.folders)
+        found = [file.parent for file in DEPLOY.rglob("kustomization.yaml")]
+        self.assertCountEqual(found, [*self.folders, DEPLOY / "kubernetes-example"])
         self.assertEqual(len(self.pods), 4 + 3 + 4)
 
     def test_the_program_accepts_the_settings(self):

@@ -1,4 +1,4 @@
-# In the overlay of docs/install.md, list this folder instead of deploy/kubernetes.
+# In ../kubernetes-example/kustomization.yaml, list this folder instead of ../kubernetes.
 # Name servers for clients inside and outside the cluster (see docs/nat.md). Replace mq.example.com
 # with an address of your nodes, and adapt the rules and brokers.yaml to your brokers.
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,4 +1,4 @@
-# Three name servers. Apply them through an overlay that names your image; docs/install.md has one.
+# Three name servers. Apply them through an overlay that names your image, such as ../kubernetes-example.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -3,6 +3,8 @@ kind: StatefulSet
 metadata:
   name: fingerpost
 spec:
+  # For more nodes, also add the new pods to FINGERPOST_PEERS and to the console's NAMESRV_ADDR. Then restart
+  # the pods, and give brokers and clients the longer list.
   replicas: 3
   serviceName: fingerpost
   # Nodes start independently of each other. Updates still replace one at a time.
@@ -97,5 +99,5 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
-            # Some storage classes need more: see the overlay in docs/install.md.
+            # Some storage classes need more: see ../kubernetes-example/kustomization.yaml.
             storage: 64Mi

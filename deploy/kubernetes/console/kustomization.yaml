@@ -1,4 +1,4 @@
-# Apply this through an overlay that names your image; docs/install.md has one.
+# Apply this through an overlay that names your image, such as ../../kubernetes-example.
 # The console works with any name servers, Java or Fingerpost: list them in NAMESRV_ADDR.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
