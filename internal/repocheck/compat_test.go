@@ -19,9 +19,9 @@ var (
 	scenarioRow   = regexp.MustCompile("(?m)^\\| `(\\w+)` \\| ([^|]*) \\|")
 )
 
-// TestCompatibilityPagesSayWhatIsRun compares the tables of scenarios with the plan of make
+// TestInteropPagesSayWhatIsRun compares the tables of scenarios with the plan of make
 // interop: the same names with the same versions.
-func TestCompatibilityPagesSayWhatIsRun(t *testing.T) {
+func TestInteropPagesSayWhatIsRun(t *testing.T) {
 	atRoot(t)
 	text, err := os.ReadFile("interop/scenarios/run.py")
 	if err != nil {
@@ -43,7 +43,7 @@ func TestCompatibilityPagesSayWhatIsRun(t *testing.T) {
 		slices.Sort(versions)
 		want[name] = slices.Compact(versions)
 	}
-	for _, page := range []string{"docs/compatibility.md", "docs/zh-CN/compatibility.md"} {
+	for _, page := range []string{"interop/README.md", "interop/README.zh-CN.md"} {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
