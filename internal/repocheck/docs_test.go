@@ -106,6 +106,9 @@ func pages(t *testing.T) []string {
 	return names
 }
 
+// forContributors lists the pages in docs that have no Chinese translation.
+var forContributors = []string{"docs/architecture.md", "docs/decisions.md", "docs/differences.md"}
+
 // twin returns the Chinese translation of an English page for users.
 func twin(name string) (string, bool) {
 	if name == "README.md" {
@@ -114,7 +117,7 @@ func twin(name string) (string, bool) {
 	dir, file := path.Split(name)
 	switch dir {
 	case "docs/":
-		return "docs/zh-CN/" + file, true
+		return "docs/zh-CN/" + file, !slices.Contains(forContributors, name)
 	case "docs/examples/", "interop/":
 		return strings.TrimSuffix(name, ".md") + ".zh-CN.md", !strings.HasSuffix(name, ".zh-CN.md")
 	}
@@ -128,6 +131,9 @@ func TestEveryPageIsThereInBothLanguages(t *testing.T) {
 	for _, name := range all {
 		other, ok := twin(name)
 		if !ok {
+			if slices.Contains(forContributors, name) && slices.Contains(all, other) {
+				t.Errorf("%s is for contributors and has no translation: remove %s", name, other)
+			}
 			continue
 		}
 		if !slices.Contains(all, other) {
@@ -291,16 +297,15 @@ func TestDecisionsNameEveryDependency(t *testing.T) {
 	if len(direct) == 0 {
 		t.Fatal("go.mod requires nothing directly; run go mod tidy")
 	}
-	for _, name := range []string{"docs/decisions.md", "docs/zh-CN/decisions.md"} {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		rows := libraryRow.FindAllStringSubmatch(string(text), -1)
-		for _, module := range direct {
-			if !slices.ContainsFunc(rows, func(row []string) bool { return strings.Contains(row[1], module) }) {
-				t.Errorf("%s has no row that says what %s is for and why it was chosen", name, module)
-			}
+	const name = "docs/decisions.md"
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := libraryRow.FindAllStringSubmatch(string(text), -1)
+	for _, module := range direct {
+		if !slices.ContainsFunc(rows, func(row []string) bool { return strings.Contains(row[1], module) }) {
+			t.Errorf("%s has no row that says what %s is for and why it was chosen", name, module)
 		}
 	}
 }

@@ -103,24 +103,23 @@ func TestArchitectureNamesWhatThereIs(t *testing.T) {
 			declared[member], declared[name+"."+member] = true, true
 		}
 	}
-	for _, page := range []string{"docs/architecture.md", "docs/zh-CN/architecture.md"} {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, code := range inlineCode.FindAllString(string(text), -1) {
-			name := strings.Trim(code, "`")
-			isFile := func(file string) bool { // the page shortens paths
-				for more := true; more; _, file, more = strings.Cut(file, "/") {
-					if ok, _ := path.Match(name, file); ok {
-						return true
-					}
+	const page = "docs/architecture.md"
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, code := range inlineCode.FindAllString(string(text), -1) {
+		name := strings.Trim(code, "`")
+		isFile := func(file string) bool { // the page shortens paths
+			for more := true; more; _, file, more = strings.Cut(file, "/") {
+				if ok, _ := path.Match(name, file); ok {
+					return true
 				}
-				return false
 			}
-			if name != "" && !strings.ContainsAny(name, " =") && !declared[name] && !slices.ContainsFunc(files, isFile) {
-				t.Errorf("%s names %s, which does not exist: was it renamed?", page, name)
-			}
+			return false
+		}
+		if name != "" && !strings.ContainsAny(name, " =") && !declared[name] && !slices.ContainsFunc(files, isFile) {
+			t.Errorf("%s names %s, which does not exist: was it renamed?", page, name)
 		}
 	}
 }

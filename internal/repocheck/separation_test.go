@@ -36,16 +36,15 @@ func TestOptionalPartsHaveFewMounts(t *testing.T) {
 
 func TestArchitectureNamesTheMounts(t *testing.T) {
 	atRoot(t)
-	for _, page := range []string{"docs/architecture.md", "docs/zh-CN/architecture.md"} {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, files := range mounts {
-			for _, file := range files {
-				if !strings.Contains(string(text), "`"+file+"`") {
-					t.Errorf("%s does not name %s", page, file)
-				}
+	const page = "docs/architecture.md"
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, files := range mounts {
+		for _, file := range files {
+			if !strings.Contains(string(text), "`"+file+"`") {
+				t.Errorf("%s does not name %s", page, file)
 			}
 		}
 	}

@@ -34,21 +34,17 @@ func anchors() []string {
 }
 
 func TestEveryExpectedDifferenceIsExplained(t *testing.T) {
-	for _, page := range []string{"../../docs/differences.md", "../../docs/zh-CN/differences.md"} {
-		known := explained(t, page)
-		for _, a := range anchors() {
-			if !slices.Contains(known, a) {
-				t.Errorf("%s has no entry %q", page, a)
-			}
-		}
-		for _, name := range known {
-			if !regexp.MustCompile(`^[a-z0-9-]+$`).MatchString(name) {
-				t.Errorf("%s: the heading %q is no name for an entry", page, name)
-			}
+	const page = "../../docs/differences.md"
+	known := explained(t, page)
+	for _, a := range anchors() {
+		if !slices.Contains(known, a) {
+			t.Errorf("%s has no entry %q", page, a)
 		}
 	}
-	if en, zh := explained(t, "../../docs/differences.md"), explained(t, "../../docs/zh-CN/differences.md"); !slices.Equal(en, zh) {
-		t.Errorf("the entries of the two pages differ:\n%v\n%v", en, zh)
+	for _, name := range known {
+		if !regexp.MustCompile(`^[a-z0-9-]+$`).MatchString(name) {
+			t.Errorf("%s: the heading %q is no name for an entry", page, name)
+		}
 	}
 }
 
