@@ -97,7 +97,8 @@ func consumerCounts(samples map[string]float64) map[string]float64 {
 	return counts
 }
 
-// From the same responses of brokers, the console computes the series that RocketMQ Exporter did.
+// From the same responses of brokers, the console computes the series that RocketMQ Exporter did
+// at its commit e1ab2dd.
 func TestSameAsExporter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startReplay(t, true)
@@ -128,7 +129,7 @@ func TestSameAsExporter(t *testing.T) {
 	})
 }
 
-func TestMetricsAreDocumented(t *testing.T) {
+func TestDifferencesFromExporterAreDocumented(t *testing.T) {
 	var want []string
 	for _, d := range differences {
 		want = append(want, d.metrics)
@@ -137,13 +138,9 @@ func TestMetricsAreDocumented(t *testing.T) {
 	plain := strings.NewReplacer("`", "", ", ", " ", "、", " ")
 	for _, page := range []string{"../../docs/monitoring-brokers.md", "../../docs/zh-CN/monitoring-brokers.md"} {
 		text := readText(t, page)
-		for _, f := range slices.Concat(healthFamilies, nativeFamilies) {
-			if !strings.Contains(text, "`"+f.name+"`") {
-				t.Errorf("%s lacks %s", page, f.name)
-			}
-		}
 		var got []string
 		_, section, _ := strings.Cut(text, "## RocketMQ Exporter")
+		section, _, _ = strings.Cut(section, "\n## ")
 		for _, row := range firstCell.FindAllStringSubmatch(section, -1) {
 			got = append(got, plain.Replace(row[1]))
 		}

@@ -17,7 +17,8 @@ import (
 const (
 	// statisticInterval is the time that a broker's statistic covers, and between two requests for it.
 	statisticInterval = time.Minute
-	// maxStatistics bounds the requests for statistics in a round.
+	// maxStatistics bounds the requests for statistics in a round. An active topic needs two a minute,
+	// and each of its groups three. Beyond the bound, sizes are refreshed less often and TPS comes from offsets.
 	maxStatistics = 100
 )
 
