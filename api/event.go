@@ -74,6 +74,8 @@ type Change struct {
 	// Code and Detail describe a rejection, a conflict, or the differences from a peer. A member that
 	// probes have changed has the code suspended, resumed, unreachable or reachable. A write
 	// permission that is restored may have the code broker-restarted, broker-returned or broker-read-only.
+	// A running broker that gains or loses the topics of a filter is created with the code entered-filter,
+	// or deleted with the code left-filter.
 	Code   string `json:"code,omitempty" example:"stale-state-version"`
 	Detail string `json:"detail,omitempty"`
 }
@@ -109,9 +111,10 @@ type WatchItem struct {
 	Event    string `json:"event" enums:"hello,snapshot,change,bookmark,reset" example:"change"`
 	Revision string `json:"revision" example:"k7f2mq3a.1843"`
 	Time     *Time  `json:"time" swaggertype:"string" format:"date-time"`
-	// Reason is the reason for a reset.
+	// Reason is the reason for a reset: compacted (the revision is too old), restarted (it is from another
+	// process), lagged (the client read too slowly) or reconfigured (the rules for advertised addresses changed).
 	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged,reconfigured"`
-	// Cause, Counts, Truncated and Changes are as in a change set.
+	// Cause, Counts, Truncated and Changes are as in a change set. An item has at most 200 changes.
 	Cause     *Cause         `json:"cause,omitempty"`
 	Counts    map[string]int `json:"counts,omitempty"`
 	Truncated bool           `json:"truncated,omitempty"`

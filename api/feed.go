@@ -20,7 +20,7 @@ type FeedRequest struct {
 	// use replaces that subscription.
 	ID string `json:"id,omitempty" example:"s1"`
 	// Kinds, Topics, Brokers and Clusters are the filter: a change must match one value of each
-	// non-empty list. Names may contain * and ?.
+	// non-empty list. A list has up to 100 names, which may contain * and ?.
 	Kinds    []string `json:"kinds,omitempty" example:"member"`
 	Topics   []string `json:"topics,omitempty" example:"Order*"`
 	Brokers  []string `json:"brokers,omitempty"`

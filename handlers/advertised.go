@@ -12,7 +12,8 @@ import (
 	"fingerpost/registry"
 )
 
-// wantsAdvertised reports whether the caller has requested advertised addresses.
+// wantsAdvertised reports whether the caller has requested advertised addresses. They do not apply to the
+// addresses from which slaves replicate, to the headlines of events, or to digests.
 func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
 
 // withRequestedAddresses returns a route with advertised addresses if the caller wants them.

@@ -37,7 +37,7 @@ func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 //
 //	@ID	listEvents
 //	@Summary	Change sets in the history
-//	@Description	Newest first. Change sets of the last day that are no longer in the history are listed with their headlines only; the parameter cluster hides them. To follow changes without a gap, send the revision of the last response in since, with wait: the response has all change sets after it, oldest first.
+//	@Description	Newest first. Change sets of the last day that are no longer in the history are listed with their headlines only; the parameter cluster hides them. To follow changes without a gap, send the revision of the last response in since, with wait: the response has all change sets after it, oldest first. A refusal has no revision of its own, so such a loop can skip it.
 //	@Tags	changes
 //	@Param	actor	query	[]string	false	"Only changes by these principals or addresses, which may contain * and ?."
 //	@Param	after	query	integer	false	"The value of next in the previous page."
