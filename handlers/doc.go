@@ -10,8 +10,9 @@
 //     and of the query parameters that the server accepts. A new error code goes into codes.go.
 //  3. Add the route to routes.go. A read that can wait for a change of the registry uses httpapi.LongPoll and
 //     declares the parameter wait; other operations of the API use httpapi.Serve.
-//  4. Add a request to examples_test.go, and a row to docs/rest-reference.md and docs/zh-CN/rest-reference.md.
-//  5. Run make generate, then go test ./handlers ./internal/repocheck. The latter names missing translations.
+//  4. Add a request to examples_test.go.
+//  5. Run make generate, which also writes the tables in docs/rest-reference.md. Then run
+//     go test ./handlers ./internal/repocheck. The latter names missing translations.
 //
 // legacy.go and console.go mount the deprecated operations and those of the console.
 package handlers

@@ -14,6 +14,7 @@ import (
 )
 
 //go:generate go run ./gen
+//go:generate go test ../handlers -run TestReferenceTables -update
 
 //go:embed openapi.json
 var description []byte

@@ -16,8 +16,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// These tests check the promises of docs/rest.md, docs/change-feed.md and docs/rest-reference.md on
-// the whole program.
+// These tests check the promises of docs/rest.md and docs/rest-reference.md on the whole program.
 
 var bridgePath = []string{"brokers", "bridge-1", "members", "0"}
 

@@ -13,16 +13,16 @@ import (
 	"fingerpost/internal/testing/nstest"
 )
 
-// The program in docs/go-client.md compiles in a separate module, registers on three nodes, follows
+// The program in docs/rest.md compiles in a separate module, registers on three nodes, follows
 // the route although one of them stops, and unregisters.
 func TestGoClient(t *testing.T) {
 	t.Parallel()
 	requireTools(t, "go")
-	page, err := os.ReadFile("../../docs/go-client.md")
+	page, err := os.ReadFile("../../docs/rest.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(page), "\n## A complete program\n")
+	_, section, _ := strings.Cut(string(page), "\n## Go client\n")
 	_, source, _ := strings.Cut(section, "```go\n")
 	source, section, _ = strings.Cut(source, "```\n")
 	_, commands, _ := strings.Cut(section, "```sh\n")

@@ -25,7 +25,7 @@ func readText(t *testing.T, name string) string {
 func TestGuideShowsTheExamplesUnchanged(t *testing.T) {
 	atRoot(t)
 	var want []string
-	for _, file := range []string{"send.py", "send.mjs", "receive.py", "receive.mjs", "queues.py"} {
+	for _, file := range []string{"send.py", "receive.py"} {
 		want = append(want, readText(t, "docs/examples/"+file))
 	}
 	for _, name := range guidePages {

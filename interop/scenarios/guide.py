@@ -1,6 +1,6 @@
-"""Runs what docs/other-languages.md prints: its mqadmin commands, and the programs of docs/examples that it shows.
+"""Runs what docs/other-languages.md prints: its mqadmin commands, and the programs of docs/examples that it uses.
 
-A test in internal/repocheck checks that the page shows those programs unchanged.
+A test in internal/repocheck checks that the programs printed on the page equal their files.
 """
 
 from __future__ import annotations
