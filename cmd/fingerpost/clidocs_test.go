@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -39,7 +40,35 @@ func words(line string) (out []string) {
 	return out
 }
 
-// Every command of the page runs as written, against the server of this machine and another one.
+// unprintedCommands are those that the manual leaves to --help. They run after the page's, whose key they read.
+var unprintedCommands = []string{
+	"fingerpost ui",
+	"fingerpost health",
+	"fingerpost topics",
+	"fingerpost topics show OrderCreated",
+	"fingerpost clusters",
+	"fingerpost brokers",
+	"fingerpost config get 'http.*'",
+	"fingerpost diff 10.0.0.1:9876 10.0.0.2:9876",
+	"fingerpost events --kind member,topic --limit 10",
+	"fingerpost watch --kind member -o json",
+	"fingerpost kv",
+	"fingerpost kv ORDER_TOPIC_CONFIG",
+	"fingerpost kv get ORDER_TOPIC_CONFIG OrderCreated",
+	"fingerpost kv delete ORDER_TOPIC_CONFIG OrderCreated",
+	"fingerpost topics delete OrderCreated --dry-run",
+	"fingerpost drain",
+	"fingerpost drain --status",
+	"fingerpost drain --cancel",
+	"fingerpost config",
+	"fingerpost config --all",
+	"fingerpost token new --file tokens --name ops --role admin",
+	"fingerpost token list --file tokens",
+	"fingerpost curlrc",
+	"fingerpost version",
+}
+
+// Every command runs as written, against the server of this machine and another one.
 func TestCommandsOfThePages(t *testing.T) {
 	t.Parallel()
 	a, b := newFixture(t), newFixture(t)
@@ -48,30 +77,27 @@ func TestCommandsOfThePages(t *testing.T) {
 	there := strings.NewReplacer("10.0.0.1:9876", a.addr, "10.0.0.2:9876", b.addr, "http://127.0.0.1:8876", a.base, "--file tokens", "--file "+filepath.Join(a.dir, "tokens"))
 	// Commands without --server find the server of this machine through this file.
 	env := []string{"FINGERPOST_CONFIG_FILE=" + settings}
-	n := 0
-	for _, page := range []string{"cli.md"} {
-		for _, line := range commandsOf(t, page) {
-			rest, ok := strings.CutPrefix(line, "fingerpost ")
-			if !ok {
-				t.Errorf("%s: %q is not a command", page, line)
-				continue
-			}
-			n++
-			args := words(there.Replace(rest))
-			if args[0] == "watch" {
-				ctx, interrupt := context.WithCancel(t.Context())
-				out, status := startWatch(ctx, a.env, args[1:]...)
-				out.expect(t, `watching from|"hello"`)
-				interrupt()
-				<-status
-				continue
-			}
-			if status, stdout, stderr := runCommand(t, a.dir, env, args...); status != 0 || stdout == "" && args[1] != "delete" {
-				t.Errorf("%s: %s: exit status %d\n%s%s", page, line, status, stdout, stderr)
-			}
-		}
+	printed := commandsOf(t, "dashboard.md")
+	if len(printed) < 10 {
+		t.Errorf("only %d commands", len(printed))
 	}
-	if n < 25 {
-		t.Errorf("only %d commands", n)
+	for _, line := range slices.Concat(printed, unprintedCommands) {
+		rest, ok := strings.CutPrefix(line, "fingerpost ")
+		if !ok {
+			t.Errorf("%q is not a command", line)
+			continue
+		}
+		args := words(there.Replace(rest))
+		if args[0] == "watch" {
+			ctx, interrupt := context.WithCancel(t.Context())
+			out, status := startWatch(ctx, a.env, args[1:]...)
+			out.expect(t, `watching from|"hello"`)
+			interrupt()
+			<-status
+			continue
+		}
+		if status, stdout, stderr := runCommand(t, a.dir, env, args...); status != 0 || stdout == "" && args[1] != "delete" {
+			t.Errorf("%s: exit status %d\n%s%s", line, status, stdout, stderr)
+		}
 	}
 }
