@@ -16,7 +16,8 @@ func fileText(data []byte) (string, error) {
 	return utf8Text([]byte(text)), err
 }
 
-// isLatin1 reports whether a properties file is read as ISO-8859-1.
+// isLatin1 reports whether a properties file is read as ISO-8859-1. That includes files in GBK: Java reads them
+// this way, so data may already be stored at a garbled path.
 func isLatin1(data []byte) bool {
 	text, _ := textfile.Decode(data)
 	return !utf8.ValidString(text)

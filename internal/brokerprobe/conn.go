@@ -17,7 +17,7 @@ import (
 
 const (
 	// GetMaxOffset is the request that serves as a probe. Brokers serve it from memory and do not log it.
-	// Name servers do not support it.
+	// Name servers do not support it. Runtime statistics (28) can take seconds, and a message would be stored.
 	GetMaxOffset wire.RequestCode = 30
 	// queryConsumerOffset is the request that confirms silence. It is as cheap, but does not wait for the
 	// broker's admin threads, which a tool may keep busy.

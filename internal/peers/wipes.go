@@ -15,6 +15,7 @@ import (
 
 // No request asks whether a write permission is wiped. It shows in the route of any topic that the broker has
 // registered as writable, so one such topic is looked up for each broker, on all servers at the same moment.
+// The price is that a broker also looks wiped if it has registered that topic as read-only with only some servers.
 
 const (
 	// wipeInterval is the time between two readings of the write permissions.

@@ -40,7 +40,7 @@ func (b *Broker) probe(ctx context.Context, o nsclient.Options) {
 }
 
 // ask sends a request, because a port forwarder accepts connections even if nothing is
-// behind it.
+// behind it. The request for settings (26) would identify the broker, but its response can contain secrets.
 func (b *Broker) ask(ctx context.Context, addr string, o nsclient.Options) Outcome {
 	client, err := nsclient.Dial(ctx, addr, o)
 	if err != nil {

@@ -36,7 +36,8 @@ const (
 
 // Additional typed fields of Fingerpost. If a request 106 has FieldDigests, the response
 // contains the server's epoch and the digest of its topics, so that two Fingerposts can compare
-// themselves without sending all topics. Other servers ignore the field.
+// themselves without sending all topics. Other servers ignore the field. Package nsclient has
+// the further fields that a console gets.
 const (
 	FieldDigests      = "fingerpostDigests"
 	FieldEpoch        = "fingerpostEpoch"
