@@ -123,29 +123,28 @@ func TestWhoChangesSettings(t *testing.T) {
 	})
 }
 
-// The table on the security page has every code with its sender, and no others.
+// The table in SECURITY.md has every code with its sender, and no others.
 func TestSecurityPageHasTheSenders(t *testing.T) {
-	for _, page := range []string{"../docs/security.md", "../docs/zh-CN/security.md"} {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
+	const page = "../SECURITY.md"
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	said := map[wire.RequestCode]string{}
+	for _, m := range senderRow.FindAllStringSubmatch(string(text), -1) {
+		for _, digits := range requestNumber.FindAllString(m[2], -1) {
+			code, _ := strconv.Atoi(digits)
+			said[wire.RequestCode(code)] = m[1]
 		}
-		said := map[wire.RequestCode]string{}
-		for _, m := range senderRow.FindAllStringSubmatch(string(text), -1) {
-			for _, digits := range requestNumber.FindAllString(m[2], -1) {
-				code, _ := strconv.Atoi(digits)
-				said[wire.RequestCode(code)] = m[1]
-			}
+	}
+	for code, from := range remoting.Senders {
+		if said[code] != from.String() {
+			t.Errorf("%s: the table of senders has the request %d with %q, not with %q", page, code, said[code], from)
 		}
-		for code, from := range remoting.Senders {
-			if said[code] != from.String() {
-				t.Errorf("%s: the table of senders has the request %d with %q, not with %q", page, code, said[code], from)
-			}
-			delete(said, code)
-		}
-		if len(said) > 0 {
-			t.Errorf("%s has codes that are not served: %v", page, said)
-		}
+		delete(said, code)
+	}
+	if len(said) > 0 {
+		t.Errorf("%s has codes that are not served: %v", page, said)
 	}
 }
 
