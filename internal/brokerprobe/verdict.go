@@ -42,7 +42,8 @@ func (e evidence) verdict(now time.Time, timeout time.Duration) registry.ProbeSt
 // because Java would not have that broker in its routes at all.
 func disconnectedWait(timeout time.Duration) time.Duration { return timeout / 4 }
 
-// failsDoubleCheck reports whether a broker without a connection has been silent for too long.
+// failsDoubleCheck reports whether a broker without a connection has been silent for too long: a quarter of the timeout
+// after it lost the connection, or three quarters if it fell silent later, because that check begins after half.
 func (e evidence) failsDoubleCheck(now time.Time, timeout time.Duration) bool {
 	return !e.doubted.IsZero() && min(now.Sub(e.doubted), now.Sub(e.running)) >= disconnectedWait(timeout)
 }

@@ -24,6 +24,7 @@ type Options struct {
 	// RoutesPerSecond limits the requests for routes to each peer (2,000).
 	RoutesPerSecond int
 	// WarmUp is how long [Watcher.CaughtUp] waits at most; nil means a minute.
+	// Without a limit, a Service that hides unready pods would keep the brokers away for good.
 	WarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options

@@ -8,7 +8,7 @@
 // the default settings, which stand for Java (make diff compares those with the real one). Each play leaves a history
 // with one moment per second. A finding is either of these:
 //
-//   - One of the rules in rules*.go is broken. They restate the manual: what must happen by when, and what must not.
+//   - One of the rules in rules*.go is broken. They say what must happen by when, and what must not.
 //   - Clients suffer more than their twins with Java: see compare.go.
 //
 // A finding fails the test unless its cause is one of the costs in costs.go, which the manual names, and stays within

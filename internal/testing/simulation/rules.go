@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// The times that the manual names, in seconds.
+// The times that the rules allow, in seconds.
 const (
 	// expiry is for how long a registration counts, and sweepTime how much later a node notices its end at most.
 	expiry    = 120
@@ -22,7 +22,7 @@ const (
 	registrationGap = 30 + 2*24
 )
 
-// rule is something that the manual says of each node, in every schedule.
+// rule is something that must hold for each node, in every schedule.
 type rule struct {
 	name string
 	// perTopic is whether it is checked for each topic. Otherwise the topic is Orders.
