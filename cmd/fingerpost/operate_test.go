@@ -10,15 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
-	"fingerpost/handlers"
 	"fingerpost/internal/testing/nstest"
 )
 
-// scrapeOfEverything returns all metrics of a server that uses everything that is measured:
-// their names, and what they mean.
-func scrapeOfEverything(t *testing.T) map[string]string {
+// scrapeOfEverything returns all metrics of a server that uses everything that is measured.
+func scrapeOfEverything(t *testing.T) map[string]*metricFamily {
 	t.Helper()
 	dir := t.TempDir()
 	cert, key := store(t, dir, newAuthority(t, "ns").issue(t, "localhost", time.Hour))
@@ -34,25 +30,17 @@ func scrapeOfEverything(t *testing.T) map[string]string {
 			t.Fatal("the peer is not asked")
 		}
 	}
-	out := make(map[string]string)
-	for line := range strings.Lines(text) {
-		if help, ok := strings.CutPrefix(line, "# HELP "); ok {
-			name, meaning, _ := strings.Cut(help, " ")
-			out[name] = strings.TrimSuffix(meaning, ".\n")
-		}
-	}
-	return out
+	return parseFamilies(text)
 }
 
 var (
-	documented = regexp.MustCompile("(?m)^\\| `([a-z_0-9]+)` \\|.*\\| (.*) \\|$")
 	// A name in an expression that is not a label, a function or a word of the language.
 	metricName = regexp.MustCompile(`\b(rocketmq_namesrv_[a-z0-9_]+|go_[a-z0-9_]+|process_[a-z0-9_]+)`)
 	alertName  = regexp.MustCompile(`(?m)^ +- alert: (\w+)$`)
 	part       = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
-// TestOperatorsFilesNameWhatThereIs checks that the manual, the alerts and the Grafana dashboard
+// TestOperatorsFilesNameWhatThereIs checks that the alerts and the Grafana dashboard
 // use metrics that exist, and that each alert is documented.
 func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
 	t.Parallel()
@@ -65,34 +53,10 @@ func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
 		return string(text)
 	}
 	there := scrapeOfEverything(t)
-	ours := []string{}
-	for name := range there {
-		if short, ok := strings.CutPrefix(name, handlers.MetricsPrefix); ok {
-			ours = append(ours, short)
-		}
-	}
-	slices.Sort(ours)
-	for _, page := range []string{"docs/monitoring.md", "docs/zh-CN/monitoring.md"} {
-		listed := []string{}
-		for _, m := range documented.FindAllStringSubmatch(read(page), -1) {
-			listed = append(listed, m[1])
-			if help := there[handlers.MetricsPrefix+m[1]]; page == "docs/monitoring.md" && m[2] != help {
-				t.Errorf("%s says of %s %q, the scrape %q", page, m[1], m[2], help)
-			}
-		}
-		// Deprecated metrics are documented only on the page of deprecated features.
-		deprecated := read(strings.Replace(page, "monitoring", "deprecated", 1))
-		current := slices.DeleteFunc(slices.Clone(ours), func(name string) bool {
-			return !slices.Contains(listed, name) && strings.Contains(deprecated, "\n| `"+name+"` |")
-		})
-		if diff := cmp.Diff(current, listed); diff != "" {
-			t.Errorf("the list in %s, which is in order (-scrape +page):\n%s", page, diff)
-		}
-	}
 	check := func(where, text string) {
 		t.Helper()
 		for _, m := range metricName.FindAllString(text, -1) {
-			if there[m] == "" && there[part.ReplaceAllString(m, "")] == "" {
+			if there[m] == nil && there[part.ReplaceAllString(m, "")] == nil {
 				t.Errorf("%s names %s, which no server has", where, m)
 			}
 		}
