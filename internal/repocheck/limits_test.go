@@ -1,0 +1,216 @@
+package repocheck
+
+import (
+	"fmt"
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"fingerpost/config"
+	"fingerpost/internal/testing/manual"
+)
+
+//go:generate go test . -run TestLimitsPages -update
+
+// limitRow is a row of the manual's tables of limits. In its texts, {FORM SOURCE} stands for a value from the code.
+// FORM is count, size or time. SOURCE is a setting with a default, or a constant as DIRECTORY:NAME.
+type limitRow struct{ english, chinese string }
+
+var remotingLimits = []limitRow{
+	{
+		english: "On the remoting port | Limit | When it is exceeded",
+		chinese: "remoting 端口 | 限额 | 超出时",
+	},
+	{
+		english: "connections | {count remoting.maxConnections} | an idle connection is closed, but never a registered broker's",
+		chinese: "连接数 | {count remoting.maxConnections} | 关闭一个空闲连接，但不会关闭已注册 Broker 的连接",
+	},
+	{
+		english: "request or response | {size remoting.frameMaxLength} | the connection is closed",
+		chinese: "单个请求或响应 | {size remoting.frameMaxLength} | 关闭连接",
+	},
+	{
+		english: "request header | {size remoting/wire:maxReceived} | the connection is closed",
+		chinese: "请求头 | {size remoting/wire:maxReceived} | 关闭连接",
+	},
+	{
+		english: "topics in one registration | {count remoting/wire:maxTopics} | response code 1",
+		chinese: "单次注册的 Topic 数 | {count remoting/wire:maxTopics} | 响应码 1",
+	},
+	{
+		english: "registration after decompression | {size remoting/wire:maxInflated} | response code 1",
+		chinese: "解压后的注册信息 | {size remoting/wire:maxInflated} | 响应码 1",
+	},
+	{
+		english: "broker name or address | {count registry:maxName} bytes | response code 1",
+		chinese: "Broker 的名称或地址 | {count registry:maxName} 字节 | 响应码 1",
+	},
+	{
+		english: "brokers with one broker name | {count registry:maxMembers} | response code 1",
+		chinese: "一个 Broker 组的节点数 | {count registry:maxMembers} | 响应码 1",
+	},
+	{
+		english: "key-value table | {size internal/kvfile:maxTable} | response code 1",
+		chinese: "KV 配置的总大小 | {size internal/kvfile:maxTable} | 响应码 1",
+	},
+	{
+		english: "memory for requests and unread responses | {size remoting:DefaultMemory} | stalled connections are closed",
+		chinese: "请求和未读取响应占用的内存 | {size remoting:DefaultMemory} | 关闭停止收发的连接",
+	},
+	{
+		english: "idle time | {time serverChannelMaxIdleTimeSeconds} | the connection is closed",
+		chinese: "空闲时间 | {time serverChannelMaxIdleTimeSeconds} | 关闭连接",
+	},
+	{
+		english: "time to read a response | {time remoting:writeTimeout} | the connection is closed",
+		chinese: "读取响应的时间 | {time remoting:writeTimeout} | 关闭连接",
+	},
+	{
+		english: "time for a TLS handshake | {time remoting:handshakeTimeout} | the connection is closed",
+		chinese: "TLS 握手的时间 | {time remoting:handshakeTimeout} | 关闭连接",
+	},
+}
+
+var httpLimits = []limitRow{
+	{
+		english: "On the HTTP port | Limit | When it is exceeded",
+		chinese: "HTTP 端口 | 限额 | 超出时",
+	},
+	{
+		english: "connections | {count internal/server:maxHTTPConnections} | a connection without a credential is closed",
+		chinese: "连接数 | {count internal/server:maxHTTPConnections} | 关闭一个没有凭据的连接",
+	},
+	{
+		english: "request body | {size internal/httpapi:MaxBody}; a registration {size handlers:maxRegistration}, " +
+			"a batch {size handlers:maxBatchBody}, a sign-in {size handlers:maxLogin} | status 413",
+		chinese: "请求体 | {size internal/httpapi:MaxBody}；注册 {size handlers:maxRegistration}，" +
+			"批量请求 {size handlers:maxBatchBody}，登录 {size handlers:maxLogin} | 状态码 413",
+	},
+	{
+		english: "topics in one registration | {count handlers:maxTopics} | status 413",
+		chinese: "单次注册的 Topic 数 | {count handlers:maxTopics} | 状态码 413",
+	},
+	{
+		english: "time to send a body | {time internal/httpapi:bodyTimeout}; " +
+			"{time internal/httpapi:anonymousBodyTimeout} without a credential | status 408",
+		chinese: "发送请求体的时间 | {time internal/httpapi:bodyTimeout}；没有凭据时 {time internal/httpapi:anonymousBodyTimeout} | 状态码 408",
+	},
+	{
+		english: "time to read a response | {time internal/admission/httpconn:WriteTimeout} | the connection is closed",
+		chinese: "读取响应的时间 | {time internal/admission/httpconn:WriteTimeout} | 关闭连接",
+	},
+	{
+		english: "unread responses to all callers without a credential | {size internal/httpapi:maxUnread} | the oldest response is cut off",
+		chinese: "无凭据调用方未读取的响应总量 | {size internal/httpapi:maxUnread} | 中断最早的响应",
+	},
+	{
+		english: "websockets and event streams | {count http.maxWatchers} | status 429",
+		chinese: "WebSocket 和事件流 | {count http.maxWatchers} | 状态码 429",
+	},
+	{
+		english: "long polls | {count internal/httpapi:maxLongPolls} | status 429",
+		chinese: "长轮询 | {count internal/httpapi:maxLongPolls} | 状态码 429",
+	},
+	{
+		english: "password attempts for one user from one address | {count internal/auth:maxAttempts}, " +
+			"then one every {time internal/auth:AttemptInterval} | status 429",
+		chinese: "单个地址对同一用户的密码尝试 | {count internal/auth:maxAttempts} 次，之后每 {time internal/auth:AttemptInterval} 1 次 | 状态码 429",
+	},
+}
+
+// TestLimitsPages checks that the limits in the manual are those of the code.
+func TestLimitsPages(t *testing.T) {
+	atRoot(t)
+	var english, chinese strings.Builder
+	for _, rows := range [][]limitRow{remotingLimits, httpLimits} {
+		for i, row := range rows {
+			fmt.Fprintf(&english, "| %s |\n", withValues(t, row.english, "%s s", "%s (`%s`)"))
+			fmt.Fprintf(&chinese, "| %s |\n", withValues(t, row.chinese, "%s 秒", "%s（`%s`）"))
+			if i == 0 {
+				english.WriteString("|---|---|---|\n")
+				chinese.WriteString("|---|---|---|\n")
+			}
+		}
+		english.WriteString("\n")
+		chinese.WriteString("\n")
+	}
+	for file, text := range map[string]string{"docs/configuration.md": english.String(), "docs/zh-CN/configuration.md": chinese.String()} {
+		manual.Check(t, manual.Table{Page: file, Source: "the constants named in internal/repocheck/limits_test.go", Text: text}, *update)
+	}
+}
+
+var limitValue = regexp.MustCompile(`\{(count|size|time) ([^}]+)\}`)
+
+// withValues replaces the placeholders of a [limitRow]. The formats are those of a time, and of a value with its setting.
+func withValues(t *testing.T, text, secondsFormat, settingFormat string) string {
+	t.Helper()
+	return limitValue.ReplaceAllStringFunc(text, func(placeholder string) string {
+		form, from, _ := strings.Cut(strings.Trim(placeholder, "{}"), " ")
+		if dir, name, isConstant := strings.Cut(from, ":"); isConstant {
+			return formatLimit(constantValue(t, dir, name), form, secondsFormat)
+		}
+		return fmt.Sprintf(settingFormat, formatLimit(defaultValue(t, from), form, secondsFormat), from)
+	})
+}
+
+func formatLimit(n int64, form, secondsFormat string) string {
+	switch {
+	case form == "time":
+		return fmt.Sprintf(secondsFormat, fmt.Sprint(time.Duration(n).Seconds()))
+	case form == "size" && n%(1<<20) == 0:
+		return fmt.Sprintf("%d MiB", n>>20)
+	case form == "size":
+		return fmt.Sprintf("%g KiB", float64(n)/(1<<10))
+	}
+	digits := strconv.FormatInt(n, 10)
+	for i := len(digits) - 3; i > 0; i -= 3 {
+		digits = digits[:i] + "," + digits[i:]
+	}
+	return digits
+}
+
+// defaultValue returns the default of a setting that is a number. A time is in nanoseconds.
+func defaultValue(t *testing.T, key string) int64 {
+	t.Helper()
+	s, ok := config.Find(key)
+	if !ok {
+		t.Fatalf("there is no setting %s", key)
+	}
+	defaults := config.Default("~", "~/.local/state")
+	n, err := strconv.ParseInt(s.Format(&defaults), 10, 64)
+	if err != nil {
+		t.Fatalf("the default of %s: %v", key, err)
+	}
+	return n * max(int64(s.Unit), 1)
+}
+
+// constantValue reads a number or a duration from the source, because most limits are not exported.
+func constantValue(t *testing.T, dir, name string) int64 {
+	t.Helper()
+	for _, s := range sources(t) {
+		if s.dir != dir || s.isTest() {
+			continue
+		}
+		for node := range ast.Preorder(s.ast) {
+			spec, ok := node.(*ast.ValueSpec)
+			if !ok || spec.Names[0].Name != name || len(spec.Values) == 0 {
+				continue
+			}
+			expression := strings.ReplaceAll(types.ExprString(spec.Values[0]), "time.Second", "1e9")
+			result, err := types.Eval(token.NewFileSet(), nil, token.NoPos, expression)
+			if err != nil {
+				t.Fatalf("%s: %v", s.at(spec), err)
+			}
+			n, _ := constant.Int64Val(constant.ToInt(result.Value)) // no limit is too large
+			return n
+		}
+	}
+	t.Fatalf("%s has no constant %s", dir, name)
+	return 0
+}
