@@ -32,6 +32,7 @@ const (
 var ConflictKinds = []string{nameInTwoClusters, registrationRefused, placeContested, addressContested, "removal-refused"}
 
 // Conflicts returns the conflicts between brokers as far as the history reaches, newest first.
+// The history records a repeated refusal only once a minute, so it is counted only that often.
 func Conflicts(tail registry.Tail, now time.Time) []api.Conflict {
 	seen := make(conflictTable)
 	for _, change := range tail.Changes {

@@ -11,7 +11,7 @@ import (
 	"fingerpost/registry"
 )
 
-// putTopicPart sets the queues of a topic on one broker.
+// putTopicPart sets the queues of a topic on one broker. It does not change registeredPerm of a topic that exists.
 //
 //	@ID	putTopicPart
 //	@Summary	Set the queues of a topic on one broker
