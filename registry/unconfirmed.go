@@ -5,7 +5,7 @@ import "slices"
 // A member is unconfirmed if it comes from the saved file or has lost its connection, until it registers again.
 // Java would not have it at all, and another broker may have its address by now. So it only fills gaps in the routes
 // of clients: the other members of its group are not told of it, and it keeps no other broker out. With probes, it
-// stays for as long as it responds.
+// stays while it responds, but only until it expires: a probe is no heartbeat.
 //
 // Its topics are unconfirmed with it, and stay so until the broker names them. A list may come in several parts, so
 // they leave only after a full round: see recentTopics.
