@@ -29,6 +29,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
     ln -s /fingerpost /out/mqnamesrv && \
     mkdir -m 1777 /out/data
 
+# The binary is static, and anything else in the image would need updates.
 FROM scratch
 ARG VERSION
 ARG COMMIT=unknown

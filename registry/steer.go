@@ -19,6 +19,7 @@ import (
 const typeAttribute = "message.type="
 
 // unorderedTypes are the message types for which any queue will do. MIXED allows FIFO messages.
+// A list of the ordered types would miss the next type that RocketMQ adds.
 var unorderedTypes = []string{"NORMAL", "DELAY", "TRANSACTION", "UNSPECIFIED"}
 
 // steered returns the route without write permission on suspended masters. It returns r itself if there

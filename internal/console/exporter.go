@@ -12,7 +12,8 @@ import (
 )
 
 // exporterFamilies have the names, labels and sums of RocketMQ Exporter, for existing dashboards and
-// alert rules. docs/monitoring-brokers.md lists the differences.
+// alert rules. docs/monitoring-brokers.md lists the differences. They come from a comparison with the
+// exporter's commit e1ab2dd, on two 4.9.7 masters and a slave, with traffic, retries and dead letters.
 func exporterFamilies() []family {
 	return append([]family{
 		gauge("rocketmq_broker_tps", brokerRate(brokers.MessagesIn)),
