@@ -1,4 +1,4 @@
-"""What the scenarios drill and groups share: a cluster with a console, which scenes use from several threads at once."""
+"""What the scenarios drill and groups share: a cluster with a console, which many threads use at once."""
 
 from __future__ import annotations
 

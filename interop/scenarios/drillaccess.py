@@ -89,7 +89,10 @@ def delete_topic_of_both(c: DrillCluster, namesrv: str, broker: str) -> None:
         with c.new_console(f"console-{topic}", ours.binary, f"{c.of_steady.addr};{namesrv}") as console:
             c.expect(
                 "a console reads both",
-                lambda: ({server["state"] for server in console.ask("/overview")["nameServers"]}, console.ask("/topics")),
+                lambda: (
+                    {server["state"] for server in console.ask("/overview")["nameServers"]},
+                    console.ask("/topics"),
+                ),
                 lambda seen: seen[0] == {"reachable"} and topic in json.dumps(seen[1]),
             )
             result = console.command("topics", "delete", topic, "--brokers")

@@ -30,8 +30,17 @@ def failovers(c: DrillCluster) -> None:
             killed_master(c, idle, failing)
             c.launch(PAIR)
             c.await_broker(PAIR)
-            time.sleep(RECOVERY)
+            catch_up_after_restart(c, idle)
         frozen_master(c, healthy)
+
+
+def catch_up_after_restart(c: DrillCluster, idle: Load) -> None:
+    """The offsets jump while the broker's statistics are new, which is no reset."""
+    look = at_group(idle.group, None, also=[Cause.NO_CONSUMER])
+    with idle, c.board.throughout("a group catches up just after a restart", look, is_incident=False):
+        c.expect_group(idle.group, brokerIssues=None, outPerSecond=0)
+        idle.consume("ACCEPTS")
+        time.sleep(RECOVERY)
 
 
 def has_copied(slave: Json) -> bool:

@@ -100,7 +100,9 @@ class Scoreboard:
             self.say_row(["-"] * len(titles), f"{name}: left out, because {reason}")
         for column, title in enumerate(titles):
             for kind, is_incident in (("incidents", True), ("healthy cases", False)):
-                tally = collections.Counter(c.sights[column].verdict for c in self.cases if c.is_incident == is_incident)
+                tally = collections.Counter(
+                    c.sights[column].verdict for c in self.cases if c.is_incident == is_incident
+                )
                 scores = ", ".join(f"{tally[verdict]} {verdict}" for verdict in Verdict)
                 self.report.say(f"{title}, {sum(tally.values())} {kind}: {scores}")
         right = [case.sights[0].verdict == Verdict.RIGHT for case in self.cases if case.is_incident]

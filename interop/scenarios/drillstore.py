@@ -6,7 +6,7 @@ import re
 import time
 
 from drilllab import LONE, PAIR, STEADY, STRICT, SYNC, DrillCluster, Load
-from drillsight import Cause, at_broker
+from drillsight import Cause, Verdict, at_broker
 
 # isort: split
 import smalldisk  # report has put the lab on the path
@@ -16,7 +16,7 @@ WATCHED = 45  # seconds, in which the console reads a full disk several times
 
 
 def slave_address(c: DrillCluster, suffix: str) -> str:
-    return re.escape(c.section.servers[(suffix, 1)].addr)
+    return re.escape(str(c.section.servers[(suffix, 1)].addr))
 
 
 def blocked_replication(c: DrillCluster) -> None:
@@ -61,7 +61,8 @@ def full_disk(c: DrillCluster) -> None:
         else:
             c.board.leave_out(case, "4.x stores messages again at 90 %")
         c.expect("it stores messages again", load.counts, lambda counts: counts.sent > stored)
-        c.expect("and its refusal ends", lambda: c.broker(LONE), lambda broker: "refusal" not in broker)
+        recovered = at_broker(c.name(LONE), None)
+        c.expect("and its refusal ends", lambda: recovered(c.console), lambda sight: sight.verdict == Verdict.RIGHT)
         smalldisk.fill(disk, 50)
 
 
