@@ -48,13 +48,18 @@ func TestStoppedProcess(t *testing.T) {
 	if err := c.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
-	for range 10 {
+	expectRoutes := func() {
 		for i := range brokers {
 			if code := askRoute(t, addr, fmt.Sprint("broker-", i)); code != wire.Success {
 				t.Fatalf("the route of broker %d is answered with code %d:\n%s", i, code, p.stderr)
 			}
 		}
+	}
+	// The rounds are bounded by time: on a busy machine, a fixed number can outlast the brokers' grace period.
+	for resumed := time.Now(); time.Since(resumed) < 500*time.Millisecond; {
+		expectRoutes()
 		<-time.After(50 * time.Millisecond)
 	}
 	p.stderr.Line(t, "the process or its machine was suspended; brokers have time to register again")
+	expectRoutes()
 }
