@@ -137,7 +137,7 @@ class ConsoleCluster(Cluster):
 
     def expect_metric(self, name: str, want: float, **labels: str) -> None:
         self.expect(
-            f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want, 60
+            f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want
         )
 
     def expect_output(self, command: str, *parts: str) -> None:
@@ -145,5 +145,4 @@ class ConsoleCluster(Cluster):
             f"fingerpost {command} says {', '.join(parts)}",
             lambda: self.output(command),
             lambda text: all(part in text for part in parts),
-            60,
         )
