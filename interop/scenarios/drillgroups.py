@@ -60,6 +60,7 @@ def slow_client(c: DrillCluster) -> None:
     """A slow group falls behind, skips its backlog, and is then rewound to the start."""
     with Load(c, "slow", STEADY) as load:
         load.run("SLOW", rate=6)
+        c.expect("the slow client falls behind", load.counts, lambda counts: counts.waiting > BACKLOG, SLOWLY)
         score(load, "a client is too slow", Cause.CLIENT_SLOW, culprit="@slow-0")
         time.sleep(max(0, c.master(STEADY).started + SETTLED - time.monotonic()))
         c.expect("its backlog grows", lambda: c.group(load.group)["lag"], lambda lag: lag >= UNFETCHED, SLOWLY)
@@ -78,6 +79,7 @@ def reset_offsets(load: Load, timestamp: str) -> None:
         counts.append(consumed())
         return groups[-1].get("offsetsResetAt")
 
+    c.expect("the console reads the broker's statistics", lambda: c.broker(STEADY), lambda b: "error" not in b)
     groups, counts = [c.group(load.group)], [consumed()]
     c.admin("resetOffsetByTime", "-g", load.group, "-t", load.topic, "-s", timestamp)
     c.expect(f"a reset to time {timestamp} is noticed", observe, lambda at: at != groups[0].get("offsetsResetAt"))
