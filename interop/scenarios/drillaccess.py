@@ -28,7 +28,7 @@ def slow_runtime_info(direct: DrillCluster) -> None:
     idle = Load(direct, "relayed", STEADY)
     idle.abandon(BACKLOG)
     namesrv = direct.with_detour(direct.of_steady.addr, direct.relay(direct.master(STEADY).addr, edit=withhold))
-    with direct.new_console("relayed", direct.console.binary, namesrv) as console:
+    with idle, direct.new_console("relayed", direct.console.binary, namesrv) as console:
         c = direct.with_console(console)
         c.expect("the broker is read through a relay", lambda: c.broker(STEADY), lambda b: "diskUsed" in b)
 

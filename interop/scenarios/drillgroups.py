@@ -51,7 +51,7 @@ def hung_client(c: DrillCluster) -> None:
 
 
 def status_names_the_worst(c: DrillCluster) -> None:
-    """Comes last: status has room for three groups, and the clients of the two scenes above still run."""
+    """Comes last: status has room for three groups, and the other scenes have retired theirs."""
     c.expect_output("status", "Group failing is failing to consume")
     c.expect_output("status", "@half-0 of group half has fetched messages", "a thread dump on ")
 

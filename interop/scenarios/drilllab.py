@@ -31,7 +31,8 @@ SYNC = "sync"  # waits for its slave
 QUEUES = 4  # of a topic on each broker
 RATE = 2  # messages a second
 PROBE_TIMEOUT = "20s"  # so long that a busy machine causes no suspension
-UPDATE_TOPIC = 17  # request code
+UPDATE_TOPIC = 17  # request codes
+DELETE_GROUP = 207
 READ_WRITE = 6
 
 
@@ -144,10 +145,11 @@ class DrillCluster(ConsoleCluster):
 
 
 class Load:
-    """The topic and the group of one case, with their clients. The end of a with block stops those."""
+    """The topic and the group of one case, with their clients. The end of a with block retires the group."""
 
     def __init__(self, c: DrillCluster, group: str, *brokers: str, queues: int = QUEUES) -> None:
         self.c, self.group, self.topic = c, group, group.title().replace("-", "")
+        self.brokers = brokers
         for suffix in brokers:
             c.put_topic(c.master(suffix).addr, self.topic, queues, queues)
         if not lab.wait_until(lambda: len(c.section.brokers_of(self.topic)) == len(brokers), SETTLES, every=1)[0]:
@@ -159,6 +161,9 @@ class Load:
     def __exit__(self, *_: object) -> None:
         self.halt()
         self.stop()
+        for suffix in self.brokers:  # the versions have different names for the option
+            fields = {"groupName": self.group, "removeOffset": "true", "cleanOffset": "true"}
+            self.c.request(self.c.master(suffix).addr, DELETE_GROUP, fields)
 
     def consume(self, *behaviours: str, tags: str = "*") -> None:
         """Starts a client for each behaviour. Their ids end with GROUP-0, GROUP-1 and so on."""
