@@ -50,12 +50,12 @@ from warm import warm
 VERSIONS = ["4.8.0", "4.9.7", "5.3.3", "5.5.0"]
 PORT_BASE = 21000       # schedule.py takes 10000 ports from here
 
-# The plan: (scenario, argument). Scenarios start in this order.
-FULL = [(cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7"), (acting, "5.5.0"), (cluster, "5.3.3"), (acting, "5.3.3"), (cluster, "4.9.7"), (cluster, "4.8.0"),
+# The plan: (scenario, argument). Scenarios start in this order. The drills are far apart: two at once are too much for two cores.
+FULL = [(drill, "5.5.0"), (cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7"), (acting, "5.5.0"), (cluster, "5.3.3"), (acting, "5.3.3"), (cluster, "4.9.7"), (cluster, "4.8.0"),
         (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
-        (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (drill, "4.9.7"), (drill, "5.3.3"), (drill, "5.5.0"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
-        (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (maintenance, "5.5.0"),
+        (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (drill, "4.9.7"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
+        (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (maintenance, "5.5.0"), (drill, "5.3.3"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
 # The long ones come first, so that none is left running on its own at the end.
 CI = [(drill, "4.9.7"), (cluster, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
