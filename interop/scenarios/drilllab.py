@@ -199,7 +199,7 @@ class Load:
         self.c.report.need(f"group {self.group} consumes {count} messages", found, self.c.group(self.group))
 
     def abandon(self, lag: int) -> None:
-        """Leaves the group without clients, with offsets in all queues, and with exactly that lag."""
+        """Leaves the group without clients, and with that lag."""
         self.consume("ACCEPTS")
         self.send(lag)
         self.await_consumed(lag)

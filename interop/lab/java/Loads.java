@@ -1,5 +1,6 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
@@ -12,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
@@ -22,6 +24,7 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
@@ -70,6 +73,8 @@ public class Loads {
     /** A cold JVM on a busy machine can miss the default of 3 s. */
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int ROUTE_POLL_MILLIS = 10_000;
+    /** A starved broker may take a second for each request. */
+    private static final int BATCH = 10;
     private static final int POISON = 7;
     private static final Map<String, Topic> TOPICS = new ConcurrentHashMap<>();
     private static final Map<String, Group> GROUPS = new ConcurrentHashMap<>();
@@ -97,12 +102,12 @@ public class Loads {
     private static String run(String[] words) throws Exception {
         switch (words[1]) {
             case "send":
-                for (int i = 0; i < Integer.parseInt(words[3]); i++) {
-                    send(words[2]);
+                for (int left = Integer.parseInt(words[3]); left > 0; left -= BATCH) {
+                    send(words[2], Math.min(left, BATCH));
                 }
                 return "";
             case "flow":
-                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2]),
+                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2], 1),
                         0, 1000 / Integer.parseInt(words[3]), TimeUnit.MILLISECONDS);
                 return "";
             case "halt":
@@ -149,19 +154,29 @@ public class Loads {
         client.setPollNameServerInterval(ROUTE_POLL_MILLIS);
     }
 
-    private static void send(String name) {
+    private static void send(String name, int count) {
         Topic topic = topic(name);
-        int number = topic.next.getAndIncrement();
-        Message message = new Message(name, number % 2 == 0 ? "A" : "B", String.valueOf(number).getBytes(UTF_8));
-        try {
-            if (PRODUCER.send(message, TIMEOUT_MILLIS).getSendStatus() == SendStatus.SEND_OK) {
-                topic.sent.add(number);
-                return;
-            }
-        } catch (Exception e) {
-            // Brokers fail on purpose, so this is only counted.
+        int first = topic.next.getAndAdd(count);
+        List<Message> messages = new ArrayList<>();
+        for (int number = first; number < first + count; number++) {
+            messages.add(new Message(name, number % 2 == 0 ? "A" : "B", String.valueOf(number).getBytes(UTF_8)));
         }
-        topic.failed.incrementAndGet();
+        if (isStored(messages)) {
+            IntStream.range(first, first + count).forEach(topic.sent::add);
+        } else {
+            topic.failed.addAndGet(count);
+        }
+    }
+
+    private static boolean isStored(List<Message> messages) {
+        try {
+            SendResult result = messages.size() == 1
+                    ? PRODUCER.send(messages.get(0), TIMEOUT_MILLIS)
+                    : PRODUCER.send(messages, TIMEOUT_MILLIS);
+            return result.getSendStatus() == SendStatus.SEND_OK;
+        } catch (Exception e) { // brokers fail on purpose
+            return false;
+        }
     }
 
     private static void startPushConsumer(String[] words) throws Exception {
