@@ -103,11 +103,11 @@ public class Loads {
         switch (words[1]) {
             case "send":
                 for (int left = Integer.parseInt(words[3]); left > 0; left -= BATCH) {
-                    send(words[2], Math.min(left, BATCH));
+                    send(words[2], Math.min(left, BATCH), true);
                 }
                 return "";
             case "flow":
-                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2], 1),
+                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2], 1, false),
                         0, 1000 / Integer.parseInt(words[3]), TimeUnit.MILLISECONDS);
                 return "";
             case "halt":
@@ -154,18 +154,21 @@ public class Loads {
         client.setPollNameServerInterval(ROUTE_POLL_MILLIS);
     }
 
-    private static void send(String name, int count) {
+    private static void send(String name, int count, boolean insists) {
         Topic topic = topic(name);
         int first = topic.next.getAndAdd(count);
         List<Message> messages = new ArrayList<>();
         for (int number = first; number < first + count; number++) {
             messages.add(new Message(name, number % 2 == 0 ? "A" : "B", String.valueOf(number).getBytes(UTF_8)));
         }
-        if (isStored(messages)) {
-            IntStream.range(first, first + count).forEach(topic.sent::add);
-        } else {
+        while (!isStored(messages)) {
             topic.failed.addAndGet(count);
+            if (!insists && first > POISON) { // the first sends of a cold JVM may fail, and the poison must arrive
+                return;
+            }
+            pause(1000);
         }
+        IntStream.range(first, first + count).forEach(topic.sent::add);
     }
 
     private static boolean isStored(List<Message> messages) {
