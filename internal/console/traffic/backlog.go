@@ -15,6 +15,7 @@ type backlog struct {
 	isConsumed    bool // whether the group's offsets move in any queue of the topic on this broker
 	advances      bool // whether they have moved in one of these queues since the reading before
 	lacksMaster   bool // whether the figures are not fresh from the master
+	oldRoute      bool // whether the route lacks queues that the broker lists, and so cannot tell what clients read
 	mayFetch      bool // whether the group may only be waiting for a checkpoint
 }
 
@@ -27,7 +28,7 @@ func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue)
 		}
 		x := backlog{
 			topic: t.name, broker: b.broker, isStuck: stuckQueues != nil, isConsumed: p.out > 0,
-			lacksMaster: b.stale || b.onSlave, mayFetch: c.unseen,
+			lacksMaster: b.stale || b.onSlave, oldRoute: b.outgrown, mayFetch: c.unseen,
 		}
 		for i, q := range b.queues {
 			id, lag := brokers.Queue{Broker: b.broker, ID: q.id}, q.lag(b.position(p, i))

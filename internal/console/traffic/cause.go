@@ -117,7 +117,7 @@ func (p *path) readable() *api.GroupCause {
 			Help: lang.Say("Restore the read permission of the topic (perm) or of the broker (brokerPermission)."),
 		}
 	}
-	if last := p.queues[len(p.queues)-1].ID; last >= offered.ReadQueues {
+	if last := p.queues[len(p.queues)-1].ID; last >= offered.ReadQueues && !p.oldRoute {
 		return &api.GroupCause{
 			Code: unreadableQueues,
 			What: lang.Say("Messages for group {group} wait in queues of {topic} that consumers cannot read",

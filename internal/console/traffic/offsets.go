@@ -48,6 +48,9 @@ func (m *master) readTopics(ctx context.Context, positions brokers.Positions) er
 func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
 	groups, ends := q.withRemovedQueues(ends)
 	r := newReading(groups, ends)
+	r.outgrown = slices.ContainsFunc(ends, func(e brokers.QueueEnds) bool {
+		return !e.Unlisted && e.QueueID >= max(q.config.ReadQueues, q.config.WriteQueues)
+	})
 	if m.onSlave {
 		r.markFromSlave(q.reported)
 	}
@@ -58,7 +61,7 @@ func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
 		atRest := r.end == q.old.end && !q.old.moved(q.groups)
 		unconsumed := len(q.groups) == 0 && !holdsFailures(q.topic)
 		if continuous && (atRest || unconsumed) {
-			pause = longer(time.Duration(q.old.pause) * time.Second)
+			pause = longer(time.Duration(q.old.pause) * roundInterval)
 		}
 	}
 	if slices.ContainsFunc(r.groups, func(p progress) bool { return p.lag > 0 }) {
@@ -92,7 +95,7 @@ func (m *master) failedReading(q dueTopic, err error) *reading {
 	}
 	pause := roundInterval
 	if q.old.outcome != topicRead {
-		pause = longer(time.Duration(q.old.pause) * time.Second)
+		pause = longer(time.Duration(q.old.pause) * roundInterval)
 	}
 	r.wait(m.began, pause)
 	return &r

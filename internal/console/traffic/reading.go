@@ -31,9 +31,10 @@ type reading struct {
 	kept     uint32     // messages that have not been deleted
 	last     uint32     // when the last message arrived, in seconds since 1970, 0 if none did
 	next     uint32     // when to ask again, in seconds since 1970
-	pause    uint16     // before next, in seconds
+	pause    uint8      // before next, in rounds
 	outcome  outcome    // of the last request
 	onSlave  bool       // whether it was read from a slave
+	outgrown bool       // whether the broker lists more queues than the route has
 	queues   []queue    // sorted
 	groups   []progress // sorted
 }
@@ -167,7 +168,7 @@ func (r *reading) newProgress(g brokers.GroupPositions) progress {
 }
 
 func (r *reading) wait(round time.Time, pause time.Duration) {
-	r.pause, r.next = uint16(pause.Seconds()), uint32(round.Add(pause).Unix())
+	r.pause, r.next = uint8(pause/roundInterval), uint32(round.Add(pause).Unix())
 }
 
 // find returns the index of a group, or where it belongs.
