@@ -136,9 +136,7 @@ class ConsoleCluster(Cluster):
         )
 
     def expect_metric(self, name: str, want: float, **labels: str) -> None:
-        self.expect(
-            f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want
-        )
+        self.expect(f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want)
 
     def expect_output(self, command: str, *parts: str) -> None:
         self.expect(
