@@ -69,7 +69,13 @@ func TestTroubleOutlastsAnOutage(t *testing.T) {
 		b.mu.Unlock()
 		wantFailing("back, without clients", 3, 0)
 		wantFailing("back", 8, 100)
-		if play(3, 100, 0); b.group("g").Attention != "" {
+		for range 2 {
+			if play(1, 100, 0); b.group("g").Attention != "failing" {
+				t.Fatalf("one reading without retries: %+v", b.group("g").ConsumerGroup)
+			}
+			wantFailing("after late retries", 2, 100)
+		}
+		if play(4, 100, 0); b.group("g").Attention != "" {
 			t.Errorf("recovered: %+v", b.group("g").ConsumerGroup)
 		}
 	})

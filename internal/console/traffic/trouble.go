@@ -101,7 +101,8 @@ func (g *group) keepTrouble(last trouble, now time.Time) {
 		if g.Cause != nil {
 			g.trouble.cause = new(*g.Cause) // callers translate their own
 		}
-		if g.Attention == paces[fallingBehind] { // consumers commit unevenly
+		// Consumers commit unevenly, and retries arrive some time after the failures.
+		if g.Attention == paces[fallingBehind] || g.Attention == "failing" {
 			g.trouble.holdsUntil = now.Add(2 * roundInterval)
 		}
 		return
@@ -114,7 +115,7 @@ func (g *group) keepTrouble(last trouble, now time.Time) {
 	if slices.ContainsFunc(g.issues, isNew) { // afterwards, clients need time to return
 		last.holdsUntil, last.wasHidden = now.Add(reconnectTime), true
 	}
-	hasCaughtUp := !last.wasHidden && isUsual(g.Lag, g.in)
+	hasCaughtUp := !last.wasHidden && last.attention != "failing" && isUsual(g.Lag, g.in)
 	if last.attention == "" || g.isDeleted || hasCaughtUp || !now.Before(last.holdsUntil) {
 		return
 	}
