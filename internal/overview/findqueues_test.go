@@ -2,6 +2,7 @@ package overview
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/api"
@@ -59,6 +60,7 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 		wantHidden(s.t, s.w.Current().Answer(Reader{}), "Secret")
 
 		time.Sleep(10 * time.Second)
+		synctest.Wait()
 		then := time.Now()
 		time.Sleep(time.Second)
 		s.comeWith("Secret", queues(16, 16, 6))

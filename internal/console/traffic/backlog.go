@@ -11,11 +11,12 @@ type backlog struct {
 	topic, broker string
 	queues        []brokers.TopicQueue
 	lag           int64
-	isStuck       bool // whether the queues are stuck, rather than just behind
-	isConsumed    bool // whether the group's offsets move in any queue of the topic on this broker
-	advances      bool // whether they have moved in one of these queues since the reading before
-	lacksMaster   bool // whether the figures are not fresh from the master
-	mayFetch      bool // whether the group may only be waiting for a checkpoint
+	listed        int32 // how many queues of the topic the broker lists
+	isStuck       bool  // whether the queues are stuck, rather than just behind
+	isConsumed    bool  // whether the group's offsets move in any queue of the topic on this broker
+	advances      bool  // whether they have moved in one of these queues since the reading before
+	lacksMaster   bool  // whether the figures are not fresh from the master
+	mayFetch      bool  // whether the group may only be waiting for a checkpoint
 }
 
 // addBacklogs adds the backlogs of a topic: its stuck queues if there are any, and otherwise those with lag.
@@ -27,7 +28,7 @@ func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue)
 		}
 		x := backlog{
 			topic: t.name, broker: b.broker, isStuck: stuckQueues != nil, isConsumed: p.out > 0,
-			lacksMaster: b.stale || b.onSlave, mayFetch: c.unseen,
+			lacksMaster: b.stale || b.onSlave, mayFetch: c.unseen, listed: b.listed,
 		}
 		for i, q := range b.queues {
 			id, lag := brokers.Queue{Broker: b.broker, ID: q.id}, q.lag(b.position(p, i))

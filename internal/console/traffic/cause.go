@@ -117,7 +117,9 @@ func (p *path) readable() *api.GroupCause {
 			Help: lang.Say("Restore the read permission of the topic (perm) or of the broker (brokerPermission)."),
 		}
 	}
-	if last := p.queues[len(p.queues)-1].ID; last >= offered.ReadQueues {
+	// A route that lacks queues of the broker is outdated, and says nothing about what clients can read.
+	isCurrent := p.listed <= max(offered.ReadQueues, offered.WriteQueues)
+	if last := p.queues[len(p.queues)-1].ID; isCurrent && last >= offered.ReadQueues {
 		return &api.GroupCause{
 			Code: unreadableQueues,
 			What: lang.Say("Messages for group {group} wait in queues of {topic} that consumers cannot read",

@@ -305,3 +305,16 @@ func TestMessagesInRemovedQueues(t *testing.T) {
 		})
 	}
 }
+
+func TestOutdatedRouteProvesNothing(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		one.topic("orders", 500, 500)
+		one.commit("orders", "g", 500, 100)
+		b.configure("one", registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6})
+		b.stay(3 * time.Minute)
+		if g := b.group("g"); g.Cause == nil || g.Cause.Code != noClients {
+			t.Errorf("the cause is %+v, want %s", g.Cause, noClients)
+		}
+	})
+}

@@ -34,6 +34,7 @@ type reading struct {
 	pause    uint16     // before next, in seconds
 	outcome  outcome    // of the last request
 	onSlave  bool       // whether it was read from a slave
+	listed   int32      // the queues that the broker counts as the topic's, unlike removed ones
 	queues   []queue    // sorted
 	groups   []progress // sorted
 }
@@ -133,6 +134,9 @@ func newReading(groups []brokers.GroupPositions, ends []brokers.QueueEnds) *read
 		kept := uint32(min(e.Max-e.Min, math.MaxUint32))
 		r.kept = max(r.kept, r.kept+kept) // no more than it can hold
 		r.end += e.Max
+		if !e.Unlisted {
+			r.listed++
+		}
 		r.last = max(r.last, uint32(max(0, e.Last.Unix())))
 		r.queues = append(r.queues, queue{id: e.QueueID, kept: kept, end: e.Max})
 	}
