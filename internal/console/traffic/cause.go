@@ -196,7 +196,7 @@ func (p *path) connected() *api.GroupCause {
 			Help: lang.Say("Its clients are connected to other brokers. Check that they can reach {addr}.", "addr", p.status.addr),
 		}
 	case here.conn == nil || len(here.conn.Clients) == 0:
-		return noProof(lang.Say("The cause is unknown. The queues are readable and {broker} admits the group, but it has not listed any clients.",
+		return noProof(lang.Say("The cause is unknown. The queues are readable and {broker} admits the group, but the console has no list of its clients there.",
 			"broker", p.broker))
 	}
 	clients := here.conn.Clients // sorted
