@@ -1,4 +1,4 @@
-"""What the scenarios drill and groups share: a cluster with a console, which scenes use from several threads at once."""
+"""What the scenarios drill and groups share: a cluster with a console, which many threads use at once."""
 
 from __future__ import annotations
 
@@ -136,14 +136,11 @@ class ConsoleCluster(Cluster):
         )
 
     def expect_metric(self, name: str, want: float, **labels: str) -> None:
-        self.expect(
-            f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want, 60
-        )
+        self.expect(f"rocketmq_{name} {labels} is {want}", lambda: self.metric(name, **labels), lambda got: got == want)
 
     def expect_output(self, command: str, *parts: str) -> None:
         self.expect(
             f"fingerpost {command} says {', '.join(parts)}",
             lambda: self.output(command),
             lambda text: all(part in text for part in parts),
-            60,
         )

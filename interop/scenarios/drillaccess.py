@@ -28,7 +28,7 @@ def slow_runtime_info(direct: DrillCluster) -> None:
     idle = Load(direct, "relayed", STEADY)
     idle.abandon(BACKLOG)
     namesrv = direct.with_detour(direct.of_steady.addr, direct.relay(direct.master(STEADY).addr, edit=withhold))
-    with direct.new_console("relayed", direct.console.binary, namesrv) as console:
+    with idle, direct.new_console("relayed", direct.console.binary, namesrv) as console:
         c = direct.with_console(console)
         c.expect("the broker is read through a relay", lambda: c.broker(STEADY), lambda b: "diskUsed" in b)
 
@@ -89,7 +89,10 @@ def delete_topic_of_both(c: DrillCluster, namesrv: str, broker: str) -> None:
         with c.new_console(f"console-{topic}", ours.binary, f"{c.of_steady.addr};{namesrv}") as console:
             c.expect(
                 "a console reads both",
-                lambda: ({server["state"] for server in console.ask("/overview")["nameServers"]}, console.ask("/topics")),
+                lambda: (
+                    {server["state"] for server in console.ask("/overview")["nameServers"]},
+                    console.ask("/topics"),
+                ),
                 lambda seen: seen[0] == {"reachable"} and topic in json.dumps(seen[1]),
             )
             result = console.command("topics", "delete", topic, "--brokers")
