@@ -84,19 +84,22 @@ func rawRequest(method, path, headers, body string) []byte {
 func compareCPU(b *testing.B, request []byte, ours, bare *measured) {
 	// With a single connection, a server would sleep after each request. Waking it costs both servers the same,
 	// which would make the ratio look better than it is under load.
-	const connections, requestsPerTurn = 16, 50
+	const connections, requestsPerTurn = 64, 25
 	var toOurs, toBare []*benchConn
 	for range connections {
 		toOurs, toBare = append(toOurs, ours.dial(b)), append(toBare, bare.dial(b))
 	}
 	takeTurns := func() {
 		for _, conns := range [][]*benchConn{toOurs, toBare} {
-			for range requestsPerTurn {
+			// Each connection gets its next request at once, so that the server always has work.
+			for round := range requestsPerTurn + 1 {
 				for _, c := range conns {
-					c.send(b, request)
-				}
-				for _, c := range conns {
-					c.skipResponse(b)
+					if round > 0 {
+						c.skipResponse(b)
+					}
+					if round < requestsPerTurn {
+						c.send(b, request)
+					}
 				}
 			}
 		}
