@@ -224,12 +224,16 @@ type BrokerTraffic struct {
 	Issue *BrokerIssue `json:"issue,omitempty"`
 	// Refusal is why the broker refuses messages; absent if it is not known to. It is disk-full if the
 	// disk of its commit log or of its consume queues is full, store-blocked if a write to the commit
-	// log hangs, and overloaded if its send queue is at the limit where producers get "broker busy".
-	// The first lasts until the broker stores messages again. The last two begin with their second sign,
+	// log hangs, overloaded if its send queue is at the limit where producers get "broker busy", and
+	// store-failing if it counts messages that it could not store, such as those above maxMessageSize.
+	// The first lasts until the broker stores messages again. The others begin with their second sign,
 	// and remain for about a minute after their last.
-	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded" example:"overloaded"`
+	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded,store-failing" example:"overloaded"`
 	// SlowWrites is whether WriteMillis has been a second or more for over a minute.
 	SlowWrites bool `json:"slowWrites,omitempty"`
+	// UndecidedSince is since when the broker has stored transactional messages, but no commit or rollback.
+	// It is absent for the first 90 seconds, and for up to ten messages.
+	UndecidedSince *Time `json:"undecidedSince,omitempty"`
 }
 
 // SlaveStatus is what a slave has of its master's data.

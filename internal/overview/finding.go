@@ -34,6 +34,7 @@ const (
 	diskFilling       = "disk-filling"
 	slowWrites        = "slow-writes"
 	replication       = "replication"
+	undecided         = "undecided-transactions"
 	brokerRefusing    = "broker-refusing"
 	brokerUnreachable = "broker-unreachable"
 	brokerDenied      = "broker-denied"
@@ -116,6 +117,7 @@ var kinds = []kind{
 	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}")},
 	{code: replication, ofMany: about("Slaves of {broker} do not keep up")},
 	{code: slowWrites, ofMany: about("Messages are stored slowly by {broker}")},
+	{code: undecided, ofMany: about("No transaction on {broker} is being committed or rolled back")},
 	{code: brokerUnreachable, ofMany: about("No response from {broker}")},
 	{code: brokerBusy, ofMany: about("Slow responses from {broker}")},
 	{code: stopped, ofMany: about("Writes to {broker} are stopped")},

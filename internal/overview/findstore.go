@@ -43,6 +43,10 @@ func findRefusal(b *api.BrokerTraffic) *finding {
 		x.What = lang.Say("{broker} is overloaded and refuses messages", "broker", b.BrokerName)
 		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
 		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.", "addr", b.BrokerAddr)
+	case "store-failing":
+		x.What = lang.Say("{broker} fails to store some messages", "broker", b.BrokerName)
+		x.Effect = lang.Say("Its count of failed writes keeps rising, and those sends fail.")
+		x.Help = lang.Say("The broker does not report why. Read the producers' errors or its store.log. A possible cause is a message above maxMessageSize.")
 	default:
 		return nil
 	}
@@ -72,6 +76,19 @@ func findSlowWrites(b *api.BrokerTraffic) *finding {
 		What:   lang.Say("{broker} stores messages slowly", "broker", b.BrokerName),
 		Effect: writeLatency(*b.WriteMillis),
 		Help:   lang.Say("The cause is unknown. A write waits for the disk, and on a SYNC_MASTER also for the slaves."),
+	}}
+}
+
+// findUndecidedTransactions reports a master whose transactional messages are neither committed nor rolled back.
+func findUndecidedTransactions(b *api.BrokerTraffic) *finding {
+	if b.UndecidedSince == nil {
+		return nil
+	}
+	return &finding{Incident: api.Incident{
+		ID: undecided + "/" + b.BrokerName, Level: warn, Kind: undecided, BrokerNames: []string{b.BrokerName},
+		What:   lang.Say("No transaction on {broker} is being committed or rolled back", "broker", b.BrokerName),
+		Effect: lang.Say("Consumers do not get these transactional messages, and their lag does not include them. By default, the broker gives a message up after 15 checks."),
+		Help:   lang.Say("Check that the transactional producers are running, and that their transaction listeners return a decision."),
 	}}
 }
 

@@ -124,6 +124,8 @@ func TestFindingsOfBrokers(t *testing.T) {
 		{broker: api.BrokerTraffic{Refusal: "overloaded"}, level: bad, text: "c is overloaded and refuses messages"},
 		{broker: api.BrokerTraffic{Refusal: "store-blocked"}, level: bad, text: "a write to its commit log hangs"},
 		{broker: api.BrokerTraffic{Refusal: "disk-full", DiskUsed: new(0.88)}, level: bad, text: "The disk is full on c"},
+		{broker: api.BrokerTraffic{Refusal: "store-failing"}, level: bad, text: "c fails to store some messages"},
+		{broker: api.BrokerTraffic{UndecidedSince: api.TimeOf(time.Now())}, level: warn, text: "No transaction on c is being committed"},
 		{broker: api.BrokerTraffic{DiskUsed: new(0.93)}, level: warn, text: "The disk of c is 93 % full"},
 		{broker: api.BrokerTraffic{State: "busy", Error: "slow", ReadAt: api.TimeOf(time.Now())}, level: warn, text: "c responds slowly"},
 		{broker: api.BrokerTraffic{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}}, level: warn, text: "Waiting for a response from c"},

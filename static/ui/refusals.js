@@ -12,6 +12,7 @@ const freedDisk = 0.85;
 function refusalText({ brokerName: broker, refusal, diskUsed = 1 }) {
   if (refusal === 'overloaded') return t('{broker} is overloaded and rejects messages as "broker busy".', { broker });
   if (refusal === 'store-blocked') return t('{broker} rejects messages because a write to its disk hangs.', { broker });
+  if (refusal === 'store-failing') return t('{broker} fails to store some messages.', { broker });
   if (diskUsed > freedDisk) return t('{broker} rejects messages because its disk is full.', { broker });
   return t('{broker} rejects messages because the disk with its consume queues is full.', { broker });
 }

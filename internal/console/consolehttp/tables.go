@@ -106,6 +106,7 @@ var refusals = map[string]string{
 	"disk-full":     "has a full disk",
 	"store-blocked": "hangs in a write to its commit log",
 	"overloaded":    "is overloaded",
+	"store-failing": "reports failed writes",
 }
 
 // noteRefusals names the brokers that refuse messages, which may be why their groups are in trouble.

@@ -54,6 +54,7 @@ func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
 		}
 		if s.readsMaster() {
 			b.Refusal, b.SlowWrites = s.refusal(), s.store.isSlow
+			b.UndecidedSince = timeOf(s.transactions.undecidedSince())
 		}
 		r := s.runtime
 		b.Version = r.Version

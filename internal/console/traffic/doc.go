@@ -17,6 +17,7 @@
 // When messages wait, cause.go follows them from the queue to the client, with evidence that inspect.go and
 // holders.go collect about that group alone. trouble.go keeps a finding until readings show a recovery. On
 // the way in, store.go checks that a master stores messages in time, and slaves.go that its slaves copy them.
+// transactions.go checks that producers commit or roll back their transactional messages.
 //
 // Pull consumers may commit minutes apart, so they are judged by what they fetch (checkpoints.go).
 //

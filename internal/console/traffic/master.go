@@ -285,7 +285,7 @@ func (m *master) askDetails(ctx context.Context) {
 	steps := []func(context.Context) error{m.askConsumers, m.askDelays}
 	if !m.onSlave {
 		askStatistics := func(ctx context.Context) error { return m.stats.ask(ctx, m) }
-		steps = append(steps, m.checkJumps, askStatistics)
+		steps = append(steps, m.checkJumps, askStatistics, m.askTransactions)
 	}
 	steps = append(steps, m.inspect)
 	for _, ask := range steps {

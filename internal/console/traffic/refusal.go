@@ -12,6 +12,7 @@ const (
 	diskFull     = "disk-full"
 	storeBlocked = "store-blocked"
 	overloaded   = "overloaded"
+	storeFailing = "store-failing"
 )
 
 const (
@@ -50,6 +51,8 @@ func (s status) refusal() string {
 		return diskFull
 	case s.pressure.lasts:
 		return s.pressure.refusal
+	case s.store.failures.persist():
+		return storeFailing
 	}
 	return ""
 }

@@ -58,6 +58,8 @@ type status struct {
 	store      store
 	slaves     []slave
 
+	transactions transactions
+
 	evidence evidence
 }
 

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -26,13 +27,39 @@ type store struct {
 
 	slowSince time.Time // zero while writes are fast
 	isSlow    bool      // whether they have been slow in two of the broker's minutes
+
+	failures failures
 }
+
+// failures are the recent messages that the commit log did not take, such as those above maxMessageSize.
+type failures struct {
+	count       float64
+	first, seen time.Time // the first and the latest reading that had any
+}
+
+// add returns the failures after a reading that has n new ones.
+func (f failures) add(n float64) failures {
+	calm := time.Since(f.seen)
+	if n <= 0 && calm >= calmAfter || calm >= maxRefusalAge {
+		f = failures{}
+	}
+	if n <= 0 {
+		return f
+	}
+	return failures{count: f.count + n, first: cmp.Or(f.first, time.Now()), seen: time.Now()}
+}
+
+// persist reports whether more than a few messages have failed, in more than one reading.
+func (f failures) persist() bool { return f.count > handful && f.seen.After(f.first) }
 
 // nextStore returns the state that follows from new runtime information.
 func (s status) nextStore(r *brokers.Runtime) store {
 	next := store{grows: r.Number(0, "putTps") > 0}
 	if before, now := logEnd(s.runtime), logEnd(r); before != nil && now != nil {
 		next.grows = *now > *before
+	}
+	if before, now := figure(s.runtime, "putMessageFailedTimes"), figure(r, "putMessageFailedTimes"); before != nil && now != nil {
+		next.failures = s.store.failures.add(*now - *before)
 	}
 	resumesEarly := strings.HasPrefix(r.Version, "4.")
 	staysFull := s.store.isFull && !next.grows && !resumesEarly && usesMoreThan(r, freedDisk)

@@ -124,3 +124,33 @@ func TestReplication(t *testing.T) {
 		})
 	}
 }
+
+func TestFailedWrites(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one, failed := b.add("one", 0, "orders"), 5000.0
+		one.report("putTps", 5)
+		for _, phase := range []struct {
+			name     string
+			perRound float64
+			rounds   int
+			want     string
+		}{
+			{name: "old failures", rounds: 4},
+			{name: "one burst", perRound: 500, rounds: 1},
+			{name: "calm", rounds: 8},
+			{name: "a few failures", perRound: 1, rounds: 4},
+			{name: "calm again", rounds: 8},
+			{name: "lasting failures", perRound: 20, rounds: 3, want: storeFailing},
+			{name: "recovery", rounds: 6},
+		} {
+			for range phase.rounds {
+				failed += phase.perRound
+				one.report("putMessageFailedTimes", failed)
+				b.stay(roundInterval)
+			}
+			if got := b.broker().Refusal; got != phase.want {
+				t.Errorf("%s: got %q, want %q", phase.name, got, phase.want)
+			}
+		}
+	})
+}

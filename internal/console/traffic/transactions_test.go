@@ -1,0 +1,38 @@
+package traffic
+
+import (
+	"testing"
+	"time"
+)
+
+func TestUndecidedTransactions(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders", halfTopic)
+		var half, decisions int64
+		for _, phase := range []struct {
+			name            string
+			half, decisions int64 // in each round
+			lasts           time.Duration
+			want            bool
+		}{
+			{name: "no transactions", lasts: 3 * time.Minute},
+			{name: "all are decided", half: 50, decisions: 1, lasts: 3 * time.Minute},
+			{name: "a short delay", half: 50, lasts: time.Minute},
+			{name: "none is decided", half: 50, lasts: 90 * time.Second, want: true},
+			{name: "decisions resume", half: 50, decisions: 1, lasts: 45 * time.Second},
+			{name: "none is decided again", half: 50, lasts: 3 * time.Minute, want: true},
+			{name: "the broker has given them up", lasts: 3 * time.Minute},
+			{name: "one long transaction", half: 1, lasts: 150 * time.Second},
+		} {
+			for range phase.lasts / roundInterval {
+				half, decisions = half+phase.half, decisions+phase.decisions
+				one.topic(halfTopic, half)
+				one.topic(decisionTopic, decisions)
+				b.stay(roundInterval)
+			}
+			if since := b.broker().UndecidedSince; (since != nil) != phase.want {
+				t.Errorf("%s: undecided since %v", phase.name, since)
+			}
+		}
+	})
+}
