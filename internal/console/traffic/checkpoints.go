@@ -50,9 +50,12 @@ func (v *view) mayFetchUnseen(t *sum, c *consumption) bool {
 		if !ok || p.lag == 0 || p.seesFetch {
 			continue
 		}
-		delivered, asked := v.statuses[b.broker].evidence.groups[c.group].delivered[t.name]
+		evidence := v.statuses[b.broker].evidence.groups[c.group]
+		delivered, asked := evidence.delivered[t.name]
+		// The broker's count takes ten seconds to show a first delivery, so one zero proves nothing.
+		isTooEarly := !evidence.isRepeated && b.in > 0 && c.behindFor < stuckAfter
 		leavesNewMessages := asked && delivered == 0 && b.in > 0
-		if delivered > 0 || list.conn.Pull && !leavesNewMessages {
+		if delivered > 0 || isTooEarly || list.conn.Pull && !leavesNewMessages {
 			return true
 		}
 	}

@@ -186,3 +186,19 @@ func TestGroupThatFetchesIsNotOffline(t *testing.T) {
 		}
 	})
 }
+
+func TestFirstCountOfDeliveriesProvesNothing(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		for i := range int64(8) {
+			one.orders(200+75*i, 90).set(func() { one.conns["g"] = nil })
+			for range roundInterval / time.Second {
+				b.stay(time.Second)
+				one.set(func() { one.delivered = 300 * int64(min(1, one.asked["delivered"])) })
+				if g := b.group("g"); g.Attention != "" {
+					t.Fatalf("round %d: %+v", i, g.ConsumerGroup)
+				}
+			}
+		}
+	})
+}

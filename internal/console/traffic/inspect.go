@@ -54,6 +54,7 @@ type admission struct {
 // inspection is what a broker has said about the consumers of a group.
 type inspection struct {
 	asked      time.Time
+	isRepeated bool                 // whether there was one before
 	conn       *brokers.Connections // nil if unknown
 	emptySince time.Time            // since when it has had no clients
 	delivered  map[string]int64     // in the last minute, by topic
@@ -91,7 +92,8 @@ func (m *master) inspect(ctx context.Context) error {
 		last := e.groups[group]
 		groups[group] = last
 		isLate := time.Since(last.asked) >= s.interval() || s.asksClients && last.conn == nil
-		if isLate && (s.asksClients || s.asksDeliveries) {
+		needsSecond := s.asksDeliveries && !last.isRepeated && time.Since(last.asked) >= tpsWindow
+		if needsSecond || isLate && (s.asksClients || s.asksDeliveries) {
 			due = append(due, group)
 		}
 	}
@@ -152,7 +154,7 @@ func (m *master) askAdmissions(ctx context.Context, suspects map[string]suspect,
 
 // inspectGroup returns the inspection that follows last.
 func (m *master) inspectGroup(ctx context.Context, group string, s suspect, last inspection) (inspection, error) {
-	next := inspection{asked: time.Now(), delivered: make(map[string]int64)}
+	next := inspection{asked: time.Now(), isRepeated: !last.asked.IsZero(), delivered: make(map[string]int64)}
 	for _, topic := range s.topics {
 		if r := m.topics[topic]; !s.asksDeliveries || r == nil || r.in == 0 && last.delivered[topic] == 0 {
 			continue
