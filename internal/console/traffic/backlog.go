@@ -11,12 +11,12 @@ type backlog struct {
 	topic, broker string
 	queues        []brokers.TopicQueue
 	lag           int64
-	isStuck       bool // whether the queues are stuck, rather than just behind
-	isConsumed    bool // whether the group's offsets move in any queue of the topic on this broker
-	advances      bool // whether they have moved in one of these queues since the reading before
-	lacksMaster   bool // whether the figures are not fresh from the master
-	oldRoute      bool // whether the route lacks queues that the broker lists, and so cannot tell what clients read
-	mayFetch      bool // whether the group may only be waiting for a checkpoint
+	movingLag     int64 // the part of lag in queues whose offset has moved since the reading before
+	isStuck       bool  // whether the queues are stuck, rather than just behind
+	isConsumed    bool  // whether the group's offsets move in any queue of the topic on this broker
+	lacksMaster   bool  // whether the figures are not fresh from the master
+	oldRoute      bool  // whether the route lacks queues that the broker lists, and so cannot tell what clients read
+	mayFetch      bool  // whether the group may only be waiting for a checkpoint
 }
 
 // addBacklogs adds the backlogs of a topic: its stuck queues if there are any, and otherwise those with lag.
@@ -37,10 +37,22 @@ func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue)
 			}
 			x.queues = append(x.queues, brokers.TopicQueue{Topic: t.name, Queue: id})
 			x.lag += lag
-			x.advances = x.advances || p.idleFor(i) == 0 && lag > handful
+			if p.idleFor(i) == 0 {
+				x.movingLag += lag
+			}
 		}
 		if x.queues != nil {
 			g.backlogs = append(g.backlogs, x)
 		}
 	}
+}
+
+// isMostlyMoving reports whether most of the waiting messages are in queues whose offsets move. Otherwise a
+// client may be stuck while the others are only a little behind.
+func (g *group) isMostlyMoving() bool {
+	var moving, all int64
+	for _, b := range g.backlogs {
+		moving, all = moving+b.movingLag, all+b.lag
+	}
+	return 2*moving > all
 }

@@ -261,7 +261,7 @@ func (p *path) progresses() *api.GroupCause {
 			What: lang.Say("Client {client} of group {group} has fetched messages, but does not finish them", "group", p.group.Group, "client", busiest.ID),
 			Help: lang.Say("Look at the first waiting message (see the group's page), or take a thread dump on {host}.", "host", hostOf(busiest)),
 		}
-	case most > handful && p.advances:
+	case most > handful && p.group.isMostlyMoving():
 		return &api.GroupCause{
 			Code: clientSlow,
 			What: lang.Say("The clients of group {group} process messages more slowly than they arrive", "group", p.group.Group),

@@ -318,3 +318,23 @@ func TestOutdatedRouteProvesNothing(t *testing.T) {
 		}
 	})
 }
+
+func TestBusyClientBesideAStuckOneIsNotSlow(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		h.one.assigned[works][queueOn("one")] = 30
+		for round := range int64(20) {
+			end := 100 * (round + 1)
+			h.one.topic("orders", end)
+			h.one.commit("orders", "g", end-20-8*round)
+			h.two.topic("orders", end)
+			h.two.commit("orders", "g", 0)
+			if b.stay(roundInterval); b.group("g").Cause != nil && b.group("g").Cause.Code == clientSlow {
+				t.Fatalf("round %d: %+v", round, b.group("g").Cause)
+			}
+		}
+		if cause := b.group("g").Cause; cause == nil || cause.Code != clientStuck {
+			t.Errorf("the cause is %+v, want %s", cause, clientStuck)
+		}
+	})
+}
