@@ -58,7 +58,9 @@ const READ_DOUBTS = [...MASTER_DOUBTS, 'no-master', 'gone', 'missing-topics', 'u
  * @param {Overview} overview
  */
 export const writesAreUncertain = ({ incidents }) =>
-  incidents.some(({ kind, level }) => WRITE_DOUBTS.includes(kind) || (kind === 'broker-replication' && level === 'bad'));
+  incidents.some(
+    ({ kind, level }) => WRITE_DOUBTS.includes(kind) || (kind === 'broker-replication' && level === 'bad'),
+  );
 
 /**
  * Whether some consumers may be unable to read topics that count as readable.
@@ -68,7 +70,14 @@ export const readsAreUncertain = ({ incidents }) =>
   incidents.some(({ kind, level }) => READ_DOUBTS.includes(kind) || (kind === 'group' && level === 'bad'));
 
 // The kinds of incidents in which a master fails, or may, while routes still send producers to it.
-const FAILING_IN_ROUTE = ['broker-unreachable', 'silent', 'partly-suspended', 'broker-refusing', 'disk', 'broker-slow-writes'];
+const FAILING_IN_ROUTE = [
+  'broker-unreachable',
+  'silent',
+  'partly-suspended',
+  'broker-refusing',
+  'disk',
+  'broker-slow-writes',
+];
 
 /**
  * The first such incident of one of these brokers.
