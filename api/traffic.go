@@ -232,7 +232,8 @@ type BrokerTraffic struct {
 	// SlowWrites is whether WriteMillis has been a second or more for over a minute.
 	SlowWrites bool `json:"slowWrites,omitempty"`
 	// UndecidedSince is since when the broker has stored transactional messages, but no commit or rollback.
-	// It is absent for the first 90 seconds, and for up to ten messages.
+	// It is absent for the first 90 seconds, and until the broker has stored more than ten half messages. The
+	// broker stores one again at each check, so a single open transaction can set it after some minutes.
 	UndecidedSince *Time `json:"undecidedSince,omitempty"`
 }
 

@@ -22,7 +22,7 @@ func TestUndecidedTransactions(t *testing.T) {
 			{name: "decisions resume", half: 50, decisions: 1, lasts: 45 * time.Second},
 			{name: "none is decided again", half: 50, lasts: 3 * time.Minute, want: true},
 			{name: "the broker has given them up", lasts: 3 * time.Minute},
-			{name: "one long transaction", half: 1, lasts: 150 * time.Second},
+			{name: "the first ten checks of one transaction", half: 1, lasts: 150 * time.Second},
 		} {
 			for range phase.lasts / roundInterval {
 				half, decisions = half+phase.half, decisions+phase.decisions
