@@ -65,7 +65,9 @@ type Group struct {
 	Members []Member
 	// Revision is that of the last change to anything above.
 	Revision uint64
-	h        uint64
+	// everActing is whether Acting has been set at any time, so that topics may still be read-only because of it.
+	everActing bool
+	h          uint64
 }
 
 func (g *Group) key() string  { return g.Name }
@@ -202,9 +204,19 @@ func (l *Live) LastSeen() time.Time {
 	return l.lease.start.Add(time.Duration(seen))
 }
 
-// ExpiresAt returns when the member leaves unless it is heard of before.
+// ExpiresAt returns when the member leaves unless it is heard of before. After a pause of the process, a silent
+// member has its timeout once more, but at most a minute.
 func (l *Live) ExpiresAt() time.Time {
-	return latest(l.LastSeen(), l.lease.excusedUntil()).Add(l.Timeout)
+	seen, backlogRead := l.LastSeen(), l.lease.excusedUntil()
+	regular := seen.Add(l.Timeout)
+	if l.lease.excused.Load() == 0 || seen.After(backlogRead) {
+		return regular
+	}
+	afterPause := backlogRead.Add(min(l.Timeout, longestRound))
+	if staysOnlyForPause := l.Unconfirmed() && !l.isSaved() && !l.hasResponded(); staysOnlyForPause {
+		return afterPause
+	}
+	return latest(regular, afterPause)
 }
 
 // KeepsVersion reports whether the last registration had no data version, so that this registry counts one itself.
@@ -241,15 +253,11 @@ func (l *lease) touch(now time.Time) bool {
 	}
 }
 
-// expire ends the lease if there was no heartbeat within the timeout, and reports whether it did.
+// expire ends the member's lease if it has expired, and reports whether it did.
 // A concurrent heartbeat either prevents this or fails.
-func (l *lease) expire(now time.Time, timeout time.Duration) bool {
-	was := l.seen.Load()
-	return was >= 0 && l.silent(now, timeout) && l.seen.CompareAndSwap(was, ^was)
-}
-
-func (l *lease) silent(now time.Time, timeout time.Duration) bool {
-	return now.Sub(l.start)-time.Duration(max(l.seen.Load(), l.excused.Load())) > timeout
+func (l *Live) expire(now time.Time) bool {
+	was := l.lease.seen.Load()
+	return was >= 0 && now.After(l.ExpiresAt()) && l.lease.seen.CompareAndSwap(was, ^was)
 }
 
 func (l *lease) end() {

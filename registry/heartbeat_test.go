@@ -23,7 +23,7 @@ func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
 	}
 	_, err = b.Renew("bridge", 0, Claim{Owner: "me"})
 	mustCode(t, err, "member-not-found")
-	if lease.expire(clockStart.Add(time.Hour), time.Minute) {
+	if res.Live.expire(clockStart.Add(time.Hour)) {
 		t.Error("it expires a second time")
 	}
 }

@@ -39,8 +39,8 @@ func (s *Snapshot) liveNamed(cluster, name, addr string) *Live {
 
 // Release removes all members that have no holder except h, whose connection has ended, and
 // returns their number. Members that registered over another connection are not affected. Members
-// with heartbeats over another connection remain until that one has ended too. So do all members after a pause
-// of the process, and those that a probe decides about: see [Registry.KeepDisconnected].
+// with heartbeats over another connection remain until that one has ended too. So do all members right after a
+// pause of the process, and those that a probe decides about: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections are those of clients
 		return 0
@@ -111,7 +111,7 @@ func (d *draft) removeFromGroup(l *Live, idSent int64) {
 		d.dropGroup(old)
 		return
 	}
-	g := &Group{Name: old.Name, Zone: old.Zone, HasZone: old.HasZone, Acting: old.Acting}
+	g := &Group{Name: old.Name, Zone: old.Zone, HasZone: old.HasZone, Acting: old.Acting, everActing: old.everActing}
 	g.Members = slices.Delete(slices.Clone(old.Members), i, i+1)
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
@@ -128,14 +128,15 @@ func (d *draft) removeFromGroup(l *Live, idSent int64) {
 func (d *draft) updateReduced() {
 	for _, broker := range slices.Sorted(maps.Keys(d.reduced)) {
 		g := d.next.groups.get(broker)
-		if g == nil || !g.Acting {
+		if g == nil {
 			continue
 		}
-		if g.smallest() > 0 {
+		if g.Acting && g.smallest() > 0 {
 			d.setPerms(broker, withoutWrite)
 		}
-		if removed := d.reduced[broker]; removed != "" {
+		if removed := d.reduced[broker]; g.Acting && removed != "" {
 			d.notifyLostMinID(g, removed)
 		}
+		d.unconfirmOrphanedTopics(broker)
 	}
 }

@@ -85,6 +85,7 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	g.members[in.ID] = me
 	g.settle()
 	g.zone, g.hasZone, g.acting = in.Zone, in.HasZone, in.Acting == ActingOn
+	g.everActing = g.everActing || g.acting
 	a.clash = g.cluster != in.Cluster || was != in.Cluster && !first && holder.addr != in.Addr
 
 	acting, acts := g.acts()
@@ -93,6 +94,7 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 
 	next := &modelLive{info: in, counts: counts, seen: m.now, conn: reg.conn}
 	next.info.Probe = m.probeAfterRegistration(live)
+	next.responded = live != nil && live.responded
 	returned := own == nil || !own.counts || own.info.ID != in.ID || own.info.Acting != in.Acting
 	next.unconfirmed = own != nil && own.unconfirmed && in.Source == FromRemoting && len(said) == 1
 	if own != nil && !own.unconfirmed {
@@ -160,7 +162,7 @@ func (m *model) take(reg modelReg, said map[string]TopicConfig, returned, versio
 			spec.Perm &^= PermWrite
 		}
 		open := readOnly && versioned && p.spec.Perm&PermWrite != 0
-		closed := reg.info.ID == 0 && m.groups[name].acting && versioned && !m.wiped[name] && c.Perm&^p.spec.Perm&PermWrite != 0
+		closed := reg.info.ID == 0 && m.groups[name].everActing && versioned && !m.wiped[name] && c.Perm&^p.spec.Perm&PermWrite != 0
 		if has && p.registered == c && !open && !closed && (!returned || p.spec == spec) {
 			continue
 		}

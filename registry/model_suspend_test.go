@@ -25,6 +25,7 @@ func (m *model) probed(id liveID, state ProbeState, reason string) {
 		p.State, p.Since = state, clockStart.Add(m.now)
 	}
 	p.Reason = reason
+	l.responded = state != ProbeUnreachable
 }
 
 // probeAfterRegistration returns the status of a member whose last registration was live, which may be nil.

@@ -40,6 +40,7 @@ type modelLive struct {
 	since, began time.Duration
 	owes, counts bool
 	unconfirmed  bool
+	responded    bool // whether it is known to respond to probes
 	seen         time.Duration
 	conn         string // over which it was last heard of, "" for none
 	// earlier is the connection of the registration, if it is another one and still open.
@@ -53,6 +54,7 @@ type modelSaid struct {
 }
 
 type modelGroup struct {
+	everActing      bool
 	cluster, zone   string
 	hasZone, acting bool
 	members         map[int64]modelMember
@@ -144,6 +146,9 @@ func (m *model) begin() { m.reduced, m.minGone = nil, map[string]string{} }
 // end completes a transaction after all its removals and returns the notices.
 func (m *model) end() (notices []MinIDChange) {
 	for _, name := range m.reduced {
+		if m.groups[name] != nil {
+			m.unconfirmOrphanedTopics(name)
+		}
 		if g := m.groups[name]; g != nil && g.acting {
 			if _, acts := g.acts(); acts {
 				m.eachPart(name, func(p *modelPart) { p.spec.Perm &^= PermWrite })
@@ -278,10 +283,11 @@ func (m *model) release(conn string) (left int, notices []MinIDChange) {
 			continue
 		}
 		if m.now < m.excused {
-			if !l.unconfirmed && l.counts && m.placed(l) {
-				m.unconfirmed[l.info.Name] = m.topicsOf(l.info.Name)
-			}
+			wasConfirmed := !l.unconfirmed
 			l.conn, l.unconfirmed, l.owes = "", true, true
+			if wasConfirmed && m.placed(l) {
+				m.unconfirmOrphanedTopics(l.info.Name)
+			}
 			continue
 		}
 		if m.placed(l) {
@@ -292,18 +298,35 @@ func (m *model) release(conn string) (left int, notices []MinIDChange) {
 	return left, m.end()
 }
 
+func (m *model) unconfirmOrphanedTopics(broker string) {
+	for _, x := range m.groups[broker].members {
+		if !m.lives[liveID{x.cluster, x.addr}].unconfirmed {
+			return
+		}
+	}
+	m.unconfirmed[broker] = m.topicsOf(broker)
+}
+
+func (m *model) hasExpired(l *modelLive) bool {
+	timedOut := m.now-l.seen > l.info.Timeout
+	if m.excused == 0 || l.seen > m.excused {
+		return timedOut
+	}
+	return m.now-m.excused > min(l.info.Timeout, time.Minute) && (timedOut || l.unconfirmed && !l.responded)
+}
+
 // sweep returns the expired registrations and the connections that have no members left.
 func (m *model) sweep(next time.Duration) (expired []MemberInfo, evicted []string, notices []MinIDChange) {
 	if late := m.now - m.due; m.due > 0 && late > 5*time.Second {
-		if late > 30*time.Second || m.now-m.lastPause > 30*time.Second {
-			m.excused = m.now + time.Minute
+		if late > 30*time.Second || m.now-m.lastPause > 90*time.Second {
+			m.excused = m.now + 5*time.Second
 		}
 		m.lastPause = m.now
 	}
 	m.due = m.now + next
 	m.begin()
 	conns := map[string]bool{}
-	for _, l := range m.sorted(func(l *modelLive) bool { return m.now-max(l.seen, m.excused) > l.info.Timeout }) {
+	for _, l := range m.sorted(m.hasExpired) {
 		if m.placed(l) {
 			expired = append(expired, l.info)
 		}

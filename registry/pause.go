@@ -5,23 +5,27 @@ import (
 	"time"
 )
 
-// While this process is stopped, or its machine sleeps, it hears of nobody. Brokers give up their
-// requests, close their connections and register again, and afterwards all this arrives at once and
-// in any order. So the silence of members and other peers counts only from some time after a pause,
-// and until then no member is removed because its connection has ended.
+// While this process is stopped, or its machine sleeps, it reads no requests. Brokers time out, close their
+// connections and register again. After the pause, this backlog is read at once and in any order, so it
+// shows neither that a broker is alive nor that it is dead. A connection that ends with the backlog therefore
+// removes no member, and members that have been silent since get a short time to register: see [Live.ExpiresAt].
 
 const (
 	// maxDelay is how late a sign of the process may be before it counts as paused.
 	maxDelay = 5 * time.Second
-	// round is the time between two registrations of a broker. After two of them it has given up its
-	// last request and registered again.
+	// backlogTime is the time after a pause in which the backlog is read.
+	backlogTime = 5 * time.Second
+	// round is the default time between two registrations of a broker.
 	round = 30 * time.Second
+	// longestRound is the longest such time that RocketMQ allows.
+	longestRound = time.Minute
 )
 
 // pauses is what all leases know of pauses.
 type pauses struct {
 	start time.Time // the registry's start, with its monotonic reading
-	// excused is the time, in nanoseconds since start, from which silence counts.
+	// excused is the time, in nanoseconds since start, at which the backlog of the last pause has been read.
+	// It is 0 if there was no pause.
 	excused atomic.Int64
 	// keepExpired is set by [Registry.KeepExpired].
 	keepExpired atomic.Bool
@@ -54,9 +58,9 @@ func (r *Registry) notePause(now time.Time) time.Time {
 	// While a machine sleeps, its monotonic clock may stand still.
 	late := max(now.Sub(r.due), now.Round(0).Sub(r.due.Round(0)))
 	if late > maxDelay && !r.due.IsZero() {
-		// A process that is always late must remove members all the same.
-		if late > round || now.Sub(r.lastPause) > round {
-			r.pauses.excused.Store(int64(now.Add(2 * round).Sub(r.started)))
+		// Frequent short pauses must not extend each other, or a dead member would never expire.
+		if late > round || now.Sub(r.lastPause) > fullRound {
+			r.pauses.excused.Store(int64(now.Add(backlogTime).Sub(r.started)))
 		}
 		r.paused += late
 		r.due, r.lastPause = now, now

@@ -11,7 +11,7 @@ import (
 //	it names a topic                              the broker has it from now on
 //	 … as the broker registered it before         nothing, whatever its data version is
 //	 … that somebody has wiped or changed here    the same: that stays until the broker registers it otherwise
-//	 … and the group may have an acting master    a new data version sets its write permission, unless it is wiped
+//	 … and the group ever allowed acting masters  a new data version sets its write permission, unless it is wiped
 //	 … and the broker has just come or returned   its word counts, not what was here
 //	it does not name a topic                      the broker still has it: this may be a part of its list
 //	 … and none has named it for a full round     it has left, and is removed if it is unconfirmed or the rules say so
@@ -92,6 +92,7 @@ func (p *plan) buildGroup(s *Snapshot) {
 		p.otherGroup = p.live
 	}
 	p.group = &Group{Name: reg.Name, Cluster: reg.Cluster, Zone: reg.Zone, HasZone: reg.HasZone, Acting: reg.Acting == ActingOn}
+	p.group.everActing = p.group.Acting || old != nil && old.everActing
 	m := Member{ID: reg.ID, Addr: reg.Addr, Cluster: reg.Cluster, Service: reg.Service}
 	if old != nil {
 		for _, o := range old.Members {
@@ -203,7 +204,7 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	// makes them writable again. Each part of a list has a new version.
 	isNewVersion := last.Version != p.reg.Version
 	closes := isNewVersion && p.readOnly
-	opens := isNewVersion && p.reg.ID == 0 && p.group.Acting && p.before.table.wipe == nil
+	opens := isNewVersion && p.reg.ID == 0 && p.group.everActing && p.before.table.wipe == nil
 	// What was registered last is what the broker has here if nobody has changed that since.
 	untouched := !p.isReturn && !closes && !opens && last.basis.table == p.before.table
 	for i, l := range p.topics {

@@ -33,7 +33,7 @@ func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
 
 // Suspect reports whether the member has expired and stays because of [Registry.KeepExpired].
 func (l *Live) Suspect(now time.Time) bool {
-	return l.lease.keepExpired.Load() && !l.Unconfirmed() && l.lease.silent(now, l.Timeout)
+	return l.lease.keepExpired.Load() && !l.Unconfirmed() && now.After(l.ExpiresAt())
 }
 
 // expire removes the registrations that have expired, and returns those that were members of a
@@ -42,7 +42,7 @@ func (d *draft) expire(now time.Time) (gone []MemberInfo) {
 	var dead []*Live
 	for l := range d.next.lives.all() {
 		kept := l.Suspect(now) && d.next.Placed(l)
-		if !kept && l.lease.expire(now, l.Timeout) {
+		if !kept && l.expire(now) {
 			d.undo = append(d.undo, l.lease.resume)
 			dead = append(dead, l)
 		}

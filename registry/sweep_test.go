@@ -8,7 +8,7 @@ import (
 )
 
 // After the process was suspended, for any time, members do not expire until they had time to
-// register again, and then their whole timeout.
+// register again.
 func TestSleepExpiresNobody(t *testing.T) {
 	for _, slept := range []time.Duration{6 * time.Second, 20 * time.Second, 5 * time.Minute, 30 * time.Hour} {
 		b := newBed(t)
@@ -19,13 +19,13 @@ func TestSleepExpiresNobody(t *testing.T) {
 			t.Errorf("%v: %+v", slept, s)
 		}
 		l := b.Snapshot().Live("c", "@a")
-		if got := l.ExpiresAt().Sub(b.clock.now()); got != 2*round+DefaultTimeout {
+		if got := l.ExpiresAt().Sub(b.clock.now()); got != 65*time.Second {
 			t.Errorf("%v: %v are left", slept, got)
 		}
 		if !l.LastSeen().Equal(clockStart) {
 			t.Errorf("%v: the time that it was last heard of has become %v", slept, l.LastSeen())
 		}
-		if gone := b.pass(2*round + DefaultTimeout); len(gone) > 0 {
+		if gone := b.pass(65 * time.Second); len(gone) > 0 {
 			t.Errorf("%v: too early: %+v", slept, gone)
 		}
 		if gone := b.pass(sweepEvery); len(gone) != 1 {
@@ -60,7 +60,7 @@ func TestConnectionsThatEndedInAPause(t *testing.T) {
 			// Later the end of a connection means again what it says.
 			b.Running(time.Second)
 			b.must(x, "new")
-			for range 60 {
+			for range 5 {
 				b.clock.advance(time.Second)
 				b.Running(time.Second)
 			}
@@ -81,7 +81,7 @@ func TestSleepOfTheMachine(t *testing.T) {
 		now = now.Add(time.Second)
 		// The first field of a Time has the seconds of the wall clock above 30 bits of nanoseconds.
 		*(*uint64)(unsafe.Pointer(&now)) += 3600 << 30
-		if got := r.SilentSince(now).Sub(now); got != 2*round {
+		if got := r.SilentSince(now).Sub(now); got != backlogTime {
 			t.Errorf("after sleep %d, silence counts after %v", i+1, got)
 		}
 	}
@@ -113,9 +113,9 @@ func TestLeasesAreMonotonic(t *testing.T) {
 		}
 	}
 	// Between two monotonic times the wall clock does not matter.
-	l := &lease{pauses: r.pauses}
-	if !l.touch(r.Started().Add(time.Minute)) || l.silent(r.Started().Add(2*time.Minute), time.Minute) ||
-		!l.silent(r.Started().Add(2*time.Minute+1), time.Minute) {
+	l := &Live{MemberInfo: MemberInfo{Timeout: time.Minute}, lease: &lease{pauses: r.pauses}}
+	if !l.lease.touch(r.Started().Add(time.Minute)) || l.expire(r.Started().Add(2*time.Minute)) ||
+		!l.expire(r.Started().Add(2*time.Minute+1)) {
 		t.Error("a lease of a minute is over too early or too late")
 	}
 }

@@ -7,8 +7,9 @@ import "slices"
 // of clients: the other members of its group are not told of it, and it keeps no other broker out. With probes, it
 // stays while it responds, but only until it expires: a probe is no heartbeat.
 //
-// Its topics are unconfirmed with it, and stay so until the broker names them. A list may come in several parts, so
-// they leave only after a full round: see recentTopics.
+// Java removes the topics of a group with its last member. So they become unconfirmed when no confirmed member remains,
+// and stay so until the broker names them. A list may come in several parts, so they leave only after a full round:
+// see recentTopics.
 
 // bySavedFile is the value of Live.unconfirmed for a member that has not registered with this process.
 var bySavedFile = new(Cause)
@@ -48,8 +49,15 @@ func (d *draft) outlast(l *Live, h Holder, closed Cause) {
 	next := new(*l)
 	next.unconfirmed, next.owes = &closed, true
 	d.next.lives.put(next, d.owner)
-	if l.counts && d.next.Placed(l) {
-		d.unconfirmTopics(l.Name)
+	if d.next.Placed(l) {
+		d.unconfirmOrphanedTopics(l.Name)
+	}
+}
+
+// unconfirmOrphanedTopics makes the topics of a broker unconfirmed if it has no confirmed member.
+func (d *draft) unconfirmOrphanedTopics(broker string) {
+	if d.next.BrokerTopicCount(broker) > 0 && len(d.next.confirmedMembers(d.next.groups.get(broker))) == 0 {
+		d.unconfirmTopics(broker)
 	}
 }
 

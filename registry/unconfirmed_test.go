@@ -96,7 +96,7 @@ func TestTopicThatIsDeclaredAmongUnconfirmedOnesStays(t *testing.T) {
 	})
 }
 
-func TestOnlyTheMemberWhoseTopicsCountMakesThemUnconfirmed(t *testing.T) {
+func TestTopicsStayConfirmedWithTheirMaster(t *testing.T) {
 	master, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
 	for name, do := range map[string]func(*bed){
 		"a slave loses its connection": func(b *bed) {

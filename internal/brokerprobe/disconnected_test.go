@@ -208,3 +208,22 @@ func TestDoubleChecksDoNotOverlap(t *testing.T) {
 		b.wantDials(ConnectionsPerBroker)
 	})
 }
+
+func TestDoubleCheckFollowsAFailedOne(t *testing.T) {
+	inBed(t, func(b *bed) {
+		a := b.brokerA()
+		b.start()
+		a.freeze()
+		b.pass(3 * timeout)
+		a.thaw()
+		b.pass(timeout)
+		b.want("a", responding, "")
+
+		// Only a double check can now show that the broker is alive.
+		a.with(func() { a.dropped = a.accepted })
+		b.pass(interval)
+		b.disconnectA()
+		b.pass(timeout)
+		b.wantRegistered(true)
+	})
+}

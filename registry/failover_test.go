@@ -1,0 +1,51 @@
+package registry
+
+import "testing"
+
+// A slave copies the messages of a new topic at once, but its configuration only seconds later.
+func TestElectionKeepsATopicThatTheSuccessorLacks(t *testing.T) {
+	b := newBed(t)
+	successor := broker{cluster: "c", name: "a", id: 2, addr: "@s", topics: "T U"}
+	b.registerForARound(successor, "s")
+	b.must(broker{cluster: "c", name: "a", addr: "@m", topics: "T U New"}, "m")
+	b.Unbind(b.conn("m"))
+	successor.id = 0
+	b.registerForARound(successor, "s")
+	b.want("topics", b.topicNames(), "New T U")
+}
+
+func TestTopicsBecomeUnconfirmedWithTheLastConfirmedMember(t *testing.T) {
+	for name, loseSlave := range map[string]func(*bed){
+		"the slave is unconfirmed": func(b *bed) { b.Unbind(b.conn("s")) },
+		"the slave is removed":     func(b *bed) { b.Release(b.conn("s"), Cause{}) },
+	} {
+		b := newBed(t)
+		master := broker{cluster: "c", name: "a", addr: "@m", topics: "T U Deleted"}
+		b.must(master, "m")
+		b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s"}, "s")
+		b.Unbind(b.conn("m"))
+		loseSlave(b)
+		master.topics = "T U"
+		b.registerForARound(master, "m2")
+		b.want("the topics after "+name, b.topicNames(), "T U")
+	}
+}
+
+func TestMasterWithoutActingFlagMakesAllPartsOfItsListWritable(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", acting: ActingOn, topics: "T U V W"}, "s")
+	b.want("V on the acting slave", b.perms("V"), "a:4")
+	b.must(broker{cluster: "c", name: "a", addr: "@m", acting: ActingOff, version: 1, topics: "T U"}, "m")
+	b.Release(b.conn("s"), Cause{})
+	b.must(broker{cluster: "c", name: "a", addr: "@m", acting: ActingOff, version: 2, topics: "V W"}, "m")
+	b.want("T", b.perms("T"), "a:6")
+	b.want("V", b.perms("V"), "a:6")
+}
+
+func TestLosingASlaveLeavesTheMasterWritable(t *testing.T) {
+	b := newBed(t)
+	b.must(broker{cluster: "c", name: "a", addr: "@m", acting: ActingOn, topics: "T U"}, "m")
+	b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", acting: ActingOn, topics: "T U"}, "s")
+	b.Release(b.conn("s"), Cause{})
+	b.want("T", b.perms("T"), "a:6")
+}
