@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"os"
 	"runtime/debug"
-	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -132,11 +131,9 @@ func (c *conn) serve() {
 	if errors.Is(err, errIdle) {
 		c.srv.Registry.Release(c, c.cause("connectionIdle"))
 	}
-	// A broker that does not get its response in time, for example because of the network, closes the
-	// connection and registers again up to 30 s later. Until then it must not be missing, and neither
-	// must one that was closed here because memory was short.
-	closed := slices.ContainsFunc(endsOfPeers, func(end error) bool { return errors.Is(err, end) })
-	if c.isBroker() && (c.stalled.Load() || closed && (c.cutShort() || c.unanswered())) {
+	// A broker that this server has disconnected for lack of memory registers again up to 30 s later.
+	// Java would not have closed the connection, so the broker must not be missing until then.
+	if c.isBroker() && c.stalled.Load() {
 		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.peer)
 		c.srv.Registry.Unbind(c)
 	}
@@ -162,9 +159,6 @@ func (c *conn) end() {
 	defer c.srv.mu.Unlock()
 	c.srv.forget(c)
 }
-
-// endsOfPeers are the errors after a peer has closed the connection.
-var endsOfPeers = []error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.EPIPE}
 
 // Reasons for closing a connection.
 var (

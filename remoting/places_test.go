@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -156,7 +155,7 @@ func TestNobodyIsIdleAfterAPause(t *testing.T) {
 			t.Fatal("closed after a pause")
 		}
 		b.reg.Running(24 * time.Hour)
-		time.Sleep(time.Minute)
+		time.Sleep(idle)
 		synctest.Wait()
 		succeed(t, c, wire.BrokerHeartbeat, one("b1", "a:1").identity(), nil)
 		time.Sleep(idle)
@@ -167,12 +166,8 @@ func TestNobodyIsIdleAfterAPause(t *testing.T) {
 	})
 }
 
-// A broker that gives up waiting for a response closes its connection and registers again later.
-// Meanwhile its routes stay.
-func TestBrokerThatGaveUpStays(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("this system does not tell whether a response has arrived")
-	}
+// The broker may have been killed, so it leaves at once, as with Java.
+func TestBrokerThatClosesBeforeItsResponseLeaves(t *testing.T) {
 	closes := map[string]func(plain, c io.Closer){
 		"plain":               func(plain, _ io.Closer) { plain.Close() },
 		"TLS":                 func(_, c io.Closer) { c.Close() },
@@ -203,16 +198,14 @@ func TestBrokerThatGaveUpStays(t *testing.T) {
 					t.Fatal("the connection does not end")
 				}
 			}
-			if b.reg.Snapshot().Group("b1") == nil {
-				t.Error("the broker has gone")
+			if b.reg.Snapshot().Group("b1") != nil {
+				t.Error("the broker is still registered, want it removed with its connection")
 			}
-			b.log.wants(t, "ended before it had its response")
 		})
 	}
 }
 
-// That is also true if its request has not arrived completely, even if the connection was closed here.
-func TestBrokerThatWasCutShortStays(t *testing.T) {
+func TestBrokerThatWasCutShortStaysOnlyIfTheServerClosed(t *testing.T) {
 	for name, end := range map[string]func(*testing.T, *nstest.Client){
 		"gives up": func(_ *testing.T, c *nstest.Client) { c.Close() },
 		"stalls while memory is short": func(t *testing.T, c *nstest.Client) {
@@ -238,8 +231,8 @@ func TestBrokerThatWasCutShortStays(t *testing.T) {
 				}
 				end(t, c)
 				synctest.Wait()
-				if b.reg.Snapshot().Group("b1") == nil {
-					t.Error("the broker has gone")
+				if stays, want := b.reg.Snapshot().Group("b1") != nil, name != "gives up"; stays != want {
+					t.Errorf("the broker stays: %v, want %v", stays, want)
 				}
 			})
 		})

@@ -71,7 +71,7 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 		return nil, err
 	}
 	switch {
-	case c.role.Load() == comparing:
+	case c.role.Load() == comparing, c.readsPermOnce() && !isSyncTopic(topic):
 		rt = rt.Registered()
 	case isSyncTopic(topic):
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
@@ -82,12 +82,24 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
+// readsPermOnce reports whether the client would never notice the end of a suspension. EMQX's Erlang producer
+// reads the permissions of a master only when that master is new in the route.
+func (c *conn) readsPermOnce() bool { return c.language.Load() == uint32(erlang) }
+
+// erlang is RocketMQ's LanguageCode.ERLANG.
+const erlang wire.Language = 5
+
 // routeFromPeerOrHere is like route, but includes what a peer knows while this server is behind. The caller
 // must filter the result by zone.
 func (c *conn) routeFromPeerOrHere(topic, zone []byte) (*registry.Route, error) {
 	rt, err := c.peerRoute(topic, zone)
 	switch {
 	case err != nil:
+		// A server without any route sends its clients to the next one, as under overload. A server with
+		// some routes keeps them, because its silent peers may be dead.
+		if isUndecided(err) && len(c.srv.Registry.Snapshot().Groups()) == 0 {
+			c.refusedSome = true
+		}
 		return nil, err
 	case rt != nil:
 		return c.advertisedRoute(c.srv.Registry.Snapshot(), topic, rt), nil

@@ -35,6 +35,18 @@ func (j *judge) sortOutForeign(inventories []*inventory) (related []*inventory, 
 	return related, foreign
 }
 
+// withoutOutdated leaves out the last lists of failed peers, provided that a peer with registered brokers responds.
+// A peer that is gone for good would otherwise keep this server waiting for brokers that no longer exist.
+func withoutOutdated(related []*inventory) []*inventory {
+	isCurrent := func(in *inventory) bool { return in.link != nil && in.members.count(isConfirmedBroker) > 0 }
+	if !slices.ContainsFunc(related, isCurrent) {
+		return related
+	}
+	return slices.DeleteFunc(slices.Clone(related), func(in *inventory) bool { return in.failed && !in.busy })
+}
+
+func isConfirmedBroker(l listing) bool { return isConfirmed(l) && isBroker(l) }
+
 // sameLoss is the time within which members that leave before the last one count as lost with it.
 const sameLoss = 5 * time.Second
 

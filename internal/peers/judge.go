@@ -152,7 +152,7 @@ func (j *judge) compare(st *state, related []*inventory, now time.Time) {
 	}
 	st.behind = st.behind || overruled
 	most := 0
-	for _, in := range related {
+	for _, in := range withoutOutdated(related) {
 		lacking := j.lacking(in, gone)
 		st.behind = st.behind || lacking > 0
 		st.peerIsBusy = st.peerIsBusy || lacking > 0 && in.busy
