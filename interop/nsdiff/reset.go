@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"time"
 )
 
 // ---- reset
@@ -133,7 +132,7 @@ func (s *side) reset(u *universe, addrs []string) error {
 				l.call(&header{code: code, version: v5_5_0, hasExt: true, ext: map[string]string{
 					"clusterName": p.cluster, "brokerName": p.name,
 					"brokerAddr": addr, "haServerAddr": "reset", "brokerId": id,
-				}}, body, 5*time.Second)
+				}}, body, patience)
 			}
 			for id, addr := range ids[p.name] {
 				req(rcUnregister, id, addr)

@@ -19,7 +19,7 @@ var emptyBody = []byte(`{"filterServerList":[],"topicConfigSerializeWrapper":{"d
 
 // sentinelGone waits until the sentinel has left its group.
 func (s *side) sentinelGone() {
-	for end := time.Now().Add(2 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if len(s.members(sentinel, sentinel)) == 0 {
 			return
 		}
@@ -29,8 +29,8 @@ func (s *side) sentinelGone() {
 // unregisterBarrier returns once the server has processed all earlier unregistrations.
 func (s *side) unregisterBarrier() {
 	if l, err := s.observer(); err == nil {
-		l.call(sentinelHead(rcRegister), emptyBody, 3*time.Second)
-		l.call(sentinelHead(rcUnregister), nil, 3*time.Second)
+		l.call(sentinelHead(rcRegister), emptyBody, patience)
+		l.call(sentinelHead(rcUnregister), nil, patience)
 		s.sentinelGone()
 	}
 }
@@ -38,7 +38,7 @@ func (s *side) unregisterBarrier() {
 // closeBarrier returns once the server has processed all earlier closed connections.
 func (s *side) closeBarrier() {
 	if l, err := dial(s.addr); err == nil {
-		l.call(sentinelHead(rcRegister), emptyBody, 3*time.Second)
+		l.call(sentinelHead(rcRegister), emptyBody, patience)
 		l.end(errByTester)
 		s.sentinelGone()
 	}

@@ -94,7 +94,7 @@ func (r *runner) compareVersions(c *comparer, where string, keys []regKey, st *S
 			if l == nil {
 				return
 			}
-			f, _ := l.call(&header{code: rcDataVersion, version: v5_5_0, hasExt: true, ext: k.fields()}, nil, 5*time.Second)
+			f, _ := l.call(&header{code: rcDataVersion, version: v5_5_0, hasExt: true, ext: k.fields()}, nil, patience)
 			if s == r.a {
 				fa = f
 			} else {
