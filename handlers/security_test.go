@@ -124,7 +124,7 @@ func TestPasswords(t *testing.T) {
 		t.Errorf("Retry-After is %q", a.Header.Get("Retry-After"))
 	}
 	e.do("POST", "/api/v1/session", `{"name":"ops","password":"yet another"}`).problem(t, 429, "rate-limited")
-	ask("ops", "s3cret").ok(t, 200) // was checked before
+	ask("ops", "s3cret").problem(t, 429, "rate-limited") // else the status would reveal the right password
 }
 
 func TestSessions(t *testing.T) {

@@ -395,7 +395,7 @@ func TestGuessing(t *testing.T) {
 			_, err := k.Password(t.Context(), from, name, "s3cret")
 			return err
 		}
-		burst(func(int) string { return "old" }) // takes one attempt, or two if both are compared at once
+		burst(func(int) string { return "old" }) // takes one attempt
 		if n := checked.Swap(0); n != 100 {
 			t.Errorf("%d of 100 equal passwords got an answer", n)
 		}
@@ -410,7 +410,7 @@ func TestGuessing(t *testing.T) {
 		if err := errors.Join(right(here, "anna"), right(netip.MustParseAddr("192.0.2.2"), "ops")); err != nil {
 			t.Errorf("another user, or another address: %v", err)
 		}
-		if err := right(here, "ops"); err != nil {
+		if err := right(here, "ops"); !errors.Is(err, ErrTooMany) {
 			t.Errorf("a password that is known to be right: %v", err)
 		}
 		time.Sleep(AttemptInterval)
@@ -508,4 +508,13 @@ func TestSessionsEnd(t *testing.T) {
 			t.Error("the session of another principal has ended")
 		}
 	})
+}
+
+func TestPatternsForAllTopics(t *testing.T) {
+	for pattern, want := range map[string]bool{"*": true, "**": true, "?*": true, "?": false, "[^P]*": false, "Pay*": false} {
+		p := Principal{Role: Registrar, Topics: []string{pattern}}
+		if got := p.MayServeAll(); got != want {
+			t.Errorf("%s: got %v", pattern, got)
+		}
+	}
 }

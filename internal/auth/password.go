@@ -31,6 +31,16 @@ const (
 	unknownHash = "$2a$10$aeI9ASvH0yYyiXviE8OBfe9H5v9dFkhC3XL2PRNIk19103RLdxcdi"
 )
 
+// result is what is known of a password.
+type result uint8
+
+const (
+	untried result = iota
+	counted        // as an attempt, but not compared yet
+	mismatched
+	matched
+)
+
 // passwords checks passwords.
 type passwords struct {
 	queue *share.Queue // a bcrypt comparison takes some 50 ms by design
@@ -38,13 +48,13 @@ type passwords struct {
 	mu sync.Mutex
 	// results says which passwords were right. Whoever repeats one learns nothing new, so that is no
 	// attempt.
-	results map[string]bool
+	results map[string]result
 	// attempts limits the attempts of an address at a user.
 	attempts map[string]*rate.Limiter
 }
 
 func newPasswords() *passwords {
-	return &passwords{queue: share.NewQueue(2), results: make(map[string]bool), attempts: make(map[string]*rate.Limiter)}
+	return &passwords{queue: share.NewQueue(2), results: make(map[string]result), attempts: make(map[string]*rate.Limiter)}
 }
 
 // Password returns the principal with this name and password, ErrUnknown or ErrTooMany. It may
@@ -67,48 +77,72 @@ func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, pas
 // check reports whether a password belongs to a hash.
 func (p *passwords) check(ctx context.Context, from netip.Addr, name, password, hash string) (right bool, err error) {
 	key := hashOf(fmt.Sprintf("%s %q %s", hash, name, password))
-	if right, known := p.result(key); known {
-		return right, nil
+	caller := hashOf(fmt.Sprintf("%s %q", share.Group(from), name))
+	before, err := p.attempt(caller, key)
+	if err != nil || before == matched || before == mismatched {
+		return before == matched, err
 	}
 	if err := p.queue.Enter(ctx, from, time.Minute); err != nil {
 		return false, err
 	}
 	defer p.queue.Leave()
-	if right, known := p.result(key); known { // the same password was before this one in the queue
-		return right, nil
+	right = p.compare(key, password, hash) == matched
+	if right && before == untried {
+		p.refund(caller)
 	}
-	attempts := hashOf(fmt.Sprint(share.Group(from), name))
-	if !p.attempt(attempts) {
-		return false, ErrTooMany
-	}
-	right = bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if right {
-		delete(p.attempts, attempts)
-	}
-	if len(p.results) >= maxResults {
-		maps.DeleteFunc(p.results, func(_ string, right bool) bool { return !right })
-	}
-	p.results[key] = right
 	return right, nil
 }
 
-// result returns the result of an earlier check.
-func (p *passwords) result(key string) (right, known bool) {
+// attempt returns what was known of a password, and counts an untried one. A caller without attempts gets ErrTooMany
+// even for the right password. Looking up and counting are one step, or any number of guesses could wait in the queue
+// uncounted while the right one returned at once.
+func (p *passwords) attempt(caller, key string) (result, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	right, known = p.results[key]
-	return right, known
+	limiter := p.attempts[caller]
+	if limiter != nil && limiter.Tokens() < 1 {
+		return untried, ErrTooMany
+	}
+	if known := p.results[key]; known != untried {
+		return known, nil
+	}
+	if limiter == nil {
+		limiter = rate.NewLimiter(rate.Every(AttemptInterval), maxAttempts)
+		p.attempts[caller] = limiter
+	}
+	limiter.Allow()
+	p.results[key] = counted
+	return untried, nil
 }
 
-// attempt counts an attempt and reports whether it is allowed.
-func (p *passwords) attempt(key string) bool {
+// refund gives one attempt back. The others stay counted, because somebody else at the address may have made them.
+func (p *passwords) refund(caller string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.attempts, func(_ string, l *rate.Limiter) bool { return l.Tokens() >= maxAttempts })
-	if p.attempts[key] == nil {
-		p.attempts[key] = rate.NewLimiter(rate.Every(AttemptInterval), maxAttempts)
+	if limiter := p.attempts[caller]; limiter != nil {
+		limiter.AllowN(time.Now(), -1)
 	}
-	return p.attempts[key].Allow()
+}
+
+// compare compares a password with its hash, unless the same password was before it in the queue.
+func (p *passwords) compare(key, password, hash string) result {
+	p.mu.Lock()
+	found := p.results[key]
+	p.mu.Unlock()
+	if found == matched || found == mismatched {
+		return found
+	}
+	found = mismatched
+	if bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil {
+		found = matched
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	maps.DeleteFunc(p.attempts, func(_ string, l *rate.Limiter) bool { return l.TokensAt(now) >= maxAttempts })
+	if len(p.results) >= maxResults {
+		maps.DeleteFunc(p.results, func(_ string, r result) bool { return r != matched })
+	}
+	p.results[key] = found
+	return found
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 )
 
 // Role is what a principal may do. Each role includes the smaller ones.
@@ -70,8 +71,13 @@ func (p *Principal) MayServe(topic string) bool { return p.may(p.Topics, topic) 
 
 // MayServeAll reports whether the principal may register every topic.
 func (p *Principal) MayServeAll() bool {
-	const impossibleName = " " // only a pattern for all topics matches it
-	return p.MayServe(impossibleName)
+	return p.Role == Admin || p.Role == Registrar && (len(p.Topics) == 0 || slices.ContainsFunc(p.Topics, matchesAll))
+}
+
+// matchesAll reports whether a pattern excludes no name.
+func matchesAll(pattern string) bool {
+	rest := strings.Trim(pattern, "*")
+	return rest != pattern && (rest == "" || rest == "?")
 }
 
 func (p *Principal) may(patterns []string, name string) bool {
