@@ -70,6 +70,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	f.History = tail
 	changes := tail.Changes
 	v, out := h.view(c), emptyEventList(c, tail)
+	budget := httpapi.EventBudget{Limit: limit}
 	last := 0
 	for _, x := range slices.Backward(changes) {
 		if x.Time.Before(since) || !selectsChange(c, v, f, x) {
@@ -79,8 +80,9 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		// Events such as refusals share a revision, so pages are numbered separately.
 		switch n := int(x.Number); {
 		case before != 0 && n >= before:
-		case len(out.Items) < limit:
+		case budget.HasRoom():
 			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
+			budget.Count(&set)
 			out.Items, last = append(out.Items, set), n
 		default:
 			out.Next = strconv.Itoa(last)
@@ -98,8 +100,9 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 			out.Total++
 			switch n := -int(set.Time.UnixMicro()); {
 			case before < 0 && n <= before:
-			case len(out.Items) < limit:
+			case budget.HasRoom():
 				headline.Write(v.Language, time.Now(), set.Headline)
+				budget.Count(&set)
 				out.Items, last = append(out.Items, set), n
 			case out.Next == "":
 				out.Next = strconv.Itoa(last)
@@ -141,6 +144,7 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 // readEvents returns a page of the change sets after a cursor that was positioned in this tail.
 func (h *Handler) readEvents(c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
+	budget := httpapi.EventBudget{Limit: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
 		batch, _ := cursor.Next(tail) // only a later tail can cause a reset
@@ -149,11 +153,12 @@ func (h *Handler) readEvents(c *httpapi.Call, tail registry.Tail, cursor *watch.
 				continue
 			}
 			// Refusals have the revision of the change before them.
-			if n := len(out.Items); n >= limit && out.Items[n-1].Revision != v.Revision(x.Revision) {
+			if n := len(out.Items); !budget.HasRoom() && out.Items[n-1].Revision != v.Revision(x.Revision) {
 				out.Revision = out.Items[n-1].Revision
 				return out
 			}
 			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
+			budget.Count(&set)
 			out.Items = append(out.Items, set)
 		}
 	}

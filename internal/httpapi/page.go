@@ -56,6 +56,22 @@ func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
 	return append([]T{}, all[first:last]...), p
 }
 
+// EventBudget decides when a page of change sets ends: at its limit, or early once the sets have [MaxLimit] changes.
+type EventBudget struct {
+	// Limit is the maximum number of change sets.
+	Limit         int
+	sets, changes int
+}
+
+// HasRoom reports whether another change set fits into the page.
+func (b *EventBudget) HasRoom() bool { return b.sets < b.Limit && b.changes < MaxLimit }
+
+// Count counts a change set of the page.
+func (b *EventBudget) Count(set *api.ChangeSet) {
+	b.sets++
+	b.changes += len(set.Changes)
+}
+
 // SinglePage describes a list that is not divided into pages.
 func (c *Call) SinglePage(total int) api.Page {
 	return api.Page{Revision: c.Revision(c.Snap.Revision), Total: total}

@@ -78,6 +78,7 @@ func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Repl
 	tail := a.Registry.Tail()
 	f.History = tail
 	v, out := a.View(c), a.Events.Empty(c, tail)
+	budget := httpapi.EventBudget{Limit: limit}
 	for _, x := range tail.Changes {
 		if x.Time.Before(since) || !a.Events.Selects(c, v, f, x) {
 			continue
@@ -85,8 +86,9 @@ func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Repl
 		out.Total++
 		switch n := int(x.Number); {
 		case n <= last:
-		case len(out.Items) < limit:
+		case budget.HasRoom():
 			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
+			budget.Count(&set)
 			out.Items, last = append(out.Items, set), n
 		default:
 			out.Next = strconv.Itoa(last)
