@@ -80,6 +80,9 @@ func (h *Handler) renewMember(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, er
 		return nil, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.Who.Name, "allowed", allowed, "broker", m.BrokerName)
 	}
+	if err := mayRenew(c, h.deps.Registry.Snapshot().Member(m.BrokerName, *m.BrokerID)); err != nil {
+		return nil, err
+	}
 	l, err := h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, claim(c))
 	if err != nil {
 		return nil, err

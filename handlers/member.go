@@ -1,9 +1,9 @@
 package handlers
 
 import (
+	"cmp"
 	"math"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -98,15 +98,7 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 			return httpapi.Reply{}, err
 		}
 	}
-	return h.register(c, h.conditional(c), reg)
-}
-
-// checkRoom refuses a registration for whose body there is no memory.
-func (h *Handler) checkRoom(c *httpapi.Call, name string, id int64) error {
-	if !h.deps.HasRoom(int(c.Request.ContentLength), func() bool { return c.Snap.Member(name, id) != nil }) {
-		return httpapi.NewProblem("overloaded", "There is no memory for more topics.")
-	}
-	return nil
+	return h.register(c, c.CheckPreconditions, reg)
 }
 
 // timeoutOf converts a requested timeout without overflow. One that is out of range stays so.
@@ -114,9 +106,10 @@ func timeoutOf(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
 }
 
-// register applies a registration, unless the request is a dry run, and returns the response.
-func (h *Handler) register(c *httpapi.Call, to registry.Conditional, reg registry.Registration) (httpapi.Reply, error) {
-	err := mayServe(c, reg.Name, reg.ID, reg.Topics)
+// register applies a registration, unless the request is a dry run, and returns the response. The precondition is
+// checked in the transaction.
+func (h *Handler) register(c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration) (httpapi.Reply, error) {
+	err := mayRegister(c, &reg)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -125,9 +118,13 @@ func (h *Handler) register(c *httpapi.Call, to registry.Conditional, reg registr
 	before := h.deps.Registry.Snapshot()
 	var res registry.Registered
 	if c.DryRun {
+		if err := mayJoin(c, before, reg.Name); err != nil {
+			return httpapi.Reply{}, err
+		}
 		res, c.Snap, err = h.deps.Registry.WouldRegister(reg)
 	} else {
-		res, err = to.Register(reg, nil, c.Cause())
+		check := func(s *registry.Snapshot) error { return cmp.Or(mayJoin(c, s, reg.Name), precondition(s)) }
+		res, err = h.deps.Registry.If(check).Register(reg, nil, c.Cause())
 		c.Refresh()
 	}
 	if err != nil {
@@ -168,32 +165,6 @@ func memberOfPath(c *httpapi.Call) (name string, id int64, err error) {
 	}
 	id, err = memberID(c)
 	return name, id, err
-}
-
-// mayServe checks that the caller may register the topics of a registration, and those that the
-// broker name already has: clients would send their messages to the registered address too.
-// A slave gets into the routes of all topics that its master registers later.
-func mayServe(c *httpapi.Call, broker string, id int64, topics registry.Topics) error {
-	if len(c.Who.Topics) == 0 {
-		return nil
-	}
-	if id != 0 && !c.Who.MayServeAll() {
-		return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
-			"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "))
-	}
-	names := make([]string, 0, len(topics))
-	for i := range topics {
-		names = append(names, topics[i].Name)
-	}
-	for t := range c.Snap.BrokerTopics(broker) {
-		names = append(names, t.Name)
-	}
-	i := slices.IndexFunc(names, func(topic string) bool { return !c.Who.MayServe(topic) })
-	if i < 0 {
-		return nil
-	}
-	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, not {topic}.",
-		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "), "topic", names[i])
 }
 
 // maxBrokerID is the largest integer that every JSON parser reads exactly.
@@ -310,7 +281,11 @@ func (h *Handler) beatMember(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	pulse, err := h.renewMember(c, api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: heartbeatVersion(c)})
+	version, err := heartbeatVersion(c)
+	if err != nil {
+		return httpapi.Reply{}, err
+	}
+	pulse, err := h.renewMember(c, api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: version})
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -319,10 +294,10 @@ func (h *Handler) beatMember(c *httpapi.Call) (httpapi.Reply, error) {
 
 // heartbeatVersion returns the data version in the body of a heartbeat, or nil. Any body is
 // accepted, because brokers that rely on this would otherwise expire.
-func heartbeatVersion(c *httpapi.Call) *api.DataVersion {
+func heartbeatVersion(c *httpapi.Call) (*api.DataVersion, error) {
 	var body api.Heartbeat
-	if !c.TryDecode(&body) {
-		return nil
+	if isDecoded, err := c.TryDecode(&body); !isDecoded || err != nil {
+		return nil, err
 	}
-	return body.DataVersion
+	return body.DataVersion, nil
 }

@@ -21,8 +21,8 @@ import (
 type FeedOptions struct {
 	Registry *registry.Registry
 	// Authenticate returns the caller's role, and false if the caller may not read. It is called
-	// when a socket opens and then regularly with the same request; the socket is closed when the
-	// role changes.
+	// when a socket opens and then, with the same request, regularly and before each message;
+	// the socket is closed when the role changes.
 	Authenticate func(*http.Request) (role string, ok bool)
 	// Origins are additional web origins, such as https://ns.example.com, whose pages may open
 	// the feed. The request's own host is always allowed.

@@ -64,6 +64,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.anonymous = s.isAnonymous()
 	s.ctx, s.cancel = context.WithCancelCause(f.ctx)
+	defer s.cancel(nil)
 	if t, ok := w.(slots); ok {
 		s.slots = t
 	}
@@ -177,7 +178,16 @@ func (s *socket) sendMessage(m api.FeedMessage) error {
 	return s.send(mustJSON(m))
 }
 
+// authorized reports whether the caller still has the rights with which it opened the socket.
+func (s *socket) authorized() bool {
+	role, ok := s.feed.opts.Authenticate(s.r)
+	return ok && role == s.role && s.isAnonymous() == s.anonymous
+}
+
 func (s *socket) send(frame []byte) error {
+	if !s.authorized() {
+		return sessionEnded
+	}
 	s.feed.sentFrames.Inc()
 	s.feed.sentBytes.Add(float64(len(frame)))
 	// Not the socket's context: its end would interrupt the message and the close frame.
@@ -196,7 +206,7 @@ func (s *socket) check() error {
 		case <-s.ctx.Done():
 			return nil
 		}
-		if role, ok := s.feed.opts.Authenticate(s.r); !ok || role != s.role || s.isAnonymous() != s.anonymous {
+		if !s.authorized() {
 			return sessionEnded
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, pongTimeout)

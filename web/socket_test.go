@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -68,6 +69,37 @@ func TestSubprotocolIsAskedFor(t *testing.T) {
 		}
 		if ce := c.wantClose(); ce.Code != websocket.StatusPolicyViolation || !strings.Contains(ce.Reason, api.FeedProtocol) {
 			t.Errorf("closed with %v", ce)
+		}
+	})
+}
+
+func TestRefusedSocketLeavesNoContext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		c, _, err := e.tryDial(&websocket.DialOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.wantClose()
+		time.Sleep(time.Minute)
+		if n := reflect.ValueOf(e.feed.ctx).Elem().FieldByName("children").Len(); n > 0 {
+			t.Errorf("%d contexts remain", n)
+		}
+	})
+}
+
+func TestNoMessageAfterTheSession(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		c := e.dial()
+		defer c.CloseNow()
+		c.want(opSnapshot)
+		e.setRole("")
+		put(t, e.reg, "a", 2, 8, 1)
+		if _, message, err := c.Read(t.Context()); websocket.CloseStatus(err) != websocket.StatusPolicyViolation {
+			t.Errorf("got %s, %v", message, err)
 		}
 	})
 }

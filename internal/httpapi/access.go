@@ -86,7 +86,7 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 // be able to lock out others at the same address.
 func (c *Call) checkLoginRate(failed bool) error {
 	delay := c.srv.opts.Limits.LoginDelay
-	isRecheck := c.ResponseWriter == nil || c.waited // of a watch that is already open
+	isRecheck := c.ResponseWriter == nil || c.waited // of a request that was admitted before
 	if delay == nil || isRecheck {
 		return nil
 	}

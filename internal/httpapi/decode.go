@@ -48,19 +48,26 @@ func (c *Call) DecodeJSON(into any, limit int64) error {
 		return decodeProblem(err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		if refusal, ok := errors.AsType[*Problem](err); ok {
+			return refusal
+		}
 		return NewProblem("malformed-json", "There is data after the JSON value.")
 	}
-	_ = c.bodyDeadline(time.Time{}) // the body is complete
+	if err := c.endBody(); err != nil {
+		return err
+	}
 	return c.Validate(into)
 }
 
-// TryDecode decodes an optional body, and reports whether it could. It refuses nothing.
-func (c *Call) TryDecode(into any) bool {
+// TryDecode decodes an optional body, and reports whether it could. It refuses no body: the error is that of
+// [Call.Reauthorize].
+func (c *Call) TryDecode(into any) (bool, error) {
 	if c.Request.ContentLength == 0 {
-		return false
+		return false, nil
 	}
 	body := io.LimitReader(c.Request.Body, cmp.Or(c.Overrides.MaxBody, MaxBody))
-	return json.NewDecoder(skipBOM(body)).Decode(into) == nil
+	isDecoded := json.NewDecoder(skipBOM(body)).Decode(into) == nil
+	return isDecoded, c.Reauthorize()
 }
 
 // ReadBody returns a body of at most limit bytes as it is.
@@ -69,8 +76,13 @@ func (c *Call) ReadBody(limit int64) ([]byte, error) {
 	if err != nil {
 		return nil, decodeProblem(err)
 	}
-	_ = c.bodyDeadline(time.Time{}) // the body is complete
-	return body, nil
+	return body, c.endBody()
+}
+
+// endBody follows a complete body, which may have taken long to arrive.
+func (c *Call) endBody() error {
+	_ = c.bodyDeadline(time.Time{}) // not supported by httptest.ResponseRecorder
+	return c.Reauthorize()
 }
 
 func (c *Call) limitedBody(limit int64) io.Reader {
@@ -94,6 +106,9 @@ func (c *Call) bodyDeadline(t time.Time) error {
 
 // decodeProblem returns the problem for an error of decoding.
 func decodeProblem(err error) error {
+	if refusal, ok := errors.AsType[*Problem](err); ok { // by a reader that guards the body
+		return refusal
+	}
 	if big, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return NewProblem("body-too-large", "The body is larger than {max} bytes.", "max", big.Limit)
 	}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"net/http"
 	"time"
@@ -78,7 +79,7 @@ func (c *Call) WaitForChange(key string, isOld func(etag string) bool, read func
 		began := time.Now()
 		c.Refresh()
 		if rep, err = read(); err != nil || !isOld(rep.ETag) || isOver {
-			return rep, err
+			return rep, cmp.Or(c.Reauthorize(), err)
 		}
 		recheck := c.srv.opts.Waiters.recheckAfter(key, time.Since(began))
 		if limit := c.srv.opts.PollInterval(); limit > 0 {

@@ -5,8 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"time"
-
-	"fingerpost/internal/auth"
 )
 
 // Transport is how a watch reaches its caller.
@@ -35,25 +33,6 @@ func (c *Call) BeginWatch(over Transport) (end func(), err error) {
 		release()
 		c.srv.open[over].Add(-1)
 	}, nil
-}
-
-// reidentify authenticates the request again, because a watch can outlast its credential.
-func (c *Call) reidentify() (who auth.Principal, ok bool) {
-	again := &Call{srv: c.srv, Request: c.Request, RequestID: c.RequestID}
-	err := again.identify()
-	return again.Who, err == nil
-}
-
-// Authorized reports whether the caller's credential is still valid and sufficient.
-func (c *Call) Authorized() bool {
-	who, ok := c.reidentify()
-	return ok && who.Name == c.Who.Name && who.Role >= c.Operation.Role
-}
-
-// IsAnonymous reports whether the request lacks a credential that is still valid.
-func (c *Call) IsAnonymous() bool {
-	who, ok := c.reidentify()
-	return !ok || who.Name == auth.AnonymousName
 }
 
 // temporaryRefusals are the problems of a stream that end without the caller doing anything.

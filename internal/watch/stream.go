@@ -131,6 +131,9 @@ func (s *Stream) start(ctx context.Context, tail registry.Tail) error {
 
 // sendBatch sends or merges the next change sets.
 func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
+	if !s.Client.Authorized() {
+		return errUnauthorized
+	}
 	batch, reset := s.cursor.Next(tail)
 	if reset != "" {
 		return s.sendReset(ctx, tail, reset)

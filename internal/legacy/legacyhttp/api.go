@@ -53,7 +53,7 @@ type Members struct {
 	CheckRoom func(c *httpapi.Call, name string, id int64) error
 	Timeout   func(millis int64) time.Duration
 	Topics    func(map[string]api.TopicConfig) (registry.Topics, error)
-	Register  func(*httpapi.Call, registry.Conditional, registry.Registration) (httpapi.Reply, error)
+	Register  func(c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration) (httpapi.Reply, error)
 	// MaxRegistration is the maximum size of its body in bytes.
 	MaxRegistration int64
 }

@@ -105,12 +105,12 @@ func (a *API) applyPatch(c *httpapi.Call, name string, id int64, patch *memberPa
 		}
 		reg.Topics, reg.Replace = topics, true
 	}
-	ifUnchanged := a.Registry.If(func(s *registry.Snapshot) error {
+	ifUnchanged := func(s *registry.Snapshot) error {
 		if s.Member(name, id) != current || a.Members.Version(c, s) != version {
 			return errMemberChanged
 		}
 		return c.CheckPreconditions(s)
-	})
+	}
 	return a.Members.Register(c, ifUnchanged, reg)
 }
 

@@ -1,0 +1,24 @@
+package handlers
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func TestMemoryGuardCoversChunkedAndSlowBodies(t *testing.T) {
+	for method, body := range map[string]string{"PUT": bridge + "\n", "PATCH": `{"zoneName":"somewhere-else"}`} {
+		room := maxRegistration
+		e := newEnv(t, func(d *Deps) { d.HasRoom = func(size int, _ func() bool) bool { return size <= room } })
+		admin := sendingToken(e.token)
+		e.direct("PUT", memberPath, strings.NewReader(bridge), admin).ok(t, 201)
+		for room = 0; room < len(body); room++ {
+			e.direct(method, memberPath, strings.NewReader(body), admin).problem(t, 503, "overloaded")
+			e.direct(method, memberPath, slowBody(body, func() {}), admin).problem(t, 503, "overloaded")
+		}
+		e.direct(method, memberPath, slowBody(body, func() {}), admin).ok(t, 200)
+
+		sized := func(r *http.Request) { r.ContentLength = int64(len(body)) }
+		e.direct(method, memberPath, slowBody(body, func() { room = 0 }), admin, sized).problem(t, 503, "overloaded")
+	}
+}
