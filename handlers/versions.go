@@ -3,6 +3,7 @@ package handlers
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"strconv"
 
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
@@ -30,7 +31,13 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if m == nil || err != nil {
 		return httpapi.Version{}
 	}
-	return httpapi.Version{Digest: digestOf(stableRegistration(m), hashOfTopics(s, m.Name))}
+	parts := []any{stableRegistration(m), hashOfTopics(s, m.Name, appendRegistered)}
+	for _, member := range s.Group(m.Name).Members {
+		if member.ID == id && len(member.Filters) > 0 {
+			parts = append(parts, member.Filters)
+		}
+	}
+	return httpapi.Version{Digest: digestOf(parts...)}
 }
 
 func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
@@ -40,7 +47,7 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	}
 	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
 	isWiped := s.Wiped(g.Name) != nil
-	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name))}
+	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name, appendRouted))}
 }
 
 // stableRegistration returns a registration without what each server adds to it by itself.
@@ -56,19 +63,53 @@ func stableRegistration(l *registry.Live) registry.MemberInfo {
 	return info
 }
 
-// hashOfTopics returns a hash of a broker's queues. It is a sum, because topics come in no particular order.
-func hashOfTopics(s *registry.Snapshot, broker string) (sum uint64) {
+// brokerTopic is a topic on one broker.
+type brokerTopic struct {
+	routed     registry.QueueData
+	registered registry.TopicConfig
+	mappings   []*registry.Mapping // of all brokers
+}
+
+// hashOfTopics returns a hash of what encode appends for each of a broker's topics. It is a sum, because topics come
+// in no particular order.
+func hashOfTopics(s *registry.Snapshot, broker string, encode func([]byte, brokerTopic) []byte) (sum uint64) {
 	var entry []byte
-	for t := range s.BrokerTopics(broker) {
+	for t, config := range s.BrokerTopics(broker) {
 		q, _ := t.Queue(broker)
 		entry = append(entry[:0], t.Name...)
-		for _, n := range [...]int32{q.ReadQueues, q.WriteQueues, q.Perm, q.SysFlag} {
-			entry = binary.BigEndian.AppendUint32(entry, uint32(n)) //nolint:gosec // only the bits matter
-		}
+		entry = encode(entry, brokerTopic{routed: q, registered: config, mappings: t.Mappings()})
 		hash := sha256.Sum256(entry)
 		sum += binary.BigEndian.Uint64(hash[:])
 	}
 	return sum
+}
+
+// appendRouted appends the queues that routes show.
+func appendRouted(entry []byte, t brokerTopic) []byte { return appendQueues(entry, t.routed.QueueSpec) }
+
+// appendRegistered appends all that is stored of a topic. It adds nothing to the queues of a plain topic, whose hash
+// is thus the same on nodes of earlier releases.
+func appendRegistered(entry []byte, t brokerTopic) []byte {
+	entry = appendRouted(entry, t)
+	if plain := (registry.TopicConfig{QueueSpec: t.routed.QueueSpec}); t.registered != plain {
+		entry = appendQueues(entry, t.registered.QueueSpec)
+		entry = strconv.AppendBool(entry, t.registered.Order)
+		entry = strconv.AppendBool(entry, t.registered.MultiTag)
+		entry = append(entry, t.registered.Attributes...)
+	}
+	for _, mapping := range t.mappings {
+		if mapping.Broker == t.routed.Broker {
+			entry = append(entry, httpapi.EncodeJSON(mapping)...)
+		}
+	}
+	return entry
+}
+
+func appendQueues(entry []byte, q registry.QueueSpec) []byte {
+	for _, n := range [...]int32{q.ReadQueues, q.WriteQueues, q.Perm, q.SysFlag} {
+		entry = binary.BigEndian.AppendUint32(entry, uint32(n)) //nolint:gosec // only the bits matter
+	}
+	return entry
 }
 
 func keyVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
