@@ -64,6 +64,29 @@ func TestRoleMatrix(t *testing.T) {
 	}
 }
 
+// TestRoleMatrix takes each role from its route, so the roles that the manual promises are stated here.
+func TestRoutesRequireThePromisedRoles(t *testing.T) {
+	for _, o := range Operations() {
+		path, inAPI := strings.CutPrefix(o.Pattern, v1)
+		isRead := o.Method == http.MethodGet
+		want := auth.Admin
+		switch {
+		case path == "/export":
+		case path == "/routes/query", path == "/session/link":
+			want = auth.Viewer
+		case path == "/session", path == "/whoami", isRead && !inAPI:
+			want = auth.None
+		case isRead:
+			want = auth.Viewer
+		case path == "/heartbeats", strings.Contains(path, "/members/"):
+			want = auth.Registrar
+		}
+		if o.Role < want {
+			t.Errorf("%s %s requires the role %s, want %s", o.Method, o.Pattern, o.Role, want)
+		}
+	}
+}
+
 func TestNobodyNeedsACredentialInALaboratory(t *testing.T) {
 	k, err := auth.New(auth.Options{AnonymousRole: auth.Admin})
 	if err != nil {
