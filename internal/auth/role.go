@@ -63,6 +63,11 @@ type Principal struct {
 // AnonymousName is the name of callers without a credential.
 const AnonymousName = "anonymous"
 
+// HasSameRights reports whether two principals have the same role and patterns.
+func (p *Principal) HasSameRights(other *Principal) bool {
+	return p.Role == other.Role && slices.Equal(p.Brokers, other.Brokers) && slices.Equal(p.Topics, other.Topics)
+}
+
 // MayRegister reports whether the principal may register brokers with this name.
 func (p *Principal) MayRegister(broker string) bool { return p.may(p.Brokers, broker) }
 

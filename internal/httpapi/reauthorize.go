@@ -1,10 +1,6 @@
 package httpapi
 
-import (
-	"slices"
-
-	"fingerpost/internal/auth"
-)
+import "fingerpost/internal/auth"
 
 // reidentify authenticates the request again, because a request that waits can outlast its credential.
 func (c *Call) reidentify() (auth.Principal, error) {
@@ -24,8 +20,7 @@ func (c *Call) Reauthorize() error {
 		return err
 	}
 	isAdmitted := who.Name == c.Who.Name && who.Role >= c.Operation.Role
-	hasSameRights := who.Role == c.Who.Role && slices.Equal(who.Brokers, c.Who.Brokers) && slices.Equal(who.Topics, c.Who.Topics)
-	if isAdmitted && (c.IsRead() || hasSameRights) {
+	if isAdmitted && (c.IsRead() || who.HasSameRights(&c.Who)) {
 		return nil
 	}
 	return NewProblem("unauthenticated", "The credential has ended or changed since the request began.")
