@@ -141,7 +141,7 @@ func (f *busyBroker) Delay(context.Context, string, string) (time.Duration, erro
 
 func (f *busyBroker) Connections(context.Context, string) (*brokers.Connections, error) {
 	f.respond()
-	return &brokers.Connections{Clients: []brokers.Client{{ID: "c1", Addr: "10.0.0.9:5"}}}, nil
+	return &brokers.Connections{Clients: []brokers.Client{javaClient("c1", "10.0.0.9:5")}}, nil
 }
 
 func (f *busyBroker) LastMinute(context.Context, string, string) (brokers.Minute, error) {

@@ -32,7 +32,7 @@ func newHalves(b *bed) *halves {
 	h.both(func(f *fake) {
 		f.assigned, f.delay = assigned, time.Second
 		f.conns["g"] = &brokers.Connections{Push: true, Topics: []string{"orders"}, Clients: []brokers.Client{
-			{ID: works, Addr: "10.0.0.1:1", Language: "JAVA"}, {ID: waits, Addr: "10.0.0.2:1", Language: "JAVA"},
+			javaClient(works, "10.0.0.1:1"), javaClient(waits, "10.0.0.2:1"),
 		}}
 	})
 	return h
@@ -111,10 +111,20 @@ func TestCauses(t *testing.T) {
 			arrange: func(h *halves) { h.one.assigned[waits] = brokers.Assignment{queueOn("one"): 0} },
 			code:    unassignedQueues, says: "No client of group g holds",
 		},
-		"a client that may not list all its queues": {
+		"the holder is not asked": {
+			arrange: func(h *halves) { h.both(func(f *fake) { f.conns["g"].Clients[1] = goClient(waits) }) },
+			code:    unproven, says: "not known which clients hold",
+		},
+		"hanging client beside one that is not asked": {
+			arrange: func(h *halves) { h.both(func(f *fake) { f.conns["g"].Clients[0] = goClient(works) }) },
+			code:    clientStuck, says: "thread dump on 10.0.0.2", blamed: waits,
+		},
+		"frozen client beside one that is not asked": {
 			arrange: func(h *halves) {
-				h.one.assigned[waits] = nil
-				h.both(func(f *fake) { f.conns["g"].Clients[1].Language = "CPP" })
+				h.both(func(f *fake) {
+					f.errs[works] = errors.New("timeout")
+					f.conns["g"].Clients[1] = goClient(waits)
+				})
 			},
 			code: unproven, says: "not known which clients hold",
 		},

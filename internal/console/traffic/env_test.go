@@ -243,7 +243,7 @@ func (f *fake) commit(topic, group string, positions ...int64) {
 // online connects one consumer of a group.
 func (f *fake) online(group string, topics ...string) {
 	f.set(func() {
-		f.conns[group] = &brokers.Connections{Clients: []brokers.Client{{ID: "c1", Addr: "10.0.0.9:5"}}, Topics: topics}
+		f.conns[group] = &brokers.Connections{Clients: []brokers.Client{javaClient("c1", "10.0.0.9:5")}, Topics: topics}
 	})
 }
 

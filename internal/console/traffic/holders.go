@@ -41,9 +41,13 @@ type holding struct {
 // askHolders asks the clients of a group which queues they hold. The broker waits for the client, so
 // neither a slow response nor a timeout says anything about the broker.
 func (m *master) askHolders(ctx context.Context, group string, s suspect, conn *brokers.Connections) error {
+	clients := askable(conn.Clients)
+	if len(clients) == 0 {
+		return nil
+	}
 	began := time.Now()
 	for range maxHolders {
-		client, ok := m.w.claimHolder(group, conn.Clients)
+		client, ok := m.w.claimHolder(group, clients)
 		if !ok {
 			return nil
 		}
@@ -61,13 +65,12 @@ func (m *master) askHolders(ctx context.Context, group string, s suspect, conn *
 }
 
 // askHolder asks one client. If the broker denies that, it asks in which queues of the topics the client has
-// an offset. Only Java clients are known to always respond, and to list all their queues.
+// an offset.
 func (m *master) askHolder(ctx context.Context, group string, client brokers.Client, topics []string) (holding, error) {
-	isJava := client.Language == "JAVA"
 	queues, err := m.conn.Assignment(ctx, group, client.ID)
 	if !brokers.Denied(err) {
 		complete := err == nil && len(queues) < brokers.MaxAssigned
-		return holding{queues: queues, silent: isJava && brokers.ClientSilent(err), complete: isJava && complete}, err
+		return holding{queues: queues, silent: brokers.ClientSilent(err), complete: complete}, err
 	}
 	h := holding{queues: brokers.Assignment{}}
 	for _, topic := range topics {
@@ -120,8 +123,11 @@ func (w *Watcher) forgetHoldings(group string, conn *brokers.Connections) {
 }
 
 // unfinished returns how many messages of a topic on a broker the clients of a group have lately reported as
-// fetched and not finished. isKnown is false if a client holds a queue there and does not tell.
+// fetched and not finished. isKnown is false if a client may not be asked, or holds a queue there and does not tell.
 func (w *Watcher) unfinished(group, topic, broker string, clients []brokers.Client) (total int64, isKnown bool) {
+	if len(askable(clients)) < len(clients) {
+		return 0, false
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, client := range clients {

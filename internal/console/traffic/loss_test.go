@@ -26,7 +26,7 @@ func (s subscribing) Subscriptions(ctx context.Context, _, clientID string) (bro
 // withSubscribers adds a broker on which group g has two clients, a and b, and does not move.
 func (b *bed) withSubscribers(topics map[string]brokers.Subscriptions) *fake {
 	one := b.add("one", 0, "orders").orders(500, 100)
-	one.conns["g"] = &brokers.Connections{Push: true, Clients: []brokers.Client{{ID: "a"}, {ID: "b"}}}
+	one.conns["g"] = &brokers.Connections{Push: true, Clients: []brokers.Client{javaClient("a", ""), javaClient("b", "")}}
 	connect := b.opts.Connect
 	b.opts.Connect = func(addr string) Broker {
 		connect(addr)
@@ -54,7 +54,7 @@ func TestDifferentSubscriptionsAreNamed(t *testing.T) {
 			if g := b.group("g"); !strings.HasSuffix(g.Reason, want) || g.StuckQueues != 0 || g.Consumers[1].Subscription == "" {
 				t.Errorf("want %s, got %+v", want, g)
 			}
-			one.set(func() { one.conns["g"].Clients = []brokers.Client{{ID: "a"}} })
+			one.set(func() { one.conns["g"].Clients = []brokers.Client{javaClient("a", "")} })
 			b.stay(2 * time.Minute)
 			b.wantGroup("stuck", "stuck")
 		})

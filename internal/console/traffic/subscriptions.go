@@ -79,7 +79,7 @@ func (w *Watcher) dueSubscribers(broker string) map[string][]brokers.Client {
 		if pulls := !c.conn.Push && !c.conn.Pop; pulls { // such clients may choose their own queues
 			continue
 		}
-		for _, client := range c.conn.Clients {
+		for _, client := range askable(c.conn.Clients) {
 			last, pause := c.subscribers[client], subscriptionInterval
 			if last.silent || c.differences != nil {
 				pause = recheckInterval
