@@ -14,6 +14,9 @@ const (
 	registrationPeriod = 30 * time.Second
 )
 
+// copyPeriod is the number of seconds between two runs of SlaveSynchronize in a slave that can be elected.
+const copyPeriod = 10
+
 // earlierRequests is how many requests the first process of a broker has sent before the play.
 const earlierRequests = 1_000_000
 
@@ -149,8 +152,11 @@ func (r *brokerRun) keepRegistering() {
 	}
 }
 
-// followMaster copies the topics of the master, if that runs.
-func (b *broker) followMaster() {
+// followMaster copies the topics of the master, if that is due in this second and both brokers run.
+func (b *broker) followMaster(second int) {
+	if (second-int(b.index))%copyPeriod != 0 || !b.isResponsive() {
+		return
+	}
 	if master := b.world.master(b.index.group()); master != b && master.isResponsive() {
 		b.topics, b.version, b.savedVersion = master.topics, master.version, master.version
 	}

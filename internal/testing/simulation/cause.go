@@ -1,6 +1,9 @@
 package simulation
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // cause is a set of reasons why a route differs between the twins.
 type cause uint
@@ -64,7 +67,7 @@ type aspect func(route) route
 func wholeRoute(r route) route { return r }
 
 // causeOfHarm returns why the routes of the clients differ from those of their twins in a stretch. overdue are the
-// reasons for which one client has been given such a route for longer than their limit.
+// reasons for which one client has been given such a route of one group for longer than their limit.
 func (tw *twins) causeOfHarm(s stretch, topic int, m measure) (all, overdue cause) {
 	part, askers, viewOf := wholeRoute, clientCount, (*moment).viewOfClient
 	switch m {
@@ -75,24 +78,35 @@ func (tw *twins) causeOfHarm(s stretch, topic int, m measure) (all, overdue caus
 	default:
 	}
 	for asker := range askers {
-		since := make(map[cause]int) // the first poll of a series with each reason
+		var byGroup [maxGroups]series
 		for second := s.from; second < s.to; second++ {
 			ours, java := viewOf(&tw.ours[second], asker, topic, second), viewOf(&tw.java[second], asker, topic, second)
-			c := tw.causeOfView(ours, java, second, topic, part)
-			for reason := cause(1); reason <= unknown; reason <<= 1 {
-				if c&reason == 0 {
-					delete(since, reason)
-					continue
-				}
-				if since[reason] == 0 {
-					since[reason] = ours.second
-				}
-				overdue.addIf(reason, ours.second-since[reason] > limitOf(reason))
-			}
+			differing := part(ours.route).differences(part(java.route))
+			c := tw.causeOfView(ours, java, second, topic, part, differing)
 			all |= c
+			for group := range byGroup {
+				ofGroup := c & tw.causeOfView(ours, java, second, topic, part, differing&membersOf(group))
+				overdue |= byGroup[group].add(ofGroup, ours.second)
+			}
 		}
 	}
 	return all, overdue
+}
+
+// series has, for each reason, the first of the consecutive polls in which one group differed for that reason.
+type series struct{ since map[cause]int }
+
+// add notes the cause of a poll, and returns the reasons that have lasted for longer than their limit.
+func (s *series) add(c cause, polledAt int) (overdue cause) {
+	before := s.since
+	s.since = make(map[cause]int)
+	for reason := cause(1); reason <= unknown; reason <<= 1 {
+		if c&reason != 0 {
+			s.since[reason] = cmp.Or(before[reason], polledAt)
+			overdue.addIf(reason, polledAt-s.since[reason] > limitOf(reason))
+		}
+	}
+	return overdue
 }
 
 func (m *moment) viewOfClient(client, topic, _ int) view { return m.views[client][topic] }
@@ -105,8 +119,8 @@ func (m *moment) viewOfNewcomer(node, topic, second int) view {
 	return view{route: m.nodes[node].served[topic], node: node, second: second}
 }
 
-func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect) (c cause) {
-	differing := part(ours.route).differences(part(java.route))
+// causeOfView returns why the routes of a client and its twin differ in some groups.
+func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect, differing brokerSet) (c cause) {
 	if differing == 0 {
 		return 0
 	}
@@ -163,10 +177,7 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	unproven := c.unprobed | c.reach().strangers | c.reach().answering | ^c.reach().prompt
 	why.addIf(keptBroker, kept&^unproven != 0)
 	why.addIf(unprovenBroker, kept&unproven != 0)
-	// After its own pause, the twin keeps brokers that have closed their connections, which a real Java node does not.
-	missing := java.registered &^ c.registered & differing
-	why.addIf(missingBroker, missing&^java.unconfirmed != 0)
-	why.addIf(stillTrue, missing&java.unconfirmed != 0)
+	why.addIf(missingBroker, java.registered&^c.registered&differing != 0)
 
 	common := c.registered & java.registered & differing
 	forgotten := c.forgottenByTwin(common)
@@ -176,9 +187,12 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	hasMaster := (c.masters & c.confirmed()).wholeGroups()
 	why.addIf(keptTopic, topics&forgotten&hasMaster != 0)
 	why.addIf(keptTopicOfSlaves, topics&forgotten&^hasMaster != 0)
-	lacking := (javas.members&^own.members | own.writable&^javas.writable&javas.members) & common
-	why.addIf(unprovenBroker, lacking&c.unconfirmed.wholeGroups() != 0) // it has the topics that it had
-	why.addIf(unknown, (wipes|topics)&^forgotten|lacking&^c.unconfirmed.wholeGroups() != 0)
+	missingTopics := javas.members &^ own.members & common
+	missingWipes := own.writable &^ javas.writable & javas.members & common
+	// The twin takes the topics from a slave, while the node still goes by a member that the twin lacks.
+	hasOldTopics := (c.lowestIDs & c.unconfirmed &^ java.registered).wholeGroups()
+	why.addIf(unprovenBroker, missingTopics&hasOldTopics != 0)
+	why.addIf(unknown, (wipes|topics)&^forgotten|missingTopics&^hasOldTopics|missingWipes != 0)
 	return why
 }
 

@@ -25,7 +25,7 @@ const (
 	noise = 1e-6
 )
 
-// twins are two plays of a schedule: one with our settings, and one with Java's.
+// twins are two plays of a schedule: one with our settings, and one with the model of Java.
 type twins struct {
 	schedule
 	settings   settings
@@ -85,7 +85,7 @@ func playTwins(t *testing.T, s schedule, each ...settings) (all []*twins) {
 
 // findings returns all findings, also those that are named costs.
 func (tw *twins) findings() []finding {
-	found := tw.brokenRules()
+	found := slices.Concat(tw.brokenRules(), tw.brokenJavaRules())
 	for _, failure := range tw.failures {
 		what, detail, _ := strings.Cut(failure, ": ")
 		found = append(found, finding{what: what, detail: detail})

@@ -5,8 +5,8 @@
 // of queues are not played, but computed from the routes that the clients hold.
 //
 // A schedule is a cluster and a list of faults. It is played with each of the configurations in settings.go, and with
-// the default settings, which stand for Java (make diff compares those with the real one). Each play leaves a history
-// with one moment per second. A finding is either of these:
+// a model of Java: our node with the default settings (make diff compares those with the real one), which drops brokers
+// by the rules in rules_java.go. Each play leaves a history with one moment per second. A finding is either of these:
 //
 //   - One of the rules in rules*.go is broken. They say what must happen by when, and what must not.
 //   - Clients suffer more than their twins with Java: see compare.go.
@@ -18,5 +18,5 @@
 // their timers apart, so that two plays of a schedule rarely differ.
 //
 // Not simulated: load, TLS, HTTP, zones, static topics, slaves that act as masters or serve reads, notices to brokers,
-// peers of another cluster or release, needWaitForService, and the delays of TCP's retransmissions.
+// peers of another cluster or release, needWaitForService, and TCP's acknowledgements and retransmissions.
 package simulation

@@ -22,10 +22,10 @@ var variants = []variant{
 	{name: "without warm restart (recommended)", settings: recommended},
 	{name: "without peers", settings: settings{probes: true, warmRestart: true}},
 	{name: "without probes", settings: settings{peers: true, warmRestart: true}},
-	{name: "knows everything", knowsAll: true},
-	{name: "polls of 5 s: Java", settings: settings{fastPolls: true}},
+	{name: "knows everything", settings: likeJava, knowsAll: true},
+	{name: "polls of 5 s: Java", settings: settings{java: true, fastPolls: true}},
 	{name: "polls of 5 s: recommended", settings: settings{peers: true, probes: true, fastPolls: true}},
-	{name: "polls of 5 s: knows everything", settings: settings{fastPolls: true}, knowsAll: true},
+	{name: "polls of 5 s: knows everything", settings: settings{java: true, fastPolls: true}, knowsAll: true},
 }
 
 // gains sums up the harm with each variant. Its methods may be called concurrently.

@@ -79,7 +79,7 @@ func (n *node) run(terminated context.Context, p *process, diskLost bool) error 
 		Network:     server.Network{Listen: p.listen, Dial: p.dial},
 		LookUp:      lookUp,
 		Log:         slog.New(slog.DiscardHandler),
-		TaskContext: func(ctx context.Context) context.Context { return freezable{Context: ctx, process: p} },
+		TaskContext: func(ctx context.Context) context.Context { return n.taskContext(ctx, p) },
 	})
 	if err != nil {
 		return err
@@ -91,6 +91,16 @@ func (n *node) run(terminated context.Context, p *process, diskLost bool) error 
 		return s.Kill()
 	}
 	return s.Stop()
+}
+
+// taskContext returns the context of a background task. Java makes no allowance for its own pause, so in the model of
+// Java only the connections freeze. The node then never notices a pause, and brokers expire as if Java's overdue scan
+// ran first after the pause.
+func (n *node) taskContext(ctx context.Context, p *process) context.Context {
+	if n.world.settings.java {
+		return ctx
+	}
+	return freezable{Context: ctx, process: p}
 }
 
 func (n *node) flags() map[string]string {

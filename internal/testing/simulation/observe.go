@@ -26,6 +26,8 @@ type nodeState struct {
 	behind, ready bool
 
 	registered, masters, unconfirmed, wiped brokerSet
+	// lowestIDs has the member of each group whose registrations determine the group's topics.
+	lowestIDs brokerSet
 	// arrived are the brokers that were not registered at some time since the observation before.
 	arrived brokerSet
 	// What its probes have found.
@@ -114,7 +116,7 @@ func (o *observer) ask(state *nodeState) (failure error) {
 			failure = errors.Join(failure, err)
 		}
 	}
-	if w.settings == likeJava { // no rule is about these responses of Java's nodes
+	if w.settings.java { // no rule is about these responses of Java's nodes
 		return failure
 	}
 	listed, err := w.askForCluster(o.client, o.index)
@@ -145,6 +147,7 @@ func (o *observer) stateOf(s *registry.Snapshot) (state nodeState) {
 			b, l := w.brokerAt[m.Addr], s.LiveOf(m)
 			state.registered |= only(b)
 			state.masters.addIf(b, m.ID == 0)
+			state.lowestIDs.addIf(b, m.ID == g.Members[0].ID)
 			state.unconfirmed.addIf(b, l.Unconfirmed())
 			state.wiped.addIf(b, isWiped)
 			state.arrived.addIf(b, !l.Registered.Equal(o.registeredAt[b]))

@@ -77,11 +77,6 @@ func (w *world) setJobs(master *broker, has bool) {
 	master.topics[jobs] = has
 	master.saveTopics()
 	w.topicsChanged = true
-	for _, b := range w.brokers {
-		if b.index.group() == master.index.group() && b.isResponsive() {
-			b.followMaster()
-		}
-	}
 }
 
 // toolStartTime keeps a tool's requests apart from the faults of the same second.

@@ -35,7 +35,6 @@ func (r *brokerRun) register(topics []wire.TopicConfig) {
 func (r *brokerRun) wholeList() [][]wire.TopicConfig {
 	r.world.mu.Lock()
 	defer r.world.mu.Unlock()
-	r.followMaster()
 	parts := [topicCount][]wire.TopicConfig{
 		orders: {plainTopic("SELF_TEST_TOPIC"), plainTopic(groupName(r.index.group()))},
 		jobs:   {plainTopic("BenchmarkTest"), plainTopic("OFFSET_MOVED_EVENT")},

@@ -114,6 +114,29 @@ var regressions = map[string]schedule{
 			{at: 29, kind: powerOff, on: "node3", lasts: 31},
 		},
 	},
+	// The first registration of the new master removed the topic.
+	"a slave is elected before it has copied a new topic": {
+		cluster: cluster{slaves: []int{0, 0, 1}, phases: 294},
+		faults: []fault{
+			{at: 100, kind: createTopic, on: "c"},
+			{at: 101, kind: kill, on: "c0", lasts: 20},
+			{at: 103, kind: swapRoles, on: "c"},
+		},
+	},
+	// The harness took two brief waits, each for another broker, for one long wait.
+	"two polls in a row each find a broker that is about to leave": {
+		cluster: cluster{slaves: []int{0, 0}, shared: true, phases: 769},
+		faults: []fault{
+			{at: 15, kind: powerOff, on: "a0", lasts: 130},
+			{at: 80, kind: reset, on: "node3", to: "b0"},
+			{at: 96, kind: stop, on: "b0", lasts: 5},
+		},
+	},
+	// The model of Java kept the brokers, as our node does without probes.
+	"a node loses its brokers during a long pause": {
+		cluster: twoMasters,
+		faults:  append(cutOff("node1", 20, 140, "a0", "b0"), fault{at: 0, kind: freeze, on: "node1", lasts: 125}),
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},
@@ -122,6 +145,21 @@ var regressions = map[string]schedule{
 }
 
 func TestRegressions(t *testing.T) { playAll(t, regressions) }
+
+func TestMasterThatDiesAfterAPauseOfTheNodeLeavesAtOnce(t *testing.T) {
+	t.Parallel()
+	const killedAt = 28
+	s := schedule{
+		cluster: twoMasters,
+		faults:  []fault{{at: 0, kind: freeze, on: "node1", lasts: 8}, {at: killedAt, kind: kill, on: "b0", lasts: 5}},
+	}
+	for name, with := range map[string]settings{"Java": likeJava, "default": {}, "recommended": recommended} {
+		then := play(t, s, with).history[warmUp+killedAt]
+		if then.nodes[0].registered != then.running {
+			t.Errorf("%s: node1 has %v, want %v", name, then.nodes[0].registered, then.running)
+		}
+	}
+}
 
 func TestBrokerThatAnswersOutlastsItsConnections(t *testing.T) {
 	t.Parallel()

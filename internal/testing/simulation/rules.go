@@ -10,7 +10,9 @@ const (
 	// expiry is for how long a registration counts, and sweepTime how much later a node notices its end at most.
 	expiry    = 120
 	sweepTime = 6
-	// pauseGrace is for how long after its own pause a node counts no silence.
+	// backlogTime is for how long after its own pause a node keeps a broker whose connection ends.
+	backlogTime = 5
+	// pauseGrace is how much time a silent broker then has to register.
 	pauseGrace = 60
 	// catchUpTime is for how long a node waits for the brokers of its peers.
 	catchUpTime = 60

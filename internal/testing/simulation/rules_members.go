@@ -46,7 +46,7 @@ var memberRules = []rule{
 	{
 		name: "a broker that does not register expires",
 		offenders: func(c scene) brokerSet {
-			if c.awake <= pauseGrace+expiry+sweepTime {
+			if c.awake <= backlogTime+pauseGrace+sweepTime {
 				return 0
 			}
 			return c.silentFor(expiry+sweepTime, c.registered)

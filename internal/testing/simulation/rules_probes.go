@@ -78,7 +78,7 @@ var probeRules = []rule{
 		name: "a broker whose process exits leaves at once",
 		offenders: func(c scene) brokerSet {
 			before, isKnown := c.previous()
-			if !isKnown || c.awake <= pauseGrace {
+			if !isKnown || c.awake <= backlogTime+1 {
 				return 0
 			}
 			return c.onProbation() & c.reach().refusing & before.connected & before.promptlyAnswering() &^ c.world.stopping
@@ -103,7 +103,9 @@ var probeRules = []rule{
 		name:     "a broker that has never responded leaves with its connection",
 		patience: 1,
 		offenders: func(c scene) brokerSet {
-			if c.awake < longAgo/2 || c.twins.settings.warmRestart && c.age <= expiry+sweepTime {
+			wasPaused := c.awake <= backlogTime+pauseGrace+sweepTime
+			mayBeSaved := c.twins.settings.warmRestart && c.age <= expiry+sweepTime
+			if wasPaused || mayBeSaved {
 				return 0
 			}
 			return c.registered & c.twins.cluster.unprobeable() & c.settled() &^ c.connected

@@ -31,18 +31,30 @@ var topicRules = []rule{
 		},
 	},
 	{
-		name:     "a topic that an unconfirmed master no longer has leaves after a full round",
+		name:     "a group that has always had a confirmed member keeps the topics that Java keeps",
+		perTopic: true,
+		offenders: func(c scene) brokerSet {
+			before, isKnown := c.previous()
+			if !isKnown || c.deletion || before.deletion {
+				return 0
+			}
+			lost := before.ownRoute().members & c.registered &^ c.arrived &^ c.ownRoute().members
+			return c.never(c.age, lost&c.twinsRoute().members, scene.unconfirmedGroups)
+		},
+	},
+	{
+		name:     "a topic that an unconfirmed group no longer has leaves after a full round",
 		perTopic: true,
 		offenders: func(c scene) brokerSet {
 			const deadline = fullRound + 30 + 2
-			if c.age <= deadline || c.awake <= deadline+pauseGrace {
+			if c.age <= deadline || c.awake <= deadline+backlogTime {
 				return 0
 			}
-			wasUnconfirmed := c.ago(deadline+1).unconfirmed &^ c.ago(deadline + 1).world.holders[c.topic]
+			then := c.ago(deadline + 1)
+			wasUnconfirmed := then.unconfirmedGroups() &^ then.world.holders[c.topic]
 			return c.always(deadline, c.ownRoute().masters&wasUnconfirmed, func(c scene) brokerSet {
 				// A registration that was on its way during the deletion brings the topic back, also on the twin.
-				onTwin := c.twins.java[c.second].nodes[c.node].own[c.topic].members
-				return c.steadyMasters() &^ c.world.holders[c.topic] &^ c.silentFor(31, c.masters) &^ onTwin
+				return c.steadyMasters() &^ c.world.holders[c.topic] &^ c.silentFor(31, c.masters) &^ c.twinsRoute().members
 			})
 		},
 	},
@@ -56,6 +68,11 @@ var topicRules = []rule{
 			return c.silentFor(1, c.ownRoute().masters) &^ c.ago(1).world.holders[jobs] &^ c.world.holders[jobs]
 		},
 	},
+}
+
+// unconfirmedGroups returns the groups that have only unconfirmed members.
+func (c scene) unconfirmedGroups() brokerSet {
+	return c.unconfirmed.wholeGroups() &^ c.confirmed().wholeGroups()
 }
 
 // steadyMasters returns the confirmed masters whose next registration will arrive.

@@ -20,6 +20,9 @@ func (tw *twins) scene(second, node, topic int) scene {
 func (c scene) route() route    { return c.served[c.topic] }
 func (c scene) ownRoute() route { return c.own[c.topic] }
 
+// twinsRoute returns the route that is registered with the node's twin.
+func (c scene) twinsRoute() route { return c.twins.java[c.second].nodes[c.node].own[c.topic] }
+
 func (c scene) reach() *reach { return &c.world.fromNode[c.node] }
 
 // promptlyAnswering returns the brokers that would respond to a probe at once.

@@ -15,11 +15,12 @@ const (
 type settings struct {
 	peers, probes, warmRestart bool
 	fastPolls                  bool
+	// java is whether the nodes are models of Java's NameServer: see node.taskContext and javaRules.
+	java bool
 }
 
 var (
-	// likeJava are the default settings. make diff compares them with the real Java NameServer.
-	likeJava        = settings{}
+	likeJava        = settings{java: true}
 	recommended     = settings{peers: true, probes: true}
 	withWarmRestart = settings{peers: true, probes: true, warmRestart: true}
 )

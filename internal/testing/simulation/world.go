@@ -174,6 +174,9 @@ func (w *world) run() {
 		for _, step := range w.agenda[second] {
 			step()
 		}
+		for _, b := range w.brokers {
+			b.followMaster(second)
+		}
 		w.mu.Unlock()
 		w.apps.sleep(recordTime)
 		w.record()
