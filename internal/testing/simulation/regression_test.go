@@ -137,6 +137,15 @@ var regressions = map[string]schedule{
 		cluster: twoMasters,
 		faults:  append(cutOff("node1", 20, 140, "a0", "b0"), fault{at: 0, kind: freeze, on: "node1", lasts: 125}),
 	},
+	// The harness expected the saved file to have the roles from before the election.
+	"an election reaches a node that is stopping": {
+		cluster: withSlaves,
+		faults: []fault{
+			{at: 10, kind: reset, on: "node3", to: "b1"},
+			{at: 11, kind: stop, on: "node3", lasts: 234},
+			{at: 11, kind: swapRoles, on: "b"},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},

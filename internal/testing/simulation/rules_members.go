@@ -1,6 +1,9 @@
 package simulation
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // saveTime is how many seconds it takes at most until a change is in a node's file.
 const saveTime = 12
@@ -91,6 +94,9 @@ var memberRules = []rule{
 				return last.ownRoute().members &^ then.ownRoute().differences(last.ownRoute())
 			}
 			saved := last.always(saveTime, c.promptlyAnswering()&c.settled()&^c.heard.wholeGroups(), unchanged)
+			// A node that stops is no longer observed, but still saves the result of an election.
+			stopped := &c.twins.ours[min(c.second, last.second+int(stopTime/time.Second))]
+			saved &^= stopped.masters ^ last.world.masters
 			maySettle := c.onPeers(func(peer scene) brokerSet { return peer.own[orders].writable.wholeGroups() })
 			lostWipes := c.ownRoute().writable &^ last.ownRoute().writable &^ maySettle &^ c.restorations
 			return saved & (^c.ownRoute().members | lostWipes)
