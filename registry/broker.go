@@ -205,11 +205,12 @@ func (l *Live) LastSeen() time.Time {
 }
 
 // ExpiresAt returns when the member leaves unless it is heard of before. After a pause of the process, a silent
-// member has its timeout once more, but at most a minute.
+// member has its timeout once more, but at most a minute. A suspended member does not: probes have shown
+// that its silence is its own.
 func (l *Live) ExpiresAt() time.Time {
 	seen, backlogRead := l.LastSeen(), l.lease.excusedUntil()
 	regular := seen.Add(l.Timeout)
-	if l.lease.excused.Load() == 0 || seen.After(backlogRead) {
+	if l.lease.excused.Load() == 0 || seen.After(backlogRead) || l.Suspended() {
 		return regular
 	}
 	afterPause := backlogRead.Add(min(l.Timeout, longestRound))

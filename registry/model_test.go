@@ -309,7 +309,7 @@ func (m *model) unconfirmOrphanedTopics(broker string) {
 
 func (m *model) hasExpired(l *modelLive) bool {
 	timedOut := m.now-l.seen > l.info.Timeout
-	if m.excused == 0 || l.seen > m.excused {
+	if m.excused == 0 || l.seen > m.excused || l.info.Probe.State == ProbeSuspended {
 		return timedOut
 	}
 	return m.now-m.excused > min(l.info.Timeout, time.Minute) && (timedOut || l.unconfirmed && !l.responded)

@@ -146,6 +146,14 @@ var regressions = map[string]schedule{
 			{at: 11, kind: swapRoles, on: "b"},
 		},
 	},
+	// Java forgot the topics with the broker, whereas the node routed them for good.
+	"a master outlasts its timeout through a pause of the node, and returns without its topics": {
+		cluster: twoMasters,
+		faults: []fault{
+			{at: 10, kind: powerOff, on: "a0", lasts: 150, diskLost: true},
+			{at: 105, kind: freeze, on: "node3", lasts: 10},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},
