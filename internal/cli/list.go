@@ -19,7 +19,7 @@ const (
 )
 
 // nextPageNote matches the note with which a table names its next page.
-var nextPageNote = regexp.MustCompile(`(?m)^# shown \d+; the next page: after=(.*)$`)
+var nextPageNote = regexp.MustCompile(`(?m)^# shown (\d+); the next page: after=(.*)$`)
 
 func checkLimit(limit int) error {
 	if limit < 0 {
@@ -31,11 +31,10 @@ func checkLimit(limit int) error {
 // list prints up to limit items of a list as one response, however many pages they take.
 func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error {
 	var pages [][]byte
-	for {
+	for received := 0; limit == noLimit || received < limit; {
 		size := maxPageSize
-		remaining := limit - len(pages)*maxPageSize
 		if limit != noLimit {
-			size = min(size, remaining)
+			size = min(size, limit-received)
 		}
 		query.Set("limit", strconv.Itoa(size))
 		page, err := s.fetch(e, http.MethodGet, query, nil, path...)
@@ -43,8 +42,9 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 			return err
 		}
 		pages = append(pages, page)
-		next := nextPage(page)
-		if next == "" || next == query.Get("after") || size == remaining {
+		next, items := nextPage(page)
+		received += items
+		if next == "" || next == query.Get("after") {
 			break
 		}
 		query.Set("after", next)
@@ -62,18 +62,22 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 	return s.print(e, joined)
 }
 
-// nextPage returns the cursor in a page of either form, or "" on the last page.
-func nextPage(page []byte) string {
+// nextPage returns the cursor in a page of either form, or "" on the last page. With a cursor, it also returns the
+// number of items, because a page of large items has fewer than were requested.
+func nextPage(page []byte) (cursor string, items int) {
 	var list struct {
-		Next string `json:"next"`
+		Next    string            `json:"next"`
+		Items   []json.RawMessage `json:"items"`
+		Changes []json.RawMessage `json:"changes"` // of one event
 	}
 	if json.Unmarshal(page, &list) == nil {
-		return list.Next
+		return list.Next, len(list.Items) + len(list.Changes)
 	}
 	if note := nextPageNote.FindSubmatch(page); note != nil {
-		return string(note[1])
+		items, _ = strconv.Atoi(string(note[1])) // the pattern allows only digits
+		return string(note[2]), items
 	}
-	return ""
+	return "", 0
 }
 
 // joinTables returns the header of the first page, all rows, and the notes of the last page. Each

@@ -109,12 +109,12 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 					return ips, nil
 				})
 				w := s.watch(self, func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"ns:1"}, names })
+				c := s.client(self)
 				for ; time.Since(began) < 3*time.Second; time.Sleep(100 * time.Millisecond) {
-					if _, err := s.client(self).Route(t.Context(), "A"); nsclient.Is(err, wire.TopicNotExist) || w.CaughtUp() == nil {
+					if _, err := c.Route(t.Context(), "A"); nsclient.Is(err, wire.TopicNotExist) || w.CaughtUp() == nil {
 						t.Fatalf("after %v the lookup returns %v, and the readiness check %v", time.Since(began), err, w.CaughtUp())
 					}
 				}
-				c := s.client(self)
 				if x.failsFor < time.Hour {
 					wantRoute(t, c, "A", brokerA.addr)
 					return
