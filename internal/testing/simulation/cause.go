@@ -151,7 +151,19 @@ func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect, diffe
 	if node := tw.scene(ours.second, ours.node, topic); node.behind && !wasObserved { // the route was slow or brief
 		return c | relayedBroker
 	}
+	if !wasObserved && differing&^tw.scene(ours.second, ours.node, topic).removedOnResuming(ours.route) == 0 {
+		return c | keptBroker
+	}
 	return c | unknown
+}
+
+// removedOnResuming returns the groups of a route with a dead broker that the node has removed in its first second
+// after a pause. A poll that waited during the pause can be served before the probe of that broker has failed.
+func (c scene) removedOnResuming(served route) brokerSet {
+	if hasResumed := c.observed && c.age > 0 && !c.ago(1).world.servesApps[c.node]; !hasResumed {
+		return 0
+	}
+	return (served.members &^ c.registered &^ c.world.running).wholeGroups()
 }
 
 // causeOnNode returns why a node and its twin differ in some groups.

@@ -154,6 +154,14 @@ var regressions = map[string]schedule{
 			{at: 105, kind: freeze, on: "node3", lasts: 10},
 		},
 	},
+	"a waiting poll gets a master that died during the node's pause": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 866},
+		faults: []fault{
+			{at: 78, kind: freeze, on: "node2", lasts: 9},
+			{at: 78, kind: kill, on: "node1", lasts: 3},
+			{at: 86, kind: reuseAddress, on: "a0", lasts: 23},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},
