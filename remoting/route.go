@@ -95,11 +95,6 @@ func (c *conn) routeFromPeerOrHere(topic, zone []byte) (*registry.Route, error) 
 	rt, err := c.peerRoute(topic, zone)
 	switch {
 	case err != nil:
-		// A server without any route sends its clients to the next one, as under overload. A server with
-		// some routes keeps them, because its silent peers may be dead.
-		if isUndecided(err) && len(c.srv.Registry.Snapshot().Groups()) == 0 {
-			c.refusedSome = true
-		}
 		return nil, err
 	case rt != nil:
 		return c.advertisedRoute(c.srv.Registry.Snapshot(), topic, rt), nil
