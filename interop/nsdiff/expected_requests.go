@@ -132,7 +132,9 @@ func requestExpectations() []expected {
 			anchor: "write-perm-restored", parts: true,
 			stirs: func(s *scene) bool { return s.asks(rcAddPerm) },
 			covers: func(s *scene, d *diff) bool {
-				return d.about(rcRoute) && strings.HasSuffix(d.Where, ".perm") && d.A == "6" && d.names(s.h.ext["brokerName"])
+				broker := s.h.ext["brokerName"]
+				isPerm := strings.HasSuffix(d.Where, ".perm") && d.A == "6"
+				return d.about(rcRoute) && d.names(broker) && (isPerm || d.isActingMasterOnB(s.groups[broker]))
 			},
 		},
 		{
@@ -148,4 +150,20 @@ func requestExpectations() []expected {
 			},
 		},
 	}
+}
+
+// isActingMasterOnB reports whether the difference is that only server B shows the group's first slave under the
+// id 0. Both servers do that only for topics that are not writable.
+func (d *diff) isActingMasterOnB(group member2) bool {
+	first := 0
+	for key := range group.addrs {
+		if id, _ := strconv.Atoi(key); id > 0 && (first == 0 || id < first) {
+			first = id
+		}
+	}
+	id := strconv.Itoa(first)
+	addr := strconv.Quote(group.addrs[id])
+	lacksSlave := strings.HasSuffix(d.Where, ".brokerAddrs["+id+"]") && d.A == addr && d.B == "(absent)"
+	hasMaster := strings.HasSuffix(d.Where, ".brokerAddrs[0]") && d.A == "(absent)" && d.B == addr
+	return group.addrs["0"] == "" && (lacksSlave || hasMaster)
 }

@@ -99,7 +99,9 @@ func scripts() []script {
 			`{"topicConfigSerializeWrapper":null}`)}},
 		{"unknown-broker-topic", []*Step{reg("k0", "c1/b1/0@a0"), body(req("adm", rcRegTopic, "topic", "T1"), queues("b1", "none"))}},
 		{"write-perm-restored", []*Step{
-			reg("k0", "c1/b1/0@a0", topics(TopicSpec{Name: "T1", R: 4, W: 4, Perm: 7}, two[1])),
+			body(req("adm", rcUpdateConfig), "supportActingMaster=true"),
+			reg("k0", "c1/b1/2@a0", func(s *Step) { s.Reg.Acting = "true" },
+				topics(TopicSpec{Name: "T1", R: 4, W: 4, Perm: 7}, two[1], TopicSpec{Name: "T3", R: 4, W: 4, Perm: 4})),
 			req("adm", rcAddPerm, "brokerName", "b1"),
 		}},
 		{"zone-keeps-dialect", []*Step{
