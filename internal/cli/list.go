@@ -31,7 +31,8 @@ func checkLimit(limit int) error {
 // list prints up to limit items of a list as one response, however many pages they take.
 func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error {
 	var pages [][]byte
-	for received := 0; limit == noLimit || received < limit; {
+	received := 0
+	for limit == noLimit || received < limit {
 		size := maxPageSize
 		if limit != noLimit {
 			size = min(size, limit-received)
@@ -53,7 +54,8 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 		return s.print(e, pages[0])
 	}
 	if !json.Valid(pages[0]) {
-		return s.print(e, joinTables(pages))
+		note := fmt.Appendf(nil, "# shown %d; the next page: after=$2", received)
+		return s.print(e, nextPageNote.ReplaceAll(joinTables(pages), note))
 	}
 	joined, err := joinJSON(pages)
 	if err != nil {

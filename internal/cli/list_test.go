@@ -31,5 +31,8 @@ func TestListReachesItsLimitAlthoughPagesEndEarly(t *testing.T) {
 		if err := server.list(env, url.Values{}, 3, "events"); err != nil || strings.Count(out.String(), "event") != 3 {
 			t.Errorf("%s: got %q and the error %v, want three events", form, out.String(), err)
 		}
+		if want := "# shown 3; the next page: after=1\n"; form == "text" && !strings.HasSuffix(out.String(), want) {
+			t.Errorf("got %q, want it to end with %q", out.String(), want)
+		}
 	}
 }

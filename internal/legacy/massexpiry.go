@@ -68,7 +68,7 @@ func (m *MassExpiry) isOver(alarm *expiryAlarm, cfg *config.Legacy, now time.Tim
 
 // countMembers counts the members by the age of their last heartbeat.
 func (m *MassExpiry) countMembers(now time.Time) (online, late, expired int) {
-	m.Registry.SilentSince(now) // notices a pause of this process, which postpones all expiries
+	m.Registry.SilentSince(now) // notices a pause of this process, which can postpone expiries
 	s := m.Registry.Snapshot()
 	for _, g := range s.Groups() {
 		for _, member := range g.Members {
