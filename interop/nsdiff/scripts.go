@@ -100,7 +100,7 @@ func scripts() []script {
 		{"unknown-broker-topic", []*Step{reg("k0", "c1/b1/0@a0"), body(req("adm", rcRegTopic, "topic", "T1"), queues("b1", "none"))}},
 		{"write-perm-restored", []*Step{
 			body(req("adm", rcUpdateConfig), "supportActingMaster=true"),
-			reg("k0", "c1/b1/2@a0", func(s *Step) { s.Reg.Acting = "true" },
+			reg("k0", "c1/b1/2@a0", func(s *Step) { s.Reg.Acting, s.Reg.Zone = "true", &zone },
 				topics(TopicSpec{Name: "T1", R: 4, W: 4, Perm: 7}, two[1], TopicSpec{Name: "T3", R: 4, W: 4, Perm: 4})),
 			req("adm", rcAddPerm, "brokerName", "b1"),
 		}},
