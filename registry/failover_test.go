@@ -31,15 +31,17 @@ func TestTopicsBecomeUnconfirmedWithTheLastConfirmedMember(t *testing.T) {
 	}
 }
 
-func TestMasterWithoutActingFlagMakesAllPartsOfItsListWritable(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", acting: ActingOn, topics: "T U V W"}, "s")
-	b.want("V on the acting slave", b.perms("V"), "a:4")
-	b.must(broker{cluster: "c", name: "a", addr: "@m", acting: ActingOff, version: 1, topics: "T U"}, "m")
-	b.Release(b.conn("s"), Cause{})
-	b.must(broker{cluster: "c", name: "a", addr: "@m", acting: ActingOff, version: 2, topics: "V W"}, "m")
-	b.want("T", b.perms("T"), "a:6")
-	b.want("V", b.perms("V"), "a:6")
+func TestMemberWithoutActingFlagMakesAllPartsOfItsListWritable(t *testing.T) {
+	for role, id := range map[string]int64{"master": 0, "first slave": 1} {
+		b := newBed(t)
+		b.must(broker{cluster: "c", name: "a", id: 2, addr: "@s", acting: ActingOn, topics: "T U V W"}, "s")
+		b.want("V on the acting slave", b.perms("V"), "a:4")
+		b.must(broker{cluster: "c", name: "a", id: id, addr: "@m", acting: ActingOff, version: 1, topics: "T U"}, "m")
+		b.Release(b.conn("s"), Cause{})
+		b.must(broker{cluster: "c", name: "a", id: id, addr: "@m", acting: ActingOff, version: 2, topics: "V W"}, "m")
+		b.want("T on the "+role, b.perms("T"), "a:6")
+		b.want("V on the "+role, b.perms("V"), "a:6")
+	}
 }
 
 func TestLosingASlaveLeavesTheMasterWritable(t *testing.T) {

@@ -162,7 +162,7 @@ func (m *model) take(reg modelReg, said map[string]TopicConfig, returned, versio
 			spec.Perm &^= PermWrite
 		}
 		open := readOnly && versioned && p.spec.Perm&PermWrite != 0
-		closed := reg.info.ID == 0 && m.groups[name].everActing && versioned && !m.wiped[name] && c.Perm&^p.spec.Perm&PermWrite != 0
+		closed := !readOnly && m.groups[name].everActing && versioned && !m.wiped[name] && c.Perm&^p.spec.Perm&PermWrite != 0
 		if has && p.registered == c && !open && !closed && (!returned || p.spec == spec) {
 			continue
 		}

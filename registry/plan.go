@@ -200,11 +200,11 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		return
 	}
 	p.isReturn = !last.counts || last.ID != p.reg.ID || last.Acting != p.reg.Acting
-	// With a new data version, a slave that acts as master makes the topics that it names read-only, and the master
-	// makes them writable again. Each part of a list has a new version.
+	// With a new data version, a slave that acts as master makes the topics that it names read-only. A master, or a
+	// first slave without the acting flag, makes them writable again. Each part of a list has a new version.
 	isNewVersion := last.Version != p.reg.Version
 	closes := isNewVersion && p.readOnly
-	opens := isNewVersion && p.reg.ID == 0 && p.group.everActing && p.before.table.wipe == nil
+	opens := isNewVersion && !p.readOnly && p.group.everActing && p.before.table.wipe == nil
 	// What was registered last is what the broker has here if nobody has changed that since.
 	untouched := !p.isReturn && !closes && !opens && last.basis.table == p.before.table
 	for i, l := range p.topics {
