@@ -155,8 +155,11 @@ func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*List
 	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
 		known = d.next.groups.get(broker) != nil
 		topics = d.setPerms(broker, perm)
-		wiped := d.next.Wiped(broker) != nil
-		if len(d.change.Topics) > 0 || wiped && op == OpRestored || !wiped && op == OpWiped && topics > 0 {
+		wipe := d.next.Wiped(broker)
+		endsWipe := op == OpRestored && wipe != nil
+		// A wipe from before a warm restart is replaced, because a comparison with the peers may end it as outdated.
+		beginsWipe := op == OpWiped && topics > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
+		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
 			tab := d.table(broker)
 			if op == OpRestored {
 				tab.wipe = nil

@@ -162,6 +162,17 @@ var regressions = map[string]schedule{
 			{at: 86, kind: reuseAddress, on: "a0", lasts: 23},
 		},
 	},
+	"an operator repeats a saved wipe, and an empty peer misses it": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 676},
+		faults: []fault{
+			{at: 8, kind: wipe, on: "b", lasts: 56},
+			{at: 63, kind: kill, on: "node1", lasts: 3},
+			{at: 63, kind: kill, on: "node2", lasts: 3},
+			{at: 63, kind: kill, on: "node3", lasts: 3},
+			{at: 90, kind: powerOff, on: "node1", lasts: 3, diskLost: true},
+			{at: 92, kind: wipe, on: "b", lasts: 3},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},
