@@ -83,6 +83,7 @@ func TestRefusedSocketLeavesNoContext(t *testing.T) {
 		}
 		c.wantClose()
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		if n := reflect.ValueOf(e.feed.ctx).Elem().FieldByName("children").Len(); n > 0 {
 			t.Errorf("%d contexts remain", n)
 		}
