@@ -1,0 +1,2 @@
+export { FingerpostError } from './lib/errors.js';
+export { Nodes } from './lib/nodes.js';

@@ -1,0 +1,178 @@
+// Requests to one node.
+/** @import { NodesOptions } from '../index.js' */
+import { FingerpostError, FOREIGN_ANSWER, retryAfter } from './errors.js';
+import { childController } from './tasks.js';
+
+// How long a node may take before a read moves on. A node that is behind needs up to 2 seconds to ask its peers.
+export const NODE_TIMEOUT_MILLIS = 5000;
+const MAX_BODY_BYTES = 64 << 20;
+
+/**
+ * @typedef {object} Reply
+ * @property {any} body
+ * @property {string | null} etag
+ * @property {string | null} epoch of the process that has responded
+ */
+
+/**
+ * @typedef {object} RequestOptions
+ * @property {number} timeout in milliseconds
+ * @property {string[][]} [query]
+ * @property {object} [body]
+ * @property {(body: any) => boolean} [expect] tells the API's response from a proxy's page with the status 200
+ * @property {Reply} [cached]
+ * @property {AbortSignal} [signal]
+ */
+
+/**
+ * Escapes a name for use in a path.
+ * @param {string} name
+ */
+export function segment(name) {
+  if (typeof name !== 'string' || ['', '.', '..'].includes(name)) {
+    throw new TypeError(`${JSON.stringify(name)} cannot be the name of a topic or a broker`);
+  }
+  return encodeURIComponent(name);
+}
+
+/**
+ * @param {Node} first
+ * @param {Node[]} nodes
+ */
+export function beginningWith(first, nodes) {
+  const index = nodes.indexOf(first);
+  return [...nodes.slice(index), ...nodes.slice(0, index)];
+}
+
+/**
+ * Returns an empty object for a body that is not JSON.
+ * @param {Response} response
+ */
+async function readJSON(response) {
+  const chunks = [];
+  let size = 0;
+  for await (const chunk of response.body ?? []) {
+    size += chunk.length;
+    if (size > MAX_BODY_BYTES) throw new Error(`the response is longer than ${MAX_BODY_BYTES} bytes`);
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString()) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+/**
+ * Returns the reason behind the message "fetch failed".
+ * @param {unknown} error
+ * @returns {string}
+ */
+function reasonOf(error) {
+  if (error instanceof AggregateError) return error.errors.map(reasonOf).join(', ');
+  if (!(error instanceof Error)) return String(error);
+  return error.cause ? reasonOf(error.cause) : error.message;
+}
+
+export class Node {
+  #token;
+  #headers;
+  #fetch;
+
+  /**
+   * @param {string} url
+   * @param {NodesOptions} options
+   */
+  constructor(url, { token, headers, fetch }) {
+    if (!/^https?:\/\/[^/@?#]+(\/[^?#]*)?$/i.test(url)) {
+      throw new TypeError("a node's URL must be such as http://127.0.0.1:8876, without a credential or a query");
+    }
+    this.url = new URL(url).href.replace(/\/+$/, '');
+    this.#token = token;
+    this.#fetch = fetch;
+    this.#headers = new Headers(headers);
+    this.#headers.set('Accept', 'application/json');
+    if (!this.#headers.has('User-Agent')) this.#headers.set('User-Agent', 'fingerpost-node');
+    if (token && this.#headers.has('Authorization')) {
+      throw new TypeError('set either token or the header Authorization, not both');
+    }
+  }
+
+  /**
+   * Sends a request once. Every failure is a FingerpostError, also that of an aborted request.
+   * @param {string} method
+   * @param {string} path
+   * @param {RequestOptions} options
+   * @returns {Promise<Reply>}
+   */
+  async request(method, path, options) {
+    const { cached, expect = () => true } = options;
+    const { response, body } = await this.#send(method, path, options);
+    const epoch = response.headers.get('Namesrv-Epoch');
+    if (cached && response.status === 304) return { ...cached, epoch };
+    if (!response.ok || !expect(body)) throw this.#error(response, body);
+    return { body, etag: response.headers.get('ETag'), epoch };
+  }
+
+  /**
+   * @param {string} method
+   * @param {string} path
+   * @param {RequestOptions} options
+   */
+  async #send(method, path, options) {
+    const url = new URL(`${this.url}/api/v1/${path}`);
+    url.search = new URLSearchParams(options.query).toString();
+    const controller = childController(options.signal);
+    const timer = setTimeout(() => controller.abort(new Error('the request has timed out')), options.timeout);
+    try {
+      const response = await (this.#fetch ?? fetch)(url.href, {
+        method,
+        headers: this.#headersFor(options),
+        body: JSON.stringify(options.body),
+        redirect: 'manual',
+        signal: controller.signal,
+      });
+      return { response, body: await readJSON(response) };
+    } catch (cause) {
+      if (cause instanceof FingerpostError) throw cause;
+      throw new FingerpostError(`${this.url}: ${reasonOf(cause)}`, { cause });
+    } finally {
+      clearTimeout(timer);
+      controller.abort();
+    }
+  }
+
+  /** @param {RequestOptions} options */
+  #headersFor({ body, cached }) {
+    const headers = Object.fromEntries(this.#headers);
+    const token = (typeof this.#token === 'function' ? this.#token() : this.#token)?.trim();
+    // The error of fetch would show the token.
+    if (token && /[^ -~]/.test(token)) {
+      const temporary = typeof this.#token === 'function';
+      throw new FingerpostError(`${this.url}: the token has invalid characters`, { temporary });
+    }
+    if (token) headers.authorization = `Bearer ${token}`;
+    if (body) headers['content-type'] = 'application/json';
+    if (cached?.etag) headers['if-none-match'] = cached.etag;
+    return headers;
+  }
+
+  /**
+   * @param {Response} response
+   * @param {{code?: string, detail?: string, title?: string}} problem
+   */
+  #error({ status, headers }, problem) {
+    let code = FOREIGN_ANSWER;
+    let detail = `the response with the status ${status} is not from the API`;
+    let temporary = true;
+    if (problem.code && headers.get('Content-Type')?.startsWith('application/problem+json')) {
+      const tokenMayChange = status === 401 && typeof this.#token === 'function';
+      code = problem.code;
+      detail = problem.detail ?? problem.title ?? '';
+      temporary = status >= 500 || [408, 429].includes(status) || tokenMayChange;
+    }
+    const error = new FingerpostError(`${this.url}: ${code}: ${detail}`, { code, status, temporary });
+    retryAfter.set(error, 1000 * Number(headers.get('Retry-After')) || 0);
+    return error;
+  }
+}

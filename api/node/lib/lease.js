@@ -1,0 +1,161 @@
+// The registration of a broker on one node, by the rules of api/keepalive.go.
+/** @import { FingerpostError, Registration } from '../index.js' */
+/** @import { Node } from './http.js' */
+import { asFailure, isConflict, isNotFound, retryAfter } from './errors.js';
+
+const MIN_BACKOFF_MILLIS = 1000;
+const MAX_BACKOFF_MILLIS = 15_000;
+const REQUEST_TIMEOUT_MILLIS = 10_000;
+const UNREGISTER_TIMEOUT_MILLIS = 5000;
+const TAKEOVER_CHECK_MILLIS = 1000; // how long a silent node may delay a registration on another
+const HEARTBEATS_PER_TIMEOUT = 3;
+
+/** @param {{nextHeartbeatMillis?: unknown}} body */
+const hasInterval = (body) => Number.isInteger(body.nextHeartbeatMillis);
+
+export class Lease {
+  /** @type {FingerpostError | null} of the last request, which would get it again */
+  refusal = null;
+  // A silent node reports no takeover, or its failure could keep the broker off the others for good.
+  takenOver = false;
+  holds = false; // whether the node had the broker when it last said so
+  heldAt = -Infinity; // when the last successful request was sent; a takeover came after it
+  registeredAt = -Infinity; // when the last attempt ended; one that failed may have been applied
+
+  #path;
+  #registration;
+  #ownAddress; // keeps a request from renewing or removing a successor with the same credential
+  #registered = false;
+  #owned = false; // like holds, but a conflict does not end it
+  #lost = false; // whether the node has ever lost the broker
+  /** @type {object | undefined} */
+  #version;
+  #backoff = 0;
+  #interval = MAX_BACKOFF_MILLIS;
+
+  /**
+   * @param {Node} node
+   * @param {string} path
+   * @param {Registration} registration
+   */
+  constructor(node, path, registration) {
+    this.node = node;
+    this.#path = path;
+    this.#registration = registration;
+    this.#ownAddress = [['brokerAddr', registration.brokerAddr]];
+    const timeout = registration.heartbeatTimeoutMillis;
+    if (typeof timeout === 'number') this.#setInterval(timeout / HEARTBEATS_PER_TIMEOUT); // until the node names one
+  }
+
+  /**
+   * Sends the request that is due. Returns its error, and the time until the next request. While mayRegister says no,
+   * heartbeats are sent instead, which show whether another instance has registered.
+   * @param {(again: boolean) => Promise<boolean>} mayRegister
+   * @param {AbortSignal} signal
+   */
+  async renew(mayRegister, signal) {
+    const began = performance.now();
+    const needsConsent = !this.#registered && !this.#owned;
+    const heldBack = needsConsent && !(await mayRegister(this.#lost || this.#backoff > 0));
+    const sentAt = performance.now();
+    try {
+      const delay = await (this.#registered || heldBack ? this.#heartbeat(signal) : this.#register(signal));
+      this.#backoff = 0;
+      this.#owned = true;
+      this.holds = true;
+      this.heldAt = sentAt;
+      this.takenOver = false;
+      this.refusal = null;
+      return { error: null, delay };
+    } catch (thrown) {
+      const error = asFailure(thrown);
+      if (heldBack && isConflict(error)) this.#registered = true; // so that it does not register over the other one
+      return { error, delay: this.#recordFailure(error, performance.now() - began) };
+    }
+  }
+
+  async reportsTakeover() {
+    try {
+      const options = { query: this.#ownAddress, timeout: TAKEOVER_CHECK_MILLIS };
+      await this.node.request('POST', `${this.#path}/heartbeat`, options);
+      return false;
+    } catch (thrown) {
+      return isConflict(asFailure(thrown));
+    }
+  }
+
+  /** Removes the broker, unless it is already gone or replaced. Returns the error, or null. */
+  async unregister() {
+    try {
+      await this.node.request('DELETE', this.#path, { query: this.#ownAddress, timeout: UNREGISTER_TIMEOUT_MILLIS });
+      return null;
+    } catch (thrown) {
+      const error = asFailure(thrown);
+      return isNotFound(error) || error.code === 'member-taken-over' ? null : error;
+    }
+  }
+
+  /** @param {AbortSignal} signal */
+  async #register(signal) {
+    try {
+      const { body } = await this.node.request('PUT', this.#path, {
+        body: this.#registration,
+        timeout: REQUEST_TIMEOUT_MILLIS,
+        expect: hasInterval,
+        signal,
+      });
+      this.#registered = true;
+      if (this.#registration.topicConfigTable) this.#version = body.dataVersion;
+      return this.#nextHeartbeat(body);
+    } finally {
+      this.registeredAt = performance.now();
+    }
+  }
+
+  /** @param {AbortSignal} signal */
+  async #heartbeat(signal) {
+    const { body } = await this.node.request('POST', `${this.#path}/heartbeat`, {
+      query: this.#ownAddress,
+      body: this.#version && { dataVersion: this.#version },
+      // A first attempt leaves time to repeat it on a new connection.
+      timeout: this.#backoff > 0 ? REQUEST_TIMEOUT_MILLIS : Math.min(REQUEST_TIMEOUT_MILLIS, this.#interval),
+      expect: hasInterval,
+      signal,
+    });
+    if (!body.changed) return this.#nextHeartbeat(body);
+    this.#registered = false;
+    return 0;
+  }
+
+  /** @param {{nextHeartbeatMillis: number}} response */
+  #nextHeartbeat(response) {
+    this.#setInterval(response.nextHeartbeatMillis);
+    return this.#interval * (0.9 + Math.random() / 5); // so that brokers that start together spread out
+  }
+
+  /** @param {number} millis */
+  #setInterval(millis) {
+    this.#interval = Math.max(millis, MIN_BACKOFF_MILLIS);
+  }
+
+  /**
+   * Returns the time until the next request, which is due at the latest with the next heartbeat.
+   * @param {FingerpostError} error
+   * @param {number} took
+   */
+  #recordFailure(error, took) {
+    this.takenOver = this.#registered && isConflict(error);
+    if (isConflict(error) || isNotFound(error)) this.holds = false;
+    if (this.#registered && isNotFound(error)) {
+      this.#registered = false;
+      this.#owned = false;
+      this.#lost = true;
+      this.refusal = null;
+      return 0;
+    }
+    const wasHeldBack = error.code === 'member-not-found';
+    this.refusal = error.temporary || wasHeldBack ? null : error;
+    this.#backoff = Math.min(Math.max(MIN_BACKOFF_MILLIS, 2 * this.#backoff), MAX_BACKOFF_MILLIS);
+    return Math.min(Math.max(this.#backoff, retryAfter.get(error) ?? 0), Math.max(this.#interval - took, 0));
+  }
+}

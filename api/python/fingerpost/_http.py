@@ -1,0 +1,160 @@
+"""Requests to one node."""
+
+from __future__ import annotations
+
+import json
+import ssl
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import quote, unquote, urlencode, urlsplit
+from urllib.request import getproxies, proxy_bypass
+
+import urllib3
+
+from ._errors import FOREIGN_ANSWER, FingerpostError
+
+Json = dict[str, Any]
+
+# Seconds that a node may be silent before a read moves on. A node that is behind needs up to 2 to ask its peers.
+NODE_TIMEOUT = 5
+MAX_BODY_BYTES = 64 << 20
+MAX_IDLE_CONNECTIONS = 64
+
+
+@dataclass(frozen=True)
+class Response:
+    body: Json
+    etag: str | None
+    epoch: str | None  # of the process that has responded
+
+
+def segment(name: str) -> str:
+    """Escapes a name for use in a path."""
+    if name in ("", ".", ".."):
+        raise ValueError(f"{name!r} cannot be the name of a topic or a broker")
+    return quote(name, safe="")
+
+
+def connection_pool(url: str, tls: ssl.SSLContext | None) -> urllib3.PoolManager:
+    """Returns a pool that obeys HTTP_PROXY, HTTPS_PROXY and NO_PROXY, which urllib3 does not read."""
+    parts = urlsplit(url)
+    proxy = getproxies().get(parts.scheme)
+    if not proxy or proxy_bypass(parts.netloc):
+        return urllib3.PoolManager(maxsize=MAX_IDLE_CONNECTIONS, ssl_context=tls)
+    if "://" not in proxy:
+        proxy = f"http://{proxy}"
+    credential = urllib3.util.parse_url(proxy).auth
+    headers = urllib3.make_headers(proxy_basic_auth=unquote(credential)) if credential else None
+    return urllib3.ProxyManager(proxy, proxy_headers=headers, maxsize=MAX_IDLE_CONNECTIONS, ssl_context=tls)
+
+
+def parse_object(data: bytes) -> Json:
+    """Returns an empty object for anything but a JSON object."""
+    try:
+        value = json.loads(data)
+    except (ValueError, RecursionError):
+        return {}
+    return value if isinstance(value, dict) else {}
+
+
+class Node:
+    def __init__(
+        self, url: str, token: str | Callable[[], str] | None, headers: Mapping[str, str], tls: ssl.SSLContext | None
+    ) -> None:
+        parts = urlsplit(url)
+        has_extras = "@" in parts.netloc or parts.query or parts.fragment
+        if parts.scheme not in ("http", "https") or not parts.hostname or parts.port == 0 or has_extras:
+            raise ValueError("a node's URL must be such as http://127.0.0.1:8876, without a credential or a query")
+        self.url = url.rstrip("/")
+        self._token = token
+        self._headers = {"user-agent": "fingerpost-python", **headers, "accept": "application/json"}
+        self._pool = connection_pool(url, tls)
+
+    def close(self) -> None:
+        self._pool.clear()
+
+    def request(
+        self,
+        method: str,
+        path: str,
+        *,
+        timeout: float,
+        query: Json | None = None,
+        body: Json | None = None,
+        expect: Callable[[Json], bool] = lambda _: True,
+        cached: Response | None = None,
+    ) -> Response:
+        """Sends a request once. expect tells the API's response from a page that a proxy sends with the status 200."""
+        url = f"{self.url}/api/v1/{path}"
+        if query:
+            url += "?" + urlencode(query, doseq=True)
+        headers = {**self._headers, **self._authorization()}
+        if body is not None:
+            headers["content-type"] = "application/json"
+        if cached and cached.etag:
+            headers["if-none-match"] = cached.etag
+        response, data = self._send(method, url, headers, body, timeout)
+
+        epoch = response.headers.get("Namesrv-Epoch")
+        if cached and response.status == 304:
+            return Response(body=cached.body, etag=cached.etag, epoch=epoch)
+        parsed = parse_object(data)
+        if response.status // 100 != 2 or not expect(parsed):
+            raise self._error(response, parsed)
+        return Response(body=parsed, etag=response.headers.get("ETag"), epoch=epoch)
+
+    def _authorization(self) -> dict[str, str]:
+        try:
+            token = ((self._token() if callable(self._token) else self._token) or "").strip()
+        except Exception as error:
+            raise FingerpostError(f"{self.url}: cannot get the token: {error}") from error
+        if not (token.isascii() and token.isprintable()):  # the library's own error would show the token
+            raise FingerpostError(f"{self.url}: the token has invalid characters", temporary=callable(self._token))
+        return {"authorization": f"Bearer {token}"} if token else {}
+
+    def _send(
+        self, method: str, url: str, headers: dict[str, str], body: Json | None, timeout: float
+    ) -> tuple[urllib3.BaseHTTPResponse, bytes]:
+        try:
+            response = self._pool.urlopen(
+                method,
+                url,
+                headers=headers,
+                body=None if body is None else json.dumps(body).encode(),
+                timeout=urllib3.Timeout(total=timeout),
+                retries=False,
+                redirect=False,
+                preload_content=False,
+            )
+            data = bytearray()
+            for chunk in response.stream():
+                data += chunk
+                if len(data) > MAX_BODY_BYTES:
+                    response.close()
+                    raise FingerpostError(f"{self.url}: the response is longer than {MAX_BODY_BYTES} bytes")
+            response.release_conn()
+        except (urllib3.exceptions.HTTPError, OSError, ValueError) as error:
+            raise FingerpostError(f"{self.url}: {error}") from error
+        return response, bytes(data)
+
+    def _error(self, response: urllib3.BaseHTTPResponse, problem: Json) -> FingerpostError:
+        status, code = response.status, problem.get("code")
+        if code and response.headers.get("Content-Type", "").startswith("application/problem+json"):
+            detail = problem.get("detail") or problem.get("title")
+            token_may_change = status == 401 and callable(self._token)
+            temporary = status >= 500 or status in (408, 429) or token_may_change
+        else:
+            code = FOREIGN_ANSWER
+            detail = f"the response with the status {status} is not from the API"
+            temporary = True
+        error = FingerpostError(f"{self.url}: {code}: {detail}", code=code, status=status, temporary=temporary)
+        retry_after = response.headers.get("Retry-After", "")
+        if retry_after.isdecimal():
+            error._retry_after = int(retry_after)
+        return error
+
+
+def beginning_with(first: Node, nodes: list[Node]) -> list[Node]:
+    index = nodes.index(first)
+    return nodes[index:] + nodes[:index]

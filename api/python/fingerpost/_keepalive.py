@@ -1,0 +1,146 @@
+"""The registration of a broker on all nodes, by the rules of api/nodes.go and api/takeover.go."""
+
+from __future__ import annotations
+
+import json
+import logging
+import math
+import threading
+import time
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ._errors import FingerpostError, combine
+from ._http import Node
+from ._lease import UNREGISTER_TIMEOUT, Lease
+
+log = logging.getLogger("fingerpost")
+
+TAKEOVER_CHECK_TIMEOUT = 1  # seconds that a silent node may delay a registration on another
+
+
+def thread_for(target: Callable[[Lease], None], lease: Lease) -> threading.Thread:
+    return threading.Thread(target=target, args=(lease,), name="fingerpost-keep-alive", daemon=True)
+
+
+def join_all(threads: list[threading.Thread], timeout: float) -> None:
+    deadline = time.monotonic() + timeout
+    for thread in threads:
+        thread.join(deadline - time.monotonic())
+
+
+class KeepAlive:
+    """A broker that Nodes.keep_alive keeps registered. Only that method creates an instance.
+
+    It ends by itself, and unregisters, if more than half of the nodes refuse the broker, as when another instance
+    has taken over. The next call of wait or close then raises the refusal.
+    """
+
+    def __init__(
+        self,
+        nodes: list[Node],
+        path: str,
+        registration: Mapping[str, Any],
+        notify: Callable[[str, FingerpostError | None], object] | None,
+    ) -> None:
+        if not registration.get("brokerAddr"):
+            raise ValueError("the registration must have a brokerAddr")
+        snapshot = json.loads(json.dumps(dict(registration)))  # fails here, and not in a thread, if it is not JSON
+        self._notify = notify
+        self._lock = threading.Lock()  # guards _verdict, and is held during _notify
+        self._verdict: FingerpostError | None = None
+        self._has_raised = False
+        self._ended = threading.Event()
+        self._leases = [Lease(node, path, snapshot) for node in nodes]
+        self._threads = [thread_for(self._keep, lease) for lease in self._leases]
+        for thread in self._threads:
+            thread.start()
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the broker is closed, and returns False after timeout seconds. Raises a refusal."""
+        if not self._ended.wait(timeout):
+            return False
+        if threading.current_thread() not in self._threads:  # notify may call close
+            join_all(self._threads, UNREGISTER_TIMEOUT)
+            self._threads = []
+        if self._verdict:
+            self._has_raised = True
+            raise combine([self._verdict])
+        return True
+
+    def close(self) -> None:
+        """Unregisters the broker, and waits up to 5 seconds for that. Where it fails, the registration expires."""
+        self._ended.set()
+        if not self._has_raised:
+            self.wait()
+
+    def __enter__(self) -> KeepAlive:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _keep(self, lease: Lease) -> None:
+        while not self._ended.is_set():
+            error, delay = lease.renew(self._may_register)
+            self._end_if_refused()
+            if self._ended.is_set():
+                break
+            if error:
+                log.warning("%s; retrying in %.0f s", error, delay)
+            self._report(lease, error)
+            if not error and self._must_withdraw(lease):
+                lease.unregister()  # if it fails, it is repeated after the next heartbeat
+            self._ended.wait(delay)
+        error = lease.unregister()
+        if error and not self._verdict:
+            log.warning("cannot unregister: %s", error)
+            self._report(lease, error)
+
+    def _end_if_refused(self) -> None:
+        with self._lock:
+            refusals = [refusal for lease in self._leases if (refusal := lease.refusal)]
+            if len(refusals) > len(self._leases) / 2 and not self._ended.is_set():
+                self._verdict = combine(refusals)
+                log.error("the broker is refused: %s", self._verdict)
+                self._ended.set()
+
+    def _report(self, lease: Lease, error: FingerpostError | None) -> None:
+        with self._lock:
+            try:
+                if self._notify:
+                    self._notify(lease.node.url, error)
+            except Exception:
+                log.exception("notify has failed for %s", lease.node.url)
+
+    def _may_register(self, lease: Lease, again: bool) -> bool:
+        """Reports whether no node reports a takeover. A restarted node would accept a replaced instance.
+
+        A first attempt is meant to take over. Before a later one, the other nodes are asked, because their
+        heartbeats may not be due yet. On a node that never had the broker, a conflict is with a predecessor.
+        """
+        if any(other.taken_over for other in self._leases):
+            return False
+        if not again:
+            return True
+        reported = threading.Event()
+
+        def check(other: Lease) -> None:
+            if other.reports_takeover(TAKEOVER_CHECK_TIMEOUT):
+                reported.set()
+
+        others = [other for other in self._leases if other is not lease and other.held_at > -math.inf]
+        checks = [thread_for(check, other) for other in others]
+        for thread in checks:
+            thread.start()
+        join_all(checks, TAKEOVER_CHECK_TIMEOUT)
+        return not reported.is_set() and not self._ended.is_set()
+
+    def _must_withdraw(self, lease: Lease) -> bool:
+        """Reports whether a registration may have come after a takeover, and must give way to it.
+
+        An instance that holds more nodes than it has lost stays, because the other one may be dead.
+        """
+        lost = [other for other in self._leases if other.taken_over]
+        held = [other for other in self._leases if other.holds]
+        return len(lost) >= len(held) and any(other.held_at <= lease.registered_at for other in lost)
