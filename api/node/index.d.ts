@@ -46,8 +46,6 @@ export interface Routes {
 export interface NodesOptions {
   /** A function is asked before each request. The status 401 is then temporary, because the token may be replaced. */
   token?: string | (() => string);
-  /** Further headers of each request. */
-  headers?: Record<string, string>;
   /** Replaces the global `fetch`, for example to present a client certificate. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }

@@ -2,13 +2,15 @@
 /** @import { FollowOptions, Routes, TopicRoute } from '../index.js' */
 /** @import { Node, Reply } from './http.js' */
 import { asFailure, combine, FingerpostError } from './errors.js';
-import { beginningWith, NODE_TIMEOUT_MILLIS } from './http.js';
+import { beginningWith, isTimeout, NODE_TIMEOUT_MILLIS } from './http.js';
 import { childController, notifySafely, sleep } from './tasks.js';
 import { Topic } from './topic.js';
 
 const WAIT_MILLIS = 5000; // of a long poll, and the longest delay while no node responds
 const MIN_BACKOFF_MILLIS = 1000;
 const MIN_POLL_INTERVAL_MILLIS = 100; // nodes behind a balancer that disagree respond to every long poll at once
+// After a timeout, a node is not searched for missing topics, which would delay the others.
+const FROZEN_PERIOD_MILLIS = 30_000;
 const MAX_POLL_TOPICS = 200;
 const MAX_QUERY_BYTES = 6000; // nginx and Apache httpd accept a request line of 8 kB
 
@@ -75,6 +77,8 @@ class Poll {
   #signal;
   /** @type {Map<string, Reply>} the last response to each query */
   #pages = new Map();
+  /** @type {Map<Node, number>} */
+  #frozenUntil = new Map();
 
   /**
    * @param {Node[]} nodes
@@ -116,8 +120,14 @@ class Poll {
     const error = combine([...failures.values()]);
     let lastFailures = failures;
     let behind = this.#topics.length > 1 ? this.#nodes : [];
-    for (const topic of this.#topics) {
+    const deadline = performance.now() + NODE_TIMEOUT_MILLIS; // then the other nodes get their turn again
+    for (const topic of [...this.#topics].sort((a, b) => a.askedSinglyAt - b.askedSinglyAt)) {
       behind = behind.filter((node) => lastFailures.get(node)?.code === 'name-server-not-ready');
+      if (behind.length > 0 && performance.now() > deadline) {
+        if (!topic.answered) topic.failed(error);
+        continue;
+      }
+      topic.askedSinglyAt = performance.now();
       const newFailures = await this.#lookUp([topic], behind, { wait: false });
       if (newFailures) {
         lastFailures = newFailures;
@@ -140,12 +150,16 @@ class Poll {
     const epochs = [];
     let fullest = null;
     for (const node of nodes) {
+      const onlySearches = epochs.length > 0 && [...pending.values()].every((topic) => topic.isMissing);
+      if (onlySearches && performance.now() < (this.#frozenUntil.get(node) ?? 0)) continue;
       const result = await this.#ask(node, topics, { wait: wait && node === nodes[0] }).catch(asFailure);
       if (this.#signal.aborted) return null;
       if (result instanceof FingerpostError) {
         failures.set(node, result);
+        if (isTimeout(result)) this.#frozenUntil.set(node, performance.now() + FROZEN_PERIOD_MILLIS);
         continue;
       }
+      this.#frozenUntil.delete(node);
       if (!fullest || result.items.length > fullest.count) fullest = { node, count: result.items.length };
       epochs.push(result.epoch);
       for (const { topic, route } of result.items) {

@@ -3,7 +3,7 @@
 import { FingerpostError, FOREIGN_ANSWER, retryAfter } from './errors.js';
 import { childController } from './tasks.js';
 
-// How long a node may take before a read moves on. A node that is behind needs up to 2 seconds to ask its peers.
+// How long a node may be silent before a read moves on. A node that is behind needs up to 2 seconds to ask its peers.
 export const NODE_TIMEOUT_MILLIS = 5000;
 const MAX_BODY_BYTES = 64 << 20;
 
@@ -16,7 +16,7 @@ const MAX_BODY_BYTES = 64 << 20;
 
 /**
  * @typedef {object} RequestOptions
- * @property {number} timeout in milliseconds
+ * @property {number} timeout how many milliseconds the node may be silent
  * @property {string[][]} [query]
  * @property {object} [body]
  * @property {(body: any) => boolean} [expect] tells the API's response from a proxy's page with the status 200
@@ -47,11 +47,13 @@ export function beginningWith(first, nodes) {
 /**
  * Returns an empty object for a body that is not JSON.
  * @param {Response} response
+ * @param {() => void} onProgress
  */
-async function readJSON(response) {
+async function readJSON(response, onProgress) {
   const chunks = [];
   let size = 0;
   for await (const chunk of response.body ?? []) {
+    onProgress();
     size += chunk.length;
     if (size > MAX_BODY_BYTES) throw new Error(`the response is longer than ${MAX_BODY_BYTES} bytes`);
     chunks.push(chunk);
@@ -74,28 +76,26 @@ function reasonOf(error) {
   return error.cause ? reasonOf(error.cause) : error.message;
 }
 
+class Timeout extends Error {}
+
+/** @param {FingerpostError} error */
+export const isTimeout = (error) => error.cause instanceof Timeout;
+
 export class Node {
   #token;
-  #headers;
   #fetch;
 
   /**
    * @param {string} url
    * @param {NodesOptions} options
    */
-  constructor(url, { token, headers, fetch }) {
+  constructor(url, { token, fetch }) {
     if (!/^https?:\/\/[^/@?#]+(\/[^?#]*)?$/i.test(url)) {
       throw new TypeError("a node's URL must be such as http://127.0.0.1:8876, without a credential or a query");
     }
     this.url = new URL(url).href.replace(/\/+$/, '');
     this.#token = token;
     this.#fetch = fetch;
-    this.#headers = new Headers(headers);
-    this.#headers.set('Accept', 'application/json');
-    if (!this.#headers.has('User-Agent')) this.#headers.set('User-Agent', 'fingerpost-node');
-    if (token && this.#headers.has('Authorization')) {
-      throw new TypeError('set either token or the header Authorization, not both');
-    }
   }
 
   /**
@@ -123,7 +123,7 @@ export class Node {
     const url = new URL(`${this.url}/api/v1/${path}`);
     url.search = new URLSearchParams(options.query).toString();
     const controller = childController(options.signal);
-    const timer = setTimeout(() => controller.abort(new Error('the request has timed out')), options.timeout);
+    const timer = setTimeout(() => controller.abort(new Timeout('the request has timed out')), options.timeout);
     try {
       const response = await (this.#fetch ?? fetch)(url.href, {
         method,
@@ -132,7 +132,7 @@ export class Node {
         redirect: 'manual',
         signal: controller.signal,
       });
-      return { response, body: await readJSON(response) };
+      return { response, body: await readJSON(response, () => timer.refresh()) };
     } catch (cause) {
       if (cause instanceof FingerpostError) throw cause;
       throw new FingerpostError(`${this.url}: ${reasonOf(cause)}`, { cause });
@@ -144,7 +144,8 @@ export class Node {
 
   /** @param {RequestOptions} options */
   #headersFor({ body, cached }) {
-    const headers = Object.fromEntries(this.#headers);
+    /** @type {Record<string, string>} */
+    const headers = { 'user-agent': 'fingerpost-node', accept: 'application/json' };
     const token = (typeof this.#token === 'function' ? this.#token() : this.#token)?.trim();
     // The error of fetch would show the token.
     if (token && /[^ -~]/.test(token)) {

@@ -25,8 +25,8 @@ export class Nodes {
   constructor(urls, options = {}) {
     if (!Array.isArray(urls) || urls.length === 0) throw new TypeError('urls must be an array of at least one URL');
     // An option such as ca must not be ignored silently.
-    const unknown = Object.keys(options).find((name) => !['token', 'headers', 'fetch'].includes(name));
-    if (unknown) throw new TypeError(`unknown option ${unknown}: the options are token, headers and fetch`);
+    const unknown = Object.keys(options).find((name) => !['token', 'fetch'].includes(name));
+    if (unknown) throw new TypeError(`unknown option ${unknown}: the options are token and fetch`);
     this.#nodes = urls.map((url) => new Node(url, options));
     const distinctURLs = new Set(this.#nodes.map((node) => node.url));
     if (distinctURLs.size < urls.length) throw new TypeError("a node's URL is given twice");

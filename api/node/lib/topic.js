@@ -7,13 +7,14 @@ const REGISTRATION_PERIOD_MILLIS = 60_000; // the longest time between two regis
 
 export class Topic {
   changedAt = 0;
+  askedSinglyAt = 0;
   #notify;
   #begin = () => {};
   /** @type {Promise<void>} resolves when the first lookup has ended */
   #begun = new Promise((resolve) => {
     this.#begin = resolve;
   });
-  #answered = false; // whether a node has sent the route, or has said that there is none
+  answered = false; // whether a node has sent the route, or has said that there is none
   /** @type {TopicRoute | null} */
   #route = null;
   /** @type {unknown} why there is no route */
@@ -32,6 +33,10 @@ export class Topic {
   constructor(name, notify) {
     this.name = name;
     this.#notify = notify;
+  }
+
+  get isMissing() {
+    return this.answered && !this.#route;
   }
 
   async get() {
@@ -61,7 +66,7 @@ export class Topic {
 
   /** @param {FingerpostError} error */
   failed(error) {
-    if (!this.#answered) this.#error = error;
+    if (!this.answered) this.#error = error;
     this.#begin();
     if (this.#outage?.temporary === error.temporary) return;
     this.#outage = error;
@@ -86,11 +91,11 @@ export class Topic {
 
   /** @param {TopicRoute | null} route */
   #publish(route) {
-    if (this.#answered && !this.#outage && isDeepStrictEqual(route, this.#route)) return;
+    if (this.answered && !this.#outage && isDeepStrictEqual(route, this.#route)) return;
     const error = route ? null : notFound(this.name);
     this.#route = route;
     this.#error = error;
-    this.#answered = true;
+    this.answered = true;
     this.#outage = null;
     this.changedAt = performance.now();
     this.#begin();

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import logging
+import os
 import threading
 import time
 from collections.abc import Callable, Iterator
 from urllib.parse import urlencode
 
 from ._errors import FingerpostError, combine
-from ._http import NODE_TIMEOUT, Json, Node, Response, beginning_with
+from ._http import NODE_TIMEOUT, Json, Node, Response, beginning_with, is_timeout
 
 log = logging.getLogger("fingerpost")
 
@@ -17,6 +18,7 @@ log = logging.getLogger("fingerpost")
 WAIT = 5  # of a long poll, and the longest delay while no node responds
 MIN_BACKOFF = 1
 MIN_POLL_INTERVAL = 0.1  # nodes behind a balancer that disagree respond to every long poll at once
+FROZEN_PERIOD = 30  # after a timeout, a node is not searched for missing topics, which would delay the others
 REGISTRATION_PERIOD = 60  # the longest time between two registrations of a RocketMQ broker
 
 MAX_POLL_TOPICS = 200
@@ -42,8 +44,9 @@ class Topic:
         self.result: Json | FingerpostError = FingerpostError(f"closed before the route of {name} was known")
         self.begun = threading.Event()  # set when the first lookup has ended
         self.changed_at = 0.0
+        self.asked_singly_at = 0.0
         self._notify = notify
-        self._answered = False  # whether a node has sent the route, or has said that there is none
+        self.answered = False  # whether a node has sent the route, or has said that there is none
         self._outage: FingerpostError | None = None  # as last reported
         self._epoch: str | None = None  # of the process that sent the route
         self._lacking_since: dict[str | None, float] = {}  # by epoch
@@ -63,7 +66,7 @@ class Topic:
         self._publish(None if is_gone else self.route)
 
     def failed(self, error: FingerpostError) -> None:
-        if not self._answered:
+        if not self.answered:
             self.result = error
             self.begun.set()
         if self._outage is None or self._outage.temporary != error.temporary:
@@ -76,7 +79,7 @@ class Topic:
         return epoch == self._epoch or now - self._lacking_since.setdefault(epoch, now) >= REGISTRATION_PERIOD
 
     def _publish(self, route: Json | None) -> None:
-        if self._answered and self._outage is None and route == self.route:
+        if self.answered and self._outage is None and route == self.route:
             return
         error = None
         if route is None:
@@ -84,7 +87,7 @@ class Topic:
             self.result = error = FingerpostError(message, code="topic-not-found", status=404, temporary=False)
         else:
             self.result = route
-        self._answered = True
+        self.answered = True
         self._outage = None
         self.changed_at = time.monotonic()
         self.begun.set()
@@ -100,6 +103,7 @@ class Poll:
         self._query = query
         self._closed = closed
         self._pages: dict[tuple[Node, str], Response] = {}  # the last response to each query
+        self._frozen_until: dict[Node, float] = {}
 
     def run(self) -> None:
         backoff = 0
@@ -120,8 +124,14 @@ class Poll:
         """A node that is behind refuses a whole request for one topic that it lacks, but may have the others."""
         error = combine(list(failures.values()))
         behind = list(failures) if len(self._topics) > 1 else []
-        for topic in self._topics:
+        deadline = time.monotonic() + NODE_TIMEOUT  # then the other nodes get their turn again
+        for topic in sorted(self._topics, key=lambda topic: topic.asked_singly_at):
             behind = [node for node in behind if failures[node].code == "name-server-not-ready"]
+            if behind and time.monotonic() > deadline:
+                if not topic.answered:
+                    topic.failed(error)
+                continue
+            topic.asked_singly_at = time.monotonic()
             new_failures = self._look_up([topic], behind, wait=False) if behind else failures
             if new_failures:
                 failures = {**failures, **new_failures}
@@ -135,16 +145,22 @@ class Poll:
         pending = {topic.name: topic for topic in topics}
         failures = {}
         route_counts = {}
-        epochs = []
+        epochs: list[str | None] = []
         for node in nodes:
             if self._closed.is_set():
                 return {}
+            only_searches = epochs and all(topic.answered and topic.route is None for topic in pending.values())
+            if only_searches and time.monotonic() < self._frozen_until.get(node, 0):
+                continue
             try:
                 routes, epoch = self._ask(node, topics, wait=wait and node is nodes[0])
             except FingerpostError as error:
                 log.debug("%s", error)
                 failures[node] = error
+                if is_timeout(error):
+                    self._frozen_until[node] = time.monotonic() + FROZEN_PERIOD
                 continue
+            self._frozen_until.pop(node, None)
             route_counts[node] = len(routes)
             epochs.append(epoch)
             for name, route in routes.items():
@@ -212,6 +228,7 @@ class Routes:
         if not all(isinstance(name, str) and name for name in topics):
             raise ValueError("the name of a topic must be a string that is not empty")
         self._notify = notify
+        self._process_id = os.getpid()
         self._notifying = threading.Lock()
         self._logged: FingerpostError | None = None
         self._closed = threading.Event()
@@ -227,6 +244,8 @@ class Routes:
         node has responded yet. Brokers may not have reached a node that has just started, so a route stays for a
         minute unless the process that sent it says that it is gone.
         """
+        if os.getpid() != self._process_id:
+            raise RuntimeError("a forked process has no threads that follow these routes: create Nodes after the fork")
         if topic not in self._topics:
             raise ValueError(f"the topic {topic!r} is not followed")
         self._topics[topic].begun.wait()

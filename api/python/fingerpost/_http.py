@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import ssl
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote, unquote, urlencode, urlsplit
@@ -59,16 +59,13 @@ def parse_object(data: bytes) -> Json:
 
 
 class Node:
-    def __init__(
-        self, url: str, token: str | Callable[[], str] | None, headers: Mapping[str, str], tls: ssl.SSLContext | None
-    ) -> None:
+    def __init__(self, url: str, token: str | Callable[[], str] | None, tls: ssl.SSLContext | None) -> None:
         parts = urlsplit(url)
         has_extras = "@" in parts.netloc or parts.query or parts.fragment
         if parts.scheme not in ("http", "https") or not parts.hostname or parts.port == 0 or has_extras:
             raise ValueError("a node's URL must be such as http://127.0.0.1:8876, without a credential or a query")
         self.url = url.rstrip("/")
         self._token = token
-        self._headers = {"user-agent": "fingerpost-python", **headers, "accept": "application/json"}
         self._pool = connection_pool(url, tls)
 
     def close(self) -> None:
@@ -89,7 +86,7 @@ class Node:
         url = f"{self.url}/api/v1/{path}"
         if query:
             url += "?" + urlencode(query, doseq=True)
-        headers = {**self._headers, **self._authorization()}
+        headers = {"user-agent": "fingerpost-python", "accept": "application/json", **self._authorization()}
         if body is not None:
             headers["content-type"] = "application/json"
         if cached and cached.etag:
@@ -153,6 +150,11 @@ class Node:
         if retry_after.isdecimal():
             error._retry_after = int(retry_after)
         return error
+
+
+def is_timeout(error: FingerpostError) -> bool:
+    # Not isinstance: for urllib3, a refused connection is a kind of ConnectTimeoutError.
+    return type(error.__cause__) in (urllib3.exceptions.ConnectTimeoutError, urllib3.exceptions.ReadTimeoutError)
 
 
 def beginning_with(first: Node, nodes: list[Node]) -> list[Node]:

@@ -43,7 +43,6 @@ class Nodes:
         token: A token, or a function that is asked for it before each request. With a function, the status 401
             is temporary, because the token may be replaced.
         ca_file: A PEM file with the certificates to trust instead of the system's.
-        headers: Further headers of each request.
     """
 
     def __init__(
@@ -52,13 +51,9 @@ class Nodes:
         *,
         token: str | Callable[[], str] | None = None,
         ca_file: str | os.PathLike[str] | None = None,
-        headers: Mapping[str, str] | None = None,
     ) -> None:
-        headers = {name.lower(): value for name, value in (headers or {}).items()}
-        if token and "authorization" in headers:
-            raise ValueError("set either token or the header Authorization, not both")
         tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
-        self._nodes = [Node(url, token, headers, tls) for url in as_list("urls", urls)]
+        self._nodes = [Node(url, token, tls) for url in as_list("urls", urls)]
         if not self._nodes:
             raise ValueError("there must be at least one URL")
         if len({node.url for node in self._nodes}) < len(self._nodes):
