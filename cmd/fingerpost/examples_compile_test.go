@@ -17,6 +17,9 @@ const examplesDir = "../../docs/examples"
 // once and in advance, so that no time limit of a test includes the compiler.
 func exampleCommand(t *testing.T, file string) []string {
 	t.Helper()
+	if usesPackage(file) {
+		return []string{requireInterpreter(t, file), filepath.Join(examplesDir, file)}
+	}
 	requireTools(t, registerExamples[file]...)
 	compile, isCompiled := compilers[file]
 	if !isCompiled {

@@ -23,16 +23,16 @@ func inEpoch(epoch string, response http.HandlerFunc) http.HandlerFunc {
 func TestFollowExamplesOutlastARestart(t *testing.T) {
 	t.Parallel()
 	runTogether(t, followExamples, func(t *testing.T, file string) {
-		requireTools(t, followExamples[file]) // before the server begins to expect requests
+		requireInterpreter(t, file) // before the server begins to expect requests
 		const tag = `"tag"`
-		notFound := respondWithProblem(http.StatusNotFound, "topic-not-found")
+		notFound := respondWithoutRoute()
 		url, _ := serveExchanges(t, followedTopic, []exchange{
-			{method: "GET", response: inEpoch("old", respondWith(http.StatusOK, `{"queueDatas":[1]}`))},
+			{method: "GET", response: inEpoch("old", respondWithRoute(`{"queueDatas":[1]}`))},
 			{method: "GET", etag: tag, response: inEpoch("new", notFound)},
-			{method: "GET", response: inEpoch("new", notFound)},
-			{method: "GET", response: inEpoch("new", respondWith(http.StatusOK, `{"queueDatas":[2]}`))},
 			{method: "GET", etag: tag, response: inEpoch("new", notFound)},
-			{method: "GET", response: respondWithProblem(http.StatusForbidden, "forbidden")},
+			{method: "GET", etag: tag, response: inEpoch("new", respondWithRoute(`{"queueDatas":[2]}`))},
+			{method: "GET", etag: tag, response: inEpoch("new", notFound)},
+			{method: "GET", etag: tag, response: respondWithProblem(http.StatusForbidden, "forbidden")},
 		})
 		out, err := followCommand(t, file, url, "").Output()
 		const want = `{"queueDatas":[1]}` + "\n" + `{"queueDatas":[2]}` + "\nnull\n"
@@ -42,7 +42,7 @@ func TestFollowExamplesOutlastARestart(t *testing.T) {
 	})
 }
 
-// A takeover on one server ends an example, which unregisters from the other.
+// A takeover ends an example, which unregisters from the other server. The packages wait for a majority.
 func TestRegisterExamplesEndAfterATakeover(t *testing.T) {
 	t.Parallel()
 	runTogether(t, registerExamples, func(t *testing.T, file string) {
@@ -63,12 +63,16 @@ func TestRegisterExamplesEndAfterATakeover(t *testing.T) {
 		}))
 		defer takenOver.Close()
 
+		servers := other.URL + " " + takenOver.URL
+		if usesPackage(file) {
+			servers += " " + takenOver.URL + "/third"
+		}
 		run := exampleCommand(t, file)
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		c := exec.CommandContext(ctx, run[0], run[1:]...)
 		c.WaitDelay = time.Minute
-		c.Env = append(os.Environ(), "TOKEN=any", "NAMESERVERS="+other.URL+" "+takenOver.URL, "NO_PROXY=*")
+		c.Env = append(os.Environ(), "TOKEN=any", "NAMESERVERS="+servers, "NO_PROXY=*")
 		if out, err := c.CombinedOutput(); c.ProcessState.ExitCode() != 1 || !unregistered.Load() {
 			t.Errorf("it ended with %v; unregistered: %v\n%s", err, unregistered.Load(), out)
 		}

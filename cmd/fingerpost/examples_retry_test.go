@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -36,7 +38,18 @@ func respondWith(status int, body string) http.HandlerFunc {
 }
 
 func respondWithProblem(status int, code string) http.HandlerFunc {
-	return respondWith(status, fmt.Sprintf(`{"type":"urn:problem:%s","status":%d,"code":%q}`, code, status, code))
+	return func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/problem+json")
+		respondWith(status, fmt.Sprintf(`{"type":"urn:problem:%s","status":%d,"code":%q}`, code, status, code))(w, r)
+	}
+}
+
+func respondWithRoute(route string) http.HandlerFunc {
+	return respondWith(http.StatusOK, fmt.Sprintf(`{"items":[{"topic":%q,"route":%s}],"notFound":[]}`, followedTopic, route))
+}
+
+func respondWithoutRoute() http.HandlerFunc {
+	return respondWith(http.StatusOK, fmt.Sprintf(`{"items":[],"notFound":[%q]}`, followedTopic))
 }
 
 func respondCutOff(w http.ResponseWriter, _ *http.Request) {
@@ -54,7 +67,7 @@ func rotateAndRefuse(t *testing.T, file string) http.HandlerFunc {
 	}
 }
 
-// serveExchanges expects these requests in order, all with a name in their path. It counts them.
+// serveExchanges expects these requests in order, all with a name in their path or query. It counts them.
 func serveExchanges(t *testing.T, name string, exchanges []exchange) (url string, served *atomic.Int32) {
 	t.Helper()
 	served = new(atomic.Int32)
@@ -66,7 +79,8 @@ func serveExchanges(t *testing.T, name string, exchanges []exchange) (url string
 		}
 		want := exchanges[n-1]
 		token, etag := strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "), r.Header.Get("If-None-Match")
-		if r.Method != want.method || token != want.token || etag != want.etag || !strings.Contains(r.URL.Path, "/"+name+"/") {
+		hasName := strings.Contains(r.URL.Path, "/"+name+"/") || r.URL.Query().Get("topic") == name
+		if r.Method != want.method || token != want.token || etag != want.etag || !hasName {
 			t.Errorf("request %d is %s %s with token %q and ETag %q, want %+v", n, r.Method, r.URL, token, etag, want)
 		}
 		want.response(w, r)
@@ -104,7 +118,7 @@ func TestRegisterExamplesRetry(t *testing.T) {
 		put(t, tokenFile, "old\n")
 		conflict := respondWithProblem(http.StatusConflict, "member-held-by-other")
 		secondWasAsked := make(chan struct{})
-		url, served := serveExchanges(t, "订单", []exchange{
+		exchanges := []exchange{
 			{method: "PUT", token: "old", response: func(w http.ResponseWriter, r *http.Request) {
 				close(secondWasAsked)
 				respondWith(http.StatusNotFound, "404 page not found")(w, r)
@@ -118,7 +132,11 @@ func TestRegisterExamplesRetry(t *testing.T) {
 			{method: "POST", token: "new", response: respondCutOff},
 			{method: "POST", token: "new", response: respondWithProblem(http.StatusNotFound, "member-not-found")},
 			{method: "PUT", token: "new", response: conflict},
-		})
+		}
+		if usesPackage(file) {
+			exchanges = append(exchanges, exchange{method: "DELETE", token: "new", response: conflict})
+		}
+		url, served := serveExchanges(t, "订单", exchanges)
 		silent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			io.Copy(io.Discard, r.Body)
 			select {
@@ -131,28 +149,36 @@ func TestRegisterExamplesRetry(t *testing.T) {
 			}
 		}))
 		defer silent.Close()
+		servers := silent.URL + "  " + url
+		if usesPackage(file) {
+			servers = url // they retry one node's refusal, and send the other a heartbeat before each attempt
+		}
 
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		c := exec.CommandContext(ctx, run[0], run[1:]...)
 		c.WaitDelay = time.Minute
 		c.Env = append(os.Environ(), "TOKEN=", "TOKEN_FILE=", "XDG_STATE_HOME="+state, "TTL=5000", "BROKER=订单", "LC_ALL=C.UTF-8",
-			"NAMESERVERS="+silent.URL+"  "+url, "NO_PROXY=*")
+			"NAMESERVERS="+servers, "NO_PROXY=*")
 		out, err := c.CombinedOutput()
 		if c.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), "member-held-by-other") {
 			t.Errorf("it ended with %v\n%s", err, out)
 		}
-		if delays := retryDelay.FindAllString(string(out), -1); len(delays) != strings.Count(string(out), "retrying in 1 s") {
+		isLate := func(match []string) bool {
+			seconds, err := strconv.ParseFloat(match[1], 64)
+			return err != nil || seconds > 1.7 // a third of TTL
+		}
+		if delays := retryDelay.FindAllStringSubmatch(string(out), -1); slices.ContainsFunc(delays, isLate) {
 			t.Errorf("a retry comes later than the next heartbeat:\n%s", out)
 		}
 	})
 }
 
-// The examples take only topic-not-found for a missing route, and only a name server's refusal for final.
+// The examples take only notFound for a missing route, and only a name server's refusal for final.
 func TestFollowExamplesRetry(t *testing.T) {
 	t.Parallel()
 	runTogether(t, followExamples, func(t *testing.T, file string) {
-		requireTools(t, followExamples[file]) // before the server begins to expect requests
+		requireInterpreter(t, file) // before the server begins to expect requests
 		const tag = `"tag"`
 		tokenFile := filepath.Join(t.TempDir(), "token")
 		put(t, tokenFile, "old\n")
@@ -160,14 +186,14 @@ func TestFollowExamplesRetry(t *testing.T) {
 			{method: "GET", token: "old", response: respondWith(http.StatusNotFound, "404 page not found")},
 			{method: "GET", token: "old", response: respondWith(http.StatusOK, `{"maintenance":true}`)},
 			{method: "GET", token: "old", response: rotateAndRefuse(t, tokenFile)},
-			{method: "GET", token: "new", response: respondWith(http.StatusOK, `{"queueDatas":[1]}`)},
+			{method: "GET", token: "new", response: respondWithRoute(`{"queueDatas":[1]}`)},
 			{method: "GET", token: "new", etag: tag, response: respondWith(http.StatusNotModified, "")},
 			{method: "GET", token: "new", etag: tag, response: respondWithProblem(http.StatusServiceUnavailable, "name-server-not-ready")},
-			{method: "GET", token: "new", response: respondWith(http.StatusOK, `{"queueDatas":[1]}`)},
-			{method: "GET", token: "new", etag: tag, response: respondWith(http.StatusOK, `{"queueDatas":[2]}`)},
+			{method: "GET", token: "new", etag: tag, response: respondWithRoute(`{"queueDatas":[1]}`)},
+			{method: "GET", token: "new", etag: tag, response: respondWithRoute(`{"queueDatas":[2]}`)},
 			{method: "GET", token: "new", etag: tag, response: respondCutOff},
-			{method: "GET", token: "new", response: respondWithProblem(http.StatusNotFound, "topic-not-found")},
-			{method: "GET", token: "new", response: respondWithProblem(http.StatusNotFound, "no-such-endpoint")},
+			{method: "GET", token: "new", etag: tag, response: respondWithoutRoute()},
+			{method: "GET", token: "new", etag: tag, response: respondWithProblem(http.StatusNotFound, "no-such-endpoint")},
 		})
 		c, log := followCommand(t, file, url, ""), nstest.NewOutput()
 		c.Env, c.Stderr = append(c.Env, "TOKEN_FILE="+tokenFile), log
@@ -182,9 +208,9 @@ func TestFollowExamplesRetry(t *testing.T) {
 // One server without the topic does not make a route missing that another has.
 func TestFollowExamplesAskAllServers(t *testing.T) {
 	t.Parallel()
-	lacking := httptest.NewServer(respondWithProblem(http.StatusNotFound, "topic-not-found"))
+	lacking := httptest.NewServer(respondWithoutRoute())
 	t.Cleanup(lacking.Close)
-	complete := httptest.NewServer(respondWith(http.StatusOK, `{"queueDatas":[]}`))
+	complete := httptest.NewServer(respondWithRoute(`{"queueDatas":[]}`))
 	t.Cleanup(complete.Close)
 	runTogether(t, followExamples, func(t *testing.T, file string) {
 		c, out := followCommand(t, file, lacking.URL+" "+complete.URL, ""), &transcript{Output: nstest.NewOutput()}

@@ -124,7 +124,8 @@ func TestExamples(t *testing.T) {
 // A refused registration ends an example with a failure, so that a supervisor notices.
 func TestExamplesFailIfRefused(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "python3", "node", "sh", "curl")
+	requireTools(t, "node", "sh", "curl")
+	requireUrllib3(t)
 	p := start(t, t.TempDir())
 	for _, run := range [][]string{{"python3", "register.py"}, {"node", "register.mjs"}, {"sh", "register.sh"}} {
 		c := exec.CommandContext(t.Context(), run[0], run[1])

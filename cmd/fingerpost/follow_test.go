@@ -97,7 +97,7 @@ var followExamples = map[string]string{"follow.py": "python3", "follow.mjs": "no
 
 func followCommand(t *testing.T, file, servers, token string) *exec.Cmd {
 	t.Helper()
-	requireTools(t, followExamples[file])
+	requireInterpreter(t, file)
 	c := exec.CommandContext(t.Context(), followExamples[file], filepath.Join("../../docs/examples", file), followedTopic)
 	c.Env = append(os.Environ(), "NAMESERVERS="+servers, "TOKEN="+token, "NO_PROXY=*")
 	return c

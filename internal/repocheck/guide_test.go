@@ -21,11 +21,11 @@ func readText(t *testing.T, name string) string {
 }
 
 // TestGuideShowsTheExamplesUnchanged compares the programs in the guide for other languages
-// with the files that the scenario grpc runs.
+// with the files that the scenario grpc and TestServiceExamples run.
 func TestGuideShowsTheExamplesUnchanged(t *testing.T) {
 	atRoot(t)
 	var want []string
-	for _, file := range []string{"send.py", "receive.py"} {
+	for _, file := range []string{"send.py", "receive.py", "service.py", "service.mjs"} {
 		want = append(want, readText(t, "docs/examples/"+file))
 	}
 	for _, name := range guidePages {
@@ -66,6 +66,17 @@ func TestGuideInstallsTheTestedClients(t *testing.T) {
 			if want := c.command + m[1] + "\n"; !strings.Contains(readText(t, name), want) {
 				t.Errorf("%s does not have %q", name, want)
 			}
+		}
+	}
+}
+
+// pip does not replace a package from Git with one of the same version.
+func TestClientPackagesHaveTheProgramsVersion(t *testing.T) {
+	atRoot(t)
+	version := strings.TrimSpace(readText(t, "cmd/fingerpost/next-version.txt"))
+	for _, file := range []string{"api/python/pyproject.toml", "api/node/package.json"} {
+		if !strings.Contains(readText(t, file), `"`+version+`"`) {
+			t.Errorf("set the version in %s to %s", file, version)
 		}
 	}
 }
