@@ -33,9 +33,10 @@ function subscribe(server) {
     socket.onclose = ({ code, reason }) => end(`closed with ${code} ${reason}`);
     socket.onmessage = ({ data }) => {
       idle.refresh();
-      const { op, id, problem } = JSON.parse(data);
+      const { op, id, problem, waiting } = JSON.parse(data);
       if (op === 'error') end(`${problem.code}: ${problem.detail}`);
       if (id !== ID) return;
+      if (waiting) end('the name server is not ready');
       if (op === 'reset') requestSnapshot();
       if (op === 'snapshot' || op === 'changes') console.log(data.trim());
     };

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"fingerpost/internal/testing/nstest"
+)
+
+// sharedPollPrograms follow the topics A and B, and print each result.
+var sharedPollPrograms = map[string][]string{
+	"poll.py": {"-c", `
+import os, time
+from fingerpost import Nodes
+def show(topic, route, error):
+    print(topic, error.code if error else route["queueDatas"][0], flush=True)
+Nodes(os.environ["NAMESERVERS"].split()).follow(["A", "B"], notify=show)
+time.sleep(300)`},
+	"poll.mjs": {"--input-type=module", "-e", `
+import { Nodes } from '../../api/node/index.js';
+const notify = (topic, route, error) => console.log(topic, error?.code ?? String(route.queueDatas[0]));
+new Nodes(process.env.NAMESERVERS.split(' ')).follow(['A', 'B'], { notify, signal: AbortSignal.timeout(300_000) });`},
+}
+
+func startSharedPoll(t *testing.T, program string, nodes ...http.HandlerFunc) *transcript {
+	t.Helper()
+	c := exec.CommandContext(t.Context(), requireInterpreter(t, program), sharedPollPrograms[program]...)
+	var urls []string
+	for _, node := range nodes {
+		server := httptest.NewServer(node)
+		t.Cleanup(server.Close)
+		urls = append(urls, server.URL)
+	}
+	out := &transcript{Output: nstest.NewOutput()}
+	c.Env = append(os.Environ(), "PYTHONPATH=../../api/python", "NAMESERVERS="+strings.Join(urls, " "), "no_proxy=*")
+	c.Stdout = out.Output
+	startUntilCleanup(t, c)
+	return out
+}
+
+func writeRoutePage(w http.ResponseWriter, topic string, version int32, next string) {
+	w.Header().Set("ETag", fmt.Sprintf(`"%s%d"`, topic, version))
+	fmt.Fprintf(w, `{"items":[{"topic":%q,"route":{"queueDatas":[%d]}}],"notFound":[],"next":%q}`, topic, version, next)
+}
+
+func TestSharedPollReadsPastAnUnchangedPage(t *testing.T) {
+	t.Parallel()
+	runTogether(t, sharedPollPrograms, func(t *testing.T, program string) {
+		var version atomic.Int32
+		out := startSharedPoll(t, program, func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Query().Get("after") == "A":
+				writeRoutePage(w, "B", version.Add(1), "")
+			case r.Header.Get("If-None-Match") == `"A1"`:
+				w.WriteHeader(http.StatusNotModified)
+			default:
+				writeRoutePage(w, "A", 1, "A")
+			}
+		})
+		out.expect(t, `A 1\s+B 1\s+B 2\s`)
+	})
+}
+
+func TestSharedPollGetsWhatANodeThatIsBehindHas(t *testing.T) {
+	t.Parallel()
+	runTogether(t, sharedPollPrograms, func(t *testing.T, program string) {
+		out := startSharedPoll(t, program, func(w http.ResponseWriter, r *http.Request) {
+			if slices.Contains(r.URL.Query()["topic"], "A") {
+				respondWithProblem(http.StatusServiceUnavailable, "name-server-not-ready")(w, r)
+				return
+			}
+			writeRoutePage(w, "B", 1, "")
+		})
+		out.expect(t, `A name-server-not-ready\s+B 1\s`)
+	})
+}
+
+func TestSharedPollStopsSearchingAFrozenNode(t *testing.T) {
+	t.Parallel()
+	runTogether(t, sharedPollPrograms, func(t *testing.T, program string) {
+		var version, searches atomic.Int32
+		changing := func(w http.ResponseWriter, _ *http.Request) { writeRoutePage(w, "A", version.Add(1), "") }
+		frozen := func(_ http.ResponseWriter, r *http.Request) {
+			searches.Add(1)
+			<-r.Context().Done()
+		}
+		startSharedPoll(t, program, changing, frozen).expect(t, `(?s)B topic-not-found.*A 4\s`)
+		if searches.Load() != 1 {
+			t.Errorf("the frozen node got %d requests, want 1", searches.Load())
+		}
+	})
+}
