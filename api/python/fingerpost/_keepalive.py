@@ -87,7 +87,7 @@ class KeepAlive:
             if self._ended.is_set():
                 break
             if error:
-                log.warning("%s; retrying in %.1f s", error, delay)
+                log.warning("%s; retrying in %.3f s", error, delay)
             self._report(lease, error)
             if not error and self._must_withdraw(lease):
                 lease.unregister()  # if it fails, it is repeated after the next heartbeat

@@ -47,7 +47,7 @@ class Lease:
         self._interval: float = MAX_BACKOFF
         timeout = registration.get("heartbeatTimeoutMillis")
         if isinstance(timeout, int):
-            self._set_interval(timeout / HEARTBEATS_PER_TIMEOUT)  # until the node names one
+            self._set_interval(timeout // HEARTBEATS_PER_TIMEOUT)  # until the node names one
 
     def renew(self, may_register: Callable[[Lease, bool], bool]) -> tuple[FingerpostError | None, float]:
         """Sends the request that is due. Returns its error, and the time until the next request.
