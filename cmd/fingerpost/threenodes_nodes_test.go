@@ -3,9 +3,14 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/http"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -19,14 +24,23 @@ import (
 	"fingerpost/internal/testing/nstest"
 )
 
-// nodeTrio is three processes that are each other's peers.
+// trioOptions say how the nodes are set up. By default they are each other's peers, and serve plain HTTP.
+type trioOptions struct {
+	warm         bool
+	withoutPeers bool
+	https        bool
+}
+
+// nodeTrio is three name server processes.
 type nodeTrio struct {
+	trioOptions
 	t     *testing.T
 	host  string
-	warm  bool
 	nodes []*trioNode
 
 	token, tokensFile string
+
+	caFile, certFile, keyFile string // empty without HTTPS
 }
 
 type trioNode struct {
@@ -39,13 +53,13 @@ type trioNode struct {
 	log     *nstest.Output
 }
 
-func startTrio(t *testing.T, warm bool) *nodeTrio {
+func startTrio(t *testing.T, options trioOptions) *nodeTrio {
 	t.Helper()
 	c := &nodeTrio{
-		t: t,
+		trioOptions: options,
+		t:           t,
 		// A loopback address of its own, where no other test takes a port while its node is down.
 		host:       fmt.Sprintf("127.%d.%d.%d", 1+rand.N(254), rand.N(256), 1+rand.N(254)),
-		warm:       warm,
 		token:      auth.NewToken(),
 		tokensFile: filepath.Join(t.TempDir(), "tokens"),
 	}
@@ -54,15 +68,50 @@ func startTrio(t *testing.T, warm bool) *nodeTrio {
 		t.Fatal(err)
 	}
 	put(t, c.tokensFile, line+"\n")
+	scheme := "http://"
+	if c.https {
+		scheme = "https://"
+		c.issueCertificate()
+	}
 	for addrs := range slices.Chunk(c.freeAddresses(6), 2) {
-		n := &trioNode{remoting: addrs[0], http: addrs[1], url: "http://" + addrs[1], dir: t.TempDir()}
-		n.client = apiClient(t, n.url, c.token)
+		n := &trioNode{remoting: addrs[0], http: addrs[1], url: scheme + addrs[1], dir: t.TempDir()}
+		if n.client, err = api.New(n.url, api.Options{Token: c.token, HTTP: httpClientWithCA(t, c.caFile)}); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(n.client.CloseIdleConnections)
 		c.nodes = append(c.nodes, n)
 	}
 	for _, n := range c.nodes {
 		c.start(n)
 	}
 	return c
+}
+
+// issueCertificate creates a private CA, and a certificate for the address of the nodes.
+func (c *nodeTrio) issueCertificate() {
+	ca := newAuthority(c.t, "private CA")
+	cert, key := ca.make(c.t, &x509.Certificate{
+		Subject:     pkix.Name{CommonName: "node"},
+		IPAddresses: []net.IP{net.ParseIP(c.host)},
+		NotAfter:    time.Now().Add(time.Hour),
+	})
+	c.caFile, _ = store(c.t, c.t.TempDir(), tls.Certificate{Certificate: [][]byte{ca.cert.Raw}, PrivateKey: ca.key})
+	c.certFile, c.keyFile = store(c.t, c.t.TempDir(), tls.Certificate{Certificate: [][]byte{cert.Raw}, PrivateKey: key})
+}
+
+// httpClientWithCA returns a client that trusts the CA in a file. Without a file it returns nil, for the default client.
+func httpClientWithCA(t *testing.T, caFile string) *http.Client {
+	t.Helper()
+	if caFile == "" {
+		return nil
+	}
+	text, err := os.ReadFile(caFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(text)
+	return &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, ForceAttemptHTTP2: true}}
 }
 
 func (c *nodeTrio) freeAddresses(count int) []string {
@@ -92,13 +141,15 @@ func (c *nodeTrio) freeAddresses(count int) []string {
 
 func (c *nodeTrio) start(n *trioNode) {
 	var peers []string
-	for _, peer := range c.nodes {
-		peers = append(peers, peer.remoting)
+	if !c.withoutPeers {
+		for _, peer := range c.nodes {
+			peers = append(peers, peer.remoting)
+		}
 	}
 	_, port, _ := net.SplitHostPort(n.remoting)
 	cmd, p := process(c.t, n.dir, "--bind-address="+c.host, "--listen-port="+port, "--http-listen="+n.http,
 		"--http-allowed-hosts="+c.host, "--peers="+strings.Join(peers, ";"), "--auth-tokens-file="+c.tokensFile,
-		fmt.Sprint("--warm-restart-enabled=", c.warm),
+		fmt.Sprint("--warm-restart-enabled=", c.warm), "--http-tls-cert-file="+c.certFile, "--http-tls-key-file="+c.keyFile,
 		// However slow the machine is, no broker expires and no node stops waiting for one.
 		"--scan-not-active-broker-interval=600000", "--peers-warm-up=10m")
 	n.process, n.log = cmd, p.stderr

@@ -70,7 +70,7 @@ type faultScenario struct {
 
 func startFaultScenario(t *testing.T, seed uint64, warm bool) *faultScenario {
 	t.Helper()
-	s := &faultScenario{nodeTrio: startTrio(t, warm), random: rand.New(rand.NewPCG(seed, 0)), topics: []string{"Orders"}}
+	s := &faultScenario{nodeTrio: startTrio(t, trioOptions{warm: warm}), random: rand.New(rand.NewPCG(seed, 0)), topics: []string{"Orders"}}
 	s.changeTopics(nil)
 	s.brokers = s.keepBrokers()
 	s.direct = s.follow(t.Context(), s.topics[0], s.urls())

@@ -1,0 +1,177 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"fingerpost/internal/testing/nstest"
+)
+
+// A driver uses the client of one language. It reads one command per line, and prints lines of the form "subject: result".
+//
+//	route TOPIC         prints "route: 4 queues"
+//	clusters            prints "clusters: " and the names of the clusters
+//	follow TOPIC...     prints "TOPIC: 4 queues" for each notification
+//	register NAME ADDR  keeps a broker registered, and prints "registration: unregistered" when that has ended
+//	unregister          ends the registration
+//
+// The result of a failure is the problem's code.
+const (
+	registrationSubject = "registration"
+
+	unregistered  = "unregistered"
+	topicNotFound = "topic-not-found"
+	noResponse    = "no response"
+	staleSuffix   = ", stale" // follows a route that is kept while no node responds
+)
+
+type clientSettings struct {
+	urls          []string
+	token, caFile string
+}
+
+type clientLanguage struct {
+	name       string // also the name of the client's broker
+	brokerPort int
+	command    []string // of the driver; Go's runs in this process
+}
+
+func (l clientLanguage) brokerAddr(host string) string { return fmt.Sprint(host, ":", l.brokerPort) }
+
+// installedLanguages returns the languages whose drivers can run. A subtest reports each of the others.
+func installedLanguages(t *testing.T) []clientLanguage {
+	t.Helper()
+	nstest.Slow(t, "waits for heartbeats and timeouts")
+	languages := []clientLanguage{{name: "go", brokerPort: 10921}}
+	t.Run("python is installed", func(t *testing.T) {
+		requireTools(t, "python3")
+		driver := []string{"python3", "-B", "testdata/clientcases/driver.py"}
+		languages = append(languages, clientLanguage{name: "python", brokerPort: 10922, command: driver})
+	})
+	t.Run("node is installed", func(t *testing.T) {
+		requireTools(t, "node")
+		driver := []string{"node", "testdata/clientcases/driver.mjs"}
+		languages = append(languages, clientLanguage{name: "node", brokerPort: 10923, command: driver})
+	})
+	return languages
+}
+
+type clientDriver struct {
+	language clientLanguage
+	commands io.Writer
+	out      *nstest.Output
+}
+
+// results returns all that the driver has printed, by subject.
+func (d *clientDriver) results() map[string][]string {
+	results := make(map[string][]string)
+	for line := range strings.Lines(d.out.String()) {
+		if text, isComplete := strings.CutSuffix(line, "\n"); isComplete {
+			subject, result, _ := strings.Cut(text, ": ")
+			results[subject] = append(results[subject], result)
+		}
+	}
+	return results
+}
+
+// clientGroup is one driver in each language. All get the same commands, and must print the same results.
+type clientGroup struct {
+	t       *testing.T
+	trio    *nodeTrio
+	drivers []*clientDriver
+}
+
+func (c *clientCase) startClients(settings clientSettings) *clientGroup {
+	g := &clientGroup{t: c.t, trio: c.nodeTrio}
+	for _, language := range c.languages {
+		d := &clientDriver{language: language, out: nstest.NewOutput()}
+		logOnFailure(c.t, "results of "+language.name, d.out)
+		if language.command == nil {
+			d.commands = startGoDriver(c.t, settings, d.out)
+		} else {
+			d.commands = startDriverProcess(c.t, language, settings, d.out)
+		}
+		g.drivers = append(g.drivers, d)
+	}
+	return g
+}
+
+func startDriverProcess(t *testing.T, language clientLanguage, settings clientSettings, out io.Writer) io.Writer {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), language.command[0], slices.Concat(language.command[1:], settings.urls)...)
+	cmd.Env = append(os.Environ(), "TOKEN="+settings.token, "CA_FILE="+settings.caFile, "NODE_EXTRA_CA_CERTS="+settings.caFile,
+		"PYTHONPATH=../../api/python", "NO_PROXY=*", "no_proxy=*")
+	log := nstest.NewOutput()
+	logOnFailure(t, "log of "+language.name, log)
+	cmd.Stdout, cmd.Stderr = out, log
+	commands, err := cmd.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	startUntilCleanup(t, cmd)
+	return commands
+}
+
+func (g *clientGroup) send(command string, args ...string) {
+	for _, d := range g.drivers {
+		fmt.Fprintln(d.commands, command, strings.Join(args, " "))
+	}
+}
+
+func (g *clientGroup) register(host string) {
+	for _, d := range g.drivers {
+		fmt.Fprintln(d.commands, "register", d.language.name, d.language.brokerAddr(host))
+	}
+}
+
+// expect sends a command once, and checks its result.
+func (g *clientGroup) expect(want, command string, args ...string) {
+	g.t.Helper()
+	earlier := len(g.drivers[0].results()[command])
+	g.send(command, args...)
+	for _, d := range g.drivers {
+		g.trio.await(d.language.name+" to finish "+command, func() bool { return len(d.results()[command]) > earlier })
+		if got := d.results()[command][earlier]; got != want {
+			g.t.Errorf("%s: %s %v: got %q, want %q", d.language.name, command, args, got, want)
+		}
+	}
+}
+
+// await waits until this is the last result for each of the subjects.
+func (g *clientGroup) await(want string, subjects ...string) {
+	g.t.Helper()
+	for _, d := range g.drivers {
+		g.trio.await(fmt.Sprintf("%s to report %q", d.language.name, want), func() bool {
+			results := d.results()
+			for _, subject := range subjects {
+				if history := results[subject]; len(history) == 0 || history[len(history)-1] != want {
+					return false
+				}
+			}
+			return true
+		})
+	}
+}
+
+func (g *clientGroup) checkNeverReported(text string) {
+	g.t.Helper()
+	for _, d := range g.drivers {
+		if strings.Contains(d.out.String(), text) {
+			g.t.Errorf("%s has reported %q", d.language.name, text)
+		}
+	}
+}
+
+// checkNothingLost checks that no route has ever been missing, and that no registration has ended.
+func (g *clientGroup) checkNothingLost() {
+	g.t.Helper()
+	g.checkNeverReported(topicNotFound)
+	g.checkNeverReported(registrationSubject)
+}

@@ -1,0 +1,112 @@
+//go:build linux
+
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"fingerpost/api"
+)
+
+// goDriver is the driver of api.Nodes. Those of the other languages are in testdata/clientcases.
+type goDriver struct {
+	nodes   *api.Nodes
+	out     io.Writer
+	running sync.WaitGroup
+}
+
+func startGoDriver(t *testing.T, settings clientSettings, out io.Writer) io.Writer {
+	t.Helper()
+	nodes, err := api.NewNodes(settings.urls, api.Options{Token: settings.token, HTTP: httpClientWithCA(t, settings.caFile)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &goDriver{nodes: nodes, out: out}
+	input, commands := io.Pipe()
+	d.running.Go(func() { d.run(t.Context(), input) })
+	t.Cleanup(func() {
+		commands.Close()
+		d.running.Wait()
+		nodes.CloseIdleConnections()
+	})
+	return commands
+}
+
+func (d *goDriver) run(ctx context.Context, input io.Reader) {
+	whileRegistered, unregister := context.WithCancel(ctx)
+	defer unregister()
+	for lines := bufio.NewScanner(input); lines.Scan(); {
+		words := strings.Fields(lines.Text())
+		switch command, args := words[0], words[1:]; command {
+		case "route":
+			d.route(ctx, args[0])
+		case "clusters":
+			d.clusters(ctx)
+		case "follow":
+			d.nodes.Follow(ctx, api.Follow{Topics: args, Notify: d.printRoute})
+		case "register":
+			d.running.Go(func() { d.keepAlive(whileRegistered, args[0], args[1]) })
+		case "unregister":
+			unregister()
+		}
+	}
+}
+
+func (d *goDriver) route(ctx context.Context, topic string) {
+	var route *api.TopicRoute
+	err := d.nodes.Read(ctx, func(c *api.Client) (err error) {
+		route, err = c.Route(ctx, topic, api.RouteOptions{})
+		return err
+	})
+	if err != nil {
+		route = nil
+	}
+	d.printRoute("route", route, err)
+}
+
+func (d *goDriver) clusters(ctx context.Context) {
+	var info *api.ClusterInfo
+	err := d.nodes.Read(ctx, func(c *api.Client) (err error) {
+		info, err = c.ClusterInfo(ctx, api.Read{})
+		return err
+	})
+	d.print("clusters", strings.Join(slices.Sorted(maps.Keys(info.ClusterAddrTable)), " "), err)
+}
+
+func (d *goDriver) keepAlive(ctx context.Context, name, addr string) {
+	err := d.nodes.KeepAlive(ctx, api.KeepAlive{
+		BrokerName:   name,
+		Registration: api.Registration{ClusterName: "DefaultCluster", BrokerAddr: addr, HeartbeatTimeoutMillis: new(int64(keptTimeoutMillis))},
+	})
+	d.print(registrationSubject, unregistered, err)
+}
+
+func (d *goDriver) printRoute(subject string, route *api.TopicRoute, err error) {
+	if route == nil {
+		d.print(subject, "", err)
+		return
+	}
+	result := fmt.Sprint(route.QueueDatas[0].WriteQueueNums, " queues")
+	if err != nil {
+		result += staleSuffix
+	}
+	d.print(subject, result, nil)
+}
+
+func (d *goDriver) print(subject, result string, err error) {
+	if problem, ok := errors.AsType[*api.Problem](err); ok {
+		result = problem.Code
+	} else if err != nil {
+		result = noResponse
+	}
+	fmt.Fprintf(d.out, "%s: %s\n", subject, result)
+}
