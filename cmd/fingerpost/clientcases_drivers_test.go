@@ -50,17 +50,26 @@ func installedLanguages(t *testing.T) []clientLanguage {
 	t.Helper()
 	nstest.Slow(t, "waits for heartbeats and timeouts")
 	languages := []clientLanguage{{name: "go", brokerPort: 10921}}
-	t.Run("python is installed", func(t *testing.T) {
-		requireTools(t, "python3")
+	if isInstalled(t, "python", requireUrllib3) {
 		driver := []string{"python3", "-B", "testdata/clientcases/driver.py"}
 		languages = append(languages, clientLanguage{name: "python", brokerPort: 10922, command: driver})
-	})
-	t.Run("node is installed", func(t *testing.T) {
-		requireTools(t, "node")
+	}
+	if isInstalled(t, "node", func(t *testing.T) { requireTools(t, "node") }) {
 		driver := []string{"node", "testdata/clientcases/driver.mjs"}
 		languages = append(languages, clientLanguage{name: "node", brokerPort: 10923, command: driver})
-	})
+	}
 	return languages
+}
+
+// isInstalled runs require as a subtest. If -run leaves that subtest out, the language still takes part.
+func isInstalled(t *testing.T, language string, require func(*testing.T)) bool {
+	t.Helper()
+	skipped := false
+	passed := t.Run(language+" is installed", func(t *testing.T) {
+		defer func() { skipped = t.Skipped() }()
+		require(t)
+	})
+	return passed && !skipped
 }
 
 type clientDriver struct {

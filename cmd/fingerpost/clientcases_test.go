@@ -32,9 +32,12 @@ func TestClientCases(t *testing.T) {
 		"tokens and a private CA":           {nodes: trioOptions{https: true}, run: (*clientCase).tokensAndPrivateCA},
 		"200 topics":                        {nodes: trioOptions{https: true}, run: (*clientCase).manyTopics},
 	}
-	runTogether(t, cases, func(t *testing.T, name string) {
-		cases[name].run(newClientCase(t, cases[name].nodes, languages))
-	})
+	for name, test := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel() // not all at once: with the race detector, the nodes would need 3 GB
+			test.run(newClientCase(t, test.nodes, languages))
+		})
+	}
 }
 
 func (c *clientCase) nodeRestartsEmpty() {

@@ -31,7 +31,8 @@ const (
 // behind nginx, never lose a route and get every state of it. Brokers are back with their next heartbeat.
 func TestThreeNodes(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "python3", "node", nginxProgram())
+	requireTools(t, "node", nginxProgram())
+	requireUrllib3(t)
 	variants := map[string]struct {
 		seed uint64
 		warm bool
