@@ -29,6 +29,17 @@ func ask(d *Dashboard, method, path string, header ...string) *httptest.Response
 	return w
 }
 
+func TestFailedPreconditionAnnouncesNoFile(t *testing.T) {
+	d := newDashboard(t)
+	for _, path := range []string{"/ui/", "/ui/" + d.Version() + "/app.js"} {
+		w := ask(d, http.MethodGet, path, "If-Match", `"other"`, "Accept-Encoding", "gzip")
+		announced := w.Header().Get("Content-Length") + w.Header().Get("Content-Encoding")
+		if w.Code != http.StatusPreconditionFailed || announced != "" || w.Header().Get("Cache-Control") != "no-store" {
+			t.Errorf("%s: %d %v", path, w.Code, w.Header())
+		}
+	}
+}
+
 func TestIndex(t *testing.T) {
 	d := newDashboard(t)
 	for _, path := range []string{"/ui/", "/ui/index.html", "/some/prefix/ui/"} {
