@@ -99,9 +99,9 @@ class Manifests(unittest.TestCase):
     def test_pods(self):
         for _, pod in self.pods:
             program = container(pod)
-            probes = [program[probe]["httpGet"] for probe in ("livenessProbe", "readinessProbe")]
-            ready = "/livez" if is_console(pod) else "/readyz"
-            self.assertEqual([(p["port"], p["path"]) for p in probes], [("http", "/livez"), ("http", ready)])
+            probes = [program[probe]["exec"]["command"] for probe in ("livenessProbe", "readinessProbe")]
+            live = ["/fingerpost", "health", "--live"]
+            self.assertEqual(probes, [live, live if is_console(pod) else ["/fingerpost", "health"]])
             self.assertTrue(program["securityContext"]["readOnlyRootFilesystem"])
             self.assertFalse(pod["spec"]["automountServiceAccountToken"])
             security = pod["spec"]["securityContext"]

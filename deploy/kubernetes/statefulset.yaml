@@ -22,6 +22,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "8876"
+        # Put http.basePath before this path. With HTTPS, add prometheus.io/scheme: https.
         prometheus.io/path: /metrics
     spec:
       serviceAccountName: fingerpost
@@ -62,18 +63,17 @@ spec:
               containerPort: 8876
             - name: nsaddr
               containerPort: 8080
+          # The command requests /livez or /readyz. Unlike httpGet, it uses HTTPS when the settings turn that on.
           # Never /healthz here: it fails on all nodes when a broker goes offline.
           livenessProbe:
-            httpGet:
-              path: /livez
-              port: http
+            exec:
+              command: [/fingerpost, health, --live]
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
           readinessProbe:
-            httpGet:
-              path: /readyz
-              port: http
+            exec:
+              command: [/fingerpost, health]
             periodSeconds: 3
             timeoutSeconds: 3
           resources:

@@ -12,6 +12,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "8876"
+        # Put http.basePath before this path. With HTTPS, add prometheus.io/scheme: https.
         prometheus.io/path: /metrics/brokers
     spec:
       automountServiceAccountToken: false
@@ -34,17 +35,15 @@ spec:
             - name: http
               containerPort: 8876
           livenessProbe:
-            httpGet:
-              path: /livez
-              port: http
+            exec:
+              command: [/fingerpost, health, --live]
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
           # Not /readyz: the console must be reachable while the name servers are down.
           readinessProbe:
-            httpGet:
-              path: /livez
-              port: http
+            exec:
+              command: [/fingerpost, health, --live]
             periodSeconds: 3
             timeoutSeconds: 3
           resources:
