@@ -1,5 +1,6 @@
 // Notices outside of the view: banners, toasts, announcements for screen readers, and the window title.
 
+import { proxyAdvice, refusedByProxy } from '../lib/api.js';
 import { tick } from '../lib/clock.js';
 import { duration, time } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
@@ -13,15 +14,22 @@ import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 const ANNOUNCE_INTERVAL_MILLIS = 5000;
 const TOAST_MILLIS = 4000;
 
+/** @param {{text: string}} props */
+function ReloadBanner({ text }) {
+  return html`<div class="banner">
+    <${Icon} name="info" />
+    <span>${text}</span>
+    <button type="button" class="btn tiny" onClick=${() => location.reload()}>${t('Reload')}</button>
+  </div>`;
+}
+
 /** Warns that the dashboard's code or its data is out of date. */
 export function OutdatedBanner() {
+  if (refusedByProxy.value) return html`<${ReloadBanner} text=${proxyAdvice()} />`;
   const assets = feed.hello.value?.assets;
   if (assets && !import.meta.url.includes(assets)) {
-    return html`<div class="banner">
-      <${Icon} name="info" />
-      <span>${t('This page belongs to an earlier version of the server. Reload it to continue.')}</span>
-      <button type="button" class="btn tiny" onClick=${() => location.reload()}>${t('Reload')}</button>
-    </div>`;
+    const text = t('This page belongs to an earlier version of the server. Reload it to continue.');
+    return html`<${ReloadBanner} text=${text} />`;
   }
   if (!stale.value) return null;
   tick.value; // keeps the age current

@@ -11,6 +11,24 @@ export const base = new URL('../api/v1/', globalThis.document?.baseURI ?? 'http:
 /** True when the server asked for credentials. */
 export const signedOut = signal(false);
 
+/** True while a proxy refuses requests, usually because its own session has ended. */
+export const refusedByProxy = signal(false);
+
+/** What to do about refusedByProxy. */
+export const proxyAdvice = () => t('A proxy in front of the server refused the request. Reload the page to sign in there again.');
+
+/**
+ * Whether a response is a proxy's demand to sign in. The API redirects nowhere, and refuses with a problem.
+ * @param {Response} response
+ * @param {boolean} [asText] whether the request asked for the text form, which problems have too
+ */
+function isProxyRefusal(response, asText) {
+  if (response.type === 'opaqueredirect') return true;
+  const type = response.headers.get('Content-Type') ?? '';
+  const isProblem = type.startsWith('application/problem+json') || (asText && type.startsWith('text/plain'));
+  return [401, 403].includes(response.status) && !isProblem;
+}
+
 /** Who we are: {principal, role}; null until known. */
 export const me = signal(/** @type {import('./types.js').Identity|null} */ (null));
 
@@ -82,11 +100,14 @@ export async function send(method, address, o = {}) {
   const url = new URL(urlOf(address));
   let res;
   try {
-    res = await fetch(url, { method, headers, body, signal: o.signal, credentials: 'same-origin' });
+    res = await fetch(url, { method, headers, body, signal: o.signal, credentials: 'same-origin', redirect: 'manual' });
   } catch (err) {
     if (err.name === 'AbortError') throw err;
+    refusedByProxy.value = false;
     throw new Problem(0, { detail: t('The server cannot be reached') });
   }
+  refusedByProxy.value = isProxyRefusal(res, o.text);
+  if (refusedByProxy.peek()) throw new Problem(0, { code: 'proxy-refused', detail: proxyAdvice() });
   const date = Date.parse(res.headers.get('Date') ?? '');
   // The header has whole seconds; add half a second to halve the error.
   if (date) heardRoughly(date + 500);

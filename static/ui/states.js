@@ -1,7 +1,7 @@
 // Placeholders for views without data: loading, empty, nothing found, failed, not permitted.
 // And a hook that reads lists that are not in the feed.
 import { html, useEffect, useRef, useState } from '../vendor/preact.js';
-import { get, Problem } from '../lib/api.js';
+import { get, Problem, proxyAdvice, refusedByProxy } from '../lib/api.js';
 import { beat } from '../lib/clock.js';
 import { gap, language, t } from '../lib/i18n.js';
 import { connected, readOnly } from '../lib/live.js';
@@ -53,6 +53,10 @@ export function Again({ onRetry, tiny }) {
 
 /** An answer that was no success, in the server's words. */
 export function Failed({ error, page, onRetry }) {
+  if (error.code === 'proxy-refused' || (error.status === 0 && refusedByProxy.value)) {
+    return html`<${Blank} page=${page} icon="lock" title=${t('Request failed')} text=${proxyAdvice()}>
+      <button type="button" class="btn primary" onClick=${() => location.reload()}>${t('Reload')}</button><//>`;
+  }
   if (error.status === 403) return html`<${Blank} page=${page} icon="lock" title=${t('Your role does not allow this')} text=${error.message} />`;
   const absent = error.code === 'no-such-endpoint';
   return html`<${Blank} page=${page} icon="warn" title=${absent ? t('Not available') : error.status === 0 ? t('The server cannot be reached') : error.title || t('Request failed')}
