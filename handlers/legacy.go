@@ -23,7 +23,6 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 		Peers:          h.deps.Peers,
 		Connections:    h.deps.Connections,
 		Stopping:       h.stopping.Load,
-		BasePath:       h.deps.Site.BasePath,
 		HasOpenAPI:     h.deps.OpenAPI != nil,
 		Problems:       Problems,
 		View:           h.view,

@@ -24,17 +24,18 @@ func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 	isAPIRoot := strings.HasPrefix(c.Request.URL.Path, h.deps.Site.BasePath+httpapi.Prefix)
 	if !isAPIRoot && fromBrowser(c) && h.deps.Dashboard != nil {
 		c.Header().Add("Vary", "Accept")
-		http.Redirect(c, c.Request, h.deps.Site.BasePath+"/ui/", http.StatusFound)
+		c.Redirect("/ui/", http.StatusFound)
 		return httpapi.Reply{Sent: true}, nil
 	}
+	prefix := h.server.PathPrefix(c.Request)
 	var b bytes.Buffer
 	b.WriteString("Fingerpost, a NameServer compatible with Apache RocketMQ.\n\n")
 	for _, o := range h.server.Operations() {
 		if !o.Deprecated {
-			fmt.Fprintf(&b, "%-6s %s%s\n", o.Method, h.deps.Site.BasePath, o.Pattern)
+			fmt.Fprintf(&b, "%-6s %s%s\n", o.Method, prefix, o.Pattern)
 		}
 	}
-	b.WriteString("\nSee /openapi.json for details.\n")
+	fmt.Fprintf(&b, "\nSee %s/openapi.json for details.\n", prefix)
 	return httpapi.Reply{Raw: b.Bytes(), ContentType: httpapi.MediaText}, nil
 }
 

@@ -57,10 +57,13 @@ func newPasswords() *passwords {
 	return &passwords{queue: share.NewQueue(2), results: make(map[string]result), attempts: make(map[string]*rate.Limiter)}
 }
 
+// HasPasswords reports whether there is a file of users.
+func (k *Authenticator) HasPasswords() bool { return k.opts.UsersFile != "" }
+
 // Password returns the principal with this name and password, ErrUnknown or ErrTooMany. It may
 // wait for other comparisons until ctx ends. from is the caller's address.
 func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, password string) (Principal, error) {
-	if k.opts.UsersFile == "" {
+	if !k.HasPasswords() {
 		return Principal{}, ErrUnknown
 	}
 	user, known := k.lookup("user:" + name)

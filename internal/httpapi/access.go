@@ -6,6 +6,8 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,7 +17,7 @@ import (
 // identify authenticates the caller. An invalid credential is refused even if the operation needs
 // none.
 func (c *Call) identify() (err error) {
-	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" {
+	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" && !c.isPasswordOfProxy(header[0]) {
 		c.Who, err = c.identifyByHeader(header[0])
 		return err
 	}
@@ -35,6 +37,18 @@ func (c *Call) identify() (err error) {
 	}
 	c.Who = c.srv.anonymous
 	return nil
+}
+
+// isPasswordOfProxy reports whether an Authorization header was meant for a trusted proxy, which has forwarded it. That
+// is certain only if the server has no passwords itself. Such a header counts as absent, so it grants nothing.
+func (c *Call) isPasswordOfProxy(header string) bool {
+	scheme, _, _ := strings.Cut(header, " ")
+	if !strings.EqualFold(scheme, "Basic") || c.srv.opts.Auth.HasPasswords() {
+		return false
+	}
+	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // no network contains an invalid address
+	addr := peer.Addr().Unmap().WithZone("")
+	return slices.ContainsFunc(c.srv.opts.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
 // identifyByHeader checks the credential in an Authorization header.
@@ -78,6 +92,12 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
 	if err := c.checkLoginRate(true); err != nil {
 		return err
+	}
+	site := &c.srv.opts.Site
+	hasProxy := site.ExternalURL != "" || len(site.TrustedProxies) > 0 || c.Request.Header["X-Forwarded-For"] != nil
+	if hasProxy && scheme != "session" {
+		return NewProblem("unauthenticated",
+			"The token, or the name or password, is invalid. If it was meant for a proxy, the proxy must remove the Authorization header.")
 	}
 	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }

@@ -28,6 +28,9 @@ func (s *Server) routePath(next http.Handler) http.Handler {
 // belowBase returns a path without the base path. It refuses empty segments, which chi would take for parameters.
 // The root of the API is another name of the index.
 func (s *Server) belowBase(path string) (string, bool) {
+	if path == "/livez" || path == "/readyz" { // their callers do not come through the proxy
+		return path, true
+	}
 	if outside := s.opts.OutsideBase; outside != nil && outside(path) {
 		return path, true
 	}
@@ -87,8 +90,8 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", allow)
 		c.Fail(NewProblem("method-not-allowed", "{path} supports {methods}.", "path", asSent, "methods", allow))
 	case s.allowedMethods(path+"/") != "": // such as /ui
-		to := url.URL{Path: r.URL.Path + "/", RawQuery: r.URL.RawQuery}
-		http.Redirect(w, r, to.String(), http.StatusTemporaryRedirect)
+		to := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
+		c.Redirect(to.String(), http.StatusTemporaryRedirect)
 	default:
 		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", asSent))
 	}

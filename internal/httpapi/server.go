@@ -63,6 +63,7 @@ type Server struct {
 	anonymousSlots, authenticatedSlots *share.Queue
 
 	opts      Options
+	external  externalAddress
 	router    chi.Router
 	ops       []*Operation // sorted by path
 	opsByKey  map[operationKey]*Operation
@@ -84,6 +85,7 @@ type Server struct {
 
 // New returns a server for the routes. It fails for an invalid origin.
 func New(o Options, routes func(chi.Router)) (*Server, error) {
+	o.Site = o.Site.normalized()
 	origins, err := crossOrigin(&o.Site)
 	if err != nil {
 		return nil, err
@@ -92,6 +94,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		anonymousSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
 		authenticatedSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
 		opts:               o,
+		external:           parseExternalAddress(o.Site.ExternalURL),
 		router:             chi.NewRouter(),
 		opsByKey:           make(map[operationKey]*Operation),
 		origins:            origins,

@@ -52,7 +52,7 @@ func (c *Call) SignIn(body api.Login) error {
 
 // SignOut ends the caller's session, if there is one.
 func (c *Call) SignOut() {
-	if cookie, err := c.Request.Cookie(cookieName(c.Request)); err == nil {
+	for _, cookie := range c.Request.CookiesNamed(cookieName(c.Request)) { // one for each path that the server has had
 		c.srv.sessions.End(cookie.Value)
 	}
 	http.SetCookie(c, c.srv.cookie(c.Request, "", -1))
@@ -68,7 +68,7 @@ func (s *Server) SignInLink(who auth.Principal, base string) api.SignInLink {
 // cookie returns the session cookie. It is not sent to other sites or readable by scripts.
 func (s *Server) cookie(r *http.Request, secret string, maxAge int) *http.Cookie {
 	return &http.Cookie{
-		Name: cookieName(r), Value: secret, Path: cmp.Or(s.opts.Site.BasePath, "/"), MaxAge: maxAge,
+		Name: cookieName(r), Value: secret, Path: cmp.Or(s.PathPrefix(r), "/"), MaxAge: maxAge,
 		HttpOnly: true, Secure: s.opts.Site.TLS || strings.HasPrefix(s.opts.Site.ExternalURL, "https:"), SameSite: http.SameSiteStrictMode,
 	}
 }

@@ -31,26 +31,27 @@ type Site struct {
 	TLS bool
 }
 
-// BaseURL returns the absolute URL under which the caller reaches the server.
-func (c *Call) BaseURL() string {
-	site := &c.srv.opts.Site
-	switch {
-	case site.ExternalURL != "":
-		return site.ExternalURL
-	case c.Request.TLS != nil:
-		return "https://" + c.Request.Host + site.BasePath
+// normalized returns the site with its hosts and origins in the form in which requests are compared with them.
+func (s Site) normalized() Site {
+	s.AllowedHosts, s.CORSOrigins = slices.Clone(s.AllowedHosts), slices.Clone(s.CORSOrigins)
+	for i, entry := range s.AllowedHosts {
+		s.AllowedHosts[i] = hostnameOf(entry)
 	}
-	return "http://" + c.Request.Host + site.BasePath
+	for i, entry := range s.CORSOrigins {
+		if u, err := url.Parse(entry); err == nil && u.Path+u.RawQuery+u.Fragment == "" { // crossOrigin refuses the others
+			s.CORSOrigins[i] = cmp.Or(OriginOf(entry), entry)
+		}
+	}
+	return s
 }
 
-// OwnURL returns the URL of the request without its query.
-func (c *Call) OwnURL() string {
-	return c.LinkBase() + strings.TrimPrefix(c.Request.URL.EscapedPath(), c.srv.opts.Site.BasePath)
-}
-
-// LinkBase returns the prefix of links to this server.
-func (c *Call) LinkBase() string {
-	return cmp.Or(strings.TrimSuffix(c.srv.opts.Site.ExternalURL, "/"), c.srv.opts.Site.BasePath)
+// hostnameOf returns the name in an allowed host, which may have been copied from an address bar. The port does not
+// matter, because DNS rebinding depends on the name alone.
+func hostnameOf(entry string) string {
+	if _, err := netip.ParseAddr(entry); err == nil {
+		return entry
+	}
+	return cmp.Or(parseExternalAddress(entry).hostname, parseExternalAddress("http://"+entry).hostname, entry)
 }
 
 // checkOrigin refuses requests that use another host name or come from a page of another origin.
@@ -75,9 +76,8 @@ func (s *Server) isOwnHost(host string) bool {
 	case "localhost", "127.0.0.1", "::1":
 		return true
 	}
-	u, err := url.Parse(site.ExternalURL)
-	return err == nil && host != "" && strings.EqualFold(u.Hostname(), host) ||
-		slices.ContainsFunc(site.AllowedHosts, func(a string) bool { return strings.EqualFold(a, host) })
+	isHost := func(allowed string) bool { return allowed != "" && strings.EqualFold(allowed, host) }
+	return isHost(s.external.hostname) || slices.ContainsFunc(site.AllowedHosts, isHost)
 }
 
 // isLocalAddress reports whether a host is the IP address at which the request has arrived.
@@ -91,8 +91,8 @@ func isLocalAddress(r *http.Request, host string) bool {
 func crossOrigin(site *Site) (*http.CrossOriginProtection, error) {
 	p := http.NewCrossOriginProtection()
 	trusted := slices.Clone(site.CORSOrigins)
-	if u, err := url.Parse(site.ExternalURL); err == nil && u.Host != "" {
-		trusted = append(trusted, u.Scheme+"://"+u.Host)
+	if origin := OriginOf(site.ExternalURL); origin != "" {
+		trusted = append(trusted, origin)
 	}
 	for _, o := range trusted {
 		if err := p.AddTrustedOrigin(o); err != nil {
@@ -122,7 +122,8 @@ func (s *Server) allowOrigins(next http.Handler) http.Handler {
 			return
 		}
 		hd.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
-		hd.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID, X-Request-Id")
+		// HTTP libraries and tracers add headers of their own. The wildcard covers all but Authorization.
+		hd.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID, X-Request-Id, *")
 		hd.Set("Access-Control-Max-Age", "600")
 		w.WriteHeader(http.StatusNoContent)
 	})

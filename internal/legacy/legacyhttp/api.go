@@ -21,7 +21,6 @@ type API struct {
 	Connections func() []api.Connection
 	// Stopping reports whether the server is about to stop.
 	Stopping func() bool
-	BasePath string
 	// HasOpenAPI is whether the server serves its description.
 	HasOpenAPI bool
 	// Problems returns the meaning of all error codes, sorted by code.

@@ -63,6 +63,6 @@ func (a *API) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
 //	@x-role	"none"
 //	@Router	/swagger/doc.json [get]
 func (a *API) swaggerHandler() httpapi.Handler {
-	swagger := openapi.SwaggerHandler(a.BasePath)
+	swagger := httpapi.ForPathPrefix(openapi.SwaggerHandler)
 	return func(c *httpapi.Call) (httpapi.Reply, error) { return c.Delegate(swagger) }
 }

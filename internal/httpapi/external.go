@@ -1,0 +1,111 @@
+package httpapi
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+)
+
+// This file decides which address redirects, links, cookies and the API's description name.
+
+// externalAddress is [Site.ExternalURL] in the spelling of browsers. Without that URL, all fields are empty.
+type externalAddress struct {
+	origin   string
+	host     string // with the port, unless that is the default
+	hostname string
+	path     string // without a slash at its end
+}
+
+func parseExternalAddress(address string) externalAddress {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" {
+		return externalAddress{}
+	}
+	defaultPort := ":80"
+	if u.Scheme == "https" {
+		defaultPort = ":443"
+	}
+	host := strings.TrimSuffix(strings.ToLower(u.Host), defaultPort)
+	return externalAddress{
+		origin:   u.Scheme + "://" + host,
+		host:     host,
+		hostname: u.Hostname(),
+		path:     strings.TrimRight(u.EscapedPath(), "/"),
+	}
+}
+
+// OriginOf returns the header Origin that browsers send for a page at a URL, or "" if the URL has no host.
+func OriginOf(address string) string { return parseExternalAddress(address).origin }
+
+// hasHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
+func (e externalAddress) hasHost(host string) bool {
+	host = strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ":80")
+	return strings.EqualFold(host, e.host) || strings.EqualFold(host, e.hostname)
+}
+
+// isBelowExternalPath reports whether the caller has used an external URL that has a path. The server's own port must
+// keep working too, for example through a tunnel while the proxy is down. The headers need no trust, because they only
+// choose between two configured paths.
+func (s *Server) isBelowExternalPath(r *http.Request) bool {
+	if s.external.path == "" {
+		return false
+	}
+	return s.external.hasHost(r.Host) ||
+		s.external.hasHost(r.Header.Get("X-Forwarded-Host")) ||
+		r.Header.Get("Origin") == s.external.origin
+}
+
+// PathPrefix returns the path below which the sender of a request sees the server, such as "/mq", or "".
+func (s *Server) PathPrefix(r *http.Request) string {
+	if s.isBelowExternalPath(r) {
+		return s.external.path
+	}
+	return s.opts.Site.BasePath
+}
+
+// Redirect redirects to a target such as "/ui/". An external URL is sent whole, so that a proxy which adds its prefix
+// to redirects does not add it twice.
+func (c *Call) Redirect(target string, status int) {
+	base := c.srv.opts.Site.BasePath
+	if c.srv.isBelowExternalPath(c.Request) {
+		base = c.LinkBase()
+	}
+	http.Redirect(c, c.Request, base+target, status)
+}
+
+// ForPathPrefix returns a handler for [Call.Delegate] whose response contains the caller's [Server.PathPrefix].
+func ForPathPrefix(build func(prefix string) http.Handler) http.Handler {
+	var byPrefix sync.Map // a server has at most two prefixes
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		prefix := CallOf(w).srv.PathPrefix(r)
+		handler, ok := byPrefix.Load(prefix)
+		if !ok {
+			handler, _ = byPrefix.LoadOrStore(prefix, build(prefix))
+		}
+		handler.(http.Handler).ServeHTTP(w, r)
+	})
+}
+
+// BaseURL returns the absolute URL under which the caller reaches the server.
+func (c *Call) BaseURL() string {
+	site := &c.srv.opts.Site
+	switch {
+	case site.ExternalURL != "":
+		return site.ExternalURL
+	case c.Request.TLS != nil:
+		return "https://" + c.Request.Host + site.BasePath
+	}
+	return "http://" + c.Request.Host + site.BasePath
+}
+
+// OwnURL returns the URL of the request without its query.
+func (c *Call) OwnURL() string {
+	return c.LinkBase() + strings.TrimPrefix(c.Request.URL.EscapedPath(), c.srv.opts.Site.BasePath)
+}
+
+// LinkBase returns the prefix of links to this server.
+func (c *Call) LinkBase() string {
+	return cmp.Or(strings.TrimSuffix(c.srv.opts.Site.ExternalURL, "/"), c.srv.opts.Site.BasePath)
+}
