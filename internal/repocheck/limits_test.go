@@ -118,6 +118,15 @@ var httpLimits = []limitRow{
 		chinese: "长轮询 | {count internal/httpapi:maxLongPolls} | 状态码 429",
 	},
 	{
+		english: "concurrent requests on one HTTP/2 connection | {count internal/server:maxStreams} | the client needs another connection",
+		chinese: "单个 HTTP/2 连接上的并发请求 | {count internal/server:maxStreams} | 客户端需要另建连接",
+	},
+	{
+		english: "HTTP/2 requests without a credential from one address | about {count internal/admission/httpconn:maxExtraStreams} | " +
+			"the connection is closed",
+		chinese: "单个地址没有凭据的 HTTP/2 请求 | 约 {count internal/admission/httpconn:maxExtraStreams} | 关闭连接",
+	},
+	{
 		english: "password attempts for one user from one address | {count internal/auth:maxAttempts}, " +
 			"then one every {time internal/auth:AttemptInterval} | status 429",
 		chinese: "单个地址对同一用户的密码尝试 | {count internal/auth:maxAttempts} 次，之后每 {time internal/auth:AttemptInterval} 1 次 | 状态码 429",

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	_ "net/http/pprof" //nolint:gosec // served to admins only, if http.pprof is on
 	"net/netip"
-	"net/url"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -22,6 +21,7 @@ import (
 	"fingerpost/handlers"
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 	"fingerpost/static"
@@ -31,7 +31,9 @@ import (
 // Limits of HTTP connections. Those of requests are in package httpapi.
 const (
 	maxHeaderBytes = 16 << 10
-	// http2Memory is what an HTTP/2 connection needs that reads none of its responses.
+	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics, and heartbeats beside them.
+	maxStreams = 256
+	// http2Memory is what an HTTP/2 connection needs for each of its places if it reads none of its responses.
 	http2Memory = 320 << 10
 )
 
@@ -89,10 +91,9 @@ func (n *node) httpServer(listener string) *http.Server {
 	return &http.Server{
 		ReadHeaderTimeout: n.tuning.headerTimeout, IdleTimeout: n.tuning.idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
-		// The defaults allow a connection 250 requests at a time, and megabytes of memory before
-		// anything is known about the caller.
+		// The defaults allow a connection megabytes of memory before anything is known about the caller.
 		HTTP2: &http.HTTP2Config{
-			MaxConcurrentStreams:          16,
+			MaxConcurrentStreams:          maxStreams,
 			MaxReadFrameSize:              16 << 10,
 			MaxReceiveBufferPerConnection: 64 << 10,
 			MaxReceiveBufferPerStream:     64 << 10,
@@ -141,7 +142,7 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	o.Registerer = d.Registerer
 	w.feed = web.NewFeed(o)
 	d.LinkCommand = linkCommand(&real)
-	d.Dashboard, d.Feed, d.OpenAPI = dashboard, w.feed, openapi.Handler(cfg.HTTP.BasePath)
+	d.Dashboard, d.Feed, d.OpenAPI = dashboard, w.feed, httpapi.ForPathPrefix(openapi.Handler)
 	_, port, _ := net.SplitHostPort(w.addr) // servers may share the directory
 	d.SessionsFile = filepath.Join(cfg.DataDir, "sessions-"+port+".json")
 	if w.handler, err = handlers.New(d); err != nil {
@@ -149,21 +150,19 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 		return nil, err
 	}
 	w.server.Handler = w.handler
+	if w.server.TLSConfig != nil {
+		w.server.Handler = httpconn.CountStreams(w.handler)
+	}
 	return w, nil
 }
 
 // originPatterns returns the pattern for the header Origin of pages at a URL, or none if the URL
-// is empty. Browsers send neither the path nor a default port.
+// is empty.
 func originPatterns(externalURL string) []string {
-	u, err := url.Parse(externalURL)
-	if err != nil || u.Host == "" {
+	origin := httpapi.OriginOf(externalURL)
+	if origin == "" {
 		return nil
 	}
-	defaultPort := ":80"
-	if u.Scheme == "https" {
-		defaultPort = ":443"
-	}
-	origin := u.Scheme + "://" + strings.TrimSuffix(u.Host, defaultPort)
 	// The brackets of an IPv6 address would be a character class.
 	return []string{strings.ReplaceAll(origin, "[", `\[`)}
 }

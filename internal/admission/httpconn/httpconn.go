@@ -54,6 +54,9 @@ type Pool struct {
 	others map[*conn]struct{}
 	excess int // sum of the others
 	closed uint64
+	// extraPlaces are those that the others take for their HTTP/2 streams.
+	extraPlaces   int
+	extraPlacesOf map[netip.Addr]int
 }
 
 // conn is a connection with a place.
@@ -71,6 +74,7 @@ type conn struct {
 	deadline atomic.Int64
 	known    atomic.Bool // written with pool.mu held
 	excess   int         // what it has sent beyond the usual length; guarded by pool.mu
+	streams  int         // HTTP/2 requests in progress; guarded by pool.mu
 
 	hasSlot atomic.Bool // while the server computes a TLS handshake
 	ctx     context.Context
@@ -111,7 +115,7 @@ func (p *Pool) add(nc net.Conn) *conn {
 	if p.began.IsZero() {
 		p.began, p.slots = time.Now(), share.NewQueue(max(runtime.GOMAXPROCS(0)/2, 1))
 	}
-	for p.known+len(p.others) >= p.Places || len(p.others) >= cmp.Or(p.Others, p.Places) {
+	for p.known+len(p.others) >= p.Places || p.freeForOthers() <= 0 {
 		weakest := p.weakest(func(c *conn) int { return 1 + int(min(c.age(), patience)) })
 		if left := patience - weakest.age(); left > 0 {
 			p.mu.Unlock()
@@ -126,6 +130,7 @@ func (p *Pool) add(nc net.Conn) *conn {
 	}
 	if p.others == nil {
 		p.others = make(map[*conn]struct{})
+		p.extraPlacesOf = make(map[netip.Addr]int)
 	}
 	p.others[c] = struct{}{}
 	c.since = p.now()
@@ -136,12 +141,18 @@ func (p *Pool) add(nc net.Conn) *conn {
 	return c
 }
 
+// freeForOthers returns how many more places callers without a credential may take.
+func (p *Pool) freeForOthers() int { return cmp.Or(p.Others, p.Places) - len(p.others) - p.extraPlaces }
+
 // weakest returns which of the others to close: one with the highest score, which must be above 0.
 func (p *Pool) weakest(score func(*conn) int) *conn {
 	c, _ := share.Weakest(func(yield func(*conn, share.Use) bool) {
 		for c := range p.others {
-			if n := score(c); n > 0 && !yield(c, share.Use{Addr: c.addr, Rank: -n, Active: c.active.Load()}) {
-				return
+			n := score(c)
+			for range 1 + c.extraPlaces() {
+				if n > 0 && !yield(c, share.Use{Addr: c.addr, Rank: -n, Active: c.active.Load()}) {
+					return
+				}
 			}
 		}
 	})
@@ -167,6 +178,7 @@ func (p *Pool) remove(c *conn) {
 	delete(p.others, c)
 	p.excess -= c.excess
 	c.excess = 0
+	p.setStreams(c, 0)
 }
 
 // promote moves a connection to the known ones, if they have a place.

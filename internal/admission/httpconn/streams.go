@@ -1,0 +1,74 @@
+package httpconn
+
+import (
+	"net/http"
+
+	"fingerpost/internal/admission/share"
+)
+
+// streamsPerPlace is how many requests an HTTP/2 connection without a credential may have in progress for each place
+// that it takes. Many streams on few connections therefore get no more memory than few streams on many.
+const streamsPerPlace = 16
+
+// maxExtraStreams is how many requests without a credential one address may have beyond the first place of each
+// connection. It leaves room for all long polls that the address may have.
+const maxExtraStreams = 2048
+
+// CountStreams is middleware that charges HTTP/2 connections without a credential for their requests.
+func CountStreams(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		c, ok := r.Context().Value(key{}).(*conn)
+		if r.ProtoMajor < 2 || !ok || c.known.Load() {
+			next.ServeHTTP(w, r)
+			return
+		}
+		c.pool.addStreams(c, 1)
+		defer c.pool.addStreams(c, -1)
+		if c.ctx.Err() != nil { // the connection is being closed
+			panic(http.ErrAbortHandler)
+		}
+		next.ServeHTTP(w, r)
+		// Otherwise net/http would wait for a client that reads nothing when the stream is no longer counted.
+		w.(http.Flusher).Flush()
+	})
+}
+
+// extraPlaces returns how many places the connection takes besides its own.
+func (c *conn) extraPlaces() int { return max(c.streams-1, 0) / streamsPerPlace }
+
+// addStreams counts requests that begin or end. If the others then take too many places, one of them is closed.
+func (p *Pool) addStreams(c *conn, n int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if _, open := p.others[c]; !open {
+		return
+	}
+	p.setStreams(c, c.streams+n)
+	var loser *conn
+	switch {
+	case p.extraPlacesOf[share.Group(c.addr)] > maxExtraStreams/streamsPerPlace:
+		loser = c
+	case p.freeForOthers() < 0:
+		loser = p.weakest(func(*conn) int { return 1 })
+	default:
+		return
+	}
+	p.dismiss(loser)
+	go func() { _ = loser.Conn.Close() }()
+}
+
+// setStreams sets the number of a connection's requests, and updates the pool's sums.
+func (p *Pool) setStreams(c *conn, streams int) {
+	before := c.extraPlaces()
+	c.streams = streams
+	added := c.extraPlaces() - before
+	if added == 0 {
+		return
+	}
+	addr := share.Group(c.addr)
+	p.extraPlaces += added
+	p.extraPlacesOf[addr] += added
+	if p.extraPlacesOf[addr] == 0 {
+		delete(p.extraPlacesOf, addr)
+	}
+}

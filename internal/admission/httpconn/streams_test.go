@@ -1,0 +1,60 @@
+package httpconn
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"testing/synctest"
+)
+
+func openStreams(p *Pool, addr string, n int) *visit {
+	v := connect(p, addr)
+	for range n {
+		p.addStreams(v.conn, 1)
+	}
+	return v
+}
+
+func TestStreamsTakePlaces(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &Pool{Places: 100, Others: 10}
+		all := []*visit{
+			openStreams(p, "10.0.0.1", 1),
+			openStreams(p, "10.0.0.2", 8*streamsPerPlace),
+			openStreams(p, "10.0.0.1", streamsPerPlace+1),
+		}
+		if got := closed(all); got != "1" {
+			t.Errorf("closed %q, want the connection with most streams", got)
+		}
+		Known(Context(t.Context(), all[2].conn))
+		if p.extraPlaces != 0 || len(p.extraPlacesOf) != 0 {
+			t.Errorf("%d places are still taken: %v", p.extraPlaces, p.extraPlacesOf)
+		}
+	})
+}
+
+func TestStreamsOfOneAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &Pool{Places: 1000}
+		all := []*visit{
+			openStreams(p, "10.0.0.1", maxExtraStreams+streamsPerPlace),
+			openStreams(p, "10.0.0.1", streamsPerPlace),
+			openStreams(p, "10.0.0.1", streamsPerPlace+1),
+			openStreams(p, "10.0.0.2", 200),
+		}
+		if got := closed(all); got != "2" {
+			t.Errorf("closed %q", got)
+		}
+	})
+}
+
+func TestStreamCountsUntilItIsSent(t *testing.T) {
+	v := connect(&Pool{Places: 10}, "10.0.0.1")
+	r := httptest.NewRequestWithContext(Context(t.Context(), v.conn), http.MethodGet, "/", nil)
+	r.ProtoMajor = 2
+	w, during := httptest.NewRecorder(), 0
+	CountStreams(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { during = v.streams })).ServeHTTP(w, r)
+	if during != 1 || v.streams != 0 || !w.Flushed {
+		t.Errorf("%d streams during the request, %d after it; flushed: %t", during, v.streams, w.Flushed)
+	}
+}
