@@ -117,7 +117,10 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", f.contentType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("ETag", etag)
-	http.ServeContent(fileWriter{ResponseWriter: w}, r, "", time.Time{}, bytes.NewReader(body))
+	if r.Header.Get("If-Match") != "" {
+		w = fileWriter{ResponseWriter: w}
+	}
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
 // fileWriter keeps a file's headers out of status 412, which [http.ServeContent] sends without the file.

@@ -1,6 +1,8 @@
 package httpapi
 
 import (
+	"bytes"
+	"io"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -196,6 +198,17 @@ func (c *Call) WhileUnread(size int, write func()) {
 		defer c.srv.unread.remove(b)
 	}
 	write()
+}
+
+// ReadFrom implements [io.ReaderFrom]. It sends a file that [http.ServeContent] has in memory without a buffer, which
+// each unread response would hold.
+func (c *Call) ReadFrom(src io.Reader) (int64, error) {
+	if part, ok := src.(*io.LimitedReader); ok {
+		if file, ok := part.R.(*bytes.Reader); ok && int64(file.Len()) == part.N {
+			return file.WriteTo(c)
+		}
+	}
+	return io.Copy(struct{ io.Writer }{c}, src) // hides this method
 }
 
 // WriteBody writes the whole body after the header.

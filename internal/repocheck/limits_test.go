@@ -123,8 +123,8 @@ var httpLimits = []limitRow{
 	},
 	{
 		english: "HTTP/2 requests without a credential from one address | about {count internal/admission/httpconn:maxExtraStreams} | " +
-			"the connection is closed",
-		chinese: "单个地址没有凭据的 HTTP/2 请求 | 约 {count internal/admission/httpconn:maxExtraStreams} | 关闭连接",
+			"the stream is reset",
+		chinese: "单个地址没有凭据的 HTTP/2 请求 | 约 {count internal/admission/httpconn:maxExtraStreams} | 重置该流",
 	},
 	{
 		english: "password attempts for one user from one address | {count internal/auth:maxAttempts}, " +

@@ -22,11 +22,10 @@ func CountStreams(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		c.pool.addStreams(c, 1)
-		defer c.pool.addStreams(c, -1)
-		if c.ctx.Err() != nil { // the connection is being closed
-			panic(http.ErrAbortHandler)
+		if !c.pool.beginStream(c) {
+			panic(http.ErrAbortHandler) // resets the stream, whereas a response would wait for the client
 		}
+		defer c.pool.endStream(c)
 		next.ServeHTTP(w, r)
 		// Otherwise net/http would wait for a client that reads nothing when the stream is no longer counted.
 		w.(http.Flusher).Flush()
@@ -36,25 +35,33 @@ func CountStreams(next http.Handler) http.Handler {
 // extraPlaces returns how many places the connection takes besides its own.
 func (c *conn) extraPlaces() int { return max(c.streams-1, 0) / streamsPerPlace }
 
-// addStreams counts requests that begin or end. If the others then take too many places, one of them is closed.
-func (p *Pool) addStreams(c *conn, n int) {
+// beginStream counts a request, unless its address has too many. If the others then take too many places, one of them
+// is closed.
+func (p *Pool) beginStream(c *conn) (admitted bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, open := p.others[c]; !open {
-		return
+		return c.known.Load()
 	}
-	p.setStreams(c, c.streams+n)
-	var loser *conn
-	switch {
-	case p.extraPlacesOf[share.Group(c.addr)] > maxExtraStreams/streamsPerPlace:
-		loser = c
-	case p.freeForOthers() < 0:
-		loser = p.weakest(func(*conn) int { return 1 })
-	default:
-		return
+	p.setStreams(c, c.streams+1)
+	if p.extraPlacesOf[share.Group(c.addr)] > maxExtraStreams/streamsPerPlace {
+		p.setStreams(c, c.streams-1)
+		return false
 	}
-	p.dismiss(loser)
-	go func() { _ = loser.Conn.Close() }()
+	if p.freeForOthers() < 0 {
+		weakest := p.weakest(func(*conn) int { return 1 })
+		p.dismiss(weakest)
+		go func() { _ = weakest.Conn.Close() }()
+	}
+	return true
+}
+
+func (p *Pool) endStream(c *conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if _, open := p.others[c]; open {
+		p.setStreams(c, c.streams-1)
+	}
 }
 
 // setStreams sets the number of a connection's requests, and updates the pool's sums.

@@ -10,7 +10,7 @@ import (
 func openStreams(p *Pool, addr string, n int) *visit {
 	v := connect(p, addr)
 	for range n {
-		p.addStreams(v.conn, 1)
+		p.beginStream(v.conn)
 	}
 	return v
 }
@@ -34,18 +34,13 @@ func TestStreamsTakePlaces(t *testing.T) {
 }
 
 func TestStreamsOfOneAddress(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 1000}
-		all := []*visit{
-			openStreams(p, "10.0.0.1", maxExtraStreams+streamsPerPlace),
-			openStreams(p, "10.0.0.1", streamsPerPlace),
-			openStreams(p, "10.0.0.1", streamsPerPlace+1),
-			openStreams(p, "10.0.0.2", 200),
+	p := &Pool{Places: 1000}
+	openStreams(p, "10.0.0.1", maxExtraStreams+streamsPerPlace)
+	for addr, want := range map[string]int{"10.0.0.1": streamsPerPlace, "10.0.0.2": 200} {
+		if got := openStreams(p, addr, 200).streams; got != want {
+			t.Errorf("%s got %d streams, want %d", addr, got, want)
 		}
-		if got := closed(all); got != "2" {
-			t.Errorf("closed %q", got)
-		}
-	})
+	}
 }
 
 func TestStreamCountsUntilItIsSent(t *testing.T) {
