@@ -57,17 +57,17 @@ func findNginx(t *testing.T) string {
 	return ""
 }
 
-// nginxExample returns the configuration on a page of the manual.
-func nginxExample(t *testing.T, page string) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join("../../docs", page))
-	_, rest, _ := strings.Cut(string(text), "```nginx\n")
-	example, _, _ := strings.Cut(rest, "```")
-	if !strings.Contains(example, "proxy_pass http://127.0.0.1:8876/;") {
-		t.Fatalf("%s has no nginx example for the default address: %v", page, err)
-	}
-	return example
+// releasedLocation is what the manual of 0.6.0 advised. The browser tests run the current advice.
+const releasedLocation = `location /mq/ {
+    proxy_pass http://127.0.0.1:8876/;
+    proxy_redirect ~^/(?!mq/)(.*) /mq/$1;
+    proxy_http_version 1.1;
+    proxy_set_header Host $http_host;
+    proxy_set_header Upgrade $http_upgrade;
+    proxy_set_header Connection $http_connection;
+    proxy_read_timeout 330s;
 }
+`
 
 // startNginx passes the listener on to nginx, so that nobody can take its port in between.
 func startNginx(t *testing.T, program string, ln *net.TCPListener, location string) {
@@ -89,11 +89,8 @@ func startNginx(t *testing.T, program string, ln *net.TCPListener, location stri
 	t.Cleanup(func() { _ = nginx.Wait() })
 }
 
-func TestManualsExampleWorksBehindNginx(t *testing.T) {
-	program, example := findNginx(t), nginxExample(t, "dashboard.md")
-	if nginxExample(t, "zh-CN/dashboard.md") != example {
-		t.Error("the Chinese page has another example")
-	}
+func TestReleasedExampleWorksBehindNginx(t *testing.T) {
+	program, example := findNginx(t), releasedLocation
 	// Without the browser's Host, only http.externalURL says which origin is the server's.
 	ownHost := strings.Replace(example, "$http_host", "$proxy_host", 1)
 	for name, x := range map[string]struct{ location, externalURL, basePath string }{

@@ -51,7 +51,7 @@ export class Browser {
       executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', headless: true, args: [...flags, ...(o.args ?? [])],
       ignoreDefaultArgs: ['--hide-scrollbars'], // people see them
       viewport: o.viewport ?? { width: 1280, height: 800 }, locale: o.locale ?? 'en-US', colorScheme: o.colorScheme ?? 'light', timezoneId: aboutNoon(),
-      deviceScaleFactor: o.deviceScaleFactor ?? 1, reducedMotion: o.reducedMotion,
+      deviceScaleFactor: o.deviceScaleFactor ?? 1, reducedMotion: o.reducedMotion, httpCredentials: o.httpCredentials,
     });
     b.page = b.context.pages()[0] ?? await b.context.newPage();
     await b.context.addInitScript(() => {
