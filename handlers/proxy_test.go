@@ -10,15 +10,13 @@ import (
 	"testing"
 
 	"fingerpost/internal/auth"
-	"fingerpost/internal/httpapi"
-	"fingerpost/openapi"
 )
 
 func TestAddressesFollowTheCallersPrefix(t *testing.T) {
 	const external = "https://ops.example:8443/ns1"
 	e := newEnv(t, func(d *Deps) {
 		d.Site.ExternalURL = external + "/"
-		d.Dashboard, d.OpenAPI = http.NotFoundHandler(), httpapi.ForPathPrefix(openapi.Handler)
+		d.Dashboard, d.OpenAPI = http.NotFoundHandler(), http.NotFoundHandler()
 	})
 	for _, c := range []struct{ host, forwardedHost, base, prefix, cookiePath string }{
 		{host: "ops.example:8443", base: external, prefix: "/ns1", cookiePath: "/ns1"},
@@ -35,7 +33,6 @@ func TestAddressesFollowTheCallersPrefix(t *testing.T) {
 		}
 		via := []string{"Host", c.host, "X-Forwarded-Host", c.forwardedHost}
 		for path, want := range map[string]string{
-			"/openapi.json":     `"url": "` + c.prefix + `/"`,
 			"/swagger/doc.json": `"basePath":"` + c.prefix + `/"`,
 			"/":                 " " + c.prefix + "/api/v1/topics",
 		} {

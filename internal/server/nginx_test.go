@@ -119,6 +119,10 @@ func TestReleasedExampleWorksBehindNginx(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			checkProxiedDashboard(ctx, t, origin+"/mq")
+			if x.location != ownHost && strings.Contains(x.externalURL, "/mq") {
+				_, description := openProxied(ctx, t, origin+"/mq/openapi.json", http.Header{}, http.StatusOK)
+				awaitText(t, "the description", description, `"url": "/mq/"`)
+			}
 			checkProxiedChanges(ctx, t, origin, serving["remoting"].(string))
 		})
 	}

@@ -24,7 +24,10 @@ test('behind nginx', async (t) => {
   for (const url of urls) {
     const dir = mkdtempSync(path.join(tmpdir(), 'fingerpost-e2e-'));
     writeFileSync(path.join(dir, 'admin-token'), token, { mode: 0o600 });
-    const node = await Server.start({ dir, flags: ['--http-external-url', url, '--http-trusted-proxies', '127.0.0.1'] });
+    const node = await Server.start({
+      dir,
+      flags: ['--http-external-url', url, '--http-trusted-proxies', '127.0.0.1'],
+    });
     t.after(() => node.stop());
     nodes.push(node);
   }
@@ -82,13 +85,23 @@ test('behind nginx', async (t) => {
       await browser.show({ base: urls[1] }, '#/brokers');
       const service = spawn(program, [...args, ...urls], {
         cwd: import.meta.dirname,
-        env: { PATH: process.env.PATH, HOME: process.env.HOME, PYTHONPATH: '../../api/python', FINGERPOST_TOKEN: token, SSL_CERT_FILE: nginx.certificate, NODE_EXTRA_CA_CERTS: nginx.certificate },
+        env: {
+          PATH: process.env.PATH,
+          HOME: process.env.HOME,
+          PYTHONPATH: '../../api/python',
+          FINGERPOST_TOKEN: token,
+          SSL_CERT_FILE: nginx.certificate,
+          NODE_EXTRA_CA_CERTS: nginx.certificate,
+        },
         stdio: ['ignore', 'pipe', 'inherit'],
       });
       sub.after(() => service.kill());
       assert.match(String(await within(60_000, 'the route', once(service.stdout, 'data'))), /^routed/);
       for (const node of nodes) await node.call('GET', `topics/${name}/route?wait=50s`);
-      await page.getByRole('link', { name: `broker-${name}` }).first().waitFor();
+      await page
+        .getByRole('link', { name: `broker-${name}` })
+        .first()
+        .waitFor();
     });
   }
 });

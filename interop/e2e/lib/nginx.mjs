@@ -24,7 +24,10 @@ export function exampleIn(page) {
 export function startNginx(nodes) {
   const dir = mkdtempSync(path.join(tmpdir(), 'nginx-'));
   const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=ops -addext subjectAltName=IP:127.0.0.1';
-  execFileSync('openssl', [...request.split(' '), '-keyout', 'ops.key', '-out', 'ops.pem'], { cwd: dir, stdio: 'pipe' });
+  execFileSync('openssl', [...request.split(' '), '-keyout', 'ops.key', '-out', 'ops.pem'], {
+    cwd: dir,
+    stdio: 'pipe',
+  });
   writeFileSync(path.join(dir, 'ops.htpasswd'), `${staff.username}:{PLAIN}${staff.password}\n`);
   const example = exampleIn('dashboard.md')
     .replaceAll('/etc/nginx', dir)
@@ -35,7 +38,9 @@ export function startNginx(nodes) {
   const config = `daemon off; master_process off; user root; pid nginx.pid; error_log stderr crit; events {}
     http { access_log off; gzip on; ${folders.join(' ')} ${example} }`;
   writeFileSync(path.join(dir, 'nginx.conf'), config);
-  const nginx = spawn('nginx', ['-p', dir, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const nginx = spawn('nginx', ['-p', dir, '-c', 'nginx.conf', '-e', 'stderr'], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   const ended = once(nginx, 'exit');
   return {
     certificate: path.join(dir, 'ops.pem'),
