@@ -13,8 +13,22 @@ import (
 )
 
 // ContentType returns the media type that the caller prefers. The first offer is the default.
+//
+// JSON wins over plain text if the caller names both with the same weight. Libraries such as Spring's RestTemplate
+// list every type that they can read, with text/plain first.
 func ContentType(r *http.Request, offers ...string) string {
-	return choose(header.ParseAccept(r.Header, "Accept"), offers)
+	const json, text = "application/json", "text/plain"
+	accepted := header.ParseAccept(r.Header, "Accept")
+	best := choose(accepted, offers)
+	if best != text || !slices.Contains(offers, json) {
+		return best
+	}
+	textWeight, _ := weight(accepted, text)
+	tiesWithText := func(a header.AcceptSpec) bool { return strings.EqualFold(a.Value, json) && a.Q == textWeight }
+	if slices.ContainsFunc(accepted, tiesWithText) {
+		return json
+	}
+	return text
 }
 
 // Gzip reports whether the caller prefers a compressed response.

@@ -18,13 +18,17 @@ func TestContentType(t *testing.T) {
 		"text/plain":                         text,
 		"Text/Plain; charset=utf-8":          text,
 		"text/*":                             text,
-		"text/plain, application/json":       text,
+		"text/plain, application/json":       json,
+		"text/plain, */*":                    text,
+		"text/plain, application/json;q=0.5": text,
 		"application/json, text/plain, */*":  json,
 		"text/plain;q=0.1, application/json": json,
 		"application/json;q=0.1, text/plain": text,
 		"text/plain;q=0":                     json,
 		"application/json;q=0, */*":          text,
 		"text/html, *; q=.2, */*; q=.2":      json,
+
+		"text/plain, application/json, application/*+json, */*": json, // Spring's RestTemplate
 	} {
 		if got := ContentType(request("Accept", accept), json, text); got != want {
 			t.Errorf("%q: got %s, want %s", accept, got, want)
