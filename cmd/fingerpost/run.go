@@ -44,7 +44,7 @@ type commands struct {
 	Config     configCmds    `cmd:"" help:"Show and change settings."`
 	Token      tokenCmd      `cmd:"" help:"Create tokens for the REST API."`
 	Drain      cli.Drain     `cmd:"" help:"Take a server out of service before stopping it, or put it back."`
-	Curlrc     curlrcCmd     `cmd:"" help:"Write a curl configuration with the administrator token: fingerpost curlrc rc; curl -K rc URL."`
+	Curlrc     curlrcCmd     `cmd:"" help:"Write a curl configuration with FINGERPOST_TOKEN, or else the administrator token: fingerpost curlrc rc; curl -K rc URL."`
 	Health     healthCmd     `cmd:"" help:"Check whether a server is ready; the exit status is 0 or 1."`
 	Completion completionCmd `cmd:"" help:"Print a completion script for bash, zsh, fish or PowerShell."`
 	Version    versionCmd    `cmd:"" help:"Print the version."`

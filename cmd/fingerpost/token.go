@@ -11,6 +11,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/cli"
 	"fingerpost/internal/input/textfile"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/server"
@@ -24,30 +25,30 @@ type curlrcCmd struct {
 	TokenFile  string `hidden:"" placeholder:"FILE" help:"File with the token to use instead of the administrator token."`
 }
 
-// tokenFile returns the file from which the token is read.
-func (c *curlrcCmd) tokenFile(a *app) (string, error) {
-	if c.TokenFile != "" {
-		return c.TokenFile, nil
+// token returns the token that the other commands would send.
+func (c *curlrcCmd) token(a *app) (string, error) {
+	if token, named, err := cli.NamedToken(a.env, c.TokenFile); named {
+		return token, err
 	}
 	store, err := a.loadForClient(c.ConfigFile)
 	if err != nil {
 		return "", err
 	}
 	if file := server.AdminTokenFile(store.Current()); file != "" {
-		return file, nil
+		return auth.ReadToken(file)
 	}
-	return "", errors.New("the settings name credential files, so there is no administrator token: create a token with \"fingerpost token new\"")
+	return "", errors.New("the settings name credential files, so there is no administrator token: " +
+		"create a token with \"fingerpost token new\", and set FINGERPOST_TOKEN")
 }
 
 // Run prints the configuration.
 func (c *curlrcCmd) Run(a *app) error {
-	file, err := c.tokenFile(a)
+	token, err := c.token(a)
 	if err != nil {
 		return err
 	}
-	token, err := auth.ReadToken(file)
-	if err != nil {
-		return err
+	if len(strings.Fields(token)) != 1 {
+		return fmt.Errorf("%s contains no token: it must contain one word", cli.TokenEnv)
 	}
 	if c.File == "" {
 		_, err = fmt.Fprint(a.stdout, auth.Curlrc(token))

@@ -119,6 +119,23 @@ func TestCurlrc(t *testing.T) {
 	}
 }
 
+func TestCurlrcUsesTheTokenOfTheOtherCommands(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	file := filepath.Join(dir, "token")
+	if err := os.WriteFile(file, []byte("from-file\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for variable, want := range map[string]string{
+		"from-variable": "Bearer from-variable", "": "Bearer from-file", " ": "contains no token", "a\nb": "contains no token",
+	} {
+		env := []string{"FINGERPOST_TOKEN=" + variable, "FINGERPOST_TOKEN_FILE=" + file}
+		if _, stdout, stderr := runCommand(t, dir, env, "curlrc"); !strings.Contains(stdout+stderr, want) {
+			t.Errorf("with %q: got %q and %q, want %q", variable, stdout, stderr, want)
+		}
+	}
+}
+
 // The link that the command prints signs in.
 func TestUI(t *testing.T) {
 	t.Parallel()

@@ -195,12 +195,23 @@ func trustedTLS(file string) (*tls.Config, error) {
 // token returns the token to send, or "". If the user names a token file, it must be readable;
 // the administrator token of the local server is optional, because most reads need none.
 func (s *Server) token(e *Env, local string) (string, error) {
-	if t := e.Vars[TokenEnv]; t != "" && s.TokenFile == "" {
-		return strings.TrimSpace(t), nil
-	}
-	if named := cmp.Or(s.TokenFile, e.Vars[TokenFileEnv]); named != "" {
-		return auth.ReadToken(named)
+	if token, named, err := NamedToken(e.Vars, s.TokenFile); named {
+		return token, err
 	}
 	token, _ := auth.ReadToken(local)
 	return token, nil
+}
+
+// NamedToken returns the token that the user has named with --token-file or in the environment, and reports
+// whether the user has named one.
+func NamedToken(vars map[string]string, tokenFile string) (token string, named bool, err error) {
+	if vars[TokenEnv] != "" && tokenFile == "" {
+		return strings.TrimSpace(vars[TokenEnv]), true, nil
+	}
+	file := cmp.Or(tokenFile, vars[TokenFileEnv])
+	if file == "" {
+		return "", false, nil
+	}
+	token, err = auth.ReadToken(file)
+	return token, true, err
 }
