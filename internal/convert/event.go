@@ -17,6 +17,10 @@ import (
 // returns all.
 const StreamLimit = 200
 
+// routeSettings are the settings that can change the route of any topic. Watchers of advertised addresses
+// learn of advertise.addresses from a reset.
+var routeSettings = []string{"orderMessageEnable", "supportActingMaster"}
+
 // Changes returns the changes that match the filter, at most limit, and reports whether there
 // are any. The set has no headline.
 func (v *View) Changes(c *registry.Change, f *Filter, limit int) (api.ChangeSet, bool) {
@@ -79,7 +83,8 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 			part(api.KindPeer, everywhere, func() api.Change { return peerChange(&x) })
 		}
 		for _, x := range c.Config {
-			part(api.KindConfig, everywhere, func() api.Change {
+			changesFollowedRoutes := (f.Watching || len(f.Topics) > 0) && slices.Contains(routeSettings, x.Key)
+			part(api.KindConfig, everywhere || changesFollowedRoutes, func() api.Change {
 				return api.Change{
 					Kind: api.KindConfig, Op: registry.OpChanged.String(), Key: &x.Key,
 					Before: value(x.Before), After: value(x.After), Undo: command("config", "set", x.Key+"="+x.Before),
