@@ -79,6 +79,8 @@ func (w *Watch) advance(item *WatchItem) {
 // An [ItemReset] means that changes were missed, for example because the server restarted. Reload
 // any state that you keep, or with Snapshot discard it; the stream continues. A snapshot that was
 // interrupted is sent again whole, after a reset with the reason [ResetLagged].
+//
+// While a server that is not ready delays the snapshot, [ItemHello] is repeated with Waiting set.
 func (c *Client) Watch(ctx context.Context, w *Watch) iter.Seq2[WatchItem, error] {
 	return func(yield func(WatchItem, error) bool) {
 		greeted := false
@@ -88,7 +90,7 @@ func (c *Client) Watch(ctx context.Context, w *Watch) iter.Seq2[WatchItem, error
 				return yield(item, nil)
 			}
 			if greeted {
-				return true
+				return !item.Waiting || yield(item, nil)
 			}
 			greeted = true
 			if !yield(item, nil) {

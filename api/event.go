@@ -19,7 +19,7 @@ func Kinds() []string {
 
 // ChangeSet is everything that one transaction changed, and its cause.
 type ChangeSet struct {
-	// Revision is the first that contains the change. An event that changes nothing, such as
+	// Revision is the first revision that contains the change. An event that changes nothing, such as
 	// a refusal, has the revision at that time.
 	Revision string `json:"revision" example:"k7f2mq3a.1843"`
 	Time     *Time  `json:"time,omitempty" swaggertype:"string" format:"date-time"`
@@ -114,6 +114,9 @@ type WatchItem struct {
 	// Reason is the reason for a reset: compacted (the revision is too old), restarted (it is from another
 	// process), lagged (the client read too slowly) or reconfigured (the rules for advertised addresses changed).
 	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged,reconfigured"`
+	// Waiting is whether the snapshot is delayed because the server is not ready. The server then repeats
+	// hello every 5 seconds. Try another name server, or keep reading.
+	Waiting bool `json:"waiting,omitempty"`
 	// Cause, Counts, Truncated and Changes are as in a change set. An item has at most 200 changes.
 	Cause     *Cause         `json:"cause,omitempty"`
 	Counts    map[string]int `json:"counts,omitempty"`

@@ -55,6 +55,9 @@ type FeedMessage struct {
 	Heard []FeedHeard `json:"heard,omitempty"`
 	// Reason is the reason for a reset.
 	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged,reconfigured"`
+	// Waiting is whether the snapshot is delayed because the server is not ready. The server then repeats
+	// ack every 5 seconds. Try another name server, or keep reading.
+	Waiting bool `json:"waiting,omitempty"`
 	// Problem is the reason for an error.
 	Problem *Problem `json:"problem,omitempty"`
 }
@@ -67,7 +70,7 @@ type FeedHello struct {
 	Assets string `json:"assets,omitempty" example:"v-8d1f0c2ab3e49f70"`
 	// Role is viewer, registrar or admin.
 	Role string `json:"role" enums:"viewer,registrar,admin" example:"viewer"`
-	// HeartbeatMillis is the longest time between two messages.
+	// HeartbeatMillis is the longest time between two messages of a subscription.
 	HeartbeatMillis int64 `json:"heartbeatMillis" example:"15000"`
 }
 

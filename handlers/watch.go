@@ -34,7 +34,7 @@ const (
 //	@Param	pretty	query	boolean	false	"Deprecated: Has no effect: each item is one line."
 //	@Param	quiet	query	string	false	"Merge changes until there has been none for this long, 1ms to 1m. They are delayed at most ten times as long."	format(go-duration)
 //	@Param	since	query	string	false	"The revision after which to resume."	format(revision)
-//	@Param	snapshot	query	boolean	false	"Send the current state at the start and after each reset. A bookmark ends it. It is delayed until the server is ready."
+//	@Param	snapshot	query	boolean	false	"Send the current state at the start and after each reset. A bookmark ends it. A server that is not ready delays it, and repeats hello with the field waiting."
 //	@Param	topic	query	[]string	false	"Only these topics."
 //	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
 //	@Success	200	{object}	api.WatchItem	"an endless stream of items"

@@ -17,7 +17,12 @@ func TestSubscribersWaitForTheirSnapshot(t *testing.T) {
 		defer e.close()
 		c := e.dial()
 		c.subscribe(api.FeedRequest{ID: "s", Snapshot: true})
-		time.Sleep(2 * bookmarkInterval)
+		for range 20 {
+			began := time.Now()
+			if m := c.next(); m.Op != opAck || m.ID != "s" || !m.Waiting || time.Since(began) > 2*bookmarkInterval {
+				t.Fatalf("after %s: %+v", time.Since(began), m)
+			}
+		}
 		put(t, e.reg, "a", 2, 8, 1)
 		time.Sleep(time.Second)
 		behind.Store(false)

@@ -27,8 +27,9 @@ type subscription struct {
 	advertised bool
 	cursor     *watch.Cursor
 	bookmarkAt time.Time // of the round of its last bookmark
-	// held is whether its snapshot waits until the server is ready. Until then it gets nothing.
-	held bool
+	// held is whether its snapshot waits until the server is ready. Until then it gets only acks.
+	held    bool
+	ackedAt time.Time
 }
 
 // write sends hello, and then responses and changes until the socket ends. Only its goroutine uses
@@ -104,6 +105,7 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		detail := fmt.Sprintf("A socket can have at most %d subscriptions.", maxSubscriptions)
 		return s.refuse(r.ID, newProblem(http.StatusTooManyRequests, "too-many-watchers", detail))
 	}
+	ready := s.feed.ready() // before the tail is taken, which must be that of a ready server
 	tail := s.feed.opts.Registry.Tail()
 	advertised := r.Advertised || s.wantsAdvertised()
 	sub := &subscription{
@@ -121,15 +123,13 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	}
 	s.subscriptions[sub.id] = sub
 	if sub.id != implicitID {
-		if err := s.sendMessage(api.FeedMessage{Op: opAck, ID: sub.id, Revision: sub.cursor.Revision()}); err != nil {
+		// The dashboard's subscription is never held: it shows this server, above all when its state is incomplete.
+		sub.held = r.Snapshot && !ready
+		if err := s.sendAck(sub); err != nil || sub.held {
 			return err
 		}
 	}
 	if r.Snapshot {
-		// The dashboard shows the state of this server, above all when that is incomplete.
-		if sub.held = sub.id != implicitID && !s.feed.ready(); sub.held {
-			return nil
-		}
 		return s.sendSnapshot(sub, tail.Snapshot)
 	}
 	if r.Since == "" {
@@ -145,12 +145,24 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	return nil
 }
 
+func (s *socket) sendAck(sub *subscription) error {
+	sub.ackedAt = time.Now()
+	return s.sendMessage(api.FeedMessage{Op: opAck, ID: sub.id, Revision: sub.cursor.Revision(), Waiting: sub.held})
+}
+
 func (f *Feed) ready() bool { return watch.Ready(f.opts.Registry, f.opts.Behind) }
 
-// release sends a snapshot that was held back, once the server is ready.
+// release sends a snapshot that was held back, once the server is ready. Until then it repeats the ack, because
+// a bookmark would tell the client that it has everything.
 func (s *socket) release(sub *subscription) error {
-	if !sub.held || !s.feed.ready() {
+	if !sub.held {
 		return nil
+	}
+	if !s.feed.ready() {
+		if time.Since(sub.ackedAt) < bookmarkInterval {
+			return nil
+		}
+		return s.sendAck(sub)
 	}
 	tail := s.feed.opts.Registry.Tail()
 	sub.held = false

@@ -17,6 +17,9 @@ import (
 func itemText(item *api.WatchItem) string {
 	switch item.Event {
 	case api.ItemHello:
+		if item.Waiting {
+			return "# the server is not ready to send the snapshot: wait, or try another name server\n"
+		}
 		return "# watching from " + item.Revision + "\n"
 	case api.ItemReset:
 		return "# changes were missed (" + item.Reason + "): read again what you keep\n"

@@ -14,6 +14,8 @@ import (
 const (
 	bookmarkInterval = 15 * time.Second
 	checkInterval    = 30 * time.Second
+	// waitingInterval is how often a client is told that its snapshot is delayed.
+	waitingInterval = 5 * time.Second
 )
 
 var errUnauthorized = errors.New("the credential is no longer valid")
@@ -105,6 +107,7 @@ func (s *Stream) start(ctx context.Context, tail registry.Tail) error {
 
 	id, reset := s.cursor.Revision(), ""
 	hello := api.WatchItem{Event: api.ItemHello, Revision: id, Time: api.TimeOf(time.Now())}
+	hello.Waiting = s.Snapshot && s.tailIsEarly
 	if s.Since != nil {
 		id, reset = s.Since.String(), s.cursor.Rewind(tail, *s.Since)
 	}
@@ -237,13 +240,20 @@ func (s *Stream) sendSnapshot(ctx context.Context, tail registry.Tail) error {
 	return s.send(api.WatchItem{Event: api.ItemBookmark})
 }
 
-// awaitReady sends nothing until the server is ready, not even bookmarks, which would end the snapshot.
+// awaitReady repeats hello until the server is ready. A bookmark would end the snapshot, and clients of
+// earlier releases know no other event that leaves their state alone.
 func (s *Stream) awaitReady(ctx context.Context) error {
 	if err := s.Client.Flush(); err != nil {
 		return err
 	}
+	reminders := time.NewTicker(waitingInterval)
+	defer reminders.Stop()
 	for !Ready(s.Registry, s.Behind) {
 		select {
+		case <-reminders.C:
+			if err := s.sendWaiting(); err != nil {
+				return err
+			}
 		case <-time.After(ReadyInterval):
 		case <-ctx.Done():
 			return ctx.Err()
@@ -253,6 +263,16 @@ func (s *Stream) awaitReady(ctx context.Context) error {
 		return errUnauthorized
 	}
 	return nil
+}
+
+func (s *Stream) sendWaiting() error {
+	if !s.Client.Authorized() {
+		return errUnauthorized
+	}
+	if err := s.send(api.WatchItem{Event: api.ItemHello, Waiting: true}); err != nil {
+		return err
+	}
+	return s.Client.Flush()
 }
 
 // send sends an item with the cursor's revision and the current time.

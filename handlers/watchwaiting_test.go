@@ -1,0 +1,33 @@
+package handlers
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/registry"
+)
+
+func TestAStreamSaysThatItsSnapshotIsDelayed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		b, rules := newFeedBubble(t), registry.DefaultRules()
+		rules.NeedWaitForService, rules.WaitForService = true, 78*time.Second
+		b.reg.SetRules(rules, []registry.ConfigChange{{Key: "needWaitForService"}}, registry.Cause{})
+		b.register("a", 0, "T")
+		position, last := api.Watch{Snapshot: true}, time.Now()
+		for item, err := range b.client.Watch(t.Context(), &position) {
+			if err != nil || time.Since(last) > 15*time.Second {
+				t.Fatalf("after %s of silence: %v", time.Since(last), err)
+			}
+			last = time.Now()
+			if item.Event == api.ItemSnapshot && b.reg.Snapshot().ReadyIn() <= 0 {
+				return
+			}
+			if item.Event != api.ItemHello || !item.Waiting || position.Since != "" {
+				t.Fatalf("before the snapshot: %+v at %q", item, position.Since)
+			}
+		}
+	})
+}
