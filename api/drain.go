@@ -17,7 +17,7 @@ type Drain struct {
 	DeadlineAt *Time `json:"deadlineAt,omitempty" swaggertype:"string" format:"date-time"`
 	// By is the principal that requested it.
 	By string `json:"by,omitempty" example:"token:ops"`
-	// Connections are those that remain on the remoting port. Brokers stay until the process exits.
+	// Connections are the connections that remain on the remoting port. Brokers stay until the process exits.
 	Connections ConnectionKinds `json:"connections"`
 }
 

@@ -62,7 +62,7 @@ type Overview struct {
 	Clusters []ClusterMap `json:"clusters"`
 	// News are the latest headlines until At, newest first.
 	News []Headline `json:"news"`
-	// NameServers are those that a standalone console reads. They are absent for earlier moments.
+	// NameServers are the name servers that a standalone console reads. They are absent for earlier moments.
 	NameServers []NameServer `json:"nameServers,omitempty"`
 }
 
@@ -98,7 +98,7 @@ type Incident struct {
 	Topics int `json:"topics" example:"1204"`
 	// BrokerNames are the brokers concerned.
 	BrokerNames []string `json:"brokerNames" example:"trade-a,trade-b"`
-	// Restorable are those of them whose writes a click can allow again.
+	// Restorable are the brokers concerned whose write permission can be restored.
 	Restorable []string `json:"restorable,omitempty" example:"trade-b"`
 	// TopicNames are the first ten of the topics by name, Groups up to ten consumer groups concerned.
 	// Both are absent for callers who may not list topics.

@@ -11,7 +11,7 @@ type TopicSettings struct {
 	WriteQueueNums *int32   `json:"writeQueueNums,omitempty" validate:"omitempty,min=1,max=1024" example:"8"`
 	// Perm is 6 for reading and writing, 4 for reading, 2 for writing, 0 for neither.
 	Perm *int32 `json:"perm,omitempty" validate:"omitempty,oneof=0 2 4 6" example:"6"`
-	// MessageType is that of a new topic, for brokers from 5.0 on. Changing it requires force.
+	// MessageType is the message type of a new topic, for brokers from 5.0 on. Changing it requires force.
 	MessageType string `json:"messageType,omitempty" validate:"omitempty,oneof=NORMAL FIFO DELAY TRANSACTION PRIORITY LITE MIXED" example:"NORMAL"`
 }
 

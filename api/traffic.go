@@ -112,7 +112,7 @@ type ConsumerGroupList struct {
 type ConsumerGroupDetail struct {
 	ConsumerGroup
 	Topics []ConsumedTopic `json:"topics"`
-	// Consumers are those connected now.
+	// Consumers are the consumers that are connected now.
 	Consumers []Consumer `json:"consumers"`
 	// LagHistory is the lag over the last hour, one sample every 30 seconds, oldest first.
 	LagHistory []LagSample `json:"lagHistory,omitempty"`

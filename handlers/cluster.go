@@ -1,6 +1,8 @@
 package handlers
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -109,5 +111,27 @@ func (h *Handler) getClusterInfo(c *httpapi.Call) (httpapi.Reply, error) {
 	if groups == nil {
 		groups = c.Snap.Groups()
 	}
-	return httpapi.Reply{Body: h.view(c).ClusterInfoOf(groups)}, nil
+	info := h.view(c).ClusterInfoOf(groups)
+	return httpapi.Reply{Body: info, Table: func() *texttable.Table { return clusterInfoTable(info) }}, nil
+}
+
+// clusterInfoTable returns a table with one line per broker address.
+func clusterInfoTable(info api.ClusterInfo) *texttable.Table {
+	tb := texttable.New("CLUSTER", "BROKER", "ID", "ZONE", "ADDRESS")
+	for _, cluster := range slices.Sorted(maps.Keys(info.ClusterAddrTable)) {
+		for _, name := range info.ClusterAddrTable[cluster] {
+			broker := info.BrokerAddrTable[name]
+			for _, id := range slices.SortedFunc(maps.Keys(broker.BrokerAddrs), compareBrokerIDs) {
+				tb.Row(cluster, name, id, broker.ZoneName, broker.BrokerAddrs[id])
+			}
+		}
+	}
+	return tb
+}
+
+// compareBrokerIDs orders the keys of [api.BrokerData.BrokerAddrs], which are always numbers.
+func compareBrokerIDs(a, b string) int {
+	first, _ := strconv.ParseInt(a, 10, 64)
+	second, _ := strconv.ParseInt(b, 10, 64)
+	return cmp.Compare(first, second)
 }

@@ -139,12 +139,12 @@ func deprecatedParameters(description *openapi3.T) (names []string) {
 			for _, ref := range op.Parameters {
 				switch p := ref.Value; {
 				case op.Deprecated:
-				case !p.Deprecated:
-					isCurrent[p.Name] = true
-				case p.Name == "format":
+				case p.Name == "format" && op.OperationID != "watch":
 					for _, value := range p.Schema.Value.Enum {
 						names = append(names, fmt.Sprint("format=", value))
 					}
+				case !p.Deprecated:
+					isCurrent[p.Name] = true
 				default:
 					paths[p.Name] = append(paths[p.Name], shortPath(path))
 				}

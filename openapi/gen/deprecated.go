@@ -5,12 +5,15 @@ import (
 	"strings"
 )
 
+// deprecation begins the description of what is deprecated.
+const deprecation = "Deprecated: "
+
 // markDeprecated flags the parameters, headers and fields whose description begins with
 // "Deprecated:", because swag has an annotation only for operations.
 func markDeprecated(v any) {
 	switch v := v.(type) {
 	case node:
-		if description, _ := v["description"].(string); strings.HasPrefix(description, "Deprecated:") {
+		if description, _ := v["description"].(string); strings.HasPrefix(description, deprecation) {
 			v["deprecated"] = true
 		}
 		for _, member := range v {

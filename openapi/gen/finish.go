@@ -34,6 +34,7 @@ func finish(doc node, src *sources) (node, error) {
 			addConditions(op, method, path, role)
 			finishContent(op, path)
 			addLegacyParams(op, path)
+			addFormat(op)
 			boundParams(op)
 		}
 	}

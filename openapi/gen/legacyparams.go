@@ -78,37 +78,34 @@ func listParam(name, description string, words ...string) legacyParam {
 	return p
 }
 
-// legacyFormats returns the values of format for an operation that has more than json and text.
-func legacyFormats(operationID string) []string {
+// legacyFormat returns the value of format that an operation has besides json and text, or "".
+func legacyFormat(operationID string) string {
 	switch operationID {
 	case "index", "problemPage":
-		return []string{"json", "text", "html"}
+		return "html"
 	case "listBrokers", "listBrokerTopics", "listClusters", "listTopics", "listStale", "listRoutes", "queryRoutes",
 		"listKV", "getConfig", "listEvents", "getEvent", "listPeers", "diffPeer", "listConnections", "listConflicts",
 		"getDigest", "getExport", "beatMembers":
-		return []string{"json", "text", "ndjson"}
+		return "ndjson"
 	}
-	return nil
+	return ""
 }
 
 // addLegacyParams declares the deprecated parameters of an operation. They come last, so that the arguments of
 // generated clients keep their positions.
 func addLegacyParams(op node, path string) {
 	id, _ := op["operationId"].(string)
-	params := legacyParams(id)
-	if formats := legacyFormats(id); formats != nil {
-		params = append(params, textParam("format", "Values other than json and text, which all operations accept.", formats...))
+	for _, p := range legacyParams(id) {
+		addParam(op, p.declaration())
+	}
+	if format := legacyFormat(id); format != "" {
+		addParam(op, formatParam(format))
 	}
 	if strings.HasPrefix(path, "/api/") || slices.Contains([]string{"index", "problemPage", "livez", "readyz", "healthz"}, id) {
-		params = append(params, flagParam("pretty", "Indent JSON."))
+		addParam(op, flagParam("pretty", "Indent JSON.").declaration())
 	}
-	for _, p := range params {
-		all, _ := op["parameters"].([]any)
-		if slices.ContainsFunc(all, func(declared any) bool { return declared.(node)["name"] == p.name }) {
-			continue
-		}
-		op["parameters"] = append(all, node{
-			"name": p.name, "in": "query", "deprecated": true, "description": "Deprecated: " + p.description, "schema": p.schema,
-		})
-	}
+}
+
+func (p legacyParam) declaration() node {
+	return node{"name": p.name, "in": "query", "deprecated": true, "description": deprecation + p.description, "schema": p.schema}
 }

@@ -1,8 +1,22 @@
 package main
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 var text = node{"type": "string"}
+
+// topicInPath describes the path parameter topic of all operations. Generated clients escape the value themselves.
+const topicInPath = "The name of the topic, such as OrderCreated or %RETRY%billing."
+
+// addParam appends a parameter, unless the operation has one with that name.
+func addParam(op, param node) {
+	all, _ := op["parameters"].([]any)
+	if !slices.ContainsFunc(all, func(declared any) bool { return declared.(node)["name"] == param["name"] }) {
+		op["parameters"] = append(all, param)
+	}
+}
 
 // finishParams states the bounds of an operation's parameters that swag's annotations can only name, as a format.
 func finishParams(op node) {
@@ -11,6 +25,9 @@ func finishParams(op node) {
 		schema := object(p.(node), "schema")
 		if p.(node)["in"] == "path" && schema["type"] == "string" {
 			schema["minLength"], schema["pattern"] = 1, patterns["printable"]
+		}
+		if p.(node)["in"] == "path" && p.(node)["name"] == "topic" {
+			p.(node)["description"] = topicInPath
 		}
 		if format, _ := schema["format"].(string); patterns[format] != "" {
 			schema["pattern"] = patterns[format]

@@ -33,6 +33,7 @@ func finishSchemas(doc node, src *sources) {
 				required = append(required, member)
 			}
 		}
+		rewordFields(object(s, "properties"), fields)
 		switch {
 		case inRequest[name]:
 			s["additionalProperties"] = false

@@ -12,6 +12,9 @@ import (
 
 // field is what the sources say about a JSON member and swag's output does not.
 type field struct {
+	goName string
+	// lastCommented is the JSON name of the nearest member with a comment, at or above this one.
+	lastCommented string
 	// always is whether responses always contain it, null whether its value may be null.
 	always, null bool
 	// eachNull is whether the map's values may be null.
@@ -34,7 +37,7 @@ func readSources(root string) (*sources, error) {
 		return nil, err
 	}
 	for _, name := range files {
-		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution|parser.ParseComments)
 		if err != nil {
 			return nil, err
 		}
@@ -55,6 +58,7 @@ func readSources(root string) (*sources, error) {
 // members returns the members of a type as in encoding/json.
 func members(st *ast.StructType, structs map[string]*ast.StructType) map[string]field {
 	out := make(map[string]field)
+	lastCommented := ""
 	for _, f := range st.Fields.List {
 		_, pointer := f.Type.(*ast.StarExpr)
 		if len(f.Names) == 0 {
@@ -85,6 +89,10 @@ func members(st *ast.StructType, structs map[string]*ast.StructType) map[string]
 		}
 		omit := strings.Contains(options, "omit")
 		x := field{always: !omit, null: pointer && !omit, rules: strings.Split(reflect.StructTag(tag).Get("validate"), ",")}
+		if f.Doc != nil {
+			lastCommented = name
+		}
+		x.goName, x.lastCommented = f.Names[0].Name, lastCommented
 		if m, ok := f.Type.(*ast.MapType); ok {
 			_, x.eachNull = m.Value.(*ast.StarExpr)
 		}

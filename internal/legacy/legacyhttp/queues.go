@@ -18,7 +18,7 @@ import (
 //	@Deprecated
 //	@Tags	topics
 //	@Description	[217] Changes routes until the broker registers the topic otherwise. The broker itself is not changed.
-//	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	format(topic) example(OrderCreated)
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	api.QueueSpec	true	"the queues"

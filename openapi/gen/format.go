@@ -1,0 +1,26 @@
+package main
+
+import "strings"
+
+// formatParam describes the parameter format. The server accepts only what is declared, so deprecated values are too.
+func formatParam(deprecatedValue string) node {
+	description := "With text, the response is for people: a table or plain text where there is one, otherwise indented JSON. " +
+		"It overrides the header Accept. Leave it out in generated clients, which expect JSON."
+	values := []string{"json", "text"}
+	if deprecatedValue != "" {
+		description += " The value " + deprecatedValue + " is deprecated."
+		values = append(values, deprecatedValue)
+	}
+	return node{"name": "format", "in": "query", "description": description, "schema": node{"type": "string", "enum": values}}
+}
+
+// addFormat declares format for an operation whose response has a text form. The parameter comes last, so that the
+// arguments of generated clients keep their positions.
+func addFormat(op node) {
+	for status, response := range object(op, "responses") {
+		if strings.HasPrefix(status, "2") && response.(node)["x-content"] != nil {
+			addParam(op, formatParam(""))
+			return
+		}
+	}
+}

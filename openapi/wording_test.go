@@ -1,0 +1,45 @@
+package openapi
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/getkin/kin-openapi/openapi3"
+)
+
+func TestParametersAreDescribedForUsers(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromData(description)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, item := range doc.Paths.Map() {
+		for _, op := range item.Operations() {
+			ok := op.Responses.Value("200")
+			hasText := ok != nil && ok.Value.Extensions["x-content"] != nil
+			if format := op.Parameters.GetByInAndName("query", "format"); hasText && (format == nil || format.Deprecated) {
+				t.Errorf("%s has a text form, but format is missing or deprecated", op.OperationID)
+			}
+			for _, p := range op.Parameters {
+				if strings.Contains(p.Value.Description, "%25") {
+					t.Errorf("%s asks users to escape %s, which generated clients do again", op.OperationID, p.Value.Name)
+				}
+			}
+		}
+	}
+}
+
+func TestFieldsAreDescribedWithoutGoNames(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromData(description)
+	if err != nil {
+		t.Fatal(err)
+	}
+	goStyle := regexp.MustCompile(`^(Deprecated: )?[A-Z]\w+ (is|are) |\b[A-Z][a-z]+[A-Z][a-z]\w* (is|are) |\[[A-Z]`)
+	for name, schema := range doc.Components.Schemas {
+		for field, p := range schema.Value.Properties {
+			if goStyle.MatchString(p.Value.Description) {
+				t.Errorf("%s.%s: %s", name, field, p.Value.Description)
+			}
+		}
+	}
+}
