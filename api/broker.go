@@ -20,6 +20,8 @@ type TopicConfig struct {
 	Order bool `json:"order,omitempty"`
 	// Attributes are topic attributes such as message.type. Routes do not contain them.
 	Attributes map[string]string `json:"attributes,omitempty" validate:"omitempty,max=64,dive,keys,min=1,max=255,printable,endkeys,max=1024,printable"`
+	// TopicName is optional. RocketMQ repeats the key of the table here, and any other name is refused.
+	TopicName string `json:"topicName,omitempty"`
 }
 
 // Registration is the body of a registration.

@@ -25,7 +25,14 @@ func TestBadInput(t *testing.T) {
 		says             string // in its detail
 	}{
 		{"unknown field", member, body(`"zoneNam":"z"`), 400, "unknown-field", "/zoneNam", "/openapi.json"},
-		{"unknown field within", member, topic(`{"readQueueNums":1,"writeQueueNums":1,"prem":6}`), 400, "unknown-field", "/prem", ""},
+		{"unknown field within", member, topic(`{"readQueueNums":1,"writeQueueNums":1,"prem":6}`), 400, "unknown-field", "/topicConfigTable/T/prem", ""},
+		{"field of another level", member, topic(`{"clusterName":"C"}`), 400, "unknown-field", "/topicConfigTable/T/clusterName", ""},
+		{"unknown field with escapes", member, body(`"DataVersion":{"a/\"":1}`), 400, "unknown-field", `/DataVersion/a~1"`, ""},
+		{"wrong type in an array", member, body(`"filterServerList":["h:1",2]`), 400, "validation-failed", "/filterServerList/1", "a string"},
+		{"array for an object", member, topic(`[1]`), 400, "validation-failed", "/topicConfigTable/T", "an object"},
+		{"wrong attribute", member, topic(`{"attributes":{"a":"","b.c":{}}}`), 400, "validation-failed", "/topicConfigTable/T/attributes/b.c", "a string"},
+		{"topic with brackets", member, body(`"topicConfigTable":{"[a]b[0]":{}}`), 400, "validation-failed", "/topicConfigTable/[a]b[0]", "letters"},
+		{"another topicName", member, topic(`{"topicName":"U","readQueueNums":1,"writeQueueNums":1}`), 400, "validation-failed", "/topicConfigTable/T/topicName", "its key T"},
 		{"trailing data", member, body(`"zoneName":"z"`) + "x", 400, "malformed-json", "-", "data after"},
 		{"two values", member, body(`"zoneName":"z"`) + " {}", 400, "malformed-json", "-", "data after"},
 		{"cut short", member, `{"clusterName":"C"`, 400, "malformed-json", "-", "incomplete"},
@@ -35,9 +42,9 @@ func TestBadInput(t *testing.T) {
 		{"an array", member, `[]`, 400, "validation-failed", "", "an object"},
 		{"null", member, `null`, 400, "validation-failed", "/clusterName", "is required"},
 		{"wrong type", member, body(`"enableActingMaster":"yes"`), 400, "validation-failed", "/enableActingMaster", "true or false"},
-		{"wrong type within", member, topic(`{"readQueueNums":"8","writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/readQueueNums", "a 32-bit integer, not string, near byte 89"},
-		{"a fraction", member, topic(`{"readQueueNums":1.5,"writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/readQueueNums", "a 32-bit integer"},
-		{"beyond 32 bits", member, topic(`{"readQueueNums":99999999999,"writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/readQueueNums", "32-bit"},
+		{"wrong type within", member, topic(`{"readQueueNums":"8","writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/T/readQueueNums", "a 32-bit integer, not string, near byte 89"},
+		{"a fraction", member, topic(`{"readQueueNums":1.5,"writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/T/readQueueNums", "a 32-bit integer"},
+		{"beyond 32 bits", member, topic(`{"readQueueNums":99999999999,"writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/T/readQueueNums", "32-bit"},
 		{"out of range", member, topic(`{"readQueueNums":65537,"writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/T/readQueueNums", "at most 65536, not 65537"},
 		{"negative", member, topic(`{"readQueueNums":-1,"writeQueueNums":8}`), 400, "validation-failed", "/topicConfigTable/T/readQueueNums", "at least 0"},
 		{"perm out of range", member, topic(`{"readQueueNums":1,"writeQueueNums":1,"perm":8}`), 400, "validation-failed", "/topicConfigTable/T/perm", "at most 7"},
@@ -240,4 +247,10 @@ func TestPathsWithEmptyParts(t *testing.T) {
 		}
 	}
 	e.get("/api/v1/topics/T").ok(t, 200)
+}
+
+func TestTopicNameMayRepeatItsKey(t *testing.T) {
+	e := newEnv(t)
+	e.admin("PUT", memberPath, strings.Replace(teamTopics, `"TeamA":{`, `"TeamA":{"topicName":"TeamA",`, 1)).ok(t, 201)
+	e.get(v1+"/topics/TeamA/route").ok(t, 200)
 }

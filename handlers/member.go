@@ -209,6 +209,13 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 		if *t.ReadQueueNums == 0 && *t.WriteQueueNums == 0 {
 			bad = append(bad, noQueues("topicConfigTable", name))
 		}
+		if t.TopicName != "" && t.TopicName != name {
+			bad = append(bad, httpapi.FieldError{
+				Pointer: httpapi.PointerTo("topicConfigTable", name, "topicName"),
+				Code:    "not-the-key",
+				Detail:  lang.Say("must equal its key {topic}, or be left out", "topic", name),
+			})
+		}
 		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: registry.QueueSpec{
 			ReadQueues:  *t.ReadQueueNums,
 			WriteQueues: *t.WriteQueueNums,

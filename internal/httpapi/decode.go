@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -13,9 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/transform"
+	"unicode/utf8"
 
 	"fingerpost/internal/text/lang"
 )
@@ -36,27 +35,51 @@ func Decode[T any](c *Call, limit int64) (v T, err error) {
 // DecodeJSON is [Decode] without the replacement of a hook.
 func (c *Call) DecodeJSON(into any, limit int64) error {
 	contentType := c.Request.Header.Get("Content-Type")
-	if t, _, _ := mime.ParseMediaType(contentType); t != "application/json" && t != "application/merge-patch+json" {
+	if !isJSON(contentType) {
 		return NewProblem("unsupported-media-type", "The content type must be application/json, not {value}.",
 			"value", strconv.Quote(contentType))
 	}
-	body := transform.NewReader(skipBOM(c.limitedBody(limit)), encoding.UTF8Validator) // else other bytes would become U+FFFD
-	d := json.NewDecoder(body)
-	d.DisallowUnknownFields()
-	d.UseNumber()
-	if err := d.Decode(into); err != nil {
-		return decodeProblem(err)
+	body, err := io.ReadAll(c.limitedBody(limit))
+	if err != nil {
+		return readProblem(err)
 	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		if refusal, ok := errors.AsType[*Problem](err); ok {
-			return refusal
-		}
-		return NewProblem("malformed-json", "There is data after the JSON value.")
+	if err := decodeStrictly(bytes.TrimPrefix(body, []byte(byteOrderMark)), into); err != nil {
+		return err
 	}
 	if err := c.endBody(); err != nil {
 		return err
 	}
 	return c.Validate(into)
+}
+
+func isJSON(contentType string) bool {
+	if contentType == MediaJSON {
+		return true
+	}
+	mediaType, _, _ := mime.ParseMediaType(contentType)
+	return mediaType == MediaJSON || mediaType == "application/merge-patch+json"
+}
+
+// decodeStrictly decodes exactly one value without unknown fields.
+func decodeStrictly(body []byte, into any) error {
+	if !utf8.Valid(body) { // else other bytes would become U+FFFD
+		return NewProblem("malformed-json", "The body is not UTF-8.")
+	}
+	d := strictDecoder(body)
+	if err := d.Decode(into); err != nil {
+		return decodeProblem(err, body, reflect.TypeOf(into))
+	}
+	if rest := bytes.TrimLeft(body[d.InputOffset():], " \t\r\n"); len(rest) > 0 {
+		return NewProblem("malformed-json", "There is data after the JSON value.")
+	}
+	return nil
+}
+
+func strictDecoder(value []byte) *json.Decoder {
+	d := json.NewDecoder(bytes.NewReader(value))
+	d.DisallowUnknownFields()
+	d.UseNumber()
+	return d
 }
 
 // TryDecode decodes an optional body, and reports whether it could. It refuses no body: the error is that of
@@ -74,7 +97,7 @@ func (c *Call) TryDecode(into any) (bool, error) {
 func (c *Call) ReadBody(limit int64) ([]byte, error) {
 	body, err := io.ReadAll(c.limitedBody(limit))
 	if err != nil {
-		return nil, decodeProblem(err)
+		return nil, readProblem(err)
 	}
 	return body, c.endBody()
 }
@@ -89,12 +112,14 @@ func (c *Call) limitedBody(limit int64) io.Reader {
 	return http.MaxBytesReader(c.ResponseWriter, c.Request.Body, cmp.Or(c.Overrides.MaxBody, limit))
 }
 
-// skipBOM returns a body without the byte order mark that Windows tools write.
+// byteOrderMark begins the files that Windows tools write.
+const byteOrderMark = "\ufeff"
+
+// skipBOM returns a body without a byte order mark.
 func skipBOM(body io.Reader) io.Reader {
-	const mark = "\ufeff"
-	buffered := bufio.NewReaderSize(body, len(mark))
-	if start, _ := buffered.Peek(len(mark)); string(start) == mark { // the next read repeats an error
-		_, _ = buffered.Discard(len(mark))
+	buffered := bufio.NewReaderSize(body, len(byteOrderMark))
+	if start, _ := buffered.Peek(len(byteOrderMark)); string(start) == byteOrderMark { // the next read repeats an error
+		_, _ = buffered.Discard(len(byteOrderMark))
 	}
 	return buffered
 }
@@ -104,37 +129,38 @@ func (c *Call) bodyDeadline(t time.Time) error {
 	return http.NewResponseController(c.ResponseWriter).SetReadDeadline(t)
 }
 
-// decodeProblem returns the problem for an error of decoding.
-func decodeProblem(err error) error {
+// readProblem returns the problem for a body that did not arrive completely.
+func readProblem(err error) error {
 	if refusal, ok := errors.AsType[*Problem](err); ok { // by a reader that guards the body
 		return refusal
 	}
 	if big, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return NewProblem("body-too-large", "The body is larger than {max} bytes.", "max", big.Limit)
 	}
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return &Problem{Code: "request-timeout"}
+	}
+	return NewProblem("malformed-json", "The body is empty or incomplete.")
+}
+
+// decodeProblem returns the problem for the error of decoding a body into a type.
+func decodeProblem(err error, body []byte, into reflect.Type) error {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return WrongBody("validation-failed", []FieldError{{
-			Pointer: PointerTo(strings.FieldsFunc(wrong.Field, func(r rune) bool { return r == '.' })...), Code: "wrong-type",
-			// The path lacks the keys of maps, so the position shows which entry it is.
+			Pointer: PointerTo(pathOfError(body, into)...), Code: "wrong-type",
 			Detail: lang.Say("must be {type}, not {value}, near byte {position}",
 				"type", lang.Say(cmp.Or(jsonTypes[wrong.Type.Kind()], "an object")), "value", wrong.Value, "position", wrong.Offset),
 		}})
 	}
 	// encoding/json has no type for this error.
-	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
+	if strings.HasPrefix(err.Error(), "json: unknown field ") {
 		return WrongBody("unknown-field", []FieldError{{
-			Pointer: PointerTo(strings.Trim(name, `"`)), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
+			Pointer: PointerTo(pathOfError(body, into)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
 	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return NewProblem("malformed-json", "The body is not valid JSON at byte {position}: {reason}.",
 			"position", wrong.Offset, "reason", err)
-	}
-	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return &Problem{Code: "request-timeout"}
-	}
-	if errors.Is(err, encoding.ErrInvalidUTF8) {
-		return NewProblem("malformed-json", "The body is not UTF-8.")
 	}
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }

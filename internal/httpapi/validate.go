@@ -27,10 +27,7 @@ type Rule struct {
 // registry checks the rest.
 func newValidator(rules []Rule) *validator.Validate {
 	v := validator.New(validator.WithRequiredStructEnabled())
-	v.RegisterTagNameFunc(func(f reflect.StructField) string {
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		return name
-	})
+	v.RegisterTagNameFunc(jsonName)
 	for _, r := range rules {
 		// Fails only for an empty tag.
 		_ = v.RegisterValidation(r.Tag, func(fl validator.FieldLevel) bool { return r.Check(fl.Field().String()) })
@@ -56,15 +53,16 @@ func (c *Call) Validate(v any) error {
 // names.
 func placeOf(namespace string) []string {
 	_, rest, _ := strings.Cut(namespace, ".") // the type's own name
-	names := placeForm.FindAllString(rest, -1)
-	for i := range names {
-		names[i] = strings.Trim(names[i], "[]")
+	var names []string
+	for _, match := range placeForm.FindAllStringSubmatch(rest, -1) {
+		key, field := match[1], match[2]
+		names = append(names, key+field)
 	}
 	return names
 }
 
-// placeForm matches a field, or a key in brackets, which may contain dots.
-var placeForm = regexp.MustCompile(`(?s)\[.*?\]|[^.[\]]+`)
+// placeForm matches a field, or a key in brackets, which may contain dots and brackets.
+var placeForm = regexp.MustCompile(`(?s)\[(.*?)\](?:\.|$)|([^.[\]]+)`)
 
 // ruleText describes the rule that a value breaks.
 func ruleText(e validator.FieldError, rules []Rule) (code string, detail api.Sentence) {
