@@ -1,7 +1,10 @@
 package handlers
 
 import (
+	"slices"
 	"strings"
+	"sync"
+	"weak"
 
 	"fingerpost/internal/httpapi"
 	"fingerpost/registry"
@@ -46,12 +49,32 @@ func mayRenew(c *httpapi.Call, member *registry.Live) error {
 	if member.ID != 0 {
 		return forbiddenSlave(c)
 	}
+	approvals := registry.Derived(c.Snap.GroupsMemo(), approvalsKey{}, func() *sync.Map { return new(sync.Map) })
+	current := approval{registration: weak.Make(member), patterns: c.Who.Topics}
+	if last, ok := approvals.Load(member.Name); ok && current.equals(last.(approval)) {
+		return nil
+	}
 	for topic := range member.ListedTopics() {
 		if !c.Who.MayServe(topic) {
 			return forbiddenTopic(c, topic)
 		}
 	}
+	approvals.Store(member.Name, current)
 	return nil
+}
+
+// approval says that patterns allow all topics of a registration. Both are immutable, so a heartbeat repeats the check
+// only if one of them was replaced.
+type approval struct {
+	registration weak.Pointer[registry.Live]
+	patterns     []string
+}
+
+// approvalsKey is the key of the last approval of each broker name. They are dropped when a broker comes or goes.
+type approvalsKey struct{}
+
+func (a approval) equals(b approval) bool {
+	return a.registration == b.registration && slices.Equal(a.patterns, b.patterns)
 }
 
 // forbiddenSlave refuses a slave, which would get into the routes of all topics that its master registers later.

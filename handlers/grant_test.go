@@ -34,6 +34,19 @@ func TestTopicGrantIsCheckedAtTheWrite(t *testing.T) {
 	}
 }
 
+func TestApprovalOfHeartbeatsEndsWithItsRegistration(t *testing.T) {
+	withChangingToken(t, func(t *testing.T, e *env, grant func(string, string, ...string)) {
+		ops := sendingToken(tokenOf("ops"))
+		grant("ops", "registrar", "Team*")
+		e.direct("PUT", memberPath, strings.NewReader(teamTopics), ops).ok(t, 201)
+		e.direct("POST", memberPath+"/heartbeat", nil, ops).ok(t, 200)
+		grant("ops", "registrar", "Team*", "Payments")
+		e.direct("PUT", memberPath, strings.NewReader(strings.Replace(teamTopics, "TeamA", "Payments", 1)), ops).ok(t, 200)
+		grant("ops", "registrar", "Team*")
+		e.direct("POST", memberPath+"/heartbeat", nil, ops).problem(t, 403, "forbidden")
+	})
+}
+
 // Brokers come and go before, during and after the registrar's requests.
 func TestRegistrarStaysWithinItsGrant(t *testing.T) {
 	credentials := keeperOf(auth.Options{}, teamGrant)
