@@ -20,7 +20,7 @@ import (
 //	@Summary	Explain a route
 //	@Description	For each broker: whether the route contains it, whether it is suspended, what it registered, who wiped its write permission, and which brokers were removed recently. The notes also say which brokers had the topic before, and why they no longer have it.
 //	@Tags	routes
-//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	example(OrderCreated)
 //	@Param	zone	query	string	false	"Return the route for clients in this zone."
 //	@Success	200	{object}	api.Explanation	"the explanation"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
@@ -95,7 +95,11 @@ const orderFails = "The order configuration lists unwritable queues, and produce
 // configuration names although they are not registered.
 func (h *Handler) lossNotes(c *httpapi.Call, topic, order string) []api.Note {
 	out, seen := []api.Note{}, make(map[string]bool)
-	had, left := h.deps.Overview.LeftWith(topic), h.deps.Overview.Left()
+	had := h.deps.Overview.LeftWith(topic)
+	var left []overview.Left
+	if len(had) > 0 || order != "" {
+		left = h.deps.Overview.Left()
+	}
 	lastOf := func(broker string) *overview.Left {
 		i := slices.IndexFunc(left, func(l overview.Left) bool { return l.Name == broker })
 		if i < 0 {
@@ -111,30 +115,26 @@ func (h *Handler) lossNotes(c *httpapi.Call, topic, order string) []api.Note {
 			seen[broker] = true
 		}
 	}
-	changes, _ := h.deps.Registry.History()
-	for _, ch := range slices.Backward(changes) {
-		for _, x := range ch.Topics {
-			if seen[x.Broker] || len(out) >= httpapi.MaxErrors || !slices.Contains(x.Topics, topic) {
-				continue
-			}
-			seen[x.Broker] = true
-			i := slices.IndexFunc(ch.Members, func(m registry.MemberChange) bool { return m.Broker == x.Broker })
-			switch {
-			case x.Op != registry.OpDeleted:
-			case i >= 0 && c.Snap.Group(x.Broker) == nil: // a service that unregistered: nobody misses it
-				reason := headline.Departure(&ch.Members[i], ch.Cause)
-				lang.Write(c.Language(), &reason)
-				out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
-					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
-			case i >= 0 && ch.Members[i].After == nil: // first, because nothing will bring the topic back
-				out = slices.Insert(out, 0, c.Note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
-					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time)))
-			case i < 0:
-				out = append(out, c.Note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
-					"broker", x.Broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))
-				out = c.NoteIf(out, c.Snap.Lists(x.Broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
-					"broker", x.Broker)
-			}
+	for _, x := range removalsOf(h.deps.Registry.Tail(), topic) {
+		if seen[x.broker] || len(out) >= httpapi.MaxErrors {
+			continue
+		}
+		ch := x.change
+		i := slices.IndexFunc(ch.Members, func(m registry.MemberChange) bool { return m.Broker == x.broker })
+		switch {
+		case i >= 0 && c.Snap.Group(x.broker) == nil: // a service that unregistered: nobody misses it
+			reason := headline.Departure(&ch.Members[i], ch.Cause)
+			lang.Write(c.Language(), &reason)
+			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
+				"broker", x.broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
+		case i >= 0 && ch.Members[i].After == nil: // first, because nothing will bring the topic back
+			out = slices.Insert(out, 0, c.Note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
+				"broker", x.broker, "timestamp", api.TimeOf(ch.Time)))
+		case i < 0:
+			out = append(out, c.Note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
+				"broker", x.broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))
+			out = c.NoteIf(out, c.Snap.Lists(x.broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
+				"broker", x.broker)
 		}
 	}
 	for _, entry := range orderconf.Parse(order) {

@@ -18,7 +18,7 @@ import (
 //	@Summary	The route of a topic
 //	@Description	[105] RocketMQ's TopicRouteData, as sent to clients of 5.x.
 //	@Tags	routes
-//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	example(OrderCreated)
 //	@Param	actingMaster	query	string	false	"With off, slaves that act as master have their own ids."	enums(auto,off) default(auto)
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Param	zone	query	string	false	"Return the route for clients in this zone."

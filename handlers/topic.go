@@ -2,65 +2,40 @@ package handlers
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
-	"fingerpost/internal/overview"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 
-// selectTopics returns the sorted names of the topics that the query selects.
+// selectTopics returns the sorted names of the topics that the query selects. The slice may be shared.
 func (h *Handler) selectTopics(c *httpapi.Call) []string {
-	clusters, brokers := c.Query.All("cluster"), c.Query.All("broker")
-	types := c.Query.Words("type", convert.TopicTypes()...)
-	v := h.view(c)
-	is := func(parameter string, value bool) bool {
-		return !c.Query.Has(parameter) || c.Query.Flag(parameter) == value
-	}
-	lost, clusterOf := map[string][]string{}, make(map[string]string) // of brokers that left
-	if c.Query.Has("writable") || c.Query.Has("readable") {
-		lost = h.deps.Overview.Lost()
-		for _, l := range h.deps.Overview.Left() {
-			clusterOf[l.Name] = l.Cluster
-		}
-		for _, g := range c.Snap.Groups() { // some came back without topics
-			clusterOf[g.Name] = g.Cluster
-		}
-	}
-	served := func(broker, cluster string) bool {
-		return (len(brokers) == 0 || slices.Contains(brokers, broker)) && (len(clusters) == 0 || slices.Contains(clusters, cluster))
-	}
-	fits := func(name string) bool {
-		t, had := c.Snap.Topic(name), slices.ContainsFunc(lost[name], func(b string) bool { return served(b, clusterOf[b]) })
-		writable, readable := t != nil && c.Snap.Writable(t), t != nil && c.Snap.Readable(t)
-		switch {
-		case !matches(c, name), len(types) > 0 && !slices.Contains(types, v.TopicType(name)), !is("writable", writable), !is("readable", readable):
-			return false
-		case t == nil:
-			return had
-		case c.Query.Has("readable") && overview.WriteOnly(t):
-			return false // on purpose
-		case c.Query.Has("writable") && !writable && lost[name] == nil && h.deps.Overview.Closed(v, t):
-			return false // on purpose
-		}
-		// In the overview a topic counts for the clusters that still have it.
-		isServed := func(q registry.QueueData) bool { return served(q.Broker, v.Group(q.Broker).Cluster) }
-		return had && len(clusters) == 0 || slices.ContainsFunc(t.Queues(), isServed)
-	}
 	names := c.Snap.TopicNames()
-	if c.Query.IsEmpty() {
+	if !slices.ContainsFunc([]string{"match", "type", "cluster", "broker", "writable", "readable"}, c.Query.Has) {
 		return names
 	}
-	names = slices.Concat(names, slices.Collect(maps.Keys(lost)))
-	names = slices.DeleteFunc(names, func(name string) bool { return !fits(name) })
-	slices.Sort(names)
-	return slices.Compact(names)
+	filter := h.topicFilterOf(c)
+	var selected []string
+	for _, name := range names {
+		if filter.selects(name) {
+			selected = append(selected, name)
+		}
+	}
+	registered := len(selected)
+	for name := range filter.lost {
+		if c.Snap.Topic(name) == nil && filter.selects(name) {
+			selected = append(selected, name)
+		}
+	}
+	if len(selected) > registered {
+		slices.Sort(selected)
+	}
+	return selected
 }
 
 // mayList returns a problem if the settings hide lists of topics from anonymous callers.
@@ -153,7 +128,7 @@ func works(readable, writable bool) (out []string) {
 //	@ID	getTopic
 //	@Summary	A topic with its queues on each broker
 //	@Tags	topics
-//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	example(OrderCreated)
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.Topic	"the topic"
 //	@Failure	404	{object}	api.Problem	"topic-not-found"
@@ -188,7 +163,7 @@ func (h *Handler) findTopic(c *httpapi.Call) (*registry.Topic, error) {
 }
 
 // noTopic returns the problem for a topic that no broker has. It says who had it, or else which
-// findTopic may be meant.
+// topic may be meant.
 func (h *Handler) noTopic(c *httpapi.Call, topic string) error {
 	if err := h.unreadTopics(c, topic); err != nil {
 		return err
@@ -201,7 +176,7 @@ func (h *Handler) noTopic(c *httpapi.Call, topic string) error {
 	if mayList(c) != nil {
 		return p // suggestions would reveal names
 	}
-	if near := httpapi.Nearest(topic, c.Snap.TopicNames()); len(near) > 0 {
+	if near := suggestTopics(c.Snap, topic); len(near) > 0 {
 		p.Suggestions = near
 		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", near[0])
 	}

@@ -18,7 +18,7 @@ import (
 //	@Summary	Delete a topic
 //	@Description	[216] Brokers keep the topic: a broker that still has it registers it again.
 //	@Tags	topics
-//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	example(OrderCreated)
 //	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	fanout	query	string	false	"peers makes the change on all peers too. Check results: the status is 200 even if some have failed."	enums(none,peers)
@@ -49,7 +49,7 @@ func (h *Handler) deleteTopic(c *httpapi.Call) (httpapi.Reply, error) {
 //	@ID	deleteTopicPart
 //	@Summary	Delete a topic from one broker
 //	@Tags	topics
-//	@Param	topic	path	string	true	"the topic; % is written %25"	example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	example(OrderCreated)
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"

@@ -31,7 +31,8 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if m == nil || err != nil {
 		return httpapi.Version{}
 	}
-	parts := []any{stableRegistration(m), hashOfTopics(s, m.Name, appendRegistered)}
+	topics := convert.Cached(s, registeredHashKey{broker: m.Name}, func() uint64 { return hashOfTopics(s, m.Name, appendRegistered) })
+	parts := []any{stableRegistration(m), topics}
 	for _, member := range s.Group(m.Name).Members {
 		if member.ID == id && len(member.Filters) > 0 {
 			parts = append(parts, member.Filters)
@@ -46,8 +47,9 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 		return httpapi.Version{}
 	}
 	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
+	topics := convert.Cached(s, routedHashKey{broker: g.Name}, func() uint64 { return hashOfTopics(s, g.Name, appendRouted) })
 	isWiped := s.Wiped(g.Name) != nil
-	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, hashOfTopics(s, g.Name, appendRouted))}
+	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, topics)}
 }
 
 // stableRegistration returns a registration without what each server adds to it by itself.
@@ -62,6 +64,12 @@ func stableRegistration(l *registry.Live) registry.MemberInfo {
 	}
 	return info
 }
+
+// Keys of the cached results of hashOfTopics.
+type (
+	registeredHashKey struct{ broker string }
+	routedHashKey     struct{ broker string }
+)
 
 // brokerTopic is a topic on one broker.
 type brokerTopic struct {

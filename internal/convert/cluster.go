@@ -3,6 +3,7 @@ package convert
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
@@ -18,7 +19,6 @@ func (v *View) Cluster(name string) api.Cluster {
 		Health:      "ok",
 		Problems:    []api.BrokerProblem{},
 	}
-	topics := make(map[string]struct{})
 	for _, broker := range out.BrokerNames {
 		g := v.Group(broker)
 		out.MemberCount += len(g.Members)
@@ -28,19 +28,31 @@ func (v *View) Cluster(name string) api.Cluster {
 		if g.HasZone && !slices.Contains(out.Zones, g.Zone) {
 			out.Zones = append(out.Zones, g.Zone)
 		}
-		for t := range v.BrokerTopics(broker) {
-			topics[t.Name] = struct{}{}
-		}
 		for _, code := range v.GroupProblems(g) {
 			out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: code})
 		}
 	}
 	slices.Sort(out.Zones)
-	out.TopicCount = len(topics)
+	out.TopicCount = v.topicCount(name)
 	if len(out.Problems) > 0 {
 		out.Health = "degraded"
 	}
 	return out
+}
+
+type topicCountKey struct{ cluster string }
+
+// topicCount returns the number of topics on the brokers of a cluster.
+func (v *View) topicCount(cluster string) int {
+	return Cached(v.Snapshot, topicCountKey{cluster: strings.Clone(cluster)}, func() int {
+		topics := make(map[*registry.Topic]struct{})
+		for _, broker := range v.Clusters()[cluster] {
+			for t := range v.BrokerTopics(broker) {
+				topics[t] = struct{}{}
+			}
+		}
+		return len(topics)
+	})
 }
 
 // GroupProblems returns the codes of a group's problems in a fixed order.

@@ -1,9 +1,6 @@
 package convert
 
-import (
-	"regexp"
-	"strings"
-)
+import "strings"
 
 // Maximum lengths of topic names. Retry and dead-letter topics contain a group's name.
 const (
@@ -11,13 +8,16 @@ const (
 	MaxGroupTopicName = 255
 )
 
-var topicForm = regexp.MustCompile(`^[%|a-zA-Z0-9_-]+$`)
-
 // IsTopicName reports whether brokers accept a topic with this name.
 func IsTopicName(s string) bool {
 	most := MaxTopicName
 	if strings.HasPrefix(s, RetryPrefix) || strings.HasPrefix(s, DLQPrefix) {
 		most = MaxGroupTopicName
 	}
-	return len(s) <= most && topicForm.MatchString(s)
+	return s != "" && len(s) <= most && !strings.ContainsFunc(s, isIllegalInTopic)
+}
+
+func isIllegalInTopic(r rune) bool {
+	isAlphanumeric := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
+	return !isAlphanumeric && !strings.ContainsRune("%|_-", r)
 }

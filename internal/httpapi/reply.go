@@ -55,7 +55,7 @@ func (c *Call) answer(rep Reply) {
 	if rep.Status == http.StatusCreated && c.Operation.Method == http.MethodPut {
 		hd.Set("Location", c.OwnURL())
 	}
-	hd["Vary"] = append(hd["Vary"], negotiated)
+	addVary(hd)
 	// After a 304 for a weak ETag, a browser would show the old times of heartbeats.
 	if rep.ETag == "" || isWeak(rep.ETag) {
 		hd["Cache-Control"] = noStore
@@ -66,17 +66,22 @@ func (c *Call) answer(rep Reply) {
 		c.WriteHeader(rep.Status)
 		return
 	}
-	body, contentType := c.render(rep)
+	isUnchanged := rep.ETag != "" && c.IsRead() && c.hasCached(rep.ETag)
+	var body []byte
+	var contentType []string
+	if !isUnchanged || !isWeak(rep.ETag) { // a strong ETag depends on whether the body is compressed
+		body, contentType = c.render(rep)
+	}
 	if rep.ETag != "" {
 		etag := c.formTag(rep.ETag)
 		if c.compresses(body) && !isWeak(etag) {
 			etag = "W/" + etag
 		}
 		hd["Etag"] = []string{etag}
-		if c.IsRead() && c.hasCached(rep.ETag) {
-			c.WriteHeader(http.StatusNotModified)
-			return
-		}
+	}
+	if isUnchanged {
+		c.WriteHeader(http.StatusNotModified)
+		return
 	}
 	c.send(max(rep.Status, http.StatusOK), contentType, body)
 }
@@ -90,6 +95,15 @@ func (c *Call) setRevision() {
 
 // negotiated are the request headers that select the form of a response.
 const negotiated = "Accept, Accept-Encoding, Accept-Language"
+
+// addVary adds the negotiated headers to those that middleware has named.
+func addVary(hd http.Header) {
+	if named := hd["Vary"]; len(named) > 0 {
+		hd["Vary"] = append(named, negotiated)
+	} else {
+		hd["Vary"] = varyNegotiated
+	}
+}
 
 // render returns the body of a reply in the requested form.
 func (c *Call) render(rep Reply) (body []byte, contentType []string) {
@@ -143,6 +157,8 @@ var (
 	nosniff = []string{"nosniff"}
 	noCache = []string{"no-cache"}
 	noStore = []string{"no-store"}
+
+	varyNegotiated = []string{negotiated}
 
 	typeJSON  = []string{MediaJSON}
 	typeText  = []string{MediaText}
@@ -211,7 +227,7 @@ func (c *Call) Fail(err error) {
 	}
 	hd, l := c.Header(), c.Language()
 	delete(hd, "Etag")
-	hd["Vary"] = append(hd["Vary"], negotiated)
+	addVary(hd)
 	hd["Cache-Control"] = noStore
 	hd["Content-Language"] = []string{l.String()}
 	if p.RetryAfter > 0 {

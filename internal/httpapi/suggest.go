@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"slices"
-	"strings"
 
 	"fingerpost/internal/text/typo"
 )
@@ -12,17 +11,19 @@ const (
 	maxTypos       = 2
 	// maxCompared is the maximum number of names that are compared.
 	maxCompared = 20_000
+	// maxNameLength is the length in bytes of the longest name that gets suggestions.
+	maxNameLength = 512
 )
 
 // Nearest returns the names that are most similar to name, best first.
 func Nearest(name string, names []string) []string {
+	if len(name) > maxNameLength {
+		return nil
+	}
 	var found [maxTypos + 1][]string // by number of typos
-	lower := strings.ToLower(name)
+	matcher := typo.NewMatcher(name, maxTypos)
 	for _, n := range names[:min(len(names), maxCompared)] {
-		if d := len(n) - len(name); d > maxTypos || d < -maxTypos {
-			continue
-		}
-		if d := typo.Count(lower, strings.ToLower(n), maxTypos); d <= maxTypos && d < len(name) {
+		if d := matcher.Count(n); d <= maxTypos && d < len(name) && len(found[d]) < maxSuggestions {
 			found[d] = append(found[d], n)
 		}
 	}

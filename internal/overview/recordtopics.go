@@ -181,11 +181,27 @@ func (rs records) missed(s *registry.Snapshot) map[string][]string {
 	return out
 }
 
+// withTopic returns the sorted names of the brokers whose records have a topic.
+func (rs records) withTopic(topic string) (brokers []string) {
+	for broker, r := range rs {
+		if _, ok := r.topics[topic]; ok {
+			brokers = append(brokers, broker)
+		}
+	}
+	slices.Sort(brokers)
+	return brokers
+}
+
+// hasLeft reports whether a broker with a record has left and is not back.
+func (rs records) hasLeft(s *registry.Snapshot, broker string) bool {
+	return len(rs[broker].left) > 0 && isAway(s, broker)
+}
+
 // leftWith returns, for each topic that is wanted, the sorted names of the brokers that left with it.
 func (rs records) leftWith(s *registry.Snapshot, wanted func(topic string, former formerTopic) bool) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
-		if len(rs[broker].left) == 0 || !isAway(s, broker) {
+		if !rs.hasLeft(s, broker) {
 			continue
 		}
 		for topic, former := range rs[broker].topics {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -170,8 +171,13 @@ func (w *Watcher) Left() (left []Left) {
 
 // LeftWith returns the sorted names of the brokers that left and had the topic.
 func (w *Watcher) LeftWith(topic string) (brokers []string) {
+	// Each lookup of a missing topic asks, so the records are settled only if one of them has the topic.
+	w.withMemory(func() { brokers = w.records.withTopic(topic) })
+	if len(brokers) == 0 {
+		return nil
+	}
 	w.withRecords(func(s *registry.Snapshot) {
-		brokers = w.records.leftWith(s, func(name string, _ formerTopic) bool { return name == topic })[topic]
+		brokers = slices.DeleteFunc(w.records.withTopic(topic), func(broker string) bool { return !w.records.hasLeft(s, broker) })
 	})
 	return brokers
 }

@@ -1,10 +1,25 @@
 package typo
 
 import (
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 )
+
+func TestMatcherAgreesWithCount(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		names := rapid.StringMatching(`[abAc]{0,7}`)
+		name := names.Draw(t, "name")
+		matcher := NewMatcher(name, 2)
+		for _, candidate := range rapid.SliceOfN(names, 30, 60).Draw(t, "candidates") {
+			got, want := matcher.Count(candidate), Count(strings.ToLower(name), strings.ToLower(candidate), 9)
+			if min(got, 3) != min(want, 3) {
+				t.Fatalf("%q: %d typos, want %d", candidate, got, want)
+			}
+		}
+	})
+}
 
 func TestCount(t *testing.T) {
 	for _, c := range []struct {

@@ -1,0 +1,45 @@
+package handlers
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"fingerpost/registry"
+)
+
+// A lookup that took the writers' lock would never return.
+func TestMissNeedsNoWritersLock(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:1", "Orders")
+	e.reg.If(func(*registry.Snapshot) error {
+		e.direct("GET", v1+"/topics/Missing/route", nil).problem(t, 404, "topic-not-found")
+		return errors.ErrUnsupported
+	}).WipeWritePerm("a", registry.Cause{})
+}
+
+func TestSuggestionsAreSearchedOncePerRevision(t *testing.T) {
+	const misspelled = "order-evens-00001"
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:1", similarTopics(100)...)
+	before := e.reg.Snapshot()
+	first, again := suggestTopics(before, misspelled), suggestTopics(before, misspelled)
+	if first[0] != "order-events-00001" || &first[0] != &again[0] {
+		t.Errorf("got %v, and then %v from another search", first, again)
+	}
+	e.admin("DELETE", v1+"/topics/"+first[0], "").ok(t, 200)
+	if got := suggestTopics(e.reg.Snapshot(), misspelled); slices.Contains(got, first[0]) {
+		t.Errorf("a deleted topic is suggested: %v", got)
+	}
+	if got := suggestTopics(before, misspelled); !slices.Equal(got, first) {
+		t.Errorf("the earlier snapshot has %v, want %v", got, first)
+	}
+}
+
+func similarTopics(n int) (names []string) {
+	for i := range n {
+		names = append(names, fmt.Sprintf("order-events-%05d", i))
+	}
+	return names
+}
