@@ -42,7 +42,8 @@ func withoutOutdated(related []*inventory) []*inventory {
 	if !slices.ContainsFunc(related, isCurrent) {
 		return related
 	}
-	return slices.DeleteFunc(slices.Clone(related), func(in *inventory) bool { return in.failed && !in.busy })
+	isDown := func(in *inventory) bool { return in.failed && !in.busy && !in.reconnecting }
+	return slices.DeleteFunc(slices.Clone(related), isDown)
 }
 
 func isConfirmedBroker(l listing) bool { return isConfirmed(l) && isBroker(l) }

@@ -76,6 +76,8 @@ type inventory struct {
 	link *link
 	// failed is whether the last poll failed, and busy whether the reason is that the peer is overloaded.
 	failed, busy bool
+	// reconnecting is whether only an established link has ended. A reset connection does not show that the peer is down.
+	reconnecting bool
 	// self is whether the address is this server's own.
 	self bool
 }

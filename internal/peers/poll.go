@@ -145,10 +145,11 @@ func listsAll(memberKey) bool { return true }
 func (r *reader) noteUnlinked(err error) {
 	unlinked := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {
-		if last.failed && last.busy == isOverloaded(err) {
+		if last.failed && !last.reconnecting && last.busy == isOverloaded(err) {
 			return
 		}
 		unlinked = *last
+		unlinked.reconnecting = last.link != nil
 	}
 	unlinked.link, unlinked.failed, unlinked.busy = nil, err != nil, isOverloaded(err)
 	r.note(&unlinked)

@@ -173,6 +173,15 @@ var regressions = map[string]schedule{
 			{at: 92, kind: wipe, on: "b", lasts: 3},
 		},
 	},
+	// The node took the peer for dead, and became ready without the master.
+	"the connection to the only complete peer is reset while two nodes catch up": {
+		cluster: cluster{slaves: []int{1}, phases: 77},
+		faults: []fault{
+			{at: 1, kind: rollingRestart, lasts: 2},
+			{at: 40, kind: kill, on: "node1", lasts: 12},
+			{at: 72, kind: reset, on: "node2", to: "node1"},
+		},
+	},
 	// The harness froze the node while it stopped, which made the stop fail.
 	"a node is stopped and frozen in the same second": {
 		cluster: cluster{slaves: []int{0}, phases: 1},
