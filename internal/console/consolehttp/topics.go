@@ -22,7 +22,7 @@ import (
 //	@Summary	Create or change a topic on brokers
 //	@Description	[17] What is not given stays as it is; a new topic gets 8 queues and the permission 6, and a further broker the settings of the others. An unsafe change is refused as a whole. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
 //	@Tags	console
-//	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	format(topic) example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	force	query	boolean	false	"Apply the change despite findings with the severity risk."
 //	@Param	createOnly	query	boolean	false	"Change nothing if any broker has the topic."
@@ -53,7 +53,7 @@ func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Summary	Delete a topic on all brokers and name servers
 //	@Description	[215, 216] Its messages are lost. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
 //	@Tags	console
-//	@Param	topic	path	string	true	"the topic; % is written %25"	format(topic) example(OrderCreated)
+//	@Param	topic	path	string	true	"the topic"	format(topic) example(OrderCreated)
 //	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	force	query	boolean	false	"Apply the change despite findings with the severity risk."

@@ -48,7 +48,7 @@ function RestRegistration() {
 function HeartbeatStep() {
   return html`<${Step} n="2" title=${t('Send heartbeats')}>
     <p>${t('Repeat this every 20 seconds. After a minute without a heartbeat, the broker goes offline.')}</p>
-    <${Command} before=${curl('POST', `${DEMO_MEMBER}/heartbeat`)} />
+    <${Command} before=${curl('POST', `${DEMO_MEMBER}/heartbeat?brokerAddr=${DEMO_REGISTRATION.brokerAddr}`)} />
   <//>`;
 }
 
