@@ -154,6 +154,14 @@ func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect, diffe
 	if !wasObserved && differing&^tw.scene(ours.second, ours.node, topic).removedOnResuming(ours.route) == 0 {
 		return c | keptBroker
 	}
+	// Several connections can end between two observations. The twin may have served the poll after only some of them.
+	node := tw.scene(ours.second, ours.node, topic)
+	twinServed := func(second int) bool { return tw.java[second].nodes[java.node].served[topic] == java.route }
+	wasBrief := !twinServed(java.second) && !twinServed(max(0, java.second-1))
+	kept := ours.route.members &^ java.route.members & node.unconfirmed
+	if wasBrief && differing&^kept.wholeGroups() == 0 {
+		return c | cmp.Or(node.causeOnNode(part, differing), unknown)
+	}
 	return c | unknown
 }
 
