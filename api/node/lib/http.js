@@ -90,6 +90,9 @@ export class Node {
    * @param {NodesOptions} options
    */
   constructor(url, { token, fetch }) {
+    if (String(url).split('://').length > 2) {
+      throw new TypeError("several URLs are in one string: give each node's URL separately");
+    }
     if (!/^https?:\/\/[^/@?#]+(\/[^?#]*)?$/i.test(url)) {
       throw new TypeError("a node's URL must be such as http://127.0.0.1:8876, without a credential or a query");
     }
@@ -146,7 +149,12 @@ export class Node {
   #headersFor({ body, cached }) {
     /** @type {Record<string, string>} */
     const headers = { 'user-agent': 'fingerpost-node', accept: 'application/json' };
-    const token = (typeof this.#token === 'function' ? this.#token() : this.#token)?.trim();
+    const value = (typeof this.#token === 'function' ? this.#token() : this.#token) ?? '';
+    if (typeof value !== 'string') {
+      const type = Object(value).constructor?.name;
+      throw new FingerpostError(`${this.url}: the token must be a string, not ${type}`, { temporary: false });
+    }
+    const token = value.trim();
     // The error of fetch would show the token.
     if (token && /[^ -~]/.test(token)) {
       const temporary = typeof this.#token === 'function';
@@ -165,6 +173,7 @@ export class Node {
   #error({ status, headers }, problem) {
     let code = FOREIGN_ANSWER;
     let detail = `the response with the status ${status} is not from the API`;
+    if (status === 401) detail += "; a proxy asks for a credential, so check the token and the URL's path";
     let temporary = true;
     if (problem.code && headers.get('Content-Type')?.startsWith('application/problem+json')) {
       const tokenMayChange = status === 401 && typeof this.#token === 'function';

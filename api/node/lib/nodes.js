@@ -14,6 +14,15 @@ function queryOf({ zone, actingMaster, advertised }) {
     .map(([name, value]) => [name, String(value)]);
 }
 
+/**
+ * Rejects a callback or a token in place of the options, where it would be ignored.
+ * @param {unknown} options
+ * @param {string} example
+ */
+function checkOptions(options, example) {
+  if (typeof options !== 'object') throw new TypeError(`the options must be an object, such as ${example}`);
+}
+
 /** @implements {api.Nodes} */
 export class Nodes {
   #nodes; // in the order in which a read asks them
@@ -24,6 +33,7 @@ export class Nodes {
    */
   constructor(urls, options = {}) {
     if (!Array.isArray(urls) || urls.length === 0) throw new TypeError('urls must be an array of at least one URL');
+    checkOptions(options, '{ token }');
     // An option such as ca must not be ignored silently.
     const unknown = Object.keys(options).find((name) => !['token', 'fetch'].includes(name));
     if (unknown) throw new TypeError(`unknown option ${unknown}: the options are token and fetch`);
@@ -59,6 +69,7 @@ export class Nodes {
     if (!Array.isArray(topics) || !topics.every((name) => name && typeof name === 'string')) {
       throw new TypeError('topics must be an array of strings that are not empty');
     }
+    checkOptions(options, '{ notify }');
     return follow(this.#nodes, topics, queryOf(options), options);
   }
 
@@ -68,6 +79,7 @@ export class Nodes {
    * @param {api.KeepAliveOptions} options
    */
   async keepAlive(brokerName, registration, options = {}) {
+    checkOptions(options, '{ notify }');
     const { brokerId = 0 } = options;
     if (!Number.isSafeInteger(brokerId)) throw new TypeError('brokerId must be an integer');
     if (!registration?.brokerAddr) throw new TypeError('the registration must have a brokerAddr');

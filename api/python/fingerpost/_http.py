@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import ssl
 from collections.abc import Callable
@@ -31,16 +32,26 @@ class Response:
 
 def segment(name: str) -> str:
     """Escapes a name for use in a path."""
-    if name in ("", ".", ".."):
+    if not isinstance(name, str) or name in ("", ".", ".."):
         raise ValueError(f"{name!r} cannot be the name of a topic or a broker")
     return quote(name, safe="")
 
 
+def is_loopback(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
 def connection_pool(url: str, tls: ssl.SSLContext | None) -> urllib3.PoolManager:
-    """Returns a pool that obeys HTTP_PROXY, HTTPS_PROXY and NO_PROXY, which urllib3 does not read."""
+    """Returns a pool that obeys HTTP_PROXY, HTTPS_PROXY and NO_PROXY, which urllib3 does not read.
+
+    As in Go, loopback addresses bypass the proxy, which would get the token and connect to its own machine.
+    """
     parts = urlsplit(url)
     proxy = getproxies().get(parts.scheme)
-    if not proxy or proxy_bypass(parts.netloc):
+    if not proxy or is_loopback(parts.hostname or "") or proxy_bypass(parts.netloc):
         return urllib3.PoolManager(maxsize=MAX_IDLE_CONNECTIONS, ssl_context=tls)
     if "://" not in proxy:
         proxy = f"http://{proxy}"
@@ -60,6 +71,8 @@ def parse_object(data: bytes) -> Json:
 
 class Node:
     def __init__(self, url: str, token: str | Callable[[], str] | None, tls: ssl.SSLContext | None) -> None:
+        if url.count("://") > 1:
+            raise ValueError("several URLs are in one string: give each node's URL separately")
         parts = urlsplit(url)
         has_extras = "@" in parts.netloc or parts.query or parts.fragment
         if parts.scheme not in ("http", "https") or not parts.hostname or parts.port == 0 or has_extras:
@@ -103,9 +116,13 @@ class Node:
 
     def _authorization(self) -> dict[str, str]:
         try:
-            token = ((self._token() if callable(self._token) else self._token) or "").strip()
+            token = (self._token() if callable(self._token) else self._token) or ""
         except Exception as error:
             raise FingerpostError(f"{self.url}: cannot get the token: {error}") from error
+        if not isinstance(token, str):
+            message = f"{self.url}: the token must be a string, not {type(token).__name__}"
+            raise FingerpostError(message, temporary=False)
+        token = token.strip()
         if not (token.isascii() and token.isprintable()):  # the library's own error would show the token
             raise FingerpostError(f"{self.url}: the token has invalid characters", temporary=callable(self._token))
         return {"authorization": f"Bearer {token}"} if token else {}
@@ -144,6 +161,10 @@ class Node:
         else:
             code = FOREIGN_ANSWER
             detail = f"the response with the status {status} is not from the API"
+            if status == 401:
+                detail += "; a proxy asks for a credential, so check the token and the URL's path"
+            if self._pool.proxy:
+                detail += f" (sent through {self._pool.proxy.netloc}; NO_PROXY can exclude the node)"
             temporary = True
         error = FingerpostError(f"{self.url}: {code}: {detail}", code=code, status=status, temporary=temporary)
         retry_after = response.headers.get("Retry-After", "")

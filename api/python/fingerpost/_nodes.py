@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import os
 import ssl
 from collections.abc import Callable, Iterable, Mapping
@@ -19,6 +20,19 @@ def as_list(name: str, values: Iterable[str]) -> list[str]:
     if isinstance(values, str):
         raise TypeError(f"{name} must be a list of strings, not one string")
     return list(values)
+
+
+def check_notify(notify: object) -> None:
+    if inspect.iscoroutinefunction(notify):
+        raise TypeError("notify cannot be async, because a thread calls it: use asyncio.run_coroutine_threadsafe")
+
+
+def tls_context(ca_file: str | os.PathLike[str]) -> ssl.SSLContext:
+    try:
+        return ssl.create_default_context(cafile=ca_file)
+    except OSError as error:
+        error.strerror = f"cannot load ca_file {ca_file}: {error.strerror}"  # the library does not name the file
+        raise
 
 
 def route_query(zone: str | None, acting_master: str, advertised: bool) -> Json:
@@ -52,7 +66,7 @@ class Nodes:
         token: str | Callable[[], str] | None = None,
         ca_file: str | os.PathLike[str] | None = None,
     ) -> None:
-        tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
+        tls = tls_context(ca_file) if ca_file else None
         self._nodes = [Node(url, token, tls) for url in as_list("urls", urls)]
         if not self._nodes:
             raise ValueError("there must be at least one URL")
@@ -94,6 +108,7 @@ class Nodes:
         respond, it gets the last route with the error, and it is called again when one responds. Calls come from
         other threads, and never overlap.
         """
+        check_notify(notify)
         nodes = beginning_with(self._preferred, self._nodes)
         routes = Routes(nodes, as_list("topics", topics), route_query(zone, acting_master, advertised), notify)
         self._started.add(routes)
@@ -112,6 +127,7 @@ class Nodes:
         notify(url, error) gets the result of each registration and heartbeat, and a failure to unregister. Calls
         come from other threads and never overlap, so a slow one delays the heartbeats.
         """
+        check_notify(notify)
         path = f"brokers/{segment(broker_name)}/members/{broker_id:d}"
         broker = KeepAlive(self._nodes, path, registration, notify)
         self._started.add(broker)
