@@ -6,5 +6,5 @@ const nodes = new Nodes(process.env.NAMESERVERS?.split(' ') ?? [], { token: proc
 const stop = new AbortController();
 const { signal } = stop;
 process.once('SIGINT', () => stop.abort());
-nodes.follow(['Bridged'], { signal, notify: (topic, route, error) => console.log(topic, route ?? error?.message) });
+nodes.follow(['Bridged'], { signal, notify: (_, route, error) => console.log('%j', route ?? error?.message) });
 await nodes.keepAlive('bridge-1', broker, { signal });

@@ -29,7 +29,7 @@ function subscribe(server) {
       resolve(reason);
     }
     socket.onopen = requestSnapshot;
-    socket.onerror = () => end('the connection has failed, or TOKEN was refused');
+    socket.onerror = () => end('the connection has failed: check the URL, TOKEN and NODE_EXTRA_CA_CERTS');
     socket.onclose = ({ code, reason }) => end(`closed with ${code} ${reason}`);
     socket.onmessage = ({ data }) => {
       idle.refresh();
@@ -45,6 +45,10 @@ function subscribe(server) {
 
 if (topics.length === 0 || !globalThis.WebSocket) {
   console.error('usage: node subscribe.mjs TOPIC...\nNode.js 20 needs: node --experimental-websocket subscribe.mjs');
+  process.exit(1);
+}
+if (!servers.every((server) => /^(http|ws)s?:\/\//.test(server))) {
+  console.error('NAMESERVERS must be URLs such as http://127.0.0.1:8876, separated by spaces');
   process.exit(1);
 }
 for (let attempt = 0; ; attempt++) {
