@@ -138,7 +138,8 @@ class Nodes:
         with ExitStack() as stack:
             for node in self._nodes:
                 stack.callback(node.close)
-            for started in list(self._started):
+            # The stack runs in reverse. Routes close first, or unregistering would call notify as the program exits.
+            for started in sorted(self._started, key=lambda started: isinstance(started, Routes)):
                 stack.callback(started.close)
 
     def __enter__(self) -> Nodes:

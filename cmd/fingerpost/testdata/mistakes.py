@@ -1,12 +1,13 @@
 """The Python cases of TestPackagesExplainMistakes."""
 
+import logging
 import os
 import sys
 from typing import Any
 from unittest import TestCase
 from unittest.mock import patch
 
-from fingerpost import FingerpostError, Nodes
+from fingerpost import FingerpostError, KeepAlive, Nodes, Routes
 
 URL = sys.argv[1]
 BROKER = {"brokerAddr": "127.0.0.1:10911"}
@@ -39,3 +40,15 @@ for host in ("127.0.0.1", "localhost"):
         Nodes([URL.replace("127.0.0.1", host)]).cluster_info()
 with patch("fingerpost._http.is_loopback", return_value=False), raises(FingerpostError, "503.*through 127.0.0.1:"):
     Nodes([URL]).cluster_info()
+
+logging.disable()
+closed: list[str] = []
+with patch.object(Routes, "close", lambda _: closed.append("routes")):
+    nodes = Nodes([URL])
+    for _ in range(4):
+        nodes.follow(["Orders"])
+        nodes.keep_alive("bridge", BROKER)
+    with patch.object(KeepAlive, "close", lambda _: closed.append("broker")):
+        nodes.close()
+assert closed == ["routes"] * 4 + ["broker"] * 4, closed
+nodes.close()
