@@ -81,6 +81,7 @@ func (w *Watch) advance(item *WatchItem) {
 // interrupted is sent again whole, after a reset with the reason [ResetLagged].
 //
 // While a server that is not ready delays the snapshot, [ItemHello] is repeated with Waiting set.
+// After 45 seconds of that, the server ends the stream.
 func (c *Client) Watch(ctx context.Context, w *Watch) iter.Seq2[WatchItem, error] {
 	return func(yield func(WatchItem, error) bool) {
 		greeted := false

@@ -1,6 +1,8 @@
 package handlers
 
 import (
+	"errors"
+	"io"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,6 +19,19 @@ func TestAStreamSaysThatItsSnapshotIsDelayed(t *testing.T) {
 		b.reg.SetRules(rules, []registry.ConfigChange{{Key: "needWaitForService"}}, registry.Cause{})
 		b.register("a", 0, "T")
 		position, last := api.Watch{Snapshot: true}, time.Now()
+
+		// Released clients try another name server only after an error.
+		var ended error
+		for item, err := range b.client.Watch(t.Context(), &position) {
+			if ended = err; !item.Waiting {
+				break
+			}
+		}
+		if !errors.Is(ended, io.EOF) || time.Since(last) != 45*time.Second {
+			t.Fatalf("the first stream ended after %s: %v", time.Since(last), ended)
+		}
+
+		last = time.Now()
 		for item, err := range b.client.Watch(t.Context(), &position) {
 			if err != nil || time.Since(last) > 15*time.Second {
 				t.Fatalf("after %s of silence: %v", time.Since(last), err)

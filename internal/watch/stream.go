@@ -16,9 +16,15 @@ const (
 	checkInterval    = 30 * time.Second
 	// waitingInterval is how often a client is told that its snapshot is delayed.
 	waitingInterval = 5 * time.Second
+	// maxWaiting is how long a snapshot is delayed before the stream ends. Go clients up to 0.6.0 hide the repeated
+	// hello from their callers, who rely on an error after this time to try another name server.
+	maxWaiting = 45 * time.Second
 )
 
-var errUnauthorized = errors.New("the credential is no longer valid")
+var (
+	errUnauthorized = errors.New("the credential is no longer valid")
+	errNotReady     = errors.New("the server is still not ready")
+)
 
 // Client is the receiver of a [Stream].
 type Client interface {
@@ -248,8 +254,11 @@ func (s *Stream) awaitReady(ctx context.Context) error {
 	}
 	reminders := time.NewTicker(waitingInterval)
 	defer reminders.Stop()
+	timeout := time.After(maxWaiting)
 	for !Ready(s.Registry, s.Behind) {
 		select {
+		case <-timeout:
+			return errNotReady
 		case <-reminders.C:
 			if err := s.sendWaiting(); err != nil {
 				return err
