@@ -151,7 +151,11 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 	}
 	w.server.Handler = w.handler
 	if w.server.TLSConfig != nil {
-		w.server.Handler = httpconn.CountStreams(w.handler)
+		if err := limitHTTP2Streams(w.server); err != nil {
+			w.handler.Close()
+			w.feed.Close()
+			return nil, fmt.Errorf("HTTP/2: %w", err)
+		}
 	}
 	return w, nil
 }

@@ -14,7 +14,7 @@ const streamsPerPlace = 16
 // connection. It leaves room for all long polls that the address may have.
 const maxExtraStreams = 2048
 
-// CountStreams is middleware that charges HTTP/2 connections without a credential for their requests.
+// CountStreams is middleware that admits HTTP/2 requests without a credential, and tells the pool when they end.
 func CountStreams(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c, ok := r.Context().Value(key{}).(*conn)
@@ -35,23 +35,32 @@ func CountStreams(next http.Handler) http.Handler {
 // extraPlaces returns how many places the connection takes besides its own.
 func (c *conn) extraPlaces() int { return max(c.streams-1, 0) / streamsPerPlace }
 
-// beginStream counts a request, unless its address has too many. If the others then take too many places, one of them
-// is closed.
+// announceStream counts a stream from its first frame. A stream that never reaches the handler counts until its
+// connection ends. If the others take too many places, one of them is closed.
+func (p *Pool) announceStream(c *conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if _, open := p.others[c]; !open {
+		return
+	}
+	p.setStreams(c, c.streams+1)
+	if p.freeForOthers() < 0 {
+		weakest := p.weakest(func(*conn) int { return 1 })
+		p.dismiss(weakest)
+		go func() { _ = weakest.Conn.Close() }()
+	}
+}
+
+// beginStream admits an announced stream to the handler, unless its address has too many.
 func (p *Pool) beginStream(c *conn) (admitted bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, open := p.others[c]; !open {
 		return c.known.Load()
 	}
-	p.setStreams(c, c.streams+1)
 	if p.extraPlacesOf[share.Group(c.addr)] > maxExtraStreams/streamsPerPlace {
 		p.setStreams(c, c.streams-1)
 		return false
-	}
-	if p.freeForOthers() < 0 {
-		weakest := p.weakest(func(*conn) int { return 1 })
-		p.dismiss(weakest)
-		go func() { _ = weakest.Conn.Close() }()
 	}
 	return true
 }

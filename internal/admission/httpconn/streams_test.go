@@ -10,6 +10,7 @@ import (
 func openStreams(p *Pool, addr string, n int) *visit {
 	v := connect(p, addr)
 	for range n {
+		p.announceStream(v.conn)
 		p.beginStream(v.conn)
 	}
 	return v
@@ -47,6 +48,7 @@ func TestStreamCountsUntilItIsSent(t *testing.T) {
 	v := connect(&Pool{Places: 10}, "10.0.0.1")
 	r := httptest.NewRequestWithContext(Context(t.Context(), v.conn), http.MethodGet, "/", nil)
 	r.ProtoMajor = 2
+	v.pool.announceStream(v.conn)
 	w, during := httptest.NewRecorder(), 0
 	CountStreams(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { during = v.streams })).ServeHTTP(w, r)
 	if during != 1 || v.streams != 0 || !w.Flushed {

@@ -1,0 +1,30 @@
+package httpconn
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"testing"
+)
+
+func FuzzFrameScanner(f *testing.F) {
+	for _, size := range []uint8{0, 6, 8, 255} {
+		f.Add(bytes.Repeat([]byte{1}, 300), size)
+	}
+	f.Fuzz(func(t *testing.T, payload []byte, size uint8) {
+		sent := []byte(clientPreface)
+		for _, frameType := range []uint32{4, headersFrame, 0, headersFrame, headersFrame} {
+			sent = binary.BigEndian.AppendUint32(sent, uint32(len(payload))<<8|frameType)
+			sent = append(sent, 0, 0, 0, 0, 1) // flags and stream
+			sent = append(sent, payload...)
+		}
+		scanner, opened := newFrameScanner(), 0
+		for part := range slices.Chunk(sent, 1+int(size)) {
+			opened += scanner.newStreams(part)
+		}
+		if opened != 3 {
+			t.Errorf("%d streams, want 3", opened)
+		}
+		scanner.newStreams(payload) // must not panic
+	})
+}
