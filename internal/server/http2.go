@@ -14,16 +14,25 @@ import (
 //
 //nolint:staticcheck // deprecated in favor of net/http, which in Go 1.26 cannot serve a wrapped TLS connection
 func limitHTTP2Streams(server *http.Server) error {
+	// HTTP/2 is configured on a second server, because from Go 1.27 a server with its own HTTP/2 ignores TLSNextProto.
+	inner := &http.Server{
+		ReadTimeout: server.ReadTimeout, ReadHeaderTimeout: server.ReadHeaderTimeout,
+		WriteTimeout: server.WriteTimeout, IdleTimeout: server.IdleTimeout,
+		MaxHeaderBytes: server.MaxHeaderBytes, HTTP2: server.HTTP2,
+		ConnState: server.ConnState, ErrorLog: server.ErrorLog,
+	}
 	h2 := &http2.Server{}
-	if err := http2.ConfigureServer(server, h2); err != nil {
+	if err := http2.ConfigureServer(inner, h2); err != nil {
 		return err
 	}
+	server.RegisterOnShutdown(func() { _ = inner.Shutdown(context.Background()) }) // only sends GOAWAY
 	server.Handler = httpconn.CountStreams(server.Handler)
 	server.TLSNextProto = map[string]func(*http.Server, *tls.Conn, http.Handler){
 		http2.NextProtoTLS: func(_ *http.Server, secured *tls.Conn, handler http.Handler) {
 			// This is how net/http passes the connection's context to x/net.
 			ctx := handler.(interface{ BaseContext() context.Context }).BaseContext()
-			h2.ServeConn(httpconn.AnnounceStreams(secured), &http2.ServeConnOpts{Context: ctx, BaseConfig: server, Handler: handler})
+			options := &http2.ServeConnOpts{Context: ctx, BaseConfig: http2BaseConfig(inner), Handler: handler}
+			h2.ServeConn(httpconn.AnnounceStreams(secured), options)
 		},
 	}
 	return nil

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"io"
 	"net/http"
@@ -25,8 +26,8 @@ func unreadRequests(n int, headers []byte) []byte {
 	return sent.Bytes()
 }
 
-func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
-	pool := &httpconn.Pool{Places: 100, Others: 4}
+func startHTTP2Server(t *testing.T, pool *httpconn.Pool) *httptest.Server {
+	t.Helper()
 	server := httptest.NewUnstartedServer(http.NotFoundHandler())
 	server.Listener = pool.Listen(server.Listener)
 	server.Config.ConnContext = httpconn.Context
@@ -35,7 +36,27 @@ func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
 		t.Fatal(err)
 	}
 	server.StartTLS()
-	defer server.Close()
+	t.Cleanup(server.Close)
+	return server
+}
+
+func TestShutdownEndsIdleHTTP2Connections(t *testing.T) {
+	server := startHTTP2Server(t, &httpconn.Pool{Places: 100, Others: 4})
+	response, err := server.Client().Get(server.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = response.Body.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	if err := server.Config.Shutdown(ctx); err != nil || response.ProtoMajor != 2 {
+		t.Errorf("shutdown after a response in %s: %v, want HTTP/2 and no error", response.Proto, err)
+	}
+}
+
+func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
+	pool := &httpconn.Pool{Places: 100, Others: 4}
+	server := startHTTP2Server(t, pool)
 	dialer := tls.Dialer{Config: server.Client().Transport.(*http.Transport).TLSClientConfig}
 	dialer.Config.NextProtos = []string{http2.NextProtoTLS}
 	client, err := dialer.DialContext(t.Context(), "tcp", server.Listener.Addr().String())

@@ -1,0 +1,8 @@
+//go:build !go1.27 || http2legacy
+
+package server
+
+import "net/http"
+
+// http2BaseConfig returns the server from which x/net takes the limits of a connection.
+func http2BaseConfig(configured *http.Server) *http.Server { return configured }
