@@ -23,7 +23,7 @@ func BenchmarkReads(b *testing.B) {
 	found := []string{
 		"topics/order-events-00001/route", "topics/order-events-00001", "topics/order-events-00001/route/explain",
 		"topics", "topics?after=order-events-01000", "topics?match=*-0000*", "topics?cluster=DefaultCluster", "topics?writable=false",
-		"routes?topic=order-events-00001", "routes?match=order*",
+		"routes?topic=order-events-00001", "routes?match=order*", "topics?match=order-events-0000*",
 		"cluster-info", "clusters", "clusters/DefaultCluster", "brokers", "brokers/broker-0", "brokers/broker-0/members/0",
 		"kv", "kv/app", "kv/app/key", "events", "overview", "timeline", "peers", "connections", "config", "version", "whoami",
 	}

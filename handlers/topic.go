@@ -21,7 +21,7 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 	}
 	filter := h.topicFilterOf(c)
 	var selected []string
-	for _, name := range names {
+	for _, name := range candidatesFor(filter.pattern, names) {
 		if filter.selects(name) {
 			selected = append(selected, name)
 		}

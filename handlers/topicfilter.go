@@ -2,6 +2,8 @@ package handlers
 
 import (
 	"slices"
+	"sort"
+	"strings"
 
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
@@ -9,7 +11,7 @@ import (
 	"fingerpost/registry"
 )
 
-// topicFilter is the query of a list of topics. It visits every topic, so it computes only what the query asks about.
+// topicFilter is the query of a list of topics. It may visit every topic, so it computes only what the query asks about.
 type topicFilter struct {
 	view     *convert.View
 	overview *overview.Watcher
@@ -50,6 +52,18 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		}
 	}
 	return f
+}
+
+// candidatesFor returns the sorted names that begin with the text before the first wildcard of a pattern.
+func candidatesFor(pattern string, sorted []string) []string {
+	prefix := pattern
+	if wildcard := strings.IndexAny(pattern, "*?"); wildcard >= 0 {
+		prefix = pattern[:wildcard]
+	}
+	first, _ := slices.BinarySearch(sorted, prefix)
+	rest := sorted[first:]
+	count := sort.Search(len(rest), func(i int) bool { return !strings.HasPrefix(rest[i], prefix) })
+	return rest[:count]
 }
 
 func (f *topicFilter) asksForState() bool { return f.writable != nil || f.readable != nil }
