@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"bytes"
 	"reflect"
 	"slices"
 
@@ -13,6 +14,23 @@ import (
 // digestOfBody returns the hash of a response body for its ETag, which is the same on servers with equal content.
 func digestOfBody(c *httpapi.Call, body any) string {
 	return convert.Digest(httpapi.EncodeJSON(stableState(c, body)))
+}
+
+// encodeWithDigest returns the JSON and the [digestOfBody] of a list in which only the first field, the revision,
+// is left out of the digest. It returns nil for other bodies.
+func encodeWithDigest(body any) (encoded []byte, digest string) {
+	var revision string
+	switch list := body.(type) {
+	case api.RouteList:
+		revision = list.Revision
+	case api.EventList:
+		revision = list.Revision
+	default:
+		return nil, ""
+	}
+	const start = `{"revision":"`
+	encoded = httpapi.EncodeJSON(body)
+	return encoded, convert.Digest(bytes.Replace(encoded, []byte(start+revision), []byte(start), 1))
 }
 
 // stableState returns a copy of a response body without what each server has of its own: revisions, and the times at

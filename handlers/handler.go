@@ -70,18 +70,19 @@ func assemble(d Deps) (*Handler, httpapi.Options) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
 	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}
 	options := httpapi.Options{
-		Snapshot:     d.Registry.Snapshot,
-		Auth:         d.Auth,
-		SessionsFile: d.SessionsFile,
-		Registerer:   d.Registerer,
-		Site:         httpapi.Site(d.Site),
-		Limits:       httpapi.DefaultLimits(d.MaxWatchers),
-		Waiters:      &h.waiters,
-		Rules:        nameRules,
-		Explain:      problemOf,
-		MapError:     h.unlessBehind,
-		Digest:       digestOfBody,
-		PollInterval: h.pollInterval,
+		Snapshot:         d.Registry.Snapshot,
+		Auth:             d.Auth,
+		SessionsFile:     d.SessionsFile,
+		Registerer:       d.Registerer,
+		Site:             httpapi.Site(d.Site),
+		Limits:           httpapi.DefaultLimits(d.MaxWatchers),
+		Waiters:          &h.waiters,
+		Rules:            nameRules,
+		Explain:          problemOf,
+		MapError:         h.unlessBehind,
+		Digest:           digestOfBody,
+		EncodeWithDigest: encodeWithDigest,
+		PollInterval:     h.pollInterval,
 	}
 	h.mountConsole()
 	h.mountLegacy(&options)

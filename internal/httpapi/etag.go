@@ -12,7 +12,10 @@ func (c *Call) RevisionETag(revision uint64) string { return `"` + c.Revision(re
 // ContentETag returns the ETag of a response body. It is weak, because it ignores what differs while the resource is
 // the same. A resource that cannot be written has no version.
 func (c *Call) ContentETag(version string, body any) string {
-	digest := c.srv.opts.Digest(c, body)
+	return weakETag(version, c.srv.opts.Digest(c, body))
+}
+
+func weakETag(version, digest string) string {
 	if version == "" {
 		return `W/"` + digest + `"`
 	}
@@ -21,9 +24,25 @@ func (c *Call) ContentETag(version string, body any) string {
 
 // WithETag gives the reply to a read the ETag of its body, unless it has one.
 func (c *Call) WithETag(rep Reply) Reply {
-	isRead := c.IsRead() || rep.ReadOnly
-	if rep.ETag == "" && rep.Body != nil && isRead && c.Operation.InAPI() {
+	if c.needsETag(rep) {
 		rep.ETag = c.ContentETag(rep.Version, rep.Body)
+	}
+	return rep
+}
+
+func (c *Call) needsETag(rep Reply) bool {
+	isRead := c.IsRead() || rep.ReadOnly
+	return rep.ETag == "" && rep.Body != nil && isRead && c.Operation.InAPI()
+}
+
+// encodeOnce sets Raw and ETag from one encoding, if the body allows that. The body must not change afterwards.
+func (c *Call) encodeOnce(rep Reply) Reply {
+	encode := c.srv.opts.EncodeWithDigest
+	if encode == nil || rep.Raw != nil || !c.needsETag(rep) {
+		return rep
+	}
+	if encoded, digest := encode(rep.Body); encoded != nil {
+		rep.Raw, rep.ETag = encoded, weakETag(rep.Version, digest)
 	}
 	return rep
 }

@@ -45,7 +45,7 @@ func (c *Call) answer(rep Reply) {
 	hd := c.Header()
 	if c.Operation.InAPI() {
 		c.setRevision()
-		rep = c.WithETag(rep)
+		rep = c.WithETag(c.encodeOnce(rep))
 	}
 	if c.failsIfMatch(rep.ETag) {
 		c.Fail(notCurrent())

@@ -45,6 +45,8 @@ type Options struct {
 	MapError func(*Call, error) error
 	// Digest returns the hash of a response body for its ETag.
 	Digest func(c *Call, body any) string
+	// EncodeWithDigest, if set, returns the JSON of a body and its Digest, or nil if one encoding cannot serve both.
+	EncodeWithDigest func(body any) (encoded []byte, digest string)
 	// PollInterval returns how often long polls must at least repeat their read, however many there are; usually 0.
 	PollInterval func() time.Duration
 

@@ -17,7 +17,10 @@ import (
 // finish adds the deprecated fields and headers to a reply, and applies legacy.forms and the deprecated parameters
 // that shape a body. lines is whether the caller wants NDJSON.
 func (a *API) finish(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
-	rep = c.WithETag(a.withFields(c, rep)) // all forms have the ETag of this one, with a suffix
+	rep = a.withFields(c, rep)
+	if isReshaped := a.Settings.Forms || lines || c.Query.Has("fields"); isReshaped {
+		rep = c.WithETag(rep) // all forms have the ETag of this one, with a suffix
+	}
 	if c.DryRun {
 		rep = withHeader(rep, "Namesrv-Dry-Run", "true")
 	}
