@@ -58,7 +58,7 @@ func Cause(c registry.Cause) api.Cause {
 }
 
 // parts yields the kind of each matching change and a function that creates it, because most
-// changes of a large set are only counted.
+// changes of a large set are only counted. The function is valid until the next change is yielded.
 func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api.Change] {
 	if f == nil {
 		f = new(Filter)
@@ -107,8 +107,13 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 			if !more {
 				return
 			}
-			for _, topic := range x.Topics {
-				part(api.KindTopic, f.topic(topic), func() api.Change { return topicChange(topic, x) })
+			var topic string
+			build := func() api.Change { return topicChange(topic, x) } // one allocation for all topics
+			for _, topic = range x.Topics {
+				if !more {
+					return
+				}
+				part(api.KindTopic, f.topic(topic), build)
 			}
 		}
 		for _, x := range c.KV {
