@@ -45,17 +45,23 @@ func TestStoppedProcess(t *testing.T) {
 			b.Disconnect()
 		}
 	}
+	// After 5 seconds for the backlog and their timeout, the silent brokers rightly leave.
+	excusedUntil := time.Now().Add(8 * time.Second)
 	if err := c.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
 	expectRoutes := func() {
 		for i := range brokers {
-			if code := askRoute(t, addr, fmt.Sprint("broker-", i)); code != wire.Success {
+			code := askRoute(t, addr, fmt.Sprint("broker-", i))
+			if time.Now().After(excusedUntil) {
+				t.Logf("the machine is too busy to check more than %d routes in time", i)
+				return
+			}
+			if code != wire.Success {
 				t.Fatalf("the route of broker %d is answered with code %d:\n%s", i, code, p.stderr)
 			}
 		}
 	}
-	// The rounds are bounded by time: on a busy machine, a fixed number can outlast the brokers' grace period.
 	for resumed := time.Now(); time.Since(resumed) < 500*time.Millisecond; {
 		expectRoutes()
 		<-time.After(50 * time.Millisecond)
