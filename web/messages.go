@@ -149,7 +149,7 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 }
 
 // addDetails adds the current brokers of the names in which a broker changed, and the properties
-// of the changed topics.
+// of the changed topics. Without a filter, that includes changes of topicCount and writePerm.
 func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	brokers, topics := make(map[string]bool), make(map[string]bool)
 	for _, set := range part.Items {
@@ -157,8 +157,16 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 			switch c.Kind {
 			case api.KindMember:
 				brokers[c.BrokerName] = true
+			case api.KindWritePerm:
+				if f.IsEmpty() {
+					brokers[c.BrokerName] = true
+				}
 			case api.KindTopic:
 				topics[c.Topic] = true
+				changesTopicCount := c.Op != registry.OpChanged.String()
+				if f.IsEmpty() && changesTopicCount {
+					brokers[c.BrokerName] = true
+				}
 				// A subscriber to topics does not know a broker until it has one of them.
 				if len(f.Topics) > 0 && c.Op == registry.OpCreated.String() {
 					brokers[c.BrokerName] = true

@@ -131,7 +131,7 @@ export class Store {
     for (const g of groups) this.#group(g);
     for (const { topic, ...f } of facts) {
       const old = this.topics.get(topic);
-      if (old) this.topics.set(topic, new Topic(topic, old.queues, { ...old, ...f }));
+      if (old) this.topics.set(topic, new Topic(topic, old.queues, { updatedAt: old.updatedAt, ...f }));
     }
     if (this.events.length > keepEvents * 1.2) this.events = this.events.slice(-keepEvents);
   }
@@ -180,7 +180,8 @@ export class Store {
 
   #topic(c, at) {
     const old = this.topics.get(c.topic);
-    const facts = { updatedAt: at };
+    // The message lists the facts of a changed topic only if they are not the defaults.
+    const facts = { updatedAt: at, messageType: '', order: false, mapping: false };
     if (c.op === 'deleted') {
       const next = old?.with(c.brokerName, null, facts);
       if (!next || next.queues.length === 0) this.topics.delete(c.topic);
@@ -207,7 +208,9 @@ export class Store {
     for (const h of msg.heard ?? []) {
       const key = memberKey(h);
       const m = this.members.get(key);
-      if (m) this.members.set(key, { ...m, lastUpdateTimestamp: h.lastUpdateTimestamp });
+      if (!m) continue;
+      const expiresAt = new Date(h.lastUpdateTimestamp + m.heartbeatTimeoutMillis).toJSON();
+      this.members.set(key, { ...m, ...h, expiresAt });
     }
     if (msg.heard?.length || faded) this.#moved('members');
     if (faded) this.#moved('topics');
