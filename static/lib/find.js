@@ -1,4 +1,5 @@
-// Searches names by substring, ignoring case. Names that begin with the text come first.
+// Searches names as pattern.js says. Names that begin with the text come first.
+import { expressionOf } from './pattern.js';
 
 /**
  * The best matches among brokers, also by address, clusters, topics and consumer groups.
@@ -7,14 +8,16 @@
  */
 export function find(store, sets, text, limit, groups = []) {
   const want = text.toLowerCase();
+  const { test } = matcher(text);
   const ranked = [];
   const offer = (kind, name, weight) => {
+    if (!test(name)) return false;
     const at = name.toLowerCase().indexOf(want);
-    if (at >= 0) ranked.push({ kind, name, rank: weight + (name.length === want.length ? 0 : at === 0 ? 2 : 4) + (kind === 'topic' && name.startsWith('%') ? 1 : 0) });
-    return at >= 0;
+    ranked.push({ kind, name, rank: weight + (name.toLowerCase() === want ? 0 : at === 0 ? 2 : 4) + (kind === 'topic' && name.startsWith('%') ? 1 : 0) });
+    return true;
   };
   for (const s of sets) {
-    if (!offer('broker', s.name, 0) && [...s.members, ...s.gone].some((m) => m.brokerAddr.includes(want))) ranked.push({ kind: 'broker', name: s.name, rank: 5 });
+    if (!offer('broker', s.name, 0) && [...s.members, ...s.gone].some((m) => test(m.brokerAddr))) ranked.push({ kind: 'broker', name: s.name, rank: 5 });
   }
   for (const name of new Set(sets.map((s) => s.cluster))) offer('cluster', name, 0);
   for (const name of store.topics.keys()) offer('topic', name, 0.5);
@@ -24,7 +27,7 @@ export function find(store, sets, text, limit, groups = []) {
 }
 
 /**
- * A test for names: a substring, or a regular expression after "re:".
+ * A test for names: a substring, a name with * and ?, or a regular expression after "re:".
  * @returns {{test: (name: string) => boolean, error: string|null}}
  */
 export function matcher(text) {
@@ -37,6 +40,6 @@ export function matcher(text) {
       return { test: () => false, error: err.message };
     }
   }
-  const want = text.toLowerCase();
-  return { test: (name) => name.toLowerCase().includes(want), error: null };
+  const expression = expressionOf(text);
+  return { test: (name) => expression.test(name), error: null };
 }

@@ -1,6 +1,7 @@
 // A list of change sets, newest first. Each can be expanded to its fields before and after.
-// New ones arrive through the feed, older ones are read page by page.
-import { html, useEffect, useMemo, useState } from '../vendor/preact.js';
+// New ones arrive through the feed, older ones are read page by page. A list that is filtered by a
+// name reads new ones from the server too: the feed cuts large sets, and its headlines may name another broker.
+import { html, useEffect, useMemo, useRef, useState } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
@@ -8,39 +9,77 @@ import { get, path as at } from '../lib/api.js';
 import { time, visible } from '../lib/format.js';
 import { store } from '../lib/live.js';
 import { fields } from '../lib/describe.js';
+import { restPatterns } from '../lib/pattern.js';
 import { Badge, Code, Copy, Icon, Name, When } from './atoms.js';
 import { Headline } from './sentence.js';
 import { Again, Blank, Failed, Loading } from './states.js';
 
 export const kinds = ['member', 'topic', 'writePerm', 'kv', 'config', 'cluster', 'peer', 'server'];
 const page = 100;
+const refreshMillis = 400;
+const refreshLimit = 1000;
 
-/** Reports share their revision with the change before them. Unlike a set's changes, its headline does not depend on filters. */
+/** Reports share their revision with the change before them. */
 const keyOf = (set) => JSON.stringify([set.revision, set.time, set.headline?.what.template, set.headline?.what.values]);
 
-const touches = (set, want) => (!want.kind || set.changes.some((c) => c.kind === want.kind))
-  && (!want.topic || set.changes.some((c) => c.topic === want.topic)) && (!want.broker || set.changes.some((c) => c.brokerName === want.broker))
-  && (!want.actor || (set.cause?.actor ?? '').includes(want.actor)) && (!want.face || set.cause?.face === want.face);
+const touches = (set, want) => (!want.kind || set.changes.some((c) => c.kind === want.kind)) && (!want.face || set.cause?.face === want.face);
+
+/** The address of the list, without a limit. Names in `fixed` are exact, and those in `want` were typed. */
+function addressOf(fixed, want) {
+  const query = new URLSearchParams(fixed);
+  if (want.kind) query.set('kind', want.kind);
+  const known = { topic: store.topics.keys(), broker: store.clusterOf.keys(), actor: store.events.map((set) => set.cause?.actor ?? '') };
+  for (const [field, names] of Object.entries(known)) {
+    if (!want[field]) continue;
+    // The server refuses topic patterns from callers who may not list topics.
+    const isExact = field === 'topic' && store.topicsHidden;
+    for (const pattern of isExact ? [want.topic] : restPatterns(want[field], names)) query.append(field, pattern);
+  }
+  return 'events?' + query;
+}
+
+/** Adds a response with the newest change sets. If the response has a next page, it replaces the list. */
+function withNewest(past, { items, next }) {
+  if (next) return { ...past, items, next, error: null };
+  const newest = new Set(items.map(keyOf));
+  return { ...past, items: [...items, ...past.items.filter((set) => !newest.has(keyOf(set)))], error: null };
+}
 
 /** @param {{fixed?: object, want?: object, frozen?: any[]|null}} props `fixed` cannot be changed here */
 export function Events({ fixed = {}, want = {} }) {
   const all = { ...want, ...fixed };
-  const query = new URLSearchParams({ limit: String(page) });
-  for (const k of ['kind', 'topic', 'broker', 'actor']) if (all[k]) query.set(k, all[k]);
+  const byName = Boolean(all.topic || all.broker || all.actor);
+  const address = useMemo(() => addressOf(fixed, want), [JSON.stringify(all)]);
   const [past, setPast] = useState({ items: null, next: '', error: null, of: '' });
   const [try_, setTry] = useState(0);
   const moved = store.eventsMoved.value;
-  const base = 'events?' + query;
+  const base = address + '&limit=' + page;
+  const requestedAt = useRef(moved); // the value of `moved` at the latest request
   useEffect(() => {
     let wanted = true;
+    requestedAt.current = moved;
     get(base).then((r) => wanted && setPast({ items: r.items, next: r.next, error: null, of: base }), (error) => wanted && setPast({ items: null, error, of: base }));
     return () => { wanted = false; };
   }, [base, try_]);
   const [asked, ask] = useState({ of: base, room: 2 * page });
   const room = asked.of === base ? asked.room : 2 * page;
   const { items, next, error } = past.of === base ? past : {};
+  const [refreshing, setRefreshing] = useState(false);
+  useEffect(() => {
+    if (!byName || !items || refreshing || requestedAt.current === moved) return;
+    requestedAt.current = moved;
+    setRefreshing(true);
+    const update = (change) => setPast((p) => (p.of === base && p.items ? change(p) : p));
+    const since = items.length > 0 ? '&since=' + encodeURIComponent(items[0].time) : '';
+    get(address + '&limit=' + refreshLimit + since)
+      .then((r) => update((p) => withNewest(p, r)), (err) => update((p) => ({ ...p, error: err })))
+      .then(() => setTimeout(() => setRefreshing(false), refreshMillis));
+  }, [moved, items, refreshing]);
   const list = useMemo(() => {
-    const live = store.events.filter((e) => e.gap || touches(e, all)).reverse();
+    const received = byName ? [] : store.events.filter((e) => e.gap || touches(e, all)).reverse();
+    // The newest gap speaks of everything before it.
+    const newestGap = received.find((e) => e.gap);
+    const live = received.filter((e) => !e.gap || e === newestGap);
     const known = new Set(live.filter((e) => !e.gap).map(keyOf));
     return [...live, ...(items ?? []).filter((s) => !known.has(keyOf(s)) && (!all.face || s.cause?.face === all.face))];
   }, [moved, past, base, all.face]);
@@ -61,7 +100,7 @@ export function Events({ fixed = {}, want = {} }) {
   };
   return html`<div class="stack tight">${shown.map((set) => (set.gap ? html`<p key=${'gap' + set.time} class="gap">${t('Some changes before {time} were missed; the lists were reloaded.', { time: time(Date.parse(set.time)) })}</p>`
       : html`<${Set_} key=${keyOf(set)} set=${set} open=${open === set.revision} />`))}</div>
-    ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${!items && html`<${Again} onRetry=${again} tiny />`}</p>`}
+    ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${(!items || byName) && html`<${Again} onRetry=${again} tiny />`}</p>`}
     ${(next || list.length > room) && html`<div class="row"><button type="button" class="btn" onClick=${older}>${t('Older changes')}</button></div>`}`;
 }
 

@@ -43,5 +43,6 @@ test('filters are substrings, or expressions after re:', () => {
   assert.ok(matcher('re:^a.c$').test('ABC'));
   const bad = matcher('re:(');
   assert.ok(bad.error && !bad.test('('));
+  assert.ok(matcher('order*').test('OrderCreated'));
   assert.ok(matcher('').test('anything'));
 });
