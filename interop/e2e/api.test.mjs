@@ -96,9 +96,23 @@ test('the API page', async (t) => {
     assert.ok(!browser.requests.some((url) => url.endsWith('/drain')));
   });
 
+  await t.test('roles are shown, enums are chosen, and a websocket gets its own command', async () => {
+    await open('get /api/v1/events');
+    assert.match(await page.locator('.event.open > .head').innerText(), /viewer/);
+    assert.doesNotMatch(await definition('wait').innerText(), /pattern/);
+    await page.getByRole('checkbox', { name: 'kv' }).check();
+    await page.getByRole('checkbox', { name: 'member' }).check();
+    await page.getByRole('combobox', { name: 'format' }).selectOption('text');
+    await page.getByRole('button', { name: 'Send' }).click();
+    assert.match(await response(200).getByText('REVISION').innerText(), /OrderCreated.*broker-a/s);
+    await open('get /ws');
+    assert.match(await page.getByRole('group', { name: 'wscat' }).innerText(), /-s namesrv.v1 -c ws:.*\/ws/);
+  });
+
   await t.test('a stream is shown while it arrives', async () => {
     await open('get /api/v1/watch');
-    await enter('snapshot', 'true');
+    await page.getByRole('combobox', { name: 'snapshot' }).selectOption('true');
+    await page.getByRole('button', { name: 'Send' }).click();
     await response(200).getByText('OrderCreated').waitFor();
     await page.getByRole('button', { name: 'Stop waiting' }).click();
     await page.getByRole('button', { name: 'Stop waiting' }).waitFor({ state: 'detached' });

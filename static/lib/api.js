@@ -184,3 +184,8 @@ export function curl(method, address, body, headers = {}) {
   words.push(shellWord(url));
   return words.join(' ');
 }
+
+/** A line for a terminal that opens a websocket, which most builds of curl cannot. */
+export function wscat(address, subprotocol) {
+  return `npx wscat -s ${shellWord(subprotocol)} -c ${shellWord(locate(address).url.replace(/^http/, 'ws'))}`;
+}

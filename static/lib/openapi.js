@@ -68,7 +68,10 @@ function segment(value) {
 export function address(o, values) {
   const path = o.path.replace(/\{(\w+)\}/g, (_, name) => segment(values[name] ?? '') || '{' + name + '}');
   const query = new URLSearchParams();
-  for (const p of o.parameters) if (p.in === 'query' && values[p.name]) query.set(p.name, values[p.name]);
+  for (const p of o.parameters) {
+    if (p.in !== 'query' || !values[p.name]) continue;
+    for (const value of p.schema?.items?.enum ? values[p.name].split(',') : [values[p.name]]) query.append(p.name, value);
+  }
   const tail = query.toString();
   return path.replace(/^\//, '') + (tail ? '?' + tail : '');
 }

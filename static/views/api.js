@@ -9,6 +9,7 @@ import { matcher } from '../lib/find.js';
 import { Badge, Head, Icon } from '../ui/atoms.js';
 import { Failed, Loading, NoMatch } from '../ui/states.js';
 import { Filter } from '../ui/filters.js';
+import { Introduction } from './api/introduction.js';
 import { OperationDetails } from './api/operation.js';
 
 const stylesheet = new URL('../api.css', import.meta.url).href;
@@ -32,13 +33,13 @@ export default function API() {
   const m = matcher(q);
   const found = tags.map(([tag, list]) => [tag, list.filter((o) => m.test(o.path) || m.test(about(o)) || m.test(o.method))]).filter(([, list]) => list.length > 0);
   const total = tags.reduce((n, [, l]) => n + l.length, 0);
-  return html`${head}<link rel="stylesheet" href=${stylesheet} /><div class="tools"><${Filter} value=${q} label=${t('Path or keyword')} onInput=${(v) => setQuery({ q: v })} /><span class="muted small">${t(['{n} call', '{n} calls'], { n: total })}</span></div>
+  return html`${head}<link rel="stylesheet" href=${stylesheet} /><${Introduction} /><div class="tools"><${Filter} value=${q} label=${t('Path or keyword')} onInput=${(v) => setQuery({ q: v })} /><span class="muted small">${t(['{n} call', '{n} calls'], { n: total })}</span></div>
     ${found.length === 0 && html`<div class="card"><${NoMatch} total=${total} onClear=${() => setQuery({ q: '' })} /></div>`}
     ${found.map(([tag, list]) => html`<section key=${tag} class="stack tight"><h2>${tag}</h2>${list.map((o) => html`<${Operation} key=${o.id} spec=${state.spec} o=${o} open=${op === o.id} />`)}</section>`)}`;
 }
 
 function Operation({ spec, o, open }) {
   const toggle = () => setQuery({ op: open ? '' : o.id });
-  return html`<article class=${open ? 'event api open' : 'event api'}><button type="button" class="head" aria-expanded=${open} onClick=${toggle}><${Badge} level=${levels[o.method]}>${o.method}<//><span class="grow"><code>${o.path}</code> <span class="muted">${about(o)}</span></span><${Icon} name=${open ? 'up' : 'down'} size="14" /></button>
+  return html`<article class=${open ? 'event api open' : 'event api'}><button type="button" class="head" aria-expanded=${open} onClick=${toggle}><${Badge} level=${levels[o.method]}>${o.method}<//><span class="grow"><code>${o.path}</code> <span class="muted">${about(o)}</span></span><span class="faint small" title=${t('Role')}>${o.op['x-role'] === 'none' ? t('no role needed') : o.op['x-role']}</span><${Icon} name=${open ? 'up' : 'down'} size="14" /></button>
     ${open && html`<${OperationDetails} spec=${spec} operation=${o} />`}</article>`;
 }

@@ -1,13 +1,14 @@
 // The form that describes and sends the request of an operation, and the response that it got.
 
-import { curl } from '../../lib/api.js';
+import { curl, wscat } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { isAdmin } from '../../lib/live.js';
 import { address, deref, example } from '../../lib/openapi.js';
 import { Badge, Code, Icon, withValue } from '../../ui/atoms.js';
-import { html, useEffect, useId, useRef, useState } from '../../vendor/preact.js';
+import { html, useEffect, useRef, useState } from '../../vendor/preact.js';
 import { useExchange } from './exchange.js';
-import { Definition, Disclosure, SchemaTree } from './schema.js';
+import { Parameter } from './parameter.js';
+import { Disclosure, SchemaTree } from './schema.js';
 
 /** @typedef {import('../../lib/schema.js').Schema} Schema */
 /** @typedef {ReturnType<typeof import('../../lib/openapi.js').operations>[0][1][0]} Operation */
@@ -57,7 +58,11 @@ export function RequestForm({ spec, operation }) {
   const { method, parameters } = operation;
   const call = callOf(operation, values, body);
   const isRead = method === 'GET';
-  const canSend = isRead ? !operation.op['x-websocket'] : isAdmin.value;
+  const websocket = operation.op['x-websocket'];
+  const canSend = isRead ? !websocket : isAdmin.value;
+  const command = websocket
+    ? wscat(call.address, websocket.subprotocol)
+    : curl(method, call.address, call.body && reformat(call.body, 0), call.headers);
 
   /** @param {Event} event */
   const submit = (event) => {
@@ -84,7 +89,7 @@ export function RequestForm({ spec, operation }) {
       .flatMap((place) => parameters.filter((p) => p.in === place))
       .map(
         (p) => html`<${Parameter} key=${p.name} spec=${spec} parameter=${p} value=${values[p.name] ?? ''}
-          onInput=${withValue((value) => setValues((last) => ({ ...last, [p.name]: value })))} />`,
+          onValue=${(/** @type {string} */ value) => setValues((last) => ({ ...last, [p.name]: value }))} />`,
       );
     return inputs.length > 0 && html`<h3>${title}</h3><ul class="api-parameters">${inputs}</ul>`;
   };
@@ -98,23 +103,10 @@ export function RequestForm({ spec, operation }) {
     ${section(t('Parameters'), ['path', 'query'])}
     ${section(t('Request headers'), ['header'])}
     ${operation.body && html`<${Body} spec=${spec} ...${operation.body} text=${body} onInput=${withValue(setBody)} />`}
-    <${Code} text=${curl(method, call.address, call.body && reformat(call.body, 0), call.headers)} label="curl" />
+    <${Code} text=${command} label=${websocket ? 'wscat' : 'curl'} />
     ${canSend && buttons}
     <${Result} ...${exchange} />
   </form>`;
-}
-
-/** @param {{spec: Schema, parameter: Schema, value: string, onInput: Function}} props */
-function Parameter({ spec, parameter, value, onInput }) {
-  const id = useId();
-  const { name, required, description, schema = {} } = parameter;
-  return html`<li>
-    <div id=${id}>
-      <${Definition} spec=${spec} name=${name} schema=${schema} required=${required} description=${description} />
-    </div>
-    <input class="in mono" aria-label=${name} aria-describedby=${id} required=${required} value=${value}
-      autocapitalize="off" autocomplete="off" spellcheck=${false} enterkeyhint="send" onInput=${onInput} />
-  </li>`;
 }
 
 /** @param {{spec: Schema, type: string, schema: Schema, text: string, onInput: Function}} props */

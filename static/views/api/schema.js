@@ -29,7 +29,9 @@ export function Disclosure({ summary, startsOpen = false, children }) {
 
 /** @param {{spec: Schema, schema: Schema}} props */
 function Rules({ spec, schema }) {
-  const rules = rulesOf(spec, schema).map(
+  // Patterns are for validators. People read the description, and the error of a refused value.
+  const readable = rulesOf(spec, schema).filter(([keyword]) => !keyword.endsWith('pattern'));
+  const rules = readable.map(
     ([keyword, values]) => html`<li key=${keyword}>
       <span class="faint">${keyword}</span>
       ${values.map((value) => html`<code>${value === '' ? '""' : String(value)}</code>`)}
