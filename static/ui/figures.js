@@ -1,6 +1,7 @@
 // Polls figures of brokers, and explains why some are stale or missing.
 import { isIncomplete, localTime, shortList } from '../lib/figures.js';
 import { gap, t } from '../lib/i18n.js';
+import { traffic } from '../lib/live.js';
 import { html, useMemo } from '../vendor/preact.js';
 import { Icon } from './atoms.js';
 import { useIncomplete } from './sources.js';
@@ -16,7 +17,8 @@ export function useFigures(address) {
   const result = usePolled(address);
   const { data, error } = result;
   const incomplete = useMemo(() => data !== null && [data, ...(data.items ?? [])].some(isIncomplete), [data]);
-  useIncomplete(incomplete || (error !== null && error.status !== 404));
+  const failed = traffic.value && error !== null && error.status !== 404;
+  useIncomplete(incomplete || failed);
   return result;
 }
 

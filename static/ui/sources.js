@@ -112,8 +112,8 @@ export function sourceWarning(overview) {
     return { level: 'bad', label: lostAt ? t('Stale since {time}', { time: time(lostAt) }) : t('stale') };
   }
   if (isBehind(overview)) return { level: 'warn', label: t('Routes from a peer') };
-  const incomplete = incompleteParts.value > 0 || incidents.some(({ kind }) => kind === 'registering');
-  return incomplete ? { level: 'warn', label: t('Partial data') } : null;
+  if (incidents.some(({ kind }) => kind === 'registering')) return { level: 'warn', label: t('Waiting for brokers') };
+  return incompleteParts.value > 0 ? { level: 'warn', label: t('Partial data') } : null;
 }
 
 /**
