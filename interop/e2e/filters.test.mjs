@@ -37,4 +37,17 @@ test('a part of a name and a pattern both filter', async (t) => {
   await register('broker-b', 'OrderCreated');
   await text('broker-b').first().waitFor();
   assert.equal(await browser.page.locator('article.event').count(), 2);
+
+  await t.test('several gaps are reported once, and not in a list that the server filters', async () => {
+    await browser.page.evaluate(async () => {
+      const { store } = await import(document.querySelector('link[href$="lib/live.js"]').href);
+      for (const time of [1000, 2000, 3000]) store.take({ op: 'reset', reason: 'lagged', time });
+    });
+    await register('broker-c', 'OrderCreated');
+    await text('broker-c').first().waitFor();
+    assert.equal(await text('were missed').count(), 0);
+    await browser.show(server, '#/events');
+    await text('bridge').first().waitFor();
+    assert.equal(await text('were missed').count(), 1);
+  });
 });

@@ -1,6 +1,6 @@
 // A list of change sets, newest first. Each can be expanded to its fields before and after.
 // New ones arrive through the feed, older ones are read page by page. A list that is filtered by a
-// name reads new ones from the server too: the feed cuts large sets, and its headlines may name another broker.
+// name or kind reads new ones from the server too: the feed cuts large sets, and its headlines may name another broker.
 import { html, useEffect, useMemo, useRef, useState } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
@@ -21,8 +21,6 @@ const refreshLimit = 1000;
 
 /** Reports share their revision with the change before them. */
 const keyOf = (set) => JSON.stringify([set.revision, set.time, set.headline?.what.template, set.headline?.what.values]);
-
-const touches = (set, want) => (!want.kind || set.changes.some((c) => c.kind === want.kind)) && (!want.face || set.cause?.face === want.face);
 
 /** The address of the list, without a limit. Names in `fixed` are exact, and those in `want` were typed. */
 function addressOf(fixed, want) {
@@ -48,7 +46,7 @@ function withNewest(past, { items, next }) {
 /** @param {{fixed?: object, want?: object, frozen?: any[]|null}} props `fixed` cannot be changed here */
 export function Events({ fixed = {}, want = {} }) {
   const all = { ...want, ...fixed };
-  const byName = Boolean(all.topic || all.broker || all.actor);
+  const filtered = Boolean(all.kind || all.topic || all.broker || all.actor);
   const address = useMemo(() => addressOf(fixed, want), [JSON.stringify(all)]);
   const [past, setPast] = useState({ items: null, next: '', error: null, of: '' });
   const [try_, setTry] = useState(0);
@@ -66,7 +64,7 @@ export function Events({ fixed = {}, want = {} }) {
   const { items, next, error } = past.of === base ? past : {};
   const [refreshing, setRefreshing] = useState(false);
   useEffect(() => {
-    if (!byName || !items || refreshing || requestedAt.current === moved) return;
+    if (!filtered || !items || refreshing || requestedAt.current === moved) return;
     requestedAt.current = moved;
     setRefreshing(true);
     const update = (change) => setPast((p) => (p.of === base && p.items ? change(p) : p));
@@ -76,7 +74,7 @@ export function Events({ fixed = {}, want = {} }) {
       .then(() => setTimeout(() => setRefreshing(false), refreshMillis));
   }, [moved, items, refreshing]);
   const list = useMemo(() => {
-    const received = byName ? [] : store.events.filter((e) => e.gap || touches(e, all)).reverse();
+    const received = filtered ? [] : store.events.filter((e) => e.gap || !all.face || e.cause?.face === all.face).reverse();
     // The newest gap speaks of everything before it.
     const newestGap = received.find((e) => e.gap);
     const live = received.filter((e) => !e.gap || e === newestGap);
@@ -100,7 +98,7 @@ export function Events({ fixed = {}, want = {} }) {
   };
   return html`<div class="stack tight">${shown.map((set) => (set.gap ? html`<p key=${'gap' + set.time} class="gap">${t('Some changes before {time} were missed; the lists were reloaded.', { time: time(Date.parse(set.time)) })}</p>`
       : html`<${Set_} key=${keyOf(set)} set=${set} open=${open === set.revision} />`))}</div>
-    ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${(!items || byName) && html`<${Again} onRetry=${again} tiny />`}</p>`}
+    ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${(!items || filtered) && html`<${Again} onRetry=${again} tiny />`}</p>`}
     ${(next || list.length > room) && html`<div class="row"><button type="button" class="btn" onClick=${older}>${t('Older changes')}</button></div>`}`;
 }
 
