@@ -114,7 +114,7 @@ func TestLookingBack(t *testing.T) {
 			topics, writable     int
 			a, answer, note, top string
 		}{
-			{well, 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", "3 brokers registered: a, b and 1 more"},
+			{well, 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", "3 broker sets registered: a, b and 1 more"},
 			{broken, 5, 4, "no-master", "producers could not write to 1 topic.", "State changed since then: c.", "a lost its master"},
 			{well.Add(-time.Hour), 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", ""},
 			{time.Now().Add(time.Hour), 5, 3, "no-master", "", "", "c went offline"},
@@ -419,7 +419,7 @@ func TestWholeBrokersLeaveTogether(t *testing.T) {
 			s.leave(name, 1)
 			s.leave(name, 0)
 		}
-		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "5 brokers went offline: a, b and 3 more" || headlines[1].Kind == "gone" {
+		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "5 broker sets went offline: a, b and 3 more" || headlines[1].Kind == "gone" {
 			t.Errorf("the latest headline is %s, before it %s", headlines[0].What.Text, headlines[1].What.Text)
 		}
 	})

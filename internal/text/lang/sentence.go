@@ -2,7 +2,6 @@ package lang
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -103,21 +102,25 @@ func (w writer) fill(english string, values map[string]any) string {
 	}
 }
 
-// countedNouns are the names of numbers that are written with their noun.
-var countedNouns = []string{"topics", "brokers", "groups", "messages", "problems"}
+// countedNouns has the nouns of the numbers that are written with one. Sentences count brokers by name, so a
+// master and its slaves are one.
+var countedNouns = map[string]string{
+	"topics": "topics", "brokers": "broker sets", "groups": "groups", "messages": "messages", "problems": "problems",
+}
 
 func (w writer) value(name string, v any) string {
 	switch v := v.(type) {
 	case int:
+		noun := countedNouns[name]
 		switch {
 		case name == "id" || name == "min" || name == "max" || name == "value":
 			return strconv.Itoa(v)
-		case !slices.Contains(countedNouns, name):
+		case noun == "":
 			return grouped(v)
 		case v == 1 && w.Language == English:
-			return "1 " + strings.TrimSuffix(name, "s")
+			return "1 " + strings.TrimSuffix(noun, "s")
 		}
-		return w.fill("{n} "+name, map[string]any{"n": v})
+		return w.fill("{n} "+noun, map[string]any{"n": v})
 	case api.Time:
 		switch {
 		case name == "timestamp":

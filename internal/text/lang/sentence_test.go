@@ -17,7 +17,7 @@ func TestSentences(t *testing.T) {
 		{Say("{a}", "a", 1234567), "1,234,567", "1,234,567"},
 		{Say("{a} {b}", "a", -123, "b", 1000), "-123 1,000", "-123 1,000"},
 		{Say("since {t}", "t", old), "since 03-04 05:06", "since 03-04 05:06"},
-		{Say("{topics}, {topics2} on {brokers}", "topics", 1, "topics2", 1204, "brokers", 0), "1 topic, 1,204 topics on 0 brokers", "1 个 Topic, 1,204 个 Topic on 0 个 Broker"},
+		{Say("{topics}, {topics2} on {brokers}", "topics", 1, "topics2", 1204, "brokers", 0), "1 topic, 1,204 topics on 0 broker sets", "1 个 Topic, 1,204 个 Topic on 0 个 Broker 组"},
 		{Say("{for}", "for", now.Add(-88*time.Second)), "88 s", "88 秒"},
 		{Say("{left}", "left", now.Add(18*time.Minute+50*time.Second)), "in 18 min", "18 分钟后"},
 		{Say("{left}", "left", now.Add(-3*time.Second)), "now", "即将"}, // overdue
