@@ -90,7 +90,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	if len(changes) > 0 {
 		// Their numbers are negative: their times, because they are not numbered.
-		for _, set := range h.deps.Overview.Before(changes[0].Time) {
+		for _, set := range h.deps.Overview.Before(changes[0].Time, f.Brokers...) {
 			if set.Time.Before(since) {
 				break
 			}

@@ -65,6 +65,30 @@ func (f *Filter) narrow(s *registry.Snapshot, c *registry.Change) *registry.Chan
 	return &n.out
 }
 
+// OfMatchingBrokers returns the change set without the brokers that the filter leaves out. Unlike in
+// [View.Changes], no member is created or deleted only because it begins or ceases to match.
+func (v *View) OfMatchingBrokers(c *registry.Change, f *Filter) *registry.Change {
+	narrowed := f.narrow(v.Snapshot, c)
+	if narrowed == c {
+		return c
+	}
+	matches := make(map[string]bool)
+	for _, x := range narrowed.Members {
+		matches[x.Broker] = true
+	}
+	for _, x := range narrowed.WritePerms {
+		matches[x.Broker] = true
+	}
+	for _, x := range narrowed.Topics {
+		matches[x.Broker] = matches[x.Broker] || len(f.Topics) == 0 || slices.ContainsFunc(x.Topics, f.topic)
+	}
+	out := *c
+	out.Members = slices.DeleteFunc(slices.Clone(c.Members), func(x registry.MemberChange) bool { return !matches[x.Broker] })
+	out.WritePerms = slices.DeleteFunc(slices.Clone(c.WritePerms), func(x registry.WritePermChange) bool { return !matches[x.Broker] })
+	out.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(x *registry.TopicChange) bool { return !matches[x.Broker] })
+	return &out
+}
+
 // inClusters reports whether a broker is in one of the clusters, and whether that changes although
 // it stays registered.
 func (n *narrowing) inClusters(broker string) (in match, moved bool) {

@@ -9,19 +9,40 @@ import (
 	"fingerpost/registry"
 )
 
-// ChangeSet is [convert.View.Changes] with the headline, if there is one that the filter may show.
+// ChangeSet is [convert.View.Changes] with the headline, if there is one that the filter may show. The headline
+// speaks only of the brokers and topics that the filter selects.
 func ChangeSet(v *convert.View, c *registry.Change, f *convert.Filter, limit int) (api.ChangeSet, bool) {
 	out, ok := v.Changes(c, f, limit)
 	if !ok {
 		return out, false
 	}
-	if s := Summarize(c); s != nil {
-		if h := s.Headline(); f == nil || mayShow(f, &h) {
-			Write(v.Language, time.Now(), &h)
-			out.Headline = &h
-		}
+	if f == nil {
+		f = new(convert.Filter)
+	}
+	summaries := summarize(v.OfMatchingBrokers(c, f), f.Topics)
+	if len(summaries) == 0 {
+		return out, true
+	}
+	h := summaries[0].Headline()
+	for _, other := range summaries[1:] {
+		h.Detail = append(h.Detail, other.Headline().What)
+	}
+	if mayShow(f, &h) {
+		Write(v.Language, time.Now(), &h)
+		out.Headline = &h
 	}
 	return out, true
+}
+
+// Narrow rewrites a headline about several brokers so that it names only some of them.
+func Narrow(h *api.Headline, brokers []string) {
+	for _, e := range events {
+		if e.thing == "broker" && e.many == h.What.Template {
+			narrowed := Summary{event: e, names: brokers}
+			h.What = narrowed.Headline().What
+			return
+		}
+	}
 }
 
 // Matches reports whether a headline may describe a matching change. It is all that is known of older

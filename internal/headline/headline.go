@@ -1,11 +1,13 @@
 package headline
 
 import (
+	"reflect"
 	"slices"
 	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
 )
 
 // event is a kind of thing that happens.
@@ -72,16 +74,17 @@ var (
 	brokerChanged     = newEvent("brokerChanged", "changed", "broker", "The registration of {broker} changed", "The registrations of {brokers} changed: {broker}", api.KindMember)
 )
 
-// Summary is the most important thing that a change set did. Summaries of one minute can be joined,
+// Summary is one thing that a change set did. Summaries of one minute can be joined,
 // because brokers report one thing one after the other.
 type Summary struct {
 	*event
-	names  []string // of the things, each once
-	on     []string // brokers of topics
-	addr   string
-	topics int // of a broker
-	why    []api.Sentence
-	actor  string // a person, or a program other than a broker
+	names   []string // of the things, each once
+	on      []string // brokers of topics
+	members []registry.MemberChange
+	addr    string
+	topics  int // of a broker
+	why     []api.Sentence
+	actor   string // a person, or a program other than a broker
 	// Serious is whether an operator should know: it is a warning in the log.
 	Serious bool
 	// Minor is whether it only repeats something else, or concerns only topics that brokers and
@@ -91,6 +94,17 @@ type Summary struct {
 
 // Names returns the names of the things that the summary is about.
 func (s *Summary) Names() []string { return s.names }
+
+// Members returns the changes of members that the summary was made from, without those of joined summaries.
+func (s *Summary) Members() []registry.MemberChange { return s.members }
+
+// Brokers returns the brokers that the summary is about, or on which its topics changed.
+func (s *Summary) Brokers() []string {
+	if s.thing == "broker" {
+		return s.names
+	}
+	return s.on
+}
 
 // Thing returns what the names are: broker, topic, setting, key, peer, or "" if there are none.
 func (s *Summary) Thing() string { return s.thing }
@@ -130,6 +144,8 @@ func (s *Summary) Join(o *Summary) bool {
 	repeats := !slices.ContainsFunc(o.names, func(n string) bool { return !known(n) })
 	switch {
 	case s.event == o.event:
+	case s.event.family() == brokerLeft && s.event != brokerLeft && o.event != brokerLeft:
+		return false // a lost master and a lost slave do not imply each other
 	case o.rank > s.rank && repeats:
 		return true // a slave follows its master
 	case o.rank < s.rank && repeats && len(s.names) == 1:
@@ -139,7 +155,9 @@ func (s *Summary) Join(o *Summary) bool {
 		return false
 	}
 	s.names, s.on = union(s.names, o.names), union(s.on, o.on)
-	if s.why, s.addr, s.topics = o.why, o.addr, max(s.topics, o.topics); len(s.names) > 1 {
+	differsByBroker := len(s.on) > len(o.on) && !reflect.DeepEqual(s.why, o.why)
+	s.why, s.addr, s.topics = o.why, o.addr, max(s.topics, o.topics)
+	if len(s.names) > 1 || differsByBroker {
 		s.why, s.topics, s.addr = nil, 0, ""
 	}
 	s.Serious, s.Minor = s.Serious || o.Serious, s.Minor && o.Minor

@@ -33,7 +33,7 @@ func (n *news) register(name string, id int64, addr string, topics ...string) {
 func (n *news) summaries() (out []*Summary) {
 	changes, _ := n.History()
 	for _, c := range changes[n.seen:] {
-		out = append(out, Summarize(c))
+		out = append(out, Summarize(c)...)
 	}
 	n.seen = len(changes)
 	return out
@@ -65,7 +65,7 @@ func TestHeadlines(t *testing.T) {
 		{"a topic", func() { n.register("a", 0, "10.0.0.1:1", "Paid", "Sent", "Lost") }, "Topic Lost created · on a"},
 		{"topics", func() { n.register("a", 0, "10.0.0.1:1", "T1", "T2", "T3", "%RETRY%h") }, "3 topics created: T1, T2 and 1 more · on a"},
 		{"a consumer", func() { n.register("a", 0, "10.0.0.1:1", "%RETRY%i", "T1") }, "Topic %RETRY%i created · on a"},
-		{"queues", func() { n.register("a", 0, "10.0.0.1:1", "T1:1234", "T2") }, "Queues of T1 changed · on a · from 4 to 8"},
+		{"queues", func() { n.register("a", 0, "10.0.0.1:1", "T1:1234", "T2") }, "Queues of T1 changed · on a · write queues from 4 to 8"},
 		{"no writes", func() { n.WipeWritePerm("a", lena) }, "Writes to a stopped · 11 topics · lena"},
 		{"writes again", func() { n.RestoreWritePerm("a", lena) }, "Writes to a are allowed again · 11 topics · lena"},
 		{"a deletion", func() { n.DeleteTopic("T1", "", lena) }, "Topic T1 removed · on a · lena"},
@@ -121,7 +121,7 @@ func TestStoriesJoin(t *testing.T) {
 				n.register("b", 0, "b0", "T")
 				n.register("b", 1, "b1")
 			},
-			"2 brokers registered: a and b", "2 个 Broker 上线：a 和 b",
+			"2 broker sets registered: a and b", "2 个 Broker 组上线：a 和 b",
 		},
 		{
 			"a topic comes on both", func() { n.register("a", 0, "a0", "T", "New"); n.register("b", 0, "b0", "T", "New") },

@@ -2,6 +2,7 @@ package headline
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -13,16 +14,24 @@ import (
 	"fingerpost/registry"
 )
 
-// Summarize returns the most important thing that a change set did, or nil if nobody needs to know.
-func Summarize(c *registry.Change) *Summary {
+// Summarize returns the most important thing that a change set did, followed by what else happened to members:
+// one scan can remove a whole broker set, the master of another and a slave of a third. The result is empty if
+// nobody needs to know.
+func Summarize(c *registry.Change) []*Summary { return summarize(c, nil) }
+
+// summarize is Summarize without the events of topics that match none of the patterns, if there are any.
+func summarize(c *registry.Change, topicPatterns []string) []*Summary {
 	if c.Cause.Action == "restore" {
 		return nil // it was there before the restart
 	}
-	t := summarizer{c: c}
+	t := summarizer{c: c, topicPatterns: topicPatterns}
 	for _, op := range c.Server {
 		t.add(eventOf[api.KindServer][op], "")
 	}
-	t.members()
+	members := memberReports(c)
+	for _, m := range members {
+		t.member(m)
+	}
 	for i := range c.WritePerms {
 		t.writePerm(&c.WritePerms[i])
 	}
@@ -31,10 +40,37 @@ func Summarize(c *registry.Change) *Summary {
 	for _, x := range c.Peers {
 		t.peer(&x)
 	}
-	if t.best != nil && ByHand(c.Cause) {
-		t.best.actor = c.Cause.Actor
+	if t.best == nil {
+		return nil
 	}
-	return t.best
+	all := append([]*Summary{t.best}, t.outranked(members)...)
+	if ByHand(c.Cause) {
+		for _, s := range all {
+			s.actor = c.Cause.Actor
+		}
+	}
+	return all
+}
+
+// outranked returns the summaries of the members that the best summary leaves out, the most important first.
+func (t *summarizer) outranked(members []memberReport) (out []*Summary) {
+	byEvent := make(map[*event]*summarizer)
+	for _, m := range members {
+		isRegistration := m.After != nil && !m.OfProbe()
+		isImplied := m.event == brokerChanged || isRegistration && t.seen[m.Broker]
+		if m.event == t.best.event || isImplied {
+			continue
+		}
+		if byEvent[m.event] == nil {
+			byEvent[m.event] = &summarizer{c: t.c}
+		}
+		byEvent[m.event].member(m)
+	}
+	for _, other := range byEvent {
+		out = append(out, other.best)
+	}
+	slices.SortFunc(out, func(a, b *Summary) int { return cmp.Compare(a.rank, b.rank) })
+	return out
 }
 
 // eventOf has the events of the changes that their kind and operation describe completely.
@@ -75,9 +111,10 @@ func ByHand(c registry.Cause) bool {
 
 // summarizer finds the summary of a change set.
 type summarizer struct {
-	c    *registry.Change
-	best *Summary
-	seen map[string]bool // names of the best summary, once there are several
+	c             *registry.Change
+	topicPatterns []string
+	best          *Summary
+	seen          map[string]bool // names of the best summary, once there are several
 }
 
 // add returns the summary to which the name was added, or nil if there is a more important one.
@@ -92,57 +129,14 @@ func (t *summarizer) add(e *event, name string, why ...api.Sentence) *Summary {
 		return nil
 	case !t.seen[name]:
 		t.best.addr, t.best.why, t.best.topics = "", nil, 0
+	case !reflect.DeepEqual(why, t.best.why): // such as a topic that changed differently on two brokers
+		t.best.why = nil
 	}
 	if !t.seen[name] {
 		t.seen[name] = true
 		t.best.names = append(t.best.names, name)
 	}
 	return t.best
-}
-
-func (t *summarizer) members() {
-	if len(t.c.Members) == 0 {
-		return
-	}
-	moves := movesByBroker(t.c)
-	moved := make(map[string]bool) // addresses that had another id
-	for i := range t.c.Members {
-		m := &t.c.Members[i]
-		if m.After == nil && m.Code == "address-moved" {
-			moved[m.Before.Addr] = true
-			continue // the new id follows
-		}
-		e := memberEvent(m, moves[m.Broker])
-		if e == newAddress && m.ID == 0 && moved[m.After.Addr] {
-			e = newMaster
-		}
-		var why []api.Sentence
-		info := m.After
-		switch {
-		case info == nil:
-			info, why = m.Before, []api.Sentence{Departure(m, t.c.Cause)}
-		case m.Before != nil && m.Before.Addr != info.Addr:
-			why = []api.Sentence{lang.Say("previously {addr}", "addr", m.Before.Addr)}
-		case m.OfProbe() && info.Probe.Reason != "":
-			why = []api.Sentence{convert.ProbeReason(info.Probe.Reason)}
-		case m.Detail != "":
-			why = []api.Sentence{lang.Say(m.Detail, m.Args...)}
-		}
-		s := t.add(e, m.Broker, why...)
-		if s == nil {
-			continue
-		}
-		if len(s.names) == 1 {
-			s.addr = info.Addr
-			if e == brokerCame || e == brokerLeft {
-				s.topics = moves[m.Broker].count
-			}
-		}
-		s.Minor = e == brokerChanged && m.ID != 0
-		s.Serious = s.Serious || m.Op == registry.OpRejected || m.Op == registry.OpOwnerChanged || m.Conflict() ||
-			m.Op == registry.OpSuspended || m.Op == registry.OpUnreachable ||
-			m.Op == registry.OpExpired || m.Op == registry.OpDisconnected || m.After == nil && t.c.Cause.Action == ActionMirror
-	}
 }
 
 // writePerm tells of a wipe or its end. An end that nobody asked for is also told beside a more important event.
@@ -162,97 +156,9 @@ func (t *summarizer) writePerm(x *registry.WritePermChange) {
 	switch {
 	case s == nil && (e == writesAllowed || e == cameWritable):
 		t.best.why = append(t.best.why, lang.Say("writes to {broker} are allowed again", "broker", x.Broker))
-	case s != nil && e != cameWritable:
+	case s != nil && e != cameWritable && len(s.names) == 1:
 		s.topics = x.Topics
 	}
-}
-
-// topicMoves is what a change did to the topics of a broker.
-type topicMoves struct {
-	came, left bool // whether the broker got its first topics, or lost all
-	count      int  // without those that brokers and consumers make for themselves
-}
-
-func movesByBroker(c *registry.Change) map[string]topicMoves {
-	clusterOf := make(map[string]string)
-	for _, m := range c.Members {
-		clusterOf[m.Broker] = cmp.Or(m.After, m.Before).Cluster
-	}
-	moves := make(map[string]topicMoves)
-	for _, x := range c.Topics {
-		m := moves[x.Broker]
-		m.came = m.came || x.Op == registry.OpCreated
-		m.left = m.left || x.Op == registry.OpDeleted
-		for _, topic := range x.Topics {
-			if topicname.IsNormal(topic, x.Broker, clusterOf[x.Broker]) {
-				m.count++
-			}
-		}
-		moves[x.Broker] = m
-	}
-	return moves
-}
-
-// memberEvent returns what the change of a member means.
-func memberEvent(m *registry.MemberChange, topics topicMoves) *event {
-	b, a := m.Before, m.After
-	switch {
-	case m.Op == registry.OpRejected:
-		return refused
-	case m.Op == registry.OpOwnerChanged:
-		return newOwner
-	case m.Op == registry.OpSuspended && m.ID == 0:
-		return masterSuspended
-	case m.Op == registry.OpSuspended:
-		return slaveSuspended
-	case m.Op == registry.OpUnreachable:
-		return brokerUnreachable
-	case m.Op == registry.OpReachable:
-		return brokerReachable
-	case m.Code == "broker-in-other-cluster":
-		return twoClusters
-	case a == nil && topics.left:
-		return brokerLeft
-	case a == nil && m.ID == 0:
-		return masterLeft
-	case a == nil:
-		return slaveLeft
-	case b == nil && topics.came:
-		return brokerCame
-	case b == nil && m.ID == 0:
-		return masterCame
-	case b == nil:
-		return slaveCame
-	case a.ID == 0 && b.ID != 0:
-		return newMaster
-	case a.Addr != b.Addr:
-		return newAddress
-	case b.Suspended() && !a.Suspended():
-		return brokerResumed
-	}
-	return brokerChanged
-}
-
-// ActionMirror is the action of changes that package mirror found on other name servers.
-const ActionMirror = "readNameServers"
-
-// Departure returns why a member was removed.
-func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
-	switch {
-	case m.Op == registry.OpExpired, cause.Action == "connectionIdle":
-		return lang.Say("heartbeat timed out")
-	case m.Op == registry.OpDisconnected && cause.Action == "probe":
-		return lang.Say("it has not responded to probes since this name server started")
-	case m.Op == registry.OpDisconnected:
-		return lang.Say("connection closed")
-	case m.Detail != "":
-		return lang.Say(m.Detail, m.Args...)
-	case cause.Action == ActionMirror:
-		return lang.Say("no longer registered with any name server")
-	case ByHand(cause):
-		return lang.Say("removed manually")
-	}
-	return lang.Say("shut down")
 }
 
 // topics tells of topics if there is nothing more important. Those that brokers and consumers make
@@ -265,7 +171,7 @@ func (t *summarizer) topics() {
 	for _, normal := range []bool{true, false} {
 		for _, x := range t.c.Topics {
 			for _, topic := range x.Topics {
-				if topicname.IsNormal(topic, x.Broker, "") == normal {
+				if topicname.IsNormal(topic, x.Broker, "") == normal && convert.MatchAny(t.topicPatterns, topic) {
 					t.topic(topic, x)
 				}
 			}
@@ -288,7 +194,7 @@ func (t *summarizer) topic(name string, x *registry.TopicChange) {
 	case x.Mapping:
 	case x.Before.WriteQueues != x.After.WriteQueues || x.Before.ReadQueues != x.After.ReadQueues:
 		e = queuesChanged
-		why = []api.Sentence{lang.Say("from {n2} to {n}", "n", int(x.After.WriteQueues), "n2", int(x.Before.WriteQueues))}
+		why = queueChanges(x.Before, x.After)
 	case x.Before.Perm != x.After.Perm:
 		e = permChanged
 		why = []api.Sentence{lang.Say("from {perm2} to {perm}", "perm", convert.PermText(x.After.Perm), "perm2", convert.PermText(x.Before.Perm))}
@@ -296,6 +202,22 @@ func (t *summarizer) topic(name string, x *registry.TopicChange) {
 	if s := t.add(e, name, why...); s != nil && !slices.Contains(s.on, x.Broker) {
 		s.on = append(s.on, x.Broker)
 	}
+}
+
+// queueChanges says how the numbers of queues changed, and which of them unless both changed alike.
+func queueChanges(before, after registry.QueueSpec) (out []api.Sentence) {
+	read := []any{"n", int(after.ReadQueues), "n2", int(before.ReadQueues)}
+	write := []any{"n", int(after.WriteQueues), "n2", int(before.WriteQueues)}
+	if slices.Equal(read, write) {
+		return []api.Sentence{lang.Say("from {n2} to {n}", write...)}
+	}
+	if before.WriteQueues != after.WriteQueues {
+		out = append(out, lang.Say("write queues from {n2} to {n}", write...))
+	}
+	if before.ReadQueues != after.ReadQueues {
+		out = append(out, lang.Say("read queues from {n2} to {n}", read...))
+	}
+	return out
 }
 
 func (t *summarizer) peer(x *registry.PeerChange) {

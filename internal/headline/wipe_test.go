@@ -40,7 +40,7 @@ func (s wipeScene) register(id int64, perm int32, h registry.Holder) {
 
 func (s wipeScene) lastHeadline() string {
 	changes, _ := s.History()
-	h := Summarize(changes[len(changes)-1]).Headline()
+	h := Summarize(changes[len(changes)-1])[0].Headline()
 	parts := []string{lang.English.Format(h.What)}
 	for _, detail := range h.Detail {
 		parts = append(parts, lang.English.Format(detail))

@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"slices"
 	"time"
 
 	"fingerpost/api"
@@ -25,7 +26,9 @@ func newDay(now time.Time) day {
 }
 
 func (d *day) add(c *registry.Change, epoch string) {
-	d.addHeadline(headline.Summarize(c), registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
+	for _, s := range slices.Backward(headline.Summarize(c)) { // the most important ends up on top
+		d.addHeadline(s, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
+	}
 	d.count(c)
 }
 
