@@ -142,6 +142,12 @@ type BrokerOnMap struct {
 	ExpiresAt *Time `json:"expiresAt,omitempty" swaggertype:"string" format:"date-time"`
 	// Version is the version of RocketMQ, such as 5.5.0, or REST.
 	Version string `json:"version,omitempty" example:"5.5.0"`
+	// ZoneName is the last zone of a broker that is gone.
+	ZoneName string `json:"zoneName,omitempty" example:"cn-hz-a"`
+	// Source is how a broker that is gone had registered: remoting or rest.
+	Source string `json:"source,omitempty" enums:"remoting,rest" example:"remoting"`
+	// LastUpdateTimestamp is the last heartbeat of a broker that is gone, in milliseconds since 1970; absent if unknown.
+	LastUpdateTimestamp int64 `json:"lastUpdateTimestamp,omitempty" example:"1764400012345"`
 }
 
 // Headline says in one line what a change set did.

@@ -34,7 +34,7 @@ func findBroker(c *httpapi.Call) (*registry.Group, error) {
 func (h *Handler) goneMembers(c *httpapi.Call, v *convert.View) []api.Member {
 	out := []api.Member{}
 	for _, l := range h.deps.Overview.Left() {
-		out = append(out, v.GoneMember(&l.MemberInfo, l.At, l.Reason))
+		out = append(out, l.Member(v))
 	}
 	return out
 }

@@ -147,6 +147,8 @@ type MemberChange struct {
 	// Code and Detail describe a rejection or a conflict. Args are as in [Error].
 	Code, Detail string
 	Args         []any
+	// LastSeen is the last heartbeat of a removed member, or zero if it sent none to this process.
+	LastSeen time.Time
 }
 
 // TopicChange is one and the same change of topics on one broker. Before is invalid for created

@@ -283,7 +283,11 @@ func (d *draft) newLive(p *plan) *Live {
 
 // reportRemoved reports a member that was removed.
 func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any) {
-	d.change.Members = append(d.change.Members, MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args})
+	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
+	if l.unconfirmed != bySavedFile {
+		removal.LastSeen = l.LastSeen()
+	}
+	d.change.Members = append(d.change.Members, removal)
 }
 
 // reportMember reports the changed member. Removing Before and then adding After yields the

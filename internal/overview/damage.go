@@ -206,8 +206,9 @@ func (d *damage) byBlock() map[block][]*outage {
 	return out
 }
 
-// unwritableSince returns when the first topic lost its last writable broker, or nil. starts are those of the findings.
-func (f *facts) unwritableSince(d *damage, starts map[string]time.Time) *api.Time {
+// unwritableSince returns when the first topic lost its last writable broker, or nil, and whether other topics
+// did so later. starts are those of the findings.
+func (f *facts) unwritableSince(d *damage, starts map[string]time.Time) (since *api.Time, othersLater bool) {
 	var first time.Time
 	for _, o := range d.outages {
 		if o.harm == unreadable || o.harm == atRisk {
@@ -219,9 +220,10 @@ func (f *facts) unwritableSince(d *damage, starts map[string]time.Time) *api.Tim
 				last = began
 			}
 		}
+		othersLater = othersLater || !first.IsZero() && !last.Equal(first)
 		if first.IsZero() || last.Before(first) {
 			first = last
 		}
 	}
-	return api.TimeOf(first)
+	return api.TimeOf(first), othersLater
 }

@@ -29,6 +29,8 @@ type Diagnosis struct {
 	hasNoBrokers bool
 	// hadBrokers is whether any broker was registered during the last day.
 	hadBrokers bool
+	// hasLaterOutages is whether some topics became unwritable after Reach.UnwritableSince.
+	hasLaterOutages bool
 
 	at           time.Time
 	took         time.Duration
@@ -44,7 +46,7 @@ func diagnose(f *facts) *Diagnosis {
 		Reach: damage.reachOf(""), findings: findings, clusters: f.clusters(damage), node: f.node, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
-	d.Reach.UnwritableSince = f.unwritableSince(damage, startsOf(findings))
+	d.Reach.UnwritableSince, d.hasLaterOutages = f.unwritableSince(damage, startsOf(findings))
 	hasLostAll := len(f.Groups()) == 0 && len(d.clusters) > 0
 	d.hasNoBrokers = !f.isMirror && (hasLostAll || f.routeSource != "" && !f.hasConfirmedBroker())
 	return d

@@ -114,12 +114,14 @@ func (f *facts) describeAbsentMaster(x *finding, s *set) {
 		x.Kind = gone
 		x.What = lang.Say("{broker} went offline", "broker", s.name)
 		x.Effect = lang.Say("Messages that it has stored cannot be consumed until it is back.")
+		x.nameZone(s.left)
 		for i := range s.left {
 			x.offline = append(x.offline, describeMember(&s.left[i].MemberInfo))
 		}
 	case last != nil && last.ID == 0:
 		x.What = lang.Say("{broker} lost its master", "broker", s.name)
 		x.offline = []string{describeMember(&last.MemberInfo)}
+		x.nameZone([]Left{*last})
 	default:
 		return
 	}
@@ -220,6 +222,7 @@ func (f *facts) findSlaves(s *set) *finding {
 	if len(x.offline) > 1 {
 		x.What = lang.Say("{n} slaves of {broker} went offline", "n", len(x.offline), "broker", s.name)
 	}
+	x.nameZone(slices.DeleteFunc(slices.Clone(s.left), func(l Left) bool { return l.ID == 0 }))
 	if x.Kind == "" {
 		return nil
 	}
@@ -260,8 +263,10 @@ func countTopics(outages []*outage) (topics int, names []string) {
 func effectOf(outages []*outage, brokers []string) api.Sentence {
 	topics, _ := countTopics(outages)
 	allAre := func(h harm) bool { return !slices.ContainsFunc(outages, func(o *outage) bool { return o.harm != h }) }
+	byHarm := make(map[harm]int)
 	others := make(map[string]bool)
 	for _, o := range outages {
+		byHarm[o.harm] += o.topics
 		for _, b := range o.blocks {
 			if _, isOwn := slices.BinarySearch(brokers, b.broker); !isOwn {
 				others[b.broker] = true
@@ -273,15 +278,15 @@ func effectOf(outages []*outage, brokers []string) api.Sentence {
 		return lang.Say("Clients can neither write to nor read {topics}.", "topics", topics)
 	case allAre(misordered):
 		return lang.Say("Producers still send there for {topics}, following the order configuration.", "topics", topics)
-	case slices.ContainsFunc(outages, func(o *outage) bool { return o.harm == unsteered }):
-		return lang.Say("Producers still send there for {topics}, which a suspension cannot steer to other masters.", "topics", topics)
+	case byHarm[unsteered] > 0:
+		return lang.Say("Producers still send there for {topics}, which a suspension cannot steer to other masters.", "topics", byHarm[unsteered])
 	case allAre(unreadable):
 		return lang.Say("Consumers cannot read {topics}.", "topics", topics)
 	case allAre(atRisk):
 		return lang.Say("When they expire, no writable broker is left for {topics}.", "topics", topics)
 	case len(others) > 0:
 		return lang.Say("No other broker accepts writes for {topics}, partly because of {broker}.",
-			"topics", topics, "broker", all(slices.Sorted(maps.Keys(others))))
+			"topics", topics-byHarm[unreadable], "broker", all(slices.Sorted(maps.Keys(others))))
 	}
-	return lang.Say("No other broker accepts writes for {topics}.", "topics", topics)
+	return lang.Say("No other broker accepts writes for {topics}.", "topics", topics-byHarm[unreadable])
 }

@@ -60,6 +60,8 @@ type finding struct {
 	outages []*outage
 	// offline and suspended describe its members, for the health check and the metrics.
 	offline, suspended []string
+	// zone is the zone of all its offline members, or "".
+	zone string
 	// causeID is that of the finding that causes this one, or "".
 	causeID string
 	// isMinor is whether it is about slaves or a REST member, which matter less than a real master.

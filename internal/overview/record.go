@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -26,6 +27,26 @@ type Left struct {
 	registry.MemberInfo
 	At     time.Time
 	Reason api.Sentence
+	// LastSeen is the time of its last heartbeat, or zero if that is not known.
+	LastSeen time.Time
+}
+
+// leftBy returns the member that a change removed.
+func leftBy(c *registry.Change, m *registry.MemberChange) Left {
+	l := Left{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
+	if c.Cause.Action != headline.ActionMirror { // a console gets no heartbeats
+		l.LastSeen = m.LastSeen
+	}
+	return l
+}
+
+// Member returns the last known values of the member.
+func (l *Left) Member(v *convert.View) api.Member {
+	out := v.GoneMember(&l.MemberInfo, l.At, l.Reason)
+	if !l.LastSeen.IsZero() {
+		out.LastUpdateTimestamp = l.LastSeen.UnixMilli()
+	}
+	return out
 }
 
 // record is what a broker set had and lacks now. What it has now is in the registry. A set that lacks nothing
@@ -71,7 +92,7 @@ func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 		case m.Code == "address-moved":
 			vacated[m.Before.Addr] = m.ID
 		case !isServiceEnding: // nobody misses a service that unregisters
-			rs.leave(Left{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)})
+			rs.leave(leftBy(c, m))
 		}
 	}
 }
@@ -154,12 +175,12 @@ func (rs records) settle(s *registry.Snapshot, now time.Time) {
 	}
 	rs.settleTopics(s)
 	for _, g := range s.Groups() {
-		if masterIsSuspended(g) || s.Wiped(g.Name) != nil {
+		if !g.HasMaster() || masterIsSuspended(g) || s.Wiped(g.Name) != nil {
 			rs.of(g.Name, g.Cluster)
 		}
 	}
 	for name, r := range rs {
-		r.settleSince(s, name)
+		r.settleSince(s, name, now)
 		if len(r.left)+len(r.awaited)+len(r.topics) == 0 && r.since.IsZero() {
 			delete(rs, name)
 		}
@@ -171,7 +192,7 @@ func hasReturned(g *registry.Group, m *registry.MemberInfo) bool {
 }
 
 // settleSince keeps the time at which the set stopped taking messages, even if the reason changes.
-func (r *record) settleSince(s *registry.Snapshot, broker string) {
+func (r *record) settleSince(s *registry.Snapshot, broker string, now time.Time) {
 	master, wipe := s.Member(broker, 0), s.Wiped(broker)
 	var began time.Time
 	switch last := lastToLeave(r.left); {
@@ -181,6 +202,8 @@ func (r *record) settleSince(s *registry.Snapshot, broker string) {
 		began = master.Probe.Since
 	case master == nil && last != nil:
 		began = last.At
+	case master == nil && s.Group(broker) != nil && len(r.awaited) == 0:
+		began = now // it has only slaves, and no master is known to have left
 	case len(r.topics) > 0 || len(r.awaited) > 0:
 		return // it is not all back yet
 	default:

@@ -60,6 +60,8 @@ func (d *Diagnosis) aboutTopics() (answer, note api.Sentence) {
 		return cannotRead, note
 	case unwritable == 1:
 		answer = lang.Say("{topics} has not been writable since {since}.", "topics", unwritable, "since", since.Time)
+	case d.hasLaterOutages:
+		answer = lang.Say("{topics} have not been writable, the first since {since}.", "topics", unwritable, "since", since.Time)
 	default:
 		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", since.Time)
 	}

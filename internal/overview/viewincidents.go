@@ -20,8 +20,9 @@ const (
 // one. Unless mayListTopics is set, it leaves out the names of topics and groups, and the errors of brokers.
 func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 	alike := make(map[string][]finding)
-	for _, x := range findings {
-		alike[x.likeness()] = append(alike[x.likeness()], x)
+	likenesses := likenessesOf(findings)
+	for i, likeness := range likenesses {
+		alike[likeness] = append(alike[likeness], findings[i])
 	}
 	listedGroups := 0
 	if mayListTopics {
@@ -31,11 +32,11 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 		}
 	}
 	out, seen := []api.Incident{}, make(map[string]int)
-	for _, x := range findings {
+	for i, x := range findings {
 		if !mayListTopics {
 			x.Incident = x.public()
 		}
-		likeness := x.likeness()
+		likeness := likenesses[i]
 		position, peers := seen[likeness], alike[likeness]
 		seen[likeness]++
 		switch {
@@ -45,6 +46,7 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 		case likeness == groupKind, likeness == "", len(peers) <= maxAlike:
 			out = append(out, x.Incident)
 		case position == 0:
+			x.ID = likeness
 			out = append(out, joinBrokers(x.Incident, peers, mayListTopics))
 		}
 	}
@@ -64,7 +66,9 @@ func (x *finding) likeness() string {
 
 // joinBrokers returns one incident for findings that are alike. x is the first of them.
 func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Incident {
-	x.ID, x.BrokerNames, x.Restorable = findings[0].likeness(), nil, nil
+	x.BrokerNames, x.Restorable = nil, nil
+	x.Effect, x.Help = jointEffect(x.Effect, findings), inPlural(x.Help)
+	zone := findings[0].zone
 	var outages []*outage
 	isListed := make(map[*outage]bool)
 	for i := range findings {
@@ -72,6 +76,9 @@ func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Inciden
 		x.BrokerNames, x.Restorable = append(x.BrokerNames, other.BrokerNames...), append(x.Restorable, other.Restorable...)
 		if other.Since.Before(x.Since.Time) {
 			x.Since = other.Since
+		}
+		if other.zone != zone {
+			zone = ""
 		}
 		if !reflect.DeepEqual(other.Help, findings[0].Help) {
 			x.Help = lang.Say("Look for what these brokers have in common, such as a network, a rack or a deployment.")
@@ -84,7 +91,7 @@ func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Inciden
 	}
 	x.BrokerNames = slices.Compact(slices.Sorted(slices.Values(x.BrokerNames)))
 	k, _ := kindOf(x.Kind)
-	x.What = k.ofMany(all(x.BrokerNames))
+	x.What = inZone(k.ofMany(all(x.BrokerNames)), zone)
 	if x.Topics, x.TopicNames = countTopics(outages); x.Topics > 0 {
 		x.Effect = effectOf(outages, x.BrokerNames)
 	}
@@ -94,6 +101,32 @@ func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Inciden
 	return x
 }
 
+// jointEffect returns an effect that is true of all findings. first is that of the first, as the reader may see it.
+func jointEffect(first api.Sentence, findings []finding) api.Sentence {
+	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
+	switch {
+	case findings[0].Kind == silent:
+		next := slices.MinFunc(findings, func(a, b finding) int { return a.expiresAt.Compare(b.expiresAt) })
+		return lang.Say("The first is expiring {left}. Their topics have other writable brokers.", "left", next.expiresAt)
+	case slices.ContainsFunc(findings, differs):
+		return lang.Say("The details differ from broker to broker.")
+	}
+	return inPlural(first)
+}
+
+// inPlural returns a sentence about one broker as it is said of several.
+func inPlural(s api.Sentence) api.Sentence {
+	switch s.Template {
+	case "It registered over REST. Register it again and keep sending heartbeats, or forget it if it is no longer needed.":
+		return lang.Say("They registered over REST. Register them again and keep sending heartbeats, or forget those that are no longer needed.")
+	case "It is no longer in the routes of its topics.":
+		return lang.Say("They are no longer in the routes of their topics.")
+	case "Messages that it has stored cannot be consumed until it is back.":
+		return lang.Say("Messages that they have stored cannot be consumed until they are back.")
+	}
+	return s
+}
+
 func joinGroups(findings []finding, withNames bool) api.Incident {
 	var names []string
 	var lag int64
@@ -101,8 +134,9 @@ func joinGroups(findings []finding, withNames bool) api.Incident {
 		names, lag = append(names, findings[i].Groups...), lag+findings[i].lag
 	}
 	first := &findings[0]
+	oldest := slices.MinFunc(findings, func(a, b finding) int { return a.Since.Compare(b.Since.Time) })
 	x := api.Incident{
-		ID: groupKind, Level: first.Level, Kind: groupKind, BrokerNames: []string{}, Since: first.Since,
+		ID: groupKind, Level: first.Level, Kind: groupKind, BrokerNames: []string{}, Since: oldest.Since,
 		What:   lang.Say("{groups} need attention", "groups", len(names)),
 		Effect: lang.Say("Lag: {n}.", "n", int(lag)),
 		Help:   lang.Say("See the list of consumer groups."),

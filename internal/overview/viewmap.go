@@ -35,9 +35,10 @@ func (f *facts) setOnMap(s *set) api.BrokerMap {
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
 	for i := range s.left {
-		m := f.GoneMember(&s.left[i].MemberInfo, s.left[i].At, s.left[i].Reason)
+		m := s.left[i].Member(f.View)
 		on := onMap(&m)
 		on.Since, on.Reason = m.GoneSince, m.Reason
+		on.ZoneName, on.Source, on.LastUpdateTimestamp = s.left[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, on)
 	}
 	if s.group == nil {

@@ -216,6 +216,7 @@ func (w *Watcher) Forget(broker string) (known bool) {
 		known = r != nil && (len(r.left) > 0 || len(r.topics) > 0 && !isAway(s, broker))
 		if known {
 			delete(w.records, broker)
+			w.records.of(broker, r.cluster).since = r.since // the remaining members may still take no messages
 		}
 	})
 	w.published.Store(nil)

@@ -1,0 +1,55 @@
+package overview
+
+import (
+	"maps"
+	"slices"
+
+	"fingerpost/api"
+)
+
+// withZone has, for each cause that tells of offline members, the template that also names their zone.
+var withZone = map[string]string{
+	"{broker} went offline":               "{broker} went offline in zone {zone}",
+	"{broker} lost its master":            "{broker} lost its master in zone {zone}",
+	"A slave of {broker} went offline":    "A slave of {broker} went offline in zone {zone}",
+	"{n} slaves of {broker} went offline": "{n} slaves of {broker} went offline in zone {zone}",
+	"Slaves of {broker} went offline":     "Slaves of {broker} went offline in zone {zone}",
+	"No master is online for {broker}":    "{broker} lost their masters in zone {zone}",
+}
+
+// inZone returns the cause with the zone, unless the zone is "".
+func inZone(cause api.Sentence, zone string) api.Sentence {
+	if template, ok := withZone[cause.Template]; ok && zone != "" {
+		cause.Template, cause.Values = template, maps.Clone(cause.Values)
+		cause.Values["zone"] = zone
+	}
+	return cause
+}
+
+// nameZone adds the zone to the finding if all its offline members were in the same.
+func (x *finding) nameZone(offline []Left) {
+	if len(offline) == 0 || slices.ContainsFunc(offline, func(l Left) bool { return l.Zone != offline[0].Zone }) {
+		return
+	}
+	x.zone = offline[0].Zone
+	x.What = inZone(x.What, x.zone)
+}
+
+// likenessesOf returns the likeness of each finding. A zone with enough findings to be joined has its own, so
+// that an unrelated failure elsewhere does not hide the zone.
+func likenessesOf(findings []finding) []string {
+	zonal := func(x *finding) string { return x.likeness() + "/" + x.zone }
+	counts := make(map[string]int)
+	for i := range findings {
+		counts[zonal(&findings[i])]++
+	}
+	out := make([]string, len(findings))
+	for i := range findings {
+		x := &findings[i]
+		out[i] = x.likeness()
+		if x.zone != "" && counts[zonal(x)] > maxAlike {
+			out[i] = zonal(x)
+		}
+	}
+	return out
+}

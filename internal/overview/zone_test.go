@@ -1,0 +1,28 @@
+package overview
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"fingerpost/internal/text/lang"
+	"fingerpost/registry"
+)
+
+func TestAnotherFailureDoesNotHideALostZone(t *testing.T) {
+	inTime(t, func(s *scene) {
+		for i := range 8 {
+			info := registry.MemberInfo{
+				Cluster: "Cluster", Name: fmt.Sprint("z", i), Addr: fmt.Sprint("127.0.0.1:", i+1), Timeout: time.Second,
+				Zone: fmt.Sprint("az-", min(i, 1)), HasZone: true, Source: registry.FromREST,
+			}
+			if _, err := s.Register(registry.Registration{MemberInfo: info}, nil, registry.Cause{}); err != nil {
+				s.t.Fatal(err)
+			}
+		}
+		time.Sleep(time.Minute)
+		s.Sweep(time.Hour, registry.Cause{})
+		wantText(s.t, s.w.Now(lang.English), "z0 went offline in zone az-0", "z1, z2 and 5 more went offline in zone az-1",
+			"They are no longer in the routes", "They registered over REST.")
+	})
+}
