@@ -93,8 +93,9 @@ func (f *doomedFleet) expire(scan int) {
 	time.Sleep(failureInterval)
 	f.reg.Sweep(time.Hour, registry.Cause{})
 	changes, output := f.reg.Tail().Changes[before:], nstest.NewOutput()
+	log := slog.New(newRepeatHandler(slog.NewJSONHandler(output, nil)))
 	for _, c := range changes {
-		logChange(slog.New(slog.NewJSONHandler(output, nil)), c)
+		logChange(log, c)
 	}
 	lines := written(f.T, output)
 	for name, members := range f.sets {

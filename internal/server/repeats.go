@@ -35,10 +35,14 @@ type repeatCounts struct {
 
 // lineKind identifies the lines that are counted together.
 type lineKind struct {
-	level slog.Level
-	text  string
-	peer  string // address without port, or ""
+	level  slog.Level
+	text   string
+	peer   string // address without port, or ""
+	broker string // only for removalEvents
 }
+
+// removalEvents are counted for each broker, so that the log names all members of a zone that fails.
+var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "slaveLeft": true, "memberLeft": true}
 
 type repeats struct {
 	lines int
@@ -82,11 +86,16 @@ func kindOf(r slog.Record) (k lineKind, known bool) {
 			}
 		case "event": // the text has names
 			k.text = a.Value.String()
+		case "broker":
+			k.broker = a.Value.String()
 		case "principal":
 			known = a.Value.String() != auth.AnonymousName
 		}
 		return true
 	})
+	if !removalEvents[k.text] {
+		k.broker = ""
+	}
 	return k, known
 }
 
@@ -122,6 +131,9 @@ func (c *repeatCounts) endWindow() {
 		r := slog.NewRecord(time.Now(), kind.level, kind.text, 0)
 		if kind.peer != "" {
 			r.AddAttrs(slog.String("peer", kind.peer))
+		}
+		if kind.broker != "" {
+			r.AddAttrs(slog.String("broker", kind.broker))
 		}
 		r.AddAttrs(slog.Int("repeated", n.lines-repeatBurst), slog.Duration("within", repeatWindow))
 		_ = n.last.Handle(context.Background(), r)
