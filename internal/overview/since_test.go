@@ -2,6 +2,7 @@ package overview
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/registry"
@@ -29,6 +30,7 @@ func TestSetThatNeverHadAMasterKeepsItsSince(t *testing.T) {
 			}
 			before := s.w.Current().Reach.UnwritableSince
 			time.Sleep(time.Minute)
+			synctest.Wait()
 			step(s)
 			if after := s.w.Current().Reach.UnwritableSince; !after.Equal(before.Time) {
 				s.t.Errorf("%s: since moved from %v to %v", name, before, after)

@@ -3,6 +3,7 @@ package overview
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/internal/text/lang"
@@ -21,6 +22,7 @@ func TestAnotherFailureDoesNotHideALostZone(t *testing.T) {
 			}
 		}
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		s.Sweep(time.Hour, registry.Cause{})
 		wantText(s.t, s.w.Now(lang.English), "z0 went offline in zone az-0", "z1, z2 and 5 more went offline in zone az-1",
 			"They are no longer in the routes", "They registered over REST.")
