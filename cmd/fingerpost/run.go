@@ -28,6 +28,7 @@ type app struct {
 // commands is the command line.
 type commands struct {
 	Serve      serveCmd      `cmd:"" default:"withargs" help:"Run the server (default)."`
+	Demo       demoCmd       `cmd:"" help:"Run the server with a made-up cluster in which brokers fail and recover."`
 	Console    consoleCmd    `cmd:"" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
 	Status     cli.Overview  `cmd:"" help:"Show whether all topics are writable and readable, and if not, why."`
 	UI         cli.UI        `cmd:"" name:"ui" help:"Print a single-use sign-in link to the dashboard, valid for five minutes."`

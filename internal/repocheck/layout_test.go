@@ -68,6 +68,8 @@ var rooms = map[string]room{
 	"openapi":        {stdOnly: true},
 	"openapi/gen":    {ours: []string{"api", "handlers"}},
 	"cmd/fingerpost": {joins: true, tests: []string{"internal/testing/nstest"}},
+	// The server with a made-up cluster, for newcomers.
+	"internal/demo": {ours: []string{"api", "config", "internal/auth", "internal/server", "internal/text/lang"}},
 	// The server, which the command and tests start.
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
