@@ -27,28 +27,33 @@ type app struct {
 
 // commands is the command line.
 type commands struct {
-	Serve      serveCmd      `cmd:"" default:"withargs" help:"Run the server (default)."`
-	Demo       demoCmd       `cmd:"" help:"Run the server with a made-up cluster in which brokers fail and recover."`
-	Console    consoleCmd    `cmd:"" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
-	Status     cli.Overview  `cmd:"" help:"Show whether all topics are writable and readable, and if not, why."`
-	UI         cli.UI        `cmd:"" name:"ui" help:"Print a single-use sign-in link to the dashboard, valid for five minutes."`
-	Route      cli.Route     `cmd:"" help:"Show the route of a topic."`
-	Check      cli.Check     `cmd:"" help:"Check whether the brokers of a topic are reachable from here; the exit status is 1 if not."`
-	Topics     cli.Topics    `cmd:"" help:"List, show and remove topics."`
-	Brokers    cli.Brokers   `cmd:"" help:"List brokers; wipe and restore their write permission."`
-	Clusters   cli.Clusters  `cmd:"" help:"List clusters with their size and health."`
-	Groups     cli.Groups    `cmd:"" help:"List consumer groups with their lag, from a console."`
-	Diff       cli.Diff      `cmd:"" help:"Compare two name servers; the exit status is 3 if they differ."`
-	Events     cli.Events    `cmd:"" help:"Show past changes."`
-	Watch      cli.Watch     `cmd:"" help:"Print changes as they happen."`
-	KV         cli.KV        `cmd:"" name:"kv" help:"Read and change the key-value table."`
-	Config     configCmds    `cmd:"" help:"Show and change settings."`
-	Token      tokenCmd      `cmd:"" help:"Create tokens for the REST API."`
-	Drain      cli.Drain     `cmd:"" help:"Take a server out of service before stopping it, or put it back."`
-	Curlrc     curlrcCmd     `cmd:"" help:"Write a curl configuration with FINGERPOST_TOKEN, or else the administrator token: fingerpost curlrc rc; curl -K rc URL."`
-	Health     healthCmd     `cmd:"" help:"Check whether a server is ready; the exit status is 0 or 1."`
-	Completion completionCmd `cmd:"" help:"Print a completion script for bash, zsh, fish or PowerShell."`
-	Version    versionCmd    `cmd:"" help:"Print the version."`
+	Serve   serveCmd   `cmd:"" group:"run" default:"withargs" help:"Run the server (default)."`
+	Demo    demoCmd    `cmd:"" group:"run" help:"Run the server with a made-up cluster in which brokers fail and recover."`
+	Console consoleCmd `cmd:"" group:"run" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
+
+	Status cli.Overview `cmd:"" group:"diagnose" help:"Show whether all topics are writable and readable, and if not, why."`
+	UI     cli.UI       `cmd:"" group:"diagnose" name:"ui" help:"Print a single-use sign-in link to the dashboard, valid for five minutes."`
+	Route  cli.Route    `cmd:"" group:"diagnose" help:"Show the route of a topic."`
+	Check  cli.Check    `cmd:"" group:"diagnose" help:"Check whether the brokers of a topic are reachable from here; the exit status is 1 if not."`
+	Diff   cli.Diff     `cmd:"" group:"diagnose" help:"Compare two name servers; the exit status is 3 if they differ."`
+	Events cli.Events   `cmd:"" group:"diagnose" help:"Show past changes."`
+	Watch  cli.Watch    `cmd:"" group:"diagnose" help:"Print changes as they happen."`
+
+	Topics   cli.Topics   `cmd:"" group:"data" help:"List, show and remove topics."`
+	Brokers  cli.Brokers  `cmd:"" group:"data" help:"List brokers; wipe and restore their write permission."`
+	Clusters cli.Clusters `cmd:"" group:"data" help:"List clusters with their size and health."`
+	Groups   cli.Groups   `cmd:"" group:"data" help:"List consumer groups with their lag, from a console."`
+	KV       cli.KV       `cmd:"" group:"data" name:"kv" help:"Read and change the key-value table."`
+
+	Config configCmds `cmd:"" group:"manage" help:"Show and change settings."`
+	Token  tokenCmd   `cmd:"" group:"manage" help:"Create tokens for the REST API."`
+	Curlrc curlrcCmd  `cmd:"" group:"manage" help:"Write a curl configuration with FINGERPOST_TOKEN, or else the administrator token: fingerpost curlrc rc; curl -K rc URL."`
+	Drain  cli.Drain  `cmd:"" group:"manage" help:"Take a server out of service before stopping it, or put it back."`
+	Health healthCmd  `cmd:"" group:"manage" help:"Check whether a server is ready; the exit status is 0 or 1."`
+
+	Completion completionCmd `cmd:"" group:"other" help:"Print a completion script for bash, zsh, fish or PowerShell."`
+	Version    versionCmd    `cmd:"" group:"other" help:"Print the version."`
+	Help       helpCmd       `cmd:"" group:"other" help:"Show the help of a command."`
 }
 
 // configCmds is `fingerpost config`.
@@ -83,6 +88,9 @@ func (a *app) run(args []string) int {
 }
 
 func dispatch(a *app, args []string) error {
+	if slices.Equal(args, []string{"--version"}) {
+		return versionCmd{}.Run(a)
+	}
 	var cmds commands
 	language := cli.Language(a.env)
 	cmds.addSettingFlags(args, language)
@@ -90,11 +98,13 @@ func dispatch(a *app, args []string) error {
 	parser, err := kong.New(&cmds,
 		kong.Name("fingerpost"), kong.Description(description), kong.Writers(a.stdout, a.stderr), kong.Exit(func(int) { done = true }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true, WrapUpperBound: 100}),
+		kong.ExplicitGroups(commandGroups(language)),
 	)
 	if err != nil {
 		return err
 	}
 	translate(parser.Model.Node, language)
+	parser.Model.Detail = helpExamples(language)
 	if len(args) > 0 && args[0] == completeCommand {
 		return printCandidates(a.stdout, parser, args[1:])
 	}
@@ -103,7 +113,7 @@ func dispatch(a *app, args []string) error {
 	case done:
 		return nil
 	case err != nil:
-		return cli.UsageError("%w (see fingerpost --help)", err)
+		return cli.UsageError("%w (see fingerpost --help)", withSuggestion(err, parser.Model.Node, args))
 	}
 	env := &cli.Env{Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local, OldForms: a.oldForms}
 	if ran, err := legacycli.Run(env, parsed.Selected().Target.Addr().Interface()); ran {

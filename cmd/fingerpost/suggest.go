@@ -1,0 +1,43 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"fingerpost/internal/text/typo"
+)
+
+// maxTypos allows for two swapped letters.
+const maxTypos = 2
+
+// withSuggestion replaces a parse error that comes from a mistyped command. Kong suggests nothing where
+// there is a default command, because it takes the word for an argument of that command.
+func withSuggestion(err error, node *kong.Node, args []string) error {
+	if !strings.HasPrefix(err.Error(), "unexpected argument") {
+		return err
+	}
+	for _, word := range args {
+		nearest := nearestCommand(node, word)
+		if nearest == nil || strings.HasPrefix(word, "-") {
+			break
+		}
+		if nearest.Name != word {
+			return fmt.Errorf("unknown command %q, did you mean %q?", word, nearest.FullPath())
+		}
+		node = nearest
+	}
+	return err
+}
+
+// nearestCommand returns the subcommand that is most like word, or nil if none is similar.
+func nearestCommand(parent *kong.Node, word string) (nearest *kong.Node) {
+	fewest := min(maxTypos+1, len(word)) // at least one letter must be right
+	for _, command := range parent.Children {
+		if typos := typo.Count(strings.ToLower(word), command.Name, maxTypos); typos < fewest && !command.Hidden {
+			nearest, fewest = command, typos
+		}
+	}
+	return nearest
+}
