@@ -83,6 +83,7 @@ func assemble(d Deps) (*Handler, httpapi.Options) {
 		Digest:           digestOfBody,
 		EncodeWithDigest: encodeWithDigest,
 		PollInterval:     h.pollInterval,
+		Redirects:        h.redirects(),
 	}
 	h.mountConsole()
 	h.mountLegacy(&options)

@@ -55,6 +55,21 @@ func (h *Handler) routes(r chi.Router) {
 	}
 }
 
+// redirects leads from the paths at which people expect the API's documentation to the dashboard's API page.
+func (h *Handler) redirects() map[string]string {
+	if h.deps.Dashboard == nil {
+		return nil
+	}
+	const apiPage = "/ui/#/api"
+	return map[string]string{
+		"/docs":               apiPage,
+		"/docs/":              apiPage,
+		"/swagger":            apiPage,
+		"/swagger/":           apiPage,
+		"/swagger/index.html": apiPage,
+	}
+}
+
 // readRoutes are the reads of the registry and the server.
 func (h *Handler) readRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Viewer))

@@ -85,6 +85,9 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	path, asSent := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
+	relative, isBelowBase := s.belowBase(path)
+	target := s.opts.Redirects[relative]
+	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
 	switch allow := s.allowedMethods(path); {
 	case allow != "":
 		w.Header().Set("Allow", allow)
@@ -92,6 +95,8 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	case s.allowedMethods(path+"/") != "": // such as /ui
 		to := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
 		c.Redirect(to.String(), http.StatusTemporaryRedirect)
+	case isRead && isBelowBase && target != "":
+		c.Redirect(target, http.StatusFound)
 	default:
 		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", asSent))
 	}

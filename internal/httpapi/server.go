@@ -56,6 +56,8 @@ type Options struct {
 	FormatProblem func(*Call, *api.Problem) (contentType string, body []byte)
 	// OutsideBase, unless nil, reports whether a path is also served without the base path.
 	OutsideBase func(path string) bool
+	// Redirects, which may be nil, maps paths that are no operations to their targets, both without the base path.
+	Redirects map[string]string
 }
 
 // Server serves operations: it authenticates callers, enforces the limits, and writes the responses. Its
