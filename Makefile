@@ -6,7 +6,7 @@ COMMIT  ?= $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 LDFLAGS  = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 
 .DEFAULT_GOAL := help
-.PHONY: help run build test race lint generate translations module fuzz interop diff e2e bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
+.PHONY: help run build test race lint generate translations module fuzz interop diff e2e pictures bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -46,6 +46,10 @@ diff: ## compare responses with the Java NameServer, for random requests; needs 
 
 e2e: ## test the dashboard in a real browser; needs Linux, Node and Chromium
 	bash interop/e2e/run.sh
+
+pictures: build ## retake the pictures of the dashboard from the demo; needs Linux, Node and Chromium
+	npm ci --prefix interop/e2e --no-audit --no-fund
+	bash .ci/loopback-only node interop/e2e/tour.mjs bin/fingerpost docs/images
 
 bench: ## run all benchmarks, with allocations
 	go test -run '^$$' -bench . -benchmem ./...

@@ -1,7 +1,6 @@
-// Makes the pictures of the manual from the real program with demo data.
-// They are looked at by people, not compared by a test.
-//   FINGERPOST=…/fingerpost node shots.mjs ../../docs/images
-//   FINGERPOST=…/fingerpost node shots.mjs shots overview      one page in many sizes, to look at
+// Takes pictures of one page in many sizes. They are looked at by people, not compared by a test.
+// The pictures of the manual come from tour.mjs.
+//   FINGERPOST=…/fingerpost node shots.mjs shots overview
 import path from 'node:path';
 import { Broker } from './lib/broker.mjs';
 import { Browser } from './lib/browser.mjs';
@@ -27,30 +26,6 @@ async function incident(server) {
   return fleet;
 }
 
-/** One master dies, and its topics have no other. */
-async function oneIncident(server) {
-  const fleet = [];
-  const topics = topicNames(120);
-  const ownTopics = { OrderCreated: {}, OrderPaid: {}, OrderShipped: {} };
-  for (const [i, name] of ['broker-a', 'broker-b', 'broker-c'].entries()) {
-    for (const id of [0, 1]) {
-      const b = new Broker(server.remoting, { cluster: 'DefaultCluster', name, id, addr: `10.0.${id}.2${i}:10911` });
-      b.serve({ ...Object.fromEntries(topics.filter((topic) => !topic.startsWith('Order')).map((topic) => [topic, {}])), ...(name === 'broker-b' && ownTopics) });
-      await b.register();
-      fleet.push(b.live());
-    }
-  }
-  fleet.splice(2, 1)[0].stop();
-  return fleet;
-}
-
-/** The part of the overview from its headline to the end of the map. */
-async function headlineToMap(page) {
-  const [top, bottom] = await Promise.all(['.verdict', '.duo'].map((part) => page.locator(part).boundingBox()));
-  const margin = 14;
-  return { x: top.x - margin, y: top.y - margin, width: top.width + 2 * margin, height: bottom.y + bottom.height - top.y + 2 * margin };
-}
-
 /** The server has just started, so the hour before is invented. */
 async function anHour(page) {
   const steps = 240;
@@ -63,10 +38,6 @@ async function anHour(page) {
   });
 }
 
-const documents = [
-  { name: 'overview', view: '#/', width: 1160, crop: headlineToMap },
-  { name: 'overview-zh', view: '#/', width: 1160, crop: headlineToMap, locale: 'zh-CN' },
-];
 const pages = { overview: '#/', clusters: '#/clusters', brokers: '#/brokers', broker: '#/brokers/trade-a', topics: '#/topics', topic: '#/topics/TradeOrderCreated', events: '#/events', connections: '#/connections' };
 const all = Object.entries(pages).flatMap(([name, view]) => [
   { name: name + '-1440', view, width: 1440, height: 900 }, { name: name + '-1440-dark', view, width: 1440, height: 900, colorScheme: 'dark' },
@@ -76,13 +47,13 @@ const all = Object.entries(pages).flatMap(([name, view]) => [
 const server = await Server.start();
 const fleet = [];
 try {
-  fleet.push(...(process.argv[3] ? [...await demo(server, { topics: 240 }), ...await incident(server)] : await oneIncident(server)));
-  const browser = await Browser.open({ deviceScaleFactor: process.argv[3] ? 1 : 2 });
+  fleet.push(...await demo(server, { topics: 240 }), ...await incident(server));
+  const browser = await Browser.open();
   try {
     const { page } = browser;
     await browser.signIn(server);
     await anHour(page);
-    for (const { name, view, locale = 'en', width = 1280, height = 960, colorScheme = 'light', crop } of process.argv[3] ? all.filter((x) => x.name.startsWith(process.argv[3])) : documents) {
+    for (const { name, view, locale = 'en', width = 1280, height = 960, colorScheme = 'light' } of all.filter((x) => x.name.startsWith(process.argv[3] ?? ''))) {
       await page.setViewportSize({ width, height });
       await page.emulateMedia({ colorScheme });
       await browser.show(server, view + '?lang=' + locale);
@@ -91,7 +62,7 @@ try {
       await page.mouse.move(width / 2, height - 2);
       await page.evaluate(() => document.activeElement?.blur());
       await pause(300);
-      await page.screenshot({ path: path.join(out, name + '.png'), clip: await crop?.(page) });
+      await page.screenshot({ path: path.join(out, name + '.png') });
       console.log(name);
     }
   } finally {
