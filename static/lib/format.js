@@ -88,6 +88,23 @@ const PERM_INHERIT = 1;
 /** A permission as RocketMQ's tools write it: "RW-". */
 export const permText = (perm) => (perm & PERM_READ ? 'R' : '-') + (perm & PERM_WRITE ? 'W' : '-') + (perm & PERM_INHERIT ? 'X' : '-');
 
+/**
+ * A sort key that puts broker-2 before broker-10.
+ * @param {string} name
+ */
+export const naturalKey = (name) => name.replace(/\d+/g, (digits) => digits.padStart(20, '0')) + '\u0000' + name;
+
+/**
+ * A copy of a list, sorted by the natural keys of its names.
+ * @template T
+ * @param {Iterable<T>} items
+ * @param {(item: T) => string} [nameOf]
+ */
+export function sortNaturally(items, nameOf = String) {
+  const keyed = [...items].map((item) => ({ item, key: naturalKey(nameOf(item)) }));
+  return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ item }) => item);
+}
+
 /** What most names begin with, up to a separator or a number. They are sorted. */
 export function sharedStart(names) {
   const few = names.length >> 2;

@@ -2,7 +2,7 @@
 import { computed, effect, signal } from '../vendor/preact.js';
 import { send, signedOut } from './api.js';
 import { beat } from './clock.js';
-import { utc } from './format.js';
+import { sortNaturally, utc } from './format.js';
 import { asOf, connected, feed, store } from './live.js';
 import { route, setQuery } from './router.js';
 
@@ -29,8 +29,9 @@ export const shownAt = () => (shown.value?.past ? Date.parse(shown.value.at) : a
 // Broker sets that are as before stay the same objects, so that their tiles are not drawn again.
 function keep(old, next) {
   const before = new Map(old?.clusters.flatMap((c) => c.sets.map((s) => [c.clusterName + '\n' + s.brokerName, s])));
+  next.clusters = sortNaturally(next.clusters, (c) => c.clusterName);
   for (const c of next.clusters) {
-    c.sets = c.sets.map((s) => {
+    c.sets = sortNaturally(c.sets, (s) => s.brokerName).map((s) => {
       const was = before.get(c.clusterName + '\n' + s.brokerName);
       return JSON.stringify(was) === JSON.stringify(s) ? was : s;
     });

@@ -1,6 +1,7 @@
 // The broker sets with the members that left: the store has only those that are registered, and
 // the overview knows the others for a day.
 import { computed } from '../vendor/preact.js';
+import { sortNaturally } from './format.js';
 import { useGroups } from './live.js';
 import { present } from './overview.js';
 
@@ -15,7 +16,7 @@ const sets = computed(() => {
       else if (gone.length > 0) byName.set(brokerName, { name: brokerName, cluster: clusterName, zone: '', members: [], gone, topics, wipe: null, hasMaster: false, acting: null, clash: false });
     }
   }
-  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return sortNaturally(byName.values(), (set) => set.name);
 });
 
 /** The groups of model.js, each with `gone`. A set that left altogether has no other members. */

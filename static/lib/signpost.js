@@ -1,5 +1,5 @@
 // What clients get from each broker of a topic, read from the server's explanation of its route.
-import { PERM_READ, PERM_WRITE } from './format.js';
+import { PERM_READ, PERM_WRITE, sortNaturally } from './format.js';
 import { parseOrder } from './order.js';
 
 /**
@@ -49,7 +49,7 @@ const ranks = { off: 0, shut: 1, open: 2 };
  */
 export function rowsOf(explanation) {
   const order = orderOf(explanation);
-  const all = explanation.brokers.map((b) => ({ brokers: [b], w: writes(b, order), r: reads(b) }));
+  const all = sortNaturally(explanation.brokers, (b) => b.brokerName).map((b) => ({ brokers: [b], w: writes(b, order), r: reads(b) }));
   if (all.length <= most) return all;
   const alike = new Map();
   for (const row of all) {

@@ -8,7 +8,7 @@ import { memberKey, stateOf } from '../lib/model.js';
 import { isCurrent, isOutdated } from '../lib/figures.js';
 import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
-import { percent, rate } from '../lib/format.js';
+import { naturalKey, percent, rate, sortNaturally } from '../lib/format.js';
 import { hasAddressProblem } from '../lib/advertised.js';
 import { advertising, readOnly, role, store, traffic } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
@@ -23,7 +23,7 @@ import { Filter, Select } from '../ui/filters.js';
 import { Lazy } from '../ui/lazy.js';
 
 const confirm = () => import('../ui/confirm.js');
-const name = (m) => m.brokerName + '\u0000' + String(m.brokerId).padStart(16, '0');
+const name = (m) => naturalKey(m.brokerName) + '\u0000' + String(m.brokerId).padStart(16, '0');
 const none = html`<span class="faint">–</span>`;
 
 // What a master and its slaves report, by address. `problem` is why one cannot be read, or does not keep up.
@@ -53,7 +53,7 @@ function stateBadge(m) {
 const columns = (ask, flow) => [
   { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
   { id: 'role', label: t('Role'), width: '7rem', value: (m) => m.role, cell: (m) => html`<${Role} member=${m} />` },
-  { id: 'address', label: t('Address'), value: (m) => m.brokerAddr, cell: (m) => html`<${Address} member=${m} />` },
+  { id: 'address', label: t('Address'), value: (m) => naturalKey(m.brokerAddr), cell: (m) => html`<${Address} member=${m} />` },
   advertising.value && {
     id: 'advertised',
     label: t('Advertised address'),
@@ -102,7 +102,7 @@ export default function Brokers() {
   if (all.length === 0) return html`<${Head} title=${t('Brokers')} /><div class="card"><${NoBrokers} /></div>`;
   const gone = groups.gone.length;
   const away = gone + all.filter((m) => m.suspended).length;
-  const clusters = [...new Set(all.map((m) => m.clusterName))].sort();
+  const clusters = sortNaturally(new Set(all.map((m) => m.clusterName)));
   const chip = (id, text) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(groups[id].length)}</span></button>`;
   const now = columns(ask, traffic.value && flow);
   return html`<${Head} title=${t('Brokers')} text=${away > 0 ? t('{n} of {all} brokers online.', { n: all.length - away, all: all.length }) : t('All brokers online.')} />

@@ -4,6 +4,7 @@ import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 import { t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
+import { sortNaturally } from '../lib/format.js';
 import { stateOf } from '../lib/model.js';
 import { asOf, readOnly, store } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
@@ -28,7 +29,7 @@ export default function Clusters() {
   return html`<${Head} title=${t('Clusters')} text=${t('Each box is a broker set, each pill one of its members.')}><div class="chips" role="group" aria-label=${t('Group by')}>${press('cluster', t('By cluster'))}${press('zone', t('By zone'))}</div><//>
     ${cluster && html`<div class="row"><${Badge} level="info">${cluster}<//><button type="button" class="btn tiny" onClick=${() => setQuery({ cluster: '' })}>${t('Clear filters')}</button></div>`}
     ${wanted.length === 0 ? html`<${NoMatch} total=${gs.length} onClear=${() => setQuery({ cluster: '' })} />`
-      : [...keys].sort((a, b) => (a[0] < b[0] ? -1 : 1)).map(([key, list]) => html`<${Section} key=${key} name=${key || t('No zone')} list=${list} by=${by} />`)}`;
+      : sortNaturally(keys, ([key]) => key).map(([key, list]) => html`<${Section} key=${key} name=${key || t('No zone')} list=${list} by=${by} />`)}`;
 }
 
 function Section({ name, list, by }) {
