@@ -40,6 +40,30 @@ function reads(b) {
   return { state: 'shut', why: b.perm & PERM_READ ? 'no-queues' : 'write-only', queues: b.readQueueNums, member };
 }
 
+/**
+ * One row for brokers that are alike. The row has a time only if all brokers share the minute.
+ * @param {{brokers: object[], w: Arm, r: Arm}[]} rows
+ */
+function merge(rows) {
+  /** @param {Arm[]} arms */
+  const shared = (arms) => {
+    const { state, why, queues, since } = arms[0];
+    const minutes = new Set(arms.map((arm) => Math.floor(Date.parse(arm.since ?? '') / 60_000)));
+    return { state, why, queues, since: minutes.size === 1 ? since : undefined };
+  };
+  return { brokers: rows.flatMap((row) => row.brokers), w: shared(rows.map((row) => row.w)), r: shared(rows.map((row) => row.r)) };
+}
+
+/**
+ * When the last of a topic's brokers stopped accepting writes, if that is known.
+ * @param {any} explanation
+ * @returns {string|undefined}
+ */
+export function lastWriteLoss(explanation) {
+  const order = orderOf(explanation);
+  return explanation.brokers.flatMap((b) => writes(b, order).since ?? []).sort().at(-1);
+}
+
 const ranks = { off: 0, shut: 1, open: 2 };
 
 /**
@@ -58,7 +82,7 @@ export function rowsOf(explanation) {
     alike.get(look).push(row);
   }
   const rank = ({ w, r }) => Math.min(ranks[w.state], ranks[r.state]);
-  return [...alike.values()].flatMap((rows) => (rows.length > few ? [{ ...rows[0], brokers: rows.flatMap((r) => r.brokers) }] : rows))
+  return [...alike.values()].flatMap((rows) => (rows.length > few ? [merge(rows)] : rows))
     .sort((a, b) => rank(a) - rank(b) || a.brokers.length - b.brokers.length);
 }
 

@@ -5,7 +5,7 @@ import { gap, number, rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { short } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
-import { orderOf, working } from '../lib/signpost.js';
+import { lastWriteLoss, orderOf, working } from '../lib/signpost.js';
 import { isAdmin } from '../lib/live.js';
 import { present } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
@@ -65,9 +65,11 @@ export function Signpost({ of, rows, allow }) {
       <th scope="col" role="columnheader" class="r"><span>${t('Consumers')}</span> <strong><${Sum} rows=${rows} side="r" /></strong></th></tr></thead>
     <tbody role="rowgroup">${rows.map((row) => {
       const { brokerName, clusterName } = row.brokers[0];
+      const clusters = new Set(row.brokers.map((b) => b.clusterName)).size;
+      const cluster = clusters > 1 ? t('{n} clusters', { n: clusters }) : html`<${Name} of=${clusterName} />`;
       const many = row.brokers.length > 1;
       return html`<tr role="row" key=${brokerName}><${Arm} side="w" row=${row} dense=${dense} allow=${allow} />
-        <th scope="row" role="rowheader"><span class="plate">${many ? html`<b>${t('{n} identical', { n: row.brokers.length })}</b>` : html`<${Go} to=${['brokers', brokerName]}><${Name} of=${brokerName} /><//>`}${!dense && html` <small><${Name} of=${clusterName} /></small>`}</span></th>
+        <th scope="row" role="rowheader"><span class="plate">${many ? html`<b>${t('{n} identical', { n: row.brokers.length })}</b>` : html`<${Go} to=${['brokers', brokerName]}><${Name} of=${brokerName} /><//>`}${!dense && html` <small>${cluster}</small>`}</span></th>
         <${Arm} side="r" row=${row} dense=${dense} /></tr>`;
     })}</tbody></table>
     ${rows.filter((row) => row.brokers.length > 1).map((row) => html`<details class="alike" key=${row.brokers[0].brokerName} open><summary>${t('{n} identical', { n: row.brokers.length })}${row.w.state !== 'open' && ' · ' + reason(row.w)}</summary>
@@ -102,7 +104,7 @@ function verdict(of, rows) {
   const read = working(rows, 'r').queues;
   const chosen = chosenBy(orderOf(of));
   const shut = rows.filter(({ w }) => w.state !== 'open' && w.why !== 'not-ordered');
-  const last = shut.map(({ w }) => w.since).filter(Boolean).sort().at(-1);
+  const last = lastWriteLoss(of);
   const since = last && short(Date.parse(last), serverNow());
   const note = read > 0 ? t('Consumers can read existing messages.') : t('Consumers cannot read it.');
   if (write === 0 && shut.length > 0 && shut.every(({ w }) => w.why === 'read-only')) return ['', t('Its brokers made it read-only.'), note];

@@ -1,6 +1,6 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
-import { rowsOf, working } from '../../../static/lib/signpost.js';
+import { lastWriteLoss, rowsOf, working } from '../../../static/lib/signpost.js';
 
 const master = { brokerId: 0, role: 'master', brokerAddr: '10.0.0.1:10911' };
 const slave = { brokerId: 1, role: 'slave', brokerAddr: '10.0.0.2:10911' };
@@ -8,6 +8,15 @@ const broker = (brokerName, o = {}) => ({ brokerName, perm: 6, registeredPerm: 6
 const headless = (name) => broker(name, { writableQueues: 0, members: [slave], gone: [{ ...master, goneSince: '2025-12-09T03:12:00Z' }] });
 const left = broker('left', { writableQueues: 0, readableQueues: 0, members: [], gone: [{ ...master, goneSince: '2025-12-09T03:12:00Z' }] });
 const look = (b, orderConf = {}) => { const [{ w, r }] = rowsOf({ brokers: [b], orderConf }); return [w.state, w.why, r.state, r.why]; };
+
+test('a row of many brokers has a time only if they share it', () => {
+  const brokers = Array.from({ length: 30 }, (_, i) => headless('b-' + i));
+  const explanation = { brokers, orderConf: {} };
+  assert.equal(rowsOf(explanation)[0].w.since, '2025-12-09T03:12:00Z');
+  brokers[7].gone[0].goneSince = '2025-12-09T03:19:00Z';
+  assert.equal(rowsOf(explanation)[0].w.since, undefined);
+  assert.equal(lastWriteLoss(explanation), '2025-12-09T03:19:00Z');
+});
 
 test('a board points where clients can go', () => {
   assert.deepEqual(look(broker('a')), ['open', undefined, 'open', undefined]);
