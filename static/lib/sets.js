@@ -11,9 +11,10 @@ const sets = computed(() => {
     for (const { brokerName, members, topics } of all) {
       const here = byName.get(brokerName);
       const gone = members.filter((m) => m.state === 'gone' && !here?.members.some((x) => x.brokerId === m.brokerId)).map((m) => ({ ...m, brokerName, clusterName }));
+      const zone = here?.zone || (gone.find((m) => m.zoneName)?.zoneName ?? '');
       // The overview's count leaves out system topics, as the map and the sidebar do.
-      if (here) Object.assign(here, { gone, topics });
-      else if (gone.length > 0) byName.set(brokerName, { name: brokerName, cluster: clusterName, zone: '', members: [], gone, topics, wipe: null, hasMaster: false, acting: null, clash: false });
+      if (here) Object.assign(here, { gone, topics, zone });
+      else if (gone.length > 0) byName.set(brokerName, { name: brokerName, cluster: clusterName, zone, members: [], gone, topics, wipe: null, hasMaster: false, acting: null, clash: false });
     }
   }
   return sortNaturally(byName.values(), (set) => set.name);

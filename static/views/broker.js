@@ -92,7 +92,7 @@ function Members({ g, ask }) {
     [t('Registered'), (m) => html`<${When} at=${m.registeredAt} />`, true],
     [t('Last heartbeat'), (m) => html`<${When} at=${m.lastUpdateTimestamp} />`, true],
   ].filter(([, , own]) => !own || !readOnly.value);
-  const removable = (m) => m.source === 'rest' && (isAdmin.value || role.value === 'registrar' && !readOnly.value);
+  const removable = (m) => m.source === 'rest' && m.state !== 'gone' && (isAdmin.value || role.value === 'registrar' && !readOnly.value);
   return html`<div class="card scroll" tabindex="0" role="region" aria-label=${t('Members')}><table class="t members"><thead><tr><td />${all.map((m) => html`<th scope="col" key=${m.brokerId}>${t('Member {id}', { id: m.brokerId })}</th>`)}</tr></thead>
     <tbody>${rows.map(([name, cell]) => html`<tr key=${name}><th scope="row" class="muted">${name}</th>${all.map((m) => html`<td key=${m.brokerId}>${cell(m)}</td>`)}</tr>`)}
       ${all.some(removable) && html`<tr><th scope="row" class="muted">${t('Actions')}</th>${all.map((m) => html`<td key=${m.brokerId}>${removable(m) && html`<button type="button" class="btn danger tiny" onClick=${() => ask(unregister(m))}>${t('Unregister')}…</button>`}</td>`)}</tr>`}</tbody></table></div>`;

@@ -1,7 +1,7 @@
 // The grid of broker sets: a box for each broker name with a pill for each member. Problems
 // are marked by the border and a word.
 import { html, useEffect, useRef, useState } from '../vendor/preact.js';
-import { t } from '../lib/i18n.js';
+import { comma, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
 import { sortNaturally } from '../lib/format.js';
@@ -33,7 +33,7 @@ export default function Clusters() {
 }
 
 function Section({ name, list, by }) {
-  const members = list.reduce((n, g) => n + g.members.length, 0);
+  const members = list.reduce((n, g) => n + g.members.length + g.gone.length, 0);
   const bad = list.filter((g) => !g.hasMaster || g.masterSuspended || g.clash).length;
   return html`<section class="stack"><div class="row"><h2><${Name} of=${name} /></h2><span class="muted small">${t('broker sets: {sets}, members: {members}', { sets: list.length, members })}</span>
       ${bad > 0 ? html`<${Badge} level="bad" icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
@@ -66,7 +66,7 @@ function Member({ m }) {
   }, [open]);
   const id = `m-${m.brokerName}-${m.brokerId}`;
   return html`<button ref=${pill} type="button" class=${'member ' + state} popovertarget=${id}>
-      <${Glyph} role=${m.role} state=${state} /><span>${m.brokerId}</span><span class="sr">${t('{role}, {state}', { role: word(m.role), state: word(state) })}</span></button>
+      <${Glyph} role=${m.role} state=${state} /><span>${word(m.role)}${m.brokerId !== 0 && ` #${m.brokerId}`}</span><span class="sr">${comma()}${word(state)}</span></button>
     <div ref=${pop} id=${id} class="pop" popover="auto" onToggle=${(e) => setOpen(e.newState === 'open')}>
       ${open && html`<dl class="kv2"><dt>${t('State')}</dt><dd><${State} member=${m} /></dd><dt>${t('Role')}</dt><dd>${word(m.role)}</dd>
         <dt>${t('Address')}</dt><dd><${Address} member=${m} /></dd>
