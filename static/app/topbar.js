@@ -1,10 +1,11 @@
 // The top bar: search, the state of the feed, and the buttons for pause, language, theme and account.
 
 import { me, signedOut } from '../lib/api.js';
-import { time } from '../lib/format.js';
+import { serverNow } from '../lib/clock.js';
+import { short, time } from '../lib/format.js';
 import { language, languages, t } from '../lib/i18n.js';
 import { feed, stale, store, traffic } from '../lib/live.js';
-import { failure, present } from '../lib/overview.js';
+import { failure, moment, present } from '../lib/overview.js';
 import { theme } from '../lib/prefs.js';
 import { href, route } from '../lib/router.js';
 import { word } from '../lib/words.js';
@@ -66,6 +67,9 @@ function SearchBox() {
 
 /** @returns {{level: string, icon: string, label: string, title?: string}} */
 function describeFeed() {
+  if (moment.value !== null) {
+    return { level: 'past', icon: 'clock', label: t('Viewing {time}', { time: short(moment.value, serverNow()) }) };
+  }
   const paused = store.paused.value;
   if (paused) {
     const parts = [t('Paused since {time}', { time: time(paused.since) })];
@@ -95,7 +99,7 @@ function DataSource() {
   if (nameServers) return html`<${NameServers} servers=${nameServers} />`;
   if (traffic.value) return null;
   const revision = store.revisionText.value;
-  if (!revision) return null;
+  if (!revision || moment.value !== null) return null;
   return html`<span class="revision small faint nowrap" title=${t('Revision shown')}>
     ${t('Revision')} <span class="rev mono">${revision}</span>
   </span>`;
