@@ -32,11 +32,11 @@ const desk = wider(72);
 /**
  * @param {{label: string, columns: Column[], rows: any[], rowKey: (row: any) => string,
  *   rowHref?: (row: any) => string, sort: string, onSort: (sort: string) => void,
- *   rowClass?: (row: any) => string, copy?: (row: any) => string, total?: number, view?: string, tall?: boolean, card?: (row: any) => any}} props
+ *   rowClass?: (row: any) => string, copy?: (row: any) => string, total?: number, view?: string, tall?: boolean, wrap?: boolean, card?: (row: any) => any}} props
  *   `view` changes with filters: then the order is made anew even under the pointer; `card` draws
- *   a whole row on a phone
+ *   a whole row on a phone; `wrap` is for short tables: all rows are drawn, each as high as its text
  */
-export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, sort, onSort, rowClass, copy, total, view = '', tall }) {
+export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, sort, onSort, rowClass, copy, total, view = '', tall, wrap }) {
   const frame = useRef(null);
   const [busy, setBusy] = useState(false);
   const kept = useRef({ order: [], view: null });
@@ -86,19 +86,21 @@ export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, so
   const focusOut = (e) => { if (frame.current && !frame.current.contains(e.relatedTarget) && !frame.current.matches(':hover')) setBusy(false); };
   const leave = () => { if (!frame.current.querySelector('tbody')?.contains(document.activeElement)) setBusy(false); };
   const width = columns.reduce((sum, c) => sum + (parseFloat(c.width) || 12), 0);
-  return html`<div class=${(cards ? 'dt cards' : 'dt') + (tall ? ' tallrows' : '')} ref=${frame} tabindex="0" role="region" aria-label=${label} onMouseEnter=${focusIn} onMouseLeave=${leave} onFocusOut=${focusOut}>
+  return html`<div class=${(cards ? 'dt cards' : 'dt') + (tall ? ' tallrows' : '') + (wrap ? ' wraprows' : '')} ref=${frame} tabindex="0" role="region" aria-label=${label} onMouseEnter=${focusIn} onMouseLeave=${leave} onFocusOut=${focusOut}>
     <table aria-rowcount=${list.length + 1} style=${{ minWidth: width + 'rem' }}>
       <colgroup>${columns.map((c) => html`<col key=${c.id} style=${{ width: c.width ?? 'auto' }} />`)}</colgroup>
       <thead><tr aria-rowindex="1">${columns.map((c) => html`<${Heading} key=${c.id} column=${c} sort=${sort} onSort=${onSort} />`)}</tr></thead>
-      <${Body} frame=${frame} body=${body} room=${room} list=${list} columns=${columns} rowKey=${rowKey} rowHref=${rowHref} rowClass=${rowClass} onFocusIn=${focusIn} /></table></div>
+      <${Body} frame=${frame} body=${body} room=${room} wrap=${wrap} list=${list} columns=${columns} rowKey=${rowKey} rowHref=${rowHref} rowClass=${rowClass} onFocusIn=${focusIn} /></table></div>
     <div class="foot-note"><span>${total === undefined || total === rows.length ? t(['{n} row', '{n} rows'], { n: rows.length }) : t('showing {shown} of {n}', { shown: rows.length, n: total })}</span>
       ${news > 0 && html`<button type="button" class="btn tiny" onClick=${() => setRelease(release + 1)}>${t(['Show {n} new row', 'Show {n} new rows'], { n: news })}</button>`}</div>`;
 }
 
 // The visible rows. A row that becomes visible reuses the elements of one that no longer is.
-function Body({ frame, body, room, list, columns, rowKey, rowHref, rowClass, onFocusIn }) {
-  const { first, last, before, after, slots, show } = useWindow(frame, list.length, room);
-  body.current = { first, show };
+function Body({ frame, body, room, wrap, list, columns, rowKey, rowHref, rowClass, onFocusIn }) {
+  const inSight = useWindow(frame, list.length, room);
+  const allRows = { first: 0, last: list.length, before: 0, after: 0, slots: list.length };
+  const { first, last, before, after, slots } = wrap ? allRows : inSight;
+  body.current = { first: inSight.first, show: inSight.show };
   // The focused row, by its key: its elements may be reused for another row.
   const focused = useRef(null);
   const keyAt = (el) => {

@@ -46,20 +46,20 @@ export default function Config() {
     return items.filter((x) => (m.test(x.key) || m.test(x.doc)) && (!show || (show === 'changed' ? x.source !== 'default' : isLive(x))));
   }, [items, q, show]);
   const columns = [
-    { id: 'key', label: t('Key'), value: (x) => x.key, cell: (x) => html`<span class="two"><span class="mono">${x.key}</span><span class="small muted cut" title=${x.doc}>${x.doc}</span></span>` },
-    { id: 'value', label: t('Value'), width: '16rem', room: 1, value: (x) => x.value, cell: (x) => html`<div class="mono wrap" title=${x.value}>${x.value === '' ? html`<span class="faint">${t('empty')}</span>` : x.value}</div>` },
+    { id: 'key', label: t('Key'), value: (x) => x.key, cell: (x) => html`<span class="two"><span class="mono">${x.key}</span><span class="small muted">${x.doc}</span></span>` },
+    { id: 'value', label: t('Value'), width: '12rem', room: 1, value: (x) => x.value, cell: (x) => html`<div class="mono wrap" title=${x.value}>${x.value === '' ? html`<span class="faint">${t('empty')}</span>` : x.value}</div>` },
     { id: 'act', label: html`<span class="sr">${t('Actions')}</span>`, width: '6rem', cell: (x) => (isAdmin.value && x.mutable ? html`<button type="button" class="btn tiny" onClick=${() => setEdit(x.key)} aria-label=${t('Change {key}', { key: x.key })}>${t('Change')}</button>` : '') },
     { id: 'source', label: t('Source'), width: '8rem', room: 1, value: (x) => x.source, cell: (x) => html`<${Badge} level=${x.source === 'default' ? '' : 'info'}>${word(x.source)}<//>` },
     { id: 'default', label: t('Default'), width: '9rem', room: 2, cell: (x) => html`<span class="mono faint" title=${x.default}>${x.default === '' ? '–' : x.default}</span>` },
-    { id: 'live', label: t('Takes effect'), width: '10.5rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('immediately') : html`<span class="faint">${t('at the next start')}</span>`) },
+    { id: 'live', label: t('Takes effect'), width: '9rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('immediately') : html`<span class="faint">${t('at the next start')}</span>`) },
   ];
-  const card = (x) => html`<div class="membercard"><span class="mono cut">${x.key}</span><span>${columns[2].cell(x)}</span><span class="mono small cut">${x.value || '–'}</span></div>`;
+  const card = (x) => html`<div class="membercard"><span class="mono">${x.key}</span><span>${columns[2].cell(x)}</span><span class="mono small whole">${x.value || '–'}</span><span class="small muted whole">${x.doc}</span></div>`;
   // Changed settings come first.
   const first = { id: 'changed', value: (x) => (x.source === 'default' ? '1' : '0') + x.key };
   return html`<${Head} title=${t('Configuration')} text=${readOnly.value ? t('Settings of this console. To change those of the NameServers, use mqadmin updateNamesrvConfig.') : t('Settings shared with the Java NameServer have the same names, so Apache’s documentation applies.')} />
     <div class="tools"><${Filter} value=${q} label=${t('Key or description')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="show" value=${show} label=${t('Show')} options=${['changed', 'live']} text=${(x) => (x === 'changed' ? t('changed settings') : t('changeable at runtime'))} /></div>
     <${Got} from=${{ ...state, retry: () => setTry(try_ + 1) }}>${() => (rows.length === 0 ? html`<div class="card"><${NoMatch} total=${items.length} onClear=${() => setQuery({ q: '', show: '' })} /></div>`
-      : html`<${DataTable} label=${t('Configuration')} tall columns=${columns} card=${card} rows=${sort === 'changed' ? [...rows].sort((a, b) => (first.value(a) < first.value(b) ? -1 : 1)) : rows} rowKey=${key} sort=${sort} total=${items.length}
+      : html`<${DataTable} label=${t('Configuration')} wrap columns=${columns} card=${card} rows=${sort === 'changed' ? [...rows].sort((a, b) => (first.value(a) < first.value(b) ? -1 : 1)) : rows} rowKey=${key} sort=${sort} total=${items.length}
         onSort=${(s) => setQuery({ sort: s })} view=${q + '\n' + show} copy=${(x) => x.key + '=' + x.value} />`)}<//>
     ${items.some((x) => x.key === edit) && html`<${Edit} item=${items.find((x) => x.key === edit)} etag=${state.etag} onClose=${() => setEdit(null)} onDone=${() => setTry(try_ + 1)} />`}`;
 }
