@@ -10,9 +10,30 @@ import { Glyph, Go, Icon, Name } from './atoms.js';
 import { Length } from './sentence.js';
 import { isBehind, unresponsiveBrokers } from './sources.js';
 
-const formOf = (sets) => (sets <= 6 ? 'large' : sets <= 24 ? 'roomy' : sets <= 120 ? 'compact' : 'dense');
 const shapes = { late: 'late', stopped: 'shut', suspended: 'late', unresponsive: 'late', 'no-master': 'torn', gone: 'torn' };
 const manyInTrouble = 24;
+const mostSets = { large: 6, roomy: 24, compact: 120 };
+const mostLetters = { compact: 10, dense: 4 }; // that fit on the narrowest tile
+
+/** @typedef {{brokerName: string}[]} Sets */
+
+/** @param {Sets} sets */
+const prefixOf = (sets) => sharedStart(sets.map((s) => s.brokerName).sort());
+
+/** @param {Sets} sets @param {string} prefix is left out of the names that have it */
+const labelLengths = (sets, prefix) => sets.map(({ brokerName }) => brokerName.length - (brokerName.startsWith(prefix) ? prefix.length : 0));
+
+/** The length that nine labels in ten stay within. Longer labels wrap. @param {Sets} sets @param {string} prefix */
+const usualLength = (sets, prefix) => labelLengths(sets, prefix).sort((a, b) => a - b)[Math.floor(sets.length * 0.9)];
+
+/** @param {{sets: Sets}[]} clusters @param {number} count of all sets */
+function formOf(clusters, count) {
+  if (count <= mostSets.large) return 'large';
+  if (count <= mostSets.roomy) return 'roomy';
+  if (count <= mostSets.compact) return 'compact';
+  const labelsFit = clusters.every(({ sets }) => sets.length <= mostSets.large || usualLength(sets, prefixOf(sets)) <= mostLetters.dense);
+  return labelsFit ? 'dense' : 'compact';
+}
 
 // The widths by name, in five steps by the number of topics, and who came since they were last
 // worked out.
@@ -22,7 +43,10 @@ function layOut(sets) {
   const names = sets.map((s) => s.brokerName).join('\n');
   const most = Math.max(1, ...sets.map((s) => s.topics));
   if (names === layout.names && most < layout.most * 2 && most > layout.most / 2) return layout;
-  const steps = new Map(sets.map((s) => [s.brokerName, Math.max(1, Math.ceil(5 * Math.sqrt(s.topics / most)))]));
+  // Among many sets, only those well above the average get a wide tile.
+  const average = sets.reduce((n, s) => n + s.topics, 0) / sets.length;
+  const widest = sets.length > mostSets.roomy ? Math.max(most, 4 * average) : most;
+  const steps = new Map(sets.map((s) => [s.brokerName, Math.max(1, Math.ceil(5 * Math.sqrt(s.topics / widest)))]));
   const came = new Set(layout.names && [...steps.keys()].filter((name) => !layout.steps.has(name)));
   return layout = { names, most, steps, came };
 }
@@ -32,30 +56,32 @@ export function BrokerMap({ overview, present }) {
   const sets = overview.clusters.flatMap((c) => c.sets);
   const unresponsive = new Set(unresponsiveBrokers(overview));
   const marked = (s) => (s.state === 'well' && unresponsive.has(s.brokerName) ? { ...s, state: 'unresponsive' } : s);
-  const form = formOf(sets.length);
+  const form = formOf(overview.clusters, sets.length);
+  const sharedPrefix = form === 'compact' && usualLength(sets, '') > mostLetters.compact ? prefixOf(sets) : '';
   const { steps, came } = layOut(sets);
   const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, s.state])));
   return html`<section class=${'card map ' + form + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
       <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span><span>${t('wider: more topics')}</span></p></header>
-    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${{ ...c, sets: c.sets.map(marked) }} counted=${!isBehind(overview)} form=${form} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
+    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${{ ...c, sets: c.sets.map(marked) }} counted=${!isBehind(overview)} form=${form} sharedPrefix=${sharedPrefix} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
 }
 
 // On a phone with many sets only trouble is.
 const drawn = (a) => a.offsetParent !== null;
 
-function Cluster({ cluster, counted, form, steps, came, states }) {
+function Cluster({ cluster, counted, form, sharedPrefix, steps, came, states }) {
   const wall = useRef(null);
   // One tab stop for all tiles; the arrows move it. Looking for it before the paint would lay out the page twice.
   useEffect(() => {
     if (!wall.current.querySelector('a[tabindex="0"]')) [...wall.current.querySelectorAll('.set a')].find(drawn)?.setAttribute('tabindex', '0');
   });
   const { sets } = cluster;
-  const start = form === 'dense' ? sharedStart(sets.map((s) => s.brokerName)) : '';
+  const prefix = form === 'dense' ? prefixOf(sets) : sharedPrefix;
+  const start = sets.some((s) => s.brokerName.startsWith(prefix)) ? prefix : '';
   const setCount = t(['{n} broker set', '{n} broker sets'], { n: sets.length });
   const wrong = sets.filter((s) => s.state !== 'well').length;
   return html`<section><h3><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Name} of=${cluster.clusterName} /><//>
-      <small>${counted ? t('{sets}, {topics}', { sets: setCount, topics: t(['{n} topic', '{n} topics'], { n: cluster.reach.topics }) }) : setCount}${start && ` · ${start}…`}</small></h3>
-    <ul class=${wrong > manyInTrouble ? 'wall worst' : 'wall'} ref=${wall} onKeyDown=${move}>${sets.map((s) => {
+      <small>${counted ? t('{sets}, {topics}', { sets: setCount, topics: t(['{n} topic', '{n} topics'], { n: cluster.reach.topics }) }) : setCount}${start && ` · ${visible(start)}…`}</small></h3>
+    <ul class=${wrong > manyInTrouble ? 'wall worst' : 'wall'} style=${{ '--letters': String(usualLength(sets, start)) }} ref=${wall} onKeyDown=${move}>${sets.map((s) => {
       const now = states && (states.get(s.brokerName) ?? 'gone');
       return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} large=${form === 'large'} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === s.state ? null : now} came=${!states && came.has(s.brokerName)} />`;
     })}
@@ -98,7 +124,7 @@ function Tile({ set, step, large, cut, now, came }) {
   const differs = difference(now);
   const skipped = shape || differs ? 0 : cut;
   // Text that only screen readers need stands between what everybody sees.
-  return html`<li class=${`set s${step} ${shape}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} tabindex="-1">
+  return html`<li class=${`set s${step} ${shape}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} title=${skipped ? visible(brokerName) : undefined} tabindex="-1">
     ${shape === 'torn' && html`<span class="piece" /><span class="bit" />`}<b><bdi><span class="unsaid">${visible(brokerName.slice(0, skipped))}</span>${visible(brokerName.slice(skipped))}</bdi></b>
     ${!large && html` <span class="ms">${members.map((m) => html`<${Glyph} key=${m.brokerId} ...${m} />`)}</span>`} <span class="n" aria-hidden="true">${t(['{n} topic', '{n} topics'], { n: set.topics })}</span>
     ${(why || differs) && html` <span class="why">${state === 'stopped' && html`<${Icon} name="lock" size="12" />`}<span class="cut">${state === 'late' && ends ? rich('expiring {left}', { left: html`<${Length} kind="left" at=${ends} />` }) : why}

@@ -1,5 +1,6 @@
 // A form for the order configuration of a topic, "broker:queues;…".
 
+import { sortNaturally } from '../../lib/format.js';
 import { t } from '../../lib/i18n.js';
 import { store } from '../../lib/live.js';
 import { parseOrder, writeOrder } from '../../lib/order.js';
@@ -31,7 +32,7 @@ export function OrderForm({ text, onText, admin }) {
       ${t('The value does not have the form broker:queues;broker:queues. Edit it as text.')}
     </p>`;
   }
-  const brokers = [...store.clusterOf.keys()].sort();
+  const brokers = sortNaturally(store.clusterOf.keys());
   const fields = rows.map((row, i) => {
     /** @param {Row} changed */
     const change = (changed) => onText(writeOrder(rows.map((other) => (other === row ? changed : other))));
