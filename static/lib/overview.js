@@ -6,7 +6,7 @@ import { sortNaturally, utc } from './format.js';
 import { asOf, connected, feed, store } from './live.js';
 import { route, setQuery } from './router.js';
 
-const pause = 1000; // between two answers, however much changes
+const pause = 250; // between two answers, however much changes
 
 /** How things are; null until known. */
 export const present = signal(/** @type {import('./types.js').Overview|null} */ (null));
