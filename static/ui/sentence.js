@@ -82,6 +82,18 @@ function NewsItem({ item }) {
   </li>`;
 }
 
+/**
+ * A missed heartbeat changes nothing in the registry, so the change sets lack it and only the overview has it.
+ * @param {{news?: NewsEntry[]}} props
+ */
+export function MissedHeartbeats({ news = [] }) {
+  const missed = news.filter((item) => item.what.template.includes(' missed heartbeats'));
+  return missed.length > 0 && html`<section class="card news" aria-labelledby="missed">
+    <header><h2 id="missed">${t('Recently missed heartbeats')}</h2></header>
+    <ol>${missed.map((item) => html`<${NewsItem} key=${item.time + item.what.text} item=${item} />`)}</ol>
+  </section>`;
+}
+
 /** @param {{news: NewsEntry[], to?: string[], query?: Record<string, string>}} props news is sorted newest first */
 export function News({ news, to = ['events'], query }) {
   const items = news
