@@ -11,6 +11,7 @@ import { Length } from './sentence.js';
 import { isBehind, unresponsiveBrokers } from './sources.js';
 
 const shapes = { late: 'late', stopped: 'shut', suspended: 'late', unresponsive: 'late', 'no-master': 'torn', gone: 'torn' };
+const fewInTrouble = 6;
 const manyInTrouble = 24;
 const mostSets = { large: 6, roomy: 24, compact: 120 };
 const mostLetters = { compact: 10, dense: 4 }; // that fit on the narrowest tile
@@ -59,8 +60,9 @@ export function BrokerMap({ overview, present }) {
   const form = formOf(overview.clusters, sets.length);
   const sharedPrefix = form === 'compact' && usualLength(sets, '') > mostLetters.compact ? prefixOf(sets) : '';
   const { steps, came } = layOut(sets);
+  const crowded = sets.filter((s) => s.state !== 'well').length > fewInTrouble;
   const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, s.state])));
-  return html`<section class=${'card map ' + form + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
+  return html`<section class=${'card map ' + form + (crowded ? ' crowded' : '') + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
       <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span><span>${t('wider: more topics')}</span></p></header>
     <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${{ ...c, sets: c.sets.map(marked) }} counted=${!isBehind(overview)} form=${form} sharedPrefix=${sharedPrefix} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
 }
@@ -83,7 +85,7 @@ function Cluster({ cluster, counted, form, sharedPrefix, steps, came, states }) 
       <small>${counted ? t('{sets}, {topics}', { sets: setCount, topics: t(['{n} topic', '{n} topics'], { n: cluster.reach.topics }) }) : setCount}${start && ` · ${visible(start)}…`}</small></h3>
     <ul class=${wrong > manyInTrouble ? 'wall worst' : 'wall'} style=${{ '--letters': String(usualLength(sets, start)) }} ref=${wall} onKeyDown=${move}>${sets.map((s) => {
       const now = states && (states.get(s.brokerName) ?? 'gone');
-      return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} large=${form === 'large'} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === s.state ? null : now} came=${!states && came.has(s.brokerName)} />`;
+      return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} form=${form} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === s.state ? null : now} came=${!states && came.has(s.brokerName)} />`;
     })}
       ${(form === 'compact' || form === 'dense') && wrong < sets.length && html`<li class="calm"><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Icon} name="check" size="14" />${t('{n} healthy', { n: sets.length - wrong })}<//></li>`}</ul></section>`;
 }
@@ -115,17 +117,18 @@ function difference(state) {
 }
 
 // It is drawn again only if one of its properties is another one: see keep in lib/overview.js.
-function Tile({ set, step, large, cut, now, came }) {
+function Tile({ set, step, form, cut, now, came }) {
+  const large = form === 'large';
   const { brokerName, state, members } = set;
   const shape = shapes[state] ?? '';
   const why = trouble(set);
   const lost = shape === 'torn' && members.find((m) => m.state === 'gone' && m.role === 'master');
   const ends = members.find((m) => m.expiresAt)?.expiresAt;
   const differs = difference(now);
-  const skipped = shape || differs ? 0 : cut;
+  const skipped = form === 'dense' && (shape || differs) ? 0 : cut;
   // Text that only screen readers need stands between what everybody sees.
   return html`<li class=${`set s${step} ${shape}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} title=${skipped ? visible(brokerName) : undefined} tabindex="-1">
-    ${shape === 'torn' && html`<span class="piece" /><span class="bit" />`}<b><bdi><span class="unsaid">${visible(brokerName.slice(0, skipped))}</span>${visible(brokerName.slice(skipped))}</bdi></b>
+    ${shape === 'torn' && html`<span class="piece" /><span class="bit" />`}<b><bdi>${skipped > 0 && html`<span class="unsaid">${visible(brokerName.slice(0, skipped))}</span>`}${visible(brokerName.slice(skipped))}</bdi></b>
     ${!large && html` <span class="ms">${members.map((m) => html`<${Glyph} key=${m.brokerId} ...${m} />`)}</span>`} <span class="n" aria-hidden="true">${t(['{n} topic', '{n} topics'], { n: set.topics })}</span>
     ${(why || differs) && html` <span class="why">${state === 'stopped' && html`<${Icon} name="lock" size="12" />`}<span class="cut">${state === 'late' && ends ? rich('expiring {left}', { left: html`<${Length} kind="left" at=${ends} />` }) : why}
       ${why && differs && ' · '}${differs && html`<span class="now">${differs}</span>`}</span></span>`}

@@ -51,9 +51,9 @@ function stateBadge(m) {
 }
 
 const columns = (ask, flow) => [
-  { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
+  { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} class="tail" to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
   { id: 'role', label: t('Role'), width: '7rem', value: (m) => m.role, cell: (m) => html`<${Role} member=${m} />` },
-  { id: 'address', label: t('Address'), width: '12rem', value: (m) => naturalKey(m.brokerAddr), cell: (m) => html`<${Address} member=${m} />` },
+  { id: 'address', label: t('Address'), value: (m) => naturalKey(m.brokerAddr), cell: (m) => html`<${Address} member=${m} />` },
   advertising.value && {
     id: 'advertised',
     label: t('Advertised address'),

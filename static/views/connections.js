@@ -3,6 +3,7 @@ import { html, useMemo } from '../vendor/preact.js';
 import { number, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
+import { naturalKey } from '../lib/format.js';
 import { matcher } from '../lib/find.js';
 import { Ago, Badge, Head, Icon, Name, When } from '../ui/atoms.js';
 import { Blank, Got, NoMatch, usePolled } from '../ui/states.js';
@@ -33,15 +34,15 @@ export default function Connections() {
   const columns = [
     { id: 'address', label: t('Address'), value: (x) => x.remoteAddress, cell: (x) => html`<span class="mono">${x.remoteAddress}</span>` },
     { id: 'kind', label: t('Kind'), width: '6.5rem', room: 1, value: (x) => x.kind, cell: (x) => kindText(x.kind) },
-    { id: 'brokers', label: t('Broker'), width: '8.5rem', room: 1, value: (x) => x.brokers?.[0] ?? '', cell: (x) => (x.brokers?.length ? html`<${Name} of=${x.brokers.join(', ')} />` : html`<span class="faint">–</span>`) },
+    { id: 'brokers', label: t('Broker'), width: '10rem', room: 1, value: (x) => naturalKey(x.brokers?.[0] ?? ''), cell: (x) => (x.brokers?.length ? html`<span class="tail"><${Name} of=${x.brokers.join(', ')} /></span>` : html`<span class="faint">–</span>`) },
     { id: 'version', label: t('Version'), width: '8rem', value: software, cell: software },
     { id: 'tls', label: 'TLS', width: '4rem', room: 2, value: (x) => (x.tls ? 0 : 1), cell: (x) => (x.tls ? html`<span class="row"><${Icon} name="lock" size="14" />${t('yes')}</span>` : html`<span class="faint">${t('no')}</span>`) },
     { id: 'requests', label: t('Requests'), width: '6rem', room: 1, num: true, value: (x) => x.requests, cell: (x) => number(x.requests) },
-    { id: 'lastName', label: t('Last request'), width: '15rem', room: 2, value: (x) => x.lastName ?? '', cell: (x) => (x.lastName ? html`<span class="mono small">${x.lastCode || ''} ${x.lastName}</span>` : '–') },
+    { id: 'lastName', label: t('Last request'), width: '13.5rem', room: 2, value: (x) => x.lastName ?? '', cell: (x) => (x.lastName ? html`<span class="mono small">${x.lastCode || ''} ${x.lastName}</span>` : '–') },
     { id: 'seen', label: t('Last seen'), width: '7rem', room: 1, num: true, value: (x) => x.lastSeenAt ?? '', cell: (x) => (x.lastSeenAt ? html`<${Ago} at=${x.lastSeenAt} />` : '–') },
     { id: 'since', label: t('Since'), width: '6rem', room: 2, num: true, value: (x) => x.firstSeenAt, cell: (x) => html`<${When} at=${x.firstSeenAt} />` },
   ];
-  const card = (x) => html`<div class="membercard"><span class="mono cut">${x.remoteAddress}</span><span>${software(x)}</span><b class="cut">${x.brokers?.length ? html`<${Name} of=${x.brokers.join(', ')} />` : kindText(x.kind)}</b><span class="small faint">${x.lastSeenAt && html`<${Ago} at=${x.lastSeenAt} />`}</span></div>`;
+  const card = (x) => html`<div class="membercard"><span class="mono cut">${x.remoteAddress}</span><span>${software(x)}</span><b class="tail">${x.brokers?.length ? html`<${Name} of=${x.brokers.join(', ')} />` : kindText(x.kind)}</b><span class="small faint">${x.lastSeenAt && html`<${Ago} at=${x.lastSeenAt} />`}</span></div>`;
   return html`<${Head} title=${t('Connections')} text=${t('Brokers, clients and tools connected to the remoting port, with their versions.')} />
     <${Got} from=${got}>${(r) => (r.items.length === 0 ? html`<div class="card"><${Blank} icon="connections" title=${t('No connections')} text=${t('Brokers, clients and tools appear here while they are connected.')} /></div>`
       : html`<div class="tools"><${Filter} value=${q} label=${t('Address or broker')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${kindText} />
