@@ -106,6 +106,7 @@ test('100 sets in three zones, 20,000 topics', async (t) => {
     await browser.show(server, '#/brokers');
     assert.deepEqual((await page.locator('.of a').allInnerTexts()).slice(0, 5), [0, 0, 1, 1, 2].map(setName));
     await browser.show(server, '#/');
+    await page.locator('.news', { hasText: /\d+ broker sets registered/ }).waitFor();
     await assertReadableMap(page);
   });
 

@@ -7,7 +7,7 @@ import { shownAt } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
 
 const places = { group: (x) => [['groups', x]], broker: (x) => [['brokers', x]], topic: (x) => [['topics', x]], cluster: (x) => [['brokers'], { cluster: x }], peer: (x) => [['peers', x]] };
-const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker', '{n} brokers'],
+const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker set', '{n} broker sets'],
   groups: ['{n} group', '{n} groups'], messages: ['{n} message', '{n} messages'], problems: ['{n} problem', '{n} problems'] };
 const lengths = {
   ago: (at, now) => t('{time} ago', { time: about(now - at) }),
