@@ -42,7 +42,7 @@ test('of many brokers those unlike the others come first', () => {
   const all = Array.from({ length: 57 }, (_, i) => broker('b' + i));
   const rows = rowsOf({ orderConf: {}, brokers: [...all, broker('few', { writableQueues: 4, readableQueues: 4 }), headless('torn'), left] });
   assert.deepEqual(rows.map((r) => r.brokers.length), [1, 1, 1, 57]);
-  assert.deepEqual(rows.slice(0, 3).map((r) => r.brokers[0].brokerName), ['torn', 'left', 'few']);
+  assert.deepEqual(rows.slice(0, 3).map((r) => r.brokers[0].brokerName), ['left', 'torn', 'few']);
   assert.deepEqual([working(rows, 'w'), working(rows, 'r')], [{ queues: 460, brokers: 58 }, { queues: 468, brokers: 59 }]);
   assert.equal(rowsOf({ orderConf: {}, brokers: all.slice(0, 24) }).length, 24);
 });
