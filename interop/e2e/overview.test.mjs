@@ -270,3 +270,16 @@ test('a master that does not respond to the console is green nowhere', async (t)
   await browser.show(server, '#/topics/T');
   await page.locator('.says.warn', { hasText: 'Some writes may fail. No response from frozen' }).waitFor();
 });
+
+test('missed heartbeats are among all events', async (t) => {
+  const server = await Server.start();
+  t.after(() => server.stop());
+  const browser = await Browser.open();
+  t.after(() => browser.close());
+  const { page } = browser;
+  const what = { template: '{broker} missed heartbeats', values: { broker: 'silent' } };
+  const news = [{ kind: 'late', time: new Date().toISOString(), what }];
+  await rewrite(page, '**/api/v1/overview', (overview) => Object.assign(overview, { news }));
+  await browser.show(server, '#/events');
+  await page.locator('.news li', { hasText: 'silent missed heartbeats' }).waitFor();
+});

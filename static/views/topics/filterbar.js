@@ -1,5 +1,6 @@
 // The filters above the topic list.
 
+import { sortNaturally } from '../../lib/format.js';
 import { number, t } from '../../lib/i18n.js';
 import { store } from '../../lib/live.js';
 import { types } from '../../lib/model.js';
@@ -50,8 +51,8 @@ const setPattern = (q) => setQuery({ q });
 /** @param {Props} props */
 export function FilterBar({ filters, selection, unwritable }) {
   const error = selection.patternError;
-  const clusters = [...new Set(store.clusterOf.values())].sort();
-  const brokers = [...store.clusterOf.keys()].sort();
+  const clusters = sortNaturally(new Set(store.clusterOf.values()));
+  const brokers = sortNaturally(store.clusterOf.keys());
   return html`<div class="tools">
     <${Filter} value=${filters.q} label=${t('Filter by name, or re:pattern')} onInput=${setPattern}
       error=${error && t('Not a regular expression: {error}', { error })} />
