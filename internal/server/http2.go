@@ -1,5 +1,7 @@
 package server
 
+//lint:file-ignore SA1019 see limitHTTP2Streams
+
 import (
 	"context"
 	"crypto/tls"
