@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { Broker } from './lib/broker.mjs';
 import { Browser } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 import { registerZones, SETS, setName } from './lib/zones.mjs';
@@ -10,15 +11,23 @@ import { registerZones, SETS, setName } from './lib/zones.mjs';
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 800 };
 const BUDGET_MILLIS = 500;
-const NUMBERS =
-  '.nav .count, .bar .pill, .reach .v, .chip .n, td.num, .set b, .set .n, .set .why, .set .addr, .alike a, .arm b';
+const TILE_TEXTS = '.set :is(b, .n, .why, .addr, .cut)';
+const NUMBERS = `.nav .count, .bar .pill, .reach .v, .chip .n, td.num, .alike a, .arm b, ${TILE_TEXTS}`;
 
-/** Runs in the page: the texts that reach beyond the window, or beyond an element that cuts them off. */
+/**
+ * Runs in the page: the texts that reach beyond the window, beyond an element that cuts them off,
+ * or into the padding of a tile, where a failed tile has its crack.
+ */
 function clippedTexts(selector) {
   const isClipped = (element) => {
     const range = document.createRange();
     range.selectNodeContents(element);
     const { right } = range.getBoundingClientRect();
+    const tile = element.closest('.set a');
+    if (tile) {
+      const padding = Number.parseFloat(getComputedStyle(tile).paddingRight);
+      if (right > tile.getBoundingClientRect().right - padding + 1) return true;
+    }
     for (let frame = element; frame; frame = frame.parentElement) {
       const cuts = getComputedStyle(frame).overflowX !== 'visible';
       if (cuts && right > frame.getBoundingClientRect().right + 1) return true;
@@ -87,6 +96,33 @@ async function assertPastIsMarked(browser, server) {
   await page.locator('.band').getByRole('button', { name: 'Day' }).waitFor();
   await page.locator('.lanes').waitFor();
 }
+
+test('six sets show their whole addresses and the time of a failure', async (t) => {
+  const server = await Server.start();
+  t.after(() => server.stop());
+  const fleet = [];
+  for (let set = 0; set < 6; set++) {
+    const host = set === 5 ? `${setName(set)}.messaging.svc.cluster.invalid` : `127.100.100.${100 + set}`;
+    for (const id of [0, 1]) {
+      const addr = `${host}:${10911 + id}`;
+      const broker = new Broker(server.remoting, { cluster: 'Trade', name: `broker-${set}`, id, addr });
+      t.after(() => broker.stop());
+      await broker.serve({ Orders: {}, Payments: {} }).register();
+      fleet.push(broker.live());
+    }
+  }
+  const browser = await Browser.open({ viewport: LAPTOP });
+  t.after(() => browser.close());
+  const { page } = browser;
+  await browser.show(server, '#/');
+  fleet[0].stop();
+  await failedTiles(page, 1);
+  for (const size of [LAPTOP, PHONE]) {
+    await page.setViewportSize(size);
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    assert.deepEqual(await page.evaluate(clippedTexts, TILE_TEXTS), [], `at ${size.width} pixels`);
+  }
+});
 
 test('100 sets in three zones, 20,000 topics', async (t) => {
   const server = await Server.start();
