@@ -99,6 +99,14 @@ export function Verdict({ of, rows }) {
   return html`<p class=${'says ' + level}><${Icon} name=${{ bad: 'warn', warn: 'warn', ok: 'check' }[level] ?? 'lock'} /><span><b>${what}</b>${note && gap() + note}</span></p>`;
 }
 
+/** What consumers still get from a topic whose writes fail. @param {any[]} rows @returns {string} */
+function noteOnReading(rows) {
+  if (working(rows, 'r').queues === 0) return t('Consumers cannot read it.');
+  const needsSlave = rows.some(({ r }) => r.state === 'open' && r.member?.role === 'slave');
+  if (needsSlave) return t('Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.');
+  return t('Consumers can read existing messages.');
+}
+
 function verdict(of, rows) {
   const write = working(rows, 'w').queues;
   const read = working(rows, 'r').queues;
@@ -106,7 +114,7 @@ function verdict(of, rows) {
   const shut = rows.filter(({ w }) => w.state !== 'open' && w.why !== 'not-ordered');
   const last = lastWriteLoss(of);
   const since = last && short(Date.parse(last), serverNow());
-  const note = read > 0 ? t('Consumers can read existing messages.') : t('Consumers cannot read it.');
+  const note = noteOnReading(rows);
   if (write === 0 && shut.length > 0 && shut.every(({ w }) => w.why === 'read-only')) return ['', t('Its brokers made it read-only.'), note];
   if (write === 0) return ['bad', since ? t('Not writable since {since}.', { since }) : t('Not writable.'), note];
   if (chosen > write) return ['bad', since ? t('Writes to {n} of {all} queues have failed since {since}.', { n: chosen - write, all: chosen, since }) : t('Writes to {n} of {all} queues fail.', { n: chosen - write, all: chosen }), note];
