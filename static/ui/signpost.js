@@ -102,7 +102,8 @@ export function Verdict({ of, rows }) {
 /** What consumers still get from a topic whose writes fail. @param {any[]} rows @returns {string} */
 function noteOnReading(rows) {
   if (working(rows, 'r').queues === 0) return t('Consumers cannot read it.');
-  const needsSlave = rows.some(({ r }) => r.state === 'open' && r.member?.role === 'slave');
+  const brokers = rows.filter(({ r }) => r.state === 'open').flatMap((row) => row.brokers);
+  const needsSlave = brokers.some(({ members }) => members.every((m) => m.role === 'slave'));
   if (needsSlave) return t('Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.');
   return t('Consumers can read existing messages.');
 }
