@@ -39,7 +39,7 @@ func TestEveryCommandAndRead(t *testing.T) {
 		})
 	}
 	for _, command := range kong.Must(new(commands)).Model.Leaves(false) {
-		if name := commandName(command); name != "serve" && name != "console" { // these are the deployments
+		if name := commandName(command); !slices.Contains([]string{"serve", "console", "demo"}, name) { // these are servers
 			t.Run(name, func(t *testing.T) {
 				var failures []string
 				for _, d := range deployments {
@@ -106,7 +106,7 @@ func (d *deployment) value(t *testing.T, name string) string {
 		"broker": "broker-a", "brokerName": "broker-a", "brokerId": "0", "match": "*",
 		"namespace": "ORDER_TOPIC_CONFIG", "key": "OrderCreated", "value": "broker-a:2",
 		"peer": d.peer, "a": d.remoting, "b": d.peer, "unit": "east", "code": "topic-not-found",
-		"settings": "log.level=DEBUG", "shell": "bash", "file": filepath.Join(d.server.dir, "curlrc"),
+		"settings": "log.level=DEBUG", "shell": "bash", "command": "status", "file": filepath.Join(d.server.dir, "curlrc"),
 	}[name]
 	if !ok {
 		t.Fatalf("add a value for %q", name)

@@ -154,7 +154,7 @@ func TestRefusesToStart(t *testing.T) {
 		{name: "foreign address", args: []string{"--bind-address=192.0.2.1"}, want: []string{"192.0.2.1:9876", "assign requested address"}},
 		{name: "unknown flag", args: []string{"--listenport=1"}, want: []string{"unknown flag --listenport", "--listen-port"}},
 		{name: "unknown flag like nothing", args: []string{"--xyzzy"}, want: []string{"unknown flag --xyzzy (see fingerpost --help)"}},
-		{name: "unknown command", args: []string{"sevre"}, want: []string{"unexpected argument sevre"}},
+		{name: "unknown command", args: []string{"sevre"}, want: []string{`unknown command "sevre"`}},
 		{name: "bad value of a flag", args: []string{"--listen-port=abc"}, want: []string{"--listen-port: listenPort must be 0–65535"}},
 		{name: "bad value of a variable", env: []string{"FINGERPOST_HTTP_LISTEN=8876"}, want: []string{"FINGERPOST_HTTP_LISTEN: http.listen must be HOST:PORT"}},
 		{
