@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/orderconf"
 	"fingerpost/registry"
 )
 
@@ -33,6 +34,8 @@ type outage struct {
 	harm   harm
 	topics int
 	names  firstNames
+	// decisive are the blocks of which one is enough to make ordered topics unwritable. Other topics have none.
+	decisive []block
 }
 
 // damage is which topics clients cannot use, and why.
@@ -43,9 +46,18 @@ type damage struct {
 }
 
 func (d *damage) add(blocks []block, h harm, topics int, names ...string) {
-	key := fmt.Sprint(h, blocks)
+	o := &outage{blocks: blocks, harm: h}
+	if h == misordered || h == unsteered {
+		o.decisive = blocks
+	}
+	d.addTo(o, topics, names...)
+}
+
+// addTo adds topics to a new outage, or to an equal one that is already known.
+func (d *damage) addTo(o *outage, topics int, names ...string) {
+	key := fmt.Sprint(o.harm, o.blocks, o.decisive)
 	if d.outages[key] == nil {
-		d.outages[key] = &outage{blocks: blocks, harm: h}
+		d.outages[key] = o
 	}
 	d.outages[key].topics += topics
 	d.outages[key].names.add(names...)
@@ -93,7 +105,8 @@ func (f *facts) damage() *damage {
 func (f *facts) addLost(d *damage, topic string, brokers []string) *alike {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
-		d.add(f.blocksOfAbsent(brokers), unusable, 1, topic)
+		decisive := f.blocksOfAbsent(f.listedInOrder(topic, brokers))
+		d.addTo(&outage{blocks: f.blocksOfAbsent(brokers), harm: unusable, decisive: decisive}, 1, topic)
 		d.correct(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
 		return nil
 	}
@@ -109,6 +122,20 @@ func (f *facts) addLost(d *damage, topic string, brokers []string) *alike {
 		d.add(slices.Concat(a.blocks, f.blocksOfAbsent(brokers)), unwritable, 1, topic)
 	}
 	return a
+}
+
+// listedInOrder returns those of the brokers to which the order configuration of a topic sends producers.
+func (f *facts) listedInOrder(topic string, brokers []string) (listed []string) {
+	order, hasOrder := f.KV(registry.OrderNamespace, topic)
+	if !hasOrder || !f.Snapshot.Rules().OrderMessageEnable {
+		return nil
+	}
+	for _, entry := range orderconf.Parse(order.Value) {
+		if entry.Queues > 0 && slices.Contains(brokers, entry.Broker) {
+			listed = append(listed, entry.Broker)
+		}
+	}
+	return listed
 }
 
 // addMissed adds a topic that brokers came back without, unless something else blocks it too.
@@ -206,7 +233,7 @@ func (d *damage) byBlock() map[block][]*outage {
 	return out
 }
 
-// unwritableSince returns when the first topic lost its last writable broker, or nil, and whether other topics
+// unwritableSince returns when the first topic became unwritable, or nil, and whether other topics
 // did so later. starts are those of the findings.
 func (f *facts) unwritableSince(d *damage, starts map[string]time.Time) (since *api.Time, othersLater bool) {
 	var first time.Time
@@ -214,16 +241,35 @@ func (f *facts) unwritableSince(d *damage, starts map[string]time.Time) (since *
 		if o.harm == unreadable || o.harm == atRisk {
 			continue
 		}
-		var last time.Time
-		for _, b := range o.blocks {
-			if began := cmp.Or(f.set(b.broker).since, starts[b.subject()], f.Now); began.After(last) {
-				last = began
-			}
-		}
-		othersLater = othersLater || !first.IsZero() && !last.Equal(first)
-		if first.IsZero() || last.Before(first) {
-			first = last
+		began := f.startOf(o, starts)
+		othersLater = othersLater || !first.IsZero() && !began.Equal(first)
+		if first.IsZero() || began.Before(first) {
+			first = began
 		}
 	}
 	return api.TimeOf(first), othersLater
+}
+
+// startOf returns when an outage began: with its first decisive block, or else with its last block.
+func (f *facts) startOf(o *outage, starts map[string]time.Time) time.Time {
+	var times []time.Time
+	for _, b := range o.decisive {
+		// Neither a wipe, with which the set's time may begin, nor a late heartbeat, with which the finding
+		// may begin, makes an ordered topic unwritable.
+		began := cmp.Or(starts[b.subject()], f.set(b.broker).since, f.Now)
+		if since := f.set(b.broker).since; b.subject() == masterOf(b.broker) && since.After(began) {
+			began = since
+		}
+		times = append(times, began)
+	}
+	if len(times) > 0 {
+		return slices.MinFunc(times, time.Time.Compare)
+	}
+	var last time.Time
+	for _, b := range o.blocks {
+		if began := cmp.Or(f.set(b.broker).since, starts[b.subject()], f.Now); began.After(last) {
+			last = began
+		}
+	}
+	return last
 }

@@ -38,3 +38,49 @@ func TestSetThatNeverHadAMasterKeepsItsSince(t *testing.T) {
 		})
 	}
 }
+
+func TestOrderedTopicIsUnwritableSinceItsFirstFailure(t *testing.T) {
+	suspend := func(s *scene, broker string) { s.suspend(broker, 0) }
+	leave := func(s *scene, broker string) { s.leave(broker, 0) }
+	for name, c := range map[string]struct {
+		order   string
+		fail    func(*scene, string)
+		isWiped bool // which producers that follow an order configuration do not notice
+		failing []string
+		want    time.Duration // after the first failure
+	}{
+		"two leave":                  {order: "x:4;y:4", fail: leave, failing: []string{"x", "y"}},
+		"all leave":                  {order: "x:4;y:4", fail: leave, failing: []string{"x", "y", "z"}},
+		"an unlisted one goes first": {order: "x:4;y:4", fail: leave, failing: []string{"z", "x", "y"}, want: time.Minute},
+		"two are suspended":          {order: "x:4;y:4", fail: suspend, failing: []string{"x", "y"}},
+		"after a wipe":               {order: "x:4;y:4", fail: suspend, failing: []string{"x", "y"}, isWiped: true},
+		"FIFO, two are suspended":    {fail: suspend, failing: []string{"x", "y"}},
+		"FIFO, all leave":            {fail: leave, failing: []string{"x", "y", "z"}, want: 2 * time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				orders := make(map[string]string)
+				if c.order != "" {
+					orders["Declared"] = c.order
+				}
+				s := newOrderedScene(t, orders)
+				defer s.run(s.w)()
+				for _, broker := range []string{"x", "y", "z"} {
+					s.declare(broker, registry.TopicConfig{Attributes: "message.type=FIFO"})
+				}
+				if c.isWiped {
+					s.WipeWritePerm("y", registry.Cause{})
+				}
+				time.Sleep(time.Minute)
+				want := time.Now().Add(c.want)
+				for _, broker := range c.failing {
+					c.fail(s, broker)
+					time.Sleep(time.Minute)
+				}
+				if got := s.w.Current().Reach.UnwritableSince; got == nil || !got.Equal(want) {
+					t.Errorf("unwritable since %v, want %v", got, want)
+				}
+			})
+		})
+	}
+}
