@@ -20,6 +20,8 @@ const (
 	// maxLineKinds bounds the number of texts and addresses that are counted separately; beyond
 	// it they share one count.
 	maxLineKinds = 1000
+	// reservedLineKinds of them are never used for single brokers, whose removals must not crowd out other lines.
+	reservedLineKinds = 200
 )
 
 // repeatHandler is a handler that limits repeated lines.
@@ -109,6 +111,9 @@ func (c *repeatCounts) suppress(r slog.Record, next slog.Handler) bool {
 	defer c.mu.Unlock()
 	if len(c.kinds) == 0 {
 		time.AfterFunc(repeatWindow, c.endWindow)
+	}
+	if _, seen := c.kinds[kind]; !seen && len(c.kinds) >= maxLineKinds-reservedLineKinds {
+		kind.broker = ""
 	}
 	if _, seen := c.kinds[kind]; !seen && len(c.kinds) >= maxLineKinds {
 		kind = lineKind{level: kind.level, text: "lines of many different kinds"}

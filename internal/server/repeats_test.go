@@ -186,3 +186,18 @@ func TestFloodFromManySides(t *testing.T) {
 		t.Errorf("%d lines, the last %v", len(lines), lines[len(lines)-1])
 	}
 }
+
+func TestFloodOfRemovalsLeavesRoomForOtherLines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log, f, b := floodLog(slog.LevelInfo)
+		defer f.counts.endWindow()
+		for i := range 10 * maxLineKinds {
+			log.Warn("a broker went offline", "event", "brokerLeft", "broker", fmt.Sprint("b", i))
+		}
+		log.Warn("the disk is full")
+		lines := written(t, b)
+		if last := lines[len(lines)-1]; last["msg"] != "the disk is full" || len(lines) > maxLineKinds {
+			t.Errorf("the last of %d lines is %v", len(lines), last)
+		}
+	})
+}
