@@ -26,7 +26,8 @@ async function freePort() {
 
 /** Serves an empty page, the example, and the server as the manual configures it. Returns the origin. */
 async function startNginx(t, server) {
-  const location = /```nginx\n([^`]*)```/.exec(readFileSync(path.join(docs, 'dashboard.md'), 'utf8'))[1];
+  const manual = /```nginx\n([^`]*)```/.exec(readFileSync(path.join(docs, 'dashboard.md'), 'utf8'))[1];
+  const forwarding = manual.match(/^ *proxy_(?!set_header Authorization).*$/gm).join('\n'); // without TLS and the password
   const address = `127.0.0.1:${await freePort()}`;
   const dir = mkdtempSync(path.join(tmpdir(), 'nginx-'));
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path temp;`);
@@ -37,7 +38,7 @@ async function startNginx(t, server) {
         listen ${address};
         location = / { default_type text/html; return 200 '<!doctype html><title>Example</title>'; }
         location = /watch.js { default_type text/javascript; alias "${docs}/examples/watch.js"; }
-        ${location.replace('http://127.0.0.1:8876', server.base)}
+        location /mq/ { proxy_pass ${server.base}/; ${forwarding} }
       }
     }`;
   writeFileSync(path.join(dir, 'nginx.conf'), config);
