@@ -284,7 +284,7 @@ func (d *draft) newLive(p *plan) *Live {
 // reportRemoved reports a member that was removed.
 func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
-	if l.unconfirmed != bySavedFile {
+	if !l.isSaved() {
 		removal.LastSeen = l.LastSeen()
 	}
 	d.change.Members = append(d.change.Members, removal)
