@@ -17,7 +17,7 @@ type Names struct {
 	More  int      `json:"more,omitempty" example:"4"`
 }
 
-// Reach counts the topics that producers can write to and consumers can read from. A topic is
+// Reach counts the topics by what their routes allow; a broker may still reject a request. A topic is
 // writable if at least one broker with a master has writable queues of it, and readable if at
 // least one broker has readable queues of it. An ordered topic is writable if that is true for all
 // brokers that its order configuration names. A suspended broker serves nobody, and a topic is not writable
@@ -42,7 +42,7 @@ func (r Reach) Unwritable() int { return r.Topics - r.Writable - r.ReadOnly }
 // Unreadable returns the number of topics that consumers cannot read from although they should.
 func (r Reach) Unreadable() int { return r.Topics - r.Readable - r.WriteOnly }
 
-// Overview answers whether everybody can write and read, and if not, why. With the parameter at
+// Overview answers whether all routes are writable and readable, and if not, why. With the parameter at
 // it describes an earlier moment.
 type Overview struct {
 	Revision string `json:"revision" example:"k7f2mq3a.1842"`
@@ -51,7 +51,7 @@ type Overview struct {
 	Past bool  `json:"past"`
 	// Oldest is the earliest moment that can be requested.
 	Oldest *Time `json:"oldest,omitempty" swaggertype:"string" format:"date-time"`
-	// Answer says whether everybody can write and read, Note what else matters: who is not hit,
+	// Answer says whether all routes are writable and readable, Note what else matters: who is not hit,
 	// or for how long all has been well.
 	Answer Sentence `json:"answer"`
 	Note   Sentence `json:"note"`

@@ -18,9 +18,9 @@ type TopicSummary struct {
 	PermText string `json:"permText" example:"RW-"`
 	// PermMixed is whether the permissions on the brokers differ.
 	PermMixed bool `json:"permMixed"`
-	// Writable is whether producers can write to the topic: some broker with a master grants it,
+	// Writable is whether the route allows writes to the topic: some broker with a master grants it,
 	// or all that an order configuration names do. It is false while the route sends producers to a suspended master.
-	// Readable is whether consumers can read it.
+	// Readable is whether the route has readable queues.
 	Writable bool `json:"writable" example:"true"`
 	Readable bool `json:"readable" example:"true"`
 	// Unit and UnitSub are the topic's flags.

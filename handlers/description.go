@@ -10,7 +10,7 @@ package handlers
 //	@externalDocs.url			https://rocketmq.apache.org
 //	@externalDocs.description	Apache RocketMQ
 //	@tag.name	overview
-//	@tag.description	Whether everybody can write and read.
+//	@tag.description	Whether all routes are writable and readable.
 //	@tag.name	routes
 //	@tag.description	The routes of topics.
 //	@tag.name	topics

@@ -5,10 +5,10 @@ import (
 	"fingerpost/internal/overview"
 )
 
-// getOverview answers whether everybody can write and read.
+// getOverview answers whether all routes are writable and readable.
 //
 //	@ID	getOverview
-//	@Summary	Whether all topics are writable and readable, and if not, why
+//	@Summary	Which topics lack a writable master or readable queues, and why
 //	@Description	The text form is made for terminals. The ETag ignores the revision.
 //	@Tags	overview
 //	@Param	at	query	string	false	"Describe this earlier moment: a time, or how long ago it was. Up to a day is kept."	example(10m)

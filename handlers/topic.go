@@ -70,7 +70,7 @@ func revealsTopics(read httpapi.Handler) httpapi.Handler {
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Param	readable	query	boolean	false	"The same for consumers."
 //	@Param	type	query	[]string	false	"Only these types of topics."	enums(normal,retry,dlq,lmq,system,reply)
-//	@Param	writable	query	boolean	false	"With true, only topics that producers can write to. With false, those that they cannot, also of brokers that left, but without those that were closed on purpose."
+//	@Param	writable	query	boolean	false	"With true, only topics whose routes allow writes. With false, the others, also of brokers that left, but without those that were closed on purpose."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.TopicList	"the topics"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"

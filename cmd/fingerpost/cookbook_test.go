@@ -59,7 +59,7 @@ var recipes = []recipe{
 	{"ncurl() {", 0, nil},
 	{"ncurl -X PUT $N/brokers/demo", 0, []string{`"owner":"token:admin"`, `"nextHeartbeatMillis":30000`}},
 	{`ncurl -X POST "$N/brokers/demo`, 0, []string{`"nextHeartbeatMillis":30000`}},
-	{`curl "$N/overview?format=text"`, 0, []string{`^All topics are writable and readable.`, `(?m)^Demo +1 +1 +1 +1$`}},
+	{`curl "$N/overview?format=text"`, 0, []string{`^All topics have a writable master.`, `(?m)^Demo +1 +1 +1 +1$`}},
 	{"curl $N/topics/Greetings/route", 0, []string{`^{"brokerDatas":\[{"brokerAddrs":{"0":"10.0.0.9:10911"},"brokerName":"demo"`}},
 	{`curl "$N/topics/Greetings/route?format=text"`, 0, []string{`^BROKER +CLUSTER`, `demo +Demo`, `writable queues 8`}},
 	{`curl "$N/topics/Greetings/route/explain?format=text"`, 0, []string{`^BROKER +IN-ROUTE`, `demo +yes +RW- +RW- +8 +8 +0:live`}},

@@ -31,7 +31,7 @@ type commands struct {
 	Demo    demoCmd    `cmd:"" group:"run" help:"Run the server with a made-up cluster in which brokers fail and recover."`
 	Console consoleCmd `cmd:"" group:"run" help:"Show the brokers and topics of other name servers, Java or Fingerpost, with traffic and consumer lag."`
 
-	Status cli.Overview `cmd:"" group:"diagnose" help:"Show whether all topics are writable and readable, and if not, why."`
+	Status cli.Overview `cmd:"" group:"diagnose" help:"Show which topics lack a writable master or readable queues, and why."`
 	UI     cli.UI       `cmd:"" group:"diagnose" name:"ui" help:"Print a single-use sign-in link to the dashboard, valid for five minutes."`
 	Route  cli.Route    `cmd:"" group:"diagnose" help:"Show the route of a topic."`
 	Check  cli.Check    `cmd:"" group:"diagnose" help:"Check whether the brokers of a topic are reachable from here; the exit status is 1 if not."`

@@ -114,9 +114,9 @@ func TestLookingBack(t *testing.T) {
 			topics, writable     int
 			a, answer, note, top string
 		}{
-			{well, 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", "3 broker sets registered: a, b and 1 more"},
+			{well, 5, 5, "well", "all topics had routes.", "State changed since then: a and c.", "3 broker sets registered: a, b and 1 more"},
 			{broken, 5, 4, "no-master", "producers could not write to 1 topic.", "State changed since then: c.", "a lost its master"},
-			{well.Add(-time.Hour), 5, 5, "well", "all topics were writable and readable.", "State changed since then: a and c.", ""},
+			{well.Add(-time.Hour), 5, 5, "well", "all topics had routes.", "State changed since then: a and c.", ""},
 			{time.Now().Add(time.Hour), 5, 3, "no-master", "", "", "c went offline"},
 		} {
 			a := s.w.Then(lang.English, x.at)

@@ -238,7 +238,7 @@ func TestClosedOnPurpose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, registry.Options{})
 		s.come("d", 0, "-Archive", "Open")
-		if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "All topics are writable and readable." {
+		if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "All topics have routes." {
 			t.Errorf("%+v: %s", a.Reach, a.Answer.Text)
 		}
 		s.come("e", 0, "-Archive", "Open")
@@ -348,7 +348,7 @@ func TestAnswerIsSharedAndFresh(t *testing.T) {
 	if err := json.Unmarshal(after.JSON, &got); err != nil || got.Revision != after.Revision || got.At == nil {
 		t.Errorf("%v in %s", err, after.JSON)
 	}
-	if text := string(a.Text()); !strings.HasPrefix(text, "All topics are writable and readable.\n") {
+	if text := string(a.Text()); !strings.HasPrefix(text, "All topics have a writable master.\n") {
 		t.Error(text)
 	}
 }

@@ -45,8 +45,10 @@ func (d *Diagnosis) allWell() (answer, note api.Sentence) {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}
 		return lang.Say("All topics have routes."), note
+	case d.Reach.ReadOnly > 0:
+		return lang.Say("All topics have routes."), note
 	}
-	return lang.Say("All topics are writable and readable."), note
+	return lang.Say("All topics have a writable master."), note
 }
 
 // aboutTopics says which topics clients cannot use. It returns nothing if there are none.
@@ -88,7 +90,7 @@ func (d *Diagnosis) aboutConsumers() (note api.Sentence) {
 	if note.Template != "" || isInDoubt {
 		return note
 	}
-	return lang.Say("Consumers can still read all of them.")
+	return lang.Say("All of them still have readable queues.")
 }
 
 // aboutTheRest is the note below a headline that is the first finding.
@@ -137,7 +139,7 @@ func headlineThen(then *api.Overview, now *Diagnosis) (answer, note api.Sentence
 	case problems > 0:
 		answer = lang.Say("At {at} this server knew of {problems}.", "at", at, "problems", problems)
 	default:
-		answer = lang.Say("At {at} all topics were writable and readable.", "at", at)
+		answer = lang.Say("At {at} all topics had routes.", "at", at)
 	}
 	switch {
 	case now.traffic != nil:

@@ -77,7 +77,7 @@ var rooms = map[string]room{
 	"internal/convert": {ours: []string{"internal/topicname", "registry", "api", "internal/advertise", "internal/text/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
-	// Whether everybody can write and read, and if not, why.
+	// Whether all routes are writable and readable, and if not, why.
 	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers", "remoting/wire"}},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},

@@ -90,7 +90,7 @@ test('caveats', async (t) => {
     await shows('Member 0 registered over REST and is not probed.');
     await browser.show(server, '#/topics/Orders');
     await shows(/Some writes may fail\. demo registered Orders over REST/);
-    assert.equal(await page.locator('.says', { hasText: 'Writable and readable' }).count(), 0);
+    assert.equal(await page.locator('.says', { hasText: 'a writable master and readable queues' }).count(), 0);
   });
 
   await t.test('more write queues than read queues are not painted green', async () => {
@@ -99,7 +99,7 @@ test('caveats', async (t) => {
     await shows('Some queues are not readable. On wide it has 16 write queues, but consumers read only 8.');
     await browser.show(server, '#/');
     await shows('mqadmin updateTopic -b 127.0.0.4:10911 -t Wide -r 16 -w 16 -p 6');
-    assert.equal(await page.locator('.reach .ok', { hasText: 'Consumers can read' }).count(), 0);
+    assert.equal(await page.locator('.reach .ok', { hasText: 'With readable queues' }).count(), 0);
   });
 
   await t.test('a phone shows the differences of peers without scrolling sideways', async () => {

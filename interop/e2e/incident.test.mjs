@@ -302,7 +302,7 @@ test('a console during an incident', async (t) => {
     await shows('.pill.bad', 'Stale since');
     await shows('.sources', '10.0.0.9:9876 (unreachable)');
     await browser.show(server, '#/');
-    await shows('main[data-stale] .reach', 'Producers can write');
+    await shows('main[data-stale] .reach', 'With a writable master');
     assert.equal(await page.locator('.reach .ok').count(), 0);
     await browser.quiet('the incident');
   });

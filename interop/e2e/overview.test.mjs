@@ -1,4 +1,4 @@
-// The overview: it answers whether everybody can write and read, and if not, why and what helps.
+// The overview: it answers whether all routes are writable and readable, and if not, why and what helps.
 import test from 'node:test';
 import assert from 'node:assert/strict';
 import { Broker } from './lib/broker.mjs';
@@ -79,7 +79,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
   const tile = (name) => page.locator('.set', { hasText: name });
 
   await t.test('calm while all is well', async () => {
-    await answer('All topics are writable and readable.');
+    await answer('All topics have a writable master.');
     assert.equal(await page.locator('.incident, .set:is(.torn, .late, .shut)').count(), 0);
     assert.match(await page.locator('.reach').innerText(), /15 of 15[\s\S]*15 of 15/);
     assert.deepEqual(await browser.axe(), []);
@@ -111,7 +111,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
 
   await t.test('an earlier moment, from a link', async () => {
     await browser.show(server, '#/?at=' + new Date(calm).toISOString());
-    await answer('all topics were writable and readable');
+    await answer('all topics had routes');
     await page.locator('.banner', { hasText: '(read-only)' }).waitFor();
     assert.match(await tile('trade-a').innerText(), /now without master/);
     assert.equal(await page.locator('.incident').count(), 0);
@@ -196,7 +196,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
   });
 
   await t.test('when all are back', async () => {
-    await answer('All topics are writable and readable.');
+    await answer('All topics have a writable master.');
     await until('no card', async () => await page.locator('.incident').count() === 0);
   });
   await browser.quiet('the overview');

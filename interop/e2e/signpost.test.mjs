@@ -23,7 +23,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   const says = (text) => page.locator('.says', { hasText: text }).waitFor();
 
   await browser.show(server, '#/topics/OrderPaid');
-  await says('Writable and readable.');
+  await says('It has a writable master and readable queues.');
   fleet[0].stop();
   await says('1 of 2 brokers is not writable.');
   await server.call('DELETE', 'brokers/trade-b/write-perm');
@@ -45,7 +45,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   await says('1 of 2 brokers is not writable.');
 
   await browser.show(server, '#/topics/Closing');
-  await page.locator('.says:not(.bad)', { hasText: 'Writable, but not readable.' }).waitFor();
+  await page.locator('.says:not(.bad)', { hasText: 'It has a writable master, but no readable queue.' }).waitFor();
   fleet[3].stop();
   await browser.show(server, '#/topics/SoloSold');
   await says('Consumers cannot read it.');

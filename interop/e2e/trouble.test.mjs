@@ -173,7 +173,7 @@ test('trouble while a page is open', async (t) => {
     await browser.show(server, '#/api');
     await page.getByText('This page tries again when the server is back.').waitFor();
     server = await Server.start({ ...server.ports, dir: server.dir });
-    await page.getByText('Whether all topics are writable and readable, and if not, why').waitFor();
+    await page.getByText('Which topics lack a writable master or readable queues, and why').waitFor();
   });
   await browser.quiet('the end', /404|412|503|Failed to load resource|WebSocket connection|ERR_CONNECTION/);
 });

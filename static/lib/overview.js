@@ -1,4 +1,4 @@
-// The server's answer to whether everybody can write and read, now and at an earlier moment.
+// The server's answer to whether all routes are writable and readable, now and at an earlier moment.
 import { computed, effect, signal } from '../vendor/preact.js';
 import { send, signedOut } from './api.js';
 import { beat } from './clock.js';

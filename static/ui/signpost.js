@@ -105,7 +105,7 @@ function noteOnReading(rows) {
   const brokers = rows.filter(({ r }) => r.state === 'open').flatMap((row) => row.brokers);
   const needsSlave = brokers.some(({ members }) => members.every((m) => m.role === 'slave'));
   if (needsSlave) return t('Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.');
-  return t('Consumers can read existing messages.');
+  return t('It still has readable queues.');
 }
 
 function verdict(of, rows) {
@@ -121,12 +121,12 @@ function verdict(of, rows) {
   if (chosen > write) return ['bad', since ? t('Writes to {n} of {all} queues have failed since {since}.', { n: chosen - write, all: chosen, since }) : t('Writes to {n} of {all} queues fail.', { n: chosen - write, all: chosen }), note];
   const joined = of.brokers.filter((b) => b.writableQueues > 0).flatMap((b) => b.notes).find((x) => x.code === 'topic-in-other-cluster');
   if (joined) return ['warn', t('Some writes may fail.'), joined.detail];
-  if (read === 0) return [rows.every(({ r }) => r.why === 'write-only') ? '' : 'bad', t('Writable, but not readable.')];
+  if (read === 0) return [rows.every(({ r }) => r.why === 'write-only') ? '' : 'bad', t('It has a writable master, but no readable queue.')];
   const unread = of.brokers.flatMap((b) => b.notes).find((x) => x.code === 'unreadable-queues');
   if (unread) return ['warn', t('Some queues are not readable.'), unread.detail];
   const failure = failureAmong(present.value, of.brokers.filter((b) => b.writableQueues > 0).map((b) => b.brokerName));
   if (failure) return ['warn', t('Some writes may fail.'), textOf(failure.what)];
   const n = shut.reduce((sum, row) => sum + row.brokers.length, 0);
-  if (n > 0) return ['warn', t('Writable and readable.'), t(['{n} of {all} brokers is not writable.', '{n} of {all} brokers are not writable.'], { n, all: of.brokers.length })];
-  return ['ok', t('Writable and readable.'), of.brokers.length === 1 && t('The topic is on a single broker.')];
+  if (n > 0) return ['warn', t('It has a writable master and readable queues.'), t(['{n} of {all} brokers is not writable.', '{n} of {all} brokers are not writable.'], { n, all: of.brokers.length })];
+  return ['ok', t('It has a writable master and readable queues.'), of.brokers.length === 1 && t('The topic is on a single broker.')];
 }

@@ -1,4 +1,4 @@
-// The first page: can producers write and consumers read, since when, why, and what helps.
+// The first page: which topics lack a writable master or readable queues, since when, why, and what helps.
 import { html, useEffect, useState } from '../vendor/preact.js';
 import { gap, rich, number, t } from '../lib/i18n.js';
 import { signedOut } from '../lib/api.js';
@@ -61,7 +61,7 @@ function Verdict({ o }) {
   return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class="answer" tabindex="-1">${stale.value && t('At {time}:', { time: time(feed.lastWord.value) }) + gap()}<${Sentence} of=${o.answer} /></h1>
       <div class="rest">${o.note.template && html`<p><${Sentence} of=${o.note} links=${{}} /></p>`}
         ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as image')}</button>`}</div></div>
-    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${uncertain || writesAreUncertain(o)} text=${t('Producers can write')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${uncertain || readsAreUncertain(o)} text=${t('Consumers can read')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
+    ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${uncertain || writesAreUncertain(o)} text=${t('With a writable master')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${uncertain || readsAreUncertain(o)} text=${t('With readable queues')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
 }
 
 /** A pointed bar with a red end for what is missing, wide enough to be seen. */

@@ -73,7 +73,7 @@ function NoTopics({ hasBrokers }) {
 function NoRows({ filters, total }) {
   const { q, type, cluster, broker, writable } = filters;
   if (q || type || cluster || broker) return html`<${NoMatch} total=${total} onClear=${clearFilters} />`;
-  if (writable) return html`<${Blank} icon="check" title=${t('All topics are writable.')} />`;
+  if (writable) return html`<${Blank} icon="check" title=${t('No topic has lost its writable masters.')} />`;
   return html`<${Blank} icon="topics" title=${t('No topics yet')}
     text=${t('The brokers have only built-in topics.')} />`;
 }

@@ -13,7 +13,7 @@ func TestSentences(t *testing.T) {
 		s      api.Sentence
 		en, zh string
 	}{
-		{Say("All topics are writable and readable."), "All topics are writable and readable.", "所有 Topic 都可读写。"},
+		{Say("All topics have a writable master."), "All topics have a writable master.", "所有 Topic 都有可写的主节点。"},
 		{Say("{a}", "a", 1234567), "1,234,567", "1,234,567"},
 		{Say("{a} {b}", "a", -123, "b", 1000), "-123 1,000", "-123 1,000"},
 		{Say("since {t}", "t", old), "since 03-04 05:06", "since 03-04 05:06"},
