@@ -24,6 +24,8 @@ type requestCounter interface {
 type sender struct {
 	holder  atomic.Pointer[Holder] // nil before the first
 	request atomic.Uint32          // 0 if unknown
+	// previous is the connection before holder. A registration that was delayed there can arrive after a newer one.
+	previous atomic.Pointer[Holder]
 }
 
 func requestNumber(h Holder) (n uint32, ok bool) {
@@ -36,7 +38,7 @@ func requestNumber(h Holder) (n uint32, ok bool) {
 // note records a registration over h.
 func (s *sender) note(h Holder) {
 	if !s.is(h) {
-		s.holder.Store(new(h))
+		s.previous.Store(s.holder.Swap(new(h)))
 	}
 	n, _ := requestNumber(h)
 	s.request.Store(n)
@@ -47,10 +49,16 @@ func (s *sender) is(h Holder) bool {
 	return last != nil && *last == h
 }
 
+// isNewConnection reports whether h is neither the current connection nor the previous one.
+func (s *sender) isNewConnection(h Holder) bool {
+	previous := s.previous.Load()
+	return !s.is(h) && (previous == nil || *previous != h)
+}
+
 // hasRestarted reports whether a registration with this data version comes from another process than the
 // member's last one. h is its connection, or nil.
 func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
-	if h == nil || l.lease.sender.is(h) {
+	if h == nil || !l.lease.sender.isNewConnection(h) {
 		return false
 	}
 	if n, ok := requestNumber(h); ok && n < l.lease.sender.request.Load()/2 {

@@ -69,6 +69,18 @@ func TestRequestsOutOfOrderAreNoRestart(t *testing.T) {
 	b.want("T", b.perms("T"), "a:4")
 }
 
+func TestLateRegistrationOverThePreviousConnectionIsNoRestart(t *testing.T) {
+	b, previous := newBed(t), &numbered{request: 4}
+	b.registerOver(previous, DataVersion{})
+	b.WipeWritePerm("a", Cause{})
+	b.registerOver(&numbered{request: 16}, DataVersion{})
+	previous.request = 7
+	b.registerOver(previous, DataVersion{})
+	b.want("after the late registration", b.perms("T"), "a:4")
+	b.registerOver(&numbered{request: 1}, DataVersion{})
+	b.want("after a restart", b.perms("T"), "a:6")
+}
+
 func TestParallelRegistrationsAreNoRestart(t *testing.T) {
 	b, first, second := newBed(t), &numbered{request: 10}, new(numbered)
 	b.registerOver(first, DataVersion{Timestamp: 1000, Counter: 5})
