@@ -135,6 +135,9 @@ func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect, diffe
 	if differing &= wrong; differing == 0 {
 		return c
 	}
+	if ours.route == (route{}) && tw.scene(ours.second, ours.node, topic).diedWaitingForPeers() {
+		return c | relayedBroker
+	}
 	// A node is observed before and after a poll, and may have changed in between.
 	wasObserved := false
 	for _, second := range []int{ours.second, max(0, ours.second-1)} {
@@ -162,7 +165,16 @@ func (tw *twins) causeOfView(ours, java view, now, topic int, part aspect, diffe
 	if wasBrief && differing&^kept.wholeGroups() == 0 {
 		return c | cmp.Or(node.causeOnNode(part, differing), unknown)
 	}
+	if last := node.beforeStop(); last.route() == ours.route {
+		return c | cmp.Or(last.causeOnNode(part, differing), unknown)
+	}
 	return c | unknown
+}
+
+// diedWaitingForPeers reports whether the node went down while a request of this second waited for its peers.
+func (c scene) diedWaitingForPeers() bool {
+	isWaiting := c.behind && !c.observed
+	return isWaiting && !c.isLast() && !c.twins.ours[c.second+1].servesApps[c.node]
 }
 
 // removedOnResuming returns the groups of a route with a dead broker that the node has removed in its first second

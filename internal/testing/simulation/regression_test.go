@@ -187,6 +187,34 @@ var regressions = map[string]schedule{
 		cluster: cluster{slaves: []int{0}, phases: 1},
 		faults:  []fault{{at: 0, kind: stop, on: "node1", lasts: 40}, {at: 0, kind: freeze, on: "node1", lasts: 30}},
 	},
+	// The late registration had a much lower request number, and was taken for a restart.
+	"a late registration over the previous connection does not end a wipe": {
+		cluster: cluster{slaves: []int{0}, split: true, phases: 716},
+		faults: []fault{
+			{at: 7, kind: powerOff, on: "a0", lasts: 5},
+			{at: 16, kind: wipe, on: "a", lasts: 47},
+			{at: 22, kind: isolate, on: "a0", lasts: 34},
+		},
+	},
+	"a node loses power while its first response waits for a peer": {
+		cluster: cluster{slaves: []int{0, 0}, shared: true, phases: 48},
+		faults: []fault{
+			{at: 13, kind: powerOff, on: "node1", lasts: 32},
+			{at: 13, kind: powerOff, on: "node2", lasts: 28},
+			{at: 42, kind: powerOff, on: "b0", lasts: 3},
+		},
+	},
+	"a node serves a kept wipe while it stops": {
+		cluster: cluster{slaves: []int{1, 0}, shared: true, version4: true, phases: 575},
+		faults: []fault{
+			{at: 11, kind: rollingRestart, lasts: 1},
+			{at: 18, kind: wipe, on: "a", lasts: 65},
+			{at: 44, kind: rollingRestart, lasts: 3},
+			{at: 59, kind: stop, on: "a0", lasts: 23},
+			{at: 73, kind: wipe, on: "b", lasts: 12},
+			{at: 81, kind: reboot, on: "node1", lasts: 5},
+		},
+	},
 }
 
 func TestRegressions(t *testing.T) { playAll(t, regressions) }

@@ -1,6 +1,9 @@
 package simulation
 
-import "iter"
+import (
+	"iter"
+	"time"
+)
 
 // scene is one of our nodes and one topic in one second, which is what a rule looks at.
 type scene struct {
@@ -53,6 +56,16 @@ func (c scene) beforePause() scene {
 		seconds++
 	}
 	return c.ago(seconds)
+}
+
+// beforeStop returns the last scene of a node that is stopping, or else c. Such a node responds, but is not observed.
+func (c scene) beforeStop() scene {
+	for seconds := range int(stopTime/time.Second) + 1 {
+		if before := c.ago(seconds); before.world.servesApps[c.node] {
+			return before
+		}
+	}
+	return c
 }
 
 // always returns those of some brokers that were in a set in this second and in each of some seconds before.
