@@ -86,8 +86,8 @@ type Incident struct {
 	// Kind is no-master, writes-stopped, silent, gone, slave-gone, missing-topics, order-conf, suspended,
 	// unprobed, foreign-service, unreadable-queues, behind, registering, disk, partly-stopped, advertise, controller, peer or
 	// check; in a console also partly-suspended, group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
-	// broker-denied, broker-busy, broker-disk-filling, broker-slow-writes, broker-replication or
-	// broker-undecided-transactions. More may be added.
+	// broker-denied, broker-busy, broker-disk-filling, broker-slow-writes or broker-replication.
+	// More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
 	What   Sentence `json:"what"`

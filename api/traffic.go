@@ -205,10 +205,15 @@ type BrokerTraffic struct {
 	// broker says is free. DiskFree is absent if the broker's figure may be that of another disk.
 	DiskUsed *float64 `json:"diskUsed,omitempty" example:"0.71"`
 	DiskFree string   `json:"diskFree,omitempty" example:"71.6 GiB"`
-	// InPerSecond and OutPerSecond are the messages of the last ten seconds.
+	// HighDiskUsed is the used part of that disk or of the one with the consume queues, whichever is fuller.
+	// It is set only above 0.85, where the broker may reject messages.
+	HighDiskUsed *float64 `json:"highDiskUsed,omitempty" example:"0.88"`
+	// InPerSecond and OutPerSecond are the messages of the last ten seconds. InPerSecond counts writes to the
+	// store, of which a transactional or delayed message takes several.
 	InPerSecond  *float64 `json:"inPerSecond,omitempty" example:"4210.5"`
 	OutPerSecond *float64 `json:"outPerSecond,omitempty" example:"8110.0"`
-	// WriteMillis is how long 99 % of the messages took at most to be written.
+	// WriteMillis is how long 99 % of the messages took at most to be written. It is absent before
+	// 4.9.4, and after a minute without writes or with one of over ten seconds.
 	WriteMillis *float64 `json:"writeMillis,omitempty" example:"1.2"`
 	// SendWaitMillis is how long the next message has been waiting; from 200 ms a broker refuses
 	// messages.
@@ -229,7 +234,10 @@ type BrokerTraffic struct {
 	// The first lasts until the broker stores messages again. The others begin with their second sign,
 	// and remain for about a minute after their last.
 	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded,store-failing" example:"overloaded"`
-	// SlowWrites is whether WriteMillis has been a second or more for over a minute.
+	// FailedWrites is set with store-failing: how many the console has counted since the last pause in them.
+	// Brokers report them from 4.9.3 on.
+	FailedWrites int64 `json:"failedWrites,omitempty" example:"12"`
+	// SlowWrites is whether some writes took a second or more, two minutes in a row.
 	SlowWrites bool `json:"slowWrites,omitempty"`
 	// UndecidedSince is since when the broker has stored transactional messages, but no commit or rollback.
 	// It is absent for the first 90 seconds, and until the broker has stored more than ten half messages. The

@@ -131,7 +131,8 @@ func brokerResponse(request *wire.Command) string {
 	case topicConfig:
 		return config
 	case runtimeInfo:
-		return `{"table":{"brokerVersionDesc":"V5_5_0","commitLogDiskRatio":"0.2","putLatency99":"1.50","commitLogMaxOffset":"900"}}`
+		return `{"table":{"brokerVersionDesc":"V5_5_0","commitLogDiskRatio":"0.2","putLatency99":"1.50","commitLogMaxOffset":"900",
+			"putMessageDistributeTime":"[1~2s]:0 [2~3s]:0 [3~4s]:0 [4~5s]:0 [5~10s]:0 [10s~]:0"}}`
 	case consumerOffsets:
 		return `{"offsetTable":{"OrderCreated@order-svc":{0:5},"%RETRY%order-svc@order-svc":{0:5}}}`
 	case topicOffsets:

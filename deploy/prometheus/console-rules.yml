@@ -36,6 +36,17 @@ groups:
             {{ $labels.node_id }} denies the console access; check console.keyFile and console.signTo
           runbook_url: docs/monitoring-brokers.md#fingerpostbrokerdeniesaccess
           runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostbrokerdeniesaccess
+      - alert: FingerpostBrokerDiskFull
+        expr: >-
+          rocketmq_console_disk_used_ratio > 0.85
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            A disk of {{ $labels.node_id }} is {{ $value | humanizePercentage }} full; the broker may reject messages
+          runbook_url: docs/monitoring-brokers.md#fingerpostbrokerdiskfull
+          runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostbrokerdiskfull
       - alert: FingerpostBrokerWritesDegraded
         expr: >-
           rocketmq_console_slow_writes == 1

@@ -143,12 +143,8 @@ func groupStatistic(name string) collector {
 				}
 			}
 			for topic, groups := range broadcasting {
-				tps := math.NaN() // they have no offsets
-				if t, ok := f.Topics[topic]; ok && t.InPerSecond == 0 {
-					tps = 0
-				}
-				for _, group := range groups {
-					add(statistic(f, name, topic, group, tps), consumerLabels(f, topic, group)...)
+				for _, group := range groups { // they have no offsets
+					add(statistic(f, name, topic, group, math.NaN()), consumerLabels(f, topic, group)...)
 				}
 			}
 		}

@@ -1,12 +1,6 @@
 package console
 
-import (
-	"math"
-	"strconv"
-	"strings"
-
-	"fingerpost/internal/console/traffic"
-)
+import "fingerpost/internal/console/traffic"
 
 // runtimeFamilies are RocketMQ Exporter's metrics rocketmq_brokeruntime_*.
 func runtimeFamilies() []family {
@@ -22,7 +16,7 @@ func runtimeFamilies() []family {
 		}
 	}
 	for name, span := range writeTimes {
-		all = append(all, ofRuntime("pmdt_"+name, func(f *traffic.Figures) float64 { return writesWithin(f, span) }))
+		all = append(all, ofRuntime("pmdt_"+name, func(f *traffic.Figures) float64 { return f.Runtime.Writes(span) }))
 	}
 	return all
 }
@@ -77,17 +71,6 @@ var runtimeEntries = []struct {
 var writeTimes = map[string]string{
 	"0ms": "<=0ms", "0to10ms": "0~10ms", "10to50ms": "10~50ms", "50to100ms": "50~100ms", "100to200ms": "100~200ms", "200to500ms": "200~500ms",
 	"500to1s": "500ms~1s", "1to2s": "1~2s", "2to3s": "2~3s", "3to4s": "3~4s", "4to5s": "4~5s", "5to10s": "5~10s", "10stomore": "10s~",
-}
-
-// writesWithin returns how many messages of the last minute were written within a span of time, from
-// "[<=0ms]:75 [0~10ms]:59 …".
-func writesWithin(f *traffic.Figures, span string) float64 {
-	_, rest, ok := strings.Cut(f.Runtime.Table["putMessageDistributeTime"], "["+span+"]:")
-	count, _, _ := strings.Cut(rest, " ")
-	if n, err := strconv.ParseFloat(count, 64); ok && err == nil {
-		return n
-	}
-	return math.NaN()
 }
 
 func ofRuntime(name string, value func(*traffic.Figures) float64) family {

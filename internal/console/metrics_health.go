@@ -16,6 +16,7 @@ var healthFamilies = []family{
 	gauge("rocketmq_broker_up", ofNodes(brokerUp)),
 	gauge("rocketmq_console_access_denied", ofNodes(accessDenied)),
 	gauge("rocketmq_console_offsets_age_seconds", ofNodes(offsetsAge)),
+	gauge("rocketmq_console_disk_used_ratio", ofNodes(diskUsed)),
 	gauge("rocketmq_console_write_latency_seconds", ofNodes(writeLatency)),
 	gauge("rocketmq_console_slow_writes", ofNodes(slowWrites)),
 	gauge("rocketmq_console_slave_replication", ofSlaves(slaveReplication)),
@@ -81,16 +82,12 @@ func offsetsAge(f *traffic.Figures) float64 {
 	return time.Since(f.ReadAt).Round(time.Second).Seconds()
 }
 
-// writeLatency returns the 99th percentile of the broker's last minute.
-func writeLatency(f *traffic.Figures) float64 {
-	if millis := f.Runtime.Number(0, "putLatency99"); millis >= 0 {
-		return millis / 1000
-	}
-	return math.NaN()
-}
+func diskUsed(f *traffic.Figures) float64 { return f.Runtime.DiskUsed() }
+
+func writeLatency(f *traffic.Figures) float64 { return f.Runtime.WriteMillis() / 1000 }
 
 func slowWrites(f *traffic.Figures) float64 {
-	if math.IsNaN(writeLatency(f)) {
+	if math.IsNaN(f.Runtime.SlowWrites()) {
 		return math.NaN()
 	}
 	return oneIf(f.SlowWrites)
@@ -118,7 +115,7 @@ func groupLag(g *api.ConsumerGroup) float64 { return backlog(g.Lag, isComplete(g
 func groupDelay(g *api.ConsumerGroup) float64 {
 	switch {
 	case g.DelayMillis != nil:
-		return float64(*g.DelayMillis) / 1000
+		return backlog(*g.DelayMillis, isComplete(g)) / 1000
 	case groupLag(g) == 0:
 		return 0
 	}

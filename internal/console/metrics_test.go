@@ -87,7 +87,10 @@ func TestMetrics(t *testing.T) {
 
 func TestMetricsOfWritesAndSlaves(t *testing.T) {
 	slow := traffic.Figures{
-		Broker: "slow", State: "ok", SlowWrites: true, Runtime: brokers.Runtime{Table: map[string]string{"putLatency99": "4000.00"}},
+		Broker: "slow", State: "ok", SlowWrites: true, Runtime: brokers.Runtime{Table: map[string]string{
+			"putLatency99": "4000.00", "commitLogDiskRatio": "0.9",
+			"putMessageDistributeTime": "[1~2s]:0 [2~3s]:0 [3~4s]:9 [4~5s]:0 [5~10s]:0 [10s~]:0",
+		}},
 		Slaves: []api.SlaveStatus{{BrokerID: 1, Replication: "stalled", BehindBytes: new(int64(512))}, {BrokerID: 2}},
 	}
 	unread := traffic.Figures{
@@ -100,12 +103,13 @@ func TestMetricsOfWritesAndSlaves(t *testing.T) {
 	}
 	const of = `{cluster="",node_type="broker",node_id="slow"`
 	want := []string{
+		`rocketmq_console_disk_used_ratio` + of + `} 0.9`,
 		`rocketmq_console_write_latency_seconds` + of + `} 4`,
 		`rocketmq_console_slow_writes` + of + `} 1`,
 		`rocketmq_console_slave_replication` + of + `,slave_id="1",state="stalled"} 1`,
 		`rocketmq_console_slave_lag_bytes` + of + `,slave_id="1"} 512`,
 	}
-	got := regexp.MustCompile(`(?m)^rocketmq_console_(write|slow|slave)_.*`).FindAllString(text.String(), -1)
+	got := regexp.MustCompile(`(?m)^rocketmq_console_(disk|write|slow|slave)_.*`).FindAllString(text.String(), -1)
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

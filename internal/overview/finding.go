@@ -34,7 +34,6 @@ const (
 	diskFilling       = "broker-disk-filling"
 	slowWrites        = "broker-slow-writes"
 	replication       = "broker-replication"
-	undecided         = "broker-undecided-transactions"
 	brokerRefusing    = "broker-refusing"
 	brokerUnreachable = "broker-unreachable"
 	brokerDenied      = "broker-denied"
@@ -117,9 +116,8 @@ var kinds = []kind{
 	{code: partlySuspended, ofMany: about("Some name servers get no response from {broker}")},
 	{code: diskFull, ofMany: about("The disk is full on {broker}")},
 	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}")},
-	{code: replication, ofMany: about("Slaves of {broker} do not keep up")},
+	{code: replication, ofMany: about("Slaves of {broker} are behind or do not respond")},
 	{code: slowWrites, ofMany: about("Messages are stored slowly by {broker}")},
-	{code: undecided, ofMany: about("No transaction on {broker} is being committed or rolled back")},
 	{code: brokerUnreachable, ofMany: about("No response from {broker}")},
 	{code: brokerBusy, ofMany: about("Slow responses from {broker}")},
 	{code: stopped, ofMany: about("Writes to {broker} are stopped")},

@@ -11,20 +11,12 @@ import (
 // These findings follow a message into a master that responds: it stores the message in time, and its
 // slaves copy it.
 
-const (
-	// fillingDisk is the used part of a disk above which a broker deletes old messages early, and above which
-	// one of 5.x does not recover from a full disk.
-	fillingDisk = 0.85
-	// slowWriteMillis is the write latency from which a slave that does not keep up delays producers.
-	slowWriteMillis = 1000
-)
-
 // fullDisk returns the incident of a broker that refuses messages because a disk is full.
 func fullDisk(broker string) api.Incident {
 	return api.Incident{
 		ID: diskFull + "/" + broker, Level: bad, Kind: diskFull, BrokerNames: []string{broker},
 		What:   lang.Say("The disk is full on {broker}", "broker", broker),
-		Effect: lang.Say("The broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
+		Effect: lang.Say("With its default limits, the broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
 		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
 	}
 }
@@ -44,8 +36,9 @@ func findRefusal(b *api.BrokerTraffic) *finding {
 		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
 		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.", "addr", b.BrokerAddr)
 	case "store-failing":
+		x.ID, x.Level = "writes/"+b.BrokerName, warn
 		x.What = lang.Say("{broker} fails to store some messages", "broker", b.BrokerName)
-		x.Effect = lang.Say("Its count of failed writes keeps rising, and those sends fail.")
+		x.Effect = lang.Say("The console has counted {n} failed writes.", "n", int(b.FailedWrites))
 		x.Help = lang.Say("The broker does not report why. Read the producers' errors or its store.log. A possible cause is a message above maxMessageSize.")
 	default:
 		return nil
@@ -55,45 +48,28 @@ func findRefusal(b *api.BrokerTraffic) *finding {
 
 // findFillingDisk warns of a disk that is nearly full, or full on a broker that still stores messages.
 func findFillingDisk(b *api.BrokerTraffic) *finding {
-	if b.DiskUsed == nil || *b.DiskUsed <= fillingDisk || b.Stale {
+	if b.HighDiskUsed == nil {
 		return nil
 	}
 	return &finding{Incident: api.Incident{
 		ID: diskFull + "/" + b.BrokerName, Level: warn, Kind: diskFilling, BrokerNames: []string{b.BrokerName},
-		What:   lang.Say("The disk of {broker} is {n} % full", "broker", b.BrokerName, "n", int(math.Round(100**b.DiskUsed))),
-		Effect: lang.Say("By default, a broker deletes old messages early above 85 %, and stores no new ones above 90 %. From 5.0 on, it resumes only at 85 %."),
+		What:   lang.Say("The disk of {broker} is {n} % full", "broker", b.BrokerName, "n", int(math.Round(100**b.HighDiskUsed))),
+		Effect: lang.Say("The broker may reject messages. By default, it deletes old messages early above 85 %, and stores no new ones above 90 %. From 5.0 on, it resumes only at 85 %."),
 		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
 	}}
 }
 
-// findSlowWrites reports a master that stores messages slowly, although its slaves keep up.
+// findSlowWrites reports a master that stores messages slowly.
 func findSlowWrites(b *api.BrokerTraffic) *finding {
-	if !b.SlowWrites || b.WriteMillis == nil {
+	if !b.SlowWrites {
 		return nil
 	}
 	return &finding{Incident: api.Incident{
 		ID: masterOf(b.BrokerName), Level: bad, Kind: slowWrites, BrokerNames: []string{b.BrokerName},
 		What:   lang.Say("{broker} stores messages slowly", "broker", b.BrokerName),
-		Effect: writeLatency(*b.WriteMillis),
+		Effect: lang.Say("Some writes took a second or more, two minutes in a row. Sends may time out or be rejected."),
 		Help:   lang.Say("The cause is unknown. A write waits for the disk, and on a SYNC_MASTER also for the slaves."),
 	}}
-}
-
-// findUndecidedTransactions reports a master whose transactional messages are neither committed nor rolled back.
-func findUndecidedTransactions(b *api.BrokerTraffic) *finding {
-	if b.UndecidedSince == nil {
-		return nil
-	}
-	return &finding{Incident: api.Incident{
-		ID: undecided + "/" + b.BrokerName, Level: warn, Kind: undecided, BrokerNames: []string{b.BrokerName},
-		What:   lang.Say("No transaction on {broker} is being committed or rolled back", "broker", b.BrokerName),
-		Effect: lang.Say("Consumers do not get these transactional messages, and their lag does not include them. By default, the broker gives a message up after 15 checks."),
-		Help:   lang.Say("Check that the transactional producers are running, and that their transaction listeners return a decision."),
-	}}
-}
-
-func writeLatency(millis float64) api.Sentence {
-	return lang.Say("Write latency (p99) is {n} ms. By default, a producer gives up after 3,000 ms.", "n", int(millis))
 }
 
 // findReplication reports the first slave that does not copy its master's messages.
@@ -118,9 +94,6 @@ func findReplication(b *api.BrokerTraffic) *finding {
 		x.What = lang.Say("The slave of {broker} at {addr} does not respond", "broker", b.BrokerName, "addr", slave.BrokerAddr)
 		x.Effect = lang.Say("It is not known whether the slave copies messages.")
 		x.Help = checkSilent(slave.BrokerAddr)
-	}
-	if b.WriteMillis != nil && *b.WriteMillis >= slowWriteMillis && !b.Stale {
-		x.Level, x.Effect, x.isMinor = bad, writeLatency(*b.WriteMillis), false
 	}
 	return x
 }

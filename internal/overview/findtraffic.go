@@ -30,9 +30,7 @@ func (f *facts) findInTraffic() (found []finding) {
 	}
 	for i := range f.traffic.Brokers {
 		b := &f.traffic.Brokers[i]
-		for _, x := range []*finding{
-			findRefusal(b), findFillingDisk(b), findSlowWrites(b), findReplication(b), findUndecidedTransactions(b), findUnread(b),
-		} {
+		for _, x := range []*finding{findRefusal(b), findFillingDisk(b), findSlowWrites(b), findReplication(b), findUnread(b)} {
 			if x != nil {
 				found = append(found, *x)
 			}

@@ -204,15 +204,15 @@ test('a console during an incident', async (t) => {
     await shows('.says.bad', /Consumption is stuck\..*No reading has shown a recovery yet\./);
   });
 
-  await t.test('a stalled slave and the latency that it causes stand out', async () => {
+  await t.test('a stalled slave and slow writes stand out', async () => {
     const stalled = { ...slave, replication: 'stalled', behindBytes: 3 << 20 };
-    const items = [{ ...masters[0], writeMillis: 4000, slaves: [stalled] }];
+    const items = [{ ...masters[0], writeMillis: 8, slowWrites: true, slaves: [stalled] }];
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items } }));
     await browser.show(server, '#/brokers/broker-a');
     await page.reload();
-    await shows('.problem.bad', /Slave 1 copies no messages\..*haListenPort/);
-    await shows('.facts .badge.bad', '99% within 4,000 ms');
-    await shows('.facts .badge.bad', /replication stalled · 3.*MiB behind/);
+    await shows('.problem.warn', /Slave 1 copies no messages\..*haListenPort/);
+    await shows('.facts .badge.bad', '1 s or more for some writes');
+    await shows('.facts .badge.warn', /replication stalled · 3.*MiB behind/);
     assert.deepEqual(await browser.axe(), []);
     await browser.show(server, '#/brokers?state=look');
     await shows('.dt tr', /10\.0\.1\.1:10911.*replication stalled/);
@@ -224,7 +224,10 @@ test('a console during an incident', async (t) => {
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items } }));
     await browser.show(server, '#/brokers/broker-a');
     await page.reload();
-    await shows('.problem.bad', 'broker-a rejects messages because its disk is full.');
+    await shows('.problem.bad', 'broker-a rejects messages: a disk is full.');
+    items[0] = { ...masters[0], refusal: 'store-failing', failedWrites: 12, highDiskUsed: 0.88 };
+    await page.reload();
+    await shows('.problem.warn', /broker-a may reject messages.*12 failed writes/);
     await page.unroute('**/api/v1/traffic/brokers');
   });
 
@@ -233,10 +236,8 @@ test('a console during an incident', async (t) => {
     const unread = { brokerName: 'broker-a', state: 'busy', error: 'request 28 timed out', slaves: [] };
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items: [unread, broker] } }));
     await page.reload();
-    for (const hash of ['#/groups/coupons', '#/groups', '#/brokers/broker-b']) {
-      await browser.show(server, hash);
-      await shows('.problem.bad', 'broker-b is overloaded');
-    }
+    await browser.show(server, '#/brokers/broker-b');
+    await shows('.problem.bad', 'broker-b is overloaded');
     await browser.show(server, '#/brokers/broker-a');
     await shows('.problem', /disks are not being watched.*request 28 timed out/);
     await browser.show(server, '#/');
@@ -275,7 +276,7 @@ test('a console during an incident', async (t) => {
     const items = [idle, { ...idle, ...noRates, brokerName: 'broker-b' }];
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { total: 2, items } }));
     await browser.show(server, '#/');
-    await shows('.totals', /Produce TPS–Consume TPS–.*1 of 2/);
+    await shows('.totals', /Store writes\/s–Consume TPS–.*1 of 2/);
     assert.doesNotMatch(await page.locator('.lanes').innerText(), /lookups/);
   });
 

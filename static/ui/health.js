@@ -41,7 +41,7 @@ export default function Health({ broker }) {
       ${state && html`<${Line} level=${state[0]}>${state[1]()}${b.error && html`${gap()}<span class="mono small">${b.error}</span>`}<//>`}
       ${b.slaves.map((s) => html`<${Slave} key=${s.brokerAddr} s=${s} />`)}
       ${[b, ...b.slaves].some((member) => member.readAt) && html`<dl class="facts card body">${fact(t('Disk used'), disk(b))}${fact(t('Version'), b.version)}
-        ${fact(t('Produce TPS'), current ? rate(b.inPerSecond) : '–')}${fact(t('Consume TPS'), current ? rate(b.outPerSecond) : '–')}
+        ${fact(t('Store writes/s'), current ? rate(b.inPerSecond) : '–')}${fact(t('Consume TPS'), current ? rate(b.outPerSecond) : '–')}
         ${fact(t('Write latency'), writeLatency(b))}
         ${fact(t('Wait in the send queue'), current && b.sendWaitMillis > 0 && t('{n} ms', { n: b.sendWaitMillis }))}
         ${fact(t('Oldest message'), b.oldestMessageAt && t('{time} old', { time: about(serverNow() - Date.parse(b.oldestMessageAt)) }))}
@@ -53,6 +53,6 @@ export default function Health({ broker }) {
 
 function Slave({ s }) {
   const id = s.brokerId;
-  if (s.error) return html`<${Line} level="warn">${t('Slave {id} is not responding.', { id })}${gap()}<span class="mono small">${s.error}</span><//>`;
+  if (s.error) return html`<${Line} level="warn">${t('Slave {id} cannot be read.', { id })}${gap()}<span class="mono small">${s.error}</span><//>`;
   return s.noPositions && html`<${Line} level="warn">${t('Slave {id} has no consumer offsets. After a failover to it, consumers would restart from the earliest or latest offset. This is a bug in RocketMQ 5.5.0 slaves.', { id })}<//>`;
 }

@@ -40,27 +40,31 @@ export const routesAreStale = (overview) => overview?.nameServers?.every(isDown)
 export const isBehind = (overview) => overview?.incidents.some(({ kind }) => kind === 'behind') ?? false;
 
 /**
+ * A count of failed writes says nothing about topics: oversized messages are enough to raise it.
+ * @param {Overview|null} overview
+ */
+const withoutFailedWrites = (overview) =>
+  (overview?.incidents ?? []).filter(({ kind, level }) => kind !== 'broker-refusing' || level !== 'warn');
+
+/**
  * Whether a topic that has a route may nevertheless not work.
  * @param {Overview} overview
  */
 export function routesAreUncertain(overview) {
   const doubts = ['registering', 'broker-unreachable', 'broker-refusing', 'disk', 'foreign-service'];
-  return routesAreStale(overview) || overview.incidents.some(({ kind }) => doubts.includes(kind));
+  return routesAreStale(overview) || withoutFailedWrites(overview).some(({ kind }) => doubts.includes(kind));
 }
 
 // The kinds of incidents during which some requests of producers or consumers may fail, although topics have routes.
 const MASTER_DOUBTS = ['silent', 'suspended', 'partly-suspended', 'broker-busy'];
-const WRITE_DOUBTS = [...MASTER_DOUBTS, 'broker-slow-writes'];
+const WRITE_DOUBTS = [...MASTER_DOUBTS, 'broker-slow-writes', 'broker-disk-filling'];
 const READ_DOUBTS = [...MASTER_DOUBTS, 'no-master', 'gone', 'missing-topics', 'unreadable-queues'];
 
 /**
  * Whether some producers may be unable to write to topics that count as writable.
  * @param {Overview} overview
  */
-export const writesAreUncertain = ({ incidents }) =>
-  incidents.some(
-    ({ kind, level }) => WRITE_DOUBTS.includes(kind) || (kind === 'broker-replication' && level === 'bad'),
-  );
+export const writesAreUncertain = ({ incidents }) => incidents.some(({ kind }) => WRITE_DOUBTS.includes(kind));
 
 /**
  * Whether some consumers may be unable to read topics that count as readable.
@@ -85,7 +89,7 @@ const FAILING_IN_ROUTE = [
  * @param {string[]} brokers
  */
 export const failureAmong = (overview, brokers) =>
-  overview?.incidents.find(
+  withoutFailedWrites(overview).find(
     ({ kind, brokerNames = [] }) =>
       FAILING_IN_ROUTE.includes(kind) && brokerNames.some((name) => brokers.includes(name)),
   );

@@ -27,7 +27,7 @@ export default function Throughput() {
   const reporting = masters ? t('{n} of {all}', { n: counted, all: masters.length }) : UNKNOWN;
   const attention = groups.data && !groups.error ? sumText(groups.data.total, groups.data) : UNKNOWN;
   return html`<dl class="totals card">
-    <div><dt>${t('Produce TPS')}</dt><dd>${tps(produce)}</dd></div>
+    <div><dt>${t('Store writes/s')}</dt><dd>${tps(produce)}</dd></div>
     <div><dt>${t('Consume TPS')}</dt><dd>${tps(consume)}</dd></div>
     <div><dt><${Go} to=${['brokers']}>${t('Masters reporting')}<//></dt><dd>${reporting}</dd></div>
     <div>

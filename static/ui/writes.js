@@ -1,5 +1,4 @@
 // Whether a master stores messages in time, and whether its slaves copy them.
-import { isCurrent } from '../lib/figures.js';
 import { bytes } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
@@ -12,28 +11,13 @@ import { Badge, Icon } from './atoms.js';
  * @typedef {BrokerTraffic & {brokerName: string, writeMillis?: number, slowWrites?: boolean, slaves: Slave[]}} Master
  */
 
-const SLOW_WRITE_MILLIS = 1000; // as in the overview's findings
-
 /** @param {Slave} slave */
 const isOutOfSync = ({ replication }) => replication !== undefined && replication !== 'in-sync';
 
-/**
- * Whether writes are slow, and one slow minute is not the only sign.
- * @param {Master} master
- */
-const delaysProducers = (master) => hasHighLatency(master) && (master.slowWrites || master.slaves.some(isOutOfSync));
-
-/** @param {Master} master */
-const hasHighLatency = (master) => isCurrent(master) && (master.writeMillis ?? 0) >= SLOW_WRITE_MILLIS;
-
-/** @param {Master} master */
-const levelOf = (master) => (delaysProducers(master) ? 'bad' : 'warn');
-
 /** @param {Master} master */
 export function writeLatency(master) {
-  if (master.writeMillis === undefined) return '';
-  const text = t('99% within {n} ms', { n: master.writeMillis });
-  return hasHighLatency(master) ? html`<${Badge} level=${levelOf(master)} icon="warn">${text}<//>` : text;
+  if (master.slowWrites) return html`<${Badge} level="bad" icon="warn">${t('1 s or more for some writes')}<//>`;
+  return master.writeMillis === undefined ? '' : t('99% within {n} ms', { n: master.writeMillis });
 }
 
 /**
@@ -46,7 +30,7 @@ export function replication(master, slave) {
   const state = slave.replication && word(slave.replication);
   const lag = slave.behindBytes && t('{size} behind', { size: bytes(slave.behindBytes) });
   const text = [state, lag].filter(Boolean).join(' · ');
-  return isOutOfSync(slave) ? html`<${Badge} level=${levelOf(master)} icon="warn">${text}<//>` : text;
+  return isOutOfSync(slave) ? html`<${Badge} level="warn" icon="warn">${text}<//>` : text;
 }
 
 /**
@@ -76,14 +60,15 @@ function slaveProblems({ brokerId: id, replication: state }) {
 export function StoreProblems({ master }) {
   if (master.issue) return null;
   const problems = master.slaves.flatMap(slaveProblems);
-  if (master.slowWrites && !master.slaves.some(isOutOfSync)) {
+  if (master.slowWrites) {
     problems.push([
       t('{reason}.', { reason: t('{broker} stores messages slowly', { broker: master.brokerName }) }),
       t('The cause is unknown. A write waits for the disk, and on a SYNC_MASTER also for the slaves.'),
+      'bad',
     ]);
   }
   return problems.map(
-    ([what, help]) => html`<p key=${what} class=${`problem ${levelOf(master)}`}>
+    ([what, help, level = 'warn']) => html`<p key=${what} class=${`problem ${level}`}>
       <${Icon} name="warn" />
       <span><b>${what}</b><span class="detail">${help}</span></span>
     </p>`,

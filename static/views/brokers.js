@@ -67,7 +67,7 @@ const columns = (ask, flow) => [
   { id: 'topics', label: t('Topics'), width: '4.5rem', room: 1.5, num: true, value: (m) => m.topics, cell: (m) => number(m.topics) },
   ...(flow ? [
     { id: 'disk', label: t('Disk'), width: '5rem', room: 2, num: true, value: (m) => flow(m)?.diskUsed ?? -1, cell: (m) => disk(flow(m)) },
-    { id: 'in', label: t('Produce TPS'), width: '7rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
+    { id: 'in', label: t('Store writes/s'), width: '7.75rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
   ] : []),
   !flow && !advertising.value && { id: 'zone', label: t('Zone'), width: '6.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
   !advertising.value && { id: 'version', label: t('Version'), width: '6rem', room: 2, value: (m) => m.version ?? '', cell: (m) => m.version || flow && flow(m)?.version || (m.source === 'rest' ? 'REST' : none) },

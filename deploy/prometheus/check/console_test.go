@@ -21,6 +21,7 @@ const consoleRules = "../console-rules.yml"
 // brokerState is what a mock broker reports. It has a topic and a group with its own name.
 type brokerState struct {
 	lag, delayMillis, deadLetters int
+	diskUsed                      float64
 	denies, isDown                bool
 }
 
@@ -87,7 +88,9 @@ func (b *mockBroker) respond(request int, topic string) (code int, body string) 
 	case state.denies:
 		return 16, ""
 	case request == 28:
-		return 0, `{"table":{"brokerVersionDesc":"V5_5_0","putLatency99":"1.50","commitLogMaxOffset":"100"}}`
+		return 0, fmt.Sprintf(`{"table":{"brokerVersionDesc":"V5_5_0","putLatency99":"1.50","commitLogMaxOffset":"100",
+			"putTps":"1.0","commitLogDiskRatio":"%g",
+			"putMessageDistributeTime":"[1~2s]:0 [2~3s]:0 [3~4s]:0 [4~5s]:0 [5~10s]:0 [10s~]:0"}}`, state.diskUsed)
 	case request == 43:
 		return 0, fmt.Sprintf(`{"offsetTable":{"T%[1]s@%[1]s":{0:5}}}`, b.name)
 	case request == 202 && strings.HasPrefix(topic, "%DLQ%"):
@@ -171,7 +174,7 @@ func consoleIncident(t *testing.T, names string) (healthy, faulty, stopped scrap
 	s := start(t, fault{args: []string{"--console", "--console-metrics", names}})
 	faults := map[*mockBroker]brokerState{
 		startBroker(s, "lagging"): {lag: 10_001, delayMillis: 400_000},
-		startBroker(s, "failing"): {deadLetters: 1},
+		startBroker(s, "failing"): {deadLetters: 1, diskUsed: 0.86},
 		startBroker(s, "denying"): {denies: true},
 		startBroker(s, "down"):    {isDown: true},
 	}
@@ -191,6 +194,7 @@ func consoleIncident(t *testing.T, names string) (healthy, faulty, stopped scrap
 	faulty = scrapeConsole(s,
 		wantedSeries{metric: "rocketmq_console_group_delay_seconds", of: "lagging", isPositive: true},
 		wantedSeries{metric: "rocketmq_console_group_dlq_messages", of: "failing", isPositive: true},
+		wantedSeries{metric: "rocketmq_console_disk_used_ratio", of: "failing", isPositive: true},
 		wantedSeries{metric: "rocketmq_console_access_denied", of: "denying", isPositive: true},
 		wantedSeries{metric: "rocketmq_console_group_complete", of: "down"},
 		wantedSeries{metric: "rocketmq_broker_up", of: "down"})

@@ -32,7 +32,7 @@ func (b *Broker) AllEnds(ctx context.Context, topic string, readQueues int32) ([
 			continue
 		}
 		queue := QueueEnds{QueueID: id, Unlisted: true}
-		queue.Max, err = b.offset(ctx, getMaxOffset, topic, id)
+		queue.Max, err = b.MaxOffset(ctx, topic, id)
 		if err == nil && queue.Max > 0 {
 			queue.Min, err = b.offset(ctx, getMinOffset, topic, id)
 		}
@@ -42,6 +42,11 @@ func (b *Broker) AllEnds(ctx context.Context, topic string, readQueues int32) ([
 		all = slices.Insert(all, at, queue)
 	}
 	return all, nil
+}
+
+// MaxOffset returns the end of a queue, also of a topic that has no configuration.
+func (b *Broker) MaxOffset(ctx context.Context, topic string, queueID int32) (int64, error) {
+	return b.offset(ctx, getMaxOffset, topic, queueID)
 }
 
 // offset returns one end of a queue.

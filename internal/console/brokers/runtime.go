@@ -44,6 +44,50 @@ func (rt *Runtime) DiskFree() string {
 	return withDecimalPoints(strings.TrimRight(free, ". "))
 }
 
+// DiskUsed returns the used part of the disk of the commit log or of the consume queues, whichever is fuller, or
+// NaN. Either one can stop all writes.
+func (rt *Runtime) DiskUsed() float64 {
+	used := rt.Number(0, "commitLogDiskRatio")
+	if queues := rt.Number(0, "consumeQueueDiskRatio"); cmp.Less(used, queues) {
+		used = queues
+	}
+	if used < 0 || used > 1 {
+		return math.NaN()
+	}
+	return used
+}
+
+// Writes returns how many writes of the last minute took a time within these spans, or NaN. The entry reads
+// "[<=0ms]:75 [0~10ms]:59 …".
+func (rt *Runtime) Writes(spans ...string) (sum float64) {
+	for _, span := range spans {
+		_, rest, _ := strings.Cut(rt.Table["putMessageDistributeTime"], "["+span+"]:")
+		count, _, _ := strings.Cut(rest, " ")
+		n, err := strconv.ParseUint(count, 10, 64)
+		if err != nil {
+			return math.NaN()
+		}
+		sum += float64(n)
+	}
+	return sum
+}
+
+// SlowWrites returns how many writes of the last minute took a second or more, or NaN. A percentile would hide a
+// stall: few writes wait in it, while the broker rejects the others.
+func (rt *Runtime) SlowWrites() float64 {
+	return rt.Writes("1~2s", "2~3s", "3~4s", "4~5s", "5~10s", "10s~")
+}
+
+// WriteMillis returns the 99th percentile of the last minute's write latency, or NaN. Brokers report it from 4.9.4
+// on. They send 0 for a minute without writes, and writes above 10 s can make it overflow to any number.
+func (rt *Runtime) WriteMillis() float64 {
+	millis := rt.Number(0, "putLatency99")
+	if millis <= 0 || millis > 10_000 || rt.Writes("10s~") > 0 {
+		return math.NaN()
+	}
+	return millis
+}
+
 // Number returns the word at an index of the first of these entries that has a number there, or NaN.
 // Brokers of other versions spell some names otherwise. A unit that follows multiplies the number.
 func (rt *Runtime) Number(at int, names ...string) float64 {

@@ -52,18 +52,26 @@ func (w *Watcher) Brokers(ctx context.Context) []api.BrokerTraffic {
 		if err != nil {
 			b.Error = err.Error()
 		}
-		if s.readsMaster() {
+		r := s.runtime
+		if !b.Stale {
 			b.Refusal, b.SlowWrites = s.refusal(), s.store.isSlow
 			b.UndecidedSince = timeOf(s.transactions.undecidedSince())
+			if used := r.DiskUsed(); used > freedDisk {
+				b.HighDiskUsed = &used
+			}
 		}
-		r := s.runtime
+		if b.Refusal == storeFailing {
+			b.FailedWrites = int64(s.store.failures.count)
+		}
 		b.Version = r.Version
 		b.StartedAt = moment(r, "bootTimestamp")
 		b.DiskUsed = figure(r, "commitLogDiskRatio")
 		b.DiskFree = r.DiskFree()
 		b.InPerSecond = figure(r, "putTps")
 		b.OutPerSecond = figure(r, "getTransferredTps", "getTransferedTps")
-		b.WriteMillis = figure(r, "putLatency99")
+		if millis := r.WriteMillis(); millis > 0 {
+			b.WriteMillis = &millis
+		}
 		if wait := figure(r, "sendThreadPoolQueueHeadWaitTimeMills"); wait != nil {
 			b.SendWaitMillis = new(int64(*wait))
 		}
@@ -80,7 +88,8 @@ func (w *Watcher) FullDisks() (names []string) {
 	masters := w.masters
 	w.mu.Unlock()
 	for name, m := range masters {
-		if m.report().refusal() == diskFull {
+		s := m.report().current(w.opts.Registry.Snapshot().Group(name))
+		if !s.runtimeStale() && s.refusal() == diskFull {
 			names = append(names, name)
 		}
 	}

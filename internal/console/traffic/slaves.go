@@ -41,8 +41,6 @@ type slave struct {
 	behindSince, stillSince, silentSince time.Time
 }
 
-func (s slave) isInTrouble() bool { return s.Replication != "" && s.Replication != inSync }
-
 // doubtsSlave reports whether a slave was behind or silent, so that it is asked in every round.
 func (s status) doubtsSlave() bool {
 	return slices.ContainsFunc(s.slaves, func(x slave) bool {
@@ -119,7 +117,7 @@ func (s *slave) noteSilence(isSilent bool, began time.Time) {
 	switch {
 	case isSilent && time.Since(s.silentSince) >= replicationGrace:
 		s.Replication = unreachable
-	case s.Replication == unreachable, s.Replication == inSync && s.BehindBytes == nil:
+	case s.Replication == unreachable, s.BehindBytes == nil:
 		s.Replication = ""
 	}
 }

@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,9 +13,7 @@ const (
 	// freedDisk. These are the defaults of diskSpaceWarningLevelRatio and diskSpaceCleanForciblyRatio. Brokers of
 	// 4.x may run with higher ones and do not reveal them.
 	fullDisk, freedDisk = 0.9, 0.85
-	// slowWriteMillis is a third of a producer's default timeout.
-	slowWriteMillis = 1000
-	// latencyWindow is a little longer than the minute for which a broker reports one latency.
+	// latencyWindow is a little longer than the minute for which a broker reports the same write times.
 	latencyWindow = 65 * time.Second
 )
 
@@ -31,7 +28,8 @@ type store struct {
 	failures failures
 }
 
-// failures are the recent messages that the commit log did not take, such as those above maxMessageSize.
+// failures are the recent messages that the commit log did not take, such as those above maxMessageSize. Brokers
+// count them from 4.9.3 on.
 type failures struct {
 	count       float64
 	first, seen time.Time // the first and the latest reading that had any
@@ -39,9 +37,8 @@ type failures struct {
 
 // add returns the failures after a reading that has n new ones.
 func (f failures) add(n float64) failures {
-	calm := time.Since(f.seen)
-	if n <= 0 && calm >= calmAfter || calm >= maxRefusalAge {
-		f = failures{}
+	if n <= 0 && time.Since(f.seen) >= calmAfter {
+		return failures{}
 	}
 	if n <= 0 {
 		return f
@@ -54,6 +51,9 @@ func (f failures) persist() bool { return f.count > handful && f.seen.After(f.fi
 
 // nextStore returns the state that follows from new runtime information.
 func (s status) nextStore(r *brokers.Runtime) store {
+	if time.Since(time.UnixMilli(s.runtimeAt)) >= maxRefusalAge { // too old to compare with
+		s.runtime, s.store = &brokers.Runtime{}, store{isFull: s.store.isFull}
+	}
 	next := store{grows: r.Number(0, "putTps") > 0}
 	if before, now := logEnd(s.runtime), logEnd(r); before != nil && now != nil {
 		next.grows = *now > *before
@@ -62,17 +62,11 @@ func (s status) nextStore(r *brokers.Runtime) store {
 		next.failures = s.store.failures.add(*now - *before)
 	}
 	resumesEarly := strings.HasPrefix(r.Version, "4.")
-	staysFull := s.store.isFull && !next.grows && !resumesEarly && usesMoreThan(r, freedDisk)
-	next.isFull = usesMoreThan(r, fullDisk) || staysFull
+	staysFull := s.store.isFull && !next.grows && !resumesEarly && r.DiskUsed() > freedDisk
+	next.isFull = r.DiskUsed() > fullDisk || staysFull
 
-	if r.Number(0, "putLatency99") >= slowWriteMillis {
-		next.slowSince = s.store.slowSince
-		if slices.ContainsFunc(s.slaves, slave.isInTrouble) {
-			// The slave explains it, and the broker reports the latency for up to two minutes after a recovery.
-			next.slowSince = time.Now().Add(latencyWindow)
-		} else if next.slowSince.IsZero() {
-			next.slowSince = time.Now()
-		}
+	if r.SlowWrites() > 0 {
+		next.slowSince = cmp.Or(s.store.slowSince, time.Now())
 		next.isSlow = time.Since(next.slowSince) >= latencyWindow
 	}
 	return next
@@ -80,9 +74,3 @@ func (s status) nextStore(r *brokers.Runtime) store {
 
 // logEnd returns the size of a broker's commit log since its creation, or nil.
 func logEnd(r *brokers.Runtime) *float64 { return figure(r, "commitLogMaxOffset") }
-
-// usesMoreThan reports whether the disk of the commit log, or that of the consume queues, is fuller than
-// a limit. Either one stops all writes.
-func usesMoreThan(r *brokers.Runtime, limit float64) bool {
-	return r.Number(0, "commitLogDiskRatio") > limit || r.Number(0, "consumeQueueDiskRatio") > limit
-}

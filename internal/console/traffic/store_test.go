@@ -14,6 +14,11 @@ func (f *fake) report(name string, value float64) {
 	f.set(func() { f.runtime[name] = strconv.FormatFloat(value, 'f', -1, 64) })
 }
 
+func (f *fake) reportSlowWrites(n int) {
+	times := "[<=0ms]:2000 [1~2s]:" + strconv.Itoa(n) + " [2~3s]:0 [3~4s]:0 [4~5s]:0 [5~10s]:0 [10s~]:0 "
+	f.set(func() { f.runtime["putMessageDistributeTime"] = times })
+}
+
 func (b *bed) broker() api.BrokerTraffic { return b.Brokers(b.t.Context())[0] }
 
 func TestFullDiskRefusesUntilMessagesAreStored(t *testing.T) {
@@ -45,6 +50,24 @@ func TestFullDiskRefusesUntilMessagesAreStored(t *testing.T) {
 	})
 }
 
+func TestDiskOfAnUnreadBrokerIsNotJudged(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		for _, used := range []float64{0.85, 0.86, 0.92} {
+			one.report("consumeQueueDiskRatio", used)
+			b.stay(2 * runtimeInterval)
+			if got := b.broker(); (got.HighDiskUsed != nil) != (used > 0.85) || (b.FullDisks() != nil) != (used > 0.9) {
+				t.Errorf("at %v: %+v", used, got)
+			}
+		}
+		one.set(func() { one.err = errors.New("timeout") })
+		b.stay(2 * roundInterval)
+		if got := b.broker(); got.HighDiskUsed != nil || got.Refusal != "" || b.FullDisks() != nil {
+			t.Errorf("full disks %q, broker %+v", b.FullDisks(), got)
+		}
+	})
+}
+
 func TestIdleBrokerWithAFreedDisk(t *testing.T) {
 	for version, want := range map[string]string{"4.9.7": "", "5.3.3": diskFull} {
 		run(t, func(t *testing.T, b *bed) {
@@ -66,16 +89,17 @@ func TestSlowWrites(t *testing.T) {
 		one := b.add("one", 0, "orders")
 		one.report("putTps", 5)
 		for i, phase := range []struct {
-			millis float64
-			lasts  time.Duration
-			want   bool
+			slow  int
+			lasts time.Duration
+			want  bool
 		}{
-			{millis: 4000, lasts: time.Minute},
-			{millis: 900, lasts: 2 * time.Minute},
-			{millis: 4000, lasts: 2 * time.Minute, want: true},
-			{millis: 2, lasts: 20 * time.Second},
+			{slow: 4, lasts: time.Minute},
+			{lasts: 2 * time.Minute},
+			{slow: 4, lasts: 2 * time.Minute, want: true},
+			{lasts: 20 * time.Second},
 		} {
-			one.report("putLatency99", phase.millis)
+			one.report("putLatency99", 8)
+			one.reportSlowWrites(phase.slow)
 			if b.stay(phase.lasts); b.broker().SlowWrites != phase.want {
 				t.Errorf("phase %d: want %v", i, phase.want)
 			}
@@ -99,7 +123,7 @@ func TestReplication(t *testing.T) {
 		run(t, func(t *testing.T, b *bed) {
 			one, slave, end := b.add("one", 0, "orders"), b.add("one", 1), 50_000.0
 			one.report("putTps", 5)
-			one.report("putLatency99", 3000)
+			one.reportSlowWrites(100)
 			play := func(rounds int, slaveAt func(float64) float64) {
 				for range rounds {
 					end += 1000
@@ -118,7 +142,7 @@ func TestReplication(t *testing.T) {
 			slave.set(func() { slave.err = nil })
 			end += 2e9
 			play(5, func(m float64) float64 { return m })
-			if got := b.broker(); got.Slaves[0].Replication != inSync || got.SlowWrites != (c.want == inSync) {
+			if got := b.broker(); got.Slaves[0].Replication != inSync || !got.SlowWrites {
 				t.Errorf("%s: after the recovery %+v", name, got)
 			}
 		})
@@ -134,13 +158,14 @@ func TestFailedWrites(t *testing.T) {
 			perRound float64
 			rounds   int
 			want     string
+			count    int64
 		}{
 			{name: "old failures", rounds: 4},
 			{name: "one burst", perRound: 500, rounds: 1},
 			{name: "calm", rounds: 8},
 			{name: "a few failures", perRound: 1, rounds: 4},
 			{name: "calm again", rounds: 8},
-			{name: "lasting failures", perRound: 20, rounds: 3, want: storeFailing},
+			{name: "lasting failures", perRound: 20, rounds: 3, want: storeFailing, count: 60},
 			{name: "recovery", rounds: 6},
 		} {
 			for range phase.rounds {
@@ -148,8 +173,8 @@ func TestFailedWrites(t *testing.T) {
 				one.report("putMessageFailedTimes", failed)
 				b.stay(roundInterval)
 			}
-			if got := b.broker().Refusal; got != phase.want {
-				t.Errorf("%s: got %q, want %q", phase.name, got, phase.want)
+			if got := b.broker(); got.Refusal != phase.want || got.FailedWrites != phase.count {
+				t.Errorf("%s: got %q and %d failed writes", phase.name, got.Refusal, got.FailedWrites)
 			}
 		}
 	})

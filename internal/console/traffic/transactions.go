@@ -20,6 +20,14 @@ const (
 	undecidedAfter = 90 * time.Second
 )
 
+// offsetReader reads the end of a queue. Unlike a topic's statistics, that also works for decisionTopic, which
+// brokers of 4.x do not configure.
+type offsetReader interface {
+	MaxOffset(ctx context.Context, topic string, queueID int32) (int64, error)
+}
+
+var _ offsetReader = (*brokers.Broker)(nil)
+
 // transactions is what a master has reported about its transactional messages.
 type transactions struct {
 	asked              time.Time
@@ -61,32 +69,25 @@ func (t transactions) undecidedSince() int64 {
 // askTransactions reads the ends of the two topics, if the broker has transactional messages.
 func (m *master) askTransactions(ctx context.Context) error {
 	half := m.w.opts.Registry.Snapshot().Topic(halfTopic)
-	if half == nil || time.Since(m.report().transactions.asked) < transactionsInterval {
+	reader, canRead := m.conn.(offsetReader)
+	if !canRead || half == nil || time.Since(m.report().transactions.asked) < transactionsInterval {
 		return nil
 	}
 	if _, isHere := half.Queue(m.name); !isHere {
 		return nil
 	}
-	halfEnd, err := m.endOf(ctx, halfTopic)
+	halfEnd, err := reader.MaxOffset(ctx, halfTopic, 0)
 	var decisions int64
 	if err == nil && halfEnd > 0 {
-		decisions, err = m.endOf(ctx, decisionTopic)
+		decisions, err = reader.MaxOffset(ctx, decisionTopic, 0)
 	}
-	if err == nil {
-		m.update(func(s *status) { s.transactions = s.transactions.next(halfEnd, decisions) })
-	}
-	return err
-}
-
-// endOf returns the sum of the ends of a topic's queues, which is 0 before the broker has created the topic.
-func (m *master) endOf(ctx context.Context, topic string) (end int64, err error) {
-	queues, err := m.conn.AllEnds(ctx, topic, 1)
 	m.mayContinue(err)
-	if brokers.NoTopic(err) {
-		return 0, nil
-	}
-	for _, q := range queues {
-		end += min(max(q.Max, 0), maxPosition)
-	}
-	return end, err
+	m.update(func(s *status) {
+		if err != nil {
+			s.transactions = transactions{}
+			return
+		}
+		s.transactions = s.transactions.next(halfEnd, decisions)
+	})
+	return err
 }

@@ -1,9 +1,32 @@
 package traffic
 
 import (
+	"context"
 	"testing"
 	"time"
 )
+
+func (f *fake) MaxOffset(_ context.Context, topic string, queueID int32) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.ends[topic]) == 0 {
+		return 0, context.DeadlineExceeded
+	}
+	return f.ends[topic][queueID].Max, nil
+}
+
+func TestUnreadDecisionsAreNotZero(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders", halfTopic)
+		for round := range int64(20) {
+			one.topic(halfTopic, 50*round)
+			b.stay(roundInterval)
+		}
+		if since := b.broker().UndecidedSince; since != nil {
+			t.Errorf("undecided since %v", since)
+		}
+	})
+}
 
 func TestUndecidedTransactions(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
