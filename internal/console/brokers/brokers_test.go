@@ -165,7 +165,9 @@ func TestDelivered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fake{answer: func(req *wire.Command) *wire.Command {
 			if req.Ext.Text("statsName").Value != "GROUP_GET_NUMS" || req.Ext.Text("statsKey").Value != "orders@g" {
-				return wire.Response(wire.SystemError, 0) // of what has not happened yet
+				resp := wire.Response(wire.SystemError, 0)
+				resp.Remark, resp.HasRemark = "The stats <GROUP_GET_NUMS> <orders@new> not exist", true
+				return resp
 			}
 			resp := wire.Response(wire.Success, 0)
 			resp.Body = []byte(`{"statsDay":{"avgpt":1.0,"sum":9,"tps":1.5},"statsHour":{"avgpt":1.0,"sum":9,"tps":2.5},"statsMinute":{"avgpt":1.0,"sum":9,"tps":3.5}}`)

@@ -2,6 +2,8 @@ package brokers
 
 import (
 	"context"
+	"errors"
+	"strings"
 
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
@@ -29,10 +31,16 @@ type Minute struct{ Sum, PerSecond float64 }
 func (b *Broker) LastMinute(ctx context.Context, statistic, key string) (Minute, error) {
 	var m Minute
 	_, err := b.ask(ctx, getStatistics, fields("statsName", statistic, "statsKey", key), m.read)
-	if Refused(err) && nsclient.Is(err, wire.SystemError) {
+	if isMissingStatistic(err) {
 		return Minute{}, nil // a broker creates a statistic with its first event
 	}
 	return m, err
+}
+
+// isMissingStatistic goes by the remark, because a broker reports any exception with the same code.
+func isMissingStatistic(err error) bool {
+	e, ok := errors.AsType[*nsclient.Error](err)
+	return ok && e.Code == wire.SystemError && strings.HasPrefix(e.Remark, "The stats <")
 }
 
 func (m *Minute) read(r *wire.Reader) {

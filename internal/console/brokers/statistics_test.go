@@ -13,6 +13,7 @@ func TestLastMinuteRefused(t *testing.T) {
 		isZero   bool
 	}{
 		{response: exchange{Code: 1, Remark: "The stats <TOPIC_PUT_NUMS> <T> not exist"}, isZero: true},
+		{response: exchange{Code: 1, Remark: "java.lang.NullPointerException"}},
 		{response: exchange{Code: 1, Remark: "org.apache.rocketmq.acl.common.AclException"}},
 		{response: exchange{Code: 3}},
 		{response: exchange{Code: 16}},
