@@ -134,7 +134,7 @@ func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {
 	for advice, setUp := range map[string]func(*Watcher){
 		"permission.\n  fingerpost brokers restore c\n\n":             func(*Watcher) {},
 		"fingerpost brokers restore c --all-servers\n\n":              func(w *Watcher) { w.SetPeers(peersAhead(false)) },
-		"with mqadmin addWritePerm on all name servers.\n\n":          func(w *Watcher) { w.Mirrors = true },
+		"docs/maintenance.md#stop-writes-to-a-broker.\n\n":            func(w *Watcher) { w.Mirrors = true },
 		"Run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NodeReports{AreFingerposts: true}) },
 	} {
 		s := newScene(t, registry.Options{})

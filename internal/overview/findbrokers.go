@@ -183,7 +183,7 @@ func (f *facts) findWrites(s *set, isBlocking func(kind string) bool) *finding {
 			x.Help = lang.Say("Restore the write permission once the master responds again.")
 		}
 		if f.isMirror { // a console cannot restore it
-			x.Restorable, x.Help = nil, lang.Say("Restore the write permission with mqadmin addWritePerm on all name servers.")
+			x.Restorable, x.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
 		if f.reports.AreFingerposts { // addWritePerm would also open the topics that are read-only on purpose
 			x.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"slices"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
@@ -112,9 +111,7 @@ func (f *facts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 			"command", stop+broker, "command2", allow+broker)
 	}
 	if f.isMirror {
-		servers := strings.Join(slices.Concat(wipe.Wiped, wipe.Writable), ";")
-		arguments = "-b " + broker + " -n " + convert.ShellWord(servers)
-		stop, allow = "mqadmin wipeWritePerm ", "mqadmin addWritePerm "
+		return lang.Say("Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
 	}
 	return lang.Say("Run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
 		"command", stop+arguments, "command2", allow+arguments)

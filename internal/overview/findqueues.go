@@ -51,23 +51,17 @@ func (f *facts) findUnreadableQueues() []finding {
 	return []finding{{Incident: x}}
 }
 
-// raiseReadQueues returns the advice, with the command for the topic's first broker that needs it and has a master.
+// raiseReadQueues returns the advice. A console adds its command for the topic's first broker that needs it and has a master.
 func (f *facts) raiseReadQueues(t *registry.Topic) api.Sentence {
+	if !f.isMirror {
+		return raiseReadQueuesAnywhere()
+	}
 	for _, q := range t.Queues() {
 		master := f.Group(q.Broker).Addr(0)
 		if master == "" || !HasUnreadableQueues(f.Snapshot, t, q) {
 			continue
 		}
-		var command string
-		switch registered, _ := f.Snapshot.Registered(q.Broker, t.Name); {
-		case f.isMirror:
-			command = fmt.Sprintf("fingerpost topics put %s --broker %s --queues %d", convert.ShellWord(t.Name), convert.ShellWord(q.Broker), q.WriteQueues)
-		case registered.Order || registered.SysFlag != 0:
-			continue // updateTopic would reset these, and its option -o rewrites the order configuration
-		default:
-			command = fmt.Sprintf("mqadmin updateTopic -b %s -t %s -r %d -w %[3]d -p %d",
-				convert.ShellWord(master), convert.ShellWord(t.Name), q.WriteQueues, registered.Perm)
-		}
+		command := fmt.Sprintf("fingerpost topics put %s --broker %s --queues %d", convert.ShellWord(t.Name), convert.ShellWord(q.Broker), q.WriteQueues)
 		return lang.Say("Raise the read queues to the number of write queues. For {topic} on {broker}, run “{command}”.",
 			"topic", t.Name, "broker", q.Broker, "command", command)
 	}
@@ -75,7 +69,7 @@ func (f *facts) raiseReadQueues(t *registry.Topic) api.Sentence {
 }
 
 func raiseReadQueuesAnywhere() api.Sentence {
-	return lang.Say("Raise the read queues to the number of write queues.")
+	return lang.Say("Raise the read queues to the number of write queues. See docs/console.md#change-a-group-or-a-queue.")
 }
 
 // linkToUnreadableQueues makes that finding the cause of the groups whose messages wait in those queues.

@@ -56,7 +56,7 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 	inTime(t, func(s *scene) {
 		s.comeWith("Secret", queues(8, 16, 6))
 		wantText(s.t, s.want(6, 6, 6, "unreadable-queues warn 0 d"),
-			"Consumers cannot read some queues of 1 topic on d\n", "“mqadmin updateTopic -b 10.0.0.4:10911 -t Secret -r 16 -w 16 -p 6”")
+			"Consumers cannot read some queues of 1 topic on d\n", "docs/console.md#change-a-group-or-a-queue")
 		wantHidden(s.t, s.w.Current().Answer(Reader{}), "Secret")
 
 		time.Sleep(10 * time.Second)

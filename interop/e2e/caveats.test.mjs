@@ -98,7 +98,7 @@ test('caveats', async (t) => {
     await browser.show(server, '#/topics/Wide');
     await shows('Some queues are not readable. On wide it has 16 write queues, but consumers read only 8.');
     await browser.show(server, '#/');
-    await shows('mqadmin updateTopic -b 127.0.0.4:10911 -t Wide -r 16 -w 16 -p 6');
+    await shows('Raise the read queues to the number of write queues.');
     assert.equal(await page.locator('.reach .ok', { hasText: 'With readable queues' }).count(), 0);
   });
 

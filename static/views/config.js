@@ -56,7 +56,7 @@ export default function Config() {
   const card = (x) => html`<div class="membercard"><span class="mono">${x.key}</span><span>${columns[2].cell(x)}</span><span class="mono small whole">${x.value || '–'}</span><span class="small muted whole">${x.doc}</span></div>`;
   // Changed settings come first.
   const first = { id: 'changed', value: (x) => (x.source === 'default' ? '1' : '0') + x.key };
-  return html`<${Head} title=${t('Configuration')} text=${readOnly.value ? t('Settings of this console. To change those of the NameServers, use mqadmin updateNamesrvConfig.') : t('Settings shared with the Java NameServer have the same names, so Apache’s documentation applies.')} />
+  return html`<${Head} title=${t('Configuration')} text=${readOnly.value ? t('Settings of this console, not those of the name servers.') : t('Settings shared with the Java NameServer have the same names, so Apache’s documentation applies.')} />
     <div class="tools"><${Filter} value=${q} label=${t('Key or description')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="show" value=${show} label=${t('Show')} options=${['changed', 'live']} text=${(x) => (x === 'changed' ? t('changed settings') : t('changeable at runtime'))} /></div>
     <${Got} from=${{ ...state, retry: () => setTry(try_ + 1) }}>${() => (rows.length === 0 ? html`<div class="card"><${NoMatch} total=${items.length} onClear=${() => setQuery({ q: '', show: '' })} /></div>`
       : html`<${DataTable} label=${t('Configuration')} wrap columns=${columns} card=${card} rows=${sort === 'changed' ? [...rows].sort((a, b) => (first.value(a) < first.value(b) ? -1 : 1)) : rows} rowKey=${key} sort=${sort} total=${items.length}

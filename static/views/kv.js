@@ -18,9 +18,7 @@ export default function KV({ path: [, ns, name] }) {
   const { add } = route.value.query;
   const namespaces = useGet('kv', [store.kvMoved.value]);
   const intro = readOnly.value
-    ? t(
-        'Key-value configuration for brokers and clients. It is read-only in this console; to change it, use mqadmin updateKvConfig.',
-      )
+    ? t('Key-value configuration for brokers and clients. It is read-only in this console.')
     : t('Key-value configuration for brokers and clients. A change succeeds once it is on disk.');
   const newKey = html`<a class="btn primary" id="kv-new" href=${href(ns ? ['kv', ns] : ['kv'], { add: 'key' })}>
     <${Icon} name="plus" size="16" />${t('New key')}

@@ -16,7 +16,7 @@ func (p *Plan) checkQueueCounts(b *Broker, after brokers.TopicConfig, static boo
 	}
 	if static {
 		p.report(Risk, "static-topic", b.Name,
-			"The topic is static, and its queue mapping would no longer match. Use mqadmin updateStaticTopic.")
+			"The topic is static, and its queue mapping would no longer match. See docs/console.md#change-a-group-or-a-queue.")
 	}
 }
 
@@ -138,6 +138,10 @@ func unconsumed(queues []brokers.QueueEnds, g brokers.GroupPositions) int64 {
 // keep them in system topics, with the queue ID that the producer chose.
 func (p *Plan) checkPendingMessages(b *Broker, after brokers.TopicConfig) {
 	if after.Queues() >= b.Config.Queues() {
+		if after.WriteQueues < b.Config.WriteQueues { // the step before queues are removed
+			p.report(Warning, "pending-messages", b.Name,
+				"The plan cannot count delayed messages or open transactions. Keep the read queues until all of them have been delivered and consumed.")
+		}
 		return
 	}
 	severity := Warning
@@ -145,7 +149,7 @@ func (p *Plan) checkPendingMessages(b *Broker, after brokers.TopicConfig) {
 		severity = Risk
 	}
 	p.report(severity, "pending-messages", b.Name,
-		"Delayed messages and open transactions, if there are any, still arrive in the removed queues and are unreadable there.")
+		"The plan cannot count delayed messages or open transactions. If there are any, they still arrive in the removed queues and are unreadable there.")
 }
 
 // checkWiped reports that a broker registers its own permissions again after a change.

@@ -87,7 +87,7 @@ func (p *Plan) checkAdmission(b *Broker, others []*Broker) {
 	}
 	if len(refused) > 0 {
 		p.report(Risk, "group-refused", b.Name,
-			"The broker refuses these consumer groups of the topic, so they would miss its messages: {groups}. Create or enable them there first, with mqadmin updateSubGroup.",
+			"The broker refuses these consumer groups of the topic, so they would miss its messages: {groups}. Create or enable them there first. See docs/console.md#change-a-group-or-a-queue.",
 			"groups", strings.Join(refused, ", "))
 	}
 	if len(unknown) > 0 {

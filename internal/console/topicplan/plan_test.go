@@ -124,6 +124,7 @@ func TestPlans(t *testing.T) {
 	expect("delay", shrink, "risk pending-messages", holder("a", typed("DELAY")))
 	expect("transaction", shrink, "risk pending-messages", holder("a", typed("TRANSACTION")))
 	expect("untyped", shrink, "a 4/4 6 NORMAL, warning pending-messages", holder("a", old))
+	expect("write queues first", Request{Settings: api.TopicSettings{WriteQueueNums: four}}, "a 4/8 6 NORMAL, "+pending, holder("a", old))
 	expect("fifo", shrink, "a 4/4 6 FIFO, "+pending+", warning message-order", holder("a", fifo))
 	expect("static", shrink, "risk static-topic, "+pending, holder("a", normal, static))
 	expect("static permission", permit(4), "a 8/8 4 NORMAL, "+noProducers, holder("a", static))
@@ -215,7 +216,7 @@ func TestSystemTopic(t *testing.T) {
 func TestOrder(t *testing.T) {
 	state := State{Brokers: []*Broker{holder("a"), holder("b", absent)}, Servers: []*Server{{Order: "a:8"}, {Err: errDown}}}
 	p, err := Put(state, Request{Settings: api.TopicSettings{ClusterNames: []string{"C"}, WriteQueueNums: new(int32(4))}})
-	if got := summary(p, err); got != "warning route-unknown, warning message-order, risk order-config" {
+	if got := summary(p, err); got != "warning pending-messages, warning route-unknown, warning message-order, risk order-config" {
 		t.Fatalf("with a name server down: %s", got)
 	}
 	for before, want := range map[string]string{"": "", "a:8": "a:4;b:4", "aa:8;a:8;": "aa:8;a:4;b:4", "b:4;a:4;": "b:4;a:4;"} {
