@@ -55,7 +55,8 @@ type ConsumerGroup struct {
 	// move. StuckHosts are the hosts of the clients that are known to hold them.
 	StuckQueues int      `json:"stuckQueues,omitempty" example:"4"`
 	StuckHosts  []string `json:"stuckHosts,omitempty" example:"10.0.0.31"`
-	// OffsetsResetAt is when consumer offsets were last seen to jump, within the last hour.
+	// OffsetsResetAt is when consumer offsets were last seen to move back, within the last hour.
+	// A reset forward cannot be told from consumption.
 	OffsetsResetAt *Time `json:"offsetsResetAt,omitempty" swaggertype:"string" format:"date-time"`
 	// LagReadAt is when the oldest part of Lag was read. Idle retry topics and DLQs are read less often.
 	LagReadAt *Time `json:"lagReadAt,omitempty" swaggertype:"string" format:"date-time"`
@@ -69,6 +70,7 @@ type ConsumerGroup struct {
 // GroupCause is the first step on a message's path to its consumer that is proven to fail.
 type GroupCause struct {
 	// Code names the step. It is unknown if there is no proof, and What then says what was checked.
+	// The codes unassigned-queues and client-silent are no longer set.
 	Code string   `json:"code" enums:"unreadable-queues,no-master,group-missing,group-disabled,no-clients,not-connected,duplicate-client-id,unassigned-queues,client-silent,client-stuck,client-slow,unknown" example:"duplicate-client-id"`
 	What Sentence `json:"what"`
 	// Help is what to do; absent if the cause is unknown.

@@ -27,8 +27,8 @@ func stalledMaster() api.BrokerTraffic {
 func (*stalledConsole) Groups(context.Context, map[string][]string) []api.ConsumerGroup {
 	return []api.ConsumerGroup{{Group: "pay", State: "stuck", Attention: "stuck", Reason: "messages wait", Cause: &api.GroupCause{
 		Code: "group-disabled",
-		What: lang.Say("Consumption is disabled for group {group} on {broker}", "group", "pay", "broker", "broker-a"),
-		Help: lang.Say("Set consumeEnable=true for the group there, with mqadmin updateSubGroup."),
+		What: lang.Say("Group {group} has consumeEnable=false on {broker}", "group", "pay", "broker", "broker-a"),
+		Help: lang.Say("Before you change the group, see {manual}.", "manual", "docs/console.md"),
 	}}}
 }
 

@@ -10,6 +10,7 @@ import { useGet } from './states.js';
 /**
  * @typedef {{brokerName: string, queueId: number, end: number, lag: number, stuck?: boolean}} Queue
  * @typedef {{topic: string, lag: number, queues: Queue[]}} Topic
+ * @typedef {{clientId: string, language?: string, version?: string}} Consumer
  * @typedef {{label: string, lines: (string|number)[][]}} Command
  */
 
@@ -21,7 +22,7 @@ import { useGet } from './states.js';
  * @property {number} [retriesPerSecond]
  * @property {number} deadLetters
  * @property {Topic[]} topics
- * @property {{clientId: string}[]} consumers
+ * @property {Consumer[]} consumers
  */
 
 /**
@@ -40,14 +41,25 @@ function stuckCommands({ attention, topics }) {
 }
 
 /**
+ * Whether consumerStatus is safe for a client. It can crash others: see internal/console/traffic/askable.go.
+ * @param {Consumer} consumer
+ */
+function survivesRequests({ clientId, language, version = '' }) {
+  return language === 'JAVA' && version.includes('.') && clientId.trim() !== '';
+}
+
+/**
  * The command for each client of a group in trouble. Only a client knows how many of its messages fail.
  * @param {Group} group
  * @returns {Command[]}
  */
 function clientCommands({ group, attention, retrying, retriesPerSecond = 0, consumers }) {
   const inTrouble = attention || retrying > 0 || retriesPerSecond > 0;
-  if (!inTrouble || consumers.length === 0) return [];
   const ids = new Set(consumers.map(({ clientId }) => clientId));
+  for (const consumer of consumers) {
+    if (!survivesRequests(consumer)) ids.delete(consumer.clientId);
+  }
+  if (!inTrouble || ids.size === 0) return [];
   const lines = [...ids].map((id) => ['consumerStatus', '-g', group, '-i', id]);
   return [{ label: t('Compare the status of the clients to see which one fails or hangs:'), lines }];
 }

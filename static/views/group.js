@@ -9,12 +9,11 @@ import { attentionReason, lastDeadLetter } from '../lib/attention.js';
 import { caveat, isIncomplete, lagText, localTime, rateText, sumText } from '../lib/figures.js';
 import { Badge, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
-import { Blank, Got, Loading, usePolled } from '../ui/states.js';
+import { Blank, Got, Loading } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
 import { GroupCause } from '../ui/groupcause.js';
 import { GroupCommands } from '../ui/groupcommands.js';
 import { LagCurve } from '../ui/lagcurve.js';
-import { Refusals } from '../ui/refusals.js';
 
 /**
  * The state that the page reports. Trouble lasts until readings show a recovery, whatever the state is meanwhile.
@@ -54,7 +53,6 @@ const icons = { ok: 'check', warn: 'warn', bad: 'warn', '': 'info' };
 export default function GroupPage({ path }) {
   const name = path[1];
   const got = useFigures(at('groups', name));
-  const masters = usePolled('traffic/brokers').data?.items ?? [];
   const head = html`<${Head} crumb=${html`<a href=${href(['groups'])}>${t('Consumer groups')}</a>`} title=${visible(name)}><${Copy} text=${name} label=${t('Copy the name')} /><//>`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
   if (got.error?.code === 'group-not-found') {
@@ -64,11 +62,8 @@ export default function GroupPage({ path }) {
   return html`${head}<${Got} from=${got}>${(g) => {
     const [level, says, ...notes] = verdict(g);
     if (g.state === 'unknown' && reportedState(g) !== g.state) notes.push(t('No reading has shown a recovery yet.'));
-    if (g.offsetsResetAt) notes.push(t('Consumer offsets were reset or jumped at {time}.', { time: localTime(g.offsetsResetAt) }));
-    const used = new Set(g.topics.flatMap((x) => x.queues.map((q) => q.brokerName)));
-    const brokers = masters.filter((b) => used.has(b.brokerName));
-    return html`<${Refusals} brokers=${brokers} advice=${t('Check the broker before its consumers.')} />
-      <p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
+    if (g.offsetsResetAt) notes.push(t('Consumer offsets moved back at {time}.', { time: localTime(g.offsetsResetAt) }));
+    return html`<p class=${'says ' + level}><${Icon} name=${icons[level]} /><span><b>${says}</b>${notes.filter(Boolean).map((n) => gap() + n)}</span></p>
       <${GroupCause} cause=${g.cause} level=${level} />
       <${BrokerIssues} issues=${g.brokerIssues} />
       ${!g.brokerIssues && caveat(g) && html`<p class="problem info"><${Icon} name="info" /><span>${t('Incomplete data:')}${gap()}${caveat(g)}</span></p>`}

@@ -12,7 +12,6 @@ import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
 import { Filter } from '../ui/filters.js';
-import { Refusals } from '../ui/refusals.js';
 
 // Level and picture of each state, the worst first. Those from catching-up on need no action.
 const looks = {
@@ -72,7 +71,6 @@ function Nobody() {
 export default function Groups() {
   const { q = '', state = '', sort = 'state' } = route.value.query;
   const got = useFigures('groups?limit=10000');
-  const masters = usePolled('traffic/brokers').data?.items;
   const all = got.data?.items ?? [];
   const look = useMemo(() => all.filter(needsLook), [got.data]);
   const rows = useMemo(() => {
@@ -83,8 +81,7 @@ export default function Groups() {
   const now = columns();
   const head = html`<${Head} title=${t('Consumer groups')} text=${t('Lag by consumer group. Brokers are queried while this page is open.')} />`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
-  return html`${head}<${Refusals} brokers=${masters} advice=${t('Check the broker before its consumers.')} />
-    <${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
+  return html`${head}<${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
     : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name, or re:pattern')} onInput=${(v) => setQuery({ q: v })} />
         <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'), all.length)}${chip('look', t('Needs attention'), look.length)}</div></div>
       ${rows.length === 0 ? html`<div class="card">${q || look.length > 0 ? html`<${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', state: '' })} />` : html`<${Blank} icon="check" title=${t('No group needs attention.')} />`}</div>`

@@ -211,12 +211,8 @@ func (c *Connections) read(r *wire.Reader) {
 		})
 	}, "subscriptionTable", func() {
 		r.Each(func(name string) {
-			topic, filter := kept(name), ""
-			r.Object("subString", &filter)
-			c.Topics = append(c.Topics, topic)
-			if filter != "" && filter != "*" {
-				c.Filtered = append(c.Filtered, topic)
-			}
+			r.Object()
+			c.Topics = append(c.Topics, kept(name))
 		})
 	})
 	c.Broadcasting, c.Pop = model == "BROADCASTING", how == "CONSUME_POP"

@@ -21,7 +21,7 @@ func TestPulledOffsetsAndFilters(t *testing.T) {
 	if err := wire.Decode([]byte(consumers), "body", conn.read); err != nil {
 		t.Fatal(err)
 	}
-	if !conn.Pull || !slices.Equal(conn.Filtered, []string{"B"}) {
+	if !conn.Pull || !slices.Equal(conn.Topics, []string{"A", "B"}) {
 		t.Errorf("got %+v", conn)
 	}
 }

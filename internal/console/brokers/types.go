@@ -56,8 +56,6 @@ type Connections struct {
 	Clients []Client
 	// Topics are those that the group subscribes to, with its retry topic.
 	Topics []string
-	// Filtered are the topics of which it subscribes to only some messages.
-	Filtered []string
 }
 
 // Client is a connected consumer.

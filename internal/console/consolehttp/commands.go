@@ -2,12 +2,11 @@ package consolehttp
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/console/traffic"
 	"fingerpost/internal/convert"
-	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -25,11 +24,9 @@ func (m mqadmin) noteCommands(g *api.ConsumerGroupDetail) {
 		m.note("queryMsgByOffset", "-t", topic.Topic, "-b", queue.BrokerName, "-i", queue.QueueID, "-o", queue.End-queue.Lag)
 	}
 	retries := g.Retrying > 0 || g.RetriesPerSecond != nil && *g.RetriesPerSecond > 0
-	if len(g.Consumers) > 0 && (g.Attention != "" || retries) {
+	if ids := traffic.AskableIDs(g.Consumers); len(ids) > 0 && (g.Attention != "" || retries) {
 		notef(m.table, "to see which client fails or hangs, compare the status of each:")
-		ids := generic.Map(g.Consumers, func(client api.Consumer) string { return client.ClientID })
-		slices.Sort(ids)
-		for _, id := range slices.Compact(ids) {
+		for _, id := range ids {
 			m.note("consumerStatus", "-g", g.Group, "-i", id)
 		}
 	}

@@ -18,13 +18,17 @@ func stuckGroup() *api.ConsumerGroupDetail {
 		Topics: []api.ConsumedTopic{{
 			Topic: "T", Lag: 140, Queues: []api.ConsumedQueue{{BrokerName: "a", QueueID: 3, End: 145, Lag: 140, Stuck: true}},
 		}},
-		Consumers: []api.Consumer{{ClientID: "10.0.0.1@1#2"}, {ClientID: "10.0.0.2@b"}, {ClientID: "10.0.0.2@b"}},
+		Consumers: []api.Consumer{
+			{ClientID: "10.0.0.1@1#2", Language: "JAVA", Version: "4.5.2"},
+			{ClientID: "10.0.0.2@b", Language: "JAVA", Version: "4.5.2"},
+			{ClientID: "10.0.0.2@b", Language: "JAVA", Version: "4.5.2"},
+			{ClientID: "10.0.0.3@go", Language: "GO", Version: "4.5.2"},
+		},
 	}
 }
 
 func TestGroupHasFilledInCommandsThatOnlyRead(t *testing.T) {
-	brokers := []api.BrokerTraffic{{BrokerName: "a", BrokerAddr: "a:10911", Version: "5.5.0"}}
-	text := string(queueTable(stuckGroup(), brokers, "n1:9876;n2:9876").Bytes())
+	text := string(queueTable(stuckGroup(), "n1:9876;n2:9876").Bytes())
 	var got []string
 	for line := range strings.Lines(text) {
 		if _, command, ok := strings.Cut(line, "sh bin/mqadmin "); ok {
@@ -45,16 +49,9 @@ func TestGroupHasFilledInCommandsThatOnlyRead(t *testing.T) {
 	}
 }
 
-func TestRefusingBrokerComesBeforeItsGroups(t *testing.T) {
-	g := stuckGroup()
-	brokers := []api.BrokerTraffic{{BrokerName: "a", Refusal: "overloaded"}, {BrokerName: "other", Refusal: "disk-full"}}
-	list, detail := string(groupTable([]api.ConsumerGroup{g.ConsumerGroup}, brokers).Bytes()), string(queueTable(g, brokers, "n").Bytes())
-	for _, text := range []string{list, detail} {
-		if before, _, _ := strings.Cut(text, "needs attention"); !strings.Contains(before, "a is overloaded") {
-			t.Errorf("got:\n%s", text)
-		}
-	}
-	if strings.Contains(detail, "other") {
-		t.Errorf("a broker without queues of the group is named:\n%s", detail)
+func TestUnreadCountsAreNotZero(t *testing.T) {
+	g := &api.ConsumerGroupDetail{ConsumerGroup: api.ConsumerGroup{Group: "g", MissingBrokers: []string{"a"}}}
+	if text := string(queueTable(g, "n").Bytes()); !strings.Contains(text, "retries and dead letters unknown") {
+		t.Errorf("got:\n%s", text)
 	}
 }

@@ -45,7 +45,7 @@ func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	out.BrokerIssues = a.brokerIssues(c)
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
-		tb := groupTable(out.Items, a.knownBrokers(c))
+		tb := groupTable(out.Items)
 		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		issues := slices.Clone(out.BrokerIssues)
 		for _, g := range out.Items {
@@ -114,7 +114,7 @@ func (a *API) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.LeftByTopic())
 	if ok {
 		writeCause(c, g.Cause)
-		table := func() *texttable.Table { return queueTable(g, a.knownBrokers(c), a.nameServers(c)) }
+		table := func() *texttable.Table { return queueTable(g, a.nameServers(c)) }
 		return httpapi.Reply{Body: g, Table: table}, nil
 	}
 	if issues := a.brokerIssues(c); len(issues) > 0 {

@@ -14,10 +14,9 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-func groupTable(groups []api.ConsumerGroup, brokers []api.BrokerTraffic) *texttable.Table {
+func groupTable(groups []api.ConsumerGroup) *texttable.Table {
 	tb := texttable.New("GROUP", "STATE", "CAUGHT-UP-IN", "LAG", "DELAY", "IN/S", "OUT/S", "RETRYING", "DEAD-LETTERS",
 		"ONLINE", "MISSING-BROKERS", "AGE", "DATA", "ATTENTION")
-	noteRefusals(tb, brokers)
 	for _, g := range groups {
 		tb.Row(g.Group, g.State, millis(g.CaughtUpInMillis), lagText(&g), millis(g.DelayMillis),
 			known(g.InPerSecond), known(g.OutPerSecond), countText(&g, g.Retrying), countText(&g, g.DeadLetters),
@@ -33,7 +32,7 @@ func groupTable(groups []api.ConsumerGroup, brokers []api.BrokerTraffic) *textta
 	return tb
 }
 
-func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameServers string) *texttable.Table {
+func queueTable(g *api.ConsumerGroupDetail, nameServers string) *texttable.Table {
 	tb := texttable.New("TOPIC", "BROKER", "QUEUE", "POSITION", "END", "LAG", "STATE", "CLIENT")
 	for _, t := range g.Topics {
 		for _, q := range t.Queues {
@@ -51,9 +50,11 @@ func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameSer
 	// Scripts may select columns by their released names.
 	notef(tb, "POSITION is the consumer offset, and END is the broker offset")
 	lag := cmp.Or(lagText(&g.ConsumerGroup), "unknown")
-	notef(tb, "%s: %s, lag %s, %s due now, %s%s", g.Group, g.State, lag, counted(g.Retrying, "retry", "retries"),
-		counted(g.DeadLetters, "dead letter", "dead letters"), lastDeadLetter(&g.ConsumerGroup))
-	noteRefusals(tb, brokersOf(g, brokers))
+	failures := counted(g.Retrying, "retry", "retries") + " due now, " + counted(g.DeadLetters, "dead letter", "dead letters")
+	if countText(&g.ConsumerGroup, g.Retrying+g.DeadLetters) == "" {
+		failures = "retries and dead letters unknown"
+	}
+	notef(tb, "%s: %s, lag %s, %s%s", g.Group, g.State, lag, failures, lastDeadLetter(&g.ConsumerGroup))
 	if len(g.MissingBrokers) > 0 {
 		notef(tb, "without %s", strings.Join(g.MissingBrokers, ", "))
 	}
@@ -62,7 +63,7 @@ func queueTable(g *api.ConsumerGroupDetail, brokers []api.BrokerTraffic, nameSer
 	}
 	noteCause(tb, &g.ConsumerGroup)
 	if g.OffsetsResetAt != nil {
-		notef(tb, "consumer offsets were reset or jumped %s ago", figureAge(g.OffsetsResetAt))
+		notef(tb, "consumer offsets moved back %s ago", figureAge(g.OffsetsResetAt))
 	}
 	noteIssues(tb, g.BrokerIssues)
 	for _, client := range g.Consumers {
@@ -100,33 +101,6 @@ func counted(n int64, one, many string) string {
 		return "1 " + one
 	}
 	return strconv.FormatInt(n, 10) + " " + many
-}
-
-var refusals = map[string]string{
-	"disk-full":     "has a full disk",
-	"store-blocked": "hangs in a write to its commit log",
-	"overloaded":    "is overloaded",
-	"store-failing": "reports failed writes",
-}
-
-// noteRefusals names the brokers that refuse messages, which may be why their groups are in trouble.
-func noteRefusals(tb *texttable.Table, brokers []api.BrokerTraffic) {
-	for _, b := range brokers {
-		if b.Refusal != "" {
-			notef(tb, "%s %s and rejects messages: check the broker before its consumers", b.BrokerName, refusals[b.Refusal])
-		}
-	}
-}
-
-// brokersOf returns the brokers on which a group has queues.
-func brokersOf(g *api.ConsumerGroupDetail, all []api.BrokerTraffic) []api.BrokerTraffic {
-	used := make(map[string]bool)
-	for _, t := range g.Topics {
-		for _, q := range t.Queues {
-			used[q.BrokerName] = true
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(all), func(b api.BrokerTraffic) bool { return !used[b.BrokerName] })
 }
 
 // notef adds a note that contains text of brokers or clients, which must stay on its line.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
 )
 
@@ -21,6 +22,19 @@ func askable(clients []brokers.Client) []brokers.Client {
 		return clients
 	}
 	return slices.DeleteFunc(slices.Clone(clients), func(c brokers.Client) bool { return unsafeIDs[c.ID] })
+}
+
+// AskableIDs returns the sorted IDs of the consumers that the console would query itself.
+func AskableIDs(consumers []api.Consumer) (ids []string) {
+	clients := make([]brokers.Client, len(consumers))
+	for i, c := range consumers {
+		clients[i] = brokers.Client{ID: c.ClientID, Language: c.Language, Version: c.Version}
+	}
+	for _, client := range askable(clients) {
+		ids = append(ids, client.ID)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // survivesRequests reports whether a client is known to handle forwarded requests safely. Only Apache's Java

@@ -57,17 +57,3 @@ func TestGoClientsAreNeitherAskedNorBlamed(t *testing.T) {
 		})
 	}
 }
-
-func TestUnaskedClientThatCatchesUpIsNoReset(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		h := newHalves(b)
-		h.both(func(f *fake) { f.conns["g"].Clients[1] = goClient(waits) })
-		h.consumed = 10
-		h.play(12, func() {})
-		h.consumed = 100
-		h.play(3, func() {})
-		if at := b.group("g").OffsetsResetAt; at != nil {
-			t.Errorf("reset at %v", at)
-		}
-	})
-}

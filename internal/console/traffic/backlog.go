@@ -16,7 +16,6 @@ type backlog struct {
 	isConsumed    bool  // whether the group's offsets move in any queue of the topic on this broker
 	lacksMaster   bool  // whether the figures are not fresh from the master
 	oldRoute      bool  // whether the route lacks queues that the broker lists, and so cannot tell what clients read
-	mayFetch      bool  // whether the group may only be waiting for a checkpoint
 }
 
 // addBacklogs adds the backlogs of a topic: its stuck queues if there are any, and otherwise those with lag.
@@ -28,7 +27,7 @@ func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue)
 		}
 		x := backlog{
 			topic: t.name, broker: b.broker, isStuck: stuckQueues != nil, isConsumed: p.out > 0,
-			lacksMaster: b.stale || b.onSlave, oldRoute: b.outgrown, mayFetch: c.unseen,
+			lacksMaster: b.stale || b.onSlave, oldRoute: b.outgrown,
 		}
 		for i, q := range b.queues {
 			id, lag := brokers.Queue{Broker: b.broker, ID: q.id}, q.lag(b.position(p, i))

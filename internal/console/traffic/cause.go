@@ -2,10 +2,10 @@ package traffic
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -22,16 +22,17 @@ const (
 	noClients        = "no-clients"
 	notConnected     = "not-connected"
 	duplicateID      = "duplicate-client-id"
-	unassignedQueues = "unassigned-queues"
-	clientSilent     = "client-silent"
 	clientStuck      = "client-stuck"
 	clientSlow       = "client-slow"
 	unproven         = "unknown"
 )
 
+// changeManual explains how to change a group or a queue without losing its other settings.
+const changeManual = "docs/console.md#change-a-group-or-a-queue"
+
 // steps are the checks in order. Each returns nil if its step works.
 var steps = []func(*path) *api.GroupCause{
-	(*path).readable, (*path).hasMaster, (*path).admitted, (*path).connected, (*path).held, (*path).progresses,
+	(*path).readable, (*path).hasMaster, (*path).admitted, (*path).connected, (*path).progresses,
 }
 
 // The positions of some steps.
@@ -54,12 +55,16 @@ type path struct {
 type verdict struct {
 	cause *api.GroupCause
 	step  int
-	lag   int64
+}
+
+// blocksDelivery reports whether no consumer can get the messages, however it commits.
+func (v verdict) blocksDelivery() bool {
+	return v.cause != nil && slices.Contains([]string{unreadableQueues, groupMissing, groupDisabled}, v.cause.Code)
 }
 
 // follow checks the steps. The last one always has something to say.
 func (p *path) follow() verdict {
-	v := verdict{lag: p.lag}
+	var v verdict
 	for v.step = range steps {
 		if v.cause = steps[v.step](p); v.cause != nil {
 			break
@@ -91,7 +96,6 @@ func (v *view) findCause(g *group) verdict {
 			compareBool(a.cause.Code == unproven, b.cause.Code == unproven),
 			compareBool(a.cause.Code == noMaster, b.cause.Code == noMaster),
 			cmp.Compare(a.step, b.step),
-			cmp.Compare(b.lag, a.lag),
 		)
 	})
 }
@@ -114,7 +118,7 @@ func (p *path) readable() *api.GroupCause {
 			Code: unreadableQueues,
 			What: lang.Say("Group {group} cannot read {topic}, which has no read permission on {broker}",
 				"group", p.group.Group, "topic", p.topic, "broker", p.broker),
-			Help: lang.Say("Restore the read permission of the topic (perm) or of the broker (brokerPermission)."),
+			Help: lang.Say("Restore the read permission of the topic (perm) or of the broker (brokerPermission). See {manual}.", "manual", changeManual),
 		}
 	}
 	if last := p.queues[len(p.queues)-1].ID; last >= offered.ReadQueues && !p.oldRoute {
@@ -122,24 +126,24 @@ func (p *path) readable() *api.GroupCause {
 			Code: unreadableQueues,
 			What: lang.Say("Messages for group {group} wait in queues of {topic} that consumers cannot read",
 				"group", p.group.Group, "topic", p.topic),
-			Help: lang.Say("Raise the topic's read queues on {broker} from {min} to {max}.", "broker", p.broker,
+			Help: lang.Say("Raise the topic's read queues on {broker} from {min} to {max}. See {manual}.", "manual", changeManual, "broker", p.broker,
 				"min", int(offered.ReadQueues), "max", int(max(last+1, offered.WriteQueues))),
 		}
 	}
 	return nil
 }
 
-// hasMaster checks that the master responds. If the group has no clients, that is the problem anyway.
+// hasMaster checks that a master is registered. If the group has no clients, that is the problem anyway.
 func (p *path) hasMaster() *api.GroupCause {
 	switch {
 	case !p.lacksMaster || p.group.isOffline():
 		return nil
-	case p.status.state != unreachable:
+	case !errors.Is(p.status.err, errOffline):
 		return noProof(lang.Say("The cause is unknown, because {broker} does not report current figures.", "broker", p.broker))
 	}
 	return &api.GroupCause{
 		Code: noMaster,
-		What: lang.Say("Messages for group {group} wait on {broker}, whose master is offline or does not respond",
+		What: lang.Say("Messages for group {group} wait on {broker}, whose master is offline",
 			"group", p.group.Group, "broker", p.broker),
 		Help: lang.Say("Bring the master of {broker} back first.", "broker", p.broker),
 	}
@@ -158,20 +162,20 @@ func (p *path) admitted() *api.GroupCause {
 			Code: groupMissing,
 			What: lang.Say("Group {group} does not exist on {broker}, where messages wait for it",
 				"group", p.group.Group, "broker", p.broker),
-			Help: lang.Say("If the group is in use, create it there with mqadmin updateSubGroup. If you have deleted it, delete it again with the option -r true, which also removes its offsets."),
+			Help: lang.Say("To create the group, or to remove the offsets of a deleted one, see {manual}.", "manual", changeManual),
 		}
 	case a.Disabled:
 		return &api.GroupCause{
 			Code: groupDisabled,
-			What: lang.Say("Consumption is disabled for group {group} on {broker}", "group", p.group.Group, "broker", p.broker),
-			Help: lang.Say("Set consumeEnable=true for the group there, with mqadmin updateSubGroup."),
+			What: lang.Say("Group {group} has consumeEnable=false on {broker}", "group", p.group.Group, "broker", p.broker),
+			Help: lang.Say("Before you change the group, see {manual}.", "manual", changeManual),
 		}
 	case slices.Contains(a.Forbidden, p.topic):
 		return &api.GroupCause{
 			Code: groupDisabled,
 			What: lang.Say("Group {group} is forbidden to read {topic} on {broker}",
 				"group", p.group.Group, "topic", p.topic, "broker", p.broker),
-			Help: lang.Say("Allow it again with the admin API updateAndGetGroupReadForbidden."),
+			Help: lang.Say("Before you change the group, see {manual}.", "manual", changeManual),
 		}
 	}
 	return nil
@@ -187,9 +191,9 @@ func (p *path) connected() *api.GroupCause {
 		return &api.GroupCause{
 			Code: noClients,
 			What: lang.Say("Group {group} has no consumer online", "group", p.group.Group),
-			Help: lang.Say("Start its consumers. If the group is no longer used, delete it together with its offsets: give mqadmin deleteSubGroup the option -r true."),
+			Help: lang.Say("Start its consumers. If the group is no longer used, see {manual}.", "manual", changeManual),
 		}
-	case here.conn != nil && len(here.conn.Clients) == 0 && listedElsewhere:
+	case here.conn != nil && len(here.conn.Clients) == 0 && listedElsewhere && !p.isConsumed:
 		return &api.GroupCause{
 			Code: notConnected,
 			What: lang.Say("No client of group {group} is connected to {broker}", "group", p.group.Group, "broker", p.broker),
@@ -201,7 +205,7 @@ func (p *path) connected() *api.GroupCause {
 	}
 	clients := here.conn.Clients // sorted
 	for i := 1; i < len(clients); i++ {
-		if clients[i].ID == clients[i-1].ID && !here.conn.Pop {
+		if clients[i].ID == clients[i-1].ID && !here.conn.Pop && !p.group.pop {
 			return &api.GroupCause{
 				Code: duplicateID,
 				What: lang.Say("Clients of group {group} have the same id, {client}", "group", p.group.Group, "client", clients[i].ID),
@@ -213,65 +217,31 @@ func (p *path) connected() *api.GroupCause {
 	return nil
 }
 
-// held checks that a client holds each queue.
-func (p *path) held() *api.GroupCause {
-	isFree := func(q brokers.TopicQueue) bool { _, _, held := p.owners.of(q); return !held }
-	if !slices.ContainsFunc(p.queues, isFree) {
-		return nil
-	}
-	if silent, othersAreKnown := p.owners.silent(1); len(silent) > 0 && othersAreKnown {
-		if len(silent) > 1 {
+// progresses checks what the clients say about the queues that they hold. A queue that no client lists proves
+// nothing: pop consumers hold none, and a proxy does not respond.
+func (p *path) progresses() *api.GroupCause {
+	standsStill := p.isStuck || p.group.pace == stuck && p.movingLag == 0
+	allAreHeld := true
+	for _, q := range p.queues {
+		switch client, unfinished, isHeld := p.owners.of(q); {
+		case !isHeld:
+			allAreHeld = false
+		case unfinished > 0 && standsStill:
 			return &api.GroupCause{
-				Code: clientSilent,
-				What: lang.Say("{n} clients of group {group} do not respond, and no other client holds the waiting queues",
-					"group", p.group.Group, "n", len(silent)),
-				Help: lang.Say("Check whether their processes are frozen or cut off."),
+				Code: clientStuck,
+				What: lang.Say("Client {client} of group {group} has fetched messages, but does not finish them", "group", p.group.Group, "client", client.ID),
+				Help: lang.Say("Look at the first waiting message (see the group's page), or take a thread dump on {host}.", "host", hostOf(client)),
+			}
+		case unfinished > handful && p.group.pace != stuck && p.group.isMostlyMoving():
+			return &api.GroupCause{
+				Code: clientSlow,
+				What: lang.Say("The clients of group {group} process messages more slowly than they arrive", "group", p.group.Group),
+				Help: lang.Say("The broker delivers in time. Add consumer threads or clients, or find out what slows them down."),
 			}
 		}
-		return &api.GroupCause{
-			Code: clientSilent,
-			What: lang.Say("Client {client} of group {group} does not respond", "group", p.group.Group, "client", silent[0].ID),
-			Help: lang.Say("No other client holds the waiting queues. Check whether its process on {host} is frozen or cut off.", "host", hostOf(silent[0])),
-		}
 	}
-	if _, allAreKnown := p.owners.silent(settledReports); allAreKnown && !p.group.pop {
-		return &api.GroupCause{
-			Code: unassignedQueues,
-			What: lang.Say("No client of group {group} holds the queues of {topic} in which messages wait",
-				"group", p.group.Group, "topic", p.topic),
-			Help: lang.Say("Check that all clients use the same allocation strategy and name servers. Their logs show failed rebalances and queue locks."),
-		}
-	}
-	return noProof(lang.Say("The cause is unknown. The queues are readable, and the group is admitted and connected. It is not known which clients hold the queues."))
-}
-
-// progresses checks what the clients that hold the queues do with their messages.
-func (p *path) progresses() *api.GroupCause {
-	var busiest brokers.Client
-	var most int64
-	for _, q := range p.queues {
-		if client, unfinished, _ := p.owners.of(q); unfinished > most {
-			busiest, most = client, unfinished
-		}
-	}
-	switch {
-	case most > 0 && (p.isStuck || p.group.pace == stuck && p.group.StuckQueues == 0):
-		return &api.GroupCause{
-			Code: clientStuck,
-			What: lang.Say("Client {client} of group {group} has fetched messages, but does not finish them", "group", p.group.Group, "client", busiest.ID),
-			Help: lang.Say("Look at the first waiting message (see the group's page), or take a thread dump on {host}.", "host", hostOf(busiest)),
-		}
-	case most > handful && p.group.isMostlyMoving():
-		return &api.GroupCause{
-			Code: clientSlow,
-			What: lang.Say("The clients of group {group} process messages more slowly than they arrive", "group", p.group.Group),
-			Help: lang.Say("The broker delivers in time. Add consumer threads or clients, or find out what slows them down."),
-		}
+	if !allAreHeld {
+		return noProof(lang.Say("The cause is unknown. The queues are readable, and the group is admitted and connected. It is not known which clients hold the queues."))
 	}
 	return noProof(lang.Say("The cause is unknown. The queues are readable, the group is admitted and connected, and its clients hold the queues."))
-}
-
-// cannotTell explains why nothing is said about a group that may commit at checkpoints.
-func cannotTell() *api.GroupCause {
-	return noProof(lang.Say("The group may commit its offsets only at checkpoints. Brokers before 5.5.0 do not report how far it has fetched."))
 }

@@ -107,9 +107,9 @@ func TestCauses(t *testing.T) {
 			arrange: func(h *halves) { h.both(func(f *fake) { f.conns["g"].Clients[1].ID = works }) },
 			code:    duplicateID, says: "the same id, " + works,
 		},
-		"nobody takes the queue": {
+		"no client lists the queue, as with pop": {
 			arrange: func(h *halves) { h.one.assigned[waits] = brokers.Assignment{queueOn("one"): 0} },
-			code:    unassignedQueues, says: "No client of group g holds",
+			code:    unproven, says: "not known which clients hold",
 		},
 		"the holder is not asked": {
 			arrange: func(h *halves) { h.both(func(f *fake) { f.conns["g"].Clients[1] = goClient(waits) }) },
@@ -130,7 +130,7 @@ func TestCauses(t *testing.T) {
 		},
 		"frozen client": {
 			arrange: func(h *halves) { h.both(func(f *fake) { f.errs[waits] = errors.New("timeout") }) },
-			code:    clientSilent, says: waits + " of group g does not respond", blamed: waits,
+			code:    unproven, says: "not known which clients hold",
 		},
 		"hanging client": {arrange: func(*halves) {}, code: clientStuck, says: "thread dump on 10.0.0.2", blamed: waits},
 		"client that gets nothing": {
@@ -274,13 +274,13 @@ func TestDeletedGroup(t *testing.T) {
 			one := b.add("one", 0, "orders").orders(900, 30)
 			one.conns["g"], one.createsGroups = nil, creates
 			b.stay(time.Minute)
-			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients || !strings.Contains(g.Cause.Help.Text, "-r true") {
+			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients || !strings.Contains(g.Cause.Help.Text, changeManual) {
 				t.Fatalf("before: %+v", g.ConsumerGroup)
 			}
 			one.set(func() { one.admitted = brokers.Admissions{} })
 			b.stay(90 * time.Second)
 			g := b.group("g")
-			if g.Attention != want || want != "" && !strings.Contains(g.Cause.Help.Text, "-r true") {
+			if g.Attention != want || want != "" && !strings.Contains(g.Cause.Help.Text, changeManual) {
 				t.Errorf("the broker creates groups: %v: %+v, %+v", creates, g.ConsumerGroup, g.Cause)
 			}
 		})
@@ -345,6 +345,53 @@ func TestBusyClientBesideAStuckOneIsNotSlow(t *testing.T) {
 		}
 		if cause := b.group("g").Cause; cause == nil || cause.Code != clientStuck {
 			t.Errorf("the cause is %+v, want %s", cause, clientStuck)
+		}
+	})
+}
+
+func TestClientThatNeverRespondsIsLeftAlone(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		h.consumed, h.two.errs["assignment"] = 20, errors.New("timeout")
+		h.play(60, func() {})
+		if n := h.two.count("assignment"); n != 2*maxUnanswered {
+			t.Errorf("two clients got %d requests", n)
+		}
+		if g := b.group("g"); g.State != "falling-behind" || g.Cause.Code != unproven {
+			t.Errorf("got %+v, %+v", g.ConsumerGroup, g.Cause)
+		}
+	})
+}
+
+func TestCauseNamesTheSameOfTwoHungClients(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		h.one.assigned[works][queueOn("one")] = 80
+		for round := range int64(6) {
+			h.one.topic("orders", 100*round+100+50*(round%2))
+			h.two.topic("orders", 100*round+125)
+			h.one.commit("orders", "g", 0)
+			h.two.commit("orders", "g", 0)
+			b.stay(3 * time.Minute)
+			if g := b.group("g"); len(g.StuckHosts) != 2 || !strings.Contains(g.Cause.What.Text, works) {
+				t.Fatalf("round %d: %+v, %+v", round, g.ConsumerGroup, g.Cause)
+			}
+		}
+	})
+}
+
+func TestDelayedMessagesArriveInARemovedQueue(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(500, 500)
+		one.topic("orders", 500, 500)
+		one.commit("orders", "g", 500, 500)
+		one.listedQueues = 1
+		b.configure("one", registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6})
+		b.stay(3 * time.Minute)
+		one.topic("orders", 500, 529)
+		b.stay(2 * maxPause)
+		if g := b.group("g"); g.Lag != 29 || g.Cause == nil || g.Cause.Code != unreadableQueues {
+			t.Errorf("got %+v, %+v", g.ConsumerGroup, g.Cause)
 		}
 	})
 }

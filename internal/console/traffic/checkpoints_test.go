@@ -8,9 +8,8 @@ import (
 )
 
 // job sets the offsets of topic orders and of group g, which has one pull consumer.
-func (f *fake) job(end, pulled, committed int64) {
+func (f *fake) job(end, committed int64) {
 	f.orders(end, committed).set(func() {
-		f.positions["orders"][0].Pulled = at("g", pulled).Queues
 		f.conns["g"].Pull = true
 	})
 }
@@ -20,9 +19,10 @@ func TestJobThatCommitsAtCheckpoints(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")
 		for i := range int64(2*roundsPerCheckpoint + 3) {
-			one.job(perRound*i, perRound*i, perRound*(i-i%roundsPerCheckpoint))
+			one.job(perRound*i, perRound*(i-i%roundsPerCheckpoint))
 			b.stay(roundInterval)
-			if g := b.group("g"); g.Attention != "" || g.OffsetsResetAt != nil || i > 0 && g.State != "fine" {
+			g := b.group("g")
+			if g.Attention != "" || g.Cause != nil || g.OffsetsResetAt != nil || g.Lag > 0 && g.State != "unknown" {
 				t.Fatalf("round %d: %+v", i, g.ConsumerGroup)
 			}
 		}
@@ -34,21 +34,24 @@ func TestJobThatCommitsAtCheckpoints(t *testing.T) {
 
 func TestJobInTrouble(t *testing.T) {
 	for name, c := range map[string]struct {
-		fetchedPerRound int64
-		delay           time.Duration
-		push            bool
-		want            string
+		perRound int64
+		disabled bool
+		delay    time.Duration
+		push     bool
+		want     string
 	}{
-		"stops fetching":           {want: "stuck"},
-		"fetches too slowly":       {fetchedPerRound: 20, want: "falling-behind"},
-		"never commits":            {fetchedPerRound: 75, delay: maxCheckpointAge, want: "stuck"},
-		"push consumer that hangs": {fetchedPerRound: 75, push: true, want: "stuck"},
+		"stops polling":            {want: "unknown"},
+		"commits too slowly":       {perRound: 20, want: "falling-behind"},
+		"never commits":            {delay: maxCheckpointAge, want: "stuck"},
+		"is refused":               {disabled: true, want: "stuck"},
+		"push consumer that hangs": {push: true, want: "stuck"},
 	} {
 		run(t, func(t *testing.T, b *bed) {
 			one := b.add("one", 0, "orders")
+			one.delivered, one.admitted = 300, brokers.Admissions{"g": {Disabled: c.disabled}}
 			one.delay = max(one.delay, c.delay)
 			for i := range int64(10) {
-				one.job(100+75*i, 100+c.fetchedPerRound*i, 90)
+				one.job(100+75*i, 90+c.perRound*i)
 				one.set(func() { one.conns["g"].Pull = !c.push })
 				b.stay(roundInterval)
 			}
@@ -57,21 +60,6 @@ func TestJobInTrouble(t *testing.T) {
 			}
 		})
 	}
-}
-
-// The group was offline when its consumers were last listed, and catches up as soon as it connects.
-func TestFilteredBacklogIsNoReset(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		one := b.add("one", 0, "orders")
-		one.topic("orders", 9000)
-		one.commit("orders", "g", 100)
-		b.stay(2 * time.Minute)
-		one.orders(9000, 9000).set(func() { one.delivered, one.conns["g"].Filtered = 890, []string{"orders"} })
-		b.stay(3 * roundInterval)
-		if g, f := b.group("g"), b.Figures(t.Context())[0]; g.OffsetsResetAt != nil || f.Groups[0].Consumed != 9000 {
-			t.Errorf("got %+v, %+v", g.ConsumerGroup, f.Groups)
-		}
-	})
 }
 
 func TestLastDeadLetter(t *testing.T) {

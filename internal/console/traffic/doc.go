@@ -19,7 +19,7 @@
 // the way in, store.go checks that a master stores messages in time, and slaves.go that its slaves copy them.
 // transactions.go checks that producers commit or roll back their transactional messages.
 //
-// Pull consumers may commit minutes apart, so they are judged by what they fetch (checkpoints.go).
+// Pull consumers may commit minutes apart, so their state is unknown while their offsets stand still (checkpoints.go).
 //
 // # Terms
 //

@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"errors"
-	"strconv"
 	"testing"
 	"time"
 )
@@ -19,7 +18,7 @@ func TestBurstIsNoIncident(t *testing.T) {
 			if second == 55 {
 				one.orders(1160, 1160).set(func() { one.delivered = 160 })
 			}
-			if b.stay(time.Second); b.group("g").State != "fine" {
+			if b.stay(time.Second); b.group("g").Attention != "" {
 				t.Fatalf("after %d s: %+v", second, b.group("g").ConsumerGroup)
 			}
 		}
@@ -103,54 +102,14 @@ func TestOldOffsetsOfASlave(t *testing.T) {
 	}
 }
 
-func TestRestartIsNoReset(t *testing.T) {
-	for _, to := range []int64{90, 9000} {
-		for _, noticed := range []bool{true, false} {
-			run(t, func(t *testing.T, b *bed) {
-				one := b.add("one", 0, "orders").orders(9000, 500)
-				b.stay(5 * time.Minute)
-				if noticed {
-					one.set(func() { one.err = errors.New("connection refused") })
-					b.stay(30 * time.Second)
-					one.set(func() { one.err = nil })
-				} else {
-					one.set(func() { one.runtime["bootTimestamp"] = strconv.FormatInt(time.Now().UnixMilli(), 10) })
-				}
-				b.stay(35 * time.Second)
-				one.orders(9000, to)
-				b.stay(time.Minute)
-				if at := b.group("g").OffsetsResetAt; at != nil {
-					t.Errorf("to %d, outage noticed: %v: reset at %v", to, noticed, at)
-				}
-			})
-		}
-	}
-}
-
-func TestResetOfAClientThatHasFetchedMessages(t *testing.T) {
-	for fetched, isReset := range map[int64]bool{80: true, 1200: false} {
-		run(t, func(t *testing.T, b *bed) {
-			h := newHalves(b)
-			h.consumed = 10
-			h.one.assigned[waits][queueOn("two")] = fetched
-			h.play(12, func() {})
-			h.consumed = 100
-			h.play(3, func() {})
-			if at := b.group("g").OffsetsResetAt; (at != nil) != isReset {
-				t.Errorf("%d messages were fetched: reset at %v", fetched, at)
-			}
-		})
-	}
-}
-
-func TestJobOnABrokerThatDoesNotReportFetches(t *testing.T) {
+func TestFetchingIsNoProgress(t *testing.T) {
 	for name, c := range map[string]struct {
 		listed    bool
 		delivered int64
 		want      string
 	}{
 		"fetches":              {listed: true, delivered: 300, want: "unknown"},
-		"fetches nothing":      {listed: true, want: "stuck"},
+		"fetches nothing":      {listed: true, want: "unknown"},
 		"not listed, fetches":  {delivered: 300, want: "unknown"},
 		"not listed, and gone": {want: "offline"},
 	} {
@@ -167,24 +126,11 @@ func TestJobOnABrokerThatDoesNotReportFetches(t *testing.T) {
 					t.Fatalf("%s, round %d: %+v", name, i, b.group("g").ConsumerGroup)
 				}
 			}
-			if g := b.group("g"); g.State != c.want || g.Cause == nil {
+			if g := b.group("g"); g.State != c.want || (g.Cause == nil) != (c.want == "unknown") {
 				t.Errorf("%s: %+v", name, g.ConsumerGroup)
 			}
 		})
 	}
-}
-
-func TestGroupThatFetchesIsNotOffline(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		one := b.add("one", 0, "orders")
-		for i := range int64(12) {
-			one.job(200+75*i, 200+75*i, 90)
-			one.set(func() { one.conns["g"] = nil })
-			if b.stay(roundInterval); b.group("g").Attention != "" {
-				t.Fatalf("round %d: %+v", i, b.group("g").ConsumerGroup)
-			}
-		}
-	})
 }
 
 func TestFirstCountOfDeliveriesProvesNothing(t *testing.T) {
@@ -200,5 +146,58 @@ func TestFirstCountOfDeliveriesProvesNothing(t *testing.T) {
 				}
 			}
 		}
+	})
+}
+
+func TestOffsetsLostInACrash(t *testing.T) {
+	for _, vanish := range []bool{true, false} {
+		run(t, func(t *testing.T, b *bed) {
+			one := b.add("one", 0, "orders").orders(9000, 9000)
+			b.stay(time.Minute)
+			one.set(func() { one.err = errors.New("connection refused") })
+			b.stay(time.Minute)
+			if vanish {
+				one.set(func() { one.err, one.positions["orders"] = nil, nil })
+				b.stay(time.Minute)
+			}
+			one.orders(8990, 500).set(func() { one.err = nil })
+			b.stay(time.Minute)
+			if b.group("g").OffsetsResetAt == nil {
+				t.Errorf("the offsets vanished first: %v: no note", vanish)
+			}
+		})
+	}
+}
+
+func TestAFewOldMessagesAreNotFine(t *testing.T) {
+	run(t, func(_ *testing.T, b *bed) {
+		b.add("one", 0, "orders").job(103, 100)
+		b.stay(2 * time.Minute)
+		b.wantGroup("unknown", "")
+	})
+}
+
+func TestOutageOfABrokerWithOnlyTheRetryTopic(t *testing.T) {
+	run(t, func(_ *testing.T, b *bed) {
+		b.add("one", 0, "orders", "%RETRY%g").orders(100, 100)
+		b.add("two", 0, "%RETRY%g").online("g", "orders")
+		b.stay(time.Minute)
+		b.remove("two")
+		b.stay(time.Minute)
+		b.wantGroup("fine", "")
+	})
+}
+
+func TestUnreadOffsetsDoNotMakeAGroupOffline(t *testing.T) {
+	run(t, func(_ *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		for i := range int64(4) {
+			one.topic("orders", 100*i+5)
+			one.commit("orders", "g", 100*i)
+			b.stay(roundInterval)
+		}
+		one.set(func() { one.err = errors.New("connection refused") })
+		b.stay(time.Minute)
+		b.wantGroup("unknown", "")
 	})
 }

@@ -54,7 +54,7 @@ type GroupFigures struct {
 	Lag   int64
 	// Position is the sum over the queues.
 	Position int64
-	// Consumed starts at Position and only rises. An offset reset adds nothing to it.
+	// Consumed starts at Position and only rises. It includes messages that an offset reset skips.
 	Consumed int64
 	// Stale is whether these are last known values.
 	Stale bool

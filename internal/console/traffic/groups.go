@@ -21,6 +21,7 @@ type group struct {
 	begun      bool                 // whether its lag is known for any topic
 	topics     []string
 	issues     issues
+	lagIssues  issues   // those of its topics, without retry topics and the DLQ
 	withheldBy []string // brokers that respond, and yet leave out figures
 	pace       pace
 	left       float64 // seconds until it has caught up
@@ -28,6 +29,7 @@ type group struct {
 	in, out         float64
 	retries, deaths float64 // arrivals per second in its retry topics and its DLQ
 	failures        float64 // the known part of both
+	freshLag        int64   // the part of the lag that is not stale
 	consumed        int64
 	at              int64
 	lagAt           int64 // when the oldest part of the lag was read
@@ -36,11 +38,11 @@ type group struct {
 	lastDeath       uint32
 	stuckClients    map[string]bool // by ID
 
-	mayReconnect bool              // whether its consumers have vanished only just now
-	differences  map[string]string // as in consumerList
-	queuesAhead  int               // where the consumer offset is beyond the end
-	mayFetch     bool              // whether it fetches messages, or may, while its offsets stand still
-	isDeleted    bool              // whether only its offsets are left
+	mayReconnect   bool              // whether its consumers have vanished only just now
+	differences    map[string]string // as in consumerList
+	queuesAhead    int               // where the consumer offset is beyond the end
+	mayCommitLater bool              // whether it may be between two checkpoints
+	isDeleted      bool              // whether only its offsets are left
 
 	backlogs []backlog
 	suspect  suspect // what to find out about it; without topics if nothing
@@ -117,7 +119,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 				g.addStuck(t.name, stuckQueues, v.owners(c.group))
 			}
 			hasNoClients := g.conn != nil && len(g.conn.Clients) == 0 && t.kind != convert.TypeRetry
-			if is >= fallingBehind || stuckQueues != nil || c.unseen || hasNoClients {
+			if is >= fallingBehind || stuckQueues != nil || c.mayCommitLater || hasNoClients {
 				g.addBacklogs(t, c, stuckQueues)
 			}
 			visit(t, c)
@@ -140,7 +142,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 		if groups[name] == nil {
 			name = retriedBy(t.name, hasOffsets)
 		}
-		if g := of(t, name); consumes(g.conn, t.name) {
+		if g := of(t, name); v.consumers[name].consumes(t.name) {
 			g.add(t, &consumption{lag: t.kept})
 		}
 	}
@@ -200,6 +202,9 @@ func (g *group) add(t *sum, c *consumption) pace {
 		return fine
 	}
 	g.topics = append(g.topics, t.name)
+	g.lagIssues.add(t.issues...)
+	g.lagIssues.add(c.issues...)
+	g.freshLag += c.freshLag
 	g.lagAt = older(g.lagAt, t.at)
 	g.begun = g.begun || c.read
 	g.Lag += c.lag
@@ -207,7 +212,7 @@ func (g *group) add(t *sum, c *consumption) pace {
 	g.in += t.in
 	g.out += c.out
 	g.delay, g.resetAt = max(g.delay, c.delay), max(g.resetAt, c.resetAt)
-	g.mayFetch = g.mayFetch || c.checkpoints || c.unseen
+	g.mayCommitLater = g.mayCommitLater || c.mayCommitLater
 	is, left := c.pace(t.in)
 	g.pace, g.left = max(g.pace, is), max(g.left, left)
 	return is
@@ -228,7 +233,7 @@ func (g *group) addStuck(topic string, queues []brokers.Queue, o owners) {
 		g.stuckClients = make(map[string]bool)
 	}
 	for _, q := range queues {
-		if client, ok := o.holderOf(brokers.TopicQueue{Topic: topic, Queue: q}); ok {
+		if client, _, ok := o.of(brokers.TopicQueue{Topic: topic, Queue: q}); ok {
 			g.stuckClients[client.ID] = true
 		}
 	}
@@ -271,7 +276,7 @@ func (g *group) finish() {
 
 // nameHolders sets the hosts of the clients that hold stuck queues, unless those clients are not to blame.
 func (g *group) nameHolders() {
-	if g.conn == nil || g.Cause == nil || !slices.Contains([]string{clientStuck, clientSilent, unproven}, g.Cause.Code) {
+	if g.conn == nil || g.Cause == nil || !slices.Contains([]string{clientStuck, unproven}, g.Cause.Code) {
 		g.stuckClients = nil
 		return
 	}
@@ -310,7 +315,7 @@ func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 				row.Position = &position
 			}
 			if row.Stuck {
-				client, _ := owners.holderOf(brokers.TopicQueue{Topic: t.name, Queue: id})
+				client, _, _ := owners.of(brokers.TopicQueue{Topic: t.name, Queue: id})
 				row.ClientID = client.ID
 			}
 			out.Queues = append(out.Queues, row)

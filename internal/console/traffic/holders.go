@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +15,8 @@ const (
 	maxHolders = 50
 	// maxHoldingAge is how long a client's response counts.
 	maxHoldingAge = 5 * inspectInterval
-	// settledReports is how often in a row all clients must report the same queues until a queue that none of
-	// them holds is unassigned. Clients take up to 50 s to read a new route and to rebalance.
-	settledReports = 3
-	// silentReports is how often in a row a client must fail to respond until it is silent.
-	silentReports = 2
+	// A client that leaves maxUnanswered requests in a row without a response is not asked for silentPause.
+	maxUnanswered, silentPause = 2, 30 * time.Minute
 	// unknownCount stands for the fetched messages of a client that does not tell.
 	unknownCount = -1
 )
@@ -30,33 +26,35 @@ type holder struct{ group, clientID string }
 
 // holding is what a client said about its queues.
 type holding struct {
-	asked   time.Time
-	reports int // how often in a row it has said the same; 0 before the first request has ended
-	silent  bool
-	// complete is whether the client holds no other queues than these.
-	complete bool
-	queues   brokers.Assignment
+	asked      time.Time
+	unanswered int // requests in a row
+	queues     brokers.Assignment
+}
+
+func (h holding) isSilent() bool { return h.unanswered >= maxUnanswered }
+
+func (h holding) hasExpired() bool {
+	if h.isSilent() {
+		return time.Since(h.asked) > silentPause
+	}
+	return time.Since(h.asked) > maxHoldingAge
 }
 
 // askHolders asks the clients of a group which queues they hold. The broker waits for the client, so
 // neither a slow response nor a timeout says anything about the broker.
 func (m *master) askHolders(ctx context.Context, group string, s suspect, conn *brokers.Connections) error {
 	clients := askable(conn.Clients)
-	if len(clients) == 0 {
-		return nil
-	}
 	began := time.Now()
 	for range maxHolders {
 		client, ok := m.w.claimHolder(group, clients)
 		if !ok {
 			return nil
 		}
-		h, err := m.askHolder(ctx, group, client, s.topics)
+		queues, err := m.askHolder(ctx, group, client, s.topics)
 		if brokers.Busy(err) {
 			return err
 		}
-		h.complete = h.complete && conn.Push // pull consumers may choose their own queues
-		m.w.keepHolding(holder{group: group, clientID: client.ID}, h)
+		m.w.keepHolding(holder{group: group, clientID: client.ID}, queues, brokers.ClientSilent(err))
 		if time.Since(began) > maxRound {
 			return nil
 		}
@@ -66,31 +64,34 @@ func (m *master) askHolders(ctx context.Context, group string, s suspect, conn *
 
 // askHolder asks one client. If the broker denies that, it asks in which queues of the topics the client has
 // an offset.
-func (m *master) askHolder(ctx context.Context, group string, client brokers.Client, topics []string) (holding, error) {
+func (m *master) askHolder(ctx context.Context, group string, client brokers.Client, topics []string) (brokers.Assignment, error) {
 	queues, err := m.conn.Assignment(ctx, group, client.ID)
 	if !brokers.Denied(err) {
-		complete := err == nil && len(queues) < brokers.MaxAssigned
-		return holding{queues: queues, silent: brokers.ClientSilent(err), complete: complete}, err
+		return queues, err
 	}
-	h := holding{queues: brokers.Assignment{}}
+	queues = brokers.Assignment{}
 	for _, topic := range topics {
 		held, err := m.conn.HeldQueues(ctx, topic, group, client.ID)
 		if err != nil {
-			return h, err
+			return queues, err
 		}
 		for _, q := range held {
-			h.queues[brokers.TopicQueue{Topic: topic, Queue: q}] = unknownCount
+			queues[brokers.TopicQueue{Topic: topic, Queue: q}] = unknownCount
 		}
 	}
-	return h, nil
+	return queues, nil
 }
 
 // claimHolder returns the client that was asked longest ago if it is due, and notes it as asked.
 func (w *Watcher) claimHolder(group string, clients []brokers.Client) (brokers.Client, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	askedAt := func(c brokers.Client) time.Time { return w.holdings[holder{group: group, clientID: c.ID}].asked }
-	client := slices.MinFunc(clients, func(a, b brokers.Client) int { return askedAt(a).Compare(askedAt(b)) })
+	holdingOf := func(c brokers.Client) holding { return w.holdings[holder{group: group, clientID: c.ID}] }
+	clients = slices.DeleteFunc(slices.Clone(clients), func(c brokers.Client) bool { return holdingOf(c).isSilent() })
+	if len(clients) == 0 {
+		return brokers.Client{}, false
+	}
+	client := slices.MinFunc(clients, func(a, b brokers.Client) int { return holdingOf(a).asked.Compare(holdingOf(b).asked) })
 	key := holder{group: group, clientID: client.ID}
 	last := w.holdings[key]
 	if time.Since(last.asked) < inspectInterval {
@@ -101,15 +102,15 @@ func (w *Watcher) claimHolder(group string, clients []brokers.Client) (brokers.C
 	return client, true
 }
 
-func (w *Watcher) keepHolding(key holder, h holding) {
+func (w *Watcher) keepHolding(key holder, queues brokers.Assignment, isUnanswered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	last := w.holdings[key]
-	h.asked, h.reports = last.asked, 1
-	if h.silent == last.silent && maps.EqualFunc(h.queues, last.queues, func(_, _ int64) bool { return true }) {
-		h.reports += last.reports
+	next := holding{asked: last.asked, queues: queues}
+	if isUnanswered {
+		next.unanswered = last.unanswered + 1
 	}
-	w.holdings[key] = h
+	w.holdings[key] = next
 }
 
 // forgetHoldings forgets what the clients of a group have said. The caller holds w.mu.
@@ -118,30 +119,10 @@ func (w *Watcher) forgetHoldings(group string, conn *brokers.Connections) {
 		return
 	}
 	for _, client := range conn.Clients {
-		delete(w.holdings, holder{group: group, clientID: client.ID})
-	}
-}
-
-// unfinished returns how many messages of a topic on a broker the clients of a group have lately reported as
-// fetched and not finished. isKnown is false if a client may not be asked, or holds a queue there and does not tell.
-func (w *Watcher) unfinished(group, topic, broker string, clients []brokers.Client) (total int64, isKnown bool) {
-	if len(askable(clients)) < len(clients) {
-		return 0, false
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, client := range clients {
-		for q, count := range w.holdings[holder{group: group, clientID: client.ID}].queues {
-			if q.Topic != topic || q.Broker != broker {
-				continue
-			}
-			if count == unknownCount {
-				return 0, false
-			}
-			total += count
+		if key := (holder{group: group, clientID: client.ID}); !w.holdings[key].isSilent() {
+			delete(w.holdings, key)
 		}
 	}
-	return total, true
 }
 
 // owners is what the clients of a group have said about their queues.
@@ -168,32 +149,6 @@ func (o owners) of(q brokers.TopicQueue) (client brokers.Client, unfinished int6
 		}
 	}
 	return client, 0, false
-}
-
-// silent returns the clients that do not respond, and whether all others have listed their queues
-// at least that often in a row.
-func (o owners) silent(reports int) (clients []brokers.Client, othersAreKnown bool) {
-	othersAreKnown = len(o.clients) > 0
-	for i, h := range o.holdings {
-		if h.silent && h.reports >= silentReports {
-			clients = append(clients, o.clients[i])
-		} else if !h.complete || h.reports < reports {
-			othersAreKnown = false
-		}
-	}
-	return clients, othersAreKnown
-}
-
-// holderOf returns the client that is known to hold a queue: it says so, or it is the only one that does not
-// respond, and all others hold different queues.
-func (o owners) holderOf(q brokers.TopicQueue) (brokers.Client, bool) {
-	if client, _, ok := o.of(q); ok {
-		return client, true
-	}
-	if silent, othersAreKnown := o.silent(1); len(silent) == 1 && othersAreKnown {
-		return silent[0], true
-	}
-	return brokers.Client{}, false
 }
 
 // hostOf returns the host of a client. Its ID has the address before any NAT.

@@ -193,48 +193,30 @@ func TestFailingGroupGetsRetryTopicOnAnotherBroker(t *testing.T) {
 }
 
 func TestOffsetReset(t *testing.T) {
-	for name, c := range map[string]struct{ to, delivered int64 }{
-		"rewind": {to: 90}, "skip some": {to: 5000}, "skip all": {to: 9000}, "burst": {to: 5000, delivered: 4900},
+	for name, c := range map[string]struct{ to, skipped int64 }{
+		"rewind": {to: 90}, "skip some": {to: 5000, skipped: 4900}, "skip all": {to: 9000, skipped: 8900},
 	} {
 		run(t, func(t *testing.T, b *bed) {
 			one := b.add("one", 0, "orders").orders(9000, 100)
-			one.delivered = c.delivered
 			b.stay(time.Minute)
 			one.orders(9000, c.to)
 			for range 4 {
 				b.stay(roundInterval + time.Second)
 				g, counter := b.group("g"), b.Figures(t.Context())[0].Groups[0].Consumed
-				if g.State == "catching-up" || g.Lag != 9000-c.to || counter != 100+c.delivered {
+				if g.Lag != 9000-c.to || counter != 100+c.skipped {
 					t.Errorf("%s: counter %d, %+v", name, counter, g.ConsumerGroup)
 				}
 			}
-			if at := b.group("g").OffsetsResetAt; (at != nil) != (c.delivered == 0) {
+			if at := b.group("g").OffsetsResetAt; (at != nil) != (c.skipped == 0) {
 				t.Errorf("%s: reset at %v", name, at)
 			}
 			one.orders(3, 1) // created anew
 			b.stay(time.Minute)
-			if f := b.Figures(t.Context())[0]; f.Topics["orders"].Produced != 9000 || f.Groups[0].Consumed != 100+c.delivered {
+			if f := b.Figures(t.Context())[0]; f.Topics["orders"].Produced != 9000 || f.Groups[0].Consumed != 100+c.skipped {
 				t.Errorf("%s: got %+v", name, f)
 			}
 		})
 	}
-}
-
-// Push consumers fetch messages as they arrive, so deliveries prove neither consumption nor a reset.
-func TestJumpOfGroupThatPrefetches(t *testing.T) {
-	run(t, func(t *testing.T, b *bed) {
-		one := b.add("one", 0, "orders")
-		one.delivered = 960
-		for i := range int64(4) {
-			one.orders(240*i, 30*i)
-			b.stay(roundInterval)
-		}
-		one.orders(960, 960)
-		b.stay(3 * roundInterval)
-		if g, f := b.group("g"), b.Figures(t.Context())[0]; g.OffsetsResetAt != nil || f.Groups[0].Consumed != 90 {
-			t.Errorf("got %+v, %+v", g.ConsumerGroup, f.Groups)
-		}
-	})
 }
 
 func TestDeniedAccess(t *testing.T) {

@@ -207,3 +207,14 @@ func TestDeadConsumerOfQuietTopicIsNoticedSoon(t *testing.T) {
 		b.wantGroup("offline", "offline")
 	})
 }
+
+func TestLagCoversTheTopicsOfAllClients(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.withSubscribers(map[string]brokers.Subscriptions{"a": {"orders": "*"}, "b": {"audit": "*"}})
+		one.conns["g"].Topics = []string{"audit"}
+		b.stay(time.Minute)
+		if g := b.group("g"); g.Lag != 400 {
+			t.Errorf("got %+v", g.ConsumerGroup)
+		}
+	})
+}

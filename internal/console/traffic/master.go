@@ -63,12 +63,12 @@ type master struct {
 	more         bool              // whether the round left something
 	hasPositions bool
 	runtimeAsked time.Time
-	jumps        []jump
+	extents      map[string]int32    // by topic with removed queues, how many it had
+	beforeLoss   map[string]*reading // by topic, the last reading before consumer offsets vanished
 	stats        statistics
 	slaves       sync.WaitGroup
 	askingSlaves atomic.Bool
 
-	interruptedAt      time.Time         // when the source last changed, other than at the start
 	slaveCopiesOffsets bool              // whether the slave that is read got the master's offsets
 	firstOfSlave       brokers.Positions // its offsets when it became the source, if it did not
 
@@ -88,6 +88,7 @@ func newMaster(w *Watcher, g *registry.Group) *master {
 	return &master{
 		w: w, name: g.Name, cluster: g.Cluster, followed: addr, waitLimit: defaultSendWait,
 		wake: make(chan struct{}, 1), alerted: make(chan struct{}, 1),
+		extents: make(map[string]int32), beforeLoss: make(map[string]*reading),
 		clients: make(map[string]Broker), topics: make(map[string]*reading),
 		status: status{addr: addr, state: waiting, runtime: &brokers.Runtime{}},
 	}
@@ -271,9 +272,6 @@ func (m *master) readPositions(ctx context.Context, addr string) (brokers.Positi
 	positions, err := m.conn.Positions(ctx)
 	m.mayContinue(err)
 	if err == nil && m.source != addr {
-		if m.resumedAt != 0 {
-			m.interruptedAt = time.Now()
-		}
 		m.source, m.resumedAt, m.runtimeAsked = addr, time.Now().UnixMilli(), time.Time{}
 	}
 	return positions, err
@@ -285,7 +283,7 @@ func (m *master) askDetails(ctx context.Context) {
 	steps := []func(context.Context) error{m.askConsumers, m.askDelays}
 	if !m.onSlave {
 		askStatistics := func(ctx context.Context) error { return m.stats.ask(ctx, m) }
-		steps = append(steps, m.checkJumps, askStatistics, m.askTransactions)
+		steps = append(steps, askStatistics, m.askTransactions)
 	}
 	steps = append(steps, m.inspect)
 	for _, ask := range steps {

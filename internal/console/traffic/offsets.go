@@ -57,7 +57,8 @@ func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
 	pause := roundInterval
 	if q.old.at != 0 {
 		continuous := q.old.at >= m.resumedAt
-		m.noteJumps(q.topic, r.compare(q.old, continuous))
+		r.compare(q.old, continuous)
+		m.noteRewinds(q.topic, r, q.old)
 		atRest := r.end == q.old.end && !q.old.moved(q.groups)
 		unconsumed := len(q.groups) == 0 && !holdsFailures(q.topic)
 		if continuous && (atRest || unconsumed) {
@@ -204,6 +205,8 @@ func (m *master) forgetDeleted(s *registry.Snapshot) {
 			continue
 		}
 		delete(m.topics, topic)
+		delete(m.extents, topic)
+		delete(m.beforeLoss, topic)
 		for _, p := range r.groups {
 			delete(m.topics, convert.RetryPrefix+p.group.Value()+"_"+topic)
 			delete(m.topics, convert.RetryPrefix+p.group.Value()+"+"+topic)

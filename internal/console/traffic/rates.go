@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// compare derives rates and counters from the reading before, and returns the jumps, which it has not
-// counted. Readings are not continuous across an outage or a failover, and then give no rates.
-func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
+// compare derives rates and counters from the reading before.
+// Readings are not continuous across an outage or a failover, and then give no rates.
+func (r *reading) compare(old *reading, continuous bool) {
 	seconds := float64(r.at-old.at) / 1000
 	r.produced = old.produced + max(0, r.end-old.end)
 	sameQueues := slices.EqualFunc(r.queues, old.queues, func(a, b queue) bool { return a.id == b.id && a.end >= b.end })
@@ -28,18 +28,12 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 			continue
 		}
 		forward, back := r.movement(*p, old, before)
-		if continuous && !p.stale && !before.stale {
-			p.fetchRate = float32(float64(max(0, forward+int64(p.fetched)-int64(before.fetched))) / seconds)
-		}
 		switch {
 		case !continuous || p.stale || before.stale:
 			p.consumed += max(0, forward-back)
 			r.trackIdle(p, old, before, 0) // a stuck queue stays so, but an outage does not make one
 			p.behindFor = before.behindFor
-		case back > min(handful, forward): // a rebalance may take an offset back a little
-			jumps = append(jumps, jump{group: p.group.Value(), backwards: true, at: time.Now()})
-		case r.isJump(*p, before, forward, seconds):
-			jumps = append(jumps, jump{group: p.group.Value(), messages: forward, prefetched: r.in * time.Minute.Seconds(), at: time.Now()})
+		case isRewind(forward, back): // the rate stays unknown
 		default:
 			p.consumed += forward
 			p.out = float64(forward) / seconds
@@ -48,7 +42,6 @@ func (r *reading) compare(old *reading, continuous bool) (jumps []jump) {
 			r.carryDelay(p, old, before)
 		}
 	}
-	return jumps
 }
 
 // movement returns by how many stored messages a group's offsets have moved in each direction.

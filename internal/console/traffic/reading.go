@@ -65,14 +65,11 @@ type progress struct {
 	idle      []uint8 // by queue, for how many seconds messages have waited at one offset; nil if nowhere
 	consumed  int64   // starts at the sum of the positions and only rises
 	out       float64 // messages per second
-	fetched   uint32  // the part of lag that the broker has handed out
-	fetchRate float32 // messages handed out per second
 	delay     float32 // in milliseconds, -1 if unknown
 	delayAt   uint32  // when delay was asked for, in seconds since 1970
-	resetAt   uint32  // when the offsets were last reset, likewise
+	resetAt   uint32  // when the offsets last moved back, likewise
 	behindFor uint8   // for how many seconds an unusual lag has not shrunk; see trackBehind
 	isKnown   bool    // whether the reading before had the group too
-	seesFetch bool    // whether the broker reports what it has handed out
 	advanced  bool    // whether the oldest waiting message may have changed since delayAt
 	implied   bool    // whether the group has no offset at all here
 	stale     bool    // whether the offsets are older than the reading
@@ -151,8 +148,7 @@ func (r *reading) maxGroups() int { return maxPositions / max(16, len(r.queues))
 
 // newProgress returns how far a group is. In a queue without an offset, all stored messages wait.
 func (r *reading) newProgress(g brokers.GroupPositions) progress {
-	p := progress{group: unique.Make(g.Group), out: unknown, fetchRate: float32(unknown), implied: len(g.Queues) == 0}
-	p.seesFetch = len(g.Pulled) > 0
+	p := progress{group: unique.Make(g.Group), out: unknown, implied: len(g.Queues) == 0}
 	if slices.ContainsFunc(r.queues, func(q queue) bool { return validPosition(g, q.id) != q.end }) {
 		p.positions = make([]int64, len(r.queues))
 		for i, q := range r.queues {
@@ -162,7 +158,7 @@ func (r *reading) newProgress(g brokers.GroupPositions) progress {
 	}
 	p.consumed, _ = r.total(p)
 	if p.lag > 0 {
-		p.delay, p.fetched = -1, r.fetchedOf(p, g)
+		p.delay = -1
 	}
 	return p
 }

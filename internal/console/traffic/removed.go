@@ -9,13 +9,13 @@ import (
 )
 
 // A broker keeps the messages of queues that were removed from a topic, but no longer lists those queues.
-// They are read for as long as messages wait in them.
+// They are still read when they are empty, because delayed messages may yet arrive in them.
 
 // readEnds reads the ends of a topic's queues, and of those that may have been removed from it.
 func (m *master) readEnds(ctx context.Context, q dueTopic) ([]brokers.QueueEnds, error) {
-	var extent int32
+	extent := m.extents[q.topic]
 	if n := len(q.old.queues); n > 0 {
-		extent = q.old.queues[n-1].id + 1
+		extent = max(extent, q.old.queues[n-1].id+1)
 	}
 	if q.old.at == 0 { // consumer offsets outlast their queues
 		for _, g := range q.reported {
@@ -23,6 +23,7 @@ func (m *master) readEnds(ctx context.Context, q dueTopic) ([]brokers.QueueEnds,
 		}
 	}
 	if extent > max(q.config.ReadQueues, q.config.WriteQueues) {
+		m.extents[q.topic] = extent
 		if ends, err := m.conn.AllEnds(ctx, q.topic, extent); !brokers.Refused(err) {
 			return ends, err
 		}

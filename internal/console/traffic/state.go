@@ -3,8 +3,11 @@ package traffic
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
+
+	"fingerpost/api"
 )
 
 const (
@@ -50,15 +53,18 @@ func paceOf(lag int64, in, out float64) pace {
 // pace returns how a group keeps up with a topic, and the seconds until it has caught up. One reading is
 // not an incident: the offsets of a healthy group can take half a minute to pass a burst.
 func (c *consumption) pace(in float64) (is pace, left float64) {
-	lag, out := c.progressRate()
-	is = paceOf(lag, in, out)
-	isYoung := c.behindFor == 0 && c.delay <= 0 || c.delay > 0 && float64(c.delay) < float64(stuckAfter.Milliseconds())
+	is = paceOf(c.freshLag, in, c.out)
+	moves, isOld := c.out > 0, c.oldest() >= stuckAfter
+	isYoung := !isOld && (c.delay > 0 || c.behindFor == 0)
+	standsStill := c.idleLag > 0 || c.freshLag > 0 && !moves && (isOld || is != fine)
 	switch {
 	case is == catchingUp:
-		return is, float64(lag) / (out - in)
-	case is < fallingBehind, c.behindFor >= stuckAfter && !c.unseen:
+		return is, float64(c.freshLag) / (c.out - in)
+	case standsStill && (is == fine || c.mayCommitLater):
+		return unsure, 0
+	case is < fallingBehind, c.behindFor >= stuckAfter:
 		return is, 0
-	case isYoung && !c.unseen:
+	case isYoung && !standsStill:
 		return fine, 0
 	}
 	return unsure, 0
@@ -96,13 +102,20 @@ func (g *group) state() (state string, left time.Duration) {
 // maxLeft is a year in seconds, so that the time left is never too large for a duration.
 const maxLeft = 365 * 24 * 60 * 60
 
-func (g *group) isIncomplete() bool { return g.Stale || len(g.MissingBrokers) > 0 }
+// isIncomplete reports whether figures are stale or missing. Consumers create their retry topic on every
+// broker, so one that is down counts only if it has one of the group's topics.
+func (g *group) isIncomplete() bool {
+	isUp := func(issue api.BrokerIssue) bool { return issue.Cause != offline && issue.Cause != unreachable }
+	isUnaffected := len(g.issues) > 0 && len(g.lagIssues) == 0 && !slices.ContainsFunc(g.issues, isUp)
+	return (g.Stale || len(g.MissingBrokers) > 0) && !isUnaffected
+}
 
 // isOffline reports whether nobody consumes. Consumers behind a proxy show only in offsets that move, and
 // some jobs only in what they fetch.
 func (g *group) isOffline() bool {
+	isUnread := g.Lag > 0 && g.freshLag == 0 && g.Stale // its offsets may be moving
 	justReset := math.IsNaN(g.out) && g.OffsetsResetAt != nil
-	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset) && !g.mayFetch
+	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset) && !g.mayCommitLater && !isUnread
 }
 
 // awaitsConsumers reports whether an idle group may lack consumers only because a broker has restarted.

@@ -23,7 +23,7 @@ func (r *reading) idleLag(p progress, atLeast time.Duration) (lag int64) {
 // stuckQueues returns the queues of a topic in which a group is stuck. A handful of messages count only for
 // push consumers: some pull consumers always commit one offset short.
 func (v *view) stuckQueues(t *sum, c *consumption) (queues []brokers.Queue) {
-	if c.idleLag == 0 || c.awaitsCheckpoint(t.in) {
+	if c.idleLag == 0 || c.mayCommitLater {
 		return nil
 	}
 	if conn := v.consumers[c.group].conn; c.idleLag <= handful && (conn == nil || !conn.Push) {

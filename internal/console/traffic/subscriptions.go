@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// subscriptionInterval is the time between two requests to a client about its subscriptions. While
-	// it is silent, or those of its group differ, recheckInterval applies.
+	// subscriptionInterval is the time between two requests to a client about its subscriptions. After
+	// one missing response, or while those of its group differ, recheckInterval applies.
 	subscriptionInterval, recheckInterval = 30 * time.Minute, 2 * time.Minute
 	// maxSubscribers bounds these requests in a round.
 	maxSubscribers = 50
@@ -32,9 +32,9 @@ var _ subscriptionSource = (*brokers.Broker)(nil)
 
 // subscriber is what a client said about its subscriptions.
 type subscriber struct {
-	asked  time.Time
-	silent bool                  // whether the last request got no response
-	topics brokers.Subscriptions // without retry topics; empty if unknown
+	asked      time.Time
+	unanswered int                   // requests in a row
+	topics     brokers.Subscriptions // without retry topics; empty if unknown
 }
 
 // askSubscriptions asks the clients of groups that have several what they subscribe to. As in
@@ -56,7 +56,10 @@ func (m *master) askSubscriptions(ctx context.Context) error {
 				return err
 			}
 			maps.DeleteFunc(topics, func(topic, _ string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
-			said := subscriber{asked: time.Now(), silent: err != nil && !brokers.Answered(err), topics: topics}
+			said := subscriber{asked: time.Now(), topics: topics}
+			if brokers.ClientSilent(err) {
+				said.unanswered = 1
+			}
 			if brokers.Denied(err) { // it would deny the others too
 				m.w.keepSubscribers(group, said, clients[i:]...)
 				break
@@ -81,7 +84,7 @@ func (w *Watcher) dueSubscribers(broker string) map[string][]brokers.Client {
 		}
 		for _, client := range askable(c.conn.Clients) {
 			last, pause := c.subscribers[client], subscriptionInterval
-			if last.silent || c.differences != nil {
+			if last.unanswered < maxUnanswered && (last.unanswered > 0 || c.differences != nil) {
 				pause = recheckInterval
 			}
 			if count < maxSubscribers && time.Since(last.asked) >= pause {
@@ -104,7 +107,8 @@ func (w *Watcher) keepSubscribers(group string, said subscriber, clients ...brok
 	all := make(map[brokers.Client]subscriber, len(c.subscribers)+len(clients))
 	maps.Copy(all, c.subscribers)
 	for _, client := range clients {
-		if said.silent {
+		if said.unanswered > 0 {
+			said.unanswered = all[client].unanswered + 1
 			said.topics = all[client].topics
 		}
 		all[client] = said

@@ -82,13 +82,13 @@ type consumption struct {
 	// Without stale parts.
 	freshLag, idleLag int64
 	out               float64
-	fetched           int64
-	fetchRate         float64
 	behindFor         time.Duration // the longest of its parts
 
-	checkpoints bool // see commitsLater
-	unseen      bool // see mayFetchUnseen
+	mayCommitLater bool
 }
+
+// oldest returns the age of the oldest waiting message, 0 if it is unknown.
+func (c *consumption) oldest() time.Duration { return time.Duration(c.delay) * time.Millisecond }
 
 // sums calls f for each topic that brokers are asked about, sorted by name. f must not keep the
 // groups and parts of a sum.
@@ -116,7 +116,7 @@ func (v *view) sums(f func(*sum)) {
 		for _, group := range pushed[name] {
 			t.addGroup(group)
 		}
-		t.groups = slices.DeleteFunc(t.groups, func(c consumption) bool { return !consumes(v.consumers[c.group].conn, name) })
+		t.groups = slices.DeleteFunc(t.groups, func(c consumption) bool { return !v.consumers[c.group].consumes(name) })
 		for i := range t.groups {
 			v.sumGroup(&t, &t.groups[i])
 		}
@@ -239,8 +239,6 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 			c.idleLag += b.idleLag(p, stuckAfter)
 			c.out += p.out
 			c.behindFor = max(c.behindFor, time.Duration(p.behindFor)*time.Second)
-			c.fetched += int64(p.fetched)
-			c.fetchRate += float64(p.fetchRate)
 			continue
 		}
 		c.stale = true
@@ -248,7 +246,7 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 			c.issues.add(s.topicIssue(b.broker, fromLastRead, &reading{at: s.masterReadAt}))
 		}
 	}
-	c.checkpoints, c.unseen = c.commitsLater(v.consumers[c.group]), v.mayFetchUnseen(t, c)
+	c.mayCommitLater = v.mayCommitLater(t, c)
 }
 
 // progressOf returns how far a group that consumes the topic is on this broker. If a master has no
@@ -269,13 +267,18 @@ func (b part) progressOf(group string) (p progress, ok bool) {
 }
 
 // consumes reports whether the offsets of a group in a topic count. They remain when it no longer
-// subscribes to the topic, or has begun to broadcast. c is nil if its consumers are unknown.
-func consumes(c *brokers.Connections, topic string) bool {
-	if c == nil {
+// subscribes to the topic, or has begun to broadcast.
+func (c consumerList) consumes(topic string) bool {
+	if c.conn == nil {
 		return true
 	}
-	subscribes := len(c.Topics) == 0 || strings.HasPrefix(topic, convert.RetryPrefix) || slices.Contains(c.Topics, topic)
-	return subscribes && !c.Broadcasting
+	subscribes := len(c.conn.Topics) == 0 || strings.HasPrefix(topic, convert.RetryPrefix) || slices.Contains(c.conn.Topics, topic)
+	if c.differences != nil { // the broker lists only the topics of the last heartbeat
+		for _, s := range c.subscribers {
+			subscribes = subscribes || s.topics[topic] != ""
+		}
+	}
+	return subscribes && !c.conn.Broadcasting
 }
 
 // older returns the smaller of two times, of which 0 is none.

@@ -56,20 +56,23 @@ func (w *Watcher) judge(v *view, visit func(*sum, *consumption)) map[string]*gro
 // explain sets why the group needs attention, the cause, and what must be found out next.
 func (v *view) explain(g *group) {
 	g.isDeleted = v.isDeleted(g)
+	if g.State == paces[unsure] && g.mayCommitLater && v.findCause(g).blocksDelivery() {
+		g.State = paces[stuck]
+	}
 	g.Attention, g.Reason = g.attention()
-	mayCheckpoint := v.consumers[g.Group].mayCheckpoint()
+	mayBeUnlisted := v.consumers[g.Group].mayCheckpoint() && len(g.conn.Clients) == 0
 	switch waits := g.State == paces[stuck] || g.State == paces[fallingBehind]; {
 	case g.isDeleted, g.mayBeOffline():
-		g.suspect = suspect{asksAdmission: true, asksDeliveries: mayCheckpoint}
+		g.suspect = suspect{asksAdmission: true, asksDeliveries: mayBeUnlisted}
 	case g.Attention == "offline", waits && g.Attention != "offset-ahead":
 		found := v.findCause(g)
 		g.Cause = found.cause
 		g.suspect = suspect{
-			asksAdmission: found.step >= admissionStep, asksClients: waits, asksDeliveries: mayCheckpoint,
+			asksAdmission: found.step >= admissionStep, asksClients: waits, asksDeliveries: mayBeUnlisted,
 			asksHolders: found.step >= holdingStep || found.cause != nil && found.cause.Code == unproven,
 		}
-	case g.State == paces[unsure] && slices.ContainsFunc(g.backlogs, func(b backlog) bool { return b.mayFetch }):
-		g.Cause, g.suspect = cannotTell(), suspect{asksDeliveries: true}
+	case g.mayCommitLater && g.pace != fine:
+		g.suspect = suspect{asksAdmission: true, asksDeliveries: mayBeUnlisted}
 	default:
 		g.backlogs = nil
 	}

@@ -129,7 +129,7 @@ func (w *Watcher) follow(ctx context.Context, running *sync.WaitGroup) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	maps.DeleteFunc(w.consumers, func(_ string, c consumerList) bool { return time.Since(c.asked) > 2*maxPause }) // no broker has it
-	maps.DeleteFunc(w.holdings, func(_ holder, h holding) bool { return time.Since(h.asked) > maxHoldingAge })
+	maps.DeleteFunc(w.holdings, func(_ holder, h holding) bool { return h.hasExpired() })
 	if time.Since(w.wanted) >= interest {
 		w.drop(func(*master) bool { return true })
 		w.masters, w.left, w.troubles = nil, nil, nil
