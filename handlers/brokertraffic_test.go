@@ -28,7 +28,7 @@ func (*stalledConsole) Groups(context.Context, map[string][]string) []api.Consum
 	return []api.ConsumerGroup{{Group: "pay", State: "stuck", Attention: "stuck", Reason: "messages wait", Cause: &api.GroupCause{
 		Code: "group-disabled",
 		What: lang.Say("Group {group} has consumeEnable=false on {broker}", "group", "pay", "broker", "broker-a"),
-		Help: lang.Say("Before you change the group, see {manual}.", "manual", "docs/console.md"),
+		Help: lang.Say("Before you change the group, see docs/console.md#change-a-group-or-a-queue."),
 	}}}
 }
 

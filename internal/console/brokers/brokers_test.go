@@ -47,10 +47,6 @@ func TestReads(t *testing.T) {
 		}
 		return g
 	}
-	pulled := func(g GroupPositions, next ...int64) GroupPositions {
-		g.Pulled = at(g.Group, next...).Queues
-		return g
-	}
 	version := func(ctx context.Context, b *Broker) (any, error) {
 		r, err := b.Runtime(ctx)
 		if err != nil {
@@ -81,12 +77,12 @@ func TestReads(t *testing.T) {
 		}},
 		{"admin-5.5.0", "positions", positions, Positions{
 			"orders": {
-				pulled(at("slow_group", 4, 4, 4, 4), 27, 27, 27, 26),
-				pulled(at("fail_group", 17, 17, 17, 16), 27, 27, 27, 26),
+				at("slow_group", 4, 4, 4, 4),
+				at("fail_group", 17, 17, 17, 16),
 				at("pop_group", 27, 27, 27, 26),
 			},
-			"%RETRY%pop_group":  {pulled(at("pop_group", 0), 0)},
-			"%RETRY%fail_group": {pulled(at("fail_group", 0), 56)},
+			"%RETRY%pop_group":  {at("pop_group", 0)},
+			"%RETRY%fail_group": {at("fail_group", 0)},
 		}},
 		{"admin-4.9.7", "delay", delay("slow_group"), 56879 * time.Millisecond},
 		{"admin-4.9.7", "delay of a group that has not begun", delay("pop_group"), 60290 * time.Millisecond},

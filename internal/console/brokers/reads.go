@@ -83,24 +83,10 @@ func (b *Broker) Positions(ctx context.Context) (Positions, error) {
 }
 
 func (p Positions) read(r *wire.Reader) {
-	type key struct{ topic, group string }
-	pulled := make(map[key][]Position)
-	r.Object("offsetTable", func() {
-		readOffsets(r, func(topic, group string, queues []Position) {
-			p[topic] = append(p[topic], GroupPositions{Group: group, Queues: queues})
-		})
-	}, "pullOffsetTable", func() {
-		readOffsets(r, func(topic, group string, queues []Position) { pulled[key{topic: topic, group: group}] = queues })
-	})
-	for topic, groups := range p {
-		for i := range groups {
-			groups[i].Pulled = pulled[key{topic: topic, group: groups[i].Group}]
-		}
-	}
+	r.Object("offsetTable", func() { p.readTable(r) })
 }
 
-// readOffsets reads a table of offsets, and calls add for each topic and group.
-func readOffsets(r *wire.Reader, add func(topic, group string, queues []Position)) {
+func (p Positions) readTable(r *wire.Reader) {
 	var queues []Position // memory for one group
 	r.Each(func(name string) {
 		topic, group, _ := strings.Cut(name, "@")
@@ -111,7 +97,7 @@ func readOffsets(r *wire.Reader, add func(topic, group string, queues []Position
 		r.Each(func(id string) { queues = append(queues, Position{QueueID: int32(r.Number(id)), Next: r.Int()}) })
 		slices.SortFunc(queues, func(a, b Position) int { return cmp.Compare(a.QueueID, b.QueueID) })
 		group = unique.Make(group).Value() // one copy for all topics, which does not keep the whole answer
-		add(topic, group, slices.Clone(queues))
+		p[topic] = append(p[topic], GroupPositions{Group: group, Queues: slices.Clone(queues)})
 	})
 }
 
@@ -211,7 +197,6 @@ func (c *Connections) read(r *wire.Reader) {
 		})
 	}, "subscriptionTable", func() {
 		r.Each(func(name string) {
-			r.Object()
 			c.Topics = append(c.Topics, kept(name))
 		})
 	})

@@ -8,13 +8,13 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-func TestPulledOffsetsAndFilters(t *testing.T) {
+func TestPullConsumers(t *testing.T) {
 	positions, conn := Positions{}, Connections{}
 	offsets := `{"pullOffsetTable":{"T@g":{0:9},"T@reader":{0:3}},"offsetTable":{"T@g":{0:4}}}`
 	if err := wire.Decode([]byte(offsets), "body", positions.read); err != nil {
 		t.Fatal(err)
 	}
-	if got := positions["T"]; len(got) != 1 || !slices.Equal(got[0].Pulled, []Position{{QueueID: 0, Next: 9}}) {
+	if got := positions["T"]; len(got) != 1 || !slices.Equal(got[0].Queues, []Position{{QueueID: 0, Next: 4}}) {
 		t.Errorf("got %+v", got)
 	}
 	consumers := `{"consumeType":"CONSUME_ACTIVELY","subscriptionTable":{"A":{"subString":"*"},"B":{"subString":"paid"}}}`

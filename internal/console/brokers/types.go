@@ -13,8 +13,6 @@ type Positions map[string][]GroupPositions
 type GroupPositions struct {
 	Group  string
 	Queues []Position // those in which it has begun, sorted
-	// Pulled is how far the broker has handed out messages, sorted. Brokers report it from 5.5.0 on.
-	Pulled []Position
 }
 
 // Position is the next message to consume of a queue.

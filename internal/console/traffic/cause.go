@@ -27,9 +27,6 @@ const (
 	unproven         = "unknown"
 )
 
-// changeManual explains how to change a group or a queue without losing its other settings.
-const changeManual = "docs/console.md#change-a-group-or-a-queue"
-
 // steps are the checks in order. Each returns nil if its step works.
 var steps = []func(*path) *api.GroupCause{
 	(*path).readable, (*path).hasMaster, (*path).admitted, (*path).connected, (*path).progresses,
@@ -118,7 +115,7 @@ func (p *path) readable() *api.GroupCause {
 			Code: unreadableQueues,
 			What: lang.Say("Group {group} cannot read {topic}, which has no read permission on {broker}",
 				"group", p.group.Group, "topic", p.topic, "broker", p.broker),
-			Help: lang.Say("Restore the read permission of the topic (perm) or of the broker (brokerPermission). See {manual}.", "manual", changeManual),
+			Help: lang.Say("Restore the read permission of the topic (perm) or of the broker (brokerPermission). See docs/console.md#change-a-group-or-a-queue."),
 		}
 	}
 	if last := p.queues[len(p.queues)-1].ID; last >= offered.ReadQueues && !p.oldRoute {
@@ -126,7 +123,7 @@ func (p *path) readable() *api.GroupCause {
 			Code: unreadableQueues,
 			What: lang.Say("Messages for group {group} wait in queues of {topic} that consumers cannot read",
 				"group", p.group.Group, "topic", p.topic),
-			Help: lang.Say("Raise the topic's read queues on {broker} from {min} to {max}. See {manual}.", "manual", changeManual, "broker", p.broker,
+			Help: lang.Say("Raise the topic's read queues on {broker} from {min} to {max}. See docs/console.md#change-a-group-or-a-queue.", "broker", p.broker,
 				"min", int(offered.ReadQueues), "max", int(max(last+1, offered.WriteQueues))),
 		}
 	}
@@ -162,20 +159,20 @@ func (p *path) admitted() *api.GroupCause {
 			Code: groupMissing,
 			What: lang.Say("Group {group} does not exist on {broker}, where messages wait for it",
 				"group", p.group.Group, "broker", p.broker),
-			Help: lang.Say("To create the group, or to remove the offsets of a deleted one, see {manual}.", "manual", changeManual),
+			Help: lang.Say("To create the group, or to remove the offsets of a deleted one, see docs/console.md#change-a-group-or-a-queue."),
 		}
 	case a.Disabled:
 		return &api.GroupCause{
 			Code: groupDisabled,
 			What: lang.Say("Group {group} has consumeEnable=false on {broker}", "group", p.group.Group, "broker", p.broker),
-			Help: lang.Say("Before you change the group, see {manual}.", "manual", changeManual),
+			Help: lang.Say("Before you change the group, see docs/console.md#change-a-group-or-a-queue."),
 		}
 	case slices.Contains(a.Forbidden, p.topic):
 		return &api.GroupCause{
 			Code: groupDisabled,
 			What: lang.Say("Group {group} is forbidden to read {topic} on {broker}",
 				"group", p.group.Group, "topic", p.topic, "broker", p.broker),
-			Help: lang.Say("Before you change the group, see {manual}.", "manual", changeManual),
+			Help: lang.Say("Before you change the group, see docs/console.md#change-a-group-or-a-queue."),
 		}
 	}
 	return nil
@@ -191,7 +188,7 @@ func (p *path) connected() *api.GroupCause {
 		return &api.GroupCause{
 			Code: noClients,
 			What: lang.Say("Group {group} has no consumer online", "group", p.group.Group),
-			Help: lang.Say("Start its consumers. If the group is no longer used, see {manual}.", "manual", changeManual),
+			Help: lang.Say("Start its consumers. If the group is no longer used, see docs/console.md#change-a-group-or-a-queue."),
 		}
 	case here.conn != nil && len(here.conn.Clients) == 0 && listedElsewhere && !p.isConsumed:
 		return &api.GroupCause{

@@ -274,13 +274,13 @@ func TestDeletedGroup(t *testing.T) {
 			one := b.add("one", 0, "orders").orders(900, 30)
 			one.conns["g"], one.createsGroups = nil, creates
 			b.stay(time.Minute)
-			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients || !strings.Contains(g.Cause.Help.Text, changeManual) {
+			if g := b.group("g"); g.Attention != "offline" || g.Cause.Code != noClients || !strings.Contains(g.Cause.Help.Text, "#change-a-group-or-a-queue") {
 				t.Fatalf("before: %+v", g.ConsumerGroup)
 			}
 			one.set(func() { one.admitted = brokers.Admissions{} })
 			b.stay(90 * time.Second)
 			g := b.group("g")
-			if g.Attention != want || want != "" && !strings.Contains(g.Cause.Help.Text, changeManual) {
+			if g.Attention != want || want != "" && !strings.Contains(g.Cause.Help.Text, "#change-a-group-or-a-queue") {
 				t.Errorf("the broker creates groups: %v: %+v, %+v", creates, g.ConsumerGroup, g.Cause)
 			}
 		})
