@@ -143,6 +143,9 @@ func (r *replay) respond(addr string, req *wire.Command) *wire.Command {
 			break
 		}
 	}
+	if name := req.Ext.Text("statsName"); name.Present && resp.Code == int32(wire.SystemError) {
+		resp.Remark, resp.HasRemark = "The stats <"+name.Value+"> <"+req.Ext.Text("statsKey").Value+"> not exist", true
+	}
 	return resp
 }
 
