@@ -41,7 +41,7 @@ function stuckCommands({ attention, topics }) {
 }
 
 /**
- * Whether consumerStatus is safe for a client. It can crash others: see internal/console/traffic/askable.go.
+ * Whether consumerStatus is safe for a client. It can crash others: see internal/convert/consumer.go.
  * @param {Consumer} consumer
  */
 function survivesRequests({ clientId, language, version = '' }) {

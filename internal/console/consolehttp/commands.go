@@ -2,10 +2,11 @@ package consolehttp
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"fingerpost/api"
-	"fingerpost/internal/console/traffic"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/text/texttable"
 )
@@ -24,9 +25,9 @@ func (m mqadmin) noteCommands(g *api.ConsumerGroupDetail) {
 		m.note("queryMsgByOffset", "-t", topic.Topic, "-b", queue.BrokerName, "-i", queue.QueueID, "-o", queue.End-queue.Lag)
 	}
 	retries := g.Retrying > 0 || g.RetriesPerSecond != nil && *g.RetriesPerSecond > 0
-	if ids := traffic.AskableIDs(g.Consumers); len(ids) > 0 && (g.Attention != "" || retries) {
+	if ids := convert.AskableIDs(g.Consumers); len(ids) > 0 && (g.Attention != "" || retries) {
 		notef(m.table, "to see which client fails or hangs, compare the status of each:")
-		for _, id := range ids {
+		for _, id := range slices.Sorted(maps.Keys(ids)) {
 			m.note("consumerStatus", "-g", g.Group, "-i", id)
 		}
 	}
