@@ -4,7 +4,7 @@ import (
 	"testing"
 )
 
-// These schedules once did worse than Java. Most are as the search found and shrank them.
+// These schedules once broke a rule or did worse than Java. Most are as the search found and shrank them.
 var regressions = map[string]schedule{
 	// The consumers of each node divided other queues.
 	"nodes that cannot reach a master keep its queues readable": {
@@ -214,6 +214,19 @@ var regressions = map[string]schedule{
 			{at: 73, kind: wipe, on: "b", lasts: 12},
 			{at: 81, kind: reboot, on: "node1", lasts: 5},
 		},
+	},
+	"a peer stops while it shares no broker with the other": {
+		cluster: cluster{slaves: []int{1}, shared: true, phases: 737},
+		faults: []fault{
+			{at: 19, kind: powerOff, on: "node3", lasts: 3},
+			{at: 35, kind: reboot, on: "a0", lasts: 45},
+			{at: 51, kind: cut, on: "node3", to: "a1", lasts: 173},
+			{at: 86, kind: reboot, on: "a0", lasts: 200},
+		},
+	},
+	"a deleted topic leaves although its master registers late": {
+		cluster: cluster{slaves: []int{0}, phases: 475},
+		faults:  []fault{{at: 10, kind: powerOff, on: "node1", lasts: 3}, {at: 12, kind: deleteTopic}},
 	},
 }
 

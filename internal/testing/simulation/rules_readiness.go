@@ -126,7 +126,7 @@ func (c scene) sharesBrokers() bool {
 		for i := 1; i <= c.age && last.world.links[c.node][peer.node] == noLink; i++ {
 			last = c.ago(i)
 		}
-		if theirs := last.world.nodes[peer.node].registered; theirs != 0 {
+		if theirs := c.twins.scene(last.second, peer.node, c.topic).beforeStop().registered; theirs != 0 {
 			common &= theirs
 		}
 	}

@@ -14,9 +14,9 @@ import (
 const (
 	// warmUp is the number of seconds before the second 0 of a schedule. By then each client has polled.
 	warmUp = 35
-	// settleTime is the number of seconds that a play continues after its last fault: enough for a broker to expire
-	// (120 s and a sweep), and for each client to poll after that.
-	settleTime = 160
+	// settleTime is the number of seconds that a play continues after its last fault: enough for a master to register
+	// again (60 s, if its first attempt finds a dead connection), and for a deleted topic to leave after that (120 s).
+	settleTime = 185
 
 	// Within each second, faults come first. Then programs start, the nodes are observed, and a moment is recorded.
 	firstStart  = 100 * time.Millisecond
