@@ -9,7 +9,8 @@ import { Icon } from './atoms.js';
 function refusalText({ brokerName: broker, refusal, highDiskUsed, failedWrites = 0 }) {
   if (refusal === 'overloaded') return t('{broker} is overloaded and rejects messages as "broker busy".', { broker });
   if (refusal === 'store-blocked') return t('{broker} rejects messages because a write to its disk hangs.', { broker });
-  if (refusal === 'disk-full') return t('With its default limits, {broker} rejects messages: a disk is full.', { broker });
+  if (refusal === 'disk-full')
+    return t('With its default limits, {broker} rejects messages: a disk is full.', { broker });
   const warnings = [
     highDiskUsed && t('{broker} may reject messages: a disk is nearly full.', { broker }),
     failedWrites && t('The console has counted {n} failed writes.', { n: failedWrites }),
