@@ -81,7 +81,7 @@ func findReplication(b *api.BrokerTraffic) *finding {
 	slave := &b.Slaves[at]
 	x := &finding{isMinor: true, Incident: api.Incident{
 		ID: slavesOf(b.BrokerName), Level: warn, Kind: replication, BrokerNames: []string{b.BrokerName},
-		Effect: lang.Say("New messages have fewer copies. A master that waits for its slave (SYNC_MASTER) reports this to producers."),
+		Effect: lang.Say("New messages have fewer copies. On a SYNC_MASTER, sends may also be slow or fail."),
 	}}
 	switch slave.Replication {
 	case "stalled":
