@@ -62,7 +62,7 @@ function detailOf(group) {
   return {
     ...group,
     topics: [{ topic: 'Orders', type: 'normal', lag, queues }],
-    consumers: [{ clientId, address: '10.0.0.31:51022', stuck }],
+    consumers: [{ clientId, address: '10.0.0.31:51022', language: 'JAVA', version: '5.5.0', stuck }],
     lagHistory: Array.from({ length: 120 }, (_, i) => ({
       at: ago((119 - i) * 30),
       lag: inGap(i) ? undefined : i * 10,
@@ -142,7 +142,7 @@ test('a console during an incident', async (t) => {
     await shows('.problem', 'No master online for broker-a. Offsets are read from a slave.');
     assert.equal(await page.getByText(fromSlave.error).count(), 0, 'the cause is not repeated');
     assert.equal(await page.locator('.totals dd').first().innerText(), '2,569');
-    await shows('.says', 'Consumer offsets were reset or jumped at');
+    await shows('.says', 'Consumer offsets moved back at');
     await shows('.pill.ok', 'Live');
     await browser.show(server, '#/groups/exports');
     await shows('main', 'Unknown while brokers cannot be read.');
@@ -192,11 +192,11 @@ test('a console during an incident', async (t) => {
       await page.route(`**/api/v1/groups/${group.group}`, (route) => route.fulfill({ json }));
       await browser.show(server, `#/groups/${group.group}`);
     };
-    const what = { template: 'Consumption is disabled for group {group} on {broker}' };
-    const help = { template: 'Set consumeEnable=true for the group there, with mqadmin updateSubGroup.' };
+    const what = { template: 'Group {group} has consumeEnable=false on {broker}' };
+    const help = { template: 'Before you change the group, see docs/console.md#change-a-group-or-a-queue.' };
     const cause = { code: 'group-disabled', what: { ...what, values: { group: 'off', broker: 'broker-b' } }, help };
     await showWith({ group: 'off', cause });
-    await shows('.problem.bad', /Consumption is disabled for group off on broker-b\s*Set consumeEnable=true/);
+    await shows('.problem.bad', /Group off has consumeEnable=false on broker-b\s*Before you change/);
     assert.deepEqual(await browser.axe(), []);
     await showWith({ group: 'odd', cause: { code: 'unknown', what: { template: 'The cause is unknown.' } } });
     await shows('.problem.info', 'The cause is unknown.');
