@@ -1,0 +1,5 @@
+package config
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }

@@ -1,0 +1,5 @@
+package brokerprobe
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }

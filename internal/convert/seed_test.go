@@ -1,0 +1,5 @@
+package convert
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }

@@ -1,0 +1,5 @@
+package kvfile
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }

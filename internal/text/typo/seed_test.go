@@ -1,0 +1,5 @@
+package typo
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }

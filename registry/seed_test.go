@@ -1,0 +1,5 @@
+package registry
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }

@@ -1,0 +1,5 @@
+package remoting
+
+import "fingerpost/internal/testing/testenv"
+
+func init() { testenv.SeedRapid() }
