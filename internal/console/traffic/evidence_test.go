@@ -201,3 +201,33 @@ func TestUnreadOffsetsDoNotMakeAGroupOffline(t *testing.T) {
 		b.wantGroup("unknown", "")
 	})
 }
+
+func TestOneReadingWithoutProgressIsNotStuck(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one, committed := b.add("one", 0, "orders"), int64(0)
+		for i := range int64(20) {
+			if i%6 != 5 {
+				committed += 32
+			}
+			one.orders(3000+90*i, committed)
+			b.stay(roundInterval)
+			if g := b.group("g"); i > 3 && g.State != "falling-behind" {
+				t.Fatalf("round %d: %+v", i, g.ConsumerGroup)
+			}
+		}
+	})
+}
+
+func TestOlderOffsetsOfASlaveAreNoRewind(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders").orders(2000, 2000)
+		slave := b.add("one", 1).orders(2000, 1900)
+		slave.version = "4.9.7"
+		b.stay(time.Minute)
+		b.remove("one")
+		b.stay(2 * time.Minute)
+		if g := b.group("g"); g.OffsetsResetAt != nil {
+			t.Errorf("%+v", g.ConsumerGroup)
+		}
+	})
+}

@@ -54,6 +54,12 @@ func paceOf(lag int64, in, out float64) pace {
 // not an incident: the offsets of a healthy group can take half a minute to pass a burst.
 func (c *consumption) pace(in float64) (is pace, left float64) {
 	is = paceOf(c.freshLag, in, c.out)
+	if mayOnlyPause := is == stuck && 2*c.idleLag < c.freshLag; mayOnlyPause { // a slow group commits unevenly
+		is = unsure
+		if in > 0 {
+			is = fallingBehind
+		}
+	}
 	moves, isOld := c.out > 0, c.oldest() >= stuckAfter
 	isYoung := !isOld && (c.delay > 0 || c.behindFor == 0)
 	standsStill := c.idleLag > 0 || c.freshLag > 0 && !moves && (isOld || is != fine)

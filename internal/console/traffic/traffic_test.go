@@ -114,7 +114,11 @@ func TestStates(t *testing.T) {
 		{"who consumes is not known yet", group{begun: true, ConsumerGroup: lag(1000), in: 5, out: 4}, "falling-behind", 0},
 	} {
 		if c.begun {
-			c.add(&sum{in: c.in}, &consumption{freshLag: c.Lag, out: c.out, behindFor: stuckAfter})
+			lasting := consumption{freshLag: c.Lag, out: c.out, behindFor: stuckAfter}
+			if c.out == 0 {
+				lasting.idleLag = c.Lag
+			}
+			c.add(&sum{in: c.in}, &lasting)
 		}
 		if got, left := c.state(); got != c.want || left != c.left {
 			t.Errorf("%s: got %s, %s left; want %s, %s", c.name, got, left, c.want, c.left)
