@@ -373,21 +373,24 @@ func (m *Mirror) readSettings(ctx context.Context) {
 		return
 	}
 	var order []wire.Field
-	answered := false
+	answered, hasRules := false, false
 	for _, s := range m.byUptime() {
-		if s.node == nil || len(order) > 0 {
+		if s.node == nil || hasRules && len(order) > 0 {
 			continue
 		}
 		entries, err := s.client.KVList(ctx, registry.OrderNamespace)
 		if err != nil && !nsclient.Is(err, wire.QueryNotFound) {
 			continue
 		}
-		if !answered {
+		if !hasRules {
 			if resp, err := s.client.Call(ctx, wire.GetNamesrvConfig, nil, nil); err == nil { // some servers refuse it
 				m.setRules(string(resp.Body))
+				hasRules = true
 			}
 		}
-		order, answered = entries, true
+		if len(order) == 0 {
+			order, answered = entries, true
+		}
 	}
 	if answered {
 		m.setOrder(order)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fingerpost/registry"
+	"fingerpost/remoting/wire"
 )
 
 const allTopics = system + "T:4:6 U:4:6"
@@ -112,5 +113,19 @@ func TestMirrorStartsWhileTheFirstServerIsFresh(t *testing.T) {
 			t.Errorf("order configuration: got %q, want a:4", order.Value)
 		}
 		b.staysFor()(2 * time.Minute)
+	})
+}
+
+func TestRulesComeFromTheServerThatTellsThem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x, y := serve(t), serve(t)
+		putOrder(t, x, y)
+		x.set(func(n *nameServer) { n.refuses = wire.GetNamesrvConfig })
+		y.set(func(n *nameServer) { n.settings = "orderMessageEnable=true\n" })
+		b := start(t, x, y)
+		b.wait(time.Minute)
+		if !b.reg.Snapshot().Rules().OrderMessageEnable {
+			t.Error("the mirror kept the default")
+		}
 	})
 }
