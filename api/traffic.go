@@ -19,6 +19,7 @@ type ConsumerGroup struct {
 	DelayMillis *int64 `json:"delayMillis,omitempty" example:"95000"`
 	// InPerSecond is how many messages arrive for the group, OutPerSecond how many it consumes.
 	// They are absent until they have been read twice, and leave out parts that are stale or missing.
+	// OutPerSecond includes messages that an offset reset skips.
 	InPerSecond  *float64 `json:"inPerSecond,omitempty" example:"120.4"`
 	OutPerSecond *float64 `json:"outPerSecond,omitempty" example:"310.2"`
 	// Retrying is the number of messages whose next attempt is due. Retries that still wait for their
