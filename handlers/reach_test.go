@@ -3,7 +3,6 @@ package handlers
 import (
 	"bytes"
 	"context"
-	"encoding/gob"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -22,6 +21,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/overview"
+	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
 )
 
@@ -213,9 +213,10 @@ func (w *world) order(*machine) {
 func (w *world) restart(b *machine) {
 	w.stop()
 	var saved bytes.Buffer
-	var m overview.Memory
-	w.must(gob.NewEncoder(&saved).Encode(w.overview.Memory()))
-	w.must(gob.NewDecoder(&saved).Decode(&m))
+	w.must(warmfile.Encode(&saved, warmfile.File{Day: new(overview.StoreDay(*w.overview.Memory()))}))
+	file, err := warmfile.Decode(saved.Bytes())
+	w.must(err)
+	m := overview.LoadDay(*file.Day)
 	s := w.reg.Snapshot()
 	if s.Wiped(b.name) != nil {
 		clear(w.since) // a restart allows its writes again, until the server notices that it is dead

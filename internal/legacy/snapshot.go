@@ -10,32 +10,9 @@ import (
 	"slices"
 	"time"
 
+	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
 )
-
-// snapshotV1 is the body of the warm restart file of release 0.1.0. Groups refer to Names, Configs
-// and Specs by index. Fields that the registry derives itself are omitted.
-type snapshotV1 struct {
-	Names    []string
-	Configs  []registry.TopicConfig
-	Specs    []registry.QueueSpec
-	Groups   []groupV1
-	Mappings []*registry.Mapping
-}
-
-type groupV1 struct {
-	Name    string
-	Members []memberV1                         // sorted by id
-	Part    struct{ Topics, Configs []uint32 } // the topics as registered
-	Seen    []uint32                           // their queues as routes show them
-	Wipe    *registry.Wipe
-}
-
-type memberV1 struct {
-	MemberInfo registry.MemberInfo
-	Filters    []string
-	Left       time.Duration // remaining timeout of an unconfirmed member
-}
 
 // DecodeSnapshot reads a warm restart file of release 0.1.0: a line with the format version, the
 // time in nanoseconds, the length of the body and the SHA-256 of everything else, then a gob.
@@ -56,56 +33,58 @@ func DecodeSnapshot(data []byte) (img *registry.Image, taken time.Time, err erro
 	if hex.EncodeToString(actual[:]) != sum {
 		return nil, taken, errors.New("invalid checksum")
 	}
-	var old snapshotV1
+	var old warmfile.Version1
 	if err := gob.NewDecoder(bytes.NewReader(body)).Decode(&old); err != nil {
 		return nil, taken, err
 	}
-	img, err = old.image()
+	img, err = imageOfVersion1(&old)
 	return img, time.Unix(0, nanos), err
 }
 
-func (s *snapshotV1) image() (*registry.Image, error) {
-	mappings := make(map[string][]*registry.Mapping)
+func imageOfVersion1(s *warmfile.Version1) (*registry.Image, error) {
+	mappings := make(map[string][]warmfile.Mapping)
 	for _, m := range s.Mappings {
 		mappings[m.Broker] = append(mappings[m.Broker], m)
 	}
-	img := new(registry.Image)
-	known := make(map[registry.Listed]uint32)
+	var img warmfile.Image
+	known := make(map[warmfile.Topic]uint32)
 	for _, g := range s.Groups {
-		if !s.hasTopicsOf(&g) {
+		if !hasValidIndexes(s, &g) {
 			return nil, fmt.Errorf("broker %q refers to a missing topic", g.Name)
 		}
 		// The topics go with the master, or else with the first slave.
-		owner := max(0, slices.IndexFunc(g.Members, func(m memberV1) bool { return m.MemberInfo.ID >= 0 }))
+		owner := max(0, slices.IndexFunc(g.Members, func(m warmfile.MemberV1) bool { return m.MemberInfo.ID >= 0 }))
 		for i, old := range g.Members {
-			m := registry.ImageMember{MemberInfo: old.MemberInfo, Filters: old.Filters, Grace: old.Left}
+			m := warmfile.Member{MemberInfo: old.MemberInfo, Filters: old.Filters, Grace: old.Left}
 			if i == owner {
 				m.Wipe, m.Mappings = g.Wipe, mappings[g.Name]
-				m.Topics, m.Overrides = s.topicsOf(&g, known)
+				m.Topics, m.Overrides = groupTopics(s, &g, known)
 			}
 			img.Members = append(img.Members, m)
 		}
 	}
-	img.Topics = make([]*registry.Listed, len(known))
+	img.Topics = make([]warmfile.Topic, len(known))
 	for topic, i := range known {
-		img.Topics[i] = &topic
+		img.Topics[i] = topic
 	}
-	return img, nil
+	return new(warmfile.LoadImage(img)), nil
 }
 
-// hasTopicsOf reports whether all indexes of a group are valid.
-func (s *snapshotV1) hasTopicsOf(g *groupV1) bool {
+// hasValidIndexes reports whether all indexes of a group are valid.
+func hasValidIndexes(s *warmfile.Version1, g *warmfile.GroupV1) bool {
 	valid := func(indexes []uint32, limit int) bool {
 		return len(indexes) == len(g.Seen) && (len(indexes) == 0 || int64(slices.Max(indexes)) < int64(limit))
 	}
 	return valid(g.Part.Topics, len(s.Names)) && valid(g.Part.Configs, len(s.Configs)) && valid(g.Seen, len(s.Specs))
 }
 
-// topicsOf returns the topics of a group as their numbers in known, to which it adds new ones.
-func (s *snapshotV1) topicsOf(g *groupV1, known map[registry.Listed]uint32) (topics []uint32, overrides map[string]registry.QueueSpec) {
-	overrides = make(map[string]registry.QueueSpec)
+// groupTopics returns the topics of a group as their numbers in known, to which it adds new ones.
+func groupTopics(
+	s *warmfile.Version1, g *warmfile.GroupV1, known map[warmfile.Topic]uint32,
+) (topics []uint32, overrides map[string]warmfile.QueueSpec) {
+	overrides = make(map[string]warmfile.QueueSpec)
 	for i, name := range g.Part.Topics {
-		topic := registry.Listed{Name: s.Names[name], Config: s.Configs[g.Part.Configs[i]]}
+		topic := warmfile.Topic{Name: s.Names[name], Config: s.Configs[g.Part.Configs[i]]}
 		if _, ok := known[topic]; !ok {
 			known[topic] = uint32(len(known)) //nolint:gosec // bounded by the number of topics
 		}

@@ -1,9 +1,7 @@
 package overview
 
 import (
-	"bytes"
 	"context"
-	"encoding/gob"
 	"fmt"
 	"slices"
 	"strings"
@@ -192,17 +190,10 @@ func TestMemoryOfTheDay(t *testing.T) {
 		s.leave("c", 0)
 		time.Sleep(10 * time.Second)
 		then := time.Now()
-		var file bytes.Buffer
-		if err := gob.NewEncoder(&file).Encode(s.w.Memory()); err != nil {
-			t.Fatal(err)
-		}
-		var m Memory
-		if err := gob.NewDecoder(&file).Decode(&m); err != nil {
-			t.Fatal(err)
-		}
+		m := saveAndLoad(s.t, s.w.Memory())
 		next := &scene{Registry: registry.New(registry.Options{}), t: t}
 		next.w = New(next.Registry)
-		next.w.Remember(&m)
+		next.w.Remember(m)
 		defer next.run(next.w)()
 		time.Sleep(10 * time.Second)
 		next.come("a", 0, "OnlyA", "Both1", "Both2")

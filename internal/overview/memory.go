@@ -7,13 +7,14 @@ import (
 
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
+	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
 )
 
-// Memory is the records and the last day, as every release has saved them with encoding/gob.
+// Memory is the records and the last day. [StoreDay] and [LoadDay] convert it for the warm restart file.
 type Memory struct {
 	Left []Left
-	// Topics are by broker. Those that it had closed for producers end with closedMark.
+	// Topics are by broker. Those that it had closed for producers end with warmfile.ReadOnlySuffix.
 	Topics map[string][]string
 	// Expected is the topics that masters had when they left, and have not registered since.
 	Expected map[string]expectation
@@ -34,13 +35,11 @@ type expectation struct {
 	Topics  map[string]bool
 }
 
-const closedMark = "\x00"
-
 func marked(topic string, writable bool) string {
 	if writable {
 		return topic
 	}
-	return topic + closedMark
+	return topic + warmfile.ReadOnlySuffix
 }
 
 // Memory returns what the watcher knows. It must not be changed.
@@ -119,7 +118,7 @@ func (m *Memory) records() records {
 		last := lastToLeave(r.left)
 		expected := m.Expected == nil && last != nil && last.ID == 0 && last.Source != registry.FromREST
 		for _, name := range topics {
-			topic, closed := strings.CutSuffix(name, closedMark)
+			topic, closed := strings.CutSuffix(name, warmfile.ReadOnlySuffix)
 			r.topics[topic] = formerTopic{writable: !closed, expected: expected}
 		}
 	}

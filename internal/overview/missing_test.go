@@ -1,8 +1,6 @@
 package overview
 
 import (
-	"bytes"
-	"encoding/gob"
 	"slices"
 	"strings"
 	"testing"
@@ -24,17 +22,9 @@ func (s *scene) emptyC() {
 // restarted returns a scene without brokers that continues a saved memory.
 func (s *scene) restarted(m *Memory) *scene {
 	s.t.Helper()
-	var file bytes.Buffer
-	read := new(Memory)
-	if err := gob.NewEncoder(&file).Encode(m); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := gob.NewDecoder(&file).Decode(read); err != nil {
-		s.t.Fatal(err)
-	}
 	next := &scene{Registry: registry.New(registry.Options{}), t: s.t}
 	next.w = New(next.Registry)
-	next.w.Remember(read)
+	next.w.Remember(saveAndLoad(s.t, m))
 	return next
 }
 

@@ -1,8 +1,6 @@
 package overview
 
 import (
-	"bytes"
-	"encoding/gob"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -145,16 +143,9 @@ func TestSuspensionIsRememberedAfterRestart(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 
-		var saved bytes.Buffer
-		if err := gob.NewEncoder(&saved).Encode(s.w.Memory()); err != nil {
-			s.t.Fatal(err)
-		}
-		var m Memory
-		if err := gob.NewDecoder(&saved).Decode(&m); err != nil {
-			s.t.Fatal(err)
-		}
+		m := saveAndLoad(s.t, s.w.Memory())
 		next := New(registry.New(registry.Options{}))
-		next.Remember(&m)
+		next.Remember(m)
 		past := next.Then(lang.English, then)
 		wantText(s.t, past, "could not write to 1 topic", "The master of c is suspended", "10.0.0.c:0  suspended")
 	})

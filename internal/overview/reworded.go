@@ -22,7 +22,7 @@ var reworded = sync.OnceValue(func() map[string]string {
 	return templates
 })
 
-// updateSentences replaces the templates and values of earlier releases in all saved sentences.
+// updateSentences replaces the templates of earlier releases in all saved sentences.
 func (m *Memory) updateSentences() {
 	for i := range m.Left {
 		updateSentence(&m.Left[i].Reason)
@@ -53,7 +53,6 @@ func updateSentence(s *api.Sentence) {
 	if s == nil {
 		return
 	}
-	updateValues(s)
 	if current, ok := reworded()[s.Template]; ok {
 		s.Template = current
 	}

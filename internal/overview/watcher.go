@@ -57,7 +57,6 @@ type Watcher struct {
 
 // New returns a watcher, which follows the registry from now on.
 func New(r *registry.Registry) *Watcher {
-	registerValues()
 	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), records: make(records), day: newDay(time.Now())}
 	w.subscribe()
 	return w

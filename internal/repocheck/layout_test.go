@@ -53,6 +53,7 @@ var rooms = map[string]room{
 		},
 		tests: []string{
 			"internal/admission/httpconn", "internal/console/consolehttp", "internal/console/topicplan", "remoting", "web", "internal/testing/nstest",
+			"internal/warmfile",
 		},
 	},
 	// What all operations of the REST API share.
@@ -78,7 +79,9 @@ var rooms = map[string]room{
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether all routes are writable and readable, and if not, why.
-	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers", "remoting/wire"}},
+	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers", "remoting/wire", "internal/warmfile"}, tests: []string{"internal/testing/nstest"}},
+	// The format of the warm restart file.
+	"internal/warmfile": {ours: []string{"api", "registry"}, tests: []string{"internal/testing/nstest"}, stdOnly: true},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
@@ -151,7 +154,7 @@ var rooms = map[string]room{
 	// Deprecated features: see mounts.
 	"internal/legacy": {
 		ours: []string{
-			"api", "config", "internal/admission/share", "internal/convert", "internal/input/reload",
+			"internal/warmfile", "api", "config", "internal/admission/share", "internal/convert", "internal/input/reload",
 			"internal/input/textfile", "internal/text/lang", "internal/text/texttable", "registry", "remoting/wire",
 		},
 	},

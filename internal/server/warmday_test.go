@@ -3,7 +3,6 @@ package server
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/gob"
 	"math"
 	"path/filepath"
 	"reflect"
@@ -14,6 +13,7 @@ import (
 	"fingerpost/config"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
 )
 
@@ -23,12 +23,12 @@ func savedWith(t *testing.T, reason api.Sentence, pkg string) []byte {
 	t.Helper()
 	image := restoreFrom(t, contentOf(t, "testdata/0.2.0.snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot().Image()
 	left := overview.Left{MemberInfo: registry.MemberInfo{Cluster: "east", Name: "left"}, At: time.Now(), Reason: reason}
-	saved := savedRegistry{
-		Taken: time.Now(), Image: image,
-		Day: &overview.Memory{At: time.Now(), Left: []overview.Left{left}, Wiped: []string{"a"}},
+	saved := warmfile.File{
+		Taken: time.Now(), Image: new(warmfile.StoreImage(*image)),
+		Day: new(overview.StoreDay(overview.Memory{At: time.Now(), Left: []overview.Left{left}, Wiped: []string{"a"}})),
 	}
 	var body, file bytes.Buffer
-	if err := gob.NewEncoder(&body).Encode(saved); err != nil {
+	if err := warmfile.Encode(&body, saved); err != nil {
 		t.Fatal(err)
 	}
 	const released = "fingerpost/api"
@@ -75,7 +75,6 @@ func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
 }
 
 func TestSavedHistoryOfEveryReleaseOpens(t *testing.T) {
-	overview.New(registry.New(registry.Options{}))
 	files, err := filepath.Glob("../testing/released/testdata/*/home/fingerpost/" + registryFile)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %v: %v", files, err)

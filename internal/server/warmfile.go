@@ -3,24 +3,20 @@ package server
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"io"
 	"time"
 
 	"fingerpost/internal/overview"
+	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
 )
-
-// The file is a gzipped gob of savedRegistry, to which fields may be added. A format that this
-// release cannot read must begin with "fingerpost-registry N" and a space or a newline, with N above 1.
-// Version 1 is read by deprecated code.
 
 // errNewerFormat is the error for a file that must be neither read nor replaced.
 var errNewerFormat = errors.New("the file is from a newer release")
 
-// savedRegistry is the content of the file.
+// savedRegistry is the content of the warm restart file in working types. Package warmfile defines the format.
 type savedRegistry struct {
 	Taken time.Time
 	Image *registry.Image // nil if warmRestart.enabled is off
@@ -30,9 +26,14 @@ type savedRegistry struct {
 }
 
 func encodeRegistry(s savedRegistry) ([]byte, error) {
+	file := warmfile.File{
+		Taken: s.Taken,
+		Image: warmfile.ConvertPointer(s.Image, warmfile.StoreImage),
+		Day:   warmfile.ConvertPointer(s.Day, overview.StoreDay),
+	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b) // also adds a checksum
-	err := errors.Join(gob.NewEncoder(z).Encode(s), z.Close())
+	err := errors.Join(warmfile.Encode(z, file), z.Close())
 	return b.Bytes(), err
 }
 
@@ -55,25 +56,18 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	if err != nil {
 		return s, err
 	}
-	if err := gob.NewDecoder(bytes.NewReader(whole)).Decode(&s); err != nil {
-		return decodeRoutes(whole, err)
+	file, dayErr := warmfile.Decode(whole)
+	if dayErr != nil {
+		if file, err = warmfile.DecodeRoutes(whole); err != nil {
+			return s, err
+		}
 	}
-	return s, nil
-}
-
-// decodeRoutes skips the last day, which failed with dayErr, so that it does not cost the routes. It keeps the
-// wipes, which release 0.2.0 saved only there.
-func decodeRoutes(whole []byte, dayErr error) (savedRegistry, error) {
-	var routes struct {
-		Taken time.Time
-		Image *registry.Image
-		Day   struct{ Wiped []string }
-	}
-	if err := gob.NewDecoder(bytes.NewReader(whole)).Decode(&routes); err != nil {
-		return savedRegistry{}, err
-	}
-	day := &overview.Memory{Wiped: routes.Day.Wiped}
-	return savedRegistry{Taken: routes.Taken, Image: routes.Image, Day: day, dayErr: dayErr}, nil
+	return savedRegistry{
+		Taken:  file.Taken,
+		Image:  warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
+		Day:    warmfile.ConvertPointer(file.Day, overview.LoadDay),
+		dayErr: dayErr,
+	}, nil
 }
 
 // check returns an error if the file is broken, and should be replaced by its backup.
