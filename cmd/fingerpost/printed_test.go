@@ -1,6 +1,7 @@
 package main
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -16,6 +17,25 @@ func TestPrintedSettingsTurnNothingOn(t *testing.T) {
 		status, out, log := runCommand(t, t.TempDir(), []string{env}, "-p")
 		if status != 0 || strings.Count(out, "\nmassExpiry.") != want || !strings.Contains(out, "\n#remotingProtection=") {
 			t.Errorf("%s: want %d massExpiry settings, got status %d, %s%s", env, want, status, log, out)
+		}
+	}
+}
+
+func TestPrintedSettingsAreEscaped(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	file := filepath.Join(dir, "printed.properties")
+	for value, want := range map[string]string{
+		`C:\users\new`: `C:\\users\\new`,
+		`D:\`:          `D:\\`,
+		`/数据/a b`:      `/数据/a b`,
+	} {
+		_, printed, log := runCommand(t, dir, nil, "-p", "--data-dir="+value)
+		put(t, file, printed)
+		_, reprinted, secondLog := runCommand(t, dir, nil, "-p", "-c", file)
+		line := "\ndataDir=" + want + "\n"
+		if !strings.Contains(printed, line) || !strings.Contains(reprinted, line) {
+			t.Errorf("want %q twice, got\n%s%s\nand from that file\n%s%s", line, log, printed, secondLog, reprinted)
 		}
 	}
 }

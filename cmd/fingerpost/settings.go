@@ -91,9 +91,19 @@ func allSettings(store *config.Store) (text []byte) {
 		if item.Source == config.FromDefault && differsIfGiven(item.Key, store.Current()) {
 			text = append(text, '#')
 		}
-		text = fmt.Appendf(text, "%s=%s\n", item.Key, item.Value)
+		text = fmt.Appendf(text, "%s=%s\n", item.Key, escapeProperty(item.Value))
 	}
 	return text
+}
+
+// escapeProperty escapes what a properties file would read differently, such as the backslashes of a Windows path.
+// Text outside ASCII stays readable, because the server reads UTF-8.
+func escapeProperty(value string) string {
+	value = strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", `\r`, "\t", `\t`, "\f", `\f`).Replace(value)
+	if strings.HasPrefix(value, " ") {
+		return `\` + value
+	}
+	return value
 }
 
 // differsIfGiven reports whether giving a setting turns something on, even with its default value.
