@@ -11,9 +11,9 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"syscall"
 
 	"fingerpost/api"
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/text/lang"
 	"fingerpost/remoting/wire"
@@ -74,13 +74,13 @@ func ExplainError(err error, addr string) error {
 	var named x509.HostnameError
 	var frame *wire.FrameError
 	wrongProtocol := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
-		errors.Is(err, syscall.ECONNRESET) || errors.As(err, &frame)
+		neterr.IsReset(err) || errors.As(err, &frame)
 	switch {
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
-	case errors.Is(err, syscall.ECONNREFUSED) && !IsURL(addr):
+	case neterr.IsRefused(err) && !IsURL(addr):
 		return fmt.Errorf("no server is listening at %s", addr)
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case neterr.IsRefused(err):
 		return fmt.Errorf("no server is listening at %s: start one with \"fingerpost serve\", or choose another with --server or %s", addr, ServerEnv)
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
 		return fmt.Errorf("no response from %s in time: check the address, or increase --timeout", addr)

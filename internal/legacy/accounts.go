@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -31,7 +32,8 @@ func (a *account) maySign(class accessClass) bool {
 
 // openAccounts reads a keys file, which is read again when it changes.
 func openAccounts(file string, log *slog.Logger) (*reload.Files[map[string]account], error) {
-	if info, err := os.Stat(file); err == nil && info.Mode().Perm()&0o004 != 0 {
+	hasModes := runtime.GOOS != "windows"
+	if info, err := os.Stat(file); err == nil && hasModes && info.Mode().Perm()&0o004 != 0 {
 		log.Warn("all users of this machine can read the secrets of the access keys", "file", file)
 	}
 	return reload.New("access keys", log, func() (map[string]account, error) { return readAccounts(file) }, file)

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"io"
 	"net"
-	"syscall"
 
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/nsclient"
 	"fingerpost/remoting/wire"
 )
@@ -51,9 +51,6 @@ func failure(result Result, err error) Outcome {
 	return Outcome{Result: result, Detail: err.Error()}
 }
 
-// wsaConnRefused is ECONNREFUSED on Windows.
-const wsaConnRefused = syscall.Errno(10061)
-
 func dialResult(err error) Result {
 	if _, ok := errors.AsType[*net.DNSError](err); ok {
 		return DNSFailure
@@ -61,7 +58,7 @@ func dialResult(err error) Result {
 	if netErr, ok := errors.AsType[net.Error](err); ok && netErr.Timeout() {
 		return Timeout
 	}
-	if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnRefused) {
+	if neterr.IsRefused(err) {
 		return Refused
 	}
 	return Unreachable
