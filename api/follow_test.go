@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 // follow follows the topic T. It returns the route in memory, and the notifications since they were
@@ -111,7 +113,7 @@ func TestFollowThroughABrokenProxy(t *testing.T) {
 // Either all nodes fail, or one fails and another restarts empty. The route never goes missing,
 // and it is current soon after the nodes have recovered.
 func TestFollowThroughRandomFaults(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testenv.Seeds(20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				random := rand.New(rand.NewPCG(seed, 0))

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // fixture is a server with two brokers, and the environment of a user of it.
@@ -156,11 +157,8 @@ func TestCommandsThatFail(t *testing.T) {
 		_, _ = w.Write([]byte(`{"code":"host-not-allowed","detail":"No.","help":"Do this."}`))
 	}))
 	defer refusing.Close()
-	loose := filepath.Join(d.dir, "loose")
-	put(t, loose, "token-that-others-can-read")
-	if err := os.Chmod(loose, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	notPEM := filepath.Join(d.dir, "ca.txt")
+	put(t, notPEM, "plain text")
 	put(t, filepath.Join(d.dir, "empty"), " \n")
 	for _, c := range []struct {
 		args, env string
@@ -178,10 +176,9 @@ func TestCommandsThatFail(t *testing.T) {
 		{"diff " + d.addr + " " + strings.TrimPrefix(impatient, "http://"), "", 1, `uses another protocol`},
 		{"kv put n k v", "FINGERPOST_TOKEN_FILE=", 4, `[^.]; pass a token with FINGERPOST_TOKEN or --token-file`},
 		{"kv put n k v", "FINGERPOST_TOKEN=wrong-token-0123456789", 4, `token`},
-		{"kv put n k v --token-file " + loose, "", 1, `other users can read the token in .*: chmod 600`},
 		{"kv put n k v --token-file " + filepath.Join(d.dir, "empty"), "", 1, `contains no token`},
 		{"kv put n k v --token-file " + filepath.Join(d.dir, "none"), "", 1, `read the token`},
-		{"topics --ca-cert " + loose, "", 2, `contains no PEM certificate`},
+		{"topics --ca-cert " + notPEM, "", 2, `contains no PEM certificate`},
 		{"events nonsense", "", 1, `revision`},
 		{"groups", "", 1, `does not exist; only a console has it: start one with "fingerpost serve --console"`},
 		{"groups", "LANG=zh_CN.UTF-8", 1, `不存在。该接口只有监控台提供`},
@@ -195,6 +192,22 @@ func TestCommandsThatFail(t *testing.T) {
 		if status != c.status || stdout != "" || !regexp.MustCompile(c.want).MatchString(stderr) {
 			t.Errorf("%s %s: exit status %d, want %d; %q, want %s; %q", c.args, c.env, status, c.status, stderr, c.want, stdout)
 		}
+	}
+}
+
+func TestTokenFileThatOthersCanRead(t *testing.T) {
+	t.Parallel()
+	testenv.SkipOnWindows(t, "needs Unix file modes")
+	d := newFixture(t)
+	file := filepath.Join(d.dir, "readable")
+	put(t, file, "token-that-others-can-read")
+	if err := os.Chmod(file, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	status, stdout, stderr := runCommand(t, d.dir, d.env, "kv", "put", "n", "k", "v", "--token-file", file)
+	want := regexp.MustCompile(`other users can read the token in .*: chmod 600`)
+	if status != 1 || stdout != "" || !want.MatchString(stderr) {
+		t.Errorf("got exit status %d, %q and %q, want 1 and only the error %s", status, stdout, stderr, want)
 	}
 }
 

@@ -116,7 +116,7 @@ func startDriverProcess(t *testing.T, language clientLanguage, settings clientSe
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), language.command[0], slices.Concat(language.command[1:], settings.urls)...)
 	cmd.Env = append(os.Environ(), "TOKEN="+settings.token, "CA_FILE="+settings.caFile, "NODE_EXTRA_CA_CERTS="+settings.caFile,
-		"PYTHONPATH=../../api/python", "NO_PROXY=*", "no_proxy=*")
+		"PYTHONPATH=../../api/python")
 	log := nstest.NewOutput()
 	logOnFailure(t, "log of "+language.name, log)
 	cmd.Stdout, cmd.Stderr = out, log

@@ -13,21 +13,14 @@ import (
 	"time"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
-// requireTools skips a test with -short, or if a tool is missing. In CI a missing tool fails the test.
+// requireTools skips a test with -short, and otherwise calls [testenv.RequireTools].
 func requireTools(t *testing.T, tools ...string) {
 	t.Helper()
 	nstest.Slow(t, "runs "+strings.Join(tools, ", "))
-	for _, tool := range tools {
-		if _, err := exec.LookPath(tool); err == nil {
-			continue
-		}
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("%s is not installed", tool)
-		}
-		t.Skipf("SKIPPED: %s is not installed", tool)
-	}
+	testenv.RequireTools(t, tools...)
 }
 
 // cookbook returns the commands of the block of a page that is marked for TestCookbook. A command
@@ -175,7 +168,7 @@ func (k *docShell) startShell(dir string) {
 	defer r.Close()
 	k.in = w
 	c := exec.Command("bash", "--norc", "--noprofile")
-	c.Env = []string{"HOME=" + dir, "PATH=" + filepath.Join(dir, "bin") + ":" + os.Getenv("PATH"), "NO_PROXY=*"}
+	c.Env = []string{"HOME=" + dir, "PATH=" + filepath.Join(dir, "bin") + ":" + os.Getenv("PATH")}
 	c.Stdin, c.Stdout, c.Stderr = r, k.out, k.errors
 	if err := c.Start(); err != nil {
 		k.t.Fatal(err)

@@ -17,7 +17,8 @@ import (
 // to keep away from a server on this machine.
 func TestReadmeDemo(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "bash", "curl", "python3")
+	requireTools(t, "bash", "curl", "env")
+	requireUrllib3(t)
 	var blocks []string
 	for _, b := range shellBlocks(t, "../../README.md") {
 		if b.mark == "run by TestReadmeDemo" {
@@ -43,7 +44,7 @@ func TestReadmeDemo(t *testing.T) {
 	output := nstest.NewOutput()
 	shell := exec.CommandContext(t.Context(), "bash", "-ec", script)
 	shell.Dir = "../.."
-	shell.Env = append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1", "no_proxy=*")
+	shell.Env = append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1")
 	shell.Stdout, shell.Stderr = output, output
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)

@@ -231,10 +231,6 @@ func newPageShell(t *testing.T) *docShell {
 	if err != nil {
 		t.Fatal(err)
 	}
-	root, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
 	put(t, filepath.Join(k.home, "namesrv.properties"), "orderMessageEnable=true\n")
 	put(t, filepath.Join(k.home, "etc/fingerpost/fingerpost.properties"), "orderMessageEnable=true\n")
 	// fail-with-body makes curl fail for an error status.
@@ -244,7 +240,7 @@ func newPageShell(t *testing.T) *docShell {
 		t.Fatal(err)
 	}
 	for name, text := range map[string]string{"fingerpost": asDocumented, "go": goAsDocumented} {
-		put(t, filepath.Join(bin, name), strings.NewReplacer("HTTP", at.Host, "REMOTING", k.remoting, "ROOT", root).Replace(text))
+		put(t, filepath.Join(bin, name), strings.NewReplacer("HTTP", at.Host, "REMOTING", k.remoting).Replace(text))
 		if err := os.Chmod(filepath.Join(bin, name), 0o755); err != nil {
 			t.Fatal(err)
 		}

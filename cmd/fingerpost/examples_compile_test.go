@@ -1,14 +1,20 @@
 package main
 
 import (
+	"context"
 	"crypto/rand"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"sync"
+	"syscall"
 	"testing"
+	"time"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 const examplesDir = "../../docs/examples"
@@ -32,6 +38,17 @@ func exampleCommand(t *testing.T, file string) []string {
 	return run
 }
 
+// exampleProcess prepares an example that gets SIGTERM when ctx ends. Killing register.sh would leave
+// its subshells running.
+func exampleProcess(ctx context.Context, commandLine []string) *exec.Cmd {
+	c := exec.CommandContext(ctx, commandLine[0], commandLine[1:]...)
+	if runtime.GOOS != "windows" {
+		c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) }
+	}
+	c.WaitDelay = time.Minute
+	return c
+}
+
 // compilers return the command lines of the compiled examples.
 var compilers = map[string]func() ([]string, error){
 	"register.go":   sync.OnceValues(compileGoExample),
@@ -44,7 +61,7 @@ var compiledDir = filepath.Join(os.TempDir(), "fingerpost-examples-"+rand.Text()
 func removeCompiledExamples() { os.RemoveAll(compiledDir) }
 
 func compileGoExample() ([]string, error) {
-	program := filepath.Join(compiledDir, "register")
+	program := testenv.Executable(filepath.Join(compiledDir, "register"))
 	return []string{program}, runCompiler("go", "build", "-buildvcs=false", "-ldflags=-s", "-o", program, filepath.Join(examplesDir, "register.go"))
 }
 

@@ -24,7 +24,7 @@ func TestPackagesExplainMistakes(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 			c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file), proxy.URL)
-			c.Env = append(c.Environ(), "PYTHONPATH=../../api/python", "NO_PROXY=*", "no_proxy=*")
+			c.Env = append(c.Environ(), "PYTHONPATH=../../api/python")
 			if out, err := c.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)
 			}

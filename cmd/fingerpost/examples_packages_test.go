@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // usesPackage reports whether an example is built on api/python or api/node.
@@ -23,16 +24,8 @@ func requireUrllib3(t *testing.T) {
 	t.Helper()
 	requireTools(t, "python3")
 	if importUrllib3() != nil {
-		skipOutsideCI(t, "Python's library urllib3 is not installed")
+		testenv.MissingTool(t, "Python's library urllib3 is not installed")
 	}
-}
-
-func skipOutsideCI(t *testing.T, reason string) {
-	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatal(reason)
-	}
-	t.Skip("SKIPPED: " + reason)
 }
 
 // requireInterpreter returns the program that runs an example in Python or JavaScript.
@@ -50,7 +43,7 @@ func requireInterpreter(t *testing.T, file string) string {
 func (s *restartable) startExample(t *testing.T, c *exec.Cmd) *transcript {
 	t.Helper()
 	out := &transcript{Output: nstest.NewOutput()}
-	c.Env = append(c.Environ(), "NAMESERVERS="+s.url, "TOKEN="+s.token, "NO_PROXY=*", "no_proxy=*")
+	c.Env = append(c.Environ(), "NAMESERVERS="+s.url, "TOKEN="+s.token)
 	c.Stdout, c.Stderr = out.Output, out.Output
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
@@ -86,8 +79,9 @@ func TestServiceExamples(t *testing.T) {
 			s := newRestartable(t)
 			out := s.startExample(t, c)
 			out.expect(t, "bridge-1")
+			testenv.SkipOnWindows(t, "ends with a signal")
 			if err := c.Process.Signal(os.Interrupt); err != nil {
-				t.Skipf("no such signals here: %v", err)
+				t.Fatal(err)
 			}
 			c.Wait()
 			if _, err := apiClient(t, s.url, s.token).Raw(t.Context(), "GET", "application/json", nil, nil, "topics", "Bridged", "route"); err == nil {
@@ -102,7 +96,7 @@ func TestSubscribeExample(t *testing.T) {
 	requireTools(t, "node")
 	const enable = "--experimental-websocket" // Node.js 20 needs it
 	if exec.Command("node", enable, "-e", "WebSocket").Run() != nil {
-		skipOutsideCI(t, "this version of Node.js has no WebSocket")
+		testenv.MissingTool(t, "this version of Node.js has no WebSocket")
 	}
 	s := newRestartable(t)
 	out := s.startExample(t, exec.CommandContext(t.Context(), "node", enable, filepath.Join(examplesDir, "subscribe.mjs"), followedTopic))

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -70,9 +69,8 @@ func TestRegisterExamplesEndAfterATakeover(t *testing.T) {
 		run := exampleCommand(t, file)
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
-		c := exec.CommandContext(ctx, run[0], run[1:]...)
-		c.WaitDelay = time.Minute
-		c.Env = append(os.Environ(), "TOKEN=any", "NAMESERVERS="+servers, "NO_PROXY=*")
+		c := exampleProcess(ctx, run)
+		c.Env = append(os.Environ(), "TOKEN=any", "NAMESERVERS="+servers)
 		if out, err := c.CombinedOutput(); c.ProcessState.ExitCode() != 1 || !unregistered.Load() {
 			t.Errorf("it ended with %v; unregistered: %v\n%s", err, unregistered.Load(), out)
 		}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -156,10 +155,9 @@ func TestRegisterExamplesRetry(t *testing.T) {
 
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
-		c := exec.CommandContext(ctx, run[0], run[1:]...)
-		c.WaitDelay = time.Minute
+		c := exampleProcess(ctx, run)
 		c.Env = append(os.Environ(), "TOKEN=", "TOKEN_FILE=", "XDG_STATE_HOME="+state, "TTL=5000", "BROKER=订单", "LC_ALL=C.UTF-8",
-			"NAMESERVERS="+servers, "NO_PROXY=*")
+			"NAMESERVERS="+servers)
 		out, err := c.CombinedOutput()
 		if c.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), "member-held-by-other") {
 			t.Errorf("it ended with %v\n%s", err, out)

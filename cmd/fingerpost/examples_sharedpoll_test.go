@@ -39,7 +39,7 @@ func startSharedPoll(t *testing.T, program string, nodes ...http.HandlerFunc) *t
 		urls = append(urls, server.URL)
 	}
 	out := &transcript{Output: nstest.NewOutput()}
-	c.Env = append(os.Environ(), "PYTHONPATH=../../api/python", "NAMESERVERS="+strings.Join(urls, " "), "no_proxy=*")
+	c.Env = append(os.Environ(), "PYTHONPATH=../../api/python", "NAMESERVERS="+strings.Join(urls, " "))
 	c.Stdout = out.Output
 	startUntilCleanup(t, c)
 	return out

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -15,6 +13,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // startWithToken starts a server with one token.
@@ -65,7 +64,7 @@ var registerExamples = map[string][]string{
 	"register.mjs":  {"node"},
 	"register.go":   {"go"},
 	"register.java": {"java", "javac"},
-	"register.sh":   {"sh", "curl", "sed", "awk"},
+	"register.sh":   {"sh", "curl", "sed", "awk", "cat", "sleep"},
 }
 
 // Each example registers with two servers, registers again with the one that lost the
@@ -78,15 +77,13 @@ func TestExamples(t *testing.T) {
 			run := exampleCommand(t, file)
 			one, token := startWithToken(t, "bridge", "admin")
 			two := start(t, t.TempDir(), "--auth-tokens-file", filepath.Join(one.dir, "tokens"))
-			// Not t.Context, which ends before the cleanup functions run.
-			ctx, cancel := context.WithCancel(context.Background()) //nolint:modernize // see above
-			defer cancel()
-			c, said := exec.CommandContext(ctx, run[0], run[1:]...), nstest.NewOutput()
+			c, said := exampleProcess(t.Context(), run), nstest.NewOutput()
 			c.Stdout, c.Stderr = said, said
-			c.Env = append(os.Environ(), "TOKEN="+token, "TTL=5000", "NAMESERVERS="+one.url(t)+" "+two.url(t), "BROKER=bridge-7", "ADDRESS=10.0.0.7:10911", "NO_PROXY=*")
+			c.Env = append(os.Environ(), "TOKEN="+token, "TTL=5000", "NAMESERVERS="+one.url(t)+" "+two.url(t), "BROKER=bridge-7", "ADDRESS=10.0.0.7:10911")
 			if err := c.Start(); err != nil {
 				t.Fatal(err)
 			}
+			t.Cleanup(func() { c.Wait() })
 			first, second := apiClient(t, one.url(t), token), apiClient(t, two.url(t), token)
 			waitForRoute(t, first, "Bridged", true, said.String)
 			waitForRoute(t, second, "Bridged", true, said.String)
@@ -107,8 +104,9 @@ func TestExamples(t *testing.T) {
 			if _, err := api.Send[api.Registered](t.Context(), second, http.MethodPut, nil, successor, "brokers", "bridge-7", "members", "0"); err != nil {
 				t.Fatal(err)
 			}
+			testenv.SkipOnWindows(t, "ends with a signal")
 			if err := c.Process.Signal(syscall.SIGTERM); err != nil {
-				t.Skipf("no such signals here: %v", err)
+				t.Fatal(err)
 			}
 			if err := c.Wait(); err != nil && c.ProcessState.ExitCode() != 128+int(syscall.SIGTERM) && !strings.Contains(said.String(), "member-taken-over") {
 				t.Errorf("it ended with %v\n%s", err, said)
@@ -128,9 +126,9 @@ func TestExamplesFailIfRefused(t *testing.T) {
 	requireUrllib3(t)
 	p := start(t, t.TempDir())
 	for _, run := range [][]string{{"python3", "register.py"}, {"node", "register.mjs"}, {"sh", "register.sh"}} {
-		c := exec.CommandContext(t.Context(), run[0], run[1])
+		c := exampleProcess(t.Context(), run)
 		c.Dir = "../../docs/examples"
-		c.Env = append(os.Environ(), "TOKEN=wrong", "NAMESERVERS="+p.url(t), "NO_PROXY=*")
+		c.Env = append(os.Environ(), "TOKEN=wrong", "NAMESERVERS="+p.url(t))
 		if out, err := c.CombinedOutput(); c.ProcessState.ExitCode() != 1 {
 			t.Errorf("%v: %v\n%s", run, err, out)
 		}

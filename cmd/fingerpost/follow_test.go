@@ -99,7 +99,7 @@ func followCommand(t *testing.T, file, servers, token string) *exec.Cmd {
 	t.Helper()
 	requireInterpreter(t, file)
 	c := exec.CommandContext(t.Context(), followExamples[file], filepath.Join("../../docs/examples", file), followedTopic)
-	c.Env = append(os.Environ(), "NAMESERVERS="+servers, "TOKEN="+token, "NO_PROXY=*")
+	c.Env = append(os.Environ(), "NAMESERVERS="+servers, "TOKEN="+token)
 	return c
 }
 

@@ -11,12 +11,14 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // The program in docs/rest.md compiles in a separate module, registers on three nodes, follows
 // the route although one of them stops, and unregisters.
 func TestGoClient(t *testing.T) {
 	t.Parallel()
+	testenv.SkipOnWindows(t, "sends a signal")
 	requireTools(t, "go")
 	page, err := os.ReadFile("../../docs/rest.md")
 	if err != nil {
@@ -93,14 +95,18 @@ func buildGoClient(t *testing.T, dir, commands string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	commands = strings.NewReplacer("=../fingerpost", "="+root, "go run", "go build -ldflags=-s -o example").Replace(commands)
+	program := testenv.Executable("example")
+	commands = strings.ReplaceAll(commands, "go run", "go build -ldflags=-s -o "+program)
 	for line := range strings.Lines(commands) {
 		words := strings.Fields(line)
+		for i, word := range words { // after the split, because root may contain spaces
+			words[i] = strings.ReplaceAll(word, "=../fingerpost", "="+root)
+		}
 		c := exec.CommandContext(t.Context(), words[0], words[1:]...)
 		c.Dir = dir
 		if out, err := c.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)
 		}
 	}
-	return filepath.Join(dir, "example")
+	return filepath.Join(dir, program)
 }

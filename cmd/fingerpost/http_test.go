@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
@@ -90,7 +91,7 @@ func TestTokenOfTheFirstStart(t *testing.T) {
 	if err != nil || l["file"] != file {
 		t.Fatalf("%v, %v", l, err)
 	}
-	if fi, err := os.Stat(file); err != nil || fi.Mode().Perm() != 0o600 {
+	if fi, err := os.Stat(file); err != nil || !testenv.IsPrivate(fi) {
 		t.Errorf("%v, %v", fi.Mode(), err)
 	}
 	token := strings.TrimSpace(string(b))

@@ -18,6 +18,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
@@ -114,7 +115,7 @@ func TestKillRounds(t *testing.T) {
 		w.acknowledged = make(map[string]string)
 	}
 	all[3].acknowledged["productEnvName"] = "center"
-	seed := uint64(time.Now().UnixNano())
+	seed := testenv.Seed(0)
 	random := rand.New(rand.NewPCG(seed, 1))
 	began := time.Now()
 	for round := range rounds {

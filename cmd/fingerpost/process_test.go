@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // asProgram is the environment variable that makes the test binary run as the program, in a
@@ -46,10 +47,11 @@ func process(t *testing.T, dir string, args ...string) (*exec.Cmd, *program) {
 // it immediately.
 func TestSignals(t *testing.T) {
 	t.Parallel()
+	testenv.SkipOnWindows(t, "sends a signal")
 	c, p := process(t, t.TempDir(), "--shutdown-grace=1h", "--http-listen=127.0.0.1:0")
 	base := p.url(t)
 	if err := c.Process.Signal(os.Interrupt); err != nil {
-		t.Skipf("no such signals here: %v", err)
+		t.Fatal(err)
 	}
 	if l := p.stderr.Line(t, "stopping"); l["reason"] != "interrupt signal received" {
 		t.Errorf("%v", l)
@@ -80,6 +82,7 @@ func TestSignals(t *testing.T) {
 // A closed terminal ends the server as well as a signal to stop does.
 func TestOneSignalEndsItWell(t *testing.T) {
 	t.Parallel()
+	testenv.SkipOnWindows(t, "sends a signal")
 	for _, s := range []os.Signal{os.Interrupt, syscall.SIGHUP, syscall.SIGQUIT} {
 		if signal.Ignored(s) { // by nohup go test
 			continue
@@ -87,7 +90,7 @@ func TestOneSignalEndsItWell(t *testing.T) {
 		c, p := process(t, t.TempDir())
 		p.remoting(t)
 		if err := c.Process.Signal(s); err != nil {
-			t.Skipf("no such signals here: %v", err)
+			t.Fatal(err)
 		}
 		if err := c.Wait(); err != nil {
 			t.Errorf("%v: %v:\n%s", s, err, p.stderr)
@@ -98,6 +101,7 @@ func TestOneSignalEndsItWell(t *testing.T) {
 // The server goes on without its log if the program that reads it ends.
 func TestNobodyReadsTheLog(t *testing.T) {
 	t.Parallel()
+	testenv.SkipOnWindows(t, "sends a signal")
 	c := command(t.TempDir())
 	log, err := c.StderrPipe()
 	if err == nil {
@@ -110,7 +114,7 @@ func TestNobodyReadsTheLog(t *testing.T) {
 	}
 	log.Close()
 	if err := c.Process.Signal(os.Interrupt); err != nil {
-		t.Skipf("no such signals here: %v", err)
+		t.Fatal(err)
 	}
 	if err := c.Wait(); err != nil {
 		t.Error(err)

@@ -18,6 +18,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
@@ -27,6 +28,10 @@ func TestMain(m *testing.M) {
 	}
 	// Most tests wait for timers and processes, so the number of cores is a poor default.
 	if err := flag.Set("test.parallel", "8"); err != nil {
+		panic(err)
+	}
+	// The programs that tests start connect only to loopback. Each of them prefers one of these spellings.
+	if err := errors.Join(os.Setenv("no_proxy", "*"), os.Setenv("NO_PROXY", "*")); err != nil {
 		panic(err)
 	}
 	debug.SetGCPercent(400) // the live heap is so small that the collector would hardly ever rest
@@ -149,9 +154,9 @@ func TestRefusesToStart(t *testing.T) {
 		files map[string]string
 		want  []string
 	}{
-		{name: "port in use", args: []string{"--bind-address=127.0.0.1", "--listen-port=" + port}, want: []string{"127.0.0.1:" + port, "in use", "set bindAddress or listenPort"}},
-		{name: "HTTP port in use", args: []string{"--listen-port=0", "--http-listen=127.0.0.1:" + port}, want: []string{"127.0.0.1:" + port, "in use", "set http.listen"}},
-		{name: "foreign address", args: []string{"--bind-address=192.0.2.1"}, want: []string{"192.0.2.1:9876", "assign requested address"}},
+		{name: "port in use", args: []string{"--bind-address=127.0.0.1", "--listen-port=" + port}, want: []string{"127.0.0.1:" + port, testenv.AddressInUse, "set bindAddress or listenPort"}},
+		{name: "HTTP port in use", args: []string{"--listen-port=0", "--http-listen=127.0.0.1:" + port}, want: []string{"127.0.0.1:" + port, testenv.AddressInUse, "set http.listen"}},
+		{name: "foreign address", args: []string{"--bind-address=192.0.2.1"}, want: []string{"192.0.2.1:9876", testenv.AddressNotAvailable}},
 		{name: "unknown flag", args: []string{"--listenport=1"}, want: []string{"unknown flag --listenport", "--listen-port"}},
 		{name: "unknown flag like nothing", args: []string{"--xyzzy"}, want: []string{"unknown flag --xyzzy (see fingerpost --help)"}},
 		{name: "unknown command", args: []string{"sevre"}, want: []string{`unknown command "sevre"`}},

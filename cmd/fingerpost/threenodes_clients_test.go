@@ -154,7 +154,7 @@ func (b *keptBroker) checkBackByNextHeartbeat(t *testing.T, n *trioNode) {
 
 func (c *nodeTrio) example(ctx context.Context, urls []string, tool, file string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, tool, append([]string{filepath.Join("../../docs/examples", file)}, args...)...)
-	cmd.Env = append(os.Environ(), "NAMESERVERS="+strings.Join(urls, " "), "TOKEN="+c.token, "NO_PROXY=*", "no_proxy=*")
+	cmd.Env = append(os.Environ(), "NAMESERVERS="+strings.Join(urls, " "), "TOKEN="+c.token)
 	return cmd
 }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/testing/testenv"
 )
 
 // nodeFault is what happens to a node in one step.
@@ -37,8 +38,8 @@ func TestThreeNodes(t *testing.T) {
 		seed uint64
 		warm bool
 	}{
-		"cold": {seed: 1},
-		"warm": {seed: 2, warm: true},
+		"cold": {seed: testenv.Seed(1)},
+		"warm": {seed: testenv.Seed(2), warm: true},
 	}
 	runTogether(t, variants, func(t *testing.T, name string) {
 		variant := variants[name]

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
@@ -26,6 +27,7 @@ func askRoute(t *testing.T, addr, topic string) wire.ResponseCode {
 // A server that was stopped gracefully serves the known routes immediately after a restart.
 func TestWarmRestart(t *testing.T) {
 	t.Parallel()
+	testenv.SkipOnWindows(t, "sends a signal")
 	dir := t.TempDir()
 	args := []string{"--warm-restart-enabled=true", "--data-dir=" + dir}
 	c, p := process(t, dir, args...)
@@ -37,7 +39,7 @@ func TestWarmRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.Process.Signal(os.Interrupt); err != nil {
-		t.Skipf("no such signals here: %v", err)
+		t.Fatal(err)
 	}
 	if err := c.Wait(); err != nil {
 		t.Fatalf("%v:\n%s", err, p.stderr)

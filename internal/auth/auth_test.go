@@ -19,6 +19,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"fingerpost/internal/input/reload"
+	"fingerpost/internal/testing/testenv"
 )
 
 func put(t *testing.T, file, text string) {
@@ -44,7 +45,7 @@ func TestAdminTokenIsMadeOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	info, err := os.Stat(file)
-	if err != nil || info.Mode().Perm() != 0o600 {
+	if err != nil || !testenv.IsPrivate(info) {
 		t.Fatalf("%v, mode %v", err, info.Mode())
 	}
 	token, err := ReadToken(file)
@@ -87,6 +88,7 @@ func TestAdminTokenIsMadeOnce(t *testing.T) {
 }
 
 func TestAdminTokenThatIsNoSecret(t *testing.T) {
+	testenv.SkipOnWindows(t, "needs Unix file modes")
 	file := filepath.Join(t.TempDir(), "admin-token")
 	put(t, file, NewToken()+"\n")
 	if err := os.Chmod(file, 0o660); err != nil { // as fsGroup does in Kubernetes
@@ -135,7 +137,7 @@ func TestFilesThatCannotBeRead(t *testing.T) {
 	}
 	put(t, filepath.Join(dir, "users"), "a admin secret\n")
 	_, err := New(Options{TokensFile: filepath.Join(dir, "none"), UsersFile: filepath.Join(dir, "users")})
-	for _, want := range []string{"no such file", "bcrypt"} {
+	for _, want := range []string{testenv.NoSuchFile, "bcrypt"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v does not say %s", err, want)
 		}

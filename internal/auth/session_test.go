@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 // newSessions returns the sessions of a process that keeps its files in dir, and an administrator.
@@ -39,7 +41,7 @@ func TestSessionsOutliveTheProcess(t *testing.T) {
 	if err != nil || strings.Contains(string(text), secret) {
 		t.Errorf("the file has %s, %v", text, err)
 	}
-	if info, err := os.Stat(s.File); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(s.File); err != nil || !testenv.IsPrivate(info) {
 		t.Errorf("the file's mode is %v, %v", info.Mode(), err)
 	}
 	next, _ := newSessions(t, dir)

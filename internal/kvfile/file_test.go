@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/testing/testenv"
 )
 
 const path = "/d/f"
@@ -323,6 +324,7 @@ func TestMountedFileIsNamed(t *testing.T) {
 
 // On the real file system: links and permissions are preserved, and folders are created.
 func TestOperatingSystem(t *testing.T) {
+	testenv.SkipOnWindows(t, "needs symbolic links and Unix file modes")
 	dir := t.TempDir()
 	name := filepath.Join(dir, "sub", "f")
 	f := kvfile.New(name, nil, check)

@@ -17,7 +17,10 @@ func TestSaveKeepsTheOwner(t *testing.T) {
 		t.Skip("only root can give files away")
 	}
 	path := filepath.Join(t.TempDir(), "tokens")
-	if err := os.WriteFile(path, []byte("one"), 0o640); err != nil {
+	if err := os.WriteFile(path, []byte("one"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Chmod(path, 0o640); err != nil { // unlike WriteFile, it ignores the umask
 		t.Fatal(err)
 	}
 	if err := os.Chown(path, 0, 4321); err != nil {

@@ -1,4 +1,4 @@
-package kvfile
+package kvfile_test
 
 import "fingerpost/internal/testing/testenv"
 

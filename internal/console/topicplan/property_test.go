@@ -9,6 +9,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
+	"fingerpost/internal/testing/testenv"
 )
 
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
@@ -131,7 +132,7 @@ func withAllQueuesRead(c brokers.TopicConfig) brokers.TopicConfig {
 // a setting that was not named.
 func TestAcceptedPlansLoseNothing(t *testing.T) {
 	var shrunk, extended int
-	for seed := range uint64(10_000) {
+	for seed := range testenv.Seeds(10_000) {
 		state, request := randomCase(seed)
 		p, err := Put(state, request)
 		if untouched, _ := randomCase(seed); !reflect.DeepEqual(state, untouched) {
@@ -181,7 +182,7 @@ func TestAcceptedPlansLoseNothing(t *testing.T) {
 // override exactly if another group loses its retry topic, or if it is unknown which messages are consumed.
 func TestDeletionsNameEverything(t *testing.T) {
 	var withoutGroup, ownRetries, refused int
-	for seed := range uint64(5_000) {
+	for seed := range testenv.Seeds(5_000) {
 		state, _ := randomCase(seed)
 		p, err := Delete(state, Request{Topic: "T", Delete: true})
 		if err != nil {

@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var (
-	seed  = flag.Uint64("chaos.seed", 1, "what happens in the test of chaos is drawn from this")
+	seed  = flag.Uint64("chaos.seed", testenv.Seed(1), "what happens in the test of chaos is drawn from this")
 	steps = flag.Int("chaos.steps", 15, "the steps of each of its workers")
 )
 

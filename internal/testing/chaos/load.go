@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/testing/faultnet"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
@@ -213,7 +214,7 @@ func (l *load) lookups(first, depth int) func(*nstest.Client, int) error {
 	refused := false // whether the last response was code 2
 	return func(c *nstest.Client, n int) error {
 		err := l.lookUp(c, first+n, depth, &refused)
-		closed := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+		closed := errors.Is(err, io.EOF) || neterr.IsReset(err) || errors.Is(err, syscall.EPIPE)
 		if closed && refused {
 			refused = false
 			return errSentAway

@@ -9,9 +9,9 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
-	"syscall"
 	"time"
 
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/testing/faultnet"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
@@ -317,7 +317,7 @@ func (w *worker) expire(m *member) error {
 	if err := register(c, m.g, s); err != nil {
 		return w.wrong(m.g, "registering %v: %v", m, err)
 	}
-	if _, err := c.Receive(); !errors.Is(err, io.EOF) && !errors.Is(err, syscall.ECONNRESET) {
+	if _, err := c.Receive(); !errors.Is(err, io.EOF) && !neterr.IsReset(err) {
 		return w.wrong(m.g, "the connection of %v, which expired, did not end, but: %v", m, err)
 	}
 	m.state = gone

@@ -5,11 +5,12 @@ import (
 	"errors"
 	"io"
 	"net"
-	"syscall"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
+
+	"fingerpost/internal/neterr"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -69,7 +70,7 @@ func TestReset(t *testing.T) {
 	if err := Reset(Pieces(client, 1)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := server.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNRESET) {
+	if _, err := server.Read(make([]byte, 1)); !neterr.IsReset(err) {
 		t.Errorf("the peer reads %v, not a reset", err)
 	}
 	a, b := net.Pipe()

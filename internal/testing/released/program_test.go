@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
@@ -100,6 +101,7 @@ func (p program) serveWithEnv(t *testing.T, dir string, env []string, flags ...s
 // stop lets the server save its files and exit.
 func (s *server) stop() {
 	s.t.Helper()
+	testenv.SkipOnWindows(s.t, "sends a signal")
 	check(s.t, s.cmd.Process.Signal(os.Interrupt))
 	check(s.t, s.cmd.Wait())
 }

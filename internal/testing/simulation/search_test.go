@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 const (
@@ -66,7 +67,7 @@ func TestGains(t *testing.T) {
 // forEachSeed calls f on all cores, for SIMULATE_SCHEDULES consecutive seeds. The first is SIMULATE_SEED, which may be
 // "fresh".
 func forEachSeed(t *testing.T, f func(t *testing.T, seed uint64)) {
-	count, firstSeed := numberFromEnv(t, "SIMULATE_SCHEDULES", sampleSize), numberFromEnv(t, "SIMULATE_SEED", 0)
+	count, firstSeed := numberFromEnv(t, "SIMULATE_SCHEDULES", sampleSize), numberFromEnv(t, "SIMULATE_SEED", testenv.Seed(0))
 	t.Logf("the first seed is %d", firstSeed)
 	var taken atomic.Uint64
 	work := func(t *testing.T) {

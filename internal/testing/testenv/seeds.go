@@ -3,7 +3,6 @@ package testenv
 import (
 	"cmp"
 	"flag"
-	"fmt"
 	"iter"
 	"os"
 	"strconv"
@@ -17,7 +16,7 @@ const seedEnv = "TEST_SEED"
 func Seed(n uint64) uint64 {
 	first, err := strconv.ParseUint(cmp.Or(os.Getenv(seedEnv), "0"), 10, 64)
 	if err != nil {
-		panic(fmt.Errorf("%s: %w", seedEnv, err))
+		panic("testenv: " + seedEnv + " must be a whole number")
 	}
 	return first + n
 }
@@ -38,6 +37,6 @@ func Seeds(count uint64) iter.Seq[uint64] {
 func SeedRapid() {
 	seed := Seed(1) // for rapid, 0 means a random seed
 	if err := flag.Set("rapid.seed", strconv.FormatUint(seed, 10)); err != nil {
-		panic(err)
+		panic("testenv: " + err.Error())
 	}
 }

@@ -13,12 +13,14 @@ import (
 const requireAllEnv = "TEST_REQUIRE_TOOLS"
 
 // trialArgs has, for some tools, arguments with which a usable installation succeeds. Being on the PATH
-// is not enough: macOS and Windows come with stubs that only offer to install the tool.
+// is not enough: macOS and Windows come with stubs that only offer to install the tool, and a
+// version may be too old for the examples.
 var trialArgs = map[string][]string{
+	"curl":    {"--fail-with-body", "--version"},
 	"java":    {"-version"},
 	"javac":   {"-version"},
-	"node":    {"--version"},
-	"python3": {"--version"},
+	"node":    {"-e", "fetch"},
+	"python3": {"-c", "import sys; assert sys.version_info >= (3, 9), 'older than 3.9'"},
 }
 
 // usablePrograms has the paths of the programs whose trial run has succeeded.
