@@ -5,8 +5,11 @@ VERSION ?= $(shell bash deploy/version)
 COMMIT  ?= $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 LDFLAGS  = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 
+FRESH_SEED      = $(strip $(shell od -An -N4 -tu4 /dev/urandom))
+SEEDED_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'testenv\.Seed' .)))
+
 .DEFAULT_GOAL := help
-.PHONY: help run build test race lint generate translations module fuzz interop diff e2e pictures bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
+.PHONY: help run build test race lint generate translations module properties fuzz interop diff e2e pictures bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -34,6 +37,9 @@ module: ## rename the module everywhere, to publish it: NAME=github.com/you/fing
 
 translations: ## list missing and unused Chinese translations
 	go test -count=1 -v -run TestTranslations ./internal/repocheck
+
+properties: ## test the packages that have property tests with fresh seeds; SEED= repeats a run
+	TEST_SEED=$(or $(SEED),$(FRESH_SEED)) go test -count=1 $(SEEDED_PACKAGES)
 
 fuzz: ## run each fuzz function for FUZZTIME (30s)
 	FUZZTIME=$(or $(FUZZTIME),30s) bash .ci/fuzz
@@ -67,7 +73,7 @@ chaos: ## CHAOS_FRAMES (1000000) bad frames, then broken brokers for CHAOS_TIME 
 	go run ./internal/testing/chaos chaos -time $(or $(CHAOS_TIME),10m) $(ARGS)
 
 crash: ## kill the server KILL_ROUNDS (500) times while it saves; no confirmed change may be lost
-	KILL_ROUNDS=$(or $(KILL_ROUNDS),500) go test -count=1 -timeout 1h -run '^TestKillRounds$$' -v ./cmd/fingerpost
+	TEST_SEED=$(or $(SEED),$(FRESH_SEED)) KILL_ROUNDS=$(or $(KILL_ROUNDS),500) go test -count=1 -timeout 1h -run '^TestKillRounds$$' -v ./cmd/fingerpost
 
 overload: ## 10000 idle connections, 500 brokers, an attack and a storm of lookups for OVERLOAD_TIME (3m)
 	go run ./internal/testing/chaos overload -time $(or $(OVERLOAD_TIME),3m) $(ARGS)
