@@ -21,11 +21,11 @@ func readText(t *testing.T, name string) string {
 }
 
 // TestGuideShowsTheExamplesUnchanged compares the programs in the guide for other languages
-// with the files that the scenario grpc and TestServiceExamples run.
+// with the files that TestServiceExamples runs.
 func TestGuideShowsTheExamplesUnchanged(t *testing.T) {
 	atRoot(t)
 	var want []string
-	for _, file := range []string{"send.py", "receive.py", "service.py", "service.mjs"} {
+	for _, file := range []string{"service.py", "service.mjs"} {
 		want = append(want, readText(t, "docs/examples/"+file))
 	}
 	for _, name := range guidePages {
