@@ -1,4 +1,4 @@
-package remoting
+package remoting_test
 
 import "fingerpost/internal/testing/testenv"
 

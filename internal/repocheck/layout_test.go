@@ -35,7 +35,7 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers", "internal/nsclient"}, tests: []string{"internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers", "internal/nsclient"}, tests: []string{"internal/neterr", "internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true, tests: []string{"internal/testing/nstest"}},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/text/negotiate", "internal/watch"},
@@ -85,9 +85,12 @@ var rooms = map[string]room{
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
-	"internal/testing/chaos":      {ours: []string{"registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
-	"internal/testing/faultnet":   {stdOnly: true}, // broken connections, for tests
-	"internal/testing/manual":     {},              // writes the generated tables of the manual, for tests
+	"internal/testing/chaos":      {ours: []string{"internal/neterr", "registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
+	"internal/testing/faultnet":   {stdOnly: true, tests: []string{"internal/neterr"}}, // broken connections, for tests
+	"internal/testing/manual":     {},                                                  // writes the generated tables of the manual, for tests
+	"internal/testing/testenv":    {stdOnly: true},                                     // tools, system differences and seeds, for tests
+	"internal/tools/archive":      {stdOnly: true},                                     // the archives of a release
+	"internal/neterr":             {stdOnly: true},                                     // socket errors on every system
 	"internal/kvfile":             {ours: []string{"internal/input/textfile"}, stdOnly: true},
 	"internal/input/textfile":     {},              // the encodings of text files
 	"internal/input/fileperm":     {stdOnly: true}, // why access to a file was denied
@@ -138,7 +141,7 @@ var rooms = map[string]room{
 	},
 	// Queries of the command line to running servers, over REST or remoting.
 	"internal/cli": {ours: []string{
-		"api", "registry", "internal/advertise", "internal/reach", "internal/auth", "internal/convert", "remoting/wire",
+		"internal/neterr", "api", "registry", "internal/advertise", "internal/reach", "internal/auth", "internal/convert", "remoting/wire",
 		"internal/text/lang", "internal/nsclient", "internal/peers", "internal/text/texttable", "internal/input/addrlist", "internal/input/textfile",
 	}, tests: []string{"internal/testing/nstest"}},
 	// Text tables, for text responses of the API and for the command line.
@@ -147,7 +150,7 @@ var rooms = map[string]room{
 	// The form of an HTTP response, by the Accept headers.
 	"internal/text/negotiate": {ours: []string{"internal/text/lang"}},
 	"internal/repocheck":      {tests: []string{"config", "handlers", "internal/text/lang", "static"}},
-	"internal/reach":          {ours: []string{"internal/input/addrlist", "internal/brokerprobe", "internal/nsclient", "remoting/wire"}},
+	"internal/reach":          {ours: []string{"internal/neterr", "internal/input/addrlist", "internal/brokerprobe", "internal/nsclient", "remoting/wire"}},
 	"internal/advertise":      {ours: []string{"internal/input/addrlist", "registry"}, stdOnly: true},
 	// Checks the program against the records of its releases.
 	"internal/testing/released": {tests: []string{"internal/testing/nstest", "remoting/wire"}},
@@ -305,7 +308,7 @@ func (r room) allows(s source, ours string) bool {
 	switch {
 	case ours == s.dir, slices.Contains(r.ours, ours):
 		return true
-	case s.isTest() && (slices.Contains(r.tests, ours) || ours == "internal/testing/manual"):
+	case s.isTest() && (slices.Contains(r.tests, ours) || ours == "internal/testing/manual" || ours == "internal/testing/testenv"):
 		return true
 	}
 	return r.joins && !strings.HasPrefix(ours, "internal/testing/")
@@ -351,7 +354,7 @@ func TestTimeZonesAreBuiltIn(t *testing.T) {
 
 func TestTestModulesStayInTests(t *testing.T) {
 	atRoot(t)
-	helpers := []string{"internal/testing/manual", "internal/testing/nstest", "internal/testing/simulation"}
+	helpers := []string{"internal/testing/manual", "internal/testing/nstest", "internal/testing/simulation", "internal/testing/testenv"}
 	for _, s := range sources(t) {
 		if s.isTest() || slices.Contains(helpers, s.dir) {
 			continue

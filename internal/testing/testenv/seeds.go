@@ -33,7 +33,7 @@ func Seeds(count uint64) iter.Seq[uint64] {
 }
 
 // SeedRapid gives a [Seed] to pgregory.net/rapid, which would otherwise draw its own. Call it from init,
-// so that the flag -rapid.seed still overrides it.
+// so that the flag -rapid.seed still overrides it, and in the package that imports rapid, which may be x_test.
 func SeedRapid() {
 	seed := Seed(1) // for rapid, 0 means a random seed
 	if err := flag.Set("rapid.seed", strconv.FormatUint(seed, 10)); err != nil {
