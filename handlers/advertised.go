@@ -12,8 +12,8 @@ import (
 	"fingerpost/registry"
 )
 
-// wantsAdvertised reports whether the caller has requested advertised addresses. They do not apply to the
-// addresses from which slaves replicate, to the headlines of events, or to digests.
+// wantsAdvertised reports whether the caller wants broker addresses as rewritten by the setting advertise.addresses. HA
+// addresses, event headlines and digests are never rewritten.
 func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
 
 // withRequestedAddresses returns a route with advertised addresses if the caller wants them.
@@ -65,22 +65,22 @@ func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, b
 	return advertise.Broker{}, false
 }
 
-// nameAndID names a broker as a rule would.
+// nameAndID formats a broker as "name/id", the notation of the rules in advertise.addresses.
 func nameAndID(b advertise.Broker) string { return fmt.Sprintf("%s/%d", b.Name, b.ID) }
 
-// collectAdvertised exports the problems of advertised addresses, if there are rules.
+// collectAdvertised exports how many brokers lack a unique advertised address. Without advertise rules it exports nothing.
 func collectAdvertised(to chan<- prometheus.Metric, s *registry.Snapshot) {
 	table := advertise.Of(s)
 	if table == nil {
 		return
 	}
-	brokers := map[string]int{"no-rule": 0, "rule-failed": 0, "duplicate": 0}
+	brokersByReason := map[string]int{"no-rule": 0, "rule-failed": 0, "duplicate": 0}
 	for _, e := range table.Entries() {
-		brokers["no-rule"] += OneIf(e.Advertised.Rule == "")
-		brokers["rule-failed"] += OneIf(e.Advertised.Err != nil)
-		brokers["duplicate"] += OneIf(e.Duplicate)
+		brokersByReason["no-rule"] += OneIf(e.Advertised.Rule == "")
+		brokersByReason["rule-failed"] += OneIf(e.Advertised.Err != nil)
+		brokersByReason["duplicate"] += OneIf(e.Duplicate)
 	}
-	for reason, n := range brokers {
+	for reason, n := range brokersByReason {
 		Gauge(to, "advertise_problems", "Brokers without an advertised address of their own, by reason.", n, "reason", reason)
 	}
 }

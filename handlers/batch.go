@@ -15,7 +15,7 @@ import (
 // maxBatchBody is the maximum size in bytes of a request for many routes or heartbeats.
 const maxBatchBody = 256 << 10
 
-// queryRoutes is listRoutes with the names in the body.
+// queryRoutes is the POST form of listRoutes: it takes the topic names from the request body.
 //
 //	@ID	queryRoutes
 //	@Summary	Several routes by name
@@ -46,7 +46,7 @@ func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	return rep, err
 }
 
-// beatMembers renews several registrations.
+// postHeartbeats handles the heartbeats of several brokers, and returns a result for each.
 //
 //	@ID	beatMembers
 //	@Summary	Send several heartbeats
@@ -55,7 +55,7 @@ func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Param	body	body	api.HeartbeatBatch	true	"the brokers"
 //	@Success	200	{object}	api.BeatResults	"the result of each heartbeat"
 //	@Router	/api/v1/heartbeats [post]
-func (h *Handler) beatMembers(c *httpapi.Call) (httpapi.Reply, error) {
+func (h *Handler) postHeartbeats(c *httpapi.Call) (httpapi.Reply, error) {
 	body, err := httpapi.Decode[api.HeartbeatBatch](c, maxBatchBody)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -80,18 +80,18 @@ func (h *Handler) renewMember(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, er
 		return nil, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.Who.Name, "allowed", allowed, "broker", m.BrokerName)
 	}
-	if err := mayRenew(c, h.deps.Registry.Snapshot().Member(m.BrokerName, *m.BrokerID)); err != nil {
+	if err := checkHeartbeatGrant(c, h.deps.Registry.Snapshot().Member(m.BrokerName, *m.BrokerID)); err != nil {
 		return nil, err
 	}
-	l, err := h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, claim(c))
+	member, err := h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, callerClaim(c))
 	if err != nil {
 		return nil, err
 	}
 	h.metrics.heartbeats.Inc()
-	version := convert.DataVersion(l.Version)
+	version := convert.DataVersion(member.Version)
 	return &api.Pulse{
-		NextHeartbeatMillis: nextHeartbeat(l.Timeout),
-		ExpiresAt:           api.TimeOf(l.ExpiresAt()),
+		NextHeartbeatMillis: nextHeartbeatMillis(member.Timeout),
+		ExpiresAt:           api.TimeOf(member.ExpiresAt()),
 		DataVersion:         version,
 		Changed:             m.DataVersion != nil && *m.DataVersion != version,
 		Revision:            c.Revision(c.Snap.Revision),

@@ -12,19 +12,20 @@ import (
 	"fingerpost/registry"
 )
 
-// A server that is behind its peers fetches routes and cluster info from one of them, and never says
-// on its own authority that a topic or broker does not exist.
+// A server is "behind" while its peers know brokers that it lacks, for example after a restart. It then fetches routes
+// and cluster info from a peer, and reports a topic or broker as not found only if a peer confirms that.
 
 const (
-	// peerPollInterval is how often a long poll at least repeats its read while the answer may come from a
-	// peer. A change at the peer wakes it, so this matters only if that read was shed.
+	// peerPollInterval is the longest time between two reads of a long poll while routes may come from a peer. A change
+	// on the peer wakes the long poll at once, so the interval matters only if the resulting read was dropped under
+	// load.
 	peerPollInterval = 10 * time.Second
-	// peerBatchTimeout is how long the routes of one request may take to fetch.
+	// peerBatchTimeout limits the total time that one request spends fetching routes from peers.
 	peerBatchTimeout = 10 * time.Second
 )
 
-// missingFromRegistry are the problems that a server which is behind cannot know to be true.
-var missingFromRegistry = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
+// notFoundCodes are the problem codes that may be wrong while this server is behind.
+var notFoundCodes = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
 
 func behindProblem() *httpapi.Problem {
 	p := httpapi.NewProblem("name-server-not-ready", "This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
@@ -32,25 +33,26 @@ func behindProblem() *httpapi.Problem {
 	return p
 }
 
-// confirmedError is the error of a read for which a peer has found nothing either.
-type confirmedError struct{ error }
+// peerConfirmedError wraps a not-found error that a peer has confirmed.
+type peerConfirmedError struct{ error }
 
-func (e confirmedError) Unwrap() error { return e.error }
+func (e peerConfirmedError) Unwrap() error { return e.error }
 
-// confirmedNoTopic returns the error for a topic that has no route according to a peer.
-func (h *Handler) confirmedNoTopic(c *httpapi.Call, topic string) error {
-	if c.Snap.Topic(topic) != nil { // it is only restored, and must not be suggested
-		return confirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)}
+// confirmedTopicNotFound returns the error for a topic that has no route according to a peer.
+func (h *Handler) confirmedTopicNotFound(c *httpapi.Call, topic string) error {
+	// The topic exists here only as restored by a warm restart. topicNotFound would suggest the very name that was requested.
+	if c.Snap.Topic(topic) != nil {
+		return peerConfirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)}
 	}
-	return confirmedError{error: h.noTopic(c, topic)}
+	return peerConfirmedError{error: h.topicNotFound(c, topic)}
 }
 
-// unlessBehind replaces the error of a read that found nothing, if this server is behind and no peer has
-// confirmed it.
-func (h *Handler) unlessBehind(c *httpapi.Call, err error) error {
-	_, confirmed := errors.AsType[confirmedError](err)
-	foundNothing := c.IsRead() && slices.Contains(missingFromRegistry, problemOf(err).Code)
-	if foundNothing && !confirmed && h.deps.Peers.Behind() {
+// maskNotFoundIfBehind turns the not-found error of a read into name-server-not-ready, if this server is behind and no
+// peer has confirmed the error.
+func (h *Handler) maskNotFoundIfBehind(c *httpapi.Call, err error) error {
+	_, isConfirmed := errors.AsType[peerConfirmedError](err)
+	foundNothing := c.IsRead() && slices.Contains(notFoundCodes, problemOf(err).Code)
+	if foundNothing && !isConfirmed && h.deps.Peers.Behind() {
 		return behindProblem()
 	}
 	return err
@@ -64,13 +66,13 @@ func (h *Handler) pollInterval() time.Duration {
 	return 0
 }
 
-// peerRoute is [peers.Watcher.Route] for the route that the query selects. It returns nil if this
-// server's registry decides, and [peers.ErrNoRoute] if a peer has confirmed that there is none.
+// peerRoute fetches a topic's route from a peer, applying the query parameters zone and actingMaster. It returns nil,
+// nil if the local registry should answer, and [peers.ErrNoRoute] if a peer has confirmed that the topic has no route.
 func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	query := peers.Query{Topic: topic, Zone: c.Query.One("zone"), TrueIDs: wantsTrueIDs(c)}
+	query := peers.Query{Topic: topic, Zone: c.Query.One("zone"), TrueIDs: wantsRegisteredIDs(c)}
 	rt, err := httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(query) })
 	switch {
 	case errors.Is(err, peers.ErrNoAnswer), errors.Is(err, peers.ErrBusy):
@@ -81,16 +83,16 @@ func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, err
 	return forZone(c, rt), nil
 }
 
-// peerRoutes is peerRoute for several topics. Those that have no route are in the result with nil, and
-// those for which the registry decides are not in it.
+// peerRoutes calls peerRoute for each topic. A topic that has no route maps to nil. A topic for which the local
+// registry should answer is left out of the map.
 func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
 	routes := make(map[string]*registry.Route, len(topics))
-	began := time.Now()
+	start := time.Now()
 	for _, topic := range topics {
-		if time.Since(began) > peerBatchTimeout || c.Request.Context().Err() != nil {
+		if time.Since(start) > peerBatchTimeout || c.Request.Context().Err() != nil {
 			return nil, behindProblem()
 		}
 		switch rt, err := h.peerRoute(c, topic); {
@@ -103,7 +105,7 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 	return routes, nil
 }
 
-// peerGroups is like peerRoute for all brokers.
+// peerGroups fetches all broker groups from a peer. It returns nil, nil if the local registry should answer.
 func (h *Handler) peerGroups(c *httpapi.Call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
@@ -115,7 +117,8 @@ func (h *Handler) peerGroups(c *httpapi.Call) ([]*registry.Group, error) {
 	return groups, nil
 }
 
-// peerRouteTable is routeTable for a peer's route, which does not tell the state of brokers.
+// peerRouteTable formats a route that was fetched from a peer. The role, state and expiry of its brokers are unknown,
+// so these columns stay empty.
 func peerRouteTable(c *httpapi.Call, topic string, rt *registry.Route) *texttable.Table {
 	tb := newRouteTable()
 	for i, b := range rt.Brokers {

@@ -15,6 +15,9 @@ import (
 	"fingerpost/registry"
 )
 
+// anyState is the value of ?state that selects all members, including offline ones.
+const anyState = "all"
+
 // findBroker returns the broker group named in the path.
 func findBroker(c *httpapi.Call) (*registry.Group, error) {
 	name := c.Param("brokerName")
@@ -30,16 +33,16 @@ func findBroker(c *httpapi.Call) (*registry.Group, error) {
 	return nil, p
 }
 
-// goneMembers returns the members that left within the last day and are not back.
-func (h *Handler) goneMembers(c *httpapi.Call, v *convert.View) []api.Member {
+// offlineMembers returns the brokers that went offline within the last day and have not registered again.
+func (h *Handler) offlineMembers(c *httpapi.Call, v *convert.View) []api.Member {
 	out := []api.Member{}
-	for _, l := range h.deps.Overview.Left() {
-		out = append(out, l.Member(v))
+	for _, offline := range h.deps.Overview.Left() {
+		out = append(out, offline.Member(v))
 	}
 	return out
 }
 
-// forgetBroker forgets the members of a broker that left.
+// forgetBroker stops reporting the offline members of a broker set.
 //
 //	@ID	forgetBroker
 //	@Summary	Forget the offline members of a broker
@@ -57,7 +60,7 @@ func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Status: http.StatusNoContent}, nil
 }
 
-// listBrokers returns the broker sets.
+// listBrokers returns the broker sets. A broker set is the master and the slaves (its members) with one broker name.
 //
 //	@ID	listBrokers
 //	@Summary	Broker sets with their members
@@ -74,27 +77,27 @@ func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/brokers [get]
 func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	clusters, zones := c.Query.All("cluster"), c.Query.All("zone")
-	states := c.Query.Words("state", "live", "late", "gone", "all")
+	states := c.Query.Words("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState)
 	sources := c.Query.Words("source", "remoting", "rest")
-	fits := func(m api.Member) bool {
-		return matches(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
+	matchesQuery := func(m api.Member) bool {
+		return passesMatchParam(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
 			(len(zones) == 0 || m.ZoneName != nil && slices.ContainsFunc(zones, func(z string) bool { return strings.EqualFold(z, *m.ZoneName) })) &&
 			(len(sources) == 0 || slices.Contains(sources, m.Source)) &&
-			(len(states) == 0 || slices.Contains(states, m.State) || slices.Contains(states, "all"))
+			(len(states) == 0 || slices.Contains(states, m.State) || slices.Contains(states, anyState))
 	}
 	v := h.view(c)
 	sets := make(map[string]api.BrokerSet)
 	for _, g := range c.Snap.Groups() {
 		set := v.BrokerSet(g)
-		set.Members = slices.DeleteFunc(set.Members, func(m api.Member) bool { return !fits(m) })
+		set.Members = slices.DeleteFunc(set.Members, func(m api.Member) bool { return !matchesQuery(m) })
 		if len(set.Members) > 0 {
 			sets[g.Name] = set
 		}
 	}
-	if slices.Contains(states, "all") || slices.Contains(states, convert.StateGone) {
-		for _, m := range h.goneMembers(c, v) {
-			if fits(m) {
-				addGone(sets, m)
+	if slices.Contains(states, anyState) || slices.Contains(states, convert.StateGone) {
+		for _, m := range h.offlineMembers(c, v) {
+			if matchesQuery(m) {
+				addOfflineMember(sets, m)
 			}
 		}
 	}
@@ -111,8 +114,8 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	}}, nil
 }
 
-// expiresIn returns the time until a member expires, or "" for those that are gone, and for those of a
-// mirror, which do not expire.
+// expiresIn returns the time until a member's registration expires. It returns "" for an offline member, and for a
+// member mirrored from another name server (see [Deps.Mirrored]), which never expires.
 func expiresIn(m api.Member) string {
 	if m.State == convert.StateGone || time.Duration(m.HeartbeatTimeoutMillis)*time.Millisecond > maxTTL {
 		return ""
@@ -120,8 +123,8 @@ func expiresIn(m api.Member) string {
 	return texttable.Remaining(m.LeftMillis)
 }
 
-// addGone adds a member that left to its set, creating the set if it no longer exists.
-func addGone(sets map[string]api.BrokerSet, m api.Member) {
+// addOfflineMember adds an offline member to its broker set, creating the set if it no longer exists.
+func addOfflineMember(sets map[string]api.BrokerSet, m api.Member) {
 	set, ok := sets[m.BrokerName]
 	if !ok {
 		set = api.BrokerSet{
@@ -134,18 +137,18 @@ func addGone(sets map[string]api.BrokerSet, m api.Member) {
 	sets[m.BrokerName] = set
 }
 
-// memberTable returns a table with one line per broker. A console adds what brokers report.
+// memberTable returns a table with one line per broker. With a [Console], it also shows write latency and replication.
 func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable.Table {
-	masters := h.readMasters(c)
+	traffic := h.readMasterTraffic(c)
 	columns := []string{"BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION"}
-	tb := texttable.New(append(columns, masters.columns()...)...)
+	tb := texttable.New(append(columns, traffic.columns()...)...)
 	for _, s := range sets {
 		for _, m := range s.Members {
 			cells := []any{
 				m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, stateText(m),
-				expiresIn(m), m.TopicCount, writeText(m.WritePerm, s.ReadOnly), m.Version,
+				expiresIn(m), m.TopicCount, writePermText(m.WritePerm, s.ReadOnly), m.Version,
 			}
-			tb.Row(append(cells, masters.cells(&m)...)...)
+			tb.Row(append(cells, traffic.cells(&m)...)...)
 			if p := m.Probe; p != nil && p.Reason != nil {
 				tb.Note("%s/%d  %s since %s: %s", texttable.Cell(m.BrokerName), m.BrokerID, p.State, p.Since, p.Reason.Text)
 			}
@@ -157,12 +160,12 @@ func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable
 	return tb
 }
 
-// stateText returns the state of a member for a table, in which a suspension matters most.
+// stateText returns the STATE column of a member. Being suspended or unconfirmed takes precedence over the heartbeat state.
 func stateText(m api.Member) string {
 	if m.Suspended {
 		return m.Probe.State
 	}
-	if m.Unconfirmed { //nolint:staticcheck // the state that programs read stays live
+	if m.Unconfirmed { //nolint:staticcheck // only this deprecated field tells it: State remains "live"
 		return "unconfirmed"
 	}
 	return m.State

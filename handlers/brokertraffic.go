@@ -8,19 +8,19 @@ import (
 	"fingerpost/internal/httpapi"
 )
 
-// masterFigures are the console's columns in a table of brokers: what the masters report, by broker name.
-// It is nil without a console.
-type masterFigures map[string]api.BrokerTraffic
+// masterTraffic holds the statistics that masters report to the [Console], by broker name. They fill two extra columns
+// of the broker table. Without a console the map is nil, and the columns are left out.
+type masterTraffic map[string]api.BrokerTraffic
 
-// readMasters returns the figures of the masters that can be read. Like any request for figures, it makes
-// the console read brokers for a while.
-func (h *Handler) readMasters(c *httpapi.Call) masterFigures {
+// readMasterTraffic returns the statistics of the masters that the console could query. Like any request for
+// statistics, it keeps the console polling the brokers for a while.
+func (h *Handler) readMasterTraffic(c *httpapi.Call) masterTraffic {
 	if h.deps.Console == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.Request.Context(), trafficWait)
+	ctx, cancel := context.WithTimeout(c.Request.Context(), trafficTimeout)
 	defer cancel()
-	masters := make(masterFigures)
+	masters := make(masterTraffic)
 	for _, b := range h.deps.Console.Brokers(ctx) {
 		if b.Issue == nil {
 			masters[b.BrokerName] = b
@@ -29,20 +29,20 @@ func (h *Handler) readMasters(c *httpapi.Call) masterFigures {
 	return masters
 }
 
-func (f masterFigures) columns() []string {
-	if f == nil {
+func (t masterTraffic) columns() []string {
+	if t == nil {
 		return nil
 	}
 	return []string{"WRITE-LATENCY", "REPLICATION"}
 }
 
-// cells returns the write latency of a master and the replication state of a slave. What is unknown stays empty.
-func (f masterFigures) cells(m *api.Member) []any {
-	if f == nil {
+// cells returns the write latency of a master or the replication state of a slave. Unknown values stay empty.
+func (t masterTraffic) cells(m *api.Member) []any {
+	if t == nil {
 		return nil
 	}
 	var latency, replication string
-	master := f[m.BrokerName]
+	master := t[m.BrokerName]
 	if master.BrokerAddr == m.BrokerAddr && master.WriteMillis != nil && !master.Stale {
 		latency = strconv.FormatFloat(*master.WriteMillis, 'f', -1, 64) + "ms"
 	}

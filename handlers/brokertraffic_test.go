@@ -71,6 +71,6 @@ func TestBrokerTableOfAConsole(t *testing.T) {
 func TestOldWriteLatencyIsUnknown(t *testing.T) {
 	master := stalledMaster()
 	master.Stale = true
-	cells := masterFigures{master.BrokerName: master}.cells(&api.Member{BrokerName: master.BrokerName, BrokerAddr: master.BrokerAddr})
+	cells := masterTraffic{master.BrokerName: master}.cells(&api.Member{BrokerName: master.BrokerName, BrokerAddr: master.BrokerAddr})
 	expectEqual(t, "the latency", cells[0], any(""))
 }

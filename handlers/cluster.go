@@ -25,7 +25,7 @@ import (
 //	@Success	200	{object}	api.ClusterList	"the clusters"
 //	@Router	/api/v1/clusters [get]
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
-	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matches(c, name) })
+	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !passesMatchParam(c, name) })
 	names, pg := httpapi.Page(c, matching, httpapi.OwnName)
 	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
@@ -68,7 +68,7 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return h.clusterMemberTable(c, v, cluster) }}, nil
 }
 
-// findCluster returns the name in the path, or a problem if there is no such cluster.
+// findCluster returns the cluster name in the request path, or an error if there is no such cluster.
 func findCluster(c *httpapi.Call) (string, error) {
 	name := c.Param("cluster")
 	if c.Snap.Clusters()[name] == nil {

@@ -7,14 +7,14 @@ import (
 	"fingerpost/internal/httpapi/generic"
 )
 
-// code is the meaning of a problem's code, and what to do.
-type code struct {
+// problemType is the HTTP status, title and advice that all error responses with one problem code share.
+type problemType struct {
 	status      int
 	title, help string
 }
 
-// catalogue contains all codes of problems.
-var catalogue = map[string]code{
+// problemTypes lists every problem code of the API.
+var problemTypes = map[string]problemType{
 	"malformed-json":          {http.StatusBadRequest, "The body is not valid JSON", "Check the quoting in your shell, or send the body from a file in UTF-8 with --data-binary @file."},
 	"unknown-field":           {http.StatusBadRequest, "The body has an unknown field", "Correct the name. /openapi.json lists all fields."},
 	"malformed-query":         {http.StatusBadRequest, "The query string is invalid", "Write % as %25, or let curl encode it: curl -G --data-urlencode 'topic=%RETRY%group'."},
@@ -60,18 +60,18 @@ var catalogue = map[string]code{
 	"not-saved":               {http.StatusServiceUnavailable, "The change could not be saved", "Check the log and the disk, then repeat the request."},
 	"internal-error":          {http.StatusInternalServerError, "Internal error", "Report the error with the request id in instance."},
 
-	// These occur only in the results of the parameter fanout.
+	// The following codes occur only in the per-peer results of a write with ?fanout=peers.
 	"peer-unreachable": {http.StatusServiceUnavailable, "The peer is unreachable", "Repeat the change when the peer is reachable."},
 	"peer-no-answer":   {http.StatusGatewayTimeout, "The peer did not respond", "The peer may have made the change. Repeat it to be sure."},
 	"peer-refused":     {http.StatusBadGateway, "The peer refused the change", "Check that the peer accepts admin requests from this server."},
 }
 
-// Problems returns what all codes mean, in English, sorted by code.
+// Problems returns the status, English title and advice of every problem code, sorted by code.
 func Problems() []api.Problem {
 	var out []api.Problem
-	for _, c := range generic.SortedKeys(catalogue) {
-		row := catalogue[c]
-		out = append(out, api.Problem{Code: c, Status: row.status, Title: row.title, Help: row.help})
+	for _, c := range generic.SortedKeys(problemTypes) {
+		entry := problemTypes[c]
+		out = append(out, api.Problem{Code: c, Status: entry.status, Title: entry.title, Help: entry.help})
 	}
 	return out
 }

@@ -13,6 +13,9 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
+// sourceDefault is the [api.ConfigItem.Source] of a setting that is not set anywhere.
+const sourceDefault = "default"
+
 // getConfig returns the settings.
 //
 //	@ID	getConfig
@@ -26,17 +29,17 @@ import (
 func (h *Handler) getConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	version := h.deps.Settings.Version()
 	out := api.Config{Items: []api.ConfigItem{}}
-	for _, i := range h.deps.Settings.Items() {
-		if matches(c, i.Key) && c.PassesFilter(i.Key) {
-			out.Items = append(out.Items, i)
+	for _, item := range h.deps.Settings.Items() {
+		if passesMatchParam(c, item.Key) && c.PassesFilter(item.Key) {
+			out.Items = append(out.Items, item)
 		}
 	}
 	out.Page = c.SinglePage(len(out.Items))
 	return httpapi.Reply{Body: out, ETag: c.RevisionETag(version), Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "SOURCE", "DEFAULT")
-		for _, i := range out.Items {
-			if !i.Deprecated || i.Source != "default" || i.Key == c.Query.One("match") {
-				tb.Row(i.Key, i.Value, i.Source, i.Default)
+		for _, item := range out.Items {
+			if !item.Deprecated || item.Source != sourceDefault || item.Key == c.Query.One("match") {
+				tb.Row(item.Key, item.Value, item.Source, item.Default)
 			}
 		}
 		return tb
@@ -63,7 +66,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	c.Subject = strings.Join(generic.SortedKeys(body), ",")
 	values := make(map[string]*string, len(body))
-	var bad []httpapi.FieldError
+	var fieldErrors []httpapi.FieldError
 	for _, k := range generic.SortedKeys(body) {
 		switch v := body[k].(type) {
 		case nil:
@@ -71,18 +74,19 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 		case string, json.Number, bool:
 			values[k] = new(fmt.Sprint(v))
 		default:
-			bad = append(bad, httpapi.FieldError{Pointer: httpapi.PointerTo(k), Code: "wrong-type", Detail: lang.Say("must be a string, a number, true, false or null")})
+			fieldErrors = append(fieldErrors, httpapi.FieldError{Pointer: httpapi.PointerTo(k), Code: "wrong-type", Detail: lang.Say("must be a string, a number, true, false or null")})
 		}
 	}
-	if len(bad) > 0 {
-		return httpapi.Reply{}, httpapi.WrongBody("validation-failed", bad)
+	if len(fieldErrors) > 0 {
+		return httpapi.Reply{}, httpapi.WrongBody("validation-failed", fieldErrors)
 	}
-	version, err := h.configCondition(c)
+	version, err := h.requiredConfigVersion(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
 	if c.Request.Header.Get("If-Match") == "" && c.Who.Method == auth.Session {
-		return httpapi.Reply{}, &httpapi.Problem{Code: "precondition-required"} // the page may show old values
+		// A browser session must send If-Match, because the dashboard may be showing outdated values.
+		return httpapi.Reply{}, &httpapi.Problem{Code: "precondition-required"}
 	}
 	out, err := h.deps.Settings.Patch(values, version, c.DryRun, c.Cause())
 	if err != nil {
@@ -93,8 +97,9 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out, ETag: c.RevisionETag(h.deps.Settings.Version())}, nil
 }
 
-// configCondition returns the version that the settings must still have when they are changed, or 0 for any.
-func (h *Handler) configCondition(c *httpapi.Call) (uint64, error) {
+// requiredConfigVersion checks the request's preconditions, and returns the version to pass to [Settings.Patch]. It
+// returns 0 if the request accepts any version.
+func (h *Handler) requiredConfigVersion(c *httpapi.Call) (uint64, error) {
 	if !c.IsConditionalWrite() || c.MustExist() {
 		return 0, nil
 	}

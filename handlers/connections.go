@@ -18,9 +18,9 @@ import (
 //	@Success	200	{object}	api.ConnectionList	"the connections"
 //	@Router	/api/v1/connections [get]
 func (h *Handler) listConnections(c *httpapi.Call) (httpapi.Reply, error) {
-	all := h.deps.Connections()
-	slices.SortFunc(all, func(a, b api.Connection) int { return strings.Compare(a.ID, b.ID) })
+	connections := h.deps.Connections()
+	slices.SortFunc(connections, func(a, b api.Connection) int { return strings.Compare(a.ID, b.ID) })
 	var out api.ConnectionList
-	out.Items, out.Page = httpapi.Page(c, all, func(x api.Connection) string { return x.ID })
+	out.Items, out.Page = httpapi.Page(c, connections, func(x api.Connection) string { return x.ID })
 	return httpapi.Reply{Body: out}, nil
 }

@@ -15,8 +15,8 @@ import (
 	"fingerpost/registry"
 )
 
-// Site describes how clients reach the server: see [httpapi.Site] for its fields. It is no alias, because releases
-// define the type in this package.
+// Site describes how clients reach the server: see [httpapi.Site] for its fields. It is a defined type rather than an
+// alias, to stay compatible with earlier releases.
 type Site httpapi.Site
 
 // Deps are the dependencies of a [Handler]. All are required unless noted.
@@ -26,34 +26,33 @@ type Deps struct {
 	Settings Settings
 	Log      *slog.Logger
 
-	// SessionsFile keeps sessions across restarts; "" keeps none.
+	// SessionsFile is the file that keeps sign-in sessions across restarts. If it is "", sessions are not saved.
 	SessionsFile string
-	// AdminTokenFile is the file with the administrator token, which callers on this machine are
-	// told, or "".
+	// AdminTokenFile is the path of the administrator token, or "". GET /whoami shows the path to loopback callers.
 	AdminTokenFile string
-	// LinkCommand is a command that prints a link to sign in, which they are told, too.
+	// LinkCommand is a shell command that prints a sign-in link. GET /whoami shows the command to loopback callers.
 	LinkCommand string
 
 	// Connections returns the connections to the remoting port.
 	Connections func() []api.Connection
-	// Overview describes the registry.
+	// Overview diagnoses the health of topics and brokers, and remembers offline brokers.
 	Overview *overview.Watcher
-	// Peers compares the peers; nil means that there are none.
+	// Peers compares this server with the other name servers. It is nil if there are no peers.
 	Peers *peers.Watcher
-	// Console asks brokers for their traffic; nil means that nobody does.
+	// Console queries brokers for traffic statistics. It is nil if the console is disabled.
 	Console Console
 	// Drain takes the node out of service; nil means that it cannot be drained.
 	Drain Drainer
-	// Mirrored is whether the registry is that of other name servers, and cannot be changed here.
+	// Mirrored is true if Registry is a read-only copy of other name servers' data, as in a standalone console.
 	Mirrored bool
 	// Checks are additional health checks.
 	Checks []Check
-	// HasRoom reports whether there is memory for a registration of this size in bytes, by a broker that may be
-	// registered already.
-	HasRoom func(size int, registered func() bool) bool
+	// HasRoom reports whether there is enough memory for a registration of size bytes. isRegistered tells it whether
+	// the broker is already registered.
+	HasRoom func(size int, isRegistered func() bool) bool
 
-	// Dashboard serves /ui/, Feed the websocket at /ws, OpenAPI the API's description, and
-	// Metrics the metrics. Each may be nil.
+	// Dashboard serves /ui/, Feed serves the websocket at /ws, OpenAPI serves /openapi.json, and Metrics serves
+	// /metrics. Each may be nil.
 	Dashboard, Feed, OpenAPI, Metrics http.Handler
 	// MetricsNeedViewer requires the role viewer for metrics.
 	MetricsNeedViewer bool
@@ -65,12 +64,11 @@ type Deps struct {
 	Site Site
 	// MaxWatchers is the maximum number of open websockets and streams.
 	MaxWatchers int
-	// Version describes the program. The handler sets Epoch and the times.
+	// Version describes the program. The handler fills in Epoch, GoVersion, Environment, the start time and the uptime.
 	Version api.Version
-	// Environment returns the name of the environment.
+	// Environment returns the name of the deployment environment, such as "production".
 	Environment func() string
-	// Addresses returns the addresses of the remoting port for a caller who reached HTTP at
-	// host.
+	// Addresses returns the addresses of the remoting port to show to a caller. host is the Host header of the request.
 	Addresses func(host string) api.Addresses
 
 	// Legacy configures deprecated features. It may be zero.
@@ -83,14 +81,13 @@ type Settings interface {
 	Items() []api.ConfigItem
 	// Version returns the version of the settings, for conditional changes.
 	Version() uint64
-	// Patch changes all given settings or none; nil removes a setting from the file. A version
-	// other than 0 must be the current one. With dry nothing is changed. Errors are
-	// *registry.Error, possibly joined: Invalid and Denied with the key in Field, Conflict,
-	// Unsaved.
-	Patch(values map[string]*string, version uint64, dry bool, cause registry.Cause) (api.ConfigUpdate, error)
+	// Patch changes settings atomically. A nil value removes the setting from the properties file. Unless version is 0,
+	// it must equal the current version. With dryRun nothing is changed. The error is one *registry.Error or several
+	// joined, of the kinds Invalid, Denied, Conflict and Unsaved. Invalid and Denied errors name the setting in Field.
+	Patch(values map[string]*string, version uint64, dryRun bool, cause registry.Cause) (api.ConfigUpdate, error)
 }
 
-// Probe is the probe that a check belongs to. /healthz includes all checks.
+// Probe selects the health endpoint that runs a check: /livez, /readyz or /healthz. /healthz runs all checks.
 type Probe uint8
 
 // The probes.
@@ -105,9 +102,9 @@ const (
 
 // Check is a health check.
 type Check struct {
-	// Name is the name, such as "kv-persist".
+	// Name identifies the check in responses and metrics, for example "kv-persist".
 	Name  string
 	Probe Probe
-	// Run returns an error, which is shown to everybody, or nil. It must not wait.
+	// Run returns nil if the check passes. Its error is shown even to unauthenticated callers. It must not block.
 	Run func() error
 }

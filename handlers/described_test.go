@@ -136,7 +136,7 @@ func TestEveryCodeIsDescribed(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := *doc.Components.Responses["refused"].Value.Description
-	for code := range catalogue {
+	for code := range problemTypes {
 		if !strings.Contains(text, code+" (") {
 			t.Errorf("no answer is described to be %s", code)
 		}

@@ -1,6 +1,6 @@
 package handlers
 
-// The description of the API is generated from the comments of the operations and this one.
+// swag generates the OpenAPI description from the annotations below and from the annotations of each handler.
 //
 //	@title						Fingerpost
 //	@version					1

@@ -1,7 +1,7 @@
-// Package handlers has the operations of the REST API, on chi.
+// Package handlers implements the operations of the REST API, using the chi router.
 //
-// routes.go lists every URL with its role. Each resource has a file, such as topic.go or kv.go, with its handlers and
-// their text forms. Package httpapi does everything that is the same for all operations.
+// routes.go lists every URL with its required role. Each resource has a file, such as topic.go or kv.go, with its
+// handlers and their plain-text tables. Package httpapi does everything that is the same for all operations.
 //
 // # Adding an operation
 //
@@ -12,7 +12,7 @@
 //     declares the parameter wait; other operations of the API use httpapi.Serve.
 //  4. Add a request to examples_test.go.
 //  5. Run make generate, which also writes the tables in docs/rest-reference.md. Then run
-//     go test ./handlers ./internal/repocheck. The latter names missing translations.
+//     go test ./handlers ./internal/repocheck. Package repocheck reports missing translations.
 //
-// legacy.go and console.go mount the deprecated operations and those of the console.
+// legacy.go mounts the deprecated operations, and console.go mounts the console's operations.
 package handlers

@@ -9,11 +9,11 @@ import (
 	"fingerpost/registry"
 )
 
-// Drainer takes the node out of service and back. Its methods may be called concurrently.
+// Drainer takes the node out of service, and puts it back into service. Its methods may be called concurrently.
 type Drainer interface {
 	// State returns the progress of the drain.
 	State() api.Drain
-	// Begin starts a drain and returns at once. It does nothing if one was started before.
+	// Begin starts a drain and returns at once. It does nothing if a drain has already been started.
 	Begin(cause registry.Cause)
 	// Cancel puts the node back into service. It fails if the remoting port cannot be reopened.
 	Cancel(cause registry.Cause) error
@@ -84,12 +84,12 @@ func (h *Handler) drainState() api.Drain {
 	return h.deps.Drain.State()
 }
 
-// notDraining returns an error if the node is out of service, because of a drain or a stop.
-func (h *Handler) notDraining() error {
+// checkNotDraining returns an error if the node is draining, drained or stopping.
+func (h *Handler) checkNotDraining() error {
 	if h.drainState().State != api.DrainServing {
 		return errors.New("the node was taken out of service")
 	}
-	return h.notStopping()
+	return h.checkNotStopping()
 }
 
 func drainReply(d api.Drain) httpapi.Reply {
@@ -98,9 +98,9 @@ func drainReply(d api.Drain) httpapi.Reply {
 		if d.SinceAt != nil && d.DeadlineAt != nil {
 			since, deadline = d.SinceAt.String(), d.DeadlineAt.String()
 		}
-		left := d.Connections
+		connections := d.Connections
 		tb := texttable.New("STATE", "SINCE", "DEADLINE", "BY", "BROKERS", "CLIENTS", "ADMINS", "UNKNOWN")
-		tb.Row(d.State, since, deadline, d.By, left.Broker, left.Client, left.Admin, left.Unknown)
+		tb.Row(d.State, since, deadline, d.By, connections.Broker, connections.Client, connections.Admin, connections.Unknown)
 		return tb
 	}}
 }

@@ -11,9 +11,9 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// kinds maps the registry's error kinds to problem codes. An error with its own code keeps that
-// if the catalogue has it.
-var kinds = map[registry.Kind]string{
+// problemCodeByKind gives the default problem code for each kind of registry error. The error's own Code takes
+// precedence if it is listed in problemTypes.
+var problemCodeByKind = map[registry.Kind]string{
 	registry.Internal:      "internal-error",
 	registry.Invalid:       "validation-failed",
 	registry.TopicNotFound: "topic-not-found",
@@ -25,22 +25,22 @@ var kinds = map[registry.Kind]string{
 	registry.Unsaved:       "not-saved",
 }
 
-// problemOf converts an error to a problem, and completes it from the catalogue. Unknown errors are
-// logged but not shown.
+// problemOf converts an error to a problem (the API's error response), with the status, title and help from
+// problemTypes. An unknown error becomes internal-error, whose cause is logged but not sent to the caller.
 func problemOf(err error) *httpapi.Problem {
 	p, ok := errors.AsType[*httpapi.Problem](err)
 	if !ok {
-		p = fromRegistry(err)
+		p = registryProblem(err)
 	}
-	row := catalogue[p.Code]
-	p.Status, p.Title, p.Help = row.status, row.title, row.help
+	entry := problemTypes[p.Code]
+	p.Status, p.Title, p.Help = entry.status, entry.title, entry.help
 	if code, ok := remotingCodes[p.Code]; ok && p.RemotingCode == nil {
 		p.RemotingCode = new(int(code))
 	}
 	return p
 }
 
-// remotingCodes are the response codes of the same errors over remoting.
+// remotingCodes maps problem codes to the response codes that the remoting protocol uses for the same errors.
 var remotingCodes = map[string]wire.ResponseCode{
 	"topic-not-found":       wire.TopicNotExist,
 	"not-found":             wire.QueryNotFound,
@@ -52,23 +52,23 @@ var remotingCodes = map[string]wire.ResponseCode{
 	"listing-disabled":      wire.SystemError,
 }
 
-// fromRegistry returns the problem for the registry's errors in err.
-func fromRegistry(err error) *httpapi.Problem {
-	all := registryErrors(err)
-	if len(all) == 0 {
+// registryProblem converts the registry errors in err to one problem. The first error determines the code.
+func registryProblem(err error) *httpapi.Problem {
+	errs := registryErrors(err)
+	if len(errs) == 0 {
 		return &httpapi.Problem{Code: "internal-error", Cause: err}
 	}
-	p := problemOfKind(all[0])
-	for _, e := range all {
+	p := problemOfKind(errs[0])
+	for _, e := range errs {
 		if e.Field != "" && len(p.Errors) < httpapi.MaxErrors {
-			p.Errors = append(p.Errors, fieldProblem(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
+			p.Errors = append(p.Errors, newFieldError(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
 		}
 	}
 	return p
 }
 
 func problemOfKind(e *registry.Error) *httpapi.Problem {
-	p := &httpapi.Problem{Code: kinds[e.Kind], Cause: e.Err}
+	p := &httpapi.Problem{Code: problemCodeByKind[e.Kind], Cause: e.Err}
 	switch e.Kind {
 	case registry.Internal:
 	case registry.Denied:
@@ -76,7 +76,7 @@ func problemOfKind(e *registry.Error) *httpapi.Problem {
 	default:
 		p.RemotingCode = new(int(cmp.Or(remotingCodes[p.Code], wire.SystemError)))
 	}
-	if _, known := catalogue[e.Code]; known {
+	if _, isProblemCode := problemTypes[e.Code]; isProblemCode {
 		p.Code = e.Code
 	}
 	if p.Code == "internal-error" {
@@ -87,8 +87,8 @@ func problemOfKind(e *registry.Error) *httpapi.Problem {
 	return p
 }
 
-// fieldProblem returns the error of a path parameter or a field of the body.
-func fieldProblem(field, code string, detail api.Sentence) httpapi.FieldError {
+// newFieldError returns a validation error that points to a path parameter or to a field of the body.
+func newFieldError(field, code string, detail api.Sentence) httpapi.FieldError {
 	switch field {
 	case "brokerName", "brokerId", "topic", "namespace", "key":
 		return httpapi.FieldError{Parameter: field, Code: code, Detail: detail}

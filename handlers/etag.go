@@ -11,13 +11,14 @@ import (
 	"fingerpost/internal/httpapi/generic"
 )
 
-// digestOfBody returns the hash of a response body for its ETag, which is the same on servers with equal content.
+// digestOfBody hashes a response body for its ETag. Servers with equal content return the same digest.
 func digestOfBody(c *httpapi.Call, body any) string {
-	return convert.Digest(httpapi.EncodeJSON(stableState(c, body)))
+	return convert.Digest(httpapi.EncodeJSON(stableBody(c, body)))
 }
 
-// encodeWithDigest returns the JSON and the [digestOfBody] of a list in which only the first field, the revision,
-// is left out of the digest. It returns nil for other bodies.
+// encodeWithDigest returns both the JSON and the [digestOfBody] of a route list or event list, encoding it only once.
+// That is possible because the digest of these lists omits only their first field, the revision. For other bodies it
+// returns nil.
 func encodeWithDigest(body any) (encoded []byte, digest string) {
 	var revision string
 	switch list := body.(type) {
@@ -28,14 +29,14 @@ func encodeWithDigest(body any) (encoded []byte, digest string) {
 	default:
 		return nil, ""
 	}
-	const start = `{"revision":"`
+	const prefix = `{"revision":"`
 	encoded = httpapi.EncodeJSON(body)
-	return encoded, convert.Digest(bytes.Replace(encoded, []byte(start+revision), []byte(start), 1))
+	return encoded, convert.Digest(bytes.Replace(encoded, []byte(prefix+revision), []byte(prefix), 1))
 }
 
-// stableState returns a copy of a response body without what each server has of its own: revisions, and the times at
-// which it learned something.
-func stableState(c *httpapi.Call, body any) any {
+// stableBody returns a copy of a response body without the fields that differ from server to server: revisions and
+// local timestamps.
+func stableBody(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.Member:
 		return stableMember(c, b)
@@ -73,7 +74,7 @@ func stableMember(c *httpapi.Call, m api.Member) api.Member {
 }
 
 func stableBrokerSet(c *httpapi.Call, s api.BrokerSet) api.BrokerSet {
-	s.Digest = "" // it covers data versions that this server has counted
+	s.Digest = "" // the digest includes data versions that this server generated itself
 	s.Revision, s.Members = "", generic.Map(s.Members, func(x api.Member) api.Member { return stableMember(c, x) })
 	return s
 }
@@ -83,7 +84,7 @@ func stableTopic(t api.TopicSummary) api.TopicSummary {
 	return t
 }
 
-// withoutRevision returns a copy of a body without its field Revision, or the body if it has none.
+// withoutRevision returns a copy of body with its Revision field cleared. A body without that field is returned unchanged.
 func withoutRevision(body any) any {
 	v := reflect.ValueOf(body)
 	if v.Kind() != reflect.Struct || !v.FieldByName("Revision").IsValid() {

@@ -16,24 +16,25 @@ import (
 	"fingerpost/registry"
 )
 
-// changeFilter returns the filter in the query. A topic pattern is a way to list topics.
+// changeFilter builds an event filter from the query. A topic pattern reveals topic names, so it is refused if the
+// caller may not list topics.
 func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
-	refusal := mayList(c)
+	listErr := checkMayListTopics(c)
 	f := &convert.Filter{
 		Kinds:      c.Query.All("kind"),
 		Topics:     c.Query.All("topic"),
 		Brokers:    c.Query.All("broker"),
 		Clusters:   c.Query.All("cluster"),
-		HideTopics: refusal != nil,
+		HideTopics: listErr != nil,
 	}
 	if f.HideTopics && f.HasTopicPattern() {
-		return nil, refusal
+		return nil, listErr
 	}
 	return f, nil
 }
 
-// listEvents returns change sets from the history, newest first, and then those of the last day that
-// it has no more, with their headlines only.
+// listEvents returns the change sets in the registry's history, newest first. They are followed by the older change
+// sets of the last day, of which only the headlines (one-line summaries) are kept.
 //
 //	@ID	listEvents
 //	@Summary	Change sets in the history
@@ -60,36 +61,36 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	if revision, ok := watch.ParseRevision(c.Query.One("since")); ok {
 		return h.eventsAfter(c, f, revision)
 	}
-	if c.Query.Has("wait") { // else a loop that waits for changes would never wait
+	if c.Query.Has("wait") { // ignoring wait would make a polling client spin
 		c.Query.Reject("wait", "needs-revision", "needs a revision in since, such as since={example}",
 			"example", c.Revision(c.Snap.Revision))
 	}
 	since := c.Query.Time("since")
-	limit, before := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", 0, -1<<62, 1<<62)
+	limit, pageCursor := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
 	f.History = tail
 	changes := tail.Changes
 	v, out := h.view(c), emptyEventList(c, tail)
 	budget := httpapi.EventBudget{Limit: limit}
-	last := 0
-	for _, x := range slices.Backward(changes) {
-		if x.Time.Before(since) || !selectsChange(c, v, f, x) {
+	lastPosition := 0
+	for _, change := range slices.Backward(changes) {
+		if change.Time.Before(since) || !selectsChange(c, v, f, change) {
 			continue
 		}
 		out.Total++
-		// Events such as refusals share a revision, so pages are numbered separately.
-		switch n := int(x.Number); {
-		case before != 0 && n >= before:
+		// Several events can share a revision (refused registrations do), so pages use the change's sequence number.
+		switch position := int(change.Number); {
+		case pageCursor != 0 && position >= pageCursor:
 		case budget.HasRoom():
-			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
+			set, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
 			budget.Count(&set)
-			out.Items, last = append(out.Items, set), n
+			out.Items, lastPosition = append(out.Items, set), position
 		default:
-			out.Next = strconv.Itoa(last)
+			out.Next = strconv.Itoa(lastPosition)
 		}
 	}
 	if len(changes) > 0 {
-		// Their numbers are negative: their times, because they are not numbered.
+		// Change sets older than the history have no sequence number. Their position is their negated timestamp.
 		for _, set := range h.deps.Overview.Before(changes[0].Time, f.Brokers...) {
 			if set.Time.Before(since) {
 				break
@@ -98,22 +99,22 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 				continue
 			}
 			out.Total++
-			switch n := -int(set.Time.UnixMicro()); {
-			case before < 0 && n <= before:
+			switch position := -int(set.Time.UnixMicro()); {
+			case pageCursor < 0 && position <= pageCursor:
 			case budget.HasRoom():
 				headline.Write(v.Language, time.Now(), set.Headline)
 				budget.Count(&set)
-				out.Items, last = append(out.Items, set), n
+				out.Items, lastPosition = append(out.Items, set), position
 			case out.Next == "":
-				out.Next = strconv.Itoa(last)
+				out.Next = strconv.Itoa(lastPosition)
 			}
 		}
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table { return eventTable(&out) }}, nil
 }
 
-// eventsAfter returns the change sets after a revision, oldest first. With the parameter wait, it
-// waits until there is one. The response names the revision from which to continue.
+// eventsAfter returns the change sets after a revision, oldest first. With ?wait, it blocks until there is at least one
+// change set. The response names the revision from which to continue.
 func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Revision) (httpapi.Reply, error) {
 	limit := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
 	var out api.EventList
@@ -134,30 +135,30 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 		c.Snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
 		out = h.readEvents(c, tail, cursor, f, limit)
 		if out.Total = len(out.Items); out.Total == 0 {
-			since.Number = c.Snap.Revision // these need not be compared again
+			since.Number = c.Snap.Revision // the next attempt skips the changes that did not match
 			c.ReleaseSlot()
 		}
 		return httpapi.Reply{Body: out, Table: func() *texttable.Table { return eventTable(&out) }}, nil
 	})
 }
 
-// readEvents returns a page of the change sets after a cursor that was positioned in this tail.
+// readEvents returns one page of the change sets after cursor. The cursor must have been positioned in the same tail.
 func (h *Handler) readEvents(c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
 	budget := httpapi.EventBudget{Limit: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
-		batch, _ := cursor.Next(tail) // only a later tail can cause a reset
-		for _, x := range batch {
-			if !selectsChange(c, v, f, x) {
+		batch, _ := cursor.Next(tail) // no reset is possible, because the tail has not changed
+		for _, change := range batch {
+			if !selectsChange(c, v, f, change) {
 				continue
 			}
-			// Refusals have the revision of the change before them.
-			if n := len(out.Items); !budget.HasRoom() && out.Items[n-1].Revision != v.Revision(x.Revision) {
+			// A refused registration shares the revision of the previous change, so end a page only between revisions.
+			if n := len(out.Items); !budget.HasRoom() && out.Items[n-1].Revision != v.Revision(change.Revision) {
 				out.Revision = out.Items[n-1].Revision
 				return out
 			}
-			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
+			set, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
 			budget.Count(&set)
 			out.Items = append(out.Items, set)
 		}
@@ -169,9 +170,9 @@ func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
 	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.Revision(tail.Compacted + 1)}
 }
 
-// selectsChange reports whether the query selects a change set. It selects none once the caller has gone.
-func selectsChange(c *httpapi.Call, v *convert.View, f *convert.Filter, x *registry.Change) bool {
-	return c.Request.Context().Err() == nil && selectsActor(c, x.Cause.Actor) && c.PassesFilter(x) && v.Passes(x, f)
+// selectsChange reports whether a change set matches the query. It returns false once the caller has disconnected.
+func selectsChange(c *httpapi.Call, v *convert.View, f *convert.Filter, change *registry.Change) bool {
+	return c.Request.Context().Err() == nil && selectsActor(c, change.Cause.Actor) && c.PassesFilter(change) && v.Passes(change, f)
 }
 
 // selectsActor reports whether the query selects changes by an actor.
@@ -184,22 +185,22 @@ func eventTable(out *api.EventList) *texttable.Table {
 	tb := texttable.New("REVISION", "TIME", "HEADLINE", "DETAIL", "FACE", "ACTION", "ACTOR")
 	for i := range out.Items {
 		s := &out.Items[i]
-		what, detail := "", []string{}
+		summary, detail := "", []string{}
 		if s.Headline != nil {
-			what = s.Headline.What.Text
+			summary = s.Headline.What.Text
 			for _, d := range s.Headline.Detail {
-				if d.Text != s.Cause.Actor { // which has a column
+				if d.Text != s.Cause.Actor { // the actor has its own column
 					detail = append(detail, d.Text)
 				}
 			}
 		}
-		tb.Row(s.Revision, s.Time, what, strings.Join(detail, ", "), s.Cause.Face, s.Cause.Action, s.Cause.Actor)
+		tb.Row(s.Revision, s.Time, summary, strings.Join(detail, ", "), s.Cause.Face, s.Cause.Action, s.Cause.Actor)
 	}
 	httpapi.NoteTotal(tb, out.Page, len(out.Items))
 	return tb
 }
 
-// getEvent returns one change set in pages.
+// getEvent returns one change set, with its list of changes paginated.
 //
 //	@ID	getEvent
 //	@Summary	All changes of a change set, in pages
@@ -217,24 +218,24 @@ func eventTable(out *api.EventList) *texttable.Table {
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events/{revision} [get]
 func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
-	s := c.Param("revision")
-	epoch, n, hasEpoch := strings.Cut(s, ".")
+	param := c.Param("revision")
+	epoch, number, hasEpoch := strings.Cut(param, ".")
 	if !hasEpoch {
-		epoch, n = c.Snap.Epoch, s
+		epoch, number = c.Snap.Epoch, param
 	}
-	revision, err := strconv.ParseUint(n, 10, 64)
+	revision, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
 		return httpapi.Reply{}, httpapi.MalformedPath("revision", "must be a revision such as {example}", "example", c.Revision(c.Snap.Revision))
 	}
 	if epoch == c.Snap.Epoch && revision > c.Snap.Revision {
 		return httpapi.Reply{}, httpapi.NewProblem("event-not-found", "There is no revision {revision} yet; the current one is {current}.",
-			"revision", s, "current", c.Revision(c.Snap.Revision))
+			"revision", param, "current", c.Revision(c.Snap.Revision))
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.Snap.Epoch {
-		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", s)
+		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", param)
 	}
 	f, err := changeFilter(c)
 	if err != nil {
@@ -243,7 +244,7 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 	f.History = tail
 	var out api.EventPage
 	out.ChangeSet, _ = headline.ChangeSet(h.view(c), changes[i], f, math.MaxInt)
-	all, pg := httpapi.NumberedPage(c, out.Changes)
-	out.Changes, out.Total, out.Next = all, pg.Total, pg.Next
+	pageItems, pg := httpapi.NumberedPage(c, out.Changes)
+	out.Changes, out.Total, out.Next = pageItems, pg.Total, pg.Next
 	return httpapi.Reply{Body: out}, nil
 }

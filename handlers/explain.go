@@ -27,10 +27,10 @@ import (
 //	@Router	/api/v1/topics/{topic}/route/explain [get]
 func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
-	order, ordered := c.Snap.KV(registry.OrderNamespace, name)
-	t, lost := c.Snap.Topic(name), h.lossNotes(c, name, order.Value)
-	if t == nil && len(lost) == 0 {
-		return httpapi.Reply{}, h.noTopic(c, name)
+	order, hasOrderConf := c.Snap.KV(registry.OrderNamespace, name)
+	t, notes := c.Snap.Topic(name), h.lostBrokerNotes(c, name, order.Value)
+	if t == nil && len(notes) == 0 {
+		return httpapi.Reply{}, h.topicNotFound(c, name)
 	}
 	v, rules := h.view(c), c.Snap.Rules()
 	out := api.Explanation{
@@ -38,28 +38,28 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		Revision:            v.CurrentRevision(),
 		ActingMasterAllowed: rules.SupportActingMaster,
 		Brokers:             []api.BrokerExplanation{},
-		Notes:               lost,
+		Notes:               notes,
 	}
 	zone := c.Query.One("zone")
 	if zone != "" {
 		out.Zone = &zone
 	}
-	if ordered {
+	if hasOrderConf {
 		out.OrderConf = api.OrderExplanation{Set: true, Value: order.Value, Carried: rules.OrderMessageEnable}
 		out.Notes = c.NoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried", "The topic has an order configuration, but orderMessageEnable is off.")
 	}
-	in := c.Snap.ReadyIn()
-	out.Notes = c.NoteIf(out.Notes, in > 0, "not-ready", "Routes are not available for another {wait}.", "wait", in)
+	readyIn := c.Snap.ReadyIn()
+	out.Notes = c.NoteIf(out.Notes, readyIn > 0, "not-ready", "Routes are not available for another {wait}.", "wait", readyIn)
 	peer := h.routeSource()
 	out.Notes = c.NoteIf(out.Notes, peer != "", "behind", "Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
-	all := h.goneMembers(c, v)
-	gone := func(broker string) []api.Member {
-		return slices.DeleteFunc(slices.Clone(all), func(m api.Member) bool { return m.BrokerName != broker })
+	offline := h.offlineMembers(c, v)
+	offlineMembersOf := func(broker string) []api.Member {
+		return slices.DeleteFunc(slices.Clone(offline), func(m api.Member) bool { return m.BrokerName != broker })
 	}
 	for _, broker := range h.deps.Overview.LeftWith(name) {
-		if left := gone(broker); len(left) > 0 {
+		if members := offlineMembersOf(broker); len(members) > 0 {
 			out.Brokers = append(out.Brokers, api.BrokerExplanation{
-				BrokerName: broker, ClusterName: left[0].ClusterName, Members: []api.Member{}, Gone: left, Notes: []api.Note{},
+				BrokerName: broker, ClusterName: members[0].ClusterName, Members: []api.Member{}, Gone: members, Notes: []api.Note{},
 			})
 		}
 	}
@@ -69,7 +69,7 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	route := routeOf(c, t)
 	for _, q := range t.Queues() {
 		b := explainBroker(c, v, t, q, route, zone)
-		b.Gone = gone(q.Broker)
+		b.Gone = offlineMembersOf(q.Broker)
 		if b.InRoute {
 			b.WritableQueues, b.ReadableQueues = c.Snap.WritableQueues(t, q), readableQueues(c, q)
 			out.WritableQueues += b.WritableQueues
@@ -79,70 +79,70 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	slices.SortFunc(out.Brokers, func(a, b api.BrokerExplanation) int { return strings.Compare(a.BrokerName, b.BrokerName) })
 	out.Notes = c.NoteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
-	out.Notes = c.NoteIf(out.Notes, out.WritableQueues > 0 && failsByOrder(c.Snap, t), "order-conf-fails", orderFails)
+	out.Notes = c.NoteIf(out.Notes, out.WritableQueues > 0 && orderConfFailsSends(c.Snap, t), "order-conf-fails", orderConfFailsNote)
 	return httpapi.Reply{Body: out}, nil
 }
 
-// failsByOrder reports whether producers follow an order configuration, and some of their sends fail.
-func failsByOrder(s *registry.Snapshot, t *registry.Topic) bool {
+// orderConfFailsSends reports whether the topic has an order configuration (orderTopicConf) that makes some sends fail.
+func orderConfFailsSends(s *registry.Snapshot, t *registry.Topic) bool {
 	return s.Order(t) != "" && !s.Writable(t)
 }
 
-// orderFails says why such a topic is not writable although it has writable queues.
-const orderFails = "The order configuration lists unwritable queues, and producers still select them."
+// orderConfFailsNote explains why an ordered topic counts as unwritable although it has writable queues.
+const orderConfFailsNote = "The order configuration lists unwritable queues, and producers still select them."
 
-// lossNotes returns notes about the brokers that no longer have a topic, and about those that its order
-// configuration names although they are not registered.
-func (h *Handler) lossNotes(c *httpapi.Call, topic, order string) []api.Note {
-	out, seen := []api.Note{}, make(map[string]bool)
-	had := h.deps.Overview.LeftWith(topic)
-	var left []overview.Left
-	if len(had) > 0 || order != "" {
-		left = h.deps.Overview.Left()
+// lostBrokerNotes returns notes about brokers that no longer serve the topic, and about unregistered brokers that
+// orderConf lists.
+func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []api.Note {
+	out, hasNote := []api.Note{}, make(map[string]bool)
+	formerBrokers := h.deps.Overview.LeftWith(topic)
+	var offline []overview.Left
+	if len(formerBrokers) > 0 || orderConf != "" {
+		offline = h.deps.Overview.Left()
 	}
-	lastOf := func(broker string) *overview.Left {
-		i := slices.IndexFunc(left, func(l overview.Left) bool { return l.Name == broker })
+	findOffline := func(broker string) *overview.Left {
+		i := slices.IndexFunc(offline, func(l overview.Left) bool { return l.Name == broker })
 		if i < 0 {
 			return nil
 		}
-		lang.Write(c.Language(), &left[i].Reason)
-		return &left[i]
+		lang.Write(c.Language(), &offline[i].Reason)
+		return &offline[i]
 	}
-	for _, broker := range had {
-		if l := lastOf(broker); l != nil && len(out) < httpapi.MaxErrors {
+	for _, broker := range formerBrokers {
+		if l := findOffline(broker); l != nil && len(out) < httpapi.MaxErrors {
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
-			seen[broker] = true
+			hasNote[broker] = true
 		}
 	}
-	for _, x := range removalsOf(h.deps.Registry.Tail(), topic) {
-		if seen[x.broker] || len(out) >= httpapi.MaxErrors {
+	for _, removal := range removalsOf(h.deps.Registry.Tail(), topic) {
+		if hasNote[removal.broker] || len(out) >= httpapi.MaxErrors {
 			continue
 		}
-		ch := x.change
-		i := slices.IndexFunc(ch.Members, func(m registry.MemberChange) bool { return m.Broker == x.broker })
+		change := removal.change
+		i := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
 		switch {
-		case i >= 0 && c.Snap.Group(x.broker) == nil: // a service that unregistered: nobody misses it
-			reason := headline.Departure(&ch.Members[i], ch.Cause)
+		case i >= 0 && c.Snap.Group(removal.broker) == nil: // a REST service that unregistered is not tracked as offline
+			reason := headline.Departure(&change.Members[i], change.Cause)
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
-				"broker", x.broker, "timestamp", api.TimeOf(ch.Time), "reason", reason.Text))
-		case i >= 0 && ch.Members[i].After == nil: // first, because nothing will bring the topic back
+				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
+		case i >= 0 && change.Members[i].After == nil: // this note goes first, because the topic will not return by itself
 			out = slices.Insert(out, 0, c.Note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
-				"broker", x.broker, "timestamp", api.TimeOf(ch.Time)))
+				"broker", removal.broker, "timestamp", api.TimeOf(change.Time)))
 		case i < 0:
 			out = append(out, c.Note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
-				"broker", x.broker, "timestamp", api.TimeOf(ch.Time), "action", ch.Cause.Action, "actor", ch.Cause.Actor))
-			out = c.NoteIf(out, c.Snap.Lists(x.broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
-				"broker", x.broker)
+				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "action", change.Cause.Action, "actor", change.Cause.Actor))
+			out = c.NoteIf(out, c.Snap.Lists(removal.broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
+				"broker", removal.broker)
 		}
 	}
-	for _, entry := range orderconf.Parse(order) {
+	for _, entry := range orderconf.Parse(orderConf) {
 		broker := entry.Broker
 		if !entry.Valid || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxErrors {
 			continue
 		}
-		if l := lastOf(broker); l != nil {
+		if l := findOffline(broker); l != nil {
 			out = append(out, c.Note("order-conf-broker-missing", "The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 		} else {
@@ -160,32 +160,32 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 		BrokerName: g.Name, ClusterName: g.Cluster, Perm: q.Perm, RegisteredPerm: part.RegisteredPerm,
 		ReadQueueNums: q.ReadQueues, WriteQueueNums: q.WriteQueues, Members: v.BrokerSet(g).Members, Notes: []api.Note{},
 	}
-	acting := int64(0)
-	isSteered := false
+	actingID := int64(0)
+	isWriteSuspended := false
 	i := slices.IndexFunc(route.Brokers, func(b registry.RouteBroker) bool { return b.Name == g.Name })
 	if out.InRoute = i >= 0; out.InRoute {
-		acting, out.Perm = route.Brokers[i].ActingID, route.Queues[i].Perm
-		isSteered = out.Perm != q.Perm
+		actingID, out.Perm = route.Brokers[i].ActingID, route.Queues[i].Perm
+		isWriteSuspended = out.Perm != q.Perm
 	}
-	if acting != 0 {
-		out.ActingMasterID = &acting
+	if actingID != 0 {
+		out.ActingMasterID = &actingID
 	}
 	var wipe registry.Wipe
 	if w := c.Snap.Wiped(g.Name); w != nil {
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
-	mayWrite := part.RegisteredPerm&registry.PermWrite != 0
+	isRegisteredWritable := part.RegisteredPerm&registry.PermWrite != 0
 	out.Notes = c.NoteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
-	out.Notes = c.NoteIf(out.Notes, acting != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
-		"id", acting)
-	out.Notes = c.NoteIf(out.Notes, out.InRoute && acting == 0 && !g.HasMaster(), "no-master", "It has no master, so producers cannot write to it.")
+	out.Notes = c.NoteIf(out.Notes, actingID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
+		"id", actingID)
+	out.Notes = c.NoteIf(out.Notes, out.InRoute && actingID == 0 && !g.HasMaster(), "no-master", "It has no master, so producers cannot write to it.")
 	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)), "zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
-	out.Notes = c.NoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && mayWrite, "write-perm-wiped",
+	out.Notes = c.NoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
 		"Its write permission was wiped by {actor} over {source}, until it restarts or registers changed topics.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
-	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !mayWrite, "registered-read-only", "The broker registered the topic without write permission.")
+	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !isRegisteredWritable, "registered-read-only", "The broker registered the topic without write permission.")
 	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
 	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
@@ -195,14 +195,14 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 	out.Notes = c.NoteIf(out.Notes, overview.HasUnreadableQueues(c.Snap, t, q), "unreadable-queues",
 		"On {broker} it has {write} write queues, but consumers read only {read}. Raise the read queues to {write}.",
 		"broker", g.Name, "write", q.WriteQueues, "read", q.ReadQueues)
-	out.Notes = append(out.Notes, probeNotes(c, g, isSteered)...)
+	out.Notes = append(out.Notes, probeNotes(c, g, isWriteSuspended)...)
 	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
 	return out
 }
 
-// probeNotes returns a note for each member that is suspended or cannot be probed. isSteered is whether a
-// suspension has taken the group's write permission from the route.
-func probeNotes(c *httpapi.Call, g *registry.Group, isSteered bool) (notes []api.Note) {
+// probeNotes returns a note for each member that cannot be probed, or is suspended because it stopped responding to
+// probes. isWriteSuspended is true if a suspension has removed the group's write permission from the route.
+func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (notes []api.Note) {
 	for _, m := range g.Members {
 		probe := c.Snap.LiveOf(m).Probe
 		if probe.Reason == "" {
@@ -214,7 +214,7 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isSteered bool) (notes []api
 		switch {
 		case !m.Suspended:
 			notes = append(notes, c.Note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
-		case m.ID == 0 && isSteered:
+		case m.ID == 0 && isWriteSuspended:
 			notes = append(notes, c.Note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", values...))
 		default:
 			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, for an application's unordered topic that has another writable master.", values...))
@@ -223,8 +223,8 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isSteered bool) (notes []api
 	return notes
 }
 
-// readableQueues returns how many queues on a broker consumers can read from: none if they are sent to a
-// suspended member.
+// readableQueues returns how many of a broker's queues consumers can read. It returns 0 if the route sends consumers to
+// a suspended member.
 func readableQueues(c *httpapi.Call, q registry.QueueData) int {
 	if !c.Snap.Group(q.Broker).ServesConsumers() {
 		return 0

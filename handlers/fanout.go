@@ -15,28 +15,30 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// peerAction is how a write is repeated on the peers.
+// peerAction describes the remoting request that repeats a REST write on the peers.
 type peerAction struct {
 	code wire.RequestCode
-	// notFound is the problem of a server that lacks the target.
-	notFound string
-	// deletes is whether such a server is as it should be.
-	deletes bool
+	// notFoundCode is the problem code for a missing broker, topic or key.
+	notFoundCode string
+	// isDeletion marks a deletion, for which not-found counts as success.
+	isDeletion bool
 }
 
-// peerActions are the writes with the parameter fanout, by action. Each request must honour all path
-// parameters of its operation: request 216 ignores a broker's name, and would delete the topic from all brokers.
+// peerActions lists the writes that accept ?fanout=peers, by action name. The remoting request must honour all path
+// parameters of the REST operation. Deleting a topic from a single broker therefore has no fanout:
+// DELETE_TOPIC_IN_NAMESRV ignores the broker name, and would delete the topic from all brokers.
 var peerActions = map[string]peerAction{
-	"wipeWritePerm":    {code: wire.WipeWritePermOfBroker, notFound: "broker-not-found"},
-	"restoreWritePerm": {code: wire.AddWritePermOfBroker, notFound: "broker-not-found"},
-	"deleteTopic":      {code: wire.DeleteTopicInNamesrv, notFound: "topic-not-found", deletes: true},
-	"putKV":            {code: wire.PutKVConfig, notFound: "kv-not-found"},
-	"deleteKV":         {code: wire.DeleteKVConfig, notFound: "kv-not-found", deletes: true},
+	"wipeWritePerm":    {code: wire.WipeWritePermOfBroker, notFoundCode: "broker-not-found"},
+	"restoreWritePerm": {code: wire.AddWritePermOfBroker, notFoundCode: "broker-not-found"},
+	"deleteTopic":      {code: wire.DeleteTopicInNamesrv, notFoundCode: "topic-not-found", isDeletion: true},
+	"putKV":            {code: wire.PutKVConfig, notFoundCode: "kv-not-found"},
+	"deleteKV":         {code: wire.DeleteKVConfig, notFoundCode: "kv-not-found", isDeletion: true},
 }
 
-// fanout adds the parameter fanout to a write. It is sent to the peers unless this server refuses it for another
-// reason than a missing target: after a restart or an earlier attempt, only the peers may have that.
-func (h *Handler) fanout(write httpapi.Handler) httpapi.Handler {
+// withFanout adds support for ?fanout=peers to a write handler. The write is repeated on the peers if it succeeds here,
+// and also if it fails with 404: after a restart or an earlier attempt, the broker, topic or key may exist only on the
+// peers.
+func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		if c.Query.One("fanout") != "peers" {
 			return write(c)
@@ -46,7 +48,7 @@ func (h *Handler) fanout(write httpapi.Handler) httpapi.Handler {
 			return httpapi.Reply{}, c.Query.Err()
 		}
 		rep, err := write(c)
-		if err != nil && !onlyLacksTarget(c, err) {
+		if err != nil && !isLocalNotFound(c, err) {
 			return httpapi.Reply{}, err
 		}
 		action := peerActions[c.Operation.Action]
@@ -54,32 +56,34 @@ func (h *Handler) fanout(write httpapi.Handler) httpapi.Handler {
 		outcomes := h.deps.Peers.FanOut(c.Request.Context(), peerChange(c, action, rep))
 		var results api.PeerResults
 		if err != nil {
-			mayHaveTarget := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
-			if !slices.ContainsFunc(outcomes, mayHaveTarget) {
+			mayHaveResource := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
+			if !slices.ContainsFunc(outcomes, mayHaveResource) {
 				return httpapi.Reply{}, err
 			}
 			rep = unchangedReply(c, action)
-			if !action.deletes {
-				results.Results = append(results.Results, h.ownFailure(c, err))
+			if !action.isDeletion {
+				results.Results = append(results.Results, h.localFailure(c, err))
 			}
 		}
 		for _, o := range outcomes {
 			results.Results = append(results.Results, h.peerResult(c, action, o))
 		}
-		return withResults(c, rep, results), nil
+		return withPeerResults(c, rep, results), nil
 	}
 }
 
-// onlyLacksTarget reports whether a write could succeed on a server that has its target.
-func onlyLacksTarget(c *httpapi.Call, err error) bool {
-	emptyCluster := c.Query.Has("cluster") && c.Query.One("cluster") == "" // over remoting it would mean all
+// isLocalNotFound reports whether a write failed only because this server lacks the resource, so that it may succeed on
+// a peer.
+func isLocalNotFound(c *httpapi.Call, err error) bool {
+	// An empty cluster name must not reach the peers: over remoting it means all clusters.
+	emptyCluster := c.Query.Has("cluster") && c.Query.One("cluster") == ""
 	return problemOf(err).Status == http.StatusNotFound && !emptyCluster
 }
 
 // peerChange returns the request for the peers.
 func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Change {
 	change := peers.Change{Code: action.code, DryRun: c.DryRun}
-	for name, value := range c.PathParams() { // named like the fields of the requests
+	for name, value := range c.PathParams() { // path parameters have the names of the remoting header fields
 		change.Fields.Set(name, value)
 	}
 	if c.Query.Has("cluster") {
@@ -91,29 +95,29 @@ func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Cha
 	return change
 }
 
-// unchangedReply is the reply of a server that lacks the target.
+// unchangedReply returns the reply for a write that changed nothing here, because this server lacks the resource.
 func unchangedReply(c *httpapi.Call, action peerAction) httpapi.Reply {
 	switch action.code {
 	case wire.WipeWritePermOfBroker:
-		return writePermChanged(c, convert.Wiped, 0)
+		return writePermReply(c, convert.Wiped, 0)
 	case wire.AddWritePermOfBroker:
-		return writePermChanged(c, convert.Granted, 0)
+		return writePermReply(c, convert.Granted, 0)
 	case wire.DeleteTopicInNamesrv:
-		return nothingDeleted(c)
+		return nothingDeletedReply(c)
 	default:
 		return httpapi.Reply{}
 	}
 }
 
-// ownFailure is the result of this server if only peers could make the change.
-func (h *Handler) ownFailure(c *httpapi.Call, err error) api.PeerResult {
+// localFailure returns this server's entry in the per-peer results, for a write that failed here.
+func (h *Handler) localFailure(c *httpapi.Call, err error) api.PeerResult {
 	addresses := h.deps.Addresses(c.Request.Host)
 	p := problemOf(err).Render(c.Language(), "")
 	return api.PeerResult{Peer: cmp.Or(addresses.Remote, addresses.Local), Self: true, Status: p.Status, Problem: p}
 }
 
 func (h *Handler) peerResult(c *httpapi.Call, action peerAction, o peers.Outcome) api.PeerResult {
-	alreadyDeleted := action.deletes && !c.DryRun && errors.Is(o.Err, peers.ErrNotOnPeer)
+	alreadyDeleted := action.isDeletion && !c.DryRun && errors.Is(o.Err, peers.ErrNotOnPeer)
 	if o.Err == nil || alreadyDeleted {
 		return api.PeerResult{Peer: o.Peer, Status: http.StatusOK, TopicCount: o.TopicCount}
 	}
@@ -127,11 +131,11 @@ func (h *Handler) peerResult(c *httpapi.Call, action peerAction, o peers.Outcome
 func peerProblem(c *httpapi.Call, action peerAction, o peers.Outcome) *api.Problem {
 	refusal, refused := errors.AsType[*nsclient.Error](o.Err)
 	p := httpapi.NewProblem("peer-unreachable", "{text}.", "text", o.Err.Error())
-	switch missing := errors.Is(o.Err, peers.ErrNotOnPeer); {
-	case missing && action.deletes:
-		p = httpapi.NewProblem(action.notFound, "The peer does not have it.")
-	case missing:
-		p = httpapi.NewProblem(action.notFound, "No broker {broker} is registered.", "broker", c.Param("brokerName"))
+	switch isNotFound := errors.Is(o.Err, peers.ErrNotOnPeer); {
+	case isNotFound && action.isDeletion:
+		p = httpapi.NewProblem(action.notFoundCode, "The peer does not have it.")
+	case isNotFound:
+		p = httpapi.NewProblem(action.notFoundCode, "No broker {broker} is registered.", "broker", c.Param("brokerName"))
 	case refused:
 		p.Code = "peer-refused"
 	case o.Connected:
@@ -144,8 +148,8 @@ func peerProblem(c *httpapi.Call, action peerAction, o peers.Outcome) *api.Probl
 	return out
 }
 
-// withResults adds the results to both forms of a reply.
-func withResults(c *httpapi.Call, rep httpapi.Reply, results api.PeerResults) httpapi.Reply {
+// withPeerResults adds the per-peer results to the JSON body and to the text table of a reply.
+func withPeerResults(c *httpapi.Call, rep httpapi.Reply, results api.PeerResults) httpapi.Reply {
 	switch body := rep.Body.(type) {
 	case api.WritePermChanged:
 		body.PeerResults = &results
@@ -156,7 +160,7 @@ func withResults(c *httpapi.Call, rep httpapi.Reply, results api.PeerResults) ht
 	case api.KVSet:
 		body.PeerResults = &results
 		rep.Body = body
-	case nil: // a deleted key
+	case nil: // deleteKey replies without a body
 		rep = httpapi.Reply{Body: api.KVDeleted{
 			Namespace:   c.Param("namespace"),
 			Key:         c.Param("key"),

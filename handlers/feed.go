@@ -2,7 +2,7 @@ package handlers
 
 import "fingerpost/internal/httpapi"
 
-// feed serves a websocket, unless too many are open.
+// serveFeed serves the websocket feed of registry changes, unless too many watchers are connected.
 //
 //	@ID	connectFeed
 //	@Summary	Changes over a websocket
@@ -14,15 +14,15 @@ import "fingerpost/internal/httpapi"
 //	@x-websocket	{"subprotocol": "namesrv.v1", "sends": {"$ref": "#/components/schemas/FeedMessage"}, "receives": {"$ref": "#/components/schemas/FeedRequest"}}
 //	@x-role	"viewer"
 //	@Router	/ws [get]
-func (h *Handler) feed(c *httpapi.Call) (httpapi.Reply, error) {
-	if err := c.CheckDeclaredParams(); err != nil { // a page may add its own
+func (h *Handler) serveFeed(c *httpapi.Call) (httpapi.Reply, error) {
+	if err := c.CheckDeclaredParams(); err != nil { // undeclared parameters are allowed: a web page may add its own
 		return httpapi.Reply{}, err
 	}
-	end, err := c.BeginWatch(httpapi.OverWebsocket)
+	endWatch, err := c.BeginWatch(httpapi.OverWebsocket)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	defer end()
+	defer endWatch()
 	h.deps.Feed.ServeHTTP(c, c.Request)
 	return httpapi.Reply{Sent: true}, nil
 }

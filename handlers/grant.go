@@ -10,8 +10,9 @@ import (
 	"fingerpost/registry"
 )
 
-// mayRegister checks the id and the topics of a registration against the caller's topic patterns.
-func mayRegister(c *httpapi.Call, reg *registry.Registration) error {
+// checkRegistrationGrant checks a registration against the caller's grant, the patterns of the topics that it may
+// register. A caller whose topics are restricted may register only a master.
+func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
 	if c.Who.MayServeAll() {
 		return nil
 	}
@@ -26,9 +27,9 @@ func mayRegister(c *httpapi.Call, reg *registry.Registration) error {
 	return nil
 }
 
-// mayJoin checks the topics that a broker name already has: clients would send their messages to the registered
-// address too.
-func mayJoin(c *httpapi.Call, s *registry.Snapshot, broker string) error {
+// checkExistingTopicsGrant checks that the caller's grant covers the topics that the broker name already has, because
+// clients would send the messages of these topics to the new address too.
+func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker string) error {
 	if c.Who.MayServeAll() {
 		return nil
 	}
@@ -40,9 +41,10 @@ func mayJoin(c *httpapi.Call, s *registry.Snapshot, broker string) error {
 	return nil
 }
 
-// mayRenew checks what the caller has registered, since its patterns may have been narrowed. Topics that others have
-// added to the broker do not make it expire. The registry refuses a member that is missing or has another owner.
-func mayRenew(c *httpapi.Call, member *registry.Live) error {
+// checkHeartbeatGrant checks the caller's registration again on a heartbeat, because the grant may have been narrowed.
+// Topics that others added to the broker are ignored, so that they cannot make the registration expire. A member that
+// is missing or has another owner passes here, because the registry refuses its heartbeat.
+func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	if c.Who.MayServeAll() || member == nil || member.Owner != c.Who.Name {
 		return nil
 	}
@@ -63,21 +65,23 @@ func mayRenew(c *httpapi.Call, member *registry.Live) error {
 	return nil
 }
 
-// approval says that patterns allow all topics of a registration. Both are immutable, so a heartbeat repeats the check
-// only if one of them was replaced.
+// approval records that a registration passed the check against a list of topic patterns. Registrations and pattern
+// lists are immutable, so a heartbeat repeats the check only if either was replaced.
 type approval struct {
 	registration weak.Pointer[registry.Live]
 	patterns     []string
 }
 
-// approvalsKey is the key of the last approval of each broker name. They are dropped when a broker comes or goes.
+// approvalsKey is the cache key of the map from broker name to latest approval. The cache is cleared when a broker is
+// added or removed.
 type approvalsKey struct{}
 
 func (a approval) equals(b approval) bool {
 	return a.registration == b.registration && slices.Equal(a.patterns, b.patterns)
 }
 
-// forbiddenSlave refuses a slave, which would get into the routes of all topics that its master registers later.
+// forbiddenSlave returns the error for a caller with restricted topics who registers a slave. A slave would appear in
+// the route of any topic that its master registers later.
 func forbiddenSlave(c *httpapi.Call) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
 		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "))

@@ -112,7 +112,7 @@ func errorTable(l lang.Language) string {
 // The registry's refusals of registrations over REST say what to do.
 func TestEveryRefusalHasHelp(t *testing.T) {
 	for _, code := range registry.RefusalCodes() {
-		if _, ok := catalogue[code]; !ok && code != "single-topic" { // only over remoting
+		if _, ok := problemTypes[code]; !ok && code != "single-topic" { // only over remoting
 			t.Errorf("%s is not in the catalogue of codes.go", code)
 		}
 	}

@@ -23,29 +23,29 @@ type Handler struct {
 	// mounts add the routes of other packages.
 	mounts []func(chi.Router)
 
-	server        *httpapi.Server
-	log           *slog.Logger
-	waiters       httpapi.Waiters
-	metrics       memberMetrics
-	streamMetrics *watch.Metrics
-	traffic       trafficSummary
-	stopping      atomic.Bool
-	wg            sync.WaitGroup
+	server         *httpapi.Server
+	log            *slog.Logger
+	waiters        httpapi.Waiters
+	metrics        memberMetrics
+	streamMetrics  *watch.Metrics
+	trafficRefresh refreshThrottle
+	stopping       atomic.Bool
+	wg             sync.WaitGroup
 }
 
-// policy is what the operations allow and how they respond, where that can differ from the default.
+// policy holds the behaviour that deprecated settings can change: see mountLegacy.
 type policy struct {
 	// maxTopics is the maximum number of topics in a registration.
 	maxTopics int
-	// allAnswerTools treats every registration as if it had answersTools.
-	allAnswerTools bool
-	// warnOfBadOrder accepts an order configuration that names missing queues, with a warning.
-	warnOfBadOrder bool
+	// forceAnswersTools treats every registration as if it had set [api.Registration.AnswersTools].
+	forceAnswersTools bool
+	// acceptBadOrderConf accepts an invalid order configuration with a warning, instead of refusing it.
+	acceptBadOrderConf bool
 	// legacyForms writes RocketMQ versions as V5_5_0 instead of 5.5.0.
 	legacyForms bool
 }
 
-// New returns a handler that runs until Close. It fails for an invalid origin.
+// New returns a handler that runs until Close. It fails if d.Site contains an invalid web origin.
 func New(d Deps) (*Handler, error) {
 	h, options := assemble(d)
 	h.log = d.Log.With("face", httpapi.Face)
@@ -79,7 +79,7 @@ func assemble(d Deps) (*Handler, httpapi.Options) {
 		Waiters:          &h.waiters,
 		Rules:            nameRules,
 		Explain:          problemOf,
-		MapError:         h.unlessBehind,
+		MapError:         h.maskNotFoundIfBehind,
 		Digest:           digestOfBody,
 		EncodeWithDigest: encodeWithDigest,
 		PollInterval:     h.pollInterval,
@@ -110,7 +110,7 @@ func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
 	return h.server.Authenticate(r)
 }
 
-// view returns the view from which the response is created.
+// view returns the request's registry snapshot, wrapped for conversion to API types.
 func (h *Handler) view(c *httpapi.Call) *convert.View {
 	return &convert.View{
 		Snapshot:    c.Snap,
@@ -121,8 +121,8 @@ func (h *Handler) view(c *httpapi.Call) *convert.View {
 	}
 }
 
-// conditional returns the registry for a write. It checks the preconditions again under its lock, so that of two writers
-// with the same ETag only one succeeds.
-func (h *Handler) conditional(c *httpapi.Call) registry.Conditional {
+// conditionalRegistry returns a handle for writing to the registry. The handle checks If-Match and If-None-Match again
+// under the registry's lock, so that only one of two writers with the same ETag succeeds.
+func (h *Handler) conditionalRegistry(c *httpapi.Call) registry.Conditional {
 	return h.deps.Registry.If(c.CheckPreconditions)
 }

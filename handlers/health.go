@@ -10,54 +10,53 @@ import (
 	"fingerpost/internal/overview"
 )
 
-// result is the result of a check.
-type result struct {
+type checkResult struct {
 	name string
 	err  error
 }
 
-// aboutCluster reports whether the check is about brokers or peers. Restarting this node does not
-// repair those.
-func (r result) aboutCluster() bool {
+// isClusterCheck reports whether the check is about brokers or peers, so that restarting this node would not fix a failure.
+func (r checkResult) isClusterCheck() bool {
 	return r.name == "has-brokers" || r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
 }
 
-// probe runs the checks of a probe. Healthy includes all others, and those that are views of the findings.
-func (h *Handler) probe(p Probe) []result {
-	out := []result{{"serving", nil}}
-	run := func(name string, err error) { out = append(out, result{name, err}) }
+// runChecks runs the checks of a probe. The probe Healthy runs the checks of all probes, plus checks of topics and
+// brokers that come from the overview's diagnosis.
+func (h *Handler) runChecks(p Probe) []checkResult {
+	out := []checkResult{{name: "serving"}}
+	add := func(name string, err error) { out = append(out, checkResult{name: name, err: err}) }
 	if p >= Ready {
-		run("not-stopping", h.notStopping())
-		run("not-draining", h.notDraining())
-		run("warmed-up", h.warmedUp())
+		add("not-stopping", h.checkNotStopping())
+		add("not-draining", h.checkNotDraining())
+		add("warmed-up", h.checkWarmedUp())
 	}
-	var d *overview.Diagnosis
+	var diagnosis *overview.Diagnosis
 	if p == Healthy {
-		d = h.deps.Overview.Recent()
-		run("has-brokers", d.CheckHasBrokers()) // before the checks that fail because of it
+		diagnosis = h.deps.Overview.Recent()
+		add("has-brokers", diagnosis.CheckHasBrokers()) // listed early, because other checks fail too without brokers
 	}
 	for _, c := range h.deps.Checks {
 		if c.Probe == p || p == Healthy {
-			run(c.Name, c.Run())
+			add(c.Name, c.Run())
 		}
 	}
 	if p == Healthy {
-		run("topics", d.CheckTopics())
-		run("brokers", d.CheckBrokers())
+		add("topics", diagnosis.CheckTopics())
+		add("brokers", diagnosis.CheckBrokers())
 	}
 	return out
 }
 
-func (h *Handler) notStopping() error {
+func (h *Handler) checkNotStopping() error {
 	if h.stopping.Load() {
 		return errors.New("the server is about to stop")
 	}
 	return nil
 }
 
-func (h *Handler) warmedUp() error {
-	if in := h.deps.Registry.Snapshot().ReadyIn(); in > 0 {
-		return errors.New("routes are available in " + in.String())
+func (h *Handler) checkWarmedUp() error {
+	if readyIn := h.deps.Registry.Snapshot().ReadyIn(); readyIn > 0 {
+		return errors.New("routes are available in " + readyIn.String())
 	}
 	return nil
 }
@@ -106,8 +105,8 @@ func (h *Handler) healthz(c *httpapi.Call) (httpapi.Reply, error) { return h.pro
 // checks for ?verbose.
 func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 	out := api.Health{Status: "ok", Checks: []api.Check{}}
-	status, verbose, clusterFails := http.StatusOK, c.Query.Flag("verbose"), false
-	for _, r := range h.probe(p) {
+	status, verbose, clusterCheckFailed := http.StatusOK, c.Query.Flag("verbose"), false
+	for _, r := range h.runChecks(p) {
 		firstFailure := r.err != nil && status == http.StatusOK
 		if !verbose && !firstFailure {
 			continue
@@ -115,7 +114,7 @@ func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 		check := api.Check{Name: r.name, OK: r.err == nil}
 		if r.err != nil {
 			check.Detail, out.Status, status = r.err.Error(), "failing", http.StatusServiceUnavailable
-			clusterFails = clusterFails || r.aboutCluster()
+			clusterCheckFailed = clusterCheckFailed || r.isClusterCheck()
 			c.Header().Set("Retry-After", "1")
 		}
 		out.Checks = append(out.Checks, check)
@@ -128,14 +127,14 @@ func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 	if c.Query.One("format") == "json" { // probes ignore all headers, including Accept
 		return httpapi.Reply{Status: status, Body: out, ContentType: httpapi.MediaJSON}, nil
 	}
-	return httpapi.Reply{Status: status, Raw: healthText(out, clusterFails), ContentType: httpapi.MediaText}, nil
+	return httpapi.Reply{Status: status, Raw: healthText(out, clusterCheckFailed), ContentType: httpapi.MediaText}, nil
 }
 
-// clusterNote is for those who would restart a node because a broker is offline.
+// clusterNote warns operators not to restart a name server just because a broker is offline.
 const clusterNote = "# The checks has-brokers, topics, brokers and peers-agree are about the cluster. For this node, use /livez and /readyz.\n"
 
 // healthText returns a line for each check, and the status as the last line.
-func healthText(h api.Health, clusterFails bool) []byte {
+func healthText(h api.Health, clusterCheckFailed bool) []byte {
 	var text []byte
 	for _, check := range h.Checks {
 		if check.OK {
@@ -144,7 +143,7 @@ func healthText(h api.Health, clusterFails bool) []byte {
 			text = fmt.Appendf(text, "[-] %s failed: %s\n", check.Name, check.Detail)
 		}
 	}
-	if clusterFails {
+	if clusterCheckFailed {
 		text = append(text, clusterNote...)
 	}
 	return fmt.Appendln(text, h.Status)

@@ -26,17 +26,17 @@ func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
 	names := c.Snap.KVNamespaces()
 	out := api.KVNamespaces{Page: c.SinglePage(len(names)), Items: make([]api.KVNamespace, 0, len(names))}
 	for _, ns := range names {
-		m, _ := c.Snap.KVNamespace(ns) // of the same snapshot
-		item := api.KVNamespace{Namespace: ns, Keys: len(m)}
-		for k, e := range m {
+		entries, _ := c.Snap.KVNamespace(ns) // cannot fail: ns comes from the same snapshot
+		item := api.KVNamespace{Namespace: ns, Keys: len(entries)}
+		for k, e := range entries {
 			item.Bytes += len(k) + len(e.Value)
 		}
 		out.Items = append(out.Items, item)
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("NAMESPACE", "KEYS", "BYTES")
-		for _, i := range out.Items {
-			tb.Row(i.Namespace, i.Keys, i.Bytes)
+		for _, item := range out.Items {
+			tb.Row(item.Namespace, item.Keys, item.Bytes)
 		}
 		return tb
 	}}, nil
@@ -55,20 +55,20 @@ func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/kv/{namespace} [get]
 func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
 	ns := c.Param("namespace")
-	if err := mayList(c); err != nil && ns == registry.OrderNamespace { // its keys are topics
+	if err := checkMayListTopics(c); err != nil && ns == registry.OrderNamespace { // the keys are topic names
 		return httpapi.Reply{}, err
 	}
-	m, err := c.Snap.KVNamespace(ns)
+	entries, err := c.Snap.KVNamespace(ns)
 	if err != nil {
 		p := httpapi.NewProblem("kv-not-found", "Namespace {namespace} does not exist.", "namespace", ns)
 		p.Suggestions = httpapi.Nearest(ns, c.Snap.KVNamespaces())
 		return httpapi.Reply{}, p
 	}
-	out := api.KVTable{Namespace: ns, Table: registry.Values(m), Revision: c.Revision(c.Snap.Revision)}
+	out := api.KVTable{Namespace: ns, Table: registry.Values(entries), Revision: c.Revision(c.Snap.Revision)}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "REVISION")
-		for _, k := range generic.SortedKeys(m) {
-			tb.Row(k, m[k].Value, c.Revision(m[k].Revision))
+		for _, k := range generic.SortedKeys(entries) {
+			tb.Row(k, entries[k].Value, c.Revision(entries[k].Revision))
 		}
 		return tb
 	}}, nil
@@ -90,20 +90,20 @@ func (h *Handler) getKey(c *httpapi.Call) (httpapi.Reply, error) {
 	ns, key := c.Param("namespace"), c.Param("key")
 	e, ok := c.Snap.KV(ns, key)
 	if !ok {
-		return httpapi.Reply{}, noKey(ns, key)
+		return httpapi.Reply{}, keyNotFound(ns, key)
 	}
 	return httpapi.Reply{
 		Body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.Revision(e.Revision)},
-		ETag: keyTag(c, e.Value), Plain: func() []byte { return []byte(e.Value) },
+		ETag: keyETag(c, e.Value), Plain: func() []byte { return []byte(e.Value) },
 	}, nil
 }
 
-func noKey(ns, key string) error {
+func keyNotFound(ns, key string) error {
 	return httpapi.NewProblem("kv-not-found", "Key {key} does not exist in namespace {namespace}.", "key", key, "namespace", ns)
 }
 
-// maxKVName is the maximum length of a namespace or key created by this API.
-const maxKVName = 255
+// maxKVNameLength is the maximum length of a namespace or key created by this API.
+const maxKVNameLength = 255
 
 // putKey sets a key.
 //
@@ -122,22 +122,22 @@ const maxKVName = 255
 //	@Router	/api/v1/kv/{namespace}/{key} [put]
 func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
 	ns, key := c.Param("namespace"), c.Param("key")
-	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVName {
-		return httpapi.Reply{}, httpapi.MalformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVName)
+	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVNameLength {
+		return httpapi.Reply{}, httpapi.MalformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVNameLength)
 	}
 	body, err := httpapi.Decode[api.KVPut](c, httpapi.MaxBody)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
 	value, warnings := *body.Value, &api.KVWarnings{Warnings: []api.Note{}}
-	if p := checkOrder(c, ns, key, value); p != nil {
-		if !h.policy.warnOfBadOrder {
+	if p := checkOrderConf(c, ns, key, value); p != nil {
+		if !h.policy.acceptBadOrderConf {
 			return httpapi.Reply{}, p
 		}
 		warnings.Warnings = []api.Note{{Code: p.Errors[0].Code, Detail: c.Language().Format(p.Detail)}}
 	}
-	old, set := c.Snap.KV(ns, key)
-	e, created := old, !set
+	old, exists := c.Snap.KV(ns, key)
+	e, created := old, !exists
 	if !c.DryRun {
 		e, created, err = h.deps.Registry.PutKV(ns, key, value, kvCondition(c), c.Cause())
 	}
@@ -145,7 +145,7 @@ func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	c.Refresh()
-	rep := httpapi.Reply{ETag: keyTag(c, value), Body: api.KVSet{
+	rep := httpapi.Reply{ETag: keyETag(c, value), Body: api.KVSet{
 		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.Revision(e.Revision)},
 		Created: created, DryRun: c.DryRun, KVWarnings: warnings,
 	}}
@@ -155,17 +155,17 @@ func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
 	return rep, nil
 }
 
-// checkOrder refuses an order configuration with which producers would choose queues that do not
-// exist. Over remoting it is accepted, as by the Java server.
-func checkOrder(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
+// checkOrderConf refuses an order configuration (a value in ORDER_TOPIC_CONFIG) that would make producers choose queues
+// that do not exist. PUT_KV_CONFIG over remoting accepts such a value, as the Java NameServer does.
+func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	if ns != registry.OrderNamespace {
 		return nil
 	}
-	wrong := func(code, english string, args ...any) *httpapi.Problem {
-		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(english, args...)}})
+	invalidValue := func(code, template string, args ...any) *httpapi.Problem {
+		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(template, args...)}})
 	}
 	malformed := func() *httpapi.Problem {
-		return wrong("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
+		return invalidValue("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
 	}
 	entries := orderconf.Parse(value)
 	if endsInEmptyEntry := strings.HasSuffix(value, ";;"); endsInEmptyEntry || len(entries) == 0 {
@@ -179,13 +179,13 @@ func checkOrder(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 		}
 		seen[broker] = true
 		if c.Snap.Group(broker) == nil {
-			return wrong("order-conf-broker-missing", "names the broker {broker}, which is not registered", "broker", broker)
+			return invalidValue("order-conf-broker-missing", "names the broker {broker}, which is not registered", "broker", broker)
 		}
 		if t == nil {
-			continue // it may come later
+			continue // the topic may be created later
 		}
 		if q, _ := t.Queue(broker); n > int(q.WriteQueues) {
-			return wrong("order-conf-queues", "names {n} queues of the broker {broker}, which has only {max} for the topic",
+			return invalidValue("order-conf-queues", "names {n} queues of the broker {broker}, which has only {max} for the topic",
 				"n", n, "broker", broker, "max", q.WriteQueues)
 		}
 	}
@@ -215,14 +215,14 @@ func (h *Handler) deleteKey(c *httpapi.Call) (httpapi.Reply, error) {
 		removed, err = h.deps.Registry.DeleteKV(ns, key, kvCondition(c), c.Cause())
 	}
 	if err == nil && !removed {
-		err = noKey(ns, key)
+		err = keyNotFound(ns, key)
 	}
 	c.Refresh()
 	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 
-// kvCondition returns the preconditions for the key-value table, which has a lock of its own: the key must still be as
-// in the snapshot in which they were checked.
+// kvCondition converts the request's preconditions to a condition that the KV table checks under its own lock. The
+// preconditions have passed against c.Snap, so the condition is that the key has not changed since that snapshot.
 func kvCondition(c *httpapi.Call) registry.KVCondition {
 	e, exists := c.Snap.KV(c.Param("namespace"), c.Param("key"))
 	switch {
@@ -236,5 +236,5 @@ func kvCondition(c *httpapi.Call) registry.KVCondition {
 	return registry.KVCondition{Revision: &e.Revision}
 }
 
-// keyTag returns the ETag of the key that the request names, when it has this value.
-func keyTag(c *httpapi.Call, value string) string { return `W/"` + versionOfValue(c, value) + `"` }
+// keyETag returns the ETag for a value of the key in the request path.
+func keyETag(c *httpapi.Call, value string) string { return `W/"` + versionOfValue(c, value) + `"` }

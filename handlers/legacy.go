@@ -7,17 +7,17 @@ import (
 	"fingerpost/internal/legacy/legacyhttp"
 )
 
-// mountLegacy adds what programs written against earlier releases need: see docs/deprecated.md. Deprecated code
-// reaches this package only through the functions that are listed here.
+// mountLegacy adds the deprecated routes and response formats: see docs/deprecated.md. Package legacyhttp calls into
+// this package only through the functions that are passed here.
 func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy
 	h.policy = policy{
-		maxTopics:      cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
-		allAnswerTools: settings.Forms,
-		warnOfBadOrder: settings.Forms,
-		legacyForms:    settings.Forms,
+		maxTopics:          cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
+		forceAnswersTools:  settings.Forms,
+		acceptBadOrderConf: settings.Forms,
+		legacyForms:        settings.Forms,
 	}
-	old := &legacyhttp.API{
+	legacyAPI := &legacyhttp.API{
 		Settings:       settings,
 		Registry:       h.deps.Registry,
 		Peers:          h.deps.Peers,
@@ -27,18 +27,18 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 		Problems:       Problems,
 		View:           h.view,
 		Brokers:        legacyhttp.Brokers{Find: findBroker, Version: brokerVersion},
-		Topics:         legacyhttp.Topics{Guard: revealsTopics, Version: topicVersion},
+		Topics:         legacyhttp.Topics{Guard: guardTopicList, Version: topicVersion},
 		PeerLists:      legacyhttp.Peers{Find: h.peerReport, Table: peerTable, WithResults: withPeerNotes},
 		RefuseOnMirror: h.refuseOnMirror,
 		Members: legacyhttp.Members{
-			Path:            memberOfPath,
+			Path:            authorizedMemberInPath,
 			Version:         memberVersion,
-			Claim:           claim,
-			CheckRoom:       h.checkRoom,
+			Claim:           callerClaim,
+			CheckRoom:       h.checkMemory,
 			Timeout:         timeoutOf,
 			Topics:          h.topicsOf,
 			Register:        h.register,
-			MaxRegistration: maxRegistration,
+			MaxRegistration: maxRegistrationBytes,
 		},
 		Events: legacyhttp.Events{
 			Filter:  changeFilter,
@@ -47,6 +47,6 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 			Table:   eventTable,
 		},
 	}
-	old.Configure(options)
-	h.mounts = append(h.mounts, old.Routes)
+	legacyAPI.Configure(options)
+	h.mounts = append(h.mounts, legacyAPI.Routes)
 }

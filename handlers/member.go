@@ -27,8 +27,8 @@ const (
 
 // The maximum number of topics in a registration, and its maximum size in bytes.
 const (
-	maxTopics       = 100_000
-	maxRegistration = 8 << 20
+	maxTopics            = 100_000
+	maxRegistrationBytes = 8 << 20
 )
 
 // putMember registers a broker, or replaces its registration.
@@ -46,26 +46,26 @@ const (
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, stale-state-version, broker-in-other-cluster, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [put]
 func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
-	name, id, err := memberOfPath(c)
+	name, id, err := authorizedMemberInPath(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if !isName(name) || utf8.RuneCountInString(name) > 255 {
+	if !isValidName(name) || utf8.RuneCountInString(name) > 255 {
 		return httpapi.Reply{}, httpapi.MalformedPath("brokerName", "must have 1 to 255 printable characters without blanks and / ? #")
 	}
-	takeover, err := adminOnly(c, "takeover")
+	takeover, err := adminOnlyFlag(c, "takeover")
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if err := h.checkRoom(c, name, id); err != nil {
+	if err := h.checkMemory(c, name, id); err != nil {
 		return httpapi.Reply{}, err
 	}
-	body, err := httpapi.Decode[api.Registration](c, maxRegistration)
+	body, err := httpapi.Decode[api.Registration](c, maxRegistrationBytes)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
 	ttl := timeoutOf(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
-	agent, v := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
+	agent, version := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
 	reg := registry.Registration{
 		MemberInfo: registry.MemberInfo{
 			Cluster:  body.ClusterName,
@@ -76,12 +76,12 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 			HasHA:    body.HAServerAddr != "",
 			Zone:     generic.ValueOr(body.ZoneName, ""),
 			HasZone:  body.ZoneName != nil,
-			Version:  registry.DataVersion{State: v.StateVersion, Timestamp: v.Timestamp, Counter: v.Counter},
+			Version:  registry.DataVersion{State: version.StateVersion, Timestamp: version.Timestamp, Counter: version.Counter},
 			Timeout:  ttl,
 			Acting:   registry.ActingOff,
 			Source:   registry.FromREST,
 			Owner:    c.Who.Name,
-			Service:  !body.AnswersTools && !h.policy.allAnswerTools,
+			Service:  !body.AnswersTools && !h.policy.forceAnswersTools,
 			Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
 		},
 		Takeover:    takeover,
@@ -101,15 +101,16 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	return h.register(c, c.CheckPreconditions, reg)
 }
 
-// timeoutOf converts a requested timeout without overflow. One that is out of range stays so.
+// timeoutOf converts a requested heartbeat timeout to a Duration without overflow. A value outside the range from
+// minTTL to maxTTL stays outside that range; register clamps it.
 func timeoutOf(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
 }
 
-// register applies a registration, unless the request is a dry run, and returns the response. The precondition is
-// checked in the transaction.
+// register applies a registration, unless the request is a dry run, and returns the response. precondition is called
+// under the registry's lock.
 func (h *Handler) register(c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration) (httpapi.Reply, error) {
-	err := mayRegister(c, &reg)
+	err := checkRegistrationGrant(c, &reg)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -118,12 +119,14 @@ func (h *Handler) register(c *httpapi.Call, precondition func(*registry.Snapshot
 	before := h.deps.Registry.Snapshot()
 	var res registry.Registered
 	if c.DryRun {
-		if err := mayJoin(c, before, reg.Name); err != nil {
+		if err := checkExistingTopicsGrant(c, before, reg.Name); err != nil {
 			return httpapi.Reply{}, err
 		}
 		res, c.Snap, err = h.deps.Registry.WouldRegister(reg)
 	} else {
-		check := func(s *registry.Snapshot) error { return cmp.Or(mayJoin(c, s, reg.Name), precondition(s)) }
+		check := func(s *registry.Snapshot) error {
+			return cmp.Or(checkExistingTopicsGrant(c, s, reg.Name), precondition(s))
+		}
 		res, err = h.deps.Registry.If(check).Register(reg, nil, c.Cause())
 		c.Refresh()
 	}
@@ -131,7 +134,7 @@ func (h *Handler) register(c *httpapi.Call, precondition func(*registry.Snapshot
 		c.Snap = before
 		return httpapi.Reply{}, err
 	}
-	out := api.Registered{Member: h.registeredMember(c, res.Live), NextHeartbeatMillis: nextHeartbeat(res.Live.Timeout)}
+	out := api.Registered{Member: h.registeredMember(c, res.Live), NextHeartbeatMillis: nextHeartbeatMillis(res.Live.Timeout)}
 	out.Warnings = sharedTopicWarnings(c, h.view(c), reg.Name)
 	rep := httpapi.Reply{Body: out, Source: convert.Applied{Request: requested, Result: res}}
 	if c.DryRun {
@@ -144,7 +147,8 @@ func (h *Handler) register(c *httpapi.Call, precondition func(*registry.Snapshot
 	return rep, nil
 }
 
-// registeredMember returns a registration with its role and filter servers, unless it was replaced in the meantime.
+// registeredMember converts a registration to its API type. The role and the filter servers come from the broker group,
+// unless another registration has already replaced this one.
 func (h *Handler) registeredMember(c *httpapi.Call, l *registry.Live) api.Member {
 	if g := c.Snap.Group(l.Name); g != nil {
 		for _, m := range g.Members {
@@ -156,9 +160,9 @@ func (h *Handler) registeredMember(c *httpapi.Call, l *registry.Live) api.Member
 	return h.view(c).Registration(l)
 }
 
-// memberOfPath returns the broker named in the path, and checks that the caller may register this
-// name.
-func memberOfPath(c *httpapi.Call) (name string, id int64, err error) {
+// authorizedMemberInPath returns the broker name and id in the request path. It fails if the caller may not register
+// that broker name.
+func authorizedMemberInPath(c *httpapi.Call) (name string, id int64, err error) {
 	if name = c.Param("brokerName"); !c.Who.MayRegister(name) {
 		return "", 0, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.Who.Name, "allowed", strings.Join(c.Who.Brokers, ", "), "broker", name)
@@ -171,46 +175,46 @@ func memberOfPath(c *httpapi.Call) (name string, id int64, err error) {
 const maxBrokerID = 1<<53 - 1
 
 func memberID(c *httpapi.Call) (int64, error) {
-	most := int64(math.MaxInt64) // what a broker can register over remoting
+	maxID := int64(math.MaxInt64) // a broker that registered over remoting can have an id this large
 	if c.Operation.Action == actionRegister {
-		most = maxBrokerID
+		maxID = maxBrokerID
 	}
 	id, err := strconv.ParseInt(c.Param("brokerId"), 10, 64)
-	if err != nil || id < 0 || id > most {
-		return 0, httpapi.MalformedPath("brokerId", "must be an integer from 0 to {max}", "max", most)
+	if err != nil || id < 0 || id > maxID {
+		return 0, httpapi.MalformedPath("brokerId", "must be an integer from 0 to {max}", "max", maxID)
 	}
 	return id, nil
 }
 
-// adminOnly returns a flag that only administrators may set.
-func adminOnly(c *httpapi.Call, param string) (bool, error) {
-	set := c.Query.Flag(param)
-	if set && c.Who.Role < auth.Admin {
+// adminOnlyFlag returns a boolean query parameter. It fails if a caller who is not an administrator sets the parameter.
+func adminOnlyFlag(c *httpapi.Call, param string) (bool, error) {
+	isSet := c.Query.Flag(param)
+	if isSet && c.Who.Role < auth.Admin {
 		return false, httpapi.NewProblem("forbidden", "{parameter} requires the role admin.", "parameter", param)
 	}
-	return set, nil
+	return isSet, nil
 }
 
-// claim returns which registrations the caller may replace.
-func claim(c *httpapi.Call) registry.Claim {
+// callerClaim describes which registrations the caller may renew or remove.
+func callerClaim(c *httpapi.Call) registry.Claim {
 	return registry.Claim{Owner: c.Who.Name, Any: c.Who.Role == auth.Admin, Addr: c.Query.One("brokerAddr")}
 }
 
-// topicsOf makes the registry's form of a table of topics.
+// topicsOf validates a topicConfigTable and converts it to the registry's type.
 func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
 	if len(table) > h.policy.maxTopics {
 		return nil, httpapi.NewProblem("body-too-large", "A registration may have {max} topics, not {value}.",
 			"max", h.policy.maxTopics, "value", len(table))
 	}
-	var bad []httpapi.FieldError
+	var fieldErrors []httpapi.FieldError
 	topics := make(registry.Topics, 0, len(table))
 	for _, name := range generic.SortedKeys(table) {
 		t := table[name]
 		if *t.ReadQueueNums == 0 && *t.WriteQueueNums == 0 {
-			bad = append(bad, noQueues("topicConfigTable", name))
+			fieldErrors = append(fieldErrors, noQueuesError("topicConfigTable", name))
 		}
 		if t.TopicName != "" && t.TopicName != name {
-			bad = append(bad, httpapi.FieldError{
+			fieldErrors = append(fieldErrors, httpapi.FieldError{
 				Pointer: httpapi.PointerTo("topicConfigTable", name, "topicName"),
 				Code:    "not-the-key",
 				Detail:  lang.Say("must equal its key {topic}, or be left out", "topic", name),
@@ -223,19 +227,20 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 			SysFlag:     generic.ValueOr(t.TopicSysFlag, 0),
 		}})
 	}
-	if len(bad) > 0 {
-		return nil, httpapi.WrongBody("validation-failed", bad)
+	if len(fieldErrors) > 0 {
+		return nil, httpapi.WrongBody("validation-failed", fieldErrors)
 	}
 	return topics, nil
 }
 
-func noQueues(path ...string) httpapi.FieldError {
+func noQueuesError(path ...string) httpapi.FieldError {
 	return httpapi.FieldError{Pointer: httpapi.PointerTo(path...), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue")}
 }
 
-// nextHeartbeat returns the time until the next heartbeat in milliseconds. Two of three
-// heartbeats may be lost. Like other brokers, the broker is back within 30 s after a restart of the server.
-func nextHeartbeat(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).Milliseconds() }
+// nextHeartbeatMillis returns how long a broker should wait before its next heartbeat. A third of the timeout tolerates
+// two lost heartbeats. The cap of 30 s makes the broker register again as soon after a server restart as a RocketMQ
+// broker does.
+func nextHeartbeatMillis(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).Milliseconds() }
 
 // deleteMember unregisters a broker.
 //
@@ -252,24 +257,24 @@ func nextHeartbeat(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, member-taken-over"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [delete]
 func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
-	name, id, err := memberOfPath(c)
+	name, id, err := authorizedMemberInPath(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	by := claim(c)
-	if by.Force, err = adminOnly(c, "force"); err != nil {
+	by := callerClaim(c)
+	if by.Force, err = adminOnlyFlag(c, "force"); err != nil {
 		return httpapi.Reply{}, err
 	}
 	if c.DryRun {
 		_, err = c.Snap.WouldRemove(name, id, by)
 	} else {
-		_, err = h.conditional(c).Remove(name, id, by, c.Cause())
+		_, err = h.conditionalRegistry(c).Remove(name, id, by, c.Cause())
 	}
 	c.Refresh()
 	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 
-// beatMember renews a registration.
+// postHeartbeat renews a registration.
 //
 //	@ID	beatMember
 //	@Summary	Send a heartbeat
@@ -283,8 +288,8 @@ func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Failure	404	{object}	api.Problem	"member-not-found"
 //	@Failure	409	{object}	api.Problem	"member-taken-over, member-held-by-other"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId}/heartbeat [post]
-func (h *Handler) beatMember(c *httpapi.Call) (httpapi.Reply, error) {
-	name, id, err := memberOfPath(c)
+func (h *Handler) postHeartbeat(c *httpapi.Call) (httpapi.Reply, error) {
+	name, id, err := authorizedMemberInPath(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -299,8 +304,8 @@ func (h *Handler) beatMember(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: *pulse}, nil
 }
 
-// heartbeatVersion returns the data version in the body of a heartbeat, or nil. Any body is
-// accepted, because brokers that rely on this would otherwise expire.
+// heartbeatVersion returns the data version in the body of a heartbeat, or nil. An invalid body is ignored, because
+// refusing it would make existing brokers that send one expire.
 func heartbeatVersion(c *httpapi.Call) (*api.DataVersion, error) {
 	var body api.Heartbeat
 	if isDecoded, err := c.TryDecode(&body); !isDecoded || err != nil {

@@ -13,8 +13,8 @@ import (
 // MetricsPrefix is the prefix of all metrics of the server.
 const MetricsPrefix = httpapi.MetricsPrefix
 
-// Names without the prefix, and help texts, of metrics that both this package and package server
-// export, with different values of the label face or source.
+// Names (without MetricsPrefix) and help texts of the metrics that this package shares with package server. The label
+// "face" or "source" tells REST from remoting.
 const (
 	FamilyRequests      = httpapi.FamilyRequests
 	HelpRequests        = httpapi.HelpRequests
@@ -29,10 +29,10 @@ const (
 )
 
 const (
-	registeredOK      = "registered"
-	registeredNot     = "refused"
-	registeredInvalid = "invalid"
-	labelSource       = "source"
+	resultRegistered = "registered"
+	resultRefused    = "refused"
+	resultInvalid    = "invalid"
+	labelSource      = "source"
 )
 
 // memberMetrics count the requests of brokers that register over REST.
@@ -41,20 +41,20 @@ type memberMetrics struct {
 	heartbeats    prometheus.Counter
 }
 
-func newMemberMetrics(to prometheus.Registerer) memberMetrics {
-	rest := prometheus.Labels{labelSource: httpapi.Face}
+func newMemberMetrics(registerer prometheus.Registerer) memberMetrics {
+	restLabels := prometheus.Labels{labelSource: httpapi.Face}
 	m := memberMetrics{
 		registrations: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: MetricsPrefix + FamilyRegistrations, Help: HelpRegistrations, ConstLabels: rest,
+			Name: MetricsPrefix + FamilyRegistrations, Help: HelpRegistrations, ConstLabels: restLabels,
 		}, []string{"result"}),
 		heartbeats: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: MetricsPrefix + FamilyHeartbeats, Help: HelpHeartbeats, ConstLabels: rest,
+			Name: MetricsPrefix + FamilyHeartbeats, Help: HelpHeartbeats, ConstLabels: restLabels,
 		}),
 	}
-	for _, result := range []string{registeredOK, registeredNot, registeredInvalid} {
+	for _, result := range []string{resultRegistered, resultRefused, resultInvalid} {
 		m.registrations.WithLabelValues(result)
 	}
-	to.MustRegister(m.registrations, m.heartbeats)
+	registerer.MustRegister(m.registrations, m.heartbeats)
 	return m
 }
 
@@ -69,11 +69,11 @@ func (h *Handler) countRegistrations(next http.Handler) http.Handler {
 func registrationResult(status int) string {
 	switch {
 	case status < http.StatusMultipleChoices:
-		return registeredOK
+		return resultRegistered
 	case status == http.StatusConflict:
-		return registeredNot
+		return resultRefused
 	}
-	return registeredInvalid
+	return resultInvalid
 }
 
 // metricsRole returns the role that may read the metrics.
@@ -84,8 +84,7 @@ func (h *Handler) metricsRole() auth.Role {
 	return auth.None
 }
 
-// scrape serves the metrics. They are complete before they are sent, so that slow readers do not
-// keep others from reading them.
+// getMetrics serves the Prometheus metrics. It buffers the whole response, so that a slow client does not block other scrapes.
 //
 //	@ID	getMetrics
 //	@Summary	Metrics for Prometheus
@@ -94,21 +93,21 @@ func (h *Handler) metricsRole() auth.Role {
 //	@Success	200	{string}	string	"the metrics"
 //	@x-role	"none"
 //	@Router	/metrics [get]
-func (h *Handler) scrape(c *httpapi.Call) (httpapi.Reply, error) {
-	b := buffered{header: c.Header(), status: http.StatusOK}
+func (h *Handler) getMetrics(c *httpapi.Call) (httpapi.Reply, error) {
+	b := bufferedResponse{header: c.Header(), status: http.StatusOK}
 	h.deps.Metrics.ServeHTTP(&b, c.Request)
 	c.WriteHeader(b.status)
 	c.WriteBody(b.Bytes())
 	return httpapi.Reply{Sent: true}, nil
 }
 
-// buffered is a response writer that keeps the response.
-type buffered struct {
+// bufferedResponse is an [http.ResponseWriter] that keeps the response in memory.
+type bufferedResponse struct {
 	bytes.Buffer
 	header http.Header
 	status int
 }
 
-func (b *buffered) Header() http.Header { return b.header }
+func (b *bufferedResponse) Header() http.Header { return b.header }
 
-func (b *buffered) WriteHeader(status int) { b.status = status }
+func (b *bufferedResponse) WriteHeader(status int) { b.status = status }

@@ -9,33 +9,35 @@ import (
 	"fingerpost/registry"
 )
 
-// Clients repeat the lookup of a missing topic, so the searches that explain it are cached.
+// Clients look up a missing topic again and again, so the data for the not-found response is cached: similar topic
+// names, and recent removals of the topic.
 
-// topicKey is the key of a cached V about a topic.
-type topicKey[V any] struct{ topic string }
+// topicCacheKey is the cache key of a topic's value of type V.
+type topicCacheKey[V any] struct{ topic string }
 
-// cachedForTopic is [convert.Cached] for a name from a request. The cache keeps neither long names nor the request.
+// cachedForTopic caches the result of build for a topic until the next revision. The topic name comes from a request,
+// so an overlong name is not cached, and the name is cloned to avoid retaining the request's memory.
 func cachedForTopic[V any](s *registry.Snapshot, topic string, build func() V) V {
 	if len(topic) > convert.MaxGroupTopicName {
 		return build()
 	}
-	return convert.Cached(s, topicKey[V]{topic: strings.Clone(topic)}, build)
+	return convert.Cached(s, topicCacheKey[V]{topic: strings.Clone(topic)}, build)
 }
 
-// suggestions are names of topics, best first.
+// suggestions are topic names that resemble a missing topic's name, closest first.
 type suggestions []string
 
 func suggestTopics(s *registry.Snapshot, topic string) suggestions {
 	return cachedForTopic(s, topic, func() suggestions { return httpapi.Nearest(topic, s.TopicNames()) })
 }
 
-// removal is a change that took a topic from a broker.
+// removal is a registry change that removed a topic from a broker.
 type removal struct {
 	broker string
 	change *registry.Change
 }
 
-// removalsOf returns the latest removals of a topic from brokers that have not got it back, newest first.
+// removalsOf returns the latest removal of a topic from each broker that still lacks the topic, newest first.
 func removalsOf(tail registry.Tail, topic string) []removal {
 	return cachedForTopic(tail.Snapshot, topic, func() (removals []removal) {
 		for _, change := range slices.Backward(tail.Changes) {
@@ -44,8 +46,8 @@ func removalsOf(tail registry.Tail, topic string) []removal {
 					continue
 				}
 				_, isBack := tail.Snapshot.Registered(x.Broker, topic)
-				hasLater := slices.ContainsFunc(removals, func(r removal) bool { return r.broker == x.Broker })
-				if !isBack && !hasLater && len(removals) < httpapi.MaxErrors {
+				hasLaterRemoval := slices.ContainsFunc(removals, func(r removal) bool { return r.broker == x.Broker })
+				if !isBack && !hasLaterRemoval && len(removals) < httpapi.MaxErrors {
 					removals = append(removals, removal{broker: x.Broker, change: change})
 				}
 			}

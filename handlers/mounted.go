@@ -15,7 +15,7 @@ func (h *Handler) getDashboard(c *httpapi.Call) (httpapi.Reply, error) {
 	return c.Delegate(h.deps.Dashboard)
 }
 
-// getDescription serves the OpenAPI description.
+// getOpenAPI serves the OpenAPI description.
 //
 //	@ID	getDescription
 //	@Summary	This description
@@ -23,7 +23,7 @@ func (h *Handler) getDashboard(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	object	"the description"
 //	@x-role	"none"
 //	@Router	/openapi.json [get]
-func (h *Handler) getDescription(c *httpapi.Call) (httpapi.Reply, error) {
+func (h *Handler) getOpenAPI(c *httpapi.Call) (httpapi.Reply, error) {
 	return c.Delegate(h.deps.OpenAPI)
 }
 

@@ -20,7 +20,7 @@ var nameRules = []httpapi.Rule{
 		return lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",
 			"value", value)
 	}},
-	{Tag: "name", Code: "not-a-name", Check: isName, Explain: func(value string) api.Sentence {
+	{Tag: "name", Code: "not-a-name", Check: isValidName, Explain: func(value string) api.Sentence {
 		return lang.Say("must consist of printable characters without blanks and / ? #, not {value}", "value", value)
 	}},
 	{Tag: "printable", Code: "not-printable", Check: isPrintable, Explain: func(value string) api.Sentence {
@@ -32,9 +32,9 @@ var nameRules = []httpapi.Rule{
 	}},
 }
 
-// isName reports whether s is a valid name of a cluster or broker: printable and usable in a
+// isValidName reports whether s is a valid name of a cluster or broker: printable and usable in a
 // path.
-func isName(s string) bool {
+func isValidName(s string) bool {
 	return s != "" && isPrintable(s) && !strings.ContainsAny(s, "/?# ")
 }
 
@@ -42,10 +42,10 @@ func isPrintable(s string) bool {
 	return httpapi.IsText(s) && !strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) && r != ' ' })
 }
 
-var hostForm = regexp.MustCompile(`^[a-zA-Z0-9_]([a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$`)
+var hostNamePattern = regexp.MustCompile(`^[a-zA-Z0-9_]([a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$`)
 
-// isBrokerAddr reports whether s is host:port with an address or name that clients can connect
-// to. Names may contain underscores, as those of containers do.
+// isBrokerAddr reports whether s is a host:port that clients can connect to. Host names may contain underscores,
+// because container names often do.
 func isBrokerAddr(s string) bool {
 	host, port, err := net.SplitHostPort(s)
 	if err != nil {
@@ -58,11 +58,11 @@ func isBrokerAddr(s string) bool {
 		return !a.IsUnspecified() && a.Zone() == "" && strings.HasPrefix(s, "[") == a.Is6()
 	}
 	looksLikeIPv4 := strings.Trim(host, "0123456789.") == ""
-	return len(host) <= 253 && hostForm.MatchString(host) && !looksLikeIPv4
+	return len(host) <= 253 && hostNamePattern.MatchString(host) && !looksLikeIPv4
 }
 
-// matches reports whether a name matches the parameter match, if there is one.
-func matches(c *httpapi.Call, name string) bool {
+// passesMatchParam reports whether name matches the pattern in ?match. Without a pattern, every name passes.
+func passesMatchParam(c *httpapi.Call, name string) bool {
 	pattern := c.Query.One("match")
 	return pattern == "" || convert.Match(pattern, name)
 }

@@ -8,30 +8,29 @@ import (
 	"fingerpost/internal/httpapi/generic"
 )
 
-// Operation describes a route.
+// Operation describes an HTTP endpoint.
 type Operation struct {
-	// Pattern is the path without the base path. Segments such as {topic} are parameters. A final
-	// slash also matches all longer paths, except in "/".
+	// Pattern is the URL path without the base path. Segments such as {topic} are parameters. A pattern that ends in a
+	// slash also matches all paths below it; the pattern "/" matches only itself.
 	Method, Pattern string
 	// Role is the required role.
 	Role auth.Role
-	// Params are the query parameters, separated by blanks. Every operation also accepts
-	// format.
+	// Params are the names of the query parameters, separated by spaces. Every operation also accepts ?format.
 	Params string
 }
 
-// Operations returns the operations of the API and the probes, for documentation and tests. Those of a
-// console are known only from the OpenAPI description.
+// Operations returns the endpoints of the API and the health probes, for documentation and tests. The console's
+// endpoints are taken from the OpenAPI description, because no console is mounted here.
 func Operations() []*Operation {
 	h, _ := assemble(Deps{})
-	all := httpapi.OperationsOf(h.routes)
+	operations := httpapi.OperationsOf(h.routes)
 	for _, o := range httpapi.DescribedOperations() {
 		if o.Tag == "console" && o.InAPI() {
-			all = append(all, o)
+			operations = append(operations, o)
 		}
 	}
-	httpapi.SortOperations(all)
-	return generic.Map(all, func(o *httpapi.Operation) *Operation {
+	httpapi.SortOperations(operations)
+	return generic.Map(operations, func(o *httpapi.Operation) *Operation {
 		return &Operation{Method: o.Method, Pattern: o.Pattern, Role: o.Role, Params: strings.Join(o.Params(), " ")}
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"fingerpost/internal/overview"
 )
 
-// getOverview answers whether all routes are writable and readable.
+// getOverview reports whether all topics are writable and readable.
 //
 //	@ID	getOverview
 //	@Summary	Which topics lack a writable master or readable queues, and why
@@ -15,21 +15,22 @@ import (
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
-	c.ReleaseSlot() // the overview is made a few times a second, and everybody waits for the next one
-	h.readTraffic()
-	d := h.deps.Overview.Current()
+	// The overview is computed only a few times a second. Free the concurrency slot while waiting for the next result.
+	c.ReleaseSlot()
+	h.refreshOverviewTraffic()
+	diagnosis := h.deps.Overview.Current()
 	if err := c.AcquireSlot(); err != nil {
 		return httpapi.Reply{}, err
 	}
-	reader := overview.Reader{Language: c.Language(), MayListTopics: mayList(c) == nil}
-	a := d.Answer(reader)
+	reader := overview.Reader{Language: c.Language(), MayListTopics: checkMayListTopics(c) == nil}
+	answer := diagnosis.Answer(reader)
 	if at := c.Query.Time("at"); !at.IsZero() {
-		a = h.deps.Overview.At(d, at, reader)
+		answer = h.deps.Overview.At(diagnosis, at, reader)
 	}
-	return httpapi.Reply{Raw: a.JSON, ETag: a.ETag, Plain: a.Text}, nil
+	return httpapi.Reply{Raw: answer.JSON, ETag: answer.ETag, Plain: answer.Text}, nil
 }
 
-// getTimeline returns the last hour or day in steps.
+// getTimeline returns the cluster's health over the last hour or day, in fixed intervals.
 //
 //	@ID	getTimeline
 //	@Summary	Changes, lookups and incidents in the last hour or day
@@ -38,6 +39,6 @@ func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.Timeline	"the steps, oldest first"
 //	@Router	/api/v1/timeline [get]
 func (h *Handler) getTimeline(c *httpapi.Call) (httpapi.Reply, error) {
-	day := c.Query.Word("span", "1h", "24h") == "24h"
-	return httpapi.Reply{Body: h.deps.Overview.Timeline(c.Language(), day)}, nil
+	wantsDay := c.Query.Word("span", "1h", "24h") == "24h"
+	return httpapi.Reply{Body: h.deps.Overview.Timeline(c.Language(), wantsDay)}, nil
 }

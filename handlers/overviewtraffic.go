@@ -9,35 +9,35 @@ import (
 )
 
 const (
-	// trafficWait is how long an overview waits for the first responses of brokers.
-	trafficWait = 1500 * time.Millisecond
-	// trafficMaxAge is how long overviews share a summary, which takes a pass over all groups.
+	// trafficTimeout is how long a request waits for the console's first statistics from brokers.
+	trafficTimeout = 1500 * time.Millisecond
+	// trafficMaxAge is how long the overview reuses the statistics. Collecting them visits every consumer group.
 	trafficMaxAge = 3 * time.Second
 )
 
-// trafficSummary limits how often the console's figures are summed up for the overview.
-type trafficSummary struct {
-	mu sync.Mutex
-	at time.Time
+// refreshThrottle limits how often refreshOverviewTraffic collects the statistics.
+type refreshThrottle struct {
+	mu          sync.Mutex
+	refreshedAt time.Time
 }
 
-// readTraffic gives the overview the console's figures, if there is a console. Like any request for figures,
-// it makes the console read brokers for a while.
-func (h *Handler) readTraffic() {
-	console, summary := h.deps.Console, &h.traffic
+// refreshOverviewTraffic passes the traffic statistics of the [Console], if there is one, to the overview. Like any
+// request for statistics, it keeps the console polling the brokers for a while.
+func (h *Handler) refreshOverviewTraffic() {
+	console, throttle := h.deps.Console, &h.trafficRefresh
 	if console == nil {
 		return
 	}
-	summary.mu.Lock()
-	defer summary.mu.Unlock()
-	if time.Since(summary.at) < trafficMaxAge {
+	throttle.mu.Lock()
+	defer throttle.mu.Unlock()
+	if time.Since(throttle.refreshedAt) < trafficMaxAge {
 		return
 	}
-	ctx, cancel := context.WithTimeout(h.server.Context(), trafficWait)
+	ctx, cancel := context.WithTimeout(h.server.Context(), trafficTimeout)
 	defer cancel()
-	left := h.deps.Overview.LeftByTopic()
-	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, left)}
-	summary.at = time.Now()
-	traffic.At = summary.at
+	offlineByTopic := h.deps.Overview.LeftByTopic()
+	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, offlineByTopic)}
+	throttle.refreshedAt = time.Now()
+	traffic.At = throttle.refreshedAt
 	h.deps.Overview.SetTraffic(traffic)
 }

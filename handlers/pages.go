@@ -10,8 +10,8 @@ import (
 	"fingerpost/internal/text/negotiate"
 )
 
-// index redirects browsers to the dashboard and lists the operations for other clients. At the root of
-// the API, it lists them for browsers too.
+// index serves / and /api/v1 with a plain-text list of the endpoints. A browser that requests / is redirected to the
+// dashboard instead.
 //
 //	@ID	index
 //	@Summary	Operations
@@ -22,7 +22,7 @@ import (
 //	@Router	/ [get]
 func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 	isAPIRoot := strings.HasPrefix(c.Request.URL.Path, h.deps.Site.BasePath+httpapi.Prefix)
-	if !isAPIRoot && fromBrowser(c) && h.deps.Dashboard != nil {
+	if !isAPIRoot && prefersHTML(c) && h.deps.Dashboard != nil {
 		c.Header().Add("Vary", "Accept")
 		c.Redirect("/ui/", http.StatusFound)
 		return httpapi.Reply{Sent: true}, nil
@@ -39,7 +39,6 @@ func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Raw: b.Bytes(), ContentType: httpapi.MediaText}, nil
 }
 
-// fromBrowser reports whether the caller prefers HTML.
-func fromBrowser(c *httpapi.Call) bool {
+func prefersHTML(c *httpapi.Call) bool {
 	return c.Query.One("format") == "html" || negotiate.ContentType(c.Request, "text/plain", "text/html") == "text/html"
 }

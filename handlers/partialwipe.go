@@ -9,7 +9,7 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// notePartialWipes qualifies the column WRITE of a table of brokers.
+// notePartialWipes adds a note to a broker table for each broker whose write permission is wiped on only some name servers.
 func (h *Handler) notePartialWipes(c *httpapi.Call, tb *texttable.Table, sets ...api.BrokerSet) *texttable.Table {
 	for _, wipe := range h.deps.Peers.PartialWipes() {
 		if slices.ContainsFunc(sets, func(set api.BrokerSet) bool { return set.BrokerName == wipe.Broker }) {

@@ -7,8 +7,8 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// maxNoted is the maximum number of differences named below the table of peers, for each.
-const maxNoted = 20
+// maxDifferenceNotes is the maximum number of differences per peer that are listed below the table of peers.
+const maxDifferenceNotes = 20
 
 // listPeers returns the peers.
 //
@@ -19,15 +19,15 @@ const maxNoted = 20
 //	@Success	200	{object}	api.PeerList	"the peers, none if none are configured"
 //	@Router	/api/v1/peers [get]
 func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
-	all := h.deps.Peers.List()
-	out := api.PeerList{Page: c.SinglePage(len(all)), Items: append([]api.Peer{}, all...)}
+	peerList := h.deps.Peers.List()
+	out := api.PeerList{Page: c.SinglePage(len(peerList)), Items: append([]api.Peer{}, peerList...)}
 	out.IntervalMillis = h.deps.Peers.Interval().Milliseconds()
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
-		tb := peerTable(all...)
+		tb := peerTable(peerList...)
 		for _, p := range out.Items {
-			items := h.deps.Peers.Differences(p.Peer)
-			for i := 0; i < min(len(items), maxNoted) && mayList(c) == nil; i++ {
-				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.Describe(&items[i])))
+			differences := h.deps.Peers.Differences(p.Peer)
+			for i := 0; i < min(len(differences), maxDifferenceNotes) && checkMayListTopics(c) == nil; i++ {
+				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.Describe(&differences[i])))
 			}
 		}
 		if len(out.Items) == 0 {
@@ -37,9 +37,9 @@ func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
 	}}, nil
 }
 
-func peerTable(all ...api.Peer) *texttable.Table {
+func peerTable(peerList ...api.Peer) *texttable.Table {
 	tb := texttable.New("PEER", "STATE", "SOFTWARE", "BROKERS", "MEMBERS", "TOPICS", "DIFFERENCES", "PENDING", "CHECKED", "ERROR")
-	for _, p := range all {
+	for _, p := range peerList {
 		if p.CheckedAt == nil { // never compared, so its counts are unknown
 			tb.Row(p.Peer, p.State, p.Software, "", "", "", "", "", "", p.LastError)
 			continue
@@ -49,7 +49,7 @@ func peerTable(all ...api.Peer) *texttable.Table {
 	return tb
 }
 
-// peerReport returns the report on the peer in the path.
+// peerReport returns the latest comparison with the peer that the request path names.
 func (h *Handler) peerReport(c *httpapi.Call) (*peers.Report, error) {
 	addr := c.Param("peer")
 	r := h.deps.Peers.Report(addr)
@@ -59,7 +59,7 @@ func (h *Handler) peerReport(c *httpapi.Call) (*peers.Report, error) {
 	return r, nil
 }
 
-// diffPeer returns the differences from a peer.
+// diffPeer returns the differences between this server and a peer.
 //
 //	@ID	diffPeer
 //	@Summary	Differences from a peer
@@ -77,7 +77,7 @@ func (h *Handler) diffPeer(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if err := mayList(c); err != nil {
+	if err := checkMayListTopics(c); err != nil {
 		return httpapi.Reply{}, err
 	}
 	out := api.PeerDiff{Peer: r.Peer}

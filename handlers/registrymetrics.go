@@ -11,8 +11,8 @@ import (
 	"fingerpost/registry"
 )
 
-// Collector exports the metrics that it sends for each scrape. It is unchecked: they are described
-// only there.
+// Collector adapts a function to [prometheus.Collector]. The function is called on each scrape. Describe sends no
+// descriptors, which makes this an unchecked collector in Prometheus's terms.
 type Collector func(to chan<- prometheus.Metric)
 
 // Describe implements [prometheus.Collector].
@@ -23,23 +23,23 @@ func (c Collector) Collect(to chan<- prometheus.Metric) { c(to) }
 
 type number interface{ int | uint64 | float64 }
 
-// Gauge sends a value that can fall. Labels are alternating names and values.
+// Gauge sends a gauge with the value n to the channel. Labels are alternating names and values.
 func Gauge[N number](to chan<- prometheus.Metric, name, help string, n N, labels ...string) {
 	to <- prometheus.MustNewConstMetric(Describe(name, help, labels...), prometheus.GaugeValue, float64(n))
 }
 
-// Counter sends a value that never falls.
+// Counter sends a counter with the value n to the channel. Labels are alternating names and values.
 func Counter[N number](to chan<- prometheus.Metric, name, help string, n N, labels ...string) {
 	to <- prometheus.MustNewConstMetric(Describe(name, help, labels...), prometheus.CounterValue, float64(n))
 }
 
-// Describe describes a metric with these labels.
+// Describe returns the descriptor of the metric MetricsPrefix+name. Labels are alternating names and values.
 func Describe(name, help string, labels ...string) *prometheus.Desc {
-	fixed := make(prometheus.Labels)
+	constLabels := make(prometheus.Labels)
 	for pair := range slices.Chunk(labels, 2) {
-		fixed[pair[0]] = pair[1]
+		constLabels[pair[0]] = pair[1]
 	}
-	return prometheus.NewDesc(MetricsPrefix+name, help, nil, fixed)
+	return prometheus.NewDesc(MetricsPrefix+name, help, nil, constLabels)
 }
 
 // OneIf returns 1 for true and 0 for false.
@@ -50,16 +50,16 @@ func OneIf(b bool) int {
 	return 0
 }
 
-// collectRegistry exports the registry's numbers. All gauges of a scrape are from one snapshot, so
-// they are consistent with each other and with the API.
+// collectRegistry exports the registry's metrics. The gauges of a scrape come from one snapshot, so they are consistent
+// with each other and with the API.
 func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	s := h.deps.Registry.Snapshot()
 	v := &convert.View{Snapshot: s, Now: time.Now()}
 	Gauge(to, "revision", "Revision that the gauges of this scrape describe.", s.Revision)
 	Gauge(to, "last_change_timestamp_seconds", "Time of the last change.", float64(s.At.UnixMilli())/1e3)
-	types := h.deps.Overview.Types(v)
+	topicsByType := h.deps.Overview.Types(v)
 	for _, k := range convert.TopicTypes() {
-		Gauge(to, "topics", "Topics by type.", types[k], "type", k)
+		Gauge(to, "topics", "Topics by type.", topicsByType[k], "type", k)
 	}
 	Gauge(to, "clusters", "Clusters.", len(s.Clusters()))
 	Gauge(to, "broker_groups", "Broker sets.", len(s.Groups()))
@@ -69,7 +69,7 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	info := h.serverVersion(s)
 	Gauge(to, "build_info", "Always 1; the labels describe the running program.", 1,
 		"version", info.Version, "commit", info.Commit, "goversion", info.GoVersion, "compatibility", info.Compatibility)
-	h.collectReach(to)
+	h.collectAvailability(to)
 	h.collectChecks(to)
 	h.collectCounts(to)
 	h.collectPeers(to)
@@ -82,104 +82,105 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 }
 
 func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
-	type kind struct{ source, role string }
-	count, wiped, late, silence := make(map[kind]int), 0, 0, time.Duration(0)
+	type sourceAndRole struct{ source, role string }
+	count, wipedGroups, lateBrokers, longestSilence := make(map[sourceAndRole]int), 0, 0, time.Duration(0)
 	for _, g := range v.Groups() {
 		if v.Wiped(g.Name) != nil {
-			wiped++
+			wipedGroups++
 		}
 		for _, m := range g.Members {
 			l := v.LiveOf(m)
-			count[kind{l.Source.String(), v.Role(g, m.ID)}]++
+			count[sourceAndRole{l.Source.String(), v.Role(g, m.ID)}]++
 			if state, _ := v.State(l); state == convert.StateLate {
-				late++
+				lateBrokers++
 			}
-			silence = max(silence, v.Now.Sub(l.LastSeen()))
+			longestSilence = max(longestSilence, v.Now.Sub(l.LastSeen()))
 		}
 	}
 	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
 		for _, role := range convert.Roles() {
-			Gauge(to, "active_brokers", "Registered brokers by source and role.", count[kind{source.String(), role}], labelSource, source.String(), "role", role)
+			Gauge(to, "active_brokers", "Registered brokers by source and role.", count[sourceAndRole{source.String(), role}], labelSource, source.String(), "role", role)
 		}
 	}
-	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", late)
-	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", silence.Seconds())
-	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wiped)
+	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", lateBrokers)
+	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", longestSilence.Seconds())
+	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wipedGroups)
 }
 
 func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {
-	states, unreachable := make(map[registry.ProbeState]int), make(map[string]int)
+	states, unreachableByReason := make(map[registry.ProbeState]int), make(map[string]int)
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			probe := s.LiveOf(m).Probe
 			states[probe.State]++
 			if probe.State == registry.ProbeUnreachable {
-				unreachable[probe.Reason]++
+				unreachableByReason[probe.Reason]++
 			}
 		}
 	}
 	Gauge(to, "responding_brokers", "Brokers that respond to probes.", states[registry.ProbeResponding])
 	Gauge(to, "suspended_brokers", "Brokers that are suspended because they stopped responding to probes.", states[registry.ProbeSuspended])
 	for _, reason := range registry.ProbeReasons() {
-		Gauge(to, "unreachable_brokers", "Brokers that cannot be probed and stay in routes, by reason.", unreachable[reason], "reason", reason)
+		Gauge(to, "unreachable_brokers", "Brokers that cannot be probed and stay in routes, by reason.", unreachableByReason[reason], "reason", reason)
 	}
 }
 
-// collectPeers exports the latest reports on peers, so metrics and API agree. This server and peers
-// not compared yet are omitted.
+// collectPeers exports the latest comparison with each peer, which the API also shows. It skips this server's own
+// entry, and peers that have not been compared yet.
 func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 	for _, p := range h.deps.Peers.List() {
 		if p.State == peers.Unknown || p.State == peers.Self {
 			continue
 		}
 		Gauge(to, "peer_up", "1 if the peer answered the last time.", OneIf(p.State == peers.Reachable), "peer", p.Peer)
-		at := 0.0
+		checkedAt := 0.0
 		if p.CheckedAt != nil {
-			at = float64(p.CheckedAt.UnixMilli()) / 1e3
+			checkedAt = float64(p.CheckedAt.UnixMilli()) / 1e3
 		}
-		Gauge(to, "peer_last_check_timestamp_seconds", "Time of the last complete comparison with a peer, 0 if there was none.", at, "peer", p.Peer)
+		Gauge(to, "peer_last_check_timestamp_seconds", "Time of the last complete comparison with a peer, 0 if there was none.", checkedAt, "peer", p.Peer)
 		for _, k := range peers.Kinds {
 			Gauge(to, "peer_differences", "Differences from a peer that were seen twice, by kind.", p.ByKind[k], "peer", p.Peer, "kind", k)
 		}
 	}
 }
 
-// collectReach exports what hurts producers and consumers. It may be newer than the snapshot.
-func (h *Handler) collectReach(to chan<- prometheus.Metric) {
-	o := h.deps.Overview.Recent()
-	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.", o.Reach.Unwritable())
-	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.", o.Reach.Unreadable())
-	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(o.Offline()))
-	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.warmedUp() != nil))
+// collectAvailability exports the numbers of unavailable topics and offline brokers. They come from the overview, and
+// may be newer than the scrape's snapshot.
+func (h *Handler) collectAvailability(to chan<- prometheus.Metric) {
+	diagnosis := h.deps.Overview.Recent()
+	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.", diagnosis.Reach.Unwritable())
+	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.", diagnosis.Reach.Unreadable())
+	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.Offline()))
+	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.checkWarmedUp() != nil))
 }
 
 func (h *Handler) collectChecks(to chan<- prometheus.Metric) {
-	failing := slices.ContainsFunc(h.probe(Ready), func(r result) bool { return r.err != nil })
+	failing := slices.ContainsFunc(h.runChecks(Ready), func(r checkResult) bool { return r.err != nil })
 	Gauge(to, "ready", "1 if /readyz succeeds.", OneIf(!failing))
-	for _, c := range h.probe(Healthy) {
+	for _, c := range h.runChecks(Healthy) {
 		Gauge(to, "check", "1 if the check passes, by its name in /healthz.", OneIf(c.err == nil), "check", c.name)
 	}
 }
 
 // collectCounts exports the registry's counters, which may be newer than the snapshot.
 func (h *Handler) collectCounts(to chan<- prometheus.Metric) {
-	n := h.deps.Registry.Counts()
+	counts := h.deps.Registry.Counts()
 	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
 		for _, cause := range registry.RemovalCauses() {
 			Counter(to, "members_removed_total", "Removed brokers by source and cause.",
-				n.Removals[registry.Ended{Source: source, Why: cause}], labelSource, source.String(), "cause", cause)
+				counts.Removals[registry.Ended{Source: source, Why: cause}], labelSource, source.String(), "cause", cause)
 		}
 		for _, code := range registry.RefusalCodes() {
 			Counter(to, "registrations_refused_total", "Valid registrations that were refused, by source and reason.",
-				n.Refusals[registry.Ended{Source: source, Why: code}], labelSource, source.String(), "reason", code)
+				counts.Refusals[registry.Ended{Source: source, Why: code}], labelSource, source.String(), "reason", code)
 		}
 	}
 	for _, code := range registry.ConflictCodes() {
-		Counter(to, "conflicts_total", "Registrations that took the name, id or address of another broker, by kind.", n.Conflicts[code], "kind", code)
+		Counter(to, "conflicts_total", "Registrations that took the name, id or address of another broker, by kind.", counts.Conflicts[code], "kind", code)
 	}
 	for _, op := range []registry.Op{registry.OpCreated, registry.OpChanged, registry.OpDeleted} {
-		Counter(to, "topic_changes_total", "Topics created, changed or deleted on a broker, by operation.", n.Topics[op], "op", op.String())
+		Counter(to, "topic_changes_total", "Topics created, changed or deleted on a broker, by operation.", counts.Topics[op], "op", op.String())
 	}
-	Gauge(to, "history_bytes", "Approximate memory used by the history of changes.", n.HistoryBytes)
-	Counter(to, "subscribers_lagged_total", "Subscriptions to changes that were dropped because they fell behind.", n.Lagged)
+	Gauge(to, "history_bytes", "Approximate memory used by the history of changes.", counts.HistoryBytes)
+	Counter(to, "subscribers_lagged_total", "Subscriptions to changes that were dropped because they fell behind.", counts.Lagged)
 }

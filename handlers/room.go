@@ -6,9 +6,9 @@ import (
 	"fingerpost/internal/httpapi"
 )
 
-// checkRoom refuses a registration for whose body there is no memory. The check is repeated while the body arrives,
-// because a chunked body announces no size, and memory may run out during a slow one.
-func (h *Handler) checkRoom(c *httpapi.Call, name string, id int64) error {
+// checkMemory refuses a registration if there is not enough memory for its body. The check is repeated while the body
+// arrives, because a chunked body announces no size, and memory may run out during a slow upload.
+func (h *Handler) checkMemory(c *httpapi.Call, name string, id int64) error {
 	isRegistered := func() bool { return c.Snap.Member(name, id) != nil }
 	check := func(received int) error {
 		if !h.deps.HasRoom(max(received, int(c.Request.ContentLength)), isRegistered) {
@@ -16,28 +16,29 @@ func (h *Handler) checkRoom(c *httpapi.Call, name string, id int64) error {
 		}
 		return nil
 	}
-	c.Request.Body = &guardedBody{ReadCloser: c.Request.Body, check: check}
+	c.Request.Body = &sizeCheckedBody{ReadCloser: c.Request.Body, check: check}
 	return check(0)
 }
 
-// guardedBody is a request body that fails for good once check has refused its size.
-type guardedBody struct {
+// sizeCheckedBody is a request body that calls check with the number of bytes received so far. Once check fails, every
+// Read returns its error.
+type sizeCheckedBody struct {
 	io.ReadCloser
 	check    func(received int) error
 	received int
-	refusal  error
+	checkErr error
 }
 
-func (b *guardedBody) Read(p []byte) (n int, err error) {
-	if b.refusal == nil {
+func (b *sizeCheckedBody) Read(p []byte) (n int, err error) {
+	if b.checkErr == nil {
 		n, err = b.ReadCloser.Read(p)
 	}
 	if n > 0 {
 		b.received += n
-		b.refusal = b.check(b.received)
+		b.checkErr = b.check(b.received)
 	}
-	if b.refusal != nil {
-		return 0, b.refusal
+	if b.checkErr != nil {
+		return 0, b.checkErr
 	}
 	return n, err
 }

@@ -8,7 +8,7 @@ import (
 
 func TestMemoryGuardCoversChunkedAndSlowBodies(t *testing.T) {
 	for method, body := range map[string]string{"PUT": bridge + "\n", "PATCH": `{"zoneName":"somewhere-else"}`} {
-		room := maxRegistration
+		room := maxRegistrationBytes
 		e := newEnv(t, func(d *Deps) { d.HasRoom = func(size int, _ func() bool) bool { return size <= room } })
 		admin := sendingToken(e.token)
 		e.direct("PUT", memberPath, strings.NewReader(bridge), admin).ok(t, 201)

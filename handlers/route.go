@@ -29,26 +29,26 @@ import (
 //	@Router	/api/v1/topics/{topic}/route [get]
 func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
-	fetched, err := h.peerRoute(c, name)
+	fetchedRoute, err := h.peerRoute(c, name)
 	if errors.Is(err, peers.ErrNoRoute) {
-		return httpapi.Reply{}, h.confirmedNoTopic(c, name)
+		return httpapi.Reply{}, h.confirmedTopicNotFound(c, name)
 	}
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if fetched != nil {
-		rt := withRequestedAddresses(c, fetched)
+	if fetchedRoute != nil {
+		rt := withRequestedAddresses(c, fetchedRoute)
 		return routeReply(rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
 	}
-	if err := notReady(c); err != nil {
+	if err := checkRoutesReady(c); err != nil {
 		return httpapi.Reply{}, err
 	}
 	t := c.Snap.Topic(name)
 	if t == nil {
-		return httpapi.Reply{}, h.noTopic(c, name)
+		return httpapi.Reply{}, h.topicNotFound(c, name)
 	}
-	registered := routeOf(c, t)
-	return routeReply(withRequestedAddresses(c, registered), func() *texttable.Table { return h.routeTable(c, t, registered) }), nil
+	localRoute := routeOf(c, t)
+	return routeReply(withRequestedAddresses(c, localRoute), func() *texttable.Table { return h.routeTable(c, t, localRoute) }), nil
 }
 
 // encodedRoute is the JSON of a route and its ETag. Both are cached with the route, under encodedRouteKey.
@@ -67,29 +67,31 @@ func routeReply(rt *registry.Route, table func() *texttable.Table) httpapi.Reply
 	return httpapi.Reply{Raw: encoded.json, ETag: encoded.etag, Table: table}
 }
 
-// notReady returns a problem while routes are not available after the start.
-func notReady(c *httpapi.Call) error {
-	in := c.Snap.ReadyIn()
-	if in <= 0 {
+// checkRoutesReady returns an error during the warm-up after startup, when the server does not serve routes yet.
+func checkRoutesReady(c *httpapi.Call) error {
+	readyIn := c.Snap.ReadyIn()
+	if readyIn <= 0 {
 		return nil
 	}
-	p := httpapi.NewProblem("name-server-not-ready", "Routes are available in {wait}.", "wait", in)
-	p.RetryAfter = in
+	p := httpapi.NewProblem("name-server-not-ready", "Routes are available in {wait}.", "wait", readyIn)
+	p.RetryAfter = readyIn
 	return p
 }
 
-// routeOf returns a topic's route as selected by the query.
+// routeOf returns a topic's route, applying the query parameters actingMaster and zone.
 func routeOf(c *httpapi.Call, t *registry.Topic) *registry.Route {
-	if wantsTrueIDs(c) {
+	if wantsRegisteredIDs(c) {
 		return forZone(c, c.Snap.RouteWithoutActing(t))
 	}
 	return forZone(c, c.Snap.RouteOf(t))
 }
 
-// wantsTrueIDs reports whether slaves that act as master are to have their own ids.
-func wantsTrueIDs(c *httpapi.Call) bool { return c.Query.Word("actingMaster", "auto", "off") == "off" }
+// wantsRegisteredIDs reports whether a slave that acts as master should appear under its registered broker id instead of 0.
+func wantsRegisteredIDs(c *httpapi.Call) bool {
+	return c.Query.Word("actingMaster", "auto", "off") == "off"
+}
 
-// forZone returns a route for the zone that the query names, if it does.
+// forZone filters a route by the query parameter zone, if it is set.
 func forZone(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if zone := c.Query.One("zone"); zone != "" {
 		return rt.ForZone(zone)
@@ -105,22 +107,22 @@ func newRouteTable() *texttable.Table {
 func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Route) *texttable.Table {
 	v := h.view(c)
 	tb := newRouteTable()
-	shown := withRequestedAddresses(c, rt)
-	writable := 0
+	shownRoute := withRequestedAddresses(c, rt)
+	writableQueues := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
-		writable += c.Snap.WritableQueues(t, q)
+		writableQueues += c.Snap.WritableQueues(t, q)
 		g := v.Group(b.Name)
 		for j, m := range b.Addrs {
-			own := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
-			is := v.Member(g, g.Members[own])
-			addr := shown.Brokers[i].Addrs[j].Addr
-			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, is.Role, addr, stateText(is), expiresIn(is))
+			memberIndex := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
+			member := v.Member(g, g.Members[memberIndex])
+			addr := shownRoute.Brokers[i].Addrs[j].Addr
+			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, member.Role, addr, stateText(member), expiresIn(member))
 		}
 	}
-	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writable)
-	if writable > 0 && failsByOrder(c.Snap, t) {
-		tb.Note("%s", c.Language().Text(orderFails))
+	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writableQueues)
+	if writableQueues > 0 && orderConfFailsSends(c.Snap, t) {
+		tb.Note("%s", c.Language().Text(orderConfFailsNote))
 	}
 	return tb
 }
@@ -128,9 +130,9 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 const (
 	// maxBatchTopics is the maximum number of topics in one request.
 	maxBatchTopics = 1000
-	// maxRouteParts is the number of brokers in all routes of a response after which its page ends, because ten
-	// thousand routes of a hundred brokers need a gigabyte.
-	maxRouteParts = 50_000
+	// maxBrokersPerPage ends a page of routes once they contain this many broker entries in total. Without the limit,
+	// ten thousand routes with a hundred brokers each would need a gigabyte.
+	maxBrokersPerPage = 50_000
 )
 
 // listRoutes returns several routes. The query must select topics.
@@ -155,70 +157,70 @@ const (
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes [get]
 func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
-	if err := notReady(c); err != nil {
+	if err := checkRoutesReady(c); err != nil {
 		return httpapi.Reply{}, err
 	}
-	found, err := h.selectRoutes(c)
+	topics, err := h.selectRoutes(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
 	// Topics that were asked for by name are all on the first page.
-	names, pg := httpapi.PageOfSize(c, found.names, httpapi.OwnName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
-	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: found.missing}
-	parts := 0
+	names, pg := httpapi.PageOfSize(c, topics.names, httpapi.OwnName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
+	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
+	brokerCount := 0
 	for _, name := range names {
-		if parts >= maxRouteParts && c.IsRead() { // POST has no pages, and at most maxBatchTopics names
+		if brokerCount >= maxBrokersPerPage && c.IsRead() { // POST is not paginated; maxBatchTopics limits it
 			out.Next = out.Items[len(out.Items)-1].Topic
 			break
 		}
-		rt := found.routes[name]
+		rt := topics.peerRoutes[name]
 		if rt == nil {
 			rt = routeOf(c, c.Snap.Topic(name))
 		}
-		parts += len(rt.Brokers)
+		brokerCount += len(rt.Brokers)
 		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withRequestedAddresses(c, rt))})
 	}
 	return httpapi.Reply{Body: out}, nil
 }
 
-// selection is the topics whose routes were requested.
-type selection struct {
+// topicSelection holds the topics whose routes were requested. Topics with a route are in names, the others in missing.
+type topicSelection struct {
 	names, missing []string
-	routes         map[string]*registry.Route // those that a peer has supplied
+	peerRoutes     map[string]*registry.Route // routes fetched from a peer, by topic
 }
 
-// selectRoutes returns the topics that the query names or filters.
-func (h *Handler) selectRoutes(c *httpapi.Call) (selection, error) {
-	switch asked := c.Query.All("topic"); {
-	case len(asked) > maxBatchTopics:
-		return selection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
-	case len(asked) > 0:
-		return h.selectByName(c, slices.Compact(slices.Sorted(slices.Values(asked))))
+// selectRoutes returns the topics that the query lists by name, or else the topics that match its filters.
+func (h *Handler) selectRoutes(c *httpapi.Call) (topicSelection, error) {
+	switch requestedTopics := c.Query.All("topic"); {
+	case len(requestedTopics) > maxBatchTopics:
+		return topicSelection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
+	case len(requestedTopics) > 0:
+		return h.selectByName(c, slices.Compact(slices.Sorted(slices.Values(requestedTopics))))
 	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.Query.Has) && c.Overrides.Filter == nil:
-		return selection{}, httpapi.NewProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
+		return topicSelection{}, httpapi.NewProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
 	}
-	if err := mayList(c); err != nil {
-		return selection{}, err
+	if err := checkMayListTopics(c); err != nil {
+		return topicSelection{}, err
 	}
 	if h.deps.Peers.Behind() {
-		return selection{}, behindProblem()
+		return topicSelection{}, behindProblem()
 	}
-	return selection{names: h.selectTopics(c), missing: []string{}}, nil
+	return topicSelection{names: h.selectTopics(c), missing: []string{}}, nil
 }
 
-func (h *Handler) selectByName(c *httpapi.Call, asked []string) (selection, error) {
-	routes, err := h.peerRoutes(c, asked)
+func (h *Handler) selectByName(c *httpapi.Call, requestedTopics []string) (topicSelection, error) {
+	routes, err := h.peerRoutes(c, requestedTopics)
 	if err != nil {
-		return selection{}, err
+		return topicSelection{}, err
 	}
-	found := selection{missing: []string{}, routes: routes}
-	for _, name := range asked {
-		rt, relayed := routes[name]
-		if rt == nil && (relayed || c.Snap.Topic(name) == nil) {
-			found.missing = append(found.missing, name)
+	topics := topicSelection{missing: []string{}, peerRoutes: routes}
+	for _, name := range requestedTopics {
+		rt, peerAnswered := routes[name]
+		if rt == nil && (peerAnswered || c.Snap.Topic(name) == nil) {
+			topics.missing = append(topics.missing, name)
 		} else {
-			found.names = append(found.names, name)
+			topics.names = append(topics.names, name)
 		}
 	}
-	return found, nil
+	return topics, nil
 }

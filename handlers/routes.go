@@ -9,7 +9,7 @@ import (
 	"fingerpost/internal/httpapi"
 )
 
-// Actions that other code asks for.
+// Names of the write actions that are used in more than one place.
 const (
 	actionRegister  = "registerMember"
 	actionHeartbeat = "heartbeat"
@@ -26,7 +26,7 @@ func (h *Handler) routes(r chi.Router) {
 		r.With(anyone).Get("/whoami", httpapi.Serve(h.whoAmI))
 		r.With(anyone).Post("/session", httpapi.Serve(h.login))
 		r.With(anyone).Delete("/session", httpapi.Serve(h.logout))
-		r.With(viewer).Post("/session/link", httpapi.Serve(h.linkSession))
+		r.With(viewer).Post("/session/link", httpapi.Serve(h.createSignInLink))
 	})
 
 	r.Get("/livez", httpapi.ServeProbe(h.livez))
@@ -38,13 +38,13 @@ func (h *Handler) routes(r chi.Router) {
 		r.With(anyone).Get("/ui/*", httpapi.ServeAnyQuery(h.getDashboard))
 	}
 	if h.deps.Feed != nil {
-		r.With(viewer).Get("/ws", httpapi.ServeAnyQuery(h.feed))
+		r.With(viewer).Get("/ws", httpapi.ServeAnyQuery(h.serveFeed))
 	}
 	if h.deps.OpenAPI != nil {
-		r.With(anyone).Get("/openapi.json", httpapi.ServeAnyQuery(h.getDescription))
+		r.With(anyone).Get("/openapi.json", httpapi.ServeAnyQuery(h.getOpenAPI))
 	}
 	if h.deps.Metrics != nil {
-		r.With(httpapi.Require(h.metricsRole())).Get("/metrics", httpapi.ServeAnyQuery(h.scrape))
+		r.With(httpapi.Require(h.metricsRole())).Get("/metrics", httpapi.ServeAnyQuery(h.getMetrics))
 	}
 	if h.deps.Pprof != nil {
 		r.With(admin).Get("/debug/pprof/*", httpapi.ServeAnyQuery(h.getProfiles))
@@ -55,7 +55,7 @@ func (h *Handler) routes(r chi.Router) {
 	}
 }
 
-// redirects leads from the paths at which people expect the API's documentation to the dashboard's API page.
+// redirects maps the customary paths of API documentation to the dashboard's API page.
 func (h *Handler) redirects() map[string]string {
 	if h.deps.Dashboard == nil {
 		return nil
@@ -70,13 +70,13 @@ func (h *Handler) redirects() map[string]string {
 	}
 }
 
-// readRoutes are the reads of the registry and the server.
+// readRoutes adds the read-only endpoints, which require the role viewer.
 func (h *Handler) readRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Viewer))
 
 	r.Get("/routes", httpapi.LongPoll(h.listRoutes))
 	r.Post("/routes/query", httpapi.Serve(h.queryRoutes))
-	r.Get("/topics", httpapi.LongPoll(revealsTopics(h.listTopics)))
+	r.Get("/topics", httpapi.LongPoll(guardTopicList(h.listTopics)))
 	r.Get("/topics/{topic}", httpapi.LongPollOn("topic", h.getTopic))
 	r.Get("/topics/{topic}/route", httpapi.LongPollOn("topic", h.getRoute))
 	r.Get("/topics/{topic}/route/explain", httpapi.Serve(h.explainRoute))
@@ -106,7 +106,7 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/version", httpapi.Serve(h.getVersion))
 }
 
-// memberRoutes are for brokers that register over REST.
+// memberRoutes adds the endpoints for brokers that register over REST.
 func (h *Handler) memberRoutes(r chi.Router) {
 	const member = "/brokers/{brokerName}/members/{brokerId}"
 	guards := chi.Middlewares{httpapi.Require(auth.Registrar), h.refuseOnMirror}
@@ -116,11 +116,11 @@ func (h *Handler) memberRoutes(r chi.Router) {
 	r.With(guards...).With(httpapi.Writes("unregisterMember", memberVersion)).Delete(member, httpapi.Serve(h.deleteMember))
 
 	heartbeat := r.With(httpapi.Frequent, httpapi.Class("heartbeat")).With(guards...)
-	heartbeat.With(httpapi.Writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", httpapi.Serve(h.beatMember))
-	heartbeat.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.beatMembers))
+	heartbeat.With(httpapi.Writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", httpapi.Serve(h.postHeartbeat))
+	heartbeat.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.postHeartbeats))
 }
 
-// adminRoutes are for administrators.
+// adminRoutes adds the endpoints that require the role admin.
 func (h *Handler) adminRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Admin))
 
@@ -131,17 +131,17 @@ func (h *Handler) adminRoutes(r chi.Router) {
 	r.Group(func(r chi.Router) {
 		r.Use(h.refuseOnMirror)
 
-		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", httpapi.Serve(h.fanout(h.deleteTopic)))
-		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", httpapi.Serve(h.deleteTopicPart))
-		r.With(httpapi.Writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", httpapi.Serve(h.fanout(h.restoreWritePerm)))
-		r.With(httpapi.Writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", httpapi.Serve(h.fanout(h.wipeWritePerm)))
-		r.With(httpapi.Writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", httpapi.Serve(h.fanout(h.putKey)))
-		r.With(httpapi.Writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", httpapi.Serve(h.fanout(h.deleteKey)))
+		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", httpapi.Serve(h.withFanout(h.deleteTopic)))
+		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", httpapi.Serve(h.deleteTopicFromBroker))
+		r.With(httpapi.Writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.restoreWritePerm)))
+		r.With(httpapi.Writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.wipeWritePerm)))
+		r.With(httpapi.Writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.putKey)))
+		r.With(httpapi.Writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.deleteKey)))
 		r.With(httpapi.Writes("patchConfig", h.configVersion)).Patch("/config", httpapi.Serve(h.patchConfig))
 	})
 }
 
-// refuseOnMirror refuses changes of a registry that a console only shows.
+// refuseOnMirror is middleware that refuses writes if the registry is a read-only copy: see [Deps.Mirrored].
 func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
 	if !h.deps.Mirrored {
 		return next

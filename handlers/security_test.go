@@ -329,8 +329,8 @@ func TestPanicsAreAnsweredAsNothing(t *testing.T) {
 // Every kind of refusal of the registry has a row, and every code in it exists.
 func TestEveryKindOfRefusalHasACode(t *testing.T) {
 	for _, k := range registry.Kinds() {
-		if catalogue[kinds[k]].status == 0 {
-			t.Errorf("%s has no code, or its code %q has no status", k, kinds[k])
+		if problemTypes[problemCodeByKind[k]].status == 0 {
+			t.Errorf("%s has no code, or its code %q has no status", k, problemCodeByKind[k])
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 // serverState returns what the overview needs to know about this server.
 func (h *Handler) serverState() overview.Server {
 	s := overview.Server{
-		IsStopping: h.notStopping() != nil, IsDrained: h.notDraining() != nil,
-		WantsController: slices.ContainsFunc(h.deps.Settings.Items(), asksForController),
+		IsStopping: h.checkNotStopping() != nil, IsDrained: h.checkNotDraining() != nil,
+		WantsController: slices.ContainsFunc(h.deps.Settings.Items(), enablesController),
 		PartialWipes:    h.deps.Peers.PartialWipes(),
 	}
 	for _, c := range h.deps.Checks {
@@ -20,7 +20,7 @@ func (h *Handler) serverState() overview.Server {
 		}
 	}
 	for _, p := range h.deps.Peers.List() {
-		if report := h.deps.Peers.Report(p.Peer); report != nil { // else it has just left the list
+		if report := h.deps.Peers.Report(p.Peer); report != nil { // nil if the peer was removed after List returned
 			s.Peers = append(s.Peers, *report)
 		}
 	}
@@ -30,11 +30,11 @@ func (h *Handler) serverState() overview.Server {
 	return s
 }
 
-func asksForController(item api.ConfigItem) bool {
+func enablesController(item api.ConfigItem) bool {
 	return item.Key == "enableControllerInNamesrv" && item.Value == "true"
 }
 
-// routeSource returns the peer whose routes clients get, or "" if they get those of this server.
+// routeSource returns the address of the peer from which this server fetches routes, or "" if it serves its own routes.
 func (h *Handler) routeSource() string {
 	addr, _ := h.deps.Peers.Ahead()
 	return addr

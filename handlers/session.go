@@ -8,8 +8,8 @@ import (
 	"fingerpost/internal/httpapi"
 )
 
-// maxLogin is the maximum size in bytes of a login, which anybody can send.
-const maxLogin = 4 << 10
+// maxLoginBytes limits the body of a login request. It is small, because the caller is not authenticated yet.
+const maxLoginBytes = 4 << 10
 
 // login starts a session.
 //
@@ -22,7 +22,7 @@ const maxLogin = 4 << 10
 //	@Failure	429	{object}	api.Problem	"rate-limited"
 //	@Router	/api/v1/session [post]
 func (h *Handler) login(c *httpapi.Call) (httpapi.Reply, error) {
-	body, err := httpapi.Decode[api.Login](c, maxLogin)
+	body, err := httpapi.Decode[api.Login](c, maxLoginBytes)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -32,7 +32,7 @@ func (h *Handler) login(c *httpapi.Call) (httpapi.Reply, error) {
 	return h.whoAmI(c)
 }
 
-// linkSession returns a link that signs in.
+// createSignInLink returns a link that signs a browser in to the dashboard as the caller.
 //
 //	@ID	linkSession
 //	@Summary	Create a sign-in link
@@ -40,7 +40,7 @@ func (h *Handler) login(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Tags	server
 //	@Success	200	{object}	api.SignInLink	"the link"
 //	@Router	/api/v1/session/link [post]
-func (h *Handler) linkSession(c *httpapi.Call) (httpapi.Reply, error) {
+func (h *Handler) createSignInLink(c *httpapi.Call) (httpapi.Reply, error) {
 	if c.Who.Role == auth.Viewer && c.Who.Name == auth.AnonymousName {
 		return httpapi.Reply{}, httpapi.NewProblem("unauthenticated", "A sign-in link requires a token.")
 	}
@@ -48,8 +48,8 @@ func (h *Handler) linkSession(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out, Plain: func() []byte { return []byte(out.URL + "\n") }}, nil
 }
 
-// AdminLink returns a link to the dashboard at a base URL that signs in as the owner of the
-// administrator token, or "" if there is none.
+// AdminLink returns a link that signs a browser in to the dashboard as the administrator. base is the server's URL. The
+// result is "" if there is no administrator token.
 func (h *Handler) AdminLink(base string) string {
 	if who, ok := h.deps.Auth.Admin(); ok {
 		return h.server.SignInLink(who, base).URL

@@ -10,7 +10,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// sharedTopicWarnings returns a warning for each cluster whose topics a broker has joined over REST, or nil.
+// sharedTopicWarnings warns if a broker has registered topics over REST that another cluster also serves, which is
+// usually a mistake: see [convert.View.JoinedCluster]. It returns one warning per cluster.
 func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warnings []api.Note) {
 	g := v.Group(broker)
 	if g == nil {
@@ -30,7 +31,7 @@ func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warni
 	return warnings
 }
 
-// sharedTopicNote says that a broker has joined topics of another cluster over REST.
+// sharedTopicNote returns the warning that a broker has registered topics over REST that another cluster also serves.
 func sharedTopicNote(c *httpapi.Call, broker, cluster string, topics ...string) api.Note {
 	return c.Note("topic-in-other-cluster",
 		"{broker} registered {topic} over REST, which brokers of cluster {cluster} also serve. Clients will use {broker} too, and it is not probed: their requests fail unless it works as a RocketMQ broker.",

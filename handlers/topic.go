@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// selectTopics returns the sorted names of the topics that the query selects. The slice may be shared.
+// selectTopics returns the sorted names of the topics that match the query. The caller must not modify the slice.
 func (h *Handler) selectTopics(c *httpapi.Call) []string {
 	names := c.Snap.TopicNames()
 	if !slices.ContainsFunc([]string{"match", "type", "cluster", "broker", "writable", "readable"}, c.Query.Has) {
@@ -26,20 +26,20 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 			selected = append(selected, name)
 		}
 	}
-	registered := len(selected)
-	for name := range filter.lost {
+	registeredCount := len(selected)
+	for name := range filter.lostBrokers {
 		if c.Snap.Topic(name) == nil && filter.selects(name) {
 			selected = append(selected, name)
 		}
 	}
-	if len(selected) > registered {
+	if len(selected) > registeredCount {
 		slices.Sort(selected)
 	}
 	return selected
 }
 
-// mayList returns a problem if the settings hide lists of topics from anonymous callers.
-func mayList(c *httpapi.Call) error {
+// checkMayListTopics returns an error if the caller is anonymous and the settings disable topic lists.
+func checkMayListTopics(c *httpapi.Call) error {
 	rules := c.Snap.Rules()
 	if c.Who.Name != auth.AnonymousName || rules.EnableAllTopicList && rules.EnableTopicList {
 		return nil
@@ -47,10 +47,10 @@ func mayList(c *httpapi.Call) error {
 	return httpapi.NewProblem("listing-disabled", "Topic lists require authentication on this server.")
 }
 
-// revealsTopics guards a read whose response lists the names of topics.
-func revealsTopics(read httpapi.Handler) httpapi.Handler {
+// guardTopicList wraps a handler whose response lists topic names, so that checkMayListTopics runs first.
+func guardTopicList(read httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
-		if err := mayList(c); err != nil {
+		if err := checkMayListTopics(c); err != nil {
 			return httpapi.Reply{}, err
 		}
 		return read(c)
@@ -84,7 +84,7 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 			summary := v.TopicSummary(t)
 			h.omitUnknownType(&summary)
 			out.Items = append(out.Items, summary)
-		} else { // its brokers left
+		} else { // the topic has lost all its brokers
 			out.Items = append(out.Items, api.TopicSummary{
 				Topic: n, Type: convert.TypeNormal, Clusters: []string{}, PermText: convert.PermText(0), Revision: out.Revision,
 			})
@@ -98,22 +98,23 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 				perm += "*"
 			}
 			tb.Row(t.Topic, t.Type, t.MessageType, t.Clusters, t.BrokerCount, t.ReadQueueNums, t.WriteQueueNums, perm,
-				works(t.Readable, t.Writable), t.Order, t.UpdatedAt)
+				usableOperations(t.Readable, t.Writable), t.Order, t.UpdatedAt)
 		}
 		httpapi.NoteTotal(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
 }
 
-// omitUnknownType clears the message type in a console that reads other name servers: routes do not have it.
+// omitUnknownType clears the message type if the registry is mirrored from other name servers. A mirror is built from
+// routes, which do not carry the message type.
 func (h *Handler) omitUnknownType(t *api.TopicSummary) {
 	if h.deps.Mirrored {
 		t.MessageType = ""
 	}
 }
 
-// works returns what clients can do with a topic.
-func works(readable, writable bool) (out []string) {
+// usableOperations returns the WORKS column of a topic: "read", "write", both or neither.
+func usableOperations(readable, writable bool) (out []string) {
 	if readable {
 		out = append(out, "read")
 	}
@@ -144,8 +145,8 @@ func (h *Handler) getTopic(c *httpapi.Call) (httpapi.Reply, error) {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
-			usable := works(readableQueues(c, q) > 0, c.Snap.WritableQueues(t, q) > 0)
-			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, usable,
+			operations := usableOperations(readableQueues(c, q) > 0, c.Snap.WritableQueues(t, q) > 0)
+			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, operations,
 				convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
 		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
@@ -159,26 +160,26 @@ func (h *Handler) findTopic(c *httpapi.Call) (*registry.Topic, error) {
 	if t := c.Snap.Topic(name); t != nil {
 		return t, nil
 	}
-	return nil, h.noTopic(c, name)
+	return nil, h.topicNotFound(c, name)
 }
 
-// noTopic returns the problem for a topic that no broker has. It says who had it, or else which
-// topic may be meant.
-func (h *Handler) noTopic(c *httpapi.Call, topic string) error {
-	if err := h.unreadTopics(c, topic); err != nil {
+// topicNotFound returns the error for a topic that no broker has. The error names a broker that used to have the topic,
+// or else suggests a similar topic name.
+func (h *Handler) topicNotFound(c *httpapi.Call, topic string) error {
+	if err := h.checkTopicListAvailable(c, topic); err != nil {
 		return err
 	}
 	p := httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)
-	if lost := h.lossNotes(c, topic, ""); len(lost) > 0 {
-		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", lost[0].Detail)
+	if notes := h.lostBrokerNotes(c, topic, ""); len(notes) > 0 {
+		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", notes[0].Detail)
 		return p
 	}
-	if mayList(c) != nil {
+	if checkMayListTopics(c) != nil {
 		return p // suggestions would reveal names
 	}
-	if near := suggestTopics(c.Snap, topic); len(near) > 0 {
-		p.Suggestions = near
-		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", near[0])
+	if similarNames := suggestTopics(c.Snap, topic); len(similarNames) > 0 {
+		p.Suggestions = similarNames
+		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", similarNames[0])
 	}
 	return p
 }

@@ -491,7 +491,7 @@ func TestOrderedTopicThatFailsInPart(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"route?format=text", "route/explain"} {
-		if a := e.get("/api/v1/topics/T/"+path).ok(t, 200); !strings.Contains(string(a.body), orderFails) {
+		if a := e.get("/api/v1/topics/T/"+path).ok(t, 200); !strings.Contains(string(a.body), orderConfFailsNote) {
 			t.Errorf("%s: %s", path, a.body)
 		}
 	}

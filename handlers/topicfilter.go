@@ -11,18 +11,19 @@ import (
 	"fingerpost/registry"
 )
 
-// topicFilter is the query of a list of topics. It may visit every topic, so it computes only what the query asks about.
+// topicFilter holds the query parameters that filter a topic list. It may be applied to every topic, so it computes
+// only the properties that the query filters by.
 type topicFilter struct {
 	view     *convert.View
 	overview *overview.Watcher
 
 	pattern                  string
 	types, clusters, brokers []string
-	// writable and readable are nil if the query lacks them.
+	// writable and readable are nil if the parameter is not set.
 	writable, readable *bool
-	// lost has the brokers that left with each topic, and clusterOf their clusters.
-	lost      map[string][]string
-	clusterOf map[string]string
+	// lostBrokers maps each unwritable topic to the brokers that used to serve it: see [overview.Watcher.Lost].
+	lostBrokers     map[string][]string
+	clusterByBroker map[string]string
 }
 
 func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
@@ -42,13 +43,13 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		writable: optionalFlag("writable"),
 		readable: optionalFlag("readable"),
 	}
-	if f.asksForState() {
-		f.lost, f.clusterOf = f.overview.Lost(), make(map[string]string)
+	if f.filtersByState() {
+		f.lostBrokers, f.clusterByBroker = f.overview.Lost(), make(map[string]string)
 		for _, l := range f.overview.Left() {
-			f.clusterOf[l.Name] = l.Cluster
+			f.clusterByBroker[l.Name] = l.Cluster
 		}
-		for _, g := range c.Snap.Groups() { // some came back without topics
-			f.clusterOf[g.Name] = g.Cluster
+		for _, g := range c.Snap.Groups() { // a lost broker may be online again, but without the topic
+			f.clusterByBroker[g.Name] = g.Cluster
 		}
 	}
 	return f
@@ -66,7 +67,7 @@ func candidatesFor(pattern string, sorted []string) []string {
 	return rest[:count]
 }
 
-func (f *topicFilter) asksForState() bool { return f.writable != nil || f.readable != nil }
+func (f *topicFilter) filtersByState() bool { return f.writable != nil || f.readable != nil }
 
 func (f *topicFilter) selects(name string) bool {
 	switch {
@@ -74,23 +75,24 @@ func (f *topicFilter) selects(name string) bool {
 		return false
 	case len(f.types) > 0 && !slices.Contains(f.types, f.view.TopicType(name)):
 		return false
-	case !f.asksForState() && len(f.clusters) == 0 && len(f.brokers) == 0:
+	case !f.filtersByState() && len(f.clusters) == 0 && len(f.brokers) == 0:
 		return true
 	}
 	t := f.view.Snapshot.Topic(name)
 	if !f.selectsState(t) {
 		return false
 	}
-	had := slices.ContainsFunc(f.lost[name], func(broker string) bool { return f.selectsBroker(broker, f.clusterOf[broker]) })
+	matchesLostBroker := slices.ContainsFunc(f.lostBrokers[name], func(broker string) bool { return f.selectsBroker(broker, f.clusterByBroker[broker]) })
 	if t == nil {
-		return had
+		return matchesLostBroker
 	}
-	// In the overview a topic counts for the clusters that still have it.
-	isServed := func(q registry.QueueData) bool { return f.selectsBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
-	return had && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isServed)
+	// As in the overview, a topic that still has a route belongs only to the clusters that serve it now.
+	isOnSelectedBroker := func(q registry.QueueData) bool { return f.selectsBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
+	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
 }
 
-// selectsState leaves out topics that were closed on purpose. t is nil for a topic whose brokers have all left.
+// selectsState applies the filters writable and readable. A topic that is read-only or write-only on purpose is not
+// listed as unwritable or unreadable. t is nil for a topic that has lost all its brokers.
 func (f *topicFilter) selectsState(t *registry.Topic) bool {
 	switch {
 	case f.writable != nil && *f.writable != (t != nil && f.view.Writable(t)):
@@ -102,8 +104,8 @@ func (f *topicFilter) selectsState(t *registry.Topic) bool {
 	case f.readable != nil && overview.WriteOnly(t):
 		return false
 	}
-	isClosed := f.writable != nil && !*f.writable && f.lost[t.Name] == nil && f.overview.Closed(f.view, t)
-	return !isClosed
+	isReadOnlyOnPurpose := f.writable != nil && !*f.writable && f.lostBrokers[t.Name] == nil && f.overview.Closed(f.view, t)
+	return !isReadOnlyOnPurpose
 }
 
 func (f *topicFilter) selectsBroker(broker, cluster string) bool {

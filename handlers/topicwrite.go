@@ -12,7 +12,7 @@ import (
 	"fingerpost/registry"
 )
 
-// deleteTopic deletes a topic, or deletes it only from one cluster.
+// deleteTopic deletes a topic from the registry, for all clusters or for the cluster in the query.
 //
 //	@ID	deleteTopic
 //	@Summary	Delete a topic
@@ -31,20 +31,20 @@ func (h *Handler) deleteTopic(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	cluster := c.Query.One("cluster")
-	if c.Query.Has("cluster") && c.Snap.Clusters()[cluster] == nil { // "" must not mean all
+	if c.Query.Has("cluster") && c.Snap.Clusters()[cluster] == nil { // an empty name must not select all clusters
 		return httpapi.Reply{}, httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.",
 			"cluster", strconv.Quote(cluster))
 	}
 	out := c.Snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
 	if !c.DryRun {
-		if out, err = h.conditional(c).DeleteTopic(t.Name, cluster, c.Cause()); err != nil {
+		if out, err = h.conditionalRegistry(c).DeleteTopic(t.Name, cluster, c.Cause()); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
-	return topicDeleted(c, t.Name, out, h.deleteWith(c, t.Name, out.MayReturn)), nil
+	return topicDeletedReply(c, t.Name, out, h.mqadminDeleteCommands(c, t.Name, out.MayReturn)), nil
 }
 
-// deleteTopicPart deletes a topic from one broker.
+// deleteTopicFromBroker deletes a topic from one broker.
 //
 //	@ID	deleteTopicPart
 //	@Summary	Delete a topic from one broker
@@ -55,7 +55,7 @@ func (h *Handler) deleteTopic(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.TopicDeleted	"the brokers that had the topic, and those that may register it again"
 //	@Failure	404	{object}	api.Problem	"topic-not-found, broker-not-found"
 //	@Router	/api/v1/topics/{topic}/brokers/{brokerName} [delete]
-func (h *Handler) deleteTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
+func (h *Handler) deleteTopicFromBroker(c *httpapi.Call) (httpapi.Reply, error) {
 	t, err := h.findTopic(c)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -66,7 +66,7 @@ func (h *Handler) deleteTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	out := c.Snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == g.Name })
 	if !c.DryRun {
-		if out, err = h.conditional(c).DeleteTopicOf(t.Name, g.Name, c.Cause()); err != nil {
+		if out, err = h.conditionalRegistry(c).DeleteTopicOf(t.Name, g.Name, c.Cause()); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
@@ -74,36 +74,36 @@ func (h *Handler) deleteTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, httpapi.NewProblem("topic-not-found", "Broker {broker} does not have topic {topic}.",
 			"broker", g.Name, "topic", t.Name)
 	}
-	return topicDeleted(c, t.Name, out, nil), nil // mqadmin deletes from whole clusters only
+	return topicDeletedReply(c, t.Name, out, nil), nil // no command to suggest: mqadmin deletes from whole clusters only
 }
 
-// deleteWith returns the commands that delete a topic on brokers.
-func (h *Handler) deleteWith(c *httpapi.Call, topic string, brokers []string) (commands []string) {
-	a := h.deps.Addresses(c.Request.Host)
-	at := cmp.Or(a.Remote, a.Local)
+// mqadminDeleteCommands returns the commands that delete a topic on the brokers themselves, one command per cluster.
+func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokers []string) (commands []string) {
+	addresses := h.deps.Addresses(c.Request.Host)
+	namesrvAddr := cmp.Or(addresses.Remote, addresses.Local)
 	for _, g := range c.Snap.GroupsForTools() {
 		if slices.Contains(brokers, g.Name) {
-			commands = append(commands, "sh bin/mqadmin deleteTopic -n "+at+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
+			commands = append(commands, "sh bin/mqadmin deleteTopic -n "+namesrvAddr+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
 		}
 	}
 	slices.Sort(commands)
 	return slices.Compact(commands)
 }
 
-// nothingDeleted is the reply for a topic that only peers have.
-func nothingDeleted(c *httpapi.Call) httpapi.Reply {
-	return topicDeleted(c, c.Param("topic"), registry.Deleted{From: []string{}, Revision: c.Snap.Revision}, nil)
+// nothingDeletedReply is the reply for a topic that only peers have.
+func nothingDeletedReply(c *httpapi.Call) httpapi.Reply {
+	return topicDeletedReply(c, c.Param("topic"), registry.Deleted{From: []string{}, Revision: c.Snap.Revision}, nil)
 }
 
-func topicDeleted(c *httpapi.Call, topic string, d registry.Deleted, deleteWith []string) httpapi.Reply {
+func topicDeletedReply(c *httpapi.Call, topic string, d registry.Deleted, commands []string) httpapi.Reply {
 	out := api.TopicDeleted{
-		Topic: topic, RemovedFrom: d.From, MayReturnFrom: append([]string{}, d.MayReturn...), DeleteWith: deleteWith,
+		Topic: topic, RemovedFrom: d.From, MayReturnFrom: append([]string{}, d.MayReturn...), DeleteWith: commands,
 		DryRun: c.DryRun, Revision: c.Revision(d.Revision),
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "REMOVED-FROM", "MAY-RETURN-FROM")
 		tb.Row(topic, d.From, d.MayReturn)
-		for _, command := range deleteWith {
+		for _, command := range commands {
 			tb.Note("%s", c.Language().Text("to delete it on the brokers too: {command}", "command", command))
 		}
 		return tb

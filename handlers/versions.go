@@ -13,16 +13,18 @@ import (
 
 func digestOf(parts ...any) string { return convert.Digest(httpapi.EncodeJSON(parts)) }
 
+// topicVersion returns the version of the topic in the request path, for its ETag and for If-Match. The version is zero
+// if the topic does not exist. memberVersion, brokerVersion and keyVersion do the same for their resources.
 func topicVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	t := s.Topic(c.Param("topic"))
 	if t == nil {
 		return httpapi.Version{}
 	}
-	registered := generic.Map(t.Queues(), func(q registry.QueueData) registry.TopicConfig {
+	configs := generic.Map(t.Queues(), func(q registry.QueueData) registry.TopicConfig {
 		config, _ := s.Registered(q.Broker, t.Name)
 		return config
 	})
-	return httpapi.Version{Digest: digestOf(t.Name, t.Queues(), registered, t.Mappings()), Revision: c.Revision(t.Revision)}
+	return httpapi.Version{Digest: digestOf(t.Name, t.Queues(), configs, t.Mappings()), Revision: c.Revision(t.Revision)}
 }
 
 func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
@@ -31,8 +33,8 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if m == nil || err != nil {
 		return httpapi.Version{}
 	}
-	topics := convert.Cached(s, registeredHashKey{broker: m.Name}, func() uint64 { return hashOfTopics(s, m.Name, appendRegistered) })
-	parts := []any{stableRegistration(m), topics}
+	topicsHash := convert.Cached(s, topicConfigHashKey{broker: m.Name}, func() uint64 { return hashOfTopics(s, m.Name, appendTopicConfig) })
+	parts := []any{stableRegistration(m), topicsHash}
 	for _, member := range s.Group(m.Name).Members {
 		if member.ID == id && len(member.Filters) > 0 {
 			parts = append(parts, member.Filters)
@@ -47,12 +49,13 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 		return httpapi.Version{}
 	}
 	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
-	topics := convert.Cached(s, routedHashKey{broker: g.Name}, func() uint64 { return hashOfTopics(s, g.Name, appendRouted) })
+	topicsHash := convert.Cached(s, routeQueuesHashKey{broker: g.Name}, func() uint64 { return hashOfTopics(s, g.Name, appendRouteQueues) })
 	isWiped := s.Wiped(g.Name) != nil
-	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, topics)}
+	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, topicsHash)}
 }
 
-// stableRegistration returns a registration without what each server adds to it by itself.
+// stableRegistration returns a registration without the fields that differ from server to server: probe details, and a
+// data version that this server generated.
 func stableRegistration(l *registry.Live) registry.MemberInfo {
 	info := l.MemberInfo
 	info.Probe = registry.ProbeStatus{}
@@ -67,46 +70,49 @@ func stableRegistration(l *registry.Live) registry.MemberInfo {
 
 // Keys of the cached results of hashOfTopics.
 type (
-	registeredHashKey struct{ broker string }
-	routedHashKey     struct{ broker string }
+	topicConfigHashKey struct{ broker string }
+	routeQueuesHashKey struct{ broker string }
 )
 
 // brokerTopic is a topic on one broker.
 type brokerTopic struct {
-	routed     registry.QueueData
-	registered registry.TopicConfig
-	mappings   []*registry.Mapping // of all brokers
+	routeQueues registry.QueueData
+	config      registry.TopicConfig
+	mappings    []*registry.Mapping // of all brokers
 }
 
-// hashOfTopics returns a hash of what encode appends for each of a broker's topics. It is a sum, because topics come
-// in no particular order.
+// hashOfTopics encodes and hashes each topic of a broker. It returns the sum of the hashes, which does not depend on
+// the order of the topics.
 func hashOfTopics(s *registry.Snapshot, broker string, encode func([]byte, brokerTopic) []byte) (sum uint64) {
 	var entry []byte
 	for t, config := range s.BrokerTopics(broker) {
 		q, _ := t.Queue(broker)
 		entry = append(entry[:0], t.Name...)
-		entry = encode(entry, brokerTopic{routed: q, registered: config, mappings: t.Mappings()})
+		entry = encode(entry, brokerTopic{routeQueues: q, config: config, mappings: t.Mappings()})
 		hash := sha256.Sum256(entry)
 		sum += binary.BigEndian.Uint64(hash[:])
 	}
 	return sum
 }
 
-// appendRouted appends the queues that routes show.
-func appendRouted(entry []byte, t brokerTopic) []byte { return appendQueues(entry, t.routed.QueueSpec) }
+// appendRouteQueues appends the topic's queue data as it appears in routes.
+func appendRouteQueues(entry []byte, t brokerTopic) []byte {
+	return appendQueues(entry, t.routeQueues.QueueSpec)
+}
 
-// appendRegistered appends all that is stored of a topic. It adds nothing to the queues of a plain topic, whose hash
-// is thus the same on nodes of earlier releases.
-func appendRegistered(entry []byte, t brokerTopic) []byte {
-	entry = appendRouted(entry, t)
-	if plain := (registry.TopicConfig{QueueSpec: t.routed.QueueSpec}); t.registered != plain {
-		entry = appendQueues(entry, t.registered.QueueSpec)
-		entry = strconv.AppendBool(entry, t.registered.Order)
-		entry = strconv.AppendBool(entry, t.registered.MultiTag)
-		entry = append(entry, t.registered.Attributes...)
+// appendTopicConfig appends the topic's queue data, registered configuration and static topic mapping. The
+// configuration is left out if it only repeats the queue data, so that an ordinary topic has the same hash as in
+// earlier releases.
+func appendTopicConfig(entry []byte, t brokerTopic) []byte {
+	entry = appendRouteQueues(entry, t)
+	if queuesOnly := (registry.TopicConfig{QueueSpec: t.routeQueues.QueueSpec}); t.config != queuesOnly {
+		entry = appendQueues(entry, t.config.QueueSpec)
+		entry = strconv.AppendBool(entry, t.config.Order)
+		entry = strconv.AppendBool(entry, t.config.MultiTag)
+		entry = append(entry, t.config.Attributes...)
 	}
 	for _, mapping := range t.mappings {
-		if mapping.Broker == t.routed.Broker {
+		if mapping.Broker == t.routeQueues.Broker {
 			entry = append(entry, httpapi.EncodeJSON(mapping)...)
 		}
 	}
@@ -131,7 +137,8 @@ func versionOfValue(c *httpapi.Call, value string) string {
 	return convert.Digest([]byte(c.Param("namespace") + "\x00" + c.Param("key") + "\x00" + value))
 }
 
-// configVersion is a revision, because each server has settings of its own.
+// configVersion returns the version of the settings. It is a local revision instead of a content hash, because each
+// server has its own settings.
 func (h *Handler) configVersion(c *httpapi.Call, _ *registry.Snapshot) httpapi.Version {
 	return httpapi.Version{Digest: c.Revision(h.deps.Settings.Version())}
 }

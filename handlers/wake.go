@@ -8,8 +8,9 @@ import (
 	"fingerpost/registry"
 )
 
-// wakeLongPolls follows the history from the cursor until ctx ends, and wakes the long polls that each change
-// may concern; they check whether it did. After a reset it wakes all.
+// wakeLongPolls follows the registry's history until ctx ends, and wakes the long polls that each change may affect.
+// Each long poll then checks whether its response has changed. If the cursor is reset, changes may have been missed, so
+// all long polls are woken.
 func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 	for {
 		tail := h.deps.Registry.Tail()
@@ -19,7 +20,7 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 				h.wakeAll()
 			}
 			for _, change := range batch {
-				h.wake(change)
+				h.wakeAffected(change)
 			}
 		}
 		select {
@@ -32,8 +33,8 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 
 func (h *Handler) wakeAll() { h.waiters.WakeFunc(func(string) bool { return true }) }
 
-// wake wakes the long polls of lists, and those of the topics whose routes a change may affect.
-func (h *Handler) wake(c *registry.Change) {
+// wakeAffected wakes the long polls that wait for any change, and the long polls on topics whose routes c may affect.
+func (h *Handler) wakeAffected(c *registry.Change) {
 	if len(c.Config) > 0 {
 		h.wakeAll()
 		return
@@ -49,17 +50,17 @@ func (h *Handler) wake(c *registry.Change) {
 	}
 	if len(c.Members) > 0 {
 		snap := h.deps.Registry.Snapshot()
-		h.waiters.WakeFunc(func(topic string) bool { return servesAny(snap.Topic(topic), c.Members) })
+		h.waiters.WakeFunc(func(topic string) bool { return isOnChangedBroker(snap.Topic(topic), c.Members) })
 	}
 }
 
-// servesAny reports whether a topic, which may be nil, is on the broker of a changed member.
-func servesAny(t *registry.Topic, members []registry.MemberChange) bool {
+// isOnChangedBroker reports whether the topic has queues on a broker that one of the member changes affects. t may be nil.
+func isOnChangedBroker(t *registry.Topic, members []registry.MemberChange) bool {
 	if t == nil {
 		return false
 	}
 	for i := range members {
-		if _, serves := t.Queue(members[i].Broker); serves && members[i].Op != registry.OpRejected {
+		if _, hasTopic := t.Queue(members[i].Broker); hasTopic && members[i].Op != registry.OpRejected {
 			return true
 		}
 	}

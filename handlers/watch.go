@@ -14,6 +14,7 @@ import (
 )
 
 const (
+	// maxQuiet is the largest value of ?quiet: see [watch.Stream.Quiet].
 	maxQuiet = time.Minute
 	// reconnectMillis is how long an EventSource waits before it reconnects.
 	reconnectMillis = 2000
@@ -44,7 +45,7 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	client := &streamClient{Call: c, contentType: streamType(c)}
+	client := &streamClient{Call: c, contentType: streamContentType(c)}
 	stream := &watch.Stream{
 		Registry:    h.deps.Registry,
 		Metrics:     h.streamMetrics,
@@ -61,11 +62,11 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := c.Query.Err(); err != nil {
 		return httpapi.Reply{}, err
 	}
-	end, err := c.BeginWatch(httpapi.OverStream)
+	endWatch, err := c.BeginWatch(httpapi.OverStream)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	defer end()
+	defer endWatch()
 
 	header := c.Header()
 	header.Set("Content-Type", client.contentType)
@@ -90,7 +91,7 @@ func watcherOf(c *httpapi.Call) watch.Watcher {
 	return watch.Watcher{Anonymous: c.Who.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
 }
 
-func streamType(c *httpapi.Call) string {
+func streamContentType(c *httpapi.Call) string {
 	switch c.Query.One("format") {
 	case "sse":
 		return httpapi.MediaEventStream
@@ -101,8 +102,8 @@ func streamType(c *httpapi.Call) string {
 	}
 }
 
-// resumeAfter returns the revision after which a stream resumes, or nil. The header takes
-// precedence, because an EventSource reconnects with its original URL.
+// resumeAfter returns the revision after which a stream resumes, or nil. Last-Event-ID takes precedence over ?since,
+// because an EventSource reconnects with its original URL.
 func resumeAfter(c *httpapi.Call) *watch.Revision {
 	name, value := "Last-Event-ID", c.Request.Header.Get("Last-Event-ID")
 	if value == "" {
@@ -118,7 +119,7 @@ func resumeAfter(c *httpapi.Call) *watch.Revision {
 	return &revision
 }
 
-// streamClient implements [watch.Client] for a response.
+// streamClient implements [watch.Client] by writing server-sent events or NDJSON to the HTTP response.
 type streamClient struct {
 	*httpapi.Call
 	contentType string

@@ -21,11 +21,11 @@ import (
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [delete]
 func (h *Handler) wipeWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
-	return changeWritePerm(c, h.conditional(c).WipeWritePerm, convert.Wiped)
+	return changeWritePerm(c, h.conditionalRegistry(c).WipeWritePerm, convert.Wiped)
 }
 
-// restoreWritePerm restores the registered permissions of a broker's topics, or makes all of
-// them readable and writable.
+// restoreWritePerm restores the registered permissions of a broker's topics. With ?mode=rw, it makes all the topics
+// readable and writable instead.
 //
 //	@ID	restoreWritePerm
 //	@Summary	Restore the write permission of a broker
@@ -39,46 +39,46 @@ func (h *Handler) wipeWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [put]
 func (h *Handler) restoreWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
-	restore := h.conditional(c).RestoreWritePerm
+	restore := h.conditionalRegistry(c).RestoreWritePerm
 	if c.Query.Word("mode", "previous", "rw") == "rw" {
-		restore = h.conditional(c).ForceWritePerm
+		restore = h.conditionalRegistry(c).ForceWritePerm
 	}
 	return changeWritePerm(c, restore, convert.Granted)
 }
 
-func changeWritePerm(c *httpapi.Call, here func(string, registry.Cause) (int, bool, error), perm string) (httpapi.Reply, error) {
+func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, bool, error), perm string) (httpapi.Reply, error) {
 	g, err := findBroker(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	topics := c.Snap.BrokerTopicCount(g.Name)
+	topicCount := c.Snap.BrokerTopicCount(g.Name)
 	if !c.DryRun {
-		if topics, _, err = here(g.Name, c.Cause()); err != nil {
+		if topicCount, _, err = apply(g.Name, c.Cause()); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
 	c.Refresh()
-	return writePermChanged(c, perm, topics), nil
+	return writePermReply(c, perm, topicCount), nil
 }
 
-func writePermChanged(c *httpapi.Call, perm string, topics int) httpapi.Reply {
+func writePermReply(c *httpapi.Call, perm string, topicCount int) httpapi.Reply {
 	out := api.WritePermChanged{
-		BrokerName: c.Param("brokerName"), WritePerm: perm, TopicCount: topics,
+		BrokerName: c.Param("brokerName"), WritePerm: perm, TopicCount: topicCount,
 		DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision),
 	}
 	out.ReadOnly = perm == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
-	var unwritable []string
+	var unwritableTopics []string
 	if perm == convert.Wiped {
-		unwritable = convert.UnwritableAfterWipe(c.Snap, out.BrokerName)
+		unwritableTopics = convert.UnwritableAfterWipe(c.Snap, out.BrokerName)
 	}
-	if len(unwritable) > 0 {
-		out.UnwritableTopics = &unwritable
+	if len(unwritableTopics) > 0 {
+		out.UnwritableTopics = &unwritableTopics
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "WRITE", "TOPICS")
-		tb.Row(out.BrokerName, writeText(out.WritePerm, out.ReadOnly), out.TopicCount)
-		if len(unwritable) > 0 {
-			tb.Note("%s", texttable.Cell(c.Language().Format(convert.UnwritableNote(unwritable))))
+		tb.Row(out.BrokerName, writePermText(out.WritePerm, out.ReadOnly), out.TopicCount)
+		if len(unwritableTopics) > 0 {
+			tb.Note("%s", texttable.Cell(c.Language().Format(convert.UnwritableNote(unwritableTopics))))
 		}
 		if perm == convert.Wiped {
 			tb.Note("%s", c.Language().Format(convert.WipeLasts()))
@@ -93,8 +93,8 @@ func writePermChanged(c *httpapi.Call, perm string, topics int) httpapi.Reply {
 	}}
 }
 
-// writeText returns the column WRITE of a table, in which it matters most that the broker itself is read-only.
-func writeText(perm string, isReadOnly bool) string {
+// writePermText returns the WRITE column of a broker. A broker that is itself read-only is shown as such, whatever perm is.
+func writePermText(perm string, isReadOnly bool) string {
 	if isReadOnly {
 		return "read-only"
 	}

@@ -82,7 +82,7 @@ func TestAssetsAreForEver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := d.files["app.js"].text
+	want := d.files["app.js"].content
 	if !bytes.Equal(got, want) {
 		t.Error("what comes out of the compression is not what went in")
 	}
@@ -117,9 +117,9 @@ func TestWhatIsNotThere(t *testing.T) {
 // The files for the first view have at most 100 KB compressed.
 func TestFirstViewIsSmall(t *testing.T) {
 	d := newDashboard(t)
-	total := len(d.page.zipped())
-	for _, m := range regexp.MustCompile(`(?:href|src)="`+d.Version()+`/([^"]+)"`).FindAllSubmatch(d.page.text, -1) {
-		total += len(d.files[string(m[1])].zipped())
+	total := len(d.index.gzipped())
+	for _, m := range regexp.MustCompile(`(?:href|src)="`+d.Version()+`/([^"]+)"`).FindAllSubmatch(d.index.content, -1) {
+		total += len(d.files[string(m[1])].gzipped())
 	}
 	t.Logf("the first view takes %d bytes", total)
 	if total > 100<<10 {

@@ -3,11 +3,11 @@
 // [Dashboard] serves index.html uncached and all other files under a path with a hash of their
 // content, so that browsers can cache them forever and a page never mixes two versions.
 //
-// [Feed] is the websocket, with JSON text frames. A client receives the current state and then
-// every change, or subscribes to a part of them. Each subscription is a cursor in the registry's
-// history, so the feed never waits for a client: one that falls out of the history gets a reset and
-// requests the current state again.
+// [Feed] is the websocket, with JSON text frames. By default a client receives the current state and then every change;
+// it can subscribe with a filter instead. Each subscription is a cursor in the registry's history, so the feed never
+// waits for a slow client. If the history no longer has the changes that a client needs, the client gets a reset
+// message and requests the current state again.
 //
-// A feed has one goroutine that sets the pace, and three for each socket: one reads, one writes,
-// and one checks that the connection is alive.
+// A feed has one goroutine that decides when changes are sent, and three for each socket: one reads, one writes, and
+// one checks that the connection is alive.
 package web

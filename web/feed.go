@@ -20,33 +20,35 @@ import (
 // FeedOptions configure a [Feed]. Registry and Authenticate are required.
 type FeedOptions struct {
 	Registry *registry.Registry
-	// Authenticate returns the caller's role, and false if the caller may not read. It is called
-	// when a socket opens and then, with the same request, regularly and before each message;
-	// the socket is closed when the role changes.
+	// Authenticate returns the caller's role, and false if the caller may not read. It is called with the upgrade
+	// request when a socket opens, before each outgoing message, and periodically. The socket is closed when the role
+	// changes.
 	Authenticate func(*http.Request) (role string, ok bool)
 	// Origins are additional web origins, such as https://ns.example.com, whose pages may open
 	// the feed. The request's own host is always allowed.
 	Origins []string
-	// Behind reports whether the server is behind its peers. Subscribers then wait for their snapshots. It
-	// may be nil.
+	// Behind reports whether the server lacks brokers that its peers have. While it returns true, the snapshots of
+	// subscribers are delayed. Behind may be nil.
 	Behind func() bool
-	// Version and Assets are sent to pages.
+	// Version is the server's version, and Assets is [Dashboard.Version]. Both are sent in the hello message.
 	Version, Assets string
 	// Log receives debug messages about sockets; the default discards them.
 	Log *slog.Logger
 	// Registerer receives the metrics of the feed. It may be nil.
 	Registerer prometheus.Registerer
-	// RequireSubscribe sends a socket only hello until it subscribes. By default it also receives a
-	// snapshot and all changes.
+	// RequireSubscribe makes the feed send only the hello message until the client subscribes. By default a new client
+	// also receives a snapshot and all changes.
 	RequireSubscribe bool
-	// LegacyForms sends versions and the types of errors as the first release did.
+	// LegacyForms selects the formats of the first release: RocketMQ versions such as V5_5_0, and problem types such as
+	// /problems/forbidden.
 	LegacyForms bool
 }
 
 const (
 	// batchInterval is the shortest time between two messages with changes.
 	batchInterval = 100 * time.Millisecond
-	// bookmarkInterval is the time between two bookmarks, which also contain heartbeats.
+	// bookmarkInterval is the time between two bookmarks. A bookmark is a message that confirms the client's revision
+	// and lists recent broker heartbeats.
 	bookmarkInterval = 5 * time.Second
 )
 
@@ -62,9 +64,9 @@ type Feed struct {
 	mu      sync.Mutex
 	sockets map[*socket]struct{}
 
-	ctx    context.Context // ends with Close, which cancels it with mu held
+	ctx    context.Context // Close cancels ctx while holding mu
 	cancel context.CancelCauseFunc
-	wg     sync.WaitGroup // run and the sockets
+	wg     sync.WaitGroup // counts the run goroutine and the open sockets
 }
 
 // NewFeed returns a feed and starts following the registry.
@@ -89,9 +91,9 @@ func NewFeed(o FeedOptions) *Feed {
 	return f
 }
 
-// Close closes every socket (1001) and waits for all goroutines, which takes some seconds if a
-// page does not respond. It is needed because http.Server.Shutdown ignores hijacked connections.
-// It may be called twice.
+// Close closes every socket with the status "going away" and waits for all goroutines, which takes a few seconds if a
+// client does not respond. Close is needed because http.Server.Shutdown ignores hijacked connections. It may be called
+// more than once.
 func (f *Feed) Close() {
 	f.mu.Lock()
 	f.cancel(goingAway)
@@ -118,7 +120,7 @@ func (f *Feed) remove(s *socket) {
 	f.wg.Done()
 }
 
-// viewOf returns the view from which messages are created.
+// viewOf wraps a snapshot for conversion to API types.
 func viewOf(s *registry.Snapshot) *convert.View {
 	return &convert.View{Snapshot: s, Now: time.Now()}
 }

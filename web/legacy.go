@@ -8,12 +8,13 @@ import (
 	"fingerpost/registry"
 )
 
-// startsSilent reports whether a socket receives only hello until it subscribes. The dashboard never subscribes.
-func (f *Feed) startsSilent(r *http.Request) bool {
+// requiresSubscribe reports whether a client receives only the hello message until it subscribes. The dashboard is
+// exempt, because it never subscribes.
+func (f *Feed) requiresSubscribe(r *http.Request) bool {
 	return f.opts.RequireSubscribe && !r.URL.Query().Has("dashboard")
 }
 
-// view is like [viewOf], in the configured forms.
+// view is [viewOf] with [FeedOptions.LegacyForms] applied.
 func (f *Feed) view(s *registry.Snapshot) *convert.View {
 	v := viewOf(s)
 	v.LegacyForms = f.opts.LegacyForms

@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Operations of messages.
+// Values of the field "op" in the server's messages.
 const (
 	opHello    = "hello"
 	opSnapshot = "snapshot"
@@ -25,8 +25,8 @@ const (
 	opError    = "error"
 )
 
-// maxTopics and maxMembers bound a part of a snapshot to about 100 KB each.
-const maxTopics, maxMembers = 1000, 150
+// A snapshot is sent in several messages, called parts. These limits keep a part at about 100 KB.
+const maxTopicsPerPart, maxMembersPerPart = 1000, 150
 
 // snapshotFrames yields the current state: first the brokers, then the topics. Each message is
 // created when it is written, so a socket holds only one at a time.
@@ -39,7 +39,7 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 			return yield(frame)
 		}
 		for _, g := range v.Groups() {
-			if len(part.Members) >= maxMembers && !send() {
+			if len(part.Members) >= maxMembersPerPart && !send() {
 				return
 			}
 			addGroup(v, f, g, part)
@@ -47,7 +47,8 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 		if part.Outline = outlineOf(v, f); part.Outline != nil && !send() {
 			return
 		}
-		// Topics with equal queues share one slice, which is sent once.
+		// Topics with equal queue data share one slice, called a layout. Each layout is sent once, and topics refer to
+		// it by index.
 		layouts := make(map[*registry.QueueData]int)
 		for t := range f.MatchingTopics(v.Snapshot) {
 			queues := t.Queues()
@@ -60,7 +61,7 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 			part.Topics = append(part.Topics, api.FeedTopic{
 				Topic: t.Name, Layout: layout, UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), FeedTopicFacts: factsOf(v, t),
 			})
-			if len(part.Topics) == maxTopics && !send() {
+			if len(part.Topics) == maxTopicsPerPart && !send() {
 				return
 			}
 		}
@@ -69,7 +70,8 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	}
 }
 
-// addGroup adds the members and the wiped write permission of a group, if they match.
+// addGroup adds a broker group's members to a snapshot part, and an entry if its write permission is wiped. Both are
+// subject to the filter.
 func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
 	if f.WantsMembers() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
@@ -83,10 +85,13 @@ func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.F
 	}
 }
 
-// factsOf returns the properties of a topic besides its queues.
+// defaultMessageType is the message type that the feed leaves out.
+const defaultMessageType = "NORMAL"
+
+// factsOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.
 func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	out := api.FeedTopicFacts{Mapping: t.Mappings() != nil}
-	if messageType := v.MessageType(t); messageType != "NORMAL" {
+	if messageType := v.MessageType(t); messageType != defaultMessageType {
 		out.MessageType = messageType
 	}
 	out.Order = slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
@@ -96,43 +101,44 @@ func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	return out
 }
 
-// outlineOf counts the matching topics. It returns nil if there are too few for a second message.
+// outlineOf counts the matching topics, in total and per broker, so that a client has the counts before all topics have
+// arrived. It returns nil if the topics fit into one part.
 func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
-	served, unwritable := make(map[string]int), make(map[string]int)
+	topicsByBroker, unwritableByBroker := make(map[string]int), make(map[string]int)
 	isWritable := func(q registry.QueueData) bool { return q.Perm&registry.PermWrite != 0 }
-	// Topics with equal queues share one slice, which is read once.
-	layouts, uses := [][]registry.QueueData{}, make(map[*registry.QueueData]int)
+	// Topics with equal queue data share one slice, called a layout. Each layout is examined only once.
+	layouts, topicsByLayout := [][]registry.QueueData{}, make(map[*registry.QueueData]int)
 	for t := range f.MatchingTopics(v.Snapshot) {
 		queues := t.Queues()
-		if uses[&queues[0]] == 0 {
+		if topicsByLayout[&queues[0]] == 0 {
 			layouts = append(layouts, queues)
 		}
-		uses[&queues[0]]++
+		topicsByLayout[&queues[0]]++
 		out.Topics++
 	}
-	if out.Topics < maxTopics {
+	if out.Topics < maxTopicsPerPart {
 		return nil
 	}
 	for _, queues := range layouts {
-		topics, writable := uses[&queues[0]], slices.ContainsFunc(queues, isWritable)
+		topics, writable := topicsByLayout[&queues[0]], slices.ContainsFunc(queues, isWritable)
 		for _, q := range f.MatchingQueues(v.Snapshot, queues) {
-			served[q.Broker] += topics
+			topicsByBroker[q.Broker] += topics
 			if !writable {
-				unwritable[q.Broker] += topics
+				unwritableByBroker[q.Broker] += topics
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(served)) {
+	for _, name := range slices.Sorted(maps.Keys(topicsByBroker)) {
 		out.Brokers = append(out.Brokers, api.FeedBrokerOutline{
-			BrokerName: name, TopicCount: served[name], Unwritable: unwritable[name],
+			BrokerName: name, TopicCount: topicsByBroker[name], Unwritable: unwritableByBroker[name],
 		})
 	}
 	return out
 }
 
-// changesFrame returns a message with the matching changes and the current state of what they
-// change, or nil if none matches.
+// changesFrame encodes the changes that match the filter, with the current state of the affected brokers and topics. It
+// returns nil if no change matches.
 func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) []byte {
 	part := new(api.FeedChanges)
 	for _, c := range batch {
@@ -144,12 +150,12 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 		return nil
 	}
 	addDetails(v, f, part)
-	last := part.Items[len(part.Items)-1].Revision
-	return mustJSON(api.FeedMessage{Op: opChanges, Revision: last, Time: api.TimeOf(v.Now), FeedChanges: part})
+	lastRevision := part.Items[len(part.Items)-1].Revision
+	return mustJSON(api.FeedMessage{Op: opChanges, Revision: lastRevision, Time: api.TimeOf(v.Now), FeedChanges: part})
 }
 
-// addDetails adds the current brokers of the names in which a broker changed, and the properties
-// of the changed topics. Without a filter, that includes changes of topicCount and writePerm.
+// addDetails adds the current members of each changed broker group, and the properties of each changed topic. If the
+// filter is empty, a group also counts as changed when its topic count or write permission changes.
 func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	brokers, topics := make(map[string]bool), make(map[string]bool)
 	for _, set := range part.Items {
@@ -167,7 +173,7 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 				if f.IsEmpty() && changesTopicCount {
 					brokers[c.BrokerName] = true
 				}
-				// A subscriber to topics does not know a broker until it has one of them.
+				// A client that filters by topic has not been told about this broker if this is its first matching topic.
 				if len(f.Topics) > 0 && c.Op == registry.OpCreated.String() {
 					brokers[c.BrokerName] = true
 				}
@@ -192,7 +198,8 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	}
 }
 
-// bookmarkFrame returns a message that confirms the revision and lists the heartbeats since a time.
+// bookmarkFrame encodes a bookmark: a message that confirms the client's revision and lists the brokers that have sent
+// a heartbeat since the given time.
 func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since time.Time) []byte {
 	out := api.FeedMessage{Op: opBookmark, Revision: revision, Time: api.TimeOf(v.Now)}
 	if !f.WantsMembers() {
@@ -200,15 +207,15 @@ func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since ti
 	}
 	for _, g := range v.Groups() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
-			if seen := v.LiveOf(m).LastSeen(); !seen.Before(since) {
-				out.Heard = append(out.Heard, api.FeedHeard{BrokerName: g.Name, BrokerID: m.ID, LastUpdateTimestamp: seen.UnixMilli()})
+			if lastSeen := v.LiveOf(m).LastSeen(); !lastSeen.Before(since) {
+				out.Heard = append(out.Heard, api.FeedHeard{BrokerName: g.Name, BrokerID: m.ID, LastUpdateTimestamp: lastSeen.UnixMilli()})
 			}
 		}
 	}
 	return mustJSON(out)
 }
 
-// withID adds the id of a subscription to an encoded message, which subscriptions may share.
+// withID adds a subscription id to an encoded message. It does not modify frame, which subscriptions may share.
 func withID(frame []byte, id string) []byte {
 	if id == implicitID {
 		return frame
@@ -217,7 +224,7 @@ func withID(frame []byte, id string) []byte {
 	return slices.Concat(frame[:len(frame)-1], []byte(`,"id":`), quoted, []byte("}"))
 }
 
-// mustJSON encodes a message, which cannot fail for its types.
+// mustJSON encodes a message. Encoding cannot fail for the field types of [api.FeedMessage].
 func mustJSON(v api.FeedMessage) []byte {
 	b, _ := json.Marshal(v)
 	return b

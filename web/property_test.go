@@ -103,7 +103,7 @@ func overSocket(e *env, r *replica) (receive, disconnect func()) {
 
 // itemPipe is a watch.Client without a buffer.
 type itemPipe struct {
-	noSlots
+	noSlotLimit
 	items chan api.WatchItem
 	done  <-chan struct{}
 }

@@ -13,14 +13,14 @@ import (
 
 // Limits of a subscription.
 const (
-	maxID     = 64  // bytes of its id
-	maxValues = 100 // in each list of its filter
+	maxIDBytes      = 64
+	maxFilterValues = 100 // per list: kinds, topics, brokers and clusters
 )
 
 // request is a message from a client.
 type request struct {
 	api.FeedRequest
-	// problem is why the message is invalid, or nil.
+	// problem says why the message is invalid. It is nil for a valid message.
 	problem *api.Problem
 }
 
@@ -35,32 +35,32 @@ func parseRequest(text []byte) *request {
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&r.FeedRequest); err != nil {
 		r.problem = newProblem(http.StatusBadRequest, "malformed-json", "The message is not a request: "+err.Error())
-	} else if invalid := r.validate(); len(invalid) > 0 {
+	} else if fieldErrors := r.validate(); len(fieldErrors) > 0 {
 		r.problem = newProblem(http.StatusBadRequest, "validation-failed", "The request has invalid fields.")
-		r.problem.Errors = invalid
+		r.problem.Errors = fieldErrors
 	}
 	return r
 }
 
-func (r *request) validate() (invalid []api.FieldError) {
+func (r *request) validate() (fieldErrors []api.FieldError) {
 	require := func(ok bool, field, detail string) {
 		if !ok {
-			invalid = append(invalid, api.FieldError{Pointer: new("/" + field), Code: "invalid", Detail: detail})
+			fieldErrors = append(fieldErrors, api.FieldError{Pointer: new("/" + field), Code: "invalid", Detail: detail})
 		}
 	}
 	require(r.hasKnownOp(), "op", "must be subscribe, unsubscribe or ping")
 	if r.Op != api.FeedSubscribe {
-		return invalid
+		return fieldErrors
 	}
-	require(r.ID != "" && len(r.ID) <= maxID, "id", fmt.Sprintf("must be 1 to %d bytes long", maxID))
+	require(r.ID != "" && len(r.ID) <= maxIDBytes, "id", fmt.Sprintf("must be 1 to %d bytes long", maxIDBytes))
 	isUnknown := func(kind string) bool { return !slices.Contains(api.Kinds(), kind) }
 	require(!slices.ContainsFunc(r.Kinds, isUnknown), "kinds", "must contain only "+strings.Join(api.Kinds(), ", "))
-	tooLong := fmt.Sprintf("must have at most %d values", maxValues)
-	require(len(r.Kinds) <= maxValues, "kinds", tooLong)
-	require(len(r.Topics) <= maxValues, "topics", tooLong)
-	require(len(r.Brokers) <= maxValues, "brokers", tooLong)
-	require(len(r.Clusters) <= maxValues, "clusters", tooLong)
-	return invalid
+	tooLong := fmt.Sprintf("must have at most %d values", maxFilterValues)
+	require(len(r.Kinds) <= maxFilterValues, "kinds", tooLong)
+	require(len(r.Topics) <= maxFilterValues, "topics", tooLong)
+	require(len(r.Brokers) <= maxFilterValues, "brokers", tooLong)
+	require(len(r.Clusters) <= maxFilterValues, "clusters", tooLong)
+	return fieldErrors
 }
 
 func newProblem(status int, code, detail string) *api.Problem {

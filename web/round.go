@@ -8,42 +8,42 @@ import (
 	"fingerpost/registry"
 )
 
-// round is the history up to which sockets send changes. Because they all advance in the same
-// steps, those with equal filters send the same messages, which are encoded once.
+// round is one step of the feed: every socket sends the changes up to the end of tail, and then waits for the next
+// round. Sockets with equal filters therefore send identical messages, which the round encodes once and caches.
 type round struct {
 	tail registry.Tail
-	// previous is tail.Last of the round before.
-	previous uint64
-	// bookmarkAt is when the latest bookmark became due.
+	// previousLastChange is the number of the last change set of the previous round.
+	previousLastChange uint64
+	// bookmarkAt is when the latest periodic bookmark message became due: see bookmarkInterval.
 	bookmarkAt time.Time
-	// over is closed when the next round begins.
-	over chan struct{}
+	// done is closed when the next round begins.
+	done chan struct{}
 
-	frames sync.Map // of func() []byte, by changesKey or bookmarkKey
-	misses atomic.Int32
+	frames      sync.Map // maps a changesKey or bookmarkKey to a func() []byte
+	cacheMisses atomic.Int32
 }
 
-// maxShared bounds the messages that a round keeps for clients with filters or a backlog.
-const maxShared = 64
+// maxCachedFrames limits how many messages a round caches for clients that have a filter or lag behind.
+const maxCachedFrames = 64
 
 type changesKey struct {
-	first      uint64 // number of the first change set
-	filter     string
-	hideTopics bool
-	advertised bool
+	firstChange uint64 // number of the first change set
+	filter      string
+	hideTopics  bool
+	advertised  bool
 }
 
 type bookmarkKey struct {
-	revision   string
-	heardSince time.Time
+	revision        string
+	heartbeatsSince time.Time
 }
 
-// shared returns the result of encode, which is called once for each key while there is room.
-// There is always room for an essential message.
-func (r *round) shared(key any, essential bool, encode func() []byte) []byte {
+// cachedFrame returns the message cached under key, and calls encode on a cache miss. After maxCachedFrames misses, a
+// new message is cached only if alwaysCache is set.
+func (r *round) cachedFrame(key any, alwaysCache bool, encode func() []byte) []byte {
 	frame, ok := r.frames.Load(key)
 	if !ok {
-		if !essential && r.misses.Add(1) > maxShared {
+		if !alwaysCache && r.cacheMisses.Add(1) > maxCachedFrames {
 			return encode()
 		}
 		frame, _ = r.frames.LoadOrStore(key, sync.OnceValue(encode))
@@ -51,8 +51,8 @@ func (r *round) shared(key any, essential bool, encode func() []byte) []byte {
 	return frame.(func() []byte)()
 }
 
-// run begins rounds until the feed is closed: immediately after a change, but at most one per
-// batchInterval, and for each bookmark.
+// run begins new rounds until the feed is closed. A round begins when the registry changes (at most once per
+// batchInterval), and when a bookmark is due.
 func (f *Feed) run() {
 	bookmarks := time.NewTicker(bookmarkInterval)
 	defer bookmarks.Stop()
@@ -74,10 +74,10 @@ func (f *Feed) run() {
 }
 
 func (f *Feed) beginRound(bookmarkAt time.Time) {
-	next := &round{tail: f.opts.Registry.Tail(), bookmarkAt: bookmarkAt, over: make(chan struct{})}
+	next := &round{tail: f.opts.Registry.Tail(), bookmarkAt: bookmarkAt, done: make(chan struct{})}
 	if current := f.round.Load(); current != nil {
-		next.previous = current.tail.Last
-		defer close(current.over)
+		next.previousLastChange = current.tail.Last
+		defer close(current.done)
 	}
 	f.round.Store(next)
 }

@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	checkInterval = 30 * time.Second
-	pongTimeout   = 25 * time.Second
-	writeTimeout  = 30 * time.Second
-	maxIncoming   = 16 << 10
+	checkInterval   = 30 * time.Second
+	pongTimeout     = 25 * time.Second
+	writeTimeout    = 30 * time.Second
+	maxRequestBytes = 16 << 10
 
-	// A client that sends requests faster is read more slowly.
+	// The rate limit of a client's requests. Requests above the limit are delayed, not refused.
 	requestsPerSecond = 10
 	requestBurst      = 20
 )
 
-// The reasons for closing a socket, as sent to the page.
+// The reasons for closing a socket, as sent to the client.
 var (
 	goingAway    = websocket.CloseError{Code: websocket.StatusGoingAway, Reason: "the server is stopping"}
 	sessionEnded = websocket.CloseError{Code: websocket.StatusPolicyViolation, Reason: "the session has ended or its role has changed"}
@@ -44,98 +44,101 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		Subprotocols: []string{api.FeedProtocol}, OriginPatterns: f.opts.Origins, CompressionMode: websocket.CompressionDisabled,
 	})
 	if err != nil {
-		// Accept has written the response: the request is no upgrade, or the origin is refused.
+		// Accept has written the error response: the request is not a websocket upgrade, or its origin is refused.
 		f.opts.Log.Debug("websocket refused", "peer", r.RemoteAddr, "err", err)
 		return
 	}
 	s := &socket{
-		slots:         noSlots{},
-		feed:          f,
-		conn:          conn,
-		r:             r,
-		role:          role,
-		isAnonymous:   func() bool { return false },
-		requests:      make(chan *request, requestBurst),
-		subscriptions: make(map[string]*subscription),
+		slotLimiter:    noSlotLimit{},
+		feed:           f,
+		conn:           conn,
+		upgradeRequest: r,
+		role:           role,
+		isAnonymous:    func() bool { return false },
+		requests:       make(chan *request, requestBurst),
+		subscriptions:  make(map[string]*subscription),
 	}
-	s.explicit.Store(f.startsSilent(r))
-	if c, ok := w.(caller); ok {
+	s.explicitOnly.Store(f.requiresSubscribe(r))
+	if c, ok := w.(anonymityReporter); ok {
 		s.isAnonymous = c.IsAnonymous
 	}
-	s.anonymous = s.isAnonymous()
+	s.openedAnonymously = s.isAnonymous()
 	s.ctx, s.cancel = context.WithCancelCause(f.ctx)
 	defer s.cancel(nil)
-	if t, ok := w.(slots); ok {
-		s.slots = t
+	if limiter, ok := w.(slotLimiter); ok {
+		s.slotLimiter = limiter
 	}
 	switch {
 	case conn.Subprotocol() != api.FeedProtocol:
-		_ = conn.Close(websocket.StatusPolicyViolation, "request the subprotocol "+api.FeedProtocol) // the page may have disconnected
+		// The errors of Close are ignored, because the client may have disconnected.
+		_ = conn.Close(websocket.StatusPolicyViolation, "request the subprotocol "+api.FeedProtocol)
 	case !f.add(s):
-		_ = conn.Close(goingAway.Code, goingAway.Reason) // as above
+		_ = conn.Close(goingAway.Code, goingAway.Reason)
 	default:
 		defer f.remove(s)
 		s.serve()
 	}
 }
 
-// caller is implemented by response writers that know whether the request has a valid credential
-// now. The registry's rules can hide topics from callers without one.
-type caller interface {
+// anonymityReporter is implemented by response writers that know whether the request currently has a valid credential.
+// The server's settings can hide topics from anonymous callers.
+type anonymityReporter interface {
 	IsAnonymous() bool
 }
 
-// slots is implemented by response writers whose callers need a slot when the server computes
-// something for them.
-type slots interface {
+// slotLimiter is implemented by response writers that limit concurrent work. A socket holds a concurrency slot while it
+// computes an expensive message.
+type slotLimiter interface {
 	AcquireSlot() error
 	ReleaseSlot()
 }
 
-type noSlots struct{}
+type noSlotLimit struct{}
 
-func (noSlots) AcquireSlot() error { return nil }
-func (noSlots) ReleaseSlot()       {}
+func (noSlotLimit) AcquireSlot() error { return nil }
+func (noSlotLimit) ReleaseSlot()       {}
 
 // socket is the connection of a client.
 type socket struct {
-	slots
-	feed *Feed
-	conn *websocket.Conn
-	r    *http.Request
-	role string
+	slotLimiter
+	feed           *Feed
+	conn           *websocket.Conn
+	upgradeRequest *http.Request
+	role           string
 
-	isAnonymous func() bool
-	anonymous   bool // when the socket was opened
+	isAnonymous       func() bool
+	openedAnonymously bool
 
-	requests      chan *request // from read to write
+	requests      chan *request // from readLoop to writeLoop
 	subscriptions map[string]*subscription
-	// explicit is whether the client receives only what it subscribes to.
-	explicit atomic.Bool
+	// explicitOnly is true if the client receives only what it subscribes to. Otherwise it is implicitly subscribed to
+	// everything.
+	explicitOnly atomic.Bool
 
-	ctx    context.Context // ends with the socket; its cause is the reason
+	ctx    context.Context // canceled when the socket closes, with the reason as its cause
 	cancel context.CancelCauseFunc
 }
 
-// serve returns when the socket is closed.
+// serve runs the socket's three loops, and returns when the socket is closed.
 func (s *socket) serve() {
-	s.conn.SetReadLimit(maxIncoming)
+	s.conn.SetReadLimit(maxRequestBytes)
 	var wg sync.WaitGroup
-	wg.Go(func() { s.cancel(s.read()) })
-	wg.Go(func() { s.cancel(s.write()) })
-	s.cancel(s.check())
-	why := context.Cause(s.ctx)
-	if reason, ok := errors.AsType[websocket.CloseError](why); ok {
-		_ = s.conn.Close(reason.Code, reason.Reason) // the page may have disconnected; read receives its response
+	wg.Go(func() { s.cancel(s.readLoop()) })
+	wg.Go(func() { s.cancel(s.writeLoop()) })
+	s.cancel(s.keepAliveLoop())
+	cause := context.Cause(s.ctx)
+	if reason, ok := errors.AsType[websocket.CloseError](cause); ok {
+		// readLoop receives the client's close frame. The error is ignored, because the client may have disconnected.
+		_ = s.conn.Close(reason.Code, reason.Reason)
 	}
 	_ = s.conn.CloseNow() // no effect if it is already closed
 	wg.Wait()
-	s.feed.opts.Log.Debug("websocket closed", "peer", s.r.RemoteAddr, "reason", why)
+	s.feed.opts.Log.Debug("websocket closed", "peer", s.upgradeRequest.RemoteAddr, "reason", cause)
 }
 
-// read passes requests to write until the connection ends. It continues after the end of ctx, to
-// receive the close frame.
-func (s *socket) read() error {
+// readLoop passes the client's requests to writeLoop until the connection ends. It keeps reading after s.ctx is
+// canceled, to receive the close frame.
+func (s *socket) readLoop() error {
 	requestLimit := rate.NewLimiter(requestsPerSecond, requestBurst)
 	snapshotLimit := rate.NewLimiter(rate.Every(time.Second), 10)
 	for {
@@ -149,11 +152,12 @@ func (s *socket) read() error {
 		r, limit := parseRequest(text), requestLimit
 		switch {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
-			s.explicit.Store(true)
-		case !r.hasKnownOp() && r.ID == implicitID && !s.explicit.Load():
+			s.explicitOnly.Store(true)
+		case !r.hasKnownOp() && r.ID == implicitID && !s.explicitOnly.Load():
+			// A client that has never subscribed requests a new snapshot by sending any other message.
 			r, limit = implicitRequest(), snapshotLimit
 		}
-		_ = limit.Wait(s.ctx) // fails only at the end of ctx
+		_ = limit.Wait(s.ctx) // fails only when s.ctx is canceled
 		select {
 		case s.requests <- r:
 		case <-s.ctx.Done():
@@ -161,7 +165,7 @@ func (s *socket) read() error {
 	}
 }
 
-func (s *socket) hello() []byte {
+func (s *socket) helloFrame() []byte {
 	snap := s.feed.opts.Registry.Snapshot()
 	return mustJSON(api.FeedMessage{
 		Op: opHello, Revision: viewOf(snap).CurrentRevision(), Time: api.TimeOf(time.Now()),
@@ -178,26 +182,26 @@ func (s *socket) sendMessage(m api.FeedMessage) error {
 	return s.send(mustJSON(m))
 }
 
-// authorized reports whether the caller still has the rights with which it opened the socket.
-func (s *socket) authorized() bool {
-	role, ok := s.feed.opts.Authenticate(s.r)
-	return ok && role == s.role && s.isAnonymous() == s.anonymous
+// isStillAuthorized reports whether the caller still has the rights with which it opened the socket.
+func (s *socket) isStillAuthorized() bool {
+	role, ok := s.feed.opts.Authenticate(s.upgradeRequest)
+	return ok && role == s.role && s.isAnonymous() == s.openedAnonymously
 }
 
 func (s *socket) send(frame []byte) error {
-	if !s.authorized() {
+	if !s.isStillAuthorized() {
 		return sessionEnded
 	}
 	s.feed.sentFrames.Inc()
 	s.feed.sentBytes.Add(float64(len(frame)))
-	// Not the socket's context: its end would interrupt the message and the close frame.
+	// Do not use s.ctx: canceling it would interrupt this message, and the close frame could not be sent.
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
 	return s.conn.Write(ctx, websocket.MessageText, frame)
 }
 
-// check regularly checks that the connection is alive and that the caller's role is unchanged.
-func (s *socket) check() error {
+// keepAliveLoop periodically pings the client, and checks that the caller's role is unchanged.
+func (s *socket) keepAliveLoop() error {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
 	for {
@@ -206,7 +210,7 @@ func (s *socket) check() error {
 		case <-s.ctx.Done():
 			return nil
 		}
-		if !s.authorized() {
+		if !s.isStillAuthorized() {
 			return sessionEnded
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, pongTimeout)

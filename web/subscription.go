@@ -15,41 +15,41 @@ import (
 
 const (
 	maxSubscriptions = 16
-	// implicitID is the id of the subscription to everything that a socket has until it subscribes.
+	// implicitID identifies the implicit subscription, which sends a client everything until its first subscribe request.
 	implicitID = ""
 )
 
-// subscription is what a client follows under one id.
+// subscription is a client's filter and its position in the registry's history.
 type subscription struct {
 	id         string
 	filter     *convert.Filter
 	filterKey  string // equal for equal filters
-	advertised bool
+	advertised bool   // the client wants advertised broker addresses
 	cursor     *watch.Cursor
-	bookmarkAt time.Time // of the round of its last bookmark
-	// held is whether its snapshot waits until the server is ready. Until then it gets only acks.
-	held    bool
-	ackedAt time.Time
+	bookmarkAt time.Time // when the last bookmark sent to the client became due
+	// snapshotPending is true while the snapshot is delayed until the server is ready. Meanwhile the client gets only acks.
+	snapshotPending bool
+	ackedAt         time.Time
 }
 
-// write sends hello, and then responses and changes until the socket ends. Only its goroutine uses
-// the subscriptions.
-func (s *socket) write() error {
-	ready := make(chan struct{})
-	close(ready)
-	err := s.send(s.hello())
-	if err == nil && !s.explicit.Load() {
+// writeLoop sends the hello message, and then responses and changes until the socket closes. s.subscriptions needs no
+// lock, because only this goroutine uses it.
+func (s *socket) writeLoop() error {
+	closedChan := make(chan struct{})
+	close(closedChan)
+	err := s.send(s.helloFrame())
+	if err == nil && !s.explicitOnly.Load() {
 		err = s.subscribe(&implicitRequest().FeedRequest)
 	}
 	for err == nil {
 		current := s.feed.round.Load()
-		wake := current.over
+		wake := current.done
 		var recheck <-chan time.Time
 		for _, sub := range s.subscriptions {
-			if err := s.release(sub); err != nil {
+			if err := s.sendPendingSnapshot(sub); err != nil {
 				return err
 			}
-			if sub.held {
+			if sub.snapshotPending {
 				recheck = time.After(watch.ReadyInterval)
 				continue
 			}
@@ -57,7 +57,7 @@ func (s *socket) write() error {
 				return err
 			}
 			if sub.cursor.Behind(current.tail) {
-				wake = ready
+				wake = closedChan
 			}
 		}
 		select {
@@ -78,12 +78,12 @@ func implicitRequest() *request {
 }
 
 func (s *socket) respond(r *request) error {
-	if s.explicit.Load() {
+	if s.explicitOnly.Load() {
 		delete(s.subscriptions, implicitID)
 	}
 	switch {
 	case r.problem != nil:
-		return s.refuse(r.ID, r.problem)
+		return s.sendError(r.ID, r.problem)
 	case r.Op == api.FeedSubscribe:
 		return s.subscribe(&r.FeedRequest)
 	case r.Op == api.FeedUnsubscribe:
@@ -94,7 +94,7 @@ func (s *socket) respond(r *request) error {
 	}
 }
 
-func (s *socket) refuse(id string, problem *api.Problem) error {
+func (s *socket) sendError(id string, problem *api.Problem) error {
 	s.feed.setProblemType(problem)
 	return s.sendMessage(api.FeedMessage{Op: opError, ID: id, Problem: problem})
 }
@@ -103,9 +103,10 @@ func (s *socket) refuse(id string, problem *api.Problem) error {
 func (s *socket) subscribe(r *api.FeedRequest) error {
 	if s.subscriptions[r.ID] == nil && len(s.subscriptions) >= maxSubscriptions {
 		detail := fmt.Sprintf("A socket can have at most %d subscriptions.", maxSubscriptions)
-		return s.refuse(r.ID, newProblem(http.StatusTooManyRequests, "too-many-watchers", detail))
+		return s.sendError(r.ID, newProblem(http.StatusTooManyRequests, "too-many-watchers", detail))
 	}
-	ready := s.feed.ready() // before the tail is taken, which must be that of a ready server
+	// Check readiness before reading the registry. In the other order, an incomplete snapshot could pass as ready.
+	isReady := s.feed.isReady()
 	tail := s.feed.opts.Registry.Tail()
 	advertised := r.Advertised || s.wantsAdvertised()
 	sub := &subscription{
@@ -113,19 +114,19 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
 		filterKey:  fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
 		advertised: advertised,
-		cursor:     watch.NewCursor(tail, watch.Watcher{Anonymous: s.anonymous, Advertised: advertised}),
+		cursor:     watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: advertised}),
 		bookmarkAt: s.feed.round.Load().bookmarkAt,
 	}
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	if sub.filter.HideTopics && sub.filter.HasTopicPattern() {
 		detail := "Topic lists require authentication on this server."
-		return s.refuse(r.ID, newProblem(http.StatusForbidden, "listing-disabled", detail))
+		return s.sendError(r.ID, newProblem(http.StatusForbidden, "listing-disabled", detail))
 	}
 	s.subscriptions[sub.id] = sub
 	if sub.id != implicitID {
-		// The dashboard's subscription is never held: it shows this server, above all when its state is incomplete.
-		sub.held = r.Snapshot && !ready
-		if err := s.sendAck(sub); err != nil || sub.held {
+		// Only explicit subscriptions wait. The dashboard uses the implicit one, and must show an incomplete state too.
+		sub.snapshotPending = r.Snapshot && !isReady
+		if err := s.sendAck(sub); err != nil || sub.snapshotPending {
 			return err
 		}
 	}
@@ -137,7 +138,7 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	}
 	since, ok := watch.ParseRevision(r.Since)
 	if !ok {
-		return s.sendReset(sub, api.ResetRestarted) // it is no revision of this process
+		return s.sendReset(sub, api.ResetRestarted) // this process cannot have issued that revision
 	}
 	if reset := sub.cursor.Rewind(tail, since); reset != "" {
 		return s.sendReset(sub, reset)
@@ -147,33 +148,33 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 
 func (s *socket) sendAck(sub *subscription) error {
 	sub.ackedAt = time.Now()
-	return s.sendMessage(api.FeedMessage{Op: opAck, ID: sub.id, Revision: sub.cursor.Revision(), Waiting: sub.held})
+	return s.sendMessage(api.FeedMessage{Op: opAck, ID: sub.id, Revision: sub.cursor.Revision(), Waiting: sub.snapshotPending})
 }
 
-func (f *Feed) ready() bool { return watch.Ready(f.opts.Registry, f.opts.Behind) }
+func (f *Feed) isReady() bool { return watch.Ready(f.opts.Registry, f.opts.Behind) }
 
-// release sends a snapshot that was held back, once the server is ready. Until then it repeats the ack, because
-// a bookmark would tell the client that it has everything.
-func (s *socket) release(sub *subscription) error {
-	if !sub.held {
+// sendPendingSnapshot sends a delayed snapshot once the server is ready. Until then it repeats the ack as a keep-alive,
+// because a bookmark would tell the client that it is up to date.
+func (s *socket) sendPendingSnapshot(sub *subscription) error {
+	if !sub.snapshotPending {
 		return nil
 	}
-	if !s.feed.ready() {
+	if !s.feed.isReady() {
 		if time.Since(sub.ackedAt) < bookmarkInterval {
 			return nil
 		}
 		return s.sendAck(sub)
 	}
 	tail := s.feed.opts.Registry.Tail()
-	sub.held = false
-	sub.cursor = watch.NewCursor(tail, watch.Watcher{Anonymous: s.anonymous, Advertised: sub.advertised})
+	sub.snapshotPending = false
+	sub.cursor = watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: sub.advertised})
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	return s.sendSnapshot(sub, tail.Snapshot)
 }
 
 // wantsAdvertised reports whether the socket's URL requests advertised addresses for all subscriptions.
 func (s *socket) wantsAdvertised() bool {
-	values := s.r.URL.Query()["advertised"]
+	values := s.upgradeRequest.URL.Query()["advertised"]
 	return slices.ContainsFunc(values, func(v string) bool { return v == "" || v == "1" || strings.EqualFold(v, "true") })
 }
 
@@ -184,14 +185,15 @@ func (s *socket) view(sub *subscription, snap *registry.Snapshot) *convert.View 
 	return v
 }
 
-// sendSnapshot creates each part with a slot, and sends it without.
+// sendSnapshot sends a snapshot in parts. It holds a concurrency slot while it encodes a part, and releases the slot
+// while it writes to the client.
 func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error {
 	if err := s.AcquireSlot(); err != nil {
 		return err
 	}
 	for frame := range snapshotFrames(s.view(sub, snap), sub.filter) {
 		s.ReleaseSlot()
-		if sub.id == implicitID && s.explicit.Load() {
+		if sub.id == implicitID && s.explicitOnly.Load() {
 			// The client has subscribed in the meantime and does not want the rest.
 			delete(s.subscriptions, implicitID)
 			return nil
@@ -216,7 +218,7 @@ func (s *socket) sendReset(sub *subscription, reason string) error {
 	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})
 }
 
-// advance sends the next batch of a subscription, and a bookmark if one is due.
+// advance sends a subscription's next batch of changes, and a bookmark if one is due.
 func (s *socket) advance(sub *subscription, r *round) error {
 	batch, reset := sub.cursor.Next(r.tail)
 	if reset != "" {
@@ -236,21 +238,22 @@ func (s *socket) advance(sub *subscription, r *round) error {
 func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Change) error {
 	sub.filter.History = r.tail
 	encode := func() []byte { return changesFrame(s.view(sub, r.tail.Snapshot), sub.filter, batch) }
-	// Only the new changes without a filter cost the same for any number of clients.
-	inStep := batch[0].Number > r.previous
-	needsSlot := !inStep || !sub.filter.IsEmpty()
+	// All caught-up clients without a filter share one encoded message. Any other client causes extra work, so it needs
+	// a concurrency slot.
+	isCaughtUp := batch[0].Number > r.previousLastChange
+	needsSlot := !isCaughtUp || !sub.filter.IsEmpty()
 	if needsSlot {
 		if err := s.AcquireSlot(); err != nil {
 			return err
 		}
 	}
 	key := changesKey{
-		first:      batch[0].Number,
-		filter:     sub.filterKey,
-		hideTopics: sub.filter.HideTopics,
-		advertised: sub.advertised,
+		firstChange: batch[0].Number,
+		filter:      sub.filterKey,
+		hideTopics:  sub.filter.HideTopics,
+		advertised:  sub.advertised,
 	}
-	frame := r.shared(key, !needsSlot, encode)
+	frame := r.cachedFrame(key, !needsSlot, encode)
 	if needsSlot {
 		s.ReleaseSlot()
 	}
@@ -262,13 +265,13 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 }
 
 func (s *socket) sendBookmark(sub *subscription, r *round) error {
-	key := bookmarkKey{revision: sub.cursor.Revision(), heardSince: sub.bookmarkAt}
+	key := bookmarkKey{revision: sub.cursor.Revision(), heartbeatsSince: sub.bookmarkAt}
 	sub.bookmarkAt = r.bookmarkAt
 	encode := func() []byte {
-		return bookmarkFrame(s.view(sub, r.tail.Snapshot), sub.filter, key.revision, key.heardSince)
+		return bookmarkFrame(s.view(sub, r.tail.Snapshot), sub.filter, key.revision, key.heartbeatsSince)
 	}
 	if sub.filter.IsEmpty() {
-		return s.send(withID(r.shared(key, true, encode), sub.id))
+		return s.send(withID(r.cachedFrame(key, true, encode), sub.id))
 	}
 	if err := s.AcquireSlot(); err != nil {
 		return err

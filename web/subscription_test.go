@@ -50,7 +50,7 @@ func TestSubscriptionReplacesTheImplicitOne(t *testing.T) {
 		c.say(`{"op":"unsubscribe","id":"\"s\""}`)
 		c.want(opAck)
 		topic(t, e.reg, "t2", "b", 2)
-		<-e.feed.round.Load().over
+		<-e.feed.round.Load().done
 		synctest.Wait()
 		c.say(`{"op":"ping"}`)
 		c.want(opPong)
@@ -62,7 +62,7 @@ func TestDifferentFiltersShareNoMessage(t *testing.T) {
 		e := newEnv(t, FeedOptions{RequireSubscribe: true})
 		defer e.close()
 		clients := make(map[string]*client)
-		for i := range maxShared + 5 {
+		for i := range maxCachedFrames + 5 {
 			name := fmt.Sprint("t", i)
 			clients[name] = e.dial()
 			clients[name].subscribe(api.FeedRequest{ID: "s", Kinds: []string{api.KindTopic}, Topics: []string{name}})
@@ -84,7 +84,7 @@ func TestInvalidRequests(t *testing.T) {
 		for i := range maxSubscriptions {
 			c.subscribe(api.FeedRequest{ID: fmt.Sprint(i)})
 		}
-		manyTopics := `{"op":"subscribe","id":"0","topics":[` + strings.Repeat(`"t",`, maxValues) + `"t"]}`
+		manyTopics := `{"op":"subscribe","id":"0","topics":[` + strings.Repeat(`"t",`, maxFilterValues) + `"t"]}`
 		for text, code := range map[string]string{
 			`again`: "malformed-json",
 			`{"op":"subscribe","id":"0","topic":["t"]}`: "malformed-json",
