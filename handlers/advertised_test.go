@@ -101,7 +101,7 @@ func TestClientRequestsAdvertisedAddresses(t *testing.T) {
 	}
 	for name, result := range results {
 		if got := string(httpapi.EncodeJSON(result)); !strings.Contains(got, "outer:10911") {
-			t.Errorf("%s returned %s", name, got)
+			t.Errorf("%s returned %s, want the advertised address outer:10911", name, got)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func TestAdvertisedWatchersAreResetByNewRules(t *testing.T) {
 	e.broker("b", 0, "172.18.0.6:1", "T")
 	stream.until(t, `"brokerAddr":"second:1"`)
 	if got := plain.until(t, "172.18.0.6:1"); strings.Contains(got, "reset") || !strings.Contains(got, innerAddr) {
-		t.Errorf("a watcher of registered addresses got %s", got)
+		t.Errorf("a watcher of registered addresses got %s, want %s and no reset", got, innerAddr)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestAdvertiseProblems(t *testing.T) {
 	}
 	const explain = v1 + "/topics/T/route/explain"
 	if a := e.get(explain).ok(t, 200); strings.Contains(a.String(), "advertise") || len(counts()) > 0 {
-		t.Errorf("without rules: %v and %s", counts(), a)
+		t.Errorf("without rules: %v and %s, want no advertise metrics or notes", counts(), a)
 	}
 
 	e.advertise("good=outer,bad={brokerName},twin1=same,twin2=same")

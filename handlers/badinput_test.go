@@ -71,7 +71,7 @@ func TestBadInput(t *testing.T) {
 			before := e.reg.Snapshot()
 			p := e.admin("PUT", x.path, x.body).problem(t, x.status, x.code)
 			if e.reg.Snapshot() != before {
-				t.Error("something was changed")
+				t.Error("a refused request changed the registry")
 			}
 			where, says := "-", p.Detail
 			if len(p.Errors) > 0 {
@@ -84,11 +84,11 @@ func TestBadInput(t *testing.T) {
 				where = "-"
 			}
 			if where != x.where || !strings.Contains(says, x.says) && !strings.Contains(p.Detail, x.says) {
-				t.Errorf("at %q: %s (%s)", where, says, p.Detail)
+				t.Errorf("at %q: %s (%s), want %q at %q", where, says, p.Detail, x.says, x.where)
 			}
 			zh := e.admin("PUT", x.path, x.body, "Accept-Language", "zh-CN").problem(t, x.status, x.code)
 			if zh.Title == p.Title || zh.Detail == p.Detail {
-				t.Errorf("in Chinese: %s: %s", zh.Title, zh.Detail)
+				t.Errorf("in Chinese: %s: %s, want title and detail translated", zh.Title, zh.Detail)
 			}
 		})
 	}
@@ -101,7 +101,7 @@ func TestAddresses(t *testing.T) {
 		"2001:db8::1:10911": false, "http://h:1": false, "h:1/x": false, "[10.0.0.1]:1": false, "999.1.1.1:1": false, "-h:1": false, "h :1": false, "[fe80::1%eth0]:1": false,
 	} {
 		if isBrokerAddr(s) != ok {
-			t.Errorf("%q: %v", s, !ok)
+			t.Errorf("isBrokerAddr(%q) = %v, want %v", s, !ok, ok)
 		}
 	}
 }
@@ -111,11 +111,11 @@ func TestAllErrorsAtOnce(t *testing.T) {
 	e := newEnv(t)
 	p := e.admin("PUT", "/api/v1/brokers/b/members/0", `{"brokerAddr":"x","topicConfigTable":{"T":{"readQueueNums":-1,"writeQueueNums":99999}}}`).problem(t, 400, "validation-failed")
 	if len(p.Errors) != 4 {
-		t.Errorf("got %+v", p.Errors)
+		t.Errorf("got %+v, want 4 errors", p.Errors)
 	}
 	p = e.get("/api/v1/topics?limit=0&type=x&format=xml").problem(t, 400, "validation-failed")
 	if len(p.Errors) != 3 {
-		t.Errorf("got %+v", p.Errors)
+		t.Errorf("got %+v, want 3 errors", p.Errors)
 	}
 	var many strings.Builder
 	for i := range 80 {
@@ -123,7 +123,7 @@ func TestAllErrorsAtOnce(t *testing.T) {
 	}
 	p = e.admin("PUT", "/api/v1/brokers/b/members/0", `{"topicConfigTable":{`+many.String()+`"T":{}}}`).problem(t, 400, "validation-failed")
 	if len(p.Errors) != 50 {
-		t.Errorf("%d places", len(p.Errors))
+		t.Errorf("got %d errors, want 50", len(p.Errors))
 	}
 }
 
@@ -153,7 +153,7 @@ func TestBodiesThatAreTooLarge(t *testing.T) {
 	table := strings.TrimSuffix(many.String(), ",")
 	p := e.admin("PUT", "/api/v1/brokers/b/members/0", `{"clusterName":"C","brokerAddr":"h:1","topicConfigTable":{`+table+`}}`).problem(t, 413, "body-too-large")
 	if !strings.Contains(p.Detail, "100000 topics, not 100001") || e.reg.Snapshot().TopicCount() != 0 {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want the limit of 100000 topics named, and no topic registered", p)
 	}
 	e.get("/api/v1/routes?topic=t"+strings.Repeat("&topic=t", 1000)).problem(t, 400, "validation-failed")
 }
@@ -163,7 +163,7 @@ func TestTypesOfBodies(t *testing.T) {
 	for _, ct := range []string{"text/plain", "application/x-www-form-urlencoded", "multipart/form-data", "", "application/json-patch+json", "x"} {
 		p := e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", ct).problem(t, 415, "unsupported-media-type")
 		if !strings.Contains(p.Detail, "application/json") {
-			t.Errorf("got %s", p.Detail)
+			t.Errorf("got %s, want a mention of application/json", p.Detail)
 		}
 	}
 	e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", "application/json; charset=utf-8").ok(t, 201)
@@ -189,7 +189,7 @@ func TestBodyThatDoesNotCome(t *testing.T) {
 		}
 		resp.Body.Close()
 		if resp.StatusCode != 408 {
-			t.Errorf("%s: got %s", request, resp.Status)
+			t.Errorf("%s: got %s, want 408", request, resp.Status)
 		}
 	}
 }
@@ -209,7 +209,7 @@ func TestLiteralPercentInThePath(t *testing.T) {
 	}
 	resp.Body.Close()
 	if resp.StatusCode != 400 {
-		t.Errorf("got %s", resp.Status)
+		t.Errorf("got %s, want 400", resp.Status)
 	}
 }
 
@@ -227,11 +227,11 @@ func TestAmbiguousParameters(t *testing.T) {
 		}
 	}
 	if e.reg.Snapshot() != before {
-		t.Error("something was changed")
+		t.Error("a refused request changed the registry")
 	}
 	for _, query := range []string{"match=a*&match=b*", "limit=1&limit=2", "writable=true&writable=false"} {
 		if p := e.get("/api/v1/topics?"+query).problem(t, 400, "validation-failed"); len(p.Errors) != 1 || !strings.Contains(p.Detail, "only once") {
-			t.Errorf("%s: %+v", query, p)
+			t.Errorf("%s: %+v, want one error about a repeated parameter", query, p)
 		}
 	}
 }
@@ -243,7 +243,7 @@ func TestPathsWithEmptyParts(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	for _, path := range []string{"//api/v1/topics/T", "/api/v1/topics//T", "/api/v1//topics/T"} {
 		if p := e.admin("DELETE", path, "").problem(t, 404, "no-such-endpoint"); !strings.Contains(p.Detail, path) {
-			t.Errorf("%s: %s", path, p.Detail)
+			t.Errorf("%s: %s, want the path in the detail", path, p.Detail)
 		}
 	}
 	e.get("/api/v1/topics/T").ok(t, 200)

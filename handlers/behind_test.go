@@ -97,7 +97,7 @@ func TestPeerOverrulesARestoredTopic(t *testing.T) {
 		t.Errorf("it suggests the topic itself: %s", a)
 	}
 	if a = e.await(v1+"/routes?topic=Orders&topic=Deleted", http.StatusOK); !strings.Contains(string(a.body), `"notFound":["Deleted"]`) {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want Deleted in notFound", a)
 	}
 }
 
@@ -114,7 +114,7 @@ func TestLongPollFollowsThePeer(t *testing.T) {
 	var route api.TopicRoute
 	e.await(v1+"/topics/Orders/route?wait=20s", http.StatusOK, "If-None-Match", etag).into(t, &route)
 	if got := route.QueueDatas[0].WriteQueueNums; got != 16 {
-		t.Errorf("%d queues", got)
+		t.Errorf("%d queues, want 16", got)
 	}
 }
 
@@ -125,6 +125,6 @@ func TestStreamHoldsItsSnapshotBack(t *testing.T) {
 	stream.until(t, "hello")
 	e.broker("broker-a", 0, "127.0.0.1:1", "Orders")
 	if got := stream.until(t, "bookmark"); !strings.HasPrefix(got, `{"event":"snapshot"`) || !strings.Contains(got, "Orders") {
-		t.Errorf("got:\n%s", got)
+		t.Errorf("got:\n%s\nwant a snapshot with Orders first", got)
 	}
 }

@@ -20,7 +20,7 @@ func BenchmarkRouteHandler(b *testing.B) {
 		e.h.ServeHTTP(w, r)
 	}
 	if w.status != http.StatusOK {
-		b.Fatalf("status %d", w.status)
+		b.Fatalf("status %d, want 200", w.status)
 	}
 }
 

@@ -8,6 +8,6 @@ func TestBodyWithByteOrderMark(t *testing.T) {
 	e.admin("PUT", key, "\ufeff{\"value\":\"值\"}", "Content-Type", "application/json").ok(t, 201)
 	e.admin("PUT", key, "\ufeff{\"value\":\"\xff\"}", "Content-Type", "application/json").problem(t, 400, "malformed-json")
 	if got := string(e.get(key + "?raw").body); got != "值" {
-		t.Errorf("the value is %q", got)
+		t.Errorf("the value is %q, want 值", got)
 	}
 }

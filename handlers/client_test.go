@@ -55,22 +55,22 @@ func TestClient(t *testing.T) {
 	c, ctx := e.client(), t.Context()
 	reg := api.Registration{ClusterName: "DefaultCluster", BrokerAddr: "10.0.0.9:10911", TopicConfigTable: map[string]api.TopicConfig{"%RETRY%g": spec(4)}}
 	if r := worked(api.Send[api.Registered](ctx, c, http.MethodPut, nil, reg, bridgePath...))(t); r.TopicCount != 1 || r.NextHeartbeatMillis != 20_000 || r.Owner != "token:admin" {
-		t.Errorf("registered: %+v", r)
+		t.Errorf("registered: %+v, want 1 topic, the next heartbeat in 20 s and the owner token:admin", r)
 	}
 	if m := worked(api.Get[api.Member](ctx, c, nil, bridgePath...))(t); m.Source != "rest" {
-		t.Errorf("member: %+v", m)
+		t.Errorf("member: %+v, want the source rest", m)
 	}
 	if r := worked(api.Get[api.TopicRoute](ctx, c, url.Values{"actingMaster": {"off"}}, "topics", "%RETRY%g", "route"))(t); r.BrokerDatas[0].BrokerAddrs["0"] != "10.0.0.9:10911" {
-		t.Errorf("route: %+v", r)
+		t.Errorf("route: %+v, want the master 10.0.0.9:10911", r)
 	}
 	if table := string(worked(c.Raw(ctx, http.MethodGet, "text/plain", nil, nil, "brokers"))(t)); !strings.HasPrefix(table, "BROKER ") {
-		t.Errorf("brokers as text: %s", table)
+		t.Errorf("brokers as text: %s, want a table that begins with BROKER", table)
 	}
 	if s := worked(api.Send[api.KVSet](ctx, c, http.MethodPut, nil, api.KVPut{Value: new("v")}, "kv", "n", "a/b"))(t); !s.Created {
-		t.Errorf("key: %+v", s)
+		t.Errorf("key: %+v, want Created", s)
 	}
 	if kv := worked(api.Get[api.KVEntry](ctx, c, nil, "kv", "n", "a/b"))(t); kv.Value != "v" {
-		t.Errorf("key: %+v", kv)
+		t.Errorf("key: %+v, want the value v", kv)
 	}
 	worked(api.Send[any](ctx, c, http.MethodDelete, nil, nil, "kv", "n", "a/b"))(t)
 	worked(api.Send[any](ctx, c, http.MethodDelete, nil, nil, bridgePath...))(t)
@@ -82,15 +82,15 @@ func TestClientProblems(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "OrderCreated")
 	_, err := api.Get[api.TopicRoute](ctx, c, nil, "topics", "OrderCreatd", "route")
 	if p := refusal(t, err, 404, "topic-not-found"); p.Suggestions[0] != "OrderCreated" || !strings.HasPrefix(p.Error(), "topic-not-found: ") {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want the suggestion OrderCreated, and an error text that begins with the code", p)
 	}
 	_, err = api.Send[any](ctx, c, http.MethodPut, nil, api.Registration{ClusterName: "c", BrokerAddr: "x"}, bridgePath...)
 	if p := refusal(t, err, 400, "validation-failed"); len(p.Errors) != 1 || *p.Errors[0].Pointer != "/brokerAddr" {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want one error at /brokerAddr", p)
 	}
 	for _, part := range []string{"", ".", ".."} {
 		if _, err := api.Get[api.Topic](ctx, c, nil, "topics", part); err == nil {
-			t.Errorf("%q is taken as a part of a path", part)
+			t.Errorf("the path segment %q is accepted, want an error", part)
 		}
 	}
 
@@ -107,7 +107,7 @@ func TestClientProblems(t *testing.T) {
 func TestClientRefusesWrongOptions(t *testing.T) {
 	for _, u := range []string{"", "127.0.0.1:8876", "ftp://x", "http://", "http://a:b@x", "http://x?y", "http://x#y", "http://x:y:z"} {
 		if _, err := api.New(u, api.Options{}); err == nil {
-			t.Errorf("%q is taken", u)
+			t.Errorf("the URL %q is accepted, want an error", u)
 		}
 	}
 }

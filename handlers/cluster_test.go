@@ -58,7 +58,7 @@ func TestClusterProblems(t *testing.T) {
 	got := worked(e.client().Cluster(t.Context(), "DefaultCluster", api.Read{}))(t)
 	want := []api.BrokerProblem{{BrokerName: "broker-a", Code: "no-master"}, {BrokerName: "broker-b", Code: "write-perm-wiped"}}
 	if got.Health != "degraded" || !slices.Equal(got.Problems, want) {
-		t.Errorf("got %+v", got)
+		t.Errorf("got %+v, want degraded with the problems %+v", got, want)
 	}
 	for path, pattern := range map[string]string{
 		"clusters":                `(?s)^CLUSTER +BROKERS +MEMBERS +MASTERS +TOPICS +ZONES +HEALTH +NAMES\n.*DefaultCluster +2 +2 +1 +3 +- +degraded`,
@@ -73,7 +73,7 @@ func TestClusterProblems(t *testing.T) {
 func TestUnknownCluster(t *testing.T) {
 	p := newClustersEnv(t).get("/api/v1/clusters/Bridgs").problem(t, 404, "cluster-not-found")
 	if !slices.Equal(p.Suggestions, []string{"Bridges"}) {
-		t.Errorf("suggestions %v", p.Suggestions)
+		t.Errorf("suggestions %v, want [Bridges]", p.Suggestions)
 	}
 }
 
@@ -91,6 +91,6 @@ func TestClusterInfo(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if a := newEnv(t).get("/api/v1/cluster-info"); string(a.body) != `{"brokerAddrTable":{},"clusterAddrTable":{}}`+"\n" {
-		t.Errorf("without brokers: %s", a)
+		t.Errorf("without brokers: %s, want two empty tables", a)
 	}
 }

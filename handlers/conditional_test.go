@@ -27,7 +27,7 @@ func TestEveryReadIsConditional(t *testing.T) {
 		x.headers = []string{ifNoneMatch, "*"}
 		a := e.ask(x, "admin")
 		if a.StatusCode != 304 || a.Header.Get("Etag") == "" || a.Header.Get("Vary") != "Accept, Accept-Encoding, Accept-Language" {
-			t.Errorf("%s: %s %v", x.path, a.Status, a.Header)
+			t.Errorf("%s: %s %v, want 304 with ETag and Vary", x.path, a.Status, a.Header)
 		}
 		x.headers = []string{ifNoneMatch, `"other"`}
 		e.ask(x, "admin").ok(t, 200)
@@ -66,7 +66,7 @@ func TestLongPollsEndOnlyWithTheirOwnChange(t *testing.T) {
 			e.waiting(1)
 			change(e)
 			if after := (<-done).ok(t, 200).Header.Get("Etag"); after == before || after != e.etag(v1+path) {
-				t.Errorf("the ETag was %s, and is %s", before, after)
+				t.Errorf("the ETag was %s, and is %s, want a new ETag that equals that of a fresh read", before, after)
 			}
 		})
 	}
@@ -125,12 +125,12 @@ func TestAnETagServesOneWrite(t *testing.T) {
 				if a := e.admin(x.method, x.read+x.suffix, x.body, ifMatch, `"other", `+etag); a.StatusCode < 300 {
 					succeeded.Add(1)
 				} else if a.StatusCode != 412 {
-					t.Errorf("%+v: %s", x, a)
+					t.Errorf("%+v: %s, want success or 412", x, a)
 				}
 			})
 		}
 		if wg.Wait(); succeeded.Load() != 1 {
-			t.Errorf("%+v: %d writes succeeded", x, succeeded.Load())
+			t.Errorf("%+v: %d writes succeeded, want 1", x, succeeded.Load())
 		}
 	}
 }
@@ -172,7 +172,7 @@ func TestParametersAreCheckedOnAnEmptyNode(t *testing.T) {
 			}
 			a := e.admin(o.Method, fmt.Sprintf("%s?%s=banana", values.Replace(o.Pattern), name), "")
 			if a.StatusCode != http.StatusBadRequest || !strings.Contains(string(a.body), `"parameter":"`+name+`"`) {
-				t.Errorf("%s %s with %s=banana: %s", o.Method, o.Pattern, name, a)
+				t.Errorf("%s %s with %s=banana: %s, want 400 that names the parameter", o.Method, o.Pattern, name, a)
 			}
 		}
 	}

@@ -60,7 +60,7 @@ func TestFiguresOfBrokers(t *testing.T) {
 	var l api.ConsumerGroupList
 	e.get("/api/v1/groups?limit=1").ok(t, 200).into(t, &l)
 	if l.Total != 2 || len(l.Items) != 1 || l.Next != "billing" {
-		t.Errorf("got %+v", l)
+		t.Errorf("got %+v, want 1 of 2 groups, and the cursor billing", l)
 	}
 	for path, lines := range map[string][]string{
 		"/api/v1/groups?match=o*":  {"order-svc  catching-up  4m0s          18204", "total 1"},
@@ -81,7 +81,7 @@ func TestFiguresOfBrokers(t *testing.T) {
 	}
 	e.get("/api/v1/groups/order-sv").problem(t, 404, "group-not-found")
 	if who := e.get("/api/v1/whoami").String(); !strings.Contains(who, `"traffic":true`) || strings.Contains(who, "readOnly") {
-		t.Error(who)
+		t.Errorf("whoami returned %s, want traffic and no readOnly", who)
 	}
 	newEnv(t).get("/api/v1/groups").problem(t, 404, "no-such-endpoint")
 }

@@ -157,7 +157,7 @@ func TestDurationsAndTimesAreDescribedWithTheirLimits(t *testing.T) {
 		for _, value := range values {
 			status := e.do("HEAD", path+"?"+name+"="+url.QueryEscape(value), "").StatusCode
 			if isDescribed := schema.VisitJSON(value) == nil; isDescribed == (status == http.StatusBadRequest) {
-				t.Errorf("%s?%s=%s: the status is %d, and the schema says %t", path, name, value, status, isDescribed)
+				t.Errorf("%s?%s=%s: the status is %d, and the schema says %t, want server and schema to agree", path, name, value, status, isDescribed)
 			}
 		}
 	}

@@ -83,7 +83,7 @@ func TestARevisionInIfMatchNoticesAChangeThatWasUndone(t *testing.T) {
 		e.get(path).into(t, &after)
 		e.admin("DELETE", path, "", ifMatch, `"`+before.Revision+`"`).problem(t, 412, "precondition-failed")
 		if a := e.admin("DELETE", path, "", ifMatch, `"`+after.Revision+`"`); a.StatusCode >= 300 {
-			t.Errorf("%s with its current revision: %s", path, a)
+			t.Errorf("%s with its current revision: %s, want success", path, a)
 		}
 	}
 }

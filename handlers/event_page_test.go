@@ -26,7 +26,7 @@ func TestPagesOfEventsEndEarly(t *testing.T) {
 		var first, second api.EventList
 		e.direct("GET", v1+"/events?limit=1000"+query, nil).ok(t, 200).into(t, &first)
 		if len(first.Items) > httpapi.MaxLimit/topicCount+1 {
-			t.Fatalf("%q: the page has %d change sets", query, len(first.Items))
+			t.Fatalf("%q: the page has %d change sets, want at most %d", query, len(first.Items), httpapi.MaxLimit/topicCount+1)
 		}
 		next := query + "&after=" + first.Next
 		if strings.Contains(query, "since") {
@@ -38,7 +38,7 @@ func TestPagesOfEventsEndEarly(t *testing.T) {
 			revisions[set.Revision] = true
 		}
 		if len(sets) != 2*crashes || len(revisions) != 2*crashes {
-			t.Errorf("%q: both pages have %d change sets of %d revisions", query, len(sets), len(revisions))
+			t.Errorf("%q: both pages have %d change sets of %d revisions, want %d of each", query, len(sets), len(revisions), 2*crashes)
 		}
 	}
 }

@@ -21,12 +21,12 @@ func TestChangeSetOfManyTopics(t *testing.T) {
 	}
 	e.broker("broker-a", 0, "10.0.0.1:10911", topics...)
 	if r := e.reg.Snapshot().Revision; r != 1 {
-		t.Fatalf("the revision is %d", r)
+		t.Fatalf("the revision is %d, want 1", r)
 	}
 	var l api.EventList
 	e.get("/api/v1/events").ok(t, 200).into(t, &l)
 	if len(l.Items) != 1 || !l.Items[0].Truncated || len(l.Items[0].Changes) != 200 || l.Items[0].Counts["topic"] != 10_001 {
-		t.Fatalf("%d sets, counts %v", len(l.Items), l.Items[0].Counts)
+		t.Fatalf("%d sets, counts %v, want one set of 10001 topics, truncated to 200 changes", len(l.Items), l.Items[0].Counts)
 	}
 	seen := make(map[string]bool)
 	after := "0"
@@ -34,7 +34,7 @@ func TestChangeSetOfManyTopics(t *testing.T) {
 		var p api.EventPage
 		e.get("/api/v1/events/"+l.Items[0].Revision+"?kind=topic&limit=3000&after="+after).ok(t, 200).into(t, &p)
 		if p.Total != 10_001 || p.Truncated || pages > 3 {
-			t.Fatalf("page %d: total %d", pages, p.Total)
+			t.Fatalf("page %d: total %d, want 10001, not truncated, and no page after page 3", pages, p.Total)
 		}
 		for _, c := range p.Changes {
 			seen[c.Topic] = true
@@ -42,13 +42,13 @@ func TestChangeSetOfManyTopics(t *testing.T) {
 		after = p.Next
 	}
 	if len(seen) != 10_001 {
-		t.Errorf("saw %d topics", len(seen))
+		t.Errorf("saw %d topics, want 10001", len(seen))
 	}
 	// A filter finds its topic in any part of a change set.
 	var p api.EventPage
 	e.get("/api/v1/events/"+e.reg.Epoch()+".1?topic=T09999&kind=topic").ok(t, 200).into(t, &p)
 	if p.Total != 1 || p.Changes[0].Topic != "T09999" || p.Changes[0].After["perm"] != 6.0 {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want only T09999, with perm 6", p)
 	}
 }
 
@@ -57,7 +57,7 @@ func TestEventsNameTheirCause(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	id := e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "", "X-Request-Id", "my-id").Header.Get("X-Request-Id")
 	if id != "my-id" {
-		t.Errorf("the request id is %q", id)
+		t.Errorf("the request id is %q, want my-id", id)
 	}
 	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"`+strings.Repeat("x", 2000)+`"}`).ok(t, 201)
 	e.admin("PUT", "/api/v1/brokers/broker-a/members/0", bridge).problem(t, 409, "member-held-by-remoting")
@@ -79,10 +79,10 @@ func TestEventsNameTheirCause(t *testing.T) {
 		"remoting registerBroker 10.0.0.1:10911 - topic created ",
 	}
 	if len(got) != 4 || got[0] != want[0] || got[1] != want[1] || !strings.HasPrefix(got[2], "rest wipeWritePerm token:admin my-id") || got[3] != want[3] {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 	if v := l.Items[1].Changes[0].After; v["valueBytes"] != 2000.0 {
-		t.Errorf("a long value: %v", v)
+		t.Errorf("a long value: %v, want valueBytes 2000", v)
 	}
 	if l.Items[0].Revision != l.Items[1].Revision {
 		t.Error("a refusal has a revision of its own")
@@ -119,7 +119,7 @@ func TestPagesOfEvents(t *testing.T) {
 		var l api.EventList
 		e.get("/api/v1/events?limit=3"+after).ok(t, 200).into(t, &l)
 		if l.Total != 10 {
-			t.Errorf("total %d", l.Total)
+			t.Errorf("total %d, want 10", l.Total)
 		}
 		for _, s := range l.Items {
 			got = append(got, s.Cause.Action)
@@ -129,7 +129,7 @@ func TestPagesOfEvents(t *testing.T) {
 		}
 	}
 	if want := "k4 r4 k3 r3 k2 r2 k1 r1 k0 r0"; strings.Join(got, " ") != want {
-		t.Errorf("the pages hold %v", got)
+		t.Errorf("the pages hold %v, want %s", got, want)
 	}
 	e.get("/api/v1/events?after=nonsense").problem(t, 400, "validation-failed")
 }
@@ -159,7 +159,7 @@ func TestPagesOfEventsThatAreForgotten(t *testing.T) {
 	second := page("&after=" + l.Next)
 	last, _ := strconv.Atoi(first[49])
 	if next, _ := strconv.Atoi(second[0]); next != last-1 {
-		t.Errorf("after %d comes %d", last, next)
+		t.Errorf("after %d comes %d, want %d", last, next, last-1)
 	}
 }
 
@@ -183,7 +183,7 @@ func TestEventsOfTheDay(t *testing.T) {
 		var l api.EventList
 		e.get("/api/v1/events?limit=3"+after).ok(t, 200).into(t, &l)
 		if l.Total != 7 {
-			t.Errorf("total %d", l.Total)
+			t.Errorf("total %d, want 7", l.Total)
 		}
 		for _, s := range l.Items {
 			got = append(got, s.Headline.What.Text+" "+s.Headline.Detail[0].Text)
@@ -194,7 +194,7 @@ func TestEventsOfTheDay(t *testing.T) {
 	}
 	want := "Key n/k changed token:admin, Key n/k added token:admin, Key n/k changed user4, Key n/k changed user3, Key n/k changed user2, Key n/k changed user1, Key n/k added user0"
 	if s := strings.Join(got, ", "); s != want {
-		t.Errorf("got %s", s)
+		t.Errorf("got %s, want %s", s, want)
 	}
 	for query, want := range map[string]int{"kind=kv": 7, "kind=member": 0, "actor=user*": 5, "kind=kv&actor=user1": 1, "broker=a": 0, "cluster=C": 0} {
 		var l api.EventList

@@ -78,6 +78,6 @@ func TestSuspensionFailsOnlyHealthz(t *testing.T) {
 	e.get("/readyz").ok(t, 200)
 	const want = "[-] brokers failed: a at 127.0.0.1:1 is suspended; suspended brokers: 1\n"
 	if a := e.get("/healthz?verbose").ok(t, 503); !strings.Contains(string(a.body), want) {
-		t.Errorf("/healthz returned %s", a)
+		t.Errorf("/healthz returned %s, want it to contain %q", a, want)
 	}
 }

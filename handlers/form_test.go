@@ -55,12 +55,12 @@ func TestMethods(t *testing.T) {
 	a := e.do("POST", "/api/v1/topics", "{}")
 	a.problem(t, 405, "method-not-allowed")
 	if a.Header.Get("Allow") != "GET, HEAD" {
-		t.Errorf("Allow is %q", a.Header.Get("Allow"))
+		t.Errorf("Allow is %q, want GET, HEAD", a.Header.Get("Allow"))
 	}
 	a = e.do("OPTIONS", "/api/v1/brokers/x%2Dy/members/0", "")
 	a.problem(t, 405, "method-not-allowed")
 	if a.Header.Get("Allow") != "DELETE, GET, HEAD, PATCH, PUT" {
-		t.Errorf("Allow is %q", a.Header.Get("Allow"))
+		t.Errorf("Allow is %q, want DELETE, GET, HEAD, PATCH, PUT", a.Header.Get("Allow"))
 	}
 	for _, o := range Operations() {
 		if o.Method != http.MethodGet || strings.Contains(o.Pattern, "{") {
@@ -68,7 +68,7 @@ func TestMethods(t *testing.T) {
 		}
 		path := o.Pattern
 		if g, h := e.get(path), e.do("HEAD", path, ""); h.StatusCode != g.StatusCode || len(h.body) != 0 || h.Header.Get("Content-Type") != g.Header.Get("Content-Type") {
-			t.Errorf("HEAD %s: %s %v, GET %s", path, h.Status, h.Header, g.Status)
+			t.Errorf("HEAD %s: %s %v, GET %s, want the same status and content type, and no body", path, h.Status, h.Header, g.Status)
 		}
 	}
 	e.get("/api/v2/topics").problem(t, 404, "no-such-endpoint")
@@ -84,13 +84,13 @@ func TestBelowAPath(t *testing.T) {
 	e.get("/api/v1/topics/T/route").problem(t, 404, "no-such-endpoint")
 	e.get("/mqx").problem(t, 404, "no-such-endpoint")
 	if a := e.get("/mq"); a.StatusCode != 307 || a.Header.Get("Location") != "/mq/" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want 307 to /mq/", a)
 	}
 	if p := e.get("/mq/api/v1/topics/x").problem(t, 404, "topic-not-found"); p.Type != "urn:problem:topic-not-found" || p.Help == "" {
-		t.Errorf("the type is %s", p.Type)
+		t.Errorf("the type is %s, want urn:problem:topic-not-found with a help text", p.Type)
 	}
 	if c := e.do("POST", "/mq/api/v1/session", `{"token":"`+e.token+`"}`).Header.Get("Set-Cookie"); !strings.Contains(c, "Path=/mq;") {
-		t.Errorf("the cookie is %s", c)
+		t.Errorf("the cookie is %s, want Path=/mq", c)
 	}
 }
 
@@ -109,19 +109,19 @@ func TestProbes(t *testing.T) {
 	e.get("/livez").ok(t, 200)
 	a := e.get("/readyz").ok(t, 503)
 	if !strings.HasPrefix(string(a.body), "[-] warmed-up failed: routes are available in ") || a.Header.Get("Retry-After") == "" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want warmed-up to fail, with Retry-After", a)
 	}
 	e.get("/api/v1/topics/x/route").problem(t, 503, "name-server-not-ready")
 	e.reg.SetRules(registry.DefaultRules(), nil, registry.Cause{})
 	if a := e.get("/readyz").ok(t, 200); string(a.body) != "ok\n" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want ok", a)
 	}
 	bad = errors.New("the disk is full")
 	if a := e.get("/healthz?verbose").ok(t, 503); string(a.body) != "[+] serving ok\n[+] not-stopping ok\n[+] not-draining ok\n[+] warmed-up ok\n[+] has-brokers ok\n[+] reaper ok\n[+] kv-loaded ok\n[-] kv-persist failed: the disk is full\n[+] topics ok\n[+] brokers ok\nfailing\n" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want all ten checks, with only kv-persist failing", a)
 	}
 	if a := e.get("/healthz").ok(t, 503); string(a.body) != "[-] kv-persist failed: the disk is full\nfailing\n" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want only the failure of kv-persist", a)
 	}
 	e.get("/readyz").ok(t, 200)
 	e.h.SetStopping()
@@ -138,7 +138,7 @@ func TestIndexAndMounted(t *testing.T) {
 		d.Dashboard, d.Feed, d.OpenAPI, d.Metrics, d.Pprof = served("ui"), served("feed"), served("openapi"), served("metrics"), served("pprof")
 	})
 	if a := e.get("/", "Accept", "text/html,*/*;q=0.8"); a.StatusCode != 302 || a.Header.Get("Location") != "/ui/" {
-		t.Errorf("a browser gets %s", a)
+		t.Errorf("a browser gets %s, want 302 to /ui/", a)
 	}
 	index := string(e.get("/").ok(t, 200).body)
 	for _, o := range e.h.server.Operations() {
@@ -150,7 +150,7 @@ func TestIndexAndMounted(t *testing.T) {
 		"/ui/app.js?v=1": "ui/ui/app.js", "/ws": "feed/ws", "/openapi.json": "openapi/openapi.json", "/metrics": "metrics/metrics",
 	} {
 		if a := e.get(path).ok(t, 200); string(a.body) != want {
-			t.Errorf("%s: %s", path, a)
+			t.Errorf("%s: %s, want %q", path, a, want)
 		}
 	}
 	e.get("/debug/pprof/heap").problem(t, 401, "unauthenticated")
@@ -171,13 +171,13 @@ func TestRequestIDs(t *testing.T) {
 	for range 50 {
 		id := e.get("/api/v1/version").Header.Get("X-Request-Id")
 		if len(id) != 16 || seen[id] {
-			t.Fatalf("the id is %q", id)
+			t.Fatalf("the id is %q, want a new id of 16 characters", id)
 		}
 		seen[id] = true
 	}
 	for id, kept := range map[string]bool{"abc.DEF-1_2": true, strings.Repeat("x", 64): true, strings.Repeat("x", 65): false} {
 		if got := e.get("/api/v1/version", "X-Request-Id", id).Header.Get("X-Request-Id"); (got == id) != kept {
-			t.Errorf("%q became %q", id, got)
+			t.Errorf("%q became %q, want kept = %t", id, got, kept)
 		}
 	}
 }
@@ -213,7 +213,7 @@ func TestLargeResponsesAreCompressed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if body, err := io.ReadAll(z); err != nil || !bytes.Equal(body, plain.body) {
-			t.Errorf("%s: %v, or another body", path, err)
+			t.Errorf("%s: decompressing (error: %v) does not yield the uncompressed body", path, err)
 		}
 	}
 }

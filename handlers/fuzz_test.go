@@ -57,7 +57,7 @@ func FuzzBodies(f *testing.F) {
 		if got.StatusCode >= 400 {
 			var p api.Problem
 			if err := json.Unmarshal(text, &p); err != nil || p.Code == "" || p.Status != got.StatusCode || got.StatusCode >= 500 {
-				t.Fatalf("%s %s was answered with %s: %v, %s", o.method, o.path, got.Status, err, text)
+				t.Fatalf("%s %s was answered with %s: %v, %s, want a problem with a 4xx status", o.method, o.path, got.Status, err, text)
 			}
 			if e.reg.Snapshot() != before || e.set.Version() != settings {
 				t.Fatalf("%s %s was refused with %s, but has changed something", o.method, o.path, text)

@@ -23,7 +23,7 @@ func TestNodeWithoutBrokersNamesItsPeer(t *testing.T) {
 			break
 		}
 		if time.Now().After(end) {
-			t.Fatalf("the overview is\n%s\nand /healthz\n%s", status, health)
+			t.Fatalf("the overview is\n%s\nand /healthz\n%s\nwant both to name the peer", status, health)
 		}
 	}
 	e.get("/readyz").ok(t, 200)

@@ -109,7 +109,7 @@ func TestKeepAliveSendsHeartbeatsAndUnregisters(t *testing.T) {
 			before := time.Now()
 			event := <-k.events
 			if interval := time.Since(before); event.Pulse == nil || interval < 18*time.Second || interval > 22*time.Second {
-				t.Fatalf("after %s: %+v", interval, event)
+				t.Fatalf("after %s: %+v, want a heartbeat after 18 to 22 s", interval, event)
 			}
 		}
 		k.stop()

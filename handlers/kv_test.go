@@ -18,7 +18,7 @@ func TestKV(t *testing.T) {
 	a := e.admin("PUT", path, `{"value":"broker-a:4;broker-b:4"}`).ok(t, 201)
 	a.into(t, &s)
 	if !s.Created || s.Key != "a/b" || s.Value != "broker-a:4;broker-b:4" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want the key a/b created with broker-a:4;broker-b:4", a)
 	}
 	e.admin("PUT", path, `{"value":"broker-a:1"}`, "If-None-Match", "*").problem(t, 412, "precondition-failed")
 	e.admin("PUT", path, `{"value":"broker-a:1"}`, "If-Match", `"`+e.reg.Epoch()+`.99"`).problem(t, 412, "precondition-failed")
@@ -30,24 +30,24 @@ func TestKV(t *testing.T) {
 	b := e.admin("PUT", path, `{"value":"broker-a:2"}`, "If-Match", a.Header.Get("Etag")).ok(t, 200)
 	b.into(t, &s)
 	if s.Created {
-		t.Errorf("got %s", b)
+		t.Errorf("got %s, want created to be false", b)
 	}
 	g := e.get(path).ok(t, 200)
 	if g.Header.Get("Etag") != b.Header.Get("Etag") {
 		t.Error("the ETag of the answer is not that of the key")
 	}
 	if r := e.get(path+"?format=text").ok(t, 200); string(r.body) != "broker-a:2" {
-		t.Errorf("as text: %q", r.body)
+		t.Errorf("as text: %q, want broker-a:2", r.body)
 	}
 	var ns api.KVNamespaces
 	e.get("/api/v1/kv").ok(t, 200).into(t, &ns)
 	if len(ns.Items) != 1 || ns.Items[0] != (api.KVNamespace{Namespace: "ORDER_TOPIC_CONFIG", Keys: 1, Bytes: 13}) {
-		t.Errorf("got %+v", ns)
+		t.Errorf("got %+v, want only ORDER_TOPIC_CONFIG, with 1 key and 13 bytes", ns)
 	}
 	var table api.KVTable
 	e.get("/api/v1/kv/ORDER_TOPIC_CONFIG").ok(t, 200).into(t, &table)
 	if table.Table["a/b"] != "broker-a:2" {
-		t.Errorf("got %+v", table)
+		t.Errorf("got %+v, want a/b = broker-a:2", table)
 	}
 	e.admin("DELETE", path+"?dryRun=true", "", "If-Match", a.Header.Get("Etag")).problem(t, 412, "precondition-failed")
 	e.admin("DELETE", path+"?dryRun=true", "").ok(t, 204)
@@ -77,7 +77,7 @@ func TestKVRefusals(t *testing.T) {
 	broken = true
 	p := e.admin("PUT", "/api/v1/kv/n/old", `{"value":"2"}`, "If-Match", tag).problem(t, 503, "not-saved")
 	if strings.Contains(p.Detail, "secret") || !strings.Contains(e.log.String(), "no space left") {
-		t.Errorf("the cause belongs into the log alone: %s", p.Detail)
+		t.Errorf("the detail is %q, want the cause only in the log", p.Detail)
 	}
 	broken = false
 	e.admin("PUT", "/api/v1/kv/n/old", `{"value":"2"}`, "If-Match", tag).ok(t, 200)
@@ -90,18 +90,18 @@ func TestConfig(t *testing.T) {
 	var c api.Config
 	a.into(t, &c)
 	if c.Total != 2 || c.Items[1].Key != "scanNotActiveBrokerInterval" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want 2 settings, scanNotActiveBrokerInterval last", a)
 	}
 	if text := e.get("/api/v1/config?format=text"); !strings.Contains(string(text.body), "\nkvConfigPath                 /var/lib/kv.json  default  -\n") {
-		t.Errorf("as text: %s", text)
+		t.Errorf("as text: %s, want a row for kvConfigPath", text)
 	}
 	if text := e.get("/api/v1/config?match=*Broker*&format=text"); strings.Contains(string(text.body), "kvConfigPath") || !strings.Contains(string(text.body), "5000") {
-		t.Errorf("a filter, as text: %s", text)
+		t.Errorf("a filter, as text: %s, want only scanNotActiveBrokerInterval", text)
 	}
 	var u api.ConfigUpdate
 	e.admin("PATCH", "/api/v1/config?dryRun=true", `{"scanNotActiveBrokerInterval":7000}`).ok(t, 200).into(t, &u)
 	if len(u.Applied) != 1 || !u.DryRun {
-		t.Errorf("got %+v", u)
+		t.Errorf("got %+v, want a dry run with 1 applied setting", u)
 	}
 	b := e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":7000}`, "If-Match", a.Header.Get("Etag")).ok(t, 200)
 	if b.Header.Get("Etag") != e.get("/api/v1/config").Header.Get("Etag") {
@@ -110,13 +110,13 @@ func TestConfig(t *testing.T) {
 	e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":"1"}`, "If-Match", a.Header.Get("Etag")).problem(t, 412, "precondition-failed")
 	p := e.admin("PATCH", "/api/v1/config", `{"kvConfigPath":"/tmp/evil"}`).problem(t, 403, "config-key-protected")
 	if *p.Errors[0].Pointer != "/kvConfigPath" {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want an error at /kvConfigPath", p)
 	}
 	e.admin("PATCH", "/api/v1/config", `{"nothing":1}`).problem(t, 400, "validation-failed")
 	e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":[1]}`).problem(t, 400, "validation-failed")
 	e.admin("PATCH", "/api/v1/config", `[1]`).problem(t, 400, "validation-failed")
 	if e.set.values["kvConfigPath"] != "/var/lib/kv.json" || e.set.values["scanNotActiveBrokerInterval"] != "7000" {
-		t.Errorf("the settings are %v", e.set.values)
+		t.Errorf("the settings are %v, want kvConfigPath unchanged and the interval 7000", e.set.values)
 	}
 }
 
@@ -135,7 +135,7 @@ func TestWrongOrderConfigurations(t *testing.T) {
 		if code == "" {
 			a.ok(t, 200)
 		} else if p := a.problem(t, 400, "validation-failed"); p.Errors[0].Code != code {
-			t.Errorf("%q: %s", value, a)
+			t.Errorf("%q: %s, want the code %s", value, a, code)
 		}
 	}
 	e.admin("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/Later", `{"value":"broker-a:8"}`).ok(t, 201)

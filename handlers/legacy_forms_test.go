@@ -139,12 +139,12 @@ func TestLegacyPlainValues(t *testing.T) {
 	const key = v1 + "/kv/n/a%2Fb"
 	put := func(value string) *answer { return e.admin("PUT", key, value, "Content-Type", "text/plain") }
 	if at := put("值\n").ok(t, 201).Header.Get("Location"); at != key {
-		t.Errorf("created at %q", at)
+		t.Errorf("created at %q, want %q", at, key)
 	}
 	put("\xff").problem(t, 400, "validation-failed")
 	put(strings.Repeat("x", httpapi.MaxBody+1)).problem(t, 413, "body-too-large")
 	if a := e.get(key + "?raw"); string(a.body) != "值\n" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want the value with its newline", a)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestLegacyMemberDryRun(t *testing.T) {
 	e.admin("PUT", v1+"/brokers/a/members/0?dryRun", formsBridge).ok(t, 409)
 	e.admin("DELETE", v1+"/brokers/b/members/1?dryRun", "").ok(t, 404)
 	if a := e.admin("DELETE", v1+"/brokers/b/members/0?dryRun", "").ok(t, 204); a.Header.Get("Namesrv-Dry-Run") != "true" {
-		t.Errorf("got %v", a.Header)
+		t.Errorf("got %v, want Namesrv-Dry-Run: true", a.Header)
 	}
 	if e.reg.Snapshot().Revision != before {
 		t.Error("a dry run changed the registry")
@@ -201,7 +201,7 @@ func TestLegacyFormsSetting(t *testing.T) {
 		deleted, err := api.Send[api.TopicDeleted](t.Context(), client, "DELETE", nil, nil, "topics", "Orders")
 		client.CloseIdleConnections()
 		if err != nil || deleted.Topic != "Orders" || !slices.Equal(deleted.MayReturnFrom, []string{"a"}) {
-			t.Errorf("the client read %+v, %v", deleted, err)
+			t.Errorf("the client read %+v, %v, want Orders, which may return from broker a", deleted, err)
 		}
 
 		e.admin("DELETE", v1+"/brokers/a/members/0?force", "").ok(t, 204)

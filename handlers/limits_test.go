@@ -41,7 +41,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 			} {
 				a := e.do(method, path+"?t=1&verbose=%zz", "", x...).ok(t, 200)
 				if got := a.Header.Get("Content-Type"); got != httpapi.MediaText {
-					t.Errorf("%s %s with %s is %s", method, path, x, got)
+					t.Errorf("%s %s with %s is %s, want %s", method, path, x, got, httpapi.MediaText)
 				}
 			}
 		}
@@ -66,7 +66,7 @@ func TestMembersAreServedAtOnce(t *testing.T) {
 				r.Header.Set("Authorization", "Bearer "+tokenOf("sidecar"))
 				w := httptest.NewRecorder()
 				if e.h.ServeHTTP(w, r); w.Code >= 300 {
-					t.Errorf("%s: %d %s", x.method, w.Code, w.Body)
+					t.Errorf("%s: %d %s, want success", x.method, w.Code, w.Body)
 				}
 			}
 		})
@@ -100,7 +100,7 @@ func TestSlotsOfViewers(t *testing.T) {
 			r, w := httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/version", nil), httptest.NewRecorder()
 			r.Header.Set("Authorization", credential)
 			if h.ServeHTTP(w, r); w.Code != want {
-				t.Errorf("with the credential %q: %d", credential, w.Code)
+				t.Errorf("with the credential %q: %d, want %d", credential, w.Code, want)
 			}
 		}
 	})
@@ -116,7 +116,7 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 		ask := func(path string) {
 			w := httptest.NewRecorder()
 			if h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/"+path, nil)); w.Code != http.StatusOK {
-				t.Errorf("%s: %d", path, w.Code)
+				t.Errorf("%s: %d, want 200", path, w.Code)
 			}
 		}
 		ask("overview")
@@ -128,7 +128,7 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 		synctest.Wait()
 		began := time.Now()
 		if ask("topics"); time.Since(began) > 0 {
-			t.Errorf("the next one waited for %s", time.Since(began))
+			t.Errorf("the next request waited for %s, want no wait", time.Since(began))
 		}
 		reader.Wait()
 	})
@@ -146,17 +146,17 @@ func TestSlots(t *testing.T) {
 			return w.Code
 		}
 		if code := ask(); code != http.StatusServiceUnavailable {
-			t.Errorf("without a slot: %d", code)
+			t.Errorf("without a slot: %d, want 503", code)
 		}
 		time.AfterFunc(2*time.Second, h.server.Slots(false).Leave)
 		if code := ask(); code != http.StatusOK {
-			t.Errorf("with a slot: %d", code)
+			t.Errorf("with a slot: %d, want 200", code)
 		}
 		// Nobody has one while the server waits for the client to read.
 		go h.ServeHTTP(newSlowReader(t), httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/topics", nil))
 		synctest.Wait()
 		if code := ask(); code != http.StatusOK {
-			t.Errorf("beside a slow reader: %d", code)
+			t.Errorf("beside a slow reader: %d, want 200", code)
 		}
 	})
 }
@@ -184,7 +184,7 @@ func TestStalledCallersMakeRoom(t *testing.T) {
 		fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n\r\n", path, e.token)
 		resp, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil || resp.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %v %v", path, resp, err)
+			t.Fatalf("%s: %v %v, want 200", path, resp, err)
 		}
 		_, _ = io.Copy(io.Discard, resp.Body)
 		_ = resp.Body.Close()
@@ -198,7 +198,7 @@ func TestStalledCallersMakeRoom(t *testing.T) {
 	ask(member, "/api/v1/version")
 	ask(dial(""), "/readyz")
 	if known, others, closed := pool.Counts(); known != 1 || others > 8 || closed < 12 {
-		t.Errorf("%d known, %d others, %d closed", known, others, closed)
+		t.Errorf("%d known, %d others, %d closed, want 1, at most 8 and at least 12", known, others, closed)
 	}
 }
 

@@ -21,28 +21,28 @@ func TestRegisterMember(t *testing.T) {
 	var r api.Registered
 	a.into(t, &r)
 	if a.Header.Get("Namesrv-Revision") != e.reg.Epoch()+".1" {
-		t.Errorf("headers %v", a.Header)
+		t.Errorf("headers %v, want revision 1 in Namesrv-Revision", a.Header)
 	}
 	if r.NextHeartbeatMillis != 20_000 || r.HeartbeatTimeoutMillis != 60_000 || r.Source != "rest" ||
 		r.Owner != "token:admin" || r.State != "live" || r.Role != "master" || r.DataVersion.Counter != 1 || r.Language != "order-bridge/1.2" || r.TopicCount != 1 {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want a live master of token:admin with 1 topic, data version 1 and the default timeouts", a)
 	}
 	if left := time.Until(r.ExpiresAt.Time); left > time.Minute || left < 0 || r.LeftMillis > 60_000 {
-		t.Errorf("expires in %s, left %d", left, r.LeftMillis)
+		t.Errorf("expires in %s, left %d, want at most a minute", left, r.LeftMillis)
 	}
 	if route := e.get("/api/v1/topics/T/route").ok(t, 200); !strings.Contains(string(route.body), `"brokerAddrs":{"0":"10.0.0.9:10911"}`) {
-		t.Errorf("the route is %s", route)
+		t.Errorf("the route is %s, want the master 10.0.0.9:10911", route)
 	}
 	// Repeating the request changes nothing, and the version stays.
 	b := e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "User-Agent", "order-bridge/1.2").ok(t, 200)
 	b.into(t, &r)
 	if r.DataVersion.Counter != 1 || b.Header.Get("Namesrv-Revision") != a.Header.Get("Namesrv-Revision") {
-		t.Errorf("again: %s %v", b, b.Header)
+		t.Errorf("again: %s %v, want data version and revision unchanged", b, b.Header)
 	}
 	// A full list of topics removes all others.
 	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", strings.Replace(bridge, `"T"`, `"U"`, 1)).ok(t, 200).into(t, &r)
 	if r.TopicCount != 1 || r.DataVersion.Counter != 2 {
-		t.Errorf("another topic: %+v", r)
+		t.Errorf("another topic: %+v, want 1 topic and data version 2", r)
 	}
 	e.get("/api/v1/topics/T/route").problem(t, 404, "topic-not-found")
 	// Without a list of topics they stay unchanged.
@@ -52,13 +52,13 @@ func TestRegisterMember(t *testing.T) {
 	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":1,"topicConfigTable":{}}`).ok(t, 200).into(t, &r)
 	e.get("/api/v1/topics/U/route").problem(t, 404, "topic-not-found")
 	if r.HeartbeatTimeoutMillis != 5000 {
-		t.Errorf("a timeout of %d ms", r.HeartbeatTimeoutMillis)
+		t.Errorf("a timeout of %d ms, want 5000", r.HeartbeatTimeoutMillis)
 	}
 	// The largest number, as for "never", is a day.
 	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":9223372036854775807}`).ok(t, 200).into(t, &r)
 	// After a restart the broker is back with its next heartbeat, like others within 30 s.
 	if r.HeartbeatTimeoutMillis != 86_400_000 || r.NextHeartbeatMillis != 30_000 {
-		t.Errorf("a timeout of %d ms, the next heartbeat after %d ms", r.HeartbeatTimeoutMillis, r.NextHeartbeatMillis)
+		t.Errorf("a timeout of %d ms, the next heartbeat after %d ms, want 86400000 and 30000", r.HeartbeatTimeoutMillis, r.NextHeartbeatMillis)
 	}
 }
 
@@ -74,7 +74,7 @@ func TestServicesAndTools(t *testing.T) {
 			got += g.Cluster
 		}
 		if got != want || fmt.Sprint(r.AnswersTools) != answers {
-			t.Errorf("answersTools=%s: tools see %q, the registration is %+v", answers, got, r.Member)
+			t.Errorf("answersTools=%s: tools see %q, the registration is %+v, want tools to see %q", answers, got, r.Member, want)
 		}
 		e.get("/api/v1/topics/T/route").ok(t, 200)
 	}
@@ -145,7 +145,7 @@ func TestTopicsOfMembers(t *testing.T) {
 	} {
 		a.problem(t, 403, "forbidden")
 		if !strings.Contains(string(a.body), "token:pay may register the topics Pay*, not ") {
-			t.Errorf("got %s", a)
+			t.Errorf("got %s, want a refusal that names the pattern Pay*", a)
 		}
 	}
 	register("pay-3/members/1", "").problem(t, 403, "forbidden") // the master may come later, with any topics
@@ -175,12 +175,12 @@ func TestHeartbeatOfMember(t *testing.T) {
 	var p api.Pulse
 	e.admin("POST", "/api/v1/brokers/bridge-1/members/0/heartbeat", "").ok(t, 200).into(t, &p)
 	if p.NextHeartbeatMillis != 20_000 || e.reg.Snapshot().Revision != revision {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want the next heartbeat in 20 s, and no new revision", p)
 	}
 	e.admin("POST", "/api/v1/brokers/nobody/members/0/heartbeat", "").problem(t, 404, "member-not-found")
 
 	if a := e.admin("DELETE", "/api/v1/brokers/bridge-1/members/0", "").ok(t, 204); len(a.body) != 0 {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want no body", a)
 	}
 	e.get("/api/v1/brokers/bridge-1/members/0").problem(t, 404, "broker-not-found")
 }
@@ -207,6 +207,6 @@ func TestRegistryErrorsAreTranslated(t *testing.T) {
 	p := problemOf(registry.InvalidField("clusterName", "must not be longer than {n} bytes", "n", 255))
 	en, zh := p.Render(lang.English, ""), p.Render(lang.Chinese, "")
 	if en.Detail != "clusterName must not be longer than 255 bytes." || zh.Detail != "clusterName 不能超过 255 字节。" || zh.Errors[0].Detail != "clusterName 不能超过 255 字节" {
-		t.Errorf("got %s, %s and %s", en.Detail, zh.Detail, zh.Errors[0].Detail)
+		t.Errorf("got %s, %s and %s, want the limit of 255 bytes once in English and twice in Chinese", en.Detail, zh.Detail, zh.Errors[0].Detail)
 	}
 }

@@ -26,7 +26,7 @@ func TestSuggestionsAreSearchedOncePerRevision(t *testing.T) {
 	before := e.reg.Snapshot()
 	first, again := suggestTopics(before, misspelled), suggestTopics(before, misspelled)
 	if first[0] != "order-events-00001" || &first[0] != &again[0] {
-		t.Errorf("got %v, and then %v from another search", first, again)
+		t.Errorf("got %v, and then %v from another search, want one cached slice that begins with order-events-00001", first, again)
 	}
 	e.admin("DELETE", v1+"/topics/"+first[0], "").ok(t, 200)
 	if got := suggestTopics(e.reg.Snapshot(), misspelled); slices.Contains(got, first[0]) {

@@ -125,7 +125,7 @@ func (c *simulatedCluster) expectOneOwner(when string) {
 			c.t.Fatalf("%s: %s lacks the broker; running: %v", when, addr, c.running)
 		}
 		if len(c.running) != 1 || !c.running[member.Addr] {
-			c.t.Fatalf("%s: %s has %s; running: %v", when, addr, member.Addr, c.running)
+			c.t.Fatalf("%s: %s has %s; running: %v, want that address to be the only running instance", when, addr, member.Addr, c.running)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 	var o api.Overview
 	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 	if r := o.Reach; r.Topics != 6 || r.Writable != 1 || r.Readable != 5 || r.Unwritable() != 4 {
-		t.Errorf("the overview counts %+v", r)
+		t.Errorf("the overview counts %+v, want 6 topics: 1 writable, 5 readable, 4 unwritable", r)
 	}
 	list := func(query, want string) {
 		t.Helper()
@@ -55,7 +55,7 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 	var x api.Explanation
 	e.get("/api/v1/topics/Order/route/explain").ok(t, 200).into(t, &x)
 	if x.WritableQueues != 0 || x.ReadableQueues != 16 {
-		t.Errorf("explained are %d writable and %d readable queues", x.WritableQueues, x.ReadableQueues)
+		t.Errorf("explained are %d writable and %d readable queues, want 0 and 16", x.WritableQueues, x.ReadableQueues)
 	}
 	for path, want := range map[string]string{
 		"/api/v1/topics/Order/route": "writable queues 0", "/api/v1/topics?match=Order": " read  ", "/api/v1/overview": "4 topics have not been writable",
@@ -65,7 +65,7 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 		}
 	}
 	if got := scrape(); got["unwritable_topics"] != 4 || got["unreadable_topics"] != 1 || got["check{check=topics}"] != 0 {
-		t.Errorf("the scrape has %v and %v", got["unwritable_topics"], got["unreadable_topics"])
+		t.Errorf("the scrape has %v and %v, want 4 unwritable topics, 1 unreadable, and a failing check", got["unwritable_topics"], got["unreadable_topics"])
 	}
 	e.get("/healthz").ok(t, 503)
 	retired.Topics.Add("Only-broker-c", closed) // still the fault of the one that took its messages
@@ -112,7 +112,7 @@ func TestOverviewHelpsWithPeers(t *testing.T) {
 	var o api.Overview
 	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 	if x := o.Incidents[0]; x.What.Text != "Name server peer:9876 is out of sync: Deleted and Retired" || !strings.Contains(x.Help.Text, "deleteTopic") {
-		t.Error(x.What.Text, x.Help.Text)
+		t.Errorf("got %q with the help %q, want Deleted and Retired out of sync, and deleteTopic advised", x.What.Text, x.Help.Text)
 	}
 }
 
@@ -123,7 +123,7 @@ func TestOverviewOfAPeerThatIsDown(t *testing.T) {
 		var o api.Overview
 		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 		if x := o.Incidents[0]; x.What.Text != "Name server peer:9876 is not responding" || x.Level != want || x.Since == nil {
-			t.Errorf("%+v", x)
+			t.Errorf("got %+v, want peer:9876 not responding, with a start time and the level %v", x, want)
 		}
 	}
 }

@@ -20,7 +20,7 @@ func TestOverviewNamesGroups(t *testing.T) {
 	var o api.Overview
 	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 	if !slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.ID == "group/billing" }) {
-		t.Errorf("incidents: %+v", o.Incidents)
+		t.Errorf("incidents: %+v, want group/billing among them", o.Incidents)
 	}
 }
 
@@ -41,7 +41,7 @@ func TestOverviewFollowsMirror(t *testing.T) {
 		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 		alarm := slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Level == "bad" })
 		if alarm != stopped || len(o.NameServers) != 1 || o.NameServers[0].State != state {
-			t.Errorf("%s: name servers %+v, incidents %+v", state, o.NameServers, o.Incidents)
+			t.Errorf("%s: name servers %+v, incidents %+v, want one name server in that state, and alarm = %t", state, o.NameServers, o.Incidents, stopped)
 		}
 	}
 }

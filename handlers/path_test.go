@@ -45,7 +45,7 @@ func TestInsideAnotherRouter(t *testing.T) {
 	w := httptest.NewRecorder()
 	outer.ServeHTTP(w, httptest.NewRequest("HEAD", "http://localhost/mq/api/v1/topics", nil))
 	if w.Code != 200 {
-		t.Errorf("status %d", w.Code)
+		t.Errorf("status %d, want 200", w.Code)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestBrowsersGetTheIndexAtTheRootOfTheAPI(t *testing.T) {
 	expectEqual(t, "the redirect of the start page", browse("/mq/").Header().Get("Location"), "/mq/ui/")
 	for _, path := range []string{"/mq/api/v1", "/mq/api/v1/"} {
 		if w := browse(path); w.Code != 200 || !strings.Contains(w.Body.String(), "/mq/api/v1/topics") {
-			t.Errorf("%s: %d %s", path, w.Code, w.Body)
+			t.Errorf("%s: %d %s, want 200 with the list of endpoints", path, w.Code, w.Body)
 		}
 	}
 }

@@ -106,47 +106,47 @@ func TestPeers(t *testing.T) {
 		return gauge(t, reg, name, labels...)
 	}
 	if got := e.awaitPeer("reachable", 0); got.Software != "fingerpost" || got.CheckedAt == nil || got.TopicCount == nil {
-		t.Errorf("equal: %+v", got)
+		t.Errorf("equal: %+v, want the software fingerpost, a check time and a topic count", got)
 	}
 	if up, n := metric("peer_up"), metric("peer_differences", "broker"); up != 1 || n != 0 {
-		t.Errorf("metrics of equal nodes: %v, %v", up, n)
+		t.Errorf("metrics of equal nodes: %v, %v, want 1 and 0", up, n)
 	}
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	if got := e.awaitPeer("reachable", 1); got.ByKind["broker"] != 1 {
-		t.Errorf("a broker more: %+v", got)
+		t.Errorf("a broker more: %+v, want 1 difference of the kind broker", got)
 	}
 	if n := metric("peer_differences", "broker"); n != 1 {
-		t.Errorf("the metric says %v", n)
+		t.Errorf("the metric says %v, want 1", n)
 	}
 	var diff api.PeerDiff
 	e.get("/api/v1/peers/peer:9876/diff").ok(t, 200).into(t, &diff)
 	if diff.Total != 1 || diff.Next != "" || diff.Items[0].Since == nil {
-		t.Fatalf("%+v", diff)
+		t.Fatalf("got %+v, want one difference with a start time", diff)
 	}
 	diff.Items[0].Since = nil
 	if d := cmp.Diff(api.PeerDifference{
 		Kind: "broker", BrokerName: "broker-a", Difference: "only-here", TopicCount: 2,
 		Here: map[string]any{"clusterName": "DefaultCluster", "zoneName": "", "enableActingMaster": false, "brokerAddrs": []any{"10.0.0.1:10911"}},
 	}, diff.Items[0]); d != "" {
-		t.Error(d)
+		t.Errorf("the difference (-want +got):\n%s", d)
 	}
 	if s := string(e.get("/api/v1/peers?format=text").ok(t, 200).body); !strings.Contains(s, "peer:9876  reachable  fingerpost") || !strings.Contains(s, "\n# peer:9876: broker broker-a only-here\n") {
-		t.Errorf("as text:\n%s", s)
+		t.Errorf("as text:\n%s\nwant a reachable peer, and a note that broker-a is only here", s)
 	}
 	var rest api.PeerDiff
 	if e.get("/api/v1/peers/peer:9876/diff?after=1").ok(t, 200).into(t, &rest); rest.Total != 1 || len(rest.Items) != 0 {
-		t.Errorf("after the first: %+v", rest)
+		t.Errorf("after the first: %+v, want a total of 1 and no items", rest)
 	}
 	set, events := api.EventList{}, e.get("/api/v1/events?kind=peer").ok(t, 200)
 	if events.into(t, &set); set.Total != 1 || set.Items[0].Changes[0].Op != "diverged" || set.Items[0].Changes[0].Peer != "peer:9876" {
-		t.Errorf("events: %s", events)
+		t.Errorf("events: %s, want one event, in which peer:9876 diverged", events)
 	}
 	p.change(true)
 	if got := e.awaitPeer("unreachable", 1); got.LastError == "" {
-		t.Errorf("down: %+v", got)
+		t.Errorf("down: %+v, want LastError set", got)
 	}
 	if up := metric("peer_up"); up != 0 {
-		t.Errorf("peer_up is %v", up)
+		t.Errorf("peer_up is %v, want 0", up)
 	}
 }
 
@@ -202,7 +202,7 @@ func TestPeersBadInput(t *testing.T) {
 	} {
 		p := e.admin(x.method, x.path, "").problem(t, x.status, x.code)
 		if x.where != "" && (len(p.Errors) != 1 || p.Errors[0].Parameter != x.where) {
-			t.Errorf("%s: %+v", x.path, p.Errors)
+			t.Errorf("%s: %+v, want one error at %s", x.path, p.Errors, x.where)
 		}
 	}
 	e.admin("GET", "/api/v1/peers/peer:987/diff", "").problem(t, 404, "peer-not-found")
@@ -224,7 +224,7 @@ func TestNoPeers(t *testing.T) {
 	e := newEnv(t)
 	var list api.PeerList
 	if e.get("/api/v1/peers").ok(t, 200).into(t, &list); list.Total != 0 || list.Items == nil {
-		t.Errorf("%+v", list)
+		t.Errorf("got %+v, want an empty list that is not null", list)
 	}
 }
 
@@ -251,6 +251,6 @@ func TestPeerTableShowsUnknownCountsAsUnknown(t *testing.T) {
 	}
 	want := []string{"a:1 self - - - - - - - -", "b:1 unreachable - - - - - - - refused"}
 	if d := cmp.Diff(want, got[1:]); d != "" {
-		t.Error(d)
+		t.Errorf("the table (-want +got):\n%s", d)
 	}
 }

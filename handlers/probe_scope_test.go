@@ -35,16 +35,16 @@ func TestClusterTroubleFailsOnlyHealthz(t *testing.T) {
 		e.get(v1+"/overview").ok(t, 200) // which /healthz may otherwise lag behind
 		for _, path := range []string{"/livez", "/readyz"} {
 			if a := e.get(path).ok(t, 200); string(a.body) != "ok\n" || a.Header.Get("Namesrv-Probe-Scope") != "node" {
-				t.Errorf("%s: %s returned %s", check, path, a)
+				t.Errorf("%s: %s returned %s, want ok with the scope node", check, path, a)
 			}
 		}
 		a := e.get("/healthz").ok(t, 503)
 		first, rest, _ := strings.Cut(string(a.body), "\n")
 		if !strings.HasPrefix(first, "[-] "+check+" failed: ") || rest != clusterNote+"failing\n" {
-			t.Errorf("%s: /healthz returned %s", check, a)
+			t.Errorf("%s: /healthz returned %s, want that check to fail, followed by the note about the cluster", check, a)
 		}
 		if scope := a.Header.Get("Namesrv-Probe-Scope"); scope != "node, cluster" {
-			t.Errorf("the scope of /healthz is %q", scope)
+			t.Errorf("the scope of /healthz is %q, want node, cluster", scope)
 		}
 	}
 }
@@ -63,7 +63,7 @@ func TestProbesReturnJSONOnRequest(t *testing.T) {
 		{path: "/healthz?format=json", want: `{"status":"failing","checks":[{"name":"disk","ok":false,"detail":"full"}]}`},
 	} {
 		if a := e.get(x.path, "Accept", x.accept); string(a.body) != x.want+"\n" {
-			t.Errorf("%s with Accept %q returned %s", x.path, x.accept, a)
+			t.Errorf("%s with Accept %q returned %s, want %s", x.path, x.accept, a, x.want)
 		}
 	}
 }

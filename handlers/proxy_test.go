@@ -81,7 +81,7 @@ func TestPasswordOfAProxy(t *testing.T) {
 	} {
 		p := e.get(v1+"/topics", "Authorization", password, "X-Forwarded-For", "127.0.0.2").problem(t, 401, "unauthenticated")
 		if !strings.Contains(p.Detail, "proxy") {
-			t.Errorf("%s: %s", name, p.Detail)
+			t.Errorf("%s: %s, want a mention of the proxy", name, p.Detail)
 		}
 	}
 }
@@ -127,6 +127,6 @@ func TestSpellingsOfOrigins(t *testing.T) {
 	}
 	preflight := e.do("OPTIONS", v1+"/topics", "", "Origin", "https://portal.example").ok(t, 204)
 	if allowed := preflight.Header.Get("Access-Control-Allow-Headers"); !strings.HasSuffix(allowed, ", *") {
-		t.Errorf("a listed origin may send only %s", allowed)
+		t.Errorf("a listed origin may send only %s, want * too", allowed)
 	}
 }

@@ -124,7 +124,7 @@ func TestMetricsFollowTheRegistry(t *testing.T) {
 	}
 	e.h.SetStopping()
 	if got = scrape(); got["ready"] != 0 || got["check{check=not-stopping}"] != 0 {
-		t.Errorf("ready is %v while the server leaves", got["ready"])
+		t.Errorf("ready is %v while the server stops, want 0 and not-stopping to fail", got["ready"])
 	}
 }
 

@@ -96,7 +96,7 @@ func TestWaitEndsWithItsCredential(t *testing.T) {
 					}
 					e.reg.PutKV("n", "k", "written-later", registry.KVCondition{}, registry.Cause{})
 					if a := (<-response).ok(t, status); strings.Contains(a.String(), "written-later") {
-						t.Errorf("got %s", a)
+						t.Errorf("got %s, want no data written after the revocation", a)
 					}
 				})
 			})

@@ -29,24 +29,24 @@ func TestRouteOfTopic(t *testing.T) {
 		}
 	}
 	if len(a.Header.Get("X-Request-Id")) != 16 {
-		t.Errorf("the request id is %q", a.Header.Get("X-Request-Id"))
+		t.Errorf("the request id is %q, want 16 characters", a.Header.Get("X-Request-Id"))
 	}
 	tag := a.Header.Get("Etag")
 	if b := e.get("/api/v1/topics/OrderCreated/route", "If-None-Match", tag); b.StatusCode != http.StatusNotModified || len(b.body) != 0 {
-		t.Errorf("with its own ETag %s: %s", tag, b)
+		t.Errorf("with its own ETag %s: %s, want 304 without a body", tag, b)
 	}
 	for _, path := range []string{"/api/v1/topics/%25RETRY%25order-svc/route", "/api/v1/topics/%25RETRY%25order%2Dsvc/route"} {
 		if b := e.get(path).ok(t, 200); string(b.body) != want {
-			t.Errorf("%s: %s", path, b)
+			t.Errorf("%s: %s, want %s", path, b, want)
 		}
 	}
 	text := string(e.get("/api/v1/topics/OrderCreated/route?format=text").ok(t, 200).body)
 	if !strings.HasPrefix(text, "BROKER    CLUSTER         ZONE  PERM  WRITE  READ  ID  ROLE    ADDRESS         STATE  EXPIRES-IN\nbroker-a  DefaultCluster  -     RW-   8      8     0   master  10.0.0.1:10911  live   ") ||
 		!strings.Contains(text, "# topic OrderCreated  writable queues 8") {
-		t.Errorf("as text:\n%s", text)
+		t.Errorf("as text:\n%s\nwant the broker's row and 8 writable queues", text)
 	}
 	if b := e.do("HEAD", "/api/v1/topics/OrderCreated/route", ""); b.StatusCode != 200 || len(b.body) != 0 || b.Header.Get("Etag") != tag {
-		t.Errorf("HEAD: %s", b)
+		t.Errorf("HEAD: %s, want 200 with the ETag %s and no body", b, tag)
 	}
 }
 
@@ -56,11 +56,11 @@ func TestRouteOfUnknownTopic(t *testing.T) {
 	p := e.get("/api/v1/topics/OrderCreatd/route").problem(t, 404, "topic-not-found")
 	if len(p.Suggestions) != 1 || p.Suggestions[0] != "OrderCreated" ||
 		p.Detail != "No registered broker has topic OrderCreatd. Did you mean OrderCreated?" || p.Errors == nil {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want topic-not-found with the suggestion OrderCreated", p)
 	}
 	zh := e.get("/api/v1/topics/OrderCreatd/route", "Accept-Language", "zh-CN,zh;q=0.9,en;q=0.8").problem(t, 404, "topic-not-found")
 	if zh.Title != "Topic 没有路由" || !strings.Contains(zh.Detail, "是否要找 OrderCreated") {
-		t.Errorf("in Chinese: %+v", zh)
+		t.Errorf("in Chinese: %+v, want title and suggestion translated", zh)
 	}
 }
 
@@ -72,6 +72,6 @@ func TestGoneBrokerAsText(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := string(e.get("/api/v1/brokers?state=gone&format=text").ok(t, 200).body); !regexp.MustCompile(` gone +- `).MatchString(text) {
-		t.Error(text)
+		t.Errorf("got:\n%s\nwant a gone broker without an expiry", text)
 	}
 }

@@ -88,7 +88,7 @@ func TestBodiesThatDifferFromTheirSchemaAreFound(t *testing.T) {
 		a.body = []byte("{}")
 		err := validateBody(doc.Paths.Value(path).Get, a)
 		if _, isInvalid := errors.AsType[*jsonschema.ValidationError](err); !isInvalid {
-			t.Errorf("%s with an empty object: %v", path, err)
+			t.Errorf("%s with an empty object: %v, want a validation error", path, err)
 		}
 	}
 }

@@ -95,7 +95,7 @@ func TestNobodyNeedsACredentialInALaboratory(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Auth = k })
 	a := e.do("PUT", "/api/v1/brokers/b/members/0", bridge).ok(t, 201)
 	if !strings.Contains(string(a.body), `"owner":"anonymous"`) {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want the owner anonymous", a)
 	}
 }
 
@@ -134,7 +134,7 @@ func TestPasswords(t *testing.T) {
 	}
 	for range 2 { // the second time it is remembered
 		if a := ask("ops", "s3cret").ok(t, 200); string(a.body) != `{"principal":"user:ops","role":"admin","brokers":[],"topics":[],"method":"basic"}`+"\n" {
-			t.Errorf("got %s", a)
+			t.Errorf("got %s, want user:ops as admin, by the method basic", a)
 		}
 	}
 	ask("nobody", "s3cret").problem(t, 401, "unauthenticated")
@@ -144,7 +144,7 @@ func TestPasswords(t *testing.T) {
 	a := ask("ops", "another")
 	a.problem(t, 429, "rate-limited")
 	if a.Header.Get("Retry-After") != "12" {
-		t.Errorf("Retry-After is %q", a.Header.Get("Retry-After"))
+		t.Errorf("Retry-After is %q, want 12", a.Header.Get("Retry-After"))
 	}
 	e.do("POST", "/api/v1/session", `{"name":"ops","password":"yet another"}`).problem(t, 429, "rate-limited")
 	ask("ops", "s3cret").problem(t, 429, "rate-limited") // else the status would reveal the right password
@@ -158,7 +158,7 @@ func TestSessions(t *testing.T) {
 	var who api.WhoAmI
 	a.into(t, &who)
 	if who.Method != "session" || who.Role != "admin" || who.Principal != "token:ops" || who.SessionEndsAt == nil {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want an admin session of token:ops with an end time", a)
 	}
 	cookie := a.Header.Get("Set-Cookie")
 	for _, want := range []string{"HttpOnly", "SameSite=Strict", "Path=/"} {
@@ -172,25 +172,25 @@ func TestSessions(t *testing.T) {
 	}
 	e.get("/api/v1/whoami", "Cookie", name).ok(t, 200).into(t, &who)
 	if who.Method != "session" {
-		t.Errorf("got %+v", who)
+		t.Errorf("got %+v, want the method session", who)
 	}
 	// The page must send the version of the settings that it has shown.
 	e.do("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":1}`, "Cookie", name).problem(t, 428, "precondition-required")
 	e.do("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "Cookie", name).ok(t, 201)
 	changes, _ := e.reg.History()
 	if c := changes[len(changes)-1].Cause; c.Face != "dashboard" || c.Actor != "token:ops" {
-		t.Errorf("the cause is %+v", c)
+		t.Errorf("the cause is %+v, want token:ops on the dashboard", c)
 	}
 	if role, ok := e.h.Authenticate(requestWith("Cookie", strings.Replace(name, name[:strings.Index(name, "=")], sessionCookie, 1))); role != "admin" || !ok {
-		t.Errorf("for handlers beside: %s %v", role, ok)
+		t.Errorf("Authenticate returned %s, %v, want admin, true", role, ok)
 	}
 	e.do("DELETE", "/api/v1/session", "", "Cookie", name).ok(t, 204)
 	e.get("/api/v1/whoami", "Cookie", name).ok(t, 200).into(t, &who)
 	if who.Method != "anonymous" {
-		t.Errorf("after the end: %+v", who)
+		t.Errorf("after the end: %+v, want the method anonymous", who)
 	}
 	if _, ok := e.h.Authenticate(requestWith("Authorization", "Bearer wrong")); ok {
-		t.Error("a wrong token counts")
+		t.Error("Authenticate accepts a wrong token")
 	}
 }
 
@@ -235,24 +235,24 @@ func TestPagesOfOtherOriginsChangeNothing(t *testing.T) {
 	put("Origin", "https://attacker.example").problem(t, 403, "cross-origin-blocked")
 	put("Origin", "null", "Sec-Fetch-Site", "same-site").problem(t, 403, "cross-origin-blocked")
 	if e.reg.Snapshot().Revision != 0 {
-		t.Fatal("something was changed")
+		t.Fatal("a cross-origin request changed the registry")
 	}
 	put("Origin", "https://mq.example", "Sec-Fetch-Site", "cross-site").ok(t, 201) // behind a proxy that changes Host
 	a := put("Origin", "https://friend.example", "Sec-Fetch-Site", "cross-site").ok(t, 200)
 	if a.Header.Get("Access-Control-Allow-Origin") != "https://friend.example" || a.Header.Get("Access-Control-Allow-Credentials") != "" {
-		t.Errorf("headers %v", a.Header)
+		t.Errorf("headers %v, want the origin allowed, without credentials", a.Header)
 	}
 	put().ok(t, 200) // no browser at all
 	// Otherwise a cache would return a response for another origin.
 	if v := e.get("/api/v1/topics", "Origin", "https://attacker.example").Header.Get("Vary"); v != "Origin" {
-		t.Errorf("the answer varies by %q", v)
+		t.Errorf("the answer varies by %q, want Origin", v)
 	}
 	if h := e.get("/api/v1/topics", "Origin", "https://attacker.example").ok(t, 200).Header; h.Get("Access-Control-Allow-Origin") != "" {
-		t.Errorf("headers for a stranger: %v", h)
+		t.Errorf("headers for a stranger: %v, want no Access-Control-Allow-Origin", h)
 	}
 	pre := e.do("OPTIONS", "/api/v1/kv/n/k", "", "Origin", "https://friend.example", "Access-Control-Request-Method", "PUT").ok(t, 204)
 	if !strings.Contains(pre.Header.Get("Access-Control-Allow-Methods"), "PUT") || !strings.Contains(pre.Header.Get("Access-Control-Allow-Headers"), "Authorization") {
-		t.Errorf("preflight %v", pre.Header)
+		t.Errorf("preflight %v, want PUT and Authorization allowed", pre.Header)
 	}
 	e.do("OPTIONS", "/api/v1/kv/n/k", "", "Origin", "https://attacker.example", "Access-Control-Request-Method", "PUT").problem(t, 405, "method-not-allowed")
 	// A form can send text/plain, but only with POST, and there is no such operation.
@@ -268,13 +268,13 @@ func TestClientAddressBehindAProxy(t *testing.T) {
 	} {
 		e.do("PUT", "/api/v1/kv/n/k"+strconv.Itoa(i), `{"value":"v"}`, "Authorization", "Bearer "+tokenOf("ops"), "X-Forwarded-For", x.header).ok(t, 201)
 		if log := e.log.String(); !strings.Contains(log, `"addr":"`+x.want+`"`) || strings.Contains(log, "6.6.6.6") {
-			t.Errorf("%s: the log is %s", x.header, log)
+			t.Errorf("%s: the log is %s, want the address %s and not 6.6.6.6", x.header, log, x.want)
 		}
 	}
 	plain := newEnv(t)
 	plain.admin("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "X-Forwarded-For", "203.0.113.7").ok(t, 201)
 	if strings.Contains(plain.log.String(), "203.0.113.7") {
-		t.Error("a header of nobody's was believed")
+		t.Error("the forwarded address was logged although no proxy is trusted")
 	}
 }
 
@@ -299,7 +299,7 @@ func TestAudit(t *testing.T) {
 		{`"action":"patchConfig"`, `"subject":"kvConfigPath"`, `"result":"config-key-protected"`},
 	} {
 		if i >= len(audits) {
-			t.Fatalf("%d lines", len(audits))
+			t.Fatalf("got %d audit lines, want at least %d", len(audits), i+1)
 		}
 		for _, w := range want {
 			if !strings.Contains(audits[i], w) {
@@ -308,7 +308,7 @@ func TestAudit(t *testing.T) {
 		}
 	}
 	if log := e.log.String(); strings.Contains(log, "hunter") || strings.Contains(log, "/secret") || strings.Contains(log, tokenOf("ops")) {
-		t.Error("the log tells a value")
+		t.Error("the log contains a secret value or token")
 	}
 }
 
@@ -319,10 +319,10 @@ func TestPanicsAreAnsweredAsNothing(t *testing.T) {
 	})
 	p := e.get("/api/v1/connections").problem(t, 500, "internal-error")
 	if strings.Contains(fmt.Sprint(p), "secret") || !strings.Contains(e.log.String(), "secret detail") || !strings.Contains(e.log.String(), strings.TrimPrefix(p.Instance, "urn:request:")) {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want the panic's text only in the log, with the request id", p)
 	}
 	if e.get("/api/v1/connections"); !e.freeSlots() {
-		t.Error("a slot did not end")
+		t.Error("a slot was not released after the panic")
 	}
 }
 

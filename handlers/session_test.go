@@ -15,12 +15,12 @@ func TestLinkSignsIn(t *testing.T) {
 	e.do("POST", "/api/v1/session/link", "", "Authorization", "Bearer "+tokenOf("ops")).ok(t, 200).into(t, &link)
 	url, secret, ok := strings.Cut(link.URL, "/ui/#/?signin=")
 	if !ok || !strings.HasPrefix(url, "http://") || link.ExpiresAt == nil {
-		t.Fatalf("got %+v", link)
+		t.Fatalf("got %+v, want an http link with a code and an expiry", link)
 	}
 	var who api.WhoAmI
 	e.do("POST", "/api/v1/session", `{"link":"`+secret+`"}`).ok(t, 200).into(t, &who)
 	if who.Principal != "token:ops" || who.Role != "admin" || who.Method != "session" {
-		t.Errorf("got %+v", who)
+		t.Errorf("got %+v, want an admin session of token:ops", who)
 	}
 	e.do("POST", "/api/v1/session", `{"link":"`+secret+`"}`).problem(t, 401, "unauthenticated")
 }

@@ -25,7 +25,7 @@ func TestOverviewNamesMissingController(t *testing.T) {
 		var o api.Overview
 		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 		if got := slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Kind == "controller" }); got != want {
-			t.Errorf("%s: incidents %+v", value, o.Incidents)
+			t.Errorf("%s: incidents %+v, want a controller incident: %t", value, o.Incidents, want)
 		}
 	}
 }
@@ -44,6 +44,6 @@ func TestOverviewSaysThatTopicsAreUnread(t *testing.T) {
 	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
 	saysWhy := slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return strings.Contains(x.What.Text, "request 206: disable") })
 	if o.Answer.Text != "The topics could not be read from the name servers." || !saysWhy {
-		t.Errorf("%q, incidents %+v", o.Answer.Text, o.Incidents)
+		t.Errorf("%q, incidents %+v, want the overview to say that the topics could not be read, and why", o.Answer.Text, o.Incidents)
 	}
 }

@@ -33,17 +33,17 @@ func TestRESTBrokerIsWarnedOfAnotherClustersTopic(t *testing.T) {
 			e.admin("PUT", v1+"/brokers/demo/members/0", registration(x.cluster, "127.0.0.1:20911", x.topic)).ok(t, 201).into(t, &registered)
 			i := slices.IndexFunc(registered.Warnings, isWarning)
 			if (i >= 0) != x.warns {
-				t.Fatalf("the warnings are %v", registered.Warnings)
+				t.Fatalf("the warnings are %v, want a shared-topic warning: %t", registered.Warnings, x.warns)
 			}
 			if x.warns && !strings.HasPrefix(registered.Warnings[i].Detail, "demo registered Orders over REST, which brokers of cluster DefaultCluster") {
-				t.Errorf("the warning is %q", registered.Warnings[i].Detail)
+				t.Errorf("the warning is %q, want it to name demo, Orders and DefaultCluster", registered.Warnings[i].Detail)
 			}
 
 			var explained api.Explanation
 			e.get(v1+"/topics/"+x.topic+"/route/explain").ok(t, 200).into(t, &explained)
 			for _, b := range explained.Brokers {
 				if slices.ContainsFunc(b.Notes, isWarning) != (x.warns && b.BrokerName == "demo") {
-					t.Errorf("the notes of %s are %v", b.BrokerName, b.Notes)
+					t.Errorf("the notes of %s are %v, want the warning only on demo, and only if its registration was warned", b.BrokerName, b.Notes)
 				}
 			}
 		})

@@ -62,7 +62,7 @@ func TestTopicItem(t *testing.T) {
 	e.get("/api/v1/topics?match=Orders").ok(t, 200).into(t, &l)
 	got := l.Items[0]
 	if *got.OrderConf != "broker-a:4" {
-		t.Errorf("its order configuration is %s", *got.OrderConf)
+		t.Errorf("its order configuration is %s, want broker-a:4", *got.OrderConf)
 	}
 	got.UpdatedAt, got.OrderConf = nil, nil
 	want := api.TopicSummary{
@@ -76,7 +76,7 @@ func TestTopicItem(t *testing.T) {
 	var one api.Topic
 	e.get("/api/v1/topics/Orders").ok(t, 200).into(t, &one)
 	if len(one.Brokers) != 2 || one.Brokers[1].PermText != "R--" || one.Brokers[1].RegisteredPerm != 6 || *one.OrderConf != "broker-a:4" {
-		t.Errorf("got %+v", one)
+		t.Errorf("got %+v, want 2 brokers, the second R-- but registered with perm 6, and the order broker-a:4", one)
 	}
 }
 
@@ -104,7 +104,7 @@ func TestPagesAreStable(t *testing.T) {
 		}
 	}
 	if strings.Join(seen, " ") != strings.Join(topics, " ") {
-		t.Errorf("saw %v", seen)
+		t.Errorf("saw %v, want %v", seen, topics)
 	}
 }
 
@@ -140,11 +140,11 @@ func TestRoutes(t *testing.T) {
 	a.into(t, &l)
 	if len(l.Items) != 2 || l.Items[0].Topic != "%RETRY%g" || fmt.Sprint(l.NotFound) != "[nope]" ||
 		l.Items[1].Route.BrokerDatas[0].BrokerAddrs["0"] != "10.0.0.1:10911" {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want the routes of the existing topics, and the other names in notFound", a)
 	}
 	e.get("/api/v1/routes?match=A").ok(t, 200).into(t, &l)
 	if len(l.Items) != 1 {
-		t.Errorf("by prefix: %+v", l.Items)
+		t.Errorf("by prefix: %+v, want 1 route", l.Items)
 	}
 	var many []string
 	for i := range httpapi.DefaultLimit + 1 {
@@ -177,11 +177,11 @@ func TestRoutesOfManyBrokers(t *testing.T) {
 			break
 		}
 		if after = l.Next; after == "" || after != l.Items[len(l.Items)-1].Topic {
-			t.Fatalf("page %d has %d routes, next %q", pages, len(l.Items), l.Next)
+			t.Fatalf("page %d has %d routes, next %q, want the page's last topic as next", pages, len(l.Items), l.Next)
 		}
 	}
 	if seen != len(topics) {
-		t.Errorf("saw %d routes", seen)
+		t.Errorf("saw %d routes, want %d", seen, len(topics))
 	}
 }
 
@@ -203,7 +203,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 	has := func(q, what string, want bool) {
 		t.Helper()
 		if strings.Contains(routes[q], what) != want {
-			t.Errorf("%s: %s", q, routes[q])
+			t.Errorf("%s: %s, want contains(%q) = %t", q, routes[q], what, want)
 		}
 	}
 	has("", `"brokerName":"bz2"`, true)
@@ -212,7 +212,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 	has("", `{"0":"10.0.0.9:1"}`, true)
 	has("?actingMaster=off", `{"3":"10.0.0.9:1"}`, true)
 	if len(tags) != 5 {
-		t.Errorf("five forms have %d ETags", len(tags))
+		t.Errorf("five forms have %d ETags, want 5", len(tags))
 	}
 	e.register(registry.MemberInfo{Cluster: "D", Name: "lone", ID: 1, Addr: "10.0.0.7:1", Acting: registry.ActingOff}, "T")
 	shut := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "D", Name: "shut", Addr: "10.0.0.8:1", Timeout: time.Minute, Source: registry.FromREST, Owner: "me"}}
@@ -234,7 +234,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 			}
 		}
 		if fmt.Sprint(got) != "map["+want+"]" {
-			t.Errorf("explained%s: %v", q, got)
+			t.Errorf("explained%s: %v, want map[%s]", q, got, want)
 		}
 	}
 	for q, want := range map[string]string{
@@ -248,7 +248,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 			got[i] = b.BrokerName + " " + b.Members[0].Role
 		}
 		if got := strings.Join(got, ", "); got != want {
-			t.Errorf("brokers with %s: %s", q, got)
+			t.Errorf("brokers with %s: %s, want %s", q, got, want)
 		}
 	}
 }
@@ -267,21 +267,21 @@ func TestExplainRoute(t *testing.T) {
 	b := x.Brokers[0]
 	if !b.InRoute || b.Perm != 4 || b.RegisteredPerm != 6 || b.WipedBy == nil || b.WipedBy.Actor != "token:admin" || b.WipedBy.Face != "rest" ||
 		len(b.Gone) != 1 || b.Gone[0].BrokerID != 1 || b.Gone[0].State != "gone" || b.Notes[0].Code != "write-perm-wiped" || x.Notes[0].Code != "nothing-writable" || x.ReadableQueues != 8 {
-		t.Errorf("got %s", a)
+		t.Errorf("got %s, want a wiped broker whose slave 1 is gone, nothing writable and 8 readable queues", a)
 	}
 	var l api.BrokerList
 	e.get("/api/v1/brokers?state=all").ok(t, 200).into(t, &l)
 	if len(l.Items) != 1 || len(l.Items[0].Members) != 2 || l.Items[0].Members[1].State != "gone" {
-		t.Errorf("state=all: %+v", l.Items)
+		t.Errorf("state=all: %+v, want one set of 2 members, the second gone", l.Items)
 	}
 	if m := l.Items[0].Members[1]; m.GoneSince == nil || m.Reason == nil || m.Reason.Text != "shut down" {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v, want GoneSince and the reason: shut down", m)
 	}
 	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").ok(t, 204)
 	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").problem(t, 404, "broker-not-found")
 	e.get("/api/v1/brokers?state=gone").ok(t, 200).into(t, &l)
 	if len(l.Items) != 0 {
-		t.Errorf("after it was forgotten: %+v", l.Items)
+		t.Errorf("after it was forgotten: %+v, want no brokers", l.Items)
 	}
 }
 
@@ -298,7 +298,7 @@ func TestWriteTopics(t *testing.T) {
 	var d api.TopicDeleted
 	e.admin("DELETE", "/api/v1/topics/T", "").ok(t, 200).into(t, &d)
 	if fmt.Sprint(d.RemovedFrom) != "[broker-a]" || len(d.MayReturnFrom) != 1 || d.MayReturnFrom[0] != "broker-a" {
-		t.Errorf("got %+v", d)
+		t.Errorf("got %+v, want broker-a in RemovedFrom and MayReturnFrom", d)
 	}
 	if want := "[sh bin/mqadmin deleteTopic -n localhost:9876 -c "; !strings.HasPrefix(fmt.Sprint(d.DeleteWith), want) {
 		t.Errorf("got %q, want %s", d.DeleteWith, want)
@@ -311,7 +311,7 @@ func TestWriteTopics(t *testing.T) {
 	e.declare("New", "broker-a", 2)
 	e.admin("DELETE", "/api/v1/topics/New/brokers/broker-a", "").ok(t, 200).into(t, &d)
 	if len(d.MayReturnFrom) != 0 {
-		t.Errorf("got %+v", d)
+		t.Errorf("got %+v, want an empty MayReturnFrom", d)
 	}
 	e.admin("DELETE", "/api/v1/topics/TBW102?cluster=nope", "").problem(t, 404, "cluster-not-found")
 }
@@ -322,15 +322,15 @@ func TestWritePermission(t *testing.T) {
 	var w api.WritePermChanged
 	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").ok(t, 200).into(t, &w)
 	if w.TopicCount != 2 || w.WritePerm != "wiped" {
-		t.Errorf("got %+v", w)
+		t.Errorf("got %+v, want 2 topics wiped", w)
 	}
 	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm", "").ok(t, 200).into(t, &w)
 	if q, _ := e.reg.Snapshot().Topic("TBW102").Queue("broker-a"); q.Perm != 7 {
-		t.Errorf("restored to %d, %+v", q.Perm, w)
+		t.Errorf("restored to %d, %+v, want perm 7", q.Perm, w)
 	}
 	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?mode=rw", "").ok(t, 200)
 	if q, _ := e.reg.Snapshot().Topic("TBW102").Queue("broker-a"); q.Perm != 6 {
-		t.Errorf("read and write is %d", q.Perm)
+		t.Errorf("read and write is %d, want 6", q.Perm)
 	}
 	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?mode=x", "").problem(t, 400, "validation-failed")
 	e.admin("DELETE", "/api/v1/brokers/nobody/write-perm", "").problem(t, 404, "broker-not-found")
@@ -349,12 +349,12 @@ func TestUnlistedTopic(t *testing.T) {
 		var out api.Topic
 		e.get("/api/v1/topics/"+topic).ok(t, 200).into(t, &out)
 		if out.Brokers[0].Unlisted != want {
-			t.Errorf("%s: %+v", topic, out)
+			t.Errorf("%s: %+v, want Unlisted = %t", topic, out, want)
 		}
 		var why api.Explanation
 		e.get("/api/v1/topics/"+topic+"/route/explain").ok(t, 200).into(t, &why)
 		if got := slices.ContainsFunc(why.Brokers[0].Notes, func(n api.Note) bool { return n.Code == "unlisted" }); got != want {
-			t.Errorf("%s: %+v", topic, why)
+			t.Errorf("%s: %+v, want the note unlisted: %t", topic, why, want)
 		}
 	}
 }
@@ -401,7 +401,7 @@ func TestNamesInPaths(t *testing.T) {
 		var l api.RouteList
 		e.get("/api/v1/routes?topic="+url.QueryEscape(n)).ok(t, 200).into(t, &l)
 		if len(l.Items) != 1 || l.Items[0].Topic != n {
-			t.Errorf("by query: %q", n)
+			t.Errorf("by query: got %+v, want only %q", l.Items, n)
 		}
 	}
 	for path, part := range map[string]string{
@@ -413,7 +413,7 @@ func TestNamesInPaths(t *testing.T) {
 		}
 		p := e.get(path).problem(t, 400, "malformed-path")
 		if len(p.Errors) != 1 || p.Errors[0].Parameter != part {
-			t.Errorf("%s: %+v", path, p)
+			t.Errorf("%s: %+v, want one error at %s", path, p, part)
 		}
 	}
 }
@@ -436,14 +436,14 @@ func TestExplainLostTopic(t *testing.T) {
 	e.reg.DeleteTopic("T", "", registry.Cause{Action: "deleteTopicInNamesrv", Actor: "10.0.0.9:4711"})
 	if got, want := explain("T"), "topic-removed: It was removed from broker broker-a at TIME: deleteTopicInNamesrv by 10.0.0.9:4711.\n"+
 		"still-listed: Broker broker-a listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.\n"; got != want {
-		t.Errorf("a deleted topic:\n%s", got)
+		t.Errorf("a deleted topic:\n%s\nwant %s", got, want)
 	}
 	if _, err := e.reg.Unregister("DefaultCluster", "broker-a", "10.0.0.1:10911", 0, registry.Cause{Action: "unregisterBroker", Actor: "10.0.0.1:5"}); err != nil {
 		t.Fatal(err)
 	}
 	const left = "broker-left: Broker broker-a had the topic and went offline at TIME: shut down.\n"
 	if got := explain("Shared"); got != left {
-		t.Errorf("a topic that another broker has:\n%s", got)
+		t.Errorf("a topic that another broker has:\n%s\nwant %s", got, left)
 	}
 	if _, _, err := e.reg.PutKV(registry.OrderNamespace, "Shared", "broker-a:4;broker-b:4;broker-c:4", registry.KVCondition{}, registry.Cause{}); err != nil {
 		t.Fatal(err)
@@ -452,30 +452,30 @@ func TestExplainLostTopic(t *testing.T) {
 		"order-conf-broker-missing: The order configuration lists broker broker-a, which went offline at TIME: shut down.\n"+
 		"order-conf-broker-missing: The order configuration lists broker broker-c, which is not registered.\n"+
 		"order-conf-not-carried: The topic has an order configuration, but orderMessageEnable is off.\n"; got != want {
-		t.Errorf("with an order configuration:\n%s", got)
+		t.Errorf("with an order configuration:\n%s\nwant %s", got, want)
 	}
 	if _, err := e.reg.Unregister("DefaultCluster", "broker-b", "10.0.0.2:10911", 0, registry.Cause{Action: "unregisterBroker", Actor: "10.0.0.2:5"}); err != nil {
 		t.Fatal(err)
 	}
 	if got := explain("Shared"); !strings.HasPrefix(got, left+"broker-left: Broker broker-b had the topic and went offline at TIME: shut down.\n") {
-		t.Errorf("after the last broker:\n%s", got)
+		t.Errorf("after the last broker:\n%s\nwant broker-left notes for both brokers", got)
 	}
 	var x api.Explanation
 	e.get("/api/v1/topics/Shared/route/explain").ok(t, 200).into(t, &x)
 	if len(x.Brokers) != 2 || x.Brokers[0].BrokerName != "broker-a" || len(x.Brokers[0].Gone) != 1 || x.Brokers[1].Gone[0].BrokerAddr != "10.0.0.2:10911" {
-		t.Errorf("the brokers that left: %+v", x.Brokers)
+		t.Errorf("the brokers that left: %+v, want broker-a and broker-b with their gone members", x.Brokers)
 	}
 	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).ok(t, 201)
 	e.admin("DELETE", "/api/v1/brokers/bridge/members/0", "").ok(t, 204)
 	if got, want := explain("Bridged"), "broker-left: Broker bridge had the topic and went offline at TIME: shut down.\n"; got != want {
-		t.Errorf("after the service that had it:\n%s", got)
+		t.Errorf("after the service that had it:\n%s\nwant %s", got, want)
 	}
 	e.get("/api/v1/topics/Never/route/explain").problem(t, 404, "topic-not-found")
 	e.broker("broker-d", 0, "10.0.0.4:10911", "Shared2")
 	for _, path := range []string{"", "/route"} {
 		p := e.get("/api/v1/topics/Shared"+path).problem(t, 404, "topic-not-found")
 		if got := stamp.ReplaceAllString(p.Detail, "TIME"); got != "No registered broker has topic Shared. Broker broker-a had the topic and went offline at TIME: shut down." {
-			t.Errorf("%s: %s", path, got)
+			t.Errorf("%s: %s, want it to say that broker-a had the topic and shut down", path, got)
 		}
 	}
 }
@@ -492,7 +492,7 @@ func TestOrderedTopicThatFailsInPart(t *testing.T) {
 	}
 	for _, path := range []string{"route?format=text", "route/explain"} {
 		if a := e.get("/api/v1/topics/T/"+path).ok(t, 200); !strings.Contains(string(a.body), orderConfFailsNote) {
-			t.Errorf("%s: %s", path, a.body)
+			t.Errorf("%s: %s, want the note %q", path, a.body, orderConfFailsNote)
 		}
 	}
 }

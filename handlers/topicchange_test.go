@@ -37,15 +37,15 @@ func TestTopicsOnBrokers(t *testing.T) {
 	const path = "/api/v1/topics/Orders/brokers"
 	text := e.admin("PUT", path, `{"clusterNames":["C"],"writeQueueNums":4}`, "Accept", "text/plain").ok(t, 200).String()
 	if c.asked != "put Orders C" || !strings.Contains(text, "create  done") {
-		t.Errorf("%s: %s", c.asked, text)
+		t.Errorf("%s: %s, want put Orders C, with the step create done", c.asked, text)
 	}
 	if text = e.admin("DELETE", path, "", "Accept", "text/plain").ok(t, 207).String(); c.asked != "delete Orders" || !strings.Contains(text, "delete  failed  refused") {
-		t.Errorf("%s: %s", c.asked, text)
+		t.Errorf("%s: %s, want delete Orders, with the step delete failed", c.asked, text)
 	}
 	e.admin("PUT", path, `{"clusterNames":["none"]}`).problem(t, 404, "cluster-not-found")
 	e.admin("PUT", path, `{"writeQueueNums":-1}`).problem(t, 400, "validation-failed")
 	if p := e.admin("PUT", path, `{"perm":99}`).problem(t, 400, "validation-failed"); !strings.Contains(p.Detail, "must be one of 0, 2, 4, 6, not 99") {
-		t.Errorf("got %+v", p)
+		t.Errorf("got %+v, want the valid permissions listed", p)
 	}
 	e.admin("PUT", "/api/v1/topics/a%20b/brokers", `{}`).problem(t, 400, "malformed-path")
 	e.do("DELETE", path, "").problem(t, 401, "unauthenticated")
@@ -94,7 +94,7 @@ func TestPlannedTopicChanges(t *testing.T) {
 	e.admin("PUT", popRetry, `{}`).problem(t, 400, "malformed-path")
 	e.admin("DELETE", popRetry, "").ok(t, 200)
 	if !p.request.Delete || p.request.Topic != "%RETRY%g+T" {
-		t.Errorf("got %+v", p.request)
+		t.Errorf("got %+v, want the deletion of %%RETRY%%g+T", p.request)
 	}
 }
 
@@ -105,7 +105,7 @@ func TestDeletionInOneCluster(t *testing.T) {
 	e.admin("DELETE", path, "").problem(t, 404, "cluster-not-found")
 	e.admin("DELETE", path+"Test", "").ok(t, 200)
 	if p.request.Cluster != "Test" {
-		t.Errorf("got %+v", p.request)
+		t.Errorf("got %+v, want the cluster Test", p.request)
 	}
 }
 

@@ -122,7 +122,7 @@ func TestALongPollEndsUnchangedOnlyIfNothingHasChanged(t *testing.T) {
 		})
 	}
 	if statuses[http.StatusOK] < 100 || statuses[http.StatusNotModified] < 100 {
-		t.Errorf("too few long polls were checked: %v", statuses)
+		t.Errorf("too few long polls were checked: %v, want at least 100 each of 200 and 304", statuses)
 	}
 }
 
@@ -137,7 +137,7 @@ func TestALongPollEndsSoonAfterAChangeWithoutARevision(t *testing.T) {
 			time.AfterFunc(untilLate, func() { b.overview.Forget("b") })
 			status := b.get(path+"wait=300s", b.get(path, "").Header().Get("Etag")).Code
 			if took := time.Since(began); status != http.StatusOK || took < untilLate || took > untilLate+minRecheck {
-				t.Errorf("%s: %d after %s", path, status, took)
+				t.Errorf("%s: %d after %s, want 200 within %s after %s", path, status, took, minRecheck, untilLate)
 			}
 		})
 	}

@@ -27,7 +27,7 @@ func (e *env) waiting(n int) {
 			return
 		}
 		if time.Now().After(deadline) {
-			e.t.Fatalf("there are not %d waiting", n)
+			e.t.Fatalf("timed out, want %d waiting long polls", n)
 		}
 	}
 }
@@ -62,10 +62,10 @@ func TestWaitForARoute(t *testing.T) {
 		change()
 		a := (<-done).ok(t, 200)
 		if a.Header.Get("Etag") == tag {
-			t.Errorf("%s: the same ETag", name)
+			t.Errorf("%s: the same ETag, want a new one", name)
 		}
 		if r := a.Header.Get("Namesrv-Revision"); r != fmt.Sprintf("%s.%d", e.reg.Epoch(), e.reg.Snapshot().Revision) {
-			t.Errorf("%s: the revision is %s", name, r)
+			t.Errorf("%s: the revision is %s, want the current revision", name, r)
 		}
 		tag = a.Header.Get("Etag")
 		e.waiting(0)
@@ -90,11 +90,11 @@ func TestWaitEnds(t *testing.T) {
 	began := time.Now()
 	a := e.get("/api/v1/topics/T/route?wait=500ms", "If-None-Match", tag)
 	if a.StatusCode != http.StatusNotModified || time.Since(began) < 500*time.Millisecond {
-		t.Errorf("after %s: %s", time.Since(began), a)
+		t.Errorf("after %s: %s, want 304 after at least 500ms", time.Since(began), a)
 	}
 	began = time.Now()
 	if e.get("/api/v1/topics/missing/route?wait=500ms").problem(t, 404, "topic-not-found"); time.Since(began) < 500*time.Millisecond {
-		t.Errorf("a missing topic was not waited for, but %s", time.Since(began))
+		t.Errorf("the long poll of a missing topic ended after %s, want at least 500ms", time.Since(began))
 	}
 	// Without an ETag, or with one of another process, the request returns at once.
 	e.get("/api/v1/topics/T/route?wait=60s").ok(t, 200)
@@ -108,7 +108,7 @@ func TestWaitEnds(t *testing.T) {
 	e.waiting(1)
 	e.h.Close()
 	if a := <-done; a.StatusCode != http.StatusNotModified {
-		t.Errorf("at the end: %s", a)
+		t.Errorf("at the end: %s, want 304", a)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestEveryResourceWakes(t *testing.T) {
 		case a := <-done:
 			a.ok(t, 200)
 			if a.Header.Get("Etag") == tag {
-				t.Errorf("%d %s: the ETag is the same", i, x.path)
+				t.Errorf("%d %s: the ETag is the same, want a new one", i, x.path)
 			}
 		case <-time.After(hung):
 			t.Fatalf("%s did not wake", x.path)
@@ -272,7 +272,7 @@ func TestOneChangeWakesOne(t *testing.T) {
 		}
 		e.waiting(5000)
 		if n := e.wakes() - before; n != 1 {
-			t.Fatalf("%d were woken", n)
+			t.Fatalf("%d were woken, want 1", n)
 		}
 	}
 }
@@ -316,7 +316,7 @@ func TestFollowEvents(t *testing.T) {
 	}
 	e.declare("T", "broker-a", 1)
 	if (<-done).ok(t, 200).into(t, &l); len(l.Items) != 1 || l.Items[0].Revision != l.Revision {
-		t.Errorf("got %+v", l)
+		t.Errorf("got %+v, want one change set with the list's revision", l)
 	}
 	for n := range int32(5) {
 		e.declare("T", "broker-a", 2+n)
@@ -333,7 +333,7 @@ func TestFollowEvents(t *testing.T) {
 		}
 	}
 	if fmt.Sprint(seen) != "[1 2 3 4 5 6]" {
-		t.Errorf("the changes are %v", seen)
+		t.Errorf("the changes are %v, want 1 to 6", seen)
 	}
 	if e.get(path+l.Revision+"&wait=500ms").ok(t, 200).into(t, &l); len(l.Items) != 0 {
 		t.Errorf("nothing happened, but there is %+v", l)

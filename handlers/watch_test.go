@@ -74,12 +74,12 @@ func TestWatchResumesAfterLastEventID(t *testing.T) {
 	got := stream.until(t, "Second")
 	hello, change := "retry: 2000\nid: "+epoch+".1\nevent: hello\ndata: {", "}\n\nid: "+epoch+".2\nevent: change\ndata: {"
 	if !strings.HasPrefix(got, hello) || !strings.Contains(got, change) || strings.Contains(got, "First") {
-		t.Errorf("got:\n%s", got)
+		t.Errorf("got:\n%s\nwant %q and then %q, without the topic First", got, hello, change)
 	}
 	stream.until(t, "\n")
 	e.h.Close()
 	if rest, err := stream(); err != io.EOF {
-		t.Errorf("after Close: %q, %v", rest, err)
+		t.Errorf("after Close: %q, %v, want EOF", rest, err)
 	}
 }
 
@@ -90,7 +90,7 @@ func TestWatchSendsAFilteredSnapshotAfterAReset(t *testing.T) {
 	stream.until(t, `"reason":"restarted"`)
 	got := stream.until(t, "bookmark")
 	if !strings.HasPrefix(got, `{"event":"snapshot"`) || !strings.Contains(got, "Orders") || strings.Contains(got, "Other") {
-		t.Errorf("got:\n%s", got)
+		t.Errorf("got:\n%s\nwant a snapshot with Orders and without Other", got)
 	}
 }
 
@@ -137,7 +137,7 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	since := "/events?since=" + e.reg.Epoch() + ".0"
 	for _, path := range []string{"/events", "/events?format=text", since, "/events/" + e.reg.Epoch() + ".2"} {
 		if a := e.get(v1+path).ok(t, 200); strings.Contains(a.String(), "Secret") {
-			t.Errorf("%s: %s", path, a)
+			t.Errorf("%s: %s, want no topic names", path, a)
 		}
 	}
 	if strings.Contains(got, "Secret") {
@@ -146,7 +146,7 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 
 	e.get(v1+"/watch?topic=S*").problem(t, 403, "listing-disabled")
 	if named := e.get(v1 + "/events?topic=Secret4").String(); !strings.Contains(named, "Secret4") || strings.Contains(named, "Secret5") {
-		t.Errorf("a caller who knows one name gets %s", named)
+		t.Errorf("a caller who knows one name gets %s, want Secret4 and not Secret5", named)
 	}
 
 	e.reg.SetRules(registry.DefaultRules(), toggled, registry.Cause{})

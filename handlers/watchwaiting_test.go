@@ -28,20 +28,20 @@ func TestAStreamSaysThatItsSnapshotIsDelayed(t *testing.T) {
 			}
 		}
 		if !errors.Is(ended, io.EOF) || time.Since(last) != 45*time.Second {
-			t.Fatalf("the first stream ended after %s: %v", time.Since(last), ended)
+			t.Fatalf("the first stream ended after %s: %v, want EOF after 45s", time.Since(last), ended)
 		}
 
 		last = time.Now()
 		for item, err := range b.client.Watch(t.Context(), &position) {
 			if err != nil || time.Since(last) > 15*time.Second {
-				t.Fatalf("after %s of silence: %v", time.Since(last), err)
+				t.Fatalf("after %s of silence: %v, want an item within 15s", time.Since(last), err)
 			}
 			last = time.Now()
 			if item.Event == api.ItemSnapshot && b.reg.Snapshot().ReadyIn() <= 0 {
 				return
 			}
 			if item.Event != api.ItemHello || !item.Waiting || position.Since != "" {
-				t.Fatalf("before the snapshot: %+v at %q", item, position.Since)
+				t.Fatalf("before the snapshot: %+v at %q, want a waiting hello and no position", item, position.Since)
 			}
 		}
 	})

@@ -26,7 +26,7 @@ func TestBrokerThatIsReadOnlyByItself(t *testing.T) {
 		var restored api.WritePermChanged
 		e.admin("PUT", v1+"/brokers/"+broker+"/write-perm", "").ok(t, 200).into(t, &restored)
 		if set.ReadOnly != isReadOnly || restored.ReadOnly != isReadOnly || set.WritePerm != "granted" || restored.WritePerm != "granted" {
-			t.Errorf("%s is %+v, and restoring it returns %+v", broker, set, restored)
+			t.Errorf("%s is %+v, and restoring it returns %+v, want granted and ReadOnly = %t in both", broker, set, restored, isReadOnly)
 		}
 	}
 	saysSo := regexp.MustCompile(`(?s)\nshut [^\n]* read-only .*shut itself is read-only.*brokerPermission`)

@@ -32,11 +32,11 @@ func TestAdvertisedSubscriptionHasItsOwnMessages(t *testing.T) {
 		advertise("*=second")
 		inside.want(opChanges)
 		if m := outside.want(opReset); m.Reason != api.ResetReconfigured {
-			t.Errorf("the reason is %q", m.Reason)
+			t.Errorf("the reason is %q, want %q", m.Reason, api.ResetReconfigured)
 		}
 		outside.subscribe(api.FeedRequest{ID: "s", Advertised: true, Snapshot: true})
 		if m := outside.want(opSnapshot); m.Members[0].BrokerAddr != "second:10911" {
-			t.Errorf("the snapshot has %+v", m.Members)
+			t.Errorf("the snapshot has %+v, want the address second:10911", m.Members)
 		}
 	})
 }

@@ -20,14 +20,14 @@ func TestSubscribersWaitForTheirSnapshot(t *testing.T) {
 		for range 20 {
 			began := time.Now()
 			if m := c.next(); m.Op != opAck || m.ID != "s" || !m.Waiting || time.Since(began) > 2*bookmarkInterval {
-				t.Fatalf("after %s: %+v", time.Since(began), m)
+				t.Fatalf("after %s: %+v, want a waiting ack for s within %s", time.Since(began), m, 2*bookmarkInterval)
 			}
 		}
 		put(t, e.reg, "a", 2, 8, 1)
 		time.Sleep(time.Second)
 		behind.Store(false)
 		if m, err := c.read(); err != nil || m.Op != opSnapshot || len(m.Members) != 1 {
-			t.Errorf("the first message is %+v, %v", m, err)
+			t.Errorf("the first message is %+v, %v, want a snapshot with 1 member", m, err)
 		}
 	})
 }

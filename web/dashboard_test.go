@@ -35,7 +35,7 @@ func TestFailedPreconditionAnnouncesNoFile(t *testing.T) {
 		w := ask(d, http.MethodGet, path, "If-Match", `"other"`, "Accept-Encoding", "gzip")
 		announced := w.Header().Get("Content-Length") + w.Header().Get("Content-Encoding")
 		if w.Code != http.StatusPreconditionFailed || announced != "" || w.Header().Get("Cache-Control") != "no-store" {
-			t.Errorf("%s: %d %v", path, w.Code, w.Header())
+			t.Errorf("%s: %d %v, want 412 with no-store and without the file's headers", path, w.Code, w.Header())
 		}
 	}
 }
@@ -45,11 +45,11 @@ func TestIndex(t *testing.T) {
 	for _, path := range []string{"/ui/", "/ui/index.html", "/some/prefix/ui/"} {
 		w := ask(d, http.MethodGet, path)
 		if w.Code != http.StatusOK || w.Header().Get("Cache-Control") != "no-cache" || w.Header().Get("Content-Type") != "text/html; charset=utf-8" {
-			t.Fatalf("%s: %d %v", path, w.Code, w.Header())
+			t.Fatalf("%s: %d %v, want 200 with HTML and no-cache", path, w.Code, w.Header())
 		}
 		if got := w.Header().Get("Content-Security-Policy"); got != "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "+
 			"connect-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'" {
-			t.Errorf("the policy is %q", got)
+			t.Errorf("the policy is %q, want only 'self' as a source, and trusted types required", got)
 		}
 		page := w.Body.String()
 		if strings.Contains(page, `="./`) || !strings.Contains(page, `src="`+d.Version()+`/app.js"`) {
@@ -57,13 +57,13 @@ func TestIndex(t *testing.T) {
 		}
 		for _, m := range regexp.MustCompile(`(?:href|src)="([^"d][^"]*)"`).FindAllStringSubmatch(page, -1) {
 			if w := ask(d, http.MethodGet, "/ui/"+m[1]); w.Code != http.StatusOK {
-				t.Errorf("%s: %d", m[1], w.Code)
+				t.Errorf("%s: %d, want 200", m[1], w.Code)
 			}
 		}
 	}
 	etag := ask(d, http.MethodGet, "/ui/").Header().Get("ETag")
 	if w := ask(d, http.MethodGet, "/ui/", "If-None-Match", etag); w.Code != http.StatusNotModified || w.Body.Len() != 0 {
-		t.Errorf("the same page again: %d", w.Code)
+		t.Errorf("the same page again: %d, want 304 without a body", w.Code)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestAssetsAreForEver(t *testing.T) {
 	w := ask(d, http.MethodGet, "/ui/"+d.Version()+"/app.js", "Accept-Encoding", "br, gzip;q=0.8")
 	if w.Code != http.StatusOK || w.Header().Get("Cache-Control") != "public, max-age=31536000, immutable" ||
 		w.Header().Get("Content-Type") != "text/javascript; charset=utf-8" || w.Header().Get("Content-Encoding") != "gzip" {
-		t.Fatalf("%d %v", w.Code, w.Header())
+		t.Fatalf("%d %v, want 200 with immutable, gzipped JavaScript", w.Code, w.Header())
 	}
 	z, err := gzip.NewReader(w.Body)
 	if err != nil {
@@ -84,16 +84,16 @@ func TestAssetsAreForEver(t *testing.T) {
 	}
 	want := d.files["app.js"].content
 	if !bytes.Equal(got, want) {
-		t.Error("what comes out of the compression is not what went in")
+		t.Error("the decompressed body differs from the file")
 	}
 	for _, no := range []string{"", "br", "identity"} {
 		w := ask(d, http.MethodGet, "/ui/"+d.Version()+"/app.js", "Accept-Encoding", no)
 		if w.Header().Get("Content-Encoding") != "" || !bytes.Equal(w.Body.Bytes(), want) {
-			t.Errorf("Accept-Encoding %q gets %v", no, w.Header())
+			t.Errorf("Accept-Encoding %q gets %v, want the uncompressed file", no, w.Header())
 		}
 	}
 	if w := ask(d, http.MethodHead, "/ui/"+d.Version()+"/app.css"); w.Code != http.StatusOK || w.Body.Len() != 0 || w.Header().Get("Content-Length") == "0" {
-		t.Errorf("HEAD: %d, %d bytes", w.Code, w.Body.Len())
+		t.Errorf("HEAD: %d, %d bytes, want 200 with the file's length and no body", w.Code, w.Body.Len())
 	}
 }
 
@@ -109,7 +109,7 @@ func TestWhatIsNotThere(t *testing.T) {
 		"/ui/app.js": http.StatusNotFound,
 	} {
 		if w := ask(d, http.MethodGet, path); w.Code != want || w.Header().Get("Cache-Control") != "no-store" {
-			t.Errorf("%s: %d %v", path, w.Code, w.Header())
+			t.Errorf("%s: %d %v, want %d with no-store", path, w.Code, w.Header(), want)
 		}
 	}
 }
@@ -132,6 +132,6 @@ func TestVersionFollowsTheFiles(t *testing.T) {
 		return NewDashboard(fstest.MapFS{"index.html": {}, "app.js": {Data: []byte(app)}}).Version()
 	}
 	if first, again := of("a"), of("a"); first != again || first == of("b") {
-		t.Error("versions do not follow the files")
+		t.Error("want equal versions for equal files, and different versions for different files")
 	}
 }

@@ -63,7 +63,7 @@ func fanOut(b *testing.B, sockets int) {
 	said, end := startClients(b, url, sockets)
 	defer end()
 	if line := <-said; line != "ready" {
-		b.Fatal(line)
+		b.Fatalf("the clients printed %q, want ready", line)
 	}
 	perSocket := float64(liveHeap()-heap) / float64(sockets+1)
 	var waits []time.Duration
@@ -75,7 +75,7 @@ func fanOut(b *testing.B, sockets int) {
 		for f := range strings.FieldsSeq(<-said) {
 			at, err := strconv.ParseInt(f, 10, 64)
 			if err != nil {
-				b.Fatalf("a client says %q", f)
+				b.Fatalf("a client says %q, want a number", f)
 			}
 			waits = append(waits, time.Unix(0, at).Sub(begin))
 		}

@@ -25,13 +25,13 @@ func TestSnapshotThenChanges(t *testing.T) {
 		c := e.dial()
 		snap := c.want(opSnapshot)
 		if snap.Revision != e.reg.Epoch()+".2" || !snap.First || !snap.Last || len(snap.Topics) != 3 || len(snap.Layouts) != 1 || len(snap.Members) != 1 || len(snap.WritePerms) != 1 {
-			t.Errorf("the snapshot is %+v", snap.FeedSnapshot)
+			t.Errorf("the snapshot is %+v, want one part at revision 2 with 3 topics, 1 layout, 1 member and 1 wipe", snap.FeedSnapshot)
 		}
 		if m := snap.Members[0]; m.Version != "5.5.0" || m.WritePerm != "wiped" || m.TopicCount != 3 {
-			t.Errorf("its member is %+v", m)
+			t.Errorf("its member is %+v, want version 5.5.0, wiped, with 3 topics", m)
 		}
 		if w := snap.WritePerms[0]; w.Actor != "token:test" || w.TopicCount != 3 || w.Since == nil {
-			t.Errorf("its wipe is %+v", w)
+			t.Errorf("its wipe is %+v, want 3 topics wiped by token:test, with a time", w)
 		}
 		m := newMirror()
 		if err := m.take(snap); err != nil {
@@ -41,7 +41,7 @@ func TestSnapshotThenChanges(t *testing.T) {
 		put(t, e.reg, "b", 2, 4, 1)
 		changes := c.want(opChanges)
 		if len(changes.Items) != 1 || len(changes.Groups) != 1 || changes.Groups[0].BrokerName != "b" || changes.Groups[0].Members[0].BrokerAddr != "b:10911" {
-			t.Errorf("the change is %+v", changes.FeedChanges)
+			t.Errorf("the change is %+v, want one change set, with the group b at b:10911", changes.FeedChanges)
 		}
 		if err := m.take(changes); err != nil {
 			t.Fatal(err)
@@ -64,7 +64,7 @@ func TestHello(t *testing.T) {
 		m := c.next()
 		want := &api.FeedHello{Epoch: e.reg.Epoch(), Version: "test", Assets: "v-1", Role: "admin", HeartbeatMillis: 15000}
 		if m.Op != opHello || m.Revision != e.reg.Epoch()+".0" || m.Time == nil || cmp.Diff(want, m.FeedHello) != "" {
-			t.Errorf("hello is %+v %+v", m, m.FeedHello)
+			t.Errorf("hello is %+v %+v, want revision 0, a time and %+v", m, m.FeedHello, want)
 		}
 	})
 }
@@ -173,7 +173,7 @@ func TestBatches(t *testing.T) {
 		topic(t, e.reg, "t0", "a", 1)
 		c.want(opChanges)
 		if waited := time.Since(begin); waited != 0 {
-			t.Errorf("an idle watcher heard of a change after %v", waited)
+			t.Errorf("an idle watcher heard of a change after %v, want no delay", waited)
 		}
 		go func() {
 			for i := range 1000 {
@@ -188,10 +188,10 @@ func TestBatches(t *testing.T) {
 			sets += len(m.Items)
 		}
 		if frames > 11 {
-			t.Errorf("1000 changes in a second came in %d frames", frames)
+			t.Errorf("1000 changes in a second came in %d frames, want at most 11", frames)
 		}
 		if waited := time.Since(begin); waited > 1200*time.Millisecond {
-			t.Errorf("the last of them came after %v", waited)
+			t.Errorf("the last of them came after %v, want at most 1.2s", waited)
 		}
 	})
 }
@@ -230,7 +230,7 @@ func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
 		slow.again()
 		m := newMirror()
 		if err := m.take(slow.want(opSnapshot)); err != nil || m.text() != textOf(e.reg.Snapshot()) {
-			t.Errorf("after the reset comes %s, %v", m.text(), err)
+			t.Errorf("after the reset comes %s, %v, want the registry's state", m.text(), err)
 		}
 	})
 }
@@ -248,14 +248,14 @@ func TestFeedFallsBehindTheRegistry(t *testing.T) {
 		time.Sleep(2 * batchInterval)
 		for m := c.next(); m.Op != opReset; m = c.next() {
 			if m.Op != opChanges {
-				t.Fatalf("got %s", m.Op)
+				t.Fatalf("got %s, want %s", m.Op, opChanges)
 			}
 		}
 		c.again()
 		c.want(opSnapshot)
 		topic(t, e.reg, "t0", "a", 77)
 		if m := c.want(opChanges); m.Items[0].Changes[0].After["writeQueueNums"] != float64(77) {
-			t.Errorf("got %+v", m.Items)
+			t.Errorf("got %+v, want 77 write queues", m.Items)
 		}
 	})
 }
@@ -271,19 +271,19 @@ func TestBookmarks(t *testing.T) {
 		begin := time.Now()
 		m := c.want(opBookmark)
 		if len(m.Heard) != 1 || m.Heard[0].BrokerName != "a" || m.Time == nil {
-			t.Errorf("the first bookmark is %+v", m)
+			t.Errorf("the first bookmark is %+v, want a time and the heartbeat of broker a", m)
 		}
 		for range 4 {
 			if m = c.want(opBookmark); len(m.Heard) != 0 {
-				t.Errorf("nobody was heard of, but %+v", m.Heard)
+				t.Errorf("the bookmark lists the heartbeats %+v, want none", m.Heard)
 			}
 		}
 		if d := time.Since(begin); d != 5*bookmarkInterval {
-			t.Errorf("five bookmarks took %v", d)
+			t.Errorf("five bookmarks took %v, want %v", d, 5*bookmarkInterval)
 		}
 		put(t, e.reg, "a", 2, 8, 1)
 		if m = c.want(opBookmark); len(m.Heard) != 1 {
-			t.Errorf("a heartbeat is not told: %+v", m)
+			t.Errorf("the bookmark is %+v, want 1 heartbeat", m)
 		}
 	})
 }
@@ -306,7 +306,7 @@ func TestTopicFactsFollow(t *testing.T) {
 		m := c.want(opChanges)
 		want := []api.FeedFacts{{Topic: "fifo", FeedTopicFacts: api.FeedTopicFacts{MessageType: "FIFO", Order: true}}}
 		if diff := cmp.Diff(want, m.Facts); diff != "" {
-			t.Error(diff)
+			t.Errorf("the topic facts (-want +got):\n%s", diff)
 		}
 	})
 }
@@ -331,15 +331,15 @@ func TestLargeSnapshotIsCut(t *testing.T) {
 			}
 		}
 		if parts < 4 || parts > 30 {
-			t.Errorf("20,000 topics came in %d parts", parts)
+			t.Errorf("20,000 topics came in %d parts, want 4 to 30", parts)
 		}
 		if m.text() != textOf(e.reg.Snapshot()) {
-			t.Error("the parts do not fit together")
+			t.Error("the snapshot's parts do not add up to the registry's state")
 		}
 		e.reg.WipeWritePerm("a", cause("wipeWritePerm"))
 		ch := c.want(opChanges)
 		if set := ch.Items[0]; !set.Truncated || set.Counts["topic"] != 20_000 || len(set.Changes) != 200 {
-			t.Errorf("a change of 20,000 topics comes with %d of them", len(set.Changes))
+			t.Errorf("a change of 20,000 topics comes with %d of them, want 200, marked as truncated, with the full count", len(set.Changes))
 		}
 	})
 }

@@ -41,7 +41,7 @@ func (r *replica) request() api.FeedRequest {
 func (r *replica) apply(revision string, n int, changes []api.Change) {
 	next := revisionOf(r.revision) + uint64(n)
 	if got := revisionOf(revision); got < next || got > next && r.filter.IsEmpty() {
-		r.t.Fatalf("%d change sets lead from %s to %s", n, r.revision, revision)
+		r.t.Fatalf("%d change sets lead from %s to %s, want revision %d (or later, with a filter)", n, r.revision, revision, next)
 	}
 	for _, c := range changes {
 		r.checkOp(c)
@@ -217,7 +217,7 @@ func replicate(t *testing.T, connect transport, rnd *rand.Rand) {
 	}
 	want := map[string]int{api.ResetLagged: 1, api.ResetCompacted: 1, api.ResetRestarted: 3}
 	if diff := cmp.Diff(want, r.resets); diff != "" {
-		t.Errorf("resets:\n%s", diff)
+		t.Errorf("resets (-want +got):\n%s", diff)
 	}
 }
 
@@ -292,7 +292,7 @@ func replicateFiltered(t *testing.T, connect transport, filter convert.Filter, r
 		}()
 	}
 	if len(r.resets) > 0 {
-		t.Errorf("resets: %v", r.resets)
+		t.Errorf("resets: %v, want none", r.resets)
 	}
 }
 

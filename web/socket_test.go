@@ -38,7 +38,7 @@ func TestOrigins(t *testing.T) {
 			case ok && err != nil:
 				t.Errorf("origin %s is refused: %v", origin, err)
 			case !ok && (err == nil || res == nil || res.StatusCode != http.StatusForbidden):
-				t.Errorf("origin %s is let in: %v", origin, err)
+				t.Errorf("origin %s is let in: %v, want 403", origin, err)
 			}
 			if c != nil {
 				_ = c.CloseNow() // its server side ends with the test
@@ -54,7 +54,7 @@ func TestStrangersAreRefused(t *testing.T) {
 		e.setRole("")
 		_, res, err := e.tryDial(dialOptions())
 		if err == nil || res.StatusCode != http.StatusUnauthorized {
-			t.Errorf("a stranger gets %v, %v", res, err)
+			t.Errorf("a stranger gets %v, %v, want 401", res, err)
 		}
 	})
 }
@@ -68,7 +68,7 @@ func TestSubprotocolIsAskedFor(t *testing.T) {
 			t.Fatal(err)
 		}
 		if ce := c.wantClose(); ce.Code != websocket.StatusPolicyViolation || !strings.Contains(ce.Reason, api.FeedProtocol) {
-			t.Errorf("closed with %v", ce)
+			t.Errorf("closed with %v, want a policy violation that names the subprotocol", ce)
 		}
 	})
 }
@@ -85,7 +85,7 @@ func TestRefusedSocketLeavesNoContext(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		if n := reflect.ValueOf(e.feed.ctx).Elem().FieldByName("children").Len(); n > 0 {
-			t.Errorf("%d contexts remain", n)
+			t.Errorf("%d contexts remain, want 0", n)
 		}
 	})
 }
@@ -100,7 +100,7 @@ func TestNoMessageAfterTheSession(t *testing.T) {
 		e.setRole("")
 		put(t, e.reg, "a", 2, 8, 1)
 		if _, message, err := c.Read(t.Context()); websocket.CloseStatus(err) != websocket.StatusPolicyViolation {
-			t.Errorf("got %s, %v", message, err)
+			t.Errorf("got %s, %v, want a close with StatusPolicyViolation", message, err)
 		}
 	})
 }
@@ -114,10 +114,10 @@ func TestSessionIsCheckedAgain(t *testing.T) {
 			begin := time.Now()
 			time.AfterFunc(65*time.Second, func() { e.setRole(role) })
 			if ce := c.wantClose(); ce.Code != websocket.StatusPolicyViolation {
-				t.Errorf("closed with %v", ce)
+				t.Errorf("closed with %v, want StatusPolicyViolation", ce)
 			}
 			if d := time.Since(begin); d < time.Minute || d > 3*time.Minute {
-				t.Errorf("closed after %v", d)
+				t.Errorf("closed after %v, want 1 to 3 minutes", d)
 			}
 		})
 	}
@@ -132,11 +132,11 @@ func TestShutdownSaysGoodbye(t *testing.T) {
 		go e.close()
 		begin := time.Now()
 		if ce := c.wantClose(); ce.Code != websocket.StatusGoingAway {
-			t.Errorf("closed with %v", ce)
+			t.Errorf("closed with %v, want StatusGoingAway", ce)
 		}
 		<-e.done
 		if d := time.Since(begin); d > 15*time.Second {
-			t.Errorf("a stuck socket held the end up for %v", d)
+			t.Errorf("a stuck socket held the end up for %v, want at most 15s", d)
 		}
 		e.feed.Close() // twice is once
 		_ = stuck.CloseNow()
@@ -157,7 +157,7 @@ func TestShutdownDuringAPing(t *testing.T) {
 		begin := time.Now()
 		e.close()
 		if d := time.Since(begin); d > 6*time.Second {
-			t.Errorf("a stuck socket held the end up for %v", d)
+			t.Errorf("a stuck socket held the end up for %v, want at most 6s", d)
 		}
 		_ = stuck.CloseNow()
 	})
@@ -173,11 +173,11 @@ func TestStuckSocketIsClosed(t *testing.T) {
 		topic(t, e.reg, "t0", "a", 3)
 		time.Sleep(25 * time.Second)
 		if n := e.sockets(); n != 1 {
-			t.Errorf("%d sockets after 25 s", n)
+			t.Errorf("%d sockets after 25 s, want 1", n)
 		}
 		time.Sleep(20 * time.Second)
 		if n := e.sockets(); n != 0 {
-			t.Errorf("%d sockets after 45 s", n)
+			t.Errorf("%d sockets after 45 s, want 0", n)
 		}
 		_ = c.CloseNow()
 	})
@@ -199,11 +199,11 @@ func TestSilentSocketIsClosed(t *testing.T) {
 		}()
 		time.Sleep(30 * time.Second)
 		if n := e.sockets(); n != 1 {
-			t.Errorf("%d sockets after one ping", n)
+			t.Errorf("%d sockets after one ping, want 1", n)
 		}
 		time.Sleep(60 * time.Second)
 		if n := e.sockets(); n != 0 {
-			t.Errorf("%d sockets after two pings", n)
+			t.Errorf("%d sockets after two pings, want 0", n)
 		}
 		_ = c.pipe.Close()
 	})
@@ -242,7 +242,7 @@ func TestSnapshotsNeedSlots(t *testing.T) {
 		began := time.Now()
 		waits.want(opSnapshot)
 		if d := time.Since(began); d != 10*time.Second {
-			t.Errorf("the snapshot came after %v", d)
+			t.Errorf("the snapshot came after %v, want 10s", d)
 		}
 		_ = stuck.CloseNow()
 	})
@@ -258,7 +258,7 @@ func TestMessageTooLarge(t *testing.T) {
 			_ = c.Write(context.Background(), websocket.MessageText, []byte(`{"op":"`+strings.Repeat("x", 20<<10)+`"}`))
 		}()
 		if ce := c.wantClose(); ce.Code != websocket.StatusMessageTooBig {
-			t.Errorf("closed with %v", ce)
+			t.Errorf("closed with %v, want StatusMessageTooBig", ce)
 		}
 	})
 }
@@ -272,7 +272,7 @@ func TestTextThatIsNotUTF8ClosesTheSocket(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := c.wantClose(); got.Code != websocket.StatusInvalidFramePayloadData {
-			t.Errorf("closed with %v", got)
+			t.Errorf("closed with %v, want StatusInvalidFramePayloadData", got)
 		}
 	})
 }

@@ -40,12 +40,12 @@ func TestSubscriptionReplacesTheImplicitOne(t *testing.T) {
 		c := e.follow()
 		c.subscribe(api.FeedRequest{ID: `"s"`, Topics: []string{"t2"}, Snapshot: true})
 		if m := c.want(opSnapshot); m.ID != `"s"` || len(m.Topics) != 1 || len(m.Members) != 1 {
-			t.Errorf("the snapshot of %s is %+v", m.ID, m.FeedSnapshot)
+			t.Errorf("the snapshot of %s is %+v, want the subscription's id, 1 topic and 1 member", m.ID, m.FeedSnapshot)
 		}
 		topic(t, e.reg, "t0", "a", 1)
 		topic(t, e.reg, "t2", "b", 1)
 		if m := c.want(opChanges); len(m.Items) != 1 || m.Items[0].Changes[1].Topic != "t2" || m.Groups[0].BrokerName != "b" {
-			t.Errorf("the changes are %+v", m.FeedChanges)
+			t.Errorf("the changes are %+v, want one change set with t2 and the group b", m.FeedChanges)
 		}
 		c.say(`{"op":"unsubscribe","id":"\"s\""}`)
 		c.want(opAck)
@@ -70,7 +70,7 @@ func TestDifferentFiltersShareNoMessage(t *testing.T) {
 		put(t, e.reg, "a", len(clients), 8, 1)
 		for name, c := range clients {
 			if got := c.want(opChanges).Items[0].Changes; len(got) != 1 || got[0].Topic != name {
-				t.Errorf("the subscriber of %s got %+v", name, got)
+				t.Errorf("the subscriber of %s got %+v, want one change of that topic", name, got)
 			}
 		}
 	})
@@ -110,7 +110,7 @@ func TestFirstRequestWithAnUnknownOp(t *testing.T) {
 		c := e.follow()
 		c.say(`{"op":"nonsense","id":"s"}`)
 		if m := c.want(opError); m.ID != "s" || m.Problem.Code != "validation-failed" {
-			t.Errorf("got %+v", m)
+			t.Errorf("got %+v, want validation-failed for the id s", m)
 		}
 		c.again()
 		c.want(opSnapshot)
@@ -129,7 +129,7 @@ func TestOutline(t *testing.T) {
 			{BrokerName: "b", TopicCount: 200},
 		}}
 		if diff := cmp.Diff(want, e.dial().want(opSnapshot).Outline); diff != "" {
-			t.Error(diff)
+			t.Errorf("the outline (-want +got):\n%s", diff)
 		}
 	})
 }
@@ -140,7 +140,7 @@ func FuzzRequest(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		r := parseRequest(text)
 		if r.problem == nil && (!r.hasKnownOp() || r.Op == api.FeedSubscribe && r.ID == implicitID) {
-			t.Errorf("%+v is accepted", r)
+			t.Errorf("%+v is accepted, want a problem", r)
 		}
 		var m api.FeedMessage
 		if err := json.Unmarshal(withID(mustJSON(api.FeedMessage{Op: opAck}), r.ID), &m); err != nil || m.ID != r.ID {
