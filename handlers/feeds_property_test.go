@@ -19,6 +19,7 @@ import (
 	"fingerpost/internal/auth"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 	"fingerpost/web"
 )
@@ -185,7 +186,7 @@ func TestEveryFeedReportsAChangedRoute(t *testing.T) {
 	t.Parallel()
 	const deliveryTime = 250 * time.Millisecond
 	changes := make(map[string]int)
-	for seed := range uint64(6) {
+	for seed := range testenv.Seeds(6) {
 		synctest.Test(t, func(t *testing.T) {
 			b, r := newFeedBubble(t), rand.New(rand.NewPCG(seed, 0))
 			followers, steps := []*routeFollower{b.follow(t, false), b.follow(t, true)}, routeSteps(b.reg, r)

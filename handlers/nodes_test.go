@@ -14,6 +14,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
 
@@ -169,7 +170,7 @@ func TestNodesKeepOneOwnerThroughRandomFaults(t *testing.T) {
 	t.Parallel()
 	credentials := keeperOf(auth.Options{}, "bridge registrar bridge-*")
 	for _, scheme := range []string{"http", "https"} {
-		for seed := range uint64(8) {
+		for seed := range testenv.Seeds(8) {
 			size, timeout := 2+int(seed%2), []time.Duration{9 * time.Second, 12 * time.Second}[seed/2%2]
 			t.Run(fmt.Sprintf("%s, %d nodes, timeout %s, seed %d", scheme, size, timeout, seed), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {

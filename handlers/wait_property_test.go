@@ -14,6 +14,7 @@ import (
 	"fingerpost/internal/auth"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
 
@@ -92,7 +93,7 @@ func TestALongPollEndsUnchangedOnlyIfNothingHasChanged(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	statuses := make(map[int]int)
-	for seed := range uint64(4) {
+	for seed := range testenv.Seeds(4) {
 		synctest.Test(t, func(t *testing.T) {
 			b, end := newBubble(t), time.Now().Add(5*time.Minute)
 			var wg sync.WaitGroup

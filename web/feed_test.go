@@ -11,6 +11,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
 
@@ -73,7 +74,7 @@ func TestHello(t *testing.T) {
 // end with the state of the registry.
 func TestEverybodyEndsWithTheTruth(t *testing.T) {
 	nstest.Slow(t, "sends very many changes")
-	for seed := range uint64(6) {
+	for seed := range testenv.Seeds(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { endWithTheTruth(t, rand.New(rand.NewPCG(seed, 1))) })
 		})

@@ -16,6 +16,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/internal/watch"
 	"fingerpost/registry"
 )
@@ -164,7 +165,7 @@ var transports = map[string]transport{"socket": overSocket, "stream": overStream
 func TestSnapshotPlusChangesIsTheRegistry(t *testing.T) {
 	nstest.Slow(t, "plays many random steps")
 	for name, connect := range transports {
-		for seed := range uint64(3) {
+		for seed := range testenv.Seeds(3) {
 			t.Run(fmt.Sprint(name, seed), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { replicate(t, connect, rand.New(rand.NewPCG(seed, 2))) })
 			})
@@ -254,7 +255,7 @@ func TestSnapshotPlusChangesIsTheFilteredRegistry(t *testing.T) {
 	}
 	for name, connect := range transports {
 		for by, filter := range filters {
-			for seed := range uint64(3) {
+			for seed := range testenv.Seeds(3) {
 				t.Run(fmt.Sprint(name, "/", by, seed), func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) { replicateFiltered(t, connect, filter, rand.New(rand.NewPCG(seed, 3))) })
 				})

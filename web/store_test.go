@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"os/exec"
 	"slices"
 	"testing"
@@ -14,6 +13,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
 
@@ -26,14 +26,9 @@ type checkpoint struct {
 // The dashboard's store.js, fed the real frames during overlapping failures, equals that of a fresh page.
 func TestOpenPageEqualsFreshPage(t *testing.T) {
 	nstest.Slow(t, "runs node")
-	if _, err := exec.LookPath("node"); err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatal("node is not installed")
-		}
-		t.Skip("SKIPPED: node is not installed")
-	}
+	testenv.RequireTools(t, "node")
 	var runs [][]checkpoint
-	for seed := range uint64(12) {
+	for seed := range testenv.Seeds(12) {
 		synctest.Test(t, func(t *testing.T) { runs = append(runs, recordPages(t, rand.New(rand.NewPCG(seed, 4)))) })
 	}
 	input, err := json.Marshal(runs)
