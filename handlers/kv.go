@@ -161,8 +161,9 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	if ns != registry.OrderNamespace {
 		return nil
 	}
-	invalidValue := func(code, template string, args ...any) *httpapi.Problem {
-		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(template, args...)}})
+	// english is a message template. The translation check finds templates by this parameter name.
+	invalidValue := func(code, english string, args ...any) *httpapi.Problem {
+		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(english, args...)}})
 	}
 	malformed := func() *httpapi.Problem {
 		return invalidValue("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
