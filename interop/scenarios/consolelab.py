@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import datetime
+import json
 import os
 import pathlib
 import re
@@ -21,7 +22,8 @@ Json = dict[str, Any]
 
 SETTLES = 120  # seconds for whatever takes several rounds of the console, or a broker's start
 SLOWLY = 240  # seconds for what the console notices only after several pauses
-UPDATE_CONSUMER_OFFSET = 15  # request code
+UPDATE_CONSUMER_OFFSET = 15  # request codes
+SET_MESSAGE_REQUEST_MODE = 401
 
 
 @dataclasses.dataclass
@@ -75,6 +77,11 @@ class ConsoleCluster(Cluster):
         """Stores an offset for queue 0."""
         fields = {"consumerGroup": group, "topic": topic, "queueId": 0, "commitOffset": offset}
         self.request(self.master(suffix).addr, UPDATE_CONSUMER_OFFSET, fields)
+
+    def set_pop_mode(self, suffix: str, group: str, topic: str) -> None:
+        """Does what setConsumeMode does, which the mqadmin of 4.x lacks."""
+        mode = {"consumerGroup": group, "topic": topic, "mode": "POP", "popShareQueueNum": 0}
+        self.request(self.master(suffix).addr, SET_MESSAGE_REQUEST_MODE, {}, json.dumps(mode).encode())
 
     def admin(self, *words: object) -> str:
         with self.admin_lock:

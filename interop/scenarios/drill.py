@@ -21,6 +21,7 @@ import drillhealthy
 import drillpoison
 import drillstore
 from drilllab import DrillCluster
+from drillmixed import mixed_load
 from report import Report, Stop
 
 # The long scenes start first.
@@ -41,10 +42,11 @@ def drill(report: Report, world: Any, version: str) -> None:
         c = DrillCluster(report, world, version, cleanup)
         c.start()
         running = []
-        for scene in SCENES:
-            running.append(threads.submit(play, scene, c))
-            time.sleep(STAGGER)
-        wait(running)
+        with mixed_load(c):
+            for scene in SCENES:
+                running.append(threads.submit(play, scene, c))
+                time.sleep(STAGGER)
+            wait(running)
         drillgroups.status_names_the_worst(c)
         report.check("no page of the console failed", not c.console.errors, c.console.errors)
         c.board.finish()

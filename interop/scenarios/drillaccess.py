@@ -7,14 +7,13 @@ import json
 from console import EXACT, Console
 from consolelab import SETTLES, SLOWLY
 from drillgroups import BACKLOG
-from drilllab import STEADY, DrillCluster, Load
+from drilllab import RUNTIME_INFO, STEADY, DrillCluster, Load
 from drillsight import Cause, Sight, Verdict, at_broker
 from report import lab, rmqwire
 
 # isort: split
 from relay import CLIENT, Origin  # report has put the lab on the path
 
-RUNTIME_INFO = 28  # request code
 NOTICES = 20  # seconds until the console knows that a name server stopped or is back
 
 

@@ -5,16 +5,17 @@ from __future__ import annotations
 import signal
 import time
 
+from console import Console
 from consolelab import SLOWLY
 from drilllab import QUEUES, STEADY, STRICT, DrillCluster, Load
-from drillsight import Cause, at_group, best_so_far
+from drillsight import Cause, Sight, Verdict, at_group, best_so_far, group_row
 
 ROUND = 25  # seconds for one round of the console on a busy machine
 SLOW_TPS = 10  # the group slow consumes 2 messages a second, and commits them unevenly
-SETTLED = 200  # seconds after a broker was launched, from which the console takes a jump of offsets for a reset
 CLIENT_EXPIRES = 120  # seconds without a heartbeat after which a broker drops a client
-UNFETCHED = 500  # a backlog of which the group slow has fetched less than half
+REWOUND = 240  # more messages than the group slow consumes between two readings
 BACKLOG = 80
+WATCHED = 120  # seconds
 ALL_GROUPS = 201  # request code
 
 
@@ -57,18 +58,21 @@ def status_names_the_worst(c: DrillCluster) -> None:
 
 
 def slow_client(c: DrillCluster) -> None:
-    """A slow group falls behind, skips its backlog, and is then rewound to the start."""
+    """A slow group falls behind, is rewound to the start, and then skips its backlog."""
     with Load(c, "slow", STEADY) as load:
         load.run("SLOW", rate=6)
         c.expect("the slow client falls behind", load.counts, lambda counts: counts.waiting > BACKLOG, SLOWLY)
         score(load, "a client is too slow", Cause.CLIENT_SLOW, culprit="@slow-0")
-        time.sleep(max(0, c.master(STEADY).started + SETTLED - time.monotonic()))
-        c.expect("its backlog grows", lambda: c.group(load.group)["lag"], lambda lag: lag >= UNFETCHED, SLOWLY)
-        reset_offsets(load, "now")
-        reset_offsets(load, "1")
+        load.await_consumed(REWOUND)
+        rewind(load)
+        noted = c.group(load.group).get("offsetsResetAt")
+        c.admin("resetOffsetByTime", "-g", load.group, "-t", load.topic, "-s", "now")
+        load.await_consumed(load.counts().sent - BACKLOG)
+        group = c.group(load.group)
+        c.report.check("a forward jump gets no note", group.get("offsetsResetAt") in (noted, None), group)
 
 
-def reset_offsets(load: Load, timestamp: str) -> None:
+def rewind(load: Load) -> None:
     c, began = load.c, time.monotonic()
 
     def consumed() -> float:
@@ -79,10 +83,9 @@ def reset_offsets(load: Load, timestamp: str) -> None:
         counts.append(consumed())
         return groups[-1].get("offsetsResetAt")
 
-    c.expect("the console reads the broker's statistics", lambda: c.broker(STEADY), lambda b: "error" not in b)
     groups, counts = [c.group(load.group)], [consumed()]
-    c.admin("resetOffsetByTime", "-g", load.group, "-t", load.topic, "-s", timestamp)
-    c.expect(f"a reset to time {timestamp} is noticed", observe, lambda at: at != groups[0].get("offsetsResetAt"))
+    c.admin("resetOffsetByTime", "-g", load.group, "-t", load.topic, "-s", 1)
+    c.expect("offsets that move back are noticed", observe, lambda at: at != groups[0].get("offsetsResetAt"))
     for _ in range(ROUND):
         time.sleep(1)
         observe()
@@ -94,7 +97,7 @@ def reset_offsets(load: Load, timestamp: str) -> None:
 
 
 def frozen_client(c: DrillCluster) -> None:
-    """The incident ends by itself when the broker drops the client."""
+    """A missing response proves no cause. The incident ends by itself when the broker drops the client."""
     with Load(c, "frozen-client", STEADY) as load:
         other = c.spare_clients
         load.consume("ACCEPTS")
@@ -102,9 +105,47 @@ def frozen_client(c: DrillCluster) -> None:
         load.run()
         load.await_consumed(2 * QUEUES)
         other.process.send_signal(signal.SIGSTOP)
-        look = at_group(load.group, Cause.CLIENT_FROZEN, culprit="@frozen")
-        c.board.eventually("the process of a client is frozen", best_so_far(look), within=CLIENT_EXPIRES)
+        look = best_so_far(at_group(load.group, Cause.UNPROVEN))
+        c.board.eventually("the process of a client is frozen", look, within=CLIENT_EXPIRES, needs=Verdict.SYMPTOM_ONLY)
         other.close()
+
+
+def stopped_polling(c: DrillCluster) -> None:
+    """The client still fetches ahead, so to a broker it looks like a stream job between two checkpoints."""
+    with Load(c, "not-polling", STEADY) as load:
+        c.clients.run("poll", load.group, load.topic, BACKLOG)
+        load.run()
+        watch_backlog(load, "a pull consumer stops polling", Cause.UNPROVEN)
+
+
+def slow_pop_group(c: DrillCluster) -> None:
+    case = "a pop group is too slow"
+    if not c.is_five:
+        c.board.leave_out(case, "4.x has no pop mode")
+        return
+    with Load(c, "slow-pop", STEADY) as load:
+        load.pop("SLOW")
+        load.run(rate=6)
+        watch_backlog(load, case, Cause.CLIENT_SLOW)
+        load.check_property("POP_CK")
+
+
+def watch_backlog(load: Load, case: str, truth: Cause) -> None:
+    """Scores a group whose trouble nothing shows outright. It must not count as healthy, nor get a false cause."""
+    c = load.c
+
+    def look(console: Console) -> Sight:
+        row = group_row(console, load.group)
+        figures = f"{row['state']} with a lag of {row['lag']}"
+        if row["state"] == "fine" and row["lag"] > BACKLOG:
+            return Sight(Verdict.WRONG, figures)
+        sight = at_group(load.group, truth, culprit=f"@{load.group}-0")(console)
+        return Sight(Verdict.SYMPTOM_ONLY, figures) if sight.verdict == Verdict.MISSED else sight
+
+    c.expect(f"group {load.group} lags", lambda: c.group(load.group), lambda g: g.get("lag", 0) > BACKLOG, SLOWLY)
+    with c.board.throughout(case, look, needs=Verdict.SYMPTOM_ONLY):
+        time.sleep(WATCHED)
+    load.check_suffers()
 
 
 def shared_id(c: DrillCluster) -> None:
@@ -116,7 +157,9 @@ def shared_id(c: DrillCluster) -> None:
 def unassigned_queues(c: DrillCluster) -> None:
     with Load(c, "unassigned", STEADY) as load:
         load.run("TAKES_HALF_OF_THE_QUEUES")
-        score(load, "an allocation strategy leaves out queues", Cause.UNASSIGNED_QUEUES)
+        look = at_group(load.group, Cause.UNPROVEN)
+        c.board.eventually("an allocation strategy leaves out queues", look, needs=Verdict.SYMPTOM_ONLY)
+        load.check_suffers()
 
 
 def unreachable_broker(c: DrillCluster) -> None:
@@ -171,7 +214,7 @@ def abandoned_group(c: DrillCluster) -> None:
     delete = ["deleteSubGroup", "-b", c.master(STEADY).addr, "-g", load.group]
     c.admin(*delete)
     if f'"{load.group}"'.encode() in c.request(c.master(STEADY).addr, ALL_GROUPS, {}):  # 5.5.0 creates it again
-        look = at_group(load.group, Cause.NO_CONSUMER, names="-r true")
+        look = at_group(load.group, Cause.NO_CONSUMER)
     else:
         look = at_group(load.group, None)
     c.board.eventually("a deleted group has left its offsets", look, may_lag=True)
@@ -181,6 +224,8 @@ def abandoned_group(c: DrillCluster) -> None:
 
 SCENES = [
     slow_client,
+    stopped_polling,
+    slow_pop_group,
     abandoned_group,
     unassigned_queues,
     frozen_client,

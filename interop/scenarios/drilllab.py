@@ -22,7 +22,7 @@ import smalldisk  # report has put the lab on the path
 from relay import SERVER, Origin, Relay
 
 # The brokers. A scene that harms one has it to itself.
-STEADY = "steady"  # is never harmed
+STEADY = "steady"  # is never harmed; has a low maxMessageSize
 STRICT = "strict"  # creates no groups; with 4.x it has a raised disk limit
 LONE = "lone"  # has a small disk
 PAIR = "pair"  # has a slave, which cannot reach it at first
@@ -32,6 +32,7 @@ QUEUES = 4  # of a topic on each broker
 RATE = 2  # messages a second
 PROBE_TIMEOUT = "20s"  # so long that a busy machine causes no suspension
 UPDATE_TOPIC = 17  # request codes
+RUNTIME_INFO = 28
 DELETE_GROUP = 207
 READ_WRITE = 6
 
@@ -77,6 +78,7 @@ class DrillCluster(ConsoleCluster):
     def launch(self, suffix: str) -> None:
         """Starts a master, also again."""
         settings = {
+            STEADY: {"maxMessageSize": "65536"},
             STRICT: {"autoCreateSubscriptionGroup": "false"},
             SYNC: {"brokerRole": "SYNC_MASTER", "totalReplicas": "2", "inSyncReplicas": "2"},
         }
@@ -170,10 +172,16 @@ class Load:
         for behaviour in behaviours:
             self.c.clients.run("pull", self.group, self.topic, tags, behaviour)
 
-    def run(self, *behaviours: str, rate: int = RATE) -> None:
+    def pop(self, behaviour: str) -> None:
+        """Starts a client in pop mode, which needs 5.x."""
+        for suffix in self.brokers:
+            self.c.set_pop_mode(suffix, self.group, self.topic)
+        self.c.clients.run("pop", self.group, self.topic, "*", behaviour)
+
+    def run(self, *behaviours: str, rate: float = RATE, kind: str = "PLAIN") -> None:
         """Starts clients and a flow of messages."""
         self.consume(*behaviours)
-        self.c.clients.run("flow", self.topic, rate)
+        self.c.clients.run("flow", self.topic, rate, kind)
 
     def send(self, count: int) -> None:
         self.c.clients.run("send", self.topic, count)
@@ -205,6 +213,11 @@ class Load:
         self.await_consumed(lag)
         self.stop()
         self.send(lag)
+
+    def check_property(self, name: str) -> None:
+        """Checks that the group has received the kind of message that has this property."""
+        names = self.c.clients.run("properties", self.group).split()
+        self.c.report.check(f"group {self.group} has received messages with {name}", name in names, names)
 
     def check_suffers(self) -> None:
         """Checks that the clients have really had an incident."""

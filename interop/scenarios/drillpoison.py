@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import re
-
 from console import Console
 from consolelab import Json, output_of
 from drilllab import STEADY, DrillCluster, Load
-from drillsight import Cause, Sight, Verdict, at_group
+from drillsight import CHANGING_COMMAND, Cause, Sight, Verdict, at_group
 
 POISON = 7
 
@@ -23,7 +21,7 @@ def concurrent(c: DrillCluster) -> None:
 def poison(c: DrillCluster, group: str, behaviour: str, case: str) -> None:
     def offers_no_skip(console: Console) -> Sight:
         shown = output_of(console.binary, console.root, "groups", "show", group)
-        if skip := re.search(r"resetOffset|skipAccumulated", shown):
+        if skip := CHANGING_COMMAND.search(shown):
             return Sight(Verdict.WRONG, f"groups show offers {skip.group()}")
         return at_group(group, Cause.CLIENT_STUCK, culprit=f"@{group}-0")(console)
 

@@ -16,7 +16,6 @@ from report import Report, essence
 
 GLANCE = 2  # seconds between two looks
 STEADY = 20  # seconds for which a verdict must stay, which is more than a round of the console
-RIGHT_SHARE = 0.9
 
 
 @dataclasses.dataclass
@@ -24,6 +23,7 @@ class Case:
     name: str
     sights: list[Sight]  # one for each console
     is_incident: bool = True
+    needs: Verdict = Verdict.RIGHT  # the worst that passes; less only if no broker or client shows the cause
 
 
 class Scoreboard:
@@ -42,7 +42,9 @@ class Scoreboard:
         """Scores the response to a command."""
         self.record(Case(name, self.look(look)), "at once")
 
-    def eventually(self, name: str, look: Look, within: float = SLOWLY, may_lag: bool = False) -> None:
+    def eventually(
+        self, name: str, look: Look, within: float = SLOWLY, may_lag: bool = False, needs: Verdict = Verdict.RIGHT
+    ) -> None:
         """Scores what is shown in the end. Anything wrong before counts too, unless it may only be outdated."""
 
         def is_final(sight: Sight) -> bool:
@@ -53,12 +55,14 @@ class Scoreboard:
         while time.monotonic() - undecided_at < STEADY and undecided_at - began < within:
             time.sleep(GLANCE)
             sights = [old if is_final(old) else new for old, new in zip(sights, self.look(look))]
-            if sights[0].verdict != Verdict.RIGHT and not is_final(sights[0]):
+            if sights[0].verdict > needs and not is_final(sights[0]):
                 undecided_at = time.monotonic()
-        self.record(Case(name, sights), f"after {undecided_at - began:.0f} s")
+        self.record(Case(name, sights, needs=needs), f"after {undecided_at - began:.0f} s")
 
     @contextlib.contextmanager
-    def throughout(self, name: str, look: Look, is_incident: bool = True) -> Iterator[None]:
+    def throughout(
+        self, name: str, look: Look, is_incident: bool = True, needs: Verdict = Verdict.RIGHT
+    ) -> Iterator[None]:
         """Scores the worst that is shown while the block runs."""
         seen, over = [self.look(look)], threading.Event()
 
@@ -76,7 +80,7 @@ class Scoreboard:
             over.set()
             watcher.join()
         worst = [max(sights, key=lambda sight: sight.verdict) for sights in zip(*seen)]
-        self.record(Case(name, worst, is_incident), f"in {len(seen)} looks")
+        self.record(Case(name, worst, is_incident=is_incident, needs=needs), f"in {len(seen)} looks")
 
     def leave_out(self, name: str, reason: str) -> None:
         self.left_out[name] = reason
@@ -85,13 +89,13 @@ class Scoreboard:
         self.cases.append(case)
         verdict, shown = case.sights[0]
         note = f"{when}: {essence(shown)[:240]}" if shown else when
-        self.report.check(f"{case.name}: {verdict}", verdict <= Verdict.SYMPTOM_ONLY, shown or "nothing is shown", note)
+        self.report.check(f"{case.name}: {verdict}", verdict <= case.needs, shown or "nothing is shown", note)
         for verdict, shown in case.sights[1:]:
             if verdict != Verdict.RIGHT:
                 self.report.say(f"baseline: {case.name}: {verdict}: {essence(shown)[:300]}")
 
     def finish(self) -> None:
-        """Prints the table, and checks the share of right causes."""
+        """Prints the table."""
         titles = ["under test", "baseline"][: len(self.consoles)]
         self.say_row(titles, "case")
         for case in sorted(self.cases, key=lambda case: (not case.is_incident, case.name)):
@@ -105,9 +109,6 @@ class Scoreboard:
                 )
                 scores = ", ".join(f"{tally[verdict]} {verdict}" for verdict in Verdict)
                 self.report.say(f"{title}, {sum(tally.values())} {kind}: {scores}")
-        right = [case.sights[0].verdict == Verdict.RIGHT for case in self.cases if case.is_incident]
-        share = f"{sum(right)} of {len(right)}"
-        self.report.check("nine of ten incidents have the right cause", sum(right) >= RIGHT_SHARE * len(right), share)
 
     def say_row(self, verdicts: list[str], name: str) -> None:
         self.report.say("".join(f"{verdict:14}" for verdict in verdicts) + name)

@@ -30,14 +30,18 @@ class Sight(NamedTuple):
 
 Look = Callable[[Console], Sight]
 
+# The console may offer only those commands of mqadmin that read.
+CHANGING_COMMAND = re.compile(r"\b((update|delete)(SubGroup|Topic)|resetOffset|skipAccumulated|(add|wipe)WritePerm)")
+
 
 class Cause(enum.Enum):
     """What a console can claim, and the words in which it does."""
 
-    UNREADABLE_QUEUES = r"read queues"
+    UNPROVEN = r"(?!)"  # has no words: nothing shows the cause outright, so any claim is a guess
+    UNREADABLE_QUEUES = r"read queues|that consumers cannot read"
     NO_READ_PERMISSION = r"no read permission"
     GROUP_MISSING = r"does not exist on"
-    GROUP_DISABLED = r"Consumption is disabled|forbidden to read"
+    GROUP_DISABLED = r"consumeEnable=false|Consumption is disabled|forbidden to read"
     NO_CONSUMER = r"no consumer (is )?online"
     NOT_CONNECTED = r"No client of group \S+ is connected to"
     SHARED_ID = r"the same id"
@@ -49,11 +53,12 @@ class Cause(enum.Enum):
     DEAD_LETTERS = r"new dead letters|went to the DLQ"
     SUBSCRIPTIONS_DIFFER = r"different subscriptions|subscribe differently"
     OFFSET_AHEAD = r"ahead of the broker"
-    OFFSETS_RESET = r"offsets were reset"
+    OFFSETS_RESET = r"offsets (were reset|moved back)"
     WAITS_FOR_MASTER = r"whose master is offline"
     MASTER_GONE = r"has no master|lost its master|(?<!of )lab-\S+ went offline"
     MASTER_FROZEN = r"No response from|is suspended|No heartbeat"
     DISK_FULL = r"rejects new messages"
+    DISK_FILLING = r"may reject messages"
     REPLICATION = r"copies no messages|lags behind its master"
     ACCESS_DENIED = r"Access denied"
 
@@ -61,7 +66,7 @@ class Cause(enum.Enum):
 def judge_text(shown: str, truth: Cause | None, also: Collection[Cause] = (), names: str = "") -> Sight:
     """Judges a text. truth is None if all is well, also has what is true besides, and names must match too."""
     claims = {cause for cause in Cause if re.search(cause.value, shown)}
-    if claims - {truth, *also}:
+    if claims - {truth, *also} or CHANGING_COMMAND.search(shown):
         return Sight(Verdict.WRONG, shown)
     if truth is None or (truth in claims and re.search(names, shown)):
         return Sight(Verdict.RIGHT, shown)
@@ -102,7 +107,7 @@ def at_group(group: str, truth: Cause | None, also: Collection[Cause] = (), name
     def look(console: Console) -> Sight:
         row, alarm = group_row(console, group), group_alarm(console, group)
         if row.get("offsetsResetAt") and Cause.OFFSETS_RESET not in also:
-            return Sight(Verdict.WRONG, f"offsets were reset | {alarm}")
+            return Sight(Verdict.WRONG, f"offsets moved back | {alarm}")
         if truth is None and alarm and not also:
             return Sight(Verdict.WRONG, alarm)
         if row.get("stuckHosts"):

@@ -25,7 +25,7 @@ def blocked_replication(c: DrillCluster) -> None:
         c.expect("the synchronous master stores messages", load.counts, lambda counts: counts.sent > 0)
         failed = load.counts().failed
         c.replication[SYNC].silence()
-        look = at_broker(c.name(SYNC), Cause.REPLICATION, names=slave_address(c, SYNC) + ".*Write latency")
+        look = at_broker(c.name(SYNC), Cause.REPLICATION, names=slave_address(c, SYNC))
         c.board.eventually("the replication port of a SYNC_MASTER is blocked", look)
         c.report.check("its sends fail", load.counts().failed > failed, load.counts(), str(load.counts()))
     c.replication[SYNC].repair()
@@ -44,12 +44,13 @@ def full_disk(c: DrillCluster) -> None:
     case = "a disk is 92 % full"
     if not c.has_small_disks(case):
         return
-    disk, rejects = c.master(LONE).pid, at_broker(c.name(LONE), Cause.DISK_FULL)
+    disk, rejects = c.master(LONE).pid, at_broker(c.name(LONE), Cause.DISK_FULL, also=[Cause.DISK_FILLING])
     with Load(c, "disk", LONE) as load:
         load.run("ACCEPTS")
         c.expect("the small disk takes messages", load.counts, lambda counts: counts.sent > 0)
         smalldisk.fill(disk, 92)
         c.board.eventually(case, rejects)
+        c.expect_metric("console_disk_used_ratio", 0.92, node_id=c.name(LONE))
         stored = load.counts().sent
         case = "a full disk is freed only to 88 %"
         smalldisk.fill(disk, 88)
@@ -59,9 +60,10 @@ def full_disk(c: DrillCluster) -> None:
             c.report.check("the broker has stored nothing meanwhile", load.counts().sent == stored, load.counts())
             smalldisk.fill(disk, 50)
         else:
-            c.board.leave_out(case, "4.x stores messages again at 90 %")
+            warns = at_broker(c.name(LONE), Cause.DISK_FILLING)  # 4.x stores messages again at 90 %
+            c.board.eventually(case, warns, may_lag=True)
         c.expect("it stores messages again", load.counts, lambda counts: counts.sent > stored)
-        recovered = at_broker(c.name(LONE), None)
+        recovered = at_broker(c.name(LONE), None, also=[Cause.DISK_FILLING])
         c.expect("and its refusal ends", lambda: recovered(c.console), lambda sight: sight.verdict == Verdict.RIGHT)
         smalldisk.fill(disk, 50)
 
@@ -76,7 +78,8 @@ def raised_disk_limit(c: DrillCluster) -> None:
     with Load(c, "raised-limit", STRICT) as load:
         load.run()
         c.expect("the broker with the raised limit takes messages", load.counts, lambda counts: counts.sent > 0)
-        with c.board.throughout(case, at_broker(c.name(STRICT), None), is_incident=False):
+        only_warns = at_broker(c.name(STRICT), None, also=[Cause.DISK_FILLING])
+        with c.board.throughout(case, only_warns, is_incident=False):
             smalldisk.fill(c.master(STRICT).pid, 93)
             c.expect("the console reads its disk", lambda: c.broker(STRICT), lambda b: b.get("diskUsed", 0) > 0.9)
             time.sleep(FIRST_DISK_CHECK + WATCHED)

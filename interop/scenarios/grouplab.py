@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 from typing import Any
 
 from console import EXACT
@@ -12,7 +11,6 @@ from loads import Clients
 from report import Report, lab
 
 OLD, NEW, RESTARTED = "old", "new", "restarted"  # the brokers; only NEW is of 5.x
-SET_MESSAGE_REQUEST_MODE = 401  # request code
 
 
 class GroupCluster(ConsoleCluster):
@@ -56,8 +54,3 @@ class GroupCluster(ConsoleCluster):
     def await_offset(self, group: str, topic: str, offset: int) -> None:
         found, _ = lab.wait_until(lambda: self.mqadmin_offsets(group, topic) == [(offset, offset)], SETTLES, every=5)
         self.report.need(f"mqadmin has group {group} at offset {offset}", found, self.clients.tail())
-
-    def set_pop_mode(self, group: str, topic: str) -> None:
-        """Does what setConsumeMode does, which the mqadmin of 4.x lacks."""
-        mode = {"consumerGroup": group, "topic": topic, "mode": "POP", "popShareQueueNum": 0}
-        self.request(self.master(NEW).addr, SET_MESSAGE_REQUEST_MODE, {}, json.dumps(mode).encode())

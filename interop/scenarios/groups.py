@@ -192,7 +192,7 @@ def pop_consumer_gone(c: GroupCluster) -> None:
     """The pop retry topic of a group stays after its only redelivery, and after its consumer has stopped."""
     group, topic = "popped", "Popped"
     c.create_topic(topic, NEW)
-    c.set_pop_mode(group, topic)
+    c.set_pop_mode(NEW, group, topic)
     c.clients.run("send", topic, 5)
     c.clients.run("pop", group, topic, "*", "RETRIES_FIRST")
     c.expect("a popped message is redelivered", lambda: c.clients.accepted(group), lambda bodies: 0 in bodies)
@@ -210,7 +210,7 @@ def pop_consumer_hangs(c: GroupCluster) -> None:
     """The client stops popping once about a hundred messages are not acknowledged."""
     group, topic = "pop-hangs", "Unacknowledged"
     c.create_topic(topic, NEW)
-    c.set_pop_mode(group, topic)
+    c.set_pop_mode(NEW, group, topic)
     c.clients.run("send", topic, 300)
     c.clients.run("pop", group, topic, "*", "RETRIES_FIRST_THEN_HANGS")
     expect_pop_retry_topic(c, group, topic)

@@ -3,6 +3,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +25,11 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -36,19 +40,35 @@ import org.apache.rocketmq.common.message.MessageQueue;
  * one command a line, with tabs between the words. Commands run side by side, and each ends with "done LABEL RESULT".
  *
  *   LABEL send       TOPIC COUNT                  bodies count up from 0 in each topic; tags are A and B in turn
- *   LABEL flow       TOPIC RATE                   sends RATE such messages a second
+ *   LABEL flow       TOPIC RATE [KIND]            sends RATE such messages a second
  *   LABEL halt       TOPIC                        ends the flow
  *   LABEL pull       GROUP TOPIC TAGS BEHAVIOUR [NAMESRV [INSTANCE]]   starts one more push consumer of the group
  *   LABEL pop        GROUP TOPIC TAGS BEHAVIOUR   the same, with queues assigned by the broker; needs 5.x
  *   LABEL checkpoint GROUP TOPIC                  starts a pull consumer that commits only once, like a stream job
+ *   LABEL poll       GROUP TOPIC [LIMIT]          starts a pull consumer, which stops polling after LIMIT messages
  *   LABEL stop       GROUP
  *   LABEL accepted   GROUP                        returns the bodies that the group has accepted
+ *   LABEL properties GROUP                        returns the names of the properties of those messages
  *   LABEL counts     GROUP TOPIC                  returns how many messages were sent, failed, wait, and came twice
  */
 public class Loads {
     private enum Behaviour {
         ACCEPTS, BROADCASTS, SLOW, HANGS, HANGS_AT_SEVEN, SHARES_ITS_ID, TAKES_HALF_OF_THE_QUEUES,
         RETRIES_ALL, REJECTS_ALL, REJECTS_EVERY_FIFTH, RETRIES_FIRST, RETRIES_FIRST_THEN_HANGS, ORDERLY_REJECTS_SEVEN
+    }
+
+    private enum Kind { PLAIN, TRANSACTIONAL, DELAYED, OVERSIZED }
+
+    private static class Commits implements TransactionListener {
+        @Override
+        public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
+            return LocalTransactionState.COMMIT_MESSAGE;
+        }
+
+        @Override
+        public LocalTransactionState checkLocalTransaction(MessageExt message) {
+            return LocalTransactionState.COMMIT_MESSAGE;
+        }
     }
 
     private static class Topic {
@@ -62,9 +82,11 @@ public class Loads {
         final List<Runnable> shutdowns = new CopyOnWriteArrayList<>();
         final Set<Integer> accepted = ConcurrentHashMap.newKeySet();
         final AtomicInteger repeated = new AtomicInteger();
+        final Set<String> properties = ConcurrentHashMap.newKeySet();
 
-        void accept(int number) {
-            if (!accepted.add(number)) {
+        void accept(MessageExt message) {
+            properties.addAll(message.getProperties().keySet());
+            if (!accepted.add(numberOf(message))) {
                 repeated.incrementAndGet();
             }
         }
@@ -76,15 +98,23 @@ public class Loads {
     /** A starved broker may take a second for each request. */
     private static final int BATCH = 10;
     private static final int POISON = 7;
+    private static final int DELAY_LEVEL = 2; // five seconds
+    /** Below the producer's limit, so that it takes a broker with a lower maxMessageSize to refuse it. */
+    private static final int OVERSIZED_BYTES = 256 * 1024;
     private static final Map<String, Topic> TOPICS = new ConcurrentHashMap<>();
     private static final Map<String, Group> GROUPS = new ConcurrentHashMap<>();
     private static final DefaultMQProducer PRODUCER = new DefaultMQProducer("loads");
+    private static final TransactionMQProducer TRANSACTIONS = new TransactionMQProducer("transactions");
     private static String namesrv;
 
     public static void main(String[] args) throws Exception {
         namesrv = args[0];
         configure(PRODUCER, "producer");
         PRODUCER.start();
+        configure(TRANSACTIONS, "producer");
+        TRANSACTIONS.setSendMsgTimeout(TIMEOUT_MILLIS);
+        TRANSACTIONS.setTransactionListener(new Commits());
+        TRANSACTIONS.start();
         Scanner input = new Scanner(System.in, UTF_8);
         while (input.hasNextLine()) {
             String[] words = input.nextLine().split("\t");
@@ -103,12 +133,13 @@ public class Loads {
         switch (words[1]) {
             case "send":
                 for (int left = Integer.parseInt(words[3]); left > 0; left -= BATCH) {
-                    send(words[2], Math.min(left, BATCH), true);
+                    send(words[2], Kind.PLAIN, Math.min(left, BATCH), true);
                 }
                 return "";
             case "flow":
-                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2], 1, false),
-                        0, 1000 / Integer.parseInt(words[3]), TimeUnit.MILLISECONDS);
+                Kind kind = words.length > 4 ? Kind.valueOf(words[4]) : Kind.PLAIN;
+                topic(words[2]).flow.scheduleAtFixedRate(() -> send(words[2], kind, 1, false),
+                        0, (long) (1000 / Double.parseDouble(words[3])), TimeUnit.MILLISECONDS);
                 return "";
             case "halt":
                 topic(words[2]).flow.shutdown();
@@ -121,12 +152,17 @@ public class Loads {
             case "checkpoint":
                 startStreamJob(words[2], words[3]);
                 return "";
+            case "poll":
+                startPolling(words[2], words[3], words.length > 4 ? Integer.parseInt(words[4]) : Integer.MAX_VALUE);
+                return "";
             case "stop":
                 group(words[2]).shutdowns.forEach(Runnable::run);
                 group(words[2]).shutdowns.clear();
                 return "";
             case "accepted":
                 return group(words[2]).accepted.stream().map(String::valueOf).collect(Collectors.joining(" "));
+            case "properties":
+                return String.join(" ", group(words[2]).properties);
             case "counts":
                 return counts(group(words[2]), topic(words[3]));
             default:
@@ -154,16 +190,18 @@ public class Loads {
         client.setPollNameServerInterval(ROUTE_POLL_MILLIS);
     }
 
-    private static void send(String name, int count, boolean insists) {
+    private static void send(String name, Kind kind, int count, boolean insists) {
         Topic topic = topic(name);
         int first = topic.next.getAndAdd(count);
         List<Message> messages = new ArrayList<>();
         for (int number = first; number < first + count; number++) {
-            messages.add(new Message(name, number % 2 == 0 ? "A" : "B", String.valueOf(number).getBytes(UTF_8)));
+            messages.add(newMessage(name, kind, number));
         }
-        while (!isStored(messages)) {
+        // The first sends of a cold JVM may fail, and the poison must arrive.
+        boolean mustArrive = insists || kind == Kind.PLAIN && first <= POISON;
+        while (!isStored(kind, messages)) {
             topic.failed.addAndGet(count);
-            if (!insists && first > POISON) { // the first sends of a cold JVM may fail, and the poison must arrive
+            if (!mustArrive) {
                 return;
             }
             pause(1000);
@@ -171,8 +209,23 @@ public class Loads {
         IntStream.range(first, first + count).forEach(topic.sent::add);
     }
 
-    private static boolean isStored(List<Message> messages) {
+    private static Message newMessage(String topic, Kind kind, int number) {
+        Message message = new Message(topic, number % 2 == 0 ? "A" : "B", String.valueOf(number).getBytes(UTF_8));
+        if (kind == Kind.DELAYED) {
+            message.setDelayTimeLevel(DELAY_LEVEL);
+        } else if (kind == Kind.OVERSIZED) {
+            byte[] incompressible = new byte[OVERSIZED_BYTES];
+            new Random(number).nextBytes(incompressible);
+            message.setBody(incompressible);
+        }
+        return message;
+    }
+
+    private static boolean isStored(Kind kind, List<Message> messages) {
         try {
+            if (kind == Kind.TRANSACTIONAL) {
+                return TRANSACTIONS.sendMessageInTransaction(messages.get(0), null).getSendStatus() == SendStatus.SEND_OK;
+            }
             SendResult result = messages.size() == 1
                     ? PRODUCER.send(messages.get(0), TIMEOUT_MILLIS)
                     : PRODUCER.send(messages, TIMEOUT_MILLIS);
@@ -273,23 +326,39 @@ public class Loads {
                 || behaviour == Behaviour.RETRIES_FIRST_THEN_HANGS
                 || behaviour == Behaviour.ORDERLY_REJECTS_SEVEN && number == POISON;
         if (!rejected) {
-            group.accept(number);
+            group.accept(message);
         }
         return !rejected;
     }
 
-    private static void startStreamJob(String name, String topic) throws Exception {
-        Group group = group(name);
+    private static DefaultLitePullConsumer startPullConsumer(String name, String topic, boolean commits) throws Exception {
         DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(name);
         configure(consumer, name);
-        consumer.setAutoCommit(false);
+        consumer.setAutoCommit(commits);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "*");
         consumer.start();
+        return consumer;
+    }
+
+    private static void startPolling(String name, String topic, int limit) throws Exception {
+        Group group = group(name);
+        DefaultLitePullConsumer consumer = startPullConsumer(name, topic, true);
+        group.shutdowns.add(consumer::shutdown);
+        new Thread(() -> {
+            while (consumer.isRunning() && group.accepted.size() < limit) {
+                consumer.poll().forEach(group::accept);
+            }
+        }).start();
+    }
+
+    private static void startStreamJob(String name, String topic) throws Exception {
+        Group group = group(name);
+        DefaultLitePullConsumer consumer = startPullConsumer(name, topic, false);
         new Thread(() -> {
             boolean hasCommitted = false;
             while (true) {
-                consumer.poll().forEach(message -> group.accept(numberOf(message)));
+                consumer.poll().forEach(group::accept);
                 if (!hasCommitted && group.accepted.size() >= 20) {
                     consumer.commitSync();
                     hasCommitted = true;
