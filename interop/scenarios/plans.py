@@ -222,7 +222,7 @@ def consumed(b: Bench) -> None:
 def delayed(b: Bench) -> None:
     """Brokers take delayed messages for any type of topic."""
     b.create("new", "Plain", attributes="+message.type=NORMAL")
-    b.applies("put Plain --write-queues 4")
+    b.applies("put Plain --write-queues 4", "pending-messages", "cannot count delayed messages")
     b.applies("put Plain --queues 4", "pending-messages")
     b.create("new", "Plain2", attributes="+message.type=NORMAL")
     b.send("new", "Plain2", 1, properties="DELAY\x011\x02")
