@@ -14,6 +14,8 @@ from drillstore import blocked_replication, full_disk, idle_slave
 
 RECOVERY = 50  # seconds for which the console is watched after a master's return
 BURST = 500
+# A master returns without the offsets that it had not saved, or that only its slave has got.
+OF_A_FAILOVER = [Cause.WAITS_FOR_MASTER, Cause.OFFSETS_RESET]
 
 
 def failovers(c: DrillCluster) -> None:
@@ -25,7 +27,7 @@ def failovers(c: DrillCluster) -> None:
         idle.abandon(BACKLOG)
         idle_slave(c)
         c.expect("the slave catches up", lambda: c.broker(PAIR)["slaves"][0], has_copied)
-        look = at_group(healthy.group, None, also=[Cause.WAITS_FOR_MASTER])
+        look = at_group(healthy.group, None, also=OF_A_FAILOVER)
         with c.board.throughout("a master restarts under a healthy group", look, is_incident=False):
             killed_master(c, idle, failing)
             c.launch(PAIR)
@@ -112,7 +114,7 @@ def expired_master(c: DrillCluster) -> None:
             starts[console].add(card["since"])
         if len(starts[console]) > 1:
             return Sight(Verdict.WRONG, f"the start of the incident moves: {sorted(starts[console])}")
-        return at_group(load.group, Cause.FAILING, also=[Cause.WAITS_FOR_MASTER])(console)
+        return at_group(load.group, Cause.FAILING, also=OF_A_FAILOVER)(console)
 
     with Load(c, "a-retrying", SYNC) as load:  # the name puts its card first
         load.run("RETRIES_ALL")

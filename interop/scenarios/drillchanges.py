@@ -29,8 +29,9 @@ def plan_names(group: str, *command: str, refuses: bool = False) -> Look:
 
 def more_write_queues(c: DrillCluster) -> None:
     def at_node(console: Console) -> Sight:
-        texts = map(text_of, c.nodes[console].ask("/overview")["incidents"])
-        return judge_text(" | ".join(text for text in texts if load.topic in text), Cause.UNREADABLE_QUEUES)
+        incidents = c.nodes[console].ask("/overview")["incidents"]
+        texts = [text_of(card) for card in incidents if load.topic in card.get("topicNames", [])]
+        return judge_text(" | ".join(texts), Cause.UNREADABLE_QUEUES)
 
     with Load(c, "widened", STEADY) as load:
         load.run("ACCEPTS")

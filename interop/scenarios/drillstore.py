@@ -58,14 +58,13 @@ def full_disk(c: DrillCluster) -> None:
             with c.board.throughout(case, rejects):
                 time.sleep(WATCHED)
             c.report.check("the broker has stored nothing meanwhile", load.counts().sent == stored, load.counts())
-            smalldisk.fill(disk, 50)
         else:
             warns = at_broker(c.name(LONE), Cause.DISK_FILLING)  # 4.x stores messages again at 90 %
             c.board.eventually(case, warns, may_lag=True)
-        c.expect("it stores messages again", load.counts, lambda counts: counts.sent > stored)
-        recovered = at_broker(c.name(LONE), None, also=[Cause.DISK_FILLING])
-        c.expect("and its refusal ends", lambda: recovered(c.console), lambda sight: sight.verdict == Verdict.RIGHT)
         smalldisk.fill(disk, 50)
+        c.expect("it stores messages again", load.counts, lambda counts: counts.sent > stored)
+        recovered = at_broker(c.name(LONE), None)
+        c.expect("and its incident ends", lambda: recovered(c.console), lambda sight: sight.verdict == Verdict.RIGHT)
 
 
 def raised_disk_limit(c: DrillCluster) -> None:
