@@ -24,6 +24,8 @@ type consumerList struct {
 	// emptySince is when brokers began to report no consumers, and vanished whether there were some before.
 	emptySince time.Time
 	vanished   bool
+	// joinedAt is when consumers were first listed after there had been none.
+	joinedAt time.Time
 
 	// Both maps are replaced, never changed.
 	subscribers map[brokers.Client]subscriber
@@ -118,6 +120,8 @@ func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections)
 		if c.emptySince.IsZero() {
 			c.emptySince, c.vanished = c.asked, old.clientCount() > 0
 		}
+	} else if c.joinedAt = old.joinedAt; !old.emptySince.IsZero() {
+		c.joinedAt = c.asked
 	}
 	if c.mayReconnect() { // or the offsets of topics that it gave up would count again
 		conn.Topics, conn.Broadcasting = old.conn.Topics, old.conn.Broadcasting

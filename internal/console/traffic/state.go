@@ -120,8 +120,7 @@ func (g *group) isIncomplete() bool {
 // some jobs only in what they fetch.
 func (g *group) isOffline() bool {
 	isUnread := g.Lag > 0 && g.freshLag == 0 && g.Stale // its offsets may be moving
-	justReset := math.IsNaN(g.out) && g.OffsetsResetAt != nil
-	return g.conn != nil && len(g.conn.Clients) == 0 && (g.out == 0 || justReset) && !g.mayCommitLater && !isUnread
+	return g.conn != nil && len(g.conn.Clients) == 0 && g.out == 0 && !g.mayCommitLater && !isUnread
 }
 
 // awaitsConsumers reports whether an idle group may lack consumers only because a broker has restarted.
@@ -141,7 +140,8 @@ func (g *group) mayBeOffline() bool {
 // isFailing reports whether at least half of the messages come back as retries or dead letters: of
 // those consumed now, or while that is unknown, of all that the group has ever consumed.
 func (g *group) isFailing() bool {
-	if g.failures > 0 && 2*g.failures >= g.out && g.begun {
+	pauses := g.out == 0 && !isUsual(g.freshLag, g.in) // then a single retry would count as most messages
+	if g.failures > 0 && 2*g.failures >= g.out && g.begun && !pauses {
 		return true
 	}
 	succeeds := g.out > 0 && !math.IsNaN(g.deaths)

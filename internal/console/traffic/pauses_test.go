@@ -1,0 +1,54 @@
+package traffic
+
+import (
+	"testing"
+	"time"
+)
+
+// A slow pop client takes 32 messages at once, and sometimes takes them from its retry topic.
+func TestOneRoundWithoutProgressIsNeitherStuckNorFailing(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one, position := b.add("one", 0, "orders", "%RETRY%g_orders"), int64(0)
+		for round := range int64(20) {
+			if round%4 != 3 {
+				position += 32
+			}
+			one.orders(500+90*round, position).topic("%RETRY%g_orders", 3*round)
+			b.stay(roundInterval)
+			if g := b.group("g"); round > 2 && (g.State == "stuck" || g.State == "failing") {
+				t.Errorf("round %d: %s: %s", round, g.State, g.Reason)
+			}
+		}
+	})
+}
+
+func TestNewClientIsNotBlamedForAnOldBacklog(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(500, 100)
+		one.conns["g"] = nil
+		b.stay(5 * time.Minute)
+		b.wantGroup("offline", "offline")
+		one.online("g", "orders")
+		for waited := 0; waited < 300 && b.group("g").State == "offline"; waited++ {
+			b.stay(time.Second)
+		}
+		b.wantGroup("unknown", "")
+		b.stay(time.Minute)
+		b.wantGroup("stuck", "stuck")
+	})
+}
+
+func TestLostOffsetsDoNotMakeAGroupOffline(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(500, 495)
+		b.stay(time.Minute)
+		one.set(func() { one.hangs = true })
+		b.stay(2 * time.Minute)
+		one.orders(500, 450).set(func() { one.hangs, one.conns["g"] = false, nil })
+		for waited := 0; waited < 300 && b.group("g").OffsetsResetAt == nil; waited++ {
+			b.stay(time.Second)
+		}
+		b.stay(time.Second)
+		b.wantGroup("unknown", "")
+	})
+}
