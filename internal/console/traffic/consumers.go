@@ -24,6 +24,8 @@ type consumerList struct {
 	// emptySince is when brokers began to report no consumers, and vanished whether there were some before.
 	emptySince time.Time
 	vanished   bool
+	// afterOutage is whether the broker had only just returned, without its connections.
+	afterOutage bool
 	// joinedAt is when consumers were first listed after there had been none.
 	joinedAt time.Time
 
@@ -71,7 +73,7 @@ func (m *master) askConsumers(ctx context.Context) error {
 		asked++
 		conn, err := m.readConsumers(ctx, group)
 		if err == nil {
-			m.w.keepConsumers(group, m.name, conn)
+			m.w.keepConsumers(group, m.name, conn, m.interruptedAt)
 		}
 		if !m.mayContinue(err) {
 			return err
@@ -101,7 +103,7 @@ func (w *Watcher) hasListedClients(group, broker string) bool {
 
 // keepConsumers remembers who consumes for a group according to a broker. A broker without clients does not
 // overrule another that has lately listed some, because the clients may be unable to reach the first.
-func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections) {
+func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections, interruptedAt time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	old := w.consumers[group]
@@ -117,6 +119,7 @@ func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections)
 	c := consumerList{conn: conn, by: broker, asked: time.Now(), readAt: time.Now()}
 	if len(conn.Clients) == 0 {
 		c.emptySince, c.vanished = old.emptySince, old.vanished
+		c.afterOutage = time.Since(interruptedAt) < reconnectTime
 		if c.emptySince.IsZero() {
 			c.emptySince, c.vanished = c.asked, old.clientCount() > 0
 		}

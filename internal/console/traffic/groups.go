@@ -39,6 +39,7 @@ type group struct {
 	stuckClients    map[string]bool // by ID
 
 	mayReconnect   bool              // whether its consumers have vanished only just now
+	afterOutage    bool              // as in consumerList
 	differences    map[string]string // as in consumerList
 	queuesAhead    int               // where the consumer offset is beyond the end
 	mayCommitLater bool              // whether it may be between two checkpoints
@@ -99,7 +100,10 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 		g := groups[name]
 		if g == nil {
 			c := v.consumers[name]
-			g = &group{ConsumerGroup: api.ConsumerGroup{Group: name}, conn: c.conn, mayReconnect: c.mayReconnect(), differences: c.differences}
+			g = &group{
+				ConsumerGroup: api.ConsumerGroup{Group: name}, conn: c.conn, differences: c.differences,
+				mayReconnect: c.mayReconnect(), afterOutage: c.afterOutage,
+			}
 			if !isSystem(name) {
 				groups[name] = g
 			}

@@ -174,7 +174,7 @@ func (m *master) inspectGroup(ctx context.Context, group string, s suspect, last
 	}
 	next.conn = conn
 	if len(conn.Clients) > 0 || m.w.hasListedClients(group, m.name) {
-		m.w.keepConsumers(group, m.name, new(*conn))
+		m.w.keepConsumers(group, m.name, new(*conn), m.interruptedAt)
 	}
 	if len(conn.Clients) == 0 {
 		next.emptySince = cmp.Or(last.emptySince, next.asked)

@@ -69,6 +69,7 @@ type master struct {
 	slaves       sync.WaitGroup
 	askingSlaves atomic.Bool
 
+	interruptedAt      time.Time         // when the source last changed, other than at the start
 	slaveCopiesOffsets bool              // whether the slave that is read got the master's offsets
 	firstOfSlave       brokers.Positions // its offsets when it became the source, if it did not
 
@@ -272,6 +273,9 @@ func (m *master) readPositions(ctx context.Context, addr string) (brokers.Positi
 	positions, err := m.conn.Positions(ctx)
 	m.mayContinue(err)
 	if err == nil && m.source != addr {
+		if m.resumedAt != 0 {
+			m.interruptedAt = time.Now()
+		}
 		m.source, m.resumedAt, m.runtimeAsked = addr, time.Now().UnixMilli(), time.Time{}
 	}
 	return positions, err

@@ -38,7 +38,7 @@ func TestNewClientIsNotBlamedForAnOldBacklog(t *testing.T) {
 	})
 }
 
-func TestLostOffsetsDoNotMakeAGroupOffline(t *testing.T) {
+func TestClientsGetTimeToReturnAfterAnOutage(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders").orders(500, 495)
 		b.stay(time.Minute)
@@ -48,7 +48,11 @@ func TestLostOffsetsDoNotMakeAGroupOffline(t *testing.T) {
 		for waited := 0; waited < 300 && b.group("g").OffsetsResetAt == nil; waited++ {
 			b.stay(time.Second)
 		}
-		b.stay(time.Second)
-		b.wantGroup("unknown", "")
+		for range 6 {
+			b.stay(10 * time.Second)
+			b.wantGroup("unknown", "")
+		}
+		b.stay(time.Minute)
+		b.wantGroup("offline", "offline")
 	})
 }

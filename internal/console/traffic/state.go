@@ -123,8 +123,10 @@ func (g *group) isOffline() bool {
 	return g.conn != nil && len(g.conn.Clients) == 0 && g.out == 0 && !g.mayCommitLater && !isUnread
 }
 
-// awaitsConsumers reports whether an idle group may lack consumers only because a broker has restarted.
-func (g *group) awaitsConsumers() bool { return g.mayReconnect && g.Lag == 0 && orZero(g.out) == 0 }
+// awaitsConsumers reports whether a group may lack consumers only because a broker has restarted.
+func (g *group) awaitsConsumers() bool {
+	return g.mayReconnect && (g.Lag == 0 || g.afterOutage) && orZero(g.out) == 0
+}
 
 // hasNewDeadLetters reports whether a message has recently gone to the group's DLQ.
 func (g *group) hasNewDeadLetters() bool {
