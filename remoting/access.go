@@ -7,75 +7,78 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Access restricts requests by address. The zero value accepts all.
+// Access restricts requests by their source address. The zero value allows every request.
 type Access struct {
-	// Lists are the addresses from which brokers and admins may send their requests. Behind a
-	// trusted load balancer, the address in the PROXY header is checked. An empty list allows
-	// every address.
+	// Lists maps each kind of sender to the networks from which its requests are allowed. An empty list allows
+	// every address. Behind a trusted load balancer, the address in the PROXY header is checked.
 	Lists map[Sender][]netip.Prefix
-	// LogOnly logs and counts requests from other addresses but serves them.
+	// LogOnly serves requests from addresses outside Lists instead of refusing them. They are still logged and counted.
 	LogOnly bool
-	// Settings are the addresses from which settings can be changed, whatever LogOnly is.
+	// Settings lists the networks from which UPDATE_NAMESRV_CONFIG is allowed. It is enforced even if LogOnly is set.
 	Settings []netip.Prefix
-	// Guard, unless nil, decides instead of Lists and LogOnly. Settings still applies.
+	// Guard, if not nil, replaces the checks of Lists and LogOnly. Settings still applies.
 	Guard Guard
 }
 
-// mayServe reports whether a request from this address can be served, so that its body is worth reading.
-func (a *Access) mayServe(r *request, addr netip.Addr) bool {
+// mayAllow reports whether a request of this type from addr could pass the access check. If not, its body is
+// not worth buffering.
+func (a *Access) mayAllow(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
-		some, _ := a.Guard.Screen(r.code, addr)
-		return some
+		allowsSome, _ := a.Guard.Screen(reqType.code, addr)
+		return allowsSome
 	}
-	if r.code == wire.UpdateNamesrvConfig && a.Settings != nil {
-		return isIn(a.Settings, addr)
+	if reqType.code == wire.UpdateNamesrvConfig && a.Settings != nil {
+		return isAllowedBy(a.Settings, addr)
 	}
-	return a.LogOnly || a.lists(r.from, addr)
+	return a.LogOnly || a.listAllows(reqType.sender, addr)
 }
 
-// ranksAsBroker reports whether an address is enough for the rank of brokers.
-func (a *Access) ranksAsBroker(addr netip.Addr) bool {
+// grantsBrokerRank reports whether the address alone qualifies a broker's request for [RankBrokers], which
+// has priority over clients when the server is overloaded.
+func (a *Access) grantsBrokerRank(addr netip.Addr) bool {
 	if a.Guard != nil {
-		some, all := a.Guard.Screen(wire.RegisterBroker, addr)
-		return all || some && a.namesBroker(addr)
+		allowsSome, allowsAll := a.Guard.Screen(wire.RegisterBroker, addr)
+		return allowsAll || allowsSome && a.isListedBroker(addr)
 	}
-	return a.LogOnly || a.lists(Brokers, addr)
+	return a.LogOnly || a.listAllows(Brokers, addr)
 }
 
-// namesBroker reports whether there is a list of brokers that has this address.
-func (a *Access) namesBroker(addr netip.Addr) bool {
-	return len(a.Lists[Brokers]) > 0 && a.lists(Brokers, addr)
+// isListedBroker reports whether an allowlist for brokers is configured and contains addr.
+func (a *Access) isListedBroker(addr netip.Addr) bool {
+	return len(a.Lists[Brokers]) > 0 && a.listAllows(Brokers, addr)
 }
 
-func (a *Access) lists(from Sender, addr netip.Addr) bool { return isIn(a.Lists[from], addr) }
+func (a *Access) listAllows(sender Sender, addr netip.Addr) bool {
+	return isAllowedBy(a.Lists[sender], addr)
+}
 
-// isIn reports whether a list has an address. An empty list has every address.
-func isIn(list []netip.Prefix, addr netip.Addr) bool {
+// isAllowedBy reports whether an allowlist contains addr. An empty list allows every address.
+func isAllowedBy(list []netip.Prefix, addr netip.Addr) bool {
 	return len(list) == 0 || slices.ContainsFunc(list, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// allowed reports whether a request comes from an allowed address. If not, a is the response.
-func (c *conn) allowed(r *request, a *answer) bool {
+// checkAccess reports whether the current request may be served. If not, it sets resp to the refusal.
+func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 	access := &c.srv.Access
 	if access.Guard != nil {
-		return c.passesGuard(r, a)
+		return c.passesGuard(reqType, resp)
 	}
-	settings := r.code == wire.UpdateNamesrvConfig && access.Settings != nil // updateConfig has a list for them
-	return access.lists(r.from, c.addr) || settings || c.deny(r.from, r.name, access.LogOnly, a)
+	checkedByUpdateConfig := reqType.code == wire.UpdateNamesrvConfig && access.Settings != nil
+	return access.listAllows(reqType.sender, c.addr) || checkedByUpdateConfig || c.deny(reqType.sender, reqType.name, access.LogOnly, resp)
 }
 
-// deny logs and counts a request from an address that is not allowed, and refuses it unless
-// logOnly is set, which it returns.
-func (c *conn) deny(from Sender, request string, logOnly bool, a *answer) bool {
-	c.srv.Stats.Denied[from].Add(1)
+// deny logs and counts a request from an address that is not allowed. Unless logOnly is set, it also sets
+// resp to a refusal.
+func (c *conn) deny(sender Sender, requestName string, logOnly bool, resp *response) bool {
+	c.srv.Stats.Denied[sender].Add(1)
 	if code := wire.RequestCode(c.cmd.Code); code == wire.UpdateNamesrvConfig || code == wire.GetNamesrvConfig {
 		c.srv.Stats.DeniedSettings.Add(1)
 	}
-	setting := "remoting.access." + from.String() + "Addresses"
-	c.warn("request from an address that is not allowed", "request", request, "setting", setting, "refused", !logOnly)
+	setting := "remoting.access." + sender.String() + "Addresses"
+	c.warn("request from an address that is not allowed", "request", requestName, "setting", setting, "refused", !logOnly)
 	if logOnly {
 		return true
 	}
-	a.refuse(wire.NoPermission, "refused by the name server: your address is not in "+setting)
+	resp.resetAndFail(wire.NoPermission, "refused by the name server: your address is not in "+setting)
 	return false
 }

@@ -21,8 +21,8 @@ const (
 )
 
 // serves reports whether a request may be sent to the port.
-func (p port) serves(r *request) bool {
-	return p == mainPort || r.code == wire.GetRouteInfoByTopic || r.code == wire.GetBrokerClusterInfo
+func (p port) serves(reqType *requestType) bool {
+	return p == mainPort || reqType.code == wire.GetRouteInfoByTopic || reqType.code == wire.GetBrokerClusterInfo
 }
 
 // ServeAdvertised is like [Server.Serve] for an additional listener that serves only routes and
@@ -32,17 +32,17 @@ func (s *Server) ServeAdvertised(ln net.Listener) error { return s.accept(ln, cl
 const remarkClientPort = "refused by the name server: this port (advertise.listen) serves only routes and cluster info; " +
 	"brokers and admin tools must use the main port (listenPort)"
 
-// refusedByPort reports whether a request was sent to the wrong port. If so, a is the response.
-func (c *conn) refusedByPort(r *request, a *answer) bool {
-	if c.port.serves(r) {
+// refuseIfWrongPort refuses a request that the connection's port does not serve, and reports whether it did.
+func (c *conn) refuseIfWrongPort(reqType *requestType, resp *response) bool {
+	if c.port.serves(reqType) {
 		return false
 	}
-	c.warn("request refused: this port serves only routes and cluster info", "request", r.name, "setting", "advertise.listen")
-	a.refuse(wire.NoPermission, remarkClientPort)
+	c.warn("request refused: this port serves only routes and cluster info", "request", reqType.name, "setting", "advertise.listen")
+	resp.resetAndFail(wire.NoPermission, remarkClientPort)
 	return true
 }
 
-// advertiseMatch is how [Server.AdvertiseTo] covers a connection.
+// advertiseMatch says whether and how [Server.AdvertiseTo] lists the address of a connection.
 type advertiseMatch uint8
 
 const (
@@ -53,7 +53,7 @@ const (
 
 func (s *Server) advertiseMatchOf(addr netip.Addr) advertiseMatch {
 	switch {
-	case len(s.AdvertiseTo) == 0, !isIn(s.AdvertiseTo, addr):
+	case len(s.AdvertiseTo) == 0, !isAllowedBy(s.AdvertiseTo, addr):
 		return notListed
 	case slices.Contains(s.AdvertiseTo, netip.PrefixFrom(addr, addr.BitLen())):
 		return listedByAddress
@@ -61,8 +61,9 @@ func (s *Server) advertiseMatchOf(addr netip.Addr) advertiseMatch {
 	return listedByNetwork
 }
 
-// getsAdvertised reports whether the rules, if there are any, apply to this connection.
-func (c *conn) getsAdvertised(s *registry.Snapshot) bool {
+// getsAdvertisedAddrs reports whether this connection gets advertised broker addresses (see package
+// advertise) instead of the addresses that the brokers registered.
+func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 	if c.port == clientPort {
 		return true
 	}
@@ -72,28 +73,29 @@ func (c *conn) getsAdvertised(s *registry.Snapshot) bool {
 	if c.advertiseMatch == listedByAddress {
 		return true
 	}
-	// A broker that has reconnected looks like a client until it registers again.
+	// Exclude the hosts of brokers: a broker that has reconnected looks like a client until it registers again.
 	return !advertise.Of(s).HasBrokerAt(c.addr) && !advertise.HasBrokerAt(c.srv.Peers.BrokersAhead(), c.addr)
 }
 
-// advertised returns the addresses for this connection, or nil if it gets the registered ones.
-func (c *conn) advertised(s *registry.Snapshot) *advertise.Table {
-	if !c.getsAdvertised(s) {
+// advertiseTable returns the table of advertised addresses, or nil if this connection gets the registered addresses.
+func (c *conn) advertiseTable(s *registry.Snapshot) *advertise.Table {
+	if !c.getsAdvertisedAddrs(s) {
 		return nil
 	}
 	return advertise.Of(s)
 }
 
-// isSyncTopic reports whether the members of a broker set learn of each other from the route of a topic.
+// isSyncTopic reports whether topic is a system topic whose route the members of a broker set use to find each other.
 func isSyncTopic(topic []byte) bool { return bytes.HasPrefix(topic, []byte(topicname.SyncPrefix)) }
 
 // advertisedRoute returns the route of a topic with the addresses for this connection.
 func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *registry.Route) *registry.Route {
-	table := c.advertised(s)
+	table := c.advertiseTable(s)
 	if table == nil {
 		return route
 	}
-	// With this lookup a broker finds the other members of its set, even before it registers.
+	// A broker uses this lookup to find the other members of its set, even before it registers, and needs their
+	// registered addresses.
 	if c.port == mainPort && isSyncTopic(topic) {
 		return route
 	}

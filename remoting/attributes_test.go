@@ -17,7 +17,7 @@ func TestRepeatedAttributes(t *testing.T) {
 				from[i].Attributes, want[i] = []wire.Field{{Name: "a", Value: value}}, "a="+value
 			}
 		}
-		for i, got := range registryTopics(from) {
+		for i, got := range toRegistryTopics(from) {
 			if got.Config.Attributes != want[i] {
 				t.Errorf("%d kinds: topic %d has %q, want %q", kinds, i, got.Config.Attributes, want[i])
 			}

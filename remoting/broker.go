@@ -15,74 +15,75 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// registerBroker serves 103. Nearly all registrations repeat the last one byte by byte; these are
-// recognized without being decoded.
-func (c *conn) registerBroker(req *wire.Command, a *answer) {
+// registerBroker handles REGISTER_BROKER. Nearly every registration repeats the broker's previous
+// registration byte for byte. Such a repeat is recognized by its fingerprint and is not decoded.
+func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	c.srv.Stats.registrationSizes.observe(len(req.Body))
 	h := req.Ext.RegisterBrokerHeader()
 	if err := h.Broker.Check(true); err != nil {
-		c.noteInvalid(h.Broker.Name.Value, err)
-		a.refuse(wire.SystemError, err.Error())
+		c.reportInvalidRegistration(h.Broker.Name.Value, err)
+		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
 	if h.BodyCRC.Value != 0 && int32(h.BodyCRC.Value) != wire.BodyCRC(req.Body) {
-		c.noteInvalid(h.Broker.Name.Value, errBodyCRC)
-		a.fail(wire.SystemError, "crc32 not match")
+		c.reportInvalidRegistration(h.Broker.Name.Value, errBodyCRC)
+		resp.fail(wire.SystemError, "crc32 not match")
 		return
 	}
-	print := c.fingerprint(req, &h)
-	res, same := c.srv.Registry.Reaffirm(h.Broker.Cluster.Value, h.Broker.Addr.Value, print, c)
-	if same {
+	fingerprint := c.fingerprint(req, &h)
+	result, isUnchanged := c.srv.Registry.Reaffirm(h.Broker.Cluster.Value, h.Broker.Addr.Value, fingerprint, c)
+	if isUnchanged {
 		c.srv.Stats.Reaffirmed.Add(1)
 	} else {
-		defer c.limitDecoding(req.Body)()
-		if c.refusedAsFull(req, a) {
-			// The broker stays with its present topics.
+		defer c.acquireDecodeSlot(req.Body)()
+		if c.refuseIfHeapFull(req, resp) {
+			// Count the request as a heartbeat, so that the broker stays registered with its current topics.
 			c.srv.Registry.Heartbeat(h.Broker.Cluster.Value, h.Broker.Addr.Value, h.Broker.Name.Value, c)
 			return
 		}
-		reg, err := c.registration(req, &h)
+		reg, err := c.decodeRegistration(req, &h)
 		if err != nil {
-			c.noteInvalid(reg.Name, err)
-			a.refuse(wire.SystemError, err.Error())
+			c.reportInvalidRegistration(reg.Name, err)
+			resp.resetAndFail(wire.SystemError, err.Error())
 			return
 		}
-		reg.Print, reg.From = print, c.addr
-		res, err = c.srv.Registry.Register(reg, c, c.cause("registerBroker"))
-		if cap(reg.Topics) <= maxReused { // the registry has its own
+		reg.Print, reg.From = fingerprint, c.addr
+		result, err = c.srv.Registry.Register(reg, c, c.cause("registerBroker"))
+		if cap(reg.Topics) <= maxPooledTopics { // the registry has copied the topics
 			clear(reg.Topics)
 			topicBuffers.Put(&reg.Topics)
 		}
 		if err != nil {
-			c.refuseRegistration(a, reg.Name, err)
+			c.refuseRegistration(resp, reg.Name, err)
 		} else {
 			c.srv.Stats.Registered.Add(1)
 		}
-		if a.Code != int32(wire.Success) {
+		if resp.Code != int32(wire.Success) {
 			return
 		}
 	}
-	if res.MasterHasHA {
-		a.Ext.Set(wire.FieldHAServerAddr, res.MasterHAAddr)
+	if result.MasterHasHA {
+		resp.Ext.Set(wire.FieldHAServerAddr, result.MasterHAAddr)
 	}
-	if res.MasterAddr != "" {
-		a.Ext.Set(wire.FieldMasterAddr, res.MasterAddr)
+	if result.MasterAddr != "" {
+		resp.Ext.Set(wire.FieldMasterAddr, result.MasterAddr)
 	}
-	if res.Order != nil {
-		a.Body = res.Order.Memo.Encoded(int(wire.Legacy), func() []byte {
-			fields := make([]wire.Field, 0, len(res.Order.Topics))
-			for k, v := range res.Order.Topics {
+	if result.Order != nil {
+		resp.Body = result.Order.Memo.Encoded(int(wire.Legacy), func() []byte {
+			fields := make([]wire.Field, 0, len(result.Order.Topics))
+			for k, v := range result.Order.Topics {
 				fields = append(fields, wire.Field{Name: k, Value: v})
 			}
-			return appendTable(fields)
+			return encodeKVTable(fields)
 		})
 	}
 }
 
-// refuseRegistration responds to a refused registration. To an older state and to a single topic it
-// responds as Java does: the former is success without a master address, and only the log and the
-// history contain the reason. Other conflicts fail with their text.
-func (c *conn) refuseRegistration(a *answer, broker string, err error) {
+// refuseRegistration responds to a registration that the registry refused. Two conflicts get the Java
+// NameServer's response: a single-topic registration gets "register broker failed", and a stale state
+// version gets SUCCESS without a master address, with the reason only in the log and the history. Other
+// conflicts fail with the text of the error.
+func (c *conn) refuseRegistration(resp *response, broker string, err error) {
 	e, ok := errors.AsType[*registry.Error](err)
 	if ok && e.Kind == registry.Conflict {
 		c.srv.Stats.Refused.Add(1)
@@ -90,19 +91,19 @@ func (c *conn) refuseRegistration(a *answer, broker string, err error) {
 		case "stale-state-version":
 			return
 		case "single-topic":
-			a.fail(wire.SystemError, "register broker failed")
+			resp.fail(wire.SystemError, "register broker failed")
 			return
 		}
 	} else {
-		c.noteInvalid(broker, err)
+		c.reportInvalidRegistration(broker, err)
 	}
-	c.refuse(a, err)
+	c.respondWithError(resp, err)
 }
 
 var errBodyCRC = errors.New("the body does not match its CRC")
 
-// noteInvalid counts an invalid registration, and logs who sent it and what is wrong.
-func (c *conn) noteInvalid(broker string, err error) {
+// reportInvalidRegistration counts an invalid registration, and logs who sent it and what is wrong.
+func (c *conn) reportInvalidRegistration(broker string, err error) {
 	c.srv.Stats.Invalid.Add(1)
 	broker = strings.Clone(broker) // the request's buffer is reused
 	if e, ok := errors.AsType[*wire.BodyError](err); ok && e.Limit {
@@ -112,9 +113,9 @@ func (c *conn) noteInvalid(broker string, err error) {
 	c.warn("registration refused because it is invalid", "broker", broker, "err", err)
 }
 
-// fingerprint returns a hash of the sender, the fields and the body of a registration. If its CRC is
-// among the fields, and therefore right, the start of the body is enough: it has the data version.
-func (c *conn) fingerprint(req *wire.Command, r *wire.RegisterBrokerHeader) registry.Fingerprint {
+// fingerprint hashes the sender, the extFields and the body of a registration. If the header has a body CRC,
+// which the caller has verified, it is enough to hash the start of the body, where the data version is.
+func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader) registry.Fingerprint {
 	var h maphash.Hash
 	h.SetSeed(c.srv.seed)
 	for _, f := range req.Ext {
@@ -126,15 +127,15 @@ func (c *conn) fingerprint(req *wire.Command, r *wire.RegisterBrokerHeader) regi
 	maphash.WriteComparable(&h, [2]int32{int32(req.Language), int32(req.Version)})
 	maphash.WriteComparable(&h, c.addr.As16())
 	body := req.Body
-	if r.BodyCRC.Value != 0 {
+	if header.BodyCRC.Value != 0 {
 		body = body[:min(len(body), 4<<10)]
 	}
 	return registry.Fingerprint{Hi: maphash.Bytes(c.srv.seed, body), Lo: h.Sum64(), Len: len(req.Body) + 1}
 }
 
-// registration decodes a registration. It shares no memory with the request except for the names
-// of topics, which the registry copies.
-func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (registry.Registration, error) {
+// decodeRegistration decodes a REGISTER_BROKER request. The result shares no memory with the request, except
+// for the topic names, which the registry copies.
+func (c *conn) decodeRegistration(req *wire.Command, h *wire.RegisterBrokerHeader) (registry.Registration, error) {
 	reg := registry.Registration{MemberInfo: registry.MemberInfo{
 		Cluster: strings.Clone(h.Broker.Cluster.Value), Addr: strings.Clone(h.Broker.Addr.Value),
 		Name: strings.Clone(h.Broker.Name.Value), ID: h.Broker.ID.Value, HAAddr: strings.Clone(h.HAServerAddr.Value), HasHA: h.HAServerAddr.Present,
@@ -142,7 +143,7 @@ func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (re
 		Source: registry.FromRemoting, PeerVersion: int(req.Version), Language: req.Language.String(),
 	}}
 	if h.HeartbeatTimeoutMillis.Present {
-		reg.Timeout = time.Duration(max(math.MinInt32, min(h.HeartbeatTimeoutMillis.Value, maxTimeout.Milliseconds()))) * time.Millisecond
+		reg.Timeout = time.Duration(max(math.MinInt32, min(h.HeartbeatTimeoutMillis.Value, maxHeartbeatTimeout.Milliseconds()))) * time.Millisecond
 	}
 	if h.EnableActingMaster.Present {
 		reg.Acting = registry.ActingOff
@@ -162,7 +163,7 @@ func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (re
 	for _, f := range body.FilterServers {
 		reg.Filters = append(reg.Filters, strings.Clone(f))
 	}
-	reg.Topics = registryTopics(body.Topics)
+	reg.Topics = toRegistryTopics(body.Topics)
 	for _, topic := range slices.Sorted(maps.Keys(body.Mappings)) {
 		m := body.Mappings[topic]
 		reg.Mappings = append(reg.Mappings, &registry.Mapping{
@@ -174,21 +175,21 @@ func (c *conn) registration(req *wire.Command, h *wire.RegisterBrokerHeader) (re
 	return reg, nil
 }
 
-// maxReused is the number of topics up to which their memory is used again.
-const maxReused = 1 << 16
+// maxPooledTopics is the capacity of the largest slice that is returned to topicBuffers.
+const maxPooledTopics = 1 << 16
 
-// topicBuffers are the topics of earlier registrations, whose memory is used again.
+// topicBuffers pools *registry.Topics between registrations.
 var topicBuffers sync.Pool
 
-func registryTopics(from []wire.TopicConfig) registry.Topics {
+func toRegistryTopics(configs []wire.TopicConfig) registry.Topics {
 	buffer, ok := topicBuffers.Get().(*registry.Topics)
 	if !ok {
-		buffer = &registry.Topics{} // not nil, which would leave the topics as they are
+		buffer = &registry.Topics{} // nil would tell the registry to keep the broker's current topics
 	}
-	topics := slices.Grow((*buffer)[:0], len(from))[:len(from)]
-	var attributes attributeTexts
-	for i := range from {
-		t := &from[i]
+	topics := slices.Grow((*buffer)[:0], len(configs))[:len(configs)]
+	var attributes attributeCache
+	for i := range configs {
+		t := &configs[i]
 		topics[i] = registry.Listed{Name: t.Name, Config: registry.TopicConfig{
 			QueueSpec: registry.QueueSpec{ReadQueues: t.ReadQueues, WriteQueues: t.WriteQueues, Perm: t.Perm, SysFlag: t.SysFlag},
 			Order:     t.Order, MultiTag: t.MultiTag, Attributes: attributes.format(t.Attributes),
@@ -197,19 +198,19 @@ func registryTopics(from []wire.TopicConfig) registry.Topics {
 	return topics
 }
 
-// attributeTexts are the attributes that were formatted last. The topics of a broker have only a few
-// different ones.
-type attributeTexts struct {
-	recent [8]attributeText
+// attributeCache holds the most recently formatted topic attributes. It can be small, because the topics of
+// a broker share a few distinct sets of attributes.
+type attributeCache struct {
+	recent [8]formattedAttributes
 	next   int
 }
 
-type attributeText struct {
+type formattedAttributes struct {
 	fields []wire.Field
 	text   string
 }
 
-func (a *attributeTexts) format(fields []wire.Field) string {
+func (a *attributeCache) format(fields []wire.Field) string {
 	if len(fields) == 0 {
 		return ""
 	}
@@ -223,33 +224,33 @@ func (a *attributeTexts) format(fields []wire.Field) string {
 		byName[f.Name] = f.Value
 	}
 	text := registry.FormatAttributes(byName)
-	a.recent[a.next] = attributeText{fields: fields, text: text}
+	a.recent[a.next] = formattedAttributes{fields: fields, text: text}
 	a.next = (a.next + 1) % len(a.recent)
 	return text
 }
 
-// maxTimeout is the longest timeout of heartbeats. Longer ones are mistakes, or keep false brokers in
-// routes: a broker may stay until then without a connection.
-const maxTimeout = 10 * time.Minute
+// maxHeartbeatTimeout caps the timeout that a broker may request. A broker can stay in routes for this long
+// without a connection, so a longer timeout is either a mistake or a way to keep a fake broker in routes.
+const maxHeartbeatTimeout = 10 * time.Minute
 
-// unregisterBroker serves 104. The broker is removed before the response.
-func (c *conn) unregisterBroker(req *wire.Command, a *answer) {
+// unregisterBroker handles UNREGISTER_BROKER. The broker is removed before the response.
+func (c *conn) unregisterBroker(req *wire.Command, resp *response) {
 	b := req.Ext.BrokerIdentity()
 	if err := b.Check(true); err != nil {
-		a.refuse(wire.SystemError, err.Error())
+		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
 	_, err := c.srv.Registry.Unregister(b.Cluster.Value, b.Name.Value, b.Addr.Value, b.ID.Value, c.cause("unregisterBroker"))
 	if err != nil {
-		c.refuse(a, err)
+		c.respondWithError(resp, err)
 	}
 }
 
-// heartbeat serves 904. The response is success even if the broker is not registered.
-func (c *conn) heartbeat(req *wire.Command, a *answer) {
+// heartbeat handles BROKER_HEARTBEAT. The response is success even if the broker is not registered.
+func (c *conn) heartbeat(req *wire.Command, resp *response) {
 	b := req.Ext.BrokerIdentity()
 	if err := b.Check(false); err != nil {
-		a.refuse(wire.SystemError, err.Error())
+		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
 	if c.srv.Registry.Heartbeat(b.Cluster.Value, b.Addr.Value, b.Name.Value, c) {
@@ -257,26 +258,26 @@ func (c *conn) heartbeat(req *wire.Command, a *answer) {
 	}
 }
 
-// queryDataVersion serves 322, which also counts as a heartbeat.
-func (c *conn) queryDataVersion(req *wire.Command, a *answer) {
+// queryDataVersion handles QUERY_DATA_VERSION, which also counts as a heartbeat.
+func (c *conn) queryDataVersion(req *wire.Command, resp *response) {
 	b := req.Ext.BrokerIdentity()
 	if err := b.Check(false); err != nil {
-		a.refuse(wire.SystemError, err.Error())
+		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
-	sent, has, err := wire.DecodeDataVersion(req.Body, time.Now().UnixMilli())
+	sentVersion, hasVersion, err := wire.DecodeDataVersion(req.Body, time.Now().UnixMilli())
 	if err != nil {
-		a.refuse(wire.SystemError, err.Error())
+		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
 	var v *registry.DataVersion
-	if has {
-		v = &registry.DataVersion{State: sent.StateVersion, Timestamp: sent.Timestamp, Counter: sent.Counter}
+	if hasVersion {
+		v = &registry.DataVersion{State: sentVersion.StateVersion, Timestamp: sentVersion.Timestamp, Counter: sentVersion.Counter}
 	}
-	stored, known, changed := c.srv.Registry.Probe(b.Cluster.Value, b.Addr.Value, b.Name.Value, v, c)
-	a.Ext.Set(wire.FieldChanged, strconv.FormatBool(changed))
-	if known {
+	storedVersion, isRegistered, changed := c.srv.Registry.Probe(b.Cluster.Value, b.Addr.Value, b.Name.Value, v, c)
+	resp.Ext.Set(wire.FieldChanged, strconv.FormatBool(changed))
+	if isRegistered {
 		c.srv.Stats.Heartbeats.Add(1)
-		a.Body = wire.DataVersion{StateVersion: stored.State, Timestamp: stored.Timestamp, Counter: stored.Counter}.AppendJSON(nil)
+		resp.Body = wire.DataVersion{StateVersion: storedVersion.State, Timestamp: storedVersion.Timestamp, Counter: storedVersion.Counter}.AppendJSON(nil)
 	}
 }

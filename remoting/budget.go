@@ -14,109 +14,108 @@ import (
 )
 
 const (
-	// stallInterval is the time between two looks at those who hold memory while it is short.
-	stallInterval = time.Second
-	// brokerPatience is how long brokers wait for the response to a registration.
-	brokerPatience = 24 * time.Second
-	// delayedAfter is how long a request must have waited to count as delayed.
-	delayedAfter = time.Second
+	// stallCheckInterval is how often connections are checked for stalls while the budget is exhausted.
+	stallCheckInterval = time.Second
+	// brokerRegisterTimeout is how long brokers wait for the response to a registration.
+	brokerRegisterTimeout = 24 * time.Second
+	// delayThreshold is how long a request must have waited to count as delayed.
+	delayThreshold = time.Second
 )
 
-// budget is shared by connections: bytes of memory, or slots for CPU-heavy work.
+// budget is a weighted semaphore with priorities. It shares one resource among the connections: bytes of
+// memory, or slots for CPU-heavy work.
 //
-// A connection takes what it needs, and waits while there is no room. Each [Rank] has its own limit,
-// which the next ones cannot reach. Those who wait stand in a line: the first rank first; within a
-// rank one request of each address before the second one of any; and of these the smallest first.
+// Each [Rank] (priority class) has its own limit, so capacity remains for high-priority connections when
+// lower ranks have reached their limit. A connection that would exceed its limit waits in a queue. The queue
+// is ordered by rank, then round-robin by source address, then by request size, smallest first.
 //
-// Nobody waits for a peer that stalls: while there is no room for a rank, the connections of this
-// rank and the next ones are closed whose peers send or read too slowly.
+// A stalled connection must not keep others waiting. While a rank is at its limit, connections of that rank
+// or of lower priority are closed if their remote end sends or reads too slowly.
 type budget struct {
-	// limits is how much may be used after a connection of each rank has taken more.
-	limits [ranks]int64
-	// oneMore lets one connection of each rank exceed the limit until it has nothing left, so that
-	// connections that each hold a part of what they need cannot wait for each other for ever.
-	oneMore bool
-	// patience is how long one may wait, unless a broker is registered over the connection; 0
-	// means no limit.
-	patience time.Duration
-	stats    *[ranks]RankStats
+	// limits holds, for each rank, the total usage up to which a connection of that rank may acquire more.
+	limits [rankCount]int64
+	// allowsOverdraft lets one connection per rank exceed the limit until it has released everything. This
+	// prevents a deadlock between connections that each hold only part of what they need.
+	allowsOverdraft bool
+	// maxWait limits the time in the queue; 0 means no limit. It does not apply to [RankLive].
+	maxWait time.Duration
+	stats   *[rankCount]RankStats
 
-	mu        sync.Mutex // guards what follows, and all claims
-	used      int64
-	exceeding [ranks]*claim // see oneMore
-	lent      map[*byte]int // number of connections that send this response
+	mu              sync.Mutex // guards the fields below, and all claims
+	used            int64
+	overdrawnClaims [rankCount]*claim // see allowsOverdraft
+	bodyRefs        map[*byte]int     // number of connections that are sending a response body, keyed by its first byte
 
-	line []*waiter          // in the order in which they are served; may be all connections
-	from map[netip.Addr]int // how many of them are from an address
+	queue         []*waiter // in the order of service; may contain every connection
+	waitersByAddr map[netip.Addr]int
 
-	moving   map[*claim]struct{} // those whose peers must send or read now; nil if nobody can stall
-	watching bool                // whether closeStalled will run
+	transfers           map[*claim]struct{} // claims with pendingBytes > 0; nil disables stall checks
+	stallCheckScheduled bool
 }
 
-// claim is what a connection has of a budget. Only the connection changes it.
+// claim is one connection's share of a budget. Only that connection acquires or releases it.
 type claim struct {
-	rank    Rank
-	held    int64
-	waiting bool
+	rank     Rank
+	held     int64
+	isQueued bool
 
-	// For memory, whose peers can stall:
-	peer    peer
-	toMove  int64     // bytes that the peer must send or read, 0 while it waits for the server
-	checked time.Time // when closeStalled last looked, zero if it has not
-	moved   uint64    // bytes moved until then
+	// Only the memory budget uses these fields, to detect stalls.
+	conn         monitoredConn
+	pendingBytes int64     // bytes that the remote end must send or read; 0 while it waits for the server
+	checkedAt    time.Time // time of the previous stall check, or zero
+	bytesAtCheck uint64    // conn.bytesTransferred() at checkedAt
 }
 
-// waiter is a claim that waits for more.
+// waiter is a claim that waits in the queue for an additional amount.
 type waiter struct {
 	*claim
-	more   int64
-	addr   netip.Addr    // of the sender, see [share.Group]
-	nth    int           // number of others from addr who waited already
-	size   int           // of the request
-	served chan struct{} // closed when the claim has got more
+	amount      int64
+	addr        netip.Addr // source address, or its /64 network for IPv6
+	indexInAddr int        // number of waiters from addr that were already queued
+	requestSize int
+	granted     chan struct{} // closed when amount has been added to the claim
 }
 
-// peer is the other end of a connection that holds memory.
-type peer interface {
-	// moved returns the number of bytes sent and received so far.
-	moved() uint64
-	// stalls ends the connection.
-	stalls()
+// monitoredConn is a connection that the budget checks for stalls.
+type monitoredConn interface {
+	// bytesTransferred returns the number of bytes sent and received so far.
+	bytesTransferred() uint64
+	// closeAsStalled closes the connection and records that it stalled.
+	closeAsStalled()
 }
 
 // RankStats count how often large requests of a rank got memory or a processor.
 type RankStats struct {
-	// Served counts those who got it at once, Delayed those who waited for more than a second, and
-	// Refused those who were closed because they stalled or had waited for longer than brokers do.
+	// Served counts requests that waited at most a second, and Delayed counts requests that waited longer.
+	// Refused counts connections that were closed because they stalled or their wait timed out.
 	Served, Delayed, Refused atomic.Uint64
 }
 
-// take takes n more for a request of this size, and waits until there is room. It returns false if
-// ctx ends before, or after patience.
-func (b *budget) take(ctx context.Context, c *claim, rank Rank, n int64, from netip.Addr, size int) bool {
-	w := b.grantOrQueue(c, rank, n, from, size)
+// acquire adds n to claim c, waiting in the queue if necessary. It returns false if ctx ends or maxWait passes first.
+func (b *budget) acquire(ctx context.Context, c *claim, rank Rank, n int64, addr netip.Addr, requestSize int) bool {
+	w := b.grantOrQueue(c, rank, n, addr, requestSize)
 	if w == nil {
 		b.stats[rank].Served.Add(1)
 		return true
 	}
 	began := time.Now()
-	if b.patience > 0 && rank > RankLive {
+	if b.maxWait > 0 && rank > RankLive {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, b.patience)
+		ctx, cancel = context.WithTimeout(ctx, b.maxWait)
 		defer cancel()
 	}
 	select {
-	case <-w.served:
+	case <-w.granted:
 	case <-ctx.Done():
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		if i := slices.Index(b.line, w); i >= 0 {
-			b.leave(i)
+		if i := slices.Index(b.queue, w); i >= 0 {
+			b.dequeue(i)
 		}
 		b.stats[rank].Refused.Add(1)
 		return false
 	}
-	if time.Since(began) > delayedAfter {
+	if time.Since(began) > delayThreshold {
 		b.stats[rank].Delayed.Add(1)
 	} else {
 		b.stats[rank].Served.Add(1)
@@ -124,26 +123,26 @@ func (b *budget) take(ctx context.Context, c *claim, rank Rank, n int64, from ne
 	return true
 }
 
-// grantOrQueue gives n more to c and returns nil, or returns its place in the line.
-func (b *budget) grantOrQueue(c *claim, rank Rank, n int64, from netip.Addr, size int) *waiter {
+// grantOrQueue adds n to claim c and returns nil if the limit allows it. Otherwise it queues and returns a waiter.
+func (b *budget) grantOrQueue(c *claim, rank Rank, n int64, addr netip.Addr, requestSize int) *waiter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	c.rank = rank
-	if b.grant(c, n) {
+	if b.tryGrant(c, n) {
 		return nil
 	}
-	w := &waiter{claim: c, more: n, addr: share.Group(from), size: size, served: make(chan struct{})}
-	b.enter(w)
+	w := &waiter{claim: c, amount: n, addr: share.Group(addr), requestSize: requestSize, granted: make(chan struct{})}
+	b.enqueue(w)
 	return w
 }
 
-// grant gives n more to c if there is room. b.mu must be held.
-func (b *budget) grant(c *claim, n int64) bool {
+// tryGrant adds n to claim c if the limit allows it, and reports whether it did. b.mu must be held.
+func (b *budget) tryGrant(c *claim, n int64) bool {
 	if b.used+n > b.limits[c.rank] {
-		if b.oneMore && b.exceeding[c.rank] == nil {
-			b.exceeding[c.rank] = c
+		if b.allowsOverdraft && b.overdrawnClaims[c.rank] == nil {
+			b.overdrawnClaims[c.rank] = c
 		}
-		if b.exceeding[c.rank] != c {
+		if b.overdrawnClaims[c.rank] != c {
 			return false
 		}
 	}
@@ -152,93 +151,93 @@ func (b *budget) grant(c *claim, n int64) bool {
 	return true
 }
 
-// enter puts w into the line. b.mu must be held.
-func (b *budget) enter(w *waiter) {
-	w.waiting = true
-	w.nth = b.from[w.addr]
-	b.from[w.addr]++
-	at := sort.Search(len(b.line), func(i int) bool { return w.before(b.line[i]) })
-	b.line = slices.Insert(b.line, at, w)
-	b.watch()
+// enqueue inserts w into the queue. b.mu must be held.
+func (b *budget) enqueue(w *waiter) {
+	w.isQueued = true
+	w.indexInAddr = b.waitersByAddr[w.addr]
+	b.waitersByAddr[w.addr]++
+	at := sort.Search(len(b.queue), func(i int) bool { return w.precedes(b.queue[i]) })
+	b.queue = slices.Insert(b.queue, at, w)
+	b.scheduleStallCheck()
 }
 
-// before reports whether w is served before x, who came earlier.
-func (w *waiter) before(x *waiter) bool {
-	return cmp.Or(cmp.Compare(w.rank, x.rank), cmp.Compare(w.nth, x.nth), cmp.Compare(w.size, x.size)) < 0
+// precedes reports whether w must be served before a waiter that is already queued.
+func (w *waiter) precedes(other *waiter) bool {
+	return cmp.Or(cmp.Compare(w.rank, other.rank), cmp.Compare(w.indexInAddr, other.indexInAddr), cmp.Compare(w.requestSize, other.requestSize)) < 0
 }
 
-// leave takes the waiter at i out of the line. b.mu must be held.
-func (b *budget) leave(i int) {
-	w := b.line[i]
-	b.line = slices.Delete(b.line, i, i+1)
-	if b.from[w.addr]--; b.from[w.addr] == 0 {
-		delete(b.from, w.addr)
+// dequeue removes the waiter at index i from the queue. b.mu must be held.
+func (b *budget) dequeue(i int) {
+	w := b.queue[i]
+	b.queue = slices.Delete(b.queue, i, i+1)
+	if b.waitersByAddr[w.addr]--; b.waitersByAddr[w.addr] == 0 {
+		delete(b.waitersByAddr, w.addr)
 	}
-	w.waiting = false
+	w.isQueued = false
 }
 
-// set changes what c holds without waiting. toMove is the number of bytes that its peer must send or
-// read now, or 0.
-func (b *budget) set(c *claim, rank Rank, held, toMove int64) {
+// setClaim sets the amount that c holds. It never waits, even if the limit is exceeded. pendingBytes is how
+// much the remote end must send or read now, or 0.
+func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if toMove == 0 {
-		delete(b.moving, c)
-	} else if c.toMove == 0 {
-		b.moving[c] = struct{}{}
-		c.checked = time.Time{}
+	if pendingBytes == 0 {
+		delete(b.transfers, c)
+	} else if c.pendingBytes == 0 {
+		b.transfers[c] = struct{}{}
+		c.checkedAt = time.Time{}
 	}
-	c.rank, c.toMove = rank, toMove
-	for i, one := range b.exceeding {
-		if one == c && held == 0 {
-			b.exceeding[i] = nil // also of an earlier rank
+	c.rank, c.pendingBytes = rank, pendingBytes
+	for i, overdrawn := range b.overdrawnClaims {
+		if overdrawn == c && held == 0 {
+			b.overdrawnClaims[i] = nil // all ranks are searched, because the rank of c may have changed
 		}
 	}
-	more := held - c.held
+	delta := held - c.held
 	c.held = held
-	b.use(more)
+	b.addUsed(delta)
 }
 
 // release gives back all that c holds.
-func (b *budget) release(c *claim) { b.set(c, c.rank, 0, 0) }
+func (b *budget) release(c *claim) { b.setClaim(c, c.rank, 0, 0) }
 
-// lend counts the memory of a response once, however many connections send it. It is called with 1
-// before and -1 after.
-func (b *budget) lend(response []byte, n int) {
+// addBodyRef changes the reference count of a response body: n is 1 before the body is sent and -1
+// afterwards. The body is charged to the budget once, however many connections are sending it.
+func (b *budget) addBodyRef(body []byte, n int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	first := &response[0]
-	before := b.lent[first]
-	b.lent[first] = before + n
+	key := &body[0]
+	oldRefs := b.bodyRefs[key]
+	b.bodyRefs[key] = oldRefs + n
 	switch {
-	case before == 0:
-		b.use(int64(len(response)))
-	case before+n == 0:
-		delete(b.lent, first)
-		b.use(-int64(len(response)))
+	case oldRefs == 0:
+		b.addUsed(int64(len(body)))
+	case oldRefs+n == 0:
+		delete(b.bodyRefs, key)
+		b.addUsed(-int64(len(body)))
 	}
 }
 
-// use records that n more are used, or fewer if n is negative. Unless there are more, it serves those in
-// the line as far as there is room. b.mu must be held.
-func (b *budget) use(n int64) {
+// addUsed adds n, which may be negative, to the total usage. If the usage did not grow, it serves the
+// waiters that now fit. b.mu must be held.
+func (b *budget) addUsed(n int64) {
 	b.used += n
 	if n > 0 {
-		b.watch()
+		b.scheduleStallCheck()
 		return
 	}
-	for i := 0; i < len(b.line); {
-		w := b.line[i]
-		if b.grant(w.claim, w.more) {
-			b.leave(i)
-			close(w.served)
-		} else { // the next ones of this rank wait too
-			i = sort.Search(len(b.line), func(k int) bool { return b.line[k].rank > w.rank })
+	for i := 0; i < len(b.queue); {
+		w := b.queue[i]
+		if b.tryGrant(w.claim, w.amount) {
+			b.dequeue(i)
+			close(w.granted)
+		} else { // skip to the next rank, so that no waiter of this rank overtakes w
+			i = sort.Search(len(b.queue), func(k int) bool { return b.queue[k].rank > w.rank })
 		}
 	}
 }
 
-// isFull reports whether connections of this rank may take no more.
+// isFull reports whether the usage exceeds the limit of this rank.
 func (b *budget) isFull(rank Rank) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -251,49 +250,50 @@ func (b *budget) inUse() int64 {
 	return b.used
 }
 
-// shortFor returns the first rank that has no room, or ranks if all have. b.mu must be held.
-func (b *budget) shortFor() Rank {
-	if len(b.line) > 0 {
-		return b.line[0].rank
+// firstExhaustedRank returns the highest-priority rank that has waiters or is over its limit, or rankCount
+// if there is none. b.mu must be held.
+func (b *budget) firstExhaustedRank() Rank {
+	if len(b.queue) > 0 {
+		return b.queue[0].rank
 	}
 	for rank, limit := range b.limits {
 		if b.used > limit {
 			return Rank(rank)
 		}
 	}
-	return ranks
+	return rankCount
 }
 
-// watch looks for peers that stall, until there is room for all. b.mu must be held.
-func (b *budget) watch() {
-	if !b.watching && b.moving != nil && b.shortFor() < ranks {
-		b.watching = true
-		time.AfterFunc(stallInterval, b.closeStalled)
+// scheduleStallCheck schedules a call of closeStalled if any rank is exhausted. b.mu must be held.
+func (b *budget) scheduleStallCheck() {
+	if !b.stallCheckScheduled && b.transfers != nil && b.firstExhaustedRank() < rankCount {
+		b.stallCheckScheduled = true
+		time.AfterFunc(stallCheckInterval, b.closeStalled)
 	}
 }
 
-// closeStalled closes the connections whose peers are so slow that brokers would not wait for them.
-// The higher its rank, the longer a connection may pause.
+// closeStalled closes the connections that transfer too slowly to finish within brokerRegisterTimeout. The
+// higher its priority, the longer a connection may pause.
 func (b *budget) closeStalled() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.watching = false
-	short, now := b.shortFor(), time.Now()
-	if short == ranks {
+	b.stallCheckScheduled = false
+	exhaustedRank, now := b.firstExhaustedRank(), time.Now()
+	if exhaustedRank == rankCount {
 		return
 	}
-	for c := range b.moving {
-		moved, took := c.peer.moved(), now.Sub(c.checked)
-		least := max(smallBuffer, float64(c.toMove)/brokerPatience.Seconds()) // bytes per second
+	for c := range b.transfers {
+		totalBytes, elapsed := c.conn.bytesTransferred(), now.Sub(c.checkedAt)
+		minRate := max(smallBufferSize, float64(c.pendingBytes)/brokerRegisterTimeout.Seconds()) // bytes per second
 		switch {
-		case c.checked.IsZero(), c.waiting, took > 5*stallInterval: // perhaps the process was suspended
-		case took < stallInterval*time.Duration(ranks-c.rank):
+		case c.checkedAt.IsZero(), c.isQueued, elapsed > 5*stallCheckInterval: // restart the measurement; a long gap may be a process pause
+		case elapsed < stallCheckInterval*time.Duration(rankCount-c.rank):
 			continue
-		case c.rank >= short && float64(moved-c.moved) < least*took.Seconds():
+		case c.rank >= exhaustedRank && float64(totalBytes-c.bytesAtCheck) < minRate*elapsed.Seconds():
 			b.stats[c.rank].Refused.Add(1)
-			c.peer.stalls()
+			c.conn.closeAsStalled()
 		}
-		c.checked, c.moved = now, moved
+		c.checkedAt, c.bytesAtCheck = now, totalBytes
 	}
-	b.watch()
+	b.scheduleStallCheck()
 }

@@ -16,20 +16,20 @@ type fakePeer struct {
 	closed atomic.Bool
 }
 
-func (p *fakePeer) moved() uint64 { return uint64(time.Since(p.began).Seconds() * p.speed) }
-func (p *fakePeer) stalls()       { p.closed.Store(true) }
+func (p *fakePeer) bytesTransferred() uint64 { return uint64(time.Since(p.began).Seconds() * p.speed) }
+func (p *fakePeer) closeAsStalled()          { p.closed.Store(true) }
 
 func newTestBudget() *budget {
 	return &budget{
-		limits: [ranks]int64{100, 75, 50}, oneMore: true, stats: new([ranks]RankStats),
-		moving: make(map[*claim]struct{}), lent: make(map[*byte]int), from: make(map[netip.Addr]int),
+		limits: [rankCount]int64{100, 75, 50}, allowsOverdraft: true, stats: new([rankCount]RankStats),
+		transfers: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
 	}
 }
 
 // taken takes n in the background and reports later whether that was possible.
 func (b *budget) taken(t *testing.T, c *claim, rank Rank, n int64) *atomic.Bool {
 	var ok atomic.Bool
-	go func() { ok.Store(b.take(t.Context(), c, rank, n, netip.Addr{}, 0)) }()
+	go func() { ok.Store(b.acquire(t.Context(), c, rank, n, netip.Addr{}, 0)) }()
 	synctest.Wait()
 	return &ok
 }
@@ -38,7 +38,7 @@ func (b *budget) taken(t *testing.T, c *claim, rank Rank, n int64) *atomic.Bool 
 func TestBudgetByRank(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
-		b.oneMore = false
+		b.allowsOverdraft = false
 		var others, more, brokers, late, live claim
 		if !b.taken(t, &others, RankOthers, 50).Load() || !b.taken(t, &brokers, RankBrokers, 25).Load() || !b.taken(t, &live, RankLive, 25).Load() {
 			t.Error("there is no room")
@@ -52,16 +52,16 @@ func TestBudgetByRank(t *testing.T) {
 			if step.left {
 				release = &brokers
 			}
-			b.set(release, release.rank, release.held-10, 0)
+			b.setClaim(release, release.rank, release.held-10, 0)
 			synctest.Wait()
 			if first.Load() != step.others || third.Load() != step.live {
 				t.Errorf("served %v %v %v, want %+v", first.Load(), second.Load(), third.Load(), step)
 			}
 		}
-		b.set(&live, RankLive, 0, 0)
-		b.set(&others, RankOthers, 0, 0)
+		b.setClaim(&live, RankLive, 0, 0)
+		b.setClaim(&others, RankOthers, 0, 0)
 		synctest.Wait()
-		if !first.Load() || !second.Load() || len(b.from) > 0 {
+		if !first.Load() || !second.Load() || len(b.waitersByAddr) > 0 {
 			t.Error("somebody still waits")
 		}
 	})
@@ -71,12 +71,12 @@ func TestBudgetByRank(t *testing.T) {
 func TestWaitingInVain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
-		b.oneMore, b.patience = false, time.Second
+		b.allowsOverdraft, b.maxWait = false, time.Second
 		b.taken(t, new(claim), RankLive, 100)
 		for rank, want := range map[Rank]time.Duration{RankLive: time.Minute, RankBrokers: time.Second, RankOthers: time.Second} {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			began := time.Now()
-			if ok := b.take(ctx, new(claim), rank, 10, netip.Addr{}, 0); ok || time.Since(began) != want {
+			if ok := b.acquire(ctx, new(claim), rank, 10, netip.Addr{}, 0); ok || time.Since(began) != want {
 				t.Errorf("rank %v: %t after %v", rank, ok, time.Since(began))
 			}
 			cancel()
@@ -88,10 +88,10 @@ func TestWaitingInVain(t *testing.T) {
 // waits for the next one.
 func BenchmarkManyWaiting(b *testing.B) {
 	x := newTestBudget()
-	x.limits, x.oneMore, x.moving = [ranks]int64{1, 1, 1}, false, nil
+	x.limits, x.allowsOverdraft, x.transfers = [rankCount]int64{1, 1, 1}, false, nil
 	served := make(chan *claim, 1)
 	wait := func(c *claim, i int) {
-		if x.take(b.Context(), c, RankOthers, 1, netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}), 0) {
+		if x.acquire(b.Context(), c, RankOthers, 1, netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}), 0) {
 			served <- c
 		}
 	}
@@ -100,7 +100,7 @@ func BenchmarkManyWaiting(b *testing.B) {
 	}
 	for i := 0; b.Loop(); i++ {
 		c := <-served
-		x.set(c, RankOthers, 0, 0)
+		x.setClaim(c, RankOthers, 0, 0)
 		go wait(c, i)
 	}
 }
@@ -121,7 +121,7 @@ func TestOneMayExceed(t *testing.T) {
 			if !done[i].Load() {
 				t.Fatalf("number %d waits for ever", i)
 			}
-			b.set(&claims[i], RankOthers, 0, 0)
+			b.setClaim(&claims[i], RankOthers, 0, 0)
 			synctest.Wait()
 		}
 	})
@@ -134,7 +134,7 @@ func TestWhoStallsIsClosed(t *testing.T) {
 		b := newTestBudget()
 		hold := func(rank Rank, speed float64) *fakePeer {
 			p := &fakePeer{began: time.Now(), speed: speed}
-			b.set(&claim{peer: p}, rank, 20, 24<<20)
+			b.setClaim(&claim{conn: p}, rank, 20, 24<<20)
 			return p
 		}
 		fast, slow, liveAndSlow := hold(RankBrokers, 2<<20), hold(RankBrokers, 1<<19), hold(RankLive, 0)
@@ -143,9 +143,9 @@ func TestWhoStallsIsClosed(t *testing.T) {
 			t.Error("closed although there is room")
 		}
 		waits := &fakePeer{}
-		c := &claim{peer: waits}
-		b.set(c, RankBrokers, 5, 24<<20)
-		b.taken(t, &claim{peer: waits}, RankBrokers, 50)
+		c := &claim{conn: waits}
+		b.setClaim(c, RankBrokers, 5, 24<<20)
+		b.taken(t, &claim{conn: waits}, RankBrokers, 50)
 		b.taken(t, c, RankBrokers, 50)
 		time.Sleep(time.Minute)
 		if fast.closed.Load() || liveAndSlow.closed.Load() || waits.closed.Load() || !slow.closed.Load() {

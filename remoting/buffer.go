@@ -6,25 +6,25 @@ import (
 )
 
 const (
-	// smallBuffer has room for about a hundred route requests, or the responses to a few.
-	smallBuffer = 16 << 10
-	// flushAt is the size of responses that are written although more requests are waiting.
-	flushAt = 128 << 10
-	// directBody is the size from which a body is written without copying it.
-	directBody = 64 << 10
+	// smallBufferSize has room for about a hundred route requests, or the responses to a few.
+	smallBufferSize = 16 << 10
+	// flushThreshold is the size at which buffered responses are written even if more requests are waiting.
+	flushThreshold = 128 << 10
+	// largeBodySize is the minimum size of a body that is written directly instead of being copied to the output buffer.
+	largeBodySize = 64 << 10
 )
 
-// buffer is a growing slice of bytes. An idle connection returns it to its pool.
+// buffer is a pooled byte slice. An idle connection returns its buffers to their pools.
 type buffer struct{ b []byte }
 
-// buffers has a pool for each size of buffers for requests, a power of two: in a single pool, most
-// would be too small for a large frame.
-var buffers [33]sync.Pool
+// inputBuffers has one pool for each power-of-two capacity. With a single pool, most buffers would be too
+// small for a large frame.
+var inputBuffers [33]sync.Pool
 
 // newBuffer returns a buffer with a capacity of at least size bytes.
 func newBuffer(size int) *buffer {
 	class := bits.Len(uint(size - 1))
-	if b, ok := buffers[class].Get().(*buffer); ok {
+	if b, ok := inputBuffers[class].Get().(*buffer); ok {
 		return b
 	}
 	return &buffer{b: make([]byte, 0, 1<<class)}
@@ -33,15 +33,15 @@ func newBuffer(size int) *buffer {
 // free returns the buffer to its pool.
 func (b *buffer) free() {
 	b.b = b.b[:0]
-	buffers[bits.Len(uint(cap(b.b)-1))].Put(b)
+	inputBuffers[bits.Len(uint(cap(b.b)-1))].Put(b)
 }
 
-// outputBuffers are buffers for responses, of any size up to 4*flushAt.
-var outputBuffers = sync.Pool{New: func() any { return newBuffer(smallBuffer) }}
+// outputBuffers pools the buffers for responses, of any size up to 4*flushThreshold.
+var outputBuffers = sync.Pool{New: func() any { return newBuffer(smallBufferSize) }}
 
 // freeOutput returns a buffer for responses to its pool.
 func (b *buffer) freeOutput() {
-	if cap(b.b) <= 4*flushAt {
+	if cap(b.b) <= 4*flushThreshold {
 		b.b = b.b[:0]
 		outputBuffers.Put(b)
 	}

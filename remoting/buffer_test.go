@@ -4,7 +4,7 @@ import "testing"
 
 // A buffer has room for what was asked, and less than twice that.
 func TestBufferSizes(t *testing.T) {
-	for n := smallBuffer; n < 1<<30; n += 1 + n/7 {
+	for n := smallBufferSize; n < 1<<30; n += 1 + n/7 {
 		b := newBuffer(n)
 		if size := cap(b.b); size < n || size >= 2*n || len(b.b) > 0 {
 			t.Fatalf("for %d bytes a buffer of %d", n, size)

@@ -10,46 +10,49 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// clusterInfo serves 106. Every 5.x broker sends it every 5 s and closes its connection if the
-// response takes longer than 3 s, so it is encoded only once per change.
-func (c *conn) clusterInfo(req *wire.Command, a *answer) {
+// clusterInfo handles GET_BROKER_CLUSTER_INFO. Every 5.x broker sends this request every 5 s and closes its
+// connection if the response takes longer than 3 s, so the body is cached until the brokers change.
+func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 	s := c.srv.Registry.Snapshot()
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
-		withServices = c.greetPeer(s, req, a)
+		withServices = c.greetPeer(s, req, resp)
 	}
-	table, memo := c.advertised(s), s.GroupsMemo()
+	table, memo := c.advertiseTable(s), s.GroupsMemo()
 	if table != nil {
 		memo = table.GroupsMemo()
 	}
-	if groups := c.peerGroups(); groups != nil && c.mayBuild() {
-		a.Body = encodeClusterInfo(table.Groups(groups))
+	if groups := c.peerGroups(); groups != nil && c.waitForResponseMemory() {
+		resp.Body = encodeClusterInfo(table.Groups(groups))
 		return
 	}
 	if withServices {
-		a.Body = registry.Derived(memo, withServicesKey{}, func() []byte { return encodeClusterInfo(table.Groups(s.Groups())) })
+		resp.Body = registry.Derived(memo, withServicesKey{}, func() []byte { return encodeClusterInfo(table.Groups(s.Groups())) })
 		return
 	}
-	a.Body = memo.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(table.Groups(s.GroupsForTools())) })
+	resp.Body = memo.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(table.Groups(s.GroupsForTools())) })
 }
 
+// withServicesKey is the cache key of the cluster info that also lists services (members that are not brokers).
 type withServicesKey struct{}
 
-// greetPeer adds digests to the response for another Fingerpost, and reports whether that wants services
-// to be listed. From then on its connection to the main port gets registered addresses.
-func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, a *answer) (withServices bool) {
-	a.Ext.Set(wire.FieldEpoch, s.Epoch)
-	a.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
-	if c.getsAdvertised(s) {
-		a.Ext.Set(wire.FieldAdvertised, "true")
+// greetPeer adds the fields that another Fingerpost, a name server or a console, has requested with
+// [wire.FieldDigests]. It reports whether the response should also list services (members that are not
+// brokers). On the main port, the connection gets registered instead of advertised broker addresses from now
+// on.
+func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
+	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
+	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
+	if c.getsAdvertisedAddrs(s) {
+		resp.Ext.Set(wire.FieldAdvertised, "true")
 	}
 	c.advertiseMatch = notListed
 	c.role.Store(roleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
-		a.Ext.Set(wire.FieldPeer, "true")
-		c.describeToPeer(s, a)
-	} else if c.advertised(s) == nil { // reports have the registered addresses
-		reportMembers(s, a)
+		resp.Ext.Set(wire.FieldPeer, "true")
+		c.addFreshnessFields(s, resp)
+	} else if c.advertiseTable(s) == nil { // member reports identify brokers by their registered addresses
+		reportMembers(s, resp)
 	}
 	return withServices
 }
@@ -58,7 +61,7 @@ func encodeClusterInfo(groups []*registry.Group) []byte {
 	var out wire.ClusterInfo
 	for _, g := range groups {
 		out.Brokers = append(out.Brokers, wire.BrokerData{
-			Addrs: addrs(g.Members), Name: g.Name, Cluster: g.Cluster, EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
+			Addrs: toBrokerAddrs(g.Members), Name: g.Name, Cluster: g.Cluster, EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
 		})
 	}
 	clusters := registry.ClustersOf(groups)
@@ -68,38 +71,40 @@ func encodeClusterInfo(groups []*registry.Group) []byte {
 	return out.AppendJSON(nil)
 }
 
-// memberGroup serves 901. The response repeats the requested cluster without checking it and has
-// the remark that Java's has.
-func (c *conn) memberGroup(req *wire.Command, a *answer) {
+// memberGroup handles GET_BROKER_MEMBER_GROUP. The response echoes the requested cluster without checking
+// it, and has the same remark as the Java NameServer's response.
+func (c *conn) memberGroup(req *wire.Command, resp *response) {
 	out := wire.MemberGroup{Cluster: req.Ext.Text(wire.FieldClusterName), Name: req.Ext.Text(wire.FieldBrokerName)}
 	s := c.srv.Registry.Snapshot()
 	if g := s.Group(out.Name.Value); g != nil {
-		out.Addrs = addrs(confirmedMembers(s, g.Members))
+		out.Addrs = toBrokerAddrs(confirmedMembers(s, g.Members))
 	}
-	a.Remark, a.HasRemark = "not set any response code", true
-	a.Body = out.AppendJSON(nil)
+	resp.Remark, resp.HasRemark = "not set any response code", true
+	resp.Body = out.AppendJSON(nil)
 }
 
-// confirmedMembers returns the members of which a broker may be told. A slave copies the commit log of whoever is at
-// its master's address, and another broker may have the address of an unconfirmed member.
+// confirmedMembers omits unconfirmed members: brokers that have not registered since this server restarted
+// or since they lost their connection. Another broker may have taken over such a member's address, and a
+// slave would then replicate the wrong commit log.
 func confirmedMembers(s *registry.Snapshot, members []registry.Member) []registry.Member {
 	return slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return s.LiveOf(m).Unconfirmed() })
 }
 
-// systemTopics serves 304. Brokers create a topic named after each cluster and broker.
-func (c *conn) systemTopics(req *wire.Command, a *answer) {
-	advertised := c.getsAdvertised(c.srv.Registry.Snapshot())
+// systemTopics handles GET_SYSTEM_TOPIC_LIST_FROM_NS. It lists the cluster and broker names, because brokers
+// create a system topic for each of these names.
+func (c *conn) systemTopics(req *wire.Command, resp *response) {
+	useAdvertised := c.getsAdvertisedAddrs(c.srv.Registry.Snapshot())
 	var err error
-	a.Body, err = c.list(req, strconv.FormatBool(advertised), func(s *registry.Snapshot) ([]byte, error) {
+	resp.Body, err = c.cachedList(req, strconv.FormatBool(useAdvertised), func(s *registry.Snapshot) ([]byte, error) {
 		groups := s.GroupsForTools()
-		if advertised {
+		if useAdvertised {
 			groups = advertise.Of(s).Groups(groups)
 		}
 		clusters := registry.ClustersOf(groups)
 		out := wire.TopicList{Topics: slices.Sorted(maps.Keys(clusters))}
 		for _, g := range groups {
 			if !out.BrokerAddr.Present {
-				out.BrokerAddr = wire.TextOf(g.Members[0].Addr) // where tools then read the broker's own system topics
+				out.BrokerAddr = wire.TextOf(g.Members[0].Addr) // tools ask this broker for the remaining system topics
 			}
 			if clusters[g.Name] == nil {
 				out.Topics = append(out.Topics, g.Name)
@@ -108,6 +113,6 @@ func (c *conn) systemTopics(req *wire.Command, a *answer) {
 		return out.AppendJSON(nil), nil
 	})
 	if err != nil {
-		c.refuse(a, err)
+		c.respondWithError(resp, err)
 	}
 }

@@ -12,17 +12,18 @@ type Settings interface {
 	// Text returns all settings as sorted lines of key=value, without secrets. It is never empty,
 	// because tools fail on an empty response.
 	Text() []byte
-	// Update applies Java properties as one change, or nothing of them. A *registry.Error of kind
-	// Denied is a key that cannot be changed; Invalid is a text ("malformed-properties") or a
-	// value that cannot be parsed. The warnings say what was ignored.
+	// Update atomically applies text, which is in Java properties format. It returns a *registry.Error of kind
+	// Denied if a key cannot be changed, and of kind Invalid if a value or the whole text cannot be parsed. For
+	// the whole text, the code is "malformed-properties". The warnings say what was ignored.
 	Update(text []byte, cause registry.Cause) (warnings []string, err error)
 }
 
-// updateConfig serves 318. Unlike Java, it does not let everybody change settings.
-func (c *conn) updateConfig(req *wire.Command, a *answer) {
-	if !isIn(c.srv.Access.Settings, c.addr) {
-		c.deny(Admins, "UPDATE_NAMESRV_CONFIG", false, a)
-		a.Remark += "; on its own machine, use localhost as its address"
+// updateConfig handles UPDATE_NAMESRV_CONFIG. Unlike the Java NameServer, it accepts changes only from the
+// addresses that [Access.Settings] allows.
+func (c *conn) updateConfig(req *wire.Command, resp *response) {
+	if !isAllowedBy(c.srv.Access.Settings, c.addr) {
+		c.deny(Admins, "UPDATE_NAMESRV_CONFIG", false, resp)
+		resp.Remark += "; on its own machine, use localhost as its address"
 		return
 	}
 	if req.Body == nil {
@@ -30,22 +31,22 @@ func (c *conn) updateConfig(req *wire.Command, a *answer) {
 	}
 	warnings, err := c.srv.Settings.Update(req.Body, c.cause("updateConfig"))
 	for _, w := range warnings {
-		c.srv.Log.Warn("part of a change of settings was ignored", "peer", c.peer, "why", w)
+		c.srv.Log.Warn("part of a change of settings was ignored", "peer", c.remote, "why", w)
 	}
 	if err == nil {
 		return
 	}
-	c.srv.Log.Warn("change of settings refused", "peer", c.peer, "err", err)
+	c.srv.Log.Warn("change of settings refused", "peer", c.remote, "err", err)
 	e, ok := errors.AsType[*registry.Error](err)
 	switch {
 	case ok && e.Kind == registry.Denied && e.Field != "":
-		a.fail(wire.NoPermission, "Can not update config in black list.")
+		resp.fail(wire.NoPermission, "Can not update config in black list.")
 	case ok && e.Code == "malformed-properties":
-		a.fail(wire.SystemError, "string2Properties error")
+		resp.fail(wire.SystemError, "string2Properties error")
 	default:
-		c.refuse(a, err)
+		c.respondWithError(resp, err)
 	}
 }
 
-// getConfig serves 319.
-func (c *conn) getConfig(_ *wire.Command, a *answer) { a.Body = c.srv.Settings.Text() }
+// getConfig handles GET_NAMESRV_CONFIG.
+func (c *conn) getConfig(_ *wire.Command, resp *response) { resp.Body = c.srv.Settings.Text() }

@@ -16,91 +16,93 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// conn is a connection. Its fields are used only by the goroutine that runs serve, except where
-// noted. It is the registry's Holder for the brokers that register over it.
+// conn is an accepted connection. Its fields are used only by the goroutine that runs serve, except where
+// noted. It implements [registry.Holder], which ties a broker's registration to the connection that sent it.
 type conn struct {
 	srv  *Server
 	id   uint64
 	port port // never changes
-	// base is the accepted connection; any goroutine may close it or set deadlines. nc is
-	// base, or TLS over it. raw is base's descriptor if reads can wait without a buffer, nil
-	// over TLS and on systems that do not support it.
-	base net.Conn
-	nc   net.Conn
-	raw  syscall.RawConn
-	peer string     // address in logs and events, from the PROXY header if there is one
-	addr netip.Addr // IP address of peer, changed only under Server.mu
-	// cancel ends the wait for a slot of a TLS handshake; nil before, guarded by Server.mu.
-	cancel func()
+	// socket is the accepted connection; any goroutine may close it or set deadlines. stream is socket itself,
+	// or the TLS connection on top of it. raw lets reads wait for data without holding a buffer; it is nil with
+	// TLS and on systems other than Unix.
+	socket net.Conn
+	stream net.Conn
+	raw    syscall.RawConn
+	remote string     // remote address for logs and events, from the PROXY header if there is one
+	addr   netip.Addr // remote IP address, changed only under Server.mu
+	// cancelHandshake aborts a TLS handshake that is waiting for a CPU slot. It is nil until a handshake starts,
+	// and guarded by Server.mu.
+	cancelHandshake func()
 
-	in         *buffer // received bytes that have not been served, nil if there are none
-	inStart    int     // start of these bytes in in
-	frameSize  int     // size of the next frame, if known
-	frameRank  Rank    // its rank, if it is large
-	headerRead bool    // whether its header has been looked at, if it is large
-	skip       int     // rest of a body that is not used
-	out        *buffer // responses that have not been written
+	in              *buffer // input buffer; may be nil while no bytes are pending
+	inStart         int     // offset of the first unserved byte in the input buffer
+	frameSize       int     // size of the next frame, if known
+	frameRank       Rank    // rank of the next frame, if it exceeds smallBufferSize
+	headerInspected bool    // whether inspectLargeFrame has seen the header of the next frame
+	bytesToSkip     int     // remaining bytes of a body that is being discarded
+	out             *buffer // responses that have not been written
 
 	cmd wire.Command
 
-	lastRead   time.Time // time of the last received bytes
-	lastWrite  time.Time // end of the last write that may have blocked
-	writeUntil time.Time // current write deadline
-	claim      claim     // its part of srv.memory
-	readOnce   func(fd uintptr) bool
-	readN      int
-	readErr    error
-	writeOnce  func(fd uintptr) bool
-	unsent     []byte
-	readerRank Rank // while a large response is sent
-	writeErr   error
+	lastRead      time.Time // time of the last received bytes
+	lastWrite     time.Time // end of the last write that may have blocked
+	writeDeadline time.Time
+	claim         claim                 // this connection's share of srv.memory
+	rawRead       func(fd uintptr) bool // callback for raw.Read; sets readN and readErr
+	readN         int
+	readErr       error
+	rawWrite      func(fd uintptr) bool // callback for raw.Write; consumes unsent and sets writeErr
+	unsent        []byte
+	sendRank      Rank // rank of the connection while it sends a large response
+	writeErr      error
 
-	batch    batch
-	last     int32 // code of the last request
-	recorded bool  // whether language and version are set
+	batch                 batchCounts
+	latestCode            int32 // code of the most recent request
+	hasLanguageAndVersion bool
 
-	sampled time.Time // when a lookup was measured last
+	lastSampledAt time.Time // when the duration of a route lookup was last measured
 
-	advertiseMatch advertiseMatch // decides about advertised addresses on the main port
-	role           atomic.Uint32  // a role
+	advertiseMatch advertiseMatch // selects advertised or registered broker addresses on the main port
+	role           atomic.Uint32  // roleNone, roleComparing or roleFetching
 
-	counted       bool // whether it is in srv.perAddress; guarded by Server.mu
-	checkLookups  bool // whether the guard must see its lookups
-	refuseClients bool // refuse requests that are not a broker's
-	refusedSome   bool // whether a request was refused
-	refusedBefore bool // whether it has been paused after a refusal
+	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
+	lookupsNeedAccessCheck bool // disables the fast path for route lookups
+	refuseClients          bool // whether the server was overloaded when the current batch began
+	sentBusy               bool // whether a request of the current batch was refused for overload
+	pausedAfterBusy        bool // see pauseOrCloseAfterBusy
 
 	// The following may be read by any goroutine.
-	since      time.Time
-	remoteAddr atomic.Pointer[string] // peer
-	encrypted  atomic.Bool
-	sender     atomic.Uint32 // Sender derived from its requests
-	dismissed  atomic.Bool   // to be closed when it is idle
-	replaced   atomic.Bool   // closed for another connection
-	stalled    atomic.Bool   // to be closed because it stalled while memory was short
-	language   atomic.Uint32
-	version    atomic.Int32
-	lastCode   atomic.Int32
-	requests   atomic.Uint64
-	lastUsed   atomic.Int64 // time of the last request, or of the start, in unix milliseconds
-	traffic    traffic
+	acceptedAt    time.Time
+	remoteAddr    atomic.Pointer[string] // copy of remote
+	encrypted     atomic.Bool
+	sender        atomic.Uint32 // highest Sender among the requests served so far
+	dismissed     atomic.Bool   // to be closed when it is idle
+	replaced      atomic.Bool   // closed to make room for a new connection
+	stalled       atomic.Bool   // to be closed because it stalled while memory was short
+	language      atomic.Uint32
+	version       atomic.Int32
+	publishedCode atomic.Int32 // copy of latestCode, updated by flush
+	requests      atomic.Uint64
+	lastUsed      atomic.Int64 // Unix milliseconds of the last request, initially of acceptedAt
+	traffic       traffic
 }
 
-// batch counts what was served since the last flush.
-type batch struct {
-	requests uint64
-	answers  [len(resultNames)]uint64 // results of lookups in their usual form
+// batchCounts counts the requests served since the last flush.
+type batchCounts struct {
+	requests      uint64
+	lookupResults [len(resultNames)]uint64 // route lookups served on the fast path, by result
 }
 
 // Evict closes the connection because its brokers have expired.
 func (c *conn) Evict(reason string) {
 	c.srv.Stats.Evicted.Add(1)
 	c.srv.Log.Info("connection closed because its broker expired", "peer", *c.remoteAddr.Load(), "why", reason)
-	c.base.Close()
+	c.socket.Close()
 }
 
-// RequestNumber returns the id of the request that is being served, if the peer is written in Java. Such a
-// process numbers its requests from 0 over all connections, so the registry can tell that it has restarted.
+// RequestNumber returns the opaque of the current request if the sender is written in Java. A Java process
+// numbers its requests from 0 across all its connections, so the registry can use the opaque to detect a
+// broker restart.
 func (c *conn) RequestNumber() (n uint32, ok bool) {
 	if c.cmd.Language != wire.Java {
 		return 0, false
@@ -109,12 +111,12 @@ func (c *conn) RequestNumber() (n uint32, ok bool) {
 }
 
 func (c *conn) cause(action string) registry.Cause {
-	return registry.Cause{Face: "remoting", Action: action, Actor: c.peer}
+	return registry.Cause{Face: "remoting", Action: action, Actor: c.remote}
 }
 
 // serve handles the connection until it ends.
 func (c *conn) serve() {
-	defer c.end()
+	defer c.cleanUp()
 	err := c.updateDeadline()
 	if err == nil {
 		err = c.handlePrologue()
@@ -123,28 +125,28 @@ func (c *conn) serve() {
 		if err = c.fill(); err == nil {
 			err = c.serveBuffered()
 		}
-		if err == nil && c.dismissible() {
+		if err == nil && c.canDismissNow() {
 			err = io.EOF
 		}
 	}
-	c.logEnd(err)
+	c.logCloseReason(err)
 	if errors.Is(err, errIdle) {
 		c.srv.Registry.Release(c, c.cause("connectionIdle"))
 	}
-	// A broker that this server has disconnected for lack of memory registers again up to 30 s later.
-	// Java would not have closed the connection, so the broker must not be missing until then.
+	// A broker that was disconnected for lack of memory takes up to 30 s to register again. Keep it in the
+	// routes until then, because the Java NameServer would not have closed the connection.
 	if c.isBroker() && c.stalled.Load() {
-		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.peer)
+		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remote)
 		c.srv.Registry.Unbind(c)
 	}
 }
 
-func (c *conn) end() {
+func (c *conn) cleanUp() {
 	if p := recover(); p != nil {
 		c.srv.Stats.Panics.Add(1)
-		c.srv.Log.Error("panic in a connection", "peer", c.peer, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+		c.srv.Log.Error("panic in a connection", "peer", c.remote, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 	}
-	c.nc.Close()
+	c.stream.Close()
 	c.releaseMemory()
 	if c.in != nil {
 		c.in.free()
@@ -152,44 +154,44 @@ func (c *conn) end() {
 	if c.out != nil {
 		c.out.freeOutput()
 	}
-	if !c.srv.isStopped() { // else its brokers are kept
+	if !c.srv.isStopped() { // a stopping server keeps the brokers registered
 		c.srv.Registry.Release(c, c.cause("connectionClosed"))
 	}
 	c.srv.mu.Lock()
 	defer c.srv.mu.Unlock()
-	c.srv.forget(c)
+	c.srv.removeConn(c)
 }
 
 // Reasons for closing a connection.
 var (
 	errIdle     = errors.New("idle timeout")
-	errShort    = errors.New("the peer stalled while memory was short")
+	errStalled  = errors.New("the peer stalled while memory was short")
 	errNoMemory = errors.New("no memory for a large request or many responses")
 )
 
-// logEnd counts and logs why a connection ended.
-func (c *conn) logEnd(err error) {
-	var frame *wire.FrameError
+// logCloseReason counts and logs why a connection ended.
+func (c *conn) logCloseReason(err error) {
+	var frameErr *wire.FrameError
 	switch {
 	case c.replaced.Load():
-		c.warn("connection closed for a new one: there are too many", "max", c.srv.Limits.Connections, "limited_by", limitsConnections)
+		c.warn("connection closed for a new one: there are too many", "max", c.srv.Limits.Connections, "limited_by", connectionLimitSources)
 	case errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed), errors.Is(err, errNoMemory) && c.srv.ctx.Err() != nil:
 		c.countCutShort()
-	case errors.Is(err, errLogged):
+	case errors.Is(err, errRefusedAndLogged):
 	case errors.Is(err, errIdle):
 		c.srv.Stats.Idle.Add(1)
-		c.srv.Log.Debug("idle connection closed", "peer", c.peer, "after", c.srv.idle())
+		c.srv.Log.Debug("idle connection closed", "peer", c.remote, "after", c.srv.idleTimeout())
 	case c.stalled.Load(), errors.Is(err, errNoMemory):
 		c.srv.Stats.Stalled.Add(1)
 		if c.stalled.Load() {
-			err = errShort
+			err = errStalled
 		}
 		c.warn("connection closed because memory is short", "err", err)
-	case errors.As(err, &frame) && frame.OverLimit:
+	case errors.As(err, &frameErr) && frameErr.OverLimit:
 		c.srv.Stats.BadFrames.Add(1)
 		c.srv.Stats.OverLimit.Add(1)
-		c.warn("connection closed: a request exceeds the frame limit", "err", frame, "setting", "remoting.frameMaxLength")
-	case errors.As(err, &frame):
+		c.warn("connection closed: a request exceeds the frame limit", "err", frameErr, "setting", "remoting.frameMaxLength")
+	case errors.As(err, &frameErr):
 		c.srv.Stats.BadFrames.Add(1)
 		c.warn("connection closed: invalid request", "err", err)
 	case errors.Is(err, os.ErrDeadlineExceeded):
@@ -197,20 +199,19 @@ func (c *conn) logEnd(err error) {
 		c.warn("connection closed: responses are not read", "after", c.srv.writeTimeout())
 	default:
 		c.countCutShort()
-		c.srv.Log.Debug("connection ended", "peer", c.peer, "err", err)
+		c.srv.Log.Debug("connection ended", "peer", c.remote, "err", err)
 	}
 }
 
 // countCutShort counts a connection that was closed in the middle of a request, unless the server
 // is stopping.
 func (c *conn) countCutShort() {
-	if c.cutShort() && c.srv.ctx.Err() == nil {
+	if c.hasPartialRequest() && c.srv.ctx.Err() == nil {
 		c.srv.Stats.CutShort.Add(1)
 	}
 }
 
-// cutShort reports whether a request has arrived only in part.
-func (c *conn) cutShort() bool { return c.in != nil && len(c.in.b) > c.inStart }
+func (c *conn) hasPartialRequest() bool { return c.in != nil && len(c.in.b) > c.inStart }
 
 // serveBuffered serves all complete requests that have arrived and writes the responses.
 func (c *conn) serveBuffered() error {
@@ -223,8 +224,8 @@ func (c *conn) serveBuffered() error {
 		}
 		if !ok {
 			c.frameSize = size
-			if size > smallBuffer && !c.headerRead {
-				c.readHeader(f)
+			if size > smallBufferSize && !c.headerInspected {
+				c.inspectLargeFrame(f)
 			}
 			break
 		}
@@ -239,7 +240,7 @@ func (c *conn) serveBuffered() error {
 			return err
 		}
 		c.inStart += size
-		if len(c.out.b) >= flushAt {
+		if len(c.out.b) >= flushThreshold {
 			err := c.flush()
 			c.lastWrite = time.Now()
 			if err != nil {
@@ -251,19 +252,19 @@ func (c *conn) serveBuffered() error {
 	if err := c.flush(); err != nil {
 		return err
 	}
-	return c.afterRefusal()
+	return c.pauseOrCloseAfterBusy()
 }
 
 // compactInput moves the remaining input to the start of the buffer, or frees the buffer.
 func (c *conn) compactInput() {
-	c.forgetRequest()
+	c.clearRequest()
 	rest := c.in.b[c.inStart:]
 	if c.inStart > 0 {
-		c.headerRead = false
+		c.headerInspected = false
 		c.releaseMemory()
 	}
 	if len(rest) == 0 {
-		if cap(c.in.b) > smallBuffer {
+		if cap(c.in.b) > smallBufferSize {
 			c.in.free()
 			c.in = nil
 		} else {
@@ -275,9 +276,8 @@ func (c *conn) compactInput() {
 	c.inStart = 0
 }
 
-// forgetRequest removes references to the last request, so that an idle connection does not keep
-// its memory.
-func (c *conn) forgetRequest() {
+// clearRequest removes references to the last request, so that an idle connection does not keep its memory.
+func (c *conn) clearRequest() {
 	if c.cmd.Body != nil || c.cmd.HasExt || len(c.cmd.Ext) > 0 || c.cmd.HasRemark {
 		clear(c.cmd.Ext[:cap(c.cmd.Ext)]) // including removed fields
 		c.cmd = wire.Command{Ext: c.cmd.Ext[:0]}
@@ -286,11 +286,11 @@ func (c *conn) forgetRequest() {
 
 // serveRequest decodes a request and writes its response.
 func (c *conn) serveRequest(f wire.Frame) error {
-	if c.claim.toMove > 0 { // the peer need not send more
-		c.srv.memory.set(&c.claim, c.claim.rank, c.claim.held, 0)
+	if c.claim.pendingBytes > 0 { // the request has arrived, so stop checking for a stall
+		c.srv.memory.setClaim(&c.claim, c.claim.rank, c.claim.held, 0)
 	}
-	// Decoding a header and repeating a part of it in the response can take eight times its length.
-	if n := len(f.Header); n > smallBuffer && !c.srv.memory.take(c.srv.ctx, &c.claim, c.frameRank, int64(8*n), c.addr, n) {
+	// Decoding a header and echoing part of it in the response can need eight times the header's size in memory.
+	if n := len(f.Header); n > smallBufferSize && !c.srv.memory.acquire(c.srv.ctx, &c.claim, c.frameRank, int64(8*n), c.addr, n) {
 		return errNoMemory
 	}
 	req := &c.cmd
@@ -303,65 +303,65 @@ func (c *conn) serveRequest(f wire.Frame) error {
 		return nil
 	}
 	row := rowOf(req.Code)
-	r := &requests[row]
-	c.last, c.recorded = req.Code, true
+	reqType := &requestTypes[row]
+	c.latestCode, c.hasLanguageAndVersion = req.Code, true
 	c.language.Store(uint32(req.Language))
 	c.version.Store(int32(req.Version))
-	at := time.Now()
-	a := answer{*wire.Response(wire.Success, req.Opaque)}
-	a.HasExt = r.typed
+	start := time.Now()
+	resp := response{*wire.Response(wire.Success, req.Opaque)}
+	resp.HasExt = reqType.hasExtFields
 	switch {
 	case req.Version > wire.V5_3_1 && c.srv.stopping.Load():
-		a.refuse(wire.GoAway, "please go away")
-	case c.refusedByPort(r, &a), !c.allowed(r, &a), c.refusedAsBusy(r, &a):
+		resp.resetAndFail(wire.GoAway, "please go away")
+	case c.refuseIfWrongPort(reqType, &resp), !c.checkAccess(reqType, &resp), c.refuseIfOverloaded(reqType, &resp):
 	default:
-		c.sender.Store(max(c.sender.Load(), uint32(r.from)))
-		c.answer(r, req, &a)
+		c.sender.Store(max(c.sender.Load(), uint32(reqType.sender)))
+		c.callHandler(reqType, req, &resp)
 	}
-	c.srv.Stats.answers[row][resultOf[wire.ResponseCode(a.Code)]].Add(1)
-	c.srv.Stats.Durations[r.class].Observe(time.Since(at))
+	c.srv.Stats.responses[row][resultOf[wire.ResponseCode(resp.Code)]].Add(1)
+	c.srv.Stats.Durations[reqType.class].Observe(time.Since(start))
 	if req.IsOneway() {
 		return nil
 	}
-	return c.write(&a)
+	return c.writeResponse(&resp)
 }
 
-// answer calls the handler. A panic affects only its request.
-func (c *conn) answer(r *request, req *wire.Command, a *answer) {
+// callHandler recovers from a panic in the handler, so that only this request fails.
+func (c *conn) callHandler(reqType *requestType, req *wire.Command, resp *response) {
 	defer func() {
 		if p := recover(); p != nil {
 			c.srv.Stats.Panics.Add(1)
-			c.srv.Log.Error("panic in a request", "peer", c.peer, "request", r.name, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-			a.refuse(wire.SystemError, remarkInternal)
+			c.srv.Log.Error("panic in a request", "peer", c.remote, "request", reqType.name, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+			resp.resetAndFail(wire.SystemError, remarkInternal)
 		}
 	}()
-	r.serve(c, req, a)
+	reqType.serve(c, req, resp)
 }
 
-func (c *conn) write(a *answer) error {
-	body := a.Body
-	large := len(body) >= directBody
-	if large {
-		a.Body = nil
+func (c *conn) writeResponse(resp *response) error {
+	body := resp.Body
+	isLarge := len(body) >= largeBodySize
+	if isLarge {
+		resp.Body = nil
 	}
 	start := len(c.out.b)
-	b, err := a.AppendTo(c.out.b, c.srv.HeaderType)
+	b, err := resp.AppendTo(c.out.b, c.srv.HeaderType)
 	if err != nil {
 		// The response does not fit the header's format.
-		a.refuse(wire.SystemError, "the answer cannot be written: "+err.Error())
-		b, _ = a.AppendTo(c.out.b, c.srv.HeaderType) // this one fits
-		large = false
+		resp.resetAndFail(wire.SystemError, "the answer cannot be written: "+err.Error())
+		b, _ = resp.AppendTo(c.out.b, c.srv.HeaderType) // a plain error response always fits
+		isLarge = false
 	}
 	c.out.b = b
-	if !large {
+	if !isLarge {
 		return nil
 	}
-	// Write the body without copying it, after the waiting responses.
+	// Write the buffered responses and this header, then the body without copying it.
 	frame := c.out.b[start:]
 	size := len(frame) - 4 + len(body)
 	frame[0], frame[1], frame[2], frame[3] = byte(size>>24), byte(size>>16), byte(size>>8), byte(size)
-	c.srv.memory.lend(body, 1)
-	defer c.srv.memory.lend(body, -1)
+	c.srv.memory.addBodyRef(body, 1)
+	defer c.srv.memory.addBodyRef(body, -1)
 	if err = c.send(c.out.b); err == nil {
 		err = c.send(body)
 	}
@@ -370,47 +370,47 @@ func (c *conn) write(a *answer) error {
 	return err
 }
 
-// flush writes the waiting responses.
+// flush publishes the counts of the current batch and writes the buffered responses.
 func (c *conn) flush() error {
 	if c.batch.requests > 0 {
 		c.requests.Store(c.requests.Load() + c.batch.requests)
 		c.lastUsed.Store(c.lastRead.UnixMilli())
-		if c.lastCode.Load() != c.last { // reading is cheaper than writing
-			c.lastCode.Store(c.last)
+		if c.publishedCode.Load() != c.latestCode { // an atomic load is cheaper than a store
+			c.publishedCode.Store(c.latestCode)
 		}
 	}
-	for result, n := range c.batch.answers {
+	for result, n := range c.batch.lookupResults {
 		if n > 0 {
-			c.srv.Stats.answers[routeRow][result].Add(n)
+			c.srv.Stats.responses[routeRow][result].Add(n)
 		}
 	}
-	c.batch = batch{}
+	c.batch = batchCounts{}
 	if c.out == nil || len(c.out.b) == 0 {
 		return nil
 	}
 	err := c.send(c.out.b)
-	if cap(c.out.b) > 4*flushAt {
-		c.out = nil // enlarged by one huge response
+	if cap(c.out.b) > 4*flushThreshold {
+		c.out = nil // drop a buffer that a huge response has enlarged
 	} else {
 		c.out.b = c.out.b[:0]
 	}
 	return err
 }
 
-// lastUse returns when the peer last sent bytes, or read a response that took a while.
-func (c *conn) lastUse() time.Time {
+// lastActivity returns the later of lastRead and lastWrite.
+func (c *conn) lastActivity() time.Time {
 	if c.lastWrite.After(c.lastRead) {
 		return c.lastWrite
 	}
 	return c.lastRead
 }
 
-// extendWrite extends the write deadline at most every quarter of the timeout, so a peer has
-// between three quarters of it and all of it.
-func (c *conn) extendWrite() {
+// extendWriteDeadline renews the write deadline once a quarter of the timeout has passed, instead of for
+// every write. The remote end therefore has at least three quarters of the timeout to read a response.
+func (c *conn) extendWriteDeadline() {
 	timeout := c.srv.writeTimeout()
-	if now := c.lastUse(); c.writeUntil.Sub(now) < timeout*3/4 {
-		c.writeUntil = now.Add(timeout)
-		c.nc.SetWriteDeadline(c.writeUntil)
+	if now := c.lastActivity(); c.writeDeadline.Sub(now) < timeout*3/4 {
+		c.writeDeadline = now.Add(timeout)
+		c.stream.SetWriteDeadline(c.writeDeadline)
 	}
 }

@@ -13,28 +13,29 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// makePlace closes the connection that is needed least, and reports whether there is one. Those of
-// live brokers always stay. s.mu must be held.
-func (s *Server) makePlace() bool {
+// closeLeastNeededConn closes one connection to make room for a new one, and reports whether it could. It
+// never closes the connection of a registered broker. s.mu must be held.
+func (s *Server) closeLeastNeededConn() bool {
 	s.Stats.Rejected.Add(1)
-	c, ok := share.Weakest(s.replaceable)
+	c, ok := share.Weakest(s.replaceableConns)
 	if ok {
-		s.forget(c)
+		s.removeConn(c)
 		c.replaced.Store(true)
-		c.base.Close()
-		if c.cancel != nil {
-			c.cancel()
+		c.socket.Close()
+		if c.cancelHandshake != nil {
+			c.cancelHandshake()
 		}
 	}
 	return ok
 }
 
-// replaceable yields the connections that can be closed for others, in random order. Those from the
-// listed addresses of brokers have a higher rank. Without a list, anybody may claim to be one.
-func (s *Server) replaceable(yield func(*conn, share.Use) bool) {
+// replaceableConns yields the connections that may be closed to make room, in random order. Connections from
+// the broker allowlist get a higher priority. Without an allowlist no connection does, because anybody could
+// claim to be a broker.
+func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
 		rank := 0
-		if c.port == mainPort && s.Access.namesBroker(c.addr) {
+		if c.port == mainPort && s.Access.isListedBroker(c.addr) {
 			rank = 1
 		}
 		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.addr, Rank: rank, Active: c.lastUsed.Load()}) {
@@ -55,10 +56,10 @@ func (s *Server) Open() int {
 func (s *Server) Connections() []api.Connection {
 	s.init()
 	s.mu.Lock()
-	cs := slices.SortedFunc(maps.Keys(s.conns), func(a, b *conn) int { return cmp.Compare(a.id, b.id) })
+	conns := slices.SortedFunc(maps.Keys(s.conns), func(a, b *conn) int { return cmp.Compare(a.id, b.id) })
 	s.mu.Unlock()
-	out := make([]api.Connection, len(cs))
-	for i, c := range cs {
+	out := make([]api.Connection, len(conns))
+	for i, c := range conns {
 		out[i] = c.describe()
 	}
 	return out
@@ -66,7 +67,7 @@ func (s *Server) Connections() []api.Connection {
 
 func (c *conn) describe() api.Connection {
 	d := api.Connection{
-		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.remoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(), FirstSeenAt: api.TimeOf(c.since),
+		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.remoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(), FirstSeenAt: api.TimeOf(c.acceptedAt),
 		LastSeenAt: api.TimeOf(time.UnixMilli(c.lastUsed.Load())), Requests: c.requests.Load(), Brokers: []string{},
 	}
 	if d.Requests == 0 {
@@ -79,23 +80,23 @@ func (c *conn) describe() api.Connection {
 	}
 	d.Language = wire.Language(c.language.Load()).String()
 	d.Version = wire.Version(c.version.Load()).String()
-	code := c.lastCode.Load()
-	d.LastCode, d.LastName = int(code), requests[rowOf(code)].name
+	code := c.publishedCode.Load()
+	d.LastCode, d.LastName = int(code), requestTypes[rowOf(code)].name
 	return d
 }
 
-// maxLogged is the maximum length in bytes of a peer's text in the log.
-const maxLogged = 256
+// maxLoggedBytes limits the length of logged values, which the remote end may control.
+const maxLoggedBytes = 256
 
-// warn logs an error of the peer. The log limits repeated lines.
+// warn logs a warning with the remote address, truncating long values. The log handler rate-limits repeated lines.
 func (c *conn) warn(msg string, args ...any) {
 	for i, a := range args {
 		if err, ok := a.(error); ok {
 			a = err.Error()
 		}
-		if s, ok := a.(string); ok && len(s) > maxLogged { // names may have a megabyte
-			args[i] = strings.ToValidUTF8(s[:maxLogged], "") + "…"
+		if s, ok := a.(string); ok && len(s) > maxLoggedBytes { // a name in a request can be a megabyte long
+			args[i] = strings.ToValidUTF8(s[:maxLoggedBytes], "") + "…"
 		}
 	}
-	c.srv.Log.Warn(msg, append([]any{"peer", c.peer}, args...)...) //nolint:sloglint // always called with a constant
+	c.srv.Log.Warn(msg, append([]any{"peer", c.remote}, args...)...) //nolint:sloglint // always called with a constant
 }

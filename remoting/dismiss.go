@@ -8,14 +8,14 @@ import (
 const (
 	// dismissInterval is the time between two searches for idle clients.
 	dismissInterval = 100 * time.Millisecond
-	// minQuiet is how long a client must have been idle: after a response it may be about to send
-	// the next request.
-	minQuiet = time.Second
+	// minIdleTime is how long a client must be idle before it is disconnected. Right after a response, it may be
+	// about to send the next request.
+	minIdleTime = time.Second
 )
 
-// Dismiss stops accepting connections and closes those of idle clients until none is left or ctx
-// ends. None of their requests fails, and they send the next one to another name server. Brokers
-// stay connected until [Server.Shutdown].
+// Dismiss stops accepting connections and disconnects each client once it is idle, until no client is left
+// or ctx ends. No request fails: the clients send their next request to another name server. Brokers stay
+// connected until [Server.Shutdown].
 func (s *Server) Dismiss(ctx context.Context) {
 	s.init()
 	s.mu.Lock()
@@ -42,26 +42,27 @@ func sleep(ctx context.Context, d time.Duration) bool {
 func (s *Server) dismissIdle() (clients int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	before := time.Now().Add(-minQuiet).UnixMilli()
+	idleCutoff := time.Now().Add(-minIdleTime).UnixMilli()
 	for c := range s.conns {
 		if c.isBroker() {
 			continue
 		}
 		clients++
-		// A peer that polls is never idle for long enough, and asks another node at once if a request fails.
-		if c.lastUsed.Load() <= before || c.role.Load() == fetching {
+		// A name server that polls this one for routes is never idle for long enough. Disconnecting it is safe,
+		// because it retries a failed request on another node at once.
+		if c.lastUsed.Load() <= idleCutoff || c.role.Load() == roleFetching {
 			c.dismissed.Store(true)
-			c.base.SetReadDeadline(time.Now()) // wakes the reader, which calls updateDeadline
+			c.socket.SetReadDeadline(time.Now()) // wakes the reader, which calls updateDeadline
 		}
 	}
 	return clients
 }
 
-// dismissible reports whether Dismiss has selected the connection and it can be closed now.
-func (c *conn) dismissible() bool { return c.dismissed.Load() && c.clientBetweenRequests() }
+// canDismissNow reports whether dismissIdle has marked the connection for closing, and no request is in progress.
+func (c *conn) canDismissNow() bool { return c.dismissed.Load() && c.isClientBetweenRequests() }
 
-// clientBetweenRequests reports whether no broker has registered over the connection and no
-// request has started to arrive.
-func (c *conn) clientBetweenRequests() bool {
+// isClientBetweenRequests reports whether no broker has registered over the connection and no request has
+// started to arrive.
+func (c *conn) isClientBetweenRequests() bool {
 	return !c.isBroker() && (c.in == nil || len(c.in.b) == 0)
 }

@@ -9,17 +9,15 @@
 // and does not depend on the request.
 //
 // Oneway requests get no response. Frames that are responses are dropped. An invalid frame closes
-// the connection without a response. A broker's registration lasts as long as its connection,
-// which is the registry's Holder.
+// the connection without a response. A broker's registration lasts as long as its connection; see [registry.Holder].
 //
 // # Limits
 //
-// Everything that peers can use is bounded by [Limits]: the size of frames, headers and
-// uncompressed bodies, the number of connections, idle and write times, and the memory for requests
-// and responses over all connections. It is counted as bytes arrive, and only for a body that the
-// request uses and its sender may send.
+// [Limits] bounds the resources that connections can use: the size of frames, headers and uncompressed
+// bodies, the number of connections, idle and write times, and the total memory for requests and responses.
+// Memory is counted as bytes arrive. A large body is discarded instead of buffered if the request does not
+// need it or the sender is not allowed to send the request.
 //
-// When memory, processors or connections are short, each [Rank] has room that the next one cannot
-// take, and who stalls is closed; see budget.go and overload.go.
-// [Access] restricts requests by address.
+// When memory, CPU or connections run short, brokers have priority over clients (see [Rank]), and stalled
+// connections are closed; see budget.go and overload.go. [Access] restricts requests by source address.
 package remoting

@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// Drain closes the connections of all clients within the timeout, and returns how many were still
-// busy at its end. Idle clients are closed first, so that no request fails. After half of the
-// timeout, the others are told to use another name server. Brokers stay connected.
+// Drain disconnects all clients within the timeout, and returns how many were still busy when it expired.
+// Idle clients are disconnected first, so that no request fails. After half of the timeout, the remaining
+// clients are told to use another name server (GO_AWAY). Brokers stay connected.
 //
-// The caller keeps new connections away meanwhile. If ctx ends, the remaining clients are served
-// as before. Drain must not run together with [Server.StartLeaving] or [Server.Dismiss].
+// The caller must prevent new connections while Drain runs. If ctx ends, the remaining clients are served as
+// before. Drain must not run together with [Server.StartLeaving] or [Server.Dismiss].
 func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busy int) {
 	s.init()
 	defer s.stopping.Store(false)
@@ -24,11 +24,11 @@ func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busy int) {
 		elapsed := time.Since(began)
 		s.stopping.Store(elapsed >= timeout/2)
 		if elapsed >= timeout {
-			left := s.clientConns()
-			for _, c := range left {
-				c.base.Close()
+			busyConns := s.clientConns()
+			for _, c := range busyConns {
+				c.socket.Close()
 			}
-			return len(left)
+			return len(busyConns)
 		}
 	}
 	return 0

@@ -16,14 +16,14 @@ func (s *Server) SetDial(dial func(ctx context.Context, addr string) (net.Conn, 
 // Senders has the type of sender of each supported request.
 var Senders = func() map[wire.RequestCode]Sender {
 	m := make(map[wire.RequestCode]Sender)
-	for _, r := range requests[1:] {
-		m[r.code] = r.from
+	for _, r := range requestTypes[1:] {
+		m[r.code] = r.sender
 	}
 	return m
 }()
 
 // SetTooMuch replaces the function that detects overload, before the server starts.
-func (s *Server) SetTooMuch(tooMuch func() bool) { s.isOverloaded = tooMuch }
+func (s *Server) SetTooMuch(tooMuch func() bool) { s.checkOverload = tooMuch }
 
 // LoadEvery is the interval of these checks.
 const LoadEvery = loadInterval
@@ -34,8 +34,8 @@ var TooBusy = tooBusy
 // HoldAllSlots takes all slots of a running server, and returns a function that releases them.
 func (s *Server) HoldAllSlots() (done func()) {
 	var all claim
-	s.slots.take(context.Background(), &all, RankLive, s.slots.limits[RankLive], netip.Addr{}, 0)
-	return func() { s.slots.release(&all) }
+	s.cpuSlots.acquire(context.Background(), &all, RankLive, s.cpuSlots.limits[RankLive], netip.Addr{}, 0)
+	return func() { s.cpuSlots.release(&all) }
 }
 
 // MemoryUsed returns how much of [Limits.Memory] is used.
@@ -54,6 +54,6 @@ func (s *Server) Ranks() map[string]Rank {
 
 // SetHeap sets the memory in use and the limit of the process, while the server runs.
 func (s *Server) SetHeap(used, limit int64) {
-	s.heap.Store(used)
+	s.heapInUse.Store(used)
 	s.heapLimit = limit
 }

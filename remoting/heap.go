@@ -6,42 +6,43 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// The registry must fit into the memory limit of the process, because a process that exceeds it may
-// be killed, and then all routes are gone. Requests that add data are refused before that.
+// A process that exceeds its memory limit may be killed, and then all routes are lost. Requests that add
+// data to the registry are therefore refused well before the heap reaches that limit.
 
 const (
 	// heapPerByte is about how much memory the registry needs for each byte of a registration with new
 	// topics, decoding included.
 	heapPerByte = 8
-	// deflated is how many times as much a byte of a compressed one needs.
-	deflated = 32
+	// assumedCompressionRatio estimates the uncompressed size of a compressed registration.
+	assumedCompressionRatio = 32
 )
 
-// readHeap records the memory in use at the last garbage collection, without that for requests.
-func (s *Server) readHeap() {
+// sampleHeap records the live heap as of the last garbage collection, minus the request and response buffers.
+func (s *Server) sampleHeap() {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	s.heap.Store(int64(live[0].Value.Uint64()) - s.memory.inUse())
+	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memory.inUse())
 }
 
-// HasRoom reports whether there is memory for a registration of this size in bytes. Half of it is for everybody,
-// and a bit more for brokers that are registered.
-func (s *Server) HasRoom(size int, registered func() bool) bool {
+// HasRoom reports whether there is memory for a registration of size bytes. Any registration may fill the
+// heap up to half of the process's memory limit. A broker that is already registered may fill it up to five
+// eighths.
+func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
-	limit, needs := s.heapLimit/2, s.heap.Load()+heapPerByte*int64(size)
-	return needs <= limit || needs <= limit+limit/4 && registered()
+	limit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerByte*int64(size)
+	return neededBytes <= limit || neededBytes <= limit+limit/4 && isRegistered()
 }
 
-// refusedAsFull reports whether a request is refused because there might be no memory for its body.
-func (c *conn) refusedAsFull(req *wire.Command, a *answer) bool {
+// refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.
+func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 	size := len(req.Body)
 	if size > 0 && req.Body[0] != '{' {
-		size *= deflated
+		size *= assumedCompressionRatio
 	}
 	if c.srv.HasRoom(size, func() bool { return c.rank(Brokers) == RankLive }) {
 		return false
 	}
 	c.warn("request refused: the registry would need too much memory", "code", req.Code, "size", len(req.Body))
-	a.refuse(wire.SystemBusy, "the name server has no memory for more topics")
+	resp.resetAndFail(wire.SystemBusy, "the name server has no memory for more topics")
 	return true
 }

@@ -6,70 +6,73 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Guard decides about requests by more than their address. Its methods may be called concurrently.
+// Guard is an access check that can use more than the source address, such as the signature of a request.
+// Its methods may be called concurrently.
 type Guard interface {
-	// Screen reports whether some, and whether all, requests with this code are served at an address.
-	Screen(code wire.RequestCode, addr netip.Addr) (some, all bool)
-	// Check returns the remark with which a request is refused, or "". It logs and counts refusals itself.
+	// Screen checks only the request code and the source address. allowsSome means that Check may allow such a
+	// request, and allowsAll that Check always does.
+	Screen(code wire.RequestCode, addr netip.Addr) (allowsSome, allowsAll bool)
+	// Check returns "" to allow a request, or else the remark for the refusal. It logs and counts refusals itself.
 	Check(req *wire.Command, addr netip.Addr, peer string) (refusal string)
 }
 
-// guardsLookups reports whether the lookups from an address must pass the guard or a list.
-func (a *Access) guardsLookups(addr netip.Addr) bool {
+// mustCheckLookups reports whether each route lookup from addr needs an access check, because it could be denied.
+func (a *Access) mustCheckLookups(addr netip.Addr) bool {
 	if a.Guard == nil {
-		return !a.lists(Clients, addr)
+		return !a.listAllows(Clients, addr)
 	}
-	_, all := a.Guard.Screen(wire.GetRouteInfoByTopic, addr)
-	return !all
+	_, allowsAll := a.Guard.Screen(wire.GetRouteInfoByTopic, addr)
+	return !allowsAll
 }
 
-// passesGuard reports whether the guard allows the current request. If not, a is the response.
-func (c *conn) passesGuard(r *request, a *answer) bool {
-	if refusal := c.srv.Access.Guard.Check(&c.cmd, c.addr, c.peer); refusal != "" {
-		a.refuse(wire.NoPermission, refusal)
+// passesGuard reports whether the guard allows the current request. If not, it sets resp to the refusal.
+func (c *conn) passesGuard(reqType *requestType, resp *response) bool {
+	if refusal := c.srv.Access.Guard.Check(&c.cmd, c.addr, c.remote); refusal != "" {
+		resp.resetAndFail(wire.NoPermission, refusal)
 		return false
 	}
-	if r.from == Brokers { // a signature gives it the rank that its address could not
+	if reqType.sender == Brokers { // a signed request gives the connection broker priority, even if its address does not
 		c.sender.Store(uint32(Brokers))
 	}
 	return true
 }
 
-// countAddress counts a connection for [Limits.PerAddress], unless its address has too many. s.mu must be held.
-func (s *Server) countAddress(c *conn) bool {
+// acquireAddressSlot counts c toward [Limits.PerAddress]. It returns false if the address is already at the
+// limit. s.mu must be held.
+func (s *Server) acquireAddressSlot(c *conn) bool {
 	if s.Limits.PerAddress == 0 {
 		return true
 	}
-	if s.perAddress[c.addr] >= s.Limits.PerAddress {
+	if s.connsPerAddress[c.addr] >= s.Limits.PerAddress {
 		return false
 	}
-	s.perAddress[c.addr]++
-	c.counted = true
+	s.connsPerAddress[c.addr]++
+	c.isCountedPerAddress = true
 	return true
 }
 
-// uncountAddress undoes countAddress. s.mu must be held.
-func (s *Server) uncountAddress(c *conn) {
-	if !c.counted {
+// releaseAddressSlot undoes acquireAddressSlot. s.mu must be held.
+func (s *Server) releaseAddressSlot(c *conn) {
+	if !c.isCountedPerAddress {
 		return
 	}
-	c.counted = false
-	if s.perAddress[c.addr]--; s.perAddress[c.addr] == 0 {
-		delete(s.perAddress, c.addr)
+	c.isCountedPerAddress = false
+	if s.connsPerAddress[c.addr]--; s.connsPerAddress[c.addr] == 0 {
+		delete(s.connsPerAddress, c.addr)
 	}
 }
 
-// setAddress gives a connection its peer's address and applies [Limits.PerAddress].
+// setAddress sets the remote IP address of the connection and enforces [Limits.PerAddress].
 func (c *conn) setAddress(addr netip.Addr) error {
 	s := c.srv
 	s.mu.Lock()
 	c.addr = addr
-	ok := s.countAddress(c)
+	ok := s.acquireAddressSlot(c)
 	s.mu.Unlock()
 	if ok {
 		return nil
 	}
 	s.Stats.Rejected.Add(1)
 	c.warn("connection refused: its address has too many", "max", s.Limits.PerAddress, "limited_by", "remoting.maxConnectionsPerAddress")
-	return errLogged
+	return errRefusedAndLogged
 }

@@ -8,8 +8,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// lookup is a request for a route (105), decoded without allocation. Its slices are parts of the
-// header.
+// lookup is a GET_ROUTEINFO_BY_TOPIC request, decoded without allocation. Its slices point into the frame's header.
 type lookup struct {
 	opaque  int32
 	version wire.Version
@@ -24,11 +23,13 @@ type lookupFields struct {
 	strictJSON bool
 }
 
-// maxLookupHeader keeps a header within [wire.MaxFields]: a field takes at least six bytes.
+// maxLookupHeader is the size of the largest header that is decoded here. A field takes at least six bytes,
+// so such a header cannot exceed [wire.MaxFields].
 const maxLookupHeader = 6 * wire.MaxFields
 
-// decode reports whether f is a lookup that expects a response. It accepts a subset of what
-// [wire.Command.Decode] does, with the same result, and leaves all else to it, errors included.
+// decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only
+// common forms of the header, with the same result as [wire.Command.Decode]. For other frames, including
+// invalid ones, it returns false, and the caller falls back to that general decoder.
 func (q *lookup) decode(f wire.Frame) bool {
 	var ok bool
 	switch {
@@ -42,7 +43,7 @@ func (q *lookup) decode(f wire.Frame) bool {
 	return ok && len(q.topic) > 0 && utf8.Valid(q.topic) && utf8.Valid(q.zone)
 }
 
-// set stores a field. Those that do not affect a route, such as an ACL signature, are ignored.
+// set stores a field. Fields that do not affect a route, such as an ACL signature, are ignored.
 func (f *lookupFields) set(name, value []byte) {
 	switch string(name) {
 	case wire.FieldTopic:
@@ -59,7 +60,7 @@ func (f *lookupFields) set(name, value []byte) {
 // wantsZone reports whether the route must be filtered by zone.
 func (f *lookupFields) wantsZone() bool { return f.zoneMode && len(bytes.TrimSpace(f.zone)) > 0 }
 
-// Offsets in a binary header. The last two hold if the remark is empty.
+// Offsets in a binary header. The last two are valid only if the remark is empty.
 const (
 	binaryVersionAt    = 3
 	binaryOpaqueAt     = 5
@@ -82,8 +83,8 @@ func (q *lookup) decodeBinary(h []byte) bool {
 	q.version = wire.Version(int16(order.Uint16(h[binaryVersionAt:])))
 	q.opaque = int32(order.Uint32(h[binaryOpaqueAt:]))
 	for len(fields) > 0 {
-		name, rest, hasName := cutSized(fields, 2)
-		value, rest, hasValue := cutSized(rest, 4)
+		name, rest, hasName := cutLengthPrefixed(fields, 2)
+		value, rest, hasValue := cutLengthPrefixed(rest, 4)
 		if !hasName || !hasValue {
 			return false
 		}
@@ -95,8 +96,8 @@ func (q *lookup) decodeBinary(h []byte) bool {
 	return true
 }
 
-// cutSized cuts a value off b, which begins with its size in width bytes.
-func cutSized(b []byte, width int) (value, rest []byte, ok bool) {
+// cutLengthPrefixed cuts a length-prefixed value off the start of b. width is the size of the prefix in bytes.
+func cutLengthPrefixed(b []byte, width int) (value, rest []byte, ok bool) {
 	if len(b) < width {
 		return nil, nil, false
 	}

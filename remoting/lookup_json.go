@@ -10,121 +10,121 @@ import (
 // decodeJSON decodes a header in compact JSON without escapes, whose members may be in any order.
 func (q *lookup) decodeJSON(h []byte) bool {
 	s := headerScanner{header: h}
-	if !s.skip('{') || bytes.IndexByte(h, '\\') >= 0 {
+	if !s.accept('{') || bytes.IndexByte(h, '\\') >= 0 {
 		return false
 	}
 	isLookup := false
-	for more := true; more; more = s.skip(',') {
-		switch s.initial() { // no two members begin with the same letter
+	for more := true; more; more = s.accept(',') {
+		switch s.peekNameInitial() { // no two members begin with the same letter
 		case 'c':
-			s.literal(`"code":105`)
+			s.expectLiteral(`"code":105`)
 			isLookup = true
 		case 'e':
-			s.literal(`"extFields":{`)
+			s.expectLiteral(`"extFields":{`)
 			q.lookupFields = lookupFields{}
-			s.fields(&q.lookupFields)
+			s.readFields(&q.lookupFields)
 		case 'f':
-			s.literal(`"flag":0`)
+			s.expectLiteral(`"flag":0`)
 		case 'l':
-			s.literal(`"language":`)
-			s.text()
+			s.expectLiteral(`"language":`)
+			s.readString()
 		case 'o':
-			s.literal(`"opaque":`)
-			q.opaque = s.number()
+			s.expectLiteral(`"opaque":`)
+			q.opaque = s.readInt32()
 		case 'r':
-			s.literal(`"remark":`)
-			if s.skip('"') {
+			s.expectLiteral(`"remark":`)
+			if s.accept('"') {
 				s.expect('"')
 			} else {
-				s.literal("null")
+				s.expectLiteral("null")
 			}
 		case 's':
-			s.literal(`"serializeTypeCurrentRPC":"JSON"`)
+			s.expectLiteral(`"serializeTypeCurrentRPC":"JSON"`)
 		case 'v':
-			s.literal(`"version":`)
-			q.version = wire.Version(s.number())
+			s.expectLiteral(`"version":`)
+			q.version = wire.Version(s.readInt32())
 		default:
 			return false
 		}
 	}
 	s.expect('}')
-	s.skip('\n') // some JSON encoders end with it
-	return isLookup && !s.failed && s.at == len(h)
+	s.accept('\n') // some JSON encoders add a trailing newline
+	return isLookup && !s.failed && s.pos == len(h)
 }
 
-// headerScanner reads the tokens of a JSON header. Its results mean nothing once it has failed.
+// headerScanner reads the tokens of a JSON header. Once failed is set, the results of its methods are meaningless.
 type headerScanner struct {
 	header []byte
-	at     int
+	pos    int
 	failed bool
 }
 
-// initial returns the first letter of the quoted name that comes next.
-func (s *headerScanner) initial() byte {
-	if s.at+1 >= len(s.header) {
+// peekNameInitial returns the first letter of the next member's name, without consuming it.
+func (s *headerScanner) peekNameInitial() byte {
+	if s.pos+1 >= len(s.header) {
 		return 0
 	}
-	return s.header[s.at+1]
+	return s.header[s.pos+1]
 }
 
-// skip consumes c if it comes next.
-func (s *headerScanner) skip(c byte) bool {
-	if s.at >= len(s.header) || s.header[s.at] != c {
+// accept consumes c if it comes next.
+func (s *headerScanner) accept(c byte) bool {
+	if s.pos >= len(s.header) || s.header[s.pos] != c {
 		return false
 	}
-	s.at++
+	s.pos++
 	return true
 }
 
 func (s *headerScanner) expect(c byte) {
-	if !s.skip(c) {
+	if !s.accept(c) {
 		s.failed = true
 	}
 }
 
-func (s *headerScanner) literal(want string) {
-	end := s.at + len(want)
-	if end > len(s.header) || string(s.header[s.at:end]) != want {
+func (s *headerScanner) expectLiteral(want string) {
+	end := s.pos + len(want)
+	if end > len(s.header) || string(s.header[s.pos:end]) != want {
 		s.failed = true
 		return
 	}
-	s.at = end
+	s.pos = end
 }
 
-// fields reads an object of strings after its opening brace.
-func (s *headerScanner) fields(into *lookupFields) {
-	for more := true; more; more = s.skip(',') {
-		name := s.text()
+// readFields reads an object of strings after its opening brace.
+func (s *headerScanner) readFields(into *lookupFields) {
+	for more := true; more; more = s.accept(',') {
+		name := s.readString()
 		s.expect(':')
-		into.set(name, s.text())
+		into.set(name, s.readString())
 	}
 	s.expect('}')
 }
 
-func (s *headerScanner) text() []byte {
+func (s *headerScanner) readString() []byte {
 	s.expect('"')
-	rest := s.header[s.at:]
+	rest := s.header[s.pos:]
 	end := bytes.IndexByte(rest, '"')
 	if end < 0 {
 		s.failed = true
 		return nil
 	}
-	s.at += end + 1
+	s.pos += end + 1
 	return rest[:end]
 }
 
-func (s *headerScanner) number() int32 {
+func (s *headerScanner) readInt32() int32 {
 	const maxDigits = 10
-	negative := s.skip('-')
+	negative := s.accept('-')
 	n, digits := int64(0), 0
-	for _, c := range s.header[s.at:] {
+	for _, c := range s.header[s.pos:] {
 		if c < '0' || c > '9' {
 			break
 		}
 		n = n*10 + int64(c-'0')
 		digits++
 	}
-	s.at += digits
+	s.pos += digits
 	if negative {
 		n = -n
 	}

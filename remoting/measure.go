@@ -25,12 +25,12 @@ func (d *Durations) Observe(took time.Duration) {
 // Read returns the number of durations, their sum in seconds, and the cumulative counts by upper
 // bound.
 func (d *Durations) Read() (count uint64, sum float64, buckets map[float64]uint64) {
-	count, buckets = cumulate(durationBounds[:], d.counts[:])
+	count, buckets = cumulativeCounts(durationBounds[:], d.counts[:])
 	return count, time.Duration(d.nanos.Load()).Seconds(), buckets
 }
 
-// cumulate returns the total of a histogram and its cumulative counts by upper bound.
-func cumulate(bounds []float64, counts []atomic.Uint64) (total uint64, buckets map[float64]uint64) {
+// cumulativeCounts returns the total of a histogram and its cumulative counts by upper bound.
+func cumulativeCounts(bounds []float64, counts []atomic.Uint64) (total uint64, buckets map[float64]uint64) {
 	buckets = make(map[float64]uint64, len(bounds))
 	for i, b := range bounds {
 		total += counts[i].Load()
@@ -42,13 +42,13 @@ func cumulate(bounds []float64, counts []atomic.Uint64) (total uint64, buckets m
 // sizeBounds are the upper bounds of the buckets for sizes in bytes.
 var sizeBounds = [...]float64{1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20, 4 << 20, 16 << 20}
 
-// sizes is a histogram of sizes.
-type sizes struct {
+// sizeHistogram is a histogram of sizes in bytes.
+type sizeHistogram struct {
 	counts [len(sizeBounds) + 1]atomic.Uint64
 	bytes  atomic.Int64
 }
 
-func (s *sizes) observe(size int) {
+func (s *sizeHistogram) observe(size int) {
 	i, _ := slices.BinarySearch(sizeBounds[:], float64(size))
 	s.counts[i].Add(1)
 	s.bytes.Add(int64(size))
@@ -56,7 +56,7 @@ func (s *sizes) observe(size int) {
 
 // RegistrationSizes is like [Durations.Read] for the sizes of registration bodies in bytes.
 func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[float64]uint64) {
-	count, buckets = cumulate(sizeBounds[:], s.registrationSizes.counts[:])
+	count, buckets = cumulativeCounts(sizeBounds[:], s.registrationSizes.counts[:])
 	return count, float64(s.registrationSizes.bytes.Load()), buckets
 }
 
@@ -67,22 +67,22 @@ const sampleInterval = 100 * time.Millisecond
 // keeps it cheap.
 type traffic struct{ received, sent atomic.Uint64 }
 
-// measureLookup measures the first lookup after a read, at most every sampleInterval.
+// measureLookup records the duration of the first route lookup after a read, at most once per sampleInterval.
 func (c *conn) measureLookup() {
-	if c.lastRead.Sub(c.sampled) >= sampleInterval {
-		c.sampled = c.lastRead
+	if c.lastRead.Sub(c.lastSampledAt) >= sampleInterval {
+		c.lastSampledAt = c.lastRead
 		c.srv.Stats.Durations[ClassRoute].Observe(time.Since(c.lastRead))
 	}
 }
 
-// Survey returns the number of bytes over all connections since the start, decrypted ones with TLS,
-// and the numbers of open connections by kind and with TLS.
+// Survey returns the total bytes received and sent since the server started, the number of open connections
+// by kind, and how many of the open connections use TLS. With TLS, plaintext bytes are counted.
 func (s *Server) Survey() (received, sent uint64, kinds map[string]int, encrypted int) {
 	s.init()
 	kinds = map[string]int{Brokers.String(): 0, Clients.String(): 0, Admins.String(): 0, kindUnknown: 0}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	received, sent = s.Stats.ended.received.Load(), s.Stats.ended.sent.Load()
+	received, sent = s.Stats.closedTraffic.received.Load(), s.Stats.closedTraffic.sent.Load()
 	for c := range s.conns {
 		received += c.traffic.received.Load()
 		sent += c.traffic.sent.Load()
@@ -94,7 +94,7 @@ func (s *Server) Survey() (received, sent uint64, kinds map[string]int, encrypte
 	return received, sent, kinds, encrypted
 }
 
-// kindUnknown is the kind of a connection without a request. All others are those of its [Sender].
+// kindUnknown is the kind of a connection that has sent no request yet. The other kinds are the names of [Sender].
 const kindUnknown = "unknown"
 
 func (c *conn) kind() string {
@@ -104,5 +104,5 @@ func (c *conn) kind() string {
 	return Sender(c.sender.Load()).String()
 }
 
-// isBroker reports whether the peer has sent a broker's request.
+// isBroker reports whether the connection has sent a request that only brokers send.
 func (c *conn) isBroker() bool { return Sender(c.sender.Load()) == Brokers }

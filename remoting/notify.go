@@ -10,19 +10,20 @@ import (
 )
 
 const (
-	// noticeBacklog is how many changes can wait for the notifier.
+	// noticeBacklog is how many registry changes can be queued for notifyLoop.
 	noticeBacklog = 4096
-	// connectTimeout and noticeTimeout are those of the Java server.
+	// connectTimeout and noticeTimeout match the Java NameServer.
 	connectTimeout = 3 * time.Second
 	noticeTimeout  = 3 * time.Second
-	// maxNotified is the maximum number of brokers notified at the same time.
-	maxNotified = 1024
+	// maxConcurrentNotices is the maximum number of brokers notified at the same time.
+	maxConcurrentNotices = 1024
 )
 
-// notifyLoop sends 905 to brokers for changes of the registry until the server stops. sub must be
-// older than the first request.
+// notifyLoop sends a notice (NOTIFY_MIN_BROKER_ID_CHANGE) to the brokers of a set whenever the set's
+// smallest broker id changes, until the server stops. sub must be created before the first request is
+// served.
 func (s *Server) notifyLoop(sub *registry.Subscription) {
-	places := make(chan struct{}, maxNotified)
+	slots := make(chan struct{}, maxConcurrentNotices)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	sub.Follow(s.ctx, func(c *registry.Change) {
@@ -30,29 +31,29 @@ func (s *Server) notifyLoop(sub *registry.Subscription) {
 		case c == nil:
 			s.Log.Warn("notices of changed minimum broker ids may have been lost because there were too many changes at once")
 		case s.ctx.Err() == nil:
-			s.notify(places, &wg, c.MinIDs)
+			s.notify(slots, &wg, c.MinIDs)
 		}
 	})
 }
 
-// notify starts sending the notices of one change. It waits only for a place, so that a broker that cannot be
-// reached delays nobody.
-func (s *Server) notify(places chan struct{}, wg *sync.WaitGroup, changes []registry.MinIDChange) {
+// notify sends the notices for one registry change, each in its own goroutine, so that an unreachable broker
+// does not delay the others. It blocks only while all slots are taken.
+func (s *Server) notify(slots chan struct{}, wg *sync.WaitGroup, changes []registry.MinIDChange) {
 	for _, m := range changes {
 		notice := wire.MinBrokerIDChange{
 			MinBrokerID: m.MinID, MinBrokerAddr: m.MinAddr, HABrokerAddr: wire.Text{Value: m.HAAddr, Present: m.HasHA},
 			OfflineBrokerAddr: wire.Text{Value: m.OfflineAddr, Present: m.OfflineAddr != ""},
 		}
 		for _, addr := range m.NoticeToAddr {
-			places <- struct{}{}
-			n := &delivery{opaque: s.opaque.Add(1), writing: make(chan struct{}, 1)}
-			if earlier, ok := s.notices.Load(addr); ok {
-				n.writing = earlier.(*delivery).writing
+			slots <- struct{}{}
+			n := &delivery{opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
+			if earlier, ok := s.latestDeliveries.Load(addr); ok {
+				n.writeLock = earlier.(*delivery).writeLock
 			}
-			s.notices.Store(addr, n)
+			s.latestDeliveries.Store(addr, n)
 			wg.Go(func() {
-				defer func() { <-places }()
-				defer s.notices.CompareAndDelete(addr, n)
+				defer func() { <-slots }()
+				defer s.latestDeliveries.CompareAndDelete(addr, n)
 				if err := s.deliver(addr, n, notice); err != nil {
 					s.Stats.LostNotices.Add(1)
 					s.Log.Warn("a notice of a changed minimum broker id was lost", "addr", addr, "why", err.Error())
@@ -67,12 +68,13 @@ func (s *Server) notify(places chan struct{}, wg *sync.WaitGroup, changes []regi
 // delivery is a notice on its way to one broker.
 type delivery struct {
 	opaque int32
-	// writing is a lock that all deliveries to the broker share, so that none overtakes a later one.
-	writing chan struct{}
+	// writeLock is shared by all deliveries to the same broker, so that an older notice is never written after a
+	// newer one.
+	writeLock chan struct{}
 }
 
-// deliver sends a notice over a new connection, unless there is a later one by then: a broker must not get the
-// older one last.
+// deliver connects to the broker and sends the notice. It drops the notice if a newer delivery to the same
+// broker has started meanwhile, because the broker must end up with the newest state.
 func (s *Server) deliver(addr string, n *delivery, notice wire.MinBrokerIDChange) error {
 	cmd := wire.Request(wire.NotifyMinBrokerIDChange, notice.Fields(), nil)
 	cmd.Flag, cmd.Opaque = wire.FlagOneway, n.opaque
@@ -85,9 +87,9 @@ func (s *Server) deliver(addr string, n *delivery, notice wire.MinBrokerIDChange
 		return err
 	}
 	defer nc.Close()
-	n.writing <- struct{}{}
-	defer func() { <-n.writing }()
-	if latest, _ := s.notices.Load(addr); latest != n {
+	n.writeLock <- struct{}{}
+	defer func() { <-n.writeLock }()
+	if latest, _ := s.latestDeliveries.Load(addr); latest != n {
 		return nil
 	}
 	nc.SetWriteDeadline(time.Now().Add(noticeTimeout))

@@ -12,28 +12,28 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Rank orders connections and requests when something is short: connections, memory or
-// processors. Each rank has room that the next one cannot take.
+// Rank is the priority class of a connection or request when connections, memory or CPU run short. Part of
+// each resource is reserved for the ranks with higher priority.
 type Rank uint8
 
-// The ranks, first served first.
+// The ranks, from highest to lowest priority.
 const (
 	RankLive    Rank = iota // connections of brokers that are registered now
-	RankBrokers             // brokers that may register
+	RankBrokers             // brokers that are allowed to register but are not registered yet
 	RankOthers              // clients, administrators and everybody else
-	ranks
+	rankCount
 )
 
 // String returns the name of the rank in the metrics.
-func (r Rank) String() string { return [ranks]string{"live", "brokers", "others"}[r] }
+func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the rank of the connection while it sends a request of this kind; Clients stands
-// for none. Any goroutine may ask about Clients.
-func (c *conn) rank(from Sender) Rank {
+// rank returns the connection's rank for a request from this kind of sender. Pass Clients to get the rank
+// regardless of any request; only that call is safe from other goroutines.
+func (c *conn) rank(sender Sender) Rank {
 	switch {
 	case c.port == clientPort:
 		return RankOthers
-	case !c.isBroker() && (from != Brokers || !c.srv.Access.ranksAsBroker(c.addr)):
+	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerRank(c.addr)):
 		return RankOthers
 	case c.srv.Registry.Holds(c):
 		return RankLive
@@ -41,24 +41,23 @@ func (c *conn) rank(from Sender) Rank {
 	return RankBrokers
 }
 
-// When requests wait too long for a processor, those of the last rank get response code 2, which
-// is cheap. Their connections are not read for a moment, and closed after the next refusal.
-// Brokers are served as usual.
+// The server is overloaded when requests wait too long for a CPU. Requests of RankOthers then get
+// SYSTEM_BUSY, which is cheap to send. After the first refusal the server briefly stops reading the
+// connection, and after the second it closes the connection. Brokers are served as usual.
 
 const (
 	// loadInterval is the time between two checks of the load.
 	loadInterval = 20 * time.Millisecond
-	// waitingPerCPU is how many goroutines per processor must be waiting. With fewer, the load
-	// does not come from requests, and refusing them would not help.
+	// waitingPerCPU is how many runnable goroutines per CPU it takes to count as overload. With fewer, the load
+	// does not come from requests, and refusing requests would not help.
 	waitingPerCPU = 64
-	// minConnections is the number of connections below which there is no overload.
-	minConnections = waitingPerCPU
-	// OverloadDelay is the default of [Limits.OverloadDelay]: half of what a broker's heartbeat
-	// may take.
+	// minOverloadConnections is the number of connections below which there is no overload.
+	minOverloadConnections = waitingPerCPU
+	// OverloadDelay is the default of [Limits.OverloadDelay]: half of the timeout of a broker's heartbeat request.
 	OverloadDelay = 50 * time.Millisecond
 )
 
-// remarkOverload is the remark that clients know as the sign of a full queue.
+// remarkOverload is the remark that RocketMQ sends when a request queue is full.
 const remarkOverload = "[OVERLOAD]system busy, start flow control for a while"
 
 // Overloaded reports whether requests of clients are being refused.
@@ -66,71 +65,73 @@ func (s *Server) Overloaded() bool { return s.overloaded.Load() }
 
 // watchLoad checks the load until the server stops.
 func (s *Server) watchLoad() {
-	tooMuch := s.isOverloaded
-	if tooMuch == nil {
-		tooMuch = s.overloadCheck()
+	checkOverload := s.checkOverload
+	if checkOverload == nil {
+		checkOverload = s.newOverloadCheck()
 	}
 	for sleep(s.ctx, loadInterval) {
-		s.readHeap()
-		over := tooMuch()
-		if before := s.overloaded.Swap(over); over && !before {
+		s.sampleHeap()
+		isOverloaded := checkOverload()
+		if wasOverloaded := s.overloaded.Swap(isOverloaded); isOverloaded && !wasOverloaded {
 			s.Log.Warn("overload: requests of clients are refused", "waited", s.Limits.OverloadDelay)
 		}
 	}
 }
 
-// overloadCheck returns a function that reports whether the server was overloaded since its last
-// call. The Go runtime tells how long goroutines wait until they run; it measures about one in eight.
-func (s *Server) overloadCheck() func() bool {
+// newOverloadCheck returns a function that reports whether the server was overloaded since the previous
+// call. It uses the Go runtime's scheduling latencies, which sample about one goroutine wake-up in eight.
+func (s *Server) newOverloadCheck() func() bool {
 	samples := []metrics.Sample{{Name: "/sched/latencies:seconds"}, {Name: "/sched/goroutines/runnable:goroutines"}}
 	metrics.Read(samples)
-	before := slices.Clone(samples[0].Value.Float64Histogram().Counts)
+	previousCounts := slices.Clone(samples[0].Value.Float64Histogram().Counts)
 	return func() bool {
 		metrics.Read(samples)
 		waits := samples[0].Value.Float64Histogram()
-		var late, all uint64
+		var lateCount, totalCount uint64
 		for i, n := range waits.Counts {
-			all += n - before[i]
+			totalCount += n - previousCounts[i]
 			if waits.Buckets[i] >= s.Limits.OverloadDelay.Seconds() {
-				late += n - before[i]
+				lateCount += n - previousCounts[i]
 			}
 		}
-		copy(before, waits.Counts)
-		return s.Open() >= minConnections && tooBusy(late, all, samples[1].Value.Uint64(), runtime.GOMAXPROCS(0))
+		copy(previousCounts, waits.Counts)
+		return s.Open() >= minOverloadConnections && tooBusy(lateCount, totalCount, samples[1].Value.Uint64(), runtime.GOMAXPROCS(0))
 	}
 }
 
-// tooBusy evaluates the goroutines that started running since the last check: late of all had
-// waited too long, and waiting are still waiting.
-func tooBusy(late, all, waiting uint64, processors int) bool {
-	return late*10 >= all && late > 0 && waiting >= waitingPerCPU*uint64(processors)
+// tooBusy reports whether at least a tenth of the goroutines scheduled since the last check had waited too
+// long, and many goroutines are still waiting to run.
+func tooBusy(lateCount, totalCount, runnableCount uint64, processors int) bool {
+	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= waitingPerCPU*uint64(processors)
 }
 
-// refusedAsBusy reports whether a request is refused because resources are reserved for brokers.
-func (c *conn) refusedAsBusy(r *request, a *answer) bool {
-	if !c.refuseClients || c.rank(r.from) < RankOthers {
+// refuseIfOverloaded refuses a request of RankOthers during overload, and reports whether it did.
+func (c *conn) refuseIfOverloaded(reqType *requestType, resp *response) bool {
+	if !c.refuseClients || c.rank(reqType.sender) < RankOthers {
 		return false
 	}
-	c.refusedSome = true
-	a.refuse(wire.SystemBusy, remarkOverload)
+	c.sentBusy = true
+	resp.resetAndFail(wire.SystemBusy, remarkOverload)
 	return true
 }
 
-// afterRefusal follows the responses to refused requests. The first time it pauses, and what the
-// client sends meanwhile remains in the system's buffers. The second time it ends the connection,
-// because a Java client keeps its name server until then. The pause keeps clients from reconnecting
-// in a tight loop, and lets a broker whose first request was a client's register.
-func (c *conn) afterRefusal() error {
-	if !c.refusedSome {
+// pauseOrCloseAfterBusy slows down a client that has just been sent SYSTEM_BUSY. The first time, it pauses,
+// and new requests stay in the socket buffers. The second time, it ends the connection, because a Java
+// client switches to another name server only when it is disconnected.
+//
+// Pausing first keeps clients from reconnecting in a tight loop. It also gives a broker time to register if
+// its first request made it look like a client.
+func (c *conn) pauseOrCloseAfterBusy() error {
+	if !c.sentBusy {
 		return nil
 	}
-	c.refusedSome = false
-	c.returnBuffers()
-	if c.refusedBefore && c.clientBetweenRequests() {
+	c.sentBusy = false
+	c.freeOrChargeBuffers()
+	if c.pausedAfterBusy && c.isClientBetweenRequests() {
 		c.linger()
 		return io.EOF
 	}
-	c.refusedBefore = true
+	c.pausedAfterBusy = true
 	sleep(c.srv.ctx, c.srv.Limits.OverloadDelay)
 	return nil
 }
@@ -141,42 +142,41 @@ const (
 	lingerBytes = 1 << 20
 )
 
-// halfCloser is a connection that can end its output and still be read.
+// halfCloser is a connection whose write side can be closed separately.
 type halfCloser interface{ CloseWrite() error }
 
-// linger ends the output and discards the input until the peer closes too. Closing a socket with
-// unread input would reset it, and the peer could lose the responses.
+// linger closes the write side and discards the input until the client closes too. Closing a socket with
+// unread input would reset the connection, and the client could lose the responses.
 func (c *conn) linger() {
-	if secure, ok := c.nc.(*tls.Conn); ok {
-		_ = secure.CloseWrite() // after an error, the end of the socket tells the peer
+	if tlsConn, ok := c.stream.(*tls.Conn); ok {
+		_ = tlsConn.CloseWrite() // if this fails, the client still sees the TCP half-close
 	}
-	socket, ok := c.base.(halfCloser)
+	socket, ok := c.socket.(halfCloser)
 	if !ok || socket.CloseWrite() != nil {
 		return
 	}
-	c.base.SetReadDeadline(time.Now().Add(lingerTime))
-	_, _ = io.CopyN(io.Discard, c.base, lingerBytes) // the connection ends either way
+	c.socket.SetReadDeadline(time.Now().Add(lingerTime))
+	_, _ = io.CopyN(io.Discard, c.socket, lingerBytes) // the connection ends either way
 }
 
-// longBody is the size in bytes from which the decoding of a registration is limited, and
-// longDeflated that of a compressed one, which has about a hundred topics.
+// Registration bodies of at least these sizes in bytes need a CPU slot to be decoded. A compressed body of 1
+// KiB has about a hundred topics.
 const (
-	longBody     = 16 << 10
-	longDeflated = 1 << 10
+	largeRegistrationSize = 16 << 10
+	largeCompressedSize   = 1 << 10
 )
 
-// limitDecoding waits until a registration can be decoded, and returns a function to call
-// afterwards. Long registrations use at most half of the processors, so that clients are served
-// and memory is bounded when all brokers register at the same time. There is one more slot for
-// brokers that are registered.
-func (c *conn) limitDecoding(body []byte) (done func()) {
-	if len(body) < longDeflated || len(body) < longBody && body[0] == '{' {
+// acquireDecodeSlot waits for a CPU slot if the registration body is large. Large registrations use at most
+// half of the CPUs, so that clients are served and memory is bounded when all brokers register at the same
+// time. One extra slot is reserved for brokers that are already registered.
+func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
+	if len(body) < largeCompressedSize || len(body) < largeRegistrationSize && body[0] == '{' {
 		return func() {}
 	}
 	var slot claim
-	c.srv.slots.take(context.Background(), &slot, c.rank(Brokers), 1, c.addr, len(body))
+	c.srv.cpuSlots.acquire(context.Background(), &slot, c.rank(Brokers), 1, c.addr, len(body))
 	return func() {
-		c.srv.slots.release(&slot)
-		c.lastRead = time.Now() // do not count this wait as idle time of the peer
+		c.srv.cpuSlots.release(&slot)
+		c.lastRead = time.Now() // do not count this wait as idle time of the connection
 	}
 }

@@ -15,5 +15,5 @@ func TestPanicUnlocksBudget(t *testing.T) {
 			t.Error("the lock is still held")
 		}
 	}()
-	b.take(t.Context(), nil, RankLive, 1, netip.Addr{}, 1) // a nil claim panics under the lock
+	b.acquire(t.Context(), nil, RankLive, 1, netip.Addr{}, 1) // a nil claim panics under the lock
 }

@@ -10,55 +10,57 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// role is what another name server or a console has said it uses a connection for. Their requests
-// are answered from this server's registry, so a request is passed on at most once.
+// role is the purpose that another Fingerpost, a peer name server or a console, has announced for its
+// connection. Requests on such a connection are always served from the local registry, so no request is
+// forwarded twice.
 type role = uint32
 
 const (
-	noPeer    role = iota
-	comparing      // gets routes as if no broker were suspended
-	fetching       // gets routes as clients do
+	roleNone      role = iota // not another Fingerpost
+	roleComparing             // compares or displays routes; gets the registered permissions even of suspended brokers
+	roleFetching              // fetches routes for its own clients; gets the same routes as a client
 )
 
-// roleOf returns the role that a request 106 with digests announces.
+// roleOf returns the role announced by a GET_BROKER_CLUSTER_INFO request that has [wire.FieldDigests].
 func roleOf(req *wire.Command) role {
 	if req.Ext.Text(wire.FieldPeer).Value == wire.PeerFetches {
-		return fetching
+		return roleFetching
 	}
-	return comparing
+	return roleComparing
 }
 
-// asksPeer reports whether the connection gets routes and cluster info from a peer, because this server
-// is behind.
-func (c *conn) asksPeer() bool {
-	return c.srv.Peers != nil && c.role.Load() == noPeer && !c.isBroker() && c.srv.Peers.Behind()
+// shouldAskPeer reports whether routes and cluster info for this connection should come from a peer name
+// server, because the peer may have registrations that this server lacks.
+func (c *conn) shouldAskPeer() bool {
+	return c.srv.Peers != nil && c.role.Load() == roleNone && !c.isBroker() && c.srv.Peers.Behind()
 }
 
-// peerRoute is [peers.Watcher.Route] for this connection: nil without an error if it gets this server's
-// own route.
+// peerRoute gets a route from a peer name server. It returns nil, nil if the local route should be used.
 func (c *conn) peerRoute(topic, zone []byte) (*registry.Route, error) {
-	if !c.asksPeer() || isSyncTopic(topic) {
+	if !c.shouldAskPeer() || isSyncTopic(topic) {
 		return nil, nil
 	}
 	return c.srv.Peers.Route(peers.Query{Topic: string(topic), Zone: string(zone)})
 }
 
-// peerGroups is like peerRoute for the brokers of request 106.
+// peerGroups gets the broker sets for GET_BROKER_CLUSTER_INFO from a peer name server. It returns nil if the
+// local broker sets should be used.
 func (c *conn) peerGroups() []*registry.Group {
-	if !c.asksPeer() {
+	if !c.shouldAskPeer() {
 		return nil
 	}
-	groups, _ := c.srv.Peers.GroupsForTools() // without them, this server says what it knows
+	groups, _ := c.srv.Peers.GroupsForTools() // on error, fall back to the local registry
 	return groups
 }
 
-// warmUp is the time after the start within which all running brokers register. RocketMQ limits their
-// period to a minute.
-const warmUp = time.Minute
+// warmUpPeriod is how long after startup it can take until all running brokers have registered. RocketMQ
+// caps a broker's registration interval at one minute.
+const warmUpPeriod = time.Minute
 
-// describeToPeer tells another Fingerpost what the answers of this server are worth.
-func (c *conn) describeToPeer(s *registry.Snapshot, a *answer) {
-	a.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
+// addFreshnessFields tells a peer name server how current this server's data is: the registry revision, the
+// brokers that have yet to register again, and whether brokers may still be missing.
+func (c *conn) addFreshnessFields(s *registry.Snapshot, resp *response) {
+	resp.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
 	var unconfirmed []string
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
@@ -68,9 +70,9 @@ func (c *conn) describeToPeer(s *registry.Snapshot, a *answer) {
 		}
 	}
 	if len(unconfirmed) > 0 {
-		a.Ext.Set(wire.FieldRestored, strings.Join(unconfirmed, " "))
+		resp.Ext.Set(wire.FieldRestored, strings.Join(unconfirmed, " "))
 	}
-	if time.Since(c.srv.Registry.Started()) < warmUp || c.srv.Peers.MayBeBehind() {
-		a.Ext.Set(wire.FieldWarmingUp, "true")
+	if time.Since(c.srv.Registry.Started()) < warmUpPeriod || c.srv.Peers.MayBeBehind() {
+		resp.Ext.Set(wire.FieldWarmingUp, "true")
 	}
 }

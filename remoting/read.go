@@ -10,17 +10,17 @@ import (
 )
 
 const (
-	// quickGrowth is the size up to which buffers grow fourfold, and at once for brokers that are
-	// registered. From there on they grow twofold.
-	quickGrowth = 1 << 20
-	// idleCheck is the longest read deadline, after which the idle limit is read again.
-	idleCheck = 30 * time.Second
+	// An input buffer grows fourfold up to fastGrowthLimit, and doubles beyond it. The buffer of a registered
+	// broker grows to fastGrowthLimit in one step.
+	fastGrowthLimit = 1 << 20
+	// idleCheckInterval caps the read deadline, so that a changed idle timeout also applies to open connections.
+	idleCheckInterval = 30 * time.Second
 )
 
-// fill reads more bytes. Without pending input it waits without a buffer.
+// fill reads more bytes into the input buffer. If no partial request is pending, it holds no buffer while it waits.
 func (c *conn) fill() error {
 	if c.in != nil && len(c.in.b) > 0 {
-		if err := c.makeRoom(); err != nil {
+		if err := c.growInput(); err != nil {
 			return err
 		}
 	}
@@ -30,7 +30,7 @@ func (c *conn) fill() error {
 			c.in.b = c.in.b[:len(c.in.b)+n]
 			c.lastRead = time.Now()
 			c.traffic.received.Store(c.traffic.received.Load() + uint64(n))
-			if c.skip > 0 && !c.skipBody(n) {
+			if c.bytesToSkip > 0 && !c.skipBody(n) {
 				continue
 			}
 			return nil
@@ -44,65 +44,65 @@ func (c *conn) fill() error {
 	}
 }
 
-// makeRoom enlarges a full buffer for the rest of a frame, and waits if there is no memory. The
-// buffer grows with the bytes that arrive, not with the announced size.
-func (c *conn) makeRoom() error {
-	have := len(c.in.b)
-	if have < cap(c.in.b) {
+// growInput enlarges a full buffer for the rest of a frame, and waits if there is no memory. The buffer
+// grows with the bytes that arrive, not with the announced size.
+func (c *conn) growInput() error {
+	oldSize := len(c.in.b)
+	if oldSize < cap(c.in.b) {
 		return nil
 	}
-	next := max(2*have, min(4*have, quickGrowth))
+	newSize := max(2*oldSize, min(4*oldSize, fastGrowthLimit))
 	if c.frameRank == RankLive {
-		next = max(2*have, quickGrowth)
+		newSize = max(2*oldSize, fastGrowthLimit)
 	}
 	if c.frameSize > 0 {
-		next = min(next, c.frameSize)
+		newSize = min(newSize, c.frameSize)
 	}
-	if !c.srv.memory.take(c.srv.ctx, &c.claim, c.frameRank, int64(next-have), c.addr, c.frameSize) {
+	if !c.srv.memory.acquire(c.srv.ctx, &c.claim, c.frameRank, int64(newSize-oldSize), c.addr, c.frameSize) {
 		return errNoMemory
 	}
-	c.lastRead = time.Now() // do not count a wait as idle time of the peer
-	larger := newBuffer(next)
+	c.lastRead = time.Now() // do not count the wait for memory as idle time of the connection
+	larger := newBuffer(newSize)
 	larger.b = append(larger.b, c.in.b...)
 	c.in.free()
 	c.in = larger
 	return nil
 }
 
-// readHeader looks at the header of a large request whose body is arriving. If the request has no use
-// for a body, or its sender has no right to send it, the body is skipped and takes no memory.
-func (c *conn) readHeader(f wire.Frame) {
+// inspectLargeFrame sets frameRank for a large frame that is still arriving. If the header shows that the
+// request needs no body or will be refused, the body is discarded as it arrives and takes no memory.
+func (c *conn) inspectLargeFrame(f wire.Frame) {
 	if f.Header == nil {
 		c.frameRank = c.rank(Clients)
 		return
 	}
-	c.headerRead = true
+	c.headerInspected = true
 	if c.cmd.Decode(f) == nil {
-		r := &requests[rowOf(c.cmd.Code)]
-		c.frameRank = c.rank(r.from)
-		c.forgetRequest()
-		if r.body && c.port.serves(r) && c.srv.Access.mayServe(r, c.addr) {
+		reqType := &requestTypes[rowOf(c.cmd.Code)]
+		c.frameRank = c.rank(reqType.sender)
+		c.clearRequest()
+		if reqType.usesBody && c.port.serves(reqType) && c.srv.Access.mayAllow(reqType, c.addr) {
 			return
 		}
 	}
-	c.skip = c.frameSize - (len(c.in.b) - c.inStart)
+	c.bytesToSkip = c.frameSize - (len(c.in.b) - c.inStart)
 	c.in.b = wire.DropBody(c.in.b, c.inStart, len(f.Header))
-	c.frameSize = len(c.in.b) - c.inStart + smallBuffer // room for parts of the body
+	c.frameSize = len(c.in.b) - c.inStart + smallBufferSize // leave space to read the discarded body in chunks
 }
 
-// skipBody removes the part of a skipped body that is among the last n bytes, and reports whether
-// all of the body has arrived.
+// skipBody drops the bytes of a discarded body from the n bytes just read, and reports whether the whole
+// body has now arrived.
 func (c *conn) skipBody(n int) bool {
-	part, before := min(n, c.skip), len(c.in.b)-n
-	c.skip -= part
-	c.in.b = append(c.in.b[:before], c.in.b[before+part:]...)
-	return c.skip == 0
+	dropCount, readStart := min(n, c.bytesToSkip), len(c.in.b)-n
+	c.bytesToSkip -= dropCount
+	c.in.b = append(c.in.b[:readStart], c.in.b[readStart+dropCount:]...)
+	return c.bytesToSkip == 0
 }
 
-// hold records what the connection keeps in memory while its peer must send or read this many
-// bytes. rank counts only if they are many.
-func (c *conn) hold(rank Rank, size int) {
-	if size <= smallBuffer { // not worth asking the registry
+// chargeBuffers charges the connection's buffers to the memory budget while the server waits for the remote
+// end to send or read pendingBytes. The rank argument is ignored for small transfers.
+func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
+	if pendingBytes <= smallBufferSize { // approximate the rank: the exact rank needs a registry lookup
 		rank = RankOthers
 		if c.isBroker() {
 			rank = RankBrokers
@@ -115,36 +115,36 @@ func (c *conn) hold(rank Rank, size int) {
 	if c.out != nil {
 		held += cap(c.out.b)
 	}
-	c.srv.memory.set(&c.claim, rank, int64(held), int64(max(1, size)))
+	c.srv.memory.setClaim(&c.claim, rank, int64(held), int64(max(1, pendingBytes)))
 }
 
-// moved implements [peer].
-func (c *conn) moved() uint64 { return c.traffic.received.Load() + c.traffic.sent.Load() }
+// bytesTransferred implements [monitoredConn].
+func (c *conn) bytesTransferred() uint64 { return c.traffic.received.Load() + c.traffic.sent.Load() }
 
-// stalls implements [peer].
-func (c *conn) stalls() {
+// closeAsStalled implements [monitoredConn].
+func (c *conn) closeAsStalled() {
 	c.stalled.Store(true)
-	c.base.SetDeadline(time.Now()) // ends a read, which calls updateDeadline, or a write
+	c.socket.SetDeadline(time.Now()) // interrupts a blocked read or write; a read then fails in updateDeadline
 }
 
-// releaseMemory ends what hold and makeRoom recorded.
+// releaseMemory returns the connection's whole claim to the memory budget.
 func (c *conn) releaseMemory() {
 	if c.claim.held > 0 {
 		c.srv.memory.release(&c.claim)
 	}
 }
 
-// errLogged ends a connection after the reason was logged.
-var errLogged = errors.New("the connection was refused")
+// errRefusedAndLogged ends a connection after the reason was logged.
+var errRefusedAndLogged = errors.New("the connection was refused")
 
 // read reads once into the free part of the buffer.
 func (c *conn) read() (int, error) {
 	if c.raw == nil {
-		c.returnBuffers()
-		return c.nc.Read(c.readBuffer())
+		c.freeOrChargeBuffers()
+		return c.stream.Read(c.readBuffer())
 	}
 	c.readN, c.readErr = 0, nil
-	if err := c.raw.Read(c.readOnce); err != nil {
+	if err := c.raw.Read(c.rawRead); err != nil {
 		return 0, err
 	}
 	if c.readN == 0 && c.readErr == nil {
@@ -153,24 +153,25 @@ func (c *conn) read() (int, error) {
 	return c.readN, c.readErr
 }
 
-// readBuffer returns the free part of the buffer, allocating one if necessary. Nothing is read beyond a
-// large request.
+// readBuffer returns the free part of the input buffer, allocating the buffer if necessary. For a large
+// frame, the slice ends where the frame ends.
 func (c *conn) readBuffer() []byte {
 	if c.in == nil {
-		c.in = newBuffer(smallBuffer)
+		c.in = newBuffer(smallBufferSize)
 	}
 	end := cap(c.in.b)
-	if c.frameSize > smallBuffer {
+	if c.frameSize > smallBufferSize {
 		end = min(end, c.frameSize)
 	}
 	return c.in.b[len(c.in.b):end]
 }
 
-// returnBuffers frees empty buffers while there is nothing to read, and records others.
-func (c *conn) returnBuffers() {
+// freeOrChargeBuffers is called before waiting for input. It frees the empty buffers, unless a partial
+// request is buffered: then it charges the buffers to the memory budget.
+func (c *conn) freeOrChargeBuffers() {
 	if c.in != nil {
 		if len(c.in.b) > 0 {
-			c.hold(c.frameRank, c.frameSize)
+			c.chargeBuffers(c.frameRank, c.frameSize)
 			return
 		}
 		c.in.free()
@@ -182,32 +183,32 @@ func (c *conn) returnBuffers() {
 	}
 }
 
-// updateDeadline sets the next read deadline when the last one has passed: an idle connection
-// ends, others continue. This avoids setting a deadline for each request.
+// updateDeadline sets the next read deadline after the previous one has expired, or returns an error if the
+// connection is idle or must close for another reason. This avoids setting a deadline for each request.
 func (c *conn) updateDeadline() error {
 	now := time.Now()
-	next := now.Add(idleCheck)
-	if idle := c.srv.idle(); idle > 0 {
-		at := c.lastUse().Add(idle)
-		if !at.After(now) {
-			at = c.srv.Registry.SilentSince(c.lastUse()).Add(idle)
+	next := now.Add(idleCheckInterval)
+	if idle := c.srv.idleTimeout(); idle > 0 {
+		idleDeadline := c.lastActivity().Add(idle)
+		if !idleDeadline.After(now) {
+			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idle) // time during which this process was paused is not idle time
 		}
-		if !at.After(now) {
+		if !idleDeadline.After(now) {
 			return errIdle
 		}
-		if at.Before(next) {
-			next = at
+		if idleDeadline.Before(next) {
+			next = idleDeadline
 		}
 	}
-	if err := c.base.SetReadDeadline(next); err != nil {
+	if err := c.socket.SetReadDeadline(next); err != nil {
 		return err
 	}
 	if c.stalled.Load() {
-		return errShort
+		return errStalled
 	}
-	// Shutdown and Dismiss first record the reason and then set a deadline, so either this
-	// check or the next read notices it.
-	if c.srv.ctx.Err() != nil || c.dismissible() {
+	// Shutdown and Dismiss record the request to close before they expire the read deadline. So either this
+	// check sees the request, or the next read times out.
+	if c.srv.ctx.Err() != nil || c.canDismissNow() {
 		return io.EOF
 	}
 	return nil

@@ -4,10 +4,11 @@ package remoting
 
 import "syscall"
 
-// attachRaw makes reads wait for bytes before they allocate a buffer, so that thousands of idle
-// connections need none, and lets writes notice when they wait for the peer.
+// attachRaw sets up reads and writes on the file descriptor. A read then holds no buffer while it waits for
+// data, which saves memory with thousands of idle connections. A write can tell when it would block, and
+// charges its memory to the budget only then.
 func (c *conn) attachRaw() {
-	sc, ok := c.nc.(syscall.Conn)
+	sc, ok := c.stream.(syscall.Conn)
 	if !ok {
 		return
 	}
@@ -16,7 +17,7 @@ func (c *conn) attachRaw() {
 		return
 	}
 	c.raw = raw
-	c.readOnce = func(fd uintptr) bool {
+	c.rawRead = func(fd uintptr) bool {
 		for {
 			n, err := syscall.Read(int(fd), c.readBuffer())
 			switch err {
@@ -25,7 +26,7 @@ func (c *conn) attachRaw() {
 			case syscall.EINTR:
 				continue
 			case syscall.EAGAIN:
-				c.returnBuffers()
+				c.freeOrChargeBuffers()
 				return false
 			default:
 				c.readErr = err
@@ -33,7 +34,7 @@ func (c *conn) attachRaw() {
 			return true
 		}
 	}
-	c.writeOnce = func(fd uintptr) bool {
+	c.rawWrite = func(fd uintptr) bool {
 		for len(c.unsent) > 0 {
 			n, err := syscall.Write(int(fd), c.unsent)
 			switch err {
@@ -42,7 +43,7 @@ func (c *conn) attachRaw() {
 				c.countSent(n)
 			case syscall.EINTR:
 			case syscall.EAGAIN:
-				c.writeErr = c.waitsForReader(len(c.unsent))
+				c.writeErr = c.chargeBlockedWrite(len(c.unsent))
 				return c.writeErr != nil
 			default:
 				c.writeErr = err

@@ -6,23 +6,22 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// request describes a request code.
-type request struct {
+// requestType describes how one request code is handled.
+type requestType struct {
 	code wire.RequestCode
 	name string // as in RocketMQ's code
 	// serve fills in the response, which is success by default.
-	serve func(c *conn, req *wire.Command, a *answer)
-	from  Sender
-	// class groups its duration in the metrics.
+	serve  func(c *conn, req *wire.Command, resp *response)
+	sender Sender
+	// class selects the duration histogram in the metrics.
 	class Class
-	// typed is whether the response has typed fields, even if the set is empty.
-	typed bool
-	// body is whether the request makes use of a body.
-	body bool
+	// hasExtFields makes the response include extFields even if it is empty.
+	hasExtFields bool
+	usesBody     bool
 }
 
-// Sender is the kind of program that sends a request. A connection has the highest sender of its
-// requests.
+// Sender is the kind of program that sends a request. A connection is classified by the highest-priority
+// Sender among its requests.
 type Sender uint8
 
 // The senders, by increasing priority.
@@ -30,22 +29,22 @@ const (
 	Clients Sender = iota // producers, consumers and proxies
 	Admins                // mqadmin and consoles
 	Brokers
-	senders
+	senderCount
 )
 
 // String returns the name of the sender in settings, logs and metrics.
-func (s Sender) String() string { return [senders]string{"client", "admin", "broker"}[s] }
+func (s Sender) String() string { return [senderCount]string{"client", "admin", "broker"}[s] }
 
 const (
 	unknownRow = iota
 	routeRow
 
-	// requestCodes is the number of rows in requests: increase it for a new one.
-	requestCodes = 24
+	// requestTypeCount is the number of rows in requestTypes. Increase it when you add a row.
+	requestTypeCount = 24
 )
 
-// requests has a row for each supported request. The first row stands for all others.
-var requests = [requestCodes]request{
+// requestTypes has a row for each supported request code. The first row handles all unsupported codes.
+var requestTypes = [requestTypeCount]requestType{
 	unknownRow: {0, "UNKNOWN", (*conn).unknownCode, Clients, ClassUnknown, false, false},
 	routeRow:   {wire.GetRouteInfoByTopic, "GET_ROUTEINFO_BY_TOPIC", (*conn).routeOfTopic, Clients, ClassRoute, false, false},
 	{wire.PutKVConfig, "PUT_KV_CONFIG", (*conn).putKV, Admins, ClassKV, false, false},
@@ -72,19 +71,19 @@ var requests = [requestCodes]request{
 	{wire.BrokerHeartbeat, "BROKER_HEARTBEAT", (*conn).heartbeat, Brokers, ClassHeartbeat, false, false},
 }
 
-// rows maps codes to rows.
-var rows = func() map[wire.RequestCode]int {
-	m := make(map[wire.RequestCode]int, requestCodes)
-	for i := range requests[1:] {
-		m[requests[i+1].code] = i + 1
+// rowByCode maps request codes to indexes in requestTypes.
+var rowByCode = func() map[wire.RequestCode]int {
+	m := make(map[wire.RequestCode]int, requestTypeCount)
+	for i := range requestTypes[1:] {
+		m[requestTypes[i+1].code] = i + 1
 	}
 	return m
 }()
 
 // rowOf returns the row of a code, unknownRow for an unsupported one.
-func rowOf(code int32) int { return rows[wire.RequestCode(code)] }
+func rowOf(code int32) int { return rowByCode[wire.RequestCode(code)] }
 
 // unknownCode responds to an unsupported request.
-func (c *conn) unknownCode(req *wire.Command, a *answer) {
-	a.fail(wire.RequestCodeNotSupported, " request type "+strconv.Itoa(int(req.Code))+" not supported")
+func (c *conn) unknownCode(req *wire.Command, resp *response) {
+	resp.fail(wire.RequestCodeNotSupported, " request type "+strconv.Itoa(int(req.Code))+" not supported")
 }

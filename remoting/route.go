@@ -11,67 +11,68 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// serveLookup is the fast path: it serves a request for a cached route without allocation. It
-// returns false for what it leaves to [conn.serveRequest], whose responses are the same.
+// serveLookup is the fast path for GET_ROUTEINFO_BY_TOPIC: it serves a cached route without allocation. If
+// it returns false, the caller must use the general path, [conn.serveRequest]. Both paths produce the same
+// responses.
 func (c *conn) serveLookup(f wire.Frame) bool {
 	var q lookup
-	if !c.recorded || c.checkLookups || c.srv.stopping.Load() || !q.decode(f) {
+	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.stopping.Load() || !q.decode(f) {
 		return false
 	}
-	c.last = int32(wire.GetRouteInfoByTopic)
+	c.latestCode = int32(wire.GetRouteInfoByTopic)
 	if c.refuseClients && c.rank(Clients) == RankOthers {
 		c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
-		c.batch.answers[resultBusy]++
-		c.refusedSome = true
+		c.batch.lookupResults[resultBusy]++
+		c.sentBusy = true
 		return true
 	}
 	var zone []byte
 	if q.wantsZone() {
 		zone = q.zone
 	}
-	rt, err := c.routeFromPeerOrHere(q.topic, zone)
+	rt, err := c.peerOrLocalRoute(q.topic, zone)
 	if err != nil {
-		if isUndecided(err) {
+		if isPeerUnavailable(err) {
 			c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
-			c.batch.answers[resultBusy]++
+			c.batch.lookupResults[resultBusy]++
 			return true
 		}
 		if !isNoRoute(err) || needsEscapes(q.topic) {
 			return false
 		}
 		c.out.b = c.srv.templates.noRoute.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
-		c.batch.answers[resultNotFound]++
+		c.batch.lookupResults[resultNotFound]++
 		return true
 	}
-	if len(rt.Brokers) > manyBrokers {
-		return false // the general path accounts for a large body, and does not copy it
+	if len(rt.Brokers) > largeRouteBrokers {
+		return false // the general path charges a large body to the memory budget and avoids copying it
 	}
 	if c.orderingFor(q.topic) != (nsclient.Ordering{}) {
-		return false // the templates have no fields
+		return false // the response needs extFields, which the templates lack
 	}
 	if zone != nil {
 		rt = routeForZone(rt, zone)
 	}
-	body := encodedRoute(rt, dialectOf(q.strictJSON || q.version >= wire.V4_9_4))
-	if len(body) >= directBody {
+	body := cachedRouteBody(rt, dialectOf(q.strictJSON || q.version >= wire.V4_9_4))
+	if len(body) >= largeBodySize {
 		return false
 	}
 	c.out.b = c.srv.templates.success.appendTo(c.out.b, c.srv.HeaderType, &q, body)
-	c.batch.answers[resultOK]++
+	c.batch.lookupResults[resultOK]++
 	return true
 }
 
 var errUnconfirmed = &registry.Error{Kind: registry.TopicNotFound, Message: "no member of the broker is confirmed"}
 
-// route returns the route of a topic with the addresses that this connection gets.
-func (c *conn) route(topic []byte) (*registry.Route, error) {
+// localRoute returns the route of a topic from this server's registry, with the broker addresses for this connection.
+func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	s := c.srv.Registry.Snapshot()
 	rt, err := s.Route(topic)
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case c.role.Load() == comparing, c.readsPermOnce() && !isSyncTopic(topic):
+	case c.role.Load() == roleComparing, c.readsPermOnce() && !isSyncTopic(topic):
 		rt = rt.Registered()
 	case isSyncTopic(topic):
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
@@ -82,16 +83,16 @@ func (c *conn) route(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
-// readsPermOnce reports whether the client would never notice the end of a suspension. EMQX's Erlang producer
-// reads the permissions of a master only when that master is new in the route.
+// readsPermOnce reports whether the client would never notice that a suspended broker is writable again.
+// EMQX's Erlang producer reads the permissions of a master only when that master first appears in the route.
 func (c *conn) readsPermOnce() bool { return c.language.Load() == uint32(erlang) }
 
 // erlang is RocketMQ's LanguageCode.ERLANG.
 const erlang wire.Language = 5
 
-// routeFromPeerOrHere is like route, but includes what a peer knows while this server is behind. The caller
-// must filter the result by zone.
-func (c *conn) routeFromPeerOrHere(topic, zone []byte) (*registry.Route, error) {
+// peerOrLocalRoute is like localRoute, but asks a peer name server first while this server may lack
+// registrations. The caller must filter the result by zone.
+func (c *conn) peerOrLocalRoute(topic, zone []byte) (*registry.Route, error) {
 	rt, err := c.peerRoute(topic, zone)
 	switch {
 	case err != nil:
@@ -99,7 +100,7 @@ func (c *conn) routeFromPeerOrHere(topic, zone []byte) (*registry.Route, error) 
 	case rt != nil:
 		return c.advertisedRoute(c.srv.Registry.Snapshot(), topic, rt), nil
 	}
-	return c.route(topic)
+	return c.localRoute(topic)
 }
 
 // isNoRoute reports whether the error of a lookup means that the topic has no route.
@@ -107,9 +108,10 @@ func isNoRoute(err error) bool {
 	return registry.KindOf(err) == registry.TopicNotFound || errors.Is(err, peers.ErrNoRoute)
 }
 
-// isUndecided reports whether this server lacks the topic, and the peers that may have it have not said so. The
-// response is then "busy", because after "no route" a proxy would drop the route that it has.
-func isUndecided(err error) bool {
+// isPeerUnavailable reports whether a lookup failed because this server lacks the topic and the peer name
+// servers were busy or did not respond. The response must then be SYSTEM_BUSY, because TOPIC_NOT_EXIST would
+// make a proxy drop its cached route.
+func isPeerUnavailable(err error) bool {
 	return errors.Is(err, peers.ErrBusy) || errors.Is(err, peers.ErrNoAnswer)
 }
 
@@ -120,43 +122,43 @@ func dialectOf(strict bool) wire.Dialect {
 	return wire.Legacy
 }
 
-// encodedRoute returns a route as the registry remembers it: its memos have a slot for each dialect.
-func encodedRoute(rt *registry.Route, d wire.Dialect) []byte {
+// cachedRouteBody returns the encoded route. The result is cached in rt.Memo, once per dialect.
+func cachedRouteBody(rt *registry.Route, d wire.Dialect) []byte {
 	if b := rt.Memo.Peek(int(d)); b != nil {
 		return b
 	}
 	return rt.Memo.Encoded(int(d), func() []byte { return encodeRoute(rt, d) })
 }
 
-// manyBrokers is the number of brokers from which a route has about [directBody] bytes.
-const manyBrokers = 256
+// largeRouteBrokers is the number of broker sets at which an encoded route reaches about [largeBodySize] bytes.
+const largeRouteBrokers = 256
 
-// routeOfTopic serves 105 with any header and fields, including the zone filter.
-func (c *conn) routeOfTopic(req *wire.Command, a *answer) {
+// routeOfTopic handles GET_ROUTEINFO_BY_TOPIC on the general path, which accepts every form of the header.
+func (c *conn) routeOfTopic(req *wire.Command, resp *response) {
 	topic := req.Ext.Text(wire.FieldTopic)
 	zone := requestedZone(req)
-	rt, err := c.routeFromPeerOrHere([]byte(topic.Value), []byte(zone))
+	rt, err := c.peerOrLocalRoute([]byte(topic.Value), []byte(zone))
 	switch {
-	case isUndecided(err):
-		a.refuse(wire.SystemBusy, remarkOverload)
+	case isPeerUnavailable(err):
+		resp.resetAndFail(wire.SystemBusy, remarkOverload)
 		return
 	case err != nil && isNoRoute(err):
-		a.fail(wire.TopicNotExist, remarkNoRoute+orNull(topic)+remarkNoRouteHelp)
+		resp.fail(wire.TopicNotExist, remarkNoRoute+orNull(topic)+remarkNoRouteHelp)
 		return
 	case err != nil:
-		c.refuse(a, err)
+		c.respondWithError(resp, err)
 		return
 	}
 	d := dialectOf(req.Ext.Bool(wire.FieldAcceptStrictJSON).Value || req.Version >= wire.V4_9_4)
 	if zone != "" {
-		if len(rt.Brokers) > manyBrokers && !c.mayBuild() {
-			c.refuse(a, errNoMemory)
+		if len(rt.Brokers) > largeRouteBrokers && !c.waitForResponseMemory() {
+			c.respondWithError(resp, errNoMemory)
 			return
 		}
 		rt = routeForZone(rt, []byte(zone))
 	}
-	reportOrdering(c.orderingFor([]byte(topic.Value)), a)
-	a.Body = encodedRoute(rt, d)
+	reportOrdering(c.orderingFor([]byte(topic.Value)), resp)
+	resp.Body = cachedRouteBody(rt, d)
 }
 
 // requestedZone returns the zone by which a route is to be filtered, or "".
@@ -168,7 +170,7 @@ func requestedZone(req *wire.Command) string {
 	return zone
 }
 
-// encodeRoute encodes a route. Its result is remembered, so it may allocate.
+// encodeRoute encodes a route. It may allocate, because its result is cached.
 func encodeRoute(rt *registry.Route, d wire.Dialect) []byte {
 	out := wire.Route{
 		OrderTopicConf: rt.OrderConf, HasOrderTopicConf: rt.HasOrder, HasMappings: rt.Mappings != nil,
@@ -176,7 +178,7 @@ func encodeRoute(rt *registry.Route, d wire.Dialect) []byte {
 	}
 	for _, b := range rt.Brokers {
 		out.Brokers = append(out.Brokers, wire.BrokerData{
-			Addrs: addrs(b.Addrs), Name: b.Name, Cluster: b.Cluster, EnableActingMaster: b.Acting, Zone: b.Zone, HasZone: b.HasZone,
+			Addrs: toBrokerAddrs(b.Addrs), Name: b.Name, Cluster: b.Cluster, EnableActingMaster: b.Acting, Zone: b.Zone, HasZone: b.HasZone,
 		})
 		for _, m := range b.Addrs {
 			if m.Filters != nil {
@@ -197,9 +199,9 @@ func encodeRoute(rt *registry.Route, d wire.Dialect) []byte {
 	return slices.Clip(out.AppendJSON(nil, d))
 }
 
-func addrs(ms []registry.Member) []wire.BrokerAddr {
-	out := make([]wire.BrokerAddr, len(ms))
-	for i, m := range ms {
+func toBrokerAddrs(members []registry.Member) []wire.BrokerAddr {
+	out := make([]wire.BrokerAddr, len(members))
+	for i, m := range members {
 		out[i] = wire.BrokerAddr{ID: m.ID, Addr: m.Addr}
 	}
 	return out

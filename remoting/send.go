@@ -1,16 +1,16 @@
 package remoting
 
-// send writes b. Memory is counted only while the peer does not read, so that usual responses cost
-// nothing more.
+// send writes b. The buffers are charged to the memory budget only while the write may block, which keeps
+// the common case cheap.
 func (c *conn) send(b []byte) error {
-	c.extendWrite()
-	if len(b) > smallBuffer {
-		c.readerRank = c.rank(Clients)
+	c.extendWriteDeadline()
+	if len(b) > smallBufferSize {
+		c.sendRank = c.rank(Clients)
 	}
 	held := c.claim.held
 	err := c.sendAll(b)
-	if c.claim.toMove > 0 {
-		c.srv.memory.set(&c.claim, c.claim.rank, held, 0)
+	if c.claim.pendingBytes > 0 {
+		c.srv.memory.setClaim(&c.claim, c.claim.rank, held, 0)
 	}
 	return err
 }
@@ -18,18 +18,18 @@ func (c *conn) send(b []byte) error {
 func (c *conn) sendAll(b []byte) error {
 	if c.raw != nil {
 		c.unsent, c.writeErr = b, nil
-		err := c.raw.Write(c.writeOnce)
+		err := c.raw.Write(c.rawWrite)
 		c.unsent = nil
 		if err == nil {
 			err = c.writeErr
 		}
 		return err
 	}
-	for len(b) > 0 { // in parts, so that progress can be seen
-		if err := c.waitsForReader(len(b)); err != nil {
+	for len(b) > 0 { // write in chunks, so that the stall check sees progress
+		if err := c.chargeBlockedWrite(len(b)); err != nil {
 			return err
 		}
-		n, err := c.nc.Write(b[:min(len(b), flushAt)])
+		n, err := c.stream.Write(b[:min(len(b), flushThreshold)])
 		c.countSent(n)
 		if err != nil {
 			return err
@@ -39,11 +39,12 @@ func (c *conn) sendAll(b []byte) error {
 	return nil
 }
 
-// waitsForReader records what is kept until the peer reads the rest. While memory is short nobody may
-// begin to leave many responses unread, because whoever stalls is closed only after a while.
-func (c *conn) waitsForReader(rest int) error {
-	c.hold(c.readerRank, rest)
-	if len(c.out.b) > smallBuffer && c.readerRank > RankLive && c.srv.memory.isFull(c.readerRank) {
+// chargeBlockedWrite charges the buffers to the memory budget while a write waits for the remote end to
+// read. If the budget is exhausted and many responses are buffered, it fails at once, because the stall
+// check would take seconds to free the memory. Registered brokers are exempt.
+func (c *conn) chargeBlockedWrite(unsentBytes int) error {
+	c.chargeBuffers(c.sendRank, unsentBytes)
+	if len(c.out.b) > smallBufferSize && c.sendRank > RankLive && c.srv.memory.isFull(c.sendRank) {
 		return errNoMemory
 	}
 	return nil

@@ -21,24 +21,24 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Limits bound what peers can use. A zero field means its default.
+// Limits bounds the resources that connections can use. A zero field selects its default.
 type Limits struct {
 	// Frame is the maximum size of a frame in bytes, 16 MiB by default as in RocketMQ.
 	Frame int
-	// Connections is the maximum number of connections; 0 means no limit. Beyond it, each new one
-	// replaces one that is not a live broker's.
+	// Connections is the maximum number of connections; 0 means no limit. At the limit, a new connection
+	// replaces an existing one, but never the connection of a registered broker.
 	Connections int
-	// Memory is the number of bytes for requests that are arriving and responses that are not
-	// read, over all connections (512 MiB). One large request of each [Rank] may exceed it.
+	// Memory is the total number of bytes for partly received requests and unsent responses (default 512 MiB).
+	// One large request of each [Rank] may exceed it.
 	Memory int64
-	// OverloadDelay is how long requests may wait for a processor before those of clients are
-	// refused with code 2; 0 disables this.
+	// OverloadDelay is how long requests may wait for a CPU before clients are refused with SYSTEM_BUSY; 0
+	// disables this protection.
 	OverloadDelay time.Duration
 	// PerAddress is the maximum number of connections from one address; 0 means no limit.
 	PerAddress int
-	// WriteTimeout is how long a peer may take to read a response (30 s).
+	// WriteTimeout is how long the remote end may take to read a response (default 30 s).
 	WriteTimeout time.Duration
-	// HandshakeTimeout bounds a TLS handshake, and a PROXY header (10 s).
+	// HandshakeTimeout limits the time for a TLS handshake or a PROXY header (default 10 s).
 	HandshakeTimeout time.Duration
 	// Wire bounds headers and registrations.
 	Wire wire.Limits
@@ -46,8 +46,8 @@ type Limits struct {
 
 // The defaults of [Limits].
 const (
-	writeTimeout     = 30 * time.Second
-	handshakeTimeout = 10 * time.Second
+	defaultWriteTimeout     = 30 * time.Second
+	defaultHandshakeTimeout = 10 * time.Second
 )
 
 // Server serves the remoting port. Its fields must be set before Serve and not changed later.
@@ -57,8 +57,8 @@ type Server struct {
 	Settings Settings
 	Log      *slog.Logger
 	Limits   Limits
-	// TLS returns the configuration for a new connection that is encrypted, and may be called
-	// concurrently. nil refuses such connections.
+	// TLS returns the configuration for a new TLS connection, and may be called concurrently. If the field is
+	// nil, TLS connections are refused.
 	TLS func() *tls.Config
 	// RequireTLS refuses plain connections.
 	RequireTLS bool
@@ -72,45 +72,46 @@ type Server struct {
 	TrustedProxies []netip.Prefix
 	// Access restricts requests by address.
 	Access Access
-	// AdvertiseTo are the networks whose clients get advertised broker addresses from Serve too.
-	// A broker's host is among them only if it is listed as a single address.
+	// AdvertiseTo lists the networks whose clients get advertised broker addresses on the main port, as they
+	// would from [Server.ServeAdvertised]. A host that runs a broker is excluded, unless its exact address is
+	// listed.
 	AdvertiseTo []netip.Prefix
-	// Peers supplies routes and cluster info while this server is behind. It may be nil.
+	// Peers supplies routes and cluster info from other name servers while this server may lack registrations.
+	// It may be nil.
 	Peers *peers.Watcher
-	// TopicDeleted, if not nil, is called after each request to delete a topic, even one without a route.
-	// cluster is "" for all.
+	// TopicDeleted, if not nil, is called after each DELETE_TOPIC_IN_NAMESRV, even if the topic had no route. An
+	// empty cluster means all clusters.
 	TopicDeleted func(topic, cluster string)
 	// Stats are the server's counters.
 	Stats Stats
 
-	initOnce  sync.Once
-	seed      maphash.Seed
-	templates struct{ success, noRoute, busy template }
-	memory    budget   // see [Limits.Memory]
-	slots     budget   // for decoding registrations
-	lists     sync.Map // of *list by request code
-	// heap is the memory in use, and heapLimit the memory limit of the process.
-	heap      atomic.Int64
+	initOnce   sync.Once
+	seed       maphash.Seed
+	templates  struct{ success, noRoute, busy template }
+	memory     budget   // see [Limits.Memory]
+	cpuSlots   budget   // for decoding large registrations and for TLS handshakes
+	listCaches sync.Map // request code -> *listCache
+	// heapInUse is the memory in use, and heapLimit the memory limit of the process.
+	heapInUse atomic.Int64
 	heapLimit int64
-	// overloaded is whether requests of clients are refused, according to isOverloaded,
-	// which tests may replace.
-	overloaded   atomic.Bool
-	isOverloaded func() bool
-	ctx          context.Context
-	cancel       context.CancelFunc
-	stopping     atomic.Bool // respond with GoAway
-	opaque       atomic.Int32
-	notices      sync.Map // the last *delivery by address, while it is sent
-	ids          atomic.Uint64
-	wg           sync.WaitGroup
-	dial         func(ctx context.Context, addr string) (net.Conn, error) // to brokers, for notices
+	// overloaded is true while client requests are refused. Tests set checkOverload to replace the overload detection.
+	overloaded       atomic.Bool
+	checkOverload    func() bool
+	ctx              context.Context
+	cancel           context.CancelFunc
+	stopping         atomic.Bool // respond with GoAway
+	lastOpaque       atomic.Int32
+	latestDeliveries sync.Map // broker address -> newest *delivery in progress
+	lastConnID       atomic.Uint64
+	wg               sync.WaitGroup
+	dial             func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
 
 	mu        sync.Mutex
 	listeners []net.Listener
 	stopped   bool
 	conns     map[*conn]struct{}
-	// perAddress counts connections if [Limits.PerAddress] is set.
-	perAddress map[netip.Addr]int
+	// connsPerAddress counts connections if [Limits.PerAddress] is set.
+	connsPerAddress map[netip.Addr]int
 }
 
 // DefaultMemory is the default of [Limits.Memory].
@@ -120,18 +121,18 @@ func (s *Server) init() {
 	s.initOnce.Do(func() {
 		s.seed = maphash.MakeSeed()
 		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
-		s.slots = budget{limits: [ranks]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, from: make(map[netip.Addr]int)}
-		most := cmp.Or(s.Limits.Memory, DefaultMemory)
+		s.cpuSlots = budget{limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waitersByAddr: make(map[netip.Addr]int)}
+		maxMemory := cmp.Or(s.Limits.Memory, DefaultMemory)
 		s.memory = budget{
-			limits: [ranks]int64{most, most / 4 * 3, most / 2}, patience: brokerPatience, oneMore: true, stats: &s.Stats.Ranks,
-			moving: make(map[*claim]struct{}), lent: make(map[*byte]int), from: make(map[netip.Addr]int),
+			limits: [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2}, maxWait: brokerRegisterTimeout, allowsOverdraft: true, stats: &s.Stats.Ranks,
+			transfers: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
 		}
 		s.templates.success = newTemplate(wire.Success, "")
-		s.templates.noRoute = newTemplate(wire.TopicNotExist, remarkNoRoute+markTopic+remarkNoRouteHelp)
+		s.templates.noRoute = newTemplate(wire.TopicNotExist, remarkNoRoute+topicPlaceholder+remarkNoRouteHelp)
 		s.templates.busy = newTemplate(wire.SystemBusy, remarkOverload)
 		s.ctx, s.cancel = context.WithCancel(context.Background())
 		s.conns = make(map[*conn]struct{})
-		s.perAddress = make(map[netip.Addr]int)
+		s.connsPerAddress = make(map[netip.Addr]int)
 		s.heapLimit = debug.SetMemoryLimit(-1)
 		if s.dial == nil {
 			d := net.Dialer{Timeout: connectTimeout}
@@ -140,8 +141,8 @@ func (s *Server) init() {
 	})
 }
 
-// Serve accepts connections until Shutdown, after which it returns nil. Shutdown closes the
-// listener, even if it is called before Serve.
+// Serve accepts connections until Shutdown is called, and then returns nil. The listener is closed even if
+// Shutdown was called before Serve.
 func (s *Server) Serve(ln net.Listener) error { return s.accept(ln, mainPort) }
 
 func (s *Server) accept(ln net.Listener, p port) error {
@@ -168,7 +169,7 @@ func (s *Server) accept(ln net.Listener, p port) error {
 		case errors.Is(err, net.ErrClosed):
 			return fmt.Errorf("accept: %w", err)
 		default:
-			// Probably out of file descriptors, until other connections end.
+			// Probably out of file descriptors. Back off until other connections close.
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
 			s.Log.Warn("accepting a connection failed", "err", err, "pause", pause)
 			sleep(s.ctx, pause)
@@ -176,7 +177,7 @@ func (s *Server) accept(ln net.Listener, p port) error {
 	}
 }
 
-// startTasks starts the background work. s.mu must be held, so that Shutdown waits for it.
+// startTasks starts the background goroutines. s.mu must be held, so that Shutdown cannot miss them.
 func (s *Server) startTasks() {
 	_, sub := s.Registry.Subscribe(noticeBacklog)
 	s.wg.Go(func() { s.notifyLoop(sub) })
@@ -191,37 +192,37 @@ func (s *Server) isStopped() bool {
 	return s.stopped
 }
 
-// sendBuffer is the size of the system's buffer for responses that a peer has not received yet. By
-// default it grows to megabytes for each peer that does not read, and when all memory for TCP is
-// used, nobody can connect.
-const sendBuffer = 64 << 10
+// sendBufferSize is the size of the kernel's send buffer for each socket. By default, the buffer grows to
+// megabytes for each client that does not read, and once the kernel's TCP memory is used up, nobody can
+// connect.
+const sendBufferSize = 64 << 10
 
-// limitsConnections is what the maximum number of connections follows from.
-const limitsConnections = "remoting.maxConnections, open files or memory"
+// connectionLimitSources tells readers of the log what determines [Limits.Connections].
+const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
-// startConn starts serving a connection. If there are too many, another one ends for it.
+// startConn starts serving a connection. At the connection limit, it closes another connection to make room.
 func (s *Server) startConn(nc net.Conn, p port) {
 	if t, ok := nc.(*net.TCPConn); ok {
-		_ = t.SetWriteBuffer(sendBuffer) // else it has the default
+		_ = t.SetWriteBuffer(sendBufferSize) // on error, the socket keeps the default size
 	}
 	now := time.Now()
-	c := &conn{srv: s, id: s.ids.Add(1), port: p, base: nc, nc: nc, peer: nc.RemoteAddr().String(), since: now, lastRead: now}
-	c.claim.peer = c
-	c.remoteAddr.Store(new(c.peer))
+	c := &conn{srv: s, id: s.lastConnID.Add(1), port: p, socket: nc, stream: nc, remote: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now}
+	c.claim.conn = c
+	c.remoteAddr.Store(new(c.remote))
 	c.lastUsed.Store(now.UnixMilli())
 	c.addr = ipOf(nc.RemoteAddr())
-	if s.Limits.PerAddress > 0 && !c.fromProxy() && c.setAddress(c.addr) != nil {
+	if s.Limits.PerAddress > 0 && !c.isFromTrustedProxy() && c.setAddress(c.addr) != nil {
 		nc.Close()
 		return
 	}
 	s.mu.Lock()
-	full := s.Limits.Connections > 0 && len(s.conns) >= s.Limits.Connections && !s.makePlace()
-	if s.stopped || full {
-		s.uncountAddress(c)
+	isFull := s.Limits.Connections > 0 && len(s.conns) >= s.Limits.Connections && !s.closeLeastNeededConn()
+	if s.stopped || isFull {
+		s.releaseAddressSlot(c)
 		s.mu.Unlock()
 		nc.Close()
-		if full {
-			c.warn("connection refused: there are too many of live brokers", "max", s.Limits.Connections, "limited_by", limitsConnections)
+		if isFull {
+			c.warn("connection refused: there are too many of live brokers", "max", s.Limits.Connections, "limited_by", connectionLimitSources)
 		}
 		return
 	}
@@ -232,18 +233,18 @@ func (s *Server) startConn(nc net.Conn, p port) {
 	s.mu.Unlock()
 }
 
-// forget removes a connection from the list, unless that was done before. s.mu must be held.
-func (s *Server) forget(c *conn) {
-	s.uncountAddress(c)
-	if _, listed := s.conns[c]; listed {
+// removeConn removes c from s.conns and adds its traffic to the totals. A second call does nothing. s.mu must be held.
+func (s *Server) removeConn(c *conn) {
+	s.releaseAddressSlot(c)
+	if _, ok := s.conns[c]; ok {
 		delete(s.conns, c)
-		s.Stats.ended.received.Add(c.traffic.received.Load())
-		s.Stats.ended.sent.Add(c.traffic.sent.Load())
+		s.Stats.closedTraffic.received.Add(c.traffic.received.Load())
+		s.Stats.closedTraffic.sent.Add(c.traffic.sent.Load())
 	}
 }
 
-// StartLeaving starts a graceful stop: clients that support it are told to connect to another
-// name server. Connections are still accepted, and older clients are served.
+// StartLeaving starts a graceful stop: clients that support GO_AWAY are told to connect to another name
+// server. Connections are still accepted, and older clients are served.
 func (s *Server) StartLeaving() { s.stopping.Store(true) }
 
 // stopAccepting stops accepting connections. s.mu must be held.
@@ -263,7 +264,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.cancel()
 	for c := range s.conns {
 		// Wakes the reader, which calls updateDeadline.
-		c.base.SetReadDeadline(time.Now())
+		c.socket.SetReadDeadline(time.Now())
 	}
 	s.mu.Unlock()
 	done := make(chan struct{})
@@ -279,7 +280,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.mu.Lock()
 	n := len(s.conns)
 	for c := range s.conns {
-		c.base.Close()
+		c.socket.Close()
 	}
 	s.mu.Unlock()
 	<-done
@@ -289,15 +290,17 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return fmt.Errorf("%d remoting connections were interrupted: %w", n, ctx.Err())
 }
 
-func (s *Server) idle() time.Duration {
+func (s *Server) idleTimeout() time.Duration {
 	if s.Idle == nil {
 		return 120 * time.Second
 	}
 	return s.Idle()
 }
 
-func (s *Server) writeTimeout() time.Duration { return cmp.Or(s.Limits.WriteTimeout, writeTimeout) }
+func (s *Server) writeTimeout() time.Duration {
+	return cmp.Or(s.Limits.WriteTimeout, defaultWriteTimeout)
+}
 
 func (s *Server) handshakeTimeout() time.Duration {
-	return cmp.Or(s.Limits.HandshakeTimeout, handshakeTimeout)
+	return cmp.Or(s.Limits.HandshakeTimeout, defaultHandshakeTimeout)
 }

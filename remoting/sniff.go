@@ -18,45 +18,45 @@ import (
 	"fingerpost/internal/admission/share"
 )
 
-// firstBytes must arrive before the protocol is detected, as in Java. Every valid first frame is
-// longer.
-const firstBytes = 12
+// sniffSize is how many bytes must arrive before the protocol is detected, as in Java. Every valid first
+// frame is longer.
+const sniffSize = 12
 
-const tlsHandshake = 0x16
+const tlsHandshakeRecord = 0x16
 
-var proxyV2 = []byte("\r\n\r\n\x00\r\nQUIT\n")
+var proxyV2Signature = []byte("\r\n\r\n\x00\r\nQUIT\n")
 
 // handlePrologue handles what precedes the first frame, detected by its first bytes: a PROXY
 // header or a TLS handshake. It refuses other protocols.
 func (c *conn) handlePrologue() error {
-	if err := c.fillFirst(); err != nil {
+	if err := c.fillForSniffing(); err != nil {
 		return err
 	}
-	if bytes.HasPrefix(c.in.b, []byte("PROXY")) || bytes.HasPrefix(c.in.b, proxyV2) {
+	if bytes.HasPrefix(c.in.b, []byte("PROXY")) || bytes.HasPrefix(c.in.b, proxyV2Signature) {
 		if err := c.readProxyHeader(); err != nil {
 			return err
 		}
-		if err := c.fillFirst(); err != nil {
+		if err := c.fillForSniffing(); err != nil {
 			return err
 		}
 	}
 	c.advertiseMatch = c.srv.advertiseMatchOf(c.addr)
-	c.checkLookups = c.srv.Access.guardsLookups(c.addr)
-	if c.in.b[0] == tlsHandshake {
+	c.lookupsNeedAccessCheck = c.srv.Access.mustCheckLookups(c.addr)
+	if c.in.b[0] == tlsHandshakeRecord {
 		return c.startTLS()
 	}
 	if c.srv.RequireTLS {
 		return c.refuseProtocol("connection closed: TLS is required", "setting", "tls.server.mode=enforcing")
 	}
-	if name, use := otherProtocol(c.in.b); name != "" {
-		return c.refuseProtocol("connection closed: another protocol on the remoting port", "protocol", name, "use", use)
+	if name, alternative := detectWrongProtocol(c.in.b); name != "" {
+		return c.refuseProtocol("connection closed: another protocol on the remoting port", "protocol", name, "use", alternative)
 	}
 	return c.serveBuffered()
 }
 
-// fillFirst waits for the bytes needed to detect the protocol.
-func (c *conn) fillFirst() error {
-	for c.in == nil || len(c.in.b) < firstBytes {
+// fillForSniffing waits for the bytes needed to detect the protocol.
+func (c *conn) fillForSniffing() error {
+	for c.in == nil || len(c.in.b) < sniffSize {
 		if err := c.fill(); err != nil {
 			return err
 		}
@@ -71,12 +71,11 @@ func (c *conn) refuseProtocol(msg string, args ...any) error {
 	}
 	c.srv.Stats.WrongProtocol.Add(1)
 	c.warn(msg, args...)
-	return errLogged
+	return errRefusedAndLogged
 }
 
-// otherProtocol returns the name of a protocol that is often sent here by mistake, and what to
-// use instead.
-func otherProtocol(b []byte) (name, use string) {
+// detectWrongProtocol returns the name of a protocol that is often sent here by mistake, and what to use instead.
+func detectWrongProtocol(b []byte) (name, alternative string) {
 	if bytes.HasPrefix(b, []byte("PRI * HTTP")) {
 		return "HTTP/2 or gRPC", "a RocketMQ proxy for gRPC clients, the HTTP port for REST"
 	}
@@ -90,31 +89,31 @@ func otherProtocol(b []byte) (name, use string) {
 
 // readProxyHeader reads the PROXY header of a trusted load balancer and uses the address in it.
 func (c *conn) readProxyHeader() error {
-	const refused = "connection closed: the PROXY header was refused"
-	if !c.fromProxy() {
-		return c.refuseProtocol(refused, "err", "the address is not in remoting.trustedProxies")
+	const refusalMessage = "connection closed: the PROXY header was refused"
+	if !c.isFromTrustedProxy() {
+		return c.refuseProtocol(refusalMessage, "err", "the address is not in remoting.trustedProxies")
 	}
 	var h *proxyproto.Header
-	r := bufio.NewReaderSize(io.MultiReader(bytes.NewReader(bytes.Clone(c.in.b)), c.base), smallBuffer)
-	err := c.negotiate(func() (err error) {
+	r := bufio.NewReaderSize(io.MultiReader(bytes.NewReader(bytes.Clone(c.in.b)), c.socket), smallBufferSize)
+	err := c.withHandshakeTimeout(func() (err error) {
 		h, err = proxyproto.Read(r)
 		return err
 	})
 	if err != nil {
-		return c.refuseProtocol(refused, "err", err)
+		return c.refuseProtocol(refusalMessage, "err", err)
 	}
 	rest, _ := r.Peek(r.Buffered())
 	c.in.b = append(c.in.b[:0], rest...)
 	if !h.Command.IsProxy() || h.SourceAddr == nil {
 		return nil // a health check of the balancer, or an unknown client
 	}
-	c.peer = h.SourceAddr.String()
-	c.remoteAddr.Store(new(c.peer))
+	c.remote = h.SourceAddr.String()
+	c.remoteAddr.Store(new(c.remote))
 	return c.setAddress(ipOf(h.SourceAddr))
 }
 
-// fromProxy reports whether the peer is a trusted load balancer.
-func (c *conn) fromProxy() bool {
+// isFromTrustedProxy reports whether the remote end is a trusted load balancer.
+func (c *conn) isFromTrustedProxy() bool {
 	return slices.ContainsFunc(c.srv.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(c.addr) })
 }
 
@@ -130,86 +129,89 @@ func (c *conn) startTLS() error {
 		return c.refuseProtocol("TLS connection closed: the server has no certificate, or TLS is off",
 			"setting", "tls.server.mode, tls.server.certPath, tls.server.keyPath")
 	}
-	h := &handshake{Conn: c.base, head: bytes.NewReader(bytes.Clone(c.in.b)), conn: c}
+	h := &handshakeConn{Conn: c.socket, sniffedBytes: bytes.NewReader(bytes.Clone(c.in.b)), conn: c}
 	t := tls.Server(h, c.srv.TLS())
-	c.in.free() // thousands may wait
+	c.in.free() // thousands of handshakes may be waiting, so hold no buffer
 	c.in = nil
-	if err := c.negotiate(func() error { return h.run(t) }); err != nil {
+	if err := c.withHandshakeTimeout(func() error { return h.run(t) }); err != nil {
 		c.srv.Stats.Handshakes.Add(1)
 		return c.refuseProtocol("TLS handshake failed", "err", err)
 	}
-	c.nc, c.raw = t, nil
+	c.stream, c.raw = t, nil
 	c.encrypted.Store(true)
 	return nil
 }
 
-// negotiate calls read, which reads what precedes the first frame, and bounds its time.
-func (c *conn) negotiate(read func() error) error {
-	c.base.SetDeadline(time.Now().Add(c.srv.handshakeTimeout()))
-	if c.srv.ctx.Err() == nil { // Shutdown ends it and then sets a deadline
+// withHandshakeTimeout calls read under the handshake deadline, and then restores the normal deadlines.
+func (c *conn) withHandshakeTimeout(read func() error) error {
+	c.socket.SetDeadline(time.Now().Add(c.srv.handshakeTimeout()))
+	if c.srv.ctx.Err() == nil { // during Shutdown, the line above may have overwritten the deadline that interrupts reads
 		if err := read(); err != nil {
 			return err
 		}
 	}
-	c.base.SetDeadline(time.Time{})
-	c.writeUntil, c.lastRead = time.Time{}, time.Now()
+	c.socket.SetDeadline(time.Time{})
+	c.writeDeadline, c.lastRead = time.Time{}, time.Now()
 	return c.updateDeadline()
 }
 
-// handshake is a connection that starts TLS. A signature takes milliseconds, so while the server
-// computes it has a slot as for a registration. Otherwise brokers would wait behind thousands of
-// handshakes.
-type handshake struct {
+// handshakeConn wraps a connection so that its TLS handshake holds a CPU slot while it computes, like a
+// large registration does. A signature takes milliseconds, so without this limit brokers would wait behind
+// thousands of handshakes.
+type handshakeConn struct {
 	net.Conn
-	head *bytes.Reader // what has been read already
-	conn *conn
-	slot claim
-	ctx  context.Context // while it may wait for a slot
+	sniffedBytes *bytes.Reader // already read from Conn to detect the protocol
+	conn         *conn
+	slot         claim
+	ctx          context.Context // limits the wait for a slot
 }
 
-func (h *handshake) run(t *tls.Conn) error {
-	ctx, cancel := context.WithTimeout(h.conn.srv.ctx, h.conn.srv.handshakeTimeout()*4/5) // else there is no time for the rest
+func (h *handshakeConn) run(t *tls.Conn) error {
+	// Leave a fifth of the timeout for the handshake itself.
+	ctx, cancel := context.WithTimeout(h.conn.srv.ctx, h.conn.srv.handshakeTimeout()*4/5)
 	defer cancel()
 	h.conn.srv.mu.Lock()
-	h.conn.cancel = cancel
+	h.conn.cancelHandshake = cancel
 	h.conn.srv.mu.Unlock()
 	h.ctx = ctx
-	defer h.end()
-	if err := h.begin(); err != nil {
+	defer h.releaseSlot()
+	if err := h.acquireSlot(); err != nil {
 		return err
 	}
 	return t.HandshakeContext(h.conn.srv.ctx)
 }
 
-func (h *handshake) begin() error {
-	h.conn.srv.slots.take(h.ctx, &h.slot, h.conn.rank(Brokers), 1, h.conn.addr, math.MaxInt) // after registrations
-	runtime.Gosched()                                                                        // with one CPU, the next in the queue would run before everybody else
+func (h *handshakeConn) acquireSlot() error {
+	// The maximum request size queues handshakes behind registrations.
+	h.conn.srv.cpuSlots.acquire(h.ctx, &h.slot, h.conn.rank(Brokers), 1, h.conn.addr, math.MaxInt)
+	// Yield: with one CPU, each queued handshake would otherwise run ahead of all other goroutines.
+	runtime.Gosched()
 	return h.ctx.Err()
 }
 
-func (h *handshake) end() { h.conn.srv.slots.release(&h.slot) }
+func (h *handshakeConn) releaseSlot() { h.conn.srv.cpuSlots.release(&h.slot) }
 
-// Read waits for the rest of a hello, or for another one, without a slot.
-func (h *handshake) Read(b []byte) (int, error) {
-	if h.head.Len() > 0 {
-		return h.head.Read(b)
+// Read gives up the slot while it waits for the rest of the ClientHello, or for a second ClientHello.
+func (h *handshakeConn) Read(b []byte) (int, error) {
+	if h.sniffedBytes.Len() > 0 {
+		return h.sniffedBytes.Read(b)
 	}
-	again := h.slot.held > 0
-	if again {
-		h.end()
+	hadSlot := h.slot.held > 0
+	if hadSlot {
+		h.releaseSlot()
 	}
 	n, err := h.Conn.Read(b)
-	if again && err == nil {
-		err = h.begin()
+	if hadSlot && err == nil {
+		err = h.acquireSlot()
 	}
 	return n, err
 }
 
 // Write releases the slot, because the server has finished its key exchange and signature when it sends its hello.
 // A HelloRetryRequest comes before that work, and keeps the slot.
-func (h *handshake) Write(b []byte) (int, error) {
+func (h *handshakeConn) Write(b []byte) (int, error) {
 	if h.slot.held > 0 && !share.AsksAgain(b) {
-		h.end()
+		h.releaseSlot()
 	}
 	return h.Conn.Write(b)
 }

@@ -6,37 +6,36 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Stats are counters since the start. They may be read concurrently.
+// Stats holds the counters since the server started. They may be read concurrently.
 type Stats struct {
-	// Registered counts decoded registrations, Reaffirmed those that repeated the last one,
-	// Refused those with a conflict, and Invalid those that could not be decoded.
+	// These count registrations by outcome. Registered: decoded and accepted. Reaffirmed: identical to the
+	// broker's previous registration. Refused: in conflict with the registry. Invalid: could not be decoded.
 	Registered, Reaffirmed, Refused, Invalid atomic.Uint64
-	// Heartbeats counts requests 904 and 322 of registered brokers.
+	// Heartbeats counts BROKER_HEARTBEAT and QUERY_DATA_VERSION requests from registered brokers.
 	Heartbeats atomic.Uint64
-	// Accepted counts connections, Rejected those refused because of the limit.
+	// Accepted counts accepted connections. Rejected counts connections refused or closed because of a connection limit.
 	Accepted, Rejected atomic.Uint64
-	// WrongProtocol counts connections with another protocol, including the failed TLS handshakes
-	// in Handshakes.
+	// WrongProtocol counts connections that used another protocol or failed the TLS handshake. Handshakes counts
+	// only the failed handshakes.
 	WrongProtocol, Handshakes atomic.Uint64
-	// BadFrames counts invalid frames and headers, including the frames in OverLimit, which were
-	// too large.
+	// BadFrames counts frames that were invalid or too large. OverLimit counts only the frames that were too large.
 	BadFrames, OverLimit atomic.Uint64
 	// Unasked counts received responses, which are dropped because the server sends no requests
 	// over these connections.
 	Unasked atomic.Uint64
-	// CutShort counts connections closed by the peer in the middle of a request.
+	// CutShort counts connections that the remote end closed in the middle of a request.
 	CutShort atomic.Uint64
-	// SlowReaders counts connections closed because the peer did not read responses.
+	// SlowReaders counts connections closed because the remote end did not read responses.
 	SlowReaders atomic.Uint64
 	// Idle counts connections closed after the idle timeout.
 	Idle atomic.Uint64
 	// Evicted counts connections closed because their brokers expired.
 	Evicted atomic.Uint64
-	// Stalled counts connections closed because the peer stalled while memory was short.
+	// Stalled counts connections closed because they stalled while memory was short.
 	Stalled atomic.Uint64
-	// Ranks count how the ranks share memory and processors.
-	Ranks [ranks]RankStats
-	// Notices counts sent requests 905, LostNotices those that could not be sent.
+	// Ranks counts the waits for memory and CPU slots, indexed by [Rank].
+	Ranks [rankCount]RankStats
+	// Notices counts the NOTIFY_MIN_BROKER_ID_CHANGE requests sent. LostNotices counts the failed attempts.
 	Notices, LostNotices atomic.Uint64
 	// Panics counts requests that caused a panic.
 	Panics atomic.Uint64
@@ -46,14 +45,14 @@ type Stats struct {
 	Durations [len(classNames)]Durations
 
 	// Denied counts requests from addresses that are not allowed, by sender.
-	Denied [senders]atomic.Uint64
-	// DeniedSettings counts those of them that read or change settings.
+	Denied [senderCount]atomic.Uint64
+	// DeniedSettings counts the denied requests that read or change settings.
 	DeniedSettings atomic.Uint64
 
-	registrationSizes sizes
+	registrationSizes sizeHistogram
 
-	answers [requestCodes][len(resultNames)]atomic.Uint64 // by row of requests
-	ended   traffic                                       // sum of closed connections
+	responses     [requestTypeCount][len(resultNames)]atomic.Uint64 // by row of requestTypes and by result
+	closedTraffic traffic                                           // total of all closed connections
 }
 
 // Class groups requests with similar durations.
@@ -61,22 +60,24 @@ type Class uint8
 
 // The classes.
 const (
-	// ClassRoute are lookups of routes, which are too frequent and too short to measure each.
-	// Instead, one is measured at most every 100 ms per connection, and all with unusual fields.
+	// ClassRoute covers route lookups, which are too frequent and too fast to time individually. The fast path
+	// times at most one lookup per connection every 100 ms. Lookups on the general path are all timed.
 	ClassRoute Class = iota
-	// ClassRegister are registrations, ClassHeartbeat heartbeats and queries of the data
-	// version, and ClassUnregister unregistrations.
+	// ClassRegister covers registrations.
 	ClassRegister
+	// ClassHeartbeat covers heartbeats and queries of the data version.
 	ClassHeartbeat
+	// ClassUnregister covers unregistrations.
 	ClassUnregister
-	// ClassList are lists of topics, clusters and members.
+	// ClassList covers lists of topics, clusters and members.
 	ClassList
-	// ClassKV are reads and writes of keys, ClassConfig of settings.
+	// ClassKV covers reads and writes of the KV config.
 	ClassKV
+	// ClassConfig covers reads and writes of settings.
 	ClassConfig
-	// ClassAdmin are changes by operators.
+	// ClassAdmin covers changes by operators.
 	ClassAdmin
-	// ClassUnknown are unsupported requests.
+	// ClassUnknown covers unsupported requests.
 	ClassUnknown
 )
 
@@ -112,21 +113,21 @@ type Answers struct {
 	Count  uint64
 }
 
-// Answers returns all counts that are not zero, and the successes of every supported code.
+// Answers returns the response counts. Zero counts are omitted, except for the "ok" count of each supported request.
 func (s *Stats) Answers() []Answers {
 	var out []Answers
-	for row := range s.answers {
-		for result := range s.answers[row] {
-			n := s.answers[row][result].Load()
+	for row := range s.responses {
+		for result := range s.responses[row] {
+			n := s.responses[row][result].Load()
 			if n > 0 || result == resultOK && row != unknownRow {
-				out = append(out, Answers{Op: requests[row].name, Result: resultNames[result], Count: n})
+				out = append(out, Answers{Op: requestTypes[row].name, Result: resultNames[result], Count: n})
 			}
 		}
 	}
 	return out
 }
 
-// Lookups returns how many requests for a route were answered, with one or that there is none.
+// Lookups returns how many route lookups got either a route or TOPIC_NOT_EXIST.
 func (s *Stats) Lookups() uint64 {
-	return s.answers[routeRow][resultOK].Load() + s.answers[routeRow][resultNotFound].Load()
+	return s.responses[routeRow][resultOK].Load() + s.responses[routeRow][resultNotFound].Load()
 }

@@ -8,55 +8,55 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// template is the frame of a response to a lookup in both header encodings, without a body. This
-// makes lookups fast without a second encoder.
+// template is a pre-encoded response to a route lookup, in both header encodings and without a body. The
+// fast path only fills in the opaque, the topic and the lengths, so it needs no encoder of its own.
 type template struct {
-	// json is split at the opaque and at the topic, if the remark has one.
+	// json is the frame with a JSON header, split where the opaque goes and where the remark names the topic.
 	json [][]byte
-	// binary is split at the topic only.
+	// binary is the frame with a binary header, split only at the topic. Its opaque has a fixed offset.
 	binary [][]byte
 }
 
 // Placeholders at which the frame is split.
 const (
-	markOpaque = 1234554321
-	markTopic  = "@topic@"
+	opaquePlaceholder = 1234554321
+	topicPlaceholder  = "@topic@"
 )
 
-// framePrefix is the size of the two lengths before a header.
-const framePrefix = 8
+// framePrefixSize is the size of the two lengths before a header.
+const framePrefixSize = 8
 
 func newTemplate(code wire.ResponseCode, remark string) template {
-	cmd := wire.Response(code, markOpaque)
+	cmd := wire.Response(code, opaquePlaceholder)
 	cmd.Remark = remark
-	asJSON, _ := cmd.AppendTo(nil, wire.JSONHeader) // all parts are constants
+	asJSON, _ := cmd.AppendTo(nil, wire.JSONHeader) // cannot fail: all inputs are constants
 	asBinary, _ := cmd.AppendTo(nil, wire.BinaryHeader)
-	mark := []byte(markTopic)
-	asJSON = bytes.Replace(asJSON, strconv.AppendInt(nil, markOpaque, 10), mark, 1)
-	return template{json: bytes.Split(asJSON, mark), binary: bytes.Split(asBinary, mark)}
+	placeholder := []byte(topicPlaceholder)
+	asJSON = bytes.Replace(asJSON, strconv.AppendInt(nil, opaquePlaceholder, 10), placeholder, 1)
+	return template{json: bytes.Split(asJSON, placeholder), binary: bytes.Split(asBinary, placeholder)}
 }
 
 // appendTo appends the frame of a response. A topic in the remark is not escaped.
 func (t *template) appendTo(dst []byte, encoding wire.HeaderType, q *lookup, body []byte) []byte {
 	start := len(dst)
 	if encoding == wire.BinaryHeader {
-		dst = appendAround(dst, t.binary, q.topic)
-		header := dst[start+framePrefix:]
+		dst = appendJoined(dst, t.binary, q.topic)
+		header := dst[start+framePrefixSize:]
 		binary.BigEndian.PutUint32(header[binaryOpaqueAt:], uint32(q.opaque))
 		binary.BigEndian.PutUint32(header[binaryRemarkSizeAt:], uint32(len(header)-binaryFieldsAt))
 	} else {
 		dst = append(dst, t.json[0]...)
 		dst = strconv.AppendInt(dst, int64(q.opaque), 10)
-		dst = appendAround(dst, t.json[1:], q.topic)
+		dst = appendJoined(dst, t.json[1:], q.topic)
 	}
-	size := len(dst) - start - framePrefix
+	size := len(dst) - start - framePrefixSize
 	binary.BigEndian.PutUint32(dst[start:], uint32(4+size+len(body)))
 	binary.BigEndian.PutUint32(dst[start+4:], uint32(encoding)<<24|uint32(size))
 	return append(dst, body...)
 }
 
-// appendAround appends the parts with the topic between them.
-func appendAround(dst []byte, parts [][]byte, topic []byte) []byte {
+// appendJoined appends the parts with the topic between them.
+func appendJoined(dst []byte, parts [][]byte, topic []byte) []byte {
 	dst = append(dst, parts[0]...)
 	for _, part := range parts[1:] {
 		dst = append(append(dst, topic...), part...)
@@ -64,7 +64,7 @@ func appendAround(dst []byte, parts [][]byte, topic []byte) []byte {
 	return dst
 }
 
-// needsEscapes reports whether valid UTF-8 cannot be copied into a JSON string as it is.
+// needsEscapes reports whether text, which must be valid UTF-8, needs escaping in a JSON string.
 func needsEscapes(text []byte) bool {
 	for _, c := range text {
 		if c < ' ' || c == '"' || c == '\\' {

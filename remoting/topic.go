@@ -8,46 +8,47 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// allTopics serves 206.
-func (c *conn) allTopics(req *wire.Command, a *answer) {
-	c.topicList(req, a, "", (*registry.Snapshot).AllTopics)
+// allTopics handles GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
+func (c *conn) allTopics(req *wire.Command, resp *response) {
+	c.respondWithTopics(req, resp, "", (*registry.Snapshot).AllTopics)
 }
 
-// topicsOfCluster serves 224. Its field is cluster, not clusterName as in other requests.
-func (c *conn) topicsOfCluster(req *wire.Command, a *answer) {
+// topicsOfCluster handles GET_TOPICS_BY_CLUSTER. The header field is named "cluster", not "clusterName" as
+// in other requests.
+func (c *conn) topicsOfCluster(req *wire.Command, resp *response) {
 	cluster := req.Ext.Text(wire.FieldCluster).Value
-	c.topicList(req, a, cluster, func(s *registry.Snapshot) ([]string, error) { return s.TopicsOfCluster(cluster) })
+	c.respondWithTopics(req, resp, cluster, func(s *registry.Snapshot) ([]string, error) { return s.TopicsOfCluster(cluster) })
 }
 
-// unitFlags are the flags that matter to the requests for topics of units, and those that must be set.
-var unitFlags = map[wire.RequestCode]struct{ among, set int32 }{
+// unitFlags holds the filter of each request for unit topics: a topic matches if topicSysFlag&mask == value.
+var unitFlags = map[wire.RequestCode]struct{ mask, value int32 }{
 	wire.GetUnitTopicList:             {registry.FlagUnit, registry.FlagUnit},
 	wire.GetHasUnitSubTopicList:       {registry.FlagUnitSub, registry.FlagUnitSub},
 	wire.GetHasUnitSubUnunitTopicList: {registry.FlagUnit | registry.FlagUnitSub, registry.FlagUnitSub},
 }
 
-// unitTopics serves 311, 312 and 313.
-func (c *conn) unitTopics(req *wire.Command, a *answer) {
+// unitTopics handles the three requests in unitFlags.
+func (c *conn) unitTopics(req *wire.Command, resp *response) {
 	want := unitFlags[wire.RequestCode(req.Code)]
-	c.topicList(req, a, "", func(s *registry.Snapshot) ([]string, error) {
-		return s.UnitTopics(func(flags int32) bool { return flags&want.among == want.set })
+	c.respondWithTopics(req, resp, "", func(s *registry.Snapshot) ([]string, error) {
+		return s.UnitTopics(func(flags int32) bool { return flags&want.mask == want.value })
 	})
 }
 
-// topicList responds with a list of topics or an error.
-func (c *conn) topicList(req *wire.Command, a *answer, arg string, names func(*registry.Snapshot) ([]string, error)) {
+// respondWithTopics responds with a list of topics or an error.
+func (c *conn) respondWithTopics(req *wire.Command, resp *response, arg string, listTopics func(*registry.Snapshot) ([]string, error)) {
 	var err error
-	a.Body, err = c.list(req, arg, func(s *registry.Snapshot) ([]byte, error) {
-		topics, err := names(s)
+	resp.Body, err = c.cachedList(req, arg, func(s *registry.Snapshot) ([]byte, error) {
+		topics, err := listTopics(s)
 		return (&wire.TopicList{Topics: topics}).AppendJSON(nil), err
 	})
 	if err != nil {
-		c.refuse(a, err)
+		c.respondWithError(resp, err)
 	}
 }
 
-// deleteTopic serves 216. The response is success even if the topic does not exist.
-func (c *conn) deleteTopic(req *wire.Command, a *answer) {
+// deleteTopic handles DELETE_TOPIC_IN_NAMESRV. The response is success even if the topic does not exist.
+func (c *conn) deleteTopic(req *wire.Command, resp *response) {
 	topic, cluster := req.Ext.Text(wire.FieldTopic).Value, req.Ext.Text(wire.FieldClusterName).Value
 	c.srv.Registry.DeleteTopic(topic, cluster, c.cause("deleteTopic"))
 	if c.srv.TopicDeleted != nil {
@@ -55,15 +56,15 @@ func (c *conn) deleteTopic(req *wire.Command, a *answer) {
 	}
 }
 
-// registerTopic serves 217. Brokers that are not registered are ignored, and the response is
-// success, as in Java.
-func (c *conn) registerTopic(req *wire.Command, a *answer) {
-	if c.refusedAsFull(req, a) {
+// registerTopic handles REGISTER_TOPIC_IN_NAMESRV. Brokers that are not registered are ignored, and the
+// response is success, as in Java.
+func (c *conn) registerTopic(req *wire.Command, resp *response) {
+	if c.refuseIfHeapFull(req, resp) {
 		return
 	}
 	rt, err := wire.DecodeRoute(req.Body)
 	if err != nil {
-		a.refuse(wire.SystemError, err.Error())
+		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
 	topic := strings.Clone(req.Ext.Text(wire.FieldTopic).Value)
@@ -82,15 +83,15 @@ func (c *conn) registerTopic(req *wire.Command, a *answer) {
 	}
 }
 
-// wipeWritePerm serves 205. The response contains the number of the broker's topics, 0 if it is
-// not registered.
-func (c *conn) wipeWritePerm(req *wire.Command, a *answer) {
+// wipeWritePerm handles WIPE_WRITE_PERM_OF_BROKER. The response contains the number of the broker's topics,
+// 0 if it is not registered.
+func (c *conn) wipeWritePerm(req *wire.Command, resp *response) {
 	n, _ := c.srv.Registry.WipeWritePerm(strings.Clone(req.Ext.Text(wire.FieldBrokerName).Value), c.cause("wipeWritePerm"))
-	a.Ext.Set(wire.FieldWipeTopicCount, strconv.Itoa(n))
+	resp.Ext.Set(wire.FieldWipeTopicCount, strconv.Itoa(n))
 }
 
-// addWritePerm serves 327 and responds like wipeWritePerm.
-func (c *conn) addWritePerm(req *wire.Command, a *answer) {
+// addWritePerm handles ADD_WRITE_PERM_OF_BROKER and responds like wipeWritePerm.
+func (c *conn) addWritePerm(req *wire.Command, resp *response) {
 	n, _ := c.srv.Registry.RestoreWritePerm(strings.Clone(req.Ext.Text(wire.FieldBrokerName).Value), c.cause("addWritePerm"))
-	a.Ext.Set(wire.FieldAddTopicCount, strconv.Itoa(n))
+	resp.Ext.Set(wire.FieldAddTopicCount, strconv.Itoa(n))
 }

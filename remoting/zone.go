@@ -8,17 +8,17 @@ import (
 	"fingerpost/registry"
 )
 
-// maxCachedZones bounds the zones for which a route is cached, as each repeats the broker sets
-// without a master.
+// maxCachedZones limits the number of zones cached per route. Each cached route takes memory for its own
+// copy of the broker sets without a master, which appear in every zone.
 const maxCachedZones = 16
 
-// zoneRoutes caches a route by zone. Its keys are the zones of the route's brokers, so that the
-// names that clients send take no memory.
+// zoneRoutes caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,
+// so clients cannot grow the cache by sending arbitrary zone names.
 type zoneRoutes struct {
 	zones [][]byte
-	// routes has the route of each zone, and last the one that all other zones share.
+	// routes[i] is the route for zones[i]. One extra element at the end serves all zones without a broker.
 	routes []atomic.Pointer[registry.Route]
-	// truncated is whether the brokers have more zones than these.
+	// truncated is true if the brokers are in more than maxCachedZones zones.
 	truncated bool
 }
 
@@ -59,5 +59,5 @@ func newZoneRoutes(rt *registry.Route) *zoneRoutes {
 }
 
 func (z *zoneRoutes) index(zone []byte) int {
-	return slices.IndexFunc(z.zones, func(known []byte) bool { return bytes.EqualFold(known, zone) })
+	return slices.IndexFunc(z.zones, func(cachedZone []byte) bool { return bytes.EqualFold(cachedZone, zone) })
 }

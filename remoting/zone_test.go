@@ -29,7 +29,7 @@ func TestCachedZoneRoutesEqualFreshOnes(t *testing.T) {
 		rt := routeInZones(zones)
 		for i := range zones + 2 {
 			for _, zone := range []string{"elsewhere", fmt.Sprint("ZONE-", i), fmt.Sprint("zone-", i)} {
-				got := encodedRoute(routeForZone(rt, []byte(zone)), wire.Strict)
+				got := cachedRouteBody(routeForZone(rt, []byte(zone)), wire.Strict)
 				if want := encodeRoute(rt.ForZone(zone), wire.Strict); !bytes.Equal(got, want) {
 					t.Errorf("%s of %d zones: got %s, want %s", zone, zones, got, want)
 				}

@@ -2,8 +2,8 @@ package wire
 
 import "hash/crc32"
 
-// BodyCRC returns the checksum of a body for the field bodyCrc32 of 103: CRC-32 (IEEE) of the
-// bytes as sent, with the top bit cleared. If the field is 0, the checksum is not verified.
+// BodyCRC returns the checksum for the bodyCrc32 field of REGISTER_BROKER: the CRC-32 (IEEE) of the body as
+// sent, with the top bit cleared. If the field is 0, the checksum is not verified.
 func BodyCRC(body []byte) int32 { return int32(crc32.ChecksumIEEE(body) & 0x7FFFFFFF) }
 
 // DataVersion is the version of a broker's topics. Versions are only compared for equality.
@@ -16,7 +16,7 @@ type DataVersion struct {
 	Counter int64
 }
 
-// AppendJSON appends v as in the body of 322 and its response.
+// AppendJSON appends v as the body of a QUERY_DATA_VERSION request or response.
 func (v DataVersion) AppendJSON(dst []byte) []byte {
 	dst = appendIntMember(dst, `{"counter":`, v.Counter)
 	dst = appendIntMember(dst, `,"stateVersion":`, v.StateVersion)
@@ -24,9 +24,9 @@ func (v DataVersion) AppendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// DecodeDataVersion decodes the body of 322 or of its response. ok is false for an empty body or
-// null. Like in Java, the default of the timestamp is now, in milliseconds, and that of the other
-// members is 0.
+// DecodeDataVersion decodes the body of a QUERY_DATA_VERSION request or response. ok is false if the body is
+// empty or null. As in Java, a missing timestamp defaults to the current time (now, in Unix milliseconds),
+// and other missing fields default to 0.
 func DecodeDataVersion(body []byte, now int64) (v DataVersion, ok bool, err error) {
 	if len(body) == 0 || string(body) == "null" {
 		return v, false, nil

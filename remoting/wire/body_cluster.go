@@ -1,21 +1,21 @@
 package wire
 
-// ClusterInfo is the response to 106: all broker groups and clusters.
+// ClusterInfo is the response to GET_BROKER_CLUSTER_INFO: all broker sets and clusters.
 type ClusterInfo struct {
-	// Brokers are the groups.
+	// Brokers is RocketMQ's brokerAddrTable, with one entry per broker name.
 	Brokers []BrokerData
-	// Clusters are the clusters.
+	// Clusters is RocketMQ's clusterAddrTable.
 	Clusters []Cluster
 }
 
-// Cluster is a cluster with the names of its groups.
+// Cluster is a cluster with its broker names.
 type Cluster struct {
 	Name    string
 	Brokers []string
 }
 
-// AppendJSON appends the response in the legacy dialect, which is used for all clients. It keeps
-// the order of Clusters and Brokers.
+// AppendJSON appends the response in the [Legacy] dialect, whatever the client's version. It keeps the order
+// of Clusters and Brokers.
 func (c *ClusterInfo) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"brokerAddrTable":{`...)
 	for i := range c.Brokers {
@@ -30,7 +30,7 @@ func (c *ClusterInfo) AppendJSON(dst []byte) []byte {
 	return append(dst, "}}"...)
 }
 
-// DecodeClusterInfo decodes the response to 106.
+// DecodeClusterInfo decodes the response to GET_BROKER_CLUSTER_INFO.
 func DecodeClusterInfo(body []byte) (*ClusterInfo, error) {
 	c := &ClusterInfo{}
 	return c, Decode(body, "cluster information", func(r *Reader) {
@@ -42,19 +42,19 @@ func DecodeClusterInfo(body []byte) (*ClusterInfo, error) {
 				c.Brokers = append(c.Brokers, b)
 			})
 		}, "clusterAddrTable", func() {
-			r.Each(func(name string) { c.Clusters = append(c.Clusters, Cluster{name, r.texts()}) })
+			r.Each(func(name string) { c.Clusters = append(c.Clusters, Cluster{name, r.readStrings()}) })
 		})
 	})
 }
 
-// MemberGroup is the response to 901: the members of a group. Cluster and Name are copied from
-// the request and omitted if it had none.
+// MemberGroup is the response to GET_BROKER_MEMBER_GROUP: the master and slaves with one broker name.
+// Cluster and Name are copied from the request, and omitted if the request lacks them.
 type MemberGroup struct {
 	Addrs         []BrokerAddr // ascending by id
 	Cluster, Name Text
 }
 
-// AppendJSON appends the response in the legacy dialect.
+// AppendJSON appends the response in the [Legacy] dialect.
 func (g *MemberGroup) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"brokerMemberGroup":{"brokerAddrs":`...)
 	dst = appendAddrs(dst, g.Addrs, Legacy)

@@ -6,13 +6,13 @@ import (
 	"strconv"
 )
 
-// TopicMapping is the logical queues of a static topic on a broker.
+// TopicMapping is RocketMQ's TopicQueueMappingInfo: the logical queues of a static topic on one broker.
 type TopicMapping struct {
 	// Topic is the topic field of the mapping, omitted if empty.
 	Topic       string
 	Broker      string // the broker's name, "bname"
-	Scope       string // HasScope tells "" from none; Java's default is "__global__"
-	HasScope    bool
+	Scope       string // Java's default is "__global__"
+	HasScope    bool   // distinguishes an empty Scope from null
 	Epoch       int64
 	TotalQueues int32
 	Dirty       bool
@@ -20,7 +20,8 @@ type TopicMapping struct {
 	IDs []QueueID
 }
 
-// QueueID is a logical queue and its physical queue. It is the type that package registry has.
+// QueueID maps a logical queue to its physical queue. It is an alias, so that package registry can use the
+// same type without a conversion.
 type QueueID = struct{ Logical, Physical int32 }
 
 func compareIDs(a, b QueueID) int { return cmp.Compare(a.Logical, b.Logical) }
@@ -31,7 +32,7 @@ const defaultScope = "__global__"
 // dialect writes larger ones in quotes.
 const maxSafeInt = 1<<53 - 1
 
-// AppendJSON appends the mapping as in a registration and a route.
+// AppendJSON appends the mapping in the form that registrations and routes use.
 func (m *TopicMapping) AppendJSON(dst []byte, d Dialect) []byte {
 	dst = append(dst, '{')
 	if m.Broker != "" {

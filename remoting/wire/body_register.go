@@ -32,14 +32,14 @@ type TopicConfig struct {
 	Attributes []Field
 }
 
-// RegisterBody is the body of a registration (103).
+// RegisterBody is the body of REGISTER_BROKER.
 type RegisterBody struct {
 	DataVersion DataVersion
-	// FilterServers are those of the broker. If it is nil, which is written as an empty list,
-	// the registration does not change them.
+	// FilterServers lists the broker's filter servers. If it is nil, the broker keeps the filter servers that it
+	// registered before. nil is encoded as an empty list.
 	FilterServers []string
 	Topics        []TopicConfig
-	// Mappings are those of static topics, by topic.
+	// Mappings holds the queue mappings of static topics, by topic name.
 	Mappings map[string]TopicMapping
 	// Skipped is the number of topics and mappings that were ignored because they had no name.
 	Skipped int
@@ -48,20 +48,19 @@ type RegisterBody struct {
 // The limits of a registration. Java limits only the frame to 16 MiB, which is enough for about
 // 65,000 topics.
 const (
-	maxTopics        = 1 << 18 // and mappings
+	defaultMaxTopics = 1 << 18 // also limits the number of mappings
 	maxFilterServers = 1 << 12
 )
 
-// DecodeRegister decodes the body of a registration (103) with the given version and compressed
-// field. now, in milliseconds, is the default timestamp of the data version. An empty body is a
-// registration without topics whose data version is zero. The error is a *BodyError.
+// DecodeRegister decodes the body of REGISTER_BROKER. v and compressed come from the request's header. now,
+// in Unix milliseconds, is the default timestamp of the data version. An empty body yields no topics and a
+// zero data version. The error is a *BodyError.
 //
-// It accepts what brokers send, and more: collections may be null or missing; topics without a name
-// and mappings without a broker are counted and ignored; a zlib stream is recognized by its first
-// bytes even if the header does not announce it; and one from a 5.x broker may lack the mappings.
+// Decoding is lenient. Collections may be null or missing. Topics without a name and mappings without a
+// broker are counted and ignored. A zlib stream is recognized by its first bytes even if compressed is
+// false. A compressed body from a 5.x broker may lack the mappings.
 //
-// Strings of the result may be parts of body, so clone those that are kept, and leave body unchanged
-// until then.
+// Strings in the result may point into body. Clone the strings that you keep before body is changed or reused.
 func DecodeRegister(body []byte, v Version, compressed bool, now int64) (*RegisterBody, error) {
 	return new(Limits).DecodeRegister(body, v, compressed, now)
 }
@@ -76,15 +75,15 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int
 		return b, nil
 	}
 	b.DataVersion.Timestamp = now
-	b.Topics = slices.Grow((*topicBuffers.Get().(*[]TopicConfig))[:0], len(body)/200) // about as many as there are
-	// A copy would make a changed registration a quarter slower.
+	b.Topics = slices.Grow((*topicBuffers.Get().(*[]TopicConfig))[:0], len(body)/200) // a topic takes about 200 bytes
+	// Copying the body would make handling a changed registration about 25% slower.
 	text := unsafe.String(&body[0], len(body))
 	var err error
 	switch {
 	case v < V3_0_11:
 		err = decodeText(text, "topic table", len(text), l.applyTo(b.readTopics))
 	case compressed || isZlib(body):
-		err = b.inflate(body, v, l)
+		err = b.decodeCompressed(body, v, l)
 	default:
 		err = decodeText(text, "register body", len(text), l.applyTo(b.read))
 	}
@@ -94,15 +93,15 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int
 	return b, nil
 }
 
-// maxReusedTopics is the number of topics up to which their memory is used again. More are rare.
-const maxReusedTopics = 1 << 16
+// maxPooledTopics is the capacity of the largest buffer that is returned to a pool. Larger registrations are rare.
+const maxPooledTopics = 1 << 16
 
-// topicBuffers are the topics of released bodies.
+// topicBuffers pools the Topics slices of released bodies; see [RegisterBody.Release].
 var topicBuffers = sync.Pool{New: func() any { return new([]TopicConfig) }}
 
 // Release empties b, so that the next registration can use the memory of Topics.
 func (b *RegisterBody) Release() {
-	if cap(b.Topics) <= maxReusedTopics {
+	if cap(b.Topics) <= maxPooledTopics {
 		clear(b.Topics)
 		*b = RegisterBody{Topics: b.Topics}
 		topicBuffers.Put(&b.Topics)
@@ -117,20 +116,20 @@ func (b *RegisterBody) read(r *Reader) {
 	r.Object("filterServerList", func() { b.readFilterServers(r) }, "topicConfigSerializeWrapper", func() { b.readTopics(r) })
 }
 
-// readTopics reads the topics with their data version and mappings, which is the whole body of
-// older brokers.
+// readTopics reads a TopicConfigSerializeWrapper: the topics with their data version and mappings. Brokers
+// before 3.0.11 send it as the whole body.
 func (b *RegisterBody) readTopics(r *Reader) {
 	r.Object("dataVersion", func() { b.DataVersion.read(r) }, "topicConfigTable", func() {
 		var t TopicConfig
-		var before, after string // how t was written around its name; after is "" if that is unknown
-		r.Each(func(string) {    // the name inside counts
-			// Most topics of a broker differ only in the name.
-			if name, ok := r.between(before, after); ok {
+		var prefix, suffix string // the JSON of t before and after its name; suffix is "" if unknown
+		r.Each(func(string) {     // the key is ignored in favor of the topicName field
+			// Most topics of a broker differ only in the name, so try to reuse the previous topic's configuration.
+			if name, ok := r.readNameBetween(prefix, suffix); ok {
 				t.Name = name
 			} else {
-				begin := r.i
+				begin := r.pos
 				t.read(r)
-				before, after = around(r.s[begin:r.i], t.Name)
+				prefix, suffix = splitAroundName(r.input[begin:r.pos], t.Name)
 			}
 			b.addTopic(r, t)
 		})
@@ -139,36 +138,36 @@ func (b *RegisterBody) readTopics(r *Reader) {
 	})
 }
 
-// around returns what stands before and after the name in a topic.
-func around(topic, name string) (before, after string) {
+// splitAroundName returns the JSON before and after the value of topicName, or empty strings if it is not found.
+func splitAroundName(topicJSON, name string) (prefix, suffix string) {
 	const field = `"topicName":"`
-	i := strings.Index(topic, field+name+`"`)
+	i := strings.Index(topicJSON, field+name+`"`)
 	if i < 0 {
 		return "", ""
 	}
 	i += len(field)
-	return topic[:i], topic[i+len(name):]
+	return topicJSON[:i], topicJSON[i+len(name):]
 }
 
-// between reads the next topic if it is written like before and after around its name.
-func (r *Reader) between(before, after string) (name string, ok bool) {
-	rest := r.s[r.i:]
-	if after == "" || !strings.HasPrefix(rest, before) {
+// readNameBetween consumes the next topic if its JSON is exactly prefix + name + suffix, and returns the name.
+func (r *Reader) readNameBetween(prefix, suffix string) (name string, ok bool) {
+	rest := r.input[r.pos:]
+	if suffix == "" || !strings.HasPrefix(rest, prefix) {
 		return "", false
 	}
-	rest = rest[len(before):]
+	rest = rest[len(prefix):]
 	end := strings.IndexByte(rest, '"')
-	if end < 0 || !strings.HasPrefix(rest[end:], after) || strings.IndexByte(rest[:end], '\\') >= 0 {
+	if end < 0 || !strings.HasPrefix(rest[end:], suffix) || strings.IndexByte(rest[:end], '\\') >= 0 {
 		return "", false
 	}
-	r.i += len(before) + end + len(after)
+	r.pos += len(prefix) + end + len(suffix)
 	return rest[:end], true
 }
 
 func (t *TopicConfig) read(r *Reader) {
 	*t = TopicConfig{ReadQueues: DefaultQueues, WriteQueues: DefaultQueues, Perm: DefaultPerm}
 	r.Object("topicName", &t.Name, "readQueueNums", &t.ReadQueues, "writeQueueNums", &t.WriteQueues, "perm", &t.Perm,
-		"topicSysFlag", &t.SysFlag, "order", &t.Order, "attributes", func() { t.Attributes = r.fields(nil) },
+		"topicSysFlag", &t.SysFlag, "order", &t.Order, "attributes", func() { t.Attributes = r.readFields(nil) },
 		"topicFilterType", func() { t.MultiTag = r.text() == multiTag })
 }
 
@@ -181,8 +180,8 @@ func (b *RegisterBody) readFilterServers(r *Reader) {
 	if b.FilterServers = nil; r.peek() == '[' {
 		b.FilterServers = []string{}
 	}
-	if b.FilterServers = append(b.FilterServers, r.texts()...); len(b.FilterServers) > maxFilterServers {
-		r.overLimit("filter servers", maxFilterServers)
+	if b.FilterServers = append(b.FilterServers, r.readStrings()...); len(b.FilterServers) > maxFilterServers {
+		r.failOverLimit("filter servers", maxFilterServers)
 	}
 }
 
@@ -191,13 +190,14 @@ func (b *RegisterBody) addTopic(r *Reader, t TopicConfig) {
 	case t.Name == "":
 		b.Skipped++
 	case len(b.Topics) == r.maxTopics:
-		r.overLimit("topics", r.maxTopics)
+		r.failOverLimit("topics", r.maxTopics)
 	default:
 		b.Topics = append(b.Topics, t)
 	}
 }
 
-// readMapping reads the mapping of a topic. In a compressed body, only the mapping has its name.
+// readMapping reads the queue mapping of a static topic. For a compressed body, topic is "", and the name
+// comes from the mapping itself.
 func (b *RegisterBody) readMapping(r *Reader, topic string) {
 	var m TopicMapping
 	m.read(r)
@@ -205,7 +205,7 @@ func (b *RegisterBody) readMapping(r *Reader, topic string) {
 	case m.Broker == "" || topic == "":
 		b.Skipped++
 	case len(b.Mappings) == r.maxTopics:
-		r.overLimit("mappings", r.maxTopics)
+		r.failOverLimit("mappings", r.maxTopics)
 	default:
 		if b.Mappings == nil {
 			b.Mappings = make(map[string]TopicMapping)

@@ -7,35 +7,34 @@ import (
 	"strings"
 )
 
-// Route is the response to 105 and the body of 217.
+// Route is RocketMQ's TopicRouteData, which GET_ROUTEINFO_BY_TOPIC returns and REGISTER_TOPIC_IN_NAMESRV sends.
 type Route struct {
 	Brokers []BrokerData
-	// FilterServers are those of each address that has any, sorted by address.
+	// FilterServers has an entry for each broker that has filter servers, sorted by broker address.
 	FilterServers []FilterServers
-	// OrderTopicConf is the topic's order configuration; HasOrderTopicConf is whether it has
-	// one.
+	// OrderTopicConf is the topic's order configuration. HasOrderTopicConf distinguishes an empty string from null.
 	OrderTopicConf    string
 	HasOrderTopicConf bool
 	Queues            []QueueData
-	// Mappings are those of a static topic, sorted by broker. HasMappings is whether the
-	// table is present, even if it is empty.
+	// Mappings holds the queue mappings of a static topic, sorted by broker name. HasMappings distinguishes an
+	// empty table from null.
 	Mappings    []TopicMapping
 	HasMappings bool
 }
 
-// BrokerData is the brokers with one name.
+// BrokerData is a broker set: the master and slaves that share a broker name.
 type BrokerData struct {
 	// Addrs are sorted by id; 0 is the master.
 	Addrs              []BrokerAddr
 	Name               string
 	Cluster            string
 	EnableActingMaster bool
-	// Zone is the zone of the group; HasZone is whether it has one.
+	// Zone is the zone of the broker set. HasZone distinguishes an empty string from null.
 	Zone    string
 	HasZone bool
 }
 
-// BrokerAddr is a member of a group.
+// BrokerAddr is the id and address of one member of a broker set.
 type BrokerAddr struct {
 	ID   int64
 	Addr string
@@ -47,7 +46,7 @@ type FilterServers struct {
 	Servers []string
 }
 
-// QueueData is the queues of a topic on one broker group.
+// QueueData describes the queues of a topic on one broker set.
 type QueueData struct {
 	Broker      string
 	ReadQueues  int32
@@ -56,8 +55,8 @@ type QueueData struct {
 	SysFlag     int32
 }
 
-// AppendJSON appends the route. It keeps the order of Brokers and Queues and sorts the rest. It
-// does not allocate if the rest is already sorted.
+// AppendJSON appends the route. It keeps the order of Brokers and Queues, and writes addresses, filter
+// servers and mappings in sorted order. It does not allocate if these are already sorted.
 func (t *Route) AppendJSON(dst []byte, d Dialect) []byte {
 	dst = append(dst, `{"brokerDatas":[`...)
 	for i := range t.Brokers {
@@ -92,7 +91,7 @@ func (t *Route) AppendJSON(dst []byte, d Dialect) []byte {
 	return append(dst, '}')
 }
 
-// AppendJSON appends the group as in a route and in the cluster information.
+// AppendJSON appends the broker set in the form that [Route] and [ClusterInfo] use.
 func (b *BrokerData) AppendJSON(dst []byte, d Dialect) []byte {
 	dst = append(dst, `{"brokerAddrs":`...)
 	dst = appendAddrs(dst, b.Addrs, d)
@@ -106,7 +105,7 @@ func (b *BrokerData) AppendJSON(dst []byte, d Dialect) []byte {
 	return append(dst, '}')
 }
 
-// appendAddrs appends addresses by id in ascending order. There must be no blanks, because the Go
+// appendAddrs appends addresses by id in ascending order. There must be no spaces, because RocketMQ's Go
 // client splits this object at its commas and colons.
 func appendAddrs(dst []byte, addrs []BrokerAddr, d Dialect) []byte {
 	dst = append(dst, '{')
@@ -129,8 +128,8 @@ func (q *QueueData) appendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// DecodeRoute decodes a route in either dialect: the response to 105 and the body of 217. An
-// empty body or null is an empty route. Groups and queues without a name are ignored.
+// DecodeRoute decodes a route in either [Dialect]. An empty or null body is an empty route. Broker and queue
+// entries without a broker name are ignored.
 func DecodeRoute(body []byte) (*Route, error) {
 	t := &Route{}
 	if len(body) == 0 {
@@ -148,7 +147,7 @@ func (t *Route) read(r *Reader) {
 			}
 		})
 	}, "filterServerTable", func() {
-		r.Each(func(addr string) { t.FilterServers = append(t.FilterServers, FilterServers{addr, r.texts()}) })
+		r.Each(func(addr string) { t.FilterServers = append(t.FilterServers, FilterServers{addr, r.readStrings()}) })
 	}, "orderTopicConf", func() {
 		t.OrderTopicConf, t.HasOrderTopicConf = r.Text()
 	}, "queueDatas", func() {

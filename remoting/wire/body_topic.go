@@ -1,8 +1,8 @@
 package wire
 
-// TopicList is the response to the requests for lists of topics: 206, 224, 304 and 311 to 313.
+// TopicList is the response to every request that lists topics, such as GET_TOPICS_BY_CLUSTER.
 type TopicList struct {
-	// BrokerAddr is the address of any broker, in the response to 304 only.
+	// BrokerAddr is the address of an arbitrary broker. Only GET_SYSTEM_TOPIC_LIST_FROM_NS sets it.
 	BrokerAddr Text
 	Topics     []string
 }
@@ -22,11 +22,12 @@ func (l *TopicList) AppendJSON(dst []byte) []byte {
 func DecodeTopicList(body []byte) (*TopicList, error) {
 	l := &TopicList{}
 	return l, Decode(body, "topic list", func(r *Reader) {
-		r.Object("brokerAddr", func() { l.BrokerAddr.Value, l.BrokerAddr.Present = r.Text() }, "topicList", func() { l.Topics = r.texts() })
+		r.Object("brokerAddr", func() { l.BrokerAddr.Value, l.BrokerAddr.Present = r.Text() }, "topicList", func() { l.Topics = r.readStrings() })
 	})
 }
 
-// AppendKVTable appends the entries of a namespace as in the responses to 219 and 103.
+// AppendKVTable appends the entries of a namespace as a KVTable, the response body of
+// GET_KVLIST_BY_NAMESPACE and REGISTER_BROKER.
 func AppendKVTable(dst []byte, entries []Field) []byte {
 	return append(appendFields(append(dst, `{"table":`...), entries), '}')
 }
@@ -34,7 +35,7 @@ func AppendKVTable(dst []byte, entries []Field) []byte {
 // DecodeKVTable decodes the entries of a namespace, without null values.
 func DecodeKVTable(body []byte) (entries []Field, err error) {
 	err = Decode(body, "key-value table", func(r *Reader) {
-		r.Object("table", func() { entries = r.fields(nil) })
+		r.Object("table", func() { entries = r.readFields(nil) })
 	})
 	return entries, err
 }

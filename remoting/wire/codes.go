@@ -5,7 +5,7 @@ import "strconv"
 // RequestCode is the code of a request.
 type RequestCode int32
 
-// The requests that a name server serves, and the one that it sends (905).
+// The requests that a name server handles or sends.
 const (
 	PutKVConfig                  RequestCode = 100
 	GetKVConfig                  RequestCode = 101

@@ -15,8 +15,7 @@ const (
 	FlagOneway = 1 << 1
 )
 
-// MaxFields is the maximum number of fields in a header. Java has no such limit, but its headers
-// are far below it.
+// MaxFields is the maximum number of fields in a header. RocketMQ has no such limit, but sends far fewer fields.
 const MaxFields = 256
 
 // Field is an extension field of a header, or an entry of a key-value table.
@@ -24,7 +23,7 @@ type Field struct {
 	Name, Value string
 }
 
-// Fields are extension fields in order. If a name is repeated, the last one counts.
+// Fields holds the extFields of a header in order. If a name is repeated, the last value wins.
 type Fields []Field
 
 // Get returns the value of a field.
@@ -58,11 +57,10 @@ type Command struct {
 	// unique across connections.
 	Opaque int32
 	Flag   int32
-	// Remark is a message. HasRemark is whether it is present, even if it is empty.
+	// Remark is a message, usually an error text. HasRemark distinguishes an empty remark from null.
 	Remark    string
 	HasRemark bool
-	// Ext are the typed fields. HasExt is whether the JSON header has them, even if the set is
-	// empty.
+	// Ext holds the extFields. HasExt distinguishes an empty extFields object from a missing one in a JSON header.
 	Ext    Fields
 	HasExt bool
 	// Body is nil if there is none.
@@ -75,12 +73,12 @@ func (c *Command) IsResponse() bool { return c.Flag&FlagResponse != 0 }
 // IsOneway reports whether the request must not get a response.
 func (c *Command) IsOneway() bool { return c.Flag&FlagOneway != 0 }
 
-// Decode sets c to the command in f. c.Body is f.Body and is valid as long as the buffer of f.
-// All strings of c share one copy of the header, so clone short ones that are kept. c.Ext is
-// reused.
+// Decode sets c to the command in f, reusing the memory of c.Ext. c.Body is f.Body, not a copy. All strings
+// in c point into one copy of the header, so clone a string before keeping it, or it keeps the whole header
+// in memory.
 //
-// Decoding needs at most 8 times the length of the header plus 32 KiB. The error is a *FrameError:
-// the connection must be closed, because no response can be matched to the request.
+// Decoding allocates at most 8 times the size of the header plus 32 KiB. The error is a *FrameError: the
+// connection must be closed, because no response can be matched to the request.
 func (c *Command) Decode(f Frame) error {
 	*c = Command{Ext: c.Ext[:0], Body: f.Body}
 	if f.Type == BinaryHeader {
@@ -105,27 +103,28 @@ func (c *Command) AppendTo(dst []byte, t HeaderType) ([]byte, error) {
 	return finishFrame(dst, start, t, c.Body)
 }
 
-// finishFrame appends the body to a frame whose header ends dst, and sets the prefix at start.
+// finishFrame completes the frame at dst[start:], whose header is already written: it fills in the lengths
+// and the header type, and appends the body.
 func finishFrame(dst []byte, start int, t HeaderType, body []byte) ([]byte, error) {
-	header := len(dst) - start - prefixSize
-	if header > MaxHeader {
-		return dst[:start], fmt.Errorf("header of %d bytes exceeds %d", header, MaxHeader)
+	headerSize := len(dst) - start - prefixSize
+	if headerSize > MaxHeader {
+		return dst[:start], fmt.Errorf("header of %d bytes exceeds %d", headerSize, MaxHeader)
 	}
-	total := int64(header) + prefixSize - lengthSize + int64(len(body))
+	total := int64(headerSize) + prefixSize - lengthSize + int64(len(body))
 	if total > math.MaxInt32 {
 		return dst[:start], fmt.Errorf("body of %d bytes makes the frame exceed %d", len(body), math.MaxInt32)
 	}
 	binary.BigEndian.PutUint32(dst[start:], uint32(total))
-	binary.BigEndian.PutUint32(dst[start+lengthSize:], uint32(t)<<24|uint32(header))
+	binary.BigEndian.PutUint32(dst[start+lengthSize:], uint32(t)<<24|uint32(headerSize))
 	return append(dst, body...), nil
 }
 
-// Request returns a request of the given code as a Java peer of our version makes it.
+// Request returns a request that identifies its sender as Java RocketMQ 5.5.0.
 func Request(code RequestCode, ext Fields, body []byte) *Command {
 	return &Command{Code: int32(code), Version: V5_5_0, Ext: ext, HasExt: ext != nil, Body: body}
 }
 
-// Response returns an answer to the request with that opaque.
+// Response returns a response to the request with the given opaque.
 func Response(code ResponseCode, opaque int32) *Command {
 	return &Command{Code: int32(code), Version: V5_5_0, Opaque: opaque, Flag: FlagResponse}
 }

@@ -20,7 +20,7 @@
 // A UTF-8 object. Its members, in the order in which they are written:
 //
 //	code                     int32   request code or response code
-//	extFields                object  the typed fields, every value a string
+//	extFields                object  request-specific fields, every value a string
 //	flag                     int32   bit 0 response, bit 1 oneway
 //	language                 string  the sender's language by name
 //	opaque                   int32   id of the request, repeated in the response

@@ -25,20 +25,18 @@ const (
 	// RocketMQ unless com.rocketmq.remoting.frameMaxLength is set.
 	DefaultMaxFrame = 16 << 20
 
-	// maxReceived is the maximum size of a received header. The Java NameServer has no such limit,
-	// but headers are usually under 2 KiB, and even large order configurations (100) are far
-	// below this.
-	maxReceived = 1 << 20
+	// defaultMaxHeader is the default of [Limits.Header]. The Java NameServer has no such limit, but headers are
+	// usually under 2 KiB, and even a PUT_KV_CONFIG with a large order configuration is far below the limit.
+	defaultMaxHeader = 1 << 20
 
-	// MaxHeader is the largest size that a frame can contain: 24 bits.
+	// MaxHeader is the largest header size that the 24-bit length field can express.
 	MaxHeader = 1<<24 - 1
 
 	lengthSize = 4              // length field
-	prefixSize = lengthSize + 4 // length field and header word
+	prefixSize = lengthSize + 4 // length field, header type and header length
 )
 
-// Frame is a frame that has not been decoded. Header and Body are parts of the buffer that
-// contains it.
+// Frame is a frame that has not been decoded. Header and Body point into the receive buffer.
 type Frame struct {
 	Type   HeaderType
 	Header []byte
@@ -46,11 +44,11 @@ type Frame struct {
 	Body []byte
 }
 
-// DropBody removes the incomplete body of the frame at start, whose header has this size, from the
-// end of b.
-func DropBody(b []byte, start, header int) []byte {
-	binary.BigEndian.PutUint32(b[start:], uint32(prefixSize-lengthSize+header))
-	return b[:start+prefixSize+header]
+// DropBody turns the incomplete frame at b[start:] into a complete frame without a body. It rewrites the
+// length field and returns b truncated after the header.
+func DropBody(b []byte, start, headerSize int) []byte {
+	binary.BigEndian.PutUint32(b[start:], uint32(prefixSize-lengthSize+headerSize))
+	return b[:start+prefixSize+headerSize]
 }
 
 // FrameError is an invalid frame or header. The connection must be closed without a response.
@@ -67,32 +65,32 @@ func badFrame(format string, args ...any) *FrameError {
 	return &FrameError{Reason: fmt.Sprintf(format, args...)}
 }
 
-// SplitFrame splits the first frame from the received bytes b. most is its maximum size; 0 means
+// SplitFrame splits the first frame from the received bytes b. maxSize limits the size of the frame; 0 means
 // DefaultMaxFrame.
 //
-// If the frame is complete, ok is true and size is the number of bytes to discard. Otherwise size
-// is the size of the complete frame, or 0 if b has fewer than four bytes, and f has the header if
-// that is complete. The error is a *FrameError, which is returned as soon as it can be detected.
-// SplitFrame copies nothing, and allocates only for an error.
-func SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err error) {
-	return new(Limits).SplitFrame(b, most)
+// If the frame is complete, ok is true and size is the number of bytes consumed. Otherwise size is the
+// announced size of the frame (0 if b has fewer than four bytes), and f.Header is set if the whole header
+// has arrived. An invalid frame yields a *FrameError as early as possible. SplitFrame copies nothing, and
+// allocates only for an error.
+func SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, err error) {
+	return new(Limits).SplitFrame(b, maxSize)
 }
 
 // SplitFrame is [SplitFrame] with these limits.
-func (l *Limits) SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err error) {
+func (l *Limits) SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, err error) {
 	if len(b) < lengthSize {
 		return f, 0, false, nil
 	}
-	whole := int64(int32(binary.BigEndian.Uint32(b))) + lengthSize
-	switch limit := int64(cmp.Or(most, DefaultMaxFrame)); {
-	case whole < prefixSize:
-		return f, 0, false, badFrame("invalid frame length %d", whole-lengthSize)
-	case whole > limit:
-		err := badFrame("frame of %d bytes exceeds the limit of %d", whole, limit)
+	frameSize := int64(int32(binary.BigEndian.Uint32(b))) + lengthSize
+	switch limit := int64(cmp.Or(maxSize, DefaultMaxFrame)); {
+	case frameSize < prefixSize:
+		return f, 0, false, badFrame("invalid frame length %d", frameSize-lengthSize)
+	case frameSize > limit:
+		err := badFrame("frame of %d bytes exceeds the limit of %d", frameSize, limit)
 		err.OverLimit = true
 		return f, 0, false, err
 	}
-	size = int(whole)
+	size = int(frameSize)
 	if len(b) < prefixSize {
 		return f, size, false, nil
 	}
@@ -101,7 +99,7 @@ func (l *Limits) SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err
 	switch {
 	case f.Type > BinaryHeader:
 		return f, 0, false, badFrame("unknown header type %d", f.Type)
-	case end > size, end > prefixSize+cmp.Or(l.Header, maxReceived):
+	case end > size, end > prefixSize+cmp.Or(l.Header, defaultMaxHeader):
 		return f, 0, false, badFrame("header of %d bytes in a frame of %d", end-prefixSize, size)
 	}
 	if len(b) >= end {
@@ -116,12 +114,11 @@ func (l *Limits) SplitFrame(b []byte, most int) (f Frame, size int, ok bool, err
 	return f, size, true, nil
 }
 
-// ReadFrame reads the next frame from r. It needs memory for the received bytes, not for the length
-// in the frame.
+// ReadFrame reads the next frame from r. It allocates memory as bytes arrive, not for the announced length.
 //
 // The error is io.EOF if r ends between two frames, io.ErrUnexpectedEOF if it ends within one, a
 // *FrameError, or an error of r.
-func ReadFrame(r io.Reader, most int) (Frame, error) {
+func ReadFrame(r io.Reader, maxSize int) (Frame, error) {
 	var in []byte
 	for want := prefixSize; ; {
 		for len(in) < want {
@@ -136,7 +133,7 @@ func ReadFrame(r io.Reader, most int) (Frame, error) {
 				return Frame{}, err
 			}
 		}
-		f, size, ok, err := SplitFrame(in, most)
+		f, size, ok, err := SplitFrame(in, maxSize)
 		if err != nil || ok {
 			return f, err
 		}

@@ -91,7 +91,7 @@ func checkAgain(t *testing.T, c *Command) {
 			t.Fatalf("%v header that was written cannot be read: %v\n%q", typ, err, cut.Header)
 		}
 		want := *c
-		if typ == JSONHeader && !want.Language.known() {
+		if typ == JSONHeader && !want.Language.hasName() {
 			want.Language = Java // left out, as null is
 		}
 		if typ == BinaryHeader { // empty texts and empty sets are none there
@@ -272,8 +272,8 @@ func FuzzReader(f *testing.F) {
 		var ok bool
 		for _, read := range []func(*Reader){
 			func(r *Reader) { text, _ = r.Text() }, func(r *Reader) { r.Each(func(string) { r.Int() }) },
-			func(r *Reader) { r.Object("a", &n, "b", &text, "c", &ok) }, func(r *Reader) { r.fields(nil) },
-			func(r *Reader) { r.texts() }, new(BrokerData).read, new(TopicMapping).read,
+			func(r *Reader) { r.Object("a", &n, "b", &text, "c", &ok) }, func(r *Reader) { r.readFields(nil) },
+			func(r *Reader) { r.readStrings() }, new(BrokerData).read, new(TopicMapping).read,
 		} {
 			if err := Decode(in, "value", read); err != nil && !strings.HasPrefix(err.Error(), "value, byte ") {
 				t.Fatal(err)

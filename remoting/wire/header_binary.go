@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	binaryMin    = 21                     // without a remark and fields
-	maxKeyLength = math.MaxInt16          // signed 16 bit
-	notUTF8      = string(utf8.RuneError) // what Java reads for bytes that are no UTF-8
+	minBinaryHeaderSize = 21                     // without a remark and fields
+	maxKeyLength        = math.MaxInt16          // signed 16 bit
+	replacementChar     = string(utf8.RuneError) // what Java decodes invalid UTF-8 to
 )
 
 func (c *Command) decodeBinary(h []byte) error {
-	if len(h) < binaryMin {
+	if len(h) < minBinaryHeaderSize {
 		return badFrame("binary header of %d bytes", len(h))
 	}
 	c.Code = int32(int16(binary.BigEndian.Uint16(h)))
@@ -23,25 +23,25 @@ func (c *Command) decodeBinary(h []byte) error {
 	c.Version = Version(int16(binary.BigEndian.Uint16(h[3:])))
 	c.Opaque = int32(binary.BigEndian.Uint32(h[5:]))
 	c.Flag = int32(binary.BigEndian.Uint32(h[9:]))
-	remark, rest, ok := cutText(string(h[13:]), 4) // shared by all strings
+	remark, rest, ok := cutLengthPrefixed(string(h[13:]), 4) // all strings of c share this one copy
 	if !ok || len(rest) < 4 {
 		return badFrame("invalid length of the remark in a binary header")
 	}
-	c.Remark, c.HasRemark = validUTF8(remark), remark != ""
+	c.Remark, c.HasRemark = toValidUTF8(remark), remark != ""
 	size := int32(binary.BigEndian.Uint32([]byte(rest[:4])))
 	if c.HasExt = size > 0; !c.HasExt {
 		return nil
 	}
 	// Bytes after the fields are ignored. The Java NameServer treats them as part of the body,
 	// but no program sends any.
-	fields, _, ok := cutText(rest, 4)
+	fields, _, ok := cutLengthPrefixed(rest, 4)
 	for ok && fields != "" && len(c.Ext) < MaxFields {
 		var name, value string
-		if name, fields, ok = cutText(fields, 2); ok {
-			value, fields, ok = cutText(fields, 4)
+		if name, fields, ok = cutLengthPrefixed(fields, 2); ok {
+			value, fields, ok = cutLengthPrefixed(fields, 4)
 		}
 		if name != "" && value != "" {
-			c.Ext = append(c.Ext, Field{validUTF8(name), validUTF8(value)})
+			c.Ext = append(c.Ext, Field{toValidUTF8(name), toValidUTF8(value)})
 		}
 	}
 	if !ok || fields != "" {
@@ -50,8 +50,8 @@ func (c *Command) decodeBinary(h []byte) error {
 	return nil
 }
 
-// cutText cuts a text off s, which begins with its length in this many bytes.
-func cutText(s string, width int) (text, rest string, ok bool) {
+// cutLengthPrefixed cuts a length-prefixed string off the start of s. width is the size of the prefix in bytes.
+func cutLengthPrefixed(s string, width int) (text, rest string, ok bool) {
 	if len(s) < width {
 		return "", "", false
 	}
@@ -59,18 +59,18 @@ func cutText(s string, width int) (text, rest string, ok bool) {
 	for i := range width {
 		length = length<<8 | uint64(s[i])
 	}
-	if s = s[width:]; length > uint64(len(s)) { // or negative
+	if s = s[width:]; length > uint64(len(s)) { // a negative length reads as a large one
 		return "", "", false
 	}
 	return s[:length], s[length:], true
 }
 
-// validUTF8 replaces bytes that are not valid UTF-8.
-func validUTF8(s string) string {
+// toValidUTF8 replaces bytes that are not valid UTF-8.
+func toValidUTF8(s string) string {
 	if utf8.ValidString(s) {
 		return s
 	}
-	return strings.ToValidUTF8(s, notUTF8)
+	return strings.ToValidUTF8(s, replacementChar)
 }
 
 func (c *Command) appendBinaryHeader(dst []byte) ([]byte, error) {

@@ -12,7 +12,7 @@ func (c *Command) decodeJSON(h []byte) error {
 			c.Remark, c.HasRemark = r.Text()
 		}, "extFields", func() {
 			c.HasExt = r.peek() == '{'
-			c.Ext = r.fields(c.Ext[:0])
+			c.Ext = r.readFields(c.Ext[:0])
 		})
 	})
 	if err != nil {
@@ -28,7 +28,7 @@ func (c *Command) appendJSONHeader(dst []byte) []byte {
 		dst = appendFields(append(dst, `,"extFields":`...), c.Ext)
 	}
 	dst = appendIntMember(dst, `,"flag":`, c.Flag)
-	if c.Language.known() {
+	if c.Language.hasName() {
 		dst = appendTextMember(dst, `,"language":`, languageNames[c.Language])
 	}
 	dst = appendIntMember(dst, `,"opaque":`, c.Opaque)

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// The names of typed fields in extFields.
+// The names of RocketMQ's header fields in extFields.
 const (
 	FieldAcceptStrictJSON  = "acceptStandardJsonOnly"
 	FieldAddTopicCount     = "addTopicCount"
@@ -14,7 +14,7 @@ const (
 	FieldBrokerID          = "brokerId"
 	FieldBrokerName        = "brokerName"
 	FieldChanged           = "changed"
-	FieldCluster           = "cluster" // of 224 only
+	FieldCluster           = "cluster" // only in GET_TOPICS_BY_CLUSTER
 	FieldClusterName       = "clusterName"
 	FieldCompressed        = "compressed"
 	FieldEnableActing      = "enableActingMaster"
@@ -34,41 +34,43 @@ const (
 	FieldZoneName          = "__ZONE_NAME"
 )
 
-// Additional typed fields of Fingerpost. If a request 106 has FieldDigests, the response
-// contains the server's epoch and the digest of its topics, so that two Fingerposts can compare
-// themselves without sending all topics. Other servers ignore the field. Package nsclient has
-// the further fields that a console gets.
+// Header fields that only Fingerpost uses. If a GET_BROKER_CLUSTER_INFO request has FieldDigests, the
+// response contains the server's epoch (an id that changes with each restart) and a digest of its topics.
+// Two Fingerposts can thus compare their topics without sending them. The Java NameServer ignores
+// FieldDigests. Package nsclient declares additional fields for consoles.
 const (
 	FieldDigests      = "fingerpostDigests"
 	FieldEpoch        = "fingerpostEpoch"
 	FieldTopicsDigest = "fingerpostTopicsDigest"
 )
 
-// FieldAdvertised is "true" in the response to a request with FieldDigests if the connection was
-// until then one of those that get advertised broker addresses.
+// FieldAdvertised appears in the response to a request with FieldDigests. It is "true" if, before this
+// request, the connection was getting advertised instead of registered broker addresses.
 const FieldAdvertised = "fingerpostAdvertised"
 
-// FieldPeer is what a Fingerpost uses a connection for: PeerCompares or PeerFetches. If a request has it
-// and FieldDigests, the response has it too and also lists the brokers that do not answer tools.
+// FieldPeer announces why a peer name server connects: PeerCompares or PeerFetches. If a request has both
+// FieldPeer and FieldDigests, the response also has FieldPeer. Its body then includes services, the members
+// that are normally hidden because they do not respond to admin tools.
 const (
 	FieldPeer    = "fingerpostPeer"
 	PeerCompares = "compare"
 	PeerFetches  = "fetch"
 )
 
-// Fields of the response to a request with FieldPeer, which say what the server's answers are worth.
-// Release 0.4.0 and earlier ones send none of them.
+// These fields of the response to a request with FieldPeer say how current the server's data is. Fingerpost
+// 0.4.0 and earlier do not send them.
 const (
-	// FieldRevision is the revision of the registry. Routes stay the same as long as it does.
+	// FieldRevision is the revision of the registry. Routes do not change without a new revision.
 	FieldRevision = "fingerpostRevision"
-	// FieldRestored has the addresses, separated by spaces, of the unconfirmed members: those that a warm
-	// restart has restored, or that have lost their connection, and that have not registered since.
+	// FieldRestored lists the addresses of unconfirmed brokers, separated by spaces. A broker is unconfirmed
+	// after a warm restart has restored it or after it has lost its connection, until it registers again.
 	FieldRestored = "fingerpostRestored"
 	// FieldWarmingUp is "true" if running brokers may not have registered with the server yet.
 	FieldWarmingUp = "fingerpostWarmingUp"
 )
 
-// BrokerIdentity are the fields that identify a broker in 103, 104, 322 and 904.
+// BrokerIdentity holds the header fields that identify a broker in REGISTER_BROKER, UNREGISTER_BROKER,
+// QUERY_DATA_VERSION and BROKER_HEARTBEAT.
 type BrokerIdentity struct {
 	Cluster, Name, Addr Text
 	ID                  Int
@@ -84,8 +86,8 @@ func (f Fields) BrokerIdentity() BrokerIdentity {
 	}
 }
 
-// Check returns an error for the first missing field. Only requests that create or end a registration
-// (103, 104) need the id, not those that renew one (322, 904).
+// Check returns an error for the first missing field. Set needsID for REGISTER_BROKER and UNREGISTER_BROKER;
+// the other requests do not need the broker id.
 func (b *BrokerIdentity) Check(needsID bool) error {
 	missing := ""
 	switch {
@@ -103,7 +105,7 @@ func (b *BrokerIdentity) Check(needsID bool) error {
 	return errors.New(missing + " is required")
 }
 
-// RegisterBrokerHeader are the fields of 103.
+// RegisterBrokerHeader holds the header fields of REGISTER_BROKER.
 type RegisterBrokerHeader struct {
 	Broker       BrokerIdentity
 	HAServerAddr Text
@@ -112,8 +114,8 @@ type RegisterBrokerHeader struct {
 	HeartbeatTimeoutMillis Int
 	// EnableActingMaster is sent only by brokers from 5.0 on.
 	EnableActingMaster Bool
-	// Compressed is whether the body is a zlib stream. Brokers of 5.x send false even if it
-	// is; see [DecodeRegister].
+	// Compressed says that the body is a zlib stream. 5.x brokers send false even for a compressed body; see
+	// [DecodeRegister].
 	Compressed bool
 	// BodyCRC is the checksum of the body as sent; see [BodyCRC].
 	BodyCRC Int
@@ -121,8 +123,7 @@ type RegisterBrokerHeader struct {
 	ZoneName Text
 }
 
-// RegisterBrokerHeader returns the fields of 103 without checking them; see
-// [BrokerIdentity.Check].
+// RegisterBrokerHeader returns the fields of REGISTER_BROKER without checking them; see [BrokerIdentity.Check].
 func (f Fields) RegisterBrokerHeader() RegisterBrokerHeader {
 	return RegisterBrokerHeader{
 		Broker:                 f.BrokerIdentity(),
@@ -135,7 +136,8 @@ func (f Fields) RegisterBrokerHeader() RegisterBrokerHeader {
 	}
 }
 
-// MinBrokerIDChange are the fields of 905: the broker that now has the smallest id of its group.
+// MinBrokerIDChange holds the header fields of NOTIFY_MIN_BROKER_ID_CHANGE, which names the broker that now
+// has the smallest id in its broker set.
 type MinBrokerIDChange struct {
 	MinBrokerID   int64
 	MinBrokerAddr string
@@ -145,7 +147,7 @@ type MinBrokerIDChange struct {
 	OfflineBrokerAddr Text
 }
 
-// Fields returns the notice as extension fields, without brokerName, like Java.
+// Fields returns m as extFields. Like the Java NameServer, it omits brokerName.
 func (m *MinBrokerIDChange) Fields() Fields {
 	var f Fields
 	f.addText(FieldHABrokerAddr, m.HABrokerAddr)

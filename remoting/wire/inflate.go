@@ -11,15 +11,15 @@ import (
 
 const (
 	blockSize = 32 << 10
-	// maxBuffered is how much of a stream is kept before its size is known: about 150,000 topics.
+	// maxBuffered is how many inflated bytes are buffered while the total size is unknown: about 150,000 topics.
 	maxBuffered = 8 << 20
 )
 
 var errInflatedTooLarge = errors.New("the inflated stream is too large")
 
-// inflateText returns the content of a zlib stream, or errInflatedTooLarge if it exceeds limit
-// bytes. Content beyond maxBuffered is only counted at first, and inflated again if it is within
-// the limit, so a refused stream needs little memory.
+// inflateText returns the content of a zlib stream, or errInflatedTooLarge if the content exceeds limit
+// bytes. A stream with more than maxBuffered bytes is inflated twice: first to measure it, then to keep it.
+// An oversized stream is thus refused without using much memory.
 func inflateText(body []byte, limit int) (string, error) {
 	var buffer blockBuffer
 	defer buffer.release()
@@ -78,8 +78,8 @@ func (b *blockBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// release makes the blocks available again, except after an unusually large stream: pooled memory
-// counts as in use.
+// release returns the blocks to the pool. The blocks of an unusually large stream are left to the garbage
+// collector, because pooled memory counts as live heap.
 func (b *blockBuffer) release() {
 	if b.size > maxBuffered {
 		return

@@ -46,8 +46,8 @@ func oversizedBodies() map[string][]byte {
 		topics.entry("topic-" + strconv.Itoa(i) + " 4 4 6 SINGLE_TAG")
 	}
 	bodies := map[string][]byte{
-		"zeros":        deflateQuickly(make([]byte, maxInflated+1)),
-		"one topic":    deflateQuickly(oneTopic(strings.Repeat("T", maxInflated) + " 4 4 6 SINGLE_TAG").b),
+		"zeros":        deflateQuickly(make([]byte, defaultMaxInflated+1)),
+		"one topic":    deflateQuickly(oneTopic(strings.Repeat("T", defaultMaxInflated) + " 4 4 6 SINGLE_TAG").b),
 		"valid topics": deflateQuickly(topics.entry("[]").count(0).b),
 	}
 	for name, body := range bodies {

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Language is the programming language of a program. It is only informational.
+// Language is RocketMQ's LanguageCode, the programming language of the sender. It does not affect decoding.
 type Language uint8
 
-// The languages that this program sends, by their number in the binary encoding, which may be larger.
+// The languages that Fingerpost sends, numbered as in the binary header. Received headers may have other values.
 const (
 	Java Language = 0
 	Go   Language = 9
@@ -23,7 +23,7 @@ var languageNames = [...]string{
 
 // String returns the name in JSON headers, or the number of an unknown language.
 func (l Language) String() string {
-	if l.known() {
+	if l.hasName() {
 		return languageNames[l]
 	}
 	if l == UnknownLanguage {
@@ -32,10 +32,10 @@ func (l Language) String() string {
 	return strconv.Itoa(int(l))
 }
 
-func (l Language) known() bool { return int(l) < len(languageNames) }
+func (l Language) hasName() bool { return int(l) < len(languageNames) }
 
-// languageOf returns the language with this name, in any case.
+// languageOf returns the language with this name, ignoring case.
 func languageOf(name string) Language {
 	i := slices.IndexFunc(languageNames[:], func(n string) bool { return strings.EqualFold(n, name) })
-	return Language(i) // -1 is UnknownLanguage
+	return Language(i) // -1 (not found) wraps around to UnknownLanguage
 }

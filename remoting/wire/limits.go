@@ -2,7 +2,7 @@ package wire
 
 import "cmp"
 
-// Limits bound what is decoded. A zero field means its default.
+// Limits bounds the input that decoders accept. A zero field selects the default, given in parentheses.
 type Limits struct {
 	// Header is the maximum size of a header in bytes (1 MiB).
 	Header int
@@ -12,12 +12,12 @@ type Limits struct {
 	Topics int
 }
 
-func (l *Limits) topics() int { return cmp.Or(l.Topics, maxTopics) }
+func (l *Limits) maxTopics() int { return cmp.Or(l.Topics, defaultMaxTopics) }
 
 // applyTo returns a function that reads a registration within these limits.
 func (l *Limits) applyTo(read func(*Reader)) func(*Reader) {
 	return func(r *Reader) {
-		r.maxTopics = l.topics()
+		r.maxTopics = l.maxTopics()
 		read(r)
 	}
 }

@@ -5,14 +5,14 @@ import (
 	"math"
 )
 
-// Lookup is a request for a route (105) in the form that Java clients since 4.0 send. It is
-// parsed without allocation; [Command.Decode] takes every form.
+// Lookup is a GET_ROUTEINFO_BY_TOPIC request in the exact form that Java clients since 4.0 send. It is
+// parsed without allocation; [Command.Decode] accepts every form.
 //
 // Deprecated: The server does not use it. Use [Command.Decode].
 type Lookup struct {
-	// Topic is never empty, and printable ASCII without escapes.
+	// Topic is non-empty printable ASCII without escapes.
 	Topic []byte
-	// Opaque is the decimal number, which the response repeats.
+	// Opaque is the request id in decimal digits.
 	Opaque  []byte
 	Version Version
 }
@@ -24,8 +24,7 @@ var (
 	lookupTail   = []byte(`,"serializeTypeCurrentRPC":"JSON","version":`)
 )
 
-// Read parses f if it has exactly this form, and reports whether it does. The fields of l are
-// parts of f.Header.
+// Read parses f and reports whether it has the exact form that Java clients send. The slices in l point into f.Header.
 func (l *Lookup) Read(f Frame) bool {
 	h, ok := bytes.CutPrefix(f.Header, lookupHead)
 	if !ok || f.Type != JSONHeader {

@@ -10,31 +10,32 @@ import (
 const (
 	// maxDepth is the maximum nesting depth of JSON in headers and bodies.
 	maxDepth = 32
-	// maxEntries is the maximum number of members and elements of most bodies, enough for the
-	// positions of 10,000 consumer groups. It bounds the memory that a body of empty objects needs.
+	// maxEntries limits the total number of object members and array elements in most bodies. It is enough for
+	// the offsets of 10,000 consumer groups, and bounds the memory that a body full of empty objects can take.
 	maxEntries = 1 << 20
 )
 
-// Reader reads the JSON that RocketMQ programs write, in which the names in an object may also be
-// numbers without quotes, and whole objects. After the first error all methods return zero values,
-// so decoders need not check for errors.
+// Reader reads the JSON that RocketMQ programs write. Unlike in standard JSON, an object key may be an
+// unquoted number or even an object. After the first error all methods return zero values, so decoders need
+// not check for errors.
 //
-// All strings share one copy of the input, so clone short ones that are kept.
+// All returned strings point into one copy of the input. Clone a string before keeping it, or it keeps the
+// whole input in memory.
 type Reader struct {
-	s       string
-	i       int
-	depth   int
-	entries int // how many more members and elements there may be
-	err     *BodyError
+	input       string
+	pos         int
+	depth       int
+	entriesLeft int // how many more members and elements are allowed
+	err         *BodyError
 
-	maxTopics int // of a registration
+	maxTopics int // limit on the topics in a registration
 }
 
 // BodyError is an invalid body.
 type BodyError struct {
 	// Body is the kind of body, such as "register body".
 	Body string
-	// Offset is the position of the error, in a compressed body after it was inflated.
+	// Offset is the byte position of the error. For a compressed body, it refers to the inflated data.
 	Offset int
 	// Reason describes the error.
 	Reason string
@@ -47,21 +48,21 @@ func (e *BodyError) Error() string {
 	return e.Body + ", byte " + strconv.Itoa(e.Offset) + ": " + e.Reason
 }
 
-// Decode reads a body with read, which must call a method of the reader for its only value. The
-// error is a *BodyError.
+// Decode calls read with a Reader for body. read must consume the top-level JSON value. name describes the
+// body in the error, which is a *BodyError.
 func Decode[T []byte | string](body T, name string, read func(*Reader)) error {
 	return decodeText(string(body), name, maxEntries, read)
 }
 
-func decodeText(text, name string, entries int, read func(*Reader)) error {
-	r := &Reader{s: validUTF8(text), entries: entries}
+func decodeText(text, name string, entryLimit int, read func(*Reader)) error {
+	r := &Reader{input: toValidUTF8(text), entriesLeft: entryLimit}
 	read(r)
-	r.end()
-	return r.result(name)
+	r.expectEnd()
+	return r.bodyError(name)
 }
 
-// result returns the error as one of this kind of body, or nil.
-func (r *Reader) result(name string) error {
+// bodyError returns the first error, labeled with the name of the body, or nil.
+func (r *Reader) bodyError(name string) error {
 	if r.err == nil {
 		return nil
 	}
@@ -69,9 +70,9 @@ func (r *Reader) result(name string) error {
 	return r.err
 }
 
-// end checks that there is nothing after the value.
-func (r *Reader) end() {
-	if r.peek(); r.i < len(r.s) {
+// expectEnd checks that there is nothing after the value.
+func (r *Reader) expectEnd() {
+	if r.peek(); r.pos < len(r.input) {
 		r.Fail("something follows the value")
 	}
 }
@@ -79,44 +80,44 @@ func (r *Reader) end() {
 // Fail records an error at the current position, unless there was one before.
 func (r *Reader) Fail(reason string) {
 	if r.err == nil {
-		r.err = &BodyError{Offset: r.i, Reason: reason}
+		r.err = &BodyError{Offset: r.pos, Reason: reason}
 	}
-	r.i = len(r.s)
+	r.pos = len(r.input)
 }
 
-// overLimit records that there are more than n of something.
-func (r *Reader) overLimit(what string, n int) {
+// failOverLimit records an error such as "more than 4096 filter servers".
+func (r *Reader) failOverLimit(unit string, limit int) {
 	if r.err == nil {
-		r.Fail("more than " + strconv.Itoa(n) + " " + what)
+		r.Fail("more than " + strconv.Itoa(limit) + " " + unit)
 		r.err.Limit = true
 	}
 }
 
 // peek returns the next byte after white space, or 0 at the end.
 func (r *Reader) peek() byte {
-	for ; r.i < len(r.s); r.i++ {
-		if c := r.s[r.i]; c > ' ' {
+	for ; r.pos < len(r.input); r.pos++ {
+		if c := r.input[r.pos]; c > ' ' {
 			return c
 		}
 	}
 	return 0
 }
 
-// take skips c if it comes next.
-func (r *Reader) take(c byte) bool {
+// accept consumes c if it comes next.
+func (r *Reader) accept(c byte) bool {
 	if r.peek() != c {
 		return false
 	}
-	r.i++
+	r.pos++
 	return true
 }
 
-// Each calls read for each member of an object or element of an array, of which null and "" have
-// none. The name is "" for an element. A value that read leaves is skipped.
+// Each calls read for each member of an object or each element of an array. For array elements, name is "".
+// If read does not consume the value, the value is skipped. null and "" are treated as empty collections.
 func (r *Reader) Each(read func(name string)) {
-	isObject, end := r.take('{'), byte('}')
+	isObject, end := r.accept('{'), byte('}')
 	if !isObject {
-		if end = ']'; !r.take('[') {
+		if end = ']'; !r.accept('[') {
 			if r.text() != "" {
 				r.Fail("expected an object or an array")
 			}
@@ -126,29 +127,29 @@ func (r *Reader) Each(read func(name string)) {
 	if r.depth++; r.depth > maxDepth {
 		r.Fail("nested too deep")
 	}
-	for r.err == nil && !r.take(end) {
-		if r.entries--; r.entries < 0 {
-			r.overLimit("members and elements", maxEntries)
+	for r.err == nil && !r.accept(end) {
+		if r.entriesLeft--; r.entriesLeft < 0 {
+			r.failOverLimit("members and elements", maxEntries)
 		}
 		name := ""
 		if isObject {
-			if name = r.text(); !r.take(':') {
+			if name = r.text(); !r.accept(':') {
 				r.Fail("expected a colon")
 			}
 		}
-		value := r.i
-		if read(name); r.i == value {
+		valueStart := r.pos
+		if read(name); r.pos == valueStart {
 			r.Text()
 		}
-		if !r.take(',') && r.peek() != end {
+		if !r.accept(',') && r.peek() != end {
 			r.Fail("expected a comma")
 		}
 	}
 	r.depth--
 }
 
-// Object reads an object into pairs of a name and what its value is for: a pointer, a map, or a
-// function that reads it. Other members are skipped.
+// Object reads a JSON object. pairs alternates member names and targets. A target is a pointer or a map that
+// receives the value, or a func() that reads the value itself. Other members are skipped.
 func (r *Reader) Object(pairs ...any) {
 	if r.peek() == '[' {
 		r.Fail("expected an object")
@@ -158,42 +159,43 @@ func (r *Reader) Object(pairs ...any) {
 			if pairs[i].(string) != name {
 				continue
 			}
-			switch to := pairs[i+1].(type) {
+			switch target := pairs[i+1].(type) {
 			case *string:
-				*to = r.text()
+				*target = r.text()
 			case *bool:
-				*to = r.text() == "true"
+				*target = r.text() == "true"
 			case *int32:
-				*to = r.int32()
+				*target = r.int32()
 			case *int64:
-				*to = r.Int()
+				*target = r.Int()
 			case *float64:
-				*to, _ = strconv.ParseFloat(r.text(), 64)
+				*target, _ = strconv.ParseFloat(r.text(), 64)
 			case map[string]string:
-				r.Each(func(name string) { to[name] = r.text() })
+				r.Each(func(name string) { target[name] = r.text() })
 			case func():
-				to()
+				target()
 			}
 			return
 		}
 	})
 }
 
-// Text returns a string, or any other value as written. ok is false for null.
+// Text reads the next value. It returns the content of a string, or the raw JSON of any other value. ok is
+// false for null.
 func (r *Reader) Text() (text string, ok bool) {
 	first := r.peek()
-	start := r.i
+	start := r.pos
 	switch first {
 	case '"':
-		return r.quoted(), r.err == nil
+		return r.readQuoted(), r.err == nil
 	case '{', '[':
 		r.Each(func(string) {})
 	default:
-		for r.i < len(r.s) && isLiteral(r.s[r.i]) {
-			r.i++
+		for r.pos < len(r.input) && isLiteral(r.input[r.pos]) {
+			r.pos++
 		}
 	}
-	switch text = r.s[start:r.i]; text {
+	switch text = r.input[start:r.pos]; text {
 	case "":
 		r.Fail("expected a value")
 	case "null":
@@ -202,7 +204,7 @@ func (r *Reader) Text() (text string, ok bool) {
 	return text, r.err == nil
 }
 
-// text is like Text for those who take null for "".
+// text is like Text, but does not distinguish null from "".
 func (r *Reader) text() string {
 	text, _ := r.Text()
 	return text
@@ -214,21 +216,21 @@ func isLiteral(c byte) bool {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// quoted returns the string that starts here.
-func (r *Reader) quoted() string {
-	rest := r.s[r.i+1:]
+// readQuoted reads and unescapes the string at the current position.
+func (r *Reader) readQuoted() string {
+	rest := r.input[r.pos+1:]
 	if end := strings.IndexByte(rest, '"'); end >= 0 && strings.IndexByte(rest[:end], '\\') < 0 {
-		r.i += end + 2
+		r.pos += end + 2
 		return rest[:end]
 	}
-	for i := r.i + 1; i < len(r.s); i++ {
-		switch r.s[i] {
+	for i := r.pos + 1; i < len(r.input); i++ {
+		switch r.input[i] {
 		case '\\':
 			i++
 		case '"':
 			var unescaped string
-			err := json.Unmarshal([]byte(r.s[r.i:i+1]), &unescaped)
-			if r.i = i + 1; err != nil {
+			err := json.Unmarshal([]byte(r.input[r.pos:i+1]), &unescaped)
+			if r.pos = i + 1; err != nil {
 				r.Fail("an invalid string")
 			}
 			return unescaped
@@ -249,7 +251,7 @@ func (r *Reader) int32() int32 {
 	return int32(n)
 }
 
-// Number returns the integer in a text or name, 0 for "".
+// Number parses text that was already read, such as an object key, as an integer. It returns 0 for "".
 func (r *Reader) Number(text string) int64 {
 	if text == "" {
 		return 0
@@ -261,8 +263,8 @@ func (r *Reader) Number(text string) int64 {
 	return n
 }
 
-// texts reads a list of strings without those that are null.
-func (r *Reader) texts() (list []string) {
+// readStrings reads an array of strings, skipping nulls.
+func (r *Reader) readStrings() (list []string) {
 	r.Each(func(string) {
 		if text, ok := r.Text(); ok {
 			list = append(list, text)
@@ -271,8 +273,8 @@ func (r *Reader) texts() (list []string) {
 	return list
 }
 
-// fields appends the members of an object of strings without those that are null.
-func (r *Reader) fields(list []Field) []Field {
+// readFields reads an object of strings and appends its members to list, skipping null values.
+func (r *Reader) readFields(list []Field) []Field {
 	r.Each(func(name string) {
 		if value, ok := r.Text(); ok {
 			list = append(list, Field{name, value})

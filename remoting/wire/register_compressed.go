@@ -11,58 +11,59 @@ import (
 )
 
 const (
-	maxInflated = 32 << 20
-	// minInflated bytes are always allowed, and inflatedPerByte for each byte of the compressed
-	// body. Topics with long names that differ in a number need half of that.
-	minInflated     = 64 << 10
-	inflatedPerByte = 128
+	defaultMaxInflated = 32 << 20
+	// A body may inflate to inflatedAllowance bytes plus inflatedPerByte for each compressed byte. Even topics
+	// with long names that differ only in a number reach just half of that ratio.
+	inflatedAllowance = 64 << 10
+	inflatedPerByte   = 128
 )
 
-// isZlib reports whether b starts like a zlib stream: deflate, and a check value that makes the
-// first two bytes a multiple of 31. JSON never does.
+// isZlib reports whether b starts with a zlib header: the deflate method, and a check value that makes the
+// first two bytes a multiple of 31. JSON never starts that way.
 func isZlib(b []byte) bool {
 	return len(b) >= 2 && b[0] == 0x78 && (uint(b[0])<<8|uint(b[1]))%31 == 0
 }
 
-// inflate decodes the compressed form of a registration, a zlib stream. Inside, every length and
+// decodeCompressed decodes the compressed form of a registration, a zlib stream. Inside, every length and
 // count is an int32:
 //
 //	length, bytes       data version, JSON
 //	N                   number of topics
 //	N × length, bytes   a topic as text: name, read queues, write queues, permission
-//	                    and filter type, one blank between two, and from 5.0 on the
+//	                    and filter type, separated by spaces, and from 5.0 on the
 //	                    attributes as JSON
 //	length, bytes       filter servers, a JSON array
 //	M                   number of static-topic mappings, from 5.0 on
 //	M × length, bytes   a mapping, JSON; its topic field is its name
-func (b *RegisterBody) inflate(body []byte, v Version, limits *Limits) error {
-	most := min(cmp.Or(limits.Inflated, maxInflated), minInflated+inflatedPerByte*len(body))
-	text, err := inflateText(body, most)
+func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) error {
+	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), inflatedAllowance+inflatedPerByte*len(body))
+	text, err := inflateText(body, maxSize)
 	r := &entryReader{rest: text}
-	r.entries, r.maxTopics = len(text), limits.topics()
+	r.entriesLeft, r.maxTopics = len(text), limits.maxTopics()
 	switch {
 	case errors.Is(err, errInflatedTooLarge):
-		r.overLimit("bytes when inflated", most)
+		r.failOverLimit("bytes when inflated", maxSize)
 	case err != nil:
 		r.Fail("the compressed body is damaged: " + err.Error())
 	}
-	r.entry(func() { b.DataVersion.read(&r.Reader) })
+	r.readEntry(func() { b.DataVersion.read(&r.Reader) })
 	b.readTopicTexts(r)
-	r.entry(func() { b.readFilterServers(&r.Reader) })
+	r.readEntry(func() { b.readFilterServers(&r.Reader) })
 	if v >= V5_0_0 && r.rest != "" {
-		r.each(r.number(), func() { b.readMapping(&r.Reader, "") })
+		r.readEntries(r.readSize(), func() { b.readMapping(&r.Reader, "") })
 	}
-	return r.result("register body")
+	return r.bodyError("register body")
 }
 
-// entryReader reads the entries of a compressed registration. Its Reader is that of the current one.
+// entryReader reads the length-prefixed entries of an inflated registration. The embedded Reader reads the
+// current entry.
 type entryReader struct {
 	Reader
 	rest string
 }
 
-// number reads a length or a count.
-func (r *entryReader) number() int {
+// readSize reads a length or a count.
+func (r *entryReader) readSize() int {
 	if len(r.rest) < 4 {
 		r.Fail("the compressed body ends early")
 		return 0
@@ -72,57 +73,56 @@ func (r *entryReader) number() int {
 	return int(n)
 }
 
-// entry reads a length and that many bytes, which read decodes. None are null.
-func (r *entryReader) entry(read func()) {
-	size := r.number()
+// readEntry reads one length-prefixed entry and calls read to decode it. An empty entry is treated as JSON null.
+func (r *entryReader) readEntry(read func()) {
+	size := r.readSize()
 	if size < 0 || size > len(r.rest) {
 		r.Fail("invalid length in the compressed body")
 	}
 	if r.err != nil {
 		return
 	}
-	r.s, r.i, r.rest = cmp.Or(validUTF8(r.rest[:size]), "null"), 0, r.rest[size:]
+	r.input, r.pos, r.rest = cmp.Or(toValidUTF8(r.rest[:size]), "null"), 0, r.rest[size:]
 	read()
-	r.end()
+	r.expectEnd()
 }
 
-// each reads n entries.
-func (r *entryReader) each(n int, read func()) {
+func (r *entryReader) readEntries(n int, read func()) {
 	if n < 0 {
 		r.Fail("negative count in the compressed body")
 	}
 	for ; n > 0 && r.err == nil; n-- {
-		r.entry(read)
+		r.readEntry(read)
 	}
 }
 
-// nameSets are empty sets of topic names, whose memory is used again.
+// nameSets pools the maps that readTopicTexts uses to detect duplicate topic names.
 var nameSets sync.Pool
 
-// readTopicTexts reads a count and that many topics in text form. Their words are separated by
-// single blanks, so a name with a blank is refused, and so is a name that was there before: brokers
-// send each topic once.
+// readTopicTexts reads a count and that many topics in text form. The fields of a topic are separated by
+// single spaces, so a name that contains a space is refused. A duplicate name is refused too, because
+// brokers send each topic once.
 func (b *RegisterBody) readTopicTexts(r *entryReader) {
-	const shortEntry = 32 // bytes; bounds the memory that a false count reserves
-	count := r.number()
-	likely := max(0, min(count, r.maxTopics, len(r.rest)/shortEntry))
-	b.Topics = slices.Grow(b.Topics, likely)
+	const shortEntrySize = 32 // limits the memory that a forged count can preallocate
+	count := r.readSize()
+	countHint := max(0, min(count, r.maxTopics, len(r.rest)/shortEntrySize))
+	b.Topics = slices.Grow(b.Topics, countHint)
 	names, ok := nameSets.Get().(map[string]struct{})
 	if !ok {
-		names = make(map[string]struct{}, likely)
+		names = make(map[string]struct{}, countHint)
 	}
-	var known knownSettings
-	r.each(count, func() {
-		name, settings, _ := strings.Cut(r.s, " ")
-		t := known.read(&r.Reader, settings)
+	var cache settingsCache
+	r.readEntries(count, func() {
+		name, settings, _ := strings.Cut(r.input, " ")
+		t := cache.read(&r.Reader, settings)
 		t.Name = name
-		before := len(names)
-		if names[name] = struct{}{}; len(names) == before {
+		oldCount := len(names)
+		if names[name] = struct{}{}; len(names) == oldCount {
 			r.Fail("a topic appears twice")
 		}
 		b.addTopic(&r.Reader, t)
 	})
-	if max(likely, len(names)) <= maxReusedTopics {
+	if max(countHint, len(names)) <= maxPooledTopics {
 		clear(names)
 		nameSets.Put(names)
 	}
@@ -135,52 +135,52 @@ type topicSettings struct {
 	config     TopicConfig
 }
 
-// knownSettings are the settings that were parsed last. The topics of a broker have only a few
-// different ones.
-type knownSettings struct {
-	recent [8]topicSettings
-	parsed int
+// settingsCache holds the most recently parsed topicSettings. It can be small, because most topics of a
+// broker have the same settings.
+type settingsCache struct {
+	recent     [8]topicSettings
+	parseCount int
 }
 
-// read returns the settings in text, and leaves r where parsing them does.
-func (k *knownSettings) read(r *Reader, text string) TopicConfig {
-	for i := range min(k.parsed, len(k.recent)) {
-		if s := &k.recent[i]; s.text == text {
-			r.s = cmp.Or(s.attributes, r.s)
-			r.i = len(r.s)
+// read returns the configuration that text describes. On a cache hit, it advances r just as parseTopicSettings would.
+func (c *settingsCache) read(r *Reader, text string) TopicConfig {
+	for i := range min(c.parseCount, len(c.recent)) {
+		if s := &c.recent[i]; s.text == text {
+			r.input = cmp.Or(s.attributes, r.input)
+			r.pos = len(r.input)
 			return s.config
 		}
 	}
 	s := parseTopicSettings(r, text)
-	k.recent[k.parsed%len(k.recent)] = s
-	k.parsed++
+	c.recent[c.parseCount%len(c.recent)] = s
+	c.parseCount++
 	return s.config
 }
 
 // parseTopicSettings ignores invalid attributes and additional words, like Java.
 func parseTopicSettings(r *Reader, text string) topicSettings {
 	rest := text
-	word := func() (first string) {
+	nextWord := func() (first string) {
 		first, rest, _ = strings.Cut(rest, " ")
 		return first
 	}
 	var t TopicConfig
-	numbers := [3]string{word(), word(), word()}
-	filter, attributes := word(), word()
+	numbers := [3]string{nextWord(), nextWord(), nextWord()}
+	filter, attributes := nextWord(), nextWord()
 	if attributes != "" {
-		r.s = attributes
+		r.input = attributes
 		// Topics share the list, so appending to it must make a copy.
-		if t.Attributes = slices.Clip(r.fields(nil)); r.err != nil {
+		if t.Attributes = slices.Clip(r.readFields(nil)); r.err != nil {
 			t.Attributes, r.err = nil, nil
 		}
 	}
-	r.i = len(r.s)
-	for i, to := range []*int32{&t.ReadQueues, &t.WriteQueues, &t.Perm} {
+	r.pos = len(r.input)
+	for i, target := range []*int32{&t.ReadQueues, &t.WriteQueues, &t.Perm} {
 		n, err := strconv.ParseInt(numbers[i], 10, 32)
 		if err != nil {
 			r.Fail("expected a number")
 		}
-		*to = int32(n)
+		*target = int32(n)
 	}
 	if t.MultiTag = filter == multiTag; !t.MultiTag && filter != singleTag {
 		r.Fail("unknown filter type")

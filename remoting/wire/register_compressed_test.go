@@ -205,13 +205,13 @@ func rawDeflate(b []byte) []byte {
 
 func TestRegisterLimits(t *testing.T) {
 	same := func(n int) []byte { return []byte(wrap(strings.Repeat(`"T":{"topicName":"T"},`, n), "")) }
-	packed, table := new(stream).entry(compressedVersion).count(maxTopics+1), []byte("{")
-	for i := range maxTopics + 1 {
+	packed, table := new(stream).entry(compressedVersion).count(defaultMaxTopics+1), []byte("{")
+	for i := range defaultMaxTopics + 1 {
 		name := strconv.Itoa(i)
 		packed.entry(name + " 4 4 6 SINGLE_TAG")
 		table = append(table, `"`+name+`":{"bname":"b"},`...)
 	}
-	noise := make([]byte, maxInflated/inflatedPerByte) // is not compressed
+	noise := make([]byte, defaultMaxInflated/inflatedPerByte) // is not compressed
 	rand.NewChaCha8([32]byte{}).Read(noise)
 	quickly := func(s *stream) []byte {
 		var out bytes.Buffer
@@ -225,13 +225,13 @@ func TestRegisterLimits(t *testing.T) {
 		body []byte
 		ok   bool
 	}{
-		{"topics, JSON", same(maxTopics + 1), false},
-		{"just enough", same(maxTopics), true},
+		{"topics, JSON", same(defaultMaxTopics + 1), false},
+		{"just enough", same(defaultMaxTopics), true},
 		{"topics, compressed", quickly(packed), false},
 		{"mappings", []byte(mappings(string(table) + "}")), false},
 		{"filter servers", []byte(`{"filterServerList":[` + strings.Repeat(`"f",`, maxFilterServers+1) + `]}`), false},
 		{"much more inside than outside", oneTopic("T 4 4 6 SINGLE_TAG").raw(strings.Repeat("x", 1<<20)).deflate(), false},
-		{"too much inside", quickly(oneTopic("T 4 4 6 SINGLE_TAG").raw(string(noise)).raw(strings.Repeat("x", maxInflated))), false},
+		{"too much inside", quickly(oneTopic("T 4 4 6 SINGLE_TAG").raw(string(noise)).raw(strings.Repeat("x", defaultMaxInflated))), false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -6,41 +6,41 @@ import (
 	"strings"
 )
 
-// Dialect determines how numeric keys of maps are written; see [V4_9_4].
-// Otherwise the dialects are equal: compact, with members in alphabetical order, without null
-// members, and with minimal escapes.
+// Dialect determines how the numeric keys of maps are written. Clients from [V4_9_4] on get routes in the
+// Strict dialect. Both dialects are compact, with members in alphabetical order, without null members, and
+// with minimal escapes.
 type Dialect uint8
 
 const (
-	// Legacy writes numbers as keys without quotes, {0:"10.0.0.1:10911"}, which is
-	// not JSON. Every body but that of a route has this form.
+	// Legacy writes numeric keys without quotes, as in {0:"10.0.0.1:10911"}, which is not valid JSON. Bodies
+	// other than routes always use this dialect.
 	Legacy Dialect = iota
-	// Strict writes JSON, and maps in the order of their keys.
+	// Strict writes standard JSON, with maps sorted by key.
 	Strict
 )
 
-// AppendString appends s as a JSON string like the Java NameServer 5.5, in headers and both
-// dialects: only quotes, backslashes and control characters are escaped, the latter as \b \t \n
-// \f \r or \u00xx in lower case. Invalid UTF-8 becomes U+FFFD.
+// AppendString appends s as a JSON string, escaped as the Java NameServer 5.5 does in headers and both
+// dialects. Only quotes, backslashes and control characters are escaped. Control characters become \b \t \n
+// \f \r or lower-case \u00xx. Invalid UTF-8 becomes U+FFFD.
 func AppendString(dst []byte, s string) []byte {
 	const digits = "0123456789abcdef"
-	s = validUTF8(s)
+	s = toValidUTF8(s)
 	dst = append(dst, '"')
-	clean := 0 // s[clean:i] needs no escape
+	plainStart := 0 // s[plainStart:i] needs no escape
 	for i := range len(s) {
 		c := s[i]
 		if c >= ' ' && c != '"' && c != '\\' {
 			continue
 		}
-		dst = append(append(dst, s[clean:i]...), '\\')
+		dst = append(append(dst, s[plainStart:i]...), '\\')
 		if at := strings.IndexByte("\"\\\b\t\n\f\r", c); at >= 0 {
 			dst = append(dst, `"\btnfr`[at])
 		} else {
 			dst = append(dst, 'u', '0', '0', digits[c>>4], digits[c&15])
 		}
-		clean = i + 1
+		plainStart = i + 1
 	}
-	dst = append(dst, s[clean:]...)
+	dst = append(dst, s[plainStart:]...)
 	return append(dst, '"')
 }
 
@@ -57,14 +57,14 @@ func appendName(dst []byte, name string) []byte {
 	return append(AppendString(appendComma(dst), name), ':')
 }
 
-// appendTextMember appends begin, which contains the name of a member, and its string value.
-func appendTextMember(dst []byte, begin, value string) []byte {
-	return AppendString(append(dst, begin...), value)
+// appendTextMember appends a literal prefix such as `,"topic":`, and then value as a JSON string.
+func appendTextMember(dst []byte, prefix, value string) []byte {
+	return AppendString(append(dst, prefix...), value)
 }
 
-// appendIntMember appends begin, which contains the name of a member, and its numeric value.
-func appendIntMember[N int32 | int64 | Version](dst []byte, begin string, value N) []byte {
-	return strconv.AppendInt(append(dst, begin...), int64(value), 10)
+// appendIntMember appends a literal prefix such as `,"perm":`, and then value as a JSON number.
+func appendIntMember[N int32 | int64 | Version](dst []byte, prefix string, value N) []byte {
+	return strconv.AppendInt(append(dst, prefix...), int64(value), 10)
 }
 
 // appendKey appends a numeric key of a map, with its colon.

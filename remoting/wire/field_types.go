@@ -5,20 +5,20 @@ import (
 	"strings"
 )
 
-// Text is a typed string field.
+// Text is an optional string in the extFields of a header.
 type Text struct {
 	Value   string
 	Present bool
 }
 
-// Int is a typed number field. Like in Java, text that is not a number of the right size counts as
-// absent.
+// Int is an optional integer in extFields. As in Java, a value that is not a number or is out of range
+// counts as absent.
 type Int struct {
 	Value   int64
 	Present bool
 }
 
-// Bool is a typed boolean field. "true" in any case is true; anything else, even "1", is false.
+// Bool is an optional boolean in extFields. Only "true" (case-insensitive) is true; anything else, even "1", is false.
 type Bool struct {
 	Value   bool
 	Present bool
@@ -34,7 +34,7 @@ func (f Fields) Text(name string) Text {
 // spaces.
 func (f Fields) Long(name string) Int { return f.number(name, 64) }
 
-// Integer returns a field parsed like an Integer in Java, a 32-bit Long.
+// Integer is like [Fields.Long] for Java's 32-bit Integer.
 func (f Fields) Integer(name string) Int { return f.number(name, 32) }
 
 func (f Fields) number(name string, bits int) Int {

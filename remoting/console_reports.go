@@ -1,0 +1,71 @@
+package remoting
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"fingerpost/internal/nsclient"
+	"fingerpost/registry"
+)
+
+// reportMembers adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost
+// console. The console cannot infer these from routes: it gets routes with the registered permissions, and
+// suspending an unreachable broker leaves many routes unchanged anyway.
+func reportMembers(s *registry.Snapshot, resp *response) {
+	var unhealthyReports, healthyReports []nsclient.MemberReport
+	now := time.Now()
+	for _, g := range s.Groups() {
+		for _, m := range g.Members {
+			l, report := s.LiveOf(m), nsclient.MemberReport{Addr: m.Addr}
+			if l.Probe.State != registry.ProbePending {
+				report.Probe, report.Reason = l.Probe.State.String(), l.Probe.Reason
+			}
+			isLate := l.ExpiresAt().Sub(now) < l.Timeout/2
+			if isLate {
+				report.LastSeen, report.ExpiresAt = l.LastSeen(), l.ExpiresAt()
+			}
+			switch {
+			case isLate || report.Reason != "":
+				unhealthyReports = append(unhealthyReports, report)
+			case report.Probe != "":
+				healthyReports = append(healthyReports, report)
+			}
+		}
+	}
+	if reports := slices.Concat(unhealthyReports, healthyReports); len(reports) > 0 {
+		resp.Ext.Set(nsclient.FieldReports, nsclient.EncodeReports(reports))
+	}
+}
+
+// orderingFor returns the order flag and the message type of a topic. A console needs both to tell whether
+// suspending a broker changes the topic's route. For ordinary clients, the result is the zero value.
+func (c *conn) orderingFor(topic []byte) (o nsclient.Ordering) {
+	if c.role.Load() != roleComparing {
+		return o
+	}
+	s := c.srv.Registry.Snapshot()
+	t := s.Topic(string(topic))
+	if t == nil {
+		return o
+	}
+	for _, q := range t.Queues() {
+		config, _ := s.Registered(q.Broker, t.Name)
+		o.IsOrdered = o.IsOrdered || config.Order
+		for line := range strings.SplitSeq(config.Attributes, "\n") {
+			if name, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), "message.type="); isType && name != "NORMAL" {
+				o.MessageType = name
+			}
+		}
+	}
+	return o
+}
+
+func reportOrdering(o nsclient.Ordering, resp *response) {
+	if o.IsOrdered {
+		resp.Ext.Set(nsclient.FieldOrdered, "true")
+	}
+	if o.MessageType != "" {
+		resp.Ext.Set(nsclient.FieldMessageType, o.MessageType)
+	}
+}
