@@ -36,7 +36,7 @@ func (b *bed) withState(t *testing.T) {
 			t.Fatal(err)
 		}
 		if resp, err := c.Receive(); err != nil || resp.Code != 0 {
-			t.Fatalf("%v, %v", resp, err)
+			t.Fatalf("got %v, %v, want SUCCESS", resp, err)
 		}
 	}
 }
@@ -54,13 +54,13 @@ func TestRefusalsLeaveNoTrace(t *testing.T) {
 			resp := call(t, c, k.code, k.ext, []byte(k.body))
 			if from == remoting.Clients {
 				if resp.Code == int32(wire.NoPermission) {
-					t.Errorf("%v is for everybody: %s", k.code, said(resp))
+					t.Errorf("%v is for everybody: %s, want it served", k.code, said(resp))
 				}
 				continue
 			}
 			want[from]++
 			if resp.Code != int32(wire.NoPermission) || !strings.Contains(resp.Remark, "remoting.access."+from.String()+"Addresses") || resp.HasExt || resp.Body != nil {
-				t.Errorf("%v: %s", k.code, said(resp))
+				t.Errorf("%v: %s, want a bare NO_PERMISSION that names the setting", k.code, said(resp))
 			}
 		}
 		if after := b.dump(); after != before || len(b.conf.causes) > 0 {
@@ -96,7 +96,7 @@ func TestAdmittedRequestsAreServed(t *testing.T) {
 				}
 				denied := b.srv.Stats.Denied[remoting.Senders[k.code]].Load()
 				if wouldBe := logOnly && remoting.Senders[k.code] != remoting.Clients; wouldBe != (denied == 1) {
-					t.Errorf("%v from %s: %d requests are counted as not listed", k.code, from, denied)
+					t.Errorf("%v from %s: %d requests are counted as not listed, want one: %t", k.code, from, denied, wouldBe)
 				}
 			})
 		}
@@ -111,12 +111,12 @@ func TestWhoChangesSettings(t *testing.T) {
 		}))
 		for from, want := range map[string]int32{"127.0.0.1": 0, listed: 16, stranger: 16} {
 			if resp := call(t, b.dialFrom(from), wire.UpdateNamesrvConfig, nil, []byte("a=b")); resp.Code != want || strings.Contains(resp.Remark, "use localhost") != (want != 0) {
-				t.Errorf("from %s: %s", from, said(resp))
+				t.Errorf("from %s: %s, want code %d, and the localhost hint only in a refusal", from, said(resp), want)
 			}
 			succeed(t, b.dialFrom(from), wire.GetNamesrvConfig, nil, nil)
 		}
 		if len(b.conf.causes) != 1 {
-			t.Errorf("changed by %v", b.conf.causes)
+			t.Errorf("changed by %v, want exactly one change", b.conf.causes)
 		}
 		b.srv.Access.LogOnly = false
 		succeed(t, b.dialFrom("127.0.0.1"), wire.UpdateNamesrvConfig, nil, []byte("a=b"))

@@ -80,7 +80,7 @@ func TestAdvertisedRoutesDifferOnlyInAddresses(t *testing.T) {
 				got := string(succeed(t, outside, wire.GetRouteInfoByTopic, ext, nil).Body)
 				registered := string(succeed(t, inside, wire.GetRouteInfoByTopic, ext, nil).Body)
 				if got == registered || got != strings.ReplaceAll(registered, innerHost, "outer") {
-					t.Errorf("%v:\nadvertised %s\nregistered %s", ext, got, registered)
+					t.Errorf("%v: want routes that differ only in the host:\nadvertised %s\nregistered %s", ext, got, registered)
 				}
 			}
 		}
@@ -107,7 +107,7 @@ func TestAdvertisedAddressesFollowChanges(t *testing.T) {
 	succeed(t, inside, wire.UnregisterBroker, master.ext(), nil)
 	route := succeed(t, outside, wire.GetRouteInfoByTopic, fields("topic", "U", wire.FieldAcceptStrictJSON, "true"), nil)
 	if !strings.Contains(string(route.Body), `{"0":"id2:1"}`) {
-		t.Errorf("with an acting master: %s", route.Body)
+		t.Errorf("with an acting master: %s, want id2:1 as the master", route.Body)
 	}
 }
 
@@ -120,14 +120,14 @@ func TestSecondPortServesOnlyClients(t *testing.T) {
 			resp := call(t, c, k.code, k.ext, []byte(k.body))
 			refused := resp.Code == int32(wire.NoPermission) && strings.Contains(resp.Remark, "advertise.listen")
 			if served := k.code == wire.GetRouteInfoByTopic || k.code == wire.GetBrokerClusterInfo; served == refused {
-				t.Errorf("%v: %s", k.code, said(resp))
+				t.Errorf("%v: %s, want served: %t", k.code, said(resp), served)
 			}
 		}
 		if after := b.dump(); after != before || len(b.conf.causes) > 0 {
 			t.Errorf("refused requests left a trace: %s", moved(before, after))
 		}
 		if rank := b.srv.Ranks()[stranger]; rank != remoting.RankOthers {
-			t.Errorf("the connection has the rank %v", rank)
+			t.Errorf("the connection has the rank %v, want RankOthers", rank)
 		}
 	})
 }
@@ -143,11 +143,11 @@ func TestSecondPortKeepsNoBodies(t *testing.T) {
 			}
 			synctest.Wait()
 			if used := b.srv.MemoryUsed(); used > 256<<10 {
-				t.Errorf("it holds %d bytes", used)
+				t.Errorf("it holds %d bytes, want at most 256 KiB", used)
 			}
 		}
 		if resp, err := c.Receive(); err != nil || resp.Code != int32(wire.NoPermission) {
-			t.Errorf("got %v, %v", resp, err)
+			t.Errorf("got %v, %v, want NO_PERMISSION", resp, err)
 		}
 	})
 }
@@ -159,7 +159,7 @@ func TestSecondPortRequiresTLS(t *testing.T) {
 		one("b1", innerAddr).register(t, encrypted(t, b.conn()))
 		seesAddr(t, encrypted(t, second.conn()), outerAddr)
 		if resp, err := second.client(wire.JSONHeader).Call(wire.GetBrokerClusterInfo, nil, nil); err == nil {
-			t.Errorf("a plain request got %s", said(resp))
+			t.Errorf("a plain request got %s, want the connection closed", said(resp))
 		}
 	})
 }
@@ -173,7 +173,7 @@ func TestSecondPortSharesTheConnectionLimit(t *testing.T) {
 	}
 	seesAddr(t, registered, innerAddr)
 	if n := b.srv.Open(); n != 2 {
-		t.Errorf("%d connections are open", n)
+		t.Errorf("%d connections are open, want 2", n)
 	}
 }
 
@@ -211,7 +211,7 @@ func TestBrokersInAnAdvertisedNetworkGetRegisteredAddresses(t *testing.T) {
 	namesAddr(t, succeed(t, b.dialFrom(stranger), wire.GetBrokerMemberGroup, master.identity(), nil), innerAddr)
 	resp := broker{cluster: "c", name: "b1", id: 1, addr: "slave:1"}.register(t, c)
 	if resp.Ext.Text(wire.FieldMasterAddr).Value != innerAddr || resp.Ext.Text(wire.FieldHAServerAddr).Value != master.ha {
-		t.Errorf("the slave got %s", said(resp))
+		t.Errorf("the slave got %s, want the master's registered addresses", said(resp))
 	}
 	seesAddr(t, c, innerAddr)
 }
@@ -229,7 +229,7 @@ func TestDigestsEndAdvertisingOnTheMainPortOnly(t *testing.T) {
 	} {
 		resp := succeed(t, c.client, wire.GetBrokerClusterInfo, fields(wire.FieldDigests, "true"), nil)
 		if resp.Ext.Text(wire.FieldAdvertised).Value != c.advertised {
-			t.Errorf("got %s", said(resp))
+			t.Errorf("got %s, want %s=%q", said(resp), wire.FieldAdvertised, c.advertised)
 		}
 		namesAddr(t, resp, c.want)
 		seesAddr(t, c.client, c.want)

@@ -79,7 +79,7 @@ func TestRoutesAllocateNothing(t *testing.T) {
 				cmd := &wire.Command{Code: int32(wire.GetRouteInfoByTopic), Version: v, Opaque: 123456, Ext: fields("topic", topic)}
 				e := newExchange(t, b.conn(), want, 1, cmd, wire.JSONHeader)
 				if n := testing.AllocsPerRun(200, func() { e.run(t) }); n != 0 {
-					t.Errorf("version %d, code %d: %v allocations", v, want, n)
+					t.Errorf("version %d, code %d: %v allocations, want 0", v, want, n)
 				}
 			}
 		}
@@ -103,7 +103,7 @@ func TestRepeatedRegistrationIsCheap(t *testing.T) {
 		cost = append(cost, testing.AllocsPerRun(100, func() { e.run(t) }))
 	}
 	if cost[1] > cost[0]+10 || cost[0] > 60 { // what a large frame takes, whatever is in it
-		t.Errorf("allocations %v for 10 and 2000 topics", cost)
+		t.Errorf("allocations %v for 10 and 2000 topics, want at most 60, and at most 10 more", cost)
 	}
 	if n := b.srv.Stats.Registered.Load(); n != 2 {
 		t.Errorf("%d registrations were decoded, want each once", n)

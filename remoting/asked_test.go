@@ -23,7 +23,7 @@ func TestAskedBeforeItServes(t *testing.T) {
 	} {
 		wg.Go(func() {
 			if n := ask(); n != 0 {
-				t.Errorf("%d of no connections", n)
+				t.Errorf("got %d connections, want 0", n)
 			}
 		})
 	}

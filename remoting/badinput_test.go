@@ -179,7 +179,7 @@ func (b *bed) prepare(t *testing.T, c badCase) (end func()) {
 			t.Fatal(err)
 		}
 		if resp, err := client.Receive(); err != nil || i < len(state) && resp.Code != 0 {
-			t.Fatalf("before %s: %v, %v", c.name, resp, err)
+			t.Fatalf("before %s: %v, %v, want SUCCESS", c.name, resp, err)
 		}
 	}
 	if c.rules != nil {
@@ -198,7 +198,8 @@ func (b *bed) prepare(t *testing.T, c badCase) (end func()) {
 func checkAnswer(t *testing.T, name string, resp *wire.Command, opaque int32) {
 	t.Helper()
 	if resp.Flag != wire.FlagResponse || resp.Opaque != opaque || resp.Version != wire.V5_5_0 || resp.Language != 0 {
-		t.Errorf("%s: the answer has flag %d, opaque %d, version %d, language %v", name, resp.Flag, resp.Opaque, resp.Version, resp.Language)
+		t.Errorf("%s: the answer has flag %d, opaque %d, version %d, language %v, want a Java 5.5.0 response with opaque %d",
+			name, resp.Flag, resp.Opaque, resp.Version, resp.Language, opaque)
 	}
 }
 
@@ -302,7 +303,7 @@ func TestBadFrames(t *testing.T) {
 				answers, over := p.send(t, c.bytes)
 				fmt.Fprintf(&out, "%s\n\tanswer  %s\n\tthen    %s\n", name, allSaid(answers), fate(t, p, over, probe))
 				if after := b.dump(); before != after && !strings.Contains(c.name, "put KV") {
-					t.Errorf("%s changed %s", name, moved(before, after))
+					t.Errorf("%s changed %s, want no change", name, moved(before, after))
 				}
 				succeed(t, b.client(wire.JSONHeader), wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			})

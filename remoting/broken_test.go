@@ -57,7 +57,7 @@ func TestBrokenSockets(t *testing.T) {
 			if c.answered {
 				resp, err := nstest.NewClient(broken, wire.JSONHeader).Receive()
 				if err != nil || resp.Code != int32(wire.Success) {
-					t.Fatalf("answer %+v, %v", resp, err)
+					t.Fatalf("answer %+v, %v, want SUCCESS", resp, err)
 				}
 			}
 			if !c.stays {
@@ -67,12 +67,12 @@ func TestBrokenSockets(t *testing.T) {
 				}
 			}
 			if l := bed.reg.Snapshot().Live("c", b.addr); (l != nil) != c.stays {
-				t.Errorf("registered: %v", l)
+				t.Errorf("registered: %v, want registered: %t", l, c.stays)
 			}
 			if c.answered && !c.stays {
 				raw.SetReadDeadline(time.Now().Add(patience))
 				if _, err := raw.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
-					t.Errorf("after its half the server's did not end: %v", err)
+					t.Errorf("read after a half-close: %v, want EOF", err)
 				}
 			}
 			succeed(t, control, wire.GetBrokerClusterInfo, nil, nil)
@@ -98,7 +98,7 @@ func TestStalledSocket(t *testing.T) {
 	other := broker{cluster: "c", name: "other", addr: "10.0.0.2:10911", topics: topics("T1", "T2"), counter: 1}
 	other.register(t, bed.client(wire.JSONHeader))
 	if bed.reg.Snapshot().Live("c", b.addr) != nil {
-		t.Error("half a registration counts")
+		t.Error("the broker is registered, want a partial registration ignored")
 	}
 	stalled.Resume()
 	if err := <-done; err != nil {

@@ -41,11 +41,11 @@ func TestBudgetByRank(t *testing.T) {
 		b.allowsOverdraft = false
 		var others, more, brokers, late, live claim
 		if !b.taken(t, &others, RankOthers, 50).Load() || !b.taken(t, &brokers, RankBrokers, 25).Load() || !b.taken(t, &live, RankLive, 25).Load() {
-			t.Error("there is no room")
+			t.Error("an acquisition within the limit of its rank waits, want it granted")
 		}
 		first, second, third := b.taken(t, &more, RankOthers, 10), b.taken(t, &late, RankBrokers, 10), b.taken(t, &live, RankLive, 10)
 		if first.Load() || second.Load() || third.Load() {
-			t.Error("there is too much room")
+			t.Error("an acquisition beyond the limit was granted, want it queued")
 		}
 		for _, step := range []struct{ left, others, brokers, live bool }{{false, false, false, true}, {true, false, true, true}} {
 			release := &others
@@ -62,7 +62,7 @@ func TestBudgetByRank(t *testing.T) {
 		b.setClaim(&others, RankOthers, 0, 0)
 		synctest.Wait()
 		if !first.Load() || !second.Load() || len(b.waitersByAddr) > 0 {
-			t.Error("somebody still waits")
+			t.Error("a waiter is still queued, want all served after the release")
 		}
 	})
 }
@@ -77,7 +77,7 @@ func TestWaitingInVain(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			began := time.Now()
 			if ok := b.acquire(ctx, new(claim), rank, 10, netip.Addr{}, 0); ok || time.Since(began) != want {
-				t.Errorf("rank %v: %t after %v", rank, ok, time.Since(began))
+				t.Errorf("rank %v: %t after %v, want false after %v", rank, ok, time.Since(began), want)
 			}
 			cancel()
 		}
@@ -119,7 +119,7 @@ func TestOneMayExceed(t *testing.T) {
 		}
 		for i := range claims {
 			if !done[i].Load() {
-				t.Fatalf("number %d waits for ever", i)
+				t.Fatalf("claim %d still waits, want it granted as an overdraft", i)
 			}
 			b.setClaim(&claims[i], RankOthers, 0, 0)
 			synctest.Wait()
@@ -149,7 +149,8 @@ func TestWhoStallsIsClosed(t *testing.T) {
 		b.taken(t, c, RankBrokers, 50)
 		time.Sleep(time.Minute)
 		if fast.closed.Load() || liveAndSlow.closed.Load() || waits.closed.Load() || !slow.closed.Load() {
-			t.Errorf("closed: fast %v, live %v, waits %v, slow %v", fast.closed.Load(), liveAndSlow.closed.Load(), waits.closed.Load(), slow.closed.Load())
+			t.Errorf("closed: fast %v, live %v, waits %v, slow %v, want only the slow one",
+				fast.closed.Load(), liveAndSlow.closed.Load(), waits.closed.Load(), slow.closed.Load())
 		}
 	})
 }

@@ -36,6 +36,6 @@ func TestListsForToolsOmitServices(t *testing.T) {
 		}
 	}
 	if rt, err := b.reg.Snapshot().Route([]byte("T")); err != nil || len(rt.Brokers) != 3 {
-		t.Errorf("the route is %+v, %v", rt, err)
+		t.Errorf("the route is %+v, %v, want 3 broker sets", rt, err)
 	}
 }

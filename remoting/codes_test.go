@@ -172,11 +172,11 @@ func TestAnswersAreDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 		if resp := call(t, c, 36, nil, nil); resp.Code != int32(wire.RequestCodeNotSupported) {
-			t.Errorf("after an answer of flag %d: %s", flag, said(resp))
+			t.Errorf("after an answer of flag %d: %s, want REQUEST_CODE_NOT_SUPPORTED", flag, said(resp))
 		}
 	}
 	if _, ok := b.reg.Snapshot().KV("n", "k"); ok {
-		t.Error("what came as an answer was done")
+		t.Error("a frame with the response flag was executed, want it dropped")
 	}
 	if n := b.srv.Connections()[0].Requests; n != 3 {
 		t.Errorf("%d requests are counted, want the 3 that were some", n)
@@ -199,7 +199,7 @@ func TestLeaveSendsAwayByVersion(t *testing.T) {
 			for _, code := range []wire.RequestCode{wire.GetRouteInfoByTopic, wire.UnregisterBroker, wire.GetKVConfig, 36} {
 				resp := call(t, client, code, append(fields("topic", "T1"), r.ext()...), nil)
 				if said(resp) != `1500 "please go away"` {
-					t.Errorf("version %d, %v: %s", v, code, said(resp))
+					t.Errorf("version %d, %v: %s, want GO_AWAY", v, code, said(resp))
 				}
 			}
 		}
@@ -207,7 +207,7 @@ func TestLeaveSendsAwayByVersion(t *testing.T) {
 			client.Version = v
 			succeed(t, client, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			if resp := call(t, client, 36, nil, nil); resp.Code != int32(wire.RequestCodeNotSupported) {
-				t.Errorf("version %d, an unknown code: %s", v, said(resp))
+				t.Errorf("version %d, an unknown code: %s, want REQUEST_CODE_NOT_SUPPORTED", v, said(resp))
 			}
 		}
 	}
@@ -223,7 +223,7 @@ func TestInnerErrorsStayInside(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	resp := call(t, c, wire.UpdateNamesrvConfig, nil, []byte("a=b"))
 	if resp.Code != 1 || strings.Contains(resp.Remark, "secret") || resp.Remark == "" {
-		t.Errorf("answer %s", said(resp))
+		t.Errorf("answer %s, want SYSTEM_ERROR with a remark that hides the cause", said(resp))
 	}
 	b.log.wants(t, "request failed", "err", "secret path")
 }
@@ -239,11 +239,11 @@ func TestUnsavedKV(t *testing.T) {
 	for _, code := range []wire.RequestCode{wire.PutKVConfig, wire.DeleteKVConfig} {
 		resp := call(t, c, code, fields("namespace", "n", "key", "k", "value", "new"), nil)
 		if resp.Code != 1 || strings.Contains(resp.Remark, "secret") || !strings.Contains(resp.Remark, "could not be saved") {
-			t.Errorf("%v: %s", code, said(resp))
+			t.Errorf("%v: %s, want SYSTEM_ERROR that says 'could not be saved' and hides the cause", code, said(resp))
 		}
 	}
 	if got := said(call(t, c, wire.GetKVConfig, fields("namespace", "n", "key", "k"), nil)); got != `0 {value="old"}` {
-		t.Errorf("afterwards: %s", got)
+		t.Errorf("afterwards: %s, want the old value", got)
 	}
 }
 
@@ -254,7 +254,7 @@ func TestPanicCostsOneRequest(t *testing.T) {
 	b.conf.panics = true
 	resp := call(t, c, wire.GetNamesrvConfig, nil, nil)
 	if resp.Code != 1 || strings.Contains(resp.Remark, wantedPanic) || resp.Body != nil {
-		t.Errorf("answer %s", said(resp))
+		t.Errorf("answer %s, want SYSTEM_ERROR without the panic's text or a body", said(resp))
 	}
 	if err := c.Oneway(wire.GetNamesrvConfig, nil, nil); err != nil {
 		t.Fatal(err)
@@ -264,7 +264,7 @@ func TestPanicCostsOneRequest(t *testing.T) {
 		t.Errorf("%d panics are counted, want 2", n)
 	}
 	if found := b.log.find("panic in a request"); len(found) != 2 || !strings.Contains(found[0].attrs["stack"], "getConfig") {
-		t.Errorf("the log has %d lines without the place of the panic", len(found))
+		t.Errorf("the log has %d panics, want 2 with getConfig in the stack", len(found))
 	}
 	b.conf.panics = false
 	succeed(t, c, wire.GetNamesrvConfig, nil, nil)

@@ -46,7 +46,7 @@ func TestSettingsRefusals(t *testing.T) {
 				t.Errorf("answer %s, want %s", got, tt.want)
 			}
 			if after := said(succeed(t, c, wire.GetNamesrvConfig, nil, nil)); after != before {
-				t.Errorf("refused, and yet the settings are %s", after)
+				t.Errorf("refused, and yet the settings are %s, want %s", after, before)
 			}
 			b.log.wants(t, "change of settings refused", "peer", "pipe")
 		})
@@ -65,13 +65,13 @@ func TestSettingsAreChangedAndRead(t *testing.T) {
 		return []string{"noSuchKey is no setting"}, nil
 	}
 	if got := said(succeed(t, c, wire.UpdateNamesrvConfig, nil, nil)); got != "0" || len(b.conf.causes) != 0 {
-		t.Errorf("without a body: %s, and the settings were asked", got)
+		t.Errorf("without a body: %s, want SUCCESS without a call of Update", got)
 	}
 	if got := said(succeed(t, c, wire.UpdateNamesrvConfig, fields("x", "y"), []byte("noSuchKey=1\nä=ö\n"))); got != "0" {
-		t.Errorf("answer %s", got)
+		t.Errorf("answer %s, want SUCCESS", got)
 	}
 	if got := string(succeed(t, c, wire.GetNamesrvConfig, nil, nil).Body); got != "listenPort=9876\nnoSuchKey=1\nä=ö\n" {
-		t.Errorf("settings %q", got)
+		t.Errorf("settings %q, want listenPort and the two new lines", got)
 	}
 	if want := (registry.Cause{Face: "remoting", Action: "updateConfig", Actor: "pipe"}); len(b.conf.causes) != 1 || b.conf.causes[0] != want {
 		t.Errorf("causes %v, want one %v", b.conf.causes, want)
@@ -103,7 +103,8 @@ func TestLargeAnswers(t *testing.T) {
 				t.Fatal(err)
 			}
 			if resp.Opaque != int32(i) || i%2 == 1 && string(resp.Body) != b.conf.text {
-				t.Errorf("answer %d has opaque %d and %d bytes", i, resp.Opaque, len(resp.Body))
+				t.Errorf("answer %d has opaque %d and %d bytes, want the same opaque, and the settings in every second response",
+					i, resp.Opaque, len(resp.Body))
 			}
 		}
 	}
@@ -126,10 +127,10 @@ func TestOrderConfigIsEncodedOnce(t *testing.T) {
 	}
 	put("b:1")
 	if body, memo := register(); body != `{"table":{"T":"b:1"}}` || string(memo.Peek(int(wire.Legacy))) != body {
-		t.Errorf("%s, kept %s", body, memo.Peek(int(wire.Legacy)))
+		t.Errorf("%s, kept %s, want T=b:1 in both", body, memo.Peek(int(wire.Legacy)))
 	}
 	put("b:2")
 	if body, _ := register(); body != `{"table":{"T":"b:2"}}` {
-		t.Errorf("after a change %s", body)
+		t.Errorf("after a change %s, want T=b:2", body)
 	}
 }

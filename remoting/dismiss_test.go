@@ -32,7 +32,7 @@ func TestDismiss(t *testing.T) {
 		}
 		succeed(t, clients[1], wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 		if took := <-done; took < time.Second || took > 2*time.Second {
-			t.Errorf("it took %v", took)
+			t.Errorf("it took %v, want 1 to 2 s", took)
 		}
 		if _, err := clients[1].Receive(); err == nil {
 			t.Error("the other client is still connected")
@@ -67,7 +67,7 @@ func TestDismissLosesNothing(t *testing.T) {
 		}
 		answer, err := io.ReadAll(conn)
 		if err != nil || len(answer) < 50 {
-			t.Errorf("answered %q, %v", answer, err)
+			t.Errorf("answered %q, %v, want a complete response", answer, err)
 		}
 	})
 }

@@ -46,7 +46,7 @@ func TestBytesOneAtATime(t *testing.T) {
 				}
 				resp, err := c.Receive()
 				if err != nil || resp.Code != 0 || resp.Opaque != cmd.Opaque {
-					t.Fatalf("%v: answer %v, %v", h, resp, err)
+					t.Fatalf("%v: answer %v, %v, want SUCCESS with opaque %d", h, resp, err, cmd.Opaque)
 				}
 			}
 		}
@@ -86,7 +86,7 @@ func TestBurst(t *testing.T) {
 					t.Fatalf("%v, answer %d: %v", h, i, err)
 				}
 				if resp.Opaque != int32(i*7) || resp.Code != want[i%5] {
-					t.Fatalf("%v, answer %d: opaque %d, %s", h, i, resp.Opaque, said(resp))
+					t.Fatalf("%v, answer %d: opaque %d, %s, want opaque %d, code %d", h, i, resp.Opaque, said(resp), i*7, want[i%5])
 				}
 			}
 			if err := <-written; err != nil {
@@ -123,7 +123,7 @@ func TestFramesCutAnywhere(t *testing.T) {
 			for _, opaque := range want {
 				resp, err := c.Receive()
 				if err != nil || resp.Code != 0 || resp.Opaque != opaque {
-					t.Fatalf("pieces of %d, opaque %d: answer %v, %v", step, opaque, resp, err)
+					t.Fatalf("pieces of %d, opaque %d: answer %v, %v, want SUCCESS with that opaque", step, opaque, resp, err)
 				}
 			}
 			if err := <-written; err != nil {
@@ -150,7 +150,7 @@ func TestHalfClose(t *testing.T) {
 	for i := range all {
 		resp, err := c.Receive()
 		if err != nil || resp.Opaque != int32(i) {
-			t.Fatalf("answer %d: %v, %v", i, resp, err)
+			t.Fatalf("answer %d: %v, %v, want opaque %d", i, resp, err, i)
 		}
 	}
 	ended(t, c)
@@ -169,7 +169,7 @@ func TestOverTheFrameLimit(t *testing.T) {
 			t.Fatal(err)
 		}
 		if resp, err := c.Receive(); err != nil || resp.Code != 3 {
-			t.Fatalf("a frame of exactly the limit: %v, %v", resp, err)
+			t.Fatalf("a frame of exactly the limit: %v, %v, want REQUEST_CODE_NOT_SUPPORTED", resp, err)
 		}
 		peer := c.Conn().LocalAddr().String()
 		// The length is enough to decide; the server does not wait for the rest.
@@ -179,7 +179,7 @@ func TestOverTheFrameLimit(t *testing.T) {
 		ended(t, c)
 		b.log.wants(t, "a request exceeds the frame limit", "peer", peer, "err", "frame of 1001 bytes exceeds the limit of 1000", "setting", "frameMaxLength")
 		if n := b.srv.Stats.BadFrames.Load(); n != 1 {
-			t.Errorf("%d bad frames are counted", n)
+			t.Errorf("%d bad frames are counted, want 1", n)
 		}
 		succeed(t, neighbour, wire.GetBrokerClusterInfo, nil, nil)
 	})
@@ -194,7 +194,7 @@ func TestOverTheHeaderLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	if resp, err := c.Receive(); err != nil || resp.Code != 3 {
-		t.Errorf("under the limit: %v, %v", resp, err)
+		t.Errorf("under the limit: %v, %v, want REQUEST_CODE_NOT_SUPPORTED", resp, err)
 	}
 	if err := c.Write(rawFrame(0, header, nil)[:8]); err != nil {
 		t.Fatal(err)
@@ -218,7 +218,7 @@ func TestHugeRegistration(t *testing.T) {
 	}
 	body := r.body()
 	if len(body) < wire.DefaultMaxFrame {
-		t.Fatalf("the body has %d bytes, which is not too many", len(body))
+		t.Fatalf("the body has %d bytes, want at least the frame limit", len(body))
 	}
 	for _, raised := range []bool{false, true} {
 		t.Run(fmt.Sprint("raised ", raised), func(t *testing.T) {
@@ -249,11 +249,11 @@ func TestHugeRegistration(t *testing.T) {
 				b.log.await(t, "a request exceeds the frame limit")
 				b.log.wants(t, "a request exceeds the frame limit", "peer", "127.0.0.1:", "err", "the limit of 16777216")
 				if b.reg.Snapshot().Group("huge") != nil {
-					t.Error("a part of it was registered")
+					t.Error("the oversized broker is registered, want it refused")
 				}
 			} else {
 				if resp, err := nstest.Must(c.Receive()); err != nil {
-					t.Fatalf("%v, %v", resp, err)
+					t.Fatalf("got %v, %v, want SUCCESS", resp, err)
 				}
 				if got := b.reg.Snapshot().BrokerTopicCount("huge"); got != n {
 					t.Errorf("%d topics, want %d", got, n)
@@ -272,20 +272,20 @@ func TestRegistrationLimits(t *testing.T) {
 	before := b.dump()
 	many := []byte(versioned + "{" + strings.Repeat(`"T":{"topicName":"T"},`, 1<<18+1) + "}}}")
 	if got := said(call(t, c, wire.RegisterBroker, one("b1", "a:1").ext(), many)); !strings.Contains(got, "more than 262144 topics") {
-		t.Errorf("too many topics: %s", got)
+		t.Errorf("too many topics: %s, want a remark about the topic limit", got)
 	}
 	bomb := &wire.RegisterBody{Topics: []wire.TopicConfig{{Name: strings.Repeat("x", 1<<20)}}}
 	body := nstest.DeflatedRegister(bomb, wire.V5_5_0)
 	ext := one("b2", "a:2").ext()
 	ext.Set("compressed", "true")
 	if got := said(call(t, c, wire.RegisterBroker, ext, body)); !strings.Contains(got, "bytes when inflated") {
-		t.Errorf("too much inflated: %s", got)
+		t.Errorf("too much inflated: %s, want a remark about the inflated size", got)
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("changed %s", moved(before, after))
+		t.Errorf("changed %s, want no change", moved(before, after))
 	}
 	if found := b.log.find("registration refused because it exceeds a limit"); len(found) != 2 || found[0].attrs["broker"] != "b1" {
-		t.Errorf("the log has %v", found)
+		t.Errorf("the log has %v, want 2 lines, the first about b1", found)
 	}
 	one("b1", "a:1").register(t, c)
 }
@@ -339,7 +339,7 @@ func TestIdleConnectionsAreClosed(t *testing.T) {
 					t.Fatal("not closed in time")
 				}
 				if n := b.srv.Stats.Idle.Load(); n != 1 {
-					t.Errorf("%d idle connections are counted", n)
+					t.Errorf("%d idle connections are counted, want 1", n)
 				}
 				b.log.wants(t, "idle connection closed", "after", "1m40s")
 			})
@@ -466,7 +466,7 @@ func TestSteadySlowReader(t *testing.T) {
 			}
 			resp, err := c.Receive()
 			if err != nil || resp.Opaque != int32(i) {
-				t.Fatalf("answer %d: %v, %v", i, resp, err)
+				t.Fatalf("answer %d: %v, %v, want opaque %d", i, resp, err, i)
 			}
 		}
 	})
@@ -486,7 +486,7 @@ func TestEvictionIsNoComplaint(t *testing.T) {
 		ended(t, c)
 		for _, e := range b.log.find("") {
 			if e.level > 0 {
-				t.Errorf("the log has %s %v", e.msg, e.attrs)
+				t.Errorf("the log has %s %v, want no warning", e.msg, e.attrs)
 			}
 		}
 	})

@@ -35,13 +35,13 @@ func TestAllBrokersOfAConnectionGo(t *testing.T) {
 		shared.Close()
 		synctest.Wait()
 		if got := b.dump(); strings.Count(got, "group ") != 1 || !strings.Contains(got, "  0 b4:1") || strings.Contains(got, "b4s") {
-			t.Errorf("after the close:\n%s", got)
+			t.Errorf("after the close, want only the master of b4:\n%s", got)
 		}
 		if resp := call(t, other, wire.GetRouteInfoByTopic, fields("topic", "T-b2"), nil); resp.Code != 17 {
-			t.Errorf("a topic of a broker that is gone: %s", said(resp))
+			t.Errorf("a topic of a broker that is gone: %s, want TOPIC_NOT_EXIST", said(resp))
 		}
 		if a, _ := addresses(t, route(t, other, "U")); a != `{"0":"b4:1"}` {
-			t.Errorf("the topic that is left: %s", a)
+			t.Errorf("the topic that is left: %s, want only the master b4:1", a)
 		}
 	})
 }
@@ -81,7 +81,7 @@ func TestHungBrokerIsIdle(t *testing.T) {
 		time.Sleep(time.Minute)
 		ch := await(t, changes, memberGone(registry.OpDisconnected, "b1"))
 		if ch.Cause.Action != "connectionIdle" {
-			t.Errorf("cause %+v", ch.Cause)
+			t.Errorf("cause %+v, want connectionIdle", ch.Cause)
 		}
 	})
 }
@@ -121,7 +121,7 @@ func TestOldAddressClosesAfterTakeover(t *testing.T) {
 		old.Close()
 		synctest.Wait()
 		if after, _ := addresses(t, route(t, fresh, "T-b1")); after != before || after != `{"0":"10.0.0.2:1"}` {
-			t.Errorf("route %s, then %s", before, after)
+			t.Errorf("route %s, then %s, want only the master 10.0.0.2:1 in both", before, after)
 		}
 	})
 }
@@ -187,7 +187,7 @@ func TestHugeTimeout(t *testing.T) {
 		for minutes := 1; minutes <= 11; minutes++ {
 			time.Sleep(time.Minute)
 			if gone := b.reg.Sweep(time.Minute, registry.Cause{}).Expired; (len(gone) > 0) != (minutes > 10) {
-				t.Fatalf("after %d minutes: %v", minutes, gone)
+				t.Fatalf("after %d minutes: %v, want expiry only after 10 minutes", minutes, gone)
 			}
 		}
 	})
@@ -232,7 +232,7 @@ func TestExpiry(t *testing.T) {
 		b.log.wants(t, "connection closed because its broker expired", "why", "expired")
 		succeed(t, shared, wire.GetRouteInfoByTopic, fields("topic", "T-b3"), nil)
 		if got := b.dump(); strings.Count(got, "group ") != 1 {
-			t.Errorf("left:\n%s", got)
+			t.Errorf("want one broker set left, got:\n%s", got)
 		}
 		// An expired broker can register again over its open connection.
 		other.register(t, shared)
@@ -248,10 +248,10 @@ func TestHeartbeatsMakeNoBroker(t *testing.T) {
 	r := one("b1", "a:1")
 	succeed(t, c, wire.BrokerHeartbeat, r.identity(), nil)
 	if got := said(succeed(t, c, wire.QueryDataVersion, r.identity(), r.body()[:0])); got != `0 {changed="true"}` {
-		t.Errorf("322 of an unknown broker: %s", got)
+		t.Errorf("QUERY_DATA_VERSION of an unknown broker: %s, want changed=true and no body", got)
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("changed %s", moved(before, after))
+		t.Errorf("changed %s, want no change", moved(before, after))
 	}
 	// A known broker receives its registered version, whatever version it sends.
 	r.register(t, c)
@@ -264,7 +264,7 @@ func TestHeartbeatsMakeNoBroker(t *testing.T) {
 	} {
 		got := said(succeed(t, c, wire.QueryDataVersion, r.identity(), []byte(v)))
 		if got != `0 {changed="`+want+`"} body {"counter":1,"stateVersion":0,"timestamp":1600000000000}` {
-			t.Errorf("322 with %q: %s", v, got)
+			t.Errorf("QUERY_DATA_VERSION with %q: %s, want changed=%s and the stored version", v, got, want)
 		}
 	}
 }
@@ -282,7 +282,7 @@ func TestClientsComeAndGo(t *testing.T) {
 		}
 		synctest.Wait()
 		if after := b.dump(); after != before {
-			t.Errorf("changed %s", moved(before, after))
+			t.Errorf("changed %s, want no change", moved(before, after))
 		}
 		if n := len(b.srv.Connections()); n != 1 {
 			t.Errorf("%d connections are left, want the broker's", n)
@@ -309,15 +309,16 @@ func TestRefusedRegistrations(t *testing.T) {
 			t.Errorf("%s: %s, want %s", tt.r.name, got, tt.want)
 		}
 		if after := b.dump(); after != before {
-			t.Errorf("%s changed %s", tt.r.name, moved(before, after))
+			t.Errorf("%s changed %s, want no change", tt.r.name, moved(before, after))
 		}
 	}
 	if n := b.srv.Stats.Refused.Load(); n != 2 {
-		t.Errorf("%d refusals are counted", n)
+		t.Errorf("%d refusals are counted, want 2", n)
 	}
 	resp := call(t, c, wire.RegisterTopicInNamesrv, fields("topic", "T9"), []byte(`{"queueDatas":[{"brokerName":"b1"},{"brokerName":"none"}]}`))
 	if after := b.dump(); resp.Code != 0 || after != before {
-		t.Errorf("217 that names an unknown broker: %s, changed %s", said(resp), moved(before, after))
+		t.Errorf("REGISTER_TOPIC_IN_NAMESRV for an unknown broker: %s, changed %s, want SUCCESS and no change",
+			said(resp), moved(before, after))
 	}
 	b.log.wants(t, "topic not registered", "topic", "T9")
 }
@@ -346,15 +347,15 @@ func TestChecksum(t *testing.T) {
 			continue
 		}
 		if got := send(fmt.Sprint(v)); got != `1 "crc32 not match" {}` {
-			t.Errorf("checksum %d: %s", v, got)
+			t.Errorf("checksum %d: %s, want 'crc32 not match'", v, got)
 		}
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("changed %s", moved(before, after))
+		t.Errorf("changed %s, want no change", moved(before, after))
 	}
 	for _, v := range []string{fmt.Sprint(sum), "0", "abc"} {
 		if got := send(v); got != "0 {}" {
-			t.Errorf("checksum %s: %s", v, got)
+			t.Errorf("checksum %s: %s, want SUCCESS", v, got)
 		}
 	}
 }

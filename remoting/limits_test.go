@@ -99,7 +99,7 @@ func TestLargeMemoryGoesWithItsRequest(t *testing.T) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.room > 16<<10 {
-			t.Errorf("after a large request there is room for %d bytes", s.room)
+			t.Errorf("after a large request there is room for %d bytes, want at most 16 KiB", s.room)
 		}
 	})
 }
@@ -111,7 +111,7 @@ func TestLogLinesAreShort(t *testing.T) {
 	succeed(t, c, wire.RegisterTopicInNamesrv, fields("topic", strings.Repeat("long", 100)), []byte(`{"queueDatas":[{"brokerName":"none"}]}`))
 	b.log.wants(t, "topic not registered", "topic", "…")
 	if name := b.log.find("topic not registered")[0].attrs["topic"]; len(name) > 300 {
-		t.Errorf("a line names a topic in %d bytes", len(name))
+		t.Errorf("a line names a topic in %d bytes, want at most 300", len(name))
 	}
 }
 
@@ -139,10 +139,10 @@ func TestAcceptErrorsPass(t *testing.T) {
 		defer c.Close()
 		succeed(t, c, wire.GetAllTopicListFromNamesrv, nil, nil)
 		if took := time.Since(began); took != (5+10+20+40+80)*time.Millisecond {
-			t.Errorf("the pauses took %v", took)
+			t.Errorf("the pauses took %v, want 155ms", took)
 		}
 		if n := len(b.log.find("accepting a connection failed")); n != 5 {
-			t.Errorf("%d lines for 5 failures", n)
+			t.Errorf("%d lines for 5 failures, want 5", n)
 		}
 	})
 }
@@ -152,7 +152,7 @@ func TestClosedListenerIsAnError(t *testing.T) {
 	b := startPipes(t)
 	b.ln.Close()
 	if err := <-b.done; !errors.Is(err, net.ErrClosed) {
-		t.Errorf("Serve returned %v", err)
+		t.Errorf("Serve returned %v, want net.ErrClosed", err)
 	}
 	b.done <- nil
 }
@@ -173,7 +173,7 @@ func TestClaimsCostNothing(t *testing.T) {
 			s.mu.Lock()
 			// Twice the received bytes, or a pooled buffer of at most four times that.
 			if room := s.room + sent; room > max(16<<10, 8*sent) {
-				t.Errorf("%d bytes have come and there is room for %d", sent, room)
+				t.Errorf("%d bytes have come and there is room for %d, want at most %d", sent, room, max(16<<10, 8*sent))
 			}
 			s.mu.Unlock()
 		}
@@ -194,6 +194,6 @@ func TestPeersThatLeaveAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := c.Conn().Read(make([]byte, 1)); err != io.EOF {
-		t.Errorf("after our end: %v", err)
+		t.Errorf("after our end: %v, want EOF", err)
 	}
 }

@@ -70,13 +70,13 @@ func comparePaths(t *testing.T, paths map[string]remoting.Paths, f wire.Frame) {
 		fast, taken := p.Fast(f)
 		if !taken {
 			if len(fast) > 0 {
-				t.Fatalf("%s: %q was not taken, but got %q", name, f.Header, fast)
+				t.Fatalf("%s: %q was not taken, but got %q, want no output", name, f.Header, fast)
 			}
 			continue
 		}
 		fast = bytes.Clone(fast)
 		if general, err := p.General(f); err != nil || !bytes.Equal(fast, general) {
-			t.Fatalf("%s: %q\nfast    %q\ngeneral %q, %v", name, f.Header, fast, general, err)
+			t.Fatalf("%s: want equal responses to %q\nfast    %q\ngeneral %q, %v", name, f.Header, fast, general, err)
 		}
 	}
 }
@@ -149,10 +149,10 @@ func TestClientLookupsAllocateNothing(t *testing.T) {
 				}
 				wantAdvertised := topic == "TopicA" && strings.HasSuffix(name, "advertised")
 				if bytes.Contains(response, []byte("b0.example:10911")) != wantAdvertised {
-					t.Errorf("%s, %s, %s: wrong addresses in %q", name, c.name, topic, response)
+					t.Errorf("%s, %s, %s: wrong addresses in %q, want advertised: %t", name, c.name, topic, response, wantAdvertised)
 				}
 				if n := testing.AllocsPerRun(100, func() { p.Fast(f) }); n != 0 && !raceEnabled {
-					t.Errorf("%s, %s, %s: %v allocations", name, c.name, topic, n)
+					t.Errorf("%s, %s, %s: %v allocations, want 0", name, c.name, topic, n)
 				}
 			}
 		}

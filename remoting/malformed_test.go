@@ -174,7 +174,7 @@ func malformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *led
 		time.Sleep(time.Millisecond)
 	}
 	if open := bed.srv.Open(); open > 0 {
-		t.Errorf("%d connections are still open", open)
+		t.Errorf("%d connections are still open, want 0", open)
 	}
 	stats := &bed.srv.Stats
 	requests := uint64(0)
@@ -192,11 +192,11 @@ func malformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *led
 		"accepted":  {want.ends[endServed] + want.ends[endBad] + want.ends[endForeign] + want.ends[endCut] + 1, stats.Accepted.Load()},
 	} {
 		if c[0] != c[1] && !t.Failed() {
-			t.Errorf("%s: %d were sent and %d counted", name, c[0], c[1])
+			t.Errorf("%s: %d were sent and %d counted, want equal numbers", name, c[0], c[1])
 		}
 	}
 	if whole := want.requests + want.unasked + want.ends[endBad] + want.ends[endForeign] + want.ends[endCut]; whole < sent {
-		t.Errorf("%d inputs were sent and %d frames accounted for", sent, whole)
+		t.Errorf("%d inputs were sent and %d frames accounted for, want at least as many", sent, whole)
 	}
 	all.add(want.counts)
 	return sent
@@ -224,7 +224,7 @@ func besides(t *testing.T, bed *bed, done <-chan struct{}, want *ledger) *sync.W
 			}
 			resp, err := nstest.Must(c.Call(wire.GetRouteInfoByTopic, fields("topic", topic), nil))
 			if err != nil || !bytes.Contains(resp.Body, []byte(b.addr)) {
-				t.Errorf("a lookup over the connection beside: %v, %v", resp, err)
+				t.Errorf("a lookup over the connection beside: %v, %v, want a route with %s", resp, err, b.addr)
 				return
 			}
 			own.control++

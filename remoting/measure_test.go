@@ -25,7 +25,7 @@ func TestTrafficAndKindsAreSurveyed(t *testing.T) {
 		}
 		for _, c := range b.srv.Connections() {
 			if kinds[c.Kind]--; kinds[c.Kind] < 0 {
-				t.Errorf("the list has a connection of the kind %s more", c.Kind)
+				t.Errorf("Connections has more of kind %s than Survey, want equal numbers", c.Kind)
 			}
 		}
 		// Closed connections stay in the counters, and traffic is counted exactly.
@@ -52,7 +52,7 @@ func TestDurationsAreMeasured(t *testing.T) {
 			n, _, buckets := b.srv.Stats.Durations[c].Read()
 			for _, m := range buckets {
 				if m > n {
-					t.Fatalf("a bucket has %d of %d", m, n)
+					t.Fatalf("a bucket has %d of %d, want at most the total", m, n)
 				}
 			}
 			return n

@@ -183,9 +183,9 @@ func TestHistoryKeepsNoRequests(t *testing.T) {
 		}
 	})
 	if changes, _ := b.reg.History(); len(changes) < n {
-		t.Fatalf("only %d changes are remembered", len(changes))
+		t.Fatalf("only %d changes are remembered, want at least %d", len(changes), n)
 	}
 	if got > n/2*len(ballast.Value)/4 {
-		t.Errorf("%d bytes are kept after %d requests", got, 2*n)
+		t.Errorf("%d bytes are kept after %d requests, want at most %d", got, 2*n, n/2*len(ballast.Value)/4)
 	}
 }

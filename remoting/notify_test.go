@@ -76,7 +76,7 @@ func TestNotices(t *testing.T) {
 			}
 			select {
 			case n := <-members[0].Notices():
-				t.Errorf("who left is told %+v", n)
+				t.Errorf("the broker that left got %+v, want no notice", n)
 			default:
 			}
 		})
@@ -243,10 +243,10 @@ func TestDeadTargetDelaysNobody(t *testing.T) {
 		route(t, c, "T")
 		synctest.Wait()
 		if time.Since(start) != 0 {
-			t.Error("the registration took time")
+			t.Error("the registration took time, want no wait for the notices")
 		}
 		if heard := world.toldTo("live:1"); len(heard) != 1 {
-			t.Errorf("the broker behind the dead ones has heard %d notices", len(heard))
+			t.Errorf("the broker behind the dead ones has heard %d notices, want 1", len(heard))
 		}
 		if n := b.srv.Stats.LostNotices.Load(); n != 0 {
 			t.Errorf("%d notices are lost although nobody has given up yet", n)
@@ -258,7 +258,7 @@ func TestDeadTargetDelaysNobody(t *testing.T) {
 		}
 		found := b.log.find("a notice of a changed minimum broker id was lost")
 		if len(found) != 2 || found[0].attrs["addr"] == found[1].attrs["addr"] {
-			t.Errorf("the log has %v", found)
+			t.Errorf("the log has %v, want 2 lines with different addresses", found)
 		}
 		world.mu.Lock()
 		defer world.mu.Unlock()
@@ -293,11 +293,11 @@ func TestDeadGroupDelaysNoOther(t *testing.T) {
 		}
 		synctest.Wait()
 		if heard := world.toldTo("live:1"); len(heard) == 0 || heard[len(heard)-1].MinBrokerID != 1 {
-			t.Errorf("heard %v", heard)
+			t.Errorf("heard %v, want minimum id 1 in the last notice", heard)
 		}
 		time.Sleep(5 * time.Second)
 		if heard := world.toldTo("slow:1"); len(heard) == 0 || heard[len(heard)-1].MinBrokerID != 1 {
-			t.Errorf("heard %v", heard)
+			t.Errorf("heard %v, want minimum id 1 in the last notice", heard)
 		}
 	})
 }
@@ -329,7 +329,7 @@ func TestNoticesComeInOrder(t *testing.T) {
 		world.hangUp()
 		smaller()
 		if n := b.srv.Stats.LostNotices.Load(); n != 0 {
-			t.Errorf("%d notices are lost", n)
+			t.Errorf("%d notices are lost, want 0", n)
 		}
 	})
 }
@@ -350,7 +350,7 @@ func TestStopDoesNotWaitForNotices(t *testing.T) {
 		start := time.Now()
 		b.stop()
 		if took := time.Since(start); took != 0 {
-			t.Errorf("the stop took %v", took)
+			t.Errorf("the stop took %v, want no wait", took)
 		}
 		ended(t, c)
 	})
@@ -370,7 +370,7 @@ func TestNoticeReachesIPv6Broker(t *testing.T) {
 		world.mu.Lock()
 		defer world.mu.Unlock()
 		if got := world.heard["[::1]:10921"]; len(got) != 1 || got[0].MinBrokerAddr != "::1:10911" {
-			t.Errorf("notices by dialled address: %+v", world.heard)
+			t.Errorf("notices by dialled address: %+v, want one to [::1]:10921 that names ::1:10911", world.heard)
 		}
 	})
 }

@@ -54,7 +54,7 @@ func TestTooBusy(t *testing.T) {
 		{100, 100, 128, 4, false},
 	} {
 		if got := remoting.TooBusy(c.late, c.all, c.waiting, c.processors); got != c.want {
-			t.Errorf("%+v: %v", c, got)
+			t.Errorf("%+v: %v, want %v", c, got, c.want)
 		}
 	}
 }
@@ -81,7 +81,7 @@ func TestOverloadTurnsClientsAway(t *testing.T) {
 			succeed(t, known, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			load.turn(true)
 			if resp := call(t, known, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil); resp.Code != int32(wire.SystemBusy) {
-				t.Errorf("a lookup: %s", said(resp))
+				t.Errorf("a lookup: %s, want SYSTEM_BUSY", said(resp))
 			}
 			if !b.srv.Overloaded() {
 				t.Error("the server does not say that it is overloaded")
@@ -100,7 +100,7 @@ func TestOverloadTurnsClientsAway(t *testing.T) {
 				for _, client := range []*nstest.Client{used, b.client(h)} {
 					resp := call(t, client, c.code, c.ext, []byte(c.body))
 					if said(resp) != `2 "[OVERLOAD]system busy, start flow control for a while"` {
-						t.Errorf("%v: %s", c.code, said(resp))
+						t.Errorf("%v: %s, want SYSTEM_BUSY with the overload remark", c.code, said(resp))
 					}
 					turned++
 				}
@@ -109,7 +109,7 @@ func TestOverloadTurnsClientsAway(t *testing.T) {
 				t.Errorf("what was turned away left a trace: %s", moved(before, after))
 			}
 			if busy := b.busy(); busy != turned {
-				t.Errorf("%d counted, %d turned away", busy, turned)
+				t.Errorf("%d counted, %d turned away, want equal numbers", busy, turned)
 			}
 			// A broker that registers now is served, as are all other requests on its connection.
 			r, c := one("b9", "a9:1"), b.client(h)
@@ -144,13 +144,13 @@ func TestTurnedAwayHaveToWait(t *testing.T) {
 			}
 			for i := range n {
 				if resp, err := c.Receive(); err != nil || resp.Code != int32(wire.SystemBusy) || resp.Opaque != int32(i) {
-					t.Fatalf("%v, %v", resp, err)
+					t.Fatalf("got %v, %v, want SYSTEM_BUSY with opaque %d", resp, err, i)
 				}
 			}
 		}
 		ask(10)
 		if took := time.Since(began); took != 0 {
-			t.Errorf("code 2 took %s", took)
+			t.Errorf("SYSTEM_BUSY took %s, want no wait", took)
 		}
 		ask(1)
 		if took := time.Since(began); took != delay {
@@ -195,7 +195,7 @@ func TestRefusedClientIsClosedWithoutReset(t *testing.T) {
 	resp, err := c.Receive()
 	for ; err == nil; resp, err = c.Receive() {
 		if resp.Code != int32(wire.SystemBusy) {
-			t.Fatal(said(resp))
+			t.Fatalf("got %s, want SYSTEM_BUSY", said(resp))
 		}
 		responses++
 	}
@@ -264,7 +264,7 @@ func TestStampede(t *testing.T) {
 				default:
 				}
 				if resp, err := c.Call(wire.BrokerHeartbeat, r.identity(), nil); err != nil || resp.Code != 0 {
-					t.Errorf("a heartbeat: %v, %v", resp, err)
+					t.Errorf("a heartbeat: %v, %v, want SUCCESS", resp, err)
 					return
 				}
 				runtime.Gosched()
@@ -311,14 +311,14 @@ func TestStampede(t *testing.T) {
 	close(stop)
 	beats.Wait()
 	if n := got[0] + got[int32(wire.SystemBusy)] + int(unasked.Load()); n != clients*rounds*batch {
-		t.Errorf("answers by code: %v", got)
+		t.Errorf("answers by code: %v, want SUCCESS or SYSTEM_BUSY for every request sent", got)
 	}
 	if n := b.busy(); n != uint64(got[int32(wire.SystemBusy)]) {
-		t.Errorf("%d counted as turned away, %v answered", n, got)
+		t.Errorf("%d counted as turned away, %v answered, want the number of SYSTEM_BUSY responses", n, got)
 	}
 	for _, addr := range names {
 		if b.reg.Snapshot().Live("c1", addr) == nil && b.reg.Snapshot().Live("c", addr) == nil {
-			t.Errorf("%s has gone", addr)
+			t.Errorf("%s has gone, want it registered", addr)
 		}
 	}
 	t.Logf("answers by code: %v", got)
@@ -340,7 +340,7 @@ func TestHeaderBeforeBody(t *testing.T) {
 			}
 			var got wire.Command
 			if found && (got.Decode(f) != nil || got.Code != 103 || got.Body != nil || !strings.HasPrefix(said(&got), "103")) {
-				t.Errorf("%+v", got)
+				t.Errorf("got %+v, want the header of REGISTER_BROKER without a body", got)
 			}
 		}
 	}

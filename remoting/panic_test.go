@@ -9,7 +9,7 @@ func TestPanicUnlocksBudget(t *testing.T) {
 	var b budget
 	defer func() {
 		if recover() == nil {
-			t.Error("no panic")
+			t.Error("no panic, want one")
 		}
 		if !b.mu.TryLock() {
 			t.Error("the lock is still held")

@@ -42,14 +42,14 @@ func TestConnectionLimit(t *testing.T) {
 		}
 		for i, want := range []bool{true, false, false, true, true} {
 			if got := connected(open[i]); got != want {
-				t.Errorf("connection %d is open: %v", i, got)
+				t.Errorf("connection %d is open: %v, want %v", i, got, want)
 			}
 		}
 		if a, r := b.srv.Stats.Accepted.Load(), b.srv.Stats.Rejected.Load(); a != 5 || r != 2 {
 			t.Errorf("%d accepted and %d rejected, want 5 and 2", a, r)
 		}
 		if lines := b.log.find("too many"); len(lines) != 2 || lines[0].attrs["peer"] != "10.0.0.1:40000" || lines[0].attrs["max"] != "3" {
-			t.Errorf("the log says %v", lines)
+			t.Errorf("the log says %v, want 2 lines, the first with peer 10.0.0.1:40000 and max 3", lines)
 		}
 	})
 }
@@ -95,7 +95,7 @@ func TestStrangersTakeNoPlaces(t *testing.T) {
 					}
 					for i, c := range append(live, clients...) {
 						if resp, err := c.Call(wire.GetRouteInfoByTopic, fields("topic", "T-b0"), nil); err != nil || resp.Code != 0 {
-							t.Errorf("connection %d: %v", i, err)
+							t.Errorf("connection %d: %v, want SUCCESS", i, err)
 						}
 					}
 				})
@@ -128,13 +128,13 @@ func TestOnlyLiveBrokers(t *testing.T) {
 			one(fmt.Sprint("b", i), fmt.Sprint(i, ":1")).register(t, live[i])
 		}
 		if connected(b.dialFrom("10.0.0.2")) {
-			t.Error("a fourth one is accepted")
+			t.Error("a fourth connection is accepted, want it refused")
 		}
 		succeed(t, live[1], wire.UnregisterBroker, append(one("b1", "1:1").identity(), fields("brokerId", "0")...), nil)
 		route(t, b.dialFrom("10.0.0.2"), "T-b0")
 		for i, want := range []bool{true, false, true} {
 			if got := connected(live[i]); got != want {
-				t.Errorf("connection %d is open: %v", i, got)
+				t.Errorf("connection %d is open: %v, want %v", i, got, want)
 			}
 		}
 	})
@@ -152,7 +152,7 @@ func TestNobodyIsIdleAfterAPause(t *testing.T) {
 		time.Sleep(idle) // without a sign that the process runs
 		synctest.Wait()
 		if !connected(c) {
-			t.Fatal("closed after a pause")
+			t.Fatal("closed after a pause, want the connection open")
 		}
 		b.reg.Running(24 * time.Hour)
 		time.Sleep(idle)

@@ -29,7 +29,7 @@ func TestRecognisedIsAsDecoded(t *testing.T) {
 			reaffirmed += w.beds[0].srv.Stats.Reaffirmed.Load()
 			registered += w.beds[0].srv.Stats.Registered.Load()
 			if n := w.beds[1].srv.Stats.Reaffirmed.Load(); n > 0 {
-				rt.Errorf("the second server has recognised %d registrations", n)
+				rt.Errorf("the second server has recognised %d registrations, want 0", n)
 			}
 			w.stop()
 		}()

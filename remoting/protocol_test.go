@@ -44,7 +44,7 @@ func TestForeignProtocols(t *testing.T) {
 				for range 3 {
 					p := newTap(b.conn())
 					if got, over := p.send(t, []byte(tt.first)); len(got) > 0 || !over {
-						t.Errorf("answers %s, closed %v", allSaid(got), over)
+						t.Errorf("answers %s, closed %v, want a close without a response", allSaid(got), over)
 					}
 					p.close()
 				}
@@ -121,16 +121,16 @@ func TestTLSModes(t *testing.T) {
 			}
 			plain := b.client(wire.JSONHeader)
 			if err := ask(plain, "plain"); (err == nil) != tt.plain {
-				t.Errorf("plain: %v", err)
+				t.Errorf("plain: %v, want success: %t", err, tt.plain)
 			}
 			secret := encrypted(t, b.conn())
 			if err := ask(secret, "encrypted"); (err == nil) != tt.encrypted {
-				t.Errorf("TLS: %v", err)
+				t.Errorf("TLS: %v, want success: %t", err, tt.encrypted)
 			}
 			// Refused requests had no effect.
 			for key, want := range map[string]bool{"plain": tt.plain, "encrypted": tt.encrypted} {
 				if _, ok := b.reg.Snapshot().KV("n", key); ok != want {
-					t.Errorf("the %s request was done: %v", key, ok)
+					t.Errorf("the %s request was done: %v, want %v", key, ok, want)
 				}
 			}
 			if tt.encrypted {
@@ -142,7 +142,7 @@ func TestTLSModes(t *testing.T) {
 					t.Error("the connection is not shown as encrypted")
 				}
 				if resp := succeed(t, secret, wire.GetNamesrvConfig, nil, nil); string(resp.Body) != b.conf.text {
-					t.Errorf("a large answer has %d bytes", len(resp.Body))
+					t.Errorf("a large answer has %d bytes, want %d", len(resp.Body), len(b.conf.text))
 				}
 			} else {
 				b.log.wants(t, "TLS connection closed", "setting", "tls.server.mode")
@@ -182,12 +182,12 @@ func TestHandshakesNeedSlots(t *testing.T) {
 		}()
 		time.Sleep(time.Second)
 		if served.Load() {
-			t.Error("it had no slot")
+			t.Error("the handshake finished without a slot, want it to wait")
 		}
 		done()
 		synctest.Wait()
 		if !served.Load() {
-			t.Error("it still waits")
+			t.Error("the handshake still waits, want it finished once a slot is free")
 		}
 	})
 }
@@ -203,7 +203,7 @@ func TestClosedHandshakesDoNotWait(t *testing.T) {
 			synctest.Wait()
 		}
 		if ended := len(b.log.find("closed for a new one")); ended != 17 {
-			t.Errorf("%d have ended", ended)
+			t.Errorf("%d connections were closed, want 17", ended)
 		}
 	})
 }
@@ -244,7 +244,7 @@ func TestRegistrationsGoBeforeHandshakes(t *testing.T) {
 		}
 		r.register(t, b.dialFrom("192.0.2.1"))
 		if d := time.Since(began); d > 2*slowness {
-			t.Errorf("it waited %v", d)
+			t.Errorf("it waited %v, want at most %v", d, 2*slowness)
 		}
 	})
 }
@@ -270,7 +270,7 @@ func TestTooManyHandshakes(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if got := served.Load(); got < n/2 {
-			t.Errorf("%d of %d were served", got, n)
+			t.Errorf("%d of %d were served, want at least half", got, n)
 		}
 	})
 }
@@ -341,7 +341,7 @@ func TestTimesInsideTLS(t *testing.T) {
 		time.Sleep(time.Second)
 		synctest.Wait()
 		if n := b.srv.Stats.Idle.Load(); n != 1 {
-			t.Errorf("%d idle connections are counted", n)
+			t.Errorf("%d idle connections are counted, want 1", n)
 		}
 		limit.set(time.Hour)
 		slow := encrypted(t, b.conn())
@@ -353,7 +353,7 @@ func TestTimesInsideTLS(t *testing.T) {
 		time.Sleep(35 * time.Second)
 		synctest.Wait()
 		if n := b.srv.Stats.SlowReaders.Load(); n != 1 {
-			t.Errorf("%d slow readers are counted", n)
+			t.Errorf("%d slow readers are counted, want 1", n)
 		}
 	})
 }
@@ -404,7 +404,7 @@ func TestProxyHeaders(t *testing.T) {
 						frame = frame[n:]
 					}
 					if resp, err := nstest.Must(c.Receive()); err != nil {
-						t.Fatalf("%v, %v", resp, err)
+						t.Fatalf("got %v, %v, want SUCCESS", resp, err)
 					}
 					if got := b.srv.Connections()[0].RemoteAddress; got != tt.shown {
 						t.Errorf("shown as %s, want %s", got, tt.shown)
@@ -446,7 +446,7 @@ func TestBadProxyHeaders(t *testing.T) {
 		} {
 			p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 5)}))
 			if got, over := p.send(t, append([]byte(header), rawFrame(0, []byte(goodHead), nil)...)); len(got) > 0 || !over {
-				t.Errorf("%q: %s, closed %v", header, allSaid(got), over)
+				t.Errorf("%q: %s, closed %v, want a close without a response", header, allSaid(got), over)
 			}
 			p.close()
 		}
@@ -454,19 +454,19 @@ func TestBadProxyHeaders(t *testing.T) {
 		for _, begun := range []string{v2TCP4[:15], v2TCP4[:20]} {
 			p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 6)}))
 			if _, over := p.send(t, []byte(begun)); over {
-				t.Errorf("%q is closed at once", begun)
+				t.Errorf("%q is closed at once, want the server to wait for the rest", begun)
 			}
 			time.Sleep(5 * time.Second)
 			p.send(t, []byte(" "))
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
 			if !p.ended() {
-				t.Errorf("%q may go on for ever", begun)
+				t.Errorf("%q is still open, want it closed after the timeout", begun)
 			}
 			p.close()
 		}
 		if found := b.log.find("the PROXY header was refused"); len(found) != 9 || !strings.Contains(fmt.Sprint(found[8].attrs["err"]), "timeout") {
-			t.Errorf("the log has %v", found)
+			t.Errorf("the log has %v, want 9 lines, the last about a timeout", found)
 		}
 		// After the header the usual idle timeout applies.
 		p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 7)}))
@@ -474,7 +474,7 @@ func TestBadProxyHeaders(t *testing.T) {
 		p.send(t, []byte(v2TCP4))
 		time.Sleep(119 * time.Second)
 		if got, over := p.send(t, rawFrame(0, []byte(goodHead), nil)); over || len(got) != 1 {
-			t.Errorf("two minutes after its header: %s, closed %v", allSaid(got), over)
+			t.Errorf("two minutes after its header: %s, closed %v, want one response and no close", allSaid(got), over)
 		}
 	})
 }
@@ -498,7 +498,7 @@ func TestWhatFollowsAProxyHeader(t *testing.T) {
 		}
 		succeed(t, encrypted(t, conn), wire.GetAllTopicListFromNamesrv, nil, nil)
 		if cs := b.srv.Connections(); len(cs) != 1 || !cs[0].TLS || cs[0].RemoteAddress != "203.0.113.7:40000" {
-			t.Errorf("connections %+v", cs)
+			t.Errorf("connections %+v, want one with TLS from 203.0.113.7:40000", cs)
 		}
 	})
 }

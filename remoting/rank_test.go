@@ -17,7 +17,7 @@ func TestRanks(t *testing.T) {
 			t.Helper()
 			synctest.Wait()
 			if got := b.srv.Ranks(); got[listed] != listedRank || got[stranger] != strangersRank {
-				t.Errorf("%s: %v", when, got)
+				t.Errorf("%s: %v, want %v for the listed address and %v for the other", when, got, listedRank, strangersRank)
 			}
 		}
 		c, s, r := b.dialFrom(listed), b.dialFrom(stranger), one("b1", "a1:1")
@@ -27,7 +27,7 @@ func TestRanks(t *testing.T) {
 		wants("an unknown broker's heartbeat", remoting.RankBrokers, remoting.RankOthers)
 		r.register(t, c)
 		if resp := call(t, s, wire.RegisterBroker, r.ext(), r.body()); resp.Code != int32(wire.NoPermission) {
-			t.Error(said(resp))
+			t.Errorf("got %s, want NO_PERMISSION", said(resp))
 		}
 		wants("registered", remoting.RankLive, remoting.RankOthers)
 		succeed(t, c, wire.UnregisterBroker, r.ext(), nil)

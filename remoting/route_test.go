@@ -87,7 +87,7 @@ func TestTopicNames(t *testing.T) {
 				want := "No topic route info in name server for the topic: " + n +
 					"\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details."
 				if resp.Code != 17 || resp.Remark != want || resp.HasExt || resp.Body != nil {
-					t.Errorf("topic %q: %s", n, said(resp))
+					t.Errorf("topic %q: %s, want a bare TOPIC_NOT_EXIST with remark %q", n, said(resp), want)
 				}
 			}
 		}
@@ -96,7 +96,7 @@ func TestTopicNames(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	for _, n := range names {
 		if got, _ := addresses(t, route(t, c, n)); got != `{"0":"a:1"}` {
-			t.Errorf("topic %q: %s", n, got)
+			t.Errorf("topic %q: %s, want only the master a:1", n, got)
 		}
 	}
 }
@@ -113,7 +113,7 @@ func TestWarmUp(t *testing.T) {
 		for range 2 {
 			for _, topic := range []string{"T", "none"} {
 				if got := said(call(t, c, wire.GetRouteInfoByTopic, fields("topic", topic), nil)); got != `1 "name server not ready"` {
-					t.Errorf("topic %s during the wait: %s", topic, got)
+					t.Errorf("topic %s during the wait: %s, want 'name server not ready'", topic, got)
 				}
 			}
 			succeed(t, c, wire.GetAllTopicListFromNamesrv, nil, nil)
@@ -123,7 +123,7 @@ func TestWarmUp(t *testing.T) {
 		time.Sleep(200*time.Millisecond + 1)
 		route(t, c, "T")
 		if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none"), nil); resp.Code != 17 {
-			t.Errorf("an unknown topic after the wait: %s", said(resp))
+			t.Errorf("an unknown topic after the wait: %s, want TOPIC_NOT_EXIST", said(resp))
 		}
 	})
 }
@@ -166,14 +166,14 @@ func TestActingMaster(t *testing.T) {
 			for _, code := range []wire.RequestCode{wire.GetBrokerClusterInfo, wire.GetBrokerMemberGroup} {
 				resp := succeed(t, c, code, fields("clusterName", "c", "brokerName", "b"), nil)
 				if !strings.Contains(string(resp.Body), `{1:"s1:1",2:"s2:1"}`) {
-					t.Errorf("%v shows other ids: %s", code, resp.Body)
+					t.Errorf("%v shows other ids: %s, want ids 1 and 2", code, resp.Body)
 				}
 			}
 			// When the master is back, its address and permission are used.
 			member.id, member.addr = 0, "m:1"
 			member.register(t, c)
 			if got, perm := addresses(t, route(t, c, "T")); got != `{"0":"m:1","1":"s1:1","2":"s2:1"}` || perm != string('0'+tt.group.perm) {
-				t.Errorf("with the master: %s perm %s", got, perm)
+				t.Errorf("with the master: %s perm %s, want all three members and perm %d", got, perm, tt.group.perm)
 			}
 			// When it leaves, its topics become read-only.
 			succeed(t, c, wire.UnregisterBroker, fields("clusterName", "c", "brokerName", "b", "brokerAddr", "m:1", "brokerId", "0"), nil)
@@ -195,7 +195,7 @@ func TestActingMaster(t *testing.T) {
 		slave.register(t, c)
 		succeed(t, c, wire.UnregisterBroker, fields("clusterName", "c", "brokerName", "b", "brokerAddr", "m:1", "brokerId", "0"), nil)
 		if got, perm := addresses(t, route(t, c, "T")); got != `{"1":"s1:1"}` || perm != "6" {
-			t.Errorf("route %s perm %s", got, perm)
+			t.Errorf("route %s perm %s, want only slave 1 and perm 6", got, perm)
 		}
 	})
 	t.Run("negative ids never act", func(t *testing.T) {
@@ -207,7 +207,7 @@ func TestActingMaster(t *testing.T) {
 		member.id, member.addr = -1, "n:1"
 		member.register(t, c)
 		if got, _ := addresses(t, route(t, c, "T")); got != `{"-1":"n:1","0":"s3:1"}` {
-			t.Errorf("route %s", got)
+			t.Errorf("route %s, want n:1 as id -1 and s3:1 as id 0", got)
 		}
 	})
 }
@@ -267,19 +267,20 @@ func TestZones(t *testing.T) {
 						t.Errorf("mode %q, zone %q, version %d: brokers %s, queues %s, filters %s, want %s", tt.mode, tt.zone, v, brokers, queues, filters, tt.want)
 					}
 					if quoted := strings.Contains(body, `{"`+addressKey(tt.want)+`":`); quoted != (v == 401) {
-						t.Errorf("mode %q, zone %q, version %d: the dialect is wrong: %s", tt.mode, tt.zone, v, body)
+						t.Errorf("mode %q, zone %q, version %d: the dialect is wrong: %s, want quoted keys only from 4.9.4 on",
+							tt.mode, tt.zone, v, body)
 					}
 				}
 			}
 		}
 	}
 	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "bj"), nil); resp.Code != 17 {
-		t.Errorf("an unknown topic with a zone: %s", said(resp))
+		t.Errorf("an unknown topic with a zone: %s, want TOPIC_NOT_EXIST", said(resp))
 	}
 	// The last registration sets the zone; without one it is removed.
 	broker{cluster: "x", name: "a", addr: "a0:1", counter: 1, topics: topics("T", "U")}.register(t, c)
 	if brokers, _, _ := names(route(t, c, "T", "__ZONE_MODE", "true", "__ZONE_NAME", "bj")); brokers != "c" {
-		t.Errorf("after a registration without a zone: %s", brokers)
+		t.Errorf("after a registration without a zone: %s, want c", brokers)
 	}
 }
 
@@ -297,7 +298,7 @@ func TestOrderTopics(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	r := broker{cluster: "c", name: "b", addr: "a:1", topics: topics("T", "U"), counter: 1}
 	if resp := r.register(t, c); resp.Body != nil {
-		t.Errorf("without the namespace a registration is answered with %s", said(resp))
+		t.Errorf("without the namespace a registration is answered with %s, want no body", said(resp))
 	}
 	set := func(change func(*registry.Rules)) {
 		rules := b.reg.Snapshot().Rules()
@@ -309,14 +310,15 @@ func TestOrderTopics(t *testing.T) {
 	const table = `{"table":{"A":"b:1;c:2","T":"b:4"}}`
 	for range 2 { // once compared, once recognised
 		if resp := r.register(t, c); string(resp.Body) != table {
-			t.Errorf("a registration is answered with %s", said(resp))
+			t.Errorf("a registration is answered with %s, want body %s", said(resp), table)
 		}
 	}
 	newer, older := one("b9", "z:1"), one("b9", "z:2")
 	newer.state, older.state = 5, 4
 	newer.register(t, c)
 	if resp := call(t, c, wire.RegisterBroker, older.ext(), older.body()); resp.Code != 0 || string(resp.Body) != table {
-		t.Errorf("a registration that lost its place to a newer state is answered with %s", said(resp))
+		t.Errorf("a registration that lost its place to a newer state is answered with %s, want SUCCESS and %s",
+			said(resp), table)
 	}
 	if body := route(t, c, "T"); strings.Contains(body, "orderTopicConf") {
 		t.Errorf("order configuration without its setting: %s", body)
@@ -325,7 +327,7 @@ func TestOrderTopics(t *testing.T) {
 	for _, v := range []wire.Version{317, wire.V5_5_0} {
 		c.Version = v
 		if body := route(t, c, "T"); !strings.Contains(body, `"filterServerTable":{},"orderTopicConf":"b:4","queueDatas"`) {
-			t.Errorf("version %d: no order configuration: %s", v, body)
+			t.Errorf("version %d: no order configuration: %s, want b:4", v, body)
 		}
 		if body := route(t, c, "U"); strings.Contains(body, "orderTopicConf") {
 			t.Errorf("version %d: order configuration of a topic that has none: %s", v, body)
@@ -333,7 +335,7 @@ func TestOrderTopics(t *testing.T) {
 	}
 	succeed(t, c, wire.PutKVConfig, fields("namespace", registry.OrderNamespace, "key", "T", "value", "b:8"), nil)
 	if body := route(t, c, "T"); !strings.Contains(body, `"orderTopicConf":"b:8"`) {
-		t.Errorf("an old order configuration: %s", body)
+		t.Errorf("an old order configuration: %s, want b:8", body)
 	}
 	for _, k := range []string{"T", "A"} {
 		succeed(t, c, wire.DeleteKVConfig, fields("namespace", registry.OrderNamespace, "key", k), nil)
@@ -342,11 +344,11 @@ func TestOrderTopics(t *testing.T) {
 		t.Errorf("order configuration that was removed: %s", body)
 	}
 	if resp := r.register(t, c); string(resp.Body) != `{"table":{}}` {
-		t.Errorf("with an empty namespace a registration is answered with %s", said(resp))
+		t.Errorf("with an empty namespace a registration is answered with %s, want an empty table", said(resp))
 	}
 	set(func(r *registry.Rules) { r.ReturnOrderTopicConfigToBroker = false })
 	if resp := r.register(t, c); resp.Body != nil {
-		t.Errorf("with the setting off a registration is answered with %s", said(resp))
+		t.Errorf("with the setting off a registration is answered with %s, want no body", said(resp))
 	}
 }
 
@@ -424,19 +426,19 @@ func TestWritePermission(t *testing.T) {
 	step(wire.WipeWritePermOfBroker, `0 {wipeTopicCount="3"}`, "445")
 	r.register(t, c)
 	if got := perms(); got != "445" {
-		t.Errorf("the same registration again undoes a wipe: %s", got)
+		t.Errorf("the same registration again undoes a wipe: %s, want 445", got)
 	}
 	step(wire.AddWritePermOfBroker, `0 {addTopicCount="3"}`, "647")
 	step(wire.WipeWritePermOfBroker, `0 {wipeTopicCount="3"}`, "445")
 	r.counter++
 	r.register(t, c)
 	if got := perms(); got != "445" {
-		t.Errorf("a new version of the same topics undoes a wipe: %s", got)
+		t.Errorf("a new version of the same topics undoes a wipe: %s, want 445", got)
 	}
 	r.topics = []wire.TopicConfig{topic("rw", 5, 6), topic("r", 5, 4), topic("inherit", 5, 7)}
 	r.register(t, c)
 	if got := perms(); got != "647" {
-		t.Errorf("changed topics leave the wipe: %s", got)
+		t.Errorf("changed topics leave the wipe: %s, want 647", got)
 	}
 }
 
@@ -448,13 +450,13 @@ func TestAddressesAreOpaque(t *testing.T) {
 	r := broker{cluster: "c", name: "b", addr: addr, topics: topics("T", "U"), counter: 1}
 	r.register(t, c)
 	if got, _ := addresses(t, route(t, c, "T")); got != `{"0":"`+addr+`"}` {
-		t.Errorf("route %s", got)
+		t.Errorf("route %s, want only the master %s", got, addr)
 	}
 	if body := succeed(t, c, wire.GetBrokerClusterInfo, nil, nil).Body; !strings.Contains(string(body), `{0:"`+addr+`"}`) {
-		t.Errorf("106: %s", body)
+		t.Errorf("cluster info: %s, want the master %s", body, addr)
 	}
 	succeed(t, c, wire.UnregisterBroker, append(r.identity(), fields("brokerId", "0")...), nil)
 	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "T"), nil); resp.Code != 17 {
-		t.Errorf("after its 104: %s", said(resp))
+		t.Errorf("after UNREGISTER_BROKER: %s, want TOPIC_NOT_EXIST", said(resp))
 	}
 }

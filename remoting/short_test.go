@@ -31,7 +31,7 @@ func (r *broker) registersSoon(t *testing.T, c *nstest.Client, within time.Durat
 	began := time.Now()
 	r.register(t, c)
 	if took := time.Since(began); took > within {
-		t.Errorf("the registration was answered after %v", took)
+		t.Errorf("the registration was answered after %v, want at most %v", took, within)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestStalledRegistrations(t *testing.T) {
 				p.send(t, claimed(most, have))
 			}
 			if used := b.srv.MemoryUsed(); used > 20*smallFrame {
-				t.Errorf("%d bytes are used", used)
+				t.Errorf("%d bytes are used, want at most %d", used, 20*smallFrame)
 			}
 			live.registersSoon(t, c, 0)
 			fresh := bulky("new", "a:2")
@@ -59,11 +59,11 @@ func TestStalledRegistrations(t *testing.T) {
 			time.Sleep(time.Minute)
 			for i, p := range stalled {
 				if !p.ended() {
-					t.Fatalf("connection %d still stalls", i)
+					t.Fatalf("connection %d still stalls, want it closed", i)
 				}
 			}
 			if used := b.srv.MemoryUsed(); used != 0 {
-				t.Errorf("%d bytes are still used", used)
+				t.Errorf("%d bytes are still used, want 0", used)
 			}
 		})
 	}
@@ -83,7 +83,7 @@ func TestBodiesWithoutUse(t *testing.T) {
 			defer p.close()
 			wantAnswers(t, name, p, frame[:most-100], 0)
 			if used := b.srv.MemoryUsed(); used > 64<<10 {
-				t.Errorf("%s: %d bytes are used", name, used)
+				t.Errorf("%s: %d bytes are used, want at most 64 KiB", name, used)
 			}
 			if name == "invalid" {
 				if _, over := p.send(t, frame[most-100:]); !over {
@@ -122,7 +122,7 @@ func TestUnreadResponses(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		synctest.Wait()
 		if open := b.srv.Open(); open != 21 {
-			t.Errorf("%d connections are open although there is memory", open)
+			t.Errorf("%d connections are open although there is memory, want 21", open)
 		}
 		for range 20 {
 			live.registersSoon(t, c, 0) // makes a new list
@@ -131,7 +131,7 @@ func TestUnreadResponses(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		synctest.Wait()
 		if used := b.srv.MemoryUsed(); used > 2*smallFrame {
-			t.Errorf("%d bytes are used", used)
+			t.Errorf("%d bytes are used, want at most %d", used, 2*smallFrame)
 		}
 		live.registersSoon(t, c, 0)
 		b.log.wants(t, "memory is short", "err", "stalled", "peer", "10.9.0.2")
@@ -158,7 +158,7 @@ func TestManyUnreadResponses(t *testing.T) {
 			}
 			synctest.Wait()
 			if used := b.srv.MemoryUsed(); used > 5*smallFrame/2 {
-				t.Fatalf("%d bytes are used", used)
+				t.Fatalf("%d bytes are used, want at most %d", used, 5*smallFrame/2)
 			}
 		}
 		live.registersSoon(t, c, 0)
@@ -178,7 +178,7 @@ func TestLongHeaders(t *testing.T) {
 		succeed(t, b.client(wire.JSONHeader), wire.UpdateNamesrvConfig, fields("x", strings.Repeat("x", size)), []byte("a=b"))
 		synctest.Wait()
 		if after := b.srv.MemoryUsed(); during < 8*size || after > 0 {
-			t.Errorf("%d bytes were counted while it was served, and %d after that", during, after)
+			t.Errorf("%d bytes were counted while it was served, and %d after that, want at least %d and 0", during, after, 8*size)
 		}
 	})
 }
@@ -206,7 +206,7 @@ func TestSlotsByRank(t *testing.T) {
 		synctest.Wait()
 		done()
 		if first := await(t, changes, func(c *registry.Change) bool { return true }); len(first.Members) > 0 && first.Members[0].Broker != "live" {
-			t.Errorf("first came %+v", first.Members)
+			t.Errorf("first came %+v, want the registered broker first", first.Members)
 		}
 	})
 }
@@ -226,23 +226,23 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		}
 		fresh, other := one("new", "a:2"), b.client(wire.JSONHeader)
 		if code := more(55 << 20); code != wire.Success {
-			t.Errorf("a live broker gets %v", code)
+			t.Errorf("a live broker gets %v, want SUCCESS", code)
 		}
 		if resp := call(t, other, wire.RegisterBroker, fresh.ext(), fresh.body()); resp.Code != int32(wire.SystemBusy) {
-			t.Errorf("a new broker gets %s", said(resp))
+			t.Errorf("a new broker gets %s, want SYSTEM_BUSY", said(resp))
 		}
 		for range 10 {
 			time.Sleep(time.Minute)
 			b.reg.Sweep(time.Minute, registry.Cause{})
 			if code := more(70 << 20); code != wire.SystemBusy {
-				t.Errorf("a live broker gets %v", code)
+				t.Errorf("a live broker gets %v, want SYSTEM_BUSY", code)
 			}
 		}
 		if b.reg.Snapshot().Group("live") == nil || b.reg.Snapshot().Group("new") != nil {
-			t.Error("the wrong broker is registered")
+			t.Error("the wrong broker is registered, want 'live' and not 'new'")
 		}
 		if code := more(0); code != wire.Success {
-			t.Errorf("with memory again: %v", code)
+			t.Errorf("with memory again: %v, want SUCCESS", code)
 		}
 		// A compressed registration needs much more than its size.
 		many := &wire.RegisterBody{}
@@ -252,7 +252,7 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		deflated := nstest.DeflatedRegister(many, wire.V5_5_0)
 		b.srv.SetHeap(48<<20, 100<<20)
 		if resp := call(t, b.client(wire.JSONHeader), wire.RegisterBroker, fresh.ext(), deflated); resp.Code != int32(wire.SystemBusy) {
-			t.Errorf("10,000 topics in %d bytes get %s", len(deflated), said(resp))
+			t.Errorf("10,000 topics in %d bytes get %s, want SYSTEM_BUSY", len(deflated), said(resp))
 		}
 	})
 }

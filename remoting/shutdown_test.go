@@ -78,7 +78,7 @@ func TestGracefulShutdown(t *testing.T) {
 		for i := range all {
 			resp, err := busy.Receive()
 			if err != nil || resp.Opaque != int32(i) || resp.Code != 0 {
-				t.Fatalf("answer %d: %v, %v", i, resp, err)
+				t.Fatalf("answer %d: %v, %v, want SUCCESS with opaque %d", i, resp, err, i)
 			}
 		}
 		ended(t, busy)
@@ -86,10 +86,10 @@ func TestGracefulShutdown(t *testing.T) {
 			t.Error(err)
 		}
 		if after := b.dump(); after != before {
-			t.Errorf("the stop changed %s", moved(before, after))
+			t.Errorf("the stop changed %s, want no change", moved(before, after))
 		}
 		if n := len(b.srv.Connections()); n != 0 {
-			t.Errorf("%d connections after the stop", n)
+			t.Errorf("%d connections after the stop, want 0", n)
 		}
 	})
 }
@@ -115,16 +115,16 @@ func TestShutdownByDeadline(t *testing.T) {
 		begin := time.Now()
 		err := b.srv.Shutdown(ctx)
 		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "3 remoting connections") {
-			t.Errorf("Shutdown returned %v", err)
+			t.Errorf("Shutdown returned %v, want a deadline error about 3 connections", err)
 		}
 		if took := time.Since(begin); took != 5*time.Second {
-			t.Errorf("it took %v", took)
+			t.Errorf("it took %v, want 5s", took)
 		}
 		for _, c := range stuck {
 			ended(t, c)
 		}
 		if after := b.dump(); after != before {
-			t.Errorf("the stop changed %s", moved(before, after))
+			t.Errorf("the stop changed %s, want no change", moved(before, after))
 		}
 	})
 }
@@ -151,7 +151,7 @@ func TestShutdownEndsEveryState(t *testing.T) {
 		begin := time.Now()
 		b.stop()
 		if took := time.Since(begin); took != 0 {
-			t.Errorf("the stop took %v", took)
+			t.Errorf("the stop took %v, want no wait", took)
 		}
 		synctest.Wait()
 		for i, c := range p {
@@ -248,7 +248,7 @@ func TestConnectionsAreDescribed(t *testing.T) {
 		// The heartbeat came over the last connection, so the broker belongs to it now.
 		for i, c := range got {
 			if holds := slices.Equal(c.Brokers, []string{"b1/0"}); holds != (i == 5) {
-				t.Errorf("connection %d holds %v", i, c.Brokers)
+				t.Errorf("connection %d holds %v, want b1/0 on connection 5 only", i, c.Brokers)
 			}
 		}
 		for i, c := range got {
@@ -256,7 +256,7 @@ func TestConnectionsAreDescribed(t *testing.T) {
 				t.Errorf("connection %d since %v, want %v", i, c.FirstSeenAt, at)
 			}
 			if i > 0 && (c.ID <= got[i-1].ID || !c.LastSeenAt.Equal(begin.Add(6*time.Second))) {
-				t.Errorf("connection %d: id %s, last used %v", i, c.ID, c.LastSeenAt)
+				t.Errorf("connection %d: id %s, last used %v, want ascending ids and a last use after 6 s", i, c.ID, c.LastSeenAt)
 			}
 		}
 	})

@@ -18,6 +18,6 @@ func TestDeletionOfATopicWithoutARouteIsReported(t *testing.T) {
 			t.Errorf("got %q, want T in c", got)
 		}
 	default:
-		t.Error("nothing was reported")
+		t.Error("nothing was reported, want a call of TopicDeleted")
 	}
 }

@@ -20,7 +20,7 @@ func TestBrokersAreNotToldOfSavedMembers(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	resp, err := c.Call(wire.GetRouteInfoByTopic, fields("topic", syncTopic), nil)
 	if err != nil || wire.ResponseCode(resp.Code) != wire.TopicNotExist {
-		t.Errorf("the lookup of the members returns %+v, %v", resp, err)
+		t.Errorf("the lookup of the members returns %+v, %v, want TOPIC_NOT_EXIST", resp, err)
 	}
 	wantMaster := func(isNamed bool) {
 		t.Helper()

@@ -34,10 +34,10 @@ func TestWaitingForATurnIsNoSlowReading(t *testing.T) {
 		done()
 		c.Timeout = time.Second
 		if _, err := c.Receive(); err != nil {
-			t.Errorf("a registration that waited is answered: %v", err)
+			t.Errorf("a registration that waited for a slot: %v, want a response", err)
 		}
 		if b.reg.Snapshot().Group("a") == nil || b.srv.Stats.SlowReaders.Load() > 0 {
-			t.Errorf("the broker is gone, with %d slow readers", b.srv.Stats.SlowReaders.Load())
+			t.Errorf("%d slow readers, want 0 and the broker still registered", b.srv.Stats.SlowReaders.Load())
 		}
 	})
 }

@@ -89,7 +89,7 @@ func TestNoAllocations(t *testing.T) {
 				t.Errorf("%v allocations, want at most %v", got, tt.most)
 			}
 			if !ok {
-				t.Error("it did not work")
+				t.Error("the measured operation failed, want it to succeed")
 			}
 		})
 	}

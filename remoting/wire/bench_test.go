@@ -13,7 +13,7 @@ func BenchmarkReadLookup(b *testing.B) {
 	for b.Loop() {
 		f, _, ok, err := SplitFrame(frame, 0)
 		if !ok || err != nil || !q.Read(f) {
-			b.Fatal("not read")
+			b.Fatal("the frame was not read, want a lookup")
 		}
 	}
 }

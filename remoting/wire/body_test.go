@@ -62,7 +62,7 @@ func TestRouteDialects(t *testing.T) {
 		})
 	}
 	if got := string((&TopicMapping{}).AppendJSON(nil, Legacy)); got != `{"currIdMap":{},"dirty":false,"epoch":0,"totalQueues":0}` {
-		t.Errorf("a mapping of nothing: %s", got)
+		t.Errorf("a mapping of nothing: %s, want only zero currIdMap, dirty, epoch and totalQueues", got)
 	}
 	if fullRoute.Brokers[1].Addrs[0].ID != 10 || fullRoute.FilterServers[0].Addr != "b" {
 		t.Error("writing sorted its input in place")
@@ -114,7 +114,7 @@ func TestDecodeRoute(t *testing.T) {
 			got, err := DecodeRoute([]byte(tt.in))
 			if strings.Contains(tt.in, `" "`) {
 				if err == nil {
-					t.Error("an id that is no number was read")
+					t.Error("an id that is no number was read, want an error")
 				}
 				return
 			}
@@ -132,7 +132,7 @@ func TestDecodeRoute(t *testing.T) {
 	} {
 		t.Run(in, func(t *testing.T) {
 			if got, err := DecodeRoute([]byte(in)); err == nil {
-				t.Errorf("read as %+v", got)
+				t.Errorf("read as %+v, want an error", got)
 			}
 		})
 	}
@@ -141,7 +141,7 @@ func TestDecodeRoute(t *testing.T) {
 func TestClusterInfo(t *testing.T) {
 	empty := &ClusterInfo{}
 	if got := string(empty.AppendJSON(nil)); got != `{"brokerAddrTable":{},"clusterAddrTable":{}}` {
-		t.Errorf("empty: %s", got)
+		t.Errorf("empty: %s, want two empty tables", got)
 	}
 	info := &ClusterInfo{
 		Brokers:  []BrokerData{{Name: "broker-a", Cluster: "DefaultCluster", Addrs: []BrokerAddr{{0, "10.0.0.1:10911"}}}},
@@ -159,7 +159,7 @@ func TestClusterInfo(t *testing.T) {
 		t.Errorf("read (-want +got):\n%s", diff)
 	}
 	if _, err := DecodeClusterInfo([]byte(`{"brokerAddrTable":5}`)); err == nil {
-		t.Error("a number in place of a table was read")
+		t.Error("a number in place of a table was read, want an error")
 	}
 }
 
@@ -187,7 +187,7 @@ func TestMemberGroup(t *testing.T) {
 		}
 	}
 	if _, err := decodeMemberGroup([]byte(`{"brokerMemberGroup":5}`)); err == nil {
-		t.Error("a number in place of a group was read")
+		t.Error("a number in place of a group was read, want an error")
 	}
 }
 
@@ -213,13 +213,13 @@ func TestTopicList(t *testing.T) {
 		}
 	}
 	if _, err := DecodeTopicList([]byte(`{"topicList":5}`)); err == nil {
-		t.Error("a number in place of a list was read")
+		t.Error("a number in place of a list was read, want an error")
 	}
 }
 
 func TestKVTable(t *testing.T) {
 	if got := string(AppendKVTable(nil, nil)); got != `{"table":{}}` {
-		t.Errorf("empty: %s", got)
+		t.Errorf("empty: %s, want an empty table", got)
 	}
 	in := []Field{{"T1", "b1:4;b2:4"}, {"中", ""}}
 	want := `{"table":{"T1":"b1:4;b2:4","中":""}}`
@@ -234,7 +234,7 @@ func TestKVTable(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if _, err := DecodeKVTable([]byte(`{"table":5}`)); err == nil {
-		t.Error("a number in place of a table was read")
+		t.Error("a number in place of a table was read, want an error")
 	}
 }
 
@@ -265,7 +265,7 @@ func TestDataVersion(t *testing.T) {
 		}
 	}
 	if got := string(DataVersion{StateVersion: 1, Timestamp: 2, Counter: -3}.AppendJSON(nil)); got != `{"counter":-3,"stateVersion":1,"timestamp":2}` {
-		t.Errorf("written %s", got)
+		t.Errorf("written %s, want counter -3, stateVersion 1, timestamp 2", got)
 	}
 }
 

@@ -23,7 +23,7 @@ func split(t testing.TB, b []byte) Frame {
 	t.Helper()
 	f, size, ok, err := SplitFrame(b, 0)
 	if err != nil || !ok || size != len(b) {
-		t.Fatalf("SplitFrame: size %d of %d, ok %v, error %v", size, len(b), ok, err)
+		t.Fatalf("SplitFrame: size %d of %d, ok %v, error %v, want exactly one frame", size, len(b), ok, err)
 	}
 	return f
 }

@@ -33,25 +33,25 @@ func TestFieldNumbers(t *testing.T) {
 		f := Fields{{"n", tt.in}}
 		long, integer := f.Long("n"), f.Integer("n")
 		if long.Present != tt.long || tt.long && long.Value != tt.want {
-			t.Errorf("%q as long: %+v", tt.in, long)
+			t.Errorf("%q as long: %+v, want present: %t, value %d", tt.in, long, tt.long, tt.want)
 		}
 		if integer.Present != tt.integer || tt.integer && integer.Value != tt.want {
-			t.Errorf("%q as integer: %+v", tt.in, integer)
+			t.Errorf("%q as integer: %+v, want present: %t, value %d", tt.in, integer, tt.integer, tt.want)
 		}
 	}
 	if got := (Fields{}).Long("n"); got.Present {
-		t.Errorf("no field: %+v", got)
+		t.Errorf("no field: %+v, want absent", got)
 	}
 }
 
 func TestFieldBooleans(t *testing.T) {
 	for in, want := range map[string]bool{"true": true, "TRUE": true, "tRuE": true, "false": false, "1": false, "yes": false, "": false, "true ": false} {
 		if got := (Fields{{"b", in}}).Bool("b"); got.Value != want || !got.Present {
-			t.Errorf("%q: %+v", in, got)
+			t.Errorf("%q: %+v, want %t", in, got, want)
 		}
 	}
 	if got := (Fields{}).Bool("b"); got.Present || got.Value {
-		t.Errorf("no field: %+v", got)
+		t.Errorf("no field: %+v, want absent", got)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestHeadersThereAndBack(t *testing.T) {
 		t.Errorf("103 (-want +got):\n%s", diff)
 	}
 	if got := (Fields{}).RegisterBrokerHeader(); got.EnableActingMaster.Present || got.HAServerAddr.Present || got.Compressed {
-		t.Errorf("103 of no fields: %+v", got)
+		t.Errorf("REGISTER_BROKER without fields: %+v, want all absent", got)
 	}
 	m := MinBrokerIDChange{MinBrokerID: 1, MinBrokerAddr: "127.0.0.1:21001", OfflineBrokerAddr: TextOf("127.0.0.1:21000")}
 	if diff := cmp.Diff(m, ReadMinBrokerIDChange(m.Fields())); diff != "" {

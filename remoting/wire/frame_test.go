@@ -37,7 +37,7 @@ func TestSplitFrameFaults(t *testing.T) {
 			b := unhex(t, tt.in)
 			for n := range b { // nothing is said too early
 				if _, _, ok, err := SplitFrame(b[:n], tt.most); ok || err != nil && n < 4 {
-					t.Errorf("%d bytes: ok %v, error %v", n, ok, err)
+					t.Errorf("%d bytes: ok %v, error %v, want no frame, and no error before 4 bytes", n, ok, err)
 				}
 			}
 			_, _, ok, err := SplitFrame(b, tt.most)
@@ -69,13 +69,14 @@ func TestSplitFramePieces(t *testing.T) {
 	}
 	f, size, ok, err := SplitFrame(append(frame, 0xff), 0)
 	if !ok || err != nil || size != len(frame) {
-		t.Fatalf("size %d, ok %v, error %v", size, ok, err)
+		t.Fatalf("size %d, ok %v, error %v, want a frame of %d bytes", size, ok, err, len(frame))
 	}
 	if f.Type != BinaryHeader || string(f.Header) != "abc" || string(f.Body) != "wxy\x80" {
-		t.Errorf("frame %v", f)
+		t.Errorf("frame %v, want binary header %q and body %q", f, "abc", "wxy\x80")
 	}
 	if cap(f.Header) != 3 || cap(f.Body) != 4 {
-		t.Errorf("an append to header or body would write into what follows: cap %d and %d", cap(f.Header), cap(f.Body))
+		t.Errorf("an append to header or body would write into what follows: cap %d and %d, want 3 and 4",
+			cap(f.Header), cap(f.Body))
 	}
 }
 
@@ -122,7 +123,7 @@ func TestReadFrame(t *testing.T) {
 					t.Fatalf("frame %d: %v", i, err)
 				}
 				if topic, _ := c.Ext.Get(FieldTopic); topic != fmt.Sprint("T", i) || len(c.Body) != i*7000 {
-					t.Errorf("frame %d: topic %q, body of %d bytes", i, topic, len(c.Body))
+					t.Errorf("frame %d: topic %q, body of %d bytes, want T%d and %d bytes", i, topic, len(c.Body), i, i*7000)
 				}
 			}
 			if _, err := ReadFrame(r, 0); err != io.EOF {
@@ -146,7 +147,7 @@ func TestReadFrame(t *testing.T) {
 				t.Error(err)
 			}
 		}); got > 64<<10 {
-			t.Errorf("it cost %d bytes", got)
+			t.Errorf("it cost %d bytes, want at most 64 KiB", got)
 		}
 	})
 }
@@ -172,7 +173,7 @@ func TestEncodeRefusals(t *testing.T) {
 				t.Errorf("error %v, want one for %s", err, tt.field)
 			}
 			if string(got) != "before" {
-				t.Errorf("dst became %d bytes", len(got))
+				t.Errorf("dst became %d bytes, want it unchanged", len(got))
 			}
 		})
 	}

@@ -44,22 +44,22 @@ func FuzzFrame(f *testing.F) {
 		frame, size, ok, err := SplitFrame(b, lim)
 		if err != nil {
 			if ok || size != 0 {
-				t.Fatalf("an error with size %d, ok %v", size, ok)
+				t.Fatalf("an error with size %d, ok %v, want 0 and false", size, ok)
 			}
 			// An invalid frame stays invalid with more bytes.
 			if _, _, ok, err := SplitFrame(append(bytes.Clone(b), make([]byte, 64)...), lim); ok || err == nil {
-				t.Error("more bytes made it right")
+				t.Error("an invalid frame was accepted with more bytes, want an error")
 			}
 			return
 		}
 		if ok != (size >= prefixSize && size <= len(b)) || size > lim {
-			t.Fatalf("size %d, ok %v of %d bytes", size, ok, len(b))
+			t.Fatalf("size %d, ok %v of %d bytes, want ok exactly for a whole frame within the limit", size, ok, len(b))
 		}
 		if !ok {
 			return
 		}
 		if prefixSize+len(frame.Header)+len(frame.Body) != size {
-			t.Fatalf("header %d, body %d in a frame of %d", len(frame.Header), len(frame.Body), size)
+			t.Fatalf("header %d, body %d in a frame of %d, want the sizes to add up", len(frame.Header), len(frame.Body), size)
 		}
 		checkLookup(t, frame)
 		var c Command
@@ -129,12 +129,12 @@ func fuzzHeader(t *testing.T, typ HeaderType, header []byte) {
 	took := checkLookup(t, frame)
 	if err != nil {
 		if took {
-			t.Error("what cannot be read is a lookup")
+			t.Error("an invalid header was read as a lookup, want it refused")
 		}
 		return
 	}
 	if len(c.Ext) > MaxFields {
-		t.Errorf("%d fields", len(c.Ext))
+		t.Errorf("%d fields, want at most %d", len(c.Ext), MaxFields)
 	}
 	checkAgain(t, &c)
 }
@@ -249,7 +249,7 @@ func FuzzRoute(f *testing.F) {
 				t.Fatalf("what was written cannot be read: %v\n%s", err, text)
 			}
 			if again := got.AppendJSON(nil, d); !bytes.Equal(text, again) {
-				t.Fatalf("written twice:\n%s\n%s", text, again)
+				t.Fatalf("want the same bytes after a round trip:\n%s\n%s", text, again)
 			}
 		}
 	})
@@ -282,7 +282,7 @@ func FuzzReader(f *testing.F) {
 		if _, err := readAll(string(in)); err != nil && !strings.Contains(err.Error(), "nested too deep") {
 			var standard map[string]any
 			if json.Unmarshal(in, &standard) == nil {
-				t.Errorf("standard JSON: %v", err)
+				t.Errorf("standard JSON: %v, want no error", err)
 			}
 		}
 	})
@@ -302,7 +302,7 @@ func FuzzAnswers(f *testing.F) {
 			}
 			again, err := read(text)
 			if err != nil || !bytes.Equal(text, again) {
-				t.Fatalf("%s: %v, written twice:\n%s\n%s", name, err, text, again)
+				t.Fatalf("%s: %v, want the same bytes after a round trip:\n%s\n%s", name, err, text, again)
 			}
 		}
 		cluster := func(b []byte) ([]byte, error) {

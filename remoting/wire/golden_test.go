@@ -48,7 +48,7 @@ func recordedFrames(tb testing.TB) []*recorded {
 		all = append(all, r)
 	}
 	if err := lines.Err(); err != nil || len(all) < 300 {
-		tb.Fatalf("%d recorded frames, %v", len(all), err)
+		tb.Fatalf("%d recorded frames, %v, want at least 300", len(all), err)
 	}
 	return all
 }
@@ -61,7 +61,7 @@ func TestRecordedHeaders(t *testing.T) {
 		if r.Undecodable {
 			if f, size, ok, err := SplitFrame(r.bytes, 0); err == nil && ok {
 				if err := (&Command{}).Decode(f); err == nil {
-					t.Errorf("%v: broken bytes were read (%d)", r, size)
+					t.Errorf("%v: broken bytes were read (%d), want an error", r, size)
 				}
 			}
 			continue
@@ -73,10 +73,10 @@ func TestRecordedHeaders(t *testing.T) {
 			continue
 		}
 		if c.IsResponse() != (r.Dir == "resp") {
-			t.Errorf("%v: flag %d", r, c.Flag)
+			t.Errorf("%v: flag %d, want direction %s", r, c.Flag, r.Dir)
 		}
 		if !c.IsResponse() && RequestCode(c.Code) != r.Asked {
-			t.Errorf("%v: code %d", r, c.Code)
+			t.Errorf("%v: code %d, want %d", r, c.Code, r.Asked)
 		}
 		if c.Language != Java {
 			continue // written by a script, in an order of its own
@@ -91,7 +91,7 @@ func TestRecordedHeaders(t *testing.T) {
 		again++
 	}
 	if again < 150 {
-		t.Errorf("only %d frames were written again", again)
+		t.Errorf("only %d frames were written again, want at least 150", again)
 	}
 }
 
@@ -199,12 +199,12 @@ func TestRecordedRegistrations(t *testing.T) {
 		c := decode(t, r.bytes)
 		h := c.Ext.RegisterBrokerHeader()
 		if want := h.BodyCRC.Value; want != 0 && want != int64(BodyCRC(c.Body)) && !strings.Contains(r.Scenario, "sum") && !strings.Contains(r.Scenario, "crc") {
-			t.Errorf("%v: checksum %d, of the body %d", r, want, BodyCRC(c.Body))
+			t.Errorf("%v: checksum %d, of the body %d, want them equal", r, want, BodyCRC(c.Body))
 		}
 		reg, err := DecodeRegister(c.Body, c.Version, h.Compressed, 0)
 		if strings.Contains(r.Scenario, "no JSON") {
 			if err == nil {
-				t.Errorf("%v: was read", r)
+				t.Errorf("%v: was read, want an error", r)
 			}
 			continue
 		}
@@ -219,7 +219,7 @@ func TestRecordedRegistrations(t *testing.T) {
 		if isZlib(c.Body) {
 			compressed++
 			if len(got) == 0 || got["DefaultCluster"].Perm != 7 {
-				t.Errorf("%v: topics %v", r, got)
+				t.Errorf("%v: topics %v, want DefaultCluster with perm 7", r, got)
 			}
 			continue
 		}
@@ -236,7 +236,7 @@ func TestRecordedRegistrations(t *testing.T) {
 		}
 	}
 	if plain < 10 || compressed < 2 {
-		t.Errorf("%d plain and %d compressed registrations", plain, compressed)
+		t.Errorf("%d plain and %d compressed registrations, want at least 10 and 2", plain, compressed)
 	}
 }
 

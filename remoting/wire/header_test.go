@@ -135,20 +135,20 @@ func TestJSONHeaderBounds(t *testing.T) {
 		return b.String() + `}}`
 	}
 	if _, err := decodeHeader(JSONHeader, []byte(fields(MaxFields-1))); err != nil {
-		t.Errorf("%d fields: %v", MaxFields-1, err)
+		t.Errorf("%d fields: %v, want no error", MaxFields-1, err)
 	}
 	if _, err := decodeHeader(JSONHeader, []byte(fields(MaxFields))); err == nil {
-		t.Errorf("%d fields pass", MaxFields)
+		t.Errorf("%d fields pass, want an error", MaxFields)
 	}
 	nested := func(n int) string {
 		return `{"x":` + strings.Repeat(`[`, n) + strings.Repeat(`]`, n) + `}`
 	}
 	if _, err := decodeHeader(JSONHeader, []byte(nested(maxDepth-1))); err != nil {
-		t.Errorf("%d levels: %v", maxDepth, err)
+		t.Errorf("%d levels: %v, want no error", maxDepth, err)
 	}
 	for _, n := range []int{maxDepth, 1 << 20} {
 		if _, err := decodeHeader(JSONHeader, []byte(nested(n))); err == nil {
-			t.Errorf("%d levels pass", n+1)
+			t.Errorf("%d levels pass, want an error", n+1)
 		}
 	}
 }

@@ -26,14 +26,14 @@ func TestInflateTextAtBoundaries(t *testing.T) {
 		want := content[:size]
 		body := deflateQuickly([]byte(want))
 		if got, err := inflateText(body, size); err != nil || got != want {
-			t.Errorf("%d bytes: got %d different ones, error %v", size, len(got), err)
+			t.Errorf("%d bytes: got %d different ones, error %v, want the original content", size, len(got), err)
 		}
 		if _, err := inflateText(body, size-1); !errors.Is(err, errInflatedTooLarge) {
-			t.Errorf("%d bytes, one past the limit: error %v", size, err)
+			t.Errorf("%d bytes, one past the limit: error %v, want errInflatedTooLarge", size, err)
 		}
 		body[len(body)-1]++
 		if _, err := inflateText(body, size); !errors.Is(err, zlib.ErrChecksum) {
-			t.Errorf("%d bytes with a wrong checksum: error %v", size, err)
+			t.Errorf("%d bytes with a wrong checksum: error %v, want zlib.ErrChecksum", size, err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func checkLookup(t *testing.T, f Frame) bool {
 	switch {
 	case RequestCode(c.Code) != GetRouteInfoByTopic, c.Flag != 0, c.Version != q.Version, len(c.Ext) != 1,
 		topic != string(q.Topic), topic == "", strconv.Itoa(int(c.Opaque)) != string(q.Opaque):
-		t.Fatalf("%q: lookup %+v, decoder %+v", f.Header, q, c)
+		t.Fatalf("%q: lookup %+v, decoder %+v, want them to agree", f.Header, q, c)
 	}
 	return true
 }
@@ -48,7 +48,7 @@ func TestLookup(t *testing.T) {
 			at := strings.LastIndex(javaLookup, old)
 			header := javaLookup[:at] + other + javaLookup[at+len(old):]
 			if checkLookup(t, Frame{Type: JSONHeader, Header: []byte(header)}) {
-				t.Errorf("read as a lookup: %q", header)
+				t.Errorf("read as a lookup: %q, want it refused", header)
 			}
 		}
 	}
@@ -69,13 +69,13 @@ func TestLookupsRecorded(t *testing.T) {
 		c := decode(t, r.bytes)
 		topic, has := c.Ext.Get(FieldTopic)
 		if r.Asked == GetRouteInfoByTopic && r.Dir == "req" && has && topic != "" && c.Language == Java && f.Type == JSONHeader && !ok {
-			t.Errorf("%v: not taken: %q", r, f.Header)
+			t.Errorf("%v: not taken: %q, want it read as a lookup", r, f.Header)
 		}
 		if ok {
 			taken++
 		}
 	}
 	if taken < 5 {
-		t.Errorf("only %d were taken", taken)
+		t.Errorf("only %d were taken, want at least 5", taken)
 	}
 }

@@ -45,7 +45,7 @@ func TestReader(t *testing.T) {
 		"{\"a\":\"\xff\"}":                                               {"a": "\uFFFD"},
 	} {
 		if got, err := readAll(body); err != nil || !cmp.Equal(want, got) {
-			t.Errorf("%s: %v, %s", body, err, cmp.Diff(want, got))
+			t.Errorf("%s: error %v (-want +got):\n%s", body, err, cmp.Diff(want, got))
 		}
 	}
 	for _, body := range []string{
@@ -56,7 +56,7 @@ func TestReader(t *testing.T) {
 		`{"a":[` + strings.Repeat("1,", maxEntries) + `1]}`,
 	} {
 		if got, err := readAll(body); err == nil {
-			t.Errorf("%.40s: %v", body, got)
+			t.Errorf("%.40s: %v, want an error", body, got)
 		}
 	}
 }

@@ -154,7 +154,7 @@ func TestRegisterJSONRefused(t *testing.T) {
 				t.Fatalf("read as %s, error %v; want a *BodyError", reg.brief(), err)
 			}
 			if be.Limit || be.Error() == "" || be.Offset < 0 || be.Offset > len(in) {
-				t.Errorf("error %+v", be)
+				t.Errorf("error %+v, want a syntax error with an offset inside the body", be)
 			}
 		})
 	}
@@ -187,7 +187,7 @@ func TestRegisterOldBroker(t *testing.T) {
 		}
 	}
 	if _, err := decodeRegistration([]byte("text"), V3_0_11-1, false); err == nil {
-		t.Error("a bare table that is no JSON was read")
+		t.Error("a bare table that is no JSON was read, want an error")
 	}
 }
 

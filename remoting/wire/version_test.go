@@ -18,23 +18,23 @@ func TestVersionNames(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	if got := ResponseCode(206).String(); got != "206" {
-		t.Error(got)
+		t.Errorf("got %s, want 206", got)
 	}
 	if got := TopicNotExist.String(); got != "TOPIC_NOT_EXIST" {
-		t.Error(got)
+		t.Errorf("got %s, want TOPIC_NOT_EXIST", got)
 	}
 	if got := ResponseCode(-3).String(); got != "-3" {
-		t.Error(got)
+		t.Errorf("got %s, want -3", got)
 	}
 	for l := range Language(len(languageNames)) {
 		if got := languageOf(l.String()); got != l {
-			t.Errorf("%s: %v", l, got)
+			t.Errorf("%s: %v, want the same language", l, got)
 		}
 	}
 	if got := Language(77).String(); got != "77" {
-		t.Error(got)
+		t.Errorf("got %s, want 77", got)
 	}
 	if got := UnknownLanguage.String(); got != "UNKNOWN" {
-		t.Error(got)
+		t.Errorf("got %s, want UNKNOWN", got)
 	}
 }
