@@ -64,21 +64,23 @@ func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 		return c.passesGuard(reqType, resp)
 	}
 	checkedByUpdateConfig := reqType.code == wire.UpdateNamesrvConfig && access.Settings != nil
-	return access.listAllows(reqType.sender, c.addr) || checkedByUpdateConfig || c.deny(reqType.sender, reqType.name, access.LogOnly, resp)
+	if access.listAllows(reqType.sender, c.addr) || checkedByUpdateConfig {
+		return true
+	}
+	c.deny(reqType.sender, reqType.name, access.LogOnly, resp)
+	return access.LogOnly
 }
 
 // deny logs and counts a request from an address that is not allowed. Unless logOnly is set, it also sets
 // resp to a refusal.
-func (c *conn) deny(sender Sender, requestName string, logOnly bool, resp *response) bool {
+func (c *conn) deny(sender Sender, requestName string, logOnly bool, resp *response) {
 	c.srv.Stats.Denied[sender].Add(1)
 	if code := wire.RequestCode(c.cmd.Code); code == wire.UpdateNamesrvConfig || code == wire.GetNamesrvConfig {
 		c.srv.Stats.DeniedSettings.Add(1)
 	}
 	setting := "remoting.access." + sender.String() + "Addresses"
 	c.warn("request from an address that is not allowed", "request", requestName, "setting", setting, "refused", !logOnly)
-	if logOnly {
-		return true
+	if !logOnly {
+		resp.resetAndFail(wire.NoPermission, "refused by the name server: your address is not in "+setting)
 	}
-	resp.resetAndFail(wire.NoPermission, "refused by the name server: your address is not in "+setting)
-	return false
 }

@@ -138,12 +138,14 @@ func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader)
 func (c *conn) decodeRegistration(req *wire.Command, h *wire.RegisterBrokerHeader) (registry.Registration, error) {
 	reg := registry.Registration{MemberInfo: registry.MemberInfo{
 		Cluster: strings.Clone(h.Broker.Cluster.Value), Addr: strings.Clone(h.Broker.Addr.Value),
-		Name: strings.Clone(h.Broker.Name.Value), ID: h.Broker.ID.Value, HAAddr: strings.Clone(h.HAServerAddr.Value), HasHA: h.HAServerAddr.Present,
+		Name: strings.Clone(h.Broker.Name.Value), ID: h.Broker.ID.Value,
+		HAAddr: strings.Clone(h.HAServerAddr.Value), HasHA: h.HAServerAddr.Present,
 		Timeout: registry.DefaultTimeout, Zone: strings.Clone(h.ZoneName.Value), HasZone: h.ZoneName.Present,
 		Source: registry.FromRemoting, PeerVersion: int(req.Version), Language: req.Language.String(),
 	}}
 	if h.HeartbeatTimeoutMillis.Present {
-		reg.Timeout = time.Duration(max(math.MinInt32, min(h.HeartbeatTimeoutMillis.Value, maxHeartbeatTimeout.Milliseconds()))) * time.Millisecond
+		millis := max(math.MinInt32, min(h.HeartbeatTimeoutMillis.Value, maxHeartbeatTimeout.Milliseconds()))
+		reg.Timeout = time.Duration(millis) * time.Millisecond
 	}
 	if h.EnableActingMaster.Present {
 		reg.Acting = registry.ActingOff
@@ -158,7 +160,9 @@ func (c *conn) decodeRegistration(req *wire.Command, h *wire.RegisterBrokerHeade
 	if body.Skipped > 0 {
 		c.warn("entries without a name were ignored in a registration", "broker", reg.Name, "entries", body.Skipped)
 	}
-	reg.Version = registry.DataVersion{State: body.DataVersion.StateVersion, Timestamp: body.DataVersion.Timestamp, Counter: body.DataVersion.Counter}
+	reg.Version = registry.DataVersion{
+		State: body.DataVersion.StateVersion, Timestamp: body.DataVersion.Timestamp, Counter: body.DataVersion.Counter,
+	}
 	reg.HasFilters = body.FilterServers != nil
 	for _, f := range body.FilterServers {
 		reg.Filters = append(reg.Filters, strings.Clone(f))
@@ -167,7 +171,8 @@ func (c *conn) decodeRegistration(req *wire.Command, h *wire.RegisterBrokerHeade
 	for _, topic := range slices.Sorted(maps.Keys(body.Mappings)) {
 		m := body.Mappings[topic]
 		reg.Mappings = append(reg.Mappings, &registry.Mapping{
-			Topic: strings.Clone(topic), Said: strings.Clone(m.Topic), Broker: strings.Clone(m.Broker), Scope: strings.Clone(m.Scope), HasScope: m.HasScope,
+			Topic: strings.Clone(topic), Said: strings.Clone(m.Topic), Broker: strings.Clone(m.Broker),
+			Scope: strings.Clone(m.Scope), HasScope: m.HasScope,
 			Epoch: m.Epoch, TotalQueues: m.TotalQueues, Dirty: m.Dirty, CurrIDs: m.IDs,
 		})
 	}
@@ -278,6 +283,8 @@ func (c *conn) queryDataVersion(req *wire.Command, resp *response) {
 	resp.Ext.Set(wire.FieldChanged, strconv.FormatBool(changed))
 	if isRegistered {
 		c.srv.Stats.Heartbeats.Add(1)
-		resp.Body = wire.DataVersion{StateVersion: storedVersion.State, Timestamp: storedVersion.Timestamp, Counter: storedVersion.Counter}.AppendJSON(nil)
+		resp.Body = wire.DataVersion{
+			StateVersion: storedVersion.State, Timestamp: storedVersion.Timestamp, Counter: storedVersion.Counter,
+		}.AppendJSON(nil)
 	}
 }

@@ -163,7 +163,11 @@ func (b *budget) enqueue(w *waiter) {
 
 // precedes reports whether w must be served before a waiter that is already queued.
 func (w *waiter) precedes(other *waiter) bool {
-	return cmp.Or(cmp.Compare(w.rank, other.rank), cmp.Compare(w.indexInAddr, other.indexInAddr), cmp.Compare(w.requestSize, other.requestSize)) < 0
+	return cmp.Or(
+		cmp.Compare(w.rank, other.rank),
+		cmp.Compare(w.indexInAddr, other.indexInAddr),
+		cmp.Compare(w.requestSize, other.requestSize),
+	) < 0
 }
 
 // dequeue removes the waiter at index i from the queue. b.mu must be held.

@@ -61,7 +61,8 @@ func encodeClusterInfo(groups []*registry.Group) []byte {
 	var out wire.ClusterInfo
 	for _, g := range groups {
 		out.Brokers = append(out.Brokers, wire.BrokerData{
-			Addrs: toBrokerAddrs(g.Members), Name: g.Name, Cluster: g.Cluster, EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
+			Addrs: toBrokerAddrs(g.Members), Name: g.Name, Cluster: g.Cluster,
+			EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
 		})
 	}
 	clusters := registry.ClustersOf(groups)

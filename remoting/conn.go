@@ -174,7 +174,8 @@ func (c *conn) logCloseReason(err error) {
 	var frameErr *wire.FrameError
 	switch {
 	case c.replaced.Load():
-		c.warn("connection closed for a new one: there are too many", "max", c.srv.Limits.Connections, "limited_by", connectionLimitSources)
+		c.warn("connection closed for a new one: there are too many",
+			"max", c.srv.Limits.Connections, "limited_by", connectionLimitSources)
 	case errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed), errors.Is(err, errNoMemory) && c.srv.ctx.Err() != nil:
 		c.countCutShort()
 	case errors.Is(err, errRefusedAndLogged):
@@ -331,7 +332,8 @@ func (c *conn) callHandler(reqType *requestType, req *wire.Command, resp *respon
 	defer func() {
 		if p := recover(); p != nil {
 			c.srv.Stats.Panics.Add(1)
-			c.srv.Log.Error("panic in a request", "peer", c.remote, "request", reqType.name, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+			c.srv.Log.Error("panic in a request", "peer", c.remote, "request", reqType.name,
+				"panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			resp.resetAndFail(wire.SystemError, remarkInternal)
 		}
 	}()

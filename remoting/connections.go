@@ -67,8 +67,9 @@ func (s *Server) Connections() []api.Connection {
 
 func (c *conn) describe() api.Connection {
 	d := api.Connection{
-		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.remoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(), FirstSeenAt: api.TimeOf(c.acceptedAt),
-		LastSeenAt: api.TimeOf(time.UnixMilli(c.lastUsed.Load())), Requests: c.requests.Load(), Brokers: []string{},
+		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.remoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(),
+		FirstSeenAt: api.TimeOf(c.acceptedAt), LastSeenAt: api.TimeOf(time.UnixMilli(c.lastUsed.Load())),
+		Requests: c.requests.Load(), Brokers: []string{},
 	}
 	if d.Requests == 0 {
 		return d

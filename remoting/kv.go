@@ -40,7 +40,8 @@ func (c *conn) getKV(req *wire.Command, resp *response) {
 
 // deleteKV handles DELETE_KV_CONFIG. The response is success even if the key does not exist.
 func (c *conn) deleteKV(req *wire.Command, resp *response) {
-	_, err := c.srv.Registry.DeleteKV(strings.Clone(req.Ext.Text(wire.FieldNamespace).Value), strings.Clone(req.Ext.Text(wire.FieldKey).Value),
+	ns, key := req.Ext.Text(wire.FieldNamespace), req.Ext.Text(wire.FieldKey)
+	_, err := c.srv.Registry.DeleteKV(strings.Clone(ns.Value), strings.Clone(key.Value),
 		registry.KVCondition{}, c.cause("deleteKVConfig"))
 	if err != nil {
 		c.respondWithError(resp, err)

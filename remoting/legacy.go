@@ -73,6 +73,7 @@ func (c *conn) setAddress(addr netip.Addr) error {
 		return nil
 	}
 	s.Stats.Rejected.Add(1)
-	c.warn("connection refused: its address has too many", "max", s.Limits.PerAddress, "limited_by", "remoting.maxConnectionsPerAddress")
+	c.warn("connection refused: its address has too many",
+		"max", s.Limits.PerAddress, "limited_by", "remoting.maxConnectionsPerAddress")
 	return errRefusedAndLogged
 }

@@ -7,7 +7,9 @@ import (
 )
 
 // durationBounds are the upper bounds of the buckets for durations in seconds.
-var durationBounds = [...]float64{.000001, .0000025, .000005, .00001, .000025, .00005, .0001, .00025, .0005, .001, .0025, .005, .01, .05, .25, 1, 5}
+var durationBounds = [...]float64{
+	.000001, .0000025, .000005, .00001, .000025, .00005, .0001, .00025, .0005, .001, .0025, .005, .01, .05, .25, 1, 5,
+}
 
 // Durations is a histogram of durations. It may be used concurrently.
 type Durations struct {

@@ -178,7 +178,8 @@ func encodeRoute(rt *registry.Route, d wire.Dialect) []byte {
 	}
 	for _, b := range rt.Brokers {
 		out.Brokers = append(out.Brokers, wire.BrokerData{
-			Addrs: toBrokerAddrs(b.Addrs), Name: b.Name, Cluster: b.Cluster, EnableActingMaster: b.Acting, Zone: b.Zone, HasZone: b.HasZone,
+			Addrs: toBrokerAddrs(b.Addrs), Name: b.Name, Cluster: b.Cluster,
+			EnableActingMaster: b.Acting, Zone: b.Zone, HasZone: b.HasZone,
 		})
 		for _, m := range b.Addrs {
 			if m.Filters != nil {
@@ -193,7 +194,8 @@ func encodeRoute(rt *registry.Route, d wire.Dialect) []byte {
 	}
 	for _, m := range rt.Mappings {
 		out.Mappings = append(out.Mappings, wire.TopicMapping{
-			Topic: m.Said, Broker: m.Broker, Scope: m.Scope, HasScope: m.HasScope, Epoch: m.Epoch, TotalQueues: m.TotalQueues, Dirty: m.Dirty, IDs: m.CurrIDs,
+			Topic: m.Said, Broker: m.Broker, Scope: m.Scope, HasScope: m.HasScope,
+			Epoch: m.Epoch, TotalQueues: m.TotalQueues, Dirty: m.Dirty, IDs: m.CurrIDs,
 		})
 	}
 	return slices.Clip(out.AppendJSON(nil, d))

@@ -121,10 +121,13 @@ func (s *Server) init() {
 	s.initOnce.Do(func() {
 		s.seed = maphash.MakeSeed()
 		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
-		s.cpuSlots = budget{limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waitersByAddr: make(map[netip.Addr]int)}
+		s.cpuSlots = budget{
+			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waitersByAddr: make(map[netip.Addr]int),
+		}
 		maxMemory := cmp.Or(s.Limits.Memory, DefaultMemory)
 		s.memory = budget{
-			limits: [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2}, maxWait: brokerRegisterTimeout, allowsOverdraft: true, stats: &s.Stats.Ranks,
+			limits:  [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2},
+			maxWait: brokerRegisterTimeout, allowsOverdraft: true, stats: &s.Stats.Ranks,
 			transfers: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
 		}
 		s.templates.success = newTemplate(wire.Success, "")
@@ -206,7 +209,10 @@ func (s *Server) startConn(nc net.Conn, p port) {
 		_ = t.SetWriteBuffer(sendBufferSize) // on error, the socket keeps the default size
 	}
 	now := time.Now()
-	c := &conn{srv: s, id: s.lastConnID.Add(1), port: p, socket: nc, stream: nc, remote: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now}
+	c := &conn{
+		srv: s, id: s.lastConnID.Add(1), port: p, socket: nc, stream: nc,
+		remote: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now,
+	}
 	c.claim.conn = c
 	c.remoteAddr.Store(new(c.remote))
 	c.lastUsed.Store(now.UnixMilli())
@@ -222,7 +228,8 @@ func (s *Server) startConn(nc net.Conn, p port) {
 		s.mu.Unlock()
 		nc.Close()
 		if isFull {
-			c.warn("connection refused: there are too many of live brokers", "max", s.Limits.Connections, "limited_by", connectionLimitSources)
+			c.warn("connection refused: there are too many of live brokers",
+				"max", s.Limits.Connections, "limited_by", connectionLimitSources)
 		}
 		return
 	}

@@ -100,8 +100,14 @@ const (
 var resultNames = [...]string{"ok", "failed", "busy", "unsupported", "denied", "not_found", "go_away"}
 
 var resultOf = map[wire.ResponseCode]int{
-	wire.Success: resultOK, wire.SystemError: resultFailed, wire.SystemBusy: resultBusy, wire.RequestCodeNotSupported: resultUnsupported,
-	wire.NoPermission: resultDenied, wire.TopicNotExist: resultNotFound, wire.QueryNotFound: resultNotFound, wire.GoAway: resultGoAway,
+	wire.Success:                 resultOK,
+	wire.SystemError:             resultFailed,
+	wire.SystemBusy:              resultBusy,
+	wire.RequestCodeNotSupported: resultUnsupported,
+	wire.NoPermission:            resultDenied,
+	wire.TopicNotExist:           resultNotFound,
+	wire.QueryNotFound:           resultNotFound,
+	wire.GoAway:                  resultGoAway,
 }
 
 // Answers counts the responses to one request code with one result.

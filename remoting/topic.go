@@ -36,7 +36,9 @@ func (c *conn) unitTopics(req *wire.Command, resp *response) {
 }
 
 // respondWithTopics responds with a list of topics or an error.
-func (c *conn) respondWithTopics(req *wire.Command, resp *response, arg string, listTopics func(*registry.Snapshot) ([]string, error)) {
+func (c *conn) respondWithTopics(
+	req *wire.Command, resp *response, arg string, listTopics func(*registry.Snapshot) ([]string, error),
+) {
 	var err error
 	resp.Body, err = c.cachedList(req, arg, func(s *registry.Snapshot) ([]byte, error) {
 		topics, err := listTopics(s)

@@ -153,7 +153,8 @@ func (t *Route) read(r *Reader) {
 	}, "queueDatas", func() {
 		r.Each(func(string) {
 			var q QueueData
-			r.Object("brokerName", &q.Broker, "readQueueNums", &q.ReadQueues, "writeQueueNums", &q.WriteQueues, "perm", &q.Perm, "topicSysFlag", &q.SysFlag)
+			r.Object("brokerName", &q.Broker, "readQueueNums", &q.ReadQueues, "writeQueueNums", &q.WriteQueues,
+				"perm", &q.Perm, "topicSysFlag", &q.SysFlag)
 			if q.Broker != "" {
 				t.Queues = append(t.Queues, q)
 			}

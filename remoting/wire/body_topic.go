@@ -22,7 +22,8 @@ func (l *TopicList) AppendJSON(dst []byte) []byte {
 func DecodeTopicList(body []byte) (*TopicList, error) {
 	l := &TopicList{}
 	return l, Decode(body, "topic list", func(r *Reader) {
-		r.Object("brokerAddr", func() { l.BrokerAddr.Value, l.BrokerAddr.Present = r.Text() }, "topicList", func() { l.Topics = r.readStrings() })
+		r.Object("brokerAddr", func() { l.BrokerAddr.Value, l.BrokerAddr.Present = r.Text() },
+			"topicList", func() { l.Topics = r.readStrings() })
 	})
 }
 
