@@ -35,7 +35,7 @@ func (b *bed) withState(t *testing.T) {
 		if err := c.Write(p.frame(1)); err != nil {
 			t.Fatal(err)
 		}
-		if resp, err := c.Receive(); err != nil || resp.Code != 0 {
+		if resp, err := c.Receive(); err != nil || resp.Code != int32(wire.Success) {
 			t.Fatalf("got %v, %v, want SUCCESS", resp, err)
 		}
 	}

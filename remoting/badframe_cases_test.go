@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"fingerpost/remoting/wire"
 )
 
 // rawCase is an invalid frame, or one with an unusual header.
@@ -210,7 +212,7 @@ func binaryHeads() []namedBytes {
 	with("ext with a lone byte at its end", extEntry(1, "a", 1, "b"), []byte{0})
 	add("bytes after the ext", append(append([]byte(nil), full...), 1, 2, 3))
 	with("invalid UTF-8 in ext", extEntry(1, "\xff", 1, "\xfe"))
-	add("route request, empty topic", binaryHead(105, 0, 0, "", ext(extEntry(5, "topic", 0, ""))))
+	add("route request, empty topic", binaryHead(uint16(wire.GetRouteInfoByTopic), 0, 0, "", ext(extEntry(5, "topic", 0, ""))))
 	add("put KV with empty value", binaryHead(100, 0, 0, "", ext(extEntry(9, "namespace", 2, "R1"), extEntry(3, "key", 1, "k"), extEntry(5, "value", 0, ""))))
 	return out
 }

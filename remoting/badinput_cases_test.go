@@ -16,7 +16,7 @@ import (
 // plea is a request in the tests of bad input. Unlike our encoder, it can have null fields or
 // no fields.
 type plea struct {
-	code    int32
+	code    wire.RequestCode
 	version int32
 	header  wire.HeaderType
 	noExt   bool
@@ -79,9 +79,9 @@ func theState() []plea {
 	}
 	var out []plea
 	for _, b := range brokers {
-		out = append(out, plea{code: 103, version: goodVersion, ext: b.ext(), body: b.body()})
+		out = append(out, plea{code: wire.RegisterBroker, version: goodVersion, ext: b.ext(), body: b.body()})
 	}
-	return append(out, plea{code: 100, version: goodVersion, ext: fields("namespace", "N1", "key", "K1", "value", "v1")})
+	return append(out, plea{code: wire.PutKVConfig, version: goodVersion, ext: fields("namespace", "N1", "key", "K1", "value", "v1")})
 }
 
 const good103 = `{"filterServerList":[],"topicConfigSerializeWrapper":{"dataVersion":{"counter":9,"stateVersion":0,"timestamp":1600000000009},` +
@@ -90,7 +90,7 @@ const good103 = `{"filterServerList":[],"topicConfigSerializeWrapper":{"dataVers
 
 // form is a request code with its fields and body. The cases omit or change parts of it.
 type form struct {
-	code    int32
+	code    wire.RequestCode
 	ext     wire.Fields
 	numbers []string // fields that are numbers, also some that are not in ext
 	truths  []string // fields that are truth values
@@ -105,24 +105,24 @@ const versioned = `{"topicConfigSerializeWrapper":{"dataVersion":{"counter":1,"s
 // forms has every request code.
 func forms() []form {
 	return []form{
-		{code: 100, ext: fields("key", "K2", "namespace", "N1", "value", "v2")},
-		{code: 101, ext: fields("key", "K1", "namespace", "N1")},
-		{code: 102, ext: fields("key", "K1", "namespace", "N1")},
-		{code: 219, ext: fields("namespace", "N1")},
+		{code: wire.PutKVConfig, ext: fields("key", "K2", "namespace", "N1", "value", "v2")},
+		{code: wire.GetKVConfig, ext: fields("key", "K1", "namespace", "N1")},
+		{code: wire.DeleteKVConfig, ext: fields("key", "K1", "namespace", "N1")},
+		{code: wire.GetKVListByNamespace, ext: fields("namespace", "N1")},
 		{
-			code: 103, ext: fields("brokerAddr", "a3:1", "brokerId", "0", "brokerName", "b3", "clusterName", "c1", "haServerAddr", "ha3"),
+			code: wire.RegisterBroker, ext: fields("brokerAddr", "a3:1", "brokerId", "0", "brokerName", "b3", "clusterName", "c1", "haServerAddr", "ha3"),
 			numbers: []string{"brokerId", "bodyCrc32", "heartbeatTimeoutMillis"}, truths: []string{"compressed", "enableActingMaster"},
 			body: good103, bodies: registerBodies(),
 		},
-		{code: 104, ext: fields(theBroker...), numbers: []string{"brokerId"}},
-		{code: 105, ext: fields("topic", "T1"), truths: []string{"acceptStandardJsonOnly", "__ZONE_MODE"}},
-		{code: 106},
-		{code: 205, ext: fields("brokerName", "b1")},
-		{code: 327, ext: fields("brokerName", "b1")},
-		{code: 206},
-		{code: 216, ext: fields("clusterName", "c1", "topic", "T1")},
+		{code: wire.UnregisterBroker, ext: fields(theBroker...), numbers: []string{"brokerId"}},
+		{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T1"), truths: []string{"acceptStandardJsonOnly", "__ZONE_MODE"}},
+		{code: wire.GetBrokerClusterInfo},
+		{code: wire.WipeWritePermOfBroker, ext: fields("brokerName", "b1")},
+		{code: wire.AddWritePermOfBroker, ext: fields("brokerName", "b1")},
+		{code: wire.GetAllTopicListFromNamesrv},
+		{code: wire.DeleteTopicInNamesrv, ext: fields("clusterName", "c1", "topic", "T1")},
 		{
-			code: 217, ext: fields("topic", "T7"),
+			code: wire.RegisterTopicInNamesrv, ext: fields("topic", "T7"),
 			body: `{"queueDatas":[{"brokerName":"b1","perm":6,"readQueueNums":2,"topicSysFlag":0,"writeQueueNums":2}]}`,
 			bodies: []string{
 				"text", "null", "[]", "{", "{}", `{"queueDatas":null}`, `{"queueDatas":[]}`, `{"queueDatas":[null]}`, `{"queueDatas":[{}]}`,
@@ -130,17 +130,17 @@ func forms() []form {
 				`{"queueDatas":[{"brokerName":"b1","perm":"6","readQueueNums":null}]}`,
 			},
 		},
-		{code: 224, ext: fields("cluster", "c1")},
-		{code: 304},
-		{code: 311},
-		{code: 312},
-		{code: 313},
-		{code: 318, body: "productEnvName=x", bodies: []string{
+		{code: wire.GetTopicsByCluster, ext: fields("cluster", "c1")},
+		{code: wire.GetSystemTopicListFromNS},
+		{code: wire.GetUnitTopicList},
+		{code: wire.GetHasUnitSubTopicList},
+		{code: wire.GetHasUnitSubUnunitTopicList},
+		{code: wire.UpdateNamesrvConfig, body: "productEnvName=x", bodies: []string{
 			"\x00\x01", "key", "=v", "a=\\u12", "waitSecondsForService=abc", "noSuchKey=1", "kvConfigPath=/x", "\xff\xfe=1",
 		}},
-		{code: 319},
+		{code: wire.GetNamesrvConfig},
 		{
-			code: 322, ext: fields(theBroker...), numbers: []string{"brokerId"},
+			code: wire.QueryDataVersion, ext: fields(theBroker...), numbers: []string{"brokerId"},
 			body: `{"counter":1,"stateVersion":0,"timestamp":1600000000000}`,
 			bodies: []string{
 				"text", "null", "[]", "{", "{}", "123", `{"counter":"1","stateVersion":"0","timestamp":"1600000000000"}`,
@@ -148,12 +148,12 @@ func forms() []form {
 				`{"counter":1.5,"stateVersion":0,"timestamp":1600000000000}`,
 			},
 		},
-		{code: 901, ext: fields("brokerName", "b1", "clusterName", "c1")},
-		{code: 904, ext: fields(theBroker[:6]...), numbers: []string{"brokerId", "epoch", "maxOffset"}},
+		{code: wire.GetBrokerMemberGroup, ext: fields("brokerName", "b1", "clusterName", "c1")},
+		{code: wire.BrokerHeartbeat, ext: fields(theBroker[:6]...), numbers: []string{"brokerId", "epoch", "maxOffset"}},
 	}
 }
 
-// registerBodies are possible bodies of request 103.
+// registerBodies are possible bodies of request REGISTER_BROKER.
 func registerBodies() []string {
 	wrapped := func(inner string) string { return `{"topicConfigSerializeWrapper":` + inner + `}` }
 	return []string{
@@ -251,7 +251,7 @@ func (f *form) cases() []badCase {
 		add("body "+bodyName(b), func(p *plea) { p.body = []byte(b) })
 	}
 	add("with a ROCKETMQ header", func(p *plea) { p.header = wire.BinaryHeader })
-	if f.code != 103 {
+	if f.code != wire.RegisterBroker {
 		add("version -1", func(p *plea) { p.version = -1 })
 	}
 	return out
@@ -273,36 +273,40 @@ func badCases() []badCase {
 	}
 	for _, z := range []string{"z1", "Z9", "zz", "", " "} {
 		add(fmt.Sprintf("105 __ZONE_MODE=true __ZONE_NAME=%q (b2 is in zone z9)", z),
-			plea{code: 105, ext: fields("topic", "T1", "__ZONE_MODE", "true", "__ZONE_NAME", z)})
+			plea{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T1", "__ZONE_MODE", "true", "__ZONE_NAME", z)})
 	}
-	add("105 __ZONE_MODE=true, no __ZONE_NAME", plea{code: 105, ext: fields("topic", "T1", "__ZONE_MODE", "true")})
-	add("105 __ZONE_MODE=true, unknown topic", plea{code: 105, ext: fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "zz")})
+	add("105 __ZONE_MODE=true, no __ZONE_NAME",
+		plea{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T1", "__ZONE_MODE", "true")})
+	add("105 __ZONE_MODE=true, unknown topic",
+		plea{code: wire.GetRouteInfoByTopic, ext: fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "zz")})
 	add("105 zoneMode=true zoneName=zz (names without underscores do nothing)",
-		plea{code: 105, ext: fields("topic", "T1", "zoneMode", "true", "zoneName", "zz")})
-	add("105 version V4_9_3 (bare keys)", plea{code: 105, version: 399, ext: fields("topic", "T1")})
-	add("105 version V4_9_4 (standard JSON)", plea{code: 105, version: 401, ext: fields("topic", "T1")})
-	add("105 version V4_9_3, acceptStandardJsonOnly=true", plea{code: 105, version: 399, ext: fields("topic", "T1", "acceptStandardJsonOnly", "true")})
+		plea{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T1", "zoneMode", "true", "zoneName", "zz")})
+	add("105 version V4_9_3 (bare keys)", plea{code: wire.GetRouteInfoByTopic, version: 399, ext: fields("topic", "T1")})
+	add("105 version V4_9_4 (standard JSON)", plea{code: wire.GetRouteInfoByTopic, version: 401, ext: fields("topic", "T1")})
+	add("105 version V4_9_3, acceptStandardJsonOnly=true",
+		plea{code: wire.GetRouteInfoByTopic, version: 399, ext: fields("topic", "T1", "acceptStandardJsonOnly", "true")})
 	nameless := plea{
-		code: 103, version: goodVersion, ext: broker{cluster: "c1", name: "b3", addr: "a3:1", ha: "ha3"}.ext(),
+		code: wire.RegisterBroker, version: goodVersion, ext: broker{cluster: "c1", name: "b3", addr: "a3:1", ha: "ha3"}.ext(),
 		body: []byte(versioned + `{"M7":{"topicName":"M7"},"T8":{"topicName":"T8"}},"topicQueueMappingInfoMap":{"M7":{"totalQueues":2}}}}`),
 	}
 	for _, v := range []int32{373, goodVersion} {
-		add(fmt.Sprint("105 topic whose static mapping has no bname, version ", wire.Version(v)), plea{code: 105, version: v, ext: fields("topic", "M7")}).
+		add(fmt.Sprint("105 topic whose static mapping has no bname, version ", wire.Version(v)),
+			plea{code: wire.GetRouteInfoByTopic, version: v, ext: fields("topic", "M7")}).
 			pre = []plea{nameless}
 	}
 	// With the peers a broker without an address is registered and spoils what follows.
-	noAddr := plea{code: 103, version: goodVersion, ext: fields("clusterName", "c1", "brokerName", "b3", "brokerId", "0"), body: []byte(good103)}
+	noAddr := plea{code: wire.RegisterBroker, version: goodVersion, ext: fields("clusterName", "c1", "brokerName", "b3", "brokerId", "0"), body: []byte(good103)}
 	b3 := []string{"clusterName", "c1", "brokerName", "b3", "brokerAddr", "a3:1", "brokerId", "0"}
 	for _, p := range []plea{
-		{code: 105, ext: fields("topic", "T7")},
-		{code: 304},
-		{code: 901, ext: fields("clusterName", "c1", "brokerName", "b3")},
-		{code: 104, ext: fields(b3...)},
-		{code: 103, ext: fields(b3...), body: []byte(good103)},
+		{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T7")},
+		{code: wire.GetSystemTopicListFromNS},
+		{code: wire.GetBrokerMemberGroup, ext: fields("clusterName", "c1", "brokerName", "b3")},
+		{code: wire.UnregisterBroker, ext: fields(b3...)},
+		{code: wire.RegisterBroker, ext: fields(b3...), body: []byte(good103)},
 	} {
 		add(fmt.Sprint(p.code, " after a registration without brokerAddr"), p).pre = []plea{noAddr}
 	}
-	for _, c := range []int32{0, -1, 1, 34, 107, 300, 351, 900, 902, 905, 9999, 40000} {
+	for _, c := range []wire.RequestCode{0, -1, 1, 34, 107, 300, 351, 900, 902, wire.NotifyMinBrokerIDChange, 9999, 40000} {
 		add(fmt.Sprint(c, " unknown request code"), plea{code: c})
 	}
 	add("40000 unknown request code, ROCKETMQ header (16 bit)", plea{code: 40000, header: wire.BinaryHeader})
@@ -317,18 +321,21 @@ func ruleCases() []badCase {
 	}
 	noList := func(r *registry.Rules) { r.EnableTopicList = false }
 	out := []badCase{
-		with("enableAllTopicList=false", plea{code: 206}, func(r *registry.Rules) { r.EnableAllTopicList = false }),
-		with("needWaitForService=true, waitSecondsForService=100000", plea{code: 105, ext: fields("topic", "T1")}, func(r *registry.Rules) {
+		with("enableAllTopicList=false", plea{code: wire.GetAllTopicListFromNamesrv}, func(r *registry.Rules) { r.EnableAllTopicList = false }),
+		with("needWaitForService=true, waitSecondsForService=100000", plea{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T1")}, func(r *registry.Rules) {
 			r.NeedWaitForService, r.WaitForService = true, 100000e9
 		}),
 		with("returnOrderTopicConfigToBroker=false", plea{
-			code: 103, ext: broker{cluster: "c1", name: "b3", addr: "a3:1", ha: "ha3"}.ext(), body: []byte(good103),
+			code: wire.RegisterBroker, ext: broker{cluster: "c1", name: "b3", addr: "a3:1", ha: "ha3"}.ext(), body: []byte(good103),
 		}, func(r *registry.Rules) { r.ReturnOrderTopicConfigToBroker = false }),
 		with("deleteTopicWithBrokerRegistration=true", plea{
-			code: 103, ext: broker{cluster: "c1", name: "b1", addr: "a0:1", ha: "ha0"}.ext(), body: []byte(good103),
+			code: wire.RegisterBroker, ext: broker{cluster: "c1", name: "b1", addr: "a0:1", ha: "ha0"}.ext(), body: []byte(good103),
 		}, func(r *registry.Rules) { r.DeleteTopicWithBrokerRegistration = true }),
 	}
-	for _, c := range []int32{224, 311, 312, 313, 304} {
+	for _, c := range []wire.RequestCode{
+		wire.GetTopicsByCluster, wire.GetUnitTopicList, wire.GetHasUnitSubTopicList,
+		wire.GetHasUnitSubUnunitTopicList, wire.GetSystemTopicListFromNS,
+	} {
 		out = append(out, with("enableTopicList=false", plea{code: c, ext: fields("cluster", "c1")}, noList))
 	}
 	return out
@@ -352,7 +359,7 @@ func registerCases() []badCase {
 		if b.counter == 0 {
 			b.counter = 1
 		}
-		p := plea{code: 103, version: goodVersion, ext: b.ext(), body: b.body()}
+		p := plea{code: wire.RegisterBroker, version: goodVersion, ext: b.ext(), body: b.body()}
 		if change != nil {
 			change(&p)
 		}

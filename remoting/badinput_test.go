@@ -140,7 +140,7 @@ func TestBadRequests(t *testing.T) {
 				t.Errorf("%s: refused, and yet it changed %s", c.name, moved(before, after))
 			}
 			text := said(resp)
-			if c.plea.code == 319 {
+			if c.plea.code == wire.GetNamesrvConfig {
 				text = strings.Replace(text, string(resp.Body), "(all settings)", 1)
 			}
 			fmt.Fprintf(&out, "%s\n\tanswer  %s\n\tchanges %s\n", c.name, text, moved(before, after))
@@ -178,7 +178,7 @@ func (b *bed) prepare(t *testing.T, c badCase) (end func()) {
 		if err := client.Write(p.frame(1)); err != nil {
 			t.Fatal(err)
 		}
-		if resp, err := client.Receive(); err != nil || i < len(state) && resp.Code != 0 {
+		if resp, err := client.Receive(); err != nil || i < len(state) && resp.Code != int32(wire.Success) {
 			t.Fatalf("before %s: %v, %v, want SUCCESS", c.name, resp, err)
 		}
 	}

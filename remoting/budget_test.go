@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// fakePeer is a peer that moves as many bytes each second.
+// fakePeer is a connection that transfers speed bytes per second.
 type fakePeer struct {
 	began  time.Time
 	speed  float64
@@ -26,7 +26,7 @@ func newTestBudget() *budget {
 	}
 }
 
-// taken takes n in the background and reports later whether that was possible.
+// taken acquires n in the background. The result becomes true once n is granted.
 func (b *budget) taken(t *testing.T, c *claim, rank Rank, n int64) *atomic.Bool {
 	var ok atomic.Bool
 	go func() { ok.Store(b.acquire(t.Context(), c, rank, n, netip.Addr{}, 0)) }()
@@ -34,7 +34,7 @@ func (b *budget) taken(t *testing.T, c *claim, rank Rank, n int64) *atomic.Bool 
 	return &ok
 }
 
-// Each rank has room that the next ones cannot take, and those who wait are served by rank.
+// Each rank has capacity that lower ranks cannot use, and waiters are served by rank.
 func TestBudgetByRank(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
@@ -67,7 +67,7 @@ func TestBudgetByRank(t *testing.T) {
 	})
 }
 
-// Nobody gets anything after waiting in vain, and only registered brokers wait for longer than patience.
+// A wait that times out grants nothing, and only registered brokers wait for longer than maxWait.
 func TestWaitingInVain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
@@ -127,8 +127,8 @@ func TestOneMayExceed(t *testing.T) {
 	})
 }
 
-// While somebody waits, whoever stalls is closed, in this rank and the next ones. Those who are fast
-// enough, or wait themselves, are not.
+// While a claim is queued, stalled connections of its rank or lower are closed. Connections that are fast
+// enough, or are queued themselves, stay open.
 func TestWhoStallsIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()

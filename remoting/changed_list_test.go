@@ -7,12 +7,13 @@ import (
 	"slices"
 	"testing"
 
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
 // Changed lists of brokers are decoded as by a server that has no earlier list.
 func TestChangedListsAreReadAsNew(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testenv.Seeds(20) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		x := startTCP(t)
 		c := x.client(wire.JSONHeader)

@@ -222,7 +222,7 @@ func TestInnerErrorsStayInside(t *testing.T) {
 	b.conf.update = func(string) ([]string, error) { return nil, fmt.Errorf("secret path /etc/x") }
 	c := b.client(wire.JSONHeader)
 	resp := call(t, c, wire.UpdateNamesrvConfig, nil, []byte("a=b"))
-	if resp.Code != 1 || strings.Contains(resp.Remark, "secret") || resp.Remark == "" {
+	if resp.Code != int32(wire.SystemError) || strings.Contains(resp.Remark, "secret") || resp.Remark == "" {
 		t.Errorf("answer %s, want SYSTEM_ERROR with a remark that hides the cause", said(resp))
 	}
 	b.log.wants(t, "request failed", "err", "secret path")
@@ -238,7 +238,7 @@ func TestUnsavedKV(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	for _, code := range []wire.RequestCode{wire.PutKVConfig, wire.DeleteKVConfig} {
 		resp := call(t, c, code, fields("namespace", "n", "key", "k", "value", "new"), nil)
-		if resp.Code != 1 || strings.Contains(resp.Remark, "secret") || !strings.Contains(resp.Remark, "could not be saved") {
+		if resp.Code != int32(wire.SystemError) || strings.Contains(resp.Remark, "secret") || !strings.Contains(resp.Remark, "could not be saved") {
 			t.Errorf("%v: %s, want SYSTEM_ERROR that says 'could not be saved' and hides the cause", code, said(resp))
 		}
 	}
@@ -253,7 +253,7 @@ func TestPanicCostsOneRequest(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	b.conf.panics = true
 	resp := call(t, c, wire.GetNamesrvConfig, nil, nil)
-	if resp.Code != 1 || strings.Contains(resp.Remark, wantedPanic) || resp.Body != nil {
+	if resp.Code != int32(wire.SystemError) || strings.Contains(resp.Remark, wantedPanic) || resp.Body != nil {
 		t.Errorf("answer %s, want SYSTEM_ERROR without the panic's text or a body", said(resp))
 	}
 	if err := c.Oneway(wire.GetNamesrvConfig, nil, nil); err != nil {

@@ -45,7 +45,7 @@ func TestBytesOneAtATime(t *testing.T) {
 					}
 				}
 				resp, err := c.Receive()
-				if err != nil || resp.Code != 0 || resp.Opaque != cmd.Opaque {
+				if err != nil || resp.Code != int32(wire.Success) || resp.Opaque != cmd.Opaque {
 					t.Fatalf("%v: answer %v, %v, want SUCCESS with opaque %d", h, resp, err, cmd.Opaque)
 				}
 			}
@@ -122,7 +122,7 @@ func TestFramesCutAnywhere(t *testing.T) {
 			}()
 			for _, opaque := range want {
 				resp, err := c.Receive()
-				if err != nil || resp.Code != 0 || resp.Opaque != opaque {
+				if err != nil || resp.Code != int32(wire.Success) || resp.Opaque != opaque {
 					t.Fatalf("pieces of %d, opaque %d: answer %v, %v, want SUCCESS with that opaque", step, opaque, resp, err)
 				}
 			}
@@ -168,7 +168,7 @@ func TestOverTheFrameLimit(t *testing.T) {
 		if err := c.Write(frame(1000)); err != nil {
 			t.Fatal(err)
 		}
-		if resp, err := c.Receive(); err != nil || resp.Code != 3 {
+		if resp, err := c.Receive(); err != nil || resp.Code != int32(wire.RequestCodeNotSupported) {
 			t.Fatalf("a frame of exactly the limit: %v, %v, want REQUEST_CODE_NOT_SUPPORTED", resp, err)
 		}
 		peer := c.Conn().LocalAddr().String()
@@ -193,7 +193,7 @@ func TestOverTheHeaderLimit(t *testing.T) {
 	if err := c.Write(rawFrame(0, header[:most], nil)); err != nil {
 		t.Fatal(err)
 	}
-	if resp, err := c.Receive(); err != nil || resp.Code != 3 {
+	if resp, err := c.Receive(); err != nil || resp.Code != int32(wire.RequestCodeNotSupported) {
 		t.Errorf("under the limit: %v, %v, want REQUEST_CODE_NOT_SUPPORTED", resp, err)
 	}
 	if err := c.Write(rawFrame(0, header, nil)[:8]); err != nil {

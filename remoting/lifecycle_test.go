@@ -37,7 +37,7 @@ func TestAllBrokersOfAConnectionGo(t *testing.T) {
 		if got := b.dump(); strings.Count(got, "group ") != 1 || !strings.Contains(got, "  0 b4:1") || strings.Contains(got, "b4s") {
 			t.Errorf("after the close, want only the master of b4:\n%s", got)
 		}
-		if resp := call(t, other, wire.GetRouteInfoByTopic, fields("topic", "T-b2"), nil); resp.Code != 17 {
+		if resp := call(t, other, wire.GetRouteInfoByTopic, fields("topic", "T-b2"), nil); resp.Code != int32(wire.TopicNotExist) {
 			t.Errorf("a topic of a broker that is gone: %s, want TOPIC_NOT_EXIST", said(resp))
 		}
 		if a, _ := addresses(t, route(t, other, "U")); a != `{"0":"b4:1"}` {
@@ -137,10 +137,10 @@ func TestHeartbeatsBind(t *testing.T) {
 		body []byte
 		stay bool
 	}{
-		"904":            {wire.BrokerHeartbeat, r.identity(), nil, true},
-		"322":            {wire.QueryDataVersion, append(r.identity(), fields("brokerId", "0")...), []byte(`{"counter":1,"stateVersion":0,"timestamp":1}`), true},
-		"322 of another": {wire.QueryDataVersion, stranger, nil, false},
-		"904 of another": {wire.BrokerHeartbeat, stranger, nil, false},
+		"BROKER_HEARTBEAT":              {wire.BrokerHeartbeat, r.identity(), nil, true},
+		"QUERY_DATA_VERSION":            {wire.QueryDataVersion, append(r.identity(), fields("brokerId", "0")...), []byte(`{"counter":1,"stateVersion":0,"timestamp":1}`), true},
+		"QUERY_DATA_VERSION of another": {wire.QueryDataVersion, stranger, nil, false},
+		"BROKER_HEARTBEAT of another":   {wire.BrokerHeartbeat, stranger, nil, false},
 	}
 	for name, beat := range beats {
 		for _, oneway := range []bool{false, true} {
@@ -316,7 +316,7 @@ func TestRefusedRegistrations(t *testing.T) {
 		t.Errorf("%d refusals are counted, want 2", n)
 	}
 	resp := call(t, c, wire.RegisterTopicInNamesrv, fields("topic", "T9"), []byte(`{"queueDatas":[{"brokerName":"b1"},{"brokerName":"none"}]}`))
-	if after := b.dump(); resp.Code != 0 || after != before {
+	if after := b.dump(); resp.Code != int32(wire.Success) || after != before {
 		t.Errorf("REGISTER_TOPIC_IN_NAMESRV for an unknown broker: %s, changed %s, want SUCCESS and no change",
 			said(resp), moved(before, after))
 	}

@@ -23,8 +23,10 @@ import (
 	"testing"
 	"time"
 
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/testing/faultnet"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"
 )
@@ -34,7 +36,7 @@ import (
 // every request: answered, dropped, or connection closed for a counted reason. Nothing may
 // panic or leak, and another connection must be served meanwhile.
 func TestMalformedFrames(t *testing.T) {
-	frames, seed := uint64(3000), uint64(1)
+	frames, seed := uint64(3000), testenv.Seed(1)
 	for name, n := range map[string]*uint64{"CHAOS_FRAMES": &frames, "CHAOS_SEED": &seed} {
 		if text := os.Getenv(name); text != "" {
 			var err error
@@ -321,7 +323,7 @@ func converse(addr string, rng *rand.Rand, stream []byte, l counts, end ending) 
 	for end != endServed || answers < l.answers {
 		f, err := wire.ReadFrame(in, 1<<30)
 		if err != nil {
-			gone := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+			gone := errors.Is(err, io.EOF) || neterr.IsReset(err) || errors.Is(err, syscall.EPIPE)
 			if end == endServed || !gone {
 				return fmt.Errorf("instead of answer %d of %d: %w", answers+1, l.answers, err)
 			}

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"
@@ -59,7 +59,7 @@ func TestTooBusy(t *testing.T) {
 	}
 }
 
-// busy returns the number of requests answered with code 2.
+// busy returns the number of requests answered with SYSTEM_BUSY.
 func (b *bed) busy() (n uint64) {
 	for _, a := range b.srv.Stats.Answers() {
 		if a.Result == "busy" {
@@ -69,7 +69,7 @@ func (b *bed) busy() (n uint64) {
 	return n
 }
 
-// Under overload every request except those of brokers is answered with code 2 and changes
+// Under overload every request except those of brokers is answered with SYSTEM_BUSY and changes
 // nothing; brokers are served, including new ones.
 func TestOverloadTurnsClientsAway(t *testing.T) {
 	for _, h := range []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader} {
@@ -241,7 +241,7 @@ func TestRefusedBrokerStaysConnected(t *testing.T) {
 	}
 }
 
-// Many clients at once on a real port: each request is answered, with a route or with code 2,
+// Many clients at once on a real port: each request is answered, with a route or with SYSTEM_BUSY,
 // until a refused client is closed, and no heartbeat is missed.
 func TestStampede(t *testing.T) {
 	nstest.Slow(t, "connects hundreds of clients")
@@ -263,7 +263,7 @@ func TestStampede(t *testing.T) {
 					return
 				default:
 				}
-				if resp, err := c.Call(wire.BrokerHeartbeat, r.identity(), nil); err != nil || resp.Code != 0 {
+				if resp, err := c.Call(wire.BrokerHeartbeat, r.identity(), nil); err != nil || resp.Code != int32(wire.Success) {
 					t.Errorf("a heartbeat: %v, %v, want SUCCESS", resp, err)
 					return
 				}
@@ -290,7 +290,7 @@ func TestStampede(t *testing.T) {
 				}
 				for range batch {
 					resp, err := c.Receive()
-					if refused && (errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)) {
+					if refused && (errors.Is(err, io.EOF) || neterr.IsReset(err)) {
 						unasked.Add(int64(rounds*batch - answered))
 						return
 					}
@@ -325,7 +325,7 @@ func TestStampede(t *testing.T) {
 }
 
 func TestHeaderBeforeBody(t *testing.T) {
-	cmd := &wire.Command{Code: 103, Ext: fields("brokerName", "b"), Body: []byte("body")}
+	cmd := &wire.Command{Code: int32(wire.RegisterBroker), Ext: fields("brokerName", "b"), Body: []byte("body")}
 	for _, h := range []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader} {
 		frame, err := cmd.AppendTo(nil, h)
 		if err != nil {
@@ -339,7 +339,7 @@ func TestHeaderBeforeBody(t *testing.T) {
 				t.Fatalf("%d bytes of a frame whose header ends at %d: %v, %v", n, end, found, err)
 			}
 			var got wire.Command
-			if found && (got.Decode(f) != nil || got.Code != 103 || got.Body != nil || !strings.HasPrefix(said(&got), "103")) {
+			if found && (got.Decode(f) != nil || got.Code != int32(wire.RegisterBroker) || got.Body != nil || !strings.HasPrefix(said(&got), "103")) {
 				t.Errorf("got %+v, want the header of REGISTER_BROKER without a body", got)
 			}
 		}

@@ -12,7 +12,7 @@ func TestPanicUnlocksBudget(t *testing.T) {
 			t.Error("no panic, want one")
 		}
 		if !b.mu.TryLock() {
-			t.Error("the lock is still held")
+			t.Error("the lock is still held, want it released")
 		}
 	}()
 	b.acquire(t.Context(), nil, RankLive, 1, netip.Addr{}, 1) // a nil claim panics under the lock

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/neterr"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting"
 	"fingerpost/remoting/wire"
@@ -23,7 +23,7 @@ func connected(c *nstest.Client) bool {
 	c.Conn().SetReadDeadline(time.Now().Add(time.Millisecond))
 	defer c.Conn().SetReadDeadline(time.Time{})
 	_, err := c.Conn().Read(make([]byte, 1))
-	return !errors.Is(err, io.EOF) && !errors.Is(err, syscall.ECONNRESET)
+	return !errors.Is(err, io.EOF) && !neterr.IsReset(err)
 }
 
 // A new connection replaces the one that has not been used for the longest time.
@@ -94,7 +94,7 @@ func TestStrangersTakeNoPlaces(t *testing.T) {
 						}
 					}
 					for i, c := range append(live, clients...) {
-						if resp, err := c.Call(wire.GetRouteInfoByTopic, fields("topic", "T-b0"), nil); err != nil || resp.Code != 0 {
+						if resp, err := c.Call(wire.GetRouteInfoByTopic, fields("topic", "T-b0"), nil); err != nil || resp.Code != int32(wire.Success) {
 							t.Errorf("connection %d: %v, want SUCCESS", i, err)
 						}
 					}

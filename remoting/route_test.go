@@ -86,7 +86,7 @@ func TestTopicNames(t *testing.T) {
 				resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", n), nil)
 				want := "No topic route info in name server for the topic: " + n +
 					"\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details."
-				if resp.Code != 17 || resp.Remark != want || resp.HasExt || resp.Body != nil {
+				if resp.Code != int32(wire.TopicNotExist) || resp.Remark != want || resp.HasExt || resp.Body != nil {
 					t.Errorf("topic %q: %s, want a bare TOPIC_NOT_EXIST with remark %q", n, said(resp), want)
 				}
 			}
@@ -122,7 +122,7 @@ func TestWarmUp(t *testing.T) {
 		}
 		time.Sleep(200*time.Millisecond + 1)
 		route(t, c, "T")
-		if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none"), nil); resp.Code != 17 {
+		if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none"), nil); resp.Code != int32(wire.TopicNotExist) {
 			t.Errorf("an unknown topic after the wait: %s, want TOPIC_NOT_EXIST", said(resp))
 		}
 	})
@@ -130,7 +130,7 @@ func TestWarmUp(t *testing.T) {
 
 const syncTopic = "rmq_sys_SYNC_BROKER_MEMBER_b"
 
-// The smallest slave replaces a missing master only if the request is 105, the setting is on,
+// The smallest slave replaces a missing master only if the request is GET_ROUTEINFO_BY_TOPIC, the setting is on,
 // the group allows it, and the topic is not writable.
 func TestActingMaster(t *testing.T) {
 	type group struct {
@@ -274,7 +274,7 @@ func TestZones(t *testing.T) {
 			}
 		}
 	}
-	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "bj"), nil); resp.Code != 17 {
+	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "bj"), nil); resp.Code != int32(wire.TopicNotExist) {
 		t.Errorf("an unknown topic with a zone: %s, want TOPIC_NOT_EXIST", said(resp))
 	}
 	// The last registration sets the zone; without one it is removed.
@@ -316,7 +316,7 @@ func TestOrderTopics(t *testing.T) {
 	newer, older := one("b9", "z:1"), one("b9", "z:2")
 	newer.state, older.state = 5, 4
 	newer.register(t, c)
-	if resp := call(t, c, wire.RegisterBroker, older.ext(), older.body()); resp.Code != 0 || string(resp.Body) != table {
+	if resp := call(t, c, wire.RegisterBroker, older.ext(), older.body()); resp.Code != int32(wire.Success) || string(resp.Body) != table {
 		t.Errorf("a registration that lost its place to a newer state is answered with %s, want SUCCESS and %s",
 			said(resp), table)
 	}
@@ -456,7 +456,7 @@ func TestAddressesAreOpaque(t *testing.T) {
 		t.Errorf("cluster info: %s, want the master %s", body, addr)
 	}
 	succeed(t, c, wire.UnregisterBroker, append(r.identity(), fields("brokerId", "0")...), nil)
-	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "T"), nil); resp.Code != 17 {
+	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "T"), nil); resp.Code != int32(wire.TopicNotExist) {
 		t.Errorf("after UNREGISTER_BROKER: %s, want TOPIC_NOT_EXIST", said(resp))
 	}
 }

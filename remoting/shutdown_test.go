@@ -20,7 +20,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// slowSettings delays the response to 319 until the test allows it.
+// slowSettings delays the response to GET_NAMESRV_CONFIG until the test allows it.
 type slowSettings struct {
 	settings
 	entered chan struct{}
@@ -77,7 +77,7 @@ func TestGracefulShutdown(t *testing.T) {
 		close(slow.leave)
 		for i := range all {
 			resp, err := busy.Receive()
-			if err != nil || resp.Opaque != int32(i) || resp.Code != 0 {
+			if err != nil || resp.Opaque != int32(i) || resp.Code != int32(wire.Success) {
 				t.Fatalf("answer %d: %v, %v, want SUCCESS with opaque %d", i, resp, err, i)
 			}
 		}
@@ -235,11 +235,26 @@ func TestConnectionsAreDescribed(t *testing.T) {
 		succeed(t, beating, wire.BrokerHeartbeat, one("b1", "a:1").identity(), nil)
 		want := []api.Connection{
 			{RemoteAddress: "10.0.0.0:40000", Kind: "unknown"},
-			{RemoteAddress: "10.0.0.1:40000", Kind: "broker", Language: "JAVA", Version: "4.9.7", LastCode: 103, LastName: "REGISTER_BROKER", Requests: 1},
-			{RemoteAddress: "10.0.0.2:40000", Kind: "client", Language: "GO", Version: "4.5.2", LastCode: 105, LastName: "GET_ROUTEINFO_BY_TOPIC", Requests: 3},
-			{RemoteAddress: "10.0.0.3:40000", Kind: "admin", Language: "JAVA", Version: "5.5.0", LastCode: 206, LastName: "GET_ALL_TOPIC_LIST_FROM_NAMESERVER", Requests: 1},
-			{RemoteAddress: "10.0.0.4:40000", Kind: "client", Language: "JAVA", Version: "5.5.0", LastCode: 36, LastName: "UNKNOWN", Requests: 1},
-			{RemoteAddress: "10.0.0.5:40000", Kind: "broker", Language: "JAVA", Version: "5.5.0", LastCode: 904, LastName: "BROKER_HEARTBEAT", Requests: 1},
+			{
+				RemoteAddress: "10.0.0.1:40000", Kind: "broker", Language: "JAVA", Version: "4.9.7",
+				LastCode: int(wire.RegisterBroker), LastName: "REGISTER_BROKER", Requests: 1,
+			},
+			{
+				RemoteAddress: "10.0.0.2:40000", Kind: "client", Language: "GO", Version: "4.5.2",
+				LastCode: int(wire.GetRouteInfoByTopic), LastName: "GET_ROUTEINFO_BY_TOPIC", Requests: 3,
+			},
+			{
+				RemoteAddress: "10.0.0.3:40000", Kind: "admin", Language: "JAVA", Version: "5.5.0",
+				LastCode: int(wire.GetAllTopicListFromNamesrv), LastName: "GET_ALL_TOPIC_LIST_FROM_NAMESERVER", Requests: 1,
+			},
+			{
+				RemoteAddress: "10.0.0.4:40000", Kind: "client", Language: "JAVA", Version: "5.5.0",
+				LastCode: 36, LastName: "UNKNOWN", Requests: 1,
+			},
+			{
+				RemoteAddress: "10.0.0.5:40000", Kind: "broker", Language: "JAVA", Version: "5.5.0",
+				LastCode: int(wire.BrokerHeartbeat), LastName: "BROKER_HEARTBEAT", Requests: 1,
+			},
 		}
 		got := b.srv.Connections()
 		if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(api.Connection{}, "ID", "FirstSeenAt", "LastSeenAt", "Brokers")); diff != "" {

@@ -87,7 +87,7 @@ func TestRouteEmptyParts(t *testing.T) {
 	}
 }
 
-// The body of 217 as the Java code of 5.5.0 writes it.
+// The body of REGISTER_TOPIC_IN_NAMESRV as the Java code of 5.5.0 writes it.
 func TestDecodeRoute(t *testing.T) {
 	queue := func(q QueueData) Route { return Route{Queues: []QueueData{q}} }
 	tests := []struct {
@@ -238,7 +238,7 @@ func TestKVTable(t *testing.T) {
 	}
 }
 
-// The body of 322 as the Java code of 5.5.0 writes it.
+// The body of QUERY_DATA_VERSION as the Java code of 5.5.0 writes it.
 func TestDataVersion(t *testing.T) {
 	for in, want := range map[string]DataVersion{
 		`{"counter":1,"stateVersion":2,"timestamp":1600000000000}`:       {StateVersion: 2, Timestamp: 1600000000000, Counter: 1},

@@ -9,7 +9,7 @@ var (
 	ReadMinBrokerIDChange func(Fields) MinBrokerIDChange
 )
 
-// decodeMemberGroup decodes the response to 901.
+// decodeMemberGroup decodes the response to GET_BROKER_MEMBER_GROUP.
 func decodeMemberGroup(body []byte) (*MemberGroup, error) {
 	g := &MemberGroup{}
 	return g, Decode(body, "member group", func(r *Reader) {

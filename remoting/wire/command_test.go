@@ -51,7 +51,7 @@ func TestFrameVectors(t *testing.T) {
 			frame: append(unhex(t, "00000084"+ // total: 4 + 128
 				"00 000080"), // JSON, header of 128 bytes
 				`{"code":105,"extFields":{"topic":"TopicA"},"flag":0,"language":"JAVA","opaque":2,"serializeTypeCurrentRPC":"JSON","version":479}`...),
-			want: Command{Code: 105, Version: v5_3_3, Opaque: 2, Ext: Fields{{"topic", "TopicA"}}, HasExt: true},
+			want: Command{Code: int32(GetRouteInfoByTopic), Version: v5_3_3, Opaque: 2, Ext: Fields{{"topic", "TopicA"}}, HasExt: true},
 		},
 		{
 			name: "route request, binary", header: BinaryHeader,
@@ -63,10 +63,10 @@ func TestFrameVectors(t *testing.T) {
 				"00000011"+ // fields take 17 bytes
 				"0005 746f706963"+ // "topic"
 				"00000006 546f70696341"), // "TopicA"
-			want: Command{Code: 105, Version: v5_3_3, Opaque: 2, Ext: Fields{{"topic", "TopicA"}}, HasExt: true},
+			want: Command{Code: int32(GetRouteInfoByTopic), Version: v5_3_3, Opaque: 2, Ext: Fields{{"topic", "TopicA"}}, HasExt: true},
 		},
 		{
-			name: "answer to 206, binary", header: BinaryHeader,
+			name: "answer to GET_ALL_TOPIC_LIST_FROM_NAMESERVER, binary", header: BinaryHeader,
 			frame: unhex(t, "00000029 01 000015"+
 				"0000 00 01df"+ // success, JAVA, version 479
 				"00000001 00000001"+ // opaque 1, flag 1: an answer

@@ -105,24 +105,24 @@ func TestHeadersThereAndBack(t *testing.T) {
 		ZoneName:               TextOf(""),
 	}
 	if diff := cmp.Diff(h, RegisterFields(&h).RegisterBrokerHeader()); diff != "" {
-		t.Errorf("103 (-want +got):\n%s", diff)
+		t.Errorf("REGISTER_BROKER (-want +got):\n%s", diff)
 	}
 	if got := (Fields{}).RegisterBrokerHeader(); got.EnableActingMaster.Present || got.HAServerAddr.Present || got.Compressed {
 		t.Errorf("REGISTER_BROKER without fields: %+v, want all absent", got)
 	}
 	m := MinBrokerIDChange{MinBrokerID: 1, MinBrokerAddr: "127.0.0.1:21001", OfflineBrokerAddr: TextOf("127.0.0.1:21000")}
 	if diff := cmp.Diff(m, ReadMinBrokerIDChange(m.Fields())); diff != "" {
-		t.Errorf("905 (-want +got):\n%s", diff)
+		t.Errorf("NOTIFY_MIN_BROKER_ID_CHANGE (-want +got):\n%s", diff)
 	}
 	// Recorded from a Java NameServer.
-	c := Command{Code: 905, Flag: FlagOneway, Opaque: 42, Version: 479, Ext: m.Fields()}
+	c := Command{Code: int32(NotifyMinBrokerIDChange), Flag: FlagOneway, Opaque: 42, Version: 479, Ext: m.Fields()}
 	frame, err := c.AppendTo(nil, JSONHeader)
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := `{"code":905,"extFields":{"offlineBrokerAddr":"127.0.0.1:21000","minBrokerAddr":"127.0.0.1:21001","minBrokerId":"1"},"flag":2,"language":"JAVA","opaque":42,"serializeTypeCurrentRPC":"JSON","version":479}`
 	if diff := cmp.Diff(want, string(split(t, frame).Header)); diff != "" {
-		t.Errorf("905 (-want +got):\n%s", diff)
+		t.Errorf("NOTIFY_MIN_BROKER_ID_CHANGE (-want +got):\n%s", diff)
 	}
 }
 

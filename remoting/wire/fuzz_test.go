@@ -334,7 +334,10 @@ func FuzzAnswers(f *testing.F) {
 			v, _, err := DecodeDataVersion(b, testNow)
 			return v.AppendJSON(nil), err
 		}
-		for name, f := range map[string]func([]byte) ([]byte, error){"106": cluster, "901": group, "206": list, "219": table, "322": version} {
+		for name, f := range map[string]func([]byte) ([]byte, error){
+			"GET_BROKER_CLUSTER_INFO": cluster, "GET_BROKER_MEMBER_GROUP": group, "GET_ALL_TOPIC_LIST_FROM_NAMESERVER": list,
+			"GET_KVLIST_BY_NAMESPACE": table, "QUERY_DATA_VERSION": version,
+		} {
 			check(name, func() ([]byte, error) { return f(body) }, f)
 		}
 	})
