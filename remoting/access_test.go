@@ -19,8 +19,8 @@ const (
 	stranger = "192.0.2.7"
 )
 
-// protected lists an address for brokers and admins.
-func protected(logOnly bool) change {
+// withAllowlists lists an address for brokers and admins.
+func withAllowlists(logOnly bool) option {
 	return with(func(s *remoting.Server) {
 		list := []netip.Prefix{netip.MustParsePrefix(listed + "/32")}
 		s.Access = remoting.Access{Lists: map[remoting.Sender][]netip.Prefix{remoting.Brokers: list, remoting.Admins: list}, LogOnly: logOnly}
@@ -28,9 +28,9 @@ func protected(logOnly bool) change {
 }
 
 // withState creates the state of the other tests from a listed address.
-func (b *bed) withState(t *testing.T) {
+func (b *fixture) withState(t *testing.T) {
 	t.Helper()
-	for _, p := range theState() {
+	for _, p := range setupRequests() {
 		c := b.dialFrom(listed)
 		if err := c.Write(p.frame(1)); err != nil {
 			t.Fatal(err)
@@ -44,7 +44,7 @@ func (b *bed) withState(t *testing.T) {
 // Every request of brokers and admins from other addresses is refused and changes nothing.
 func TestRefusalsLeaveNoTrace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, protected(false))
+		b := startPipes(t, withAllowlists(false))
 		b.withState(t)
 		before := b.dump()
 		c := b.dialFrom(stranger)
@@ -54,17 +54,17 @@ func TestRefusalsLeaveNoTrace(t *testing.T) {
 			resp := call(t, c, k.code, k.ext, []byte(k.body))
 			if from == remoting.Clients {
 				if resp.Code == int32(wire.NoPermission) {
-					t.Errorf("%v is for everybody: %s, want it served", k.code, said(resp))
+					t.Errorf("%v is for everybody: %s, want it served", k.code, formatResponse(resp))
 				}
 				continue
 			}
 			want[from]++
 			if resp.Code != int32(wire.NoPermission) || !strings.Contains(resp.Remark, "remoting.access."+from.String()+"Addresses") || resp.HasExt || resp.Body != nil {
-				t.Errorf("%v: %s, want a bare NO_PERMISSION that names the setting", k.code, said(resp))
+				t.Errorf("%v: %s, want a bare NO_PERMISSION that names the setting", k.code, formatResponse(resp))
 			}
 		}
 		if after := b.dump(); after != before || len(b.conf.causes) > 0 {
-			t.Errorf("refused requests left a trace: %s", moved(before, after))
+			t.Errorf("refused requests left a trace: %s", diffDumps(before, after))
 		}
 		lines := uint64(len(b.log.find("request from an address that is not allowed")))
 		for from, n := range want {
@@ -85,13 +85,13 @@ func TestAdmittedRequestsAreServed(t *testing.T) {
 	for from, logOnly := range map[string]bool{listed: false, stranger: true} {
 		for _, k := range codeCases {
 			synctest.Test(t, func(t *testing.T) {
-				b := startPipes(t, protected(logOnly))
+				b := startPipes(t, withAllowlists(logOnly))
 				b.withState(t)
 				var body []byte
 				if k.body != "" {
 					body = []byte(k.body)
 				}
-				if got := said(call(t, b.dialFrom(from), k.code, k.ext, body)); got != k.want {
+				if got := formatResponse(call(t, b.dialFrom(from), k.code, k.ext, body)); got != k.want {
 					t.Errorf("%v from %s:\ngot  %s\nwant %s", k.code, from, got, k.want)
 				}
 				denied := b.srv.Stats.Denied[remoting.Senders[k.code]].Load()
@@ -106,12 +106,12 @@ func TestAdmittedRequestsAreServed(t *testing.T) {
 // Settings can be changed only from the addresses for that, also while refusals are only logged.
 func TestWhoChangesSettings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, protected(true), with(func(s *remoting.Server) {
+		b := startPipes(t, withAllowlists(true), with(func(s *remoting.Server) {
 			s.Access.Settings = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 		}))
 		for from, want := range map[string]int32{"127.0.0.1": 0, listed: 16, stranger: 16} {
 			if resp := call(t, b.dialFrom(from), wire.UpdateNamesrvConfig, nil, []byte("a=b")); resp.Code != want || strings.Contains(resp.Remark, "use localhost") != (want != 0) {
-				t.Errorf("from %s: %s, want code %d, and the localhost hint only in a refusal", from, said(resp), want)
+				t.Errorf("from %s: %s, want code %d, and the localhost hint only in a refusal", from, formatResponse(resp), want)
 			}
 			succeed(t, b.dialFrom(from), wire.GetNamesrvConfig, nil, nil)
 		}

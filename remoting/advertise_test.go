@@ -20,11 +20,11 @@ const (
 	outerAddr = "outer:10911"
 )
 
-func advertising(text string) change {
+func withAdvertiseRules(text string) option {
 	return withRules(func(r *registry.Rules) { r.AdvertiseAddresses = text })
 }
 
-func advertisingTo(networks ...string) change {
+func withAdvertiseTo(networks ...string) option {
 	return with(func(s *remoting.Server) {
 		for _, n := range networks {
 			s.AdvertiseTo = append(s.AdvertiseTo, netip.MustParsePrefix(n))
@@ -32,25 +32,25 @@ func advertisingTo(networks ...string) change {
 	})
 }
 
-// secondPort returns a bed whose clients connect to a second port of the same server.
-func (b *bed) secondPort() *bed {
+// secondPort returns a fx whose clients connect to a second port of the same server.
+func (b *fixture) secondPort() *fixture {
 	second := *b
-	second.ln, second.done = newPipes(), make(chan error, 1)
+	second.ln, second.done = newPipeListener(), make(chan error, 1)
 	go func() { second.done <- b.srv.ServeAdvertised(second.ln) }()
 	b.tb.Cleanup(second.stop)
 	return &second
 }
 
-// seesAddr checks the address in the route of topic U, as the first and as a later request, and in
+// checkClientSeesAddr checks the address in the route of topic U, as the first and as a later request, and in
 // the cluster info.
-func seesAddr(t *testing.T, c *nstest.Client, want string) {
+func checkClientSeesAddr(t *testing.T, c *nstest.Client, want string) {
 	t.Helper()
 	for _, code := range []wire.RequestCode{wire.GetRouteInfoByTopic, wire.GetRouteInfoByTopic, wire.GetBrokerClusterInfo} {
-		namesAddr(t, succeed(t, c, code, fields("topic", "U"), nil), want)
+		checkBodyHasAddr(t, succeed(t, c, code, fields("topic", "U"), nil), want)
 	}
 }
 
-func namesAddr(t *testing.T, resp *wire.Command, want string) {
+func checkBodyHasAddr(t *testing.T, resp *wire.Command, want string) {
 	t.Helper()
 	if !strings.Contains(string(resp.Body), `"`+want+`"`) {
 		t.Errorf("%s lacks %s", resp.Body, want)
@@ -58,10 +58,10 @@ func namesAddr(t *testing.T, resp *wire.Command, want string) {
 }
 
 func TestAdvertisedRoutesDifferOnlyInAddresses(t *testing.T) {
-	b := startPipes(t, advertising("*=outer"), withRules(func(r *registry.Rules) { r.OrderMessageEnable = true }))
+	b := startPipes(t, withAdvertiseRules("*=outer"), withRules(func(r *registry.Rules) { r.OrderMessageEnable = true }))
 	second, admin := b.secondPort(), b.client(wire.JSONHeader)
 	for i, zone := range []string{"east", "west"} {
-		r := one(zone, fmt.Sprintf("%s:%d", innerHost, 10911+i))
+		r := newBroker(zone, fmt.Sprintf("%s:%d", innerHost, 10911+i))
 		r.zone, r.filters, r.topics = zone, []string{innerHost + ":7"}, topics("plain", "ordered", "static")
 		r.mappings = map[string]wire.TopicMapping{"static": {Topic: "static", Broker: zone, TotalQueues: 8}}
 		r.register(t, admin)
@@ -90,20 +90,20 @@ func TestAdvertisedRoutesDifferOnlyInAddresses(t *testing.T) {
 func TestAdvertisedAddressesFollowChanges(t *testing.T) {
 	b := startPipes(t, withRules(func(r *registry.Rules) { r.SupportActingMaster = true }))
 	inside, outside := b.client(wire.JSONHeader), b.secondPort().client(wire.JSONHeader)
-	master := one("b1", innerAddr)
+	master := newBroker("b1", innerAddr)
 	master.acting = wire.Bool{Value: true, Present: true}
 	master.register(t, inside)
 	for rules, want := range map[string]string{"*=outer": outerAddr, "b1/0=other:1": "other:1", "b2/0=x": innerAddr, "": innerAddr} {
-		advertising(rules)(b)
-		seesAddr(t, outside, want)
-		seesAddr(t, inside, innerAddr)
+		withAdvertiseRules(rules)(b)
+		checkClientSeesAddr(t, outside, want)
+		checkClientSeesAddr(t, inside, innerAddr)
 	}
 
-	advertising("*=id{brokerId}")(b)
+	withAdvertiseRules("*=id{brokerId}")(b)
 	slave := master
 	slave.id, slave.addr = 2, "slave:1"
 	slave.register(t, inside)
-	seesAddr(t, outside, "id0:10911")
+	checkClientSeesAddr(t, outside, "id0:10911")
 	succeed(t, inside, wire.UnregisterBroker, master.ext(), nil)
 	route := succeed(t, outside, wire.GetRouteInfoByTopic, fields("topic", "U", wire.FieldAcceptStrictJSON, "true"), nil)
 	if !strings.Contains(string(route.Body), `{"0":"id2:1"}`) {
@@ -113,18 +113,18 @@ func TestAdvertisedAddressesFollowChanges(t *testing.T) {
 
 func TestSecondPortServesOnlyClients(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, protected(true))
+		b := startPipes(t, withAllowlists(true))
 		b.withState(t)
 		before, c := b.dump(), b.secondPort().dialFrom(stranger)
 		for _, k := range codeCases {
 			resp := call(t, c, k.code, k.ext, []byte(k.body))
 			refused := resp.Code == int32(wire.NoPermission) && strings.Contains(resp.Remark, "advertise.listen")
 			if served := k.code == wire.GetRouteInfoByTopic || k.code == wire.GetBrokerClusterInfo; served == refused {
-				t.Errorf("%v: %s, want served: %t", k.code, said(resp), served)
+				t.Errorf("%v: %s, want served: %t", k.code, formatResponse(resp), served)
 			}
 		}
 		if after := b.dump(); after != before || len(b.conf.causes) > 0 {
-			t.Errorf("refused requests left a trace: %s", moved(before, after))
+			t.Errorf("refused requests left a trace: %s", diffDumps(before, after))
 		}
 		if rank := b.srv.Ranks()[stranger]; rank != remoting.RankOthers {
 			t.Errorf("the connection has the rank %v, want RankOthers", rank)
@@ -136,7 +136,7 @@ func TestSecondPortKeepsNoBodies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		c := b.secondPort().dialFrom(listed)
-		frame, _ := wire.Request(wire.RegisterBroker, one("b1", innerAddr).ext(), make([]byte, 2<<20)).AppendTo(nil, wire.JSONHeader)
+		frame, _ := wire.Request(wire.RegisterBroker, newBroker("b1", innerAddr).ext(), make([]byte, 2<<20)).AppendTo(nil, wire.JSONHeader)
 		for _, part := range [][]byte{frame[:1<<20], frame[1<<20:]} {
 			if err := c.Write(part); err != nil {
 				t.Fatal(err)
@@ -154,24 +154,24 @@ func TestSecondPortKeepsNoBodies(t *testing.T) {
 
 func TestSecondPortRequiresTLS(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, advertising("*=outer"), withTLS(), requireTLS())
+		b := startPipes(t, withAdvertiseRules("*=outer"), withTLS(), requireTLS())
 		second := b.secondPort()
-		one("b1", innerAddr).register(t, encrypted(t, b.conn()))
-		seesAddr(t, encrypted(t, second.conn()), outerAddr)
+		newBroker("b1", innerAddr).register(t, newTLSClient(t, b.conn()))
+		checkClientSeesAddr(t, newTLSClient(t, second.conn()), outerAddr)
 		if resp, err := second.client(wire.JSONHeader).Call(wire.GetBrokerClusterInfo, nil, nil); err == nil {
-			t.Errorf("a plain request got %s, want the connection closed", said(resp))
+			t.Errorf("a plain request got %s, want the connection closed", formatResponse(resp))
 		}
 	})
 }
 
 func TestSecondPortSharesTheConnectionLimit(t *testing.T) {
-	b := startPipes(t, advertising("*=outer"), with(func(s *remoting.Server) { s.Limits.Connections = 2 }))
+	b := startPipes(t, withAdvertiseRules("*=outer"), with(func(s *remoting.Server) { s.Limits.Connections = 2 }))
 	second, registered := b.secondPort(), b.dialFrom(listed)
-	one("b1", innerAddr).register(t, registered)
+	newBroker("b1", innerAddr).register(t, registered)
 	for range 3 {
-		seesAddr(t, second.dialFrom(stranger), outerAddr)
+		checkClientSeesAddr(t, second.dialFrom(stranger), outerAddr)
 	}
-	seesAddr(t, registered, innerAddr)
+	checkClientSeesAddr(t, registered, innerAddr)
 	if n := b.srv.Open(); n != 2 {
 		t.Errorf("%d connections are open, want 2", n)
 	}
@@ -179,46 +179,46 @@ func TestSecondPortSharesTheConnectionLimit(t *testing.T) {
 
 func TestAdvertiseToNetworks(t *testing.T) {
 	behindBalancer := with(func(s *remoting.Server) { s.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("172.18.0.1/32")} })
-	b := startPipes(t, advertising("*=outer"), advertisingTo("172.18.0.0/16", "172.18.0.6/32"), behindBalancer)
-	one("b1", innerAddr).register(t, b.dialFrom(innerHost))
-	one("b2", "172.18.0.6:1").register(t, b.dialFrom("172.18.0.6"))
+	b := startPipes(t, withAdvertiseRules("*=outer"), withAdvertiseTo("172.18.0.0/16", "172.18.0.6/32"), behindBalancer)
+	newBroker("b1", innerAddr).register(t, b.dialFrom(innerHost))
+	newBroker("b2", "172.18.0.6:1").register(t, b.dialFrom("172.18.0.6"))
 	for from, want := range map[string]string{
 		"172.18.0.9": outerAddr,
 		stranger:     innerAddr,
 		innerHost:    innerAddr, // another connection of a broker
 		"172.18.0.6": outerAddr, // a broker's host that is listed by itself
 	} {
-		proxied := b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(172, 18, 0, 1)})
+		proxied := b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(172, 18, 0, 1)})
 		fmt.Fprintf(proxied, "PROXY TCP4 %s 10.0.0.2 40000 9876\r\n", from)
 		for _, c := range []*nstest.Client{b.dialFrom(from), nstest.NewClient(proxied, wire.JSONHeader)} {
-			seesAddr(t, c, want)
-			namesAddr(t, succeed(t, c, wire.GetSystemTopicListFromNS, nil, nil), want)
+			checkClientSeesAddr(t, c, want)
+			checkBodyHasAddr(t, succeed(t, c, wire.GetSystemTopicListFromNS, nil, nil), want)
 		}
 	}
 }
 
 func TestBrokersInAnAdvertisedNetworkGetRegisteredAddresses(t *testing.T) {
 	const syncTopic = "rmq_sys_SYNC_BROKER_MEMBER_b1"
-	b := startPipes(t, advertising("*=outer"), advertisingTo("0.0.0.0/0"))
-	master := one("b1", innerAddr)
+	b := startPipes(t, withAdvertiseRules("*=outer"), withAdvertiseTo("0.0.0.0/0"))
+	master := newBroker("b1", innerAddr)
 	master.topics, master.ha = topics("U", syncTopic), innerHost+":10912"
 	master.register(t, b.dialFrom(innerHost))
 
 	c := b.dialFrom(stranger)
 	for range 2 {
-		namesAddr(t, succeed(t, c, wire.GetRouteInfoByTopic, fields("topic", syncTopic), nil), innerAddr)
+		checkBodyHasAddr(t, succeed(t, c, wire.GetRouteInfoByTopic, fields("topic", syncTopic), nil), innerAddr)
 	}
-	namesAddr(t, succeed(t, b.dialFrom(stranger), wire.GetBrokerMemberGroup, master.identity(), nil), innerAddr)
+	checkBodyHasAddr(t, succeed(t, b.dialFrom(stranger), wire.GetBrokerMemberGroup, master.identity(), nil), innerAddr)
 	resp := broker{cluster: "c", name: "b1", id: 1, addr: "slave:1"}.register(t, c)
 	if resp.Ext.Text(wire.FieldMasterAddr).Value != innerAddr || resp.Ext.Text(wire.FieldHAServerAddr).Value != master.ha {
-		t.Errorf("the slave got %s, want the master's registered addresses", said(resp))
+		t.Errorf("the slave got %s, want the master's registered addresses", formatResponse(resp))
 	}
-	seesAddr(t, c, innerAddr)
+	checkClientSeesAddr(t, c, innerAddr)
 }
 
 func TestDigestsEndAdvertisingOnTheMainPortOnly(t *testing.T) {
-	b := startPipes(t, advertising("*=outer"), advertisingTo("192.0.2.0/24"))
-	one("b1", innerAddr).register(t, b.dialFrom(innerHost))
+	b := startPipes(t, withAdvertiseRules("*=outer"), withAdvertiseTo("192.0.2.0/24"))
+	newBroker("b1", innerAddr).register(t, b.dialFrom(innerHost))
 	for _, c := range []struct {
 		client           *nstest.Client
 		advertised, want string
@@ -229,9 +229,9 @@ func TestDigestsEndAdvertisingOnTheMainPortOnly(t *testing.T) {
 	} {
 		resp := succeed(t, c.client, wire.GetBrokerClusterInfo, fields(wire.FieldDigests, "true"), nil)
 		if resp.Ext.Text(wire.FieldAdvertised).Value != c.advertised {
-			t.Errorf("got %s, want %s=%q", said(resp), wire.FieldAdvertised, c.advertised)
+			t.Errorf("got %s, want %s=%q", formatResponse(resp), wire.FieldAdvertised, c.advertised)
 		}
-		namesAddr(t, resp, c.want)
-		seesAddr(t, c.client, c.want)
+		checkBodyHasAddr(t, resp, c.want)
+		checkClientSeesAddr(t, c.client, c.want)
 	}
 }

@@ -41,7 +41,7 @@ func newExchange(tb testing.TB, c net.Conn, want wire.ResponseCode, n int, cmd *
 		f, _, ok, err := wire.SplitFrame(answer, 1<<30)
 		var resp wire.Command
 		if !ok || err != nil || resp.Decode(f) != nil || resp.Code != int32(want) {
-			tb.Fatalf("answer %s, want code %v", said(&resp), want)
+			tb.Fatalf("answer %s, want code %v", formatResponse(&resp), want)
 		}
 		e.got = answer
 	}
@@ -67,9 +67,9 @@ func TestRoutesAllocateNothing(t *testing.T) {
 	if raceEnabled {
 		t.Skip("the race detector allocates")
 	}
-	both(t, func(t *testing.T, start func(testing.TB, ...change) *bed) {
+	overPipesAndTCP(t, func(t *testing.T, start func(testing.TB, ...option) *fixture) {
 		b := start(t)
-		r := one("b1", "a:1")
+		r := newBroker("b1", "a:1")
 		r.topics = topics("%RETRY%a-group-whose-name-is-longer-than-thirty-two", "U")
 		r.register(t, b.client(wire.JSONHeader))
 		for _, v := range []wire.Version{317, wire.V5_5_0} {
@@ -94,7 +94,7 @@ func TestRepeatedRegistrationIsCheap(t *testing.T) {
 	b := startTCP(t)
 	var cost []float64
 	for _, n := range []int{10, 2000} {
-		r := one(fmt.Sprint("b", n), fmt.Sprint("a:", n))
+		r := newBroker(fmt.Sprint("b", n), fmt.Sprint("a:", n))
 		for i := range n {
 			r.topics = append(r.topics, topic(fmt.Sprint("Topic", i), 4, 6))
 		}
@@ -110,9 +110,9 @@ func TestRepeatedRegistrationIsCheap(t *testing.T) {
 	}
 }
 
-func benchmarkExchange(b *testing.B, bed *bed, n int, want wire.ResponseCode, cmd *wire.Command) {
+func benchmarkExchange(b *testing.B, fx *fixture, n int, want wire.ResponseCode, cmd *wire.Command) {
 	cmd.Version = wire.V5_5_0
-	e := newExchange(b, bed.conn(), want, n, cmd, wire.JSONHeader)
+	e := newExchange(b, fx.conn(), want, n, cmd, wire.JSONHeader)
 	b.ReportAllocs()
 	b.SetBytes(int64(len(e.ask) + len(e.got)))
 	for b.Loop() {
@@ -121,50 +121,50 @@ func benchmarkExchange(b *testing.B, bed *bed, n int, want wire.ResponseCode, cm
 	b.ReportMetric(float64(b.N*n)/b.Elapsed().Seconds(), "requests/s")
 }
 
-// loaded starts a server with 10 brokers of n topics each.
-func loaded(b *testing.B, n int) (*bed, broker) {
-	bed := startTCP(b)
+// startPopulated starts a server with 10 brokers of n topics each.
+func startPopulated(b *testing.B, n int) (*fixture, broker) {
+	fx := startTCP(b)
 	var r broker
 	for i := range 10 {
 		r = broker{cluster: "c", name: fmt.Sprint("broker-", i), addr: fmt.Sprint("10.0.0.", i, ":10911"), counter: 1}
 		for j := range n {
 			r.topics = append(r.topics, topic(fmt.Sprintf("order-service-events-%06d", j), 8, 6))
 		}
-		r.register(b, bed.client(wire.JSONHeader))
+		r.register(b, fx.client(wire.JSONHeader))
 	}
-	return bed, r
+	return fx, r
 }
 
 func BenchmarkRoute(b *testing.B) {
-	bed, r := loaded(b, 1000)
+	fx, r := startPopulated(b, 1000)
 	for _, n := range []int{1, 64} {
 		for name, ask := range map[string]struct {
 			topic string
 			want  wire.ResponseCode
 		}{"hit": {r.topics[7].Name, wire.Success}, "miss": {"%RETRY%nobody", wire.TopicNotExist}} {
 			b.Run(fmt.Sprint(name, "/pipelined ", n), func(b *testing.B) {
-				benchmarkExchange(b, bed, n, ask.want, &wire.Command{Code: int32(wire.GetRouteInfoByTopic), Ext: fields("topic", ask.topic)})
+				benchmarkExchange(b, fx, n, ask.want, &wire.Command{Code: int32(wire.GetRouteInfoByTopic), Ext: fields("topic", ask.topic)})
 			})
 		}
 	}
 }
 
 func BenchmarkLists(b *testing.B) {
-	bed, _ := loaded(b, 5000)
+	fx, _ := startPopulated(b, 5000)
 	for _, code := range []wire.RequestCode{wire.GetBrokerClusterInfo, wire.GetAllTopicListFromNamesrv} {
 		b.Run(fmt.Sprint(code), func(b *testing.B) {
-			benchmarkExchange(b, bed, 1, wire.Success, &wire.Command{Code: int32(code)})
+			benchmarkExchange(b, fx, 1, wire.Success, &wire.Command{Code: int32(code)})
 		})
 	}
 }
 
 func BenchmarkRegistration(b *testing.B) {
-	bed, r := loaded(b, 5000)
+	fx, r := startPopulated(b, 5000)
 	b.Run("unchanged", func(b *testing.B) {
-		benchmarkExchange(b, bed, 1, wire.Success, &wire.Command{Code: int32(wire.RegisterBroker), Ext: r.ext(), Body: r.body()})
+		benchmarkExchange(b, fx, 1, wire.Success, &wire.Command{Code: int32(wire.RegisterBroker), Ext: r.ext(), Body: r.body()})
 	})
 	b.Run("changed", func(b *testing.B) {
-		c := bed.client(wire.JSONHeader)
+		c := fx.client(wire.JSONHeader)
 		b.ReportAllocs()
 		var bodies [2][]byte
 		for i := range bodies {

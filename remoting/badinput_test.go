@@ -38,8 +38,8 @@ func golden(t *testing.T, file, got string) {
 	}
 }
 
-// said returns a response as one line.
-func said(c *wire.Command) string {
+// formatResponse returns a response as one line.
+func formatResponse(c *wire.Command) string {
 	b := fmt.Appendf(nil, "%d", c.Code)
 	if c.HasRemark {
 		b = fmt.Appendf(b, " %q", c.Remark)
@@ -60,8 +60,8 @@ func said(c *wire.Command) string {
 	return strings.ReplaceAll(string(b), "\n", `\n`)
 }
 
-// moved returns the changes between two dumps of the registry as one line, without revisions.
-func moved(before, after string) string {
+// diffDumps returns the changes between two dumps of the registry as one line, without revisions.
+func diffDumps(before, after string) string {
 	lines := func(dump string) []string {
 		_, rest, _ := strings.Cut(dump, "\n")
 		var out []string
@@ -123,11 +123,11 @@ func TestBadRequests(t *testing.T) {
 	for _, c := range badCases() {
 		synctest.Test(t, func(t *testing.T) {
 			b := startPipes(t)
-			b.conf.update = theUpdate
+			b.conf.update = fakeUpdate
 			defer b.prepare(t, c)()
 			before, was := b.dump(), b.reg.Snapshot()
 			client := b.client(wire.JSONHeader)
-			if err := client.Write(c.plea.frame(theOpaque)); err != nil {
+			if err := client.Write(c.request.frame(theOpaque)); err != nil {
 				t.Fatalf("%s: %v", c.name, err)
 			}
 			resp, err := client.Receive()
@@ -137,13 +137,13 @@ func TestBadRequests(t *testing.T) {
 			checkAnswer(t, c.name, resp, theOpaque)
 			after, is := b.dump(), b.reg.Snapshot()
 			if resp.Code != int32(wire.Success) && (before != after || was.Revision != is.Revision) {
-				t.Errorf("%s: refused, and yet it changed %s", c.name, moved(before, after))
+				t.Errorf("%s: refused, and yet it changed %s", c.name, diffDumps(before, after))
 			}
-			text := said(resp)
-			if c.plea.code == wire.GetNamesrvConfig {
+			text := formatResponse(resp)
+			if c.request.code == wire.GetNamesrvConfig {
 				text = strings.Replace(text, string(resp.Body), "(all settings)", 1)
 			}
-			fmt.Fprintf(&out, "%s\n\tanswer  %s\n\tchanges %s\n", c.name, text, moved(before, after))
+			fmt.Fprintf(&out, "%s\n\tanswer  %s\n\tchanges %s\n", c.name, text, diffDumps(before, after))
 			checkRoutes(t, is)
 			succeed(t, client, wire.GetBrokerClusterInfo, nil, nil)
 			succeed(t, b.client(wire.BinaryHeader), wire.GetBrokerClusterInfo, nil, nil)
@@ -152,8 +152,8 @@ func TestBadRequests(t *testing.T) {
 	golden(t, "testdata/bad-requests.txt", out.String())
 }
 
-// theUpdate responds to changes of settings like the real settings.
-func theUpdate(text string) ([]string, error) {
+// fakeUpdate responds to changes of settings like the real settings.
+func fakeUpdate(text string) ([]string, error) {
 	switch {
 	case strings.HasPrefix(text, "kvConfigPath"):
 		return nil, &registry.Error{Kind: registry.Denied, Field: "kvConfigPath", Message: "kvConfigPath may not be changed"}
@@ -168,10 +168,10 @@ func theUpdate(text string) ([]string, error) {
 }
 
 // prepare creates the state before a case, over connections that the returned function closes.
-func (b *bed) prepare(t *testing.T, c badCase) (end func()) {
+func (b *fixture) prepare(t *testing.T, c badCase) (end func()) {
 	t.Helper()
 	var conns []*nstest.Client
-	state := theState()
+	state := setupRequests()
 	for i, p := range append(state, c.pre...) {
 		client := nstest.NewClient(b.conn(), wire.JSONHeader)
 		conns = append(conns, client)
@@ -203,8 +203,8 @@ func checkAnswer(t *testing.T, name string, resp *wire.Command, opaque int32) {
 	}
 }
 
-// tap is the client's end of a connection that is read continuously.
-type tap struct {
+// recordingClient is the client's end of a connection that is read continuously.
+type recordingClient struct {
 	conn net.Conn
 	done chan struct{}
 	mu   sync.Mutex
@@ -212,8 +212,8 @@ type tap struct {
 	over bool
 }
 
-func newTap(c net.Conn) *tap {
-	p := &tap{conn: c, done: make(chan struct{})}
+func newRecordingClient(c net.Conn) *recordingClient {
+	p := &recordingClient{conn: c, done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
 		b := make([]byte, 4096)
@@ -232,27 +232,27 @@ func newTap(c net.Conn) *tap {
 }
 
 // received returns all bytes received.
-func (p *tap) received() []byte {
+func (p *recordingClient) received() []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return bytes.Clone(p.got)
 }
 
 // ended reports whether the server has closed the connection.
-func (p *tap) ended() bool {
+func (p *recordingClient) ended() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.over
 }
 
-func (p *tap) close() {
+func (p *recordingClient) close() {
 	p.conn.Close()
 	<-p.done
 }
 
 // send writes bytes, waits until all goroutines are idle, and returns the bytes received and
 // whether the server has closed the connection.
-func (p *tap) send(t *testing.T, b []byte) (answers []*wire.Command, over bool) {
+func (p *recordingClient) send(t *testing.T, b []byte) (answers []*wire.Command, over bool) {
 	t.Helper()
 	p.mu.Lock()
 	at := len(p.got)
@@ -292,7 +292,7 @@ func TestBadFrames(t *testing.T) {
 				}))
 				defer b.prepare(t, badCase{name: c.name})()
 				before := b.dump()
-				p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 1, 1, 1), Port: 5}))
+				p := newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 1, 1, 1), Port: 5}))
 				defer p.close()
 				name := c.name + " (new connection)"
 				probe := rawFrame(0, []byte(strings.Replace(goodHead, "424242", "99", 1)), nil)
@@ -301,9 +301,9 @@ func TestBadFrames(t *testing.T) {
 					p.send(t, probe)
 				}
 				answers, over := p.send(t, c.bytes)
-				fmt.Fprintf(&out, "%s\n\tanswer  %s\n\tthen    %s\n", name, allSaid(answers), fate(t, p, over, probe))
+				fmt.Fprintf(&out, "%s\n\tanswer  %s\n\tthen    %s\n", name, formatResponses(answers), describeConnState(t, p, over, probe))
 				if after := b.dump(); before != after && !strings.Contains(c.name, "put KV") {
-					t.Errorf("%s changed %s, want no change", name, moved(before, after))
+					t.Errorf("%s changed %s, want no change", name, diffDumps(before, after))
 				}
 				succeed(t, b.client(wire.JSONHeader), wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			})
@@ -312,8 +312,8 @@ func TestBadFrames(t *testing.T) {
 	golden(t, "testdata/bad-frames.txt", out.String())
 }
 
-// fate describes the state of the connection, and the response to a valid request on it.
-func fate(t *testing.T, p *tap, over bool, probe []byte) string {
+// describeConnState describes the state of the connection, and the response to a valid request on it.
+func describeConnState(t *testing.T, p *recordingClient, over bool, probe []byte) string {
 	t.Helper()
 	if over {
 		return "closed"
@@ -325,16 +325,16 @@ func fate(t *testing.T, p *tap, over bool, probe []byte) string {
 	case len(answers) == 0:
 		return "kept; a good request gets no answer"
 	}
-	return "kept; a good request gets " + allSaid(answers)
+	return "kept; a good request gets " + formatResponses(answers)
 }
 
-func allSaid(answers []*wire.Command) string {
+func formatResponses(answers []*wire.Command) string {
 	if len(answers) == 0 {
 		return "none"
 	}
 	var out []string
 	for _, a := range answers {
-		s := said(a)
+		s := formatResponse(a)
 		if a.Opaque != theOpaque && a.Opaque != 99 {
 			s += fmt.Sprint(" opaque ", a.Opaque)
 		}

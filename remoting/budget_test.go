@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// fakePeer is a connection that transfers speed bytes per second.
-type fakePeer struct {
+// fakeConn is a connection that transfers speed bytes per second.
+type fakeConn struct {
 	began  time.Time
 	speed  float64
 	closed atomic.Bool
 }
 
-func (p *fakePeer) bytesTransferred() uint64 { return uint64(time.Since(p.began).Seconds() * p.speed) }
-func (p *fakePeer) closeAsStalled()          { p.closed.Store(true) }
+func (p *fakeConn) bytesTransferred() uint64 { return uint64(time.Since(p.began).Seconds() * p.speed) }
+func (p *fakeConn) closeAsStalled()          { p.closed.Store(true) }
 
 func newTestBudget() *budget {
 	return &budget{
@@ -26,8 +26,8 @@ func newTestBudget() *budget {
 	}
 }
 
-// taken acquires n in the background. The result becomes true once n is granted.
-func (b *budget) taken(t *testing.T, c *claim, rank Rank, n int64) *atomic.Bool {
+// acquireAsync acquires n in the background. The result becomes true once n is granted.
+func (b *budget) acquireAsync(t *testing.T, c *claim, rank Rank, n int64) *atomic.Bool {
 	var ok atomic.Bool
 	go func() { ok.Store(b.acquire(t.Context(), c, rank, n, netip.Addr{}, 0)) }()
 	synctest.Wait()
@@ -40,10 +40,10 @@ func TestBudgetByRank(t *testing.T) {
 		b := newTestBudget()
 		b.allowsOverdraft = false
 		var others, more, brokers, late, live claim
-		if !b.taken(t, &others, RankOthers, 50).Load() || !b.taken(t, &brokers, RankBrokers, 25).Load() || !b.taken(t, &live, RankLive, 25).Load() {
+		if !b.acquireAsync(t, &others, RankOthers, 50).Load() || !b.acquireAsync(t, &brokers, RankBrokers, 25).Load() || !b.acquireAsync(t, &live, RankLive, 25).Load() {
 			t.Error("an acquisition within the limit of its rank waits, want it granted")
 		}
-		first, second, third := b.taken(t, &more, RankOthers, 10), b.taken(t, &late, RankBrokers, 10), b.taken(t, &live, RankLive, 10)
+		first, second, third := b.acquireAsync(t, &more, RankOthers, 10), b.acquireAsync(t, &late, RankBrokers, 10), b.acquireAsync(t, &live, RankLive, 10)
 		if first.Load() || second.Load() || third.Load() {
 			t.Error("an acquisition beyond the limit was granted, want it queued")
 		}
@@ -68,11 +68,11 @@ func TestBudgetByRank(t *testing.T) {
 }
 
 // A wait that times out grants nothing, and only registered brokers wait for longer than maxWait.
-func TestWaitingInVain(t *testing.T) {
+func TestAcquireTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
 		b.allowsOverdraft, b.maxWait = false, time.Second
-		b.taken(t, new(claim), RankLive, 100)
+		b.acquireAsync(t, new(claim), RankLive, 100)
 		for rank, want := range map[Rank]time.Duration{RankLive: time.Minute, RankBrokers: time.Second, RankOthers: time.Second} {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			began := time.Now()
@@ -106,16 +106,16 @@ func BenchmarkManyWaiting(b *testing.B) {
 }
 
 // Connections that each hold a part cannot block each other.
-func TestOneMayExceed(t *testing.T) {
+func TestOverdraftPreventsDeadlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
 		var claims [5]claim
 		var done [5]*atomic.Bool
 		for i := range claims {
-			b.taken(t, &claims[i], RankOthers, 10)
+			b.acquireAsync(t, &claims[i], RankOthers, 10)
 		}
 		for i := range claims {
-			done[i] = b.taken(t, &claims[i], RankOthers, 30)
+			done[i] = b.acquireAsync(t, &claims[i], RankOthers, 30)
 		}
 		for i := range claims {
 			if !done[i].Load() {
@@ -129,11 +129,11 @@ func TestOneMayExceed(t *testing.T) {
 
 // While a claim is queued, stalled connections of its rank or lower are closed. Connections that are fast
 // enough, or are queued themselves, stay open.
-func TestWhoStallsIsClosed(t *testing.T) {
+func TestStalledConnectionsAreClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()
-		hold := func(rank Rank, speed float64) *fakePeer {
-			p := &fakePeer{began: time.Now(), speed: speed}
+		hold := func(rank Rank, speed float64) *fakeConn {
+			p := &fakeConn{began: time.Now(), speed: speed}
 			b.setClaim(&claim{conn: p}, rank, 20, 24<<20)
 			return p
 		}
@@ -142,11 +142,11 @@ func TestWhoStallsIsClosed(t *testing.T) {
 		if slow.closed.Load() {
 			t.Error("closed although there is room")
 		}
-		waits := &fakePeer{}
+		waits := &fakeConn{}
 		c := &claim{conn: waits}
 		b.setClaim(c, RankBrokers, 5, 24<<20)
-		b.taken(t, &claim{conn: waits}, RankBrokers, 50)
-		b.taken(t, c, RankBrokers, 50)
+		b.acquireAsync(t, &claim{conn: waits}, RankBrokers, 50)
+		b.acquireAsync(t, c, RankBrokers, 50)
 		time.Sleep(time.Minute)
 		if fast.closed.Load() || liveAndSlow.closed.Load() || waits.closed.Load() || !slow.closed.Load() {
 			t.Errorf("closed: fast %v, live %v, waits %v, slow %v, want only the slow one",

@@ -17,7 +17,7 @@ func TestChangedListsAreReadAsNew(t *testing.T) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		x := startTCP(t)
 		c := x.client(wire.JSONHeader)
-		a, b := one("a", "10.0.0.1:1"), one("b", "10.0.0.2:1")
+		a, b := newBroker("a", "10.0.0.1:1"), newBroker("b", "10.0.0.2:1")
 		for i := range 150 {
 			a.topics = append(a.topics, topic(fmt.Sprint("Topic-", i), 4, 6))
 		}
@@ -29,7 +29,7 @@ func TestChangedListsAreReadAsNew(t *testing.T) {
 				r = &b
 			}
 			for range rnd.IntN(4) {
-				r.topics = changed(rnd, r.topics)
+				r.topics = mutateTopics(rnd, r.topics)
 			}
 			if rnd.IntN(5) == 0 {
 				// The broker loses its connection and reconnects.
@@ -41,7 +41,7 @@ func TestChangedListsAreReadAsNew(t *testing.T) {
 				}
 			}
 			r.counter++
-			body := spaced(rnd, r.body())
+			body := withRandomSpace(rnd, r.body())
 			succeed(t, c, wire.RegisterBroker, r.ext(), body)
 			y := startTCP(t)
 			succeed(t, y.client(wire.JSONHeader), wire.RegisterBroker, r.ext(), body)
@@ -59,8 +59,8 @@ func TestChangedListsAreReadAsNew(t *testing.T) {
 	}
 }
 
-// changed makes one change in a list of topics.
-func changed(rnd *rand.Rand, topics []wire.TopicConfig) []wire.TopicConfig {
+// mutateTopics makes one change in a list of topics.
+func mutateTopics(rnd *rand.Rand, topics []wire.TopicConfig) []wire.TopicConfig {
 	topics = slices.Clone(topics)
 	i := rnd.IntN(len(topics))
 	switch rnd.IntN(8) {
@@ -87,8 +87,8 @@ func changed(rnd *rand.Rand, topics []wire.TopicConfig) []wire.TopicConfig {
 	return topics
 }
 
-// spaced sometimes writes a body with a blank between two entries.
-func spaced(rnd *rand.Rand, body []byte) []byte {
+// withRandomSpace sometimes writes a body with a blank between two entries.
+func withRandomSpace(rnd *rand.Rand, body []byte) []byte {
 	if rnd.IntN(3) > 0 {
 		return body
 	}

@@ -31,14 +31,14 @@ var codeCases = []struct {
 	{code: wire.DeleteKVConfig, ext: fields("namespace", "N1", "key", "K1"), want: "0"},
 	{code: wire.GetKVListByNamespace, ext: fields("namespace", "N1"), want: `0 body {"table":{"K1":"v1"}}`, nothing: `22 "No config item, Namespace: N1"`},
 	{
-		code: wire.RegisterBroker, ext: broker{cluster: "c1", name: "b3", addr: "a3:1", ha: "ha3"}.ext(), body: good103,
+		code: wire.RegisterBroker, ext: broker{cluster: "c1", name: "b3", addr: "a3:1", ha: "ha3"}.ext(), body: validRegisterBody,
 		want: "0 {}",
 	},
 	{ // a slave is told its master
-		code: wire.RegisterBroker, ext: broker{cluster: "c1", name: "b1", id: 2, addr: "a3:1", ha: "ha3"}.ext(), body: good103,
+		code: wire.RegisterBroker, ext: broker{cluster: "c1", name: "b1", id: 2, addr: "a3:1", ha: "ha3"}.ext(), body: validRegisterBody,
 		want: `0 {haServerAddr="ha0" masterAddr="a0:1"}`, nothing: "0 {}",
 	},
-	{code: wire.UnregisterBroker, ext: fields(theBroker...), want: "0"},
+	{code: wire.UnregisterBroker, ext: fields(brokerFields...), want: "0"},
 	{code: wire.GetRouteInfoByTopic, ext: fields("topic", "T1"), want: "0 body " + routeOfT1, nothing: fmt.Sprintf(`17 "`+noRoute+`"`, "T1")},
 	{code: wire.GetBrokerClusterInfo, want: "0 body " + clusterInfo, nothing: `0 body {"brokerAddrTable":{},"clusterAddrTable":{}}`},
 	{code: wire.WipeWritePermOfBroker, ext: fields("brokerName", "b1"), want: `0 {wipeTopicCount="2"}`, nothing: `0 {wipeTopicCount="0"}`},
@@ -57,11 +57,11 @@ var codeCases = []struct {
 	{code: wire.UpdateNamesrvConfig, body: "productEnvName=x", want: "0"},
 	{code: wire.GetNamesrvConfig, want: `0 body listenPort=9876\n`},
 	{
-		code: wire.QueryDataVersion, ext: fields(theBroker...), body: `{"counter":1,"stateVersion":0,"timestamp":1600000000000}`,
+		code: wire.QueryDataVersion, ext: fields(brokerFields...), body: `{"counter":1,"stateVersion":0,"timestamp":1600000000000}`,
 		want: `0 {changed="false"} body {"counter":1,"stateVersion":0,"timestamp":1600000000000}`, nothing: `0 {changed="true"}`,
 	},
 	{
-		code: wire.QueryDataVersion, ext: fields(theBroker...), body: `{"counter":2,"stateVersion":0,"timestamp":1600000000000}`,
+		code: wire.QueryDataVersion, ext: fields(brokerFields...), body: `{"counter":2,"stateVersion":0,"timestamp":1600000000000}`,
 		want: `0 {changed="true"} body {"counter":1,"stateVersion":0,"timestamp":1600000000000}`, nothing: `0 {changed="true"}`,
 	},
 	{
@@ -69,7 +69,7 @@ var codeCases = []struct {
 		want:    `0 "not set any response code" body {"brokerMemberGroup":{"brokerAddrs":{0:"a0:1",1:"a1:1"},"brokerName":"b1","cluster":"any"}}`,
 		nothing: `0 "not set any response code" body {"brokerMemberGroup":{"brokerAddrs":{},"brokerName":"b1","cluster":"any"}}`,
 	},
-	{code: wire.BrokerHeartbeat, ext: fields(theBroker...), want: "0"},
+	{code: wire.BrokerHeartbeat, ext: fields(brokerFields...), want: "0"},
 	{code: 36, want: `3 " request type 36 not supported"`},
 	{code: wire.NotifyMinBrokerIDChange, want: `3 " request type 905 not supported"`},
 	{code: -1, want: `3 " request type -1 not supported"`},
@@ -107,8 +107,8 @@ func TestAnswers(t *testing.T) {
 								t.Fatalf("%v: %v", c.code, err)
 							}
 							checkAnswer(t, fmt.Sprint(c.code), resp, opaque)
-							if opaque > 0 && said(resp) != want {
-								t.Errorf("%v, state %v:\ngot  %s\nwant %s", c.code, state, said(resp), want)
+							if opaque > 0 && formatResponse(resp) != want {
+								t.Errorf("%v, state %v:\ngot  %s\nwant %s", c.code, state, formatResponse(resp), want)
 							}
 						}
 					}
@@ -172,7 +172,7 @@ func TestAnswersAreDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 		if resp := call(t, c, 36, nil, nil); resp.Code != int32(wire.RequestCodeNotSupported) {
-			t.Errorf("after an answer of flag %d: %s, want REQUEST_CODE_NOT_SUPPORTED", flag, said(resp))
+			t.Errorf("after an answer of flag %d: %s, want REQUEST_CODE_NOT_SUPPORTED", flag, formatResponse(resp))
 		}
 	}
 	if _, ok := b.reg.Snapshot().KV("n", "k"); ok {
@@ -198,8 +198,8 @@ func TestLeaveSendsAwayByVersion(t *testing.T) {
 			client.Version = v
 			for _, code := range []wire.RequestCode{wire.GetRouteInfoByTopic, wire.UnregisterBroker, wire.GetKVConfig, 36} {
 				resp := call(t, client, code, append(fields("topic", "T1"), r.ext()...), nil)
-				if said(resp) != `1500 "please go away"` {
-					t.Errorf("version %d, %v: %s, want GO_AWAY", v, code, said(resp))
+				if formatResponse(resp) != `1500 "please go away"` {
+					t.Errorf("version %d, %v: %s, want GO_AWAY", v, code, formatResponse(resp))
 				}
 			}
 		}
@@ -207,12 +207,12 @@ func TestLeaveSendsAwayByVersion(t *testing.T) {
 			client.Version = v
 			succeed(t, client, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			if resp := call(t, client, 36, nil, nil); resp.Code != int32(wire.RequestCodeNotSupported) {
-				t.Errorf("version %d, an unknown code: %s, want REQUEST_CODE_NOT_SUPPORTED", v, said(resp))
+				t.Errorf("version %d, an unknown code: %s, want REQUEST_CODE_NOT_SUPPORTED", v, formatResponse(resp))
 			}
 		}
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("a request that was sent away changed %s", moved(before, after))
+		t.Errorf("a request that was sent away changed %s", diffDumps(before, after))
 	}
 }
 
@@ -223,7 +223,7 @@ func TestInnerErrorsStayInside(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	resp := call(t, c, wire.UpdateNamesrvConfig, nil, []byte("a=b"))
 	if resp.Code != int32(wire.SystemError) || strings.Contains(resp.Remark, "secret") || resp.Remark == "" {
-		t.Errorf("answer %s, want SYSTEM_ERROR with a remark that hides the cause", said(resp))
+		t.Errorf("answer %s, want SYSTEM_ERROR with a remark that hides the cause", formatResponse(resp))
 	}
 	b.log.wants(t, "request failed", "err", "secret path")
 }
@@ -234,15 +234,15 @@ func TestUnsavedKV(t *testing.T) {
 		KV:     registry.KV{"n": {"k": "old"}},
 		SaveKV: func(registry.KV) error { return fmt.Errorf("disk full at /secret") },
 	})
-	b := startPipes(t, func(b *bed) { b.reg, b.srv.Registry = reg, reg })
+	b := startPipes(t, func(b *fixture) { b.reg, b.srv.Registry = reg, reg })
 	c := b.client(wire.JSONHeader)
 	for _, code := range []wire.RequestCode{wire.PutKVConfig, wire.DeleteKVConfig} {
 		resp := call(t, c, code, fields("namespace", "n", "key", "k", "value", "new"), nil)
 		if resp.Code != int32(wire.SystemError) || strings.Contains(resp.Remark, "secret") || !strings.Contains(resp.Remark, "could not be saved") {
-			t.Errorf("%v: %s, want SYSTEM_ERROR that says 'could not be saved' and hides the cause", code, said(resp))
+			t.Errorf("%v: %s, want SYSTEM_ERROR that says 'could not be saved' and hides the cause", code, formatResponse(resp))
 		}
 	}
-	if got := said(call(t, c, wire.GetKVConfig, fields("namespace", "n", "key", "k"), nil)); got != `0 {value="old"}` {
+	if got := formatResponse(call(t, c, wire.GetKVConfig, fields("namespace", "n", "key", "k"), nil)); got != `0 {value="old"}` {
 		t.Errorf("afterwards: %s, want the old value", got)
 	}
 }
@@ -254,7 +254,7 @@ func TestPanicCostsOneRequest(t *testing.T) {
 	b.conf.panics = true
 	resp := call(t, c, wire.GetNamesrvConfig, nil, nil)
 	if resp.Code != int32(wire.SystemError) || strings.Contains(resp.Remark, wantedPanic) || resp.Body != nil {
-		t.Errorf("answer %s, want SYSTEM_ERROR without the panic's text or a body", said(resp))
+		t.Errorf("answer %s, want SYSTEM_ERROR without the panic's text or a body", formatResponse(resp))
 	}
 	if err := c.Oneway(wire.GetNamesrvConfig, nil, nil); err != nil {
 		t.Fatal(err)
@@ -310,8 +310,8 @@ func TestSlaveHearsWhatTheMasterSaid(t *testing.T) {
 				HAServerAddr: ha,
 			}
 			resp := succeed(t, c, wire.RegisterBroker, nstest.RegisterFields(&h), broker{topics: topics("T1", "T2")}.body())
-			if id == 1 && said(resp) != want {
-				t.Errorf("the master said %+v: %s, want %s", ha, said(resp), want)
+			if id == 1 && formatResponse(resp) != want {
+				t.Errorf("the master said %+v: %s, want %s", ha, formatResponse(resp), want)
 			}
 		}
 	}

@@ -49,7 +49,7 @@ func benchmarkCompressed(b *testing.B, list []wire.TopicConfig) {
 		version := wire.DataVersion{Timestamp: stamp, Counter: int64(i)}
 		bodies[i] = nstest.DeflatedRegister(&wire.RegisterBody{DataVersion: version, Topics: list}, wire.V5_5_0)
 	}
-	c, ext := startTCP(b).client(wire.JSONHeader), one("b1", "a:1").ext()
+	c, ext := startTCP(b).client(wire.JSONHeader), newBroker("b1", "a:1").ext()
 	succeed(b, c, wire.RegisterBroker, ext, bodies[1])
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {

@@ -41,11 +41,11 @@ func TestSettingsRefusals(t *testing.T) {
 			b := startPipes(t)
 			b.conf.update = func(string) ([]string, error) { return nil, tt.err }
 			c := b.client(wire.JSONHeader)
-			before := said(succeed(t, c, wire.GetNamesrvConfig, nil, nil))
-			if got := said(call(t, c, wire.UpdateNamesrvConfig, nil, []byte("a=b"))); got != tt.want {
+			before := formatResponse(succeed(t, c, wire.GetNamesrvConfig, nil, nil))
+			if got := formatResponse(call(t, c, wire.UpdateNamesrvConfig, nil, []byte("a=b"))); got != tt.want {
 				t.Errorf("answer %s, want %s", got, tt.want)
 			}
-			if after := said(succeed(t, c, wire.GetNamesrvConfig, nil, nil)); after != before {
+			if after := formatResponse(succeed(t, c, wire.GetNamesrvConfig, nil, nil)); after != before {
 				t.Errorf("refused, and yet the settings are %s, want %s", after, before)
 			}
 			b.log.wants(t, "change of settings refused", "peer", "pipe")
@@ -64,10 +64,10 @@ func TestSettingsAreChangedAndRead(t *testing.T) {
 		b.conf.text += text
 		return []string{"noSuchKey is no setting"}, nil
 	}
-	if got := said(succeed(t, c, wire.UpdateNamesrvConfig, nil, nil)); got != "0" || len(b.conf.causes) != 0 {
+	if got := formatResponse(succeed(t, c, wire.UpdateNamesrvConfig, nil, nil)); got != "0" || len(b.conf.causes) != 0 {
 		t.Errorf("without a body: %s, want SUCCESS without a call of Update", got)
 	}
-	if got := said(succeed(t, c, wire.UpdateNamesrvConfig, fields("x", "y"), []byte("noSuchKey=1\nä=ö\n"))); got != "0" {
+	if got := formatResponse(succeed(t, c, wire.UpdateNamesrvConfig, fields("x", "y"), []byte("noSuchKey=1\nä=ö\n"))); got != "0" {
 		t.Errorf("answer %s, want SUCCESS", got)
 	}
 	if got := string(succeed(t, c, wire.GetNamesrvConfig, nil, nil).Body); got != "listenPort=9876\nnoSuchKey=1\nä=ö\n" {
@@ -81,7 +81,7 @@ func TestSettingsAreChangedAndRead(t *testing.T) {
 
 // Settings longer than the limit for copied responses arrive complete.
 func TestLargeAnswers(t *testing.T) {
-	for _, start := range []func(testing.TB, ...change) *bed{startPipes, startTCP} {
+	for _, start := range []func(testing.TB, ...option) *fixture{startPipes, startTCP} {
 		b := start(t)
 		b.conf.text = strings.Repeat("key=value\n", 300_000)
 		c := b.client(wire.BinaryHeader)

@@ -11,7 +11,7 @@ import (
 )
 
 // dump returns the content of the registry as sorted text with a line for each object.
-func (b *bed) dump() string {
+func (b *fixture) dump() string {
 	s := b.reg.Snapshot()
 	var out strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }

@@ -22,11 +22,11 @@ var Senders = func() map[wire.RequestCode]Sender {
 	return m
 }()
 
-// SetTooMuch replaces the function that detects overload, before the server starts.
-func (s *Server) SetTooMuch(tooMuch func() bool) { s.checkOverload = tooMuch }
+// SetOverloadCheck replaces the function that detects overload, before the server starts.
+func (s *Server) SetOverloadCheck(check func() bool) { s.checkOverload = check }
 
-// LoadEvery is the interval of these checks.
-const LoadEvery = loadInterval
+// LoadInterval is the interval of these checks.
+const LoadInterval = loadInterval
 
 // TooBusy decides from the waiting times of goroutines whether there is overload.
 var TooBusy = tooBusy

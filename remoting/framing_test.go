@@ -17,16 +17,16 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// both runs a test over pipes and over loopback, where reading is implemented differently.
-func both(t *testing.T, test func(t *testing.T, start func(testing.TB, ...change) *bed)) {
+// overPipesAndTCP runs a test over pipes and over loopback, where reading is implemented differently.
+func overPipesAndTCP(t *testing.T, test func(t *testing.T, start func(testing.TB, ...option) *fixture)) {
 	t.Run("pipes", func(t *testing.T) { test(t, startPipes) })
 	t.Run("TCP", func(t *testing.T) { test(t, startTCP) })
 }
 
 func TestBytesOneAtATime(t *testing.T) {
-	both(t, func(t *testing.T, start func(testing.TB, ...change) *bed) {
+	overPipesAndTCP(t, func(t *testing.T, start func(testing.TB, ...option) *fixture) {
 		b := start(t)
-		r := one("b1", "a:1")
+		r := newBroker("b1", "a:1")
 		for _, h := range []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader} {
 			c := b.client(h)
 			for i, cmd := range []*wire.Command{
@@ -55,9 +55,9 @@ func TestBytesOneAtATime(t *testing.T) {
 
 // Requests in one write are answered in order, once each.
 func TestBurst(t *testing.T) {
-	both(t, func(t *testing.T, start func(testing.TB, ...change) *bed) {
+	overPipesAndTCP(t, func(t *testing.T, start func(testing.TB, ...option) *fixture) {
 		b := start(t)
-		one("b1", "a:1").register(t, b.client(wire.JSONHeader))
+		newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
 		for _, h := range []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader} {
 			c := b.client(h)
 			var all []byte
@@ -86,7 +86,7 @@ func TestBurst(t *testing.T) {
 					t.Fatalf("%v, answer %d: %v", h, i, err)
 				}
 				if resp.Opaque != int32(i*7) || resp.Code != want[i%5] {
-					t.Fatalf("%v, answer %d: opaque %d, %s, want opaque %d, code %d", h, i, resp.Opaque, said(resp), i*7, want[i%5])
+					t.Fatalf("%v, answer %d: opaque %d, %s, want opaque %d, code %d", h, i, resp.Opaque, formatResponse(resp), i*7, want[i%5])
 				}
 			}
 			if err := <-written; err != nil {
@@ -99,7 +99,7 @@ func TestBurst(t *testing.T) {
 
 // Frames may be split anywhere, whatever their size.
 func TestFramesCutAnywhere(t *testing.T) {
-	both(t, func(t *testing.T, start func(testing.TB, ...change) *bed) {
+	overPipesAndTCP(t, func(t *testing.T, start func(testing.TB, ...option) *fixture) {
 		b := start(t)
 		c := b.client(wire.JSONHeader)
 		var stream []byte
@@ -153,11 +153,11 @@ func TestHalfClose(t *testing.T) {
 			t.Fatalf("answer %d: %v, %v, want opaque %d", i, resp, err, i)
 		}
 	}
-	ended(t, c)
+	expectClosed(t, c)
 }
 
 func TestOverTheFrameLimit(t *testing.T) {
-	both(t, func(t *testing.T, start func(testing.TB, ...change) *bed) {
+	overPipesAndTCP(t, func(t *testing.T, start func(testing.TB, ...option) *fixture) {
 		b := start(t, with(func(s *remoting.Server) { s.Limits.Frame = 1000 }))
 		neighbour := b.client(wire.JSONHeader)
 		frame := func(size int) []byte {
@@ -176,7 +176,7 @@ func TestOverTheFrameLimit(t *testing.T) {
 		if err := c.Write(frame(1001)[:4]); err != nil {
 			t.Fatal(err)
 		}
-		ended(t, c)
+		expectClosed(t, c)
 		b.log.wants(t, "a request exceeds the frame limit", "peer", peer, "err", "frame of 1001 bytes exceeds the limit of 1000", "setting", "frameMaxLength")
 		if n := b.srv.Stats.BadFrames.Load(); n != 1 {
 			t.Errorf("%d bad frames are counted, want 1", n)
@@ -199,7 +199,7 @@ func TestOverTheHeaderLimit(t *testing.T) {
 	if err := c.Write(rawFrame(0, header, nil)[:8]); err != nil {
 		t.Fatal(err)
 	}
-	ended(t, c)
+	expectClosed(t, c)
 	b.log.wants(t, "invalid request", "err", "header of 1048577 bytes in a frame of 1048585")
 }
 
@@ -208,7 +208,7 @@ func TestOverTheHeaderLimit(t *testing.T) {
 func TestHugeRegistration(t *testing.T) {
 	nstest.Slow(t, "sends many large requests")
 	const n = 70_000
-	r := one("huge", "h:1")
+	r := newBroker("huge", "h:1")
 	r.topics = r.topics[:0]
 	for i := range n {
 		r.topics = append(r.topics, wire.TopicConfig{
@@ -228,7 +228,7 @@ func TestHugeRegistration(t *testing.T) {
 				}
 			}))
 			other := b.client(wire.JSONHeader)
-			one("b1", "a:1").register(t, other)
+			newBroker("b1", "a:1").register(t, other)
 			c := b.client(wire.JSONHeader)
 			cmd := &wire.Command{Code: int32(wire.RegisterBroker), Version: wire.V5_5_0, Ext: r.ext(), Body: body}
 			sent := make(chan error, 1)
@@ -245,7 +245,7 @@ func TestHugeRegistration(t *testing.T) {
 				}
 			}
 			if !raised {
-				ended(t, c)
+				expectClosed(t, c)
 				b.log.await(t, "a request exceeds the frame limit")
 				b.log.wants(t, "a request exceeds the frame limit", "peer", "127.0.0.1:", "err", "the limit of 16777216")
 				if b.reg.Snapshot().Group("huge") != nil {
@@ -270,24 +270,24 @@ func TestRegistrationLimits(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
 	before := b.dump()
-	many := []byte(versioned + "{" + strings.Repeat(`"T":{"topicName":"T"},`, 1<<18+1) + "}}}")
-	if got := said(call(t, c, wire.RegisterBroker, one("b1", "a:1").ext(), many)); !strings.Contains(got, "more than 262144 topics") {
+	many := []byte(versionedBody + "{" + strings.Repeat(`"T":{"topicName":"T"},`, 1<<18+1) + "}}}")
+	if got := formatResponse(call(t, c, wire.RegisterBroker, newBroker("b1", "a:1").ext(), many)); !strings.Contains(got, "more than 262144 topics") {
 		t.Errorf("too many topics: %s, want a remark about the topic limit", got)
 	}
 	bomb := &wire.RegisterBody{Topics: []wire.TopicConfig{{Name: strings.Repeat("x", 1<<20)}}}
 	body := nstest.DeflatedRegister(bomb, wire.V5_5_0)
-	ext := one("b2", "a:2").ext()
+	ext := newBroker("b2", "a:2").ext()
 	ext.Set("compressed", "true")
-	if got := said(call(t, c, wire.RegisterBroker, ext, body)); !strings.Contains(got, "bytes when inflated") {
+	if got := formatResponse(call(t, c, wire.RegisterBroker, ext, body)); !strings.Contains(got, "bytes when inflated") {
 		t.Errorf("too much inflated: %s, want a remark about the inflated size", got)
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("changed %s, want no change", moved(before, after))
+		t.Errorf("changed %s, want no change", diffDumps(before, after))
 	}
 	if found := b.log.find("registration refused because it exceeds a limit"); len(found) != 2 || found[0].attrs["broker"] != "b1" {
 		t.Errorf("the log has %v, want 2 lines, the first about b1", found)
 	}
-	one("b1", "a:1").register(t, c)
+	newBroker("b1", "a:1").register(t, c)
 }
 
 // idleLimit is an idle timeout that tests change while the server runs.
@@ -301,7 +301,7 @@ func newIdleLimit(d time.Duration) *idleLimit {
 
 func (l *idleLimit) set(d time.Duration) { l.Store(int64(d)) }
 
-func (l *idleLimit) change() change {
+func (l *idleLimit) change() option {
 	return with(func(s *remoting.Server) { s.Idle = func() time.Duration { return time.Duration(l.Load()) } })
 }
 
@@ -319,7 +319,7 @@ func TestIdleConnectionsAreClosed(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				const limit = 100 * time.Second
 				b := startPipes(t, newIdleLimit(limit).change())
-				p := newTap(b.conn())
+				p := newRecordingClient(b.conn())
 				defer p.close()
 				time.Sleep(5 * time.Second)
 				at := time.Now()
@@ -400,7 +400,7 @@ func TestIdleIsInBothDirections(t *testing.T) {
 		succeed(t, c, wire.GetAllTopicListFromNamesrv, nil, nil)
 		time.Sleep(limit)
 		synctest.Wait()
-		ended(t, c)
+		expectClosed(t, c)
 	})
 }
 
@@ -415,7 +415,7 @@ func TestSlowReaderIsClosed(t *testing.T) {
 					b.conf.text = strings.Repeat("k=v\n", 1<<18)
 				}
 				c, other := b.client(wire.JSONHeader), b.client(wire.JSONHeader)
-				one("b1", "a:1").register(t, c)
+				newBroker("b1", "a:1").register(t, c)
 				start := time.Now()
 				if err := c.Send(&wire.Command{Code: int32(wire.GetNamesrvConfig), Version: wire.V5_5_0}); err != nil {
 					t.Fatal(err)
@@ -448,7 +448,7 @@ func TestSlowReaderIsClosed(t *testing.T) {
 func TestSteadySlowReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, newIdleLimit(24*time.Hour).change())
-		r := one("b1", "a:1")
+		r := newBroker("b1", "a:1")
 		for i := range 100 {
 			r.topics = append(r.topics, topic(fmt.Sprintf("a-topic-with-a-longer-name-%03d", i), 4, 6))
 		}
@@ -477,13 +477,13 @@ func TestEvictionIsNoComplaint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		c := b.client(wire.JSONHeader)
-		r := one("b1", "a:1")
+		r := newBroker("b1", "a:1")
 		r.timeout = 1
 		r.register(t, c)
 		time.Sleep(time.Second)
 		b.reg.Sweep(time.Second, registry.Cause{})
 		synctest.Wait()
-		ended(t, c)
+		expectClosed(t, c)
 		for _, e := range b.log.find("") {
 			if e.level > 0 {
 				t.Errorf("the log has %s %v, want no warning", e.msg, e.attrs)

@@ -17,7 +17,7 @@ import (
 func FuzzConnection(f *testing.F) {
 	nstest.Slow(f, "starts a server for each of hundreds of seeds")
 	for _, c := range badCases() {
-		f.Add(c.plea.frame(theOpaque), uint16(0))
+		f.Add(c.request.frame(theOpaque), uint16(0))
 	}
 	for i, c := range rawCases() {
 		f.Add(c.bytes, uint16(i%40))
@@ -25,13 +25,13 @@ func FuzzConnection(f *testing.F) {
 	for _, p := range proxyHeaders {
 		f.Add(append([]byte(p.header), rawFrame(0, []byte(goodHead), nil)...), uint16(7))
 	}
-	f.Add(claimed(most, 70<<10), uint16(9000))
+	f.Add(partialFrame(most, 70<<10), uint16(9000))
 	certificate()
 	f.Fuzz(func(t *testing.T, in []byte, step uint16) {
 		synctest.Test(t, func(t *testing.T) {
 			b := startPipes(t, withMemory(), withBalancer(), withTLS())
 			defer b.prepare(t, badCase{name: "the state"})()
-			p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 1)}))
+			p := newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 1)}))
 			defer p.close()
 			go func() {
 				for len(in) > 0 {
@@ -48,7 +48,7 @@ func FuzzConnection(f *testing.F) {
 			synctest.Wait()
 			checkAnswers(t, p.received())
 			checkRoutes(t, b.reg.Snapshot())
-			other := newTap(b.conn())
+			other := newRecordingClient(b.conn())
 			defer other.close()
 			wantAnswers(t, "another one", other, rawFrame(0, []byte(goodHead), nil), 1)
 			time.Sleep(4 * time.Minute)
@@ -56,9 +56,9 @@ func FuzzConnection(f *testing.F) {
 			if !p.ended() {
 				t.Error("a silent connection is still there after four minutes")
 			}
-			last := newTap(b.conn())
+			last := newRecordingClient(b.conn())
 			defer last.close()
-			wantAnswers(t, "a large request", last, large(smallFrame), 1)
+			wantAnswers(t, "a large request", last, largeFrame(smallFrame), 1)
 		})
 	})
 }

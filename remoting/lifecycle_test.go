@@ -17,7 +17,7 @@ import (
 
 func crc(b []byte) uint32 { return crc32.ChecksumIEEE(b) }
 
-func one(name, addr string) broker {
+func newBroker(name, addr string) broker {
 	return broker{cluster: "c", name: name, addr: addr, topics: topics("T-"+name, "U"), counter: 1}
 }
 
@@ -27,18 +27,18 @@ func TestAllBrokersOfAConnectionGo(t *testing.T) {
 		b := startPipes(t)
 		shared, other := b.client(wire.JSONHeader), b.client(wire.JSONHeader)
 		for _, n := range []string{"b1", "b2", "b3"} {
-			one(n, n+":1").register(t, shared)
+			newBroker(n, n+":1").register(t, shared)
 		}
 		slave := broker{cluster: "c", name: "b4", id: 1, addr: "b4s:1", counter: 1}
 		slave.register(t, shared)
-		one("b4", "b4:1").register(t, other)
+		newBroker("b4", "b4:1").register(t, other)
 		shared.Close()
 		synctest.Wait()
 		if got := b.dump(); strings.Count(got, "group ") != 1 || !strings.Contains(got, "  0 b4:1") || strings.Contains(got, "b4s") {
 			t.Errorf("after the close, want only the master of b4:\n%s", got)
 		}
 		if resp := call(t, other, wire.GetRouteInfoByTopic, fields("topic", "T-b2"), nil); resp.Code != int32(wire.TopicNotExist) {
-			t.Errorf("a topic of a broker that is gone: %s, want TOPIC_NOT_EXIST", said(resp))
+			t.Errorf("a topic of a broker that is gone: %s, want TOPIC_NOT_EXIST", formatResponse(resp))
 		}
 		if a, _ := addresses(t, route(t, other, "U")); a != `{"0":"b4:1"}` {
 			t.Errorf("the topic that is left: %s, want only the master b4:1", a)
@@ -61,7 +61,7 @@ func TestEveryEndReleases(t *testing.T) {
 			b := startTCP(t)
 			changes := b.changes()
 			c := b.client(wire.JSONHeader)
-			one("b1", "a:1").register(t, c)
+			newBroker("b1", "a:1").register(t, c)
 			peer := c.Conn().LocalAddr().String()
 			end(c.Conn().(*net.TCPConn))
 			ch := await(t, changes, memberGone(registry.OpDisconnected, "b1"))
@@ -77,7 +77,7 @@ func TestHungBrokerIsIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, newIdleLimit(time.Minute).change())
 		changes := b.changes()
-		one("b1", "a:1").register(t, b.client(wire.JSONHeader))
+		newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
 		time.Sleep(time.Minute)
 		ch := await(t, changes, memberGone(registry.OpDisconnected, "b1"))
 		if ch.Cause.Action != "connectionIdle" {
@@ -91,14 +91,14 @@ func TestOldConnectionClosesAfterReconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		old, fresh := b.client(wire.JSONHeader), b.client(wire.JSONHeader)
-		r := one("b1", "a:1")
+		r := newBroker("b1", "a:1")
 		r.register(t, old)
 		r.register(t, fresh)
 		before := b.dump()
 		old.Close()
 		synctest.Wait()
 		if after := b.dump(); after != before {
-			t.Errorf("the old connection's end changed %s", moved(before, after))
+			t.Errorf("the old connection's end changed %s", diffDumps(before, after))
 		}
 		fresh.Close()
 		synctest.Wait()
@@ -114,10 +114,10 @@ func TestOldAddressClosesAfterTakeover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		old, fresh := b.client(wire.JSONHeader), b.client(wire.JSONHeader)
-		one("b1", "10.0.0.1:1").register(t, old)
-		one("b1", "10.0.0.2:1").register(t, fresh)
+		newBroker("b1", "10.0.0.1:1").register(t, old)
+		newBroker("b1", "10.0.0.2:1").register(t, fresh)
 		before, _ := addresses(t, route(t, fresh, "T-b1"))
-		succeed(t, old, wire.UnregisterBroker, append(one("b1", "10.0.0.1:1").identity(), fields("brokerId", "0")...), nil)
+		succeed(t, old, wire.UnregisterBroker, append(newBroker("b1", "10.0.0.1:1").identity(), fields("brokerId", "0")...), nil)
 		old.Close()
 		synctest.Wait()
 		if after, _ := addresses(t, route(t, fresh, "T-b1")); after != before || after != `{"0":"10.0.0.2:1"}` {
@@ -129,7 +129,7 @@ func TestOldAddressClosesAfterTakeover(t *testing.T) {
 // A heartbeat over a new connection moves the broker to it; one from another client that only
 // knows the address does not.
 func TestHeartbeatsBind(t *testing.T) {
-	r := one("b1", "a:1")
+	r := newBroker("b1", "a:1")
 	stranger := fields("clusterName", "c", "brokerName", "?", "brokerAddr", "a:1", "brokerId", "0")
 	beats := map[string]struct {
 		code wire.RequestCode
@@ -181,7 +181,7 @@ func TestHeartbeatsBind(t *testing.T) {
 func TestHugeTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, with(func(s *remoting.Server) { s.Idle = func() time.Duration { return 0 } }))
-		huge := one("b1", "a:1")
+		huge := newBroker("b1", "a:1")
 		huge.timeout = math.MaxInt64
 		huge.register(t, b.client(wire.JSONHeader))
 		for minutes := 1; minutes <= 11; minutes++ {
@@ -199,13 +199,13 @@ func TestExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		alone, shared := b.client(wire.JSONHeader), b.client(wire.JSONHeader)
-		short := one("b1", "a:1")
+		short := newBroker("b1", "a:1")
 		short.timeout = 3000
 		short.register(t, alone)
-		other := one("b2", "b:1")
+		other := newBroker("b2", "b:1")
 		other.timeout = 3000
 		other.register(t, shared)
-		one("b3", "c:1").register(t, shared)
+		newBroker("b3", "c:1").register(t, shared)
 		sweep := func() []registry.MemberInfo {
 			return b.reg.Sweep(time.Second, registry.Cause{Face: "server", Action: "sweep"}).Expired
 		}
@@ -228,7 +228,7 @@ func TestExpiry(t *testing.T) {
 			t.Fatalf("expired: %v, want both", gone)
 		}
 		synctest.Wait()
-		ended(t, alone)
+		expectClosed(t, alone)
 		b.log.wants(t, "connection closed because its broker expired", "why", "expired")
 		succeed(t, shared, wire.GetRouteInfoByTopic, fields("topic", "T-b3"), nil)
 		if got := b.dump(); strings.Count(got, "group ") != 1 {
@@ -245,13 +245,13 @@ func TestHeartbeatsMakeNoBroker(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
 	before := b.dump()
-	r := one("b1", "a:1")
+	r := newBroker("b1", "a:1")
 	succeed(t, c, wire.BrokerHeartbeat, r.identity(), nil)
-	if got := said(succeed(t, c, wire.QueryDataVersion, r.identity(), r.body()[:0])); got != `0 {changed="true"}` {
+	if got := formatResponse(succeed(t, c, wire.QueryDataVersion, r.identity(), r.body()[:0])); got != `0 {changed="true"}` {
 		t.Errorf("QUERY_DATA_VERSION of an unknown broker: %s, want changed=true and no body", got)
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("changed %s, want no change", moved(before, after))
+		t.Errorf("changed %s, want no change", diffDumps(before, after))
 	}
 	// A known broker receives its registered version, whatever version it sends.
 	r.register(t, c)
@@ -262,7 +262,7 @@ func TestHeartbeatsMakeNoBroker(t *testing.T) {
 		`{"counter":2,"stateVersion":0,"timestamp":1600000000000}`: "true",
 		``: "true",
 	} {
-		got := said(succeed(t, c, wire.QueryDataVersion, r.identity(), []byte(v)))
+		got := formatResponse(succeed(t, c, wire.QueryDataVersion, r.identity(), []byte(v)))
 		if got != `0 {changed="`+want+`"} body {"counter":1,"stateVersion":0,"timestamp":1600000000000}` {
 			t.Errorf("QUERY_DATA_VERSION with %q: %s, want changed=%s and the stored version", v, got, want)
 		}
@@ -273,7 +273,7 @@ func TestHeartbeatsMakeNoBroker(t *testing.T) {
 func TestClientsComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
-		one("b1", "a:1").register(t, b.client(wire.JSONHeader))
+		newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
 		before := b.dump()
 		for range 200 {
 			c := b.client(wire.BinaryHeader)
@@ -282,7 +282,7 @@ func TestClientsComeAndGo(t *testing.T) {
 		}
 		synctest.Wait()
 		if after := b.dump(); after != before {
-			t.Errorf("changed %s, want no change", moved(before, after))
+			t.Errorf("changed %s, want no change", diffDumps(before, after))
 		}
 		if n := len(b.srv.Connections()); n != 1 {
 			t.Errorf("%d connections are left, want the broker's", n)
@@ -294,22 +294,22 @@ func TestClientsComeAndGo(t *testing.T) {
 func TestRefusedRegistrations(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
-	master := one("b1", "a:1")
+	master := newBroker("b1", "a:1")
 	master.state = 5
 	master.register(t, c)
 	before := b.dump()
 	single := broker{cluster: "new", name: "b2", addr: "b:1", topics: topics("T"), counter: 1}
-	stale := one("b1", "b:1")
+	stale := newBroker("b1", "b:1")
 	stale.state = 4
 	for _, tt := range []struct {
 		r    broker
 		want string
 	}{{single, `1 "register broker failed" {}`}, {stale, "0 {}"}} {
-		if got := said(call(t, c, wire.RegisterBroker, tt.r.ext(), tt.r.body())); got != tt.want {
+		if got := formatResponse(call(t, c, wire.RegisterBroker, tt.r.ext(), tt.r.body())); got != tt.want {
 			t.Errorf("%s: %s, want %s", tt.r.name, got, tt.want)
 		}
 		if after := b.dump(); after != before {
-			t.Errorf("%s changed %s, want no change", tt.r.name, moved(before, after))
+			t.Errorf("%s changed %s, want no change", tt.r.name, diffDumps(before, after))
 		}
 	}
 	if n := b.srv.Stats.Refused.Load(); n != 2 {
@@ -318,7 +318,7 @@ func TestRefusedRegistrations(t *testing.T) {
 	resp := call(t, c, wire.RegisterTopicInNamesrv, fields("topic", "T9"), []byte(`{"queueDatas":[{"brokerName":"b1"},{"brokerName":"none"}]}`))
 	if after := b.dump(); resp.Code != int32(wire.Success) || after != before {
 		t.Errorf("REGISTER_TOPIC_IN_NAMESRV for an unknown broker: %s, changed %s, want SUCCESS and no change",
-			said(resp), moved(before, after))
+			formatResponse(resp), diffDumps(before, after))
 	}
 	b.log.wants(t, "topic not registered", "topic", "T9")
 }
@@ -327,7 +327,7 @@ func TestRefusedRegistrations(t *testing.T) {
 func TestChecksum(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
-	r := one("b1", "a:1")
+	r := newBroker("b1", "a:1")
 	var sum int32
 	for r.counter = 1; ; r.counter++ { // until the whole sum has its top bit set
 		if whole := crc(r.body()); whole>>31 == 1 {
@@ -338,7 +338,7 @@ func TestChecksum(t *testing.T) {
 	send := func(v string) string {
 		ext := r.ext()
 		ext.Set("bodyCrc32", v)
-		return said(call(t, c, wire.RegisterBroker, ext, r.body()))
+		return formatResponse(call(t, c, wire.RegisterBroker, ext, r.body()))
 	}
 	before := b.dump()
 	for _, v := range []int64{int64(crc(r.body())), int64(int32(crc(r.body()))), int64(sum) + 1, 1} {
@@ -351,7 +351,7 @@ func TestChecksum(t *testing.T) {
 		}
 	}
 	if after := b.dump(); after != before {
-		t.Errorf("changed %s, want no change", moved(before, after))
+		t.Errorf("changed %s, want no change", diffDumps(before, after))
 	}
 	for _, v := range []string{fmt.Sprint(sum), "0", "abc"} {
 		if got := send(v); got != "0 {}" {
@@ -365,7 +365,7 @@ func TestChecksum(t *testing.T) {
 func TestRepeatedRegistrationIsRecognised(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
-	r := one("b1", "a:1")
+	r := newBroker("b1", "a:1")
 	count := func() [2]uint64 {
 		return [2]uint64{b.srv.Stats.Registered.Load(), b.srv.Stats.Reaffirmed.Load()}
 	}

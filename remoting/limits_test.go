@@ -16,21 +16,21 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-func limits(set func(*remoting.Limits)) change {
+func withLimits(set func(*remoting.Limits)) option {
 	return with(func(s *remoting.Server) { set(&s.Limits) })
 }
 
 // registerHead is the header of a registration that is refused for lack of a name.
 const registerHead = `{"code":103,"extFields":{},"flag":0,"language":"JAVA","opaque":424242,"serializeTypeCurrentRPC":"JSON","version":513}`
 
-// large returns a registration of n bytes with a meaningless body.
-func large(n int) []byte {
+// largeFrame returns a registration of n bytes with a meaningless body.
+func largeFrame(n int) []byte {
 	b := rawFrame(0, []byte(registerHead), nil)
 	return rawFrame(0, []byte(registerHead), make([]byte, n-len(b)))
 }
 
-// claimed begins a request of n bytes and sends at most have of them.
-func claimed(n, have int) []byte { return large(n)[:have] }
+// partialFrame begins a request of n bytes and sends at most have of them.
+func partialFrame(n, have int) []byte { return largeFrame(n)[:have] }
 
 const (
 	smallFrame = 1 << 20
@@ -38,14 +38,14 @@ const (
 )
 
 // withMemory sets the limits to frames of 1 MiB, and memory for four of them.
-func withMemory() change {
-	return limits(func(l *remoting.Limits) { l.Frame, l.Memory = smallFrame, 4*smallFrame })
+func withMemory() option {
+	return withLimits(func(l *remoting.Limits) { l.Frame, l.Memory = smallFrame, 4*smallFrame })
 }
 
 // taps opens n connections from different addresses.
-func (b *bed) taps(t *testing.T, n int) []*tap {
+func (b *fixture) taps(t *testing.T, n int) []*recordingClient {
 	t.Helper()
-	out := make([]*tap, n)
+	out := make([]*recordingClient, n)
 	for i := range out {
 		out[i] = b.tapsFrom(t, 1, fmt.Sprint("10.0.0.", i))[0]
 	}
@@ -53,32 +53,32 @@ func (b *bed) taps(t *testing.T, n int) []*tap {
 }
 
 // tapsFrom opens n connections from one address.
-func (b *bed) tapsFrom(t *testing.T, n int, ip string) []*tap {
+func (b *fixture) tapsFrom(t *testing.T, n int, ip string) []*recordingClient {
 	t.Helper()
-	out := make([]*tap, n)
+	out := make([]*recordingClient, n)
 	for i := range out {
-		out[i] = newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.ParseIP(ip), Port: 1}))
+		out[i] = newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.ParseIP(ip), Port: 1}))
 		t.Cleanup(out[i].close)
 	}
 	return out
 }
 
-func wantAnswers(t *testing.T, what string, p *tap, b []byte, n int) {
+func wantAnswers(t *testing.T, what string, p *recordingClient, b []byte, n int) {
 	t.Helper()
 	if got, over := p.send(t, b); len(got) != n || over {
-		t.Errorf("%s: %s, ended %v; want %d answers", what, allSaid(got), over, n)
+		t.Errorf("%s: %s, ended %v; want %d answers", what, formatResponses(got), over, n)
 	}
 }
 
-// spy records the buffer size of the last read of a server.
-type spy struct {
+// readSizeSpy records the buffer size of the last read of a server.
+type readSizeSpy struct {
 	net.Conn
 	mu   sync.Mutex
 	room int
 }
 
 // Read records the buffer size.
-func (s *spy) Read(b []byte) (int, error) {
+func (s *readSizeSpy) Read(b []byte) (int, error) {
 	s.mu.Lock()
 	s.room = len(b)
 	s.mu.Unlock()
@@ -90,12 +90,12 @@ func TestLargeMemoryGoesWithItsRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		client, server := net.Pipe()
-		s := &spy{Conn: server}
-		b.ln.(*pipes).conns <- s
-		p := newTap(client)
+		s := &readSizeSpy{Conn: server}
+		b.ln.(*pipeListener).conns <- s
+		p := newRecordingClient(client)
 		defer p.close()
-		wantAnswers(t, "a larger one", p, large(3<<20), 1)
-		wantAnswers(t, "a large one and a byte", p, append(large(1<<20), 0), 1)
+		wantAnswers(t, "a larger one", p, largeFrame(3<<20), 1)
+		wantAnswers(t, "a large one and a byte", p, append(largeFrame(1<<20), 0), 1)
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.room > 16<<10 {
@@ -115,24 +115,24 @@ func TestLogLinesAreShort(t *testing.T) {
 	}
 }
 
-// flaky is a listener that fails a few times before each connection.
-type flaky struct {
-	*pipes
+// flakyListener is a listener that fails a few times before each connection.
+type flakyListener struct {
+	*pipeListener
 	failures int
 }
 
 // Accept fails like a process without free file descriptors.
-func (f *flaky) Accept() (net.Conn, error) {
+func (f *flakyListener) Accept() (net.Conn, error) {
 	if f.failures > 0 {
 		f.failures--
 		return nil, errors.New("too many open files")
 	}
-	return f.pipes.Accept()
+	return f.pipeListener.Accept()
 }
 
 func TestAcceptErrorsPass(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ln := &flaky{newPipes(), 5}
+		ln := &flakyListener{newPipeListener(), 5}
 		b := start(t, ln)
 		began := time.Now()
 		c := nstest.NewClient(ln.dial(nil), wire.JSONHeader)
@@ -162,11 +162,11 @@ func TestClaimsCostNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		client, server := net.Pipe()
-		s := &spy{Conn: server}
-		b.ln.(*pipes).conns <- s
-		p := newTap(client)
+		s := &readSizeSpy{Conn: server}
+		b.ln.(*pipeListener).conns <- s
+		p := newRecordingClient(client)
 		defer p.close()
-		frame, sent := large(wire.DefaultMaxFrame), 0
+		frame, sent := largeFrame(wire.DefaultMaxFrame), 0
 		for _, n := range []int{8, 4, 1000, 15 << 10, 1 << 10, 30 << 10} {
 			p.send(t, frame[sent:sent+n])
 			sent += n

@@ -49,7 +49,7 @@ func lookupPaths(tb testing.TB) map[string]remoting.Paths {
 	tb.Helper()
 	b := startPipes(tb, withRules(func(r *registry.Rules) { r.AdvertiseAddresses = "*={brokerName}.example" }))
 	for i, zone := range []string{"zone-a", "zone-b", "杭州"} {
-		r := one(fmt.Sprint("b", i), fmt.Sprintf("10.0.0.%d:10911", i))
+		r := newBroker(fmt.Sprint("b", i), fmt.Sprintf("10.0.0.%d:10911", i))
 		r.zone, r.topics = zone, topics("TopicA", "TopicB")
 		r.register(tb, b.client(wire.JSONHeader))
 	}
@@ -168,7 +168,7 @@ func TestClientListAppliesToEveryLookup(t *testing.T) {
 		c := b.dialFrom(ip)
 		for i := range 3 {
 			if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "T"), nil); resp.Code != int32(want) {
-				t.Errorf("lookup %d from %s: %s, want %v", i, ip, said(resp), want)
+				t.Errorf("lookup %d from %s: %s, want %v", i, ip, formatResponse(resp), want)
 			}
 		}
 	}

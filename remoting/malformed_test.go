@@ -50,7 +50,7 @@ func TestMalformedFrames(t *testing.T) {
 	const each = 50_000
 	var all ledger
 	for sent, n := uint64(0), uint64(0); sent < frames; n++ {
-		sent += malformed(t, corpus, min(each, frames-sent), rand.New(rand.NewPCG(seed, n)), &all)
+		sent += sendMalformed(t, corpus, min(each, frames-sent), rand.New(rand.NewPCG(seed, n)), &all)
 		if frames > each {
 			t.Logf("seed %d, %d of %d sent; %v", seed, sent, frames, &all)
 		}
@@ -102,8 +102,8 @@ func (l *ledger) String() string {
 		l.ends[endBad], l.ends[endForeign], l.ends[endCut], l.ends[endServed]+l.ends[endBad]+l.ends[endForeign]+l.ends[endCut])
 }
 
-// foretell computes the expected effect of everything sent over one connection.
-func foretell(b []byte) (l counts, end ending) {
+// predictOutcome computes the expected effect of everything sent over one connection.
+func predictOutcome(b []byte) (l counts, end ending) {
 	defer func() { l.ends[end]++ }()
 	if len(b) < 12 { // before that nothing is looked at
 		return l, endCut
@@ -139,15 +139,15 @@ func foretell(b []byte) (l counts, end ending) {
 	return l, endServed
 }
 
-// malformed sends n inputs to a new server, compares its counters with the expected ones, and
+// sendMalformed sends n inputs to a new server, compares its counters with the expected ones, and
 // adds these to all. It returns the number of inputs sent.
-func malformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *ledger) (sent uint64) {
-	bed := startTCP(t, with(func(s *remoting.Server) { s.Idle = func() time.Duration { return 0 } }))
-	defer bed.stop()
+func sendMalformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *ledger) (sent uint64) {
+	fx := startTCP(t, with(func(s *remoting.Server) { s.Idle = func() time.Duration { return 0 } }))
+	defer fx.stop()
 	var want ledger
 	var clients sync.WaitGroup
 	done := make(chan struct{})
-	control := besides(t, bed, done, &want)
+	control := startValidTraffic(t, fx, done, &want)
 	const at = 8 // clients at once
 	for i := range at {
 		share := n / at
@@ -160,7 +160,7 @@ func malformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *led
 			for share > 0 && !t.Failed() {
 				stream, used, l, end := compose(own, corpus, share)
 				share -= used
-				if err := converse(bed.ln.Addr().String(), own, stream, l, end); err != nil {
+				if err := sendStream(fx.ln.Addr().String(), own, stream, l, end); err != nil {
 					t.Errorf("%v\nafter %d bytes: %q", err, len(stream), clipped(stream))
 					return
 				}
@@ -171,14 +171,14 @@ func malformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *led
 	clients.Wait()
 	close(done)
 	control.Wait()
-	late := time.Now().Add(patience)
-	for bed.srv.Open() > 0 && time.Now().Before(late) {
+	late := time.Now().Add(waitTimeout)
+	for fx.srv.Open() > 0 && time.Now().Before(late) {
 		time.Sleep(time.Millisecond)
 	}
-	if open := bed.srv.Open(); open > 0 {
+	if open := fx.srv.Open(); open > 0 {
 		t.Errorf("%d connections are still open, want 0", open)
 	}
-	stats := &bed.srv.Stats
+	stats := &fx.srv.Stats
 	requests := uint64(0)
 	for _, a := range stats.Answers() {
 		requests += a.Count
@@ -204,12 +204,12 @@ func malformed(t *testing.T, corpus [][]byte, n uint64, rng *rand.Rand, all *led
 	return sent
 }
 
-// besides registers a broker and looks up its route repeatedly until done, over a connection
+// startValidTraffic registers a broker and looks up its route repeatedly until done, over a connection
 // with valid requests only.
-func besides(t *testing.T, bed *bed, done <-chan struct{}, want *ledger) *sync.WaitGroup {
+func startValidTraffic(t *testing.T, fx *fixture, done <-chan struct{}, want *ledger) *sync.WaitGroup {
 	const topic = "of-the-connection-beside"
 	b := broker{cluster: "beside", name: "beside", addr: "192.0.2.1:10911", topics: topics(topic, topic+"-2"), counter: 1}
-	c := nstest.NewClient(bed.conn(), wire.JSONHeader)
+	c := nstest.NewClient(fx.conn(), wire.JSONHeader)
 	if _, err := nstest.Must(c.Call(wire.RegisterBroker, b.ext(), b.body())); err != nil {
 		t.Fatal(err)
 	}
@@ -240,13 +240,13 @@ func compose(rng *rand.Rand, corpus [][]byte, most uint64) (stream []byte, used 
 	for used < most && used < 30 {
 		stream = append(stream, mutate(rng, corpus)...)
 		used++
-		if l, end = foretell(stream); end != endServed {
+		if l, end = predictOutcome(stream); end != endServed {
 			return stream, used, l, end
 		}
 	}
 	// The response to the last request shows that all were processed.
 	stream = append(stream, rawFrame(0, []byte(goodHead), nil)...)
-	l, end = foretell(stream)
+	l, end = predictOutcome(stream)
 	return stream, used, l, end
 }
 
@@ -297,9 +297,9 @@ func mutate(rng *rand.Rand, corpus [][]byte) []byte {
 	return b[:min(len(b), 200<<10)]
 }
 
-// converse sends the stream and waits until the server has processed it.
-func converse(addr string, rng *rand.Rand, stream []byte, l counts, end ending) error {
-	d := net.Dialer{Timeout: patience}
+// sendStream sends the stream and waits until the server has processed it.
+func sendStream(addr string, rng *rand.Rand, stream []byte, l counts, end ending) error {
+	d := net.Dialer{Timeout: waitTimeout}
 	if runtime.GOOS == "linux" {
 		// All of 127.0.0.0/8 is loopback: one address has too few ports for a million connections in
 		// a row.
@@ -310,7 +310,7 @@ func converse(addr string, rng *rand.Rand, stream []byte, l counts, end ending) 
 		return err
 	}
 	defer faultnet.Reset(conn)
-	conn.SetDeadline(time.Now().Add(patience))
+	conn.SetDeadline(time.Now().Add(waitTimeout))
 	wrote := make(chan error, 1)
 	go func() {
 		_, err := conn.Write(stream)
@@ -354,7 +354,7 @@ func malformedCorpus(t *testing.T) [][]byte {
 	t.Helper()
 	known := map[string]bool{}
 	for _, c := range badCases() {
-		known[string(c.plea.frame(theOpaque))] = true
+		known[string(c.request.frame(theOpaque))] = true
 	}
 	for _, c := range rawCases() {
 		known[string(c.bytes)] = true

@@ -14,7 +14,7 @@ import (
 func TestTrafficAndKindsAreSurveyed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
-		one("a", "h:1").register(t, b.client(wire.JSONHeader))
+		newBroker("a", "h:1").register(t, b.client(wire.JSONHeader))
 		succeed(t, b.client(wire.JSONHeader), wire.GetAllTopicListFromNamesrv, nil, nil)
 		call(t, b.client(wire.JSONHeader), wire.GetRouteInfoByTopic, fields("topic", "none"), nil)
 		silent := b.conn()
@@ -84,7 +84,7 @@ func TestDurationsAreMeasured(t *testing.T) {
 func TestAnswersAreCountedByResult(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
-	one("a", "h:1").register(t, c)
+	newBroker("a", "h:1").register(t, c)
 	call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none"), nil)
 	call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none"), nil)
 	call(t, c, wire.GetKVConfig, fields("namespace", "n", "key", "k"), nil)

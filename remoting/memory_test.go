@@ -13,8 +13,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// kept returns the memory in bytes that is still in use after f.
-func kept(f func()) int {
+// retainedBytes returns the memory in bytes that is still in use after f.
+func retainedBytes(f func()) int {
 	inUse := func() int {
 		var m runtime.MemStats
 		runtime.GC() // twice, so that pools are empty
@@ -52,9 +52,9 @@ func TestSilentConnectionsKeepNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := kept(func() {
+		got := retainedBytes(func() {
 			for _, c := range conns {
-				answered(t, c, frame)
+				roundTrip(t, c, frame)
 				runtime.GC() // so that no two of them share a buffer
 				runtime.GC()
 			}
@@ -71,7 +71,7 @@ func TestSilentConnectionsKeepNothingOverTLS(t *testing.T) {
 		b := startPipes(t, withTLS())
 		conns := make([]*nstest.Client, 16)
 		for i := range conns {
-			conns[i] = encrypted(t, b.conn())
+			conns[i] = newTLSClient(t, b.conn())
 			succeed(t, conns[i], wire.GetBrokerClusterInfo, nil, nil)
 		}
 		const size = 400_000 // of the topic, which the response repeats
@@ -79,7 +79,7 @@ func TestSilentConnectionsKeepNothingOverTLS(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := kept(func() {
+		got := retainedBytes(func() {
 			for _, c := range conns {
 				if err := c.Write(frame); err != nil {
 					t.Fatal(err)
@@ -96,8 +96,8 @@ func TestSilentConnectionsKeepNothingOverTLS(t *testing.T) {
 	})
 }
 
-// answered sends a frame and reads its response.
-func answered(t *testing.T, c *nstest.Client, frame []byte) {
+// roundTrip sends a frame and reads its response.
+func roundTrip(t *testing.T, c *nstest.Client, frame []byte) {
 	t.Helper()
 	if err := c.Write(frame); err != nil {
 		t.Fatal(err)
@@ -137,15 +137,15 @@ func TestSilentConnectionsKeepNoRegistration(t *testing.T) {
 			conns[i] = b.client(wire.JSONHeader)
 			succeed(t, conns[i], wire.GetAllTopicListFromNamesrv, nil, nil)
 		}
-		r := one("b", "a:1")
+		r := newBroker("b", "a:1")
 		req := wire.Request(wire.RegisterBroker, r.ext(), body)
 		frame, err := req.AppendTo(nil, wire.JSONHeader)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := kept(func() {
+		got := retainedBytes(func() {
 			for _, c := range conns {
-				answered(t, c, frame)
+				roundTrip(t, c, frame)
 				succeed(t, c, wire.UnregisterBroker, r.ext(), nil)
 			}
 		})
@@ -159,7 +159,7 @@ func TestSilentConnectionsKeepNoRegistration(t *testing.T) {
 func TestHistoryKeepsNoRequests(t *testing.T) {
 	b := startTCP(t)
 	c := b.client(wire.JSONHeader)
-	r := one("b1", "a:1")
+	r := newBroker("b1", "a:1")
 	r.register(t, c)
 	ballast := wire.Field{Name: "x", Value: strings.Repeat("x", 300_000)}
 	const n = 100
@@ -167,7 +167,7 @@ func TestHistoryKeepsNoRequests(t *testing.T) {
 		t.Helper()
 		succeed(t, c, code, append(fields(nameValue...), ballast), nil)
 	}
-	got := kept(func() {
+	got := retainedBytes(func() {
 		for i := range n / 4 {
 			ask(wire.WipeWritePermOfBroker, "brokerName", "b1")
 			ask(wire.AddWritePermOfBroker, "brokerName", "b1")

@@ -19,7 +19,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-func withNotices() change {
+func withNotices() option {
 	return withRules(func(r *registry.Rules) { r.NotifyMinBrokerIDChanged = true })
 }
 
@@ -29,7 +29,7 @@ func notice(tb testing.TB, b *nstest.Broker) wire.MinBrokerIDChange {
 	select {
 	case n := <-b.Notices():
 		return n
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		tb.Fatal("no notice came")
 		panic("not reached")
 	}
@@ -352,7 +352,7 @@ func TestStopDoesNotWaitForNotices(t *testing.T) {
 		if took := time.Since(start); took != 0 {
 			t.Errorf("the stop took %v, want no wait", took)
 		}
-		ended(t, c)
+		expectClosed(t, c)
 	})
 }
 

@@ -22,20 +22,20 @@ import (
 
 const delay = 50 * time.Millisecond
 
-// valve simulates overload.
-type valve struct{ over atomic.Bool }
+// overloadSwitch simulates overload.
+type overloadSwitch struct{ over atomic.Bool }
 
-func (v *valve) change() change {
+func (v *overloadSwitch) change() option {
 	return with(func(s *remoting.Server) {
 		s.Limits.OverloadDelay = delay
-		s.SetTooMuch(v.over.Load)
+		s.SetOverloadCheck(v.over.Load)
 	})
 }
 
 // turn sets the load and waits until the server has detected it.
-func (v *valve) turn(over bool) {
+func (v *overloadSwitch) turn(over bool) {
 	v.over.Store(over)
-	time.Sleep(remoting.LoadEvery)
+	time.Sleep(remoting.LoadInterval)
 	synctest.Wait()
 }
 
@@ -60,7 +60,7 @@ func TestTooBusy(t *testing.T) {
 }
 
 // busy returns the number of requests answered with SYSTEM_BUSY.
-func (b *bed) busy() (n uint64) {
+func (b *fixture) busy() (n uint64) {
 	for _, a := range b.srv.Stats.Answers() {
 		if a.Result == "busy" {
 			n += a.Count
@@ -74,14 +74,14 @@ func (b *bed) busy() (n uint64) {
 func TestOverloadTurnsClientsAway(t *testing.T) {
 	for _, h := range []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader} {
 		synctest.Test(t, func(t *testing.T) {
-			var load valve
+			var load overloadSwitch
 			b := startPipes(t, load.change(), with(func(s *remoting.Server) { s.HeaderType = h }))
 			defer b.prepare(t, badCase{name: "the state"})()
 			known := b.client(h)
 			succeed(t, known, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 			load.turn(true)
 			if resp := call(t, known, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil); resp.Code != int32(wire.SystemBusy) {
-				t.Errorf("a lookup: %s, want SYSTEM_BUSY", said(resp))
+				t.Errorf("a lookup: %s, want SYSTEM_BUSY", formatResponse(resp))
 			}
 			if !b.srv.Overloaded() {
 				t.Error("the server does not say that it is overloaded")
@@ -99,20 +99,20 @@ func TestOverloadTurnsClientsAway(t *testing.T) {
 				load.turn(true)
 				for _, client := range []*nstest.Client{used, b.client(h)} {
 					resp := call(t, client, c.code, c.ext, []byte(c.body))
-					if said(resp) != `2 "[OVERLOAD]system busy, start flow control for a while"` {
-						t.Errorf("%v: %s, want SYSTEM_BUSY with the overload remark", c.code, said(resp))
+					if formatResponse(resp) != `2 "[OVERLOAD]system busy, start flow control for a while"` {
+						t.Errorf("%v: %s, want SYSTEM_BUSY with the overload remark", c.code, formatResponse(resp))
 					}
 					turned++
 				}
 			}
 			if after := b.dump(); after != before || len(b.conf.causes) > 0 {
-				t.Errorf("what was turned away left a trace: %s", moved(before, after))
+				t.Errorf("what was turned away left a trace: %s", diffDumps(before, after))
 			}
 			if busy := b.busy(); busy != turned {
 				t.Errorf("%d counted, %d turned away, want equal numbers", busy, turned)
 			}
 			// A broker that registers now is served, as are all other requests on its connection.
-			r, c := one("b9", "a9:1"), b.client(h)
+			r, c := newBroker("b9", "a9:1"), b.client(h)
 			r.topics = topics("T8", "T9")
 			r.register(t, c)
 			succeed(t, c, wire.BrokerHeartbeat, r.identity(), nil)
@@ -128,7 +128,7 @@ func TestOverloadTurnsClientsAway(t *testing.T) {
 // stops reading for a moment, so that immediate retries have no effect.
 func TestTurnedAwayHaveToWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var load valve
+		var load overloadSwitch
 		b := startPipes(t, load.change())
 		c := b.client(wire.JSONHeader)
 		load.turn(true)
@@ -163,13 +163,13 @@ func TestTurnedAwayHaveToWait(t *testing.T) {
 }
 
 // alwaysOverloaded runs a server on loopback that refuses all clients.
-func alwaysOverloaded(t *testing.T) *bed {
+func alwaysOverloaded(t *testing.T) *fixture {
 	t.Helper()
-	var load valve
+	var load overloadSwitch
 	load.over.Store(true)
 	b := startTCP(t, load.change())
-	for began := time.Now(); !b.srv.Overloaded(); time.Sleep(remoting.LoadEvery) {
-		if time.Since(began) > patience {
+	for began := time.Now(); !b.srv.Overloaded(); time.Sleep(remoting.LoadInterval) {
+		if time.Since(began) > waitTimeout {
 			t.Fatal("the server is not overloaded")
 		}
 	}
@@ -195,7 +195,7 @@ func TestRefusedClientIsClosedWithoutReset(t *testing.T) {
 	resp, err := c.Receive()
 	for ; err == nil; resp, err = c.Receive() {
 		if resp.Code != int32(wire.SystemBusy) {
-			t.Fatalf("got %s, want SYSTEM_BUSY", said(resp))
+			t.Fatalf("got %s, want SYSTEM_BUSY", formatResponse(resp))
 		}
 		responses++
 	}
@@ -206,7 +206,7 @@ func TestRefusedClientIsClosedWithoutReset(t *testing.T) {
 
 // A broker may begin a connection with requests that clients send too.
 func TestRefusedBrokerStaysConnected(t *testing.T) {
-	r := one("b9", "a9:1")
+	r := newBroker("b9", "a9:1")
 	r.topics = topics("T8", "T9")
 	clusters, err := wire.Request(wire.GetBrokerClusterInfo, nil, nil).AppendTo(nil, wire.JSONHeader)
 	if err != nil {
@@ -219,7 +219,7 @@ func TestRefusedBrokerStaysConnected(t *testing.T) {
 	// All of the registration, or its beginning, arrives with the second refused request.
 	for _, cut := range []int{len(registration), 10} {
 		synctest.Test(t, func(t *testing.T) {
-			var load valve
+			var load overloadSwitch
 			c := startPipes(t, load.change()).client(wire.JSONHeader)
 			load.turn(true)
 			exchange := func(send []byte, want wire.ResponseCode) {
@@ -245,13 +245,13 @@ func TestRefusedBrokerStaysConnected(t *testing.T) {
 // until a refused client is closed, and no heartbeat is missed.
 func TestStampede(t *testing.T) {
 	nstest.Slow(t, "connects hundreds of clients")
-	b := startTCP(t, limits(func(l *remoting.Limits) { l.OverloadDelay = time.Millisecond }))
+	b := startTCP(t, withLimits(func(l *remoting.Limits) { l.OverloadDelay = time.Millisecond }))
 	const brokers, clients, rounds, batch = 10, 300, 10, 16
 	names := make([]string, 0, brokers)
 	var beats sync.WaitGroup
 	stop := make(chan struct{})
 	for i := range brokers {
-		r := one(fmt.Sprint("broker-", i), fmt.Sprint("10.0.0.", i, ":10911"))
+		r := newBroker(fmt.Sprint("broker-", i), fmt.Sprint("10.0.0.", i, ":10911"))
 		r.topics = topics("T1", "T2")
 		c := b.client(wire.JSONHeader)
 		r.register(t, c)
@@ -339,7 +339,7 @@ func TestHeaderBeforeBody(t *testing.T) {
 				t.Fatalf("%d bytes of a frame whose header ends at %d: %v, %v", n, end, found, err)
 			}
 			var got wire.Command
-			if found && (got.Decode(f) != nil || got.Code != int32(wire.RegisterBroker) || got.Body != nil || !strings.HasPrefix(said(&got), "103")) {
+			if found && (got.Decode(f) != nil || got.Code != int32(wire.RegisterBroker) || got.Body != nil || !strings.HasPrefix(formatResponse(&got), "103")) {
 				t.Errorf("got %+v, want the header of REGISTER_BROKER without a body", got)
 			}
 		}

@@ -23,12 +23,12 @@ import (
 func TestRecognisedIsAsDecoded(t *testing.T) {
 	var reaffirmed, registered uint64
 	rapid.Check(t, func(rt *rapid.T) {
-		w := &twins{t: t, now: time.Unix(1_700_000_000, 0)}
+		w := &serverPair{t: t, now: time.Unix(1_700_000_000, 0)}
 		w.start()
 		defer func() {
-			reaffirmed += w.beds[0].srv.Stats.Reaffirmed.Load()
-			registered += w.beds[0].srv.Stats.Registered.Load()
-			if n := w.beds[1].srv.Stats.Reaffirmed.Load(); n > 0 {
+			reaffirmed += w.fixtures[0].srv.Stats.Reaffirmed.Load()
+			registered += w.fixtures[0].srv.Stats.Registered.Load()
+			if n := w.fixtures[1].srv.Stats.Reaffirmed.Load(); n > 0 {
 				rt.Errorf("the second server has recognised %d registrations, want 0", n)
 			}
 			w.stop()
@@ -54,27 +54,27 @@ func TestRecognisedIsAsDecoded(t *testing.T) {
 	t.Logf("%d registrations were recognised, %d read", reaffirmed, registered)
 }
 
-// twins are the two servers.
-type twins struct {
-	t     *testing.T
-	now   time.Time
-	beds  [2]*bed
-	subs  [2]*registry.Subscription
-	conns [3][2]*nstest.Client // nil until they are needed
-	last  []sent
-	n     int
+// serverPair holds the two servers.
+type serverPair struct {
+	t        *testing.T
+	now      time.Time
+	fixtures [2]*fixture
+	subs     [2]*registry.Subscription
+	conns    [3][2]*nstest.Client // nil until they are needed
+	last     []sentRegistration
+	n        int
 }
 
-// sent is a registration and its encoding.
-type sent struct {
+// sentRegistration is a registration and its encoding.
+type sentRegistration struct {
 	broker
 	version    wire.Version
 	compressed bool
 	gap, cut   int // before which entry there is a blank, or the table ends and begins anew
 }
 
-func (w *twins) start(images ...*registry.Image) {
-	for i := range w.beds {
+func (w *serverPair) start(images ...*registry.Image) {
+	for i := range w.fixtures {
 		reg := registry.New(registry.Options{Now: func() time.Time { return w.now }})
 		if images != nil {
 			if err := reg.Restore(images[i], registry.Cause{}); err != nil {
@@ -82,12 +82,12 @@ func (w *twins) start(images ...*registry.Image) {
 			}
 		}
 		_, w.subs[i] = reg.Subscribe(1000)
-		w.beds[i] = startPipes(w.t, func(b *bed) { b.reg, b.srv.Registry = reg, reg })
+		w.fixtures[i] = startPipes(w.t, func(b *fixture) { b.reg, b.srv.Registry = reg, reg })
 	}
 }
 
-func (w *twins) stop() {
-	for i, b := range w.beds {
+func (w *serverPair) stop() {
+	for i, b := range w.fixtures {
 		for _, c := range w.conns {
 			if c[i] != nil {
 				c[i].Close()
@@ -104,9 +104,9 @@ func draw[V any](t *rapid.T, what string, of ...V) V { return rapid.SampledFrom(
 func chance(t *rapid.T, what string, in int) bool { return rapid.IntRange(1, in).Draw(t, what) == 1 }
 
 // ask sends a request to both servers and compares the responses.
-func (w *twins) ask(t *rapid.T, k int, version wire.Version, code wire.RequestCode, ext wire.Fields, body []byte, plain ...[]byte) {
+func (w *serverPair) ask(t *rapid.T, k int, version wire.Version, code wire.RequestCode, ext wire.Fields, body []byte, plain ...[]byte) {
 	var answers [2]*wire.Command
-	for i, b := range w.beds {
+	for i, b := range w.fixtures {
 		if w.conns[k][i] == nil {
 			w.conns[k][i] = nstest.NewClient(b.conn(), []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader}[k%2])
 		}
@@ -132,7 +132,7 @@ func (w *twins) ask(t *rapid.T, k int, version wire.Version, code wire.RequestCo
 	}
 }
 
-func (w *twins) send(t *rapid.T, r sent) {
+func (w *serverPair) send(t *rapid.T, r sentRegistration) {
 	if w.last = append(w.last, r); len(w.last) > 6 {
 		w.last = w.last[1:]
 	}
@@ -190,8 +190,8 @@ func anyTopicOf(t *rapid.T) wire.TopicConfig {
 	return x
 }
 
-func (w *twins) register(t *rapid.T) {
-	r := sent{version: wire.V5_5_0, broker: broker{
+func (w *serverPair) register(t *rapid.T) {
+	r := sentRegistration{version: wire.V5_5_0, broker: broker{
 		cluster: draw(t, "cluster", "c", "c", "c", "d"), name: draw(t, "broker", "a", "a", "b"), addr: draw(t, "addr", "@1", "@2", "@3"),
 		id: draw[int64](t, "id", 0, 0, 1, 2), counter: 1,
 	}}
@@ -202,22 +202,22 @@ func (w *twins) register(t *rapid.T) {
 	w.send(t, r)
 }
 
-func (w *twins) one(t *rapid.T) sent {
+func (w *serverPair) one(t *rapid.T) sentRegistration {
 	if len(w.last) == 0 {
 		t.Skip("nobody has registered")
 	}
 	return w.last[rapid.IntRange(0, len(w.last)-1).Draw(t, "registration")]
 }
 
-func (w *twins) again(t *rapid.T) { w.send(t, w.one(t)) }
+func (w *serverPair) again(t *rapid.T) { w.send(t, w.one(t)) }
 
-func (w *twins) theLast(t *rapid.T) {
+func (w *serverPair) theLast(t *rapid.T) {
 	w.one(t)
 	w.send(t, w.last[len(w.last)-1])
 }
 
 // amend repeats a registration with some small changes.
-func (w *twins) amend(t *rapid.T) {
+func (w *serverPair) amend(t *rapid.T) {
 	r := w.one(t)
 	if chance(t, "the last", 2) {
 		r = w.last[len(w.last)-1]
@@ -292,7 +292,7 @@ func (w *twins) amend(t *rapid.T) {
 	w.send(t, r)
 }
 
-func (w *twins) topic(t *rapid.T) {
+func (w *serverPair) topic(t *rapid.T) {
 	x := anyTopicOf(t)
 	if chance(t, "delete", 2) {
 		ext := fields("topic", x.Name)
@@ -307,12 +307,12 @@ func (w *twins) topic(t *rapid.T) {
 	w.ask(t, 0, wire.V5_5_0, wire.RegisterTopicInNamesrv, fields("topic", x.Name), body)
 }
 
-func (w *twins) perms(t *rapid.T) {
+func (w *serverPair) perms(t *rapid.T) {
 	code := draw(t, "code", wire.WipeWritePermOfBroker, wire.AddWritePermOfBroker)
 	w.ask(t, 0, wire.V5_5_0, code, fields("brokerName", draw(t, "broker", "a", "b")), nil)
 }
 
-func (w *twins) keyValue(t *rapid.T) {
+func (w *serverPair) keyValue(t *rapid.T) {
 	ext := fields("namespace", registry.OrderNamespace, "key", draw(t, "key", "T00", "T01"))
 	if chance(t, "delete", 3) {
 		w.ask(t, 0, wire.V5_5_0, wire.DeleteKVConfig, ext, nil)
@@ -322,7 +322,7 @@ func (w *twins) keyValue(t *rapid.T) {
 }
 
 // leave unregisters a broker or sends a heartbeat for it.
-func (w *twins) leave(t *rapid.T) {
+func (w *serverPair) leave(t *rapid.T) {
 	r := w.one(t)
 	ext := append(r.identity(), wire.Field{Name: "brokerId", Value: fmt.Sprint(r.id)})
 	switch k := rapid.IntRange(0, 2).Draw(t, "conn"); rapid.IntRange(0, 3).Draw(t, "how") {
@@ -335,11 +335,11 @@ func (w *twins) leave(t *rapid.T) {
 	}
 }
 
-func (w *twins) close(t *rapid.T) {
+func (w *serverPair) close(t *rapid.T) {
 	k := rapid.IntRange(0, len(w.conns)-1).Draw(t, "conn")
 	for i, c := range w.conns[k] {
 		if c != nil {
-			open := w.beds[i].srv.Open()
+			open := w.fixtures[i].srv.Open()
 			c.Close()
 			w.await(t, i, open-1)
 			w.conns[k][i] = nil
@@ -347,10 +347,10 @@ func (w *twins) close(t *rapid.T) {
 	}
 }
 
-func (w *twins) pass(t *rapid.T) {
+func (w *serverPair) pass(t *rapid.T) {
 	w.now = w.now.Add(draw(t, "time", time.Second, 40*time.Second, 100*time.Second))
 	var swept [2]registry.Swept
-	for i, b := range w.beds {
+	for i, b := range w.fixtures {
 		open, evicted := b.srv.Open(), b.srv.Stats.Evicted.Load()
 		swept[i] = b.reg.Sweep(2*time.Minute, registry.Cause{})
 		w.await(t, i, open-int(b.srv.Stats.Evicted.Load()-evicted))
@@ -368,16 +368,16 @@ func (w *twins) pass(t *rapid.T) {
 }
 
 // await waits until one of the servers has at most that many connections.
-func (w *twins) await(t *rapid.T, i, open int) {
-	for late := time.Now().Add(patience); w.beds[i].srv.Open() > open; time.Sleep(10 * time.Microsecond) {
+func (w *serverPair) await(t *rapid.T, i, open int) {
+	for late := time.Now().Add(waitTimeout); w.fixtures[i].srv.Open() > open; time.Sleep(10 * time.Microsecond) {
 		if time.Now().After(late) {
 			t.Fatal("a connection does not end")
 		}
 	}
 }
 
-func (w *twins) rules(t *rapid.T) {
-	rules := w.beds[0].reg.Snapshot().Rules()
+func (w *serverPair) rules(t *rapid.T) {
+	rules := w.fixtures[0].reg.Snapshot().Rules()
 	switch rapid.IntRange(0, 2).Draw(t, "rule") {
 	case 0:
 		rules.DeleteTopicWithBrokerRegistration = chance(t, "on", 2)
@@ -386,18 +386,18 @@ func (w *twins) rules(t *rapid.T) {
 	case 2:
 		rules.SupportActingMaster = chance(t, "on", 2)
 	}
-	for _, b := range w.beds {
+	for _, b := range w.fixtures {
 		b.reg.SetRules(rules, nil, registry.Cause{})
 	}
 }
 
 // restart replaces both servers by new ones restored from their state.
-func (w *twins) restart(t *rapid.T) {
+func (w *serverPair) restart(t *rapid.T) {
 	if !chance(t, "really", 3) {
 		t.Skip("not now")
 	}
 	var images []*registry.Image
-	for _, b := range w.beds {
+	for _, b := range w.fixtures {
 		images = append(images, b.reg.Snapshot().Image())
 	}
 	w.compare(t)
@@ -405,8 +405,8 @@ func (w *twins) restart(t *rapid.T) {
 	w.start(images...)
 }
 
-func (w *twins) compare(t *rapid.T) {
-	recognised, decoded := w.beds[0], w.beds[1]
+func (w *serverPair) compare(t *rapid.T) {
+	recognised, decoded := w.fixtures[0], w.fixtures[1]
 	if d := cmp.Diff(decoded.dump(), recognised.dump()); d != "" {
 		t.Fatalf("state (-decoded +recognised):\n%s", d)
 	}
@@ -420,7 +420,7 @@ func (w *twins) compare(t *rapid.T) {
 }
 
 // told returns the changes since the last call as text.
-func (w *twins) told(i int) (out []string) {
+func (w *serverPair) told(i int) (out []string) {
 	for {
 		select {
 		case c := <-w.subs[i].C:

@@ -42,9 +42,9 @@ func TestForeignProtocols(t *testing.T) {
 				b := startPipes(t)
 				neighbour := b.client(wire.JSONHeader)
 				for range 3 {
-					p := newTap(b.conn())
+					p := newRecordingClient(b.conn())
 					if got, over := p.send(t, []byte(tt.first)); len(got) > 0 || !over {
-						t.Errorf("answers %s, closed %v, want a close without a response", allSaid(got), over)
+						t.Errorf("answers %s, closed %v, want a close without a response", formatResponses(got), over)
 					}
 					p.close()
 				}
@@ -83,16 +83,16 @@ var certificate = sync.OnceValue(func() tls.Certificate {
 })
 
 // withTLS accepts encrypted connections.
-func withTLS() change {
+func withTLS() option {
 	conf := &tls.Config{Certificates: []tls.Certificate{certificate()}}
 	return with(func(s *remoting.Server) { s.TLS = func() *tls.Config { return conf } })
 }
 
 // requireTLS refuses others.
-func requireTLS() change { return with(func(s *remoting.Server) { s.RequireTLS = true }) }
+func requireTLS() option { return with(func(s *remoting.Server) { s.RequireTLS = true }) }
 
-// encrypted starts TLS on a connection.
-func encrypted(tb testing.TB, c net.Conn) *nstest.Client {
+// newTLSClient starts TLS on a connection.
+func newTLSClient(tb testing.TB, c net.Conn) *nstest.Client {
 	pool := x509.NewCertPool()
 	pool.AddCert(certificate().Leaf)
 	t := nstest.NewClient(tls.Client(c, &tls.Config{RootCAs: pool, ServerName: "test"}), wire.JSONHeader)
@@ -103,13 +103,13 @@ func encrypted(tb testing.TB, c net.Conn) *nstest.Client {
 func TestTLSModes(t *testing.T) {
 	tests := []struct {
 		name             string
-		changes          []change
+		changes          []option
 		plain, encrypted bool
 	}{
-		{"permissive", []change{withTLS()}, true, true},
+		{"permissive", []option{withTLS()}, true, true},
 		{"permissive without a certificate", nil, true, false},
-		{"enforcing", []change{withTLS(), requireTLS()}, false, true},
-		{"enforcing without a certificate", []change{requireTLS()}, false, false},
+		{"enforcing", []option{withTLS(), requireTLS()}, false, true},
+		{"enforcing without a certificate", []option{requireTLS()}, false, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestTLSModes(t *testing.T) {
 			if err := ask(plain, "plain"); (err == nil) != tt.plain {
 				t.Errorf("plain: %v, want success: %t", err, tt.plain)
 			}
-			secret := encrypted(t, b.conn())
+			secret := newTLSClient(t, b.conn())
 			if err := ask(secret, "encrypted"); (err == nil) != tt.encrypted {
 				t.Errorf("TLS: %v, want success: %t", err, tt.encrypted)
 			}
@@ -158,8 +158,8 @@ func TestTLSModes(t *testing.T) {
 func TestBrokerOverTLS(t *testing.T) {
 	b := startTCP(t, withTLS(), requireTLS())
 	changes := b.changes()
-	c := encrypted(t, b.conn())
-	one("b1", "a:1").register(t, c)
+	c := newTLSClient(t, b.conn())
+	newBroker("b1", "a:1").register(t, c)
 	for range 3 {
 		route(t, c, "T-b1")
 	}
@@ -177,7 +177,7 @@ func TestHandshakesNeedSlots(t *testing.T) {
 		done := b.srv.HoldAllSlots()
 		var served atomic.Bool
 		go func() {
-			succeed(t, encrypted(t, b.conn()), wire.GetBrokerClusterInfo, nil, nil)
+			succeed(t, newTLSClient(t, b.conn()), wire.GetBrokerClusterInfo, nil, nil)
 			served.Store(true)
 		}()
 		time.Sleep(time.Second)
@@ -195,7 +195,7 @@ func TestHandshakesNeedSlots(t *testing.T) {
 // A connection that is closed for a new one does not wait for a slot any longer, and keeps no memory.
 func TestClosedHandshakesDoNotWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, withTLS(), places(3))
+		b := startPipes(t, withTLS(), withMaxConnections(3))
 		synctest.Wait() // until it runs
 		defer b.srv.HoldAllSlots()()
 		for range 20 {
@@ -211,15 +211,15 @@ func TestClosedHandshakesDoNotWait(t *testing.T) {
 // slowKey is a private key whose signatures take a while.
 type slowKey struct{ crypto.Signer }
 
-const slowness = 100 * time.Millisecond
+const signDelay = 100 * time.Millisecond
 
 func (k slowKey) Sign(r io.Reader, digest []byte, o crypto.SignerOpts) ([]byte, error) {
-	time.Sleep(slowness)
+	time.Sleep(signDelay)
 	return k.Signer.Sign(r, digest, o)
 }
 
 // withSlowKey makes each TLS handshake take a while.
-func withSlowKey() change {
+func withSlowKey() option {
 	cert := certificate()
 	cert.PrivateKey = slowKey{cert.PrivateKey.(crypto.Signer)}
 	conf := &tls.Config{Certificates: []tls.Certificate{cert}}
@@ -233,18 +233,18 @@ func TestRegistrationsGoBeforeHandshakes(t *testing.T) {
 		b := startPipes(t, withSlowKey())
 		for i := range 50 {
 			from := &net.TCPAddr{IP: net.IPv4(10, 0, 0, byte(i))}
-			c := encrypted(t, b.ln.(*pipes).dial(from))
+			c := newTLSClient(t, b.ln.(*pipeListener).dial(from))
 			go c.Call(wire.GetBrokerClusterInfo, nil, nil)
 		}
 		synctest.Wait()
 		began := time.Now()
-		r := one("b1", "a:1")
+		r := newBroker("b1", "a:1")
 		for i := range 1000 {
 			r.topics = append(r.topics, topic(fmt.Sprint("topic-", i), 4, 6))
 		}
 		r.register(t, b.dialFrom("192.0.2.1"))
-		if d := time.Since(began); d > 2*slowness {
-			t.Errorf("it waited %v, want at most %v", d, 2*slowness)
+		if d := time.Since(began); d > 2*signDelay {
+			t.Errorf("it waited %v, want at most %v", d, 2*signDelay)
 		}
 	})
 }
@@ -259,14 +259,14 @@ func TestTooManyHandshakes(t *testing.T) {
 		const n = 1000
 		var served atomic.Int64
 		for range n {
-			c := encrypted(t, b.conn())
+			c := newTLSClient(t, b.conn())
 			go func() {
 				if _, err := c.Call(wire.GetBrokerClusterInfo, nil, nil); err == nil {
 					served.Add(1)
 				}
 				c.Close()
 			}()
-			time.Sleep(slowness / 2)
+			time.Sleep(signDelay / 2)
 		}
 		time.Sleep(time.Minute)
 		if got := served.Load(); got < n/2 {
@@ -292,7 +292,7 @@ func TestStuckHandshakes(t *testing.T) {
 		b := startPipes(t, withTLS())
 		whole := hello()
 		for _, part := range [][]byte{whole[:20], whole[:len(whole)-1]} {
-			p := newTap(b.conn())
+			p := newRecordingClient(b.conn())
 			defer p.close()
 			go p.conn.Write(part)
 			time.Sleep(10*time.Second - 1)
@@ -307,7 +307,7 @@ func TestStuckHandshakes(t *testing.T) {
 			}
 		}
 		b.log.wants(t, "TLS handshake failed")
-		p := newTap(b.conn())
+		p := newRecordingClient(b.conn())
 		defer p.close()
 		go p.conn.Write([]byte("\x16\x03\x01\x00\x05nonsense and more"))
 		synctest.Wait()
@@ -318,7 +318,7 @@ func TestStuckHandshakes(t *testing.T) {
 			t.Errorf("%d are counted, want 3", n)
 		}
 		// For an idle connection the idle timeout applies, not that of the handshake.
-		quiet := newTap(b.conn())
+		quiet := newRecordingClient(b.conn())
 		defer quiet.close()
 		time.Sleep(119 * time.Second)
 		synctest.Wait()
@@ -333,7 +333,7 @@ func TestTimesInsideTLS(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		limit := newIdleLimit(10 * time.Second)
 		b := startPipes(t, withTLS(), limit.change())
-		c := encrypted(t, b.conn())
+		c := newTLSClient(t, b.conn())
 		for range 5 { // the handshake's deadlines are over
 			succeed(t, c, wire.GetAllTopicListFromNamesrv, nil, nil)
 			time.Sleep(9 * time.Second)
@@ -344,7 +344,7 @@ func TestTimesInsideTLS(t *testing.T) {
 			t.Errorf("%d idle connections are counted, want 1", n)
 		}
 		limit.set(time.Hour)
-		slow := encrypted(t, b.conn())
+		slow := newTLSClient(t, b.conn())
 		succeed(t, slow, wire.GetAllTopicListFromNamesrv, nil, nil)
 		time.Sleep(time.Minute)
 		if err := slow.Send(&wire.Command{Code: int32(wire.GetBrokerClusterInfo), Version: wire.V5_5_0}); err != nil {
@@ -360,7 +360,7 @@ func TestTimesInsideTLS(t *testing.T) {
 
 var balancer = netip.MustParsePrefix("10.0.0.0/24")
 
-func withBalancer() change {
+func withBalancer() option {
 	return with(func(s *remoting.Server) { s.TrustedProxies = []netip.Prefix{balancer} })
 }
 
@@ -391,7 +391,7 @@ func TestProxyHeaders(t *testing.T) {
 					b := startPipes(t, withBalancer())
 					changes := b.changes()
 					c := b.dialFrom("10.0.0.5")
-					r := one("b1", "a:1")
+					r := newBroker("b1", "a:1")
 					frame, err := (&wire.Command{Code: int32(wire.RegisterBroker), Version: wire.V5_5_0, Ext: r.ext(), Body: r.body()}).AppendTo([]byte(tt.header), wire.JSONHeader)
 					if err != nil {
 						t.Fatal(err)
@@ -429,7 +429,7 @@ func TestProxyHeaderFromAnybodyElse(t *testing.T) {
 		for _, tt := range proxyHeaders {
 			c := b.dialFrom("10.0.1.5")
 			go c.Write(append([]byte(tt.header), rawFrame(0, []byte(goodHead), nil)...))
-			ended(t, c)
+			expectClosed(t, c)
 		}
 		b.log.wants(t, "the PROXY header was refused", "peer", "10.0.1.5", "err", "trustedProxies")
 		// The load balancer itself may connect without a header.
@@ -444,15 +444,15 @@ func TestBadProxyHeaders(t *testing.T) {
 			"PROXY TCP4 nonsense\r\n", "PROXY TCP4 1.2.3.4 5.6.7.8 11 99999\r\n", "PROXY TCP4 " + strings.Repeat("1", 200) + "\r\n",
 			v2Signature + "\x31\x11\x00\x0c............", v2Signature + "\x21\x11\x00\x02..", "PROXY\n" + strings.Repeat("x", 20), "PROXYPROXYPROXY\r\n",
 		} {
-			p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 5)}))
+			p := newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 5)}))
 			if got, over := p.send(t, append([]byte(header), rawFrame(0, []byte(goodHead), nil)...)); len(got) > 0 || !over {
-				t.Errorf("%q: %s, closed %v, want a close without a response", header, allSaid(got), over)
+				t.Errorf("%q: %s, closed %v, want a close without a response", header, formatResponses(got), over)
 			}
 			p.close()
 		}
 		// An incomplete header is closed after ten seconds.
 		for _, begun := range []string{v2TCP4[:15], v2TCP4[:20]} {
-			p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 6)}))
+			p := newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 6)}))
 			if _, over := p.send(t, []byte(begun)); over {
 				t.Errorf("%q is closed at once, want the server to wait for the rest", begun)
 			}
@@ -469,12 +469,12 @@ func TestBadProxyHeaders(t *testing.T) {
 			t.Errorf("the log has %v, want 9 lines, the last about a timeout", found)
 		}
 		// After the header the usual idle timeout applies.
-		p := newTap(b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 7)}))
+		p := newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 7)}))
 		defer p.close()
 		p.send(t, []byte(v2TCP4))
 		time.Sleep(119 * time.Second)
 		if got, over := p.send(t, rawFrame(0, []byte(goodHead), nil)); over || len(got) != 1 {
-			t.Errorf("two minutes after its header: %s, closed %v, want one response and no close", allSaid(got), over)
+			t.Errorf("two minutes after its header: %s, closed %v, want one response and no close", formatResponses(got), over)
 		}
 	})
 }
@@ -489,14 +489,14 @@ func TestWhatFollowsAProxyHeader(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		ended(t, c)
+		expectClosed(t, c)
 		synctest.Wait()
 		b.log.wants(t, "another protocol on the remoting port", "peer", "203.0.113.7:40000", "protocol", "HTTP")
-		conn := b.ln.(*pipes).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 5)})
+		conn := b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 5)})
 		if _, err := io.WriteString(conn, v2TCP4); err != nil {
 			t.Fatal(err)
 		}
-		succeed(t, encrypted(t, conn), wire.GetAllTopicListFromNamesrv, nil, nil)
+		succeed(t, newTLSClient(t, conn), wire.GetAllTopicListFromNamesrv, nil, nil)
 		if cs := b.srv.Connections(); len(cs) != 1 || !cs[0].TLS || cs[0].RemoteAddress != "203.0.113.7:40000" {
 			t.Errorf("connections %+v, want one with TLS from 203.0.113.7:40000", cs)
 		}

@@ -12,7 +12,7 @@ import (
 // addresses that are not listed do not raise its rank.
 func TestRanks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, protected(false))
+		b := startPipes(t, withAllowlists(false))
 		wants := func(when string, listedRank, strangersRank remoting.Rank) {
 			t.Helper()
 			synctest.Wait()
@@ -20,14 +20,14 @@ func TestRanks(t *testing.T) {
 				t.Errorf("%s: %v, want %v for the listed address and %v for the other", when, got, listedRank, strangersRank)
 			}
 		}
-		c, s, r := b.dialFrom(listed), b.dialFrom(stranger), one("b1", "a1:1")
+		c, s, r := b.dialFrom(listed), b.dialFrom(stranger), newBroker("b1", "a1:1")
 		succeed(t, c, wire.GetBrokerClusterInfo, nil, nil)
 		wants("before a broker's request", remoting.RankOthers, remoting.RankOthers)
 		succeed(t, c, wire.BrokerHeartbeat, r.identity(), nil)
 		wants("an unknown broker's heartbeat", remoting.RankBrokers, remoting.RankOthers)
 		r.register(t, c)
 		if resp := call(t, s, wire.RegisterBroker, r.ext(), r.body()); resp.Code != int32(wire.NoPermission) {
-			t.Errorf("got %s, want NO_PERMISSION", said(resp))
+			t.Errorf("got %s, want NO_PERMISSION", formatResponse(resp))
 		}
 		wants("registered", remoting.RankLive, remoting.RankOthers)
 		succeed(t, c, wire.UnregisterBroker, r.ext(), nil)

@@ -87,7 +87,7 @@ func TestTopicNames(t *testing.T) {
 				want := "No topic route info in name server for the topic: " + n +
 					"\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details."
 				if resp.Code != int32(wire.TopicNotExist) || resp.Remark != want || resp.HasExt || resp.Body != nil {
-					t.Errorf("topic %q: %s, want a bare TOPIC_NOT_EXIST with remark %q", n, said(resp), want)
+					t.Errorf("topic %q: %s, want a bare TOPIC_NOT_EXIST with remark %q", n, formatResponse(resp), want)
 				}
 			}
 		}
@@ -112,7 +112,7 @@ func TestWarmUp(t *testing.T) {
 		r.register(t, c)
 		for range 2 {
 			for _, topic := range []string{"T", "none"} {
-				if got := said(call(t, c, wire.GetRouteInfoByTopic, fields("topic", topic), nil)); got != `1 "name server not ready"` {
+				if got := formatResponse(call(t, c, wire.GetRouteInfoByTopic, fields("topic", topic), nil)); got != `1 "name server not ready"` {
 					t.Errorf("topic %s during the wait: %s, want 'name server not ready'", topic, got)
 				}
 			}
@@ -123,7 +123,7 @@ func TestWarmUp(t *testing.T) {
 		time.Sleep(200*time.Millisecond + 1)
 		route(t, c, "T")
 		if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none"), nil); resp.Code != int32(wire.TopicNotExist) {
-			t.Errorf("an unknown topic after the wait: %s, want TOPIC_NOT_EXIST", said(resp))
+			t.Errorf("an unknown topic after the wait: %s, want TOPIC_NOT_EXIST", formatResponse(resp))
 		}
 	})
 }
@@ -275,7 +275,7 @@ func TestZones(t *testing.T) {
 		}
 	}
 	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "bj"), nil); resp.Code != int32(wire.TopicNotExist) {
-		t.Errorf("an unknown topic with a zone: %s, want TOPIC_NOT_EXIST", said(resp))
+		t.Errorf("an unknown topic with a zone: %s, want TOPIC_NOT_EXIST", formatResponse(resp))
 	}
 	// The last registration sets the zone; without one it is removed.
 	broker{cluster: "x", name: "a", addr: "a0:1", counter: 1, topics: topics("T", "U")}.register(t, c)
@@ -298,7 +298,7 @@ func TestOrderTopics(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	r := broker{cluster: "c", name: "b", addr: "a:1", topics: topics("T", "U"), counter: 1}
 	if resp := r.register(t, c); resp.Body != nil {
-		t.Errorf("without the namespace a registration is answered with %s, want no body", said(resp))
+		t.Errorf("without the namespace a registration is answered with %s, want no body", formatResponse(resp))
 	}
 	set := func(change func(*registry.Rules)) {
 		rules := b.reg.Snapshot().Rules()
@@ -310,15 +310,15 @@ func TestOrderTopics(t *testing.T) {
 	const table = `{"table":{"A":"b:1;c:2","T":"b:4"}}`
 	for range 2 { // once compared, once recognised
 		if resp := r.register(t, c); string(resp.Body) != table {
-			t.Errorf("a registration is answered with %s, want body %s", said(resp), table)
+			t.Errorf("a registration is answered with %s, want body %s", formatResponse(resp), table)
 		}
 	}
-	newer, older := one("b9", "z:1"), one("b9", "z:2")
+	newer, older := newBroker("b9", "z:1"), newBroker("b9", "z:2")
 	newer.state, older.state = 5, 4
 	newer.register(t, c)
 	if resp := call(t, c, wire.RegisterBroker, older.ext(), older.body()); resp.Code != int32(wire.Success) || string(resp.Body) != table {
 		t.Errorf("a registration that lost its place to a newer state is answered with %s, want SUCCESS and %s",
-			said(resp), table)
+			formatResponse(resp), table)
 	}
 	if body := route(t, c, "T"); strings.Contains(body, "orderTopicConf") {
 		t.Errorf("order configuration without its setting: %s", body)
@@ -344,11 +344,11 @@ func TestOrderTopics(t *testing.T) {
 		t.Errorf("order configuration that was removed: %s", body)
 	}
 	if resp := r.register(t, c); string(resp.Body) != `{"table":{}}` {
-		t.Errorf("with an empty namespace a registration is answered with %s, want an empty table", said(resp))
+		t.Errorf("with an empty namespace a registration is answered with %s, want an empty table", formatResponse(resp))
 	}
 	set(func(r *registry.Rules) { r.ReturnOrderTopicConfigToBroker = false })
 	if resp := r.register(t, c); resp.Body != nil {
-		t.Errorf("with the setting off a registration is answered with %s, want no body", said(resp))
+		t.Errorf("with the setting off a registration is answered with %s, want no body", formatResponse(resp))
 	}
 }
 
@@ -393,7 +393,7 @@ func TestUnitLists(t *testing.T) {
 	for code, want := range map[wire.RequestCode]string{
 		wire.GetUnitTopicList: `["both","unit"]`, wire.GetHasUnitSubTopicList: `["both","sub"]`, wire.GetHasUnitSubUnunitTopicList: `["sub"]`,
 	} {
-		if got := said(succeed(t, c, code, nil, nil)); got != `0 body {"topicList":`+want+`}` {
+		if got := formatResponse(succeed(t, c, code, nil, nil)); got != `0 body {"topicList":`+want+`}` {
 			t.Errorf("%v: %s, want %s", code, got, want)
 		}
 	}
@@ -415,7 +415,7 @@ func TestWritePermission(t *testing.T) {
 	}
 	step := func(code wire.RequestCode, answer, want string) {
 		t.Helper()
-		if got := said(succeed(t, c, code, fields("brokerName", "b"), nil)); got != answer {
+		if got := formatResponse(succeed(t, c, code, fields("brokerName", "b"), nil)); got != answer {
 			t.Errorf("%v: %s, want %s", code, got, answer)
 		}
 		if got := perms(); got != want {
@@ -457,6 +457,6 @@ func TestAddressesAreOpaque(t *testing.T) {
 	}
 	succeed(t, c, wire.UnregisterBroker, append(r.identity(), fields("brokerId", "0")...), nil)
 	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "T"), nil); resp.Code != int32(wire.TopicNotExist) {
-		t.Errorf("after UNREGISTER_BROKER: %s, want TOPIC_NOT_EXIST", said(resp))
+		t.Errorf("after UNREGISTER_BROKER: %s, want TOPIC_NOT_EXIST", formatResponse(resp))
 	}
 }

@@ -37,11 +37,11 @@ func (s *slowSettings) Text() []byte {
 // Shutdown answers requests that were already read, closes idle connections at once, accepts
 // no new ones, and removes no broker.
 func TestGracefulShutdown(t *testing.T) {
-	both(t, func(t *testing.T, start func(testing.TB, ...change) *bed) {
+	overPipesAndTCP(t, func(t *testing.T, start func(testing.TB, ...option) *fixture) {
 		slow := &slowSettings{settings: settings{text: "a=b\n"}, entered: make(chan struct{}), leave: make(chan struct{})}
 		b := start(t, with(func(s *remoting.Server) { s.Settings = slow }))
 		brokers, silent, busy := b.client(wire.JSONHeader), b.client(wire.JSONHeader), b.client(wire.BinaryHeader)
-		one("b1", "a:1").register(t, brokers)
+		newBroker("b1", "a:1").register(t, brokers)
 		succeed(t, silent, wire.GetAllTopicListFromNamesrv, nil, nil)
 		begun := b.client(wire.JSONHeader)
 		begun.Write(rawFrame(0, []byte(goodHead), nil)[:50])
@@ -58,9 +58,9 @@ func TestGracefulShutdown(t *testing.T) {
 		stopped := make(chan error, 1)
 		go func() { stopped <- b.srv.Shutdown(context.Background()) }()
 		for _, c := range []*nstest.Client{brokers, silent, begun} {
-			ended(t, c)
+			expectClosed(t, c)
 		}
-		if p, ok := b.ln.(*pipes); ok {
+		if p, ok := b.ln.(*pipeListener); ok {
 			<-p.closed
 		}
 		if c, err := net.Dial("tcp", b.ln.Addr().String()); err == nil {
@@ -81,12 +81,12 @@ func TestGracefulShutdown(t *testing.T) {
 				t.Fatalf("answer %d: %v, %v, want SUCCESS with opaque %d", i, resp, err, i)
 			}
 		}
-		ended(t, busy)
+		expectClosed(t, busy)
 		if err := <-stopped; err != nil {
 			t.Error(err)
 		}
 		if after := b.dump(); after != before {
-			t.Errorf("the stop changed %s, want no change", moved(before, after))
+			t.Errorf("the stop changed %s, want no change", diffDumps(before, after))
 		}
 		if n := len(b.srv.Connections()); n != 0 {
 			t.Errorf("%d connections after the stop, want 0", n)
@@ -99,7 +99,7 @@ func TestGracefulShutdown(t *testing.T) {
 func TestShutdownByDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
-		one("b1", "a:1").register(t, b.client(wire.JSONHeader))
+		newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
 		before := b.dump()
 		var stuck []*nstest.Client
 		for range 3 {
@@ -121,10 +121,10 @@ func TestShutdownByDeadline(t *testing.T) {
 			t.Errorf("it took %v, want 5s", took)
 		}
 		for _, c := range stuck {
-			ended(t, c)
+			expectClosed(t, c)
 		}
 		if after := b.dump(); after != before {
-			t.Errorf("the stop changed %s, want no change", moved(before, after))
+			t.Errorf("the stop changed %s, want no change", diffDumps(before, after))
 		}
 	})
 }
@@ -145,7 +145,7 @@ func TestShutdownEndsEveryState(t *testing.T) {
 		p[0].send(t, nil)
 		p[1].send(t, []byte("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03a"))
 		p[2].send(t, []byte(v2TCP4[:17]))
-		p[3].send(t, claimed(most, 100<<10))
+		p[3].send(t, partialFrame(most, 100<<10))
 		p[4].send(t, largeAndValid(most))
 		p[5].send(t, rawFrame(0, []byte(goodHead), nil))
 		begin := time.Now()
@@ -201,7 +201,7 @@ func TestShutdownTwiceAndBeforeServe(t *testing.T) {
 	if err := idle.Shutdown(context.Background()); err != nil {
 		t.Error(err)
 	}
-	ln := newPipes()
+	ln := newPipeListener()
 	if err := idle.Serve(ln); err != nil {
 		t.Errorf("Serve after Shutdown: %v", err)
 	}
@@ -225,14 +225,14 @@ func TestConnectionsAreDescribed(t *testing.T) {
 		}
 		broker4, client, admin, asked, beating := clients[1], clients[2], clients[3], clients[4], clients[5]
 		broker4.Version = 407
-		one("b1", "a:1").register(t, broker4)
+		newBroker("b1", "a:1").register(t, broker4)
 		client.Language, client.Version = 9, 317
 		for range 3 {
 			route(t, client, "T-b1")
 		}
 		succeed(t, admin, wire.GetAllTopicListFromNamesrv, nil, nil)
 		call(t, asked, 36, nil, nil)
-		succeed(t, beating, wire.BrokerHeartbeat, one("b1", "a:1").identity(), nil)
+		succeed(t, beating, wire.BrokerHeartbeat, newBroker("b1", "a:1").identity(), nil)
 		want := []api.Connection{
 			{RemoteAddress: "10.0.0.0:40000", Kind: "unknown"},
 			{

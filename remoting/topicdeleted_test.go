@@ -8,7 +8,7 @@ import (
 
 func TestDeletionOfATopicWithoutARouteIsReported(t *testing.T) {
 	deleted := make(chan [2]string, 1)
-	b := startPipes(t, func(b *bed) {
+	b := startPipes(t, func(b *fixture) {
 		b.srv.TopicDeleted = func(topic, cluster string) { deleted <- [2]string{topic, cluster} }
 	})
 	succeed(t, b.client(wire.JSONHeader), wire.DeleteTopicInNamesrv, fields("topic", "T", "clusterName", "c"), nil)

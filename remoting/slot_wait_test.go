@@ -9,9 +9,9 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// long is a broker with a registration so large that it waits for a slot.
-func long(name, addr string) broker {
-	r := one(name, addr)
+// newLargeBroker returns a broker with a registration so large that it waits for a slot.
+func newLargeBroker(name, addr string) broker {
+	r := newBroker(name, addr)
 	for i := range 200 {
 		r.topics = append(r.topics, topic(fmt.Sprint("Topic-", i), 4, 6))
 	}
@@ -20,13 +20,13 @@ func long(name, addr string) broker {
 
 // A broker has the full write timeout to read its response, however long its registration has
 // waited for a slot.
-func TestWaitingForATurnIsNoSlowReading(t *testing.T) {
+func TestSlotWaitDoesNotCountAsSlowReading(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		c := b.client(wire.JSONHeader)
-		one("a", "a:1").register(t, c) // over a connection that is known
+		newBroker("a", "a:1").register(t, c) // over a connection that is known
 		done := b.srv.HoldAllSlots()
-		r := long("a", "a:1")
+		r := newLargeBroker("a", "a:1")
 		if err := c.Send(wire.Request(wire.RegisterBroker, r.ext(), r.body())); err != nil {
 			t.Fatal(err)
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // Statistics can be read before the server starts and while it is starting.
-func TestAskedBeforeItServes(t *testing.T) {
+func TestStatsBeforeServe(t *testing.T) {
 	srv := &remoting.Server{Registry: registry.New(registry.Options{}), Settings: &settings{}}
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -18,26 +18,26 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// patience is the time limit for events that must happen, long enough for any machine.
-const patience = 30 * time.Second
+// waitTimeout is the time limit for events that must happen, long enough for any machine.
+const waitTimeout = 30 * time.Second
 
-// bed is a server under test with its registry, settings and log.
-type bed struct {
+// fixture is a server under test with its registry, settings and log.
+type fixture struct {
 	tb   testing.TB
 	srv  *remoting.Server
 	reg  *registry.Registry
-	log  *logbook
+	log  *logRecorder
 	conf *settings
 	ln   net.Listener
 	done chan error // what Serve returned
 }
 
-// change is an option for the server of a test.
-type change func(*bed)
+// option configures the server of a test.
+type option func(*fixture)
 
 // withRules changes the initial rules of the registry.
-func withRules(set func(*registry.Rules)) change {
-	return func(b *bed) {
+func withRules(set func(*registry.Rules)) option {
+	return func(b *fixture) {
 		rules := b.reg.Snapshot().Rules()
 		set(&rules)
 		b.reg.SetRules(rules, nil, registry.Cause{})
@@ -45,10 +45,10 @@ func withRules(set func(*registry.Rules)) change {
 }
 
 // with changes the server before it starts.
-func with(set func(*remoting.Server)) change { return func(b *bed) { set(b.srv) } }
+func with(set func(*remoting.Server)) option { return func(b *fixture) { set(b.srv) } }
 
 // startTCP runs a server on loopback until the test ends.
-func startTCP(tb testing.TB, changes ...change) *bed {
+func startTCP(tb testing.TB, changes ...option) *fixture {
 	tb.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -58,15 +58,15 @@ func startTCP(tb testing.TB, changes ...change) *bed {
 }
 
 // startPipes runs a server in memory, also in a synctest bubble.
-func startPipes(tb testing.TB, changes ...change) *bed {
+func startPipes(tb testing.TB, changes ...option) *fixture {
 	tb.Helper()
-	return start(tb, newPipes(), changes...)
+	return start(tb, newPipeListener(), changes...)
 }
 
-func start(tb testing.TB, ln net.Listener, changes ...change) *bed {
+func start(tb testing.TB, ln net.Listener, changes ...option) *fixture {
 	tb.Helper()
-	b := &bed{
-		tb: tb, reg: registry.New(registry.Options{}), log: newLogbook(),
+	b := &fixture{
+		tb: tb, reg: registry.New(registry.Options{}), log: newLogRecorder(),
 		conf: &settings{text: "listenPort=9876\n"}, ln: ln, done: make(chan error, 1),
 	}
 	b.srv = &remoting.Server{Registry: b.reg, Settings: b.conf, Log: slog.New(b.log)}
@@ -79,8 +79,8 @@ func start(tb testing.TB, ln net.Listener, changes ...change) *bed {
 }
 
 // stop shuts the server down, if that has not been done before.
-func (b *bed) stop() {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+func (b *fixture) stop() {
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := b.srv.Shutdown(ctx); err != nil {
 		b.tb.Errorf("shutdown: %v", err)
@@ -101,12 +101,12 @@ func (b *bed) stop() {
 const wantedPanic = "as the test wants it"
 
 // conn opens a connection to the server.
-func (b *bed) conn() net.Conn {
+func (b *fixture) conn() net.Conn {
 	b.tb.Helper()
-	if p, ok := b.ln.(*pipes); ok {
+	if p, ok := b.ln.(*pipeListener); ok {
 		return p.dial(nil)
 	}
-	c, err := net.DialTimeout("tcp", b.ln.Addr().String(), patience)
+	c, err := net.DialTimeout("tcp", b.ln.Addr().String(), waitTimeout)
 	if err != nil {
 		b.tb.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func (b *bed) conn() net.Conn {
 }
 
 // client connects a client that is closed when the test ends.
-func (b *bed) client(t wire.HeaderType) *nstest.Client {
+func (b *fixture) client(t wire.HeaderType) *nstest.Client {
 	b.tb.Helper()
 	c := nstest.NewClient(b.conn(), t)
 	b.tb.Cleanup(func() { c.Close() })
@@ -122,7 +122,7 @@ func (b *bed) client(t wire.HeaderType) *nstest.Client {
 }
 
 // changes subscribes to the registry until the test ends.
-func (b *bed) changes() <-chan *registry.Change {
+func (b *fixture) changes() <-chan *registry.Change {
 	_, sub := b.reg.Subscribe(1024)
 	b.tb.Cleanup(sub.Close)
 	return sub.C
@@ -131,7 +131,7 @@ func (b *bed) changes() <-chan *registry.Change {
 // await returns the next change that matches want.
 func await(tb testing.TB, c <-chan *registry.Change, want func(*registry.Change) bool) *registry.Change {
 	tb.Helper()
-	late := time.After(patience)
+	late := time.After(waitTimeout)
 	for {
 		select {
 		case ch, ok := <-c:
@@ -200,8 +200,8 @@ func succeed(tb testing.TB, c *nstest.Client, code wire.RequestCode, ext wire.Fi
 	return resp
 }
 
-// ended waits until the server has closed the connection without sending more.
-func ended(tb testing.TB, c *nstest.Client) {
+// expectClosed waits until the server has closed the connection without sending more.
+func expectClosed(tb testing.TB, c *nstest.Client) {
 	tb.Helper()
 	resp, err := c.Receive()
 	switch {
@@ -315,17 +315,19 @@ func (s *settings) Update(text []byte, cause registry.Cause) ([]string, error) {
 	return nil, nil
 }
 
-// pipes is a listener with in-memory connections.
-type pipes struct {
+// pipeListener is a listener with in-memory connections.
+type pipeListener struct {
 	conns  chan net.Conn
 	closed chan struct{}
 	once   sync.Once
 }
 
-func newPipes() *pipes { return &pipes{conns: make(chan net.Conn), closed: make(chan struct{})} }
+func newPipeListener() *pipeListener {
+	return &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}
+}
 
 // Accept returns the server's end of the next connection.
-func (p *pipes) Accept() (net.Conn, error) {
+func (p *pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-p.conns:
 		return c, nil
@@ -335,19 +337,19 @@ func (p *pipes) Accept() (net.Conn, error) {
 }
 
 // Close ends Accept.
-func (p *pipes) Close() error {
+func (p *pipeListener) Close() error {
 	p.once.Do(func() { close(p.closed) })
 	return nil
 }
 
 // Addr returns a fixed address.
-func (p *pipes) Addr() net.Addr { return pipeAddr{} }
+func (p *pipeListener) Addr() net.Addr { return pipeAddr{} }
 
 // dial connects. The server sees the given address as that of the client.
-func (p *pipes) dial(from net.Addr) net.Conn {
+func (p *pipeListener) dial(from net.Addr) net.Conn {
 	client, server := net.Pipe()
 	if from != nil {
-		server = addressed{server, from}
+		server = connWithAddr{server, from}
 	}
 	select {
 	case p.conns <- server:
@@ -357,10 +359,10 @@ func (p *pipes) dial(from net.Addr) net.Conn {
 	return client
 }
 
-func (b *bed) dialFrom(ip string) *nstest.Client {
+func (b *fixture) dialFrom(ip string) *nstest.Client {
 	b.tb.Helper()
 	from := net.TCPAddrFromAddrPort(netip.AddrPortFrom(netip.MustParseAddr(ip), 40000))
-	c := nstest.NewClient(b.ln.(*pipes).dial(from), wire.JSONHeader)
+	c := nstest.NewClient(b.ln.(*pipeListener).dial(from), wire.JSONHeader)
 	b.tb.Cleanup(func() { c.Close() })
 	return c
 }
@@ -370,10 +372,10 @@ type pipeAddr struct{}
 func (pipeAddr) Network() string { return "pipe" }
 func (pipeAddr) String() string  { return "pipe" }
 
-type addressed struct {
+type connWithAddr struct {
 	net.Conn
 	from net.Addr
 }
 
 // RemoteAddr returns the address that the test has set.
-func (a addressed) RemoteAddr() net.Addr { return a.from }
+func (a connWithAddr) RemoteAddr() net.Addr { return a.from }

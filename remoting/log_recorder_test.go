@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// logbook records log entries for tests.
-type logbook struct {
+// logRecorder records log entries for tests.
+type logRecorder struct {
 	mu      sync.Mutex
 	entries []entry
 	more    chan struct{} // closed and replaced when an entry comes
@@ -23,19 +23,19 @@ type entry struct {
 	attrs map[string]string
 }
 
-func newLogbook() *logbook { return &logbook{more: make(chan struct{})} }
+func newLogRecorder() *logRecorder { return &logRecorder{more: make(chan struct{})} }
 
 // Enabled returns true for all levels.
-func (l *logbook) Enabled(context.Context, slog.Level) bool { return true }
+func (l *logRecorder) Enabled(context.Context, slog.Level) bool { return true }
 
 // WithAttrs is not used by the package under test.
-func (l *logbook) WithAttrs([]slog.Attr) slog.Handler { return l }
+func (l *logRecorder) WithAttrs([]slog.Attr) slog.Handler { return l }
 
 // WithGroup is not used by the package under test.
-func (l *logbook) WithGroup(string) slog.Handler { return l }
+func (l *logRecorder) WithGroup(string) slog.Handler { return l }
 
 // Handle records the entry.
-func (l *logbook) Handle(_ context.Context, r slog.Record) error {
+func (l *logRecorder) Handle(_ context.Context, r slog.Record) error {
 	e := entry{level: r.Level, msg: r.Message, attrs: map[string]string{}}
 	r.Attrs(func(a slog.Attr) bool {
 		e.attrs[a.Key] = a.Value.String()
@@ -50,7 +50,7 @@ func (l *logbook) Handle(_ context.Context, r slog.Record) error {
 }
 
 // find returns the entries whose message contains part.
-func (l *logbook) find(part string) []entry {
+func (l *logRecorder) find(part string) []entry {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var found []entry
@@ -63,9 +63,9 @@ func (l *logbook) find(part string) []entry {
 }
 
 // await waits for an entry.
-func (l *logbook) await(tb testing.TB, part string) entry {
+func (l *logRecorder) await(tb testing.TB, part string) entry {
 	tb.Helper()
-	late := time.After(patience)
+	late := time.After(waitTimeout)
 	for {
 		l.mu.Lock()
 		more := l.more
@@ -82,7 +82,7 @@ func (l *logbook) await(tb testing.TB, part string) entry {
 }
 
 // wants checks all entries whose message contains part; there must be at least one.
-func (l *logbook) wants(tb testing.TB, part string, attrs ...string) {
+func (l *logRecorder) wants(tb testing.TB, part string, attrs ...string) {
 	tb.Helper()
 	found := l.find(part)
 	if len(found) == 0 {

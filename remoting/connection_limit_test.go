@@ -14,12 +14,12 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-func places(n int) change {
-	return limits(func(l *remoting.Limits) { l.Connections = n })
+func withMaxConnections(n int) option {
+	return withLimits(func(l *remoting.Limits) { l.Connections = n })
 }
 
-// connected reports whether the server has not closed the connection.
-func connected(c *nstest.Client) bool {
+// isConnected reports whether the server has not closed the connection.
+func isConnected(c *nstest.Client) bool {
 	c.Conn().SetReadDeadline(time.Now().Add(time.Millisecond))
 	defer c.Conn().SetReadDeadline(time.Time{})
 	_, err := c.Conn().Read(make([]byte, 1))
@@ -29,7 +29,7 @@ func connected(c *nstest.Client) bool {
 // A new connection replaces the one that has not been used for the longest time.
 func TestConnectionLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, places(3))
+		b := startPipes(t, withMaxConnections(3))
 		open := make([]*nstest.Client, 5)
 		for i := range open {
 			open[i] = b.dialFrom(fmt.Sprint("10.0.0.", i))
@@ -41,7 +41,7 @@ func TestConnectionLimit(t *testing.T) {
 			}
 		}
 		for i, want := range []bool{true, false, false, true, true} {
-			if got := connected(open[i]); got != want {
+			if got := isConnected(open[i]); got != want {
 				t.Errorf("connection %d is open: %v, want %v", i, got, want)
 			}
 		}
@@ -56,7 +56,7 @@ func TestConnectionLimit(t *testing.T) {
 
 // Whatever strangers do with very many connections, live brokers keep theirs, and new brokers and
 // clients are served.
-func TestStrangersTakeNoPlaces(t *testing.T) {
+func TestFloodDoesNotDisplaceConnections(t *testing.T) {
 	heartbeat := fields("clusterName", "c", "brokerName", "none", "brokerAddr", "none:1")
 	strangers := map[string]func(*testing.T, *nstest.Client){
 		"say nothing":    func(*testing.T, *nstest.Client) {},
@@ -72,11 +72,11 @@ func TestStrangersTakeNoPlaces(t *testing.T) {
 		for _, addresses := range []int{1, 2} {
 			t.Run(fmt.Sprintf("%s from %d", name, addresses), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					b := startPipes(t, places(40), withBalancer(), withTLS())
+					b := startPipes(t, withMaxConnections(40), withBalancer(), withTLS())
 					var live, clients []*nstest.Client
 					for i := range 5 {
 						c := b.dialFrom(fmt.Sprint("10.0.1.", i))
-						one(fmt.Sprint("b", i), fmt.Sprint(i, ":1")).register(t, c)
+						newBroker(fmt.Sprint("b", i), fmt.Sprint(i, ":1")).register(t, c)
 						live = append(live, c)
 						clients = append(clients, b.dialFrom(fmt.Sprint("10.0.2.", i)))
 						route(t, clients[i], "T-b0")
@@ -89,7 +89,7 @@ func TestStrangersTakeNoPlaces(t *testing.T) {
 							for n := range 40 {
 								b.dialFrom(fmt.Sprint("10.0.0.", n%addresses))
 							}
-							one(fmt.Sprint("new", i), fmt.Sprint("new", i, ":1")).register(t, c)
+							newBroker(fmt.Sprint("new", i), fmt.Sprint("new", i, ":1")).register(t, c)
 							live = append(live, c)
 						}
 					}
@@ -106,34 +106,34 @@ func TestStrangersTakeNoPlaces(t *testing.T) {
 
 // Not even strangers from very many addresses take the place of a broker that has connected and may
 // register.
-func TestListedBrokersKeepTheirPlaces(t *testing.T) {
+func TestListedBrokersKeepTheirConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, protected(false), places(10))
+		b := startPipes(t, withAllowlists(false), withMaxConnections(10))
 		c := b.dialFrom(listed)
 		time.Sleep(time.Second)
 		for i := range 200 {
 			succeed(t, b.dialFrom(fmt.Sprint("192.0.2.", i)), wire.GetBrokerClusterInfo, nil, nil)
 		}
-		one("b", "10.0.0.1:1").register(t, c)
+		newBroker("b", "10.0.0.1:1").register(t, c)
 	})
 }
 
 // With a live broker on every connection, no other one is accepted.
 func TestOnlyLiveBrokers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, places(3))
+		b := startPipes(t, withMaxConnections(3))
 		var live []*nstest.Client
 		for i := range 3 {
 			live = append(live, b.dialFrom("10.0.0.1"))
-			one(fmt.Sprint("b", i), fmt.Sprint(i, ":1")).register(t, live[i])
+			newBroker(fmt.Sprint("b", i), fmt.Sprint(i, ":1")).register(t, live[i])
 		}
-		if connected(b.dialFrom("10.0.0.2")) {
+		if isConnected(b.dialFrom("10.0.0.2")) {
 			t.Error("a fourth connection is accepted, want it refused")
 		}
-		succeed(t, live[1], wire.UnregisterBroker, append(one("b1", "1:1").identity(), fields("brokerId", "0")...), nil)
+		succeed(t, live[1], wire.UnregisterBroker, append(newBroker("b1", "1:1").identity(), fields("brokerId", "0")...), nil)
 		route(t, b.dialFrom("10.0.0.2"), "T-b0")
 		for i, want := range []bool{true, false, true} {
-			if got := connected(live[i]); got != want {
+			if got := isConnected(live[i]); got != want {
 				t.Errorf("connection %d is open: %v, want %v", i, got, want)
 			}
 		}
@@ -147,20 +147,20 @@ func TestNobodyIsIdleAfterAPause(t *testing.T) {
 		const idle = 10 * time.Second
 		b := startPipes(t, newIdleLimit(idle).change(), withBalancer())
 		c := b.client(wire.JSONHeader)
-		one("b1", "a:1").register(t, c)
+		newBroker("b1", "a:1").register(t, c)
 		b.reg.Running(time.Second)
 		time.Sleep(idle) // without a sign that the process runs
 		synctest.Wait()
-		if !connected(c) {
+		if !isConnected(c) {
 			t.Fatal("closed after a pause, want the connection open")
 		}
 		b.reg.Running(24 * time.Hour)
 		time.Sleep(idle)
 		synctest.Wait()
-		succeed(t, c, wire.BrokerHeartbeat, one("b1", "a:1").identity(), nil)
+		succeed(t, c, wire.BrokerHeartbeat, newBroker("b1", "a:1").identity(), nil)
 		time.Sleep(idle)
 		synctest.Wait()
-		if connected(c) || b.reg.Snapshot().Live("c", "a:1") != nil {
+		if isConnected(c) || b.reg.Snapshot().Live("c", "a:1") != nil {
 			t.Error("an idle connection stays open")
 		}
 	})
@@ -179,9 +179,9 @@ func TestBrokerThatClosesBeforeItsResponseLeaves(t *testing.T) {
 			plain := b.conn()
 			c := nstest.NewClient(plain, wire.JSONHeader)
 			if name != "plain" {
-				c = encrypted(t, plain)
+				c = newTLSClient(t, plain)
 			}
-			r := one("b1", "a:1")
+			r := newBroker("b1", "a:1")
 			for i := range 200 { // so many that it waits for a slot
 				r.topics = append(r.topics, topic(fmt.Sprint("a-topic-with-a-long-name-", i), 4, 6))
 			}
@@ -193,7 +193,7 @@ func TestBrokerThatClosesBeforeItsResponseLeaves(t *testing.T) {
 			}
 			end(plain, c)
 			done()
-			for late := time.Now().Add(patience); b.srv.Open() > 0; time.Sleep(time.Millisecond) {
+			for late := time.Now().Add(waitTimeout); b.srv.Open() > 0; time.Sleep(time.Millisecond) {
 				if time.Now().After(late) {
 					t.Fatal("the connection does not end")
 				}
@@ -209,7 +209,7 @@ func TestBrokerThatWasCutShortStaysOnlyIfTheServerClosed(t *testing.T) {
 	for name, end := range map[string]func(*testing.T, *nstest.Client){
 		"gives up": func(_ *testing.T, c *nstest.Client) { c.Close() },
 		"stalls while memory is short": func(t *testing.T, c *nstest.Client) {
-			if time.Sleep(10 * time.Second); connected(c) {
+			if time.Sleep(10 * time.Second); isConnected(c) {
 				t.Error("it is still connected, so this test proves nothing")
 			}
 		},
@@ -217,10 +217,10 @@ func TestBrokerThatWasCutShortStaysOnlyIfTheServerClosed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b := startPipes(t, withMemory())
-				c, r := b.client(wire.JSONHeader), one("b1", "a:1")
+				c, r := b.client(wire.JSONHeader), newBroker("b1", "a:1")
 				r.register(t, c)
 				for _, p := range b.tapsFrom(t, 10, "10.0.0.1") {
-					p.send(t, claimed(most, most-1))
+					p.send(t, partialFrame(most, most-1))
 				}
 				frame, err := wire.Request(wire.RegisterBroker, r.ext(), r.body()).AppendTo(nil, wire.JSONHeader)
 				if err != nil {

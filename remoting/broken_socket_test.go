@@ -45,10 +45,10 @@ func TestBrokenSockets(t *testing.T) {
 		{"reset after the request", func(c net.Conn) net.Conn { return faultnet.Cut(c, len(whole), faultnet.Reset) }, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bed := startTCP(t)
-			control := bed.client(wire.JSONHeader)
+			fx := startTCP(t)
+			control := fx.client(wire.JSONHeader)
 			succeed(t, control, wire.GetBrokerClusterInfo, nil, nil)
-			raw := bed.conn()
+			raw := fx.conn()
 			defer raw.Close()
 			broken := c.wrap(raw)
 			if _, err := broken.Write(whole); err != nil && !errors.Is(err, faultnet.ErrCut) {
@@ -62,15 +62,15 @@ func TestBrokenSockets(t *testing.T) {
 			}
 			if !c.stays {
 				// The goroutine of the connection has ended when the server has one connection less.
-				for bed.srv.Stats.Accepted.Load() < 2 || bed.srv.Open() > 1 {
+				for fx.srv.Stats.Accepted.Load() < 2 || fx.srv.Open() > 1 {
 					time.Sleep(time.Millisecond)
 				}
 			}
-			if l := bed.reg.Snapshot().Live("c", b.addr); (l != nil) != c.stays {
+			if l := fx.reg.Snapshot().Live("c", b.addr); (l != nil) != c.stays {
 				t.Errorf("registered: %v, want registered: %t", l, c.stays)
 			}
 			if c.answered && !c.stays {
-				raw.SetReadDeadline(time.Now().Add(patience))
+				raw.SetReadDeadline(time.Now().Add(waitTimeout))
 				if _, err := raw.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 					t.Errorf("read after a half-close: %v, want EOF", err)
 				}
@@ -83,10 +83,10 @@ func TestBrokenSockets(t *testing.T) {
 // TestStalledSocket pauses in the middle of a registration: others are served meanwhile, and
 // it takes effect when the rest has arrived.
 func TestStalledSocket(t *testing.T) {
-	bed := startTCP(t)
-	changes := bed.changes()
+	fx := startTCP(t)
+	changes := fx.changes()
 	b := broker{cluster: "c", name: "b", addr: "10.0.0.1:10911", topics: topics("T1", "T2"), counter: 1}
-	stalled := faultnet.Stall(bed.conn(), 100)
+	stalled := faultnet.Stall(fx.conn(), 100)
 	defer stalled.Close()
 	broken := nstest.NewClient(stalled, wire.JSONHeader)
 	done := make(chan error, 1)
@@ -96,15 +96,15 @@ func TestStalledSocket(t *testing.T) {
 	}()
 	<-stalled.Reached()
 	other := broker{cluster: "c", name: "other", addr: "10.0.0.2:10911", topics: topics("T1", "T2"), counter: 1}
-	other.register(t, bed.client(wire.JSONHeader))
-	if bed.reg.Snapshot().Live("c", b.addr) != nil {
+	other.register(t, fx.client(wire.JSONHeader))
+	if fx.reg.Snapshot().Live("c", b.addr) != nil {
 		t.Error("the broker is registered, want a partial registration ignored")
 	}
 	stalled.Resume()
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	if bed.reg.Snapshot().Live("c", b.addr) == nil {
+	if fx.reg.Snapshot().Live("c", b.addr) == nil {
 		t.Error("the registration is missing")
 	}
 	stalled.Close()

@@ -14,9 +14,9 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// bulky is a broker whose registration has more than 100 KB.
-func bulky(name, addr string) broker {
-	r := one(name, addr)
+// newBulkyBroker returns a broker whose registration has more than 100 KB.
+func newBulkyBroker(name, addr string) broker {
+	r := newBroker(name, addr)
 	for i := range 1000 {
 		r.topics = append(r.topics, topic(fmt.Sprint("a-topic-with-a-name-of-some-length-", i), 8, 6))
 	}
@@ -41,18 +41,18 @@ func TestStalledRegistrations(t *testing.T) {
 	nstest.Slow(t, "sends many large requests")
 	for _, have := range []int{70 << 10, most - 1} {
 		synctest.Test(t, func(t *testing.T) {
-			b := startPipes(t, limits(func(l *remoting.Limits) { l.Memory = 16 * smallFrame }))
-			live, c := bulky("live", "a:1"), b.dialFrom("10.9.0.1")
+			b := startPipes(t, withLimits(func(l *remoting.Limits) { l.Memory = 16 * smallFrame }))
+			live, c := newBulkyBroker("live", "a:1"), b.dialFrom("10.9.0.1")
 			live.register(t, c)
 			stalled := b.tapsFrom(t, 300, "10.0.0.1")
 			for _, p := range stalled {
-				p.send(t, claimed(most, have))
+				p.send(t, partialFrame(most, have))
 			}
 			if used := b.srv.MemoryUsed(); used > 20*smallFrame {
 				t.Errorf("%d bytes are used, want at most %d", used, 20*smallFrame)
 			}
 			live.registersSoon(t, c, 0)
-			fresh := bulky("new", "a:2")
+			fresh := newBulkyBroker("new", "a:2")
 			fresh.registersSoon(t, b.dialFrom("10.9.0.2"), 10*time.Second)
 			time.Sleep(100 * time.Second)
 			live.registersSoon(t, c, 0)
@@ -71,15 +71,15 @@ func TestStalledRegistrations(t *testing.T) {
 
 // The body takes no memory if the sender has no right to send the request, or if the request has no
 // use for a body. The connection goes on after it.
-func TestBodiesWithoutUse(t *testing.T) {
+func TestUnusedBodiesAreDiscarded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := startPipes(t, protected(false), withMemory())
+		b := startPipes(t, withAllowlists(false), withMemory())
 		for name, head := range map[string]string{
 			"refused": registerHead, "unknown": goodHead, "invalid": "{",
 			"a list": `{"code":106,"flag":0,"language":"JAVA","opaque":424242,"version":513}`,
 		} {
 			frame := rawFrame(0, []byte(head), bytes.Repeat([]byte("x"), most))
-			p := newTap(b.ln.(*pipes).dial(nil))
+			p := newRecordingClient(b.ln.(*pipeListener).dial(nil))
 			defer p.close()
 			wantAnswers(t, name, p, frame[:most-100], 0)
 			if used := b.srv.MemoryUsed(); used > 64<<10 {
@@ -102,9 +102,9 @@ func TestBodiesWithoutUse(t *testing.T) {
 func TestUnreadResponses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withMemory())
-		live, c := bulky("live", "a:1"), b.dialFrom("10.9.0.1")
+		live, c := newBulkyBroker("live", "a:1"), b.dialFrom("10.9.0.1")
 		for range 2 {
-			live.topics = append(live.topics, bulky("", "").topics...)
+			live.topics = append(live.topics, newBulkyBroker("", "").topics...)
 		}
 		for i := range live.topics {
 			live.topics[i].Name += fmt.Sprint("-", i)
@@ -143,7 +143,7 @@ func TestUnreadResponses(t *testing.T) {
 func TestManyUnreadResponses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withMemory())
-		live, c := one("live", "a:1"), b.dialFrom("10.9.0.1")
+		live, c := newBroker("live", "a:1"), b.dialFrom("10.9.0.1")
 		live.register(t, c)
 		var batch []byte
 		for range 90 {
@@ -187,12 +187,12 @@ func TestLongHeaders(t *testing.T) {
 func TestSlotsByRank(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
-		live, c := long("live", "a:1"), b.client(wire.JSONHeader)
+		live, c := newLargeBroker("live", "a:1"), b.client(wire.JSONHeader)
 		live.register(t, c)
 		changes := b.changes()
 		done := b.srv.HoldAllSlots()
 		for i := range 5 {
-			r, other := long(fmt.Sprint("new", i), fmt.Sprint("b:", i)), b.client(wire.JSONHeader)
+			r, other := newLargeBroker(fmt.Sprint("new", i), fmt.Sprint("b:", i)), b.client(wire.JSONHeader)
 			if err := other.Send(wire.Request(wire.RegisterBroker, r.ext(), r.body())); err != nil {
 				t.Fatal(err)
 			}
@@ -215,7 +215,7 @@ func TestSlotsByRank(t *testing.T) {
 func TestNoMemoryForMoreTopics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
-		live, c := one("live", "a:1"), b.client(wire.JSONHeader)
+		live, c := newBroker("live", "a:1"), b.client(wire.JSONHeader)
 		live.register(t, c)
 		more := func(used int64) wire.ResponseCode {
 			t.Helper()
@@ -224,12 +224,12 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 			live.topics = append(live.topics, topic(fmt.Sprint("new-", live.counter), 4, 6))
 			return wire.ResponseCode(call(t, c, wire.RegisterBroker, live.ext(), live.body()).Code)
 		}
-		fresh, other := one("new", "a:2"), b.client(wire.JSONHeader)
+		fresh, other := newBroker("new", "a:2"), b.client(wire.JSONHeader)
 		if code := more(55 << 20); code != wire.Success {
 			t.Errorf("a live broker gets %v, want SUCCESS", code)
 		}
 		if resp := call(t, other, wire.RegisterBroker, fresh.ext(), fresh.body()); resp.Code != int32(wire.SystemBusy) {
-			t.Errorf("a new broker gets %s, want SYSTEM_BUSY", said(resp))
+			t.Errorf("a new broker gets %s, want SYSTEM_BUSY", formatResponse(resp))
 		}
 		for range 10 {
 			time.Sleep(time.Minute)
@@ -252,7 +252,7 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		deflated := nstest.DeflatedRegister(many, wire.V5_5_0)
 		b.srv.SetHeap(48<<20, 100<<20)
 		if resp := call(t, b.client(wire.JSONHeader), wire.RegisterBroker, fresh.ext(), deflated); resp.Code != int32(wire.SystemBusy) {
-			t.Errorf("10,000 topics in %d bytes get %s, want SYSTEM_BUSY", len(deflated), said(resp))
+			t.Errorf("10,000 topics in %d bytes get %s, want SYSTEM_BUSY", len(deflated), formatResponse(resp))
 		}
 	})
 }
