@@ -32,7 +32,7 @@ func withAdvertiseTo(networks ...string) option {
 	})
 }
 
-// secondPort returns a fx whose clients connect to a second port of the same server.
+// secondPort returns a fixture whose clients connect to a second port of the same server.
 func (b *fixture) secondPort() *fixture {
 	second := *b
 	second.ln, second.done = newPipeListener(), make(chan error, 1)

@@ -17,7 +17,7 @@ const (
 	clusterInfo = `{"brokerAddrTable":{"b1":{"brokerAddrs":{0:"a0:1",1:"a1:1"},"brokerName":"b1","cluster":"c1","enableActingMaster":false},"b2":{"brokerAddrs":{0:"a2:1"},"brokerName":"b2","cluster":"c2","enableActingMaster":false,"zoneName":"z9"}},"clusterAddrTable":{"c1":["b1"],"c2":["b2"]}}`
 )
 
-// codeCases has the response to each request in theState and in an empty registry: code,
+// codeCases has the response to each request after setupRequests and in an empty registry: code,
 // remark, fields ({} for an empty set), body.
 var codeCases = []struct {
 	code    wire.RequestCode

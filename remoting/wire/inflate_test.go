@@ -38,7 +38,7 @@ func TestInflateTextAtBoundaries(t *testing.T) {
 	}
 }
 
-// oversizedBodies returns bodies that inflate past maxInflated, padded to at least 1 MiB.
+// oversizedBodies returns bodies that inflate past defaultMaxInflated, padded to at least 1 MiB.
 func oversizedBodies() map[string][]byte {
 	const count = 1 << 20
 	topics := new(stream).entry(compressedVersion).count(count)
