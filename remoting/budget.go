@@ -290,7 +290,8 @@ func (b *budget) closeStalled() {
 		totalBytes, elapsed := c.conn.bytesTransferred(), now.Sub(c.checkedAt)
 		minRate := max(smallBufferSize, float64(c.pendingBytes)/brokerRegisterTimeout.Seconds()) // bytes per second
 		switch {
-		case c.checkedAt.IsZero(), c.isQueued, elapsed > 5*stallCheckInterval: // restart the measurement; a long gap may be a process pause
+		case c.checkedAt.IsZero(), c.isQueued, elapsed > 5*stallCheckInterval:
+			// Only restart the measurement. After a long gap, this process may have been paused.
 		case elapsed < stallCheckInterval*time.Duration(rankCount-c.rank):
 			continue
 		case c.rank >= exhaustedRank && float64(totalBytes-c.bytesAtCheck) < minRate*elapsed.Seconds():

@@ -191,7 +191,7 @@ func (c *conn) updateDeadline() error {
 	if idle := c.srv.idleTimeout(); idle > 0 {
 		idleDeadline := c.lastActivity().Add(idle)
 		if !idleDeadline.After(now) {
-			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idle) // time during which this process was paused is not idle time
+			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idle) // a pause of this process is not idle time
 		}
 		if !idleDeadline.After(now) {
 			return errIdle
