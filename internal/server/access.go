@@ -14,7 +14,7 @@ import (
 // accessLists returns the allow lists of the remoting port. Settings can be changed only from this
 // machine and from the addresses of administrators.
 func accessLists(c *config.Access) remoting.Access {
-	a := remoting.Access{LogOnly: c.Protection == "log", Settings: prefixes([]string{"127.0.0.0/8", "::1"})}
+	a := remoting.Access{LogOnly: c.Protection == "log", Settings: parsePrefixes([]string{"127.0.0.0/8", "::1"})}
 	if c.Protection == "off" {
 		return a
 	}
@@ -22,25 +22,25 @@ func accessLists(c *config.Access) remoting.Access {
 	if len(admins) == 0 {
 		admins = c.Brokers // what administrators send can do more harm
 	}
-	a.Lists = map[remoting.Sender][]netip.Prefix{remoting.Brokers: prefixes(c.Brokers), remoting.Admins: prefixes(admins)}
+	a.Lists = map[remoting.Sender][]netip.Prefix{remoting.Brokers: parsePrefixes(c.Brokers), remoting.Admins: parsePrefixes(admins)}
 	a.Settings = append(a.Settings, a.Lists[remoting.Admins]...)
 	return a
 }
 
-func prefixes(texts []string) []netip.Prefix { return share.Prefixes(texts) }
+func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts) }
 
 // collectDenials exports what the address lists and the guard did not allow.
 func (n *node) collectDenials(to chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
-	settings := stats.DeniedSettings.Load() // before the sum that contains it
-	unlisted := map[string]uint64{
+	deniedSettings := stats.DeniedSettings.Load() // before the sum that contains it
+	unlistedByClass := map[string]uint64{
 		"broker": stats.Denied[remoting.Brokers].Load(),
-		"admin":  stats.Denied[remoting.Admins].Load() - settings,
-		"config": settings,
+		"admin":  stats.Denied[remoting.Admins].Load() - deniedSettings,
+		"config": deniedSettings,
 	}
-	n.tuning.guardDenials(func(class, reason string, count uint64) {
+	n.tuning.reportLegacyDenials(func(class, reason string, count uint64) {
 		if reason == "unlisted" {
-			count += unlisted[class]
+			count += unlistedByClass[class]
 		}
 		sender := class
 		if class == "config" {

@@ -16,22 +16,22 @@ import (
 // URL returns the URL of a server with these settings as seen from its own machine, or "" if it
 // does not serve HTTP.
 func URL(c *config.Config) string {
-	if c.HTTP.Listen == "" || openToNetwork(c) {
+	if c.HTTP.Listen == "" || isExposedWithoutAuth(c) {
 		return ""
 	}
 	scheme := "http"
 	if c.HTTP.CertFile != "" {
 		scheme = "https"
 	}
-	return scheme + "://" + reachable(c.HTTP.Listen) + c.HTTP.BasePath
+	return scheme + "://" + dialAddr(c.HTTP.Listen) + c.HTTP.BasePath
 }
 
 // RemotingAddr returns the address of the remoting port as seen from the server's own machine.
-func RemotingAddr(c *config.Config) string { return reachable(listenAddr(c)) }
+func RemotingAddr(c *config.Config) string { return dialAddr(remotingListenAddr(c)) }
 
-// reachable turns a listen address into one to connect to: a server that listens on all addresses
+// dialAddr turns a listen address into one to connect to: a server that listens on all addresses
 // can be reached at 127.0.0.1.
-func reachable(listen string) string {
+func dialAddr(listen string) string {
 	host, port, _ := net.SplitHostPort(listen)
 	if host == "" || host == "0.0.0.0" || host == "::" {
 		host = "127.0.0.1"
@@ -39,38 +39,38 @@ func reachable(listen string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// addresses returns where brokers and clients reach the remoting port. A caller who reached HTTP at
+// remotingAddresses returns where brokers and clients reach the remoting port. A caller who reached HTTP at
 // its own port, web, by a name of this machine can use that name here, too.
-func addresses(c *config.Config, web, caller string) api.Addresses {
-	out := api.Addresses{Local: RemotingAddr(c)}
-	if loopback(listenAddr(c)) {
-		return out
+func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addresses {
+	addrs := api.Addresses{Local: RemotingAddr(c)}
+	if isLoopback(remotingListenAddr(c)) {
+		return addrs
 	}
-	if own := ownAddrs(c); len(own) > 0 {
-		out.Remote = own[0]
-		return out
+	if configuredAddrs := configuredSelfAddrs(c); len(configuredAddrs) > 0 {
+		addrs.Remote = configuredAddrs[0]
+		return addrs
 	}
-	host, port, _ := net.SplitHostPort(caller)
-	if host == "" || loopback(caller) || !strings.HasSuffix(web, ":"+port) {
-		host = outward("192.0.2.1:9", "[2001:db8::1]:9") // reserved for documentation
+	host, port, _ := net.SplitHostPort(requestHost)
+	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
+		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // reserved for documentation
 	}
 	if host != "" {
-		out.Remote = net.JoinHostPort(host, strconv.Itoa(c.ListenPort))
+		addrs.Remote = net.JoinHostPort(host, strconv.Itoa(c.ListenPort))
 	}
-	return out
+	return addrs
 }
 
-// outward returns the address from which this machine connects to the first of these addresses that
+// outboundIP returns the address from which this machine connects to the first of these addresses that
 // it has a route to. Without any it returns an address in a network without a way out, or "".
-func outward(somewhere ...string) string {
-	for _, addr := range somewhere {
+func outboundIP(destinations ...string) string {
+	for _, addr := range destinations {
 		if c, err := net.Dial("udp", addr); err == nil { //nolint:noctx // sends nothing
 			defer c.Close()
 			return c.LocalAddr().(*net.UDPAddr).IP.String()
 		}
 	}
-	own, _ := net.InterfaceAddrs()
-	for _, a := range own {
+	interfaceAddrs, _ := net.InterfaceAddrs()
+	for _, a := range interfaceAddrs {
 		if n, ok := a.(*net.IPNet); ok && n.IP.IsGlobalUnicast() {
 			return n.IP.String()
 		}
@@ -78,13 +78,13 @@ func outward(somewhere ...string) string {
 	return ""
 }
 
-// listenAddr returns the listen address of the remoting port.
-func listenAddr(c *config.Config) string {
+// remotingListenAddr returns the listen address of the remoting port.
+func remotingListenAddr(c *config.Config) string {
 	return net.JoinHostPort(strings.Trim(c.BindAddress, "[]"), strconv.Itoa(c.ListenPort))
 }
 
-// adminToken is the name, in dataDir, of the file with the token created at the first start.
-const adminToken = "admin-token"
+// adminTokenFileName is the name, in dataDir, of the file with the token created at the first start.
+const adminTokenFileName = "admin-token"
 
 // AdminTokenFile returns the file with the token that a server creates at its first start, or ""
 // if the settings name credential files, which replace it.
@@ -92,20 +92,20 @@ func AdminTokenFile(c *config.Config) string {
 	if hasCredentials(c) {
 		return ""
 	}
-	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminToken)) // for callers in other directories
+	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminTokenFileName)) // for callers in other directories
 	return file
 }
 
-// linkCommand returns the command that prints a link to sign in to this server. It works for every
+// signInCommand returns the command that prints a link to sign in to this server. It works for every
 // user of this machine who may read the token, also beside other servers.
-func linkCommand(c *config.Config) string {
+func signInCommand(c *config.Config) string {
 	words := []string{"fingerpost", "ui"}
 	if _, err := exec.LookPath(words[0]); err != nil {
 		words[0], _ = os.Executable() // started with go run, for example
 	}
 	home, _ := os.UserHomeDir()
-	if at := URL(c); at != "http://127.0.0.1:8876" || c.DataDir != filepath.Join(home, ".local/state/fingerpost") {
-		words = append(words, "-s", at)
+	if serverURL := URL(c); serverURL != "http://127.0.0.1:8876" || c.DataDir != filepath.Join(home, ".local/state/fingerpost") {
+		words = append(words, "-s", serverURL)
 		if file := AdminTokenFile(c); file != "" {
 			words = append(words, "--token-file", file)
 		}

@@ -14,7 +14,7 @@ func TestReachable(t *testing.T) {
 		"127.0.0.1:8876": "127.0.0.1:8876", "0.0.0.0:8876": "127.0.0.1:8876", ":8876": "127.0.0.1:8876", "[::]:8876": "127.0.0.1:8876",
 		"[::1]:1": "[::1]:1", "names.example:80": "names.example:80", "10.0.0.1:1": "10.0.0.1:1",
 	} {
-		if got := reachable(listen); got != want {
+		if got := dialAddr(listen); got != want {
 			t.Errorf("%s: %s, want %s", listen, got, want)
 		}
 	}
@@ -41,9 +41,9 @@ func TestBaseURL(t *testing.T) {
 
 // The address for others is one that they can reach.
 func TestAddresses(t *testing.T) {
-	out := outward("192.0.2.1:9", "[2001:db8::1]:9")
-	if out == "" != (outward() == "") {
-		t.Errorf("%q with a default route, %q without", out, outward())
+	out := outboundIP("192.0.2.1:9", "[2001:db8::1]:9")
+	if out == "" != (outboundIP() == "") {
+		t.Errorf("%q with a default route, %q without", out, outboundIP())
 	}
 	if out != "" {
 		out = net.JoinHostPort(out, "9876")
@@ -63,7 +63,7 @@ func TestAddresses(t *testing.T) {
 	} {
 		cfg := config.Default("", "")
 		cfg.BindAddress, cfg.HTTP.NSAddrSelf = c.bind, c.self
-		if got := addresses(&cfg, "0.0.0.0:8876", c.caller); got != c.want {
+		if got := remotingAddresses(&cfg, "0.0.0.0:8876", c.caller); got != c.want {
 			t.Errorf("%+v: %+v", c, got)
 		}
 	}
@@ -79,26 +79,26 @@ func TestLinkCommand(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := linkCommand(&c), own+" ui"; got != want {
+	if got, want := signInCommand(&c), own+" ui"; got != want {
 		t.Errorf("not installed: %s, want %s", got, want)
 	}
 	if err := os.WriteFile(path+"/fingerpost", nil, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if got := linkCommand(&c); got != "fingerpost ui" {
+	if got := signInCommand(&c); got != "fingerpost ui" {
 		t.Errorf("got %s", got)
 	}
 	c.HTTP.Listen = "127.0.0.1:8877"
-	if got, want := linkCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+AdminTokenFile(&c); got != want {
+	if got, want := signInCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+AdminTokenFile(&c); got != want {
 		t.Errorf("a second server: %s, want %s", got, want)
 	}
 	t.Chdir(home)
 	c.DataDir = "lab"
-	if got, want := linkCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+home+"/lab/admin-token"; got != want {
+	if got, want := signInCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+home+"/lab/admin-token"; got != want {
 		t.Errorf("from another directory: %s, want %s", got, want)
 	}
 	c = config.Default("/var/lib/fingerpost", "/var/lib")
-	if got, want := linkCommand(&c), "fingerpost ui -s http://127.0.0.1:8876 --token-file /var/lib/fingerpost/admin-token"; got != want {
+	if got, want := signInCommand(&c), "fingerpost ui -s http://127.0.0.1:8876 --token-file /var/lib/fingerpost/admin-token"; got != want {
 		t.Errorf("a service: %s, want %s", got, want)
 	}
 }

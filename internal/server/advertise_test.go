@@ -22,7 +22,7 @@ func (s *liveServer) secondPort() *liveServer {
 	return &other
 }
 
-func (s *liveServer) advertises(addr string) {
+func (s *liveServer) expectAdvertisedAddr(addr string) {
 	s.t.Helper()
 	resp, err := nstest.Must(s.dial().Call(wire.GetBrokerClusterInfo, nil, nil))
 	s.must(err)
@@ -41,17 +41,17 @@ func TestAdvertiseRulesChangeWhileRunning(t *testing.T) {
 	if body := s.request("PATCH", "/api/v1/config", `{"advertise.addresses":"*=new:1,a=b:0"}`, 400); !strings.Contains(body, "a=b:0") {
 		t.Errorf("the rule is not named: %s", body)
 	}
-	if code := update(t, s.remoting, "advertise.addresses=*=new:1"); code != int32(wire.NoPermission) {
+	if code := updateSettings(t, s.remoting, "advertise.addresses=*=new:1"); code != int32(wire.NoPermission) {
 		t.Errorf("318 got code %d", code)
 	}
-	outside.advertises("old:1")
+	outside.expectAdvertisedAddr("old:1")
 
 	s.request("PATCH", "/api/v1/config", `{"advertise.addresses":"*=new:1"}`, 200)
-	outside.advertises("new:1")
-	s.advertises(broker.Addr())
+	outside.expectAdvertisedAddr("new:1")
+	s.expectAdvertisedAddr(broker.Addr())
 
 	s.request("PATCH", "/api/v1/config", `{"advertise.addresses":""}`, 200)
-	outside.advertises(broker.Addr())
+	outside.expectAdvertisedAddr(broker.Addr())
 	s.log.Line(t, "advertise.addresses is empty, so the callers of advertise.listen and advertise.clients get registered addresses")
 }
 
@@ -84,7 +84,7 @@ func TestAdvertisePortDrainsAndStops(t *testing.T) {
 
 func TestAdvertisePortInUse(t *testing.T) {
 	t.Parallel()
-	_, err := second(t, t.TempDir(), map[string]string{"advertise.listen": startLive(t, nil).remoting})
+	_, err := startSecondServer(t, t.TempDir(), map[string]string{"advertise.listen": startLive(t, nil).remoting})
 	if err == nil || !strings.Contains(err.Error(), "set advertise.listen") {
 		t.Errorf("got %v", err)
 	}
@@ -113,7 +113,7 @@ func startAdvertisingToLoopback(t *testing.T, brokerAddr, addr string) (*liveSer
 	broker.Topic("U", 4)
 	_, err := nstest.Must(broker.Register())
 	s.must(err)
-	s.advertises(addr)
+	s.expectAdvertisedAddr(addr)
 	return s, broker
 }
 

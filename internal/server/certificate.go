@@ -18,9 +18,9 @@ import (
 
 // certificate is the certificate of a port. It is read again when its files change.
 type certificate struct {
-	listener string // the metrics' label
-	file     string
-	files    *reload.Files[*tls.Config]
+	listener  string // the metrics' label
+	file      string
+	tlsConfig *reload.Files[*tls.Config]
 }
 
 // tlsVersions are the values of http.tls.minVersion.
@@ -28,40 +28,40 @@ var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionT
 
 // newCertificate reads a certificate and its key and, if trust is not empty, the authorities that
 // sign clients' certificates. All other TLS settings are those of base.
-func newCertificate(listener string, log *slog.Logger, base *tls.Config, cert, key, trust string) (*certificate, error) {
+func newCertificate(listener string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string) (*certificate, error) {
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
 		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)
-		pair, err := readKeyPair(cert, key)
+		pair, err := readKeyPair(certFile, keyFile)
 		if err != nil {
-			return nil, fmt.Errorf("certificate %s with key %s: %w", cert, key, err)
+			return nil, fmt.Errorf("certificate %s with key %s: %w", certFile, keyFile, err)
 		}
-		if err := checkSuites(conf, pair); err != nil {
-			return nil, fmt.Errorf("certificate %s: %w", cert, err)
+		if err := checkCipherSuites(conf, pair); err != nil {
+			return nil, fmt.Errorf("certificate %s: %w", certFile, err)
 		}
 		conf.Certificates = []tls.Certificate{pair}
-		if trust != "" {
-			conf.ClientCAs, err = certPool(trust)
+		if clientCAFile != "" {
+			conf.ClientCAs, err = readCertPool(clientCAFile)
 		}
 		return conf, err
 	}
-	files, err := reload.New("the certificate of "+listener, log, read, cert, key, trust)
-	return &certificate{listener, cert, files}, err
+	files, err := reload.New("the certificate of "+listener, log, read, certFile, keyFile, clientCAFile)
+	return &certificate{listener, certFile, files}, err
 }
 
-// checkSuites returns an error if no handshake is possible with this key: in TLS 1.2, each cipher suite
+// checkCipherSuites returns an error if no handshake is possible with this key: in TLS 1.2, each cipher suite
 // needs one kind of key.
-func checkSuites(conf *tls.Config, pair tls.Certificate) error {
+func checkCipherSuites(conf *tls.Config, pair tls.Certificate) error {
 	if conf.CipherSuites == nil || conf.MaxVersion != tls.VersionTLS12 {
 		return nil
 	}
-	kind := "ECDSA"
+	keyType := "ECDSA"
 	if _, isRSA := pair.PrivateKey.(*rsa.PrivateKey); isRSA {
-		kind = "RSA"
+		keyType = "RSA"
 	}
-	fits := func(id uint16) bool { return strings.Contains(tls.CipherSuiteName(id), "_"+kind+"_") }
-	if !slices.ContainsFunc(conf.CipherSuites, fits) {
-		return fmt.Errorf("tls.ciphers has no cipher suite for its key: add one such as TLS_ECDHE_%s_WITH_AES_128_GCM_SHA256", kind)
+	matchesKey := func(id uint16) bool { return strings.Contains(tls.CipherSuiteName(id), "_"+keyType+"_") }
+	if !slices.ContainsFunc(conf.CipherSuites, matchesKey) {
+		return fmt.Errorf("tls.ciphers has no cipher suite for its key: add one such as TLS_ECDHE_%s_WITH_AES_128_GCM_SHA256", keyType)
 	}
 	return nil
 }
@@ -85,8 +85,8 @@ func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	return pair, err
 }
 
-// certPool reads a PEM file of trusted authorities.
-func certPool(file string) (*x509.CertPool, error) {
+// readCertPool reads a PEM file of trusted authorities.
+func readCertPool(file string) (*x509.CertPool, error) {
 	pem, err := textfile.ReadPEM(file)
 	if err != nil {
 		return nil, err
@@ -99,20 +99,20 @@ func certPool(file string) (*x509.CertPool, error) {
 }
 
 // notAfter returns when the certificate in use expires.
-func (c *certificate) notAfter() time.Time { return c.files.Get().Certificates[0].Leaf.NotAfter }
+func (c *certificate) notAfter() time.Time { return c.tlsConfig.Get().Certificates[0].Leaf.NotAfter }
 
-// expiryWarning is how long before a certificate expires its check begins to fail.
-const expiryWarning = 7 * 24 * time.Hour
+// expiryWarningPeriod is how long before a certificate expires its check begins to fail.
+const expiryWarningPeriod = 7 * 24 * time.Hour
 
 // check returns an error if the certificate has expired, is about to, or could not be reloaded.
 func (c *certificate) check() error {
-	left := time.Until(c.notAfter())
+	timeLeft := time.Until(c.notAfter())
 	switch {
-	case left <= 0:
+	case timeLeft <= 0:
 		return fmt.Errorf("the certificate %s has expired", c.file)
-	case left < expiryWarning:
+	case timeLeft < expiryWarningPeriod:
 		return fmt.Errorf("the certificate %s expires at %s", c.file, c.notAfter().UTC().Format(time.RFC3339))
-	case c.files.Err() != nil:
+	case c.tlsConfig.Err() != nil:
 		return fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", c.file)
 	}
 	return nil

@@ -20,8 +20,8 @@ import (
 	"fingerpost/internal/input/reload"
 )
 
-// newPair writes a certificate of that name and its key.
-func newPair(t *testing.T, certFile, keyFile, name string) {
+// writeKeyPair writes a certificate of that name and its key.
+func writeKeyPair(t *testing.T, certFile, keyFile, name string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -41,10 +41,10 @@ func newPair(t *testing.T, certFile, keyFile, name string) {
 		t.Fatal(err)
 	}
 	if certFile != "" {
-		put(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
+		writeFile(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
 	}
 	if keyFile != "" {
-		put(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8})))
+		writeFile(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8})))
 	}
 }
 
@@ -76,17 +76,17 @@ func TestCertificate(t *testing.T) {
 	if _, err := open(); err == nil {
 		t.Error("missing files were read")
 	}
-	newPair(t, cert, key, "one")
-	put(t, trust, "no certificate")
+	writeKeyPair(t, cert, key, "one")
+	writeFile(t, trust, "no certificate")
 	if _, err := open(); err == nil || !strings.Contains(err.Error(), "contains no PEM certificate") {
 		t.Errorf("got %v", err)
 	}
-	newPair(t, trust, "", "authority")
+	writeKeyPair(t, trust, "", "authority")
 	c, err := open()
 	if err != nil {
 		t.Fatal(err)
 	}
-	conf := c.files.Get()
+	conf := c.tlsConfig.Get()
 	if conf.ClientCAs == nil || conf.MinVersion != tls.VersionTLS12 || conf.ClientAuth != tls.RequireAnyClientCert || !c.notAfter().Equal(time.Unix(1<<32, 0)) {
 		t.Errorf("%+v ends %v", conf, c.notAfter())
 	}
@@ -105,14 +105,14 @@ func TestCertificate(t *testing.T) {
 func TestAuthoritiesOfOtherServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		trust := filepath.Join(t.TempDir(), "trust")
-		newPair(t, trust, "", "old")
+		writeKeyPair(t, trust, "", "old")
 		n := &node{tuning: defaultTuning(), log: slog.New(slog.DiscardHandler)}
 		conf, err := n.clientTLS(&config.Config{TLS: config.TLS{TrustCertPath: trust}}, "on")
 		if err != nil {
 			t.Fatal(err)
 		}
 		old := conf().RootCAs
-		newPair(t, trust, "", "the next one")
+		writeKeyPair(t, trust, "", "the next one")
 		time.Sleep(reload.CheckInterval)
 		if conf().RootCAs.Equal(old) {
 			t.Error("the old authority is still trusted")

@@ -77,7 +77,7 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 	if names := s.Names(); len(names) == 1 {
 		attrs = append(attrs, s.Thing(), names[0])
 	} else {
-		attrs = append(attrs, s.Thing()+"s", names[:min(len(names), maxNamed)])
+		attrs = append(attrs, s.Thing()+"s", names[:min(len(names), maxNamesPerLine)])
 	}
 	if len(members) > 0 && members[0].Code != "" {
 		attrs = append(attrs, "code", members[0].Code)
@@ -104,5 +104,5 @@ func logRemovals(log *slog.Logger, level slog.Level, members []registry.MemberCh
 	}
 }
 
-// maxNamed is how many names one line has.
-const maxNamed = 100
+// maxNamesPerLine is how many names one line has.
+const maxNamesPerLine = 100

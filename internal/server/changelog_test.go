@@ -29,8 +29,8 @@ func register(t *testing.T, reg *registry.Registry, name string, id int64) {
 	}
 }
 
-// newsOf returns the log of what f does to a registry.
-func newsOf(t *testing.T, f func(*registry.Registry)) []map[string]any {
+// changeLogOf returns the log of what f does to a registry.
+func changeLogOf(t *testing.T, f func(*registry.Registry)) []map[string]any {
 	t.Helper()
 	b := nstest.NewOutput()
 	synctest.Test(t, func(t *testing.T) {
@@ -44,11 +44,11 @@ func newsOf(t *testing.T, f func(*registry.Registry)) []map[string]any {
 		cancel()
 		wg.Wait()
 	})
-	return written(t, b)
+	return parseLogLines(t, b)
 }
 
 func TestNews(t *testing.T) {
-	lines := newsOf(t, func(reg *registry.Registry) {
+	lines := changeLogOf(t, func(reg *registry.Registry) {
 		register(t, reg, "broker-a", 0)
 		if _, _, err := reg.PutKV("n", "k", "hunter2", registry.KVCondition{}, registry.Cause{Face: "rest", Action: "putKV", Actor: "alice", RequestID: "r1"}); err != nil {
 			t.Error(err)
@@ -94,7 +94,7 @@ func TestNewsOfTroubleAreWarnings(t *testing.T) {
 		// A broker that hangs is silent until its connection is closed here.
 		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, heartbeat timed out <nil>", "connectionIdle"},
 	} {
-		lines := newsOf(t, func(reg *registry.Registry) {
+		lines := changeLogOf(t, func(reg *registry.Registry) {
 			reg.Report(registry.Change{Members: []registry.MemberChange{x.m}, Cause: registry.Cause{Action: x.action}})
 		})
 		if got := fmt.Sprintf("%v %v: %v %v", lines[0]["level"], lines[0]["msg"], lines[0]["detail"], lines[0]["code"]); got != x.want {
@@ -105,7 +105,7 @@ func TestNewsOfTroubleAreWarnings(t *testing.T) {
 
 // A broker that takes another's place is a warning that names both.
 func TestNewsOfConflicts(t *testing.T) {
-	lines := newsOf(t, func(reg *registry.Registry) {
+	lines := changeLogOf(t, func(reg *registry.Registry) {
 		for _, addr := range []string{"@0", "@1"} {
 			info := registry.MemberInfo{Cluster: "c", Name: "a", Addr: addr, Timeout: time.Hour}
 			if _, err := reg.Register(registry.Registration{MemberInfo: info}, nil, registry.Cause{}); err != nil {
@@ -147,7 +147,7 @@ func TestNewsFallBehind(t *testing.T) {
 		cancel()
 		wg.Wait()
 	})
-	lines := written(t, b)
+	lines := parseLogLines(t, b)
 	if l := lines[len(lines)-2]; l["msg"] != "some changes were not logged because there were too many at once" {
 		t.Errorf("%d lines: %v", len(lines), l)
 	}

@@ -51,10 +51,10 @@ type consoleNode struct {
 
 // start assembles a console.
 func (n *consoleNode) start() error {
-	n.warnOfAdvertise(advertiseInConsole)
-	return inOrder(
+	n.logAdvertiseWarnings(consoleAdvertiseWarning)
+	return runInOrder(
 		n.openMirror,
-		n.newRemoting, // never served: it has the client certificate, and metrics that dashboards expect
+		n.createRemotingServer, // never served: it has the client certificate, and metrics that dashboards expect
 		n.applyLegacy,
 		n.restoreLastDay,
 		n.openHTTPPort,
@@ -63,13 +63,13 @@ func (n *consoleNode) start() error {
 		n.compareWithNameServers,
 		n.mirrorNameServers,
 		n.serveHTTP,
-		n.keepSaving,
+		n.startPeriodicSaves,
 		n.announceConsole,
 	)
 }
 
-func advertiseInConsole(cfg *config.Config) string {
-	if cfg.AdvertiseAddresses == "" && !hasAdvertiseCallers(cfg) {
+func consoleAdvertiseWarning(cfg *config.Config) string {
+	if cfg.AdvertiseAddresses == "" && !hasAdvertiseClients(cfg) {
 		return ""
 	}
 	return "the advertise settings have no effect in a console, which serves no clients and connects to registered addresses"
@@ -116,9 +116,9 @@ func (n *consoleNode) mirrorNameServers() error {
 	n.startTask("mirroring name servers", n.mirror.Run)
 	o.Servers = func() []string { return n.network.Names.Resolve(n.ctx, n.nameServers) }
 	o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
-	n.askBrokers(o, n.nameServers)
+	n.startBrokerPolling(o, n.nameServers)
 
-	n.caughtUp = n.mirror.Ready
+	n.checkCaughtUp = n.mirror.Ready
 	n.overview.SetMirror(n.mirror)
 	n.startTask("following name servers", n.compareOnChange)
 	return nil
@@ -131,7 +131,7 @@ func (n *consoleNode) compareOnChange(ctx context.Context) {
 	defer checks.Wait()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	var last map[string]string // states by address
+	var previousStates map[string]string // states by address
 	for {
 		select {
 		case <-ctx.Done():
@@ -141,11 +141,11 @@ func (n *consoleNode) compareOnChange(ctx context.Context) {
 		states := make(map[string]string)
 		for _, server := range n.mirror.NameServers() {
 			states[server.Address] = server.State
-			if before := cmp.Or(last[server.Address], peers.Unknown); before != peers.Unknown && server.State != before {
+			if before := cmp.Or(previousStates[server.Address], peers.Unknown); before != peers.Unknown && server.State != before {
 				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only if the result is no longer needed
 			}
 		}
-		last = states
+		previousStates = states
 	}
 }
 
@@ -168,7 +168,7 @@ func (n *node) embedConsole() error {
 		cfg := n.store.Current()
 		return append([]string{RemotingAddr(cfg)}, n.network.Names.Resolve(n.ctx, cfg.Peers)...)
 	}
-	n.askBrokers(o, nil)
+	n.startBrokerPolling(o, nil)
 	return nil
 }
 
@@ -187,25 +187,25 @@ func (n *node) consoleOptions() (console.Options, error) {
 		Broker: brokers.Options{
 			Options:    nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame},
 			CurrentKey: key,
-			SignTo:     prefixes(cfg.Console.SignTo),
+			SignTo:     parsePrefixes(cfg.Console.SignTo),
 		},
 		CurrentAdminKey: adminKey,
 		Log:             n.log.With("face", "console"),
 	}, errors.Join(err1, err2, err3, err4)
 }
 
-// askBrokers starts the requests to brokers, and adds their figures and operations to the REST API.
+// startBrokerPolling starts the requests to brokers, and adds their figures and operations to the REST API.
 // mirrored are the name servers of a console.
-func (n *node) askBrokers(o console.Options, mirrored []string) {
+func (n *node) startBrokerPolling(o console.Options, mirroredAddrs []string) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)
 	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) {
 		nameServers := func(host string) string {
 			if d.Mirrored {
-				return strings.Join(n.network.Names.Expand(mirrored), ";")
+				return strings.Join(n.network.Names.Expand(mirroredAddrs), ";")
 			}
-			own := d.Addresses(host)
-			return cmp.Or(own.Remote, own.Local)
+			addrs := d.Addresses(host)
+			return cmp.Or(addrs.Remote, addrs.Local)
 		}
 		d.Console = struct {
 			*console.Console

@@ -15,22 +15,22 @@ import (
 	"fingerpost/internal/peers"
 )
 
-// A request for the list waits for recognitionWait at most, because Java clients give up after three seconds.
+// A request for the list waits for selfDetectionTimeout at most, because Java clients give up after three seconds.
 const (
-	recognitionWait = time.Second
-	recognitionPoll = 10 * time.Millisecond
+	selfDetectionTimeout      = time.Second
+	selfDetectionPollInterval = 10 * time.Millisecond
 )
 
-// ownAddrs returns the addresses of this server, the one for clients first: the one in the
+// configuredSelfAddrs returns the addresses of this server, the one for clients first: the one in the
 // settings, else the one that the remoting port binds to.
-func ownAddrs(cfg *config.Config) (own []string) {
+func configuredSelfAddrs(cfg *config.Config) (addrs []string) {
 	if cfg.HTTP.NSAddrSelf != "" {
-		own = append(own, cfg.HTTP.NSAddrSelf)
+		addrs = append(addrs, cfg.HTTP.NSAddrSelf)
 	}
 	if ip, err := netip.ParseAddr(strings.Trim(cfg.BindAddress, "[]")); err != nil || !ip.IsUnspecified() {
-		own = append(own, listenAddr(cfg))
+		addrs = append(addrs, remotingListenAddr(cfg))
 	}
-	return own
+	return addrs
 }
 
 // nameServers returns the addresses of all name servers, separated by semicolons. A server that
@@ -40,63 +40,63 @@ func (n *node) nameServers() string { return n.nameServersFor("") }
 // nameServersFor is nameServers for the clients of a unit, which may be "".
 func (n *node) nameServersFor(unit string) string {
 	cfg := n.store.Current()
-	own, list := ownAddrs(cfg), cfg.HTTP.NSAddrAddresses
-	if len(own)+len(cfg.Peers) == 0 { // peers may name this server, in a way that only their list knows
-		own = []string{addresses(cfg, "", "").Remote}
+	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
+	if len(selfAddrs)+len(cfg.Peers) == 0 { // peers may name this server, in a way that only their list knows
+		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
 	}
-	replaced := false
-	if otherList := n.tuning.otherList; otherList != nil {
-		if other, local, ok := otherList(unit); ok {
-			list, own, replaced = other, append(own, local...), true
+	isOverridden := false
+	if override := n.tuning.overrideAddressList; override != nil {
+		if overrideAddrs, localAddrs, ok := override(unit); ok {
+			list, selfAddrs, isOverridden = overrideAddrs, append(selfAddrs, localAddrs...), true
 		}
 	}
-	var recognised []string
+	var detectedSelfAddrs []string
 	if n.started.Load() {
-		recognised = n.peers.OwnAddrs()
+		detectedSelfAddrs = n.peers.OwnAddrs()
 	}
-	if len(list) == 0 && !replaced {
-		list = defaultList(n.network.Names.Expand(cfg.Peers), own, recognised, cfg.HTTP.NSAddrSelf)
+	if len(list) == 0 && !isOverridden {
+		list = defaultAddressList(n.network.Names.Expand(cfg.Peers), selfAddrs, detectedSelfAddrs, cfg.HTTP.NSAddrSelf)
 	}
-	if n.leaving.Load() {
-		list = slices.DeleteFunc(slices.Clone(list), isIn(slices.Concat(own, recognised)))
+	if n.outOfService.Load() {
+		list = slices.DeleteFunc(slices.Clone(list), isIn(slices.Concat(selfAddrs, detectedSelfAddrs)))
 	}
 	return strings.Join(list, ";")
 }
 
-// defaultList returns this server and its peers. A broker connects once for each entry, so the server keeps only
+// defaultAddressList returns this server and its peers. A broker connects once for each entry, so the server keeps only
 // one of its addresses: own are those from its settings, and recognised are the peers that have turned out to be
 // itself. self is http.nsaddr.self. Any other entry stays, because it may be another node.
-func defaultList(nodes, own, recognised []string, self string) (list []string) {
-	if len(own) > 0 && !slices.ContainsFunc(nodes, isIn(own)) {
-		list = append(list, own[0])
+func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, preferredAddr string) (list []string) {
+	if len(selfAddrs) > 0 && !slices.ContainsFunc(peerAddrs, isIn(selfAddrs)) {
+		list = append(list, selfAddrs[0])
 	}
-	for _, addr := range nodes {
+	for _, addr := range peerAddrs {
 		if !slices.Contains(list, addr) {
 			list = append(list, addr)
 		}
 	}
-	isThisServer := isIn(slices.Concat(own, recognised))
+	isThisServer := isIn(slices.Concat(selfAddrs, detectedSelfAddrs))
 	rank := func(addr string) int {
-		isInPeers := slices.Contains(nodes, addr) // so the other servers are likely to list it too
+		isInPeers := slices.Contains(peerAddrs, addr) // so the other servers are likely to list it too
 		switch {
-		case addr == self:
+		case addr == preferredAddr:
 			return 0
-		case isInPeers && !loopback(addr):
+		case isInPeers && !isLoopback(addr):
 			return 1
-		case !loopback(addr):
+		case !isLoopback(addr):
 			return 2
 		case isInPeers:
 			return 3
 		}
 		return 4
 	}
-	best := ""
+	bestAddr := ""
 	for _, addr := range list {
-		if isThisServer(addr) && (best == "" || rank(addr) < rank(best)) {
-			best = addr
+		if isThisServer(addr) && (bestAddr == "" || rank(addr) < rank(bestAddr)) {
+			bestAddr = addr
 		}
 	}
-	return slices.DeleteFunc(list, func(addr string) bool { return isThisServer(addr) && addr != best })
+	return slices.DeleteFunc(list, func(addr string) bool { return isThisServer(addr) && addr != bestAddr })
 }
 
 func isIn(addrs []string) func(string) bool {
@@ -106,17 +106,17 @@ func isIn(addrs []string) func(string) bool {
 // awaitNameServers is nameServersFor, but first gives the server a moment to recognise itself among its peers.
 // A broker would keep a list that names the server twice for up to two minutes.
 func (n *node) awaitNameServers(unit string) string {
-	deadline := time.Now().Add(recognitionWait)
-	for n.mayBeUnrecognised() && time.Now().Before(deadline) {
-		if !sleep(n.ctx, recognitionPoll) {
+	deadline := time.Now().Add(selfDetectionTimeout)
+	for n.isSelfDetectionPending() && time.Now().Before(deadline) {
+		if !sleep(n.ctx, selfDetectionPollInterval) {
 			break
 		}
 	}
 	return n.nameServersFor(unit)
 }
 
-// mayBeUnrecognised reports whether the list is made of peers of which one has not been tried yet.
-func (n *node) mayBeUnrecognised() bool {
+// isSelfDetectionPending reports whether the list is made of peers of which one has not been tried yet.
+func (n *node) isSelfDetectionPending() bool {
 	cfg := n.store.Current()
 	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {
 		return false
@@ -151,9 +151,9 @@ func (n *node) serveAddressList() error {
 		w.Header().Set("Cache-Control", "no-store")
 		_, _ = w.Write([]byte(list)) // some clients take a line break for a part of the last address
 	})
-	s := n.httpServer("nsaddr")
-	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, n.tuning.listTimeout, n.tuning.listTimeout
+	s := n.newHTTPServer("nsaddr")
+	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, n.tuning.addressListTimeout, n.tuning.addressListTimeout
 	n.startService("the name server list", func() error { return s.Serve(n.httpConns.Listen(ln)) }, s.Shutdown)
-	n.log.Info("serving the list of name servers", "addr", bound(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
+	n.log.Info("serving the list of name servers", "addr", boundAddr(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
 	return nil
 }

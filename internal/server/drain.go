@@ -16,11 +16,11 @@ import (
 
 // drainer takes a running node out of service, and back. It implements [handlers.Drainer].
 type drainer struct {
-	remoting *remoting.Server
-	gates    gates
-	settings func() *config.Config
-	leaving  *atomic.Bool // set while the node is out of service
-	log      *slog.Logger
+	remoting     *remoting.Server
+	gates        gates
+	settings     func() *config.Config
+	outOfService *atomic.Bool // set while the node is out of service
+	log          *slog.Logger
 
 	progress atomic.Pointer[api.Drain] // nil in service
 
@@ -53,7 +53,7 @@ func (d *drainer) Begin(cause registry.Cause) {
 		return
 	}
 	cfg, now := d.settings(), time.Now()
-	d.leaving.Store(true)
+	d.outOfService.Store(true)
 	d.progress.Store(&api.Drain{
 		State:      api.DrainDraining,
 		SinceAt:    api.TimeOf(now),
@@ -77,9 +77,9 @@ func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 	if !sleep(ctx, cfg.ShutdownGrace) {
 		return
 	}
-	d.gates.shut()
-	if busy := d.remoting.Drain(ctx, cfg.DrainTimeout); busy > 0 {
-		d.log.Warn("clients that were never idle were disconnected", "connections", busy, "setting", "drain.timeout")
+	d.gates.pause()
+	if busyConns := d.remoting.Drain(ctx, cfg.DrainTimeout); busyConns > 0 {
+		d.log.Warn("clients that were never idle were disconnected", "connections", busyConns, "setting", "drain.timeout")
 	}
 	if ctx.Err() == nil {
 		done := *d.progress.Load()
@@ -99,15 +99,15 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 	if d.progress.Load() == nil {
 		return nil
 	}
-	if err := d.gates.open(); err != nil {
+	if err := d.gates.resume(); err != nil {
 		return err
 	}
 	d.interrupt()
-	if err := d.gates.open(); err != nil { // run may have shut it just now
+	if err := d.gates.resume(); err != nil { // run may have shut it just now
 		return err
 	}
 	d.progress.Store(nil)
-	d.leaving.Store(false)
+	d.outOfService.Store(false)
 	d.log.Info("back in service", "by", cause.Actor)
 	d.report(registry.OpServing, cause)
 	return nil

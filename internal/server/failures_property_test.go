@@ -19,20 +19,20 @@ import (
 	"fingerpost/registry"
 )
 
-// doomedMember is a member that expires in one of the scans, or survives them all.
-type doomedMember struct {
+// expiringMember is a member that expires in one of the scans, or survives them all.
+type expiringMember struct {
 	registry.MemberInfo
 	scan   int
 	lostAt time.Time
 }
 
-// doomedFleet is broker sets with a master, two slaves and a topic each.
-type doomedFleet struct {
+// expiringFleet is broker sets with a master, two slaves and a topic each.
+type expiringFleet struct {
 	*testing.T
 	reg     *registry.Registry
 	watcher *overview.Watcher
 	began   time.Time
-	sets    map[string][]*doomedMember
+	sets    map[string][]*expiringMember
 }
 
 const (
@@ -40,14 +40,14 @@ const (
 	failureInterval = 7 * time.Minute
 )
 
-func newDoomedFleet(t *testing.T, r *rand.Rand) *doomedFleet {
+func newExpiringFleet(t *testing.T, r *rand.Rand) *expiringFleet {
 	reg := registry.New(registry.Options{})
-	f := &doomedFleet{T: t, reg: reg, watcher: overview.New(reg), began: time.Now(), sets: make(map[string][]*doomedMember)}
+	f := &expiringFleet{T: t, reg: reg, watcher: overview.New(reg), began: time.Now(), sets: make(map[string][]*expiringMember)}
 	scanOfZone := 1 + r.IntN(failureScans)
 	for i := range 3 + r.IntN(40) {
 		name := fmt.Sprint("b", i)
 		for id := range int64(3) {
-			m := &doomedMember{scan: 1 + r.IntN(2*failureScans)}
+			m := &expiringMember{scan: 1 + r.IntN(2*failureScans)}
 			switch {
 			case i == 0:
 				m.scan = 100 // one set stays well
@@ -76,7 +76,7 @@ func TestOverlappingFailuresAreToldTruly(t *testing.T) {
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {
 			t.Log("seed", seed)
-			f := newDoomedFleet(t, rand.New(rand.NewPCG(seed, 0)))
+			f := newExpiringFleet(t, rand.New(rand.NewPCG(seed, 0)))
 			for scan := 1; scan <= failureScans; scan++ {
 				f.expire(scan)
 				o := &f.watcher.Current().Answer(overview.Reader{MayListTopics: true}).Overview
@@ -88,7 +88,7 @@ func TestOverlappingFailuresAreToldTruly(t *testing.T) {
 }
 
 // expire runs a scan, and checks the log and the history of each set.
-func (f *doomedFleet) expire(scan int) {
+func (f *expiringFleet) expire(scan int) {
 	before := len(f.reg.Tail().Changes)
 	time.Sleep(failureInterval)
 	f.reg.Sweep(time.Hour, registry.Cause{})
@@ -97,7 +97,7 @@ func (f *doomedFleet) expire(scan int) {
 	for _, c := range changes {
 		logChange(log, c)
 	}
-	lines := written(f.T, output)
+	lines := parseLogLines(f.T, output)
 	for name, members := range f.sets {
 		for _, m := range members {
 			if m.scan == scan {
@@ -110,15 +110,15 @@ func (f *doomedFleet) expire(scan int) {
 				f.Fatalf("scan %d: logged is %v for %+v", scan, isLogged, m)
 			}
 		}
-		want := lossesOf(members, scan)
+		want := expectedHeadlines(members, scan)
 		f.checkHistory(changes, convert.Filter{Brokers: []string{name}}, want)
 		f.checkHistory(changes, convert.Filter{Topics: []string{"topic-" + name}}, want)
 		f.checkDay(name, want)
 	}
 }
 
-// lossesOf returns the headlines that a set deserves for a scan.
-func lossesOf(members []*doomedMember, scan int) (want []string) {
+// expectedHeadlines returns the headlines that a set deserves for a scan.
+func expectedHeadlines(members []*expiringMember, scan int) (want []string) {
 	name := members[0].Name
 	if max(members[0].scan, members[1].scan, members[2].scan) == scan {
 		return []string{name + " went offline"}
@@ -132,7 +132,7 @@ func lossesOf(members []*doomedMember, scan int) (want []string) {
 	return want
 }
 
-func (f *doomedFleet) checkHistory(changes []*registry.Change, filter convert.Filter, want []string) {
+func (f *expiringFleet) checkHistory(changes []*registry.Change, filter convert.Filter, want []string) {
 	filter.History = f.reg.Tail()
 	var got []string
 	for _, c := range changes {
@@ -152,7 +152,7 @@ func (f *doomedFleet) checkHistory(changes []*registry.Change, filter convert.Fi
 }
 
 // checkDay checks the headlines that outlive the registry's history.
-func (f *doomedFleet) checkDay(name string, want []string) {
+func (f *expiringFleet) checkDay(name string, want []string) {
 	var got []string
 	for _, set := range f.watcher.Before(time.Now().Add(time.Second), name) {
 		if time.Since(set.Time.Time) < time.Second {
@@ -164,7 +164,7 @@ func (f *doomedFleet) checkDay(name string, want []string) {
 	}
 }
 
-func (f *doomedFleet) checkTopics(o *api.Overview) {
+func (f *expiringFleet) checkTopics(o *api.Overview) {
 	var losses []time.Time
 	for _, members := range f.sets {
 		if at := members[0].lostAt; !at.IsZero() {
@@ -184,7 +184,7 @@ func (f *doomedFleet) checkTopics(o *api.Overview) {
 	}
 }
 
-func (f *doomedFleet) checkMembers(o *api.Overview) {
+func (f *expiringFleet) checkMembers(o *api.Overview) {
 	for _, set := range o.Clusters[0].Sets {
 		for id, m := range f.sets[set.BrokerName] {
 			got := set.Members[id]

@@ -26,12 +26,12 @@ func newGate(network Network, ln net.Listener) *gate {
 
 // Accept implements [net.Listener]. It waits while the gate is shut.
 func (g *gate) Accept() (net.Conn, error) {
-	for ln := g.await(); ln != nil; {
+	for ln := g.awaitListener(); ln != nil; {
 		c, err := ln.Accept()
 		if err == nil {
 			return c, nil
 		}
-		next := g.await()
+		next := g.awaitListener()
 		if next == ln {
 			return nil, err
 		}
@@ -40,8 +40,8 @@ func (g *gate) Accept() (net.Conn, error) {
 	return nil, net.ErrClosed
 }
 
-// await returns the listener as soon as the gate is open, or nil after Close.
-func (g *gate) await() net.Listener {
+// awaitListener returns the listener as soon as the gate is open, or nil after Close.
+func (g *gate) awaitListener() net.Listener {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for g.ln == nil && !g.closed {
@@ -58,12 +58,12 @@ func (g *gate) Close() error {
 	g.mu.Lock()
 	g.closed = true
 	g.mu.Unlock()
-	g.shut()
+	g.pause()
 	return nil
 }
 
-// shut refuses connections from now on.
-func (g *gate) shut() {
+// pause refuses connections from now on.
+func (g *gate) pause() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.ln != nil {
@@ -73,8 +73,8 @@ func (g *gate) shut() {
 	g.changed.Broadcast()
 }
 
-// open accepts connections again. It fails if another program has taken the address.
-func (g *gate) open() (err error) {
+// resume accepts connections again. It fails if another program has taken the address.
+func (g *gate) resume() (err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
@@ -90,17 +90,17 @@ func (g *gate) open() (err error) {
 // gates are the remoting ports, which are shut and opened together.
 type gates []*gate
 
-func (gs gates) shut() {
+func (gs gates) pause() {
 	for _, g := range gs {
-		g.shut()
+		g.pause()
 	}
 }
 
-// open opens all gates or none.
-func (gs gates) open() error {
+// resume opens all gates or none.
+func (gs gates) resume() error {
 	for _, g := range gs {
-		if err := g.open(); err != nil {
-			gs.shut()
+		if err := g.resume(); err != nil {
+			gs.pause()
 			return err
 		}
 	}

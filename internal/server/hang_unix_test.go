@@ -49,7 +49,7 @@ func TestStopWithADiskThatHangs(t *testing.T) {
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
-	if w.saveLast(ctx); !strings.Contains(log.String(), errHung.Error()) {
+	if w.saveFinal(ctx); !strings.Contains(log.String(), errHung.Error()) {
 		t.Errorf("the log is %s", log)
 	}
 }

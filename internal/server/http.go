@@ -33,16 +33,16 @@ const (
 	maxHeaderBytes = 16 << 10
 	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics, and heartbeats beside them.
 	maxStreams = 256
-	// http2Memory is what an HTTP/2 connection needs for each of its places if it reads none of its responses.
-	http2Memory = 320 << 10
+	// http2MemoryPerSlot is what an HTTP/2 connection needs for each of its places if it reads none of its responses.
+	http2MemoryPerSlot = 320 << 10
 )
 
-// newHTTPConns returns the places for HTTP connections.
-func newHTTPConns(cfg *config.Config) *httpconn.Pool {
-	_, places := connectionLimits(cfg, maxFiles())
-	pool := &httpconn.Pool{Places: places, Proxies: prefixes(cfg.HTTP.TrustedProxies)}
+// newHTTPConnPool returns the places for HTTP connections.
+func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
+	_, maxConns := connectionLimits(cfg, maxFiles())
+	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
 	if cfg.HTTP.CertFile != "" {
-		pool.Others = int(min(int64(places), debug.SetMemoryLimit(-1)/4/http2Memory))
+		pool.Others = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/http2MemoryPerSlot))
 	}
 	return pool
 }
@@ -61,11 +61,11 @@ type httpService struct {
 // without authentication: that is logged as an error, and the remoting port works without it.
 func (n *node) openHTTPPort() (err error) {
 	cfg := n.store.Current()
-	n.httpConns = newHTTPConns(cfg)
+	n.httpConns = newHTTPConnPool(cfg)
 	switch {
 	case cfg.HTTP.Listen == "":
 		n.log.Info("HTTP is off", "setting", "http.listen")
-	case openToNetwork(cfg):
+	case isExposedWithoutAuth(cfg):
 		n.log.Error("HTTP is not served: it would be open to the network without authentication; set auth.tokensFile or auth.usersFile, or choose the role of anonymous requests with auth.anonymousRole",
 			"listen", cfg.HTTP.Listen)
 	default:
@@ -79,15 +79,15 @@ func (n *node) serveHTTP() (err error) {
 	if n.httpPort == nil {
 		return nil
 	}
-	if n.http, err = n.newHTTP(n.store.Current(), n.httpPort); err != nil {
+	if n.http, err = n.newHTTPService(n.store.Current(), n.httpPort); err != nil {
 		return err
 	}
 	n.startService("HTTP", n.http.serve, n.http.shutdown)
 	return nil
 }
 
-// httpServer returns a server without a handler, for connections of n.httpConns.
-func (n *node) httpServer(listener string) *http.Server {
+// newHTTPServer returns a server without a handler, for connections of n.httpConns.
+func (n *node) newHTTPServer(listener string) *http.Server {
 	return &http.Server{
 		ReadHeaderTimeout: n.tuning.headerTimeout, IdleTimeout: n.tuning.idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
@@ -102,16 +102,16 @@ func (n *node) httpServer(listener string) *http.Server {
 	}
 }
 
-// newHTTP creates the HTTP service for a listener: the API, the dashboard and its feed. All three
+// newHTTPService creates the HTTP service for a listener: the API, the dashboard and its feed. All three
 // authenticate requests through the API.
-func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error) {
-	real := *cfg
-	real.HTTP.Listen = bound(cfg.HTTP.Listen, ln)
-	w := &httpService{
+func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService, error) {
+	boundCfg := *cfg
+	boundCfg.HTTP.Listen = boundAddr(cfg.HTTP.Listen, ln)
+	service := &httpService{
 		ln:     n.httpConns.Listen(ln),
-		addr:   real.HTTP.Listen,
-		url:    cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&real)),
-		server: n.httpServer("rest"),
+		addr:   boundCfg.HTTP.Listen,
+		url:    cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&boundCfg)),
+		server: n.newHTTPServer("rest"),
 	}
 	if cfg.HTTP.CertFile != "" {
 		base := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
@@ -123,41 +123,41 @@ func (n *node) newHTTP(cfg *config.Config, ln net.Listener) (*httpService, error
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
 		n.certificates = append(n.certificates, c)
-		w.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-			return c.files.Get(), httpconn.AcquireSlot(hello.Conn)
+		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+			return c.tlsConfig.Get(), httpconn.AcquireSlot(hello.Conn)
 		}}
 	}
-	keeper, err := n.credentials(cfg)
+	authenticator, err := n.newAuthenticator(cfg)
 	if err != nil {
 		return nil, err
 	}
 	dashboard := web.NewDashboard(static.FS, lang.Files)
-	o := n.tuning.feed
-	o.Registry, o.Behind = n.registry, n.peers.Behind
-	o.Version, o.Assets = n.opts.Version.Version, dashboard.Version()
-	o.Log = n.log.With("face", "dashboard")
-	o.Origins = originPatterns(cfg.HTTP.ExternalURL)
-	o.Authenticate = func(r *http.Request) (string, bool) { return w.handler.Authenticate(r) }
-	d := n.deps(cfg, keeper, w.addr)
-	o.Registerer = d.Registerer
-	w.feed = web.NewFeed(o)
-	d.LinkCommand = linkCommand(&real)
-	d.Dashboard, d.Feed, d.OpenAPI = dashboard, w.feed, httpapi.ForPathPrefix(openapi.Handler)
-	_, port, _ := net.SplitHostPort(w.addr) // servers may share the directory
-	d.SessionsFile = filepath.Join(cfg.DataDir, "sessions-"+port+".json")
-	if w.handler, err = handlers.New(d); err != nil {
-		w.feed.Close()
+	feedOptions := n.tuning.feed
+	feedOptions.Registry, feedOptions.Behind = n.registry, n.peers.Behind
+	feedOptions.Version, feedOptions.Assets = n.opts.Version.Version, dashboard.Version()
+	feedOptions.Log = n.log.With("face", "dashboard")
+	feedOptions.Origins = originPatterns(cfg.HTTP.ExternalURL)
+	feedOptions.Authenticate = func(r *http.Request) (string, bool) { return service.handler.Authenticate(r) }
+	deps := n.handlerDeps(cfg, authenticator, service.addr)
+	feedOptions.Registerer = deps.Registerer
+	service.feed = web.NewFeed(feedOptions)
+	deps.LinkCommand = signInCommand(&boundCfg)
+	deps.Dashboard, deps.Feed, deps.OpenAPI = dashboard, service.feed, httpapi.ForPathPrefix(openapi.Handler)
+	_, port, _ := net.SplitHostPort(service.addr) // servers may share the directory
+	deps.SessionsFile = filepath.Join(cfg.DataDir, "sessions-"+port+".json")
+	if service.handler, err = handlers.New(deps); err != nil {
+		service.feed.Close()
 		return nil, err
 	}
-	w.server.Handler = w.handler
-	if w.server.TLSConfig != nil {
-		if err := limitHTTP2Streams(w.server); err != nil {
-			w.handler.Close()
-			w.feed.Close()
+	service.server.Handler = service.handler
+	if service.server.TLSConfig != nil {
+		if err := limitHTTP2Streams(service.server); err != nil {
+			service.handler.Close()
+			service.feed.Close()
 			return nil, fmt.Errorf("HTTP/2: %w", err)
 		}
 	}
-	return w, nil
+	return service, nil
 }
 
 // originPatterns returns the pattern for the header Origin of pages at a URL, or none if the URL
@@ -172,32 +172,32 @@ func originPatterns(externalURL string) []string {
 }
 
 // serve serves until shutdown.
-func (w *httpService) serve() error {
-	if w.server.TLSConfig != nil {
-		return w.server.ServeTLS(w.ln, "", "")
+func (s *httpService) serve() error {
+	if s.server.TLSConfig != nil {
+		return s.server.ServeTLS(s.ln, "", "")
 	}
-	return w.server.Serve(w.ln)
+	return s.server.Serve(s.ln)
 }
 
 // shutdown ends waiting requests and watches, lets other requests finish, and closes the
 // remaining connections when ctx ends.
-func (w *httpService) shutdown(ctx context.Context) error {
-	w.handler.Close()
-	w.feed.Close()
-	if err := w.server.Shutdown(ctx); err != nil {
-		return errors.Join(fmt.Errorf("some requests were interrupted: %w", err), w.server.Close())
+func (s *httpService) shutdown(ctx context.Context) error {
+	s.handler.Close()
+	s.feed.Close()
+	if err := s.server.Shutdown(ctx); err != nil {
+		return errors.Join(fmt.Errorf("some requests were interrupted: %w", err), s.server.Close())
 	}
 	return nil
 }
 
-// openToNetwork reports whether HTTP would be open to the network although neither credentials
+// isExposedWithoutAuth reports whether HTTP would be open to the network although neither credentials
 // nor a role for anonymous requests are configured.
-func openToNetwork(c *config.Config) bool {
-	return !loopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentials(c) && c.Auth.AnonymousRole == "auto"
+func isExposedWithoutAuth(c *config.Config) bool {
+	return !isLoopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentials(c) && c.Auth.AnonymousRole == "auto"
 }
 
-// loopback reports whether only this machine can connect to a listen address.
-func loopback(listen string) bool {
+// isLoopback reports whether only this machine can connect to a listen address.
+func isLoopback(listen string) bool {
 	host, _, _ := net.SplitHostPort(listen)
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.Unmap().IsLoopback()
@@ -213,14 +213,14 @@ func allowedHosts(c *config.Config) []string {
 	return append(slices.Clone(c.HTTP.AllowedHosts), host)
 }
 
-// credentials opens the credential files. If the settings name none, it creates a token for
+// newAuthenticator opens the credential files. If the settings name none, it creates a token for
 // administrators; if that fails, the server starts without one.
-func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
+func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error) {
 	o := auth.Options{
 		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: n.tuning.certRolesFile,
 		AdminTokenFile: AdminTokenFile(cfg), Log: n.log.With("face", "rest"),
 	}
-	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && loopback(cfg.HTTP.Listen) && !hasCredentials(cfg) {
+	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && isLoopback(cfg.HTTP.Listen) && !hasCredentials(cfg) {
 		o.AnonymousRole = auth.Viewer
 	}
 	if cfg.HTTP.InsecureNoAuth {
@@ -236,23 +236,23 @@ func (n *node) credentials(cfg *config.Config) (*auth.Authenticator, error) {
 	return k, err
 }
 
-// deps returns what the REST API depends on. listen is http.listen with the real port.
-func (n *node) deps(cfg *config.Config, keeper *auth.Authenticator, listen string) handlers.Deps {
+// handlerDeps returns what the REST API depends on. listen is http.listen with the real port.
+func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator, listen string) handlers.Deps {
 	h := cfg.HTTP
-	metrics, scrape := n.metrics()
+	metrics, metricsHandler := n.newMetrics()
 	d := handlers.Deps{
-		Registry: n.registry, Auth: keeper, AdminTokenFile: AdminTokenFile(cfg), Settings: n.store, Log: n.log,
+		Registry: n.registry, Auth: authenticator, AdminTokenFile: AdminTokenFile(cfg), Settings: n.store, Log: n.log,
 		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.checks(), Overview: n.overview, Peers: n.peers,
-		Metrics: scrape, MetricsNeedViewer: h.MetricsAuth, Registerer: metrics,
+		Metrics: metricsHandler, MetricsNeedViewer: h.MetricsAuth, Registerer: metrics,
 		Site: handlers.Site{
-			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: loopback(h.Listen), AllowedHosts: allowedHosts(cfg),
-			CORSOrigins: h.CORSOrigins, TrustedProxies: prefixes(h.TrustedProxies),
+			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: isLoopback(h.Listen), AllowedHosts: allowedHosts(cfg),
+			CORSOrigins: h.CORSOrigins, TrustedProxies: parsePrefixes(h.TrustedProxies),
 			TLS: h.CertFile != "" || strings.HasPrefix(h.ExternalURL, "https://"),
 		},
 		MaxWatchers: h.MaxWatchers,
 		Version:     n.opts.Version,
 		Environment: func() string { return n.store.Current().ProductEnvName },
-		Addresses:   func(host string) api.Addresses { return addresses(n.store.Current(), listen, host) },
+		Addresses:   func(host string) api.Addresses { return remotingAddresses(n.store.Current(), listen, host) },
 	}
 	for _, extend := range n.extendAPI {
 		extend(&d)

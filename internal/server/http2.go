@@ -30,11 +30,11 @@ func limitHTTP2Streams(server *http.Server) error {
 	server.RegisterOnShutdown(func() { _ = inner.Shutdown(context.Background()) }) // only sends GOAWAY
 	server.Handler = httpconn.CountStreams(server.Handler)
 	server.TLSNextProto = map[string]func(*http.Server, *tls.Conn, http.Handler){
-		http2.NextProtoTLS: func(_ *http.Server, secured *tls.Conn, handler http.Handler) {
+		http2.NextProtoTLS: func(_ *http.Server, tlsConn *tls.Conn, handler http.Handler) {
 			// This is how net/http passes the connection's context to x/net.
 			ctx := handler.(interface{ BaseContext() context.Context }).BaseContext()
 			options := &http2.ServeConnOpts{Context: ctx, BaseConfig: http2BaseConfig(inner), Handler: handler}
-			h2.ServeConn(httpconn.AnnounceStreams(secured), options)
+			h2.ServeConn(httpconn.AnnounceStreams(tlsConn), options)
 		},
 	}
 	return nil

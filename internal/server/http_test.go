@@ -20,12 +20,12 @@ func TestNameServers(t *testing.T) {
 		{"10.0.0.1", []string{"10.0.0.2:9876"}, "10.0.0.1:9876;10.0.0.2:9876"},
 		{"10.0.0.1", []string{"10.0.0.2:9876", "10.0.0.1:9876"}, "10.0.0.2:9876;10.0.0.1:9876"},
 		{"0.0.0.0", []string{"10.0.0.2:9876", "10.0.0.1:9876"}, "10.0.0.2:9876;10.0.0.1:9876"},
-		{"0.0.0.0", nil, addresses(new(config.Default("", "")), "", "").Remote}, // an empty list would stop all clients
+		{"0.0.0.0", nil, remotingAddresses(new(config.Default("", "")), "", "").Remote}, // an empty list would stop all clients
 	} {
 		file := filepath.Join(t.TempDir(), "p")
-		put(t, file, "bindAddress="+c.bind+"\npeers="+strings.Join(c.peers, ";")+"\n")
+		writeFile(t, file, "bindAddress="+c.bind+"\npeers="+strings.Join(c.peers, ";")+"\n")
 		store, _, err := config.Load(config.Source{Path: file, Home: "/home/x", State: "/home/x", Open: func(path string, whole func([]byte) error) config.File {
-			return &propertiesFile{File: kvfile.New(path, nil, whole), saved: new(saveStatus)}
+			return &propertiesFile{File: kvfile.New(path, nil, whole), saveStatus: new(saveStatus)}
 		}})
 		if err != nil {
 			t.Fatal(err)
@@ -34,7 +34,7 @@ func TestNameServers(t *testing.T) {
 		if got := n.nameServers(); got != c.want {
 			t.Errorf("%s, %v: %q", c.bind, c.peers, got)
 		}
-		n.leaving.Store(true)
+		n.outOfService.Store(true)
 		if got := n.nameServers(); c.bind == "10.0.0.1" && strings.Contains(got, c.bind) {
 			t.Errorf("%s, %v: %q has a node that leaves", c.bind, c.peers, got)
 		}
@@ -66,7 +66,7 @@ func TestExposed(t *testing.T) {
 		if c.set != nil {
 			c.set(&cfg)
 		}
-		if got := openToNetwork(&cfg); got != c.want {
+		if got := isExposedWithoutAuth(&cfg); got != c.want {
 			t.Errorf("%s: %v", c.listen, got)
 		}
 	}

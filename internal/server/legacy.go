@@ -15,38 +15,38 @@ import (
 // applyLegacy adds what programs and files of earlier releases need: see docs/deprecated.md. No other file of this
 // package imports deprecated code.
 func (n *node) applyLegacy() error {
-	old, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})
+	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})
 	if err != nil {
 		return err
 	}
 	n.tuning.applyLegacy(n.store.Current)
-	n.tuning.beforeSweep, n.tuning.guardDenials, n.tuning.otherList = old.BeforeSweep, old.Denials, old.AddressList
-	if old.DNS != nil {
+	n.tuning.beforeSweep, n.tuning.reportLegacyDenials, n.tuning.overrideAddressList = legacyNode.BeforeSweep, legacyNode.Denials, legacyNode.AddressList
+	if legacyNode.DNS != nil {
 		n.tuning.refuseEmptyList = true
-		n.startTask("the lookup of name servers", old.DNS.Run)
+		n.startTask("the lookup of name servers", legacyNode.DNS.Run)
 	}
-	n.kvSaved.observer, n.settingsSaved.observer, n.registrySaved.observer = &old.KVSaves, &old.SettingsSaves, &old.RegistrySaves
-	n.moreChecks = append(n.moreChecks, old.Checks()...)
-	n.collectors = append(n.collectors, handlers.Collector(old.Collect))
-	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Legacy = old.HTTP(n.awaitNameServers) })
+	n.kvSaveStatus.observer, n.settingsSaveStatus.observer, n.registrySaveStatus.observer = &legacyNode.KVSaves, &legacyNode.SettingsSaves, &legacyNode.RegistrySaves
+	n.extraChecks = append(n.extraChecks, legacyNode.Checks()...)
+	n.collectors = append(n.collectors, handlers.Collector(legacyNode.Collect))
+	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Legacy = legacyNode.HTTP(n.awaitNameServers) })
 	return nil
 }
 
 // applyLegacy replaces the values for which a deprecated setting is given.
 func (t *tuning) applyLegacy(settings func() *config.Config) {
-	old, builtIn := &settings().Legacy, *t
+	legacySettings, builtIn := &settings().Legacy, *t
 
-	t.headerTimeout = cmp.Or(old.HeaderTimeout, t.headerTimeout)
-	t.idleTimeout = cmp.Or(old.HTTPIdleTimeout, t.idleTimeout)
-	t.clientCAFile, t.certRolesFile = old.ClientCAFile, old.CertRolesFile
-	t.feed = web.FeedOptions{RequireSubscribe: old.Forms, LegacyForms: old.Forms}
-	t.listTimeout, t.refuseEmptyList = cmp.Or(old.BodyTimeout, t.listTimeout), old.Forms
-	t.saveTimeout = cmp.Or(old.ShutdownTimeout, t.saveTimeout)
-	t.stopTimeout = cmp.Or(old.ShutdownTimeout, t.stopTimeout)
-	t.peers = peers.Options{Interval: old.PeersInterval, RoutesPerSecond: old.PeersRoutesPerSecond, WarmUp: &old.PeersWarmUp}
-	t.warm.maxAge, t.warm.maxGrace = cmp.Or(old.WarmRestartMaxAge, t.warm.maxAge), old.WarmRestartLimit
+	t.headerTimeout = cmp.Or(legacySettings.HeaderTimeout, t.headerTimeout)
+	t.idleTimeout = cmp.Or(legacySettings.HTTPIdleTimeout, t.idleTimeout)
+	t.clientCAFile, t.certRolesFile = legacySettings.ClientCAFile, legacySettings.CertRolesFile
+	t.feed = web.FeedOptions{RequireSubscribe: legacySettings.Forms, LegacyForms: legacySettings.Forms}
+	t.addressListTimeout, t.refuseEmptyList = cmp.Or(legacySettings.BodyTimeout, t.addressListTimeout), legacySettings.Forms
+	t.saveTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.saveTimeout)
+	t.stopTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.stopTimeout)
+	t.peers = peers.Options{Interval: legacySettings.PeersInterval, RoutesPerSecond: legacySettings.PeersRoutesPerSecond, WarmUp: &legacySettings.PeersWarmUp}
+	t.warm.maxAge, t.warm.maxGrace = cmp.Or(legacySettings.WarmRestartMaxAge, t.warm.maxAge), legacySettings.WarmRestartLimit
 	t.warm.decodeVersion1 = func(data []byte) (*registry.Image, time.Time, error) {
-		return legacynode.DecodeSnapshot(data, old.Forms)
+		return legacynode.DecodeSnapshot(data, legacySettings.Forms)
 	}
 
 	// These two can change while the server runs.

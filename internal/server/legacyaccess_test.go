@@ -122,7 +122,7 @@ func (n *guardedNode) awaitMetric(line string) {
 func writeKeysFile(t *testing.T) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "acl.yml")
-	put(t, file, "accounts:\n- accessKey: RocketMQ\n  secretKey: 12345678\n  admin: true\n- accessKey: service\n  secretKey: 87654321\n")
+	writeFile(t, file, "accounts:\n- accessKey: RocketMQ\n  secretKey: 12345678\n  admin: true\n- accessKey: service\n  secretKey: 87654321\n")
 	return file
 }
 
@@ -262,7 +262,7 @@ func TestSignedRequests(t *testing.T) {
 		}
 		n.awaitMetric(`access_denied_total{class="admin",reason="` + reason + `",sender="admin"} 1`)
 	}
-	put(t, keys, "accessKey: RocketMQ\nsecretKey: replaced\n")
+	writeFile(t, keys, "accessKey: RocketMQ\nsecretKey: replaced\n")
 	n.await("the new secret", func() bool { return n.refuses(conn, 206, valid, "") })
 }
 
@@ -281,8 +281,8 @@ func TestMissingKeysFileStopsTheStart(t *testing.T) {
 func selfSigned(t *testing.T, name string) (cert, key string, trusting *tls.Config) {
 	t.Helper()
 	cert, key = filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key")
-	newPair(t, cert, key, name)
-	pool, err := certPool(cert)
+	writeKeyPair(t, cert, key, name)
+	pool, err := readCertPool(cert)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -313,7 +313,7 @@ func TestRolesOfClientCertificates(t *testing.T) {
 	trusted, trustedKey, _ := selfSigned(t, "bridge")
 	untrusted, untrustedKey, _ := selfSigned(t, "bridge")
 	roles := filepath.Join(t.TempDir(), "roles")
-	put(t, roles, "cn:bridge registrar bridge-*\n")
+	writeFile(t, roles, "cn:bridge registrar bridge-*\n")
 	n := startGuarded(t, "http.tls.certFile="+cert, "http.tls.keyFile="+key, "http.tls.clientCAFile="+trusted, "auth.certRolesFile="+roles)
 	whoAmI := func(cert, key string) string {
 		conf := client.Clone()
@@ -350,7 +350,7 @@ func TestRegistrarWithoutTopicPatterns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	put(t, file, line)
+	writeFile(t, file, line)
 	n := startGuarded(t, "auth.tokensFile="+file)
 	n.token = token
 	n.expect(201, "PUT "+bridgeMember, bridgeWithTopics(2))

@@ -28,11 +28,11 @@ func nodeWith(t *testing.T, flags map[string]string) *node {
 		t.Fatal(err)
 	}
 	n := &node{tuning: defaultTuning(), store: store, registry: registry.New(registry.Options{}), log: slog.New(slog.DiscardHandler)}
-	n.sweeper = &sweeper{registry: n.registry, log: n.log, began: time.Now(), interval: func() time.Duration { return 5 * time.Second }}
-	if err := inOrder(n.newRemoting, n.applyLegacy); err != nil {
+	n.sweeper = &sweeper{registry: n.registry, log: n.log, startTime: time.Now(), interval: func() time.Duration { return 5 * time.Second }}
+	if err := runInOrder(n.createRemotingServer, n.applyLegacy); err != nil {
 		t.Fatal(err)
 	}
-	n.sweeper.before = n.tuning.beforeSweep
+	n.sweeper.beforeSweep = n.tuning.beforeSweep
 	return n
 }
 
@@ -54,7 +54,7 @@ func TestMassExpiry(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := nodeWith(t, x.flags)
-			check := n.moreChecks[slices.IndexFunc(n.moreChecks, func(c handlers.Check) bool { return c.Name == "mass-expiry" })].Run
+			check := n.extraChecks[slices.IndexFunc(n.extraChecks, func(c handlers.Check) bool { return c.Name == "mass-expiry" })].Run
 			go n.sweeper.run(t.Context())
 			for id := range int64(6) {
 				register(t, n.registry, "a", id)
@@ -83,7 +83,7 @@ func TestMassExpiry(t *testing.T) {
 func TestShutdownTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := nodeWith(t, map[string]string{"shutdown.timeout": "42s"})
-		n.stopping.add("a slow service", func(ctx context.Context) error {
+		n.stopSteps.add("a slow service", func(ctx context.Context) error {
 			<-ctx.Done()
 			return ctx.Err()
 		})
@@ -113,7 +113,7 @@ func TestLegacyMetricsCount(t *testing.T) {
 	s := startLive(t, map[string]string{"kvConfigPath": table})
 	s.request("PUT", "/api/v1/kv/n/one", `{"value":"v"}`, 201)
 	s.awaitMetrics("kv_entries 1", "kv_persist_failing 0", "kv_persist_seconds_count 1", "history_changes 2")
-	put(t, table, "changed by another program")
+	writeFile(t, table, "changed by another program")
 	s.request("PUT", "/api/v1/kv/n/two", `{"value":"v"}`, 503)
 	s.awaitMetrics("kv_entries 1", "kv_persist_failing 1", "kv_persist_errors_total 1")
 	s.request("PATCH", "/api/v1/config", `{"orderMessageEnable":"true"}`, 200)

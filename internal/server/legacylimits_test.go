@@ -129,7 +129,7 @@ func TestConfiguredTimeoutsInSimulatedTime(t *testing.T) {
 			"tls.server.certPath": cert, "tls.server.keyPath": key,
 		},
 		Open: func(path string, whole func([]byte) error) config.File {
-			return &propertiesFile{File: kvfile.New(path, nil, whole), saved: new(saveStatus)}
+			return &propertiesFile{File: kvfile.New(path, nil, whole), saveStatus: new(saveStatus)}
 		},
 	})
 	if err != nil {
@@ -137,10 +137,10 @@ func TestConfiguredTimeoutsInSimulatedTime(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		n := &node{tuning: defaultTuning(), store: store, log: slog.New(slog.DiscardHandler), registry: registry.New(registry.Options{})}
-		if err := inOrder(n.newRemoting, n.applyLegacy); err != nil {
+		if err := runInOrder(n.createRemotingServer, n.applyLegacy); err != nil {
 			t.Fatal(err)
 		}
-		remotingPort, httpPort, web := nstest.NewPipes(), nstest.NewPipes(), n.httpServer("rest")
+		remotingPort, httpPort, web := nstest.NewPipes(), nstest.NewPipes(), n.newHTTPServer("rest")
 		web.ConnContext = nil
 		go func() { _ = n.remoting.Serve(remotingPort) }()
 		go func() { _ = web.Serve(httpPort) }()

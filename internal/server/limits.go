@@ -20,8 +20,8 @@ const (
 	// maxHTTPConnections is the maximum number of HTTP connections, which need more memory than
 	// remoting ones.
 	maxHTTPConnections = 25_000
-	// manyFiles is the assumed number of file descriptors where the system sets no limit.
-	manyFiles = 1 << 20
+	// assumedMaxFiles is the assumed number of file descriptors where the system sets no limit.
+	assumedMaxFiles = 1 << 20
 )
 
 // limitMemory lets the garbage collector keep the process below the memory limit of its container, or
@@ -38,14 +38,14 @@ func requestMemory() int64 { return min(remoting.DefaultMemory, debug.SetMemoryL
 // connectionLimits returns how many connections the remoting port and HTTP may have so that a
 // process with that many file descriptors can always save its files, and uses at most half of its
 // memory for them.
-func connectionLimits(cfg *config.Config, files int) (remoting, http int) {
-	each := int64(connectionMemory)
+func connectionLimits(cfg *config.Config, fileLimit int) (remoting, http int) {
+	bytesPerConn := int64(connectionMemory)
 	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != "disabled" {
-		each *= 2
+		bytesPerConn *= 2
 	}
-	files -= probedBrokers(cfg, files) * brokerprobe.ConnectionsPerBroker
-	usable := max(files-spareFiles-files/64, files/2)
-	usable = int(min(int64(usable), debug.SetMemoryLimit(-1)/2/each))
-	http = min(usable/8, maxHTTPConnections)
-	return usable - http, http
+	fileLimit -= probedBrokerLimit(cfg, fileLimit) * brokerprobe.ConnectionsPerBroker
+	maxConns := max(fileLimit-spareFiles-fileLimit/64, fileLimit/2)
+	maxConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/2/bytesPerConn))
+	http = min(maxConns/8, maxHTTPConnections)
+	return maxConns - http, http
 }

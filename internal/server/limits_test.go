@@ -15,7 +15,7 @@ func TestConnectionLimits(t *testing.T) {
 		{64, 28, 4},
 		{1024, 854, 122},
 		{65_536, 56_420, 8060},
-		{manyFiles, 1_007_160, maxHTTPConnections},
+		{assumedMaxFiles, 1_007_160, maxHTTPConnections},
 	} {
 		remoting, http := connectionLimits(new(config.Config), x.files)
 		if remoting != x.remoting || http != x.http {
@@ -32,7 +32,7 @@ func TestConnectionLimits(t *testing.T) {
 	if n := requestMemory(); n != 100<<20 {
 		t.Errorf("with 400 MiB: %d bytes for requests", n)
 	}
-	if n := maxFiles(); n < 1 || n > manyFiles {
+	if n := maxFiles(); n < 1 || n > assumedMaxFiles {
 		t.Errorf("%d files", n)
 	}
 }

@@ -8,8 +8,8 @@ import "syscall"
 // limit as far as it may.
 func maxFiles() int {
 	var l syscall.Rlimit
-	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l) != nil || uint64(l.Cur) > manyFiles { //nolint:unconvert // signed on some systems
-		return manyFiles
+	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l) != nil || uint64(l.Cur) > assumedMaxFiles { //nolint:unconvert // signed on some systems
+		return assumedMaxFiles
 	}
 	return int(l.Cur) //nolint:gosec // checked above
 }

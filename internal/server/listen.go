@@ -29,9 +29,9 @@ func (n *node) listen(addr, setting string) (net.Listener, error) {
 	return ln, nil
 }
 
-// bound returns the address of a setting with the listener's real port.
-func bound(setting string, ln net.Listener) string {
-	host, _, _ := net.SplitHostPort(setting)
+// boundAddr returns the address of a setting with the listener's real port.
+func boundAddr(configuredAddr string, ln net.Listener) string {
+	host, _, _ := net.SplitHostPort(configuredAddr)
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
 	return net.JoinHostPort(host, port)
 }

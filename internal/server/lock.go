@@ -35,32 +35,32 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 		log.Warn("the file cannot be locked: make sure that this user may write to its folder, and that no other server uses it", "file", path, "err", err)
 		return nil, nil
 	case !locked:
-		return nil, inUse(path, setting)
+		return nil, inUseError(path, setting)
 	}
 	_ = os.WriteFile(name, fmt.Appendf(nil, "process %d", os.Getpid()), 0o600) // only for inUse
 	return l.Unlock, nil
 }
 
-// inUse returns the error for a file that another server has locked, with a flag that avoids it.
-func inUse(path, setting string) error {
+// inUseError returns the error for a file that another server has locked, with a flag that avoids it.
+func inUseError(path, setting string) error {
 	owner, err := os.ReadFile(path + ".lock")
 	if err != nil || len(owner) == 0 { // always on Windows
 		owner = []byte("another process")
 	}
 	ext := filepath.Ext(path)
-	other := strings.TrimSuffix(path, ext) + "-2" + ext
+	suggestedPath := strings.TrimSuffix(path, ext) + "-2" + ext
 	if setting == "dataDir" {
-		other = filepath.Dir(path) + "-2"
+		suggestedPath = filepath.Dir(path) + "-2"
 	}
-	row, _ := config.Find(setting)
-	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s", path, owner, setting, row.Flag(), other)
+	definition, _ := config.Find(setting)
+	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s", path, owner, setting, definition.Flag(), suggestedPath)
 }
 
 // lock locks a file until the node stops.
 func (n *node) lock(path, setting string) error {
 	unlock, err := lockFile(path, setting, n.log)
 	if unlock != nil {
-		n.stopping.add("the use of "+path, func(context.Context) error { return unlock() })
+		n.stopSteps.add("the use of "+path, func(context.Context) error { return unlock() })
 	}
 	return err
 }
@@ -68,7 +68,7 @@ func (n *node) lock(path, setting string) error {
 // lockDataDir locks the file for the next start. Unless that is required, the node also runs without it.
 func (n *node) lockDataDir(dir string, required bool) error {
 	err := n.lock(filepath.Join(dir, registryFile), "dataDir")
-	n.ownsData = err == nil
+	n.ownsDataDir = err == nil
 	if err != nil && !required {
 		n.log.Info("what happens is not kept for the next start: another server uses the same files", "setting", "dataDir")
 		return nil

@@ -14,8 +14,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// second runs another server with the home directory of a test until it fails or serves.
-func second(t *testing.T, dir string, flags map[string]string) (remoting string, err error) {
+// startSecondServer runs another server with the home directory of a test until it fails or serves.
+func startSecondServer(t *testing.T, dir string, flags map[string]string) (remoting string, err error) {
 	t.Helper()
 	all := map[string]string{"bindAddress": "127.0.0.1", "listenPort": "0", "http.listen": ""}
 	maps.Copy(all, flags)
@@ -43,13 +43,13 @@ func second(t *testing.T, dir string, flags map[string]string) (remoting string,
 // and a flag with which it starts.
 func TestSecondServer(t *testing.T) {
 	dir := t.TempDir()
-	first, err := second(t, dir, nil)
+	first, err := startSecondServer(t, dir, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	kv := filepath.Join(dir, "namesrv", "kvConfig")
 	_, port, _ := strings.Cut(first, ":")
-	_, err = second(t, dir, map[string]string{"listenPort": port})
+	_, err = startSecondServer(t, dir, map[string]string{"listenPort": port})
 	if err == nil {
 		t.Fatal("two servers save one file")
 	}
@@ -62,35 +62,35 @@ func TestSecondServer(t *testing.T) {
 		}
 	}
 	own := map[string]string{"kvConfigPath": kv + "-2.json"}
-	other, err := second(t, dir, own)
+	other, err := startSecondServer(t, dir, own)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	// They share the settings until one of them changes any.
-	if got := update(t, first, "orderMessageEnable=true"); got != 0 {
+	if got := updateSettings(t, first, "orderMessageEnable=true"); got != 0 {
 		t.Errorf("the first change: code %d", got)
 	}
-	if got := update(t, other, "orderMessageEnable=false"); got != int32(wire.SystemError) {
+	if got := updateSettings(t, other, "orderMessageEnable=false"); got != int32(wire.SystemError) {
 		t.Errorf("a change of the other server's file: code %d", got)
 	}
-	if got := update(t, first, "supportActingMaster=true"); got != 0 {
+	if got := updateSettings(t, first, "supportActingMaster=true"); got != 0 {
 		t.Errorf("the next change: code %d", got)
 	}
 
 	data := filepath.Join(dir, "warm")
 	warm := map[string]string{"kvConfigPath": kv + "-3.json", "warmRestart.enabled": "true", "dataDir": data}
-	if _, err := second(t, dir, warm); err != nil {
+	if _, err := startSecondServer(t, dir, warm); err != nil {
 		t.Fatal(err)
 	}
 	warm["kvConfigPath"] = kv + "-4.json"
-	if _, err := second(t, dir, warm); err == nil || !strings.Contains(err.Error(), "set dataDir, as in --data-dir="+data+"-2") {
+	if _, err := startSecondServer(t, dir, warm); err == nil || !strings.Contains(err.Error(), "set dataDir, as in --data-dir="+data+"-2") {
 		t.Errorf("two servers save one registry: %v", err)
 	}
 }
 
-// update changes settings over the remoting port and returns the code of the response.
-func update(t *testing.T, addr, settings string) int32 {
+// updateSettings changes settings over the remoting port and returns the code of the response.
+func updateSettings(t *testing.T, addr, settings string) int32 {
 	t.Helper()
 	c, err := nstest.Dial(addr, wire.JSONHeader)
 	if err != nil {
@@ -107,14 +107,14 @@ func update(t *testing.T, addr, settings string) int32 {
 // A lock ends with its process or its server, and a file that cannot be locked is used anyway.
 func TestLocks(t *testing.T) {
 	dir := t.TempDir()
-	log, _, out := floodLog(0)
+	log, _, out := newLimitedLog(0)
 	for range 2 {
 		unlock, err := lockFile(filepath.Join(dir, "a", "f"), "kvConfigPath", log)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := os.Symlink(filepath.Join(dir, "a", "f"), filepath.Join(dir, "link")); err == nil {
-			put(t, filepath.Join(dir, "a", "f"), "")
+			writeFile(t, filepath.Join(dir, "a", "f"), "")
 			if _, err := lockFile(filepath.Join(dir, "link"), "kvConfigPath", log); err == nil {
 				t.Error("locked again under another name")
 			}
@@ -123,11 +123,11 @@ func TestLocks(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	put(t, filepath.Join(dir, "file"), "")
+	writeFile(t, filepath.Join(dir, "file"), "")
 	if unlock, err := lockFile(filepath.Join(dir, "file", "f"), "kvConfigPath", log); unlock != nil || err != nil {
 		t.Errorf("in a directory that cannot exist: %v", err)
 	}
-	if lines := written(t, out); len(lines) != 1 || !strings.HasPrefix(lines[0]["msg"].(string), "the file cannot be locked: make sure that this user may write to its folder") {
+	if lines := parseLogLines(t, out); len(lines) != 1 || !strings.HasPrefix(lines[0]["msg"].(string), "the file cannot be locked: make sure that this user may write to its folder") {
 		t.Errorf("the log is %v", lines)
 	}
 }
@@ -154,7 +154,7 @@ func TestSettingsDoNotWithholdRoutes(t *testing.T) {
 		{"needWaitForService=false", wire.TopicNotExist},
 		{"needWaitForService=true", wire.TopicNotExist},
 	} {
-		if got := update(t, addr, x.settings); got != 0 {
+		if got := updateSettings(t, addr, x.settings); got != 0 {
 			t.Fatalf("%s: code %d", x.settings, got)
 		}
 		resp, err := c.Call(wire.GetRouteInfoByTopic, wire.Fields{{Name: "topic", Value: "T"}}, nil)

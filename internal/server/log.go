@@ -21,33 +21,33 @@ import (
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
 	setLevel(level, c)
 	terminal := isTerminal(w)
-	w = output{w, make(chan struct{}, 1)}
+	w = timeoutWriter{w, make(chan struct{}, 1)}
 	var h slog.Handler
 	if c.LogFormat == "text" || c.LogFormat == "auto" && terminal {
 		h = tint.NewTextHandler(w, &tint.Options{
 			Level:       level,
 			TimeFormat:  time.StampMilli,
 			NoColor:     os.Getenv("NO_COLOR") != "" || !terminal,
-			ReplaceAttr: readable,
+			ReplaceAttr: formatAttr,
 		})
 	} else {
-		h = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: readable})
+		h = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: formatAttr})
 	}
-	f := newRepeatHandler(h)
-	return slog.New(f), f.counts.endWindow
+	limiter := newRepeatHandler(h)
+	return slog.New(limiter), limiter.counts.endWindow
 }
 
-// logPatience is how long the server waits for a line to be written.
-const logPatience = 5 * time.Second
+// logWriteTimeout is how long the server waits for a line to be written.
+const logWriteTimeout = 5 * time.Second
 
-// output writes lines. It does not wait long for a reader that hangs, such as a paused terminal.
-type output struct {
+// timeoutWriter writes lines. It does not wait long for a reader that hangs, such as a paused terminal.
+type timeoutWriter struct {
 	io.Writer
 	busy chan struct{} // holds a value during a write
 }
 
 // Write waits for logPatience at most. Until the write has ended, further lines are lost.
-func (o output) Write(line []byte) (int, error) {
+func (o timeoutWriter) Write(line []byte) (int, error) {
 	select {
 	case o.busy <- struct{}{}:
 	default:
@@ -62,19 +62,19 @@ func (o output) Write(line []byte) (int, error) {
 	}()
 	select {
 	case <-written:
-	case <-time.After(logPatience):
+	case <-time.After(logWriteTimeout):
 	}
 	return len(line), nil
 }
 
-// always, added to a level, logs a line whatever log.level is: that setting must not hide who
+// alwaysLogOffset, added to a level, logs a line whatever log.level is: that setting must not hide who
 // changed it, or that routes are withheld.
-const always slog.Level = 100
+const alwaysLogOffset slog.Level = 100
 
 // logSettings logs changed settings and who changed them. None that can be changed is secret.
 func logSettings(log *slog.Logger, c config.Change) {
 	for _, k := range c.Keys {
-		withCause(log, c.Cause).Log(context.Background(), always+slog.LevelInfo, "setting changed", "key", k.Key, "from", k.Before, "to", k.After)
+		withCause(log, c.Cause).Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "setting changed", "key", k.Key, "from", k.Before, "to", k.After)
 	}
 }
 
@@ -86,9 +86,9 @@ func isTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// readable formats durations as "1.5s", for which the JSON handler would write nanoseconds, and explains
+// formatAttr formats durations as "1.5s", for which the JSON handler would write nanoseconds, and explains
 // permission errors.
-func readable(_ []string, a slog.Attr) slog.Attr {
+func formatAttr(_ []string, a slog.Attr) slog.Attr {
 	switch a.Value.Kind() {
 	case slog.KindDuration:
 		a.Value = slog.StringValue(a.Value.Duration().String())

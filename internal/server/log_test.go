@@ -49,7 +49,7 @@ func TestLogWithAReaderThatHangs(t *testing.T) {
 		log.Info("one")
 		log.Info("two")
 		log.Info("three")
-		if took := time.Since(began); took != logPatience {
+		if took := time.Since(began); took != logWriteTimeout {
 			t.Errorf("the server waited for %v", took)
 		}
 		lines := bufio.NewScanner(r)
@@ -87,7 +87,7 @@ func TestChangedSettingsAreAlwaysLogged(t *testing.T) {
 			Cause: registry.Cause{Face: "remoting", Action: "updateConfig", Actor: "10.0.0.1:5"},
 		})
 	}
-	lines := written(t, b)
+	lines := parseLogLines(t, b)
 	if len(lines) != changes {
 		t.Fatalf("%d lines: %s", len(lines), b)
 	}

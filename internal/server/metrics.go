@@ -18,9 +18,9 @@ import (
 
 const faceRemoting = "remoting"
 
-// metrics returns a registry with the metrics of this package, and the handler that serves all
-// metrics to Prometheus.
-func (n *node) metrics() (*prometheus.Registry, http.Handler) {
+// newMetrics returns a registry with the newMetrics of this package, and the handler that serves all
+// newMetrics to Prometheus.
+func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), handlers.Collector(n.collect))
 	reg.MustRegister(handlers.Collector(n.collectDenials))
@@ -33,10 +33,10 @@ func (n *node) metrics() (*prometheus.Registry, http.Handler) {
 // collect exports the metrics of the remoting port, the files and the certificates.
 func (n *node) collect(to chan<- prometheus.Metric) {
 	s := &n.remoting.Stats
-	busy := uint64(0)
+	busyResponses := uint64(0)
 	for _, a := range s.Answers() {
 		if a.Result == "busy" {
-			busy += a.Count
+			busyResponses += a.Count
 		}
 		handlers.Counter(to, handlers.FamilyRequests, handlers.HelpRequests, a.Count, "face", faceRemoting, "op", a.Op, "result", a.Result)
 	}
@@ -44,7 +44,7 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 		r := &s.Ranks[rank]
 		refused := r.Refused.Load()
 		if remoting.Rank(rank) == remoting.RankOthers {
-			refused += busy
+			refused += busyResponses
 		}
 		for result, n := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refused} {
 			handlers.Counter(to, "ranked_total", "Remoting requests that needed much memory or CPU, by rank of the sender: served at once, delayed for more than a second, or refused.",
@@ -62,11 +62,11 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	handlers.Counter(to, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, s.Heartbeats.Load(), "source", faceRemoting)
 	handlers.Counter(to, handlers.FamilyPanics, handlers.HelpPanics, s.Panics.Load(), "face", faceRemoting)
 
-	received, sent, kinds, encrypted := n.remoting.Survey()
+	received, sent, kinds, tlsConns := n.remoting.Survey()
 	for kind, n := range kinds {
 		handlers.Gauge(to, "active_connections", "Connections to the remoting port by kind.", n, "kind", kind)
 	}
-	handlers.Gauge(to, "tls_connections", "Remoting connections that use TLS.", encrypted)
+	handlers.Gauge(to, "tls_connections", "Remoting connections that use TLS.", tlsConns)
 	for direction, n := range map[string]uint64{"received": received, "sent": sent} {
 		handlers.Counter(to, "bytes_total", "Bytes on the remoting port by direction, without what TLS adds.", n, "direction", direction)
 	}
@@ -78,16 +78,16 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	} {
 		handlers.Counter(to, "connections_closed_total", "Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
-	over := s.OverLimit.Load() // before the sum that contains it
+	overLimit := s.OverLimit.Load() // before the sum that contains it
 	for reason, n := range map[string]uint64{
-		"over_limit": over, "unreadable": s.BadFrames.Load() - over, "unasked": s.Unasked.Load(), "cut_short": s.CutShort.Load(),
+		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(), "cut_short": s.CutShort.Load(),
 	} {
 		handlers.Counter(to, "frames_refused_total", "Remoting requests that were too large, unreadable, unexpected or incomplete, by reason.", n, "reason", reason)
 	}
-	known, others, closed := n.httpConns.Counts()
-	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", known, "rank", "live")
-	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", others, "rank", "others")
-	handlers.Counter(to, "http_connections_closed_total", "HTTP connections without a valid credential that were closed to make room.", closed)
+	trustedConns, anonymousConns, evictedConns := n.httpConns.Counts()
+	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", trustedConns, "rank", "live")
+	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", anonymousConns, "rank", "others")
+	handlers.Counter(to, "http_connections_closed_total", "HTTP connections without a valid credential that were closed to make room.", evictedConns)
 	handlers.Counter(to, "tls_handshakes_failed_total", "TLS handshakes that failed on the remoting port.", s.Handshakes.Load())
 	handlers.Gauge(to, "overloaded", "1 while the server tells clients that it is busy.", handlers.OneIf(n.remoting.Overloaded()))
 	for result, n := range map[string]*atomic.Uint64{"sent": &s.Notices, "lost": &s.LostNotices} {

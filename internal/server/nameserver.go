@@ -15,14 +15,14 @@ import (
 
 // startNameServer assembles a name server.
 func (n *node) startNameServer() error {
-	n.warnOfAdvertise(advertiseWarning)
+	n.logAdvertiseWarnings(advertiseWarning)
 	if err := n.lockFiles(); err != nil {
 		// Whoever starts a second server on one machine learns at once all that they must change.
 		return errors.Join(err, n.openPorts())
 	}
-	return inOrder(
+	return runInOrder(
 		n.openRegistry,
-		n.newRemoting,
+		n.createRemotingServer,
 		n.applyLegacy,
 		n.restoreRoutes,
 		n.openPorts,
@@ -33,7 +33,7 @@ func (n *node) startNameServer() error {
 		n.serveRemoting, // before HTTP, whose creation takes longer than all of the above
 		n.embedConsole,
 		n.serveHTTP,
-		n.keepSaving,
+		n.startPeriodicSaves,
 		n.announceNameServer,
 	)
 }
@@ -48,7 +48,7 @@ func (n *node) lockFiles() error {
 // openRegistry creates the registry, with the key-value table and the rules of the settings.
 func (n *node) openRegistry() error {
 	cfg := n.store.Current()
-	o, err := n.openTable(cfg)
+	o, err := n.loadKVConfig(cfg)
 	if err != nil {
 		return err
 	}
@@ -63,8 +63,8 @@ func (n *node) openRegistry() error {
 	return nil
 }
 
-// openTable loads the key-value file.
-func (n *node) openTable(cfg *config.Config) (o registry.Options, err error) {
+// loadKVConfig loads the key-value file.
+func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) {
 	file := kvfile.NewTable(cfg.KVConfigPath, nil)
 	table, note, err := kvfile.LoadTable(file)
 	if note != "" {
@@ -77,7 +77,7 @@ func (n *node) openTable(cfg *config.Config) (o registry.Options, err error) {
 		if errors.Is(err, kvfile.ErrTooLarge) {
 			return kvfile.ErrTooLarge // the disk is all right
 		}
-		return n.kvSaved.recordSince(began, err)
+		return n.kvSaveStatus.recordSince(began, err)
 	}
 	return o, err
 }
@@ -85,15 +85,15 @@ func (n *node) openTable(cfg *config.Config) (o registry.Options, err error) {
 func (n *node) restoreRoutes() error {
 	cfg := n.store.Current()
 	n.restore(cfg.DataDir, cfg.WarmRestart)
-	if in := n.registry.Snapshot().ReadyIn(); in > 0 {
-		n.log.Log(context.Background(), always+slog.LevelInfo, "clients get no routes yet", "for", in, "setting", "needWaitForService")
+	if wait := n.registry.Snapshot().ReadyIn(); wait > 0 {
+		n.log.Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "clients get no routes yet", "for", wait, "setting", "needWaitForService")
 	}
 	return nil
 }
 
 // openPorts opens the remoting ports and that of HTTP, and reports all that it cannot open.
 func (n *node) openPorts() (err error) {
-	n.remotingPort, err = n.listen(listenAddr(n.store.Current()), "bindAddress or listenPort")
+	n.remotingPort, err = n.listen(remotingListenAddr(n.store.Current()), "bindAddress or listenPort")
 	if err := errors.Join(err, n.openAdvertisedPort(), n.openHTTPPort()); err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (n *node) compareWithPeers() error {
 	if n.peers != nil {
 		n.overview.SetPeers(n.peers)
 	}
-	n.caughtUp = n.peers.CaughtUp
+	n.checkCaughtUp = n.peers.CaughtUp
 	return err
 }
 
@@ -128,7 +128,7 @@ func (n *node) announceNameServer() error {
 	}
 	report("start", registry.OpStarted)
 	n.reportStop = func() { report("stop", registry.OpStopping) }
-	addr := listenAddr(n.store.Current())
+	addr := remotingListenAddr(n.store.Current())
 	n.announce("remoting", addr)
 	n.printBootLine()
 	n.notifyReady("serving on " + addr)

@@ -79,7 +79,7 @@ func startNginx(t *testing.T, program string, ln *net.TCPListener, location stri
 	defer socket.Close()
 	defer ln.Close()
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, "nginx.conf"), fmt.Sprintf(nginxConfig, ln.Addr(), location))
+	writeFile(t, filepath.Join(dir, "nginx.conf"), fmt.Sprintf(nginxConfig, ln.Addr(), location))
 	nginx := exec.CommandContext(t.Context(), program, "-p", dir, "-c", "nginx.conf", "-e", "stderr")
 	nginx.Env, nginx.ExtraFiles, nginx.Stderr = []string{"NGINX=3;"}, []*os.File{socket}, t.Output()
 	nginx.Cancel = func() error { return nginx.Process.Signal(os.Interrupt) } // also ends its worker

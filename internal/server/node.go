@@ -25,13 +25,13 @@ import (
 
 // node is a running process: the parts from which nameserver.go and console.go each assemble theirs.
 type node struct {
-	ctx     context.Context // ends when the node is told to stop
-	opts    Options
-	store   *config.Store
-	log     *slog.Logger
-	began   time.Time
-	tuning  tuning
-	network Network
+	ctx       context.Context // ends when the node is told to stop
+	opts      Options
+	store     *config.Store
+	log       *slog.Logger
+	startTime time.Time
+	tuning    tuning
+	network   Network
 
 	registry     *registry.Registry
 	overview     *overview.Watcher
@@ -43,34 +43,34 @@ type node struct {
 	http         *httpService   // nil if HTTP is off
 	httpConns    *httpconn.Pool
 	certificates []*certificate
-	ownsData     bool // whether no other server uses dataDir
+	ownsDataDir  bool // whether no other server uses dataDir
 
 	// The open ports, each of which may be nil.
 	remotingPort, advertisedPort, httpPort net.Listener
 
-	kvSaved, settingsSaved, registrySaved saveStatus
+	kvSaveStatus, settingsSaveStatus, registrySaveStatus saveStatus
 
-	// caughtUp is the readiness check of the routes.
-	caughtUp func() error
+	// checkCaughtUp is the readiness check of the routes.
+	checkCaughtUp func() error
 	// reportStop, unless nil, is called when a graceful stop begins.
 	reportStop func()
 	// What optional parts add to the HTTP service.
-	moreChecks []handlers.Check
-	collectors []prometheus.Collector
-	extendAPI  []func(*handlers.Deps)
+	extraChecks []handlers.Check
+	collectors  []prometheus.Collector
+	extendAPI   []func(*handlers.Deps)
 
-	started  atomic.Bool // until then, a service that started before peers was set must not read it
-	leaving  atomic.Bool // set by a drain or a graceful stop
-	stopping steps
-	failed   chan error // receives the error of a service that ended unexpectedly
+	started      atomic.Bool // until then, a service that started before peers was set must not read it
+	outOfService atomic.Bool // set by a drain or a graceful stop
+	stopSteps    stopSteps
+	serviceErr   chan error // receives the error of a service that ended unexpectedly
 }
 
 func newNode(ctx context.Context, o Options) *node {
-	return &node{ctx: ctx, opts: o, began: time.Now(), tuning: defaultTuning(), network: systemNetwork(), failed: make(chan error, 1)}
+	return &node{ctx: ctx, opts: o, startTime: time.Now(), tuning: defaultTuning(), network: systemNetwork(), serviceErr: make(chan error, 1)}
 }
 
-// inOrder runs the steps of a start until one fails. The node's stop undoes those that ran.
-func inOrder(steps ...func() error) error {
+// runInOrder runs the steps of a start until one fails. The node's stop undoes those that ran.
+func runInOrder(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
@@ -87,17 +87,17 @@ func (n *node) newRegistry(o registry.Options) {
 }
 
 // restore restores what the last process saved in a directory: the last day, and with routes also the registry.
-func (n *node) restore(dir string, routes bool) {
-	if n.ownsData {
+func (n *node) restore(dir string, includeRoutes bool) {
+	if n.ownsDataDir {
 		o := n.tuning.warm
-		o.dir, o.routes = dir, routes
-		n.warm = newWarmRestart(o, n.registry, n.overview, &n.registrySaved, n.log)
+		o.dir, o.includeRoutes = dir, includeRoutes
+		n.warm = newWarmRestart(o, n.registry, n.overview, &n.registrySaveStatus, n.log)
 		n.warm.restoreAndLog()
 	}
 }
 
-// keepSaving saves what restore reads.
-func (n *node) keepSaving() error {
+// startPeriodicSaves saves what restore reads.
+func (n *node) startPeriodicSaves() error {
 	if n.warm != nil {
 		n.startTask("saving the registry", n.warm.run)
 	}
@@ -111,28 +111,28 @@ func (n *node) followRegistry(beforeSweep func()) {
 	n.startTask("the overview", n.overview.Run)
 	n.startTask("the log of changes", func(ctx context.Context) { logChanges(ctx, n.registry, n.log) })
 	n.sweeper = &sweeper{
-		registry: n.registry,
-		log:      n.log,
-		began:    n.began,
-		interval: func() time.Duration { return n.store.Current().ScanInterval },
-		before:   beforeSweep,
+		registry:    n.registry,
+		log:         n.log,
+		startTime:   n.startTime,
+		interval:    func() time.Duration { return n.store.Current().ScanInterval },
+		beforeSweep: beforeSweep,
 	}
 	n.startTask("the check for expired brokers", n.sweeper.run)
 }
 
 // announce ends the start, and logs what the node serves, with the real ports.
-func (n *node) announce(where ...any) {
+func (n *node) announce(addrAttrs ...any) {
 	n.started.Store(true)
 	if n.http != nil {
-		where = append(where, "http", n.http.addr)
+		addrAttrs = append(addrAttrs, "http", n.http.addr)
 	}
-	advertisedAt := n.advertisedAt()
-	if advertisedAt != "" {
-		where = append(where, "advertise", advertisedAt)
+	advertiseAddr := n.advertiseBoundAddr()
+	if advertiseAddr != "" {
+		addrAttrs = append(addrAttrs, "advertise", advertiseAddr)
 	}
-	n.log.Info("serving", append(where, "version", n.opts.Version.Version, "after", time.Since(n.began).Round(time.Millisecond))...)
-	if advertisedAt != "" {
-		n.log.Info("clients get advertised broker addresses at " + advertisedAt)
+	n.log.Info("serving", append(addrAttrs, "version", n.opts.Version.Version, "after", time.Since(n.startTime).Round(time.Millisecond))...)
+	if advertiseAddr != "" {
+		n.log.Info("clients get advertised broker addresses at " + advertiseAddr)
 	}
 	if n.http != nil {
 		n.log.Info("the dashboard is at " + n.http.url + web.Mount)
@@ -160,12 +160,12 @@ func (n *node) startService(name string, serve func() error, shutdown func(conte
 	wg.Go(func() {
 		if err := serve(); err != nil && !errors.Is(err, http.ErrServerClosed) {
 			select {
-			case n.failed <- fmt.Errorf("%s: %w", name, err):
+			case n.serviceErr <- fmt.Errorf("%s: %w", name, err):
 			default: // another service has failed already
 			}
 		}
 	})
-	n.stopping.add(name, func(ctx context.Context) error {
+	n.stopSteps.add(name, func(ctx context.Context) error {
 		err := shutdown(ctx)
 		wg.Wait()
 		return err
@@ -175,7 +175,7 @@ func (n *node) startService(name string, serve func() error, shutdown func(conte
 // serve waits until the node is told to stop or a service fails, then stops the server.
 func (n *node) serve() error {
 	select {
-	case err := <-n.failed:
+	case err := <-n.serviceErr:
 		return errors.Join(err, n.stop(false))
 	case <-n.ctx.Done():
 		n.log.Info("stopping", "reason", context.Cause(n.ctx).Error())

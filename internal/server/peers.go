@@ -16,12 +16,12 @@ func (n *node) watchPeers(o peers.Options) error {
 		return nil
 	}
 	cfg := n.store.Current()
-	secure, err := n.clientTLS(cfg, cfg.PeersTLS)
+	tlsConfig, err := n.clientTLS(cfg, cfg.PeersTLS)
 	if err != nil {
 		return fmt.Errorf("TLS to peers: %w", err)
 	}
 	o.Registry = n.registry
-	o.Client = nsclient.Options{Dial: n.network.Dial, Names: n.network.Names, TLS: secure, MaxFrame: cfg.Remoting.FrameMaxLength}
+	o.Client = nsclient.Options{Dial: n.network.Dial, Names: n.network.Names, TLS: tlsConfig, MaxFrame: cfg.Remoting.FrameMaxLength}
 	n.peers = peers.New(o)
 	n.remoting.Peers = n.peers
 	n.startTask("the comparison with peers", n.peers.Run)
@@ -36,14 +36,14 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 	if mode == "off" {
 		return nil, nil
 	}
-	trust := cfg.TLS.TrustCertPath
+	caFile := cfg.TLS.TrustCertPath
 	files, err := reload.New("the authorities of other servers", n.log, func() (conf *tls.Config, err error) {
 		conf = &tls.Config{
 			MinVersion:         tls.VersionTLS12,
 			InsecureSkipVerify: mode == "unverified", //nolint:gosec // as the setting says
 		}
-		if trust != "" && mode == "on" {
-			conf.RootCAs, err = certPool(trust)
+		if caFile != "" && mode == "on" {
+			conf.RootCAs, err = readCertPool(caFile)
 		}
 		conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			if n.remoting.TLS != nil {
@@ -52,6 +52,6 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 			return new(tls.Certificate), nil // none
 		}
 		return conf, err
-	}, trust)
+	}, caFile)
 	return files.Get, err
 }

@@ -64,16 +64,16 @@ func (b *probedBroker) serve(c net.Conn) {
 	}
 }
 
-// tells reports whether the response to a request contains the broker's address.
-func (s *liveServer) tells(b *probedBroker, code wire.RequestCode, fields ...wire.Field) bool {
+// responseHasAddr reports whether the response to a request contains the broker's address.
+func (s *liveServer) responseHasAddr(b *probedBroker, code wire.RequestCode, fields ...wire.Field) bool {
 	s.t.Helper()
 	resp, err := nstest.Must(s.dial().Call(code, fields, nil))
 	s.must(err)
 	return strings.Contains(string(resp.Body), `"`+b.Addr()+`"`)
 }
 
-// writable returns the brokers that have write permission in the route of T.
-func (s *liveServer) writable(fields ...wire.Field) string {
+// writableBrokers returns the brokers that have write permission in the route of T.
+func (s *liveServer) writableBrokers(fields ...wire.Field) string {
 	s.t.Helper()
 	resp, err := nstest.Must(s.dial().Call(wire.GetRouteInfoByTopic, append(fields, wire.Field{Name: wire.FieldTopic, Value: "T"}), nil))
 	s.must(err)
@@ -101,23 +101,23 @@ func TestSilentBrokerLosesItsWritePermission(t *testing.T) {
 
 	a.silent.Store(true)
 	s.awaitMetrics("suspended_brokers 1")
-	if got := s.writable(); got != "b" || !s.tells(a, wire.GetRouteInfoByTopic, wire.Field{Name: wire.FieldTopic, Value: "T"}) {
+	if got := s.writableBrokers(); got != "b" || !s.responseHasAddr(a, wire.GetRouteInfoByTopic, wire.Field{Name: wire.FieldTopic, Value: "T"}) {
 		t.Errorf("the route must keep a, but not as writable; writable are: %s", got)
 	}
 	if body := s.request("GET", "/api/v1/topics/T/route", "", http.StatusOK); strings.Count(body, withoutWrites) != 1 {
 		t.Errorf("the route over REST is %s", body)
 	}
-	if s.writable(wire.Field{Name: wire.FieldZoneMode, Value: "true"}, wire.Field{Name: wire.FieldZoneName, Value: "east"}) != "a" {
+	if s.writableBrokers(wire.Field{Name: wire.FieldZoneMode, Value: "true"}, wire.Field{Name: wire.FieldZoneName, Value: "east"}) != "a" {
 		t.Error("a must stay writable in its zone, which has no other broker")
 	}
-	if !s.tells(a, wire.GetBrokerClusterInfo) {
+	if !s.responseHasAddr(a, wire.GetBrokerClusterInfo) {
 		t.Error("the cluster info lacks a")
 	}
 	s.await("/api/v1/brokers/a", `"suspended":true`)
 
 	_, err := nstest.Must(a.Register())
 	s.must(err)
-	if s.writable() != "a b" {
+	if s.writableBrokers() != "a b" {
 		t.Error("the registration has not brought a back")
 	}
 	s.awaitMetrics(`unreachable_brokers{reason="no-response"} 1`, "suspended_brokers 0")
@@ -157,7 +157,7 @@ func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
 	cfg := &config.Config{BrokerProbeTimeout: 1}
 	for _, files := range []int{256, 1024, 65_536} {
 		remoting, http := connectionLimits(cfg, files)
-		if used := remoting + http + 2*probedBrokers(cfg, files); used > files-spareFiles {
+		if used := remoting + http + 2*probedBrokerLimit(cfg, files); used > files-spareFiles {
 			t.Errorf("%d of %d file descriptors may be used", used, files)
 		}
 	}

@@ -9,16 +9,16 @@ import (
 // propertiesFile is the file of the settings.
 type propertiesFile struct {
 	*kvfile.File
-	saved  *saveStatus
-	log    *slog.Logger // nil until the server has started; then Load's caller logs the note
-	unlock func() error // since the first Save
+	saveStatus *saveStatus
+	log        *slog.Logger // nil until the server has started; then Load's caller logs the note
+	unlock     func() error // since the first Save
 }
 
 // Load reads the file. If it is broken, Load restores it from its backup.
 func (p *propertiesFile) Load() ([]byte, string, error) {
 	data, note, err := p.File.Load()
 	if err != nil {
-		return nil, "", p.saved.record(err)
+		return nil, "", p.saveStatus.record(err)
 	}
 	if note != "" && p.log != nil {
 		p.log.Warn(note) // read for a change while running: nobody else logs it
@@ -30,10 +30,10 @@ func (p *propertiesFile) Load() ([]byte, string, error) {
 func (p *propertiesFile) Save(text []byte) (err error) {
 	if p.unlock == nil {
 		if p.unlock, err = lockFile(p.Path(), "configStorePath", p.log); err != nil {
-			return p.saved.record(err)
+			return p.saveStatus.record(err)
 		}
 	}
-	return p.saved.do(func() error { return p.File.Save(text) })
+	return p.saveStatus.runAndRecord(func() error { return p.File.Save(text) })
 }
 
 // close unlocks the file.

@@ -16,14 +16,14 @@ func TestLastSettingTakenOut(t *testing.T) {
 	load := func() *config.Store {
 		t.Helper()
 		s, notes, err := config.Load(config.Source{Path: file, Home: t.TempDir(), State: t.TempDir(), Open: func(path string, whole func([]byte) error) config.File {
-			return &propertiesFile{File: kvfile.New(path, nil, whole), saved: new(saveStatus)}
+			return &propertiesFile{File: kvfile.New(path, nil, whole), saveStatus: new(saveStatus)}
 		}})
 		if err != nil || len(notes) > 0 {
 			t.Fatal(notes, err)
 		}
 		return s
 	}
-	put(t, file, "productEnvName=test\n")
+	writeFile(t, file, "productEnvName=test\n")
 	if _, err := load().Patch(map[string]*string{"productEnvName": nil}, 0, false, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// newRemoting creates the server of the remoting port.
-func (n *node) newRemoting() error {
+// createRemotingServer creates the server of the remoting port.
+func (n *node) createRemotingServer() error {
 	cfg := n.store.Current()
 	r := cfg.Remoting
 	connections, _ := connectionLimits(cfg, maxFiles())
@@ -29,8 +29,8 @@ func (n *node) newRemoting() error {
 		RequireTLS: cfg.TLS.Mode == "enforcing",
 		Idle:       func() time.Duration { return n.store.Current().IdleTimeout },
 
-		TrustedProxies: prefixes(r.TrustedProxies),
-		AdvertiseTo:    prefixes(cfg.Advertise.Clients),
+		TrustedProxies: parsePrefixes(r.TrustedProxies),
+		AdvertiseTo:    parsePrefixes(cfg.Advertise.Clients),
 		Access:         accessLists(&cfg.Access),
 	}
 	if r.SerializeType == "ROCKETMQ" {
@@ -46,21 +46,21 @@ func (n *node) newRemoting() error {
 		return fmt.Errorf("TLS on the remoting port: %w", err)
 	}
 	n.certificates = append(n.certificates, c)
-	n.remoting.TLS = c.files.Get
+	n.remoting.TLS = c.tlsConfig.Get
 	return nil
 }
 
 // serveRemoting serves the main port, and that of advertise.listen if there is one.
 func (n *node) serveRemoting() error {
-	main := newGate(n.network, n.remotingPort)
-	n.drainer = &drainer{remoting: n.remoting, gates: gates{main}, settings: n.store.Current, leaving: &n.leaving, log: n.log}
+	mainGate := newGate(n.network, n.remotingPort)
+	n.drainer = &drainer{remoting: n.remoting, gates: gates{mainGate}, settings: n.store.Current, outOfService: &n.outOfService, log: n.log}
 	if n.advertisedPort != nil {
-		second := newGate(n.network, n.advertisedPort)
-		n.drainer.gates = append(n.drainer.gates, second)
+		advertiseGate := newGate(n.network, n.advertisedPort)
+		n.drainer.gates = append(n.drainer.gates, advertiseGate)
 		stoppedWithMain := func(context.Context) error { return nil } // services stop in reverse order
-		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(second) }, stoppedWithMain)
+		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(advertiseGate) }, stoppedWithMain)
 	}
-	n.startService("remoting", func() error { return n.remoting.Serve(main) }, n.remoting.Shutdown)
+	n.startService("remoting", func() error { return n.remoting.Serve(mainGate) }, n.remoting.Shutdown)
 	return nil
 }
 

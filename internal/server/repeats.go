@@ -32,7 +32,7 @@ type repeatHandler struct {
 
 type repeatCounts struct {
 	mu    sync.Mutex
-	kinds map[lineKind]repeats // in this window, which begins with the first line
+	kinds map[lineKind]lineCount // in this window, which begins with the first line
 }
 
 // lineKind identifies the lines that are counted together.
@@ -46,18 +46,18 @@ type lineKind struct {
 // removalEvents are counted for each broker, so that the log names all members of a zone that fails.
 var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "slaveLeft": true, "memberLeft": true}
 
-type repeats struct {
-	lines int
-	last  slog.Handler // of the last line, with its logger's attributes
+type lineCount struct {
+	lines       int
+	lastHandler slog.Handler // of the last line, with its logger's attributes
 }
 
 func newRepeatHandler(next slog.Handler) *repeatHandler {
-	return &repeatHandler{next, &repeatCounts{kinds: make(map[lineKind]repeats)}}
+	return &repeatHandler{next, &repeatCounts{kinds: make(map[lineKind]lineCount)}}
 }
 
 // WithAttrs returns a handler that shares the counts.
-func (f *repeatHandler) WithAttrs(as []slog.Attr) slog.Handler {
-	return &repeatHandler{f.Handler.WithAttrs(as), f.counts}
+func (f *repeatHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &repeatHandler{f.Handler.WithAttrs(attrs), f.counts}
 }
 
 // WithGroup returns a handler that shares the counts.
@@ -68,16 +68,16 @@ func (f *repeatHandler) WithGroup(name string) slog.Handler {
 // Handle logs a line, or only counts it.
 func (f *repeatHandler) Handle(ctx context.Context, r slog.Record) error {
 	switch {
-	case r.Level >= always+slog.LevelDebug:
-		r.Level -= always
-	case r.Level >= slog.LevelInfo && f.counts.suppress(r, f.Handler):
+	case r.Level >= alwaysLogOffset+slog.LevelDebug:
+		r.Level -= alwaysLogOffset
+	case r.Level >= slog.LevelInfo && f.counts.shouldSuppress(r, f.Handler):
 		return nil
 	}
 	return f.Handler.Handle(ctx, r)
 }
 
 // kindOf returns the kind of a line, and whether it names somebody with a valid credential.
-func kindOf(r slog.Record) (k lineKind, known bool) {
+func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 	k = lineKind{level: r.Level, text: r.Message}
 	r.Attrs(func(a slog.Attr) bool {
 		switch a.Key {
@@ -91,20 +91,20 @@ func kindOf(r slog.Record) (k lineKind, known bool) {
 		case "broker":
 			k.broker = a.Value.String()
 		case "principal":
-			known = a.Value.String() != auth.AnonymousName
+			isAuthenticated = a.Value.String() != auth.AnonymousName
 		}
 		return true
 	})
 	if !removalEvents[k.text] {
 		k.broker = ""
 	}
-	return k, known
+	return k, isAuthenticated
 }
 
-// suppress counts a line and reports whether to suppress it.
-func (c *repeatCounts) suppress(r slog.Record, next slog.Handler) bool {
-	kind, known := kindOf(r)
-	if known {
+// shouldSuppress counts a line and reports whether to shouldSuppress it.
+func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
+	kind, isAuthenticated := kindOf(r)
+	if isAuthenticated {
 		return false
 	}
 	c.mu.Lock()
@@ -119,7 +119,7 @@ func (c *repeatCounts) suppress(r slog.Record, next slog.Handler) bool {
 		kind = lineKind{level: kind.level, text: "lines of many different kinds"}
 	}
 	lines := c.kinds[kind].lines + 1
-	c.kinds[kind] = repeats{lines, next}
+	c.kinds[kind] = lineCount{lines, next}
 	return lines > repeatBurst
 }
 
@@ -127,7 +127,7 @@ func (c *repeatCounts) suppress(r slog.Record, next slog.Handler) bool {
 func (c *repeatCounts) endWindow() {
 	c.mu.Lock()
 	kinds := c.kinds
-	c.kinds = make(map[lineKind]repeats)
+	c.kinds = make(map[lineKind]lineCount)
 	c.mu.Unlock()
 	for kind, n := range kinds {
 		if n.lines <= repeatBurst {
@@ -141,6 +141,6 @@ func (c *repeatCounts) endWindow() {
 			r.AddAttrs(slog.String("broker", kind.broker))
 		}
 		r.AddAttrs(slog.Int("repeated", n.lines-repeatBurst), slog.Duration("within", repeatWindow))
-		_ = n.last.Handle(context.Background(), r)
+		_ = n.lastHandler.Handle(context.Background(), r)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"fingerpost/internal/testing/nstest"
 )
 
-// written are the lines of a JSON log.
-func written(t *testing.T, b *nstest.Output) []map[string]any {
+// parseLogLines are the lines of a JSON log.
+func parseLogLines(t *testing.T, b *nstest.Output) []map[string]any {
 	t.Helper()
 	var lines []map[string]any
 	for l := range strings.Lines(b.String()) {
@@ -27,7 +27,7 @@ func written(t *testing.T, b *nstest.Output) []map[string]any {
 	return lines
 }
 
-func floodLog(level slog.Level) (*slog.Logger, *repeatHandler, *nstest.Output) {
+func newLimitedLog(level slog.Level) (*slog.Logger, *repeatHandler, *nstest.Output) {
 	b := nstest.NewOutput()
 	f := newRepeatHandler(slog.NewJSONHandler(b, &slog.HandlerOptions{Level: level}))
 	return slog.New(f), f, b
@@ -35,28 +35,28 @@ func floodLog(level slog.Level) (*slog.Logger, *repeatHandler, *nstest.Output) {
 
 func TestFloodIsHeldBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, f, b := floodLog(slog.LevelInfo)
+		log, f, b := newLimitedLog(slog.LevelInfo)
 		peer := log.With("face", "remoting")
 		for i := range 100_000 {
 			peer.Warn("no such topic", "topic", i)
 		}
 		log.Info("something else")
-		if n := len(written(t, b)); n != repeatBurst+1 {
+		if n := len(parseLogLines(t, b)); n != repeatBurst+1 {
 			t.Errorf("%d lines at once", n)
 		}
 		time.Sleep(repeatWindow)
 		synctest.Wait()
-		lines := written(t, b)
+		lines := parseLogLines(t, b)
 		last := lines[len(lines)-1]
 		if len(lines) != repeatBurst+2 || last["msg"] != "no such topic" || last["repeated"] != 100_000.0-repeatBurst || last["face"] != "remoting" || last["level"] != "WARN" {
 			t.Errorf("%d lines, the last %v", len(lines), last)
 		}
 		peer.Warn("no such topic", "topic", "again")
-		if lines = written(t, b); lines[len(lines)-1]["topic"] != "again" {
+		if lines = parseLogLines(t, b); lines[len(lines)-1]["topic"] != "again" {
 			t.Error("a later line is held back")
 		}
 		f.counts.endWindow()
-		if n := len(written(t, b)); n != repeatBurst+3 {
+		if n := len(parseLogLines(t, b)); n != repeatBurst+3 {
 			t.Errorf("%d lines in the end", n)
 		}
 	})
@@ -65,13 +65,13 @@ func TestFloodIsHeldBack(t *testing.T) {
 // A peer that causes many lines, over whatever connections, hides no line about another.
 func TestFloodOfOnePeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, f, b := floodLog(slog.LevelInfo)
+		log, f, b := newLimitedLog(slog.LevelInfo)
 		for i := range 100 {
 			log.Warn("no request", "peer", fmt.Sprint("10.0.0.1:", i+1))
 		}
 		log.Warn("no request", "peer", "10.0.0.2:1")
 		f.counts.endWindow()
-		lines := written(t, b)
+		lines := parseLogLines(t, b)
 		if len(lines) != repeatBurst+2 || lines[repeatBurst]["peer"] != "10.0.0.2:1" {
 			t.Errorf("%d lines, the last but one %v", len(lines), lines[len(lines)-2])
 		}
@@ -83,7 +83,7 @@ func TestFloodOfOnePeer(t *testing.T) {
 
 // Strangers cannot hide what is done with a valid credential, nor can many changes.
 func TestChangesAreAlwaysLogged(t *testing.T) {
-	log, f, b := floodLog(slog.LevelInfo)
+	log, f, b := newLimitedLog(slog.LevelInfo)
 	for range 100 {
 		log.Info("audit", "principal", "anonymous", "addr", "10.0.0.1")
 	}
@@ -91,45 +91,45 @@ func TestChangesAreAlwaysLogged(t *testing.T) {
 		log.Info("audit", "principal", "token:ops", "addr", "10.0.0.1")
 	}
 	f.counts.endWindow()
-	if n := len(written(t, b)); n != repeatBurst+100+1 {
+	if n := len(parseLogLines(t, b)); n != repeatBurst+100+1 {
 		t.Errorf("%d lines", n)
 	}
 }
 
 func TestSlowLinesAreNotHeldBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, f, b := floodLog(slog.LevelInfo)
+		log, f, b := newLimitedLog(slog.LevelInfo)
 		for range 50 {
 			log.Warn("now and then")
 			time.Sleep(repeatWindow / repeatBurst)
 		}
 		f.counts.endWindow()
-		if n := len(written(t, b)); n != 50 {
+		if n := len(parseLogLines(t, b)); n != 50 {
 			t.Errorf("%d lines of 50", n)
 		}
 	})
 }
 
 func TestDebugLinesAreNotHeldBack(t *testing.T) {
-	log, f, b := floodLog(slog.LevelDebug)
+	log, f, b := newLimitedLog(slog.LevelDebug)
 	for range 100 {
 		log.Debug("route")
 	}
 	f.counts.endWindow()
-	if n := len(written(t, b)); n != 100 {
+	if n := len(parseLogLines(t, b)); n != 100 {
 		t.Errorf("%d lines of 100", n)
 	}
 }
 
 func TestFloodClosedTellsWhatItHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, f, b := floodLog(slog.LevelInfo)
+		log, f, b := newLimitedLog(slog.LevelInfo)
 		for range repeatBurst + 3 {
 			log.Error("it fails")
 		}
 		f.counts.endWindow()
 		f.counts.endWindow()
-		lines := written(t, b)
+		lines := parseLogLines(t, b)
 		if len(lines) != repeatBurst+1 || lines[repeatBurst]["repeated"] != 3.0 {
 			t.Errorf("%d lines: %v", len(lines), lines[len(lines)-1])
 		}
@@ -139,7 +139,7 @@ func TestFloodClosedTellsWhatItHolds(t *testing.T) {
 // Texts that never repeat do not fill the memory.
 func TestFloodOfDifferentTexts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, f, b := floodLog(slog.LevelInfo)
+		log, f, b := newLimitedLog(slog.LevelInfo)
 		for i := range 10 * maxLineKinds {
 			log.Warn(fmt.Sprint("text ", i))
 		}
@@ -149,17 +149,17 @@ func TestFloodOfDifferentTexts(t *testing.T) {
 		if n > maxLineKinds+1 {
 			t.Errorf("%d texts are remembered", n)
 		}
-		if n := len(written(t, b)); n > maxLineKinds+repeatBurst {
+		if n := len(parseLogLines(t, b)); n > maxLineKinds+repeatBurst {
 			t.Errorf("%d lines", n)
 		}
 		time.Sleep(repeatWindow)
 		synctest.Wait()
-		lines := written(t, b)
+		lines := parseLogLines(t, b)
 		if last := lines[len(lines)-1]; last["repeated"] != float64(9*maxLineKinds-repeatBurst) {
 			t.Errorf("the last line is %v", last)
 		}
 		log.Warn("text of now")
-		if lines = written(t, b); lines[len(lines)-1]["msg"] != "text of now" {
+		if lines = parseLogLines(t, b); lines[len(lines)-1]["msg"] != "text of now" {
 			t.Error("a text is held back after the flood")
 		}
 		f.counts.endWindow()
@@ -180,7 +180,7 @@ func TestFloodFromManySides(t *testing.T) {
 	}
 	wg.Wait()
 	f.counts.endWindow()
-	lines := written(t, b)
+	lines := parseLogLines(t, b)
 	g, _ := lines[len(lines)-1]["g"].(map[string]any)
 	if len(lines) != repeatBurst+1 || g["repeated"] != 4000.0-repeatBurst {
 		t.Errorf("%d lines, the last %v", len(lines), lines[len(lines)-1])
@@ -189,13 +189,13 @@ func TestFloodFromManySides(t *testing.T) {
 
 func TestFloodOfRemovalsLeavesRoomForOtherLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, f, b := floodLog(slog.LevelInfo)
+		log, f, b := newLimitedLog(slog.LevelInfo)
 		defer f.counts.endWindow()
 		for i := range 10 * maxLineKinds {
 			log.Warn("a broker went offline", "event", "brokerLeft", "broker", fmt.Sprint("b", i))
 		}
 		log.Warn("the disk is full")
-		lines := written(t, b)
+		lines := parseLogLines(t, b)
 		if last := lines[len(lines)-1]; last["msg"] != "the disk is full" || len(lines) > maxLineKinds {
 			t.Errorf("the last of %d lines is %v", len(lines), last)
 		}

@@ -10,7 +10,7 @@ import (
 
 // saveStatus records whether the saves of a file succeed.
 type saveStatus struct {
-	last     atomic.Pointer[error] // of the last save
+	lastErr  atomic.Pointer[error] // of the last save
 	observer saveObserver          // may be nil
 }
 
@@ -20,8 +20,8 @@ type saveObserver interface {
 	Count(err error)
 }
 
-// do saves, and records and returns the result.
-func (s *saveStatus) do(save func() error) error {
+// runAndRecord saves, and records and returns the result.
+func (s *saveStatus) runAndRecord(save func() error) error {
 	began := time.Now()
 	return s.recordSince(began, save())
 }
@@ -36,7 +36,7 @@ func (s *saveStatus) recordSince(began time.Time, err error) error {
 
 // record records and returns the result of a save, or of a step that a save needs.
 func (s *saveStatus) record(err error) error {
-	s.last.Store(&err)
+	s.lastErr.Store(&err)
 	if s.observer != nil {
 		s.observer.Count(err)
 	}
@@ -46,7 +46,7 @@ func (s *saveStatus) record(err error) error {
 // check returns an error if the last save failed. It is shown to everybody, so it contains no
 // path.
 func (s *saveStatus) check() error {
-	last := s.last.Load()
+	last := s.lastErr.Load()
 	if last == nil || *last == nil {
 		return nil
 	}

@@ -46,9 +46,9 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 		debug.SetGCPercent(defaultGOGC)
 	}
 	n := newNode(ctx, o)
-	file := &propertiesFile{saved: &n.settingsSaved}
-	o.Settings.Open = func(path string, whole func([]byte) error) config.File {
-		file.File = kvfile.New(path, nil, whole)
+	file := &propertiesFile{saveStatus: &n.settingsSaveStatus}
+	o.Settings.Open = func(path string, validate func([]byte) error) config.File {
+		file.File = kvfile.New(path, nil, validate)
 		return file
 	}
 	defer file.close()

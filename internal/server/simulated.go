@@ -30,7 +30,7 @@ type SimulatedOptions struct {
 // StartSimulated starts a name server on a network in memory.
 func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	settings := o.Settings
-	settings.Open = func(path string, whole func([]byte) error) config.File { return kvfile.New(path, nil, whole) }
+	settings.Open = func(path string, validate func([]byte) error) config.File { return kvfile.New(path, nil, validate) }
 	store, _, err := config.Load(settings)
 	if err != nil {
 		return nil, err
@@ -45,15 +45,15 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	if err := n.startNameServer(); err != nil {
 		return nil, errors.Join(err, n.stop(false))
 	}
-	n.warm.omitDay()
+	n.warm.stopSavingHistory()
 	return &Simulated{node: n}, nil
 }
 
-// omitDay stops saving what happened in the last day, which takes a quarter of a simulation's time and changes no route.
-func (w *warmRestart) omitDay() {
+// stopSavingHistory stops saving what happened in the last day, which takes a quarter of a simulation's time and changes no route.
+func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.day, w.closed = overview.New(registry.New(registry.Options{})), !w.routes
+	w.overview, w.savesDisabled = overview.New(registry.New(registry.Options{})), !w.includeRoutes
 }
 
 // Snapshot returns the state of the server's registry.
@@ -63,7 +63,7 @@ func (s *Simulated) Snapshot() *registry.Snapshot { return s.node.registry.Snaps
 func (s *Simulated) Behind() bool { return s.node.peers.Behind() }
 
 // Ready reports whether the server has caught up, which its readiness check requires.
-func (s *Simulated) Ready() bool { return s.node.caughtUp() == nil }
+func (s *Simulated) Ready() bool { return s.node.checkCaughtUp() == nil }
 
 // Stop stops the server as SIGTERM does.
 func (s *Simulated) Stop() error { return s.node.stop(true) }

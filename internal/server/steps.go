@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// steps are the functions that stop the parts of a server, in the order in which the parts were
+// stopSteps are the functions that stop the parts of a server, in the order in which the parts were
 // started.
-type steps []step
+type stopSteps []stopStep
 
-type step struct {
+type stopStep struct {
 	name string
 	stop func(context.Context) error
 }
@@ -24,13 +24,13 @@ const (
 )
 
 // add adds a step.
-func (s *steps) add(name string, stop func(context.Context) error) {
-	*s = append(*s, step{name, stop})
+func (s *stopSteps) add(name string, stop func(context.Context) error) {
+	*s = append(*s, stopStep{name, stop})
 }
 
 // stop runs the steps in reverse order under the deadline of ctx. The error names the steps that
 // failed or did not end; the others run all the same.
-func (s *steps) stop(ctx context.Context) error {
+func (s *stopSteps) stop(ctx context.Context) error {
 	var errs []error
 	for _, st := range slices.Backward(*s) {
 		if err := st.run(ctx); err != nil {
@@ -44,7 +44,7 @@ func (s *steps) stop(ctx context.Context) error {
 var errHung = errors.New("did not end in time")
 
 // run runs a step. If it does not end in time, it continues in the background.
-func (st step) run(ctx context.Context) error {
+func (st stopStep) run(ctx context.Context) error {
 	done := make(chan error, 1)
 	go func() { done <- st.stop(ctx) }()
 	select {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestStepsStopInReverse(t *testing.T) {
-	s := steps{}
+	s := stopSteps{}
 	var order []string
 	for _, name := range []string{"one", "two", "three"} {
 		s.add(name, func(context.Context) error {
@@ -37,7 +37,7 @@ func TestStepsStopInReverse(t *testing.T) {
 // A step that hangs is named and left behind; the steps after it are taken all the same.
 func TestStepThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := steps{}
+		s := stopSteps{}
 		release, last := make(chan struct{}), false
 		s.add("last", func(context.Context) error { last = true; return nil })
 		s.add("hung", func(context.Context) error { <-release; return nil })

@@ -12,29 +12,29 @@ import (
 func (n *node) stop(graceful bool) error {
 	cfg := n.store.Current()
 	timeout := n.tuning.stopTimeout
-	n.notifyStopping(n.leaveTime(cfg) + timeout + time.Duration(len(n.stopping))*stopMargin)
+	n.notifyStopping(n.maxPreparationTime(cfg) + timeout + time.Duration(len(n.stopSteps))*stopMargin)
 	if n.drainer != nil {
 		n.drainer.close()
 	}
 	if graceful {
-		n.leave(cfg)
+		n.prepareGracefulStop(cfg)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	err := n.stopping.stop(ctx)
+	err := n.stopSteps.stop(ctx)
 	if graceful && err == nil {
 		n.log.Info("stopped")
 	}
 	return err
 }
 
-// leave reports that the server is about to stop, and gives brokers and clients time to connect
+// prepareGracefulStop reports that the server is about to stop, and gives brokers and clients time to connect
 // to other name servers.
-func (n *node) leave(cfg *config.Config) {
+func (n *node) prepareGracefulStop(cfg *config.Config) {
 	if n.reportStop != nil {
 		n.reportStop()
 	}
-	n.leaving.Store(true)
+	n.outOfService.Store(true)
 	if n.http != nil {
 		n.http.handler.SetStopping()
 	}
@@ -45,7 +45,7 @@ func (n *node) leave(cfg *config.Config) {
 	if n.warm != nil { // before brokers disconnect, which removes their registrations
 		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.saveTimeout)
 		defer cancel()
-		n.warm.saveLast(ctx)
+		n.warm.saveFinal(ctx)
 	}
 	if cfg.ShutdownGracefully {
 		n.log.Info("telling brokers and clients to connect to another name server", "for", cfg.ShutdownWait)
@@ -57,8 +57,8 @@ func (n *node) leave(cfg *config.Config) {
 	n.remoting.Dismiss(ctx)
 }
 
-// leaveTime returns how long leave takes at most.
-func (n *node) leaveTime(cfg *config.Config) time.Duration {
+// maxPreparationTime returns how long leave takes at most.
+func (n *node) maxPreparationTime(cfg *config.Config) time.Duration {
 	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.dismissTimeout()
 	if cfg.ShutdownGracefully {
 		total += cfg.ShutdownWait

@@ -9,30 +9,30 @@ import (
 	"fingerpost/registry"
 )
 
-// firstSweep is how long after the start the first search for expired brokers begins, as in Java.
-const firstSweep = 5 * time.Second
+// firstSweepDelay is how long after the start the first search for expired brokers begins, as in Java.
+const firstSweepDelay = 5 * time.Second
 
 // sweeper removes brokers whose heartbeats have stopped.
 type sweeper struct {
-	registry *registry.Registry
-	log      *slog.Logger
-	interval func() time.Duration
-	before   func() // called before each sweep; may be nil
-	began    time.Time
-	due      atomic.Int64 // time of the next sweep, in nanoseconds after began
+	registry    *registry.Registry
+	log         *slog.Logger
+	interval    func() time.Duration
+	beforeSweep func() // called before each sweep; may be nil
+	startTime   time.Time
+	nextSweep   atomic.Int64 // time of the next sweep, in nanoseconds after began
 }
 
 // run sweeps at the interval until ctx ends.
 func (r *sweeper) run(ctx context.Context) {
-	for wait := firstSweep; r.sleep(ctx, wait); wait = r.interval() {
-		if r.before != nil {
-			r.before()
+	for wait := firstSweepDelay; r.sleep(ctx, wait); wait = r.interval() {
+		if r.beforeSweep != nil {
+			r.beforeSweep()
 		}
-		swept := r.registry.Sweep(r.interval(), registry.Cause{Face: "server", Action: "expire"})
-		if swept.Paused > 0 {
-			r.log.Warn("the process or its machine was suspended; brokers have time to register again", "for", swept.Paused)
+		result := r.registry.Sweep(r.interval(), registry.Cause{Face: "server", Action: "expire"})
+		if result.Paused > 0 {
+			r.log.Warn("the process or its machine was suspended; brokers have time to register again", "for", result.Paused)
 		}
-		r.due.Store(int64(time.Since(r.began) + r.interval()))
+		r.nextSweep.Store(int64(time.Since(r.startTime) + r.interval()))
 	}
 }
 
@@ -49,8 +49,8 @@ func (r *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// overdue returns by how much the next sweep is overdue, zero or less if it is not.
-func (r *sweeper) overdue() time.Duration { return time.Since(r.began) - time.Duration(r.due.Load()) }
+// overdueBy returns by how much the next sweep is overdueBy, zero or less if it is not.
+func (r *sweeper) overdueBy() time.Duration { return time.Since(r.startTime) - time.Duration(r.nextSweep.Load()) }
 
 // sleep pauses for d, and reports false if ctx ends first.
 func sleep(ctx context.Context, d time.Duration) bool {

@@ -24,15 +24,15 @@ func (n *node) notifyReady(status string) {
 // feedWatchdog notifies systemd at the interval while /livez would succeed.
 func (n *node) feedWatchdog(ctx context.Context, interval time.Duration) {
 	for wait := time.Duration(0); sleep(ctx, wait); wait = interval {
-		if n.sweeper.overdue() <= maxOverdue {
+		if n.sweeper.overdueBy() <= maxSweepDelay {
 			n.notify(daemon.SdNotifyWatchdog)
 		}
 	}
 }
 
 // notifyStopping tells systemd that the server stops, and how long that may take.
-func (n *node) notifyStopping(atMost time.Duration) {
-	n.notify(fmt.Sprintf("%s\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", daemon.SdNotifyStopping, atMost.Microseconds()))
+func (n *node) notifyStopping(maxDuration time.Duration) {
+	n.notify(fmt.Sprintf("%s\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", daemon.SdNotifyStopping, maxDuration.Microseconds()))
 }
 
 // notify sends a state to systemd. Without NOTIFY_SOCKET it does nothing.

@@ -11,13 +11,13 @@ import (
 
 // The built-in values. The tags builtin in config/legacy.go repeat them.
 const (
-	headerTimeout  = 5 * time.Second
-	idleTimeout    = 120 * time.Second
-	saveTimeout    = 5 * time.Second
-	stopTimeout    = 10 * time.Second
-	dismissTimeout = 5 * time.Second
-	warmInterval   = 10 * time.Second
-	warmMaxAge     = 10 * time.Minute
+	headerTimeout    = 5 * time.Second
+	idleTimeout      = 120 * time.Second
+	saveTimeout      = 5 * time.Second
+	stopTimeout      = 10 * time.Second
+	dismissTimeout   = 5 * time.Second
+	warmSaveInterval = 10 * time.Second
+	warmMaxAge       = 10 * time.Minute
 )
 
 // tuning has built-in values and hooks that only deprecated settings and the simulation replace: see legacy.go
@@ -30,10 +30,10 @@ type tuning struct {
 	// feed has the options of the websocket's protocol.
 	feed web.FeedOptions
 
-	// listTimeout is how long a request for the list of name servers may take.
-	listTimeout time.Duration
-	// otherList, unless nil, may replace that list. own are the addresses in it that belong to this node.
-	otherList func(unit string) (list, own []string, replaces bool)
+	// addressListTimeout is how long a request for the list of name servers may take.
+	addressListTimeout time.Duration
+	// overrideAddressList, unless nil, may replace that list. own are the addresses in it that belong to this node.
+	overrideAddressList func(unit string) (list, selfAddrs []string, replaces bool)
 	// refuseEmptyList responds with 503 instead of an empty list.
 	refuseEmptyList bool
 
@@ -53,25 +53,25 @@ type tuning struct {
 	warm  warmOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.
 	beforeSweep func()
-	// guardDenials counts the requests that were denied by anything but the address lists, by class and reason. It
+	// reportLegacyDenials counts the requests that were denied by anything but the address lists, by class and reason. It
 	// reports the reason "unlisted" of each class even if its count is 0.
-	guardDenials func(report func(class, reason string, count uint64))
+	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 
 func defaultTuning() tuning {
 	return tuning{
-		headerTimeout:  headerTimeout,
-		idleTimeout:    idleTimeout,
-		listTimeout:    headerTimeout,
-		saveTimeout:    saveTimeout,
-		stopTimeout:    stopTimeout,
-		dismissTimeout: func() time.Duration { return dismissTimeout },
-		overloadDelay:  remoting.OverloadDelay,
+		headerTimeout:      headerTimeout,
+		idleTimeout:        idleTimeout,
+		addressListTimeout: headerTimeout,
+		saveTimeout:        saveTimeout,
+		stopTimeout:        stopTimeout,
+		dismissTimeout:     func() time.Duration { return dismissTimeout },
+		overloadDelay:      remoting.OverloadDelay,
 		warm: warmOptions{
-			interval: func() time.Duration { return warmInterval },
+			interval: func() time.Duration { return warmSaveInterval },
 			maxAge:   warmMaxAge,
 		},
-		guardDenials: func(report func(class, reason string, count uint64)) {
+		reportLegacyDenials: func(report func(class, reason string, count uint64)) {
 			for _, class := range []string{"broker", "admin", "config"} {
 				report(class, "unlisted", 0)
 			}

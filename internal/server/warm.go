@@ -20,15 +20,15 @@ const (
 	// registryFile is the name, in dataDir, of the file that keeps the registry and the last day
 	// across restarts.
 	registryFile = "registry.snapshot"
-	// dayInterval is how often the last day is saved if the registry is not.
-	dayInterval = time.Minute
+	// historySaveInterval is how often the last day is saved if the registry is not.
+	historySaveInterval = time.Minute
 )
 
 // warmOptions configure a [warmRestart].
 type warmOptions struct {
 	dir string
-	// routes is whether the registry is saved too, and not only the last day.
-	routes bool
+	// includeRoutes is whether the registry is saved too, and not only the last day.
+	includeRoutes bool
 	// interval returns how often the registry is saved if it has changed.
 	interval func() time.Duration
 	// maxAge is the maximum age of a registry that is restored.
@@ -43,25 +43,25 @@ type warmOptions struct {
 // restores both.
 type warmRestart struct {
 	warmOptions
-	registry *registry.Registry
-	day      *overview.Watcher
-	file     *kvfile.File
-	log      *slog.Logger
-	saved    *saveStatus
+	registry   *registry.Registry
+	overview   *overview.Watcher
+	file       *kvfile.File
+	log        *slog.Logger
+	saveStatus *saveStatus
 
 	mu            sync.Mutex // one save at a time
 	savedRevision uint64     // of the last save
 	savedAt       time.Time  // time of the last save
-	closed        bool       // after the last save, or if the file is from a newer release
-	unsaved       sync.Once
+	savesDisabled bool       // after the last save, or if the file is from a newer release
+	warnOnce      sync.Once
 }
 
-func newWarmRestart(o warmOptions, r *registry.Registry, day *overview.Watcher, saved *saveStatus, log *slog.Logger) *warmRestart {
+func newWarmRestart(o warmOptions, r *registry.Registry, watcher *overview.Watcher, saved *saveStatus, log *slog.Logger) *warmRestart {
 	return &warmRestart{
 		warmOptions: o,
 		registry:    r,
-		day:         day,
-		saved:       saved,
+		overview:    watcher,
+		saveStatus:  saved,
 		file:        kvfile.New(filepath.Join(o.dir, registryFile), nil, o.check),
 		log:         log,
 	}
@@ -73,15 +73,15 @@ func (w *warmRestart) restoreAndLog() {
 	age, err := w.restore()
 	switch s := w.registry.Snapshot(); {
 	case errors.Is(err, errNewerFormat):
-		w.closed = true
+		w.savesDisabled = true
 		w.log.Warn(err.Error()+" and is left untouched: routes and the last day are neither restored nor saved; "+
 			"run that release, or move the file and its backup away and restart", "file", w.file.Path())
-		if w.routes {
-			_ = w.saved.record(err)
+		if w.includeRoutes {
+			_ = w.saveStatus.record(err)
 		}
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		w.log.Warn("what was saved for this start cannot be used", "file", w.file.Path(), "err", err)
-	case !w.routes:
+	case !w.includeRoutes:
 	case err != nil:
 		w.log.Info("no saved registry: routes become available as brokers register", "file", w.file.Path())
 	default:
@@ -105,16 +105,16 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if s.dayErr != nil {
-		w.log.Warn("the saved history of the last day cannot be read and is dropped", "file", w.file.Path(), "err", s.dayErr)
-	} else if s.Day != nil {
-		defer w.day.Remember(s.Day) // after the registry is restored
+	if s.historyErr != nil {
+		w.log.Warn("the saved history of the last day cannot be read and is dropped", "file", w.file.Path(), "err", s.historyErr)
+	} else if s.History != nil {
+		defer w.overview.Remember(s.History) // after the registry is restored
 	}
-	if !w.routes || s.Image == nil {
+	if !w.includeRoutes || s.Image == nil {
 		return 0, fs.ErrNotExist
 	}
 	// Negative if the clock was set back.
-	if age = time.Since(s.Taken); age.Abs() > w.maxAge {
+	if age = time.Since(s.SavedAt); age.Abs() > w.maxAge {
 		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), w.maxAge)
 	}
 	return age, w.restoreRoutes(s)
@@ -128,10 +128,10 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 		}
 	}
 	cause := registry.Cause{Face: "server", Action: "restore"}
-	if err := w.registry.Restore(s.Image, cause); err != nil || s.Day == nil {
+	if err := w.registry.Restore(s.Image, cause); err != nil || s.History == nil {
 		return err
 	}
-	for _, broker := range s.Day.Wiped { // release 0.2.0 saved wipes only there
+	for _, broker := range s.History.Wiped { // release 0.2.0 saved wipes only there
 		if w.registry.Snapshot().Wiped(broker) == nil {
 			w.registry.WipeWritePerm(broker, cause)
 		}
@@ -149,44 +149,44 @@ func (w *warmRestart) run(ctx context.Context) {
 	}
 }
 
-// saveLast saves the registry a last time: brokers that disconnect because the server stops stay
-// in the file. If the disk hangs, saveLast returns when ctx ends.
-func (w *warmRestart) saveLast(ctx context.Context) {
-	last := step{stop: func(context.Context) error { w.save(true); return nil }}
+// saveFinal saves the registry a last time: brokers that disconnect because the server stops stay
+// in the file. If the disk hangs, saveFinal returns when ctx ends.
+func (w *warmRestart) saveFinal(ctx context.Context) {
+	last := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
 	if err := last.run(ctx); err != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 	}
 }
 
 // save writes the file if the registry has changed, or before the file becomes too old.
-func (w *warmRestart) save(last bool) {
+func (w *warmRestart) save(isFinal bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.closed {
+	if w.savesDisabled {
 		return
 	}
-	w.closed = last
+	w.savesDisabled = isFinal
 	s := w.registry.Snapshot()
-	if age := time.Since(w.savedAt); !last && (s.Revision == w.savedRevision && age < w.maxAge/2 || !w.routes && age < dayInterval) {
+	if age := time.Since(w.savedAt); !isFinal && (s.Revision == w.savedRevision && age < w.maxAge/2 || !w.includeRoutes && age < historySaveInterval) {
 		return
 	}
 	began := time.Now()
-	next := savedRegistry{Taken: began, Day: w.day.Memory()}
-	if w.routes {
+	next := savedRegistry{SavedAt: began, History: w.overview.Memory()}
+	if w.includeRoutes {
 		next.Image = s.Image()
 	}
 	data, err := encodeRegistry(next)
 	if err == nil {
 		err = w.file.Save(data)
 	}
-	if err != nil && !w.routes {
+	if err != nil && !w.includeRoutes {
 		w.savedAt = began
-		w.unsaved.Do(func() { // once, because somebody may want no files here
+		w.warnOnce.Do(func() { // once, because somebody may want no files here
 			w.log.Warn("what happened is not kept for the next start until the file can be saved", "file", w.file.Path(), "err", err)
 		})
 		return
 	}
-	if w.saved.recordSince(began, err) != nil {
+	if w.saveStatus.recordSince(began, err) != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 		return
 	}

@@ -20,7 +20,7 @@ func TestColdStarts(t *testing.T) {
 	reg := registry.New(registry.Options{})
 	register(t, reg, "broker-a", 0)
 	encode := func(at time.Time) []byte {
-		data, err := encodeRegistry(savedRegistry{Taken: at, Image: reg.Snapshot().Image()})
+		data, err := encodeRegistry(savedRegistry{SavedAt: at, Image: reg.Snapshot().Image()})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -50,7 +50,7 @@ func TestColdStarts(t *testing.T) {
 		path := filepath.Join(cfg.DataDir, registryFile)
 		for name, data := range map[string][]byte{path: x.file, path + ".bak": x.backup} {
 			if data != nil {
-				put(t, name, string(data))
+				writeFile(t, name, string(data))
 			}
 		}
 		out := nstest.NewOutput()
@@ -99,7 +99,7 @@ func TestSavesAreNeeded(t *testing.T) {
 	if w.save(false); !written() {
 		t.Error("the file is let grow old")
 	}
-	if w.saveLast(t.Context()); !written() {
+	if w.saveFinal(t.Context()); !written() {
 		t.Error("the last save is not made")
 	}
 	register(t, r, "broker-b", 0)
@@ -113,18 +113,18 @@ func TestFailedWarmSaveShows(t *testing.T) {
 	cfg := config.Default("", "")
 	dir := t.TempDir()
 	cfg.DataDir, cfg.WarmRestart = filepath.Join(dir, "file"), true
-	put(t, cfg.DataDir, "in the way")
+	writeFile(t, cfg.DataDir, "in the way")
 	out := nstest.NewOutput()
 	r := registry.New(registry.Options{})
 	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
 	register(t, r, "broker-a", 0)
 	w.save(false)
-	if err := w.saved.check(); err == nil || !strings.Contains(out.String(), "could not be saved for the next start") {
+	if err := w.saveStatus.check(); err == nil || !strings.Contains(out.String(), "could not be saved for the next start") {
 		t.Errorf("%v; %s", err, out)
 	}
 	os.Remove(cfg.DataDir)
 	w.save(false)
-	if err := w.saved.check(); err != nil {
+	if err := w.saveStatus.check(); err != nil {
 		t.Error(err)
 	}
 }
@@ -133,14 +133,14 @@ func TestFailedWarmSaveShows(t *testing.T) {
 func TestDayIsSavedAfterAFailure(t *testing.T) {
 	cfg := config.Default("", "")
 	cfg.DataDir = filepath.Join(t.TempDir(), "file")
-	put(t, cfg.DataDir, "in the way")
+	writeFile(t, cfg.DataDir, "in the way")
 	out := nstest.NewOutput()
 	r := registry.New(registry.Options{})
 	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
 	for range 2 {
 		register(t, r, "broker-a", 0)
 		w.save(false)
-		w.savedAt = w.savedAt.Add(-dayInterval)
+		w.savedAt = w.savedAt.Add(-historySaveInterval)
 	}
 	if n := strings.Count(out.String(), "not kept"); n != 1 {
 		t.Errorf("%d lines: %s", n, out)

@@ -17,9 +17,9 @@ import (
 	"fingerpost/registry"
 )
 
-// savedWith returns a file with the brokers of release 0.2.0, of which a is wiped as that release saved it, and a
+// fileWithOfflineReason returns a file with the brokers of release 0.2.0, of which a is wiped as that release saved it, and a
 // broker that left for a reason. pkg replaces the package in the names of the types of the reason's values.
-func savedWith(t *testing.T, reason api.Sentence, pkg string) []byte {
+func fileWithOfflineReason(t *testing.T, reason api.Sentence, pkg string) []byte {
 	t.Helper()
 	image := restoreFrom(t, contentOf(t, "testdata/0.2.0.snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot().Image()
 	left := overview.Left{MemberInfo: registry.MemberInfo{Cluster: "east", Name: "left"}, At: time.Now(), Reason: reason}
@@ -54,21 +54,21 @@ func reasonWithValues() api.Sentence {
 
 func TestSavedHistoryThatCannotBeReadCostsNoRoutes(t *testing.T) {
 	settings := config.Legacy{WarmRestartMaxAge: time.Hour}
-	whole := restoreFrom(t, savedWith(t, reasonWithValues(), "fingerpost/api"), settings)
-	w := restoreFrom(t, savedWith(t, reasonWithValues(), "unknown.io/api"), settings)
+	whole := restoreFrom(t, fileWithOfflineReason(t, reasonWithValues(), "fingerpost/api"), settings)
+	w := restoreFrom(t, fileWithOfflineReason(t, reasonWithValues(), "unknown.io/api"), settings)
 	got, want := w.registry.Snapshot(), whole.registry.Snapshot()
 	if got.TopicCount() == 0 || !reflect.DeepEqual(got.TopicNames(), want.TopicNames()) || got.Wiped("a") == nil {
 		t.Errorf("the topics are %v and the wipe is %v, want %v and a wipe", got.TopicNames(), got.Wiped("a"), want.TopicNames())
 	}
-	if len(w.day.Left()) != 0 || len(whole.day.Left()) != 1 {
-		t.Errorf("%v left, and %v according to the readable file", w.day.Left(), whole.day.Left())
+	if len(w.overview.Left()) != 0 || len(whole.overview.Left()) != 1 {
+		t.Errorf("%v left, and %v according to the readable file", w.overview.Left(), whole.overview.Left())
 	}
 }
 
 // Until 0.5.0 a build saved values under its own import path. .ci/renamed runs this where that is another one.
 func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
-	file := savedWith(t, reasonWithValues(), reflect.TypeFor[api.Time]().PkgPath())
-	left := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Hour}).day.Left()
+	file := fileWithOfflineReason(t, reasonWithValues(), reflect.TypeFor[api.Time]().PkgPath())
+	left := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Hour}).overview.Left()
 	if len(left) != 1 || !reflect.DeepEqual(left[0].Reason, reasonWithValues()) {
 		t.Errorf("%#v left, want one with the reason %#v", left, reasonWithValues())
 	}
@@ -81,8 +81,8 @@ func TestSavedHistoryOfEveryReleaseOpens(t *testing.T) {
 	}
 	for _, name := range files {
 		s, err := warmOptionsOf(new(config.Config)).decode(contentOf(t, name))
-		if err != nil || s.dayErr != nil || len(s.Image.Members) == 0 {
-			t.Errorf("%s: %v; its history: %v", name, err, s.dayErr)
+		if err != nil || s.historyErr != nil || len(s.Image.Members) == 0 {
+			t.Errorf("%s: %v; its history: %v", name, err, s.historyErr)
 		}
 	}
 }

@@ -18,18 +18,18 @@ var errNewerFormat = errors.New("the file is from a newer release")
 
 // savedRegistry is the content of the warm restart file in working types. Package warmfile defines the format.
 type savedRegistry struct {
-	Taken time.Time
-	Image *registry.Image // nil if warmRestart.enabled is off
-	Day   *overview.Memory
+	SavedAt time.Time
+	Image   *registry.Image // nil if warmRestart.enabled is off
+	History *overview.Memory
 
-	dayErr error // why the last day could not be read; it is not saved
+	historyErr error // why the last day could not be read; it is not saved
 }
 
 func encodeRegistry(s savedRegistry) ([]byte, error) {
 	file := warmfile.File{
-		Taken: s.Taken,
+		Taken: s.SavedAt,
 		Image: warmfile.ConvertPointer(s.Image, warmfile.StoreImage),
-		Day:   warmfile.ConvertPointer(s.Day, overview.StoreDay),
+		Day:   warmfile.ConvertPointer(s.History, overview.StoreDay),
 	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b) // also adds a checksum
@@ -44,7 +44,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 			return s, fmt.Errorf("%w (format version %d)", errNewerFormat, version)
 		}
 		if o.decodeVersion1 != nil {
-			s.Image, s.Taken, err = o.decodeVersion1(data)
+			s.Image, s.SavedAt, err = o.decodeVersion1(data)
 			return s, err
 		}
 	}
@@ -52,21 +52,21 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	if err != nil {
 		return s, err
 	}
-	whole, err := io.ReadAll(z)
+	uncompressed, err := io.ReadAll(z)
 	if err != nil {
 		return s, err
 	}
-	file, dayErr := warmfile.Decode(whole)
+	file, dayErr := warmfile.Decode(uncompressed)
 	if dayErr != nil {
-		if file, err = warmfile.DecodeRoutes(whole); err != nil {
+		if file, err = warmfile.DecodeRoutes(uncompressed); err != nil {
 			return s, err
 		}
 	}
 	return savedRegistry{
-		Taken:  file.Taken,
-		Image:  warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
-		Day:    warmfile.ConvertPointer(file.Day, overview.LoadDay),
-		dayErr: dayErr,
+		SavedAt:    file.Taken,
+		Image:      warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
+		History:    warmfile.ConvertPointer(file.Day, overview.LoadDay),
+		historyErr: dayErr,
 	}, nil
 }
 

@@ -35,7 +35,7 @@ func contentOf(tb testing.TB, name string) []byte {
 func warmOptionsOf(cfg *config.Config) warmOptions {
 	values := defaultTuning()
 	values.applyLegacy(func() *config.Config { return cfg })
-	values.warm.dir, values.warm.routes = cfg.DataDir, cfg.WarmRestart
+	values.warm.dir, values.warm.includeRoutes = cfg.DataDir, cfg.WarmRestart
 	return values.warm
 }
 
@@ -43,7 +43,7 @@ func warmOptionsOf(cfg *config.Config) warmOptions {
 func restoreFrom(t *testing.T, content []byte, settings config.Legacy) *warmRestart {
 	t.Helper()
 	cfg := config.Config{DataDir: t.TempDir(), WarmRestart: true, Legacy: settings}
-	put(t, filepath.Join(cfg.DataDir, registryFile), string(content))
+	writeFile(t, filepath.Join(cfg.DataDir, registryFile), string(content))
 	r := registry.New(registry.Options{})
 	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(t.Output(), nil)))
 	w.restoreAndLog()
@@ -123,7 +123,7 @@ func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 			path + ".bak": string(contentOf(t, "testdata/0.2.0.snapshot")),
 		}
 		for name, content := range files {
-			put(t, name, content)
+			writeFile(t, name, content)
 		}
 		s := startLive(t, map[string]string{"dataDir": filepath.Dir(path), "warmRestart.enabled": enabled})
 		s.broker("a")
