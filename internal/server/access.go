@@ -11,8 +11,7 @@ import (
 	"fingerpost/remoting"
 )
 
-// accessLists returns the allow lists of the remoting port. Settings can be changed only from this
-// machine and from the addresses of administrators.
+// accessLists returns the allow lists of the remoting port. Only loopback and the admin addresses may change settings.
 func accessLists(c *config.Access) remoting.Access {
 	a := remoting.Access{LogOnly: c.Protection == "log", Settings: parsePrefixes([]string{"127.0.0.0/8", "::1"})}
 	if c.Protection == "off" {
@@ -20,7 +19,7 @@ func accessLists(c *config.Access) remoting.Access {
 	}
 	admins := c.Admins
 	if len(admins) == 0 {
-		admins = c.Brokers // what administrators send can do more harm
+		admins = c.Brokers // admin requests can do more harm, so restrict them at least as much
 	}
 	a.Lists = map[remoting.Sender][]netip.Prefix{remoting.Brokers: parsePrefixes(c.Brokers), remoting.Admins: parsePrefixes(admins)}
 	a.Settings = append(a.Settings, a.Lists[remoting.Admins]...)
@@ -29,10 +28,11 @@ func accessLists(c *config.Access) remoting.Access {
 
 func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts) }
 
-// collectDenials exports what the address lists and the guard did not allow.
+// collectDenials exports the number of requests denied by the allow lists or by the deprecated access rules.
 func (n *node) collectDenials(to chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
-	deniedSettings := stats.DeniedSettings.Load() // before the sum that contains it
+	// Read before Denied, which includes it, so that the difference is never negative.
+	deniedSettings := stats.DeniedSettings.Load()
 	unlistedByClass := map[string]uint64{
 		"broker": stats.Denied[remoting.Brokers].Load(),
 		"admin":  stats.Denied[remoting.Admins].Load() - deniedSettings,

@@ -13,8 +13,7 @@ import (
 	"fingerpost/internal/convert"
 )
 
-// URL returns the URL of a server with these settings as seen from its own machine, or "" if it
-// does not serve HTTP.
+// URL returns the URL at which a client on the same machine reaches the server, or "" if HTTP is not served.
 func URL(c *config.Config) string {
 	if c.HTTP.Listen == "" || isExposedWithoutAuth(c) {
 		return ""
@@ -29,8 +28,7 @@ func URL(c *config.Config) string {
 // RemotingAddr returns the address of the remoting port as seen from the server's own machine.
 func RemotingAddr(c *config.Config) string { return dialAddr(remotingListenAddr(c)) }
 
-// dialAddr turns a listen address into one to connect to: a server that listens on all addresses
-// can be reached at 127.0.0.1.
+// dialAddr converts a listen address to an address that a local client can dial. A wildcard host becomes 127.0.0.1.
 func dialAddr(listen string) string {
 	host, port, _ := net.SplitHostPort(listen)
 	if host == "" || host == "0.0.0.0" || host == "::" {
@@ -39,8 +37,9 @@ func dialAddr(listen string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// remotingAddresses returns where brokers and clients reach the remoting port. A caller who reached HTTP at
-// its own port, web, by a name of this machine can use that name here, too.
+// remotingAddresses returns the addresses at which local and remote clients reach the remoting port. httpAddr is the HTTP
+// listen address, and requestHost is the Host header of the current request, or "". If their ports match, the request is
+// assumed to have passed no proxy, so its host name also works for remoting.
 func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addresses {
 	addrs := api.Addresses{Local: RemotingAddr(c)}
 	if isLoopback(remotingListenAddr(c)) {
@@ -52,7 +51,7 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 	}
 	host, port, _ := net.SplitHostPort(requestHost)
 	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
-		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // reserved for documentation
+		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // documentation addresses, which select the default route
 	}
 	if host != "" {
 		addrs.Remote = net.JoinHostPort(host, strconv.Itoa(c.ListenPort))
@@ -60,8 +59,8 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 	return addrs
 }
 
-// outboundIP returns the address from which this machine connects to the first of these addresses that
-// it has a route to. Without any it returns an address in a network without a way out, or "".
+// outboundIP returns the source IP that this machine would use for the first routable destination. If no destination is
+// routable, it returns the first global unicast address of a network interface, or "".
 func outboundIP(destinations ...string) string {
 	for _, addr := range destinations {
 		if c, err := net.Dial("udp", addr); err == nil { //nolint:noctx // sends nothing
@@ -78,26 +77,25 @@ func outboundIP(destinations ...string) string {
 	return ""
 }
 
-// remotingListenAddr returns the listen address of the remoting port.
 func remotingListenAddr(c *config.Config) string {
 	return net.JoinHostPort(strings.Trim(c.BindAddress, "[]"), strconv.Itoa(c.ListenPort))
 }
 
-// adminTokenFileName is the name, in dataDir, of the file with the token created at the first start.
+// adminTokenFileName names the file in dataDir that holds the admin token created at the first start.
 const adminTokenFileName = "admin-token"
 
-// AdminTokenFile returns the file with the token that a server creates at its first start, or ""
-// if the settings name credential files, which replace it.
+// AdminTokenFile returns the path of the admin token that a server creates at its first start. It returns "" if credential
+// files are configured, because no token is created then.
 func AdminTokenFile(c *config.Config) string {
 	if hasCredentials(c) {
 		return ""
 	}
-	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminTokenFileName)) // for callers in other directories
+	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminTokenFileName)) // the path is used from other working directories
 	return file
 }
 
-// signInCommand returns the command that prints a link to sign in to this server. It works for every
-// user of this machine who may read the token, also beside other servers.
+// signInCommand returns the shell command that prints a sign-in link for this server. The command works for every local
+// user who can read the token file, even if several servers run on the machine.
 func signInCommand(c *config.Config) string {
 	words := []string{"fingerpost", "ui"}
 	if _, err := exec.LookPath(words[0]); err != nil {

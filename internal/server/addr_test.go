@@ -23,27 +23,27 @@ func TestReachable(t *testing.T) {
 func TestBaseURL(t *testing.T) {
 	c := config.Default("", "")
 	if got := URL(&c); got != "http://127.0.0.1:8876" {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want http://127.0.0.1:8876", got)
 	}
 	c.HTTP.BasePath, c.HTTP.CertFile = "/names", "/cert"
 	if got := URL(&c); got != "https://127.0.0.1:8876/names" {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want https://127.0.0.1:8876/names", got)
 	}
 	c.HTTP.Listen = ""
 	if got := URL(&c); got != "" {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want no URL", got)
 	}
 	c.BindAddress = "[::]"
 	if got := RemotingAddr(&c); got != "127.0.0.1:9876" {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want 127.0.0.1:9876", got)
 	}
 }
 
-// The address for others is one that they can reach.
+// The remote address is reachable from other machines.
 func TestAddresses(t *testing.T) {
 	out := outboundIP("192.0.2.1:9", "[2001:db8::1]:9")
 	if out == "" != (outboundIP() == "") {
-		t.Errorf("%q with a default route, %q without", out, outboundIP())
+		t.Errorf("%q with a default route, %q without, want both or neither to be empty", out, outboundIP())
 	}
 	if out != "" {
 		out = net.JoinHostPort(out, "9876")
@@ -64,12 +64,12 @@ func TestAddresses(t *testing.T) {
 		cfg := config.Default("", "")
 		cfg.BindAddress, cfg.HTTP.NSAddrSelf = c.bind, c.self
 		if got := remotingAddresses(&cfg, "0.0.0.0:8876", c.caller); got != c.want {
-			t.Errorf("%+v: %+v", c, got)
+			t.Errorf("%+v: %+v, want %+v", c, got, c.want)
 		}
 	}
 }
 
-// The command for a link works beside other servers, for other users, and without being installed.
+// The sign-in command works with several servers on a machine, for other users, and if the program is not installed.
 func TestLinkCommand(t *testing.T) {
 	home, path := t.TempDir(), t.TempDir()
 	t.Setenv("HOME", home)
@@ -86,7 +86,7 @@ func TestLinkCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := signInCommand(&c); got != "fingerpost ui" {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want fingerpost ui", got)
 	}
 	c.HTTP.Listen = "127.0.0.1:8877"
 	if got, want := signInCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+AdminTokenFile(&c); got != want {

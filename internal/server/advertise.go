@@ -8,14 +8,14 @@ import (
 	"fingerpost/config"
 )
 
-// advertiseListenAddr returns the listen address of the second remoting port. Without a host it has that
-// of the main port, so that a restrictive bindAddress holds for both.
+// advertiseListenAddr returns the listen address of the second remoting port, whose clients get advertised broker
+// addresses. The host defaults to bindAddress, so that a restrictive bindAddress applies to both ports.
 func advertiseListenAddr(cfg *config.Config) string {
 	host, port, _ := net.SplitHostPort(cfg.Advertise.Listen)
 	return net.JoinHostPort(cmp.Or(host, strings.Trim(cfg.BindAddress, "[]")), port)
 }
 
-// openAdvertisedPort opens the second remoting port, if there is one.
+// openAdvertisedPort opens the second remoting port if advertise.listen is set.
 func (n *node) openAdvertisedPort() (err error) {
 	if cfg := n.store.Current(); cfg.Advertise.Listen != "" {
 		n.advertisedPort, err = n.listen(advertiseListenAddr(cfg), "advertise.listen")
@@ -23,7 +23,7 @@ func (n *node) openAdvertisedPort() (err error) {
 	return err
 }
 
-// advertiseBoundAddr returns the address of the second remoting port, or "".
+// advertiseBoundAddr returns the address that the second remoting port is bound to, or "" if the port is not open.
 func (n *node) advertiseBoundAddr() string {
 	if n.advertisedPort == nil {
 		return ""
@@ -31,8 +31,7 @@ func (n *node) advertiseBoundAddr() string {
 	return boundAddr(advertiseListenAddr(n.store.Current()), n.advertisedPort)
 }
 
-// logAdvertiseWarnings logs the warning about the advertise settings, if there is one, now and whenever
-// the rules change.
+// logAdvertiseWarnings logs the result of warningFor, unless it is empty, now and whenever advertise.addresses changes.
 func (n *node) logAdvertiseWarnings(warningFor func(*config.Config) string) {
 	warn := func(cfg *config.Config) {
 		if warning := warningFor(cfg); warning != "" {

@@ -42,7 +42,7 @@ func TestAdvertiseRulesChangeWhileRunning(t *testing.T) {
 		t.Errorf("the rule is not named: %s", body)
 	}
 	if code := updateSettings(t, s.remoting, "advertise.addresses=*=new:1"); code != int32(wire.NoPermission) {
-		t.Errorf("318 got code %d", code)
+		t.Errorf("UPDATE_NAMESRV_CONFIG got code %d, want NO_PERMISSION", code)
 	}
 	outside.expectAdvertisedAddr("old:1")
 
@@ -86,7 +86,7 @@ func TestAdvertisePortInUse(t *testing.T) {
 	t.Parallel()
 	_, err := startSecondServer(t, t.TempDir(), map[string]string{"advertise.listen": startLive(t, nil).remoting})
 	if err == nil || !strings.Contains(err.Error(), "set advertise.listen") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that names advertise.listen", err)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestAdvertisePortIsGuarded(t *testing.T) {
 	for range 2 {
 		resp, err := c.Call(wire.GetRouteInfoByTopic, wire.Fields{{Name: wire.FieldTopic, Value: "T"}}, nil)
 		if err != nil || resp.Code != int32(wire.NoPermission) {
-			t.Errorf("got %v, %v", resp, err)
+			t.Errorf("got %v, %v, want NO_PERMISSION", resp, err)
 		}
 	}
 }
@@ -128,7 +128,7 @@ func TestComparisonIgnoresAdvertisedAddresses(t *testing.T) {
 		return c
 	}
 	if got, err := peers.Compare(t.Context(), dial(here), dial(there), nil); err != nil || len(got.Differences) > 0 {
-		t.Errorf("got %+v, %v", got, err)
+		t.Errorf("got %+v, %v, want no differences", got, err)
 	}
 }
 
@@ -148,7 +148,7 @@ func TestConsoleIgnoresAdvertisedAddresses(t *testing.T) {
 	mirror := &liveServer{t: t, url: "http://" + log.Line(t, "serving")["http"].(string)}
 	mirror.await("/api/v1/brokers", broker.Addr())
 	if !strings.Contains(log.String(), "the advertise settings have no effect in a console") {
-		t.Errorf("no warning in\n%s", log)
+		t.Errorf("want a warning that the advertise settings have no effect, got:\n%s", log)
 	}
 }
 
@@ -166,7 +166,7 @@ func TestAdvertiseWarning(t *testing.T) {
 		cfg := config.Config{Advertise: c.callers}
 		cfg.AdvertiseAddresses = c.rules
 		if got := advertiseWarning(&cfg); !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%+v: got %q", c, got)
+			t.Errorf("%+v: got %q, want %q", c, got, c.want)
 		}
 	}
 }

@@ -16,9 +16,9 @@ import (
 	"fingerpost/internal/input/textfile"
 )
 
-// certificate is the certificate of a port. It is read again when its files change.
+// certificate is the TLS certificate of a port. It is reloaded when its files change.
 type certificate struct {
-	listener  string // the metrics' label
+	listener  string // identifies the port in metrics: "remoting" or "rest"
 	file      string
 	tlsConfig *reload.Files[*tls.Config]
 }
@@ -26,8 +26,8 @@ type certificate struct {
 // tlsVersions are the values of http.tls.minVersion.
 var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
 
-// newCertificate reads a certificate and its key and, if trust is not empty, the authorities that
-// sign clients' certificates. All other TLS settings are those of base.
+// newCertificate loads a certificate and its key. clientCAFile, if set, holds the CAs that sign client certificates. All
+// other TLS settings are copied from base.
 func newCertificate(listener string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string) (*certificate, error) {
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
@@ -49,8 +49,8 @@ func newCertificate(listener string, log *slog.Logger, base *tls.Config, certFil
 	return &certificate{listener, certFile, files}, err
 }
 
-// checkCipherSuites returns an error if no handshake is possible with this key: in TLS 1.2, each cipher suite
-// needs one kind of key.
+// checkCipherSuites returns an error if no configured cipher suite works with the key. In TLS 1.2, each cipher suite
+// requires either an RSA or an ECDSA key.
 func checkCipherSuites(conf *tls.Config, pair tls.Certificate) error {
 	if conf.CipherSuites == nil || conf.MaxVersion != tls.VersionTLS12 {
 		return nil
@@ -85,7 +85,7 @@ func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	return pair, err
 }
 
-// readCertPool reads a PEM file of trusted authorities.
+// readCertPool reads a PEM file of trusted CAs.
 func readCertPool(file string) (*x509.CertPool, error) {
 	pem, err := textfile.ReadPEM(file)
 	if err != nil {
@@ -101,7 +101,7 @@ func readCertPool(file string) (*x509.CertPool, error) {
 // notAfter returns when the certificate in use expires.
 func (c *certificate) notAfter() time.Time { return c.tlsConfig.Get().Certificates[0].Leaf.NotAfter }
 
-// expiryWarningPeriod is how long before a certificate expires its check begins to fail.
+// expiryWarningPeriod is how long before a certificate's expiry the health check starts to fail.
 const expiryWarningPeriod = 7 * 24 * time.Hour
 
 // check returns an error if the certificate has expired, is about to, or could not be reloaded.

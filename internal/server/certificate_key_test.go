@@ -19,7 +19,7 @@ func TestEncryptedKeyGetsAdvice(t *testing.T) {
 		}
 		_, err := readKeyPair(path, path)
 		if err == nil || strings.Contains(err.Error(), "-provider legacy -provider default") != encrypted {
-			t.Errorf("%q: %v", key, err)
+			t.Errorf("%q: %v, want an error (with advice on decrypting: %t)", key, err, encrypted)
 		}
 	}
 }

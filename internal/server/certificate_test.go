@@ -74,12 +74,12 @@ func TestCertificate(t *testing.T) {
 		return newCertificate("rest", slog.New(slog.DiscardHandler), &tls.Config{ClientAuth: tls.RequireAnyClientCert}, cert, key, trust)
 	}
 	if _, err := open(); err == nil {
-		t.Error("missing files were read")
+		t.Error("got no error, want one for missing files")
 	}
 	writeKeyPair(t, cert, key, "one")
 	writeFile(t, trust, "no certificate")
 	if _, err := open(); err == nil || !strings.Contains(err.Error(), "contains no PEM certificate") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error about the missing PEM certificate", err)
 	}
 	writeKeyPair(t, trust, "", "authority")
 	c, err := open()
@@ -88,7 +88,8 @@ func TestCertificate(t *testing.T) {
 	}
 	conf := c.tlsConfig.Get()
 	if conf.ClientCAs == nil || conf.MinVersion != tls.VersionTLS12 || conf.ClientAuth != tls.RequireAnyClientCert || !c.notAfter().Equal(time.Unix(1<<32, 0)) {
-		t.Errorf("%+v ends %v", conf, c.notAfter())
+		t.Errorf("%+v ends %v, want client CAs, TLS 1.2, required client certificates and the expiry of the file",
+			conf, c.notAfter())
 	}
 	for _, x := range []struct {
 		ends time.Duration
@@ -96,12 +97,12 @@ func TestCertificate(t *testing.T) {
 	}{{-time.Minute, "has expired"}, {24 * time.Hour, "expires at 2"}, {30 * 24 * time.Hour, ""}} {
 		conf.Certificates[0].Leaf.NotAfter = time.Now().Add(x.ends)
 		if err := c.check(); (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) {
-			t.Errorf("%s: %v", x.ends, err)
+			t.Errorf("%s: %v, want %q", x.ends, err, x.want)
 		}
 	}
 }
 
-// Authorities that are replaced while the server runs count for its own connections to others, too.
+// CAs that are replaced at runtime also apply to outgoing connections.
 func TestAuthoritiesOfOtherServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		trust := filepath.Join(t.TempDir(), "trust")

@@ -14,8 +14,8 @@ import (
 // changeBuffer is how many changes can wait to be logged.
 const changeBuffer = 4096
 
-// logChanges logs changes of the registry until ctx ends, if they concern operators.
-// Values of keys are never logged. Changed settings are logged by logSettings.
+// logChanges logs the registry changes that matter to operators, until ctx ends. KV config values are never logged.
+// Changed settings are logged by logSettings.
 func logChanges(ctx context.Context, r *registry.Registry, log *slog.Logger) {
 	_, sub := r.Subscribe(changeBuffer)
 	sub.Follow(ctx, func(c *registry.Change) {
@@ -39,8 +39,8 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	return log.With("principal", c.Actor, "req_id", c.RequestID)
 }
 
-// logChange logs the headlines of a change, which the history has too. The event names what happened
-// in the same words for every name, so that lines can be found and counted.
+// logChange logs a change as the one-line summaries (headlines) that the dashboard's history also shows. The attribute
+// "event" contains no broker or topic name, so that lines of one type can be searched for and counted.
 func logChange(log *slog.Logger, c *registry.Change) {
 	summaries := headline.Summarize(c)
 	for _, s := range summaries {
@@ -52,10 +52,10 @@ func logChange(log *slog.Logger, c *registry.Change) {
 	}
 }
 
-// logSummary logs one headline. The attributes code and err are taken from members.
+// logSummary logs one headline. The attributes "code" and "err" are taken from members.
 func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, members []registry.MemberChange) {
 	if s.Thing() == "setting" || s.Thing() == "" {
-		return // the start and the stop of the server have their own lines
+		return // settings, startup and shutdown are logged elsewhere
 	}
 	level := slog.LevelInfo
 	switch {
@@ -92,7 +92,8 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 	}
 }
 
-// logRemovals logs each removed member, because a headline about several lacks their addresses and reasons.
+// logRemovals logs a line for each removed member, because a headline about several members omits their addresses and the
+// reasons for their removal.
 func logRemovals(log *slog.Logger, level slog.Level, members []registry.MemberChange, cause registry.Cause) {
 	for _, m := range members {
 		if m.After != nil {
@@ -104,5 +105,5 @@ func logRemovals(log *slog.Logger, level slog.Level, members []registry.MemberCh
 	}
 }
 
-// maxNamesPerLine is how many names one line has.
+// maxNamesPerLine limits the broker, topic or key names that one log line lists.
 const maxNamesPerLine = 100

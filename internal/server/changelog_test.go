@@ -62,7 +62,7 @@ func TestNews(t *testing.T) {
 	for _, l := range lines {
 		got = append(got, l["msg"].(string))
 		if l["level"] != "INFO" || l["face"] == "" || l["revision"] == nil {
-			t.Errorf("%v", l)
+			t.Errorf("got %v, want level INFO with a face and a revision", l)
 		}
 	}
 	want := "broker-a registered, Key n/k added, broker-a went offline"
@@ -70,10 +70,10 @@ func TestNews(t *testing.T) {
 		t.Errorf("got %s, want %s", s, want)
 	}
 	if l := lines[0]; l["event"] != "brokerCame" || l["broker"] != "broker-a" || l["detail"] != "10.0.0.0:10911, 2 topics" || l["peer"] != "10.0.0.0:10911" || l["op"] != "registerBroker" {
-		t.Errorf("%v", l)
+		t.Errorf("got %v, want brokerCame for broker-a with its address, 2 topics and the operation", l)
 	}
 	if l := lines[1]; l["key"] != "n/k" || l["req_id"] != "r1" || l["principal"] != "alice" {
-		t.Errorf("%v", l)
+		t.Errorf("got %v, want key n/k, req_id r1 and principal alice", l)
 	}
 	if strings.Contains(fmt.Sprint(lines), "hunter2") {
 		t.Error("a value is logged")
@@ -115,11 +115,11 @@ func TestNewsOfConflicts(t *testing.T) {
 	})
 	last := lines[len(lines)-1]
 	if last["level"] != "WARN" || last["msg"] != "a has a new address" || last["detail"] != "@1, previously @0" || last["code"] != "place-taken" {
-		t.Errorf("%v", lines)
+		t.Errorf("got %v, want a place-taken warning with both addresses last", lines)
 	}
 }
 
-// The log is never what slows the registry down: too much at once is lost, and said so.
+// Logging never slows the registry down: excess changes are dropped with a warning.
 func TestNewsFallBehind(t *testing.T) {
 	b := nstest.NewOutput()
 	synctest.Test(t, func(t *testing.T) {
@@ -149,10 +149,10 @@ func TestNewsFallBehind(t *testing.T) {
 	})
 	lines := parseLogLines(t, b)
 	if l := lines[len(lines)-2]; l["msg"] != "some changes were not logged because there were too many at once" {
-		t.Errorf("%d lines: %v", len(lines), l)
+		t.Errorf("%d lines: %v, want the warning about dropped changes", len(lines), l)
 	}
 	if l := lines[len(lines)-1]; l["broker"] != "last" {
-		t.Errorf("the last line is %v", l)
+		t.Errorf("the last line is %v, want the broker named last", l)
 	}
 }
 
@@ -173,6 +173,6 @@ func TestRefusalHasOneLine(t *testing.T) {
 		t.Error(err)
 	}
 	if n := strings.Count(log.String(), "cannot register a single topic"); n != 1 {
-		t.Errorf("%d lines:\n%s", n, log)
+		t.Errorf("the rejection was logged %d times, want once:\n%s", n, log)
 	}
 }

@@ -21,28 +21,28 @@ import (
 )
 
 const (
-	// consoleGCPercent is the garbage collection target of a console, which serves no brokers and is to stay
-	// small beside other programs.
+	// consoleGCPercent is the default GOGC of a standalone console. It is low, because a console handles no registrations
+	// and should leave memory to other programs.
 	consoleGCPercent = 15
-	// mirrorInterval is how often a mirror is compared with the name servers, which reads all their
+	// mirrorInterval is how often the mirrored registry is compared with the name servers. Each comparison reads all
 	// routes.
 	mirrorInterval = 5 * time.Minute
-	// mirrorRecheck is how long a name server must differ from a mirror, which reads topics every
-	// 30 s.
+	// mirrorRecheck is how long a difference between a name server and the mirror must last before it is reported. It
+	// exceeds the 30 s after which the mirror refreshes its topics.
 	mirrorRecheck = 45 * time.Second
-	// mirrorTimeout is how long one name server may delay what the others answer.
+	// mirrorTimeout limits each request, so that one slow name server does not hold up the responses of the others.
 	mirrorTimeout = 3 * time.Second
 )
 
-// RunConsole starts a console and serves until ctx ends. It mirrors the brokers and topics of other name
-// servers, has none of its own, and does not listen on the remoting port.
+// RunConsole starts a standalone console and serves until ctx ends. The console mirrors the brokers and topics of
+// nameServers. It accepts no registrations and does not listen on the remoting port.
 func RunConsole(ctx context.Context, o Options, nameServers []string) error {
 	return run(ctx, o, consoleGCPercent, func(n *node) error {
 		return (&consoleNode{node: n, nameServers: nameServers}).start()
 	})
 }
 
-// consoleNode is a node whose registry is a mirror.
+// consoleNode is a node whose registry is a copy (mirror) of the registries of other name servers.
 type consoleNode struct {
 	*node
 	nameServers []string
@@ -54,7 +54,7 @@ func (n *consoleNode) start() error {
 	n.logAdvertiseWarnings(consoleAdvertiseWarning)
 	return runInOrder(
 		n.openMirror,
-		n.createRemotingServer, // never served: it has the client certificate, and metrics that dashboards expect
+		n.createRemotingServer, // never listens; provides the client certificate and the metrics that dashboards expect
 		n.applyLegacy,
 		n.restoreLastDay,
 		n.openHTTPPort,
@@ -83,8 +83,8 @@ func (n *consoleNode) openMirror() error {
 	return nil
 }
 
-// restoreLastDay restores the overview's history. It has a directory of its own, because a name server on this
-// machine may use dataDir.
+// restoreLastDay restores the overview's history. The console saves it in a subdirectory, because a name server on the
+// same machine may use dataDir.
 func (n *consoleNode) restoreLastDay() error {
 	dir := filepath.Join(n.store.Current().DataDir, "console")
 	err := n.lockDataDir(dir, false)
@@ -104,7 +104,7 @@ func (n *consoleNode) compareWithNameServers() error {
 	return n.watchPeers(o)
 }
 
-// mirrorNameServers starts the mirror and the requests to its brokers.
+// mirrorNameServers starts mirroring the name servers and polling their brokers.
 func (n *consoleNode) mirrorNameServers() error {
 	o, err := n.consoleOptions()
 	if err != nil {
@@ -124,14 +124,14 @@ func (n *consoleNode) mirrorNameServers() error {
 	return nil
 }
 
-// compareOnChange compares a mirrored name server as soon as it stops answering or is back, until ctx
-// ends.
+// compareOnChange compares the mirror with a name server as soon as that server stops or resumes responding. It runs until
+// ctx ends.
 func (n *consoleNode) compareOnChange(ctx context.Context) {
 	var checks sync.WaitGroup
 	defer checks.Wait()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	var previousStates map[string]string // states by address
+	var previousStates map[string]string // by address
 	for {
 		select {
 		case <-ctx.Done():
@@ -155,7 +155,7 @@ func (n *consoleNode) announceConsole() error {
 	return nil
 }
 
-// embedConsole makes a name server ask its own brokers for their traffic, if the options say so.
+// embedConsole makes a name server poll its registered brokers for traffic statistics if Options.Console is set.
 func (n *node) embedConsole() error {
 	if !n.opts.Console {
 		return nil
@@ -172,7 +172,7 @@ func (n *node) embedConsole() error {
 	return nil
 }
 
-// consoleOptions returns the options that follow from the settings.
+// consoleOptions builds the console's options from the settings.
 func (n *node) consoleOptions() (console.Options, error) {
 	cfg := n.store.Current()
 	serverTLS, err1 := n.clientTLS(cfg, cfg.PeersTLS)
@@ -194,8 +194,8 @@ func (n *node) consoleOptions() (console.Options, error) {
 	}, errors.Join(err1, err2, err3, err4)
 }
 
-// startBrokerPolling starts the requests to brokers, and adds their figures and operations to the REST API.
-// mirrored are the name servers of a console.
+// startBrokerPolling starts polling brokers, and adds the console's operations to the REST API. mirroredAddrs are the name
+// servers of a standalone console, and nil for an embedded console.
 func (n *node) startBrokerPolling(o console.Options, mirroredAddrs []string) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)

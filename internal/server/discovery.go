@@ -15,14 +15,15 @@ import (
 	"fingerpost/internal/peers"
 )
 
-// A request for the list waits for selfDetectionTimeout at most, because Java clients give up after three seconds.
+// A request for the address list waits until the server has detected which of its peers is itself. The wait is short,
+// because Java clients time out after three seconds.
 const (
 	selfDetectionTimeout      = time.Second
 	selfDetectionPollInterval = 10 * time.Millisecond
 )
 
-// configuredSelfAddrs returns the addresses of this server, the one for clients first: the one in the
-// settings, else the one that the remoting port binds to.
+// configuredSelfAddrs returns this server's addresses according to its settings, best first: http.nsaddr.self if set, then
+// the remoting listen address unless it is a wildcard.
 func configuredSelfAddrs(cfg *config.Config) (addrs []string) {
 	if cfg.HTTP.NSAddrSelf != "" {
 		addrs = append(addrs, cfg.HTTP.NSAddrSelf)
@@ -33,15 +34,15 @@ func configuredSelfAddrs(cfg *config.Config) (addrs []string) {
 	return addrs
 }
 
-// nameServers returns the addresses of all name servers, separated by semicolons. A server that
-// drains or stops does not name itself.
+// nameServers returns the addresses of all name servers, separated by semicolons. A draining or stopping server leaves
+// itself out.
 func (n *node) nameServers() string { return n.nameServersFor("") }
 
-// nameServersFor is nameServers for the clients of a unit, which may be "".
+// nameServersFor is like nameServers for clients with this RocketMQ unitName, which may be empty.
 func (n *node) nameServersFor(unit string) string {
 	cfg := n.store.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
-	if len(selfAddrs)+len(cfg.Peers) == 0 { // peers may name this server, in a way that only their list knows
+	if len(selfAddrs)+len(cfg.Peers) == 0 { // guess only without peers: they may include this server under another address
 		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
 	}
 	isOverridden := false
@@ -63,9 +64,10 @@ func (n *node) nameServersFor(unit string) string {
 	return strings.Join(list, ";")
 }
 
-// defaultAddressList returns this server and its peers. A broker connects once for each entry, so the server keeps only
-// one of its addresses: own are those from its settings, and recognised are the peers that have turned out to be
-// itself. self is http.nsaddr.self. Any other entry stays, because it may be another node.
+// defaultAddressList returns the addresses of this server and its peers. A broker opens one connection per entry, so this
+// server is listed only once, under the best of its addresses. selfAddrs come from the settings, detectedSelfAddrs are
+// peer addresses that turned out to reach this server, and preferredAddr is http.nsaddr.self. All other peer addresses are
+// kept, because they may belong to other nodes.
 func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, preferredAddr string) (list []string) {
 	if len(selfAddrs) > 0 && !slices.ContainsFunc(peerAddrs, isIn(selfAddrs)) {
 		list = append(list, selfAddrs[0])
@@ -77,7 +79,7 @@ func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, prefer
 	}
 	isThisServer := isIn(slices.Concat(selfAddrs, detectedSelfAddrs))
 	rank := func(addr string) int {
-		isInPeers := slices.Contains(peerAddrs, addr) // so the other servers are likely to list it too
+		isInPeers := slices.Contains(peerAddrs, addr) // preferred, because the other servers probably list it too
 		switch {
 		case addr == preferredAddr:
 			return 0
@@ -103,8 +105,8 @@ func isIn(addrs []string) func(string) bool {
 	return func(addr string) bool { return slices.Contains(addrs, addr) }
 }
 
-// awaitNameServers is nameServersFor, but first gives the server a moment to recognise itself among its peers.
-// A broker would keep a list that names the server twice for up to two minutes.
+// awaitNameServers is like nameServersFor, but first waits briefly for the server to detect itself among its peers.
+// Otherwise the list could name this server twice, and a broker would use that list for up to two minutes.
 func (n *node) awaitNameServers(unit string) string {
 	deadline := time.Now().Add(selfDetectionTimeout)
 	for n.isSelfDetectionPending() && time.Now().Before(deadline) {
@@ -115,7 +117,7 @@ func (n *node) awaitNameServers(unit string) string {
 	return n.nameServersFor(unit)
 }
 
-// isSelfDetectionPending reports whether the list is made of peers of which one has not been tried yet.
+// isSelfDetectionPending reports whether the address list is built from the peers and a peer has not been contacted yet.
 func (n *node) isSelfDetectionPending() bool {
 	cfg := n.store.Current()
 	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {
@@ -149,7 +151,7 @@ func (n *node) serveAddressList() error {
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-store")
-		_, _ = w.Write([]byte(list)) // some clients take a line break for a part of the last address
+		_, _ = w.Write([]byte(list)) // no trailing newline: some clients would treat it as part of the last address
 	})
 	s := n.newHTTPServer("nsaddr")
 	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, n.tuning.addressListTimeout, n.tuning.addressListTimeout

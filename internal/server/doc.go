@@ -1,6 +1,6 @@
-// Package server runs a node: it creates the parts, connects them, and starts and stops them. It contains
-// no rules about brokers.
+// Package server runs a node: it creates the components, connects them, and starts and stops them. It contains no
+// registration or routing logic.
 //
-// nameserver.go lists the steps of a name server's start, console.go those of a console's. The parts stop
+// The startup steps are in nameserver.go for a name server and in console.go for a standalone console. The components stop
 // in reverse order under one deadline.
 package server

@@ -14,18 +14,18 @@ import (
 	"fingerpost/remoting"
 )
 
-// drainer takes a running node out of service, and back. It implements [handlers.Drainer].
+// drainer takes a running node out of service and puts it back into service. It implements [handlers.Drainer].
 type drainer struct {
 	remoting     *remoting.Server
 	gates        gates
 	settings     func() *config.Config
-	outOfService *atomic.Bool // set while the node is out of service
+	outOfService *atomic.Bool // shared with the node
 	log          *slog.Logger
 
-	progress atomic.Pointer[api.Drain] // nil in service
+	progress atomic.Pointer[api.Drain] // nil while the node is in service
 
 	mu        sync.Mutex // serializes Begin, Cancel and close
-	interrupt func()     // ends run and waits for it; nil before the first drain
+	interrupt func()     // cancels the drain goroutine and waits for it; nil before the first drain
 	closed    bool
 }
 
@@ -72,7 +72,7 @@ func (d *drainer) Begin(cause registry.Cause) {
 	}
 }
 
-// run gives load balancers time to notice, shuts the ports and closes the clients' connections.
+// run gives load balancers time to notice the drain, then stops listening and closes the clients' connections.
 func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 	if !sleep(ctx, cfg.ShutdownGrace) {
 		return
@@ -103,7 +103,7 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 		return err
 	}
 	d.interrupt()
-	if err := d.gates.resume(); err != nil { // run may have shut it just now
+	if err := d.gates.resume(); err != nil { // the drain goroutine may have paused the gates just before it ended
 		return err
 	}
 	d.progress.Store(nil)
@@ -119,7 +119,7 @@ func (d *drainer) report(op registry.Op, cause registry.Cause) {
 	d.remoting.Registry.Report(registry.Change{Cause: cause, Server: []registry.Op{op}})
 }
 
-// close interrupts a drain and prevents further ones, because the server stops.
+// close interrupts a running drain and prevents new drains. It is called at shutdown.
 func (d *drainer) close() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -22,7 +22,7 @@ func TestDrainAndCancel(t *testing.T) {
 	s.request("PUT", drainPath, "", 200)
 	s.request("PUT", drainPath, "", 200)
 	if body := s.request("GET", "/readyz", "", 503); !strings.Contains(body, "not-draining") {
-		t.Errorf("/readyz says %s", body)
+		t.Errorf("/readyz says %s, want the failed check not-draining", body)
 	}
 	s.request("GET", "/livez", "", 200)
 	if _, err := client.Receive(); !errors.Is(err, io.EOF) {
@@ -80,6 +80,6 @@ func TestShutdownDrain(t *testing.T) {
 	began := time.Now()
 	s.must(s.stop())
 	if took := time.Since(began); took < 6*time.Second {
-		t.Errorf("it waited only %s", took)
+		t.Errorf("it waited only %s, want at least 6s", took)
 	}
 }

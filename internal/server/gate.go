@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// gate is a listener that can be shut and reopened at the same address. While it is shut, the
+// gate is a listener that can pause and later resume listening at the same address. While it is paused, the operating
 // system refuses connections, so a client tries its next name server within the same request.
 type gate struct {
 	network Network
@@ -14,7 +14,7 @@ type gate struct {
 
 	mu      sync.Mutex
 	changed sync.Cond    // signals a change of ln or closed
-	ln      net.Listener // nil while the gate is shut
+	ln      net.Listener // nil while the gate is paused
 	closed  bool
 }
 
@@ -24,7 +24,7 @@ func newGate(network Network, ln net.Listener) *gate {
 	return g
 }
 
-// Accept implements [net.Listener]. It waits while the gate is shut.
+// Accept implements [net.Listener]. It blocks while the gate is paused.
 func (g *gate) Accept() (net.Conn, error) {
 	for ln := g.awaitListener(); ln != nil; {
 		c, err := ln.Accept()
@@ -40,7 +40,7 @@ func (g *gate) Accept() (net.Conn, error) {
 	return nil, net.ErrClosed
 }
 
-// awaitListener returns the listener as soon as the gate is open, or nil after Close.
+// awaitListener blocks while the gate is paused, then returns the listener. It returns nil after Close.
 func (g *gate) awaitListener() net.Listener {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -53,7 +53,7 @@ func (g *gate) awaitListener() net.Listener {
 // Addr implements [net.Listener].
 func (g *gate) Addr() net.Addr { return g.addr }
 
-// Close shuts the gate for good.
+// Close stops listening permanently.
 func (g *gate) Close() error {
 	g.mu.Lock()
 	g.closed = true
@@ -62,7 +62,7 @@ func (g *gate) Close() error {
 	return nil
 }
 
-// pause refuses connections from now on.
+// pause closes the socket, so that new connections are refused.
 func (g *gate) pause() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -73,7 +73,7 @@ func (g *gate) pause() {
 	g.changed.Broadcast()
 }
 
-// resume accepts connections again. It fails if another program has taken the address.
+// resume listens again. It fails if another program has taken the address.
 func (g *gate) resume() (err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -87,7 +87,7 @@ func (g *gate) resume() (err error) {
 	return err
 }
 
-// gates are the remoting ports, which are shut and opened together.
+// gates are the listeners of the remoting ports, which pause and resume together.
 type gates []*gate
 
 func (gs gates) pause() {
@@ -96,7 +96,7 @@ func (gs gates) pause() {
 	}
 }
 
-// resume opens all gates or none.
+// resume resumes all gates. If one fails, all are paused again.
 func (gs gates) resume() error {
 	for _, g := range gs {
 		if err := g.resume(); err != nil {

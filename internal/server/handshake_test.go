@@ -52,6 +52,6 @@ func TestCiphersMustFitTheKey(t *testing.T) {
 	config.TLS{Ciphers: "ECDHE-RSA-AES128-GCM-SHA256"}.Restrict(&base)
 	_, err := newCertificate(faceRemoting, slog.New(slog.DiscardHandler), &base, cert, key, "")
 	if err == nil || !strings.Contains(err.Error(), "TLS_ECDHE_ECDSA_") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that suggests an ECDSA cipher suite", err)
 	}
 }

@@ -18,8 +18,7 @@ import (
 	"fingerpost/registry"
 )
 
-// A disk that hangs does not keep the process from stopping. A pipe that nobody writes to
-// does as such a file does.
+// A hanging disk does not keep the process from stopping. A FIFO without a writer simulates the disk.
 func TestStopWithADiskThatHangs(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -50,6 +49,6 @@ func TestStopWithADiskThatHangs(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if w.saveFinal(ctx); !strings.Contains(log.String(), errHung.Error()) {
-		t.Errorf("the log is %s", log)
+		t.Errorf("the log is %s, want %q", log, errHung)
 	}
 }

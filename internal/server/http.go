@@ -28,16 +28,17 @@ import (
 	"fingerpost/web"
 )
 
-// Limits of HTTP connections. Those of requests are in package httpapi.
+// Limits of HTTP connections. Request limits are in package httpapi.
 const (
 	maxHeaderBytes = 16 << 10
-	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics, and heartbeats beside them.
+	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics as well as heartbeats.
 	maxStreams = 256
-	// http2MemoryPerSlot is what an HTTP/2 connection needs for each of its places if it reads none of its responses.
+	// http2MemoryPerSlot is the memory that an HTTP/2 connection uses, per slot that it occupies in the [httpconn.Pool],
+	// if the client reads no responses.
 	http2MemoryPerSlot = 320 << 10
 )
 
-// newHTTPConnPool returns the places for HTTP connections.
+// newHTTPConnPool returns the pool that limits the number of HTTP connections.
 func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	_, maxConns := connectionLimits(cfg, maxFiles())
 	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
@@ -53,12 +54,12 @@ type httpService struct {
 	feed    *web.Feed
 	server  *http.Server
 	ln      net.Listener
-	addr    string // http.listen with the real port
+	addr    string // http.listen with the bound port
 	url     string // for a browser on this machine
 }
 
-// openHTTPPort opens the HTTP port, unless the settings switch HTTP off, or would open it to the network
-// without authentication: that is logged as an error, and the remoting port works without it.
+// openHTTPPort opens the HTTP port if http.listen is set. If the port would be exposed to the network without
+// authentication, it stays closed and an error is logged; the remoting port is still served.
 func (n *node) openHTTPPort() (err error) {
 	cfg := n.store.Current()
 	n.httpConns = newHTTPConnPool(cfg)
@@ -86,12 +87,12 @@ func (n *node) serveHTTP() (err error) {
 	return nil
 }
 
-// newHTTPServer returns a server without a handler, for connections of n.httpConns.
+// newHTTPServer returns a server that has no handler yet. Its listener must come from n.httpConns.
 func (n *node) newHTTPServer(listener string) *http.Server {
 	return &http.Server{
 		ReadHeaderTimeout: n.tuning.headerTimeout, IdleTimeout: n.tuning.idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
-		// The defaults allow a connection megabytes of memory before anything is known about the caller.
+		// Go's defaults would let an unauthenticated connection use megabytes of memory.
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams:          maxStreams,
 			MaxReadFrameSize:              16 << 10,
@@ -102,8 +103,8 @@ func (n *node) newHTTPServer(listener string) *http.Server {
 	}
 }
 
-// newHTTPService creates the HTTP service for a listener: the API, the dashboard and its feed. All three
-// authenticate requests through the API.
+// newHTTPService creates the REST API, the dashboard and its WebSocket feed for a listener. All three authenticate
+// requests through the API's handler.
 func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService, error) {
 	boundCfg := *cfg
 	boundCfg.HTTP.Listen = boundAddr(cfg.HTTP.Listen, ln)
@@ -143,7 +144,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 	service.feed = web.NewFeed(feedOptions)
 	deps.LinkCommand = signInCommand(&boundCfg)
 	deps.Dashboard, deps.Feed, deps.OpenAPI = dashboard, service.feed, httpapi.ForPathPrefix(openapi.Handler)
-	_, port, _ := net.SplitHostPort(service.addr) // servers may share the directory
+	_, port, _ := net.SplitHostPort(service.addr) // part of the file name, because servers may share dataDir
 	deps.SessionsFile = filepath.Join(cfg.DataDir, "sessions-"+port+".json")
 	if service.handler, err = handlers.New(deps); err != nil {
 		service.feed.Close()
@@ -160,14 +161,14 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 	return service, nil
 }
 
-// originPatterns returns the pattern for the header Origin of pages at a URL, or none if the URL
+// originPatterns returns the pattern that matches the Origin header of pages served at externalURL, or nil if externalURL
 // is empty.
 func originPatterns(externalURL string) []string {
 	origin := httpapi.OriginOf(externalURL)
 	if origin == "" {
 		return nil
 	}
-	// The brackets of an IPv6 address would be a character class.
+	// Escape the bracket of an IPv6 address, which would otherwise start a character class.
 	return []string{strings.ReplaceAll(origin, "[", `\[`)}
 }
 
@@ -179,8 +180,7 @@ func (s *httpService) serve() error {
 	return s.server.Serve(s.ln)
 }
 
-// shutdown ends waiting requests and watches, lets other requests finish, and closes the
-// remaining connections when ctx ends.
+// shutdown ends long polls and watches, lets other requests finish, and closes the remaining connections when ctx ends.
 func (s *httpService) shutdown(ctx context.Context) error {
 	s.handler.Close()
 	s.feed.Close()
@@ -196,15 +196,15 @@ func isExposedWithoutAuth(c *config.Config) bool {
 	return !isLoopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentials(c) && c.Auth.AnonymousRole == "auto"
 }
 
-// isLoopback reports whether only this machine can connect to a listen address.
+// isLoopback reports whether the host of a host:port address is localhost or a loopback IP.
 func isLoopback(listen string) bool {
 	host, _, _ := net.SplitHostPort(listen)
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.Unmap().IsLoopback()
 }
 
-// allowedHosts returns http.allowedHosts with the host of http.listen, which the commands use. An
-// empty list stays empty, because on the network it allows every name.
+// allowedHosts returns http.allowedHosts plus the host of http.listen, to which the CLI connects. An empty list stays
+// empty, because on a non-loopback address an empty list allows every host name.
 func allowedHosts(c *config.Config) []string {
 	host, _, _ := net.SplitHostPort(c.HTTP.Listen)
 	if len(c.HTTP.AllowedHosts) == 0 || host == "" {
@@ -213,8 +213,8 @@ func allowedHosts(c *config.Config) []string {
 	return append(slices.Clone(c.HTTP.AllowedHosts), host)
 }
 
-// newAuthenticator opens the credential files. If the settings name none, it creates a token for
-// administrators; if that fails, the server starts without one.
+// newAuthenticator loads the credential files. If none is configured, it creates an admin token. If the token cannot be
+// created, the server starts without it.
 func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error) {
 	o := auth.Options{
 		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: n.tuning.certRolesFile,
@@ -236,7 +236,7 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 	return k, err
 }
 
-// handlerDeps returns what the REST API depends on. listen is http.listen with the real port.
+// handlerDeps returns the dependencies of the REST API. listen is http.listen with the bound port.
 func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator, listen string) handlers.Deps {
 	h := cfg.HTTP
 	metrics, metricsHandler := n.newMetrics()

@@ -12,7 +12,8 @@ import (
 	"fingerpost/internal/admission/httpconn"
 )
 
-// limitHTTP2Streams makes a server, which already has its handler, count HTTP/2 streams in its pool of connections.
+// limitHTTP2Streams makes HTTP/2 streams count against the limits of the connection pool. server.Handler must already be
+// set.
 //
 //nolint:staticcheck // deprecated in favor of net/http, which in Go 1.26 cannot serve a wrapped TLS connection
 func limitHTTP2Streams(server *http.Server) error {

@@ -4,6 +4,6 @@ package server
 
 import "net/http"
 
-// http2BaseConfig returns nil, so that x/net uses the configured server. It would otherwise serve each connection
-// with a copy, which a shutdown does not reach.
+// http2BaseConfig returns nil, so that x/net/http2 uses the server that was passed to ConfigureServer. Otherwise each
+// connection would be served by a copy of that server, and Shutdown would miss the connection.
 func http2BaseConfig(*http.Server) *http.Server { return nil }

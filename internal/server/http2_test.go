@@ -37,7 +37,7 @@ func TestLongPollsLeaveRoomOnOneHTTP2Connection(t *testing.T) {
 		}
 		defer resp.Body.Close()
 		if resp.StatusCode != status {
-			t.Errorf("%s: %s", path, resp.Status)
+			t.Errorf("%s: %s, want %d", path, resp.Status, status)
 		}
 	}
 	expect(ctx, http.MethodGet, "version", "", http.StatusOK) // the client learns the limit

@@ -70,6 +70,6 @@ func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
 	_, _ = client.Write(unreadRequests(100, []byte(invalidTE)))
 	_, err = io.Copy(io.Discard, client)
 	if _, _, dismissed := pool.Counts(); dismissed != 1 {
-		t.Errorf("the connection has kept its place: %v", err)
+		t.Errorf("read error %v; the pool closed %d connections, want 1", err, dismissed)
 	}
 }

@@ -32,7 +32,7 @@ func TestNameServers(t *testing.T) {
 		}
 		n := &node{tuning: defaultTuning(), store: store, log: slog.New(slog.DiscardHandler)}
 		if got := n.nameServers(); got != c.want {
-			t.Errorf("%s, %v: %q", c.bind, c.peers, got)
+			t.Errorf("%s, %v: %q, want %q", c.bind, c.peers, got, c.want)
 		}
 		n.outOfService.Store(true)
 		if got := n.nameServers(); c.bind == "10.0.0.1" && strings.Contains(got, c.bind) {
@@ -67,7 +67,7 @@ func TestExposed(t *testing.T) {
 			c.set(&cfg)
 		}
 		if got := isExposedWithoutAuth(&cfg); got != c.want {
-			t.Errorf("%s: %v", c.listen, got)
+			t.Errorf("%s: %v, want %v", c.listen, got, c.want)
 		}
 	}
 }
@@ -94,7 +94,7 @@ func TestTheListenHostIsAllowed(t *testing.T) {
 		cfg := new(config.Config)
 		cfg.HTTP.Listen, cfg.HTTP.AllowedHosts = c.listen, strings.Fields(c.configured)
 		if got := strings.Join(allowedHosts(cfg), " "); got != c.want {
-			t.Errorf("%+v: got %q", c, got)
+			t.Errorf("%+v: got %q, want %q", c, got, c.want)
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"fingerpost/web"
 )
 
-// applyLegacy adds what programs and files of earlier releases need: see docs/deprecated.md. No other file of this
-// package imports deprecated code.
+// applyLegacy enables the deprecated features that clients and files of earlier releases need: see docs/deprecated.md. No
+// other file of this package imports deprecated code.
 func (n *node) applyLegacy() error {
 	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})
 	if err != nil {
@@ -32,7 +32,7 @@ func (n *node) applyLegacy() error {
 	return nil
 }
 
-// applyLegacy replaces the values for which a deprecated setting is given.
+// applyLegacy overrides built-in values with the deprecated settings that are set.
 func (t *tuning) applyLegacy(settings func() *config.Config) {
 	legacySettings, builtIn := &settings().Legacy, *t
 
@@ -49,7 +49,7 @@ func (t *tuning) applyLegacy(settings func() *config.Config) {
 		return legacynode.DecodeSnapshot(data, legacySettings.Forms)
 	}
 
-	// These two can change while the server runs.
+	// The next two settings can change at runtime, so they are read at each use.
 	t.warm.interval = func() time.Duration {
 		return cmp.Or(settings().Legacy.WarmRestartInterval, builtIn.warm.interval())
 	}

@@ -258,7 +258,7 @@ func TestSignedRequests(t *testing.T) {
 		"replayed":        valid,
 	} {
 		if !n.refuses(n.dial("192.0.2.2"), 216, ext, "") {
-			t.Errorf("%s: served", reason)
+			t.Errorf("%s: served, want a refusal", reason)
 		}
 		n.awaitMetric(`access_denied_total{class="admin",reason="` + reason + `",sender="admin"} 1`)
 	}
@@ -273,7 +273,7 @@ func TestMissingKeysFileStopsTheStart(t *testing.T) {
 	defer cancel()
 	err := Run(ctx, Options{Settings: config.Source{Flags: flags, Home: dir, State: dir}, Log: io.Discard})
 	if err == nil || !strings.Contains(err.Error(), "remoting.access.keysFile") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that names remoting.access.keysFile", err)
 	}
 }
 
@@ -301,7 +301,7 @@ func TestTLSMinimumVersions(t *testing.T) {
 					conn.Close()
 				}
 				if wantRefusal := setting == raised && name == "1.2"; (err != nil) != wantRefusal {
-					t.Errorf("%s=1.3, TLS %s at the port of %s: %v", raised, name, setting, err)
+					t.Errorf("%s=1.3, TLS %s at the port of %s: %v, want refusal: %t", raised, name, setting, err, wantRefusal)
 				}
 			}
 		}
@@ -356,6 +356,6 @@ func TestRegistrarWithoutTopicPatterns(t *testing.T) {
 	n.expect(201, "PUT "+bridgeMember, bridgeWithTopics(2))
 	n.expect(403, "PUT brokers/other/members/0", bridgeWithTopics(2))
 	if !strings.Contains(n.log.String(), "registrars without topic patterns") {
-		t.Errorf("no warning:\n%s", n.log)
+		t.Errorf("want a warning about registrars without topic patterns, got:\n%s", n.log)
 	}
 }

@@ -98,7 +98,7 @@ func TestConfiguredWatchLimits(t *testing.T) {
 	n.rawRequest(n.http, poll)
 	n.awaitMetric(`watchers{transport="longpoll"} 1`)
 	if got, err := io.ReadAll(n.rawRequest(n.http, poll)); !strings.Contains(string(got), "too-many-watchers") {
-		t.Errorf("second long poll: %s, %v", got, err)
+		t.Errorf("second long poll: %s, %v, want too-many-watchers", got, err)
 	}
 	n.awaitMetric("http_in_flight 1") // the scrape
 }
@@ -178,7 +178,7 @@ func TestConfiguredHeaderLimit(t *testing.T) {
 		for _, size := range []int{limit - 500, limit} {
 			_, err := conn.Call(106, wire.Fields{{Name: "padding", Value: strings.Repeat("x", size)}}, nil)
 			if (err == nil) != (size < limit) {
-				t.Errorf("%d bytes with a limit of %d: %v", size, limit, err)
+				t.Errorf("%d bytes with a limit of %d: %v, want success only below the limit", size, limit, err)
 			}
 		}
 	}
@@ -204,7 +204,7 @@ func TestConfiguredRegistrationLimits(t *testing.T) {
 			b.Topic(fmt.Sprintf("T%080d", i), 1)
 		}
 		if _, err := nstest.Must(b.Register()); err == nil || !strings.Contains(err.Error(), c.remark) {
-			t.Errorf("%+v: %v", c, err)
+			t.Errorf("%+v: %v, want an error with %q", c, err, c.remark)
 		}
 		n.awaitMetric(`registration_body_bytes_bucket{le="1024"} 1`)
 		n.awaitMetric("registration_body_bytes_count 2")
@@ -237,7 +237,7 @@ func TestRESTMembersInClusterInfo(t *testing.T) {
 		n.expect(201, "PUT "+bridgeMember, bridgeWithTopics(2))
 		resp, err := n.dial("").Call(106, nil, nil)
 		if err != nil || strings.Contains(string(resp.Body), "bridge-1") != forms {
-			t.Errorf("legacy.forms=%v: %v, %v", forms, resp, err)
+			t.Errorf("legacy.forms=%v: %v, %v, want bridge-1 listed only with legacy.forms", forms, resp, err)
 		}
 	}
 }

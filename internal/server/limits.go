@@ -12,20 +12,19 @@ import (
 )
 
 const (
-	// connectionMemory is what an idle connection needs, the system's part included: 10 KB. With TLS
-	// it is 25 KB, and twice that after a long request, so that half as many are allowed.
+	// connectionMemory is the memory budget of a connection. An idle connection uses 10 KB, including kernel memory. With
+	// TLS it uses 25 KB, or 50 KB after a large request, so connectionLimits doubles the budget for TLS.
 	connectionMemory = 16 << 10
-	// spareFiles is how many file descriptors are left for listeners, peers and files to save.
+	// spareFiles is the number of file descriptors reserved for listeners, peer connections and saving files.
 	spareFiles = 32
-	// maxHTTPConnections is the maximum number of HTTP connections, which need more memory than
-	// remoting ones.
+	// maxHTTPConnections caps HTTP connections, which need more memory than remoting connections.
 	maxHTTPConnections = 25_000
-	// assumedMaxFiles is the assumed number of file descriptors where the system sets no limit.
+	// assumedMaxFiles is used if the system's open-file limit is unknown or higher.
 	assumedMaxFiles = 1 << 20
 )
 
-// limitMemory lets the garbage collector keep the process below the memory limit of its container, or
-// of the machine, unless GOMEMLIMIT is set. The limits of this package follow from it.
+// limitMemory derives Go's memory limit from the memory of the container or the machine, unless GOMEMLIMIT is set.
+// requestMemory and connectionLimits depend on that limit.
 func limitMemory(log *slog.Logger) {
 	if _, err := memlimit.Set(memlimit.WithProvider(memlimit.ApplyFallback(memlimit.FromCgroup, memlimit.FromSystem))); err != nil {
 		log.Warn("the memory limit is unknown", "err", err)
@@ -35,9 +34,8 @@ func limitMemory(log *slog.Logger) {
 // requestMemory returns how much memory the requests and responses of the remoting port may use.
 func requestMemory() int64 { return min(remoting.DefaultMemory, debug.SetMemoryLimit(-1)/4) }
 
-// connectionLimits returns how many connections the remoting port and HTTP may have so that a
-// process with that many file descriptors can always save its files, and uses at most half of its
-// memory for them.
+// connectionLimits returns the maximum numbers of remoting and HTTP connections. The limits leave enough file descriptors
+// for saving files, and keep connections within half of the memory limit.
 func connectionLimits(cfg *config.Config, fileLimit int) (remoting, http int) {
 	bytesPerConn := int64(connectionMemory)
 	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != "disabled" {

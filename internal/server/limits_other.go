@@ -2,5 +2,5 @@
 
 package server
 
-// maxFiles returns a number that such systems allow.
+// maxFiles returns the assumed open-file limit on non-Unix systems.
 func maxFiles() int { return manyFiles }

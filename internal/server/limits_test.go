@@ -19,20 +19,20 @@ func TestConnectionLimits(t *testing.T) {
 	} {
 		remoting, http := connectionLimits(new(config.Config), x.files)
 		if remoting != x.remoting || http != x.http {
-			t.Errorf("with %d files: %d, %d", x.files, remoting, http)
+			t.Errorf("with %d files: %d, %d, want %d, %d", x.files, remoting, http, x.remoting, x.http)
 		}
 	}
 	debug.SetMemoryLimit(400 << 20)
 	if remoting, http := connectionLimits(new(config.Config), 65_536); remoting != 11_200 || http != 1600 {
-		t.Errorf("with 400 MiB: %d, %d", remoting, http)
+		t.Errorf("with 400 MiB: %d, %d, want 11200, 1600", remoting, http)
 	}
 	if remoting, _ := connectionLimits(&config.Config{TLS: config.TLS{CertPath: "server.pem"}}, 65_536); remoting != 5600 {
-		t.Errorf("with 400 MiB and TLS: %d", remoting)
+		t.Errorf("with 400 MiB and TLS: %d, want 5600", remoting)
 	}
 	if n := requestMemory(); n != 100<<20 {
-		t.Errorf("with 400 MiB: %d bytes for requests", n)
+		t.Errorf("with 400 MiB: %d bytes for requests, want 100 MiB", n)
 	}
 	if n := maxFiles(); n < 1 || n > assumedMaxFiles {
-		t.Errorf("%d files", n)
+		t.Errorf("%d files, want 1 to %d", n, assumedMaxFiles)
 	}
 }

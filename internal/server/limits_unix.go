@@ -4,8 +4,7 @@ package server
 
 import "syscall"
 
-// maxFiles returns how many file descriptors the process may have. At the start, Go has raised the
-// limit as far as it may.
+// maxFiles returns the open-file limit of the process. The Go runtime has already raised the soft limit to the hard limit.
 func maxFiles() int {
 	var l syscall.Rlimit
 	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l) != nil || uint64(l.Cur) > assumedMaxFiles { //nolint:unconvert // signed on some systems

@@ -8,11 +8,11 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// Network is where a node listens, and where it connects to peers and brokers.
+// Network holds the functions with which a node listens and dials peers and brokers. The simulation replaces them.
 type Network struct {
 	Listen func(ctx context.Context, network, addr string) (net.Listener, error)
 	Dial   func(ctx context.Context, network, addr string) (net.Conn, error)
-	// Names expands the DNS names in lists of name servers. If it is nil, each name is one node.
+	// Names expands a DNS name in a list of name servers to the nodes behind it. If Names is nil, each name is one node.
 	Names *nsclient.Names
 }
 
@@ -20,7 +20,7 @@ func systemNetwork() Network {
 	return Network{Listen: new(net.ListenConfig).Listen, Dial: new(net.Dialer).DialContext, Names: nsclient.NewNames(nil)}
 }
 
-// listen opens a TCP port. An error names the setting of the address.
+// listen opens a TCP port. On failure, the error tells the operator to change the named setting.
 func (n *node) listen(addr, setting string) (net.Listener, error) {
 	ln, err := n.network.Listen(n.ctx, "tcp", addr)
 	if err != nil {
@@ -29,7 +29,7 @@ func (n *node) listen(addr, setting string) (net.Listener, error) {
 	return ln, nil
 }
 
-// boundAddr returns the address of a setting with the listener's real port.
+// boundAddr returns the host of configuredAddr with the listener's port, which differs if the configured port is 0.
 func boundAddr(configuredAddr string, ln net.Listener) string {
 	host, _, _ := net.SplitHostPort(configuredAddr)
 	_, port, _ := net.SplitHostPort(ln.Addr().String())

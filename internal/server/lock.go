@@ -13,13 +13,12 @@ import (
 	"fingerpost/config"
 )
 
-// lockFile keeps other servers from saving a file, which would undo changes of this one, until
-// unlock is called or the process ends. It fails if another server has locked the file; setting
-// is what that server's operator can change. The lock is on a file next to it, because the file
-// itself is replaced by each save.
+// lockFile prevents other servers from overwriting a file until unlock is called or the process ends. If another server
+// holds the lock, the error tells the operator to change the named setting. The lock is taken on path + ".lock", because
+// each save replaces the file itself.
 //
-// A file that cannot be locked for another reason, such as a full disk or a network file system
-// without locks, is used all the same; unlock is then nil.
+// If locking fails for another reason, such as a full disk or a network file system without locks, lockFile logs a warning
+// and returns nil, nil: the file is used without a lock.
 func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err error) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
@@ -37,14 +36,14 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 	case !locked:
 		return nil, inUseError(path, setting)
 	}
-	_ = os.WriteFile(name, fmt.Appendf(nil, "process %d", os.Getpid()), 0o600) // only for inUse
+	_ = os.WriteFile(name, fmt.Appendf(nil, "process %d", os.Getpid()), 0o600) // inUseError shows this text
 	return l.Unlock, nil
 }
 
-// inUseError returns the error for a file that another server has locked, with a flag that avoids it.
+// inUseError returns the error for a file that another server has locked. The error suggests a flag with another path.
 func inUseError(path, setting string) error {
 	owner, err := os.ReadFile(path + ".lock")
-	if err != nil || len(owner) == 0 { // always on Windows
+	if err != nil || len(owner) == 0 { // Windows cannot read a locked file
 		owner = []byte("another process")
 	}
 	ext := filepath.Ext(path)
@@ -65,7 +64,8 @@ func (n *node) lock(path, setting string) error {
 	return err
 }
 
-// lockDataDir locks the file for the next start. Unless that is required, the node also runs without it.
+// lockDataDir locks the warm restart file in dir. If another server holds the lock and required is false, the node runs
+// without the file.
 func (n *node) lockDataDir(dir string, required bool) error {
 	err := n.lock(filepath.Join(dir, registryFile), "dataDir")
 	n.ownsDataDir = err == nil

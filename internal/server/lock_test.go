@@ -69,13 +69,13 @@ func TestSecondServer(t *testing.T) {
 
 	// They share the settings until one of them changes any.
 	if got := updateSettings(t, first, "orderMessageEnable=true"); got != 0 {
-		t.Errorf("the first change: code %d", got)
+		t.Errorf("the first change: code %d, want SUCCESS", got)
 	}
 	if got := updateSettings(t, other, "orderMessageEnable=false"); got != int32(wire.SystemError) {
-		t.Errorf("a change of the other server's file: code %d", got)
+		t.Errorf("a change of the other server's file: code %d, want SYSTEM_ERROR", got)
 	}
 	if got := updateSettings(t, first, "supportActingMaster=true"); got != 0 {
-		t.Errorf("the next change: code %d", got)
+		t.Errorf("the next change: code %d, want SUCCESS", got)
 	}
 
 	data := filepath.Join(dir, "warm")
@@ -85,7 +85,7 @@ func TestSecondServer(t *testing.T) {
 	}
 	warm["kvConfigPath"] = kv + "-4.json"
 	if _, err := startSecondServer(t, dir, warm); err == nil || !strings.Contains(err.Error(), "set dataDir, as in --data-dir="+data+"-2") {
-		t.Errorf("two servers save one registry: %v", err)
+		t.Errorf("two servers save one registry: %v, want an error that suggests another dataDir", err)
 	}
 }
 
@@ -125,10 +125,10 @@ func TestLocks(t *testing.T) {
 	}
 	writeFile(t, filepath.Join(dir, "file"), "")
 	if unlock, err := lockFile(filepath.Join(dir, "file", "f"), "kvConfigPath", log); unlock != nil || err != nil {
-		t.Errorf("in a directory that cannot exist: %v", err)
+		t.Errorf("in a directory that cannot exist: %v, want no lock and no error", err)
 	}
 	if lines := parseLogLines(t, out); len(lines) != 1 || !strings.HasPrefix(lines[0]["msg"].(string), "the file cannot be locked: make sure that this user may write to its folder") {
-		t.Errorf("the log is %v", lines)
+		t.Errorf("the log is %v, want one warning that the file cannot be locked", lines)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestLocks(t *testing.T) {
 func TestSettingsDoNotWithholdRoutes(t *testing.T) {
 	log, _ := start(t, map[string]string{"needWaitForService": "true"})
 	if l := log.Line(t, "clients get no routes yet"); l["setting"] != "needWaitForService" {
-		t.Errorf("%v", l)
+		t.Errorf("got %v, want the setting needWaitForService", l)
 	}
 	addr := log.Line(t, "serving")["remoting"].(string)
 	c, err := nstest.Dial(addr, wire.JSONHeader)
@@ -155,11 +155,11 @@ func TestSettingsDoNotWithholdRoutes(t *testing.T) {
 		{"needWaitForService=true", wire.TopicNotExist},
 	} {
 		if got := updateSettings(t, addr, x.settings); got != 0 {
-			t.Fatalf("%s: code %d", x.settings, got)
+			t.Fatalf("%s: code %d, want SUCCESS", x.settings, got)
 		}
 		resp, err := c.Call(wire.GetRouteInfoByTopic, wire.Fields{{Name: "topic", Value: "T"}}, nil)
 		if err != nil || resp.Code != int32(x.want) {
-			t.Errorf("%s: %+v, %v", x.settings, resp, err)
+			t.Errorf("%s: %+v, %v, want code %d", x.settings, resp, err, x.want)
 		}
 	}
 }

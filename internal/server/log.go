@@ -15,9 +15,8 @@ import (
 	"fingerpost/internal/input/fileperm"
 )
 
-// newLog returns the log. Its format is that of log.format; "auto" is text on a terminal and JSON
-// elsewhere. The level can be changed through level. Repeated lines are limited; closeLog logs
-// how many were suppressed.
+// newLog returns a logger in the format set by log.format; "auto" is text on a terminal and JSON elsewhere. The caller can
+// change level at runtime. Repeated lines are rate limited; closeLog logs how many were suppressed.
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
 	setLevel(level, c)
 	terminal := isTerminal(w)
@@ -40,20 +39,20 @@ func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logg
 // logWriteTimeout is how long the server waits for a line to be written.
 const logWriteTimeout = 5 * time.Second
 
-// timeoutWriter writes lines. It does not wait long for a reader that hangs, such as a paused terminal.
+// timeoutWriter keeps a blocked log destination, such as a paused terminal, from blocking the server.
 type timeoutWriter struct {
 	io.Writer
 	busy chan struct{} // holds a value during a write
 }
 
-// Write waits for logPatience at most. Until the write has ended, further lines are lost.
+// Write waits for at most logWriteTimeout. While a write is blocked, further lines are dropped.
 func (o timeoutWriter) Write(line []byte) (int, error) {
 	select {
 	case o.busy <- struct{}{}:
 	default:
 		return 0, errHung
 	}
-	line = bytes.Clone(line) // the handler uses its buffer again
+	line = bytes.Clone(line) // the write may outlast this call, and slog reuses its buffer
 	written := make(chan struct{})
 	go func() {
 		_, _ = o.Writer.Write(line)
@@ -67,18 +66,19 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// alwaysLogOffset, added to a level, logs a line whatever log.level is: that setting must not hide who
-// changed it, or that routes are withheld.
+// alwaysLogOffset is added to the level of a line that must be logged regardless of log.level, such as who changed a
+// setting or that routes are withheld. repeatHandler subtracts the offset again.
 const alwaysLogOffset slog.Level = 100
 
-// logSettings logs changed settings and who changed them. None that can be changed is secret.
+// logSettings logs changed settings and who changed them. Values are safe to log: no setting that can be changed is
+// secret.
 func logSettings(log *slog.Logger, c config.Change) {
 	for _, k := range c.Keys {
 		withCause(log, c.Cause).Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "setting changed", "key", k.Key, "from", k.Before, "to", k.After)
 	}
 }
 
-// setLevel sets the level from the settings, which use slog's names.
+// setLevel applies log.level, whose values are slog's level names.
 func setLevel(level *slog.LevelVar, c *config.Config) { _ = level.UnmarshalText([]byte(c.LogLevel)) }
 
 func isTerminal(w io.Writer) bool {
@@ -86,8 +86,7 @@ func isTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// formatAttr formats durations as "1.5s", for which the JSON handler would write nanoseconds, and explains
-// permission errors.
+// formatAttr formats durations as "1.5s" instead of nanoseconds, and adds an explanation to file permission errors.
 func formatAttr(_ []string, a slog.Attr) slog.Attr {
 	switch a.Value.Kind() {
 	case slog.KindDuration:

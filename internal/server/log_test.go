@@ -32,7 +32,7 @@ func TestLogForms(t *testing.T) {
 		log.Warn("too little now")
 		end()
 		if got := o.String(); !strings.Contains(got, c.want) || strings.Contains(got, "too little") || strings.Contains(got, "\x1b") {
-			t.Errorf("%s: %q", c.form, got)
+			t.Errorf("%s: %q, want %q, without colours or lines below the level", c.form, got, c.want)
 		}
 	}
 }
@@ -50,7 +50,7 @@ func TestLogWithAReaderThatHangs(t *testing.T) {
 		log.Info("two")
 		log.Info("three")
 		if took := time.Since(began); took != logWriteTimeout {
-			t.Errorf("the server waited for %v", took)
+			t.Errorf("the server waited for %v, want %v", took, logWriteTimeout)
 		}
 		lines := bufio.NewScanner(r)
 		for _, want := range []string{"one", "four"} {
@@ -70,7 +70,7 @@ func TestIsTerminal(t *testing.T) {
 	}
 	defer f.Close()
 	if isTerminal(f) || isTerminal(nstest.NewOutput()) {
-		t.Error("taken for a terminal")
+		t.Error("isTerminal is true for a file or a buffer, want false")
 	}
 }
 
@@ -89,9 +89,9 @@ func TestChangedSettingsAreAlwaysLogged(t *testing.T) {
 	}
 	lines := parseLogLines(t, b)
 	if len(lines) != changes {
-		t.Fatalf("%d lines: %s", len(lines), b)
+		t.Fatalf("%d lines: %s, want %d lines", len(lines), b, changes)
 	}
 	if l := lines[0]; l["level"] != "INFO" || l["msg"] != "setting changed" || l["key"] != "needWaitForService" || l["from"] != "false" || l["to"] != "true" || l["peer"] != "10.0.0.1:5" {
-		t.Errorf("%v", l)
+		t.Errorf("got %v, want an INFO line that 10.0.0.1:5 changed needWaitForService from false to true", l)
 	}
 }

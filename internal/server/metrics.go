@@ -13,13 +13,12 @@ import (
 	"fingerpost/remoting"
 )
 
-// Metrics of the remoting port, the files and the certificates. Those of the registry and of
-// HTTP are in package handlers.
+// This file exports the metrics of connections, remoting requests and certificates. The metrics of the registry and of
+// HTTP requests are in package handlers.
 
 const faceRemoting = "remoting"
 
-// newMetrics returns a registry with the newMetrics of this package, and the handler that serves all
-// newMetrics to Prometheus.
+// newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.
 func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), handlers.Collector(n.collect))
@@ -30,7 +29,7 @@ func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 	})
 }
 
-// collect exports the metrics of the remoting port, the files and the certificates.
+// collect exports the metrics of connections, remoting requests and certificates.
 func (n *node) collect(to chan<- prometheus.Metric) {
 	s := &n.remoting.Stats
 	busyResponses := uint64(0)
@@ -78,7 +77,7 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	} {
 		handlers.Counter(to, "connections_closed_total", "Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
-	overLimit := s.OverLimit.Load() // before the sum that contains it
+	overLimit := s.OverLimit.Load() // read before BadFrames, which includes it, so that the difference is never negative
 	for reason, n := range map[string]uint64{
 		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(), "cut_short": s.CutShort.Load(),
 	} {

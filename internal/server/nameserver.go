@@ -17,7 +17,7 @@ import (
 func (n *node) startNameServer() error {
 	n.logAdvertiseWarnings(advertiseWarning)
 	if err := n.lockFiles(); err != nil {
-		// Whoever starts a second server on one machine learns at once all that they must change.
+		// Report port conflicts too, so that the operator of a second server on this machine sees all conflicts at once.
 		return errors.Join(err, n.openPorts())
 	}
 	return runInOrder(
@@ -30,7 +30,7 @@ func (n *node) startNameServer() error {
 		n.followBrokers,
 		n.compareWithPeers,
 		n.probeBrokers,
-		n.serveRemoting, // before HTTP, whose creation takes longer than all of the above
+		n.serveRemoting, // before HTTP, which takes longer to start than all earlier steps together
 		n.embedConsole,
 		n.serveHTTP,
 		n.startPeriodicSaves,
@@ -38,14 +38,14 @@ func (n *node) startNameServer() error {
 	)
 }
 
-// lockFiles locks the files that belong to this server alone. The settings' file is locked by the
-// first change, so that servers can share one that none of them changes.
+// lockFiles locks the KV config file and the warm restart file. The properties file is locked only when a setting is first
+// changed, so that servers can share a properties file that they only read.
 func (n *node) lockFiles() error {
 	cfg := n.store.Current()
 	return errors.Join(n.lock(cfg.KVConfigPath, "kvConfigPath"), n.lockDataDir(cfg.DataDir, cfg.WarmRestart))
 }
 
-// openRegistry creates the registry, with the key-value table and the rules of the settings.
+// openRegistry creates the registry with the saved KV config, and keeps its [registry.Rules] in step with the settings.
 func (n *node) openRegistry() error {
 	cfg := n.store.Current()
 	o, err := n.loadKVConfig(cfg)
@@ -56,14 +56,14 @@ func (n *node) openRegistry() error {
 	n.newRegistry(o)
 	n.store.Subscribe(func(c config.Change) {
 		rules := c.New.Rules
-		// A server that was ready stays ready.
+		// Changing the settings must not make a ready server wait again.
 		rules.NeedWaitForService = rules.NeedWaitForService && n.registry.Snapshot().ReadyIn() > 0
 		n.registry.SetRules(rules, c.Keys, c.Cause)
 	})
 	return nil
 }
 
-// loadKVConfig loads the key-value file.
+// loadKVConfig returns registry options with the content of the KV config file and a function that saves the file.
 func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) {
 	file := kvfile.NewTable(cfg.KVConfigPath, nil)
 	table, note, err := kvfile.LoadTable(file)
@@ -75,7 +75,7 @@ func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) 
 		began := time.Now()
 		err := file.Save(kvfile.Encode(kv))
 		if errors.Is(err, kvfile.ErrTooLarge) {
-			return kvfile.ErrTooLarge // the disk is all right
+			return kvfile.ErrTooLarge // not a disk failure, so the health check ignores it
 		}
 		return n.kvSaveStatus.recordSince(began, err)
 	}
@@ -91,7 +91,7 @@ func (n *node) restoreRoutes() error {
 	return nil
 }
 
-// openPorts opens the remoting ports and that of HTTP, and reports all that it cannot open.
+// openPorts opens the remoting and HTTP ports. The error names every port that cannot be opened.
 func (n *node) openPorts() (err error) {
 	n.remotingPort, err = n.listen(remotingListenAddr(n.store.Current()), "bindAddress or listenPort")
 	if err := errors.Join(err, n.openAdvertisedPort(), n.openHTTPPort()); err != nil {
@@ -108,8 +108,8 @@ func (n *node) followBrokers() error {
 	return nil
 }
 
-// compareWithPeers starts the comparison with the setting peers, from which a server that is behind also
-// fetches routes.
+// compareWithPeers starts comparing the registry with the configured peers. While this server lacks registrations that the
+// peers have, it also fetches routes from them.
 func (n *node) compareWithPeers() error {
 	o := n.tuning.peers
 	o.Addrs = n.store.Current().Peers
@@ -121,7 +121,7 @@ func (n *node) compareWithPeers() error {
 	return err
 }
 
-// announceNameServer tells the history, the log, start scripts and systemd that the server serves.
+// announceNameServer reports the completed startup to the change history, the log, start scripts and systemd.
 func (n *node) announceNameServer() error {
 	report := func(action string, op registry.Op) {
 		n.registry.Report(registry.Change{Cause: registry.Cause{Face: "server", Action: action}, Server: []registry.Op{op}})

@@ -23,7 +23,7 @@ import (
 	"fingerpost/web"
 )
 
-// node is a running process: the parts from which nameserver.go and console.go each assemble theirs.
+// node holds the components of a running name server (nameserver.go) or standalone console (console.go).
 type node struct {
 	ctx       context.Context // ends when the node is told to stop
 	opts      Options
@@ -43,23 +43,23 @@ type node struct {
 	http         *httpService   // nil if HTTP is off
 	httpConns    *httpconn.Pool
 	certificates []*certificate
-	ownsDataDir  bool // whether no other server uses dataDir
+	ownsDataDir  bool // whether this node may use the warm restart file
 
 	// The open ports, each of which may be nil.
 	remotingPort, advertisedPort, httpPort net.Listener
 
 	kvSaveStatus, settingsSaveStatus, registrySaveStatus saveStatus
 
-	// checkCaughtUp is the readiness check of the routes.
+	// checkCaughtUp is the readiness check that fails while the node's routes are incomplete.
 	checkCaughtUp func() error
 	// reportStop, unless nil, is called when a graceful stop begins.
 	reportStop func()
-	// What optional parts add to the HTTP service.
+	// Additions to the HTTP service by the console and the deprecated features.
 	extraChecks []handlers.Check
 	collectors  []prometheus.Collector
 	extendAPI   []func(*handlers.Deps)
 
-	started      atomic.Bool // until then, a service that started before peers was set must not read it
+	started      atomic.Bool // set after startup; until then, other goroutines must not read n.peers
 	outOfService atomic.Bool // set by a drain or a graceful stop
 	stopSteps    stopSteps
 	serviceErr   chan error // receives the error of a service that ended unexpectedly
@@ -69,7 +69,7 @@ func newNode(ctx context.Context, o Options) *node {
 	return &node{ctx: ctx, opts: o, startTime: time.Now(), tuning: defaultTuning(), network: systemNetwork(), serviceErr: make(chan error, 1)}
 }
 
-// runInOrder runs the steps of a start until one fails. The node's stop undoes those that ran.
+// runInOrder runs startup steps until one fails. [node.stop] undoes the steps that ran.
 func runInOrder(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -86,7 +86,7 @@ func (n *node) newRegistry(o registry.Options) {
 	n.overview.Log = n.log
 }
 
-// restore restores what the last process saved in a directory: the last day, and with routes also the registry.
+// restore loads the warm restart file in dir: the history of the last day and, if includeRoutes is set, the registry.
 func (n *node) restore(dir string, includeRoutes bool) {
 	if n.ownsDataDir {
 		o := n.tuning.warm
@@ -96,7 +96,7 @@ func (n *node) restore(dir string, includeRoutes bool) {
 	}
 }
 
-// startPeriodicSaves saves what restore reads.
+// startPeriodicSaves keeps the warm restart file up to date in the background.
 func (n *node) startPeriodicSaves() error {
 	if n.warm != nil {
 		n.startTask("saving the registry", n.warm.run)
@@ -104,7 +104,7 @@ func (n *node) startPeriodicSaves() error {
 	return nil
 }
 
-// followRegistry starts the overview, the log of changes and the check for expired brokers.
+// followRegistry starts the tasks that watch the registry: the overview, change logging and the scan for expired brokers.
 func (n *node) followRegistry(beforeSweep func()) {
 	n.remoting.TopicDeleted = n.overview.TopicDeleted
 	n.overview.Lookups = n.remoting.Stats.Lookups
@@ -120,7 +120,7 @@ func (n *node) followRegistry(beforeSweep func()) {
 	n.startTask("the check for expired brokers", n.sweeper.run)
 }
 
-// announce ends the start, and logs what the node serves, with the real ports.
+// announce marks startup as complete and logs the bound addresses. addrAttrs are additional log attributes.
 func (n *node) announce(addrAttrs ...any) {
 	n.started.Store(true)
 	if n.http != nil {
@@ -136,7 +136,7 @@ func (n *node) announce(addrAttrs ...any) {
 	}
 	if n.http != nil {
 		n.log.Info("the dashboard is at " + n.http.url + web.Mount)
-		if isTerminal(n.opts.Log) { // a person reads this as it is written
+		if isTerminal(n.opts.Log) { // the link is secret and short-lived, so show it only on a terminal
 			if link := n.http.handler.AdminLink(n.http.url); link != "" {
 				n.log.Info("to sign in there, open this within 5 minutes: " + link)
 			}

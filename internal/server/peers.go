@@ -10,7 +10,7 @@ import (
 	"fingerpost/internal/peers"
 )
 
-// watchPeers starts comparing the registry with the name servers in the options, if there are any.
+// watchPeers starts comparing the registry with the name servers in o.Addrs, if there are any.
 func (n *node) watchPeers(o peers.Options) error {
 	if len(o.Addrs) == 0 {
 		return nil
@@ -29,9 +29,9 @@ func (n *node) watchPeers(o peers.Options) error {
 	return nil
 }
 
-// clientTLS returns a function that returns the current TLS configuration for connections to peers or
-// brokers, or nil for plain connections. The certificate of the remoting port, if there is one, serves as
-// the client certificate wherever it is accepted. mode is the value of peers.tls or console.tls.
+// clientTLS returns a getter for the current TLS configuration of connections to peers or brokers. mode is the value of
+// peers.tls or console.tls; for "off" the getter is nil. The remoting port's certificate, if configured, is also offered
+// as the client certificate.
 func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, error) {
 	if mode == "off" {
 		return nil, nil
@@ -49,7 +49,7 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 			if n.remoting.TLS != nil {
 				return &n.remoting.TLS().Certificates[0], nil
 			}
-			return new(tls.Certificate), nil // none
+			return new(tls.Certificate), nil // send no certificate
 		}
 		return conf, err
 	}, caFile)

@@ -8,10 +8,10 @@ import (
 	"fingerpost/internal/brokerprobe"
 )
 
-// maxProbedBrokers bounds what a stranger who registers very many brokers makes the probes cost.
+// maxProbedBrokers bounds the cost of probing if an untrusted client registers very many brokers.
 const maxProbedBrokers = 4096
 
-// probedBrokerLimit returns how many brokers a process with that many file descriptors probes at most.
+// probedBrokerLimit returns the maximum number of brokers to probe, given the open-file limit of the process.
 func probedBrokerLimit(cfg *config.Config, fileLimit int) int {
 	if cfg.BrokerProbeTimeout == 0 {
 		return 0
@@ -25,7 +25,7 @@ func (n *node) probeBrokers() error {
 	if cfg.BrokerProbeTimeout == 0 {
 		return nil
 	}
-	// A probe contains no secret, and nothing in its response is used.
+	// The broker's certificate need not be verified: a probe contains no secret, and the response's content is ignored.
 	tlsConfig, err := n.clientTLS(cfg, "unverified")
 	if err != nil {
 		return fmt.Errorf("TLS to brokers: %w", err)

@@ -105,7 +105,7 @@ func TestSilentBrokerLosesItsWritePermission(t *testing.T) {
 		t.Errorf("the route must keep a, but not as writable; writable are: %s", got)
 	}
 	if body := s.request("GET", "/api/v1/topics/T/route", "", http.StatusOK); strings.Count(body, withoutWrites) != 1 {
-		t.Errorf("the route over REST is %s", body)
+		t.Errorf("the route over REST is %s, want exactly one read-only broker", body)
 	}
 	if s.writableBrokers(wire.Field{Name: wire.FieldZoneMode, Value: "true"}, wire.Field{Name: wire.FieldZoneName, Value: "east"}) != "a" {
 		t.Error("a must stay writable in its zone, which has no other broker")
@@ -146,7 +146,7 @@ func TestNoProbesWithoutTheSetting(t *testing.T) {
 	probed.silent.Store(true)
 	on.awaitMetrics("suspended_brokers 1")
 	if n := spared.accepted.Load(); n != 0 {
-		t.Errorf("%d connections to the broker", n)
+		t.Errorf("%d connections to the broker, want none", n)
 	}
 	if body := off.request("GET", "/api/v1/brokers/a", "", http.StatusOK); strings.Contains(body, `"probe"`) {
 		t.Errorf("the broker has a probe: %s", body)
@@ -158,7 +158,7 @@ func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
 	for _, files := range []int{256, 1024, 65_536} {
 		remoting, http := connectionLimits(cfg, files)
 		if used := remoting + http + 2*probedBrokerLimit(cfg, files); used > files-spareFiles {
-			t.Errorf("%d of %d file descriptors may be used", used, files)
+			t.Errorf("%d of %d file descriptors may be used, want %d to spare", used, files, spareFiles)
 		}
 	}
 }
@@ -214,10 +214,10 @@ func TestLongPollLearnsOfASuspension(t *testing.T) {
 	a.silent.Store(true)
 	body, etag := poll(etag)
 	if !strings.Contains(body, withoutWrites) {
-		t.Fatalf("the route after the suspension is %q", body)
+		t.Fatalf("the route after the suspension is %q, want read-only queues", body)
 	}
 	a.silent.Store(false)
 	if body, _ = poll(etag); body == "" || strings.Contains(body, withoutWrites) {
-		t.Errorf("the route after the response is %q", body)
+		t.Errorf("the route after the response is %q, want writable queues", body)
 	}
 }

@@ -6,22 +6,22 @@ import (
 	"fingerpost/internal/kvfile"
 )
 
-// propertiesFile is the file of the settings.
+// propertiesFile is the file in which the settings are saved.
 type propertiesFile struct {
 	*kvfile.File
 	saveStatus *saveStatus
-	log        *slog.Logger // nil until the server has started; then Load's caller logs the note
-	unlock     func() error // since the first Save
+	log        *slog.Logger // nil during the first Load, whose caller logs any warning
+	unlock     func() error // nil until Save has locked the file
 }
 
-// Load reads the file. If it is broken, Load restores it from its backup.
+// Load reads the file. If the file is corrupt, Load restores it from its backup and returns a warning.
 func (p *propertiesFile) Load() ([]byte, string, error) {
 	data, note, err := p.File.Load()
 	if err != nil {
 		return nil, "", p.saveStatus.record(err)
 	}
 	if note != "" && p.log != nil {
-		p.log.Warn(note) // read for a change while running: nobody else logs it
+		p.log.Warn(note) // only at startup does the caller log the warning
 	}
 	return data, note, nil
 }

@@ -28,6 +28,6 @@ func TestLastSettingTakenOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := load().Current().ProductEnvName; got != "center" {
-		t.Errorf("after a restart %q", got)
+		t.Errorf("after a restart %q, want the default, center", got)
 	}
 }

@@ -50,22 +50,23 @@ func (n *node) createRemotingServer() error {
 	return nil
 }
 
-// serveRemoting serves the main port, and that of advertise.listen if there is one.
+// serveRemoting serves the main remoting port and, if configured, the advertise.listen port.
 func (n *node) serveRemoting() error {
 	mainGate := newGate(n.network, n.remotingPort)
 	n.drainer = &drainer{remoting: n.remoting, gates: gates{mainGate}, settings: n.store.Current, outOfService: &n.outOfService, log: n.log}
 	if n.advertisedPort != nil {
 		advertiseGate := newGate(n.network, n.advertisedPort)
 		n.drainer.gates = append(n.drainer.gates, advertiseGate)
-		stoppedWithMain := func(context.Context) error { return nil } // services stop in reverse order
+		// The service "remoting" stops first, and closes both ports.
+		stoppedWithMain := func(context.Context) error { return nil }
 		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(advertiseGate) }, stoppedWithMain)
 	}
 	n.startService("remoting", func() error { return n.remoting.Serve(mainGate) }, n.remoting.Shutdown)
 	return nil
 }
 
-// clientAuth is which certificate clients must present, by tls.server.need.client.auth and
-// tls.server.authClient. Without the latter any certificate is accepted, as in Java.
+// clientAuth maps tls.server.need.client.auth and tls.server.authClient to the client certificate policy. If
+// tls.server.authClient is false, any certificate is accepted, as in the Java NameServer.
 var clientAuth = map[string]map[bool]tls.ClientAuthType{
 	"none":     {false: tls.NoClientCert, true: tls.NoClientCert},
 	"optional": {false: tls.RequestClientCert, true: tls.VerifyClientCertIfGiven},

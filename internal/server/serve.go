@@ -15,33 +15,33 @@ import (
 	"fingerpost/internal/kvfile"
 )
 
-// gcPercent is the garbage collection target unless GOGC is set. The live heap is small, tens of
-// megabytes for hundreds of thousands of topics, but registrations allocate much: with Go's
-// default of 100, one costs a sixth more processor time (docs/performance.md).
+// gcPercent is the garbage collection target unless GOGC is set. The live heap is small, tens of megabytes for hundreds of
+// thousands of topics, but registrations allocate heavily. With Go's default of 100, a registration costs a sixth more CPU
+// time (docs/performance.md).
 const gcPercent = 200
 
 // Options configure [Run] and [RunConsole].
 type Options struct {
-	// Settings are the sources of the settings. Run opens their file itself.
+	// Settings are the sources of the settings. Run overwrites Settings.Open.
 	Settings config.Source
 	// Log receives the log.
 	Log io.Writer
-	// BootLine, unless nil, receives the line that the Java NameServer prints once it serves.
+	// BootLine, unless nil, receives the "boot success" line that the Java NameServer prints after startup.
 	BootLine io.Writer
 	// Version is what the server reports about itself.
 	Version api.Version
-	// Console makes a name server ask brokers for their traffic while somebody looks at it.
+	// Console embeds the console in a name server, which then polls brokers for traffic statistics on demand.
 	Console bool
 }
 
-// Run starts a name server and serves until ctx ends. It logs the cause of ctx.
+// Run starts a name server and serves until ctx ends. It logs [context.Cause] as the reason for stopping.
 func Run(ctx context.Context, o Options) error {
 	return run(ctx, o, gcPercent, (*node).startNameServer)
 }
 
 // run reads the settings, starts a node, and serves until ctx ends.
 func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) error) error {
-	signal.Ignore(syscall.SIGPIPE) // else the server ends with the program that reads its log
+	signal.Ignore(syscall.SIGPIPE) // keep running if the program that reads the log exits
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(defaultGOGC)
 	}
@@ -74,10 +74,10 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 	limitMemory(log)
 	if err := start(n); err != nil {
 		if ctx.Err() != nil {
-			err = nil // a lookup of an address was interrupted
+			err = nil // a stop request interrupted startup, for example during a DNS lookup
 		}
 		return errors.Join(err, n.stop(false))
 	}
-	go debug.FreeOSMemory() // memory that only the start needed, such as the command line parser's
+	go debug.FreeOSMemory() // release memory that only startup needed, for example to parse the command line
 	return n.serve()
 }

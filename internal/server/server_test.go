@@ -37,8 +37,7 @@ func writeFile(t *testing.T, name, text string) {
 
 var errTestOver = errors.New("the test is over")
 
-// start runs a server with a home of its own, at free ports. It returns its log, and what
-// stops it, which the test's end does too.
+// start runs a server on free ports with a temporary home directory. The server stops when the test ends, or on stop.
 func start(t *testing.T, flags map[string]string) (log *nstest.Output, stop func() error) {
 	t.Helper()
 	dir := t.TempDir()

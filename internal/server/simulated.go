@@ -12,8 +12,8 @@ import (
 	"fingerpost/registry"
 )
 
-// Simulated is a name server that shares its process with others. It is assembled as [Run] assembles one, but it
-// leaves alone what belongs to the process: signals, the garbage collector and the watch for overload.
+// Simulated is a name server for simulation tests, which run several in one process. It is assembled as in [Run], but
+// without the process-wide parts: signal handling, garbage collector tuning and overload detection.
 type Simulated struct{ node *node }
 
 // SimulatedOptions configure [StartSimulated]. All are required.
@@ -23,11 +23,11 @@ type SimulatedOptions struct {
 	// LookUp resolves the DNS names of peers, in place of Network.Names.
 	LookUp nsclient.LookUpFunc
 	Log    *slog.Logger
-	// TaskContext wraps the context of each background task, through which the simulation freezes it.
+	// TaskContext wraps the context of each background task. The simulation uses the wrapper to freeze the task.
 	TaskContext func(context.Context) context.Context
 }
 
-// StartSimulated starts a name server on a network in memory.
+// StartSimulated starts a name server on an in-memory network.
 func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	settings := o.Settings
 	settings.Open = func(path string, validate func([]byte) error) config.File { return kvfile.New(path, nil, validate) }
@@ -49,7 +49,8 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	return &Simulated{node: n}, nil
 }
 
-// stopSavingHistory stops saving what happened in the last day, which takes a quarter of a simulation's time and changes no route.
+// stopSavingHistory leaves the last day's history out of the warm restart file. Saving the history would take a quarter of
+// a simulation's run time, and affects no route.
 func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -59,14 +60,14 @@ func (w *warmRestart) stopSavingHistory() {
 // Snapshot returns the state of the server's registry.
 func (s *Simulated) Snapshot() *registry.Snapshot { return s.node.registry.Snapshot() }
 
-// Behind reports whether the server gets routes from its peers.
+// Behind reports whether the server lacks registrations and therefore fetches routes from its peers.
 func (s *Simulated) Behind() bool { return s.node.peers.Behind() }
 
-// Ready reports whether the server has caught up, which its readiness check requires.
+// Ready reports whether the server has caught up with its peers, as the readiness check requires.
 func (s *Simulated) Ready() bool { return s.node.checkCaughtUp() == nil }
 
 // Stop stops the server as SIGTERM does.
 func (s *Simulated) Stop() error { return s.node.stop(true) }
 
-// Kill ends the server's goroutines without a last save. For a crash, take away its network first.
+// Kill ends the server's goroutines without a final save. To simulate a crash, disconnect its network first.
 func (s *Simulated) Kill() error { return s.node.stop(false) }

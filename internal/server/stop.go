@@ -28,8 +28,8 @@ func (n *node) stop(graceful bool) error {
 	return err
 }
 
-// prepareGracefulStop reports that the server is about to stop, and gives brokers and clients time to connect
-// to other name servers.
+// prepareGracefulStop reports that the server is about to stop, saves the registry, and gives brokers and clients time to
+// connect to other name servers.
 func (n *node) prepareGracefulStop(cfg *config.Config) {
 	if n.reportStop != nil {
 		n.reportStop()
@@ -42,7 +42,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 		n.log.Info("still serving before the stop", "for", cfg.ShutdownGrace)
 		time.Sleep(cfg.ShutdownGrace)
 	}
-	if n.warm != nil { // before brokers disconnect, which removes their registrations
+	if n.warm != nil { // save before brokers disconnect, which removes their registrations
 		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.saveTimeout)
 		defer cancel()
 		n.warm.saveFinal(ctx)
@@ -57,7 +57,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 	n.remoting.Dismiss(ctx)
 }
 
-// maxPreparationTime returns how long leave takes at most.
+// maxPreparationTime returns the maximum duration of prepareGracefulStop.
 func (n *node) maxPreparationTime(cfg *config.Config) time.Duration {
 	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.dismissTimeout()
 	if cfg.ShutdownGracefully {

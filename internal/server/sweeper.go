@@ -9,7 +9,7 @@ import (
 	"fingerpost/registry"
 )
 
-// firstSweepDelay is how long after the start the first search for expired brokers begins, as in Java.
+// firstSweepDelay is the time from startup to the first scan for expired brokers, as in the Java NameServer.
 const firstSweepDelay = 5 * time.Second
 
 // sweeper removes brokers whose heartbeats have stopped.
@@ -17,9 +17,9 @@ type sweeper struct {
 	registry    *registry.Registry
 	log         *slog.Logger
 	interval    func() time.Duration
-	beforeSweep func() // called before each sweep; may be nil
+	beforeSweep func() // may be nil
 	startTime   time.Time
-	nextSweep   atomic.Int64 // time of the next sweep, in nanoseconds after began
+	nextSweep   atomic.Int64 // in nanoseconds after startTime
 }
 
 // run sweeps at the interval until ctx ends.
@@ -36,8 +36,8 @@ func (r *sweeper) run(ctx context.Context) {
 	}
 }
 
-// sleep pauses for d like the function sleep, and tells the registry every second that the process
-// is running.
+// sleep pauses for d, and reports false if ctx ends first. Every second it tells the registry that the process is running,
+// so that the registry can detect a suspended process.
 func (r *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 	for end := time.Now().Add(d); d > 0; d = time.Until(end) {
 		step := min(d, time.Second)
@@ -49,8 +49,10 @@ func (r *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// overdueBy returns by how much the next sweep is overdueBy, zero or less if it is not.
-func (r *sweeper) overdueBy() time.Duration { return time.Since(r.startTime) - time.Duration(r.nextSweep.Load()) }
+// overdueBy returns how late the next sweep is. The result is zero or negative if the sweep is not due yet.
+func (r *sweeper) overdueBy() time.Duration {
+	return time.Since(r.startTime) - time.Duration(r.nextSweep.Load())
+}
 
 // sleep pauses for d, and reports false if ctx ends first.
 func sleep(ctx context.Context, d time.Duration) bool {

@@ -12,7 +12,7 @@ import (
 	"fingerpost/registry"
 )
 
-// The first search comes after five seconds, the others in the interval, which may change.
+// The first sweep runs after five seconds, and later sweeps at the interval, which may change.
 func TestSweepIntervals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var interval atomic.Int64
@@ -29,29 +29,29 @@ func TestSweepIntervals(t *testing.T) {
 
 		time.Sleep(firstSweepDelay - time.Millisecond)
 		if got := lastSweepTime(); got != 0 {
-			t.Errorf("at work after %v", got)
+			t.Errorf("last sweep after %v, want none yet", got)
 		}
 		time.Sleep(time.Millisecond)
 		if got := lastSweepTime(); got != firstSweepDelay {
-			t.Errorf("at work after %v, want %v", got, firstSweepDelay)
+			t.Errorf("last sweep after %v, want %v", got, firstSweepDelay)
 		}
 		interval.Store(int64(10 * time.Second))
 		time.Sleep(2 * time.Second)
 		if got := lastSweepTime(); got != firstSweepDelay+2*time.Second {
-			t.Errorf("at work after %v", got)
+			t.Errorf("last sweep after %v, want 7s", got)
 		}
 		time.Sleep(9 * time.Second)
 		if got := lastSweepTime(); got != firstSweepDelay+2*time.Second {
-			t.Errorf("the changed interval is not kept: at work after %v", got)
+			t.Errorf("last sweep after %v, want still 7s with the longer interval", got)
 		}
 		if s := r.overdueBy(); s > 0 {
-			t.Errorf("overdue by %v", s)
+			t.Errorf("overdue by %v, want no delay", s)
 		}
 		cancel()
 		wg.Wait()
 		time.Sleep(30 * time.Second)
 		if s := r.overdueBy(); s != 29*time.Second {
-			t.Errorf("overdue by %v", s)
+			t.Errorf("overdue by %v, want 29s", s)
 		}
 	})
 }
@@ -67,12 +67,12 @@ func TestReaperTakesOutTheSilent(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		synctest.Wait()
 		if reg.Snapshot().Member("broker-a", 0) == nil {
-			t.Error("expired before its time")
+			t.Error("the broker is gone, want it registered until its timeout")
 		}
 		time.Sleep(firstSweepDelay + time.Millisecond)
 		synctest.Wait()
 		if reg.Snapshot().Member("broker-a", 0) != nil {
-			t.Error("still there after its time")
+			t.Error("the broker is registered, want it removed after its timeout")
 		}
 		cancel()
 		wg.Wait()

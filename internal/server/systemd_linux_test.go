@@ -43,7 +43,7 @@ func TestSystemdIsNotified(t *testing.T) {
 	}
 	s.must(s.stop())
 	if got := next(); !strings.HasPrefix(got, "STOPPING=1\n") || !strings.Contains(got, "EXTEND_TIMEOUT_USEC=") {
-		t.Errorf("at the stop: %q", got)
+		t.Errorf("at the stop: %q, want STOPPING=1 and EXTEND_TIMEOUT_USEC", got)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"fingerpost/web"
 )
 
-// The built-in values. The tags builtin in config/legacy.go repeat them.
+// The built-in values. Keep them in step with the `builtin` struct tags in config/legacy.go.
 const (
 	headerTimeout    = 5 * time.Second
 	idleTimeout      = 120 * time.Second
@@ -20,41 +20,42 @@ const (
 	warmMaxAge       = 10 * time.Minute
 )
 
-// tuning has built-in values and hooks that only deprecated settings and the simulation replace: see legacy.go
-// and simulated.go.
+// tuning holds built-in values and hooks. Only deprecated settings (legacy.go) and the simulation (simulated.go) override
+// them.
 type tuning struct {
-	// headerTimeout and idleTimeout are those of HTTP connections.
+	// headerTimeout and idleTimeout apply to HTTP connections.
 	headerTimeout, idleTimeout time.Duration
 	// clientCAFile and certRolesFile, if set, authenticate HTTPS clients by their certificates.
 	clientCAFile, certRolesFile string
-	// feed has the options of the websocket's protocol.
+	// feed holds the protocol options of the dashboard's WebSocket.
 	feed web.FeedOptions
 
 	// addressListTimeout is how long a request for the list of name servers may take.
 	addressListTimeout time.Duration
-	// overrideAddressList, unless nil, may replace that list. own are the addresses in it that belong to this node.
+	// overrideAddressList, unless nil, may replace the list of name servers. selfAddrs are this node's entries in the
+	// list.
 	overrideAddressList func(unit string) (list, selfAddrs []string, replaces bool)
-	// refuseEmptyList responds with 503 instead of an empty list.
+	// refuseEmptyList makes the server respond with HTTP 503 instead of an empty list of name servers.
 	refuseEmptyList bool
 
-	// saveTimeout is how long the last save of the registry may take, and stopTimeout how long the services may
-	// take to stop.
+	// At shutdown, saveTimeout limits the final save of the registry, and stopTimeout limits stopping the services.
 	saveTimeout, stopTimeout time.Duration
-	// dismissTimeout returns how long a stop waits for moments in which clients have no request in progress.
+	// dismissTimeout returns how long a shutdown waits for client connections to become idle before closing them.
 	dismissTimeout func() time.Duration
 
-	// overloadDelay is that of [remoting.Limits].
+	// overloadDelay is passed to [remoting.Limits].
 	overloadDelay time.Duration
 	// taskContext, unless nil, wraps the context of each background task.
 	taskContext func(context.Context) context.Context
 
-	// peers has the intervals of the comparison, warm those of the saves.
+	// peers configures the comparison with peers, and warm configures the warm restart file.
 	peers peers.Options
 	warm  warmOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.
 	beforeSweep func()
-	// reportLegacyDenials counts the requests that were denied by anything but the address lists, by class and reason. It
-	// reports the reason "unlisted" of each class even if its count is 0.
+	// reportLegacyDenials calls report with the number of requests that the deprecated access rules denied, by request
+	// class and reason. It always reports the reason "unlisted", to which collectDenials adds the denials by the allow
+	// lists.
 	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 

@@ -16,13 +16,13 @@ import (
 // errNewerFormat is the error for a file that must be neither read nor replaced.
 var errNewerFormat = errors.New("the file is from a newer release")
 
-// savedRegistry is the content of the warm restart file in working types. Package warmfile defines the format.
+// savedRegistry is the decoded content of the warm restart file. Package warmfile defines the stored format.
 type savedRegistry struct {
 	SavedAt time.Time
 	Image   *registry.Image // nil if warmRestart.enabled is off
 	History *overview.Memory
 
-	historyErr error // why the last day could not be read; it is not saved
+	historyErr error // set by decode if the routes were readable but the history was not
 }
 
 func encodeRegistry(s savedRegistry) ([]byte, error) {
@@ -70,7 +70,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	}, nil
 }
 
-// check returns an error if the file is broken, and should be replaced by its backup.
+// check returns an error if the file is corrupt, in which case the caller falls back to the backup.
 func (o warmOptions) check(data []byte) error {
 	_, err := o.decode(data)
 	if errors.Is(err, errNewerFormat) {

@@ -82,10 +82,10 @@ func TestReleasedSnapshotAllowsProbes(t *testing.T) {
 	file := contentOf(t, "../testing/released/testdata/1c6c91b5/home/fingerpost/registry.snapshot")
 	restored := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot()
 	if got := restored.Member("a", 0).From; got.String() != "127.0.0.1" {
-		t.Errorf("a broker that registered over remoting is from %s", got)
+		t.Errorf("a broker that registered over remoting is from %s, want 127.0.0.1", got)
 	}
 	if got := restored.Member("bridge", 0).From; got.IsValid() {
-		t.Errorf("a broker that registered over REST is from %s", got)
+		t.Errorf("a broker that registered over REST is from %s, want no address", got)
 	}
 }
 
@@ -137,7 +137,7 @@ func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 			}
 		}
 		if !strings.Contains(s.log.String(), "newer release (format version 2) and is left untouched") {
-			t.Errorf("the log does not explain it:\n%s", s.log)
+			t.Errorf("want a warning about the newer format, got:\n%s", s.log)
 		}
 	}
 }

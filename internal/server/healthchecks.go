@@ -8,7 +8,7 @@ import (
 	"fingerpost/handlers"
 )
 
-// maxSweepDelay is how long the check for expired brokers may be overdue.
+// maxSweepDelay is how late the scan for expired brokers may be before the liveness check fails.
 const maxSweepDelay = 30 * time.Second
 
 // checks returns the health checks.

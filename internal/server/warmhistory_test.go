@@ -61,7 +61,8 @@ func TestSavedHistoryThatCannotBeReadCostsNoRoutes(t *testing.T) {
 		t.Errorf("the topics are %v and the wipe is %v, want %v and a wipe", got.TopicNames(), got.Wiped("a"), want.TopicNames())
 	}
 	if len(w.overview.Left()) != 0 || len(whole.overview.Left()) != 1 {
-		t.Errorf("%v left, and %v according to the readable file", w.overview.Left(), whole.overview.Left())
+		t.Errorf("%v left, and %v according to the readable file, want 0 and 1 members",
+			w.overview.Left(), whole.overview.Left())
 	}
 }
 
@@ -77,12 +78,12 @@ func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
 func TestSavedHistoryOfEveryReleaseOpens(t *testing.T) {
 	files, err := filepath.Glob("../testing/released/testdata/*/home/fingerpost/" + registryFile)
 	if err != nil || len(files) == 0 {
-		t.Fatalf("found %v: %v", files, err)
+		t.Fatalf("found %v: %v, want the files of the releases", files, err)
 	}
 	for _, name := range files {
 		s, err := warmOptionsOf(new(config.Config)).decode(contentOf(t, name))
 		if err != nil || s.historyErr != nil || len(s.Image.Members) == 0 {
-			t.Errorf("%s: %v; its history: %v", name, err, s.historyErr)
+			t.Errorf("%s: %v; its history: %v, want members and no errors", name, err, s.historyErr)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"fingerpost/config"
 )
 
-// The manual tells by its default how a time is written.
+// Readers of the manual infer from a setting's default whether its value takes a unit.
 func TestTimesNeedAUnitIfTheirDefaultHasOne(t *testing.T) {
 	defaults := config.Default(t.TempDir(), t.TempDir())
 	for _, key := range []string{"brokerProbe.timeout", "drain.timeout", "shutdown.grace", "scanNotActiveBrokerInterval"} {
@@ -20,7 +20,8 @@ func TestTimesNeedAUnitIfTheirDefaultHasOne(t *testing.T) {
 		_, notNumber := strconv.Atoi(text)
 		_, notTime := time.ParseDuration(text)
 		if hasUnit := notNumber != nil && notTime == nil; hasUnit != (setting.Type() == "duration") {
-			t.Errorf("%s has the type %s and the default %s", key, setting.Type(), text)
+			t.Errorf("%s has the type %s and the default %s, want a unit in the default if and only if the type is duration",
+				key, setting.Type(), text)
 		}
 	}
 }

@@ -24,13 +24,13 @@ func TestStepsStopInReverse(t *testing.T) {
 	}
 	err := s.stop(t.Context())
 	if err == nil || err.Error() != "stop two: no" {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want the error of step two", err)
 	}
 	if !slices.Equal(order, []string{"three", "two", "one"}) {
-		t.Errorf("stopped in the order %v", order)
+		t.Errorf("stopped in the order %v, want three, two, one", order)
 	}
 	if err := s.stop(t.Context()); err != nil || len(order) != 3 {
-		t.Errorf("stopped twice: %v, %v", order, err)
+		t.Errorf("stopped twice: %v, %v, want no error and each step run once", order, err)
 	}
 }
 
@@ -50,10 +50,10 @@ func TestStepThatHangs(t *testing.T) {
 		began := time.Now()
 		err := s.stop(ctx)
 		if took := time.Since(began); took != 10*time.Second+stopMargin {
-			t.Errorf("it took %v", took)
+			t.Errorf("it took %v, want %v", took, 10*time.Second+stopMargin)
 		}
 		if !errors.Is(err, errHung) || !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "stop hung: ") || !strings.Contains(err.Error(), "stop slow: ") {
-			t.Errorf("got %v", err)
+			t.Errorf("got %v, want the timeouts of the steps hung and slow", err)
 		}
 		if !last {
 			t.Error("the step after the hung one was not taken")

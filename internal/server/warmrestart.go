@@ -17,30 +17,29 @@ import (
 )
 
 const (
-	// registryFile is the name, in dataDir, of the file that keeps the registry and the last day
-	// across restarts.
+	// registryFile is the name of the warm restart file in dataDir, which keeps the registry and the history of the last
+	// day across restarts.
 	registryFile = "registry.snapshot"
-	// historySaveInterval is how often the last day is saved if the registry is not.
+	// historySaveInterval is how often the file is saved if it holds only the history.
 	historySaveInterval = time.Minute
 )
 
 // warmOptions configure a [warmRestart].
 type warmOptions struct {
 	dir string
-	// includeRoutes is whether the registry is saved too, and not only the last day.
+	// includeRoutes is whether the registry is saved in addition to the history.
 	includeRoutes bool
 	// interval returns how often the registry is saved if it has changed.
 	interval func() time.Duration
-	// maxAge is the maximum age of a registry that is restored.
+	// maxAge is the age above which a saved registry is not restored.
 	maxAge time.Duration
 	// maxGrace, unless 0, limits the time that a restored broker has to register again.
 	maxGrace time.Duration
-	// decodeVersion1, unless nil, reads the first format of the file.
+	// decodeVersion1, unless nil, reads the file format of release 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
 }
 
-// warmRestart saves the registry and what happened in the last day for the next start, and
-// restores both.
+// warmRestart saves the registry and the history of the last day, and restores both at the next start.
 type warmRestart struct {
 	warmOptions
 	registry   *registry.Registry
@@ -50,9 +49,9 @@ type warmRestart struct {
 	saveStatus *saveStatus
 
 	mu            sync.Mutex // one save at a time
-	savedRevision uint64     // of the last save
+	savedRevision uint64     // registry revision at the last save
 	savedAt       time.Time  // time of the last save
-	savesDisabled bool       // after the last save, or if the file is from a newer release
+	savesDisabled bool       // set after the final save, or if the file is from a newer release
 	warnOnce      sync.Once
 }
 
@@ -67,8 +66,8 @@ func newWarmRestart(o warmOptions, r *registry.Registry, watcher *overview.Watch
 	}
 }
 
-// restoreAndLog restores what the last process saved and logs the result. Without a usable file
-// the registry stays empty.
+// restoreAndLog restores what the previous process saved and logs the result. Without a usable file the registry stays
+// empty.
 func (w *warmRestart) restoreAndLog() {
 	age, err := w.restore()
 	switch s := w.registry.Snapshot(); {
@@ -113,7 +112,7 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	if !w.includeRoutes || s.Image == nil {
 		return 0, fs.ErrNotExist
 	}
-	// Negative if the clock was set back.
+	// The age is negative if the clock was set back.
 	if age = time.Since(s.SavedAt); age.Abs() > w.maxAge {
 		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), w.maxAge)
 	}
@@ -131,7 +130,7 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 	if err := w.registry.Restore(s.Image, cause); err != nil || s.History == nil {
 		return err
 	}
-	for _, broker := range s.History.Wiped { // release 0.2.0 saved wipes only there
+	for _, broker := range s.History.Wiped { // release 0.2.0 saved wiped write permissions only in the history
 		if w.registry.Snapshot().Wiped(broker) == nil {
 			w.registry.WipeWritePerm(broker, cause)
 		}
@@ -141,7 +140,7 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 
 // run saves at the interval until ctx ends.
 func (w *warmRestart) run(ctx context.Context) {
-	for last := time.Now(); sleep(ctx, time.Second); { // the interval may change meanwhile
+	for last := time.Now(); sleep(ctx, time.Second); { // poll, because the interval can change at runtime
 		if time.Since(last) >= w.interval() {
 			w.save(false)
 			last = time.Now()
@@ -149,8 +148,8 @@ func (w *warmRestart) run(ctx context.Context) {
 	}
 }
 
-// saveFinal saves the registry a last time: brokers that disconnect because the server stops stay
-// in the file. If the disk hangs, saveFinal returns when ctx ends.
+// saveFinal saves the registry and disables further saves, so that brokers that disconnect during shutdown stay in the
+// file. If the disk hangs, saveFinal returns when ctx ends.
 func (w *warmRestart) saveFinal(ctx context.Context) {
 	last := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
 	if err := last.run(ctx); err != nil {
@@ -158,7 +157,7 @@ func (w *warmRestart) saveFinal(ctx context.Context) {
 	}
 }
 
-// save writes the file if the registry has changed, or before the file becomes too old.
+// save writes the file if the registry has changed, if the file has reached half of maxAge, or if isFinal is set.
 func (w *warmRestart) save(isFinal bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -181,7 +180,7 @@ func (w *warmRestart) save(isFinal bool) {
 	}
 	if err != nil && !w.includeRoutes {
 		w.savedAt = began
-		w.warnOnce.Do(func() { // once, because somebody may want no files here
+		w.warnOnce.Do(func() { // only once: the directory may be read-only on purpose
 			w.log.Warn("what happened is not kept for the next start until the file can be saved", "file", w.file.Path(), "err", err)
 		})
 		return

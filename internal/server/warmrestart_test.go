@@ -58,24 +58,23 @@ func TestColdStarts(t *testing.T) {
 		w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
 		w.restoreAndLog()
 		if got := len(r.Snapshot().Groups()); got != x.brokers || !strings.Contains(out.String(), x.says) {
-			t.Errorf("%s: %d brokers, it says %s", name, got, out)
+			t.Errorf("%s: %d brokers and the log %s, want %d and %q", name, got, out, x.brokers, x.says)
 		}
 		if lines := strings.Count(out.String(), "\n"); x.brokers == 0 && lines != 1 {
-			t.Errorf("%s: %d lines:\n%s", name, lines, out)
+			t.Errorf("%s: %d log lines, want 1:\n%s", name, lines, out)
 		}
-		// It is replaced by what is known next, and that is good.
+		// The next save replaces the file with a readable one.
 		register(t, r, "broker-b", 1)
 		w.save(false)
 		next := registry.New(registry.Options{})
 		newWarmRestart(warmOptionsOf(&cfg), next, overview.New(next), new(saveStatus), slog.New(slog.DiscardHandler)).restoreAndLog()
 		if got := len(next.Snapshot().Groups()); got != x.brokers+1 {
-			t.Errorf("%s: after the next save %d brokers", name, got)
+			t.Errorf("%s: after the next save %d brokers, want %d", name, got, x.brokers+1)
 		}
 	}
 }
 
-// A registry at rest is not written again and again, but before the file is too old; after
-// the last save nothing is written.
+// An unchanged registry is saved only to keep the file from becoming too old. Nothing is written after the final save.
 func TestSavesAreNeeded(t *testing.T) {
 	cfg := config.Default("", "")
 	cfg.DataDir, cfg.WarmRestart = t.TempDir(), true
@@ -97,7 +96,7 @@ func TestSavesAreNeeded(t *testing.T) {
 	}
 	w.savedAt = w.savedAt.Add(-w.maxAge / 2)
 	if w.save(false); !written() {
-		t.Error("the file is let grow old")
+		t.Error("the file was not written, want a save at half of the maximum age")
 	}
 	if w.saveFinal(t.Context()); !written() {
 		t.Error("the last save is not made")
@@ -108,7 +107,7 @@ func TestSavesAreNeeded(t *testing.T) {
 	}
 }
 
-// A save that fails is shown by the check, and the next that works takes it back.
+// A failed save fails the health check until a save succeeds.
 func TestFailedWarmSaveShows(t *testing.T) {
 	cfg := config.Default("", "")
 	dir := t.TempDir()
@@ -120,7 +119,7 @@ func TestFailedWarmSaveShows(t *testing.T) {
 	register(t, r, "broker-a", 0)
 	w.save(false)
 	if err := w.saveStatus.check(); err == nil || !strings.Contains(out.String(), "could not be saved for the next start") {
-		t.Errorf("%v; %s", err, out)
+		t.Errorf("check returns %v, want an error that is also logged:\n%s", err, out)
 	}
 	os.Remove(cfg.DataDir)
 	w.save(false)
@@ -143,7 +142,7 @@ func TestDayIsSavedAfterAFailure(t *testing.T) {
 		w.savedAt = w.savedAt.Add(-historySaveInterval)
 	}
 	if n := strings.Count(out.String(), "not kept"); n != 1 {
-		t.Errorf("%d lines: %s", n, out)
+		t.Errorf("%d warnings, want 1:\n%s", n, out)
 	}
 	os.Remove(cfg.DataDir)
 	w.save(false)

@@ -19,10 +19,10 @@ func TestSaves(t *testing.T) {
 		{nil, ""},
 	} {
 		if err := s.record(x.err); !errors.Is(err, x.err) {
-			t.Errorf("got %v", err)
+			t.Errorf("got %v, want %v", err, x.err)
 		}
 		if err := s.check(); x.says == "" && err != nil || x.says != "" && (err == nil || err.Error() != x.says) {
-			t.Errorf("it says %v, not %q", err, x.says)
+			t.Errorf("check returns %v, want %q", err, x.says)
 		}
 	}
 }

@@ -10,21 +10,20 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// A scanner, a probe or a refused broker can cause the same log line again and again. Of the
-// lines with one text about one address, repeatBurst are logged within repeatWindow. The others
-// are counted, and their number is logged when the window ends. Debug lines are not limited, nor is
-// what somebody with a valid credential did.
+// A port scanner, a health probe or a rejected broker can cause the same log line again and again. For each message and
+// remote address, only repeatBurst lines are logged per repeatWindow. The number of suppressed lines is logged when the
+// window ends. Debug lines and lines about authenticated callers are never suppressed.
 const (
 	repeatBurst  = 10
 	repeatWindow = time.Minute
-	// maxLineKinds bounds the number of texts and addresses that are counted separately; beyond
-	// it they share one count.
+	// maxLineKinds bounds the number of [lineKind] values that are counted separately. Further kinds share one counter.
 	maxLineKinds = 1000
-	// reservedLineKinds of them are never used for single brokers, whose removals must not crowd out other lines.
+	// reservedLineKinds is the part of maxLineKinds that per-broker counters may not use, so that mass removals of brokers
+	// cannot crowd out other lines.
 	reservedLineKinds = 200
 )
 
-// repeatHandler is a handler that limits repeated lines.
+// repeatHandler is a [slog.Handler] that rate limits repeated lines.
 type repeatHandler struct {
 	slog.Handler
 	counts *repeatCounts
@@ -32,7 +31,7 @@ type repeatHandler struct {
 
 type repeatCounts struct {
 	mu    sync.Mutex
-	kinds map[lineKind]lineCount // in this window, which begins with the first line
+	kinds map[lineKind]lineCount // counts of the current window; the first logged line starts a window
 }
 
 // lineKind identifies the lines that are counted together.
@@ -43,12 +42,12 @@ type lineKind struct {
 	broker string // only for removalEvents
 }
 
-// removalEvents are counted for each broker, so that the log names all members of a zone that fails.
+// removalEvents are counted per broker, so that every broker is still logged when a whole zone fails.
 var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "slaveLeft": true, "memberLeft": true}
 
 type lineCount struct {
 	lines       int
-	lastHandler slog.Handler // of the last line, with its logger's attributes
+	lastHandler slog.Handler // writes the summary, which thus has the logger attributes of the last line
 }
 
 func newRepeatHandler(next slog.Handler) *repeatHandler {
@@ -65,7 +64,7 @@ func (f *repeatHandler) WithGroup(name string) slog.Handler {
 	return &repeatHandler{f.Handler.WithGroup(name), f.counts}
 }
 
-// Handle logs a line, or only counts it.
+// Handle logs a line unless it is suppressed as a repeat.
 func (f *repeatHandler) Handle(ctx context.Context, r slog.Record) error {
 	switch {
 	case r.Level >= alwaysLogOffset+slog.LevelDebug:
@@ -76,7 +75,7 @@ func (f *repeatHandler) Handle(ctx context.Context, r slog.Record) error {
 	return f.Handler.Handle(ctx, r)
 }
 
-// kindOf returns the kind of a line, and whether it names somebody with a valid credential.
+// kindOf returns the kind of a line, and whether the line is about an authenticated caller.
 func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 	k = lineKind{level: r.Level, text: r.Message}
 	r.Attrs(func(a slog.Attr) bool {
@@ -86,7 +85,7 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 			if k.peer, _, err = net.SplitHostPort(a.Value.String()); err != nil {
 				k.peer = a.Value.String()
 			}
-		case "event": // the text has names
+		case "event": // count by event, because the message varies with broker and topic names
 			k.text = a.Value.String()
 		case "broker":
 			k.broker = a.Value.String()
@@ -101,7 +100,7 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 	return k, isAuthenticated
 }
 
-// shouldSuppress counts a line and reports whether to shouldSuppress it.
+// shouldSuppress counts a line and reports whether it exceeds the limit.
 func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
 	kind, isAuthenticated := kindOf(r)
 	if isAuthenticated {

@@ -64,7 +64,7 @@ func TestMassExpiry(t *testing.T) {
 			l := n.registry.Snapshot().Member("a", 0)
 			alarm, held := check() != nil, l != nil && l.Suspect(time.Now())
 			if alarm != x.alarm || held != x.held {
-				t.Fatalf("%s: alarm %v, held %v", name, alarm, held)
+				t.Fatalf("%s: alarm %v, held %v, want %v and %v", name, alarm, held, x.alarm, x.held)
 			}
 			if x.returning == 0 {
 				time.Sleep(10 * time.Minute)
@@ -74,7 +74,7 @@ func TestMassExpiry(t *testing.T) {
 			}
 			time.Sleep(10 * time.Second)
 			if err := check(); err != nil || n.registry.Snapshot().Member("a", 5) != nil {
-				t.Errorf("%s: it does not end: %v", name, err)
+				t.Errorf("%s: the check returns %v, want the alarm cleared and the member expired", name, err)
 			}
 		})
 	}
@@ -89,7 +89,7 @@ func TestShutdownTimeout(t *testing.T) {
 		})
 		began := time.Now()
 		if err := n.stop(false); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != 42*time.Second {
-			t.Errorf("after %s: %v", time.Since(began), err)
+			t.Errorf("after %s: %v, want DeadlineExceeded after 42s", time.Since(began), err)
 		}
 	})
 }
@@ -171,7 +171,7 @@ func TestProbesFollowAcceptOnlyWithLegacyForms(t *testing.T) {
 	for forms, want := range map[string]string{"false": "ok\n", "true": "{"} {
 		s := startLive(t, map[string]string{"legacy.forms": forms})
 		if body := s.request("GET", "/livez", "", 200); !strings.HasPrefix(body, want) {
-			t.Errorf("legacy.forms=%s: %s", forms, body)
+			t.Errorf("legacy.forms=%s: %s, want the prefix %q", forms, body, want)
 		}
 	}
 }

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// stopSteps are the functions that stop the parts of a server, in the order in which the parts were
-// started.
+// stopSteps are the functions that stop the components of a server, in the order in which the components started.
 type stopSteps []stopStep
 
 type stopStep struct {
@@ -17,19 +16,18 @@ type stopStep struct {
 	stop func(context.Context) error
 }
 
-// stopMargin is how long a step may take after the deadline, to close what it was waiting for.
+// stopMargin is the extra time that a step gets after the deadline, for example to force connections closed.
 const (
 	stopMargin   = time.Second
 	marginSlices = 20
 )
 
-// add adds a step.
 func (s *stopSteps) add(name string, stop func(context.Context) error) {
 	*s = append(*s, stopStep{name, stop})
 }
 
-// stop runs the steps in reverse order under the deadline of ctx. The error names the steps that
-// failed or did not end; the others run all the same.
+// stop runs the steps in reverse order under the deadline of ctx. A step that fails or times out is named in the error,
+// and the remaining steps still run.
 func (s *stopSteps) stop(ctx context.Context) error {
 	var errs []error
 	for _, st := range slices.Backward(*s) {
@@ -43,7 +41,7 @@ func (s *stopSteps) stop(ctx context.Context) error {
 
 var errHung = errors.New("did not end in time")
 
-// run runs a step. If it does not end in time, it continues in the background.
+// run calls the step's stop function. If the function times out, it continues in the background and run returns errHung.
 func (st stopStep) run(ctx context.Context) error {
 	done := make(chan error, 1)
 	go func() { done <- st.stop(ctx) }()
@@ -55,8 +53,8 @@ func (st stopStep) run(ctx context.Context) error {
 	return awaitMargin(done, time.After)
 }
 
-// awaitMargin waits for a step's result for stopMargin. That passes in slices, so that a time in which the
-// process got no CPU counts as only one of them.
+// awaitMargin waits up to stopMargin for a step's result. It uses several short timers, so that a period in which the
+// process gets no CPU uses up only one timer and not the whole margin.
 func awaitMargin(done <-chan error, after func(time.Duration) <-chan time.Time) error {
 	for range marginSlices {
 		select {

@@ -13,7 +13,7 @@ import (
 	"fingerpost/internal/testing/nstest"
 )
 
-// parseLogLines are the lines of a JSON log.
+// parseLogLines returns the lines of a JSON log.
 func parseLogLines(t *testing.T, b *nstest.Output) []map[string]any {
 	t.Helper()
 	var lines []map[string]any
@@ -42,14 +42,15 @@ func TestFloodIsHeldBack(t *testing.T) {
 		}
 		log.Info("something else")
 		if n := len(parseLogLines(t, b)); n != repeatBurst+1 {
-			t.Errorf("%d lines at once", n)
+			t.Errorf("%d lines at once, want %d", n, repeatBurst+1)
 		}
 		time.Sleep(repeatWindow)
 		synctest.Wait()
 		lines := parseLogLines(t, b)
 		last := lines[len(lines)-1]
 		if len(lines) != repeatBurst+2 || last["msg"] != "no such topic" || last["repeated"] != 100_000.0-repeatBurst || last["face"] != "remoting" || last["level"] != "WARN" {
-			t.Errorf("%d lines, the last %v", len(lines), last)
+			t.Errorf("%d lines, the last %v, want %d lines that end with a warning that counts the repeats",
+				len(lines), last, repeatBurst+2)
 		}
 		peer.Warn("no such topic", "topic", "again")
 		if lines = parseLogLines(t, b); lines[len(lines)-1]["topic"] != "again" {
@@ -57,7 +58,7 @@ func TestFloodIsHeldBack(t *testing.T) {
 		}
 		f.counts.endWindow()
 		if n := len(parseLogLines(t, b)); n != repeatBurst+3 {
-			t.Errorf("%d lines in the end", n)
+			t.Errorf("%d lines in the end, want %d", n, repeatBurst+3)
 		}
 	})
 }
@@ -73,15 +74,16 @@ func TestFloodOfOnePeer(t *testing.T) {
 		f.counts.endWindow()
 		lines := parseLogLines(t, b)
 		if len(lines) != repeatBurst+2 || lines[repeatBurst]["peer"] != "10.0.0.2:1" {
-			t.Errorf("%d lines, the last but one %v", len(lines), lines[len(lines)-2])
+			t.Errorf("%d lines, the last but one %v, want %d lines and the peer 10.0.0.2:1",
+				len(lines), lines[len(lines)-2], repeatBurst+2)
 		}
 		if last := lines[len(lines)-1]; last["peer"] != "10.0.0.1" || last["repeated"] != 100.0-repeatBurst {
-			t.Errorf("the last line is %v", last)
+			t.Errorf("the last line is %v, want %d repeats from 10.0.0.1", last, 100-repeatBurst)
 		}
 	})
 }
 
-// Strangers cannot hide what is done with a valid credential, nor can many changes.
+// Lines about authenticated callers are never suppressed.
 func TestChangesAreAlwaysLogged(t *testing.T) {
 	log, f, b := newLimitedLog(slog.LevelInfo)
 	for range 100 {
@@ -92,7 +94,7 @@ func TestChangesAreAlwaysLogged(t *testing.T) {
 	}
 	f.counts.endWindow()
 	if n := len(parseLogLines(t, b)); n != repeatBurst+100+1 {
-		t.Errorf("%d lines", n)
+		t.Errorf("%d lines, want %d", n, repeatBurst+100+1)
 	}
 }
 
@@ -105,7 +107,7 @@ func TestSlowLinesAreNotHeldBack(t *testing.T) {
 		}
 		f.counts.endWindow()
 		if n := len(parseLogLines(t, b)); n != 50 {
-			t.Errorf("%d lines of 50", n)
+			t.Errorf("got %d lines, want 50", n)
 		}
 	})
 }
@@ -117,7 +119,7 @@ func TestDebugLinesAreNotHeldBack(t *testing.T) {
 	}
 	f.counts.endWindow()
 	if n := len(parseLogLines(t, b)); n != 100 {
-		t.Errorf("%d lines of 100", n)
+		t.Errorf("got %d lines, want 100", n)
 	}
 }
 
@@ -131,12 +133,12 @@ func TestFloodClosedTellsWhatItHolds(t *testing.T) {
 		f.counts.endWindow()
 		lines := parseLogLines(t, b)
 		if len(lines) != repeatBurst+1 || lines[repeatBurst]["repeated"] != 3.0 {
-			t.Errorf("%d lines: %v", len(lines), lines[len(lines)-1])
+			t.Errorf("%d lines: %v, want %d lines that end with 3 repeats", len(lines), lines[len(lines)-1], repeatBurst+1)
 		}
 	})
 }
 
-// Texts that never repeat do not fill the memory.
+// Messages beyond maxLineKinds share one counter, which bounds the memory.
 func TestFloodOfDifferentTexts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, f, b := newLimitedLog(slog.LevelInfo)
@@ -150,13 +152,13 @@ func TestFloodOfDifferentTexts(t *testing.T) {
 			t.Errorf("%d texts are remembered", n)
 		}
 		if n := len(parseLogLines(t, b)); n > maxLineKinds+repeatBurst {
-			t.Errorf("%d lines", n)
+			t.Errorf("%d lines, want at most %d", n, maxLineKinds+repeatBurst)
 		}
 		time.Sleep(repeatWindow)
 		synctest.Wait()
 		lines := parseLogLines(t, b)
 		if last := lines[len(lines)-1]; last["repeated"] != float64(9*maxLineKinds-repeatBurst) {
-			t.Errorf("the last line is %v", last)
+			t.Errorf("the last line is %v, want %d repeats", last, 9*maxLineKinds-repeatBurst)
 		}
 		log.Warn("text of now")
 		if lines = parseLogLines(t, b); lines[len(lines)-1]["msg"] != "text of now" {
@@ -183,7 +185,8 @@ func TestFloodFromManySides(t *testing.T) {
 	lines := parseLogLines(t, b)
 	g, _ := lines[len(lines)-1]["g"].(map[string]any)
 	if len(lines) != repeatBurst+1 || g["repeated"] != 4000.0-repeatBurst {
-		t.Errorf("%d lines, the last %v", len(lines), lines[len(lines)-1])
+		t.Errorf("%d lines, the last %v, want %d lines that end with %d repeats",
+			len(lines), lines[len(lines)-1], repeatBurst+1, 4000-repeatBurst)
 	}
 }
 
@@ -197,7 +200,8 @@ func TestFloodOfRemovalsLeavesRoomForOtherLines(t *testing.T) {
 		log.Warn("the disk is full")
 		lines := parseLogLines(t, b)
 		if last := lines[len(lines)-1]; last["msg"] != "the disk is full" || len(lines) > maxLineKinds {
-			t.Errorf("the last of %d lines is %v", len(lines), last)
+			t.Errorf("the last of %d lines is %v, want at most %d lines that end with the full disk",
+				len(lines), last, maxLineKinds)
 		}
 	})
 }

@@ -10,23 +10,23 @@ import (
 
 // saveStatus records whether the saves of a file succeed.
 type saveStatus struct {
-	lastErr  atomic.Pointer[error] // of the last save
+	lastErr  atomic.Pointer[error] // result of the last save
 	observer saveObserver          // may be nil
 }
 
-// saveObserver is told of the duration of each save, and of each result.
+// saveObserver receives the duration and the result of each save.
 type saveObserver interface {
 	Observe(took time.Duration)
 	Count(err error)
 }
 
-// runAndRecord saves, and records and returns the result.
+// runAndRecord calls save, records its duration and result, and returns the result.
 func (s *saveStatus) runAndRecord(save func() error) error {
 	began := time.Now()
 	return s.recordSince(began, save())
 }
 
-// recordSince is record for a save that began at the given time.
+// recordSince is like [saveStatus.record], and also records the duration of the save.
 func (s *saveStatus) recordSince(began time.Time, err error) error {
 	if s.observer != nil {
 		s.observer.Observe(time.Since(began))
@@ -34,7 +34,7 @@ func (s *saveStatus) recordSince(began time.Time, err error) error {
 	return s.record(err)
 }
 
-// record records and returns the result of a save, or of a step that a save needs.
+// record stores and returns err, the result of a save or of a preparatory step such as locking the file.
 func (s *saveStatus) record(err error) error {
 	s.lastErr.Store(&err)
 	if s.observer != nil {
@@ -43,8 +43,7 @@ func (s *saveStatus) record(err error) error {
 	return err
 }
 
-// check returns an error if the last save failed. It is shown to everybody, so it contains no
-// path.
+// check returns an error if the last save failed. Anonymous callers can see the error, so it contains no file path.
 func (s *saveStatus) check() error {
 	last := s.lastErr.Load()
 	if last == nil || *last == nil {
