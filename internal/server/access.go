@@ -11,10 +11,24 @@ import (
 	"fingerpost/remoting"
 )
 
+// Values of the setting remotingProtection.
+const (
+	protectionOff = "off"
+	protectionLog = "log"
+)
+
+// Label values of the metric access_denied_total.
+const (
+	classBroker    = "broker"
+	classAdmin     = "admin"
+	classConfig    = "config"
+	reasonUnlisted = "unlisted" // the sender's address is not in the allow list
+)
+
 // accessLists returns the allow lists of the remoting port. Only loopback and the admin addresses may change settings.
 func accessLists(c *config.Access) remoting.Access {
-	a := remoting.Access{LogOnly: c.Protection == "log", Settings: parsePrefixes([]string{"127.0.0.0/8", "::1"})}
-	if c.Protection == "off" {
+	a := remoting.Access{LogOnly: c.Protection == protectionLog, Settings: parsePrefixes([]string{"127.0.0.0/8", "::1"})}
+	if c.Protection == protectionOff {
 		return a
 	}
 	admins := c.Admins
@@ -34,16 +48,16 @@ func (n *node) collectDenials(to chan<- prometheus.Metric) {
 	// Read before Denied, which includes it, so that the difference is never negative.
 	deniedSettings := stats.DeniedSettings.Load()
 	unlistedByClass := map[string]uint64{
-		"broker": stats.Denied[remoting.Brokers].Load(),
-		"admin":  stats.Denied[remoting.Admins].Load() - deniedSettings,
-		"config": deniedSettings,
+		classBroker: stats.Denied[remoting.Brokers].Load(),
+		classAdmin:  stats.Denied[remoting.Admins].Load() - deniedSettings,
+		classConfig: deniedSettings,
 	}
 	n.tuning.reportLegacyDenials(func(class, reason string, count uint64) {
-		if reason == "unlisted" {
+		if reason == reasonUnlisted {
 			count += unlistedByClass[class]
 		}
 		sender := class
-		if class == "config" {
+		if class == classConfig {
 			sender = remoting.Admins.String()
 		}
 		handlers.Counter(to, "access_denied_total", "Remoting requests that the access rules do not allow.", count,

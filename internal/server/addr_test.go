@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/config"
+	"fingerpost/internal/testing/testenv"
 )
 
 func TestReachable(t *testing.T) {
@@ -71,6 +72,7 @@ func TestAddresses(t *testing.T) {
 
 // The sign-in command works with several servers on a machine, for other users, and if the program is not installed.
 func TestLinkCommand(t *testing.T) {
+	testenv.SkipOnWindows(t, "expects Unix paths")
 	home, path := t.TempDir(), t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("PATH", path)

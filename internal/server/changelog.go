@@ -33,7 +33,7 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	switch {
 	case c.Actor == "":
 		return log
-	case c.Face == "remoting":
+	case c.Face == faceRemoting:
 		return log.With("peer", c.Actor)
 	}
 	return log.With("principal", c.Actor, "req_id", c.RequestID)

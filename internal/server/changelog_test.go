@@ -12,6 +12,7 @@ import (
 
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
+	"fingerpost/remoting/wire"
 )
 
 // register puts a member with two topics of its own into the registry.
@@ -165,7 +166,7 @@ func TestRefusalHasOneLine(t *testing.T) {
 	addr, _ := log.Line(t, "serving")["remoting"].(string)
 	b := nstest.StartBroker(t, addr, nstest.BrokerConfig{Cluster: "c", Name: "b", Addr: "127.0.0.1:1"})
 	b.Topic("T", 4)
-	if resp, err := b.Register(); err == nil && resp.Code == 0 {
+	if resp, err := b.Register(); err == nil && resp.Code == int32(wire.Success) {
 		t.Fatal("a single topic is accepted")
 	}
 	log.Line(t, "Registration of b rejected")

@@ -15,6 +15,7 @@ import (
 	"fingerpost/internal/headline"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -73,7 +74,7 @@ func newExpiringFleet(t *testing.T, r *rand.Rand) *expiringFleet {
 
 func TestOverlappingFailuresAreToldTruly(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(20) {
+	for seed := range testenv.Seeds(20) {
 		synctest.Test(t, func(t *testing.T) {
 			t.Log("seed", seed)
 			f := newExpiringFleet(t, rand.New(rand.NewPCG(seed, 0)))

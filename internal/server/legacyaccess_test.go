@@ -139,10 +139,21 @@ func signedTopic(accessKey, secret, body string) wire.Fields {
 
 func TestAccessRules(t *testing.T) {
 	classes := map[string][]wire.RequestCode{
-		"client": {105, 106, 105}, // later lookups take the fast path
-		"broker": {103, 104, 217, 322, 901, 904},
-		"admin":  {100, 101, 102, 205, 206, 216, 219, 224, 304, 311, 312, 313, 327},
-		"config": {318, 319},
+		"client": {
+			wire.GetRouteInfoByTopic, wire.GetBrokerClusterInfo, wire.GetRouteInfoByTopic,
+		}, // later lookups take the fast path
+		"broker": {
+			wire.RegisterBroker, wire.UnregisterBroker, wire.RegisterTopicInNamesrv,
+			wire.QueryDataVersion, wire.GetBrokerMemberGroup, wire.BrokerHeartbeat,
+		},
+		"admin": {
+			wire.PutKVConfig, wire.GetKVConfig, wire.DeleteKVConfig,
+			wire.WipeWritePermOfBroker, wire.GetAllTopicListFromNamesrv, wire.DeleteTopicInNamesrv,
+			wire.GetKVListByNamespace, wire.GetTopicsByCluster, wire.GetSystemTopicListFromNS,
+			wire.GetUnitTopicList, wire.GetHasUnitSubTopicList, wire.GetHasUnitSubUnunitTopicList,
+			wire.AddWritePermOfBroker,
+		},
+		"config": {wire.UpdateNamesrvConfig, wire.GetNamesrvConfig},
 	}
 	const guarded = "broker admin config"
 	words := strings.NewReplacer("ON", "remotingProtection=on", "KEYS", ".keysFile="+writeKeysFile(t),
@@ -210,7 +221,7 @@ func TestAccessRules(t *testing.T) {
 func TestSettingsNeedAListedAddress(t *testing.T) {
 	n := startGuarded(t, behindProxy, ".config=signed", ".configAddresses=192.0.2.1", ".keysFile="+writeKeysFile(t), ".replayWindow=0s")
 	for from, want := range map[string]bool{"": false, "192.0.2.1": false, "192.0.2.2": true} {
-		if n.refuses(n.dial(from), 318, signedTopic("RocketMQ", "12345678", ""), "") != want {
+		if n.refuses(n.dial(from), wire.UpdateNamesrvConfig, signedTopic("RocketMQ", "12345678", ""), "") != want {
 			t.Errorf("from %q: refused is %v", from, !want)
 		}
 	}
@@ -220,7 +231,7 @@ func TestSettingsNeedAListedAddress(t *testing.T) {
 
 func TestLargeLocalUpdateIsApplied(t *testing.T) {
 	n := startGuarded(t, ".adminAddresses=192.0.2.1")
-	n.refuses(n.dial(""), 318, nil, strings.Repeat("# comment\n", 5000)+"productEnvName=padded\n")
+	n.refuses(n.dial(""), wire.UpdateNamesrvConfig, nil, strings.Repeat("# comment\n", 5000)+"productEnvName=padded\n")
 	if !strings.Contains(n.expect(200, "GET config", ""), "padded") {
 		t.Error("the change was lost")
 	}
@@ -240,11 +251,11 @@ func TestSignedRequests(t *testing.T) {
 		{Name: "Signature", Value: "StxWQdqxNlnoE6qc38NhJD19rk0="},
 	}
 	for what, refused := range map[string]bool{
-		"a change":           n.refuses(conn, 216, valid, ""),
-		"its repetition":     n.refuses(conn, 216, valid, ""),
-		"Java's signature":   n.refuses(conn, 217, ofJava, `{"queueDatas":[]}`),
-		"a large body":       n.refuses(conn, 217, signedTopic("RocketMQ", "12345678", large), large),
-		"a zone added later": n.refuses(conn, 105, append(signedTopic("service", "87654321", ""), zone...), ""),
+		"a change":           n.refuses(conn, wire.DeleteTopicInNamesrv, valid, ""),
+		"its repetition":     n.refuses(conn, wire.DeleteTopicInNamesrv, valid, ""),
+		"Java's signature":   n.refuses(conn, wire.RegisterTopicInNamesrv, ofJava, `{"queueDatas":[]}`),
+		"a large body":       n.refuses(conn, wire.RegisterTopicInNamesrv, signedTopic("RocketMQ", "12345678", large), large),
+		"a zone added later": n.refuses(conn, wire.GetRouteInfoByTopic, append(signedTopic("service", "87654321", ""), zone...), ""),
 	} {
 		if refused {
 			t.Errorf("%s is refused", what)
@@ -257,13 +268,13 @@ func TestSignedRequests(t *testing.T) {
 		"key-not-allowed": signedTopic("service", "87654321", ""),
 		"replayed":        valid,
 	} {
-		if !n.refuses(n.dial("192.0.2.2"), 216, ext, "") {
+		if !n.refuses(n.dial("192.0.2.2"), wire.DeleteTopicInNamesrv, ext, "") {
 			t.Errorf("%s: served, want a refusal", reason)
 		}
 		n.awaitMetric(`access_denied_total{class="admin",reason="` + reason + `",sender="admin"} 1`)
 	}
 	writeFile(t, keys, "accessKey: RocketMQ\nsecretKey: replaced\n")
-	n.await("the new secret", func() bool { return n.refuses(conn, 206, valid, "") })
+	n.await("the new secret", func() bool { return n.refuses(conn, wire.GetAllTopicListFromNamesrv, valid, "") })
 }
 
 func TestMissingKeysFileStopsTheStart(t *testing.T) {

@@ -176,7 +176,7 @@ func TestConfiguredHeaderLimit(t *testing.T) {
 	for _, limit := range []int{4 << 10, 2 << 20} {
 		conn := startGuarded(t, fmt.Sprint("remoting.headerMaxLength=", limit), "http.listen=").dial("")
 		for _, size := range []int{limit - 500, limit} {
-			_, err := conn.Call(106, wire.Fields{{Name: "padding", Value: strings.Repeat("x", size)}}, nil)
+			_, err := conn.Call(wire.GetBrokerClusterInfo, wire.Fields{{Name: "padding", Value: strings.Repeat("x", size)}}, nil)
 			if (err == nil) != (size < limit) {
 				t.Errorf("%d bytes with a limit of %d: %v, want success only below the limit", size, limit, err)
 			}
@@ -213,7 +213,7 @@ func TestConfiguredRegistrationLimits(t *testing.T) {
 
 func TestConnectionsPerAddress(t *testing.T) {
 	served := func(c *nstest.Client) bool {
-		_, err := c.Call(106, nil, nil)
+		_, err := c.Call(wire.GetBrokerClusterInfo, nil, nil)
 		return err == nil
 	}
 	for from, proxies := range map[string]string{"": "remoting.trustedProxies=", "192.0.2.1": behindProxy} {
@@ -235,7 +235,7 @@ func TestRESTMembersInClusterInfo(t *testing.T) {
 	for _, forms := range []bool{false, true} {
 		n := startGuarded(t, fmt.Sprint("legacy.forms=", forms))
 		n.expect(201, "PUT "+bridgeMember, bridgeWithTopics(2))
-		resp, err := n.dial("").Call(106, nil, nil)
+		resp, err := n.dial("").Call(wire.GetBrokerClusterInfo, nil, nil)
 		if err != nil || strings.Contains(string(resp.Body), "bridge-1") != forms {
 			t.Errorf("legacy.forms=%v: %v, %v, want bridge-1 listed only with legacy.forms", forms, resp, err)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/remoting/wire"
 )
 
@@ -55,7 +56,7 @@ func TestSecondServer(t *testing.T) {
 	}
 	for _, want := range []string{
 		kv + ".json is in use by process " + fmt.Sprint(os.Getpid()), "for another server set kvConfigPath, as in --kv-config-path=" + kv + "-2.json",
-		"address already in use: set bindAddress or listenPort",
+		testenv.AddressInUse + ": set bindAddress or listenPort",
 	} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is missing in\n%v", want, err)
@@ -68,13 +69,13 @@ func TestSecondServer(t *testing.T) {
 	}
 
 	// They share the settings until one of them changes any.
-	if got := updateSettings(t, first, "orderMessageEnable=true"); got != 0 {
+	if got := updateSettings(t, first, "orderMessageEnable=true"); got != int32(wire.Success) {
 		t.Errorf("the first change: code %d, want SUCCESS", got)
 	}
 	if got := updateSettings(t, other, "orderMessageEnable=false"); got != int32(wire.SystemError) {
 		t.Errorf("a change of the other server's file: code %d, want SYSTEM_ERROR", got)
 	}
-	if got := updateSettings(t, first, "supportActingMaster=true"); got != 0 {
+	if got := updateSettings(t, first, "supportActingMaster=true"); got != int32(wire.Success) {
 		t.Errorf("the next change: code %d, want SUCCESS", got)
 	}
 
@@ -154,7 +155,7 @@ func TestSettingsDoNotWithholdRoutes(t *testing.T) {
 		{"needWaitForService=false", wire.TopicNotExist},
 		{"needWaitForService=true", wire.TopicNotExist},
 	} {
-		if got := updateSettings(t, addr, x.settings); got != 0 {
+		if got := updateSettings(t, addr, x.settings); got != int32(wire.Success) {
 			t.Fatalf("%s: code %d, want SUCCESS", x.settings, got)
 		}
 		resp, err := c.Call(wire.GetRouteInfoByTopic, wire.Fields{{Name: "topic", Value: "T"}}, nil)

@@ -55,24 +55,24 @@ func newRepeatHandler(next slog.Handler) *repeatHandler {
 }
 
 // WithAttrs returns a handler that shares the counts.
-func (f *repeatHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &repeatHandler{f.Handler.WithAttrs(attrs), f.counts}
+func (h *repeatHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &repeatHandler{h.Handler.WithAttrs(attrs), h.counts}
 }
 
 // WithGroup returns a handler that shares the counts.
-func (f *repeatHandler) WithGroup(name string) slog.Handler {
-	return &repeatHandler{f.Handler.WithGroup(name), f.counts}
+func (h *repeatHandler) WithGroup(name string) slog.Handler {
+	return &repeatHandler{h.Handler.WithGroup(name), h.counts}
 }
 
 // Handle logs a line unless it is suppressed as a repeat.
-func (f *repeatHandler) Handle(ctx context.Context, r slog.Record) error {
+func (h *repeatHandler) Handle(ctx context.Context, r slog.Record) error {
 	switch {
 	case r.Level >= alwaysLogOffset+slog.LevelDebug:
 		r.Level -= alwaysLogOffset
-	case r.Level >= slog.LevelInfo && f.counts.shouldSuppress(r, f.Handler):
+	case r.Level >= slog.LevelInfo && h.counts.shouldSuppress(r, h.Handler):
 		return nil
 	}
-	return f.Handler.Handle(ctx, r)
+	return h.Handler.Handle(ctx, r)
 }
 
 // kindOf returns the kind of a line, and whether the line is about an authenticated caller.

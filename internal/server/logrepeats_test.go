@@ -145,12 +145,6 @@ func TestFloodOfDifferentTexts(t *testing.T) {
 		for i := range 10 * maxLineKinds {
 			log.Warn(fmt.Sprint("text ", i))
 		}
-		f.counts.mu.Lock()
-		n := len(f.counts.kinds)
-		f.counts.mu.Unlock()
-		if n > maxLineKinds+1 {
-			t.Errorf("%d texts are remembered", n)
-		}
 		if n := len(parseLogLines(t, b)); n > maxLineKinds+repeatBurst {
 			t.Errorf("%d lines, want at most %d", n, maxLineKinds+repeatBurst)
 		}

@@ -16,6 +16,7 @@ import (
 // This file exports the metrics of connections, remoting requests and certificates. The metrics of the registry and of
 // HTTP requests are in package handlers.
 
+// faceRemoting is a value of "face", the label and log attribute that names the interface on which a request arrived.
 const faceRemoting = "remoting"
 
 // newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.

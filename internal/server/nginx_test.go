@@ -20,6 +20,7 @@ import (
 	"github.com/coder/websocket"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // nginxConfig is formatted with the address and the example. It compresses, as Debian's does.
@@ -50,10 +51,7 @@ func findNginx(t *testing.T) string {
 			return program
 		}
 	}
-	if os.Getenv("CI") == "true" {
-		t.Fatal("nginx is not installed")
-	}
-	t.Skip("nginx is not installed")
+	testenv.MissingTool(t, "nginx is not installed")
 	return ""
 }
 

@@ -29,20 +29,27 @@ func (n *node) watchPeers(o peers.Options) error {
 	return nil
 }
 
+// Values of the settings peers.tls and console.tls.
+const (
+	clientTLSOff        = "off"
+	clientTLSOn         = "on"
+	clientTLSUnverified = "unverified"
+)
+
 // clientTLS returns a getter for the current TLS configuration of connections to peers or brokers. mode is the value of
 // peers.tls or console.tls; for "off" the getter is nil. The remoting port's certificate, if configured, is also offered
 // as the client certificate.
 func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, error) {
-	if mode == "off" {
+	if mode == clientTLSOff {
 		return nil, nil
 	}
 	caFile := cfg.TLS.TrustCertPath
 	files, err := reload.New("the authorities of other servers", n.log, func() (conf *tls.Config, err error) {
 		conf = &tls.Config{
 			MinVersion:         tls.VersionTLS12,
-			InsecureSkipVerify: mode == "unverified", //nolint:gosec // as the setting says
+			InsecureSkipVerify: mode == clientTLSUnverified, //nolint:gosec // as the setting says
 		}
-		if caFile != "" && mode == "on" {
+		if caFile != "" && mode == clientTLSOn {
 			conf.RootCAs, err = readCertPool(caFile)
 		}
 		conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {

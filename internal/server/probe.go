@@ -26,7 +26,7 @@ func (n *node) probeBrokers() error {
 		return nil
 	}
 	// The broker's certificate need not be verified: a probe contains no secret, and the response's content is ignored.
-	tlsConfig, err := n.clientTLS(cfg, "unverified")
+	tlsConfig, err := n.clientTLS(cfg, clientTLSUnverified)
 	if err != nil {
 		return fmt.Errorf("TLS to brokers: %w", err)
 	}

@@ -23,25 +23,25 @@ type sweeper struct {
 }
 
 // run sweeps at the interval until ctx ends.
-func (r *sweeper) run(ctx context.Context) {
-	for wait := firstSweepDelay; r.sleep(ctx, wait); wait = r.interval() {
-		if r.beforeSweep != nil {
-			r.beforeSweep()
+func (s *sweeper) run(ctx context.Context) {
+	for wait := firstSweepDelay; s.sleep(ctx, wait); wait = s.interval() {
+		if s.beforeSweep != nil {
+			s.beforeSweep()
 		}
-		result := r.registry.Sweep(r.interval(), registry.Cause{Face: "server", Action: "expire"})
+		result := s.registry.Sweep(s.interval(), registry.Cause{Face: "server", Action: "expire"})
 		if result.Paused > 0 {
-			r.log.Warn("the process or its machine was suspended; brokers have time to register again", "for", result.Paused)
+			s.log.Warn("the process or its machine was suspended; brokers have time to register again", "for", result.Paused)
 		}
-		r.nextSweep.Store(int64(time.Since(r.startTime) + r.interval()))
+		s.nextSweep.Store(int64(time.Since(s.startTime) + s.interval()))
 	}
 }
 
 // sleep pauses for d, and reports false if ctx ends first. Every second it tells the registry that the process is running,
 // so that the registry can detect a suspended process.
-func (r *sweeper) sleep(ctx context.Context, d time.Duration) bool {
+func (s *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 	for end := time.Now().Add(d); d > 0; d = time.Until(end) {
 		step := min(d, time.Second)
-		r.registry.Running(step)
+		s.registry.Running(step)
 		if !sleep(ctx, step) {
 			return false
 		}
@@ -50,8 +50,8 @@ func (r *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // overdueBy returns how late the next sweep is. The result is zero or negative if the sweep is not due yet.
-func (r *sweeper) overdueBy() time.Duration {
-	return time.Since(r.startTime) - time.Duration(r.nextSweep.Load())
+func (s *sweeper) overdueBy() time.Duration {
+	return time.Since(s.startTime) - time.Duration(s.nextSweep.Load())
 }
 
 // sleep pauses for d, and reports false if ctx ends first.

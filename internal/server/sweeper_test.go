@@ -19,12 +19,15 @@ func TestSweepIntervals(t *testing.T) {
 		interval.Store(int64(2 * time.Second))
 		reg := registry.New(registry.Options{})
 		r := &sweeper{registry: reg, log: slog.New(slog.DiscardHandler), startTime: time.Now(), interval: func() time.Duration { return time.Duration(interval.Load()) }}
+		start := time.Now()
+		var lastSweep atomic.Int64
+		r.beforeSweep = func() { lastSweep.Store(int64(time.Since(start))) }
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { r.run(ctx) })
-		lastSweepTime := func() time.Duration { // time of the last sweep
+		lastSweepTime := func() time.Duration {
 			synctest.Wait()
-			return max(0, time.Duration(r.nextSweep.Load())-r.interval())
+			return time.Duration(lastSweep.Load())
 		}
 
 		time.Sleep(firstSweepDelay - time.Millisecond)

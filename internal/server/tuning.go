@@ -73,8 +73,8 @@ func defaultTuning() tuning {
 			maxAge:   warmMaxAge,
 		},
 		reportLegacyDenials: func(report func(class, reason string, count uint64)) {
-			for _, class := range []string{"broker", "admin", "config"} {
-				report(class, "unlisted", 0)
+			for _, class := range []string{classBroker, classAdmin, classConfig} {
+				report(class, reasonUnlisted, 0)
 			}
 		},
 	}

@@ -56,8 +56,8 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	if err != nil {
 		return s, err
 	}
-	file, dayErr := warmfile.Decode(uncompressed)
-	if dayErr != nil {
+	file, historyErr := warmfile.Decode(uncompressed)
+	if historyErr != nil {
 		if file, err = warmfile.DecodeRoutes(uncompressed); err != nil {
 			return s, err
 		}
@@ -66,7 +66,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 		SavedAt:    file.Taken,
 		Image:      warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
 		History:    warmfile.ConvertPointer(file.Day, overview.LoadDay),
-		historyErr: dayErr,
+		historyErr: historyErr,
 	}, nil
 }
 

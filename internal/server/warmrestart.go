@@ -166,7 +166,10 @@ func (w *warmRestart) save(isFinal bool) {
 	}
 	w.savesDisabled = isFinal
 	s := w.registry.Snapshot()
-	if age := time.Since(w.savedAt); !isFinal && (s.Revision == w.savedRevision && age < w.maxAge/2 || !w.includeRoutes && age < historySaveInterval) {
+	age := time.Since(w.savedAt)
+	isUpToDate := s.Revision == w.savedRevision && age < w.maxAge/2
+	isTooSoon := !w.includeRoutes && age < historySaveInterval
+	if !isFinal && (isUpToDate || isTooSoon) {
 		return
 	}
 	began := time.Now()

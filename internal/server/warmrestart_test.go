@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/config"
@@ -76,35 +77,37 @@ func TestColdStarts(t *testing.T) {
 
 // An unchanged registry is saved only to keep the file from becoming too old. Nothing is written after the final save.
 func TestSavesAreNeeded(t *testing.T) {
-	cfg := config.Default("", "")
-	cfg.DataDir, cfg.WarmRestart = t.TempDir(), true
-	path := filepath.Join(cfg.DataDir, registryFile)
-	r := registry.New(registry.Options{})
-	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.DiscardHandler))
-	written := func() bool {
-		t.Helper()
-		_, err := os.Stat(path)
-		os.Remove(path)
-		return err == nil
-	}
-	register(t, r, "broker-a", 0)
-	if w.save(false); !written() {
-		t.Error("a change is not saved")
-	}
-	if w.save(false); written() {
-		t.Error("nothing has changed and it is saved")
-	}
-	w.savedAt = w.savedAt.Add(-w.maxAge / 2)
-	if w.save(false); !written() {
-		t.Error("the file was not written, want a save at half of the maximum age")
-	}
-	if w.saveFinal(t.Context()); !written() {
-		t.Error("the last save is not made")
-	}
-	register(t, r, "broker-b", 0)
-	if w.save(false); written() {
-		t.Error("a save follows the last one")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		cfg := config.Default("", "")
+		cfg.DataDir, cfg.WarmRestart = t.TempDir(), true
+		path := filepath.Join(cfg.DataDir, registryFile)
+		r := registry.New(registry.Options{})
+		w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.DiscardHandler))
+		written := func() bool {
+			t.Helper()
+			_, err := os.Stat(path)
+			os.Remove(path)
+			return err == nil
+		}
+		register(t, r, "broker-a", 0)
+		if w.save(false); !written() {
+			t.Error("a change is not saved")
+		}
+		if w.save(false); written() {
+			t.Error("nothing has changed and it is saved")
+		}
+		time.Sleep(w.maxAge / 2)
+		if w.save(false); !written() {
+			t.Error("the file was not written, want a save at half of the maximum age")
+		}
+		if w.saveFinal(t.Context()); !written() {
+			t.Error("the last save is not made")
+		}
+		register(t, r, "broker-b", 0)
+		if w.save(false); written() {
+			t.Error("a save follows the last one")
+		}
+	})
 }
 
 // A failed save fails the health check until a save succeeds.
@@ -130,23 +133,25 @@ func TestFailedWarmSaveShows(t *testing.T) {
 
 // After a save of the last day that failed, as with a full disk, later ones follow.
 func TestDayIsSavedAfterAFailure(t *testing.T) {
-	cfg := config.Default("", "")
-	cfg.DataDir = filepath.Join(t.TempDir(), "file")
-	writeFile(t, cfg.DataDir, "in the way")
-	out := nstest.NewOutput()
-	r := registry.New(registry.Options{})
-	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
-	for range 2 {
-		register(t, r, "broker-a", 0)
+	synctest.Test(t, func(t *testing.T) {
+		cfg := config.Default("", "")
+		cfg.DataDir = filepath.Join(t.TempDir(), "file")
+		writeFile(t, cfg.DataDir, "in the way")
+		out := nstest.NewOutput()
+		r := registry.New(registry.Options{})
+		w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(out, nil)))
+		for range 2 {
+			register(t, r, "broker-a", 0)
+			w.save(false)
+			time.Sleep(historySaveInterval)
+		}
+		if n := strings.Count(out.String(), "not kept"); n != 1 {
+			t.Errorf("%d warnings, want 1:\n%s", n, out)
+		}
+		os.Remove(cfg.DataDir)
 		w.save(false)
-		w.savedAt = w.savedAt.Add(-historySaveInterval)
-	}
-	if n := strings.Count(out.String(), "not kept"); n != 1 {
-		t.Errorf("%d warnings, want 1:\n%s", n, out)
-	}
-	os.Remove(cfg.DataDir)
-	w.save(false)
-	if _, err := os.Stat(w.file.Path()); err != nil {
-		t.Error(err)
-	}
+		if _, err := os.Stat(w.file.Path()); err != nil {
+			t.Error(err)
+		}
+	})
 }
