@@ -13,63 +13,63 @@ import (
 )
 
 // clock is a clock that tests advance.
-type clock struct{ past atomic.Int64 }
+type clock struct{ elapsed atomic.Int64 }
 
 var clockStart = time.Date(2025, 11, 29, 6, 0, 0, 0, time.UTC)
 
-func (c *clock) now() time.Time          { return clockStart.Add(time.Duration(c.past.Load())) }
-func (c *clock) advance(d time.Duration) { c.past.Add(int64(d)) }
+func (c *clock) now() time.Time          { return clockStart.Add(time.Duration(c.elapsed.Load())) }
+func (c *clock) advance(d time.Duration) { c.elapsed.Add(int64(d)) }
 
 // conn is the connection of a broker.
 type conn struct {
-	name string
-	mu   sync.Mutex
-	why  []string
+	name         string
+	mu           sync.Mutex
+	evictReasons []string
 }
 
 func (c *conn) Evict(reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.why = append(c.why, reason)
+	c.evictReasons = append(c.evictReasons, reason)
 }
 
 // evictions returns the reasons of evictions since the last call.
 func (c *conn) evictions() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	why := c.why
-	c.why = nil
+	why := c.evictReasons
+	c.evictReasons = nil
 	return why
 }
 
-// bed is a registry with a clock and named connections.
-type bed struct {
+// fixture is a registry with a clock and named connections.
+type fixture struct {
 	rapid.TB
 	*Registry
 	clock *clock
 	conns map[string]*conn
 }
 
-// newBed returns an empty registry, which is checked when the test ends.
-func newBed(t testing.TB, rules ...func(*Rules)) *bed {
+// newFixture returns an empty registry, which is checked when the test ends.
+func newFixture(t testing.TB, rules ...func(*Rules)) *fixture {
 	t.Helper()
-	b := makeBed(t, Options{}, rules...)
-	t.Cleanup(func() { check(t, b.Registry) })
+	b := newUncheckedFixture(t, Options{}, rules...)
+	t.Cleanup(func() { checkInvariants(t, b.Registry) })
 	return b
 }
 
-func makeBed(t rapid.TB, o Options, rules ...func(*Rules)) *bed {
+func newUncheckedFixture(t rapid.TB, o Options, rules ...func(*Rules)) *fixture {
 	c := &clock{}
 	r := DefaultRules()
 	for _, f := range rules {
 		f(&r)
 	}
 	o.Now, o.Rules = c.now, &r
-	return &bed{TB: t, Registry: New(o), clock: c, conns: make(map[string]*conn)}
+	return &fixture{TB: t, Registry: New(o), clock: c, conns: make(map[string]*conn)}
 }
 
 // conn returns the connection with that name, nil for "".
-func (b *bed) conn(name string) Holder {
+func (b *fixture) conn(name string) Holder {
 	if name == "" {
 		return nil
 	}
@@ -95,8 +95,8 @@ func (x broker) info() MemberInfo {
 	}
 }
 
-// try registers x over the connection with that name.
-func (b *bed) try(x broker, conn string) (Registered, error) {
+// tryRegister registers x over the connection with that name.
+func (b *fixture) tryRegister(x broker, conn string) (Registered, error) {
 	reg := Registration{MemberInfo: x.info(), Topics: Topics{}}
 	for f := range strings.FieldsSeq(x.topics) {
 		name, c, err := parseTopic(f)
@@ -115,10 +115,10 @@ func byRegistration(addr string) Cause {
 	return Cause{Face: "remoting", Action: "registerBroker", Actor: addr}
 }
 
-// must calls try and fails the test if the registration is refused.
-func (b *bed) must(x broker, conn string) Registered {
+// mustRegister calls tryRegister and fails the test if the registration is refused.
+func (b *fixture) mustRegister(x broker, conn string) Registered {
 	b.Helper()
-	res, err := b.try(x, conn)
+	res, err := b.tryRegister(x, conn)
 	if err != nil {
 		b.Fatalf("register %+v: %v", x, err)
 	}
@@ -126,7 +126,7 @@ func (b *bed) must(x broker, conn string) Registered {
 }
 
 // dump returns the current snapshot as text.
-func (b *bed) dump() string { return dumpOf(b.Snapshot()) }
+func (b *fixture) dump() string { return dumpOf(b.Snapshot()) }
 
 func dumpOf(s *Snapshot) string {
 	var w strings.Builder
@@ -135,7 +135,7 @@ func dumpOf(s *Snapshot) string {
 }
 
 // queue returns the queue data of a broker in a route, or "none".
-func (b *bed) queue(topic, broker string) string {
+func (b *fixture) queue(topic, broker string) string {
 	t := b.Snapshot().Topic(topic)
 	if t == nil {
 		return "none"
@@ -148,7 +148,7 @@ func (b *bed) queue(topic, broker string) string {
 }
 
 // addrs returns the members of a group as "0=@a 1=@b", "" for an unknown one.
-func (b *bed) addrs(group string) string {
+func (b *fixture) addrs(group string) string {
 	g := b.Snapshot().Group(group)
 	if g == nil {
 		return ""
@@ -156,15 +156,15 @@ func (b *bed) addrs(group string) string {
 	return membersText(g.Members)
 }
 
-func (b *bed) want(what, got, want string) {
+func (b *fixture) want(what, got, want string) {
 	b.Helper()
 	if got != want {
 		b.Errorf("%s is %q, not %q", what, got, want)
 	}
 }
 
-// pass advances the clock with a sweep every five seconds, as in a running server.
-func (b *bed) pass(d time.Duration) (gone []Swept) {
+// advanceAndSweep advances the clock with a sweep every five seconds, as in a running server.
+func (b *fixture) advanceAndSweep(d time.Duration) (gone []Swept) {
 	for ; d > 0; d -= sweepEvery {
 		b.clock.advance(min(d, sweepEvery))
 		if s := b.Sweep(sweepEvery, Cause{Face: "server", Action: "expire"}); len(s.Expired) > 0 || s.Paused > 0 {
@@ -176,8 +176,8 @@ func (b *bed) pass(d time.Duration) (gone []Swept) {
 
 const sweepEvery = 5 * time.Second
 
-// collect returns the pending changes of a subscription.
-func collect(s *Subscription) (out []*Change) {
+// pendingChanges returns the pending changes of a subscription.
+func pendingChanges(s *Subscription) (out []*Change) {
 	for {
 		select {
 		case c, ok := <-s.C:
@@ -201,7 +201,7 @@ func infoNames(infos []MemberInfo) string {
 }
 
 // wipeEnds returns the codes of all events so far that end a wipe.
-func (b *bed) wipeEnds() string {
+func (b *fixture) wipeEnds() string {
 	codes := []string{}
 	changes, _ := b.History()
 	for _, c := range changes {
@@ -215,7 +215,7 @@ func (b *bed) wipeEnds() string {
 }
 
 // lastChange returns the newest change of the history.
-func (b *bed) lastChange() *Change {
+func (b *fixture) lastChange() *Change {
 	changes, _ := b.History()
 	return changes[len(changes)-1]
 }

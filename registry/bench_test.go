@@ -10,15 +10,15 @@ import (
 // sizes are the numbers of topics of a normal and of a very large broker.
 var sizes = []int{2_000, 50_000}
 
-// field is a registry in which five brokers have the same topics.
-type field struct {
-	*bed
+// benchFixture is a registry in which five brokers have the same topics.
+type benchFixture struct {
+	*fixture
 	names []string
 	wire  [][]byte // the names, as a face has them
 }
 
-func newField(b *testing.B, topics int) *field {
-	f := &field{bed: makeBed(b, Options{}), names: make([]string, topics), wire: make([][]byte, topics)}
+func newBenchFixture(b *testing.B, topics int) *benchFixture {
+	f := &benchFixture{fixture: newUncheckedFixture(b, Options{}), names: make([]string, topics), wire: make([][]byte, topics)}
 	for i := range f.names {
 		f.names[i] = fmt.Sprintf("Topic-number-%d", i)
 		f.wire[i] = []byte(f.names[i])
@@ -30,7 +30,7 @@ func newField(b *testing.B, topics int) *field {
 }
 
 // register registers all topics of a broker; queues is the number of queues of one of them.
-func (f *field) register(name string, version int64, queues int32) {
+func (f *benchFixture) register(name string, version int64, queues int32) {
 	st := Topics{}
 	for i, topic := range f.names {
 		c := TopicConfig{QueueSpec: QueueSpec{8, 8, 6, 0}}
@@ -49,10 +49,10 @@ func (f *field) register(name string, version int64, queues int32) {
 }
 
 // forSizes runs a benchmark for each number of topics.
-func forSizes(b *testing.B, f func(*testing.B, *field)) {
+func forSizes(b *testing.B, f func(*testing.B, *benchFixture)) {
 	for _, n := range sizes {
 		b.Run(fmt.Sprintf("topics=%d", n), func(b *testing.B) {
-			x := newField(b, n)
+			x := newBenchFixture(b, n)
 			b.ReportAllocs()
 			f(b, x)
 		})
@@ -61,7 +61,7 @@ func forSizes(b *testing.B, f func(*testing.B, *field)) {
 
 // BenchmarkRouteHit looks up cached routes, each time of another topic.
 func BenchmarkRouteHit(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for i := 0; b.Loop(); i += 7919 {
 			if _, err := f.Snapshot().Route(f.wire[i%len(f.wire)]); err != nil {
 				b.Fatal(err)
@@ -72,7 +72,7 @@ func BenchmarkRouteHit(b *testing.B) {
 
 // BenchmarkRouteHitSuspended is BenchmarkRouteHit while a broker is suspended.
 func BenchmarkRouteHitSuspended(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		f.suspend("b1", 0)
 		for i := 0; b.Loop(); i += 7919 {
 			if _, err := f.Snapshot().Route(f.wire[i%len(f.wire)]); err != nil {
@@ -84,7 +84,7 @@ func BenchmarkRouteHitSuspended(b *testing.B) {
 
 // BenchmarkRouteMiss looks up unknown topics.
 func BenchmarkRouteMiss(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for _, name := range f.wire {
 			name[0] = 't'
 		}
@@ -98,7 +98,7 @@ func BenchmarkRouteMiss(b *testing.B) {
 
 // BenchmarkRegisterFirst registers an unknown broker with known topics.
 func BenchmarkRegisterFirst(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for b.Loop() {
 			f.register("new", 1, 8)
 			b.StopTimer()
@@ -110,7 +110,7 @@ func BenchmarkRegisterFirst(b *testing.B) {
 
 // BenchmarkRegisterUnchanged repeats a registration with an equal, newly decoded list.
 func BenchmarkRegisterUnchanged(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for b.Loop() {
 			f.register("b1", 1, 8)
 		}
@@ -119,7 +119,7 @@ func BenchmarkRegisterUnchanged(b *testing.B) {
 
 // BenchmarkRegisterRecognised repeats a registration with the same bytes.
 func BenchmarkRegisterRecognised(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		h := f.conn("b1")
 		for b.Loop() {
 			if _, ok := f.Reaffirm("c", "@b1", Fingerprint{Len: 1}, h); !ok {
@@ -131,7 +131,7 @@ func BenchmarkRegisterRecognised(b *testing.B) {
 
 // BenchmarkRegisterChanged registers a list with one changed topic and a new version.
 func BenchmarkRegisterChanged(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for v := int64(2); b.Loop(); v++ {
 			f.register("b1", v, int32(v%2+1))
 		}
@@ -140,7 +140,7 @@ func BenchmarkRegisterChanged(b *testing.B) {
 
 // BenchmarkBrokerLost removes a broker whose connection was closed.
 func BenchmarkBrokerLost(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for b.Loop() {
 			b.StopTimer()
 			f.register("new", 1, 8)
@@ -153,7 +153,7 @@ func BenchmarkBrokerLost(b *testing.B) {
 // BenchmarkLookupWhileBrokersComeAndGo looks up routes while a broker registers and leaves
 // repeatedly. The slowest lookup is the pause that clients see. It needs two processors.
 func BenchmarkLookupWhileBrokersComeAndGo(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		const coming, leaving, over = 0, 1, 2
 		var phase atomic.Int32
 		go func() {
@@ -184,7 +184,7 @@ func BenchmarkLookupWhileBrokersComeAndGo(b *testing.B) {
 
 // BenchmarkHeartbeat renews a lease.
 func BenchmarkHeartbeat(b *testing.B) {
-	f := newField(b, 10)
+	f := newBenchFixture(b, 10)
 	h := f.conn("b1")
 	b.ReportAllocs()
 	for b.Loop() {
@@ -196,7 +196,7 @@ func BenchmarkHeartbeat(b *testing.B) {
 
 // BenchmarkDigest reads all topics, which happens at most once after each change.
 func BenchmarkDigest(b *testing.B) {
-	forSizes(b, func(b *testing.B, f *field) {
+	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for b.Loop() {
 			s := *f.Snapshot()
 			s.digest = new(topicsDigest)

@@ -12,15 +12,13 @@ import (
 	"fingerpost/internal/topicname"
 )
 
-// Holder is what a registration depends on: a broker's connection. Holders are compared by
-// identity, so the type must be a pointer.
+// Holder is a connection that keeps a broker registered. Holders are compared by identity, so the type must be a pointer.
 //
-// If a broker numbers all requests of its process from 0, its holder may have the method
-// RequestNumber() (n uint32, ok bool). It is called during a registration and returns the number of that
-// request, by which the registry recognizes a restart.
+// A Holder may also have the method RequestNumber() (n uint32, ok bool), if its broker numbers its requests from 0
+// after each start. The registry calls the method during a registration to get the number of that request, and
+// detects a restart of the broker when the numbers start over.
 type Holder interface {
-	// Evict is called when none of the holder's members is registered any more. It is
-	// called without a lock and must not block.
+	// Evict is called when the last member on this connection has expired. It is called without a lock and must not block.
 	Evict(reason string)
 }
 
@@ -41,48 +39,48 @@ func (s Source) String() string {
 	return "remoting"
 }
 
-// Acting is the value of enableActingMaster. Brokers of 4.x do not send it and are treated
-// differently from those that send false.
+// Acting is the value of enableActingMaster in a registration. Brokers of 4.x do not send the field, and are treated
+// differently from brokers that send false.
 type Acting uint8
 
-// The values.
+// The values of [Acting]: not sent, false and true.
 const (
 	ActingUnset Acting = iota
 	ActingOff
 	ActingOn
 )
 
-// Group is all members with one broker name at one revision. It is immutable.
+// Group is a broker set at one revision: the master and slaves that share a broker name. It is immutable.
 type Group struct {
 	Name    string
 	Cluster string
-	// Zone is that of the last registration; HasZone is whether it had one.
+	// Zone is the zone name in the group's latest registration. HasZone is false if that registration had no zone.
 	Zone    string
 	HasZone bool
 	// Acting is whether a slave may act as master if the master is missing.
 	Acting bool
 	// Members are sorted by id.
 	Members []Member
-	// Revision is that of the last change to anything above.
+	// Revision is the revision at which the fields above last changed.
 	Revision uint64
-	// everActing is whether Acting has been set at any time, so that topics may still be read-only because of it.
+	// everActing is whether Acting has ever been true. If so, topics may still be read-only from a time without a master.
 	everActing bool
-	h          uint64
+	keyHash    uint64
 }
 
 func (g *Group) key() string  { return g.Name }
-func (g *Group) hash() uint64 { return g.h }
+func (g *Group) hash() uint64 { return g.keyHash }
 
 // Member is a broker in its group.
 type Member struct {
 	ID   int64
 	Addr string
-	// Cluster is the cluster that the member registered. It differs from the group's only
-	// if the broker name is used in two clusters.
+	// Cluster is the cluster name in the member's registration. It differs from Group.Cluster only if the broker
+	// name is used in two clusters.
 	Cluster string
 	// Filters are the member's filter servers.
 	Filters []string
-	// Service is [MemberInfo.Service] of the member's last registration.
+	// Service is whether the member registered over REST and is not a RocketMQ broker: see [MemberInfo.Service].
 	Service bool
 	// Suspended is whether the member has stopped responding to probes: see [Route.Registered].
 	Suspended bool
@@ -90,7 +88,7 @@ type Member struct {
 
 // Addr returns the address of the member with this id, or "".
 func (g *Group) Addr(id int64) string {
-	if i, ok := g.at(id); ok {
+	if i, ok := g.indexOfID(id); ok {
 		return g.Members[i].Addr
 	}
 	return ""
@@ -99,12 +97,12 @@ func (g *Group) Addr(id int64) string {
 // HasMaster reports whether the group has a member with id 0.
 func (g *Group) HasMaster() bool { return g.Addr(0) != "" }
 
-func (g *Group) at(id int64) (int, bool) {
+func (g *Group) indexOfID(id int64) (int, bool) {
 	return slices.BinarySearchFunc(g.Members, id, func(m Member, id int64) int { return cmp.Compare(m.ID, id) })
 }
 
-// place returns the index of the member that registered as (cluster, addr), or -1.
-func (g *Group) place(cluster, addr string) int {
+// indexOfAddr returns the index of the member that registered as (cluster, addr), or -1.
+func (g *Group) indexOfAddr(cluster, addr string) int {
 	return slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == addr && m.Cluster == cluster })
 }
 
@@ -116,8 +114,8 @@ func (g *Group) equal(o *Group) bool {
 		})
 }
 
-// chooseCluster sets the cluster of the group: the previous one while a member still has it, else
-// that of the first member.
+// chooseCluster sets g.Cluster. The group stays in its previous cluster while any member is registered in that
+// cluster. Otherwise the group moves to the cluster of its first member.
 func (g *Group) chooseCluster(previous string) {
 	g.Cluster = previous
 	if !slices.ContainsFunc(g.Members, func(m Member) bool { return m.Cluster == previous }) {
@@ -125,10 +123,9 @@ func (g *Group) chooseCluster(previous string) {
 	}
 }
 
-// smallest returns the smallest id that is not negative: that of the master, or of the slave that
-// may act for it. It returns -1 if there is none. Negative ids belong to candidates without a
-// role.
-func (g *Group) smallest() int64 {
+// minID returns the id of the master or, without a master, the lowest id of a slave. It returns -1 if the group has
+// neither. Negative ids are skipped: they belong to brokers that have no role yet.
+func (g *Group) minID() int64 {
 	for _, m := range g.Members {
 		if m.ID >= 0 {
 			return m.ID
@@ -137,12 +134,12 @@ func (g *Group) smallest() int64 {
 	return -1
 }
 
-// MemberInfo is what an address last registered in a cluster.
+// MemberInfo is what a broker reported about itself in its latest registration. Cluster and Addr identify the broker.
 type MemberInfo struct {
 	Cluster, Addr string
 	Name          string
 	ID            int64
-	// HAAddr is the address for slaves; HasHA is whether it was sent.
+	// HAAddr is the address from which slaves replicate. HasHA is whether the broker sent it.
 	HAAddr string
 	HasHA  bool
 	// Timeout is the time without heartbeats after which the member expires.
@@ -154,126 +151,136 @@ type MemberInfo struct {
 	Source  Source
 	// Owner is the principal that registered the member over REST, "" for remoting.
 	Owner string
-	// Service marks a REST member that is no RocketMQ broker. Cluster info for mqadmin and dashboards leaves it out,
-	// because they would send it broker requests.
+	// Service marks a member that registered over REST and is not a RocketMQ broker. Services are omitted from the
+	// cluster info, because mqadmin and dashboards would send broker requests to them.
 	Service bool
-	// PeerVersion is the broker's version number, 0 if unknown, and Language its language.
+	// PeerVersion is the broker's version code, or 0 if unknown. Language is the language in its request, such as JAVA.
 	PeerVersion int
 	Language    string
-	// Probe is what probes have shown of the member. It is ignored in a registration.
+	// Probe is the result of this server's health probes of the member. [Registry.Register] ignores this field.
 	Probe ProbeStatus
 }
 
-// Live is a member's registration at one revision. It is immutable except for the lease. If
-// another address takes the member's id, the Live remains until it expires, as in Java.
+// Live is a member's stored registration at one revision, like Java's BrokerLiveInfo. It is immutable except for the
+// lease. If another address takes the member's id, the Live remains outside the group until it expires, as in Java.
 type Live struct {
 	MemberInfo
-	// From is that of the last registration.
+	// From is the IP address that sent the latest registration.
 	From netip.Addr
-	// Registered is when the address registered first since it was last removed.
+	// Registered is when the member joined the registry. Its later registrations do not change this time.
 	Registered time.Time
-	// Revision is that of the last change of the MemberInfo.
-	Revision uint64
-	print    Fingerprint
+	// Revision is the revision at which the MemberInfo last changed.
+	Revision    uint64
+	fingerprint Fingerprint
 	recentTopics
-	// owes is whether the next registration must be compared even if it repeats the last one,
-	// which did not name all topics that the broker has or had.
-	owes bool
-	// unconfirmed is nil for a confirmed member, and otherwise bySavedFile or the end of its last connection.
-	unconfirmed  *Cause
-	counts       bool        // whether its topics are those of the group
-	savedVersion DataVersion // what a saved member had last registered; Version is then unset
-	responded    bool        // whether it had responded to probes before this registration
-	keepsVersion bool        // KeepVersion of the last registration
-	basis        basis       // state at the last comparison, without the group, which would stay in memory
-	group        uint64      // revision of the group then
-	lease        *lease
-	k            string
-	h            uint64
+	// needsFullCompare is whether the next registration must be decoded and compared even if it repeats the previous
+	// one. It is set if the member is unconfirmed, or if the previous registration may have been a partial topic
+	// list.
+	needsFullCompare bool
+	// unconfirmedCause is why the member is [Live.Unconfirmed]: causeRestored, or the closing of its last
+	// connection. It is nil for a confirmed member.
+	unconfirmedCause *Cause
+	// ownsTopics is whether the member's registrations determine the topics of its group, as a master's do.
+	ownsTopics bool
+	// savedVersion is the data version of a member from the warm-restart file. Version then has only its State.
+	savedVersion DataVersion
+	// respondedEarlier is whether the member had responded to probes before this registration.
+	respondedEarlier bool
+	// keepsVersion is [Registration.KeepVersion] of the latest registration.
+	keepsVersion bool
+	// comparedWith and groupRevision record the state right after this registration was applied. The group is
+	// recorded by its revision, because a pointer would keep an outdated Group in memory.
+	comparedWith  planInputs
+	groupRevision uint64
+	lease         *lease
+	liveKey       string
+	keyHash       uint64
 }
 
-func (l *Live) key() string  { return l.k }
-func (l *Live) hash() uint64 { return l.h }
+func (l *Live) key() string  { return l.liveKey }
+func (l *Live) hash() uint64 { return l.keyHash }
 
 // LastSeen returns when the member last registered or sent a heartbeat.
 func (l *Live) LastSeen() time.Time {
-	seen := l.lease.seen.Load()
+	seen := l.lease.lastSeen.Load()
 	if seen < 0 {
 		seen = ^seen
 	}
 	return l.lease.start.Add(time.Duration(seen))
 }
 
-// ExpiresAt returns when the member leaves unless it is heard of before. After a pause of the process, a silent
-// member has its timeout once more, but at most a minute. A suspended member does not: probes have shown
-// that its silence is its own.
+// ExpiresAt returns when the member expires unless it registers or sends a heartbeat first.
+//
+// If this process was paused since the member was last seen, the member gets a grace period after the pause: its
+// timeout, capped at a minute. A suspended member gets no grace period, because probes have shown that the member
+// itself is down.
 func (l *Live) ExpiresAt() time.Time {
-	seen, backlogRead := l.LastSeen(), l.lease.excusedUntil()
-	regular := seen.Add(l.Timeout)
-	if l.lease.excused.Load() == 0 || seen.After(backlogRead) || l.Suspended() {
-		return regular
+	seen, backlogEnd := l.LastSeen(), l.lease.backlogEnd()
+	regularExpiry := seen.Add(l.Timeout)
+	if l.lease.backlogEndNanos.Load() == 0 || seen.After(backlogEnd) || l.Suspended() {
+		return regularExpiry
 	}
-	afterPause := backlogRead.Add(min(l.Timeout, longestRound))
-	if staysOnlyForPause := l.Unconfirmed() && !l.isSaved() && !l.hasResponded(); staysOnlyForPause {
+	afterPause := backlogEnd.Add(min(l.Timeout, maxRegisterPeriod))
+	if staysOnlyForPause := l.Unconfirmed() && !l.isRestored() && !l.hasResponded(); staysOnlyForPause {
 		return afterPause
 	}
-	return latest(regular, afterPause)
+	return latest(regularExpiry, afterPause)
 }
 
-// KeepsVersion reports whether the last registration had no data version, so that this registry counts one itself.
+// KeepsVersion reports whether the latest registration had no data version, so that the registry maintains the version.
 func (l *Live) KeepsVersion() bool { return l.keepsVersion }
 
-// Lists reports whether the broker's latest registrations contain the topic. It returns false for
-// a slave of a live master, whose topics are ignored. It searches the whole list.
+// Lists reports whether the member's recent registrations contain the topic. It returns false for a slave whose
+// master is online, because such a slave's topics are ignored. It does a linear search.
 func (l *Live) Lists(topic string) bool {
-	return l.counts && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
+	return l.ownsTopics && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
 }
 
 // lease is the mutable part of a snapshot: when a member sent its last heartbeat, and over which
 // connection. It is shared by all snapshots with the member.
 type lease struct {
 	*pauses
-	// seen is the time of the last heartbeat in nanoseconds since start. When the lease has
-	// ended, it is the complement, which is negative, and the lease cannot be renewed.
-	seen    atomic.Int64
-	holders atomic.Pointer[[]Holder] // see held; written under Registry.mu
-	sender  sender
+	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease
+	// replaces the value with its bitwise complement, so a negative value means that the lease cannot be renewed.
+	lastSeen atomic.Int64
+	holders  atomic.Pointer[[]Holder] // see loadHolders; written under Registry.mu
+	sender   sender
 }
 
 // touch renews the lease, and returns false if it has ended.
 func (l *lease) touch(now time.Time) bool {
-	at := int64(now.Sub(l.start))
+	nanos := int64(now.Sub(l.start))
 	for {
-		was := l.seen.Load()
-		if was < 0 {
+		old := l.lastSeen.Load()
+		if old < 0 {
 			return false
 		}
-		if was >= at || l.seen.CompareAndSwap(was, at) {
+		if old >= nanos || l.lastSeen.CompareAndSwap(old, nanos) {
 			return true
 		}
 	}
 }
 
-// expire ends the member's lease if it has expired, and reports whether it did.
-// A concurrent heartbeat either prevents this or fails.
+// expire ends the member's lease if its time is up, and reports whether it did so. In a race with a heartbeat, only
+// one of the two succeeds.
 func (l *Live) expire(now time.Time) bool {
-	was := l.lease.seen.Load()
-	return was >= 0 && now.After(l.ExpiresAt()) && l.lease.seen.CompareAndSwap(was, ^was)
+	old := l.lease.lastSeen.Load()
+	return old >= 0 && now.After(l.ExpiresAt()) && l.lease.lastSeen.CompareAndSwap(old, ^old)
 }
 
 func (l *lease) end() {
 	for {
-		was := l.seen.Load()
-		if was < 0 || l.seen.CompareAndSwap(was, ^was) {
+		old := l.lastSeen.Load()
+		if old < 0 || l.lastSeen.CompareAndSwap(old, ^old) {
 			return
 		}
 	}
 }
 
-// resume undoes end and expire. Registry.mu must be held.
+// resume reactivates a lease after lease.end or Live.expire. Registry.mu must be held.
 func (l *lease) resume() {
-	if was := l.seen.Load(); was < 0 {
-		l.seen.Store(^was)
+	if old := l.lastSeen.Load(); old < 0 {
+		l.lastSeen.Store(^old)
 	}
 }
 
@@ -284,30 +291,30 @@ type Fingerprint struct {
 	Len    int
 }
 
-// basis is everything that the effect of a registration depends on, compared by identity. While
-// it is unchanged, repeating the registration has no effect.
-type basis struct {
+// planInputs is the state on which the effect of a registration depends. While these pointers stay the same,
+// repeating the registration has no effect.
+type planInputs struct {
 	group *Group
-	table *table
+	table *topicTable
 	rules *Rules
 }
 
-// table is all topics of one broker name. It is replaced by every change of the broker's queues,
-// so its identity shows whether a plan made without the lock is still valid.
-type table struct {
+// topicTable holds all topics of one broker name. Every change of the broker's queues replaces the table, so
+// comparing pointers shows whether a plan made without the lock is still valid.
+type topicTable struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
-	// unconfirmed are the topics that the broker has not named since it was unconfirmed itself.
+	// unconfirmed are the topics that were kept when the broker became [Live.Unconfirmed], and that it has not registered since.
 	unconfirmed index[*Listed]
-	own         *owner
-	h           uint64
+	token       *editToken
+	keyHash     uint64
 }
 
-func (t *table) key() string  { return t.broker }
-func (t *table) hash() uint64 { return t.h }
+func (t *topicTable) key() string  { return t.broker }
+func (t *topicTable) hash() uint64 { return t.keyHash }
 
-// Wipe describes the wiped write permission of a broker.
+// Wipe records that a broker's write permission was wiped, as by WIPE_WRITE_PERM_OF_BROKER.
 type Wipe struct {
 	At       time.Time
 	Revision uint64
@@ -328,6 +335,6 @@ func appendLiveKey(b []byte, cluster, addr string) []byte {
 	return strconv.AppendInt(b, int64(len(cluster)), 10)
 }
 
-// isSyncTopic reports whether brokers read the true ids of their group from the topic's route, which therefore
-// never shows an acting master.
+// isSyncTopic reports whether this is a system topic whose route tells brokers the ids in their group. Such a route
+// must show the real ids, so it never shows a slave as acting master.
 func isSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }

@@ -9,7 +9,7 @@ import (
 
 // Cause is who changed something, and how.
 type Cause struct {
-	// Face is "remoting", "rest", "dashboard" or "server".
+	// Face is the interface through which the change was made: "remoting", "rest", "dashboard" or "server".
 	Face string
 	// Action is the requested operation, such as "registerBroker".
 	Action string
@@ -59,12 +59,12 @@ func (o Op) String() string { return opNames[o] }
 
 // Change is everything that one transaction changed, and its cause. It is immutable.
 type Change struct {
-	// Revision is the first that contains the change. If Step is false, the change is only
-	// an event, such as a refusal, and has the revision at that time. Changes with Step have
-	// consecutive revisions.
+	// Revision is the first revision that contains the change. Step is whether the change created that revision;
+	// such changes have consecutive revisions. If Step is false, the change is only an event, such as a refused
+	// registration, and Revision is the revision that was current at the time.
 	Revision uint64
 	Step     bool
-	// Number is the consecutive number of all changes of the process, including events.
+	// Number is the sequence number of the change in this process. Unlike Revision, it also counts events.
 	Number uint64
 	Time   time.Time
 	Cause  Cause
@@ -77,22 +77,22 @@ type Change struct {
 	Config     []ConfigChange
 	Server     []Op // events of the process, such as its start
 	Peers      []PeerChange
-	// MinIDs are notices to members of groups whose smallest id changed.
+	// MinIDs are the NOTIFY_MIN_BROKER_ID_CHANGE requests to send.
 	MinIDs []MinIDChange
 
-	placements []brokerPlacement // sorted
+	placements []brokerPlacement // sorted by broker name
 	size       int               // estimated size in bytes, set by the history
 }
 
-// Placement is where a broker was at the time of a change.
+// Placement is the cluster and the wipe state of a broker at the time of a change.
 type Placement struct {
-	// Before and After are its clusters, "" if it was not registered.
+	// Before and After are the broker's cluster before and after the change, or "" if it was not registered.
 	Before, After string
-	// Wipe is the wipe of its write permission after the change, or nil.
+	// Wipe is nil unless the broker's write permission is wiped after the change.
 	Wipe *Wipe
 }
 
-// Placement returns the placement of a broker. It is known for the brokers that a transaction changed.
+// Placement returns the placement of a broker. known is false if the transaction did not change that broker.
 func (c *Change) Placement(broker string) (p Placement, known bool) {
 	i, known := c.findPlacement(broker)
 	if !known {
@@ -151,8 +151,8 @@ type MemberChange struct {
 	LastSeen time.Time
 }
 
-// TopicChange is one and the same change of topics on one broker. Before is invalid for created
-// topics, After for deleted ones.
+// TopicChange lists the topics on one broker that changed in the same way. Before is unset for created topics, and
+// After is unset for deleted topics.
 type TopicChange struct {
 	Op            Op
 	Mapping       bool // whether the mappings of static topics changed
@@ -198,9 +198,8 @@ type ConfigChange struct {
 	Key, Before, After string
 }
 
-// PeerChange is an event about a peer: it differs from this server (OpDiverged), the number of
-// differences has changed (OpChanged) or become zero (OpConverged), or its reachability has
-// changed.
+// PeerChange is an event about another name server. Its data has begun to differ from this server's (OpDiverged),
+// the number of differences has changed (OpChanged) or become zero (OpConverged), or its reachability has changed.
 type PeerChange struct {
 	Op   Op
 	Peer string
@@ -210,23 +209,23 @@ type PeerChange struct {
 	Detail string
 }
 
-// MinIDChange is a notice to the members of a group whose smallest id changed.
+// MinIDChange is a NOTIFY_MIN_BROKER_ID_CHANGE request for the members of a group whose lowest broker id changed.
 type MinIDChange struct {
 	Broker       string
 	MinID        int64
 	MinAddr      string
-	OfflineAddr  string // address of the removed member, if there is one
-	HAAddr       string // HA address of the new member, if there is one
-	HasHA        bool   // whether HAAddr was sent
-	NoticeToAddr []string
+	OfflineAddr  string   // address of the removed member, if there is one
+	HAAddr       string   // HA address of the new member, if there is one
+	HasHA        bool     // whether HAAddr was sent
+	NoticeToAddr []string // recipients
 }
 
 func (c *Change) empty() bool {
 	return len(c.Members)+len(c.Topics)+len(c.Clusters)+len(c.WritePerms)+len(c.KV)+len(c.Config)+len(c.Server)+len(c.Peers)+len(c.MinIDs) == 0
 }
 
-// bytes estimates the memory that keeping the change needs.
-func (c *Change) bytes() int {
+// estimateSize returns roughly how many bytes the change occupies in the history.
+func (c *Change) estimateSize() int {
 	n := 320 + 96*len(c.Topics) + 640*len(c.Members) + 64*(len(c.Clusters)+len(c.WritePerms)) + 256*(len(c.Config)+len(c.Server)+len(c.Peers))
 	n += 64 * len(c.placements)
 	for _, x := range c.Topics {

@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// check reports every violated invariant of the current state.
-func check(t rapid.TB, r *Registry) {
+// checkInvariants reports every violated invariant of the current state.
+func checkInvariants(t rapid.TB, r *Registry) {
 	t.Helper()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -30,20 +30,20 @@ func check(t rapid.TB, r *Registry) {
 	c.routes()
 	c.views()
 	c.history(r)
-	if c.wrong {
+	if c.failed {
 		t.Fatalf("in this state:\n%s", dumpOf(s))
 	}
 }
 
 type checker struct {
 	rapid.TB
-	s     *Snapshot
-	wrong bool
+	s      *Snapshot
+	failed bool
 }
 
 func (c *checker) Errorf(format string, args ...any) {
 	c.TB.Helper()
-	c.wrong = true
+	c.failed = true
 	c.TB.Errorf(format, args...)
 }
 
@@ -113,19 +113,19 @@ func (c *checker) groups() {
 // lives: registrations are alive, and those with topics have a list.
 func (c *checker) lives() {
 	for l := range c.s.lives.all() {
-		if l.k != liveKey(l.Cluster, l.Addr) {
-			c.Errorf("%s %s has key %q", l.Cluster, l.Addr, l.k)
+		if l.liveKey != liveKey(l.Cluster, l.Addr) {
+			c.Errorf("%s %s has key %q", l.Cluster, l.Addr, l.liveKey)
 		}
 		if l.Revision > c.s.Revision {
 			c.Errorf("%s %s is of revision %d", l.Cluster, l.Addr, l.Revision)
 		}
-		if l.lease.seen.Load() < 0 {
+		if l.lease.lastSeen.Load() < 0 {
 			c.Errorf("the lease of %s %s has ended", l.Cluster, l.Addr)
 		}
-		if l.counts && l.began.IsZero() || l.latest > l.recent || l.recent > len(l.topics) {
+		if l.ownsTopics && l.roundStart.IsZero() || l.latestCount > l.roundCount || l.roundCount > len(l.topics) {
 			c.Errorf("the list of %s %s is %+v", l.Cluster, l.Addr, l.recentTopics)
 		}
-		if l.ID < 0 && l.counts {
+		if l.ID < 0 && l.ownsTopics {
 			c.Errorf("the topics of %s %s count although its id is %d", l.Cluster, l.Addr, l.ID)
 		}
 		seen := make(map[string]bool)
@@ -215,15 +215,15 @@ func (c *checker) holders(r *Registry) {
 		}
 		for k, lease := range leases {
 			l := c.s.lives.get(k)
-			if l == nil || l.lease != lease || !slices.Contains(lease.held(), h) {
+			if l == nil || l.lease != lease || !slices.Contains(lease.loadHolders(), h) {
 				c.Errorf("a connection holds %q, which does not know it", k)
 			}
 			held[k]++
 		}
 	}
 	for l := range c.s.lives.all() {
-		if named := len(l.lease.held()); named != held[l.k] {
-			c.Errorf("%q names %d connections, %d hold it", l.k, named, held[l.k])
+		if named := len(l.lease.loadHolders()); named != held[l.liveKey] {
+			c.Errorf("%q names %d connections, %d hold it", l.liveKey, named, held[l.liveKey])
 		}
 	}
 }
@@ -231,18 +231,18 @@ func (c *checker) holders(r *Registry) {
 // routes: cached routes equal newly built ones and are consistent.
 func (c *checker) routes() {
 	for t := range c.s.topics.all() {
-		got, fresh := c.s.RouteOf(t), c.s.ifSteerable(t, c.s.buildRoute(t, c.s.rules.SupportActingMaster))
+		got, fresh := c.s.RouteOf(t), c.s.undoSteeringIfUnsafe(t, c.s.buildRoute(t, c.s.rules.SupportActingMaster))
 		if d := cmp.Diff(fresh, got, cmpopts.IgnoreUnexported(Route{}), cmpopts.IgnoreFields(Route{}, "Memo")); d != "" {
 			c.Errorf("topic %s: the remembered route differs (-fresh +remembered):\n%s", t.Name, d)
 		}
-		if err := consistent(got); err != nil {
+		if err := checkRoute(got); err != nil {
 			c.Errorf("topic %s: %v", t.Name, err)
 		}
 	}
 }
 
-// consistent returns the first inconsistency within a route.
-func consistent(rt *Route) error {
+// checkRoute returns the first inconsistency within a route.
+func checkRoute(rt *Route) error {
 	if len(rt.Queues) == 0 || len(rt.Queues) != len(rt.Brokers) {
 		return fmt.Errorf("%d brokers for %d queue entries", len(rt.Brokers), len(rt.Queues))
 	}
@@ -292,7 +292,7 @@ func (c *checker) history(r *Registry) {
 	at := r.history.compacted
 	size := 0
 	for _, ch := range r.history.changes {
-		size += ch.bytes()
+		size += ch.estimateSize()
 		switch {
 		case ch.Step && ch.Revision != at+1:
 			c.Errorf("revision %d follows %d", ch.Revision, at)

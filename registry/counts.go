@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Ended is how members were removed or refused.
+// Ended is the key by which [Counts] groups removed members and refused registrations.
 type Ended struct {
-	// Source is how they had registered, Why one of RemovalCauses or RefusalCodes.
+	// Source is how the member registered. Why is one of [RemovalCauses] or [RefusalCodes].
 	Source Source
 	Why    string
 }
@@ -19,28 +19,28 @@ func RemovalCauses() []string { return []string{"expired", "disconnected", "unre
 // RefusalCodes returns all codes with which Register refuses valid registrations.
 func RefusalCodes() []string {
 	return []string{
-		staleState, singleTopic, addressInUse, inOtherCluster, heldByRemoting, heldByOther,
+		codeStaleState, codeSingleTopic, codeAddressInUse, codeInOtherCluster, codeHeldByRemoting, codeHeldByOther,
 	}
 }
 
 // ConflictCodes returns the codes of conflicts in which the registration was accepted.
-func ConflictCodes() []string { return []string{inOtherCluster, placeTaken, addressTaken} }
+func ConflictCodes() []string { return []string{codeInOtherCluster, codeIDTaken, codeAddressTaken} }
 
 // Codes of refusals and conflicts.
 const (
-	staleState     = "stale-state-version"
-	addressInUse   = "address-in-use"
-	inOtherCluster = "broker-in-other-cluster"
-	singleTopic    = "single-topic"
-	heldByRemoting = "member-held-by-remoting"
-	heldByOther    = "member-held-by-other"
-	takenOver      = "member-taken-over"
-	// In these conflicts the latest registration is accepted: placeTaken is one name and id
-	// at two addresses, addressTaken two names at one address.
-	placeTaken   = "place-taken"
-	addressTaken = "address-taken"
-	// addressMoved means that a member was removed because its address has another id now.
-	addressMoved = "address-moved"
+	codeStaleState     = "stale-state-version"
+	codeAddressInUse   = "address-in-use"
+	codeInOtherCluster = "broker-in-other-cluster"
+	codeSingleTopic    = "single-topic"
+	codeHeldByRemoting = "member-held-by-remoting"
+	codeHeldByOther    = "member-held-by-other"
+	codeTakenOver      = "member-taken-over"
+	// In the next two conflicts, the latest registration wins. codeIDTaken means that two addresses claim the same
+	// broker name and id. codeAddressTaken means that two broker names claim the same address.
+	codeIDTaken      = "place-taken"
+	codeAddressTaken = "address-taken"
+	// codeAddressMoved means that a member was removed because its address has another id now.
+	codeAddressMoved = "address-moved"
 )
 
 // Counts are counters since the start. They are updated in the same transaction as the snapshot.
@@ -51,7 +51,7 @@ type Counts struct {
 	Refusals map[Ended]uint64
 	// Conflicts counts accepted registrations that conflict with another broker, by code.
 	Conflicts map[string]uint64
-	// Moves counts members whose name and id another address took.
+	// Moves counts how often a new address took over a member's broker name and id.
 	Moves uint64
 	// Topics counts topics that were created, changed or deleted on a broker, by Op.
 	Topics [OpDeleted + 1]uint64
@@ -75,7 +75,7 @@ func (r *Registry) Counts() Counts {
 	return out
 }
 
-// count adds a change. Registry.mu must be held.
+// count adds a change to the counters. Registry.mu must be held.
 func (c *Counts) count(ch *Change) {
 	for _, x := range ch.Topics {
 		if !x.Mapping {
@@ -94,7 +94,7 @@ func (c *Counts) count(ch *Change) {
 		switch {
 		case m.After != nil:
 			continue // the member is still there
-		case m.Code == addressMoved || m.Code == addressTaken:
+		case m.Code == codeAddressMoved || m.Code == codeAddressTaken:
 			cause = "moved"
 		case m.Op == OpDeleted:
 			cause = "unregistered"

@@ -13,29 +13,29 @@ func TestTopicsDigest(t *testing.T) {
 		r.Mappings = []*Mapping{{Topic: "T", Said: "T", Broker: "a", TotalQueues: 4, CurrIDs: []QueueID{{0, 1}}}}
 	}
 	a, z := broker{cluster: "c", name: "a", addr: "@a", topics: "T:4/4/6 U", change: mapped}, broker{cluster: "c", name: "z", addr: "@z", topics: "T V"}
-	x, y := newBed(t), newBed(t)
-	x.must(a, "")
-	x.must(z, "")
-	y.must(broker{cluster: "c", name: "gone", addr: "@gone", topics: "T W"}, "k")
-	y.must(z, "")
+	x, y := newFixture(t), newFixture(t)
+	x.mustRegister(a, "")
+	x.mustRegister(z, "")
+	y.mustRegister(broker{cluster: "c", name: "gone", addr: "@gone", topics: "T W"}, "k")
+	y.mustRegister(z, "")
 	y.Release(y.conn("k"), Cause{})
-	y.must(a, "")
+	y.mustRegister(a, "")
 	same := x.Snapshot().TopicsDigest()
 	if other := y.Snapshot().TopicsDigest(); other != same || len(same) != 16 {
 		t.Errorf("%s and %s of the same topics", same, other)
 	}
-	for what, change := range map[string]func(b *bed){
-		"a wipe":  func(b *bed) { b.WipeWritePerm("z", Cause{}) },
-		"a topic": func(b *bed) { b.DeleteTopic("U", "", Cause{}) },
-		"a mapping": func(b *bed) {
+	for what, change := range map[string]func(b *fixture){
+		"a wipe":  func(b *fixture) { b.WipeWritePerm("z", Cause{}) },
+		"a topic": func(b *fixture) { b.DeleteTopic("U", "", Cause{}) },
+		"a mapping": func(b *fixture) {
 			a := a
 			a.change = func(r *Registration) { mapped(r); r.Mappings[0].Epoch++ }
-			b.must(a, "")
+			b.mustRegister(a, "")
 		},
 	} {
-		b := newBed(t)
-		b.must(a, "")
-		b.must(z, "")
+		b := newFixture(t)
+		b.mustRegister(a, "")
+		b.mustRegister(z, "")
 		before := b.Snapshot()
 		if before.TopicsDigest() != same {
 			t.Errorf("before %s: %s", what, before.TopicsDigest())
@@ -49,8 +49,8 @@ func TestTopicsDigest(t *testing.T) {
 
 // Digests of many topics take long. While topics change all the time, anybody may ask for one after another.
 func TestOneDigestAtATime(t *testing.T) {
-	b := newBed(t)
-	b.digesting.Lock()
+	b := newFixture(t)
+	b.digestMu.Lock()
 	done := make(chan string)
 	go func() { done <- b.Snapshot().TopicsDigest() }()
 	select {
@@ -58,15 +58,15 @@ func TestOneDigestAtATime(t *testing.T) {
 		t.Fatal("two are made at once")
 	case <-time.After(50 * time.Millisecond):
 	}
-	b.digesting.Unlock()
+	b.digestMu.Unlock()
 	<-done
 }
 
 func TestDigestReadsASharedLayoutOnce(t *testing.T) {
-	b := makeBed(t, Options{})
+	b := newUncheckedFixture(t, Options{})
 	allocsWith := func(names ...string) float64 {
 		for _, name := range names {
-			b.must(broker{cluster: "c", name: name, addr: "@" + name, topics: list(0, 200)}, "")
+			b.mustRegister(broker{cluster: "c", name: name, addr: "@" + name, topics: topicRange(0, 200)}, "")
 		}
 		s := *b.Snapshot()
 		return testing.AllocsPerRun(1, func() {
@@ -74,7 +74,7 @@ func TestDigestReadsASharedLayoutOnce(t *testing.T) {
 			s.TopicsDigest()
 		})
 	}
-	if one, many := allocsWith("a"), allocsWith(strings.Fields(list(0, 30))...); many > 2*one {
+	if one, many := allocsWith("a"), allocsWith(strings.Fields(topicRange(0, 30))...); many > 2*one {
 		t.Errorf("%v allocations with one broker, %v with many", one, many)
 	}
 }

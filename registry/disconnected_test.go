@@ -7,9 +7,9 @@ import (
 )
 
 // probedBroker registers the broker a from a host, and gives it the results of probes.
-func (b *bed) probedBroker(conn string, states ...ProbeState) *Live {
+func (b *fixture) probedBroker(conn string, states ...ProbeState) *Live {
 	fromHost := func(reg *Registration) { reg.From = netip.MustParseAddr("127.0.0.1") }
-	l := b.must(broker{cluster: "c", name: "a", addr: "@A", change: fromHost}, conn).Live
+	l := b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", change: fromHost}, conn).Live
 	for _, state := range states {
 		b.SetProbeResults([]ProbeResult{{Of: l, State: state}}, Cause{})
 	}
@@ -23,15 +23,15 @@ func TestWhoDependsOnProbes(t *testing.T) {
 	}{
 		"responding":       {change: func(*Live) {}, want: true},
 		"suspended":        {change: func(l *Live) { l.Probe.State = ProbeSuspended }, want: true},
-		"responded before": {change: func(l *Live) { l.Probe.State, l.responded = ProbePending, true }, want: true},
-		"restored":         {change: func(l *Live) { l.Probe.State, l.unconfirmed = ProbePending, bySavedFile }, want: true},
+		"responded before": {change: func(l *Live) { l.Probe.State, l.respondedEarlier = ProbePending, true }, want: true},
+		"restored":         {change: func(l *Live) { l.Probe.State, l.unconfirmedCause = ProbePending, causeRestored }, want: true},
 		"never responded":  {change: func(l *Live) { l.Probe.State = ProbePending }},
-		"unreachable":      {change: func(l *Live) { l.Probe.State, l.responded = ProbeUnreachable, true }},
-		"confirmed":        {change: func(l *Live) { l.unconfirmed = nil }},
+		"unreachable":      {change: func(l *Live) { l.Probe.State, l.respondedEarlier = ProbeUnreachable, true }},
+		"confirmed":        {change: func(l *Live) { l.unconfirmedCause = nil }},
 		"without a host":   {change: func(l *Live) { l.From = netip.Addr{} }},
 		"connected":        {change: func(l *Live) { l.lease.holders.Store(&[]Holder{new(conn)}) }},
 	} {
-		l := &Live{From: netip.MustParseAddr("127.0.0.1"), unconfirmed: new(Cause), lease: new(lease)}
+		l := &Live{From: netip.MustParseAddr("127.0.0.1"), unconfirmedCause: new(Cause), lease: new(lease)}
 		l.Probe.State = ProbeResponding
 		if x.change(l); l.Disconnected() != x.want {
 			t.Errorf("%s: disconnected is %v", name, !x.want)
@@ -40,7 +40,7 @@ func TestWhoDependsOnProbes(t *testing.T) {
 }
 
 func TestFailedProbeRemovesOnlyTheDisconnectedRegistration(t *testing.T) {
-	b, closed := newBed(t), Cause{Action: "closed"}
+	b, closed := newFixture(t), Cause{Action: "closed"}
 	b.KeepDisconnected(make(chan struct{}, 1))
 	earlier := b.probedBroker("k1")
 	b.Release(b.conn("k1"), closed)
@@ -60,26 +60,26 @@ func TestFailedProbeRemovesOnlyTheDisconnectedRegistration(t *testing.T) {
 }
 
 func TestWhoOutlastsItsConnection(t *testing.T) {
-	again := func(b *bed) { b.probedBroker("k") }
+	again := func(b *fixture) { b.probedBroker("k") }
 	for name, x := range map[string]struct {
 		states []ProbeState
-		then   func(*bed)
+		then   func(*fixture)
 		stays  bool
 	}{
 		"responding":                     {states: []ProbeState{ProbeResponding}, then: again, stays: true},
 		"registered after a suspension":  {states: []ProbeState{ProbeResponding, ProbeSuspended}, then: again, stays: true},
 		"registered twice, never probed": {then: again},
-		"probes have been switched off":  {states: []ProbeState{ProbeResponding}, then: func(b *bed) { b.KeepDisconnected(nil) }},
+		"probes have been switched off":  {states: []ProbeState{ProbeResponding}, then: func(b *fixture) { b.KeepDisconnected(nil) }},
 		"registered from another host": {
 			states: []ProbeState{ProbeResponding},
-			then:   func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
+			then:   func(b *fixture) { b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
 		},
 		"another address has taken its id": {
 			states: []ProbeState{ProbeResponding},
-			then:   func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@B"}, "k2") },
+			then:   func(b *fixture) { b.mustRegister(broker{cluster: "c", name: "a", addr: "@B"}, "k2") },
 		},
 	} {
-		b := newBed(t)
+		b := newFixture(t)
 		b.KeepDisconnected(make(chan struct{}, 1))
 		b.probedBroker("k", x.states...)
 		x.then(b)
@@ -91,7 +91,7 @@ func TestWhoOutlastsItsConnection(t *testing.T) {
 }
 
 func TestFailedProbeRemovesARestoredMemberThatOnlySentHeartbeats(t *testing.T) {
-	old := newBed(t)
+	old := newFixture(t)
 	old.probedBroker("k")
 	b := old.restarted()
 	b.Heartbeat("c", "@A", "a", b.conn("k"))
@@ -102,16 +102,16 @@ func TestFailedProbeRemovesARestoredMemberThatOnlySentHeartbeats(t *testing.T) {
 }
 
 func TestKeepExpiredKeepsOnlyConfirmedMembersWithAPlace(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@Replaced"}, "k1")
-	kept := b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k2").Live
-	b.must(broker{cluster: "c", name: "b", addr: "@B"}, "k3")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@Replaced"}, "k1")
+	kept := b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k2").Live
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@B"}, "k3")
 	b.Unbind(b.conn("k3"))
 	b.KeepExpired(true)
 	if kept.Suspect(b.clock.now()) {
 		t.Error("it is suspect before it has expired")
 	}
-	b.pass(DefaultTimeout + time.Minute)
+	b.advanceAndSweep(DefaultTimeout + time.Minute)
 	b.want("the members", b.addrs("a")+b.addrs("b"), "0=@A")
 	if b.Snapshot().Live("c", "@Replaced") != nil {
 		t.Error("the replaced registration is kept")

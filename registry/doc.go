@@ -3,33 +3,33 @@
 //
 // # Readers
 //
-// [Registry.Snapshot] returns the whole state at one revision. It is immutable and consistent,
-// and may be kept. Only the times of heartbeats change. Every broker that a topic names has a group
-// with members, and these have registrations.
+// [Registry.Snapshot] returns the whole state at one revision. A snapshot may be kept, and is immutable except for
+// the times of heartbeats. It is also consistent: every broker name in a topic's queues has a [Group] with at least
+// one [Member], and every member has a stored registration, its [Live].
 //
 // # Writers
 //
-// One writer at a time works on a draft, which shares everything with the current snapshot except
-// what it changes, and then publishes it. A transaction is one revision and one [Change]. A
-// transaction that changes nothing has no revision and notifies nobody. Slow work, such as
-// comparing a registration of 50,000 topics with the last one, is done before the lock is taken.
-// A transaction that fails or panics changes nothing. [Registry.If] adds a precondition to it.
+// One writer at a time edits a copy-on-write draft of the current snapshot, and then publishes the draft. Each such
+// transaction creates one revision and one [Change]. A transaction that changes nothing creates no revision and
+// notifies nobody. Slow work, such as comparing a registration of 50,000 topics with the previous registration, is
+// done before the lock is taken. A transaction that fails or panics changes nothing. [Registry.If] adds a
+// precondition to a transaction.
 //
 // # Subscribers
 //
-// [Registry.Subscribe] atomically returns a snapshot and subscribes to every later change. The
-// registry never waits for a subscriber: one whose buffer is full is closed and must subscribe
+// [Registry.Subscribe] atomically returns a snapshot and subscribes to every later change. The registry never waits
+// for a subscriber. If a subscription's buffer is full, the subscription is closed and its reader must subscribe
 // again. Revisions are consecutive.
 //
 // # Members
 //
-// A member is a registered broker. It is removed when its registrations and heartbeats stop, or
-// when its [Holder] ends, if it has one and no probe finds it alive. A removal never affects a later registration: a member
-// that has registered over a new connection no longer depends on the old one. A member that was restored, or that
-// stays without its connection, is [Live.Unconfirmed].
+// A member is a registered broker. It is removed when its registrations and heartbeats stop. It is also removed when
+// its connection (a [Holder]) closes, unless a probe finds the broker alive. A removal never affects a later
+// registration: a member that has registered over a new connection no longer depends on the old connection. A member
+// that was restored after a warm restart, or that was kept after its connection closed, is [Live.Unconfirmed].
 //
 // # Locks
 //
-// There are two: kvMu is held while the key-value table is saved, and mu by the writer. Neither
-// saving files nor evicting holders happens under mu.
+// Registry.kvMu is held while the key-value table is saved, and Registry.mu is held during a transaction. Files are
+// never saved, and holders are never evicted, under Registry.mu.
 package registry

@@ -6,128 +6,130 @@ import (
 	"strings"
 )
 
-// draft is a transaction: the next snapshot and its changes. It shares everything with the
-// current snapshot except what it changes. Registry.mu is held while a draft exists.
+// draft is a transaction in progress: the next snapshot and the [Change] that describes it. The next snapshot is a
+// copy-on-write copy of the current snapshot. Registry.mu is held while a draft exists.
 type draft struct {
-	reg          *Registry
-	next         *Snapshot
-	owner        *owner
-	change       *Change
-	steps        map[layoutStep]stepped // most topics of a transaction take the same step
-	lastStep     layoutStep
-	last         stepped // result of lastStep
-	many         int     // number of topics that probably change
-	blank        []Topic // for the next ones
-	namesChanged bool
-	millis       int64
-	evicted      map[Holder]string // why, of connections whose members expired
-	reduced      map[string]string // groups that have lost a member; the address if it had the smallest id
-	undo         []func()          // see rollBack
+	reg            *Registry
+	next           *Snapshot
+	token          *editToken
+	change         *Change
+	editResults    map[layoutEdit]editResult // a cache: most topics of a transaction need the same edit
+	lastEdit       layoutEdit
+	lastResult     editResult // result of lastEdit
+	topicCountHint int        // how many topics are likely to change
+	topicSlab      []Topic    // preallocated values for putTopic
+	namesChanged   bool
+	nowMillis      int64
+	evictReasons   map[Holder]string // connections to evict because their members expired
+	// shrunkGroups has a key for each group that has lost a member. The value is that member's address if it had the
+	// lowest broker id, and otherwise "".
+	shrunkGroups map[string]string
+	undo         []func() // see rollBack
 }
 
 // newDraft returns a draft without changes. Registry.mu must be held.
 func (r *Registry) newDraft(cause Cause) *draft {
 	next := *r.Snapshot()
 	return &draft{
-		reg: r, next: &next, owner: new(owner), change: &Change{Cause: cause}, millis: r.now().UnixMilli(),
-		steps: make(map[layoutStep]stepped), evicted: make(map[Holder]string), reduced: make(map[string]string),
+		reg: r, next: &next, token: new(editToken), change: &Change{Cause: cause}, nowMillis: r.now().UnixMilli(),
+		editResults: make(map[layoutEdit]editResult), evictReasons: make(map[Holder]string), shrunkGroups: make(map[string]string),
 	}
 }
 
-// revision returns the revision of the draft if it changes anything.
+// revision returns the revision that the draft will get if it changes anything.
 func (d *draft) revision() uint64 { return d.reg.Snapshot().Revision + 1 }
 
-// table returns the broker's table for writing, creating it if necessary.
-func (d *draft) table(broker string) *table {
+// mutableTable returns the draft's own copy of the broker's topic table, creating the table if necessary.
+func (d *draft) mutableTable(broker string) *topicTable {
 	t := d.next.tables.get(broker)
 	switch {
 	case t == nil:
-		t = &table{broker: broker, own: d.owner, h: hashString(broker)}
-	case t.own == d.owner:
+		t = &topicTable{broker: broker, token: d.token, keyHash: hashString(broker)}
+	case t.token == d.token:
 		return t
 	default:
-		t = &table{broker: broker, topics: t.topics, wipe: t.wipe, unconfirmed: t.unconfirmed, own: d.owner, h: t.h}
+		t = &topicTable{broker: broker, topics: t.topics, wipe: t.wipe, unconfirmed: t.unconfirmed, token: d.token, keyHash: t.keyHash}
 	}
-	d.next.tables.put(t, d.owner)
+	d.next.tables.put(t, d.token)
 	return t
 }
 
-// take returns the result of a step.
-func (d *draft) take(s layoutStep) stepped {
-	if s != d.lastStep {
-		x, known := d.steps[s]
-		if !known {
-			x = d.reg.layouts.take(s)
-			d.steps[s] = x
+// applyEdit returns the result of a layout edit, from the draft's cache if possible.
+func (d *draft) applyEdit(edit layoutEdit) editResult {
+	if edit != d.lastEdit {
+		result, ok := d.editResults[edit]
+		if !ok {
+			result = d.reg.layouts.apply(edit)
+			d.editResults[edit] = result
 		}
-		d.lastStep, d.last = s, x
+		d.lastEdit, d.lastResult = edit, result
 	}
-	return d.last
+	return d.lastResult
 }
 
-// setQueue sets a topic on the broker of tab, creating the topic if necessary. l is the
-// registered configuration, spec what routes show.
-func (d *draft) setQueue(l *Listed, tab *table, spec QueueSpec) {
-	old, was := d.next.topics.getHashed(l.Name, l.h), tab.topics.getHashed(l.Name, l.h)
+// setQueue sets the queues of a topic in a broker's table, creating the topic if necessary. l is the topic as the
+// broker registered it, and spec is the queues that routes will show.
+func (d *draft) setQueue(l *Listed, tab *topicTable, spec QueueSpec) {
+	old, oldListed := d.next.topics.getHashed(l.Name, l.keyHash), tab.topics.getHashed(l.Name, l.keyHash)
 	if old == nil {
-		old = &Topic{Name: l.Name, h: l.h, layout: emptyLayout}
+		old = &Topic{Name: l.Name, keyHash: l.keyHash, layout: emptyLayout}
 		d.namesChanged = true
 	}
-	if was != nil && was.Config == l.Config {
-		l = was
+	if oldListed != nil && oldListed.Config == l.Config {
+		l = oldListed
 	}
-	x := d.take(layoutStep{from: old.layout, q: QueueData{Broker: tab.broker, QueueSpec: spec}})
-	if was != l {
-		tab.topics.put(l, d.owner)
-	} else if x.change.Op == OpChanged && x.change.Before == spec {
+	result := d.applyEdit(layoutEdit{from: old.layout, queue: QueueData{Broker: tab.broker, QueueSpec: spec}})
+	if oldListed != l {
+		tab.topics.put(l, d.token)
+	} else if result.change.Op == OpChanged && result.change.Before == spec {
 		return
 	}
-	d.putTopic(old, x).listed = l
+	d.putTopic(old, result).listed = l
 }
 
 // putTopic stores and reports a new version of a topic.
-func (d *draft) putTopic(old *Topic, x stepped) *Topic {
-	if len(d.blank) == 0 {
+func (d *draft) putTopic(old *Topic, result editResult) *Topic {
+	if len(d.topicSlab) == 0 {
 		// Topics allocated together are faster, but are only freed together.
-		d.blank = make([]Topic, max(1, min(d.many, 32)))
+		d.topicSlab = make([]Topic, max(1, min(d.topicCountHint, 32)))
 	}
-	t := &d.blank[0]
-	d.blank = d.blank[1:]
-	t.Name, t.h, t.Revision, t.ChangedMillis = old.Name, old.h, d.revision(), d.millis
-	t.layout, t.mappings, t.listed = x.to, old.mappings, old.listed
-	d.next.topics.put(t, d.owner)
-	d.report(old.Name, x.change)
+	t := &d.topicSlab[0]
+	d.topicSlab = d.topicSlab[1:]
+	t.Name, t.keyHash, t.Revision, t.ChangedMillis = old.Name, old.keyHash, d.revision(), d.nowMillis
+	t.layout, t.mappings, t.listed = result.to, old.mappings, old.listed
+	d.next.topics.put(t, d.token)
+	d.reportTopic(old.Name, result.change)
 	return t
 }
 
-// report adds a topic to those with the same change.
-func (d *draft) report(topic string, x *TopicChange) {
-	switch len(x.Topics) {
+// reportTopic adds a topic to change. With its first topic, change becomes part of the transaction's [Change].
+func (d *draft) reportTopic(topic string, change *TopicChange) {
+	switch len(change.Topics) {
 	case 0:
-		d.change.Topics = append(d.change.Topics, x)
-	case 64: // probably it is the change of most of them
-		x.Topics = slices.Grow(x.Topics, d.many)
+		d.change.Topics = append(d.change.Topics, change)
+	case 64: // most of the remaining topics probably change in the same way
+		change.Topics = slices.Grow(change.Topics, d.topicCountHint)
 	}
-	x.Topics = append(x.Topics, topic)
+	change.Topics = append(change.Topics, topic)
 }
 
 // dropQueue removes a topic from a broker that has it.
 func (d *draft) dropQueue(topic, broker string) {
-	d.table(broker).topics.del(topic, d.owner)
-	d.dropPart(d.next.topics.get(topic), broker)
+	d.mutableTable(broker).topics.del(topic, d.token)
+	d.dropBrokerFromTopic(d.next.topics.get(topic), broker)
 }
 
-// dropPart removes a broker and its mapping from a topic, but does not change the broker's table.
+// dropBrokerFromTopic removes a broker and its mapping from a topic, but does not change the broker's table.
 // A topic without brokers is removed.
-func (d *draft) dropPart(old *Topic, broker string) {
-	x := d.take(layoutStep{from: old.layout, q: QueueData{Broker: broker}, gone: true})
-	if len(x.to.queues) == 0 {
+func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
+	result := d.applyEdit(layoutEdit{from: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
+	if len(result.to.queues) == 0 {
 		d.namesChanged = true
-		d.next.topics.remove(old.Name, old.h, d.owner)
-		d.report(old.Name, x.change)
+		d.next.topics.delHashed(old.Name, old.keyHash, d.token)
+		d.reportTopic(old.Name, result.change)
 		return
 	}
-	t := d.putTopic(old, x)
+	t := d.putTopic(old, result)
 	t.setMappings(slices.DeleteFunc(slices.Clone(old.Mappings()), func(m *Mapping) bool { return m.Broker == broker }))
 }
 
@@ -146,20 +148,20 @@ func (d *draft) setMapping(m *Mapping) {
 	if found && reflect.DeepEqual(mappings[i], m) {
 		return
 	}
-	t := d.putTopic(old, stepped{old.layout, &TopicChange{Op: OpChanged, Mapping: true, Broker: m.Broker, Before: q.QueueSpec, After: q.QueueSpec}})
+	t := d.putTopic(old, editResult{old.layout, &TopicChange{Op: OpChanged, Mapping: true, Broker: m.Broker, Before: q.QueueSpec, After: q.QueueSpec}})
 	if mappings = slices.Clone(mappings); !found {
 		mappings = slices.Insert(mappings, i, m)
 	}
 	mappings[i] = m
 	t.setMappings(mappings)
-	d.table(m.Broker) // so that the broker's next registration is compared
+	d.mutableTable(m.Broker) // a new table forces a full comparison of the broker's next registration
 }
 
 // putGroup stores a new version of a group and reports created and removed clusters.
 func (d *draft) putGroup(old, g *Group) {
 	g.Revision = d.revision()
-	g.h = hashString(g.Name)
-	d.next.groups.put(g, d.owner)
+	g.keyHash = hashString(g.Name)
+	d.next.groups.put(g, d.token)
 	if old == nil || old.Cluster != g.Cluster {
 		d.reportCluster(g.Cluster, OpCreated, g.Name)
 		if old != nil {
@@ -171,21 +173,20 @@ func (d *draft) putGroup(old, g *Group) {
 // dropGroup removes a group and its topics.
 func (d *draft) dropGroup(g *Group) {
 	if t := d.next.tables.get(g.Name); t != nil {
-		d.many = t.topics.len()
+		d.topicCountHint = t.topics.len()
 		for l := range t.topics.all() {
-			d.dropPart(d.next.topics.getHashed(l.Name, l.h), g.Name)
+			d.dropBrokerFromTopic(d.next.topics.getHashed(l.Name, l.keyHash), g.Name)
 		}
-		d.next.tables.del(g.Name, d.owner)
+		d.next.tables.del(g.Name, d.token)
 		if t.wipe != nil {
 			d.rememberWipe(g.Name)
 		}
 	}
-	d.next.groups.del(g.Name, d.owner)
+	d.next.groups.del(g.Name, d.token)
 	d.reportCluster(g.Cluster, OpDeleted, g.Name)
 }
 
-// reportCluster reports a cluster that was created with its first group or removed with its last
-// one.
+// reportCluster reports that a cluster was created or removed along with a group, unless the cluster has other groups.
 func (d *draft) reportCluster(cluster string, op Op, group string) {
 	for g := range d.next.groups.all() {
 		if g.Cluster == cluster && g.Name != group {
@@ -197,8 +198,8 @@ func (d *draft) reportCluster(cluster string, op Op, group string) {
 
 // dropLive removes a registration and releases its holders.
 func (d *draft) dropLive(l *Live) {
-	d.bind(l.k, l.lease)
+	d.bind(l.liveKey, l.lease)
 	d.undo = append(d.undo, l.lease.resume)
 	l.lease.end()
-	d.next.lives.del(l.k, d.owner)
+	d.next.lives.del(l.liveKey, d.token)
 }

@@ -1,9 +1,9 @@
 package registry
 
-// WouldRegister returns the result of [Registry.Register] and the snapshot that it would lead to,
-// with the current revision. It changes nothing: no lease is renewed and no refusal is reported.
+// WouldRegister is a dry run of [Registry.Register]. It also returns the snapshot that would result, which keeps the
+// current revision number. It changes nothing: no lease is renewed and no refusal is reported.
 func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error) {
-	if err := reg.MemberInfo.check(); err != nil {
+	if err := reg.MemberInfo.validate(); err != nil {
 		return Registered{}, nil, err
 	}
 	p := r.Snapshot().plan(&reg, r.now())
@@ -22,16 +22,16 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 	d := r.newDraft(Cause{})
 	defer d.rollBack()
 	res := d.register(p, nil)
-	d.updateReduced()
+	d.updateShrunkGroups()
 	res.Revision = d.next.Revision
-	d.next.view, d.next.names, d.next.digest = newView(), new(names), new(topicsDigest)
+	d.next.view, d.next.names, d.next.digest = newView(), new(topicNameCache), new(topicsDigest)
 	return res, d.next, nil
 }
 
 // WouldRemove returns the result of [Registry.Remove] without changing anything.
 func (s *Snapshot) WouldRemove(name string, id int64, by Claim) (MemberInfo, error) {
 	l := s.Member(name, id)
-	if err := by.check(l, heldByRemoting); err != nil {
+	if err := by.check(l, codeHeldByRemoting); err != nil {
 		return MemberInfo{}, err
 	}
 	return l.MemberInfo, nil

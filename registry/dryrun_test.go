@@ -6,11 +6,11 @@ import (
 )
 
 func TestDryRunsChangeNothing(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	a := broker{cluster: "c1", name: "a", addr: "@A", topics: "Same Changed Removed"}
-	live := b.must(a, "k1").Live
+	live := b.mustRegister(a, "k1").Live
 	seen := live.LastSeen()
-	b.pass(time.Minute)
+	b.advanceAndSweep(time.Minute)
 	before, dump := b.Snapshot(), b.dump()
 
 	reg := Registration{MemberInfo: a.info(), Replace: true}
@@ -37,7 +37,7 @@ func TestDryRunsChangeNothing(t *testing.T) {
 }
 
 func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	reg := Registration{MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()}
 	if res, _, err := b.WouldRegister(reg); err != nil || !res.Created {
 		t.Errorf("a new member: %+v, %v", res, err)
@@ -47,9 +47,9 @@ func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
 	}
 	reg.Topics.Add("T", TopicConfig{})
 	_, _, err := b.WouldRegister(reg)
-	mustCode(t, err, singleTopic)
+	mustCode(t, err, codeSingleTopic)
 
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	if m, err := b.Snapshot().WouldRemove("a", 0, Claim{Owner: "ops", Force: true}); err != nil || m.Addr != "@A" {
 		t.Errorf("a forced removal: %+v, %v", m, err)
 	}
@@ -57,8 +57,8 @@ func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
 
 // A registration that takes an address from another broker is compared twice.
 func TestDryRunOfATakeoverCountsOneVersion(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	reg := Registration{MemberInfo: broker{cluster: "c", name: "b", addr: "@A"}.info(), Takeover: true, KeepVersion: true}
 	reg.Source = FromREST
 	reg.Topics.Add("T", TopicConfig{})
@@ -72,12 +72,12 @@ func TestDryRunOfATakeoverCountsOneVersion(t *testing.T) {
 }
 
 func TestDryRunSeesAChangeDuringItsComparison(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	b.Registry.now = func() time.Time { // it is read after the snapshot
 		b.Registry.now = b.clock.now
-		b.must(broker{cluster: "c", name: "a", addr: "@B", change: stateOf(9)}, "")
+		b.mustRegister(broker{cluster: "c", name: "a", addr: "@B", change: stateOf(9)}, "")
 		return b.clock.now()
 	}
 	_, _, err := b.WouldRegister(Registration{MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()})
-	mustCode(t, err, staleState)
+	mustCode(t, err, codeStaleState)
 }

@@ -21,21 +21,21 @@ func (s *Snapshot) Dump(w io.Writer) error {
 	}
 	kv := s.AllKV()
 	for _, ns := range s.KVNamespaces() {
-		fmt.Fprintf(b, "kv %s\n", word(ns))
+		fmt.Fprintf(b, "kv %s\n", quoteIfNeeded(ns))
 		for _, k := range slices.Sorted(maps.Keys(kv[ns])) {
-			fmt.Fprintf(b, "  %s = %s\n", word(k), word(kv[ns][k]))
+			fmt.Fprintf(b, "  %s = %s\n", quoteIfNeeded(k), quoteIfNeeded(kv[ns][k]))
 		}
 	}
 	clusters := s.Clusters()
 	for _, c := range s.ClusterNames() {
-		fmt.Fprintf(b, "cluster %s: %s\n", word(c), words(clusters[c]))
+		fmt.Fprintf(b, "cluster %s: %s\n", quoteIfNeeded(c), joinQuoted(clusters[c]))
 	}
 	for _, g := range s.Groups() {
 		s.dumpGroup(b, g)
 	}
-	for _, k := range slices.Sorted(maps.Keys(s.lost())) {
+	for _, k := range slices.Sorted(maps.Keys(s.replacedLives())) {
 		l := s.lives.get(k)
-		fmt.Fprintf(b, "lost %s %s was %s %d\n", word(l.Cluster), word(l.Addr), word(l.Name), l.ID)
+		fmt.Fprintf(b, "lost %s %s was %s %d\n", quoteIfNeeded(l.Cluster), quoteIfNeeded(l.Addr), quoteIfNeeded(l.Name), l.ID)
 	}
 	for _, name := range s.TopicNames() {
 		s.dumpTopic(b, s.topics.get(name))
@@ -64,21 +64,21 @@ func rulesText(r Rules) string {
 	return out.String()
 }
 
-// lost returns the registrations without a place in a group, by key.
-func (s *Snapshot) lost() map[string]*Live {
+// replacedLives returns the registrations without a place in a group, by key.
+func (s *Snapshot) replacedLives() map[string]*Live {
 	out := make(map[string]*Live)
 	for l := range s.lives.all() {
 		if !s.Placed(l) {
-			out[l.k] = l
+			out[l.liveKey] = l
 		}
 	}
 	return out
 }
 
 func (s *Snapshot) dumpGroup(b io.Writer, g *Group) {
-	fmt.Fprintf(b, "group %s in %s", word(g.Name), word(g.Cluster))
+	fmt.Fprintf(b, "group %s in %s", quoteIfNeeded(g.Name), quoteIfNeeded(g.Cluster))
 	if g.HasZone {
-		fmt.Fprintf(b, " zone %s", word(g.Zone))
+		fmt.Fprintf(b, " zone %s", quoteIfNeeded(g.Zone))
 	}
 	if g.Acting {
 		fmt.Fprint(b, " acting")
@@ -89,32 +89,32 @@ func (s *Snapshot) dumpGroup(b io.Writer, g *Group) {
 	fmt.Fprintln(b)
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
-		fmt.Fprintf(b, "  %d %s %s version %d/%d/%d timeout %v", m.ID, word(m.Addr), l.Source,
+		fmt.Fprintf(b, "  %d %s %s version %d/%d/%d timeout %v", m.ID, quoteIfNeeded(m.Addr), l.Source,
 			l.Version.State, l.Version.Timestamp, l.Version.Counter, l.Timeout)
 		if m.Cluster != g.Cluster {
-			fmt.Fprintf(b, " cluster %s", word(m.Cluster))
+			fmt.Fprintf(b, " cluster %s", quoteIfNeeded(m.Cluster))
 		}
 		if l.HAAddr != "" {
-			fmt.Fprintf(b, " ha %s", word(l.HAAddr))
+			fmt.Fprintf(b, " ha %s", quoteIfNeeded(l.HAAddr))
 		}
 		if l.Owner != "" {
-			fmt.Fprintf(b, " owner %s", word(l.Owner))
+			fmt.Fprintf(b, " owner %s", quoteIfNeeded(l.Owner))
 		}
-		if l.counts {
+		if l.ownsTopics {
 			fmt.Fprintf(b, " lists %d", len(l.topics))
 		}
 		if m.Filters != nil {
-			fmt.Fprintf(b, " filters %s", words(m.Filters))
+			fmt.Fprintf(b, " filters %s", joinQuoted(m.Filters))
 		}
 		fmt.Fprintln(b)
 	}
 }
 
 func (s *Snapshot) dumpTopic(b io.Writer, t *Topic) {
-	fmt.Fprintf(b, "topic %s\n", word(t.Name))
+	fmt.Fprintf(b, "topic %s\n", quoteIfNeeded(t.Name))
 	for _, q := range t.layout.queues {
 		c, _ := s.Registered(q.Broker, t.Name)
-		fmt.Fprintf(b, "  %s %s", word(q.Broker), specText(q.QueueSpec))
+		fmt.Fprintf(b, "  %s %s", quoteIfNeeded(q.Broker), specText(q.QueueSpec))
 		if c.QueueSpec != q.QueueSpec {
 			fmt.Fprintf(b, " registered %s", specText(c.QueueSpec))
 		}
@@ -125,17 +125,17 @@ func (s *Snapshot) dumpTopic(b io.Writer, t *Topic) {
 			fmt.Fprint(b, " multi-tag")
 		}
 		if c.Attributes != "" {
-			fmt.Fprintf(b, " attributes %s", word(c.Attributes))
+			fmt.Fprintf(b, " attributes %s", quoteIfNeeded(c.Attributes))
 		}
 		fmt.Fprintln(b)
 	}
 	for _, m := range t.Mappings() {
-		fmt.Fprintf(b, "  mapping %s of %d epoch %d", word(m.Broker), m.TotalQueues, m.Epoch)
+		fmt.Fprintf(b, "  mapping %s of %d epoch %d", quoteIfNeeded(m.Broker), m.TotalQueues, m.Epoch)
 		for _, id := range m.CurrIDs {
 			fmt.Fprintf(b, " %d>%d", id.Logical, id.Physical)
 		}
 		if m.HasScope {
-			fmt.Fprintf(b, " scope %s", word(m.Scope))
+			fmt.Fprintf(b, " scope %s", quoteIfNeeded(m.Scope))
 		}
 		if m.Dirty {
 			fmt.Fprint(b, " dirty")
@@ -151,18 +151,18 @@ func specText(q QueueSpec) string {
 	return fmt.Sprintf("%d/%d/%d/%d", q.ReadQueues, q.WriteQueues, q.Perm, q.SysFlag)
 }
 
-// word quotes a text that is not a single word.
-func word(s string) string {
+// quoteIfNeeded quotes a text that is not a single word.
+func quoteIfNeeded(s string) string {
 	if q := strconv.Quote(s); s == "" || len(q) != len(s)+2 || strings.ContainsRune(s, ' ') {
 		return q
 	}
 	return s
 }
 
-func words(ss []string) string {
+func joinQuoted(ss []string) string {
 	out := make([]string, len(ss))
 	for i, s := range ss {
-		out[i] = word(s)
+		out[i] = quoteIfNeeded(s)
 	}
 	return strings.Join(out, " ")
 }

@@ -12,13 +12,13 @@ type Kind string
 
 // The kinds of errors.
 const (
-	// Internal is any other error. Its text must be logged, not sent.
+	// Internal is an error of none of the kinds below. Its text must be logged, not sent to the client.
 	Internal Kind = "internal"
 	// Invalid is an invalid value; Error.Field names it.
 	Invalid Kind = "invalid"
 	// TopicNotFound is a topic that no registered broker has.
 	TopicNotFound Kind = "topic-not-found"
-	// NotFound is any other thing that does not exist.
+	// NotFound is a missing broker, member, namespace or key.
 	NotFound Kind = "not-found"
 	// Denied is a change that the caller must not make.
 	Denied Kind = "denied"
@@ -26,7 +26,7 @@ const (
 	Disabled Kind = "disabled"
 	// Conflict is a change that conflicts with another owner or a newer state.
 	Conflict Kind = "conflict"
-	// NotReady is a request for a route during the wait after the start.
+	// NotReady is a route request during the startup wait (needWaitForService).
 	NotReady Kind = "not-ready"
 	// Unsaved is a change that could not be saved and was therefore not made.
 	Unsaved Kind = "unsaved"
@@ -44,8 +44,9 @@ type Error struct {
 	Code string
 	// Field is the name of the invalid value, or "".
 	Field string
-	// Message is an English sentence without a final full stop, which is translated for people. Args are pairs of a
-	// name and the value that replaces it in braces: a string, a number, or an error, which is translated too.
+	// Message is a translatable English sentence without a final full stop. It may contain placeholders such as
+	// {addr}. Args alternates placeholder names and their values. A value is a string, a number, or an error, which
+	// is translated too.
 	Message string
 	Args    []any
 	// Err is the cause, if there is one.
@@ -68,7 +69,7 @@ func (e *Error) Text() string {
 			pairs[i] = "{" + pairs[i] + "}"
 		}
 	}
-	return strings.NewReplacer(pairs...).Replace(e.Message) // values may contain braces
+	return strings.NewReplacer(pairs...).Replace(e.Message) // a single pass, because values may contain braces
 }
 
 // Unwrap returns the cause.
@@ -86,8 +87,8 @@ func conflict(code, field, english string, args ...any) *Error {
 	return &Error{Kind: Conflict, Code: code, Field: field, Message: english, Args: args}
 }
 
-// InvalidField returns the error of an invalid value. The text continues a sentence that begins
-// with the name of the field: "must be …".
+// InvalidField returns the error for an invalid value. english is the message template that follows the field's
+// name, such as "must be given".
 func InvalidField(field, english string, args ...any) *Error {
 	return &Error{Kind: Invalid, Field: field, Message: "{key} {why}", Args: []any{"key", field, "why", &Error{Message: english, Args: args}}}
 }

@@ -4,7 +4,7 @@ import "testing"
 
 // A value is not searched for the names of others: a broker may call its cluster "{addr}".
 func TestErrorText(t *testing.T) {
-	e := conflict(inOtherCluster, "", "the name belonged to cluster {cluster}, and the id to {addr}", "cluster", "{addr}", "addr", "10.0.0.1:10911")
+	e := conflict(codeInOtherCluster, "", "the name belonged to cluster {cluster}, and the id to {addr}", "cluster", "{addr}", "addr", "10.0.0.1:10911")
 	if got, want := e.Error(), "the name belonged to cluster {addr}, and the id to 10.0.0.1:10911"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

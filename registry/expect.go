@@ -5,83 +5,85 @@ import (
 	"time"
 )
 
-// expectTimeout is how long an announced change may take. Brokers register at least once a minute.
+// expectTimeout is how long the registry waits for an expected change. Brokers register at least once a minute.
 const expectTimeout = 90 * time.Second
 
-// expected is an announced change of one topic on one broker, or of one key.
-type expected struct {
-	cause *Cause // shared by all parts of an announcement
-	until time.Time
-	topic TopicChange
-	key   KVChange
+// expectation is an expected change of one topic on one broker, or of one key.
+type expectation struct {
+	cause    *Cause // shared by all expectations from one call of Expect
+	deadline time.Time
+	topic    TopicChange
+	key      KVChange
 }
 
-// Expect announces changes of topics and keys that others will report, as a broker does after it was
-// told to change a topic. If a change has nothing but announced parts, it gets c.Cause instead of its
-// own. Each part counts once, and only for a short time; cancel withdraws those that are left.
+// Expect announces the topic and key changes in c, so that they are attributed to whoever requested them. For
+// example, a user changes a topic on a broker, and the change arrives here with the broker's next registration.
+//
+// A later [Change] that consists only of expected changes gets c.Cause as its cause. Each expectation matches once
+// and expires after a short time. cancel withdraws the remaining expectations.
 func (r *Registry) Expect(c Change) (cancel func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.forgetOverdue()
-	until := r.now().Add(expectTimeout)
+	r.dropExpiredExpectations()
+	deadline := r.now().Add(expectTimeout)
 	for _, x := range c.Topics {
 		for _, name := range x.Topics {
 			topic := TopicChange{Op: x.Op, Broker: x.Broker, After: x.After, Topics: []string{name}}
-			r.expected = append(r.expected, &expected{cause: &c.Cause, until: until, topic: topic})
+			r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, topic: topic})
 		}
 	}
 	for _, key := range c.KV {
-		r.expected = append(r.expected, &expected{cause: &c.Cause, until: until, key: key})
+		r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, key: key})
 	}
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.expected = slices.DeleteFunc(r.expected, func(e *expected) bool { return e.cause == &c.Cause })
+		r.expectations = slices.DeleteFunc(r.expectations, func(e *expectation) bool { return e.cause == &c.Cause })
 	}
 }
 
-func (r *Registry) forgetOverdue() {
+func (r *Registry) dropExpiredExpectations() {
 	now := r.now()
-	r.expected = slices.DeleteFunc(r.expected, func(e *expected) bool { return now.After(e.until) })
+	r.expectations = slices.DeleteFunc(r.expectations, func(e *expectation) bool { return now.After(e.deadline) })
 }
 
-// attribute gives a change the cause that was announced for it. Registry.mu is held.
-func (r *Registry) attribute(c *Change) {
-	if len(r.expected) == 0 || len(c.Members) > 0 {
+// applyExpectedCause replaces the cause of c if all of c was announced with Expect. Registry.mu must be held.
+func (r *Registry) applyExpectedCause(c *Change) {
+	if len(r.expectations) == 0 || len(c.Members) > 0 {
 		return
 	}
-	r.forgetOverdue()
+	r.dropExpiredExpectations()
 	var cause *Cause
-	announced := true
-	take := func(matches func(*expected) bool) {
-		i := slices.IndexFunc(r.expected, matches)
+	allExpected := true
+	consume := func(matches func(*expectation) bool) {
+		i := slices.IndexFunc(r.expectations, matches)
 		if i < 0 {
-			announced = false
+			allExpected = false
 			return
 		}
-		announced = announced && (cause == nil || cause.Actor == r.expected[i].cause.Actor)
-		cause = r.expected[i].cause
-		r.expected = slices.Delete(r.expected, i, i+1)
+		allExpected = allExpected && (cause == nil || cause.Actor == r.expectations[i].cause.Actor)
+		cause = r.expectations[i].cause
+		r.expectations = slices.Delete(r.expectations, i, i+1)
 	}
 	for _, x := range c.Topics {
 		if x.Mapping {
-			continue // it follows its topic
+			continue // a mapping changes along with its topic
 		}
 		for _, name := range x.Topics {
-			take(func(e *expected) bool { return e.isTopic(x, name) })
+			consume(func(e *expectation) bool { return e.matchesTopic(x, name) })
 		}
 	}
 	for _, key := range c.KV {
-		take(func(e *expected) bool {
+		consume(func(e *expectation) bool {
 			return e.key.Namespace == key.Namespace && e.key.Key == key.Key && e.key.After == key.After
 		})
 	}
-	if announced && cause != nil && len(c.WritePerms) == 0 {
+	if allExpected && cause != nil && len(c.WritePerms) == 0 {
 		c.Cause = *cause
 	}
 }
 
-func (e *expected) isTopic(x *TopicChange, name string) bool {
+func (e *expectation) matchesTopic(x *TopicChange, name string) bool {
 	want := e.topic
 	if want.Broker != x.Broker || !slices.Contains(want.Topics, name) {
 		return false
@@ -89,6 +91,6 @@ func (e *expected) isTopic(x *TopicChange, name string) bool {
 	if want.Op == OpDeleted || x.Op == OpDeleted {
 		return want.Op == x.Op
 	}
-	permitsNoMore := x.After.Perm&^want.After.Perm == 0 // a broker can limit all its topics
-	return x.After.ReadQueues == want.After.ReadQueues && x.After.WriteQueues == want.After.WriteQueues && permitsNoMore
+	hasNoExtraPerm := x.After.Perm&^want.After.Perm == 0 // brokerPermission can remove bits from every topic
+	return x.After.ReadQueues == want.After.ReadQueues && x.After.WriteQueues == want.After.WriteQueues && hasNoExtraPerm
 }

@@ -93,7 +93,7 @@ func TestOnlyAChangeThatWasAnnouncedInFullGetsItsCause(t *testing.T) {
 		if x.isOps {
 			want = "ops"
 		}
-		if r.attribute(&x.change); x.change.Cause.Actor != want {
+		if r.applyExpectedCause(&x.change); x.change.Cause.Actor != want {
 			t.Errorf("%s: by %q, want %q", name, x.change.Cause.Actor, want)
 		}
 	}

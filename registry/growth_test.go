@@ -28,23 +28,23 @@ func BenchmarkGrowth(b *testing.B) {
 				if axis.name == "brokers" {
 					n = brokers
 				}
-				b.Run(fmt.Sprintf("%s=%d", axis.name, n), func(b *testing.B) { newGrown(b, topics, brokers).measure(b) })
+				b.Run(fmt.Sprintf("%s=%d", axis.name, n), func(b *testing.B) { newGrowthFixture(b, topics, brokers).measure(b) })
 			}
 		}
 	}
 }
 
-// grown is a registry of some size with one more broker, x, on which the operations run.
-type grown struct {
-	*bed
+// growthFixture is a registry of some size with one more broker, x, on which the operations run.
+type growthFixture struct {
+	*fixture
 	names   [][]byte
 	own     []string // the topics of x
 	perPart float64  // bytes of memory
 }
 
-func newGrown(tb testing.TB, topics, brokers int) *grown {
+func newGrowthFixture(tb testing.TB, topics, brokers int) *growthFixture {
 	before := heapInUse()
-	g := &grown{bed: makeBed(tb, Options{})}
+	g := &growthFixture{fixture: newUncheckedFixture(tb, Options{})}
 	parts := 0
 	for i := range brokers {
 		name := fmt.Sprintf("broker-%d", i)
@@ -74,7 +74,7 @@ func newGrown(tb testing.TB, topics, brokers int) *grown {
 		}
 		g.own = append(g.own, name)
 	}
-	g.statement(1)
+	g.register(1)
 	return g
 }
 
@@ -93,8 +93,8 @@ func heapInUse() uint64 {
 	return m.HeapAlloc
 }
 
-// statement returns a registration of x; the version decides the queues of one of its topics.
-func (g *grown) statement(version int64) {
+// register registers the broker x; the version decides the queues of one of its topics.
+func (g *growthFixture) register(version int64) {
 	st := Topics{}
 	for k, topic := range g.own {
 		c := TopicConfig{QueueSpec: QueueSpec{4, 4, 6, 0}}
@@ -109,7 +109,7 @@ func (g *grown) statement(version int64) {
 	}
 }
 
-func (g *grown) measure(b *testing.B) {
+func (g *growthFixture) measure(b *testing.B) {
 	version := int64(1)
 	op := func(name string, f func(*testing.B)) {
 		b.Run(name, func(b *testing.B) {
@@ -136,14 +136,14 @@ func (g *grown) measure(b *testing.B) {
 	op("changed", func(b *testing.B) {
 		for b.Loop() {
 			version++
-			g.statement(version)
+			g.register(version)
 		}
 	})
 	op("lost", func(b *testing.B) {
 		for b.Loop() {
 			g.Release(g.conn("x"), Cause{})
 			b.StopTimer()
-			g.statement(1)
+			g.register(1)
 			b.StartTimer()
 		}
 	})
@@ -154,7 +154,7 @@ func (g *grown) measure(b *testing.B) {
 func BenchmarkSubscribers(b *testing.B) {
 	for _, n := range []int{1, 10, 100, 1_000, 10_000} {
 		b.Run(fmt.Sprintf("subscribers=%d", n), func(b *testing.B) {
-			g := newGrown(b, 1_000, 10)
+			g := newGrowthFixture(b, 1_000, 10)
 			subs := make([]*Subscription, n)
 			for i := range subs {
 				_, subs[i] = g.Subscribe(64)
@@ -163,7 +163,7 @@ func BenchmarkSubscribers(b *testing.B) {
 			version := int64(1)
 			for b.Loop() {
 				version++
-				g.statement(version)
+				g.register(version)
 				b.StopTimer()
 				for _, s := range subs {
 					<-s.C
@@ -181,18 +181,18 @@ func TestCostsDoNotGrowWithTheRegistry(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it registers 30,000 topics")
 	}
-	small, large := newGrown(t, 1_000, 10), newGrown(t, 30_000, 10)
+	small, large := newGrowthFixture(t, 1_000, 10), newGrowthFixture(t, 30_000, 10)
 	for _, c := range []struct {
 		name string
-		do   func(g *grown, i int)
+		do   func(g *growthFixture, i int)
 	}{
-		{"a changed topic", func(g *grown, i int) { g.statement(int64(i + 2)) }},
-		{"a lost broker that comes again", func(g *grown, _ int) {
+		{"a changed topic", func(g *growthFixture, i int) { g.register(int64(i + 2)) }},
+		{"a lost broker that comes again", func(g *growthFixture, _ int) {
 			g.Release(g.conn("x"), Cause{})
-			g.statement(1)
+			g.register(1)
 		}},
 	} {
-		a, b := allocated(small, c.do), allocated(large, c.do)
+		a, b := allocatedBytes(small, c.do), allocatedBytes(large, c.do)
 		t.Logf("%s: %d bytes with 1,000 topics, %d with 30,000", c.name, a, b)
 		// One more level of the index, with up to 64 entries for each path of a hundred topics, and
 		// half as much again for size classes of the runtime.
@@ -202,8 +202,8 @@ func TestCostsDoNotGrowWithTheRegistry(t *testing.T) {
 	}
 }
 
-// allocated returns the number of bytes that one round of do allocates.
-func allocated(g *grown, do func(*grown, int)) uint64 {
+// allocatedBytes returns the number of bytes that one round of do allocates.
+func allocatedBytes(g *growthFixture, do func(*growthFixture, int)) uint64 {
 	const rounds = 20
 	do(g, 0)
 	var before, after runtime.MemStats

@@ -10,9 +10,9 @@ import (
 // TestUnchangedListCostsAComparison counts the allocations of a repeated registration with
 // many topics.
 func TestUnchangedListCostsAComparison(t *testing.T) {
-	b := newBed(t)
-	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: list(0, 2000)}
-	b.must(x, "")
+	b := newFixture(t)
+	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: topicRange(0, 2000)}
+	b.mustRegister(x, "")
 	reg := Registration{MemberInfo: x.info()}
 	allocs := func() float64 {
 		return testing.AllocsPerRun(10, func() {
@@ -30,7 +30,7 @@ func TestUnchangedListCostsAComparison(t *testing.T) {
 		t.Errorf("an unchanged list of 2,000 topics makes %v allocations", n)
 	}
 	b.WipeWritePerm("a", Cause{})
-	b.must(x, "")
+	b.mustRegister(x, "")
 	if n := allocs(); n > 40 {
 		t.Errorf("an unchanged list of 2,000 wiped topics makes %v allocations", n)
 	}
@@ -39,14 +39,14 @@ func TestUnchangedListCostsAComparison(t *testing.T) {
 // TestEndedLeaseIsNotRenewed sends a heartbeat for a member that has just left, with a lease
 // that was looked up before.
 func TestEndedLeaseIsNotRenewed(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
 	for what, end := range map[string]func(){
 		"it unregistered":       func() { b.Unregister("c", "a", "@a", 0, Cause{}) },
 		"its connection closed": func() { b.Release(b.conn("k"), Cause{}) },
-		"it expired":            func() { b.pass(DefaultTimeout + sweepEvery) },
+		"it expired":            func() { b.advanceAndSweep(DefaultTimeout + sweepEvery) },
 	} {
-		b.must(x, "k")
+		b.mustRegister(x, "k")
 		l := b.Snapshot().Live("c", "@a")
 		seen := b.clock.now()
 		end()
@@ -57,7 +57,7 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 			t.Errorf("%s; it was last seen at %v, not %v", what, l.LastSeen(), seen)
 		}
 		// A later registration with the same address is another member.
-		b.must(x, "")
+		b.mustRegister(x, "")
 		b.clock.advance(time.Second)
 		if b.renew(l, "a", nil) || b.rebind(l, b.conn("k2"), false) {
 			t.Errorf("%s, but its successor is renewed for it", what)
@@ -68,9 +68,9 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 
 // TestClockThatStepsBackRenewsNothingAway sends a heartbeat with an earlier time.
 func TestClockThatStepsBackRenewsNothingAway(t *testing.T) {
-	b := newBed(t)
-	b.pass(time.Minute)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+	b := newFixture(t)
+	b.advanceAndSweep(time.Minute)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
 	seen := b.clock.now()
 	b.clock.advance(-30 * time.Second)
 	if !b.Heartbeat("c", "@a", "a", nil) || !b.Snapshot().Live("c", "@a").LastSeen().Equal(seen) {
@@ -83,8 +83,8 @@ func TestClockThatStepsBackRenewsNothingAway(t *testing.T) {
 
 // TestMemosKeepWhatWasBuiltFirst checks that a memo keeps the first value.
 func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
 	s := b.Snapshot()
 	rt, err := s.Route([]byte("T"))
 	if err != nil {
@@ -106,21 +106,21 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 		}
 	}
 	// Values are removed together with their source, and not before.
-	b.must(broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U"}, "")
 	now := b.Snapshot()
 	if now.names != s.names || now.GroupsMemo() != s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo != &rt.Memo {
 		t.Error("a change of neither names, groups nor queues forgets them")
 	}
-	b.must(broker{cluster: "c", name: "a", addr: "@a", version: 3, topics: "T U V"}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 3, topics: "T U V"}, "")
 	if now := b.Snapshot(); now.names == s.names || now.GroupsMemo() != s.GroupsMemo() {
 		t.Error("a new topic does not forget the names, or forgets the groups")
 	}
-	b.must(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
 	if now := b.Snapshot(); now.GroupsMemo() == s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo == &rt.Memo {
 		t.Error("a new member does not forget groups and routes")
 	}
 	s = b.Snapshot()
-	b.change(1)
+	b.makeKVChanges(1)
 	if now := b.Snapshot(); now.names != s.names || now.digest != s.digest {
 		t.Error("a key forgets the names or the digest of the topics")
 	}
@@ -129,8 +129,8 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 // TestRouteRevision checks that the revision of a route depends only on its groups, its order
 // configuration and the rules.
 func TestRouteRevision(t *testing.T) {
-	b := newBed(t, func(r *Rules) { r.OrderMessageEnable = true })
-	b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+	b := newFixture(t, func(r *Rules) { r.OrderMessageEnable = true })
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
 	put := func(key string) {
 		if _, _, err := b.PutKV(OrderNamespace, key, b.Epoch()+key, KVCondition{}, Cause{}); err != nil {
 			t.Fatal(err)
@@ -141,9 +141,11 @@ func TestRouteRevision(t *testing.T) {
 		do    func()
 		moves bool
 	}{
-		{"another group", func() { b.must(broker{cluster: "c", name: "z", addr: "@z", topics: "X Y"}, "") }, false},
-		{"its group", func() { b.must(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "") }, true},
-		{"a version", func() { b.must(broker{cluster: "c", name: "a", addr: "@s", id: 1, version: 2, topics: "T U"}, "") }, false},
+		{"another group", func() { b.mustRegister(broker{cluster: "c", name: "z", addr: "@z", topics: "X Y"}, "") }, false},
+		{"its group", func() { b.mustRegister(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "") }, true},
+		{"a version", func() {
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@s", id: 1, version: 2, topics: "T U"}, "")
+		}, false},
 		{"another's order", func() { put("U") }, false},
 		{"its order", func() { put("T") }, true},
 		{"the end of its order", func() {
@@ -151,11 +153,11 @@ func TestRouteRevision(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, true},
-		{"a key", func() { b.change(1) }, false},
+		{"a key", func() { b.makeKVChanges(1) }, false},
 		{"the end of a key", func() {
 			b.PutKV("N", "T", "value", KVCondition{}, Cause{})
 			b.DeleteKV("N", "T", KVCondition{}, Cause{})
-			b.must(broker{cluster: "c", name: "y", addr: "@y"}, "") // so that the route is built again
+			b.mustRegister(broker{cluster: "c", name: "y", addr: "@y"}, "") // so that the route is built again
 		}, false},
 		{"a setting that is no rule", func() { b.SetRules(b.Snapshot().Rules(), []ConfigChange{{Key: "k"}}, Cause{}) }, false},
 		{"the rules", func() {

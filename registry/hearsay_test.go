@@ -6,15 +6,15 @@ import "testing"
 // must stay. When a broker sent only heartbeats over its new connection, closing the old one
 // must not remove it.
 func TestHeardOfOverAnotherConnection(t *testing.T) {
-	ask := map[string]func(b *bed, conn string){
-		"a heartbeat": func(b *bed, conn string) { b.Heartbeat("c1", "@A", "a", b.conn(conn)) },
-		"a question":  func(b *bed, conn string) { b.Probe("c1", "@A", "a", nil, b.conn(conn)) },
+	ask := map[string]func(b *fixture, conn string){
+		"a heartbeat": func(b *fixture, conn string) { b.Heartbeat("c1", "@A", "a", b.conn(conn)) },
+		"a question":  func(b *fixture, conn string) { b.Probe("c1", "@A", "a", nil, b.conn(conn)) },
 	}
 	for name, heard := range ask {
 		for _, order := range [][2]string{{"asked", "own"}, {"own", "asked"}} {
 			t.Run(name+" and "+order[0]+" closes first", func(t *testing.T) {
-				b := makeBed(t, Options{})
-				b.must(broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}, "own")
+				b := newUncheckedFixture(t, Options{})
+				b.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}, "own")
 				heard(b, "asked")
 				b.want("the last connection's members", infoNames(b.Held(b.conn("asked"))), "a @A")
 				b.want("the earlier one's", infoNames(b.Held(b.conn("own"))), "")
@@ -30,8 +30,8 @@ func TestHeardOfOverAnotherConnection(t *testing.T) {
 }
 
 func TestHeartbeatOverItsOwnConnectionEndsOtherClaims(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c1", name: "a", addr: "@A"}, "own")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c1", name: "a", addr: "@A"}, "own")
 	for _, conn := range []string{"asked", "own"} {
 		b.Heartbeat("c1", "@A", "a", b.conn(conn))
 	}
@@ -42,11 +42,11 @@ func TestHeartbeatOverItsOwnConnectionEndsOtherClaims(t *testing.T) {
 
 // After a registration, only the connection of that registration counts.
 func TestRegistrationEndsEarlierClaims(t *testing.T) {
-	b := makeBed(t, Options{})
+	b := newUncheckedFixture(t, Options{})
 	me := broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}
-	b.must(me, "own")
+	b.mustRegister(me, "own")
 	b.Heartbeat("c1", "@A", "a", b.conn("asked"))
-	b.must(me, "new")
+	b.mustRegister(me, "new")
 	for _, old := range []string{"own", "asked"} {
 		if n := b.Release(b.conn(old), Cause{Action: "close"}); n != 0 {
 			t.Errorf("%s took %d members along", old, n)

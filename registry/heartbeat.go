@@ -1,12 +1,11 @@
 package registry
 
-// Heartbeat renews the lease of the member that registered as (cluster, addr), and reports
-// whether there is one. It changes no revision, and takes no lock unless h is a new connection.
+// Heartbeat renews the lease of the member that registered as (cluster, addr), and reports whether the member
+// exists. It creates no revision, and takes no lock unless h is a new connection.
 //
-// If name is the member's broker name, the lease is also bound to h, which may be nil: the end of
-// the connection over which the member registered then does not remove it. Neither does the end
-// of h while that connection is open, because the heartbeat may have been sent by another
-// program. Members registered over REST have no connection.
+// If h is not nil and name is the member's broker name, the lease is also bound to h. The member then stays until
+// both h and the connection of its registration have closed. h does not replace that connection, because another
+// program may have sent the heartbeat. Members registered over REST are never bound to a connection.
 func (r *Registry) Heartbeat(cluster, addr, name string, h Holder) bool {
 	l := r.Snapshot().Live(cluster, addr)
 	return l != nil && r.renew(l, name, h)
@@ -14,44 +13,47 @@ func (r *Registry) Heartbeat(cluster, addr, name string, h Holder) bool {
 
 func (r *Registry) renew(l *Live, name string, h Holder) bool {
 	return l.lease.touch(r.now()) &&
-		(h == nil || l.Name != name || l.Source == FromREST || l.lease.heldBy(h) || r.rebind(l, h, false))
+		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.rebind(l, h, false))
 }
 
-// rebind binds l's lease to h after a registration or a heartbeat, unless the lease has ended. It also
-// refuses a repeated registration of a member that has just become unconfirmed, which only Register can confirm.
-func (r *Registry) rebind(l *Live, h Holder, registered bool) bool {
+// rebind binds l's lease to h after a repeated registration or a heartbeat. It returns false if the lease has ended.
+// For a registration, it also returns false if the member has just become [Live.Unconfirmed], because only Register
+// can confirm a member.
+func (r *Registry) rebind(l *Live, h Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if cur := r.Snapshot().lives.get(l.k); cur == nil || cur.lease != l.lease || registered && cur.Unconfirmed() {
+	if cur := r.Snapshot().lives.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
 		return false
 	}
-	if held := l.lease.held(); !registered && len(held) > 0 && held[0] != h {
-		r.bind(l.k, l.lease, held[0], h)
+	if holders := l.lease.loadHolders(); !isRegistration && len(holders) > 0 && holders[0] != h {
+		r.bind(l.liveKey, l.lease, holders[0], h)
 	} else {
-		r.bind(l.k, l.lease, h)
+		r.bind(l.liveKey, l.lease, h)
 	}
 	return true
 }
 
-// Probe renews the lease like Heartbeat and compares data versions. known is whether the member
-// is registered, stored is its version, and changed whether it should register again, because it
-// is unknown, v is another version, or its last registration may have been a part of its list. v
-// may be nil.
+// Probe serves QUERY_DATA_VERSION: it renews the lease like Heartbeat, and compares v with the stored data version.
+// It is unrelated to the health probes of [ProbeStatus].
+//
+// known is whether the member is registered. changed tells the broker to register again. It is true if the member is
+// unknown or unconfirmed, if v is nil or differs from stored, or if the latest registration may have been a partial
+// topic list.
 func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (stored DataVersion, known, changed bool) {
 	l := r.Snapshot().Live(cluster, addr)
 	if l == nil || !r.renew(l, name, h) {
 		return DataVersion{}, false, true
 	}
-	return l.Version, true, v == nil || *v != l.Version || l.owes
+	return l.Version, true, v == nil || *v != l.Version || l.needsFullCompare
 }
 
-// Renew renews the lease of a member registered over REST. It fails with NotFound for an unknown
-// member, or one that an earlier process registered; and with Conflict if another broker has since
-// registered the id (code "member-taken-over"), or if it belongs to another principal
-// ("member-held-by-other") and the claim does not allow that.
+// Renew renews the lease of a member registered over REST. It fails with:
+//   - NotFound if the member is unknown, or has not registered since a warm restart;
+//   - Conflict "member-taken-over" if another broker has since registered the id;
+//   - Conflict "member-held-by-other" if the member belongs to a principal that the claim does not cover.
 func (r *Registry) Renew(name string, id int64, by Claim) (*Live, error) {
 	l := r.Snapshot().Member(name, id)
-	err := by.check(l, takenOver)
+	err := by.check(l, codeTakenOver)
 	if l != nil && l.Unconfirmed() || err == nil && !r.renew(l, name, nil) {
 		err = &Error{Kind: NotFound, Code: "member-not-found", Message: "the member must register again"}
 	}
@@ -67,7 +69,7 @@ func (s *Snapshot) Member(name string, id int64) *Live {
 	if g == nil {
 		return nil
 	}
-	i, ok := g.at(id)
+	i, ok := g.indexOfID(id)
 	if !ok {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 
 // A sweep ends a lease before it publishes the snapshot without the member.
 func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	res, err := restMember(t, b.Registry, "me", "h:1")
 	if err != nil {
 		t.Fatal(err)
@@ -32,11 +32,11 @@ func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
 func TestHeartbeatThatWasOvertakenBindsNothing(t *testing.T) {
 	a := broker{cluster: "c", name: "a", addr: "@A"}
 	for _, returns := range []bool{false, true} {
-		b := newBed(t)
-		stale := b.must(a, "k1").Live
+		b := newFixture(t)
+		stale := b.mustRegister(a, "k1").Live
 		b.Release(b.conn("k1"), Cause{})
 		if returns {
-			b.must(a, "k2")
+			b.mustRegister(a, "k2")
 		}
 		stale.lease.resume() // as the heartbeat found it
 		if b.renew(stale, "a", b.conn("k3")) || b.Holds(b.conn("k3")) {
@@ -46,15 +46,15 @@ func TestHeartbeatThatWasOvertakenBindsNothing(t *testing.T) {
 }
 
 func TestHeartbeatWithAnotherNameBindsNothing(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k1")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k1")
 	if !b.Heartbeat("c", "@A", "b", b.conn("k2")) || b.Holds(b.conn("k2")) {
 		t.Error("the heartbeat has failed, or has bound the lease")
 	}
 }
 
 func TestRepeatOfAnEndedLeaseMustRegister(t *testing.T) {
-	b, conn := newBed(t), new(numbered)
+	b, conn := newFixture(t), new(numberedConn)
 	b.registerOver(conn, DataVersion{})
 	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, nil); !isRepeat || !b.Holds(conn) {
 		t.Error("a repeat without a connection has failed, or has unbound the lease")

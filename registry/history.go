@@ -8,26 +8,26 @@ import (
 
 // Limits of the history.
 const (
-	historyChanges = 10_000
-	historyBytes   = 8 << 20
+	maxHistoryChanges = 10_000
+	maxHistoryBytes   = 8 << 20
 )
 
-// history keeps the latest changes, oldest first. It is guarded by Registry.mu, except for tail.
-// Elements of changes are never overwritten, because tails share them.
+// history keeps the latest changes, oldest first. All fields except tail are guarded by Registry.mu. The elements of
+// the changes slice are never overwritten, because each published [Tail] shares the slice's array.
 type history struct {
-	changes []*Change
-	bytes   int
-	last    uint64 // number of the newest
+	changes    []*Change
+	bytes      int
+	lastNumber uint64 // Change.Number of the newest change
 	// compacted is the newest revision that was removed.
 	compacted uint64
-	// dropped is the size of the removed changes that the array of changes may still refer to.
-	dropped int
+	// droppedBytes is the size of the removed changes that the slice's backing array may still keep in memory.
+	droppedBytes int
 
 	tail    atomic.Pointer[Tail]
-	changed chan struct{} // of the current tail
+	changed chan struct{} // Tail.Changed of the current tail
 }
 
-// Tail is the history together with the state that it leads to. It must not be modified.
+// Tail is the latest changes together with the snapshot that results from them. It must not be modified.
 type Tail struct {
 	// Snapshot contains all of Changes, and no later change.
 	Snapshot *Snapshot
@@ -57,7 +57,7 @@ func (r *Registry) Tail() Tail {
 	return tail
 }
 
-// publish replaces the tail and wakes the readers of the previous one.
+// publish replaces the tail, and wakes the readers that wait on the previous tail.
 func (h *history) publish(s *Snapshot) {
 	if h.changed != nil {
 		defer close(h.changed)
@@ -66,7 +66,7 @@ func (h *history) publish(s *Snapshot) {
 	h.tail.Store(&Tail{
 		Snapshot:  s,
 		Changes:   slices.Clip(h.changes),
-		Last:      h.last,
+		Last:      h.lastNumber,
 		Compacted: h.compacted,
 		Changed:   h.changed,
 	})
@@ -74,23 +74,23 @@ func (h *history) publish(s *Snapshot) {
 
 func (h *history) add(c *Change) {
 	h.changes = append(h.changes, c)
-	h.last++
-	c.Number = h.last
-	c.size = c.bytes()
+	h.lastNumber++
+	c.Number = h.lastNumber
+	c.size = c.estimateSize()
 	h.bytes += c.size
 	drop := 0
-	for len(h.changes)-drop > historyChanges || h.bytes > historyBytes && len(h.changes)-drop > 1 {
+	for len(h.changes)-drop > maxHistoryChanges || h.bytes > maxHistoryBytes && len(h.changes)-drop > 1 {
 		old := h.changes[drop]
 		h.bytes -= old.size
 		if old.Step {
 			h.compacted = old.Revision
 		}
-		h.dropped += old.size
+		h.droppedBytes += old.size
 		drop++
 	}
 	h.changes = h.changes[drop:]
-	if h.dropped > historyBytes/16 {
-		h.changes, h.dropped = slices.Clone(h.changes), 0
+	if h.droppedBytes > maxHistoryBytes/16 {
+		h.changes, h.droppedBytes = slices.Clone(h.changes), 0
 	}
 }
 
@@ -113,8 +113,7 @@ type Subscription struct {
 	lagged bool
 }
 
-// Subscribe atomically returns the current snapshot and a subscription to all later changes with
-// a buffer for n changes.
+// Subscribe atomically returns the current snapshot and subscribes to all later changes. The subscription buffers n changes.
 func (r *Registry) Subscribe(n int) (*Snapshot, *Subscription) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -128,7 +127,7 @@ func (r *Registry) Subscribe(n int) (*Snapshot, *Subscription) {
 func (s *Subscription) Close() {
 	s.reg.mu.Lock()
 	defer s.reg.mu.Unlock()
-	s.end()
+	s.closeLocked()
 }
 
 // Lagged reports whether C was closed because its reader was too slow.
@@ -138,8 +137,8 @@ func (s *Subscription) Lagged() bool {
 	return s.lagged
 }
 
-// Follow calls f with each change until ctx ends, and with nil if changes were lost because f was too
-// slow. Then the subscription is closed.
+// Follow calls f with each change until ctx ends, and then closes the subscription. If f is so slow that changes are
+// lost, Follow subscribes again and calls f with nil.
 func (s *Subscription) Follow(ctx context.Context, f func(*Change)) {
 	for {
 		stop := context.AfterFunc(ctx, s.Close)
@@ -154,15 +153,16 @@ func (s *Subscription) Follow(ctx context.Context, f func(*Change)) {
 	}
 }
 
-func (s *Subscription) end() {
+func (s *Subscription) closeLocked() {
 	if _, open := s.reg.subs[s]; open {
 		close(s.c)
 		delete(s.reg.subs, s)
 	}
 }
 
+// emit adds a change to the history and the counters, and sends it to the subscribers. Registry.mu must be held.
 func (r *Registry) emit(c *Change) {
-	r.attribute(c)
+	r.applyExpectedCause(c)
 	r.history.add(c)
 	r.history.publish(r.Snapshot())
 	r.counts.count(c)
@@ -172,7 +172,7 @@ func (r *Registry) emit(c *Change) {
 		default:
 			s.lagged = true
 			r.counts.Lagged++
-			s.end()
+			s.closeLocked()
 		}
 	}
 }

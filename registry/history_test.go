@@ -9,20 +9,20 @@ import (
 )
 
 func TestTailFollowsTheRegistry(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	first, second := b.Tail(), b.Tail()
 	if first.Last != 0 || first.Changed != second.Changed {
 		t.Errorf("the tails of an empty registry are %+v and %+v", first, second)
 	}
 	a := broker{cluster: "c", name: "a", addr: "@A"}
-	b.must(a, "k")
+	b.mustRegister(a, "k")
 	select {
 	case <-first.Changed:
 	default:
 		t.Error("readers are not told of a change")
 	}
 	a.version++
-	b.must(a, "k")
+	b.mustRegister(a, "k")
 	if tail := b.Tail(); tail.Last != 1 || tail.Snapshot != b.Snapshot() {
 		t.Errorf("after an invisible change, the tail is %+v", tail)
 	}
@@ -40,10 +40,10 @@ func TestTailFollowsTheRegistry(t *testing.T) {
 func TestOnlyStepsAreCompacted(t *testing.T) {
 	var h history
 	h.add(&Change{Revision: 1})
-	for range historyChanges {
+	for range maxHistoryChanges {
 		h.add(&Change{Revision: 1})
 	}
-	if len(h.changes) != historyChanges || h.compacted != 0 {
+	if len(h.changes) != maxHistoryChanges || h.compacted != 0 {
 		t.Errorf("%d changes, compacted up to %d", len(h.changes), h.compacted)
 	}
 }
@@ -73,8 +73,8 @@ func TestFollowReportsLostChangesAndGoesOn(t *testing.T) {
 }
 
 func TestChangeHasThePlacementsOfItsBrokers(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	b.Release(b.conn("k"), Cause{})
 	changes, _ := b.History()
 	for i, want := range []Placement{{After: "c"}, {Before: "c"}} {
@@ -88,41 +88,41 @@ func TestChangeHasThePlacementsOfItsBrokers(t *testing.T) {
 }
 
 func TestCountsOfMovesAndRemovals(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	a := broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}
 	a.change = func(reg *Registration) { reg.Mappings = []*Mapping{{Topic: "T", Broker: "a"}} }
-	b.must(a, "k1")
+	b.mustRegister(a, "k1")
 	if got := b.Counts().Topics[OpCreated]; got != 2 {
 		t.Errorf("%d topics were created, want 2", got)
 	}
 	if got := b.Counts().Topics[OpChanged]; got != 0 {
 		t.Errorf("%d mappings count as changed topics", got)
 	}
-	b.must(broker{cluster: "c", name: "a", addr: "@A", acting: ActingOff}, "k1") // changes, but stays
-	b.must(broker{cluster: "c", name: "a", addr: "@B"}, "k2")                    // takes the id
-	b.must(broker{cluster: "c", name: "a", addr: "@C", id: 1}, "k3")
-	b.must(broker{cluster: "c", name: "a", addr: "@C"}, "k3") // leaves its id, and takes the other
-	b.must(broker{cluster: "c", name: "b", addr: "@C"}, "k3") // leaves its name
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", acting: ActingOff}, "k1") // changes, but stays
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@B"}, "k2")                    // takes the id
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@C", id: 1}, "k3")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@C"}, "k3") // leaves its id, and takes the other
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@C"}, "k3") // leaves its name
 	if _, err := b.Unregister("c", "b", "@C", 0, Cause{}); err != nil {
 		t.Fatal(err)
 	}
-	b.must(broker{cluster: "c", name: "d", addr: "@D"}, "k4")
+	b.mustRegister(broker{cluster: "c", name: "d", addr: "@D"}, "k4")
 	b.Release(b.conn("k4"), Cause{})
 	counts := b.Counts()
 	b.want("moves", fmt.Sprint(counts.Moves), "2")
 	b.want("removals", fmt.Sprint(counts.Removals), "map[{remoting disconnected}:1 {remoting moved}:2 {remoting unregistered}:1]")
-	if (&MemberChange{Op: OpRejected, Code: inOtherCluster}).Conflict() {
+	if (&MemberChange{Op: OpRejected, Code: codeInOtherCluster}).Conflict() {
 		t.Error("a refusal counts as a conflict")
 	}
 }
 
 func TestEqualChangesOfTopicsAreReportedTogether(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	var topics strings.Builder
 	for i := range 100 {
 		fmt.Fprintf(&topics, "T%d:%d/1/6 ", i, i%2)
 	}
-	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: topics.String()}, "k")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: topics.String()}, "k")
 	if got := len(b.lastChange().Topics); got != 2 {
 		t.Errorf("topics of two kinds make %d entries", got)
 	}

@@ -2,9 +2,9 @@ package registry
 
 import "slices"
 
-// bind replaces the holders of a lease. Registry.mu must be held.
+// bind replaces the connections that hold a lease. key is the member's liveKey. Registry.mu must be held.
 func (r *Registry) bind(key string, l *lease, holders ...Holder) {
-	for _, h := range l.held() {
+	for _, h := range l.loadHolders() {
 		delete(r.holders[h], key)
 		if len(r.holders[h]) == 0 {
 			delete(r.holders, h)
@@ -19,25 +19,24 @@ func (r *Registry) bind(key string, l *lease, holders ...Holder) {
 	l.holders.Store(&holders)
 }
 
-// held returns the connections that hold the lease: the one over which the member registered, and
-// that of its last heartbeat if this is another one. The heartbeat may come from another program
-// whose connection ends. The member is removed when all have ended.
-func (l *lease) held() []Holder {
+// loadHolders returns up to two connections: the connection of the member's registration, then the connection of its
+// last heartbeat if that differs. Both are kept because another program may send a heartbeat and then disconnect.
+// The member is removed when all its connections have closed.
+func (l *lease) loadHolders() []Holder {
 	if p := l.holders.Load(); p != nil {
 		return *p
 	}
 	return nil
 }
 
-// heldBy reports whether the last heartbeat came over h.
-func (l *lease) heldBy(h Holder) bool {
-	held := l.held()
-	return len(held) > 0 && held[len(held)-1] == h
+// isLatestHolder reports whether the last heartbeat or registration came over h.
+func (l *lease) isLatestHolder(h Holder) bool {
+	holders := l.loadHolders()
+	return len(holders) > 0 && holders[len(holders)-1] == h
 }
 
-// heldWithout returns the holders except h.
-func (l *lease) heldWithout(h Holder) []Holder {
-	return slices.DeleteFunc(slices.Clone(l.held()), func(x Holder) bool { return x == h })
+func (l *lease) holdersExcept(h Holder) []Holder {
+	return slices.DeleteFunc(slices.Clone(l.loadHolders()), func(x Holder) bool { return x == h })
 }
 
 // Holds reports whether a member is registered over h.

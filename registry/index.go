@@ -13,60 +13,59 @@ var seed = maphash.MakeSeed()
 func hashString(s string) uint64 { return maphash.String(seed, s) }
 func hashBytes(b []byte) uint64  { return maphash.Bytes(seed, b) }
 
-// keyed is a value in an index: a pointer with a name and its hash.
+// keyed is a value that an index can store: a pointer to something that knows its key and the key's hash.
 type keyed interface {
 	comparable
 	key() string
 	hash() uint64
 }
 
-// owner identifies the nodes that a draft has copied and may change in place. It must not have
-// size zero, so that pointers to it differ.
-type owner struct{ _ byte }
+// editToken identifies one writer. A node that carries a writer's token is that writer's private copy, and may be
+// changed in place. The type must not have size zero, or pointers to different tokens could be equal.
+type editToken struct{ _ byte }
 
 const (
 	levelBits = 6
 	levelMask = 1<<levelBits - 1
-	// maxShift is the last level with hash bits. Nodes below it are plain lists of names with
-	// equal hashes.
+	// maxShift is the shift of the deepest level that still has hash bits to use. Deeper nodes are plain lists of
+	// values whose hashes collide.
 	maxShift = 60
 )
 
-// index is a persistent hash trie. Copying it is cheap, and a change copies only the path to the
-// changed value, so old versions remain readable without a lock. Writers pass the owner of their
-// draft. The zero value is empty.
+// index is a persistent hash trie. Copying it is cheap, and a change copies only the path to the changed value, so
+// old versions remain readable without a lock. Writers pass their editToken. The zero value is empty.
 type index[V keyed] struct {
 	root *node[V]
 	n    int
 }
 
-// node is one level with 64 places, each of which is empty, a value or another node.
+// node is a trie node with 64 slots. Each slot is empty, or holds a value or a child node.
 type node[V keyed] struct {
-	own       *owner
-	valueBits uint64 // places with a value; vals has the values in this order
-	kidBits   uint64 // places with a node; kids has the nodes in this order
+	token     *editToken
+	valueBits uint64 // bitmap of the slots with a value; vals is in slot order
+	childBits uint64 // bitmap of the slots with a child; children is in slot order
 	vals      []V
-	kids      []*node[V]
+	children  []*node[V]
 }
 
-// indexOf returns an index of values. If a name comes twice the later one counts.
-func indexOf[V keyed](values []V) (x index[V]) {
-	own := new(owner)
+// newIndex returns an index of values. If two values have the same key, the later value wins.
+func newIndex[V keyed](values []V) (x index[V]) {
+	token := new(editToken)
 	for _, v := range values {
-		x.put(v, own)
+		x.put(v, token)
 	}
 	return x
 }
 
 func (x index[V]) len() int { return x.n }
 
-// get returns the value named k, or the zero V.
+// get returns the value with the key k, or the zero V.
 func (x index[V]) get(k string) V { return find(x.root, hashString(k), k) }
 
-// getHashed is get for a known hash.
+// getHashed is like get, for a key whose hash is already known.
 func (x index[V]) getHashed(k string, h uint64) V { return find(x.root, h, k) }
 
-// getBytes is get for a name in a byte slice. It does not allocate.
+// getBytes is like get, for a key in a byte slice. It does not allocate.
 func (x index[V]) getBytes(k []byte) V { return find(x.root, hashBytes(k), k) }
 
 func find[V keyed, K string | []byte](n *node[V], h uint64, k K) (v V) {
@@ -86,35 +85,35 @@ func find[V keyed, K string | []byte](n *node[V], h uint64, k K) (v V) {
 			}
 			return v
 		}
-		if n.kidBits&bit == 0 {
+		if n.childBits&bit == 0 {
 			return v
 		}
-		n = n.kids[bits.OnesCount64(n.kidBits&(bit-1))]
+		n = n.children[bits.OnesCount64(n.childBits&(bit-1))]
 	}
 	return v
 }
 
-// put stores v, copying nodes that o does not own.
-func (x *index[V]) put(v V, o *owner) {
+// put stores v. It copies each node on the path that does not carry token.
+func (x *index[V]) put(v V, token *editToken) {
 	if x.root == nil {
-		x.root = &node[V]{own: o}
+		x.root = &node[V]{token: token}
 	}
 	var added bool
-	x.root, added = x.root.put(v, v.hash(), 0, o)
+	x.root, added = x.root.put(v, v.hash(), 0, token)
 	if added {
 		x.n++
 	}
 }
 
-// del removes the value named k.
-func (x *index[V]) del(k string, o *owner) { x.remove(k, hashString(k), o) }
+// del removes the value with the key k.
+func (x *index[V]) del(k string, token *editToken) { x.delHashed(k, hashString(k), token) }
 
-func (x *index[V]) remove(k string, h uint64, o *owner) {
+func (x *index[V]) delHashed(k string, h uint64, token *editToken) {
 	if x.root == nil {
 		return
 	}
-	var gone bool
-	if x.root, gone = x.root.del(k, h, 0, o); gone {
+	var deleted bool
+	if x.root, deleted = x.root.del(k, h, 0, token); deleted {
 		x.n--
 	}
 	if x.n == 0 {
@@ -137,7 +136,7 @@ func (n *node[V]) each(yield func(V) bool) bool {
 			return false
 		}
 	}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		if !k.each(yield) {
 			return false
 		}
@@ -145,16 +144,16 @@ func (n *node[V]) each(yield func(V) bool) bool {
 	return true
 }
 
-// writable returns n if o owns it, else a copy owned by o.
-func (n *node[V]) writable(o *owner) *node[V] {
-	if n.own == o {
+// writable returns n if n carries token, and otherwise a copy of n that does.
+func (n *node[V]) writable(token *editToken) *node[V] {
+	if n.token == token {
 		return n
 	}
-	return &node[V]{own: o, valueBits: n.valueBits, kidBits: n.kidBits, vals: slices.Clone(n.vals), kids: slices.Clone(n.kids)}
+	return &node[V]{token: token, valueBits: n.valueBits, childBits: n.childBits, vals: slices.Clone(n.vals), children: slices.Clone(n.children)}
 }
 
-func (n *node[V]) put(v V, h uint64, shift uint, o *owner) (*node[V], bool) {
-	n = n.writable(o)
+func (n *node[V]) put(v V, h uint64, shift uint, token *editToken) (*node[V], bool) {
+	n = n.writable(token)
 	if shift > maxShift {
 		for i, c := range n.vals {
 			if c.key() == v.key() {
@@ -174,19 +173,19 @@ func (n *node[V]) put(v V, h uint64, shift uint, o *owner) (*node[V], bool) {
 			n.vals[at] = v
 			return n, false
 		}
-		// Two names have the same place: move both one level down.
-		kid := &node[V]{own: o}
-		kid, _ = kid.put(old, old.hash(), shift+levelBits, o)
-		kid, _ = kid.put(v, h, shift+levelBits, o)
+		// Two keys need the same slot: move both values into a new child.
+		child := &node[V]{token: token}
+		child, _ = child.put(old, old.hash(), shift+levelBits, token)
+		child, _ = child.put(v, h, shift+levelBits, token)
 		n.vals = slices.Delete(n.vals, at, at+1)
 		n.valueBits &^= bit
-		n.kids = slices.Insert(n.kids, bits.OnesCount64(n.kidBits&(bit-1)), kid)
-		n.kidBits |= bit
+		n.children = slices.Insert(n.children, bits.OnesCount64(n.childBits&(bit-1)), child)
+		n.childBits |= bit
 		return n, true
-	case n.kidBits&bit != 0:
-		k := bits.OnesCount64(n.kidBits & (bit - 1))
-		kid, added := n.kids[k].put(v, h, shift+levelBits, o)
-		n.kids[k] = kid
+	case n.childBits&bit != 0:
+		k := bits.OnesCount64(n.childBits & (bit - 1))
+		child, added := n.children[k].put(v, h, shift+levelBits, token)
+		n.children[k] = child
 		return n, added
 	}
 	n.vals = slices.Insert(n.vals, at, v)
@@ -194,13 +193,13 @@ func (n *node[V]) put(v V, h uint64, shift uint, o *owner) (*node[V], bool) {
 	return n, true
 }
 
-func (n *node[V]) del(k string, h uint64, shift uint, o *owner) (*node[V], bool) {
+func (n *node[V]) del(k string, h uint64, shift uint, token *editToken) (*node[V], bool) {
 	if shift > maxShift {
 		at := slices.IndexFunc(n.vals, func(c V) bool { return c.key() == k })
 		if at < 0 {
 			return n, false
 		}
-		n = n.writable(o)
+		n = n.writable(token)
 		n.vals = slices.Delete(n.vals, at, at+1)
 		return n, true
 	}
@@ -210,32 +209,32 @@ func (n *node[V]) del(k string, h uint64, shift uint, o *owner) (*node[V], bool)
 		if n.vals[at].key() != k {
 			return n, false
 		}
-		n = n.writable(o)
+		n = n.writable(token)
 		n.vals = slices.Delete(n.vals, at, at+1)
 		n.valueBits &^= bit
 		return n, true
 	}
-	if n.kidBits&bit == 0 {
+	if n.childBits&bit == 0 {
 		return n, false
 	}
-	at := bits.OnesCount64(n.kidBits & (bit - 1))
-	kid, gone := n.kids[at].del(k, h, shift+levelBits, o)
-	if !gone {
+	at := bits.OnesCount64(n.childBits & (bit - 1))
+	child, deleted := n.children[at].del(k, h, shift+levelBits, token)
+	if !deleted {
 		return n, false
 	}
-	n = n.writable(o)
-	n.setKid(at, bit, kid)
+	n = n.writable(token)
+	n.setChild(at, bit, child)
 	return n, true
 }
 
-// setKid stores a new version of a child node.
-func (n *node[V]) setKid(at int, bit uint64, kid *node[V]) {
-	n.kids[at] = kid
-	if len(kid.kids) == 0 && len(kid.vals) == 1 {
-		// Replace a node that has only one value with the value, so that none ever becomes empty.
-		n.kids = slices.Delete(n.kids, at, at+1)
-		n.kidBits &^= bit
-		n.vals = slices.Insert(n.vals, bits.OnesCount64(n.valueBits&(bit-1)), kid.vals[0])
+// setChild stores a new version of a child node.
+func (n *node[V]) setChild(at int, bit uint64, child *node[V]) {
+	n.children[at] = child
+	if len(child.children) == 0 && len(child.vals) == 1 {
+		// Replace a child that has only one value with that value, so that no child ever becomes empty.
+		n.children = slices.Delete(n.children, at, at+1)
+		n.childBits &^= bit
+		n.vals = slices.Insert(n.vals, bits.OnesCount64(n.valueBits&(bit-1)), child.vals[0])
 		n.valueBits |= bit
 	}
 }

@@ -46,12 +46,12 @@ func TestIndexAgainstMap(t *testing.T) {
 		var versions []version
 		x, m := index[*item]{}, map[string]*item{}
 		for range rapid.IntRange(1, 8).Draw(t, "drafts") {
-			o := new(owner)
+			o := new(editToken)
 			for n := range rapid.IntRange(1, 60).Draw(t, "changes") {
 				k := rapid.SampledFrom(keys).Draw(t, "key")
 				switch rapid.IntRange(0, 3).Draw(t, "what") {
 				case 0:
-					x.remove(k, hash(k), o)
+					x.delHashed(k, hash(k), o)
 					delete(m, k)
 				default:
 					v := &item{k, hash(k), n}
@@ -65,9 +65,9 @@ func TestIndexAgainstMap(t *testing.T) {
 			}
 		}
 		// After removing everything the index equals a new one.
-		o := new(owner)
+		o := new(editToken)
 		for _, k := range keys {
-			x.remove(k, hash(k), o)
+			x.delHashed(k, hash(k), o)
 		}
 		if x.root != nil || x.len() != 0 {
 			t.Fatalf("emptied, but %d values and root %v", x.len(), x.root)
@@ -105,15 +105,15 @@ func sameIndex(t *rapid.T, what string, x index[*item], m map[string]*item, keys
 // that differs from its bits, or an unnecessary node below the root.
 func wellFormed[V keyed](n *node[V], shift uint, root bool) error {
 	if shift > maxShift {
-		if n.valueBits|n.kidBits != 0 || len(n.kids) > 0 || len(n.vals) < 2 && !root {
-			return fmt.Errorf("a list of equal hashes with %d values and %d nodes", len(n.vals), len(n.kids))
+		if n.valueBits|n.childBits != 0 || len(n.children) > 0 || len(n.vals) < 2 && !root {
+			return fmt.Errorf("a list of equal hashes with %d values and %d nodes", len(n.vals), len(n.children))
 		}
 		return nil
 	}
-	if n.valueBits&n.kidBits != 0 || bits.OnesCount64(n.valueBits) != len(n.vals) || bits.OnesCount64(n.kidBits) != len(n.kids) {
-		return fmt.Errorf("places %x and %x for %d values and %d nodes", n.valueBits, n.kidBits, len(n.vals), len(n.kids))
+	if n.valueBits&n.childBits != 0 || bits.OnesCount64(n.valueBits) != len(n.vals) || bits.OnesCount64(n.childBits) != len(n.children) {
+		return fmt.Errorf("places %x and %x for %d values and %d nodes", n.valueBits, n.childBits, len(n.vals), len(n.children))
 	}
-	if !root && len(n.kids) == 0 && len(n.vals) < 2 {
+	if !root && len(n.children) == 0 && len(n.vals) < 2 {
 		return fmt.Errorf("a node with %d values at %d", len(n.vals), shift)
 	}
 	for _, v := range n.vals {
@@ -121,7 +121,7 @@ func wellFormed[V keyed](n *node[V], shift uint, root bool) error {
 			return fmt.Errorf("%s stands in a foreign place", v.key())
 		}
 	}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		if err := wellFormed(k, shift+levelBits, false); err != nil {
 			return err
 		}
@@ -131,7 +131,7 @@ func wellFormed[V keyed](n *node[V], shift uint, root bool) error {
 
 // TestIndexStopsYielding breaks out of a loop over an index.
 func TestIndexStopsYielding(t *testing.T) {
-	x, o := index[*item]{}, new(owner)
+	x, o := index[*item]{}, new(editToken)
 	for i := range 300 {
 		k := fmt.Sprint(i)
 		x.put(&item{k: k, h: hashString(k)}, o)
@@ -151,14 +151,14 @@ func TestIndexStopsYielding(t *testing.T) {
 
 // TestIndexSharesWhatDoesNotChange counts the nodes that one change copies.
 func TestIndexSharesWhatDoesNotChange(t *testing.T) {
-	x, o := index[*item]{}, new(owner)
+	x, o := index[*item]{}, new(editToken)
 	for i := range 100_000 {
 		k := fmt.Sprint(i)
 		x.put(&item{k: k, h: hashString(k)}, o)
 	}
 	before := nodes(x.root, nil)
 	y := x
-	y.put(&item{k: "7", h: hashString("7"), n: 1}, new(owner))
+	y.put(&item{k: "7", h: hashString("7"), n: 1}, new(editToken))
 	fresh := 0
 	for n := range nodes(y.root, nil) {
 		if _, shared := before[n]; !shared {
@@ -178,7 +178,7 @@ func nodes[V keyed](n *node[V], to map[*node[V]]struct{}) map[*node[V]]struct{} 
 		to = make(map[*node[V]]struct{})
 	}
 	to[n] = struct{}{}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		nodes(k, to)
 	}
 	return to
@@ -187,7 +187,7 @@ func nodes[V keyed](n *node[V], to map[*node[V]]struct{}) map[*node[V]]struct{} 
 // TestNamesThatLookAlike registers topics and brokers with names that would be equal if keys
 // were joined without care.
 func TestNamesThatLookAlike(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	names := []string{"", "\x00", "a", "a\x00", "a\x00b", "%RETRY%g", "%retry%g", "ä", "a\u0308", "\xff", "T\nU"}
 	st := Topics{}
 	for _, n := range names {
@@ -210,7 +210,7 @@ func TestNamesThatLookAlike(t *testing.T) {
 }
 
 func TestIndexChangesTheNodesOfItsOwnerInPlace(t *testing.T) {
-	x, o, v := index[*item]{}, new(owner), &item{k: "k"}
+	x, o, v := index[*item]{}, new(editToken), &item{k: "k"}
 	if n := testing.AllocsPerRun(10, func() { x.put(v, o) }); n != 0 {
 		t.Errorf("replacing a value makes %v allocations", n)
 	}

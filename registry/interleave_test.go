@@ -8,52 +8,54 @@ import (
 	"time"
 )
 
-// deed is an event in the life of a broker; the test runs the events in every order.
-type deed struct {
-	name string
-	do   func(*bed)
-	is   func(*fate)
+// brokerEvent is an event in the life of a broker; the test runs the events in every order.
+type brokerEvent struct {
+	name           string
+	do             func(*fixture)
+	updateExpected func(*expectedState)
 }
 
-// fate is the expected state of broker a: the address in its place, and the connection of each
+// expectedState is the expected state of broker a: the address of its master, and the connection of each
 // address ("-" if not registered).
-type fate struct {
-	place string
-	conn  map[string]string
+type expectedState struct {
+	masterAddr string
+	conn       map[string]string
 	// earlier has, by address, the open connection of the registration, if the last heartbeat
 	// came over another one.
 	earlier map[string]string
 }
 
-func (f *fate) gone(addr string) {
+func (f *expectedState) remove(addr string) {
 	f.conn[addr] = "-"
 	delete(f.earlier, addr)
-	if f.place == addr {
-		f.place = ""
+	if f.masterAddr == addr {
+		f.masterAddr = ""
 	}
 }
 
-func registers(addr, conn string) deed {
-	return deed{
+func registers(addr, conn string) brokerEvent {
+	return brokerEvent{
 		addr + " registers over " + conn,
-		func(b *bed) { b.must(broker{cluster: "c1", name: "a", addr: addr, version: 1, topics: "T U"}, conn) },
-		func(f *fate) {
-			f.place, f.conn[addr] = addr, conn
+		func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: addr, version: 1, topics: "T U"}, conn)
+		},
+		func(f *expectedState) {
+			f.masterAddr, f.conn[addr] = addr, conn
 			delete(f.earlier, addr)
 		},
 	}
 }
 
-func closes(conn string) deed {
-	return deed{
+func closes(conn string) brokerEvent {
+	return brokerEvent{
 		conn + " closes",
-		func(b *bed) { b.Release(b.conn(conn), Cause{Action: "close"}) },
-		func(f *fate) {
+		func(b *fixture) { b.Release(b.conn(conn), Cause{Action: "close"}) },
+		func(f *expectedState) {
 			for addr, c := range f.conn {
 				earlier := f.earlier[addr]
 				switch {
 				case c == conn && earlier == "":
-					f.gone(addr)
+					f.remove(addr)
 				case c == conn:
 					f.conn[addr] = earlier
 					delete(f.earlier, addr)
@@ -65,11 +67,11 @@ func closes(conn string) deed {
 	}
 }
 
-func beats(addr, conn string) deed {
-	return deed{
+func sendsHeartbeat(addr, conn string) brokerEvent {
+	return brokerEvent{
 		addr + " is heard of over " + conn,
-		func(b *bed) { b.Heartbeat("c1", addr, "a", b.conn(conn)) },
-		func(f *fate) {
+		func(b *fixture) { b.Heartbeat("c1", addr, "a", b.conn(conn)) },
+		func(f *expectedState) {
 			was := f.conn[addr]
 			if was == "-" || was == conn {
 				return
@@ -85,37 +87,37 @@ func beats(addr, conn string) deed {
 	}
 }
 
-func leaves(addr string) deed {
-	return deed{
+func unregisters(addr string) brokerEvent {
+	return brokerEvent{
 		addr + " unregisters",
-		func(b *bed) { b.Unregister("c1", "a", addr, 0, Cause{Action: "unregister"}) },
-		func(f *fate) { f.gone(addr) },
+		func(b *fixture) { b.Unregister("c1", "a", addr, 0, Cause{Action: "unregister"}) },
+		func(f *expectedState) { f.remove(addr) },
 	}
 }
 
 // fallsSilent lets all members expire: there is no heartbeat for longer than the timeout.
-var fallsSilent = deed{
+var fallsSilent = brokerEvent{
 	"all fall silent",
-	func(b *bed) { b.pass(DefaultTimeout + sweepEvery) },
-	func(f *fate) {
+	func(b *fixture) { b.advanceAndSweep(DefaultTimeout + sweepEvery) },
+	func(f *expectedState) {
 		for addr := range f.conn {
-			f.gone(addr)
+			f.remove(addr)
 		}
 	},
 }
 
 // permute calls f with every order of the events.
-func permute(deeds []deed, f func([]deed)) {
+func permute(events []brokerEvent, f func([]brokerEvent)) {
 	var rec func(int)
 	rec = func(n int) {
-		if n == len(deeds) {
-			f(deeds)
+		if n == len(events) {
+			f(events)
 			return
 		}
-		for i := n; i < len(deeds); i++ {
-			deeds[n], deeds[i] = deeds[i], deeds[n]
+		for i := n; i < len(events); i++ {
+			events[n], events[i] = events[i], events[n]
 			rec(n + 1)
-			deeds[n], deeds[i] = deeds[i], deeds[n]
+			events[n], events[i] = events[i], events[n]
 		}
 	}
 	rec(0)
@@ -128,29 +130,29 @@ func TestEveryOrderOfCleanUps(t *testing.T) {
 		t.Skip("it plays 15,120 orders")
 	}
 	for _, x := range []struct {
-		name  string
-		deeds []deed
+		name   string
+		events []brokerEvent
 	}{
-		{"one broker over three connections", []deed{
-			registers("@A", "k1"), registers("@A", "k2"), beats("@A", "k3"),
-			closes("k1"), closes("k2"), leaves("@A"), fallsSilent,
+		{"one broker over three connections", []brokerEvent{
+			registers("@A", "k1"), registers("@A", "k2"), sendsHeartbeat("@A", "k3"),
+			closes("k1"), closes("k2"), unregisters("@A"), fallsSilent,
 		}},
-		{"a broker and its successor", []deed{
+		{"a broker and its successor", []brokerEvent{
 			registers("@A", "k1"), registers("@B", "k2"), closes("k1"), closes("k2"),
-			leaves("@A"), beats("@A", "k3"), closes("k3"),
+			unregisters("@A"), sendsHeartbeat("@A", "k3"), closes("k3"),
 		}},
-		{"a successor on the same connection", []deed{
-			registers("@A", "k1"), registers("@B", "k1"), closes("k1"), leaves("@A"),
-			beats("@B", "k2"), fallsSilent, registers("@A", "k2"),
+		{"a successor on the same connection", []brokerEvent{
+			registers("@A", "k1"), registers("@B", "k1"), closes("k1"), unregisters("@A"),
+			sendsHeartbeat("@B", "k2"), fallsSilent, registers("@A", "k2"),
 		}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			orders := 0
-			permute(slices.Clone(x.deeds), func(order []deed) {
+			permute(slices.Clone(x.events), func(order []brokerEvent) {
 				orders++
-				b := live(t, makeBed(t, Options{}), &fate{conn: map[string]string{"@A": "-"}}, order)
-				if orders%9 == 0 { // it takes longer than the deeds
-					check(t, b.Registry)
+				b := runEvents(t, newUncheckedFixture(t, Options{}), &expectedState{conn: map[string]string{"@A": "-"}}, order)
+				if orders%9 == 0 { // it takes longer than the events
+					checkInvariants(t, b.Registry)
 				}
 			})
 			if orders != 5040 {
@@ -160,26 +162,26 @@ func TestEveryOrderOfCleanUps(t *testing.T) {
 	}
 }
 
-// live runs the events and checks the state after each.
-func live(t *testing.T, b *bed, f *fate, order []deed) *bed {
+// runEvents runs the events and checks the state after each.
+func runEvents(t *testing.T, b *fixture, f *expectedState, order []brokerEvent) *fixture {
 	f.conn["@B"], f.earlier = "-", map[string]string{}
 	for i, d := range order {
 		d.do(b)
-		d.is(f)
+		d.updateExpected(f)
 		want := ""
-		if f.place != "" {
-			want = "0=" + f.place
+		if f.masterAddr != "" {
+			want = "0=" + f.masterAddr
 		}
 		_, err := b.Snapshot().Route([]byte("T"))
 		if got := b.addrs("a"); got != want {
-			t.Fatalf("%s: the group is %q, want %q", story(order, i), got, want)
+			t.Fatalf("%s: the group is %q, want %q", describeEvents(order, i), got, want)
 		}
 		if found := err == nil; found != (want != "") {
-			t.Fatalf("%s: a route is found: %v, want %v (%v)", story(order, i), found, want != "", err)
+			t.Fatalf("%s: a route is found: %v, want %v (%v)", describeEvents(order, i), found, want != "", err)
 		}
 		for addr, c := range f.conn {
 			if got := connOf(b.Snapshot().Live("c1", addr)); got != c {
-				t.Fatalf("%s: %s lives by %q, not %q", story(order, i), addr, got, c)
+				t.Fatalf("%s: %s lives by %q, not %q", describeEvents(order, i), addr, got, c)
 			}
 		}
 	}
@@ -190,13 +192,13 @@ func connOf(l *Live) string {
 	if l == nil {
 		return "-"
 	}
-	if held := l.lease.held(); len(held) > 0 {
+	if held := l.lease.loadHolders(); len(held) > 0 {
 		return held[len(held)-1].(*conn).name
 	}
 	return ""
 }
 
-func story(order []deed, last int) string {
+func describeEvents(order []brokerEvent, last int) string {
 	out := make([]string, last+1)
 	for i, d := range order[:last+1] {
 		out[i] = d.name
@@ -208,8 +210,8 @@ func story(order []deed, last int) string {
 // either the member stays, or the heartbeat is answered that it is unknown.
 func TestExpiryAndHeartbeatAtOnce(t *testing.T) {
 	for i := range 300 {
-		b := makeBed(t, Options{})
-		b.must(broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}, "k1")
+		b := newUncheckedFixture(t, Options{})
+		b.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}, "k1")
 		for range 24 {
 			b.clock.advance(sweepEvery)
 			b.Sweep(sweepEvery, Cause{})
@@ -223,20 +225,20 @@ func TestExpiryAndHeartbeatAtOnce(t *testing.T) {
 		if there := b.addrs("a") != ""; <-known != there || there == (len(s.Expired) == 1) {
 			t.Fatalf("round %d: expired %v, group %q", i, s.Expired, b.addrs("a"))
 		}
-		check(t, b.Registry)
+		checkInvariants(t, b.Registry)
 	}
 }
 
 // TestRegistrationOverridesDecidedExpiry registers a member whose lease has expired before a
 // sweep has removed it: it stays the same member.
 func TestRegistrationOverridesDecidedExpiry(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	a := broker{cluster: "c1", name: "a", addr: "@A", version: 1, topics: "T U"}
-	b.must(a, "k1")
-	b.pass(DefaultTimeout)
+	b.mustRegister(a, "k1")
+	b.advanceAndSweep(DefaultTimeout)
 	b.clock.advance(time.Second)
 	before := b.Snapshot()
-	if res := b.must(a, "k2"); res.Created || res.Changed {
+	if res := b.mustRegister(a, "k2"); res.Created || res.Changed {
 		t.Errorf("it is created: %v, changed: %v", res.Created, res.Changed)
 	}
 	b.clock.advance(4 * time.Second)
@@ -253,14 +255,14 @@ func TestRegistrationOverridesDecidedExpiry(t *testing.T) {
 // TestManyLeaveTogether removes half of the brokers, one by one: the topics of the others
 // stay, and the cost depends only on the removed broker.
 func TestManyLeaveTogether(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	const brokers, topics = 40, 200
 	list := make([]string, topics)
 	for i := range list {
 		list[i] = fmt.Sprintf("T%d", i)
 	}
 	for i := range brokers {
-		b.must(broker{
+		b.mustRegister(broker{
 			cluster: "c1", name: fmt.Sprintf("b%02d", i), addr: fmt.Sprintf("@%d", i), version: 1,
 			topics: strings.Join(list, " ") + fmt.Sprintf(" own%d", i),
 		}, fmt.Sprintf("k%d", i))

@@ -8,7 +8,7 @@ import (
 // OrderNamespace is the namespace with the order configuration of topics.
 const OrderNamespace = "ORDER_TOPIC_CONFIG"
 
-// KV is the key-value table: namespace, key, value. Namespaces may be empty.
+// KV is the key-value table, indexed by namespace and then by key. A namespace may have no keys.
 type KV map[string]map[string]string
 
 // KVEntry is a value and the revision of its last change.
@@ -19,34 +19,34 @@ type KVEntry struct {
 
 // kvTable is immutable. A change copies the outer map and one namespace.
 type kvTable struct {
-	spaces map[string]map[string]KVEntry
-	order  *OrderConfig // nil if there is none
+	namespaces map[string]map[string]KVEntry
+	order      *OrderConfig // nil if OrderNamespace does not exist
 }
 
-// OrderConfig is the order configuration of all topics, which every registration returns. It is
+// OrderConfig is the order configuration of all topics, which brokers get in response to a registration. It is
 // shared and must not be changed.
 type OrderConfig struct {
 	Topics map[string]string
 	Memo   Memo
 }
 
-// set sets a namespace of a new table.
-func (t *kvTable) set(ns string, m map[string]KVEntry) {
-	t.spaces[ns] = m
+// setNamespace stores a namespace. The table must not have been published yet.
+func (t *kvTable) setNamespace(ns string, m map[string]KVEntry) {
+	t.namespaces[ns] = m
 	if ns == OrderNamespace {
 		t.order = &OrderConfig{Topics: Values(m)}
 	}
 }
 
-func (t *kvTable) plain() KV {
-	out := make(KV, len(t.spaces))
-	for ns, m := range t.spaces {
+func (t *kvTable) toKV() KV {
+	out := make(KV, len(t.namespaces))
+	for ns, m := range t.namespaces {
 		out[ns] = Values(m)
 	}
 	return out
 }
 
-// Values returns the values of a namespace.
+// Values returns the keys and values of a namespace without their revisions.
 func Values(m map[string]KVEntry) map[string]string {
 	out := make(map[string]string, len(m))
 	for k, e := range m {
@@ -55,29 +55,29 @@ func Values(m map[string]KVEntry) map[string]string {
 	return out
 }
 
-// with returns a copy after a change. The namespace is created if necessary.
-func (t *kvTable) with(ch KVChange, revision uint64) *kvTable {
-	n := &kvTable{spaces: maps.Clone(t.spaces), order: t.order}
+// withChange returns a copy of the table with ch applied. The namespace is created if necessary.
+func (t *kvTable) withChange(ch KVChange, revision uint64) *kvTable {
+	n := &kvTable{namespaces: maps.Clone(t.namespaces), order: t.order}
 	m := make(map[string]KVEntry)
-	maps.Copy(m, t.spaces[ch.Namespace])
+	maps.Copy(m, t.namespaces[ch.Namespace])
 	if ch.Op == OpDeleted {
 		delete(m, ch.Key)
 	} else {
 		m[ch.Key] = KVEntry{Value: ch.After, Revision: revision}
 	}
-	n.set(ch.Namespace, m)
+	n.setNamespace(ch.Namespace, m)
 	return n
 }
 
 // KV returns a value, and whether the key exists.
 func (s *Snapshot) KV(ns, key string) (KVEntry, bool) {
-	e, ok := s.kv.spaces[ns][key]
+	e, ok := s.kv.namespaces[ns][key]
 	return e, ok
 }
 
 // KVNamespace returns a copy of a namespace, or NotFound.
 func (s *Snapshot) KVNamespace(ns string) (map[string]KVEntry, error) {
-	m, ok := s.kv.spaces[ns]
+	m, ok := s.kv.namespaces[ns]
 	if !ok {
 		return nil, &Error{Kind: NotFound, Code: "kv-not-found", Message: "no such namespace"}
 	}
@@ -85,10 +85,10 @@ func (s *Snapshot) KVNamespace(ns string) (map[string]KVEntry, error) {
 }
 
 // KVNamespaces returns the sorted names of all namespaces.
-func (s *Snapshot) KVNamespaces() []string { return slices.Sorted(maps.Keys(s.kv.spaces)) }
+func (s *Snapshot) KVNamespaces() []string { return slices.Sorted(maps.Keys(s.kv.namespaces)) }
 
 // AllKV returns a copy of the whole table.
-func (s *Snapshot) AllKV() KV { return s.kv.plain() }
+func (s *Snapshot) AllKV() KV { return s.kv.toKV() }
 
 // KVCondition is a condition for changing a key. The zero value always holds.
 type KVCondition struct {
@@ -99,9 +99,9 @@ type KVCondition struct {
 	Revision *uint64
 }
 
-// Holds reports whether the condition holds for a key with the entry e, or without one.
-func (c KVCondition) Holds(e KVEntry, set bool) bool {
-	return !(c.Absent && set || c.Present && !set) && (c.Revision == nil || set && e.Revision == *c.Revision)
+// Holds reports whether a key meets the condition. e is the key's entry, if the key exists.
+func (c KVCondition) Holds(e KVEntry, exists bool) bool {
+	return !(c.Absent && exists || c.Present && !exists) && (c.Revision == nil || exists && e.Revision == *c.Revision)
 }
 
 // PutKV sets a key. The table is saved before the change becomes visible; if that fails, the
@@ -115,44 +115,44 @@ func (r *Registry) PutKV(ns, key, value string, when KVCondition, cause Cause) (
 	if key == "" {
 		return e, false, InvalidField("key", "must be given")
 	}
-	e, was, err := r.changeKV(KVChange{Op: OpCreated, Namespace: ns, Key: key, After: value}, when, cause)
-	return e, err == nil && !was, err
+	e, existed, err := r.changeKV(KVChange{Op: OpCreated, Namespace: ns, Key: key, After: value}, when, cause)
+	return e, err == nil && !existed, err
 }
 
-// DeleteKV deletes a key, and reports whether it existed. An empty namespace remains. Errors are
-// those of PutKV.
+// DeleteKV deletes a key, and reports whether it existed. The namespace remains even if it is now empty. Like PutKV,
+// DeleteKV can fail with Unsaved or Conflict.
 func (r *Registry) DeleteKV(ns, key string, when KVCondition, cause Cause) (removed bool, err error) {
-	_, was, err := r.changeKV(KVChange{Op: OpDeleted, Namespace: ns, Key: key}, when, cause)
-	return err == nil && was, err
+	_, existed, err := r.changeKV(KVChange{Op: OpDeleted, Namespace: ns, Key: key}, when, cause)
+	return err == nil && existed, err
 }
 
-// changeKV saves and publishes a change, of which Op is OpDeleted or OpCreated. It returns the
-// current entry and whether there was one.
-func (r *Registry) changeKV(ch KVChange, when KVCondition, cause Cause) (e KVEntry, was bool, err error) {
-	r.kvMu.Lock() // the table cannot change while it is saved without mu
+// changeKV saves and publishes a change. ch.Op must be OpDeleted, or OpCreated for any put. It returns the key's
+// current entry, and whether the key existed before the call.
+func (r *Registry) changeKV(ch KVChange, when KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
+	r.kvMu.Lock() // keeps other writers of the table out while it is saved, which happens outside r.mu
 	defer r.kvMu.Unlock()
-	e, was = r.Snapshot().KV(ch.Namespace, ch.Key)
+	e, existed = r.Snapshot().KV(ch.Namespace, ch.Key)
 	switch {
-	case !when.Holds(e, was):
-		return e, was, &Error{Kind: Conflict, Code: "precondition-failed", Message: "the key has changed since it was read"}
-	case ch.Op == OpDeleted && !was, ch.Op == OpCreated && was && e.Value == ch.After:
-		return e, was, nil
-	case ch.Op == OpCreated && was:
+	case !when.Holds(e, existed):
+		return e, existed, &Error{Kind: Conflict, Code: "precondition-failed", Message: "the key has changed since it was read"}
+	case ch.Op == OpDeleted && !existed, ch.Op == OpCreated && existed && e.Value == ch.After:
+		return e, existed, nil
+	case ch.Op == OpCreated && existed:
 		ch.Op = OpChanged
 	}
 	ch.Before = e.Value
 	if r.saveKV != nil {
-		if err := r.saveKV(r.Snapshot().kv.with(ch, 0).plain()); err != nil {
-			return e, was, &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
+		if err := r.saveKV(r.Snapshot().kv.withChange(ch, 0).toKV()); err != nil {
+			return e, existed, &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
 		}
 	}
 	r.update(cause, func(d *draft) {
-		d.next.kv = d.next.kv.with(ch, d.revision())
+		d.next.kv = d.next.kv.withChange(ch, d.revision())
 		d.change.KV = append(d.change.KV, ch)
 		if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
-			d.next.routesRevision = d.revision() // no other trace of it remains
+			d.next.routesRevision = d.revision() // the topic's route changes, but a deleted key cannot carry the revision
 		}
 	})
 	e, _ = r.Snapshot().KV(ch.Namespace, ch.Key)
-	return e, was, nil
+	return e, existed, nil
 }

@@ -17,7 +17,7 @@ func TestUnsavedKeyChangesNothing(t *testing.T) {
 	full := errors.New("no space left")
 	var fail error
 	var disk KV
-	b := makeBed(t, Options{KV: KV{"N": {"k": "old"}}, SaveKV: func(kv KV) error {
+	b := newUncheckedFixture(t, Options{KV: KV{"N": {"k": "old"}}, SaveKV: func(kv KV) error {
 		if fail == nil {
 			disk = kv
 		}
@@ -37,7 +37,7 @@ func TestUnsavedKeyChangesNothing(t *testing.T) {
 	if removed, err := b.DeleteKV("N", "k", KVCondition{}, Cause{}); KindOf(err) != Unsaved || removed {
 		t.Errorf("delete: %v, %v", removed, err)
 	}
-	if b.Snapshot() != before || len(collect(sub)) != 0 {
+	if b.Snapshot() != before || len(pendingChanges(sub)) != 0 {
 		t.Errorf("at revision %d:\n%s", b.Snapshot().Revision, b.dump())
 	}
 	fail = nil
@@ -47,21 +47,21 @@ func TestUnsavedKeyChangesNothing(t *testing.T) {
 	if want := (KV{"N": {"k": "old", "j": "x"}}); cmp.Diff(want, disk) != "" || cmp.Diff(want, b.Snapshot().AllKV()) != "" {
 		t.Errorf("on disk %v, in the registry %v", disk, b.Snapshot().AllKV())
 	}
-	check(t, b.Registry)
+	checkInvariants(t, b.Registry)
 }
 
 // TestKeyIsSavedBeforeItIsSeen checks that a new value is not visible during its save, and
 // registers a broker meanwhile.
 func TestKeyIsSavedBeforeItIsSeen(t *testing.T) {
-	var b *bed
+	var b *fixture
 	saves := 0
-	b = makeBed(t, Options{SaveKV: func(kv KV) error {
+	b = newUncheckedFixture(t, Options{SaveKV: func(kv KV) error {
 		saves++
 		if _, set := b.Snapshot().KV("N", "k"); set || kv["N"]["k"] != "v" {
 			t.Errorf("while saving %v the registry has %v", kv, b.Snapshot().AllKV())
 		}
 		// This would block for ever if saving held the writer's lock.
-		b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
+		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
 		kv["N"]["k"] = "spoilt"
 		return nil
 	}})
@@ -73,7 +73,7 @@ func TestKeyIsSavedBeforeItIsSeen(t *testing.T) {
 	if e, _ := b.Snapshot().KV("N", "k"); e.Value != "v" || e.Revision != 2 || saves != 1 {
 		t.Errorf("the key is %+v after %d saves", e, saves)
 	}
-	check(t, b.Registry)
+	checkInvariants(t, b.Registry)
 }
 
 // TestKeysPutAtOnceAreAllSaved writes concurrently: saves run one at a time, each with all
@@ -81,7 +81,7 @@ func TestKeyIsSavedBeforeItIsSeen(t *testing.T) {
 func TestKeysPutAtOnceAreAllSaved(t *testing.T) {
 	var saving atomic.Int32
 	var disk KV
-	b := makeBed(t, Options{SaveKV: func(kv KV) error {
+	b := newUncheckedFixture(t, Options{SaveKV: func(kv KV) error {
 		if saving.Add(1) != 1 {
 			t.Error("two saves at once")
 		}
@@ -120,12 +120,12 @@ func TestKeysPutAtOnceAreAllSaved(t *testing.T) {
 	if n != 8*20+1 || won.Load() != 1 || cmp.Diff(disk, b.Snapshot().AllKV()) != "" {
 		t.Errorf("%d keys on disk, %d won", n, won.Load())
 	}
-	check(t, b.Registry)
+	checkInvariants(t, b.Registry)
 }
 
 // TestKeyConditions puts and deletes keys under conditions.
 func TestKeyConditions(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	at := func(n uint64) *uint64 { return &n }
 	put := func(value string, when KVCondition) (KVEntry, error) {
 		e, _, err := b.PutKV("N", "k", value, when, Cause{})
@@ -141,7 +141,7 @@ func TestKeyConditions(t *testing.T) {
 	if old, err := put("b", KVCondition{Absent: true}); KindOf(err) != Conflict || old != e {
 		t.Errorf("put though it is there: %+v, %v", old, err)
 	}
-	b.change(1) // another key of the namespace
+	b.makeKVChanges(1) // another key of the namespace
 	if e, err = put("b", KVCondition{Revision: at(e.Revision)}); err != nil || e.Value != "b" {
 		t.Errorf("%+v, %v", e, err)
 	}
@@ -169,7 +169,7 @@ func TestKeyConditions(t *testing.T) {
 // TestKeyTableIsACopy modifies tables after passing them in or receiving them.
 func TestKeyTableIsACopy(t *testing.T) {
 	in := KV{"N": {"k": "v"}, "empty": {}}
-	b := makeBed(t, Options{KV: in})
+	b := newUncheckedFixture(t, Options{KV: in})
 	in["N"]["k"] = "spoilt"
 	s := b.Snapshot()
 	all := s.AllKV()
@@ -192,14 +192,14 @@ func TestKeyTableIsACopy(t *testing.T) {
 		t.Errorf("namespaces %s", got)
 	}
 	// A table read before a change does not have the change.
-	b.change(1)
+	b.makeKVChanges(1)
 	if maps.Equal(s.AllKV()["N"], b.Snapshot().AllKV()["N"]) {
 		t.Error("both snapshots have the same table")
 	}
 }
 
 func TestKeyWithAnEmptyValueExists(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	exists := func() string {
 		_, ok := b.Snapshot().KV("N", "k")
 		return fmt.Sprint(ok)
@@ -211,8 +211,8 @@ func TestKeyWithAnEmptyValueExists(t *testing.T) {
 }
 
 func TestBrokersGetNoOtherNamespaceAsOrderConfiguration(t *testing.T) {
-	b := makeBed(t, Options{KV: KV{"N": {"T": "value"}}})
-	if order := b.must(master, "m").Order; order != nil {
+	b := newUncheckedFixture(t, Options{KV: KV{"N": {"T": "value"}}})
+	if order := b.mustRegister(master, "m").Order; order != nil {
 		t.Errorf("it is %v", order.Topics)
 	}
 }

@@ -6,57 +6,57 @@ import (
 	"weak"
 )
 
-// layouts contains each layout once. It is guarded by Registry.mu. Weak pointers allow a layout
-// to be freed with its last topic.
-type layouts struct {
+// layoutPool interns layouts (the queues of a topic on all brokers), so that topics with equal queues share one
+// value. It is guarded by Registry.mu. Weak pointers allow a layout to be freed with its last topic.
+type layoutPool struct {
 	bySum map[uint64]weak.Pointer[layout]
-	// sweepAt is the size at which dead entries are removed: twice the number of live ones
-	// after the last time, which keeps the cost per insertion constant.
+	// sweepAt is the map size at which the entries of freed layouts are removed. It is twice the size after the
+	// previous sweep, which keeps the amortized cost of an insertion constant.
 	sweepAt int
 }
 
 const minLayoutSweep = 1024
 
-// layoutStep is the change of one broker's entry in a layout; gone means that it is removed.
-type layoutStep struct {
-	from *layout
-	q    QueueData
-	gone bool
+// layoutEdit sets or removes one broker's queues in a layout.
+type layoutEdit struct {
+	from      *layout
+	queue     QueueData
+	isRemoval bool
 }
 
-// stepped is the result of a step.
-type stepped struct {
+// editResult is the layout after a layoutEdit, and the change to report for it.
+type editResult struct {
 	to     *layout
 	change *TopicChange
 }
 
-func (ls *layouts) take(s layoutStep) stepped {
-	change := &TopicChange{Op: OpCreated, Broker: s.q.Broker, After: s.q.QueueSpec}
-	queues, sum := slices.Clone(s.from.queues), s.from.sum
-	at, found := s.from.at(s.q.Broker)
+func (p *layoutPool) apply(edit layoutEdit) editResult {
+	change := &TopicChange{Op: OpCreated, Broker: edit.queue.Broker, After: edit.queue.QueueSpec}
+	queues, sum := slices.Clone(edit.from.queues), edit.from.sum
+	at, found := edit.from.indexOfBroker(edit.queue.Broker)
 	if found {
 		change.Op, change.Before = OpChanged, queues[at].QueueSpec
 		sum -= hashQueue(queues[at])
 		queues = slices.Delete(queues, at, at+1)
 	}
-	if s.gone {
+	if edit.isRemoval {
 		change.Op = OpDeleted
 	} else {
-		sum += hashQueue(s.q)
-		queues = slices.Insert(queues, at, s.q)
+		sum += hashQueue(edit.queue)
+		queues = slices.Insert(queues, at, edit.queue)
 	}
-	return stepped{ls.intern(queues, sum), change}
+	return editResult{p.intern(queues, sum), change}
 }
 
-func (ls *layouts) intern(queues []QueueData, sum uint64) *layout {
-	if l := ls.bySum[sum].Value(); l != nil && slices.Equal(l.queues, queues) {
+func (p *layoutPool) intern(queues []QueueData, sum uint64) *layout {
+	if l := p.bySum[sum].Value(); l != nil && slices.Equal(l.queues, queues) {
 		return l
 	}
-	if len(ls.bySum) >= ls.sweepAt {
-		maps.DeleteFunc(ls.bySum, func(_ uint64, w weak.Pointer[layout]) bool { return w.Value() == nil })
-		ls.sweepAt = max(2*len(ls.bySum), minLayoutSweep)
+	if len(p.bySum) >= p.sweepAt {
+		maps.DeleteFunc(p.bySum, func(_ uint64, w weak.Pointer[layout]) bool { return w.Value() == nil })
+		p.sweepAt = max(2*len(p.bySum), minLayoutSweep)
 	}
 	l := &layout{queues: slices.Clip(queues), sum: sum}
-	ls.bySum[sum] = weak.Make(l)
+	p.bySum[sum] = weak.Make(l)
 	return l
 }

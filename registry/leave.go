@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// Unregister removes the member with this broker name and address, and reports whether there was
-// one. The id, which is not checked, determines whether the other members are notified, as in
-// Java. A member that has registered the name from another address remains.
+// Unregister removes the member with this broker name and address, and reports whether it existed. As in Java, id
+// need not match the member's id: it only determines whether the other members are notified. Members with the same
+// name at other addresses remain.
 func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause) (removed bool, err error) {
-	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).check(); err != nil {
+	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).validate(); err != nil {
 		return false, err
 	}
 	r.update(cause, func(d *draft) {
-		if l := d.next.liveNamed(cluster, name, addr); l != nil {
+		if l := d.next.findLive(cluster, name, addr); l != nil {
 			d.removeLive(l, OpDeleted, id)
 			removed = true
 		}
@@ -23,12 +23,12 @@ func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause)
 	return removed, nil
 }
 
-// liveNamed returns the registration with this broker name and address, or nil.
-func (s *Snapshot) liveNamed(cluster, name, addr string) *Live {
+// findLive returns the registration with this broker name and address, or nil.
+func (s *Snapshot) findLive(cluster, name, addr string) *Live {
 	if l := s.Live(cluster, addr); l != nil && l.Name == name {
 		return l
 	}
-	// The cluster may have changed since, so search by name and address.
+	// The member may have registered with another cluster name, so search its group by address.
 	if g := s.groups.get(name); g != nil {
 		if i := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == addr }); i >= 0 {
 			return s.LiveOf(g.Members[i])
@@ -37,21 +37,21 @@ func (s *Snapshot) liveNamed(cluster, name, addr string) *Live {
 	return nil
 }
 
-// Release removes all members that have no holder except h, whose connection has ended, and
-// returns their number. Members that registered over another connection are not affected. Members
-// with heartbeats over another connection remain until that one has ended too. So do all members right after a
-// pause of the process, and those that a probe decides about: see [Registry.KeepDisconnected].
+// Release removes the members whose only connection is h, which has closed, and returns how many it removed. A member stays if:
+//   - it has registered or sent its last heartbeat over another connection that is still open;
+//   - this process has just resumed from a pause; or
+//   - a probe will decide whether it is alive: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
-	if !r.Holds(h) { // most connections are those of clients
+	if !r.Holds(h) { // most connections belong to clients, not brokers
 		return 0
 	}
 	now, n := r.now(), 0
 	r.update(cause, func(d *draft) {
-		wasPaused := now.Before(r.notePause(now))
+		wasPaused := now.Before(r.detectPause(now))
 		for _, key := range slices.Sorted(maps.Keys(r.holders[h])) {
 			l := d.next.lives.get(key)
-			if len(l.lease.held()) > 1 || wasPaused || d.awaitsProbe(l) {
-				d.outlast(l, h, cause)
+			if len(l.lease.loadHolders()) > 1 || wasPaused || d.shouldAwaitProbe(l) {
+				d.keepUnconfirmed(l, h, cause)
 			} else if d.removeLive(l, OpDisconnected, l.ID) {
 				n++
 			}
@@ -61,13 +61,13 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 	return n
 }
 
-// Unbind is called instead of Release if the members are alive although their connection has ended.
-// They stay unconfirmed until they register again, expire or fail a probe.
+// Unbind replaces Release when h has closed but its members are known to be alive. The members stay
+// [Live.Unconfirmed] until they register again, expire or fail a probe.
 func (r *Registry) Unbind(h Holder) {
-	closed := Cause{Face: "remoting", Action: "connectionClosed"}
-	r.update(closed, func(d *draft) {
+	cause := Cause{Face: "remoting", Action: "connectionClosed"}
+	r.update(cause, func(d *draft) {
 		for key := range r.holders[h] {
-			d.outlast(d.next.lives.get(key), h, closed)
+			d.keepUnconfirmed(d.next.lives.get(key), h, cause)
 		}
 	})
 	r.signalProber()
@@ -80,7 +80,7 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	s := r.Snapshot()
 	out := make([]MemberInfo, 0, len(r.holders[h]))
 	for key := range r.holders[h] {
-		if l := s.lives.get(key); l.lease.heldBy(h) {
+		if l := s.lives.get(key); l.lease.isLatestHolder(h) {
 			out = append(out, l.MemberInfo)
 		}
 	}
@@ -90,23 +90,24 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	return out
 }
 
-// removeLive removes a registration and its place in the group, and reports whether it had one.
-func (d *draft) removeLive(l *Live, op Op, idSent int64) (placed bool) {
-	placed = d.next.Placed(l)
-	if placed {
-		d.removeFromGroup(l, idSent)
+// removeLive removes a registration and takes the member out of its group. It returns false if another address had
+// already replaced the member in the group.
+func (d *draft) removeLive(l *Live, op Op, requestBrokerID int64) (wasInGroup bool) {
+	wasInGroup = d.next.Placed(l)
+	if wasInGroup {
+		d.removeFromGroup(l, requestBrokerID)
 	}
 	d.dropLive(l)
-	if placed {
+	if wasInGroup {
 		d.reportRemoved(l, op, "", "")
 	}
-	return placed
+	return wasInGroup
 }
 
 // removeFromGroup removes l from its group. The topics are removed with the last member.
-func (d *draft) removeFromGroup(l *Live, idSent int64) {
+func (d *draft) removeFromGroup(l *Live, requestBrokerID int64) {
 	old := d.next.groups.get(l.Name)
-	i := old.place(l.Cluster, l.Addr)
+	i := old.indexOfAddr(l.Cluster, l.Addr)
 	if len(old.Members) == 1 {
 		d.dropGroup(old)
 		return
@@ -115,27 +116,27 @@ func (d *draft) removeFromGroup(l *Live, idSent int64) {
 	g.Members = slices.Delete(slices.Clone(old.Members), i, i+1)
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
-	smallest := d.reduced[g.Name]
-	if d.isLossOfMinID(l, old, idSent) {
-		smallest = l.Addr
+	offlineAddr := d.shrunkGroups[g.Name]
+	if d.isLossOfMinID(l, old, requestBrokerID) {
+		offlineAddr = l.Addr
 	}
-	d.reduced[g.Name] = smallest
+	d.shrunkGroups[g.Name] = offlineAddr
 }
 
-// updateReduced makes the topics of groups read-only that have lost their master and may have an
-// acting one, and tells the members of groups that have lost their smallest id. It is called at the
-// end of the transaction, because a whole group may be removed with its connection.
-func (d *draft) updateReduced() {
-	for _, broker := range slices.Sorted(maps.Keys(d.reduced)) {
+// updateShrunkGroups handles the groups that have lost a member. In a group with enableActingMaster, the topics
+// become read-only if the master is gone, and the members are notified if the lowest broker id is gone. It runs at
+// the end of the transaction, because one closed connection may remove all members of a group.
+func (d *draft) updateShrunkGroups() {
+	for _, broker := range slices.Sorted(maps.Keys(d.shrunkGroups)) {
 		g := d.next.groups.get(broker)
 		if g == nil {
 			continue
 		}
-		if g.Acting && g.smallest() > 0 {
+		if g.Acting && g.minID() > 0 {
 			d.setPerms(broker, withoutWrite)
 		}
-		if removed := d.reduced[broker]; g.Acting && removed != "" {
-			d.notifyLostMinID(g, removed)
+		if offlineAddr := d.shrunkGroups[broker]; g.Acting && offlineAddr != "" {
+			d.notifyLostMinID(g, offlineAddr)
 		}
 		d.unconfirmOrphanedTopics(broker)
 	}

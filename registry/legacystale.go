@@ -2,8 +2,8 @@ package registry
 
 import "time"
 
-// UnlistedTopics returns the topics of a broker for which [Snapshot.Unlisted] is true, each with a
-// time since which the broker has not registered it.
+// UnlistedTopics returns the topics that a broker no longer registers: see [Snapshot.Unlisted]. Each topic has been
+// missing from the broker's registrations at least since the time that it maps to.
 func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.Time {
 	g := s.Group(broker)
 	if g == nil || s.listsAllTopics(g) {
@@ -13,13 +13,13 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	listed := make(map[string]bool, s.BrokerTopicCount(broker))
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
-		if !l.counts {
+		if !l.ownsTopics {
 			continue
 		}
 		for _, t := range l.topics {
 			listed[t.Name] = true
 		}
-		if newest == nil || l.since.After(newest.since) {
+		if newest == nil || l.prevRoundStart.After(newest.prevRoundStart) {
 			newest = &l.recentTopics
 		}
 	}
@@ -28,19 +28,21 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	}
 	unlisted := make(map[string]time.Time)
 	for t := range s.BrokerTopics(broker) {
-		if !listed[t.Name] && s.complete(newest, t, now) {
-			unlisted[t.Name] = latest(newest.since, time.UnixMilli(t.ChangedMillis))
+		if !listed[t.Name] && s.isAbsenceConclusive(newest, t, now) {
+			unlisted[t.Name] = latest(newest.prevRoundStart, time.UnixMilli(t.ChangedMillis))
 		}
 	}
 	return unlisted
 }
 
-// DeleteUnlisted deletes topics, given by broker, in one change, and returns those that it deleted.
-// Topics that are not unlisted at that moment stay.
+// DeleteUnlisted deletes topics in one change, and returns the deleted topics. Both maps are keyed by broker name. A
+// topic is deleted only if it is still [Snapshot.Unlisted].
 func (r *Registry) DeleteUnlisted(topics map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		before := r.Snapshot() // in the draft, a deletion from one broker makes the topic look new
+		// Do not read the draft: there, a deletion from one broker resets the topic's change time, so the topic
+		// would no longer count as unlisted on the other brokers.
+		before := r.Snapshot()
 		for broker, names := range topics {
 			unlisted := before.UnlistedTopics(broker, r.now())
 			for _, name := range names {

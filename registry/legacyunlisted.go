@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// UnlistedAmong returns those of the topics for which [Snapshot.Unlisted] is true on some broker.
+// UnlistedAmong returns the subset of topics that at least one broker no longer registers: see [Snapshot.Unlisted].
 func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool {
 	unlisted := make(map[string]bool)
 	for _, g := range s.Groups() {
@@ -17,13 +17,13 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 	return unlisted
 }
 
-// listsAllTopics recognizes the usual case without reading any topic: the broker has exactly the
-// topics of a member's latest registration.
+// listsAllTopics reports whether the stored topics of a group are exactly the topics in a member's latest
+// registration. This is the usual case, and is detected without reading any topic.
 func (s *Snapshot) listsAllTopics(g *Group) bool {
 	table := s.table(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {
 		l := s.LiveOf(m)
-		return l.counts && l.basis.table == table && l.latest == table.topics.len()
+		return l.ownsTopics && l.comparedWith.table == table && l.latestCount == table.topics.len()
 	})
 }
 
@@ -39,18 +39,18 @@ func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[stri
 	var newest *recentTopics
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
-		if !l.counts {
+		if !l.ownsTopics {
 			continue
 		}
 		for i := 0; i < len(l.topics) && len(candidates) > 0; i++ {
 			delete(candidates, l.topics[i].Name)
 		}
-		if newest == nil || l.since.After(newest.since) {
+		if newest == nil || l.prevRoundStart.After(newest.prevRoundStart) {
 			newest = &l.recentTopics
 		}
 	}
 	maps.DeleteFunc(candidates, func(name string, _ bool) bool {
-		return newest == nil || !s.complete(newest, s.Topic(name), now)
+		return newest == nil || !s.isAbsenceConclusive(newest, s.Topic(name), now)
 	})
 	return candidates
 }

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-func deleting(r *Rules) { r.DeleteTopicWithBrokerRegistration = true }
+func deleteUnlistedTopics(r *Rules) { r.DeleteTopicWithBrokerRegistration = true }
 
 func TestUnlisted(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	want := func(when, topics string) {
 		t.Helper()
 		s, got := b.Snapshot(), ""
@@ -22,22 +22,22 @@ func TestUnlisted(t *testing.T) {
 		b.want("unlisted "+when, strings.TrimSpace(got), topics)
 	}
 	x := broker{cluster: "c", name: "a", addr: "@A", version: 1, topics: "Kept Left"}
-	b.must(x, "k1")
-	b.must(broker{cluster: "c", name: "a", addr: "@S", id: 1, version: 1, topics: "Kept Left"}, "k2")
+	b.mustRegister(x, "k1")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@S", id: 1, version: 1, topics: "Kept Left"}, "k2")
 	b.declare("Declared", "a")
 	x.topics = "Kept"
-	b.must(x, "k1")
+	b.mustRegister(x, "k1")
 	want("at once", "")
 	b.clock.advance(fullRound)
-	b.must(x, "k1")
+	b.mustRegister(x, "k1")
 	want("after a round", "Declared")
 	b.clock.advance(fullRound)
-	b.must(x, "k1")
+	b.mustRegister(x, "k1")
 	want("after two rounds", "Declared Left")
 	x.topics = "Kept Left"
-	b.must(x, "k1")
+	b.mustRegister(x, "k1")
 	want("when it is listed again", "Declared")
-	b.must(broker{cluster: "c", name: "a", addr: "@S2", id: 2, topics: "Kept Left"}, "k3")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@S2", id: 2, topics: "Kept Left"}, "k3")
 	want("with a new slave", "Declared")
 	b.Release(b.conn("k1"), Cause{})
 	b.clock.advance(fullRound)
@@ -47,32 +47,32 @@ func TestUnlisted(t *testing.T) {
 // A broker registers its topics in several ways, and creates ten more. Each is a sequence of
 // registrations, of which one is sent every ten seconds.
 func TestPartsOfAListTakeNothingAway(t *testing.T) {
-	whole := list(0, 16)
+	whole := topicRange(0, 16)
 	for name, next := range map[string]func(step int) string{
 		"a new topic alone, then all": func(step int) string {
 			if n := 16 + min(step/3, 10); step%3 == 0 && n < 26 {
 				return fmt.Sprint("T", n)
 			}
-			return list(0, 16+min(step/3+1, 10))
+			return topicRange(0, 16+min(step/3+1, 10))
 		},
 		"only new topics, and all of them every minute": func(step int) string {
 			if step%6 == 0 {
-				return list(0, 16+step)
+				return topicRange(0, 16+step)
 			}
 			return fmt.Sprint("T", 16+step)
 		},
-		"in parts": func(step int) string { return list(4*(step%4), 4*(step%4)+4) },
+		"in parts": func(step int) string { return topicRange(4*(step%4), 4*(step%4)+4) },
 	} {
 		t.Run(strings.ReplaceAll(name, " ", "-"), func(t *testing.T) {
-			b := newBed(t, deleting)
+			b := newFixture(t, deleteUnlistedTopics)
 			x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: whole}
-			b.must(x, "")
+			b.mustRegister(x, "")
 			for step := range 60 {
 				b.clock.advance(10 * time.Second)
 				x.version++
 				x.topics = next(step)
 				before := b.Snapshot().BrokerTopicCount("a")
-				b.must(x, "")
+				b.mustRegister(x, "")
 				s := b.Snapshot()
 				if n := s.BrokerTopicCount("a"); n < before {
 					t.Fatalf("step %d removed %d topics", step, before-n)
@@ -92,24 +92,24 @@ func TestPartsOfAListTakeNothingAway(t *testing.T) {
 func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 	for _, x := range []struct {
 		name   string
-		before func(*bed)
+		before func(*fixture)
 	}{
-		{"just registered", func(*bed) {}},
-		{"registered long ago", func(b *bed) { b.clock.advance(time.Hour) }},
-		{"declared by somebody else", func(b *bed) {
-			b.must(shorter, "")
+		{"just registered", func(*fixture) {}},
+		{"registered long ago", func(b *fixture) { b.clock.advance(time.Hour) }},
+		{"declared by somebody else", func(b *fixture) {
+			b.mustRegister(brokerAfterDeletion, "")
 			b.DeleteTopic("Gone", "", Cause{})
 			b.clock.advance(time.Hour)
 			b.declare("Gone", "a")
 		}},
-		{"registered by the master before", func(b *bed) {
-			b.must(broker{cluster: "c", name: "a", addr: "@b", version: 9, topics: "T U Gone"}, "")
+		{"registered by the master before", func(b *fixture) {
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@b", version: 9, topics: "T U Gone"}, "")
 			b.clock.advance(time.Hour)
 		}},
 	} {
 		t.Run(strings.ReplaceAll(x.name, " ", "-"), func(t *testing.T) {
-			b := newBed(t, deleting)
-			b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U Gone"}, "")
+			b := newFixture(t, deleteUnlistedTopics)
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U Gone"}, "")
 			x.before(b)
 			began := b.clock.now()
 			for b.Snapshot().Topic("Gone") != nil {
@@ -117,18 +117,18 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 					t.Fatal("it is still there")
 				}
 				reg := Registration{}
-				shorter.change(&reg)
+				brokerAfterDeletion.change(&reg)
 				if _, ok := b.Reaffirm("c", "@a", reg.Print, nil); !ok {
-					b.must(shorter, "")
+					b.mustRegister(brokerAfterDeletion, "")
 				}
 				b.clock.advance(30 * time.Second)
 			}
 			if took := b.clock.now().Sub(began); took < fullRound {
 				t.Errorf("it left after %v", took)
 			}
-			b.must(shorter, "")
+			b.mustRegister(brokerAfterDeletion, "")
 			reg := Registration{}
-			shorter.change(&reg)
+			brokerAfterDeletion.change(&reg)
 			if _, ok := b.Reaffirm("c", "@a", reg.Print, nil); !ok {
 				t.Error("the next repeat is not recognized")
 			}
@@ -136,11 +136,11 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 	}
 }
 
-var shorter = broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U", change: func(r *Registration) { r.Print = Fingerprint{Hi: 1, Len: 1} }}
+var brokerAfterDeletion = broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U", change: func(r *Registration) { r.Print = Fingerprint{Hi: 1, Len: 1} }}
 
 // A broker with forceRegister=false registers only if it is told that its version has changed.
 func TestWholeListIsAskedForAfterAPart(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	changed := func(version int64) bool {
 		_, _, changed := b.Probe("c", "@a", "a", &DataVersion{Counter: version}, nil)
 		return changed
@@ -151,7 +151,7 @@ func TestWholeListIsAskedForAfterAPart(t *testing.T) {
 		owes   bool
 	}{{"T U", false}, {"N", true}, {"T U N", false}, {"T", true}, {"N U", true}, {"T U N", false}} {
 		x.topics = step.topics
-		b.must(x, "")
+		b.mustRegister(x, "")
 		if changed(x.version) != step.owes {
 			t.Errorf("after %s, the whole list is asked for: %v", x.topics, !step.owes)
 		}
@@ -163,15 +163,15 @@ func TestWholeListIsAskedForAfterAPart(t *testing.T) {
 
 // Brokers that split their list send a new version with each part.
 func TestNewVersionAloneIsNoChange(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
-	b.must(x, "")
+	b.mustRegister(x, "")
 	b.WipeWritePerm("a", Cause{})
 	before := b.Snapshot()
 	for _, part := range []string{"T U", "T", "U", "T U"} {
 		x.version++
 		x.topics = part
-		if res := b.must(x, ""); res.Changed {
+		if res := b.mustRegister(x, ""); res.Changed {
 			t.Errorf("%s: %+v", part, res)
 		}
 	}
@@ -180,36 +180,36 @@ func TestNewVersionAloneIsNoChange(t *testing.T) {
 		t.Errorf("revision %d after %d, version %+v", s.Revision, before.Revision, s.Member("a", 0).Version)
 	}
 	x.topics = "T:4/4/6 U"
-	b.must(x, "")
+	b.mustRegister(x, "")
 	b.want("what the broker has changed", b.queue("T", "a"), "4/4/6/0")
 	b.want("what it has not", b.queue("U", "a"), "8/8/4/0")
 }
 
 // While the process is paused, it hears no broker's whole list.
 func TestPauseIsNoRound(t *testing.T) {
-	b := newBed(t, deleting)
+	b := newFixture(t, deleteUnlistedTopics)
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
-	b.must(x, "")
+	b.mustRegister(x, "")
 	b.clock.advance(fullRound)
 	x.topics = "N"
-	b.must(x, "")
+	b.mustRegister(x, "")
 	b.Running(time.Second)
 	b.clock.advance(time.Hour)
 	b.Running(time.Second)
 	x.topics = "M"
 	before := b.Snapshot().BrokerTopicCount("a")
-	b.must(x, "")
+	b.mustRegister(x, "")
 	if n := b.Snapshot().BrokerTopicCount("a"); n < before {
 		t.Errorf("%d topics left", before-n)
 	}
 }
 
 func TestTopicLeavesAListWhoseOrderChanges(t *testing.T) {
-	b := newBed(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = true })
+	b := newFixture(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = true })
 	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
-	for i := range 2*fullRound/round + 1 {
-		b.must(a, "k")
-		b.pass(round)
+	for i := range 2*fullRound/defaultRegisterPeriod + 1 {
+		b.mustRegister(a, "k")
+		b.advanceAndSweep(defaultRegisterPeriod)
 		a.topics = []string{"U T", "T U"}[i%2]
 	}
 	b.want("topics", b.topicNames(), "T U")
@@ -217,11 +217,11 @@ func TestTopicLeavesAListWhoseOrderChanges(t *testing.T) {
 
 func TestWhoIsAskedToRegisterForATopicThatItDoesNotList(t *testing.T) {
 	for _, deletes := range []bool{false, true} {
-		b := newBed(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = deletes })
-		b.must(master, "m")
+		b := newFixture(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = deletes })
+		b.mustRegister(master, "m")
 		b.declare("Declared", "a")
 		for _, x := range []broker{master, slave} {
-			b.must(x, x.addr)
+			b.mustRegister(x, x.addr)
 			_, _, asked := b.Probe(x.cluster, x.addr, x.name, &DataVersion{Counter: x.version}, nil)
 			if asked != (deletes && x.id == 0) {
 				t.Errorf("id %d, topics are deleted: %v; it is asked: %v", x.id, deletes, asked)

@@ -7,9 +7,9 @@ import (
 )
 
 func TestOnlyTheMasterListsTopics(t *testing.T) {
-	b := newBed(t)
-	master := b.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "k1").Live
-	slave := b.must(broker{cluster: "c", name: "a", addr: "@B", id: 1, topics: "T U"}, "k2").Live
+	b := newFixture(t)
+	master := b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "k1").Live
+	slave := b.mustRegister(broker{cluster: "c", name: "a", addr: "@B", id: 1, topics: "T U"}, "k2").Live
 	b.want("the topics", fmt.Sprint(slices.Sorted(master.ListedTopics()), slices.Sorted(slave.ListedTopics())), "[T U] []")
 	for range master.ListedTopics() {
 		break // the iterator would panic if it went on
@@ -24,17 +24,17 @@ func TestOnlyTheMasterListsTopics(t *testing.T) {
 		t.Error("an unknown broker has the topic")
 	}
 	withoutTopics := func(reg *Registration) { reg.Topics = nil }
-	if b.must(broker{cluster: "c", name: "a", addr: "@A", id: 2, change: withoutTopics}, "k1").Live.Lists("T") {
+	if b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", id: 2, change: withoutTopics}, "k1").Live.Lists("T") {
 		t.Error("the master has become a slave, and lists the topic")
 	}
 }
 
 func TestWhichBrokersAreReadOnly(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "read-only", addr: "@1", topics: "T:4/4/4 U:4/4/4"}, "")
-	b.must(broker{cluster: "c", name: "writable", addr: "@2", topics: "T:4/4/4 U"}, "")
-	b.must(broker{cluster: "c", name: "no master", addr: "@3", id: 1, acting: ActingOn, topics: "T:4/4/4 U:4/4/4"}, "")
-	b.must(broker{cluster: "c", name: "no topics", addr: "@4"}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "read-only", addr: "@1", topics: "T:4/4/4 U:4/4/4"}, "")
+	b.mustRegister(broker{cluster: "c", name: "writable", addr: "@2", topics: "T:4/4/4 U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "no master", addr: "@3", id: 1, acting: ActingOn, topics: "T:4/4/4 U:4/4/4"}, "")
+	b.mustRegister(broker{cluster: "c", name: "no topics", addr: "@4"}, "")
 	for _, name := range []string{"read-only", "writable", "no master", "no topics", "unknown"} {
 		if got := b.Snapshot().IsReadOnly(name); got != (name == "read-only") {
 			t.Errorf("%s: %v", name, got)
@@ -43,17 +43,17 @@ func TestWhichBrokersAreReadOnly(t *testing.T) {
 }
 
 func TestBrokerWithoutAMasterLeavesATopicWritableOnOthers(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A", id: 1, acting: ActingOff, topics: "T U"}, "")
-	b.must(broker{cluster: "c", name: "b", addr: "@B", topics: "T U"}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", id: 1, acting: ActingOff, topics: "T U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@B", topics: "T U"}, "")
 	if s := b.Snapshot(); !s.Writable(s.Topic("T")) {
 		t.Error("the topic is not writable")
 	}
 }
 
 func TestOrderConfigurationIgnoresANegativeCount(t *testing.T) {
-	b := newBed(t, func(r *Rules) { r.OrderMessageEnable = true })
-	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "k")
+	b := newFixture(t, func(r *Rules) { r.OrderMessageEnable = true })
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "k")
 	if _, _, err := b.PutKV(OrderNamespace, "T", "a:2;b:-1", KVCondition{}, Cause{}); err != nil {
 		t.Fatal(err)
 	}
@@ -78,17 +78,17 @@ func TestGroupsDifferInZoneAndService(t *testing.T) {
 }
 
 func TestToolsGetNoServices(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	asService := func(reg *Registration) { reg.Source, reg.Service = FromREST, true }
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
-	b.must(broker{cluster: "c", name: "b", addr: "@B", change: asService}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@B", change: asService}, "")
 	if got := b.Snapshot().GroupsForTools(); len(got) != 1 || got[0] != b.Snapshot().Group("a") {
 		t.Errorf("the groups are %+v", got)
 	}
 }
 
 func TestResultSaysWhetherTopicsCount(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	print := Fingerprint{Len: 1}
 	withPrint := func(reg *Registration) { reg.Print = print }
 	for _, x := range []struct {
@@ -101,8 +101,8 @@ func TestResultSaysWhetherTopicsCount(t *testing.T) {
 		{broker: broker{addr: "@C", id: 2}},
 	} {
 		x.cluster, x.name, x.change = "c", "a", withPrint
-		b.must(x.broker, x.addr)
-		compared := b.must(x.broker, x.addr)
+		b.mustRegister(x.broker, x.addr)
+		compared := b.mustRegister(x.broker, x.addr)
 		repeated, isRepeat := b.Reaffirm("c", x.addr, print, b.conn(x.addr))
 		for _, res := range []Registered{compared, repeated} {
 			if !isRepeat || res.TopicsIgnored != x.ignored || res.SameTopics != x.same {
@@ -113,7 +113,7 @@ func TestResultSaysWhetherTopicsCount(t *testing.T) {
 }
 
 func TestImageOfABrokerWithoutTopics(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	b.want("the restored members", b.restarted().addrs("a"), "0=@A")
 }

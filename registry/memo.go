@@ -6,7 +6,7 @@ import "sync/atomic"
 // to package remoting, which has one for each JSON dialect; other packages use [Derived].
 type Memo struct {
 	slots   [4]atomic.Pointer[[]byte]
-	derived atomic.Pointer[derivation]
+	derived atomic.Pointer[derivedEntry]
 }
 
 // Encoded returns slot i (0 to 3), calling build if it is empty. Concurrent callers may each call
@@ -27,17 +27,18 @@ func (m *Memo) Peek(i int) []byte {
 	return nil
 }
 
-// maxDerived bounds the values in a memo. Keys must not come from requests, which could fill it.
+// maxDerived limits how many values [Derived] caches in one Memo. Keys must not come from client input, or clients
+// could fill the cache.
 const maxDerived = 16
 
-// derivation is a node in an immutable list of cached values.
-type derivation struct {
+// derivedEntry is a node in an immutable list of cached values.
+type derivedEntry struct {
 	key, value any
-	next       *derivation
+	next       *derivedEntry
 }
 
-// Derived returns the value that m caches under key, calling build if there is none. As with
-// context values, each user has its own key type. Once m is full, new keys are built on every call.
+// Derived returns the value that m caches under key, calling build on a cache miss. As with context values, each
+// caller defines its own key type. Once m is full, the values of new keys are built on every call.
 func Derived[K comparable, V any](m *Memo, key K, build func() V) V {
 	head, count := m.derived.Load(), 0
 	for d := head; d != nil; d = d.next {
@@ -48,7 +49,8 @@ func Derived[K comparable, V any](m *Memo, key K, build func() V) V {
 	}
 	value := build()
 	if count < maxDerived {
-		m.derived.CompareAndSwap(head, &derivation{key: key, value: value, next: head}) // or the next call does
+		// If the swap loses a race, a later call caches the value.
+		m.derived.CompareAndSwap(head, &derivedEntry{key: key, value: value, next: head})
 	}
 	return value
 }

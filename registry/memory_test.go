@@ -9,8 +9,8 @@ import (
 	"weak"
 )
 
-// list returns the topics from first to last as the list of a broker.
-func list(first, last int) string {
+// topicRange returns the names from T<first> up to but excluding T<last>, in the format of broker.topics.
+func topicRange(first, last int) string {
 	out := make([]string, 0, last-first)
 	for i := first; i < last; i++ {
 		out = append(out, fmt.Sprint("T", i))
@@ -21,10 +21,10 @@ func list(first, last int) string {
 // TestBrokersShareWhatTheyListAlike registers the same topics from many brokers: names, values
 // and layouts are stored once.
 func TestBrokersShareWhatTheyListAlike(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	const brokers, topics = 12, 300
 	for i := range brokers {
-		b.must(broker{cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: list(0, topics)}, "")
+		b.mustRegister(broker{cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: topicRange(0, topics)}, "")
 	}
 	s := b.Snapshot()
 	listed := map[*Listed]bool{}
@@ -52,14 +52,14 @@ func TestBrokersShareWhatTheyListAlike(t *testing.T) {
 // TestRepeatKeepsItsList repeats a list unchanged and with one change: equal parts share
 // memory.
 func TestRepeatKeepsItsList(t *testing.T) {
-	b := newBed(t)
-	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: list(0, 100)}
-	first := b.must(x, "").Live.topics
-	if again := b.must(x, "").Live.topics; &again[0] != &first[0] {
+	b := newFixture(t)
+	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: topicRange(0, 100)}
+	first := b.mustRegister(x, "").Live.topics
+	if again := b.mustRegister(x, "").Live.topics; &again[0] != &first[0] {
 		t.Error("an unchanged repeat made a new list")
 	}
 	x.version, x.topics = 2, strings.Replace(x.topics, "T50", "T50:4/4/6", 1)
-	changed := b.must(x, "").Live.topics
+	changed := b.mustRegister(x, "").Live.topics
 	same := 0
 	for i, l := range changed {
 		if l == first[i] {
@@ -73,10 +73,10 @@ func TestRepeatKeepsItsList(t *testing.T) {
 
 // TestLayoutsGoWithTheirTopics creates many layouts that are no longer used: they are not kept.
 func TestLayoutsGoWithTheirTopics(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	const kinds = 4 * minLayoutSweep
 	for i := range kinds {
-		b.must(broker{cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprintf("T:%d/1/6 U:1/%d/6", i, i)}, "")
+		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprintf("T:%d/1/6 U:1/%d/6", i, i)}, "")
 		if i%(minLayoutSweep/4) == 0 { // so that at each sweep most can go, whenever Go itself collects garbage
 			b.history.changes = nil // so that only layouts are measured
 			b.history.bytes, b.history.compacted = 0, b.Snapshot().Revision
@@ -91,9 +91,9 @@ func TestLayoutsGoWithTheirTopics(t *testing.T) {
 // TestNothingOldIsKeptAlive checks that a snapshot, its responses and a removed broker are
 // garbage collected while a cached route and the other brokers remain.
 func TestNothingOldIsKeptAlive(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "stays", addr: "@s", version: 1, topics: list(0, 50)}, "")
-	b.must(broker{cluster: "c", name: "goes", addr: "@g", version: 1, topics: list(60, 90)}, "k")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "stays", addr: "@s", version: 1, topics: topicRange(0, 50)}, "")
+	b.mustRegister(broker{cluster: "c", name: "goes", addr: "@g", version: 1, topics: topicRange(60, 90)}, "k")
 	snapshot, view, live, topic := func() (weak.Pointer[Snapshot], weak.Pointer[view], weak.Pointer[Live], weak.Pointer[Topic]) {
 		s := b.Snapshot()
 		s.GroupsMemo().Encoded(0, func() []byte { return make([]byte, 1<<20) })
@@ -125,22 +125,22 @@ func TestNothingOldIsKeptAlive(t *testing.T) {
 // TestMembersKeepNoOldGroup adds a member to a group: the one before still knows that its registration
 // must be compared, but does not keep the old list of members. Else thousands take gigabytes.
 func TestMembersKeepNoOldGroup(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
 	old := weak.Make(b.Snapshot().Group("a"))
-	b.must(broker{cluster: "c", name: "a", addr: "@b", id: 1, topics: "T U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@b", id: 1, topics: "T U"}, "")
 	runtime.GC()
-	if s := b.Snapshot(); old.Value() != nil || s.unchanged(s.Live("c", "@a")) || !s.unchanged(s.Live("c", "@b")) {
+	if s := b.Snapshot(); old.Value() != nil || s.planInputsUnchanged(s.Live("c", "@a")) || !s.planInputsUnchanged(s.Live("c", "@b")) {
 		t.Errorf("the old group is kept: %v", old.Value() != nil)
 	}
 }
 
 // TestRefusalsKeepNoTopics refuses a registration: the history has it, but not its topics.
 func TestRefusalsKeepNoTopics(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Version.State = 1 }}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Version.State = 1 }}, "")
 	var topics weak.Pointer[Listed]
-	_, err := b.try(broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: func(r *Registration) { topics = weak.Make(&r.Topics[0]) }}, "")
+	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: func(r *Registration) { topics = weak.Make(&r.Topics[0]) }}, "")
 	if changes, _ := b.History(); err == nil || changes[len(changes)-1].Members[0].Op != OpRejected {
 		t.Fatalf("not refused and reported: %v", err)
 	}
@@ -156,12 +156,12 @@ func TestHistoryOfNotices(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it fills the history")
 	}
-	b := newBed(t, func(r *Rules) { r.NotifyMinBrokerIDChanged = true })
+	b := newFixture(t, func(r *Rules) { r.NotifyMinBrokerIDChanged = true })
 	for id := range int64(250) {
-		b.must(broker{cluster: "c", name: "a", addr: fmt.Sprint("@", id), id: 10 + id}, "")
+		b.mustRegister(broker{cluster: "c", name: "a", addr: fmt.Sprint("@", id), id: 10 + id}, "")
 	}
 	for i := range 8000 {
-		b.must(broker{cluster: "c", name: "a", addr: "@first", id: int64(1 + i%2*100_000)}, "")
+		b.mustRegister(broker{cluster: "c", name: "a", addr: "@first", id: int64(1 + i%2*100_000)}, "")
 	}
 	told := 0
 	changes, _ := b.History()
@@ -170,7 +170,7 @@ func TestHistoryOfNotices(t *testing.T) {
 			told += len(m.NoticeToAddr)
 		}
 	}
-	if told == 0 || 16*told > historyBytes {
+	if told == 0 || 16*told > maxHistoryBytes {
 		t.Errorf("the history has %d addresses to which notices were sent", told)
 	}
 }
@@ -186,9 +186,9 @@ func TestBigRegistryFitsItsBudget(t *testing.T) {
 		return m.HeapAlloc
 	}
 	before := heap()
-	b := makeBed(t, Options{})
+	b := newUncheckedFixture(t, Options{})
 	for i := range brokers {
-		b.must(broker{cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: list(0, topics)}, "")
+		b.mustRegister(broker{cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: topicRange(0, topics)}, "")
 	}
 	for topic := range b.Snapshot().Topics() {
 		b.Snapshot().RouteOf(topic)
@@ -205,11 +205,11 @@ func TestBigRegistryFitsItsBudget(t *testing.T) {
 // TestListOfAllTopicsHasEachOnce lists many topics of several brokers, and each list with its
 // switch off.
 func TestListOfAllTopicsHasEachOnce(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	for i := range 3 {
-		b.must(broker{
+		b.mustRegister(broker{
 			cluster: fmt.Sprint("c", i%2), name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1,
-			topics: list(i*100, i*100+1000) + fmt.Sprintf(" unit%d:1/1/6/1 sub%d:1/1/6/2 both%d:1/1/6/3", i, i, i),
+			topics: topicRange(i*100, i*100+1000) + fmt.Sprintf(" unit%d:1/1/6/1 sub%d:1/1/6/2 both%d:1/1/6/3", i, i, i),
 		}, "")
 	}
 	s := b.Snapshot()
@@ -265,7 +265,7 @@ func TestLayoutsWithEqualSumsStayApart(t *testing.T) {
 
 func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
 	h := history{changes: make([]*Change, 0, 100)}
-	value := strings.Repeat("x", historyBytes/2)
+	value := strings.Repeat("x", maxHistoryBytes/2)
 	for range 2 {
 		h.add(&Change{KV: []KVChange{{After: value}}})
 	}
@@ -284,9 +284,9 @@ func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
 // The costs are measured in indexes of the broker's topics, which take most of them.
 func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
 	const runs = 3
-	b, x := makeBed(t, Options{}), broker{cluster: "c", name: "a", addr: "@a", topics: list(0, 1000), change: stateOf(1)}
-	listed := b.must(x, "").Live.topics
-	oneIndex := testing.AllocsPerRun(runs, func() { indexOf(listed) })
+	b, x := newUncheckedFixture(t, Options{}), broker{cluster: "c", name: "a", addr: "@a", topics: topicRange(0, 1000), change: stateOf(1)}
+	listed := b.mustRegister(x, "").Live.topics
+	oneIndex := testing.AllocsPerRun(runs, func() { newIndex(listed) })
 	topics := make(Topics, len(listed))
 	for i, l := range listed {
 		topics[i] = *l

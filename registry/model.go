@@ -17,14 +17,14 @@ const (
 
 // The bits of a topic's system flag.
 const (
-	// FlagUnit marks a topic of a unit.
+	// FlagUnit is RocketMQ's TopicSysFlag.FLAG_UNIT, which marks a unit topic.
 	FlagUnit = 1
-	// FlagUnitSub marks a topic with subscriptions from a unit.
+	// FlagUnitSub is RocketMQ's TopicSysFlag.FLAG_UNIT_SUB, which marks a topic with a unit subscription.
 	FlagUnitSub = 2
 )
 
-// DataVersion is the version of a broker's topics. Versions are compared for equality, and State
-// also for order.
+// DataVersion is the version of a broker's topic configuration. Whole versions are compared for equality. State also
+// decides which of two brokers with the same id is newer.
 type DataVersion struct {
 	// State increases when the master changes; it is 0 for 4.x brokers.
 	State int64
@@ -56,16 +56,16 @@ func FormatAttributes(attrs map[string]string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Listed is a topic as registered by brokers. Brokers with equal registrations share the value,
-// which must not be changed.
+// Listed is an entry in the topic list of a registration. Brokers that register a topic with the same configuration
+// share one value, which must not be changed.
 type Listed struct {
-	Name   string
-	Config TopicConfig
-	h      uint64
+	Name    string
+	Config  TopicConfig
+	keyHash uint64
 }
 
 func (l *Listed) key() string  { return l.Name }
-func (l *Listed) hash() uint64 { return l.h }
+func (l *Listed) hash() uint64 { return l.keyHash }
 
 // QueueSpec is the queues of a topic on one broker, as shown in routes.
 type QueueSpec struct {
@@ -96,7 +96,7 @@ type Mapping struct {
 	Scope       string
 	HasScope    bool
 	Dirty       bool
-	// CurrIDs maps logical to physical queue ids, sorted by the former.
+	// CurrIDs maps logical to physical queue ids. It is sorted by logical id.
 	CurrIDs []QueueID
 }
 
@@ -105,20 +105,20 @@ type QueueID = struct{ Logical, Physical int32 }
 
 // Topic is a topic at one revision. It is immutable except for the cached route.
 type Topic struct {
-	// Name is the topic's name as registered, of any characters.
+	// Name is the topic's name as registered. It may contain any characters.
 	Name string
-	// Revision and ChangedMillis (since 1970) are those of the topic's last change.
+	// Revision and ChangedMillis (Unix time) say when the topic last changed.
 	Revision      uint64
 	ChangedMillis int64
 	layout        *layout
-	mappings      *[]*Mapping // sorted by broker; a pointer, because few topics have any
-	own           routeCache  // used when the layout alone does not decide the route
-	listed        *Listed     // as registered last by any broker
-	h             uint64
+	mappings      *[]*Mapping // sorted by broker; a pointer saves space, because few topics have mappings
+	ownRoute      routeCache  // used if the topic cannot share its layout's route
+	listed        *Listed     // the topic as most recently registered by any broker
+	keyHash       uint64
 }
 
 func (t *Topic) key() string  { return t.Name }
-func (t *Topic) hash() uint64 { return t.h }
+func (t *Topic) hash() uint64 { return t.keyHash }
 
 // Queues returns the queues on each broker, sorted by broker name. The slice is shared.
 func (t *Topic) Queues() []QueueData { return t.layout.queues }
@@ -145,25 +145,25 @@ func (t *Topic) Queue(broker string) (QueueData, bool) {
 	return QueueData{}, false
 }
 
-// layout is the queues of a topic on all brokers. Topics with equal queues share a layout, and
-// with it a cached route, which does not contain the topic's name.
+// layout is the queues of a topic on all brokers. Topics with equal queues share a layout. They can also share its
+// cached route, because a route does not contain the topic's name.
 type layout struct {
 	queues []QueueData // sorted by broker
 	sum    uint64      // sum of the entries' hashes: equal contents have equal sums
 	route  routeCache
 }
 
-// emptyLayout is that of a topic before its first broker.
+// emptyLayout is the layout of a new topic that is on no broker yet.
 var emptyLayout = new(layout)
 
 func (l *layout) find(broker string) *QueueData {
-	if i, ok := l.at(broker); ok {
+	if i, ok := l.indexOfBroker(broker); ok {
 		return &l.queues[i]
 	}
 	return nil
 }
 
-func (l *layout) at(broker string) (int, bool) {
+func (l *layout) indexOfBroker(broker string) (int, bool) {
 	return slices.BinarySearchFunc(l.queues, broker, func(q QueueData, b string) int { return strings.Compare(q.Broker, b) })
 }
 

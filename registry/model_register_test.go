@@ -52,7 +52,7 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	m.begin()
 	live := m.lives[liveID{in.Cluster, in.Addr}]
 	if live != nil && live.info.Name != in.Name && m.placed(live) {
-		m.unplace(live, live.info.ID) // an address belongs to one name
+		m.removeFromGroup(live, live.info.ID) // an address belongs to one name
 	}
 
 	g, before := m.groups[in.Name], int64(0)
@@ -83,7 +83,7 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 		me.filters = nil
 	}
 	g.members[in.ID] = me
-	g.settle()
+	g.chooseCluster()
 	g.zone, g.hasZone, g.acting = in.Zone, in.HasZone, in.Acting == ActingOn
 	g.everActing = g.everActing || g.acting
 	a.clash = g.cluster != in.Cluster || was != in.Cluster && !first && holder.addr != in.Addr
@@ -92,26 +92,26 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	acts = acts && acting == in.ID && in.Acting != ActingUnset
 	counts := reg.given && (in.ID == 0 || acts)
 
-	next := &modelLive{info: in, counts: counts, seen: m.now, conn: reg.conn}
+	next := &modelLive{info: in, ownsTopics: counts, seen: m.now, conn: reg.conn}
 	next.info.Probe = m.probeAfterRegistration(live)
 	next.responded = live != nil && live.responded
-	returned := own == nil || !own.counts || own.info.ID != in.ID || own.info.Acting != in.Acting
+	returned := own == nil || !own.ownsTopics || own.info.ID != in.ID || own.info.Acting != in.Acting
 	next.unconfirmed = own != nil && own.unconfirmed && in.Source == FromRemoting && len(said) == 1
 	if own != nil && !own.unconfirmed {
-		next.listed, next.round, next.since, next.began, next.owes = own.listed, own.round, own.since, own.began, own.owes
+		next.listed, next.round, next.since, next.began, next.needsFullCompare = own.listed, own.round, own.since, own.began, own.needsFullCompare
 	}
 	switch {
 	case !reg.given:
-		next.counts = own != nil && own.counts && own.info.ID == in.ID
+		next.ownsTopics = own != nil && own.ownsTopics && own.info.ID == in.ID
 	case !reg.recognised:
-		next.hear(said, reg.replace, next.listed == nil, m.now, m.excused)
+		next.recordTopics(said, reg.replace, next.listed == nil, m.now, m.backlogEnd)
 	}
 	if counts {
-		m.take(reg, said, returned, own == nil || own.info.Version != in.Version, next, acts && g.acting, &a)
+		m.applyTopics(reg, said, returned, own == nil || own.info.Version != in.Version, next, acts && g.acting, &a)
 	}
 	if !reg.recognised {
 		mayLoseTopics := m.rules.DeleteTopicWithBrokerRegistration || len(m.unconfirmed[in.Name]) > 0
-		next.owes = next.unconfirmed || len(next.listed) > len(said) || next.counts && mayLoseTopics && len(m.topicsOf(in.Name)) > len(said)
+		next.needsFullCompare = next.unconfirmed || len(next.listed) > len(said) || next.ownsTopics && mayLoseTopics && len(m.topicsOf(in.Name)) > len(said)
 	}
 	m.lives[liveID{in.Cluster, in.Addr}] = next
 
@@ -131,9 +131,9 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	return a
 }
 
-// hear adds a registration to what the broker has listed. A round lasts until the first registration
+// recordTopics adds a registration to what the broker has listed. A round lasts until the first registration
 // after 90 seconds, and topics are forgotten after two rounds.
-func (l *modelLive) hear(said map[string]TopicConfig, whole, first bool, now, excused time.Duration) {
+func (l *modelLive) recordTopics(said map[string]TopicConfig, whole, first bool, now, excused time.Duration) {
 	if first {
 		l.since, l.began = now, now
 	} else if now-max(l.began, excused) >= 90*time.Second {
@@ -141,19 +141,19 @@ func (l *modelLive) hear(said map[string]TopicConfig, whole, first bool, now, ex
 		l.round++
 	}
 	before := l.listed
-	l.listed = map[string]modelSaid{}
+	l.listed = map[string]modelListed{}
 	for topic, x := range before {
 		if !whole && x.round >= l.round-1 {
 			l.listed[topic] = x
 		}
 	}
 	for topic, c := range said {
-		l.listed[topic] = modelSaid{c, l.round}
+		l.listed[topic] = modelListed{c, l.round}
 	}
 }
 
-// take applies the topics of an accepted registration.
-func (m *model) take(reg modelReg, said map[string]TopicConfig, returned, versioned bool, next *modelLive, readOnly bool, a *modelAnswer) {
+// applyTopics applies the topics of an accepted registration.
+func (m *model) applyTopics(reg modelReg, said map[string]TopicConfig, returned, versioned bool, next *modelLive, readOnly bool, a *modelAnswer) {
 	name, changed := reg.info.Name, false
 	for topic, c := range said {
 		p, has := m.topics[topic][name]
@@ -173,11 +173,11 @@ func (m *model) take(reg modelReg, said map[string]TopicConfig, returned, versio
 	delete(m.unconfirmed, name)
 	for _, topic := range m.topicsOf(name) {
 		_, listed := next.listed[topic]
-		overdue := m.rules.DeleteTopicWithBrokerRegistration && m.now-max(next.since, m.changed[topic], m.excused) >= 90*time.Second
+		overdue := m.rules.DeleteTopicWithBrokerRegistration && m.now-max(next.since, m.changed[topic], m.backlogEnd) >= 90*time.Second
 		unconfirmed := slices.Contains(wasUnconfirmed, topic)
 		switch {
 		case listed:
-		case reg.replace, overdue, unconfirmed && m.now-max(next.since, m.excused) >= 90*time.Second:
+		case reg.replace, overdue, unconfirmed && m.now-max(next.since, m.backlogEnd) >= 90*time.Second:
 			m.dropPart(topic, name)
 			changed = true
 		case unconfirmed:
@@ -230,7 +230,7 @@ func (m *model) refuse(reg modelReg, topics int) string {
 			next := modelGroup{cluster: g.cluster, members: maps.Clone(g.members)}
 			maps.DeleteFunc(next.members, func(_ int64, x modelMember) bool { return x.addr == in.Addr })
 			next.members[in.ID] = modelMember{addr: in.Addr, cluster: in.Cluster}
-			if next.settle(); next.cluster != in.Cluster {
+			if next.chooseCluster(); next.cluster != in.Cluster {
 				return "broker-in-other-cluster"
 			}
 		}

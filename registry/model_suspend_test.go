@@ -46,7 +46,7 @@ func (m *model) masterState(broker string) (hasMaster, isSuspended bool) {
 	return hasMaster, hasMaster && m.lives[liveID{x.cluster, x.addr}].info.Probe.State == ProbeSuspended
 }
 
-func (p *pair) probe(t *rapid.T) {
+func (p *modelFixture) probe(t *rapid.T) {
 	lives := p.m.sorted(func(*modelLive) bool { return true })
 	if len(lives) == 0 {
 		t.Skip("nothing to probe")
@@ -64,17 +64,17 @@ func (p *pair) probe(t *rapid.T) {
 		p.m.probed(liveID{info.Cluster, info.Addr}, result.State, result.Reason)
 	}
 	p.SetProbeResults(results, Cause{Action: "probe"})
-	p.same(t, "notices", []MinIDChange(nil), p.notices())
+	p.wantEqual(t, "notices", []MinIDChange(nil), p.notices())
 }
 
 // compareRoutes checks that suspensions take the write permissions that they should, and nothing else.
-func (p *pair) compareRoutes(t *rapid.T) {
+func (p *modelFixture) compareRoutes(t *rapid.T) {
 	s := p.Snapshot()
 	for topic := range s.Topics() {
 		shown, registered := s.RouteOf(topic), s.RegisteredRoute(topic)
-		p.same(t, "registered queues of "+topic.Name, topic.Queues(), registered.Queues)
-		p.same(t, "addresses of "+topic.Name, routedMembers(registered), routedMembers(shown))
-		p.same(t, "mappings of "+topic.Name, topic.Mappings(), shown.Mappings)
+		p.wantEqual(t, "registered queues of "+topic.Name, topic.Queues(), registered.Queues)
+		p.wantEqual(t, "addresses of "+topic.Name, routedMembers(registered), routedMembers(shown))
+		p.wantEqual(t, "mappings of "+topic.Name, topic.Mappings(), shown.Mappings)
 
 		steered, hasOtherMaster := slices.Clone(topic.Queues()), false
 		for i, q := range steered {
@@ -88,6 +88,6 @@ func (p *pair) compareRoutes(t *rapid.T) {
 		if !hasOtherMaster || !s.isSteerable(topic) {
 			steered = topic.Queues()
 		}
-		p.same(t, "queues of "+topic.Name, steered, shown.Queues)
+		p.wantEqual(t, "queues of "+topic.Name, steered, shown.Queues)
 	}
 }

@@ -10,17 +10,17 @@ import (
 // model is a simple implementation of the registry: maps that are changed in place, without
 // sharing or caches. It has no revisions.
 type model struct {
-	rules     Rules
-	now       time.Duration // since the start, as are the next ones
-	due       time.Duration // when the next sweep is expected, 0 before the first
-	lastPause time.Duration // of the process
-	excused   time.Duration // from when silence counts
-	lives     map[liveID]*modelLive
-	groups    map[string]*modelGroup
-	topics    map[string]map[string]modelPart // topic, broker
-	mappings  map[string]map[string]*Mapping  // topic, broker
-	changed   map[string]time.Duration        // last change of each topic, as the registry says
-	wiped     map[string]bool
+	rules      Rules
+	now        time.Duration // since the start, as are the next ones
+	due        time.Duration // when the next sweep is expected, 0 before the first
+	lastPause  time.Duration // of the process
+	backlogEnd time.Duration // from when silence counts
+	lives      map[liveID]*modelLive
+	groups     map[string]*modelGroup
+	topics     map[string]map[string]modelPart // topic, broker
+	mappings   map[string]map[string]*Mapping  // topic, broker
+	changed    map[string]time.Duration        // last change of each topic, as the registry says
+	wiped      map[string]bool
 	// unconfirmed has the topics of each broker that it has not named since it lost its connection.
 	unconfirmed map[string][]string
 	kv          KV
@@ -34,21 +34,21 @@ type liveID struct{ cluster, addr string }
 
 type modelLive struct {
 	info   MemberInfo
-	listed map[string]modelSaid
+	listed map[string]modelListed
 	round  int
 	// since and began are when the last round of registrations began, and this one.
-	since, began time.Duration
-	owes, counts bool
-	unconfirmed  bool
-	responded    bool // whether it is known to respond to probes
-	seen         time.Duration
-	conn         string // over which it was last heard of, "" for none
+	since, began                 time.Duration
+	needsFullCompare, ownsTopics bool
+	unconfirmed                  bool
+	responded                    bool // whether it is known to respond to probes
+	seen                         time.Duration
+	conn                         string // over which it was last heard of, "" for none
 	// earlier is the connection of the registration, if it is another one and still open.
 	earlier string
 }
 
-// modelSaid is a topic as a broker registered it, and in which round.
-type modelSaid struct {
+// modelListed is a topic as a broker registered it, and in which round.
+type modelListed struct {
 	config TopicConfig
 	round  int
 }
@@ -119,9 +119,9 @@ func (g *modelGroup) acts() (id int64, ok bool) {
 	return id, ok
 }
 
-// settle sets the cluster of the group: it keeps it while a member is registered with it, and
+// chooseCluster sets the cluster of the group: it keeps it while a member is registered with it, and
 // otherwise takes that of the member with the smallest id.
-func (g *modelGroup) settle() {
+func (g *modelGroup) chooseCluster() {
 	for _, m := range g.members {
 		if m.cluster == g.cluster {
 			return
@@ -212,8 +212,8 @@ func (m *model) topicsOf(broker string) (out []string) {
 	return out
 }
 
-// unplace removes a member from its group, and the group with the last member.
-func (m *model) unplace(l *modelLive, idSaid int64) {
+// removeFromGroup removes a member from its group, and the group with the last member.
+func (m *model) removeFromGroup(l *modelLive, idSaid int64) {
 	name := l.info.Name
 	g := m.groups[name]
 	smallest, _ := m.smallestConfirmed(g, l.info.Addr)
@@ -227,7 +227,7 @@ func (m *model) unplace(l *modelLive, idSaid int64) {
 		delete(m.unconfirmed, name)
 		return
 	}
-	g.settle()
+	g.chooseCluster()
 	m.reduced = append(m.reduced, name)
 	if idSaid == smallest {
 		m.minGone[name] = l.info.Addr
@@ -236,7 +236,7 @@ func (m *model) unplace(l *modelLive, idSaid int64) {
 
 func (m *model) leave(l *modelLive, idSaid int64) {
 	if m.placed(l) {
-		m.unplace(l, idSaid)
+		m.removeFromGroup(l, idSaid)
 	}
 	delete(m.lives, liveID{l.info.Cluster, l.info.Addr})
 }
@@ -282,9 +282,9 @@ func (m *model) release(conn string) (left int, notices []MinIDChange) {
 			l.earlier = ""
 			continue
 		}
-		if m.now < m.excused {
+		if m.now < m.backlogEnd {
 			wasConfirmed := !l.unconfirmed
-			l.conn, l.unconfirmed, l.owes = "", true, true
+			l.conn, l.unconfirmed, l.needsFullCompare = "", true, true
 			if wasConfirmed && m.placed(l) {
 				m.unconfirmOrphanedTopics(l.info.Name)
 			}
@@ -309,17 +309,17 @@ func (m *model) unconfirmOrphanedTopics(broker string) {
 
 func (m *model) hasExpired(l *modelLive) bool {
 	timedOut := m.now-l.seen > l.info.Timeout
-	if m.excused == 0 || l.seen > m.excused || l.info.Probe.State == ProbeSuspended {
+	if m.backlogEnd == 0 || l.seen > m.backlogEnd || l.info.Probe.State == ProbeSuspended {
 		return timedOut
 	}
-	return m.now-m.excused > min(l.info.Timeout, time.Minute) && (timedOut || l.unconfirmed && !l.responded)
+	return m.now-m.backlogEnd > min(l.info.Timeout, time.Minute) && (timedOut || l.unconfirmed && !l.responded)
 }
 
 // sweep returns the expired registrations and the connections that have no members left.
 func (m *model) sweep(next time.Duration) (expired []MemberInfo, evicted []string, notices []MinIDChange) {
 	if late := m.now - m.due; m.due > 0 && late > 5*time.Second {
 		if late > 30*time.Second || m.now-m.lastPause > 90*time.Second {
-			m.excused = m.now + 5*time.Second
+			m.backlogEnd = m.now + 5*time.Second
 		}
 		m.lastPause = m.now
 	}
@@ -390,7 +390,7 @@ func (m *model) deleteTopic(topic string, from func(name string, g *modelGroup) 
 		out.From = append(out.From, broker)
 		for _, x := range g.members {
 			l := m.lives[liveID{x.cluster, x.addr}]
-			if _, lists := l.listed[topic]; lists && l.counts {
+			if _, lists := l.listed[topic]; lists && l.ownsTopics {
 				out.MayReturn = append(out.MayReturn, broker)
 				break
 			}

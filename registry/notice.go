@@ -2,20 +2,21 @@ package registry
 
 import "slices"
 
-// When the smallest id of a group changes, its members get a notice, after which a slave may act as master. A notice
-// goes only to confirmed members and names only those, which are the members that Java would have.
+// When the lowest broker id of a group changes, its members get a notice (NOTIFY_MIN_BROKER_ID_CHANGE), after which
+// a slave may act as master. Members that are [Live.Unconfirmed] neither get notices nor appear in them, because the
+// Java NameServer would not have such members.
 
-// notifyNewMinID adds the notice after a registration with a smaller id. For the first member of a group this is
-// only the case if its id is negative, as in Java.
+// notifyNewMinID adds a notice if l has registered with a lower id than its group had before. As in Java, the lowest
+// id of an empty group counts as 0, so the first member causes a notice only if its id is negative.
 func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	if !d.next.rules.NotifyMinBrokerIDChanged || l.Unconfirmed() {
 		return
 	}
-	var smallest int64
+	var oldMinID int64
 	if before := d.reg.Snapshot().confirmedMembers(p.before.group); len(before) > 0 {
-		smallest = before[0].ID
+		oldMinID = before[0].ID
 	}
-	if l.ID >= smallest {
+	if l.ID >= oldMinID {
 		return
 	}
 	members := d.next.confirmedMembers(p.group)
@@ -26,14 +27,14 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	d.addNotice(n, members)
 }
 
-// isLossOfMinID reports whether the removal of l from its group causes a notice. That of a saved member does not:
-// its broker may be well at another address.
-func (d *draft) isLossOfMinID(l *Live, g *Group, idSent int64) bool {
+// isLossOfMinID reports whether removing l takes the lowest broker id from its group. It returns false for a member
+// from the warm-restart file, because that broker may be running at another address.
+func (d *draft) isLossOfMinID(l *Live, g *Group, requestBrokerID int64) bool {
 	first := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
-	return !l.isSaved() && idSent == g.Members[first].ID
+	return !l.isRestored() && requestBrokerID == g.Members[first].ID
 }
 
-// notifyLostMinID adds the notice after the member with the smallest id has left.
+// notifyLostMinID adds a notice that the member with the lowest id has gone offline.
 func (d *draft) notifyLostMinID(g *Group, offlineAddr string) {
 	members := d.next.confirmedMembers(g)
 	if d.next.rules.NotifyMinBrokerIDChanged && len(members) > 0 {
@@ -41,7 +42,7 @@ func (d *draft) notifyLostMinID(g *Group, offlineAddr string) {
 	}
 }
 
-// addNotice adds a notice to some members. Those registered over REST do not get it.
+// addNotice adds a notice for the given members, skipping members that registered over REST.
 func (d *draft) addNotice(n MinIDChange, to []Member) {
 	for _, m := range to {
 		if d.next.LiveOf(m).Source != FromREST {

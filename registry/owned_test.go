@@ -92,14 +92,14 @@ func TestRemoveNeedsTheClaim(t *testing.T) {
 }
 
 func TestOnlyAValidClaimRenews(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	res, err := restMember(t, b.Registry, "me", "h:1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	b.clock.advance(time.Second)
 	_, err = b.Renew("bridge", 0, Claim{Owner: "me", Addr: "h:2"})
-	mustCode(t, err, takenOver)
+	mustCode(t, err, codeTakenOver)
 	if seen := res.Live.LastSeen(); !seen.Equal(clockStart) {
 		t.Errorf("a refusal has renewed the lease at %v", seen)
 	}

@@ -5,67 +5,68 @@ import (
 	"time"
 )
 
-// While this process is stopped, or its machine sleeps, it reads no requests. Brokers time out, close their
-// connections and register again. After the pause, this backlog is read at once and in any order, so it
-// shows neither that a broker is alive nor that it is dead. A connection that ends with the backlog therefore
-// removes no member, and members that have been silent since get a short time to register: see [Live.ExpiresAt].
+// While this process is paused (it is stopped, or its machine sleeps), it reads no requests. Brokers time out, close
+// their connections and register again. After the pause, the backlog of requests and closed connections is read in
+// arbitrary order, so it does not show whether a broker is alive. Therefore a connection that closes while the
+// backlog is being read removes no member, and silent members get a grace period to register again: see
+// [Live.ExpiresAt].
 
 const (
-	// maxDelay is how late a sign of the process may be before it counts as paused.
-	maxDelay = 5 * time.Second
-	// backlogTime is the time after a pause in which the backlog is read.
+	// pauseThreshold is how late a call of Running or Sweep may be before the process counts as paused.
+	pauseThreshold = 5 * time.Second
+	// backlogTime is the time allowed for reading the backlog after a pause.
 	backlogTime = 5 * time.Second
-	// round is the default time between two registrations of a broker.
-	round = 30 * time.Second
-	// longestRound is the longest such time that RocketMQ allows.
-	longestRound = time.Minute
+	// defaultRegisterPeriod is the default of a broker's registerNameServerPeriod.
+	defaultRegisterPeriod = 30 * time.Second
+	// maxRegisterPeriod is the longest registerNameServerPeriod that RocketMQ allows.
+	maxRegisterPeriod = time.Minute
 )
 
-// pauses is what all leases know of pauses.
+// pauses holds the state that delays the expiry of members. All leases share one value.
 type pauses struct {
 	start time.Time // the registry's start, with its monotonic reading
-	// excused is the time, in nanoseconds since start, at which the backlog of the last pause has been read.
-	// It is 0 if there was no pause.
-	excused atomic.Int64
+	// backlogEndNanos is when the backlog of the last pause counts as read, in nanoseconds since the registry's
+	// start. It is 0 if there was no pause.
+	backlogEndNanos atomic.Int64
 	// keepExpired is set by [Registry.KeepExpired].
 	keepExpired atomic.Bool
 }
 
-func (p *pauses) excusedUntil() time.Time { return p.start.Add(time.Duration(p.excused.Load())) }
+func (p *pauses) backlogEnd() time.Time { return p.start.Add(time.Duration(p.backlogEndNanos.Load())) }
 
-// Running tells the registry that the process is running. If the next call, or the next Sweep, comes
-// much later than next, the process was paused.
+// Running tells the registry that the process is running. next is the time until the following call of Running or
+// Sweep. If that call comes much later, the registry concludes that the process was paused.
 func (r *Registry) Running(next time.Duration) {
 	now := r.now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.notePause(now)
-	r.due = now.Add(next)
+	r.detectPause(now)
+	r.nextTickDue = now.Add(next)
 }
 
-// SilentSince returns from when a peer is silent that was last heard of at the given time. This is
-// later if the process was paused.
-func (r *Registry) SilentSince(heard time.Time) time.Time {
+// SilentSince returns the time from which to measure a remote host's silence. That is lastSeen, unless this process
+// has since been paused: then it is the time at which the backlog of the pause counts as read.
+func (r *Registry) SilentSince(lastSeen time.Time) time.Time {
 	now := r.now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return latest(heard, r.notePause(now))
+	return latest(lastSeen, r.detectPause(now))
 }
 
-// notePause checks whether the process was paused, and returns from when silence counts. Registry.mu
-// must be held.
-func (r *Registry) notePause(now time.Time) time.Time {
+// detectPause records a pause if a call of Running or Sweep is overdue. It returns when the backlog of the last
+// pause counts as read. Registry.mu must be held.
+func (r *Registry) detectPause(now time.Time) time.Time {
 	// While a machine sleeps, its monotonic clock may stand still.
-	late := max(now.Sub(r.due), now.Round(0).Sub(r.due.Round(0)))
-	if late > maxDelay && !r.due.IsZero() {
-		// Frequent short pauses must not extend each other, or a dead member would never expire.
-		if late > round || now.Sub(r.lastPause) > fullRound {
-			r.pauses.excused.Store(int64(now.Add(backlogTime).Sub(r.started)))
+	delay := max(now.Sub(r.nextTickDue), now.Round(0).Sub(r.nextTickDue.Round(0)))
+	if delay > pauseThreshold && !r.nextTickDue.IsZero() {
+		// Frequent short pauses must not keep extending the grace period, or a dead member would never expire.
+		if delay > defaultRegisterPeriod || now.Sub(r.lastPauseEnd) > fullRound {
+			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogTime).Sub(r.started)))
 		}
-		r.paused += late
-		r.due, r.lastPause = now, now
+		r.pausedSinceSweep += delay
+		r.nextTickDue, r.lastPauseEnd = now, now
 	}
-	return r.pauses.excusedUntil()
+	return r.pauses.backlogEnd()
 }
 
 func latest(a, b time.Time) time.Time {

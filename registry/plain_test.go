@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// plain is the content of a registry as comparable values.
-type plain struct {
+// plainState is the content of a registry as comparable values.
+type plainState struct {
 	Rules    Rules
 	Groups   map[string]plainGroup
 	Lives    map[liveID]plainLive
@@ -29,16 +29,16 @@ type plainMember struct {
 }
 
 type plainLive struct {
-	Info   MemberInfo
-	Listed map[string]TopicConfig
-	Owes   bool
-	Counts bool
-	Seen   time.Duration
-	Conn   string
+	Info             MemberInfo
+	Listed           map[string]TopicConfig
+	NeedsFullCompare bool
+	OwnsTopics       bool
+	Seen             time.Duration
+	Conn             string
 }
 
-func (m *model) plain() plain {
-	p := plain{
+func (m *model) plain() plainState {
+	p := plainState{
 		Rules: m.rules, Groups: map[string]plainGroup{}, Lives: map[liveID]plainLive{}, Topics: m.topics,
 		Mappings: map[string]map[string]Mapping{}, Wiped: slices.Sorted(maps.Keys(m.wiped)), KV: m.kv,
 	}
@@ -50,7 +50,7 @@ func (m *model) plain() plain {
 		p.Groups[name] = x
 	}
 	for id, l := range m.lives {
-		x := plainLive{Info: l.info, Listed: map[string]TopicConfig{}, Owes: l.owes, Counts: l.counts, Seen: l.seen, Conn: l.conn}
+		x := plainLive{Info: l.info, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare, OwnsTopics: l.ownsTopics, Seen: l.seen, Conn: l.conn}
 		for topic, said := range l.listed {
 			x.Listed[topic] = said.config
 		}
@@ -65,8 +65,8 @@ func (m *model) plain() plain {
 	return p
 }
 
-func plainOf(s *Snapshot) plain {
-	p := plain{
+func plainOf(s *Snapshot) plainState {
+	p := plainState{
 		Rules: s.Rules(), Groups: map[string]plainGroup{}, Lives: map[liveID]plainLive{}, KV: s.AllKV(),
 		Topics: map[string]map[string]modelPart{}, Mappings: map[string]map[string]Mapping{},
 	}
@@ -81,7 +81,7 @@ func plainOf(s *Snapshot) plain {
 		}
 	}
 	for l := range s.lives.all() {
-		x := plainLive{Info: l.MemberInfo, Listed: map[string]TopicConfig{}, Owes: l.owes, Counts: l.counts, Seen: l.LastSeen().Sub(clockStart)}
+		x := plainLive{Info: l.MemberInfo, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare, OwnsTopics: l.ownsTopics, Seen: l.LastSeen().Sub(clockStart)}
 		for _, y := range l.topics {
 			x.Listed[y.Name] = y.Config
 		}
@@ -104,8 +104,8 @@ func plainOf(s *Snapshot) plain {
 	return p
 }
 
-// told is a copy of a registry that was built only from its changes.
-type told struct {
+// replica is a copy of a registry that was built only from its changes.
+type replica struct {
 	Members  map[memberID]MemberInfo
 	Parts    map[partID]QueueSpec
 	Clusters map[string]bool
@@ -121,16 +121,16 @@ type memberID struct {
 
 type partID struct{ topic, broker string }
 
-func newTold() *told {
-	return &told{
+func newReplica() *replica {
+	return &replica{
 		Members: map[memberID]MemberInfo{}, Parts: map[partID]QueueSpec{}, Clusters: map[string]bool{},
 		Wiped: map[string]bool{}, KV: map[string]string{},
 	}
 }
 
-// toldOf returns the expected copy for a snapshot.
-func toldOf(s *Snapshot) *told {
-	k := newTold()
+// replicaOf returns the expected copy for a snapshot.
+func replicaOf(s *Snapshot) *replica {
+	k := newReplica()
 	k.revision = s.Revision
 	for _, g := range s.Groups() {
 		k.Clusters[g.Cluster] = true
@@ -164,8 +164,8 @@ func versionless(i MemberInfo) MemberInfo {
 	return i
 }
 
-// hear applies a change. It returns the first part that does not fit the copy.
-func (k *told) hear(c *Change) (wrong []string) {
+// apply applies a change. It returns the first part that does not fit the copy.
+func (k *replica) apply(c *Change) (wrong []string) {
 	if !c.Step {
 		if c.Revision != k.revision {
 			wrong = append(wrong, "a report of another revision")

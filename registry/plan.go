@@ -6,52 +6,55 @@ import (
 	"time"
 )
 
-// What a registration does to the topics of its broker:
+// A registration affects the stored topics of its broker as follows.
 //
-//	it names a topic                              the broker has it from now on
-//	 … as the broker registered it before         nothing, whatever its data version is
-//	 … that somebody has wiped or changed here    the same: that stays until the broker registers it otherwise
-//	 … and the group ever allowed acting masters  a new data version sets its write permission, unless it is wiped
-//	 … and the broker has just come or returned   its word counts, not what was here
-//	it does not name a topic                      the broker still has it: this may be a part of its list
-//	 … and none has named it for a full round     it has left, and is removed if it is unconfirmed or the rules say so
-//	 … and the sender is a service over REST      it leaves at once
-//	it is a slave whose master is registered      nothing
+// A topic that the registration lists is added or updated:
+//   - If the broker registered the same configuration before, nothing changes, whatever the data version is. So a wipe or
+//     another change made on this server stays until the broker registers a different configuration.
+//   - If the group has ever had enableActingMaster, a new data version resets the write permission, unless it is wiped.
+//   - If the member has just joined or changed its role, the registration overwrites the stored configuration.
+//
+// A topic that the registration omits stays, because a broker may send its topic list in parts:
+//   - If no registration has listed the topic for a fullRound, the broker has deleted it. The topic is then removed if it is
+//     unconfirmed (see unconfirmed.go) or if deleteTopicWithBrokerRegistration is on.
+//   - If [Registration.Replace] is set, as for a service that registers over REST, the topic is removed at once.
+//
+// The topics of a slave are ignored while its master is registered.
 
-// plan is the effect of a registration on a state. It remains valid while the state that it
-// depends on is unchanged.
+// plan is the computed effect of a registration on a snapshot. It can also be applied to a later snapshot, as long
+// as its inputs are unchanged.
 type plan struct {
 	reg    *Registration
-	before basis  // state before the registration
-	key    string // key of live
-	// live is the last registration of the address in its cluster. otherGroup is the same if
-	// it belongs to another broker name, from which it is removed.
-	live, otherGroup *Live
-	// own is the member of the group with the same address, rival the one with the same id.
-	own, rival *Live
+	before planInputs // state before the registration
+	key    string     // liveKey of the registering member
+	// live is the previous registration with this cluster and address, or nil. inOtherGroup equals live if the
+	// address is a member of a group with another broker name; the plan then removes it from that group.
+	live, inOtherGroup *Live
+	// sameAddr is the group's existing member with this address, and sameID is another member with this id. Both may be nil.
+	sameAddr, sameID *Live
 
-	refusal *Error // the fields below are then unset
-	clash   Error  // with another broker, if the registration is accepted nevertheless
-	group   *Group // group after the registration
+	refusal          *Error // if set, the fields below must not be used
+	acceptedConflict Error  // a conflict with another broker that is only reported
+	group            *Group // group after the registration
 
-	recentTopics recentTopics
-	topics       []*Listed      // registered topics, each once
-	counts       bool           // whether the topics are those of the group
-	readOnly     bool           // whether the member acts as master
-	table        index[*Listed] // the broker's topics, if it had none before
-	changed      []*Listed      // new and changed topics
-	removed      []*Listed      // topics removed from the broker
-	unconfirmed  index[*Listed] // the broker's topics that stay unconfirmed
-	// isReturn is whether the member has just come or changed its role, while the broker already had topics here.
-	isReturn bool
+	recentTopics   recentTopics
+	topics         []*Listed // topics of the registration, without duplicates
+	ownsTopics     bool      // whether this member determines the group's topics
+	isActingMaster bool
+	initialTopics  index[*Listed] // the broker's topics, if it had none before
+	changed        []*Listed      // new and changed topics
+	removed        []*Listed      // topics removed from the broker
+	unconfirmed    index[*Listed] // the broker's topics that stay unconfirmed
+	// takesOverTopics is whether the member has just joined, or changed its role in, a group that already has topics.
+	takesOverTopics bool
 }
 
 // plan returns the effect of a registration.
 func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
-	reg := new(*sent) // a plan changes the data version, and may have to be made again
+	reg := new(*sent) // a copy: planning changes the data version, and may be repeated
 	p := &plan{
 		reg: reg, key: liveKey(reg.Cluster, reg.Addr),
-		before: basis{group: s.groups.get(reg.Name), table: s.tables.get(reg.Name), rules: s.rules},
+		before: planInputs{group: s.groups.get(reg.Name), table: s.tables.get(reg.Name), rules: s.rules},
 	}
 	p.live = s.lives.get(p.key)
 	p.buildGroup(s)
@@ -59,20 +62,21 @@ func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
 	if p.refusal = p.checkConflicts(); p.refusal != nil {
 		return p
 	}
-	p.findConflict()
-	last := cmp.Or(p.own, new(Live))
-	if !last.Unconfirmed() { // else its first round begins
+	p.recordAcceptedConflict()
+	last := cmp.Or(p.sameAddr, new(Live))
+	if !last.Unconfirmed() { // an unconfirmed member starts with no recent topics
 		p.recentTopics = last.recentTopics
 	}
 	p.unconfirmed = s.table(reg.Name).unconfirmed
 	if reg.Topics == nil {
-		p.counts = last.counts && last.ID == reg.ID
-		p.recentTopics.latest = 0
+		p.ownsTopics = last.ownsTopics && last.ID == reg.ID
+		p.recentTopics.latestCount = 0
 		return p
 	}
-	acts := reg.ID > 0 && reg.Acting != ActingUnset && p.group.smallest() == reg.ID
-	p.counts = reg.ID == 0 || acts
-	p.readOnly = acts && p.group.Acting
+	// As in Java, the prime slave is the slave with the lowest id in a group without a master.
+	isPrimeSlave := reg.ID > 0 && reg.Acting != ActingUnset && p.group.minID() == reg.ID
+	p.ownsTopics = reg.ID == 0 || isPrimeSlave
+	p.isActingMaster = isPrimeSlave && p.group.Acting
 	p.compareTopics(s, last, now)
 	p.increaseVersion(now)
 	return p
@@ -80,16 +84,16 @@ func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
 
 // stillValid reports whether the plan would be the same for s.
 func (p *plan) stillValid(s *Snapshot) bool {
-	stands := func(l *Live) bool { return l == nil || l == s.lives.get(l.k) }
-	return p.before == (basis{group: s.groups.get(p.reg.Name), table: s.tables.get(p.reg.Name), rules: s.rules}) &&
-		p.live == s.lives.get(p.key) && p.otherGroup == nil && stands(p.own) && stands(p.rival)
+	isCurrent := func(l *Live) bool { return l == nil || l == s.lives.get(l.liveKey) }
+	return p.before == (planInputs{group: s.groups.get(p.reg.Name), table: s.tables.get(p.reg.Name), rules: s.rules}) &&
+		p.live == s.lives.get(p.key) && p.inOtherGroup == nil && isCurrent(p.sameAddr) && isCurrent(p.sameID)
 }
 
 // buildGroup determines the members of the group. Each address and each id is unique.
 func (p *plan) buildGroup(s *Snapshot) {
 	reg, old := p.reg, p.before.group
 	if p.live != nil && p.live.Name != reg.Name && s.Placed(p.live) {
-		p.otherGroup = p.live
+		p.inOtherGroup = p.live
 	}
 	p.group = &Group{Name: reg.Name, Cluster: reg.Cluster, Zone: reg.Zone, HasZone: reg.HasZone, Acting: reg.Acting == ActingOn}
 	p.group.everActing = p.group.Acting || old != nil && old.everActing
@@ -98,12 +102,12 @@ func (p *plan) buildGroup(s *Snapshot) {
 		for _, o := range old.Members {
 			switch {
 			case o.Addr == reg.Addr:
-				p.own = s.LiveOf(o)
+				p.sameAddr = s.LiveOf(o)
 				if o.Cluster == reg.Cluster {
 					m.Filters = o.Filters
 				}
 			case o.ID == reg.ID:
-				p.rival = s.LiveOf(o)
+				p.sameID = s.LiveOf(o)
 			default:
 				p.group.Members = append(p.group.Members, o)
 			}
@@ -125,41 +129,41 @@ func (p *plan) buildGroup(s *Snapshot) {
 	}
 }
 
-// maxMembers is the maximum number of members of a group. Each change of a group copies its members, so the
-// end of a connection with ten thousand of them would hold up everybody for seconds.
+// maxMembers is the maximum number of members of a group. Each change of a group copies its members, so closing a
+// connection with ten thousand members would block all writers for seconds.
 const maxMembers = 256
 
-// checkConflicts returns the first conflict because of which the registration is refused, or nil.
-// Registrations over remoting always replace those over REST.
+// checkConflicts returns the first reason to refuse the registration, or nil. A registration over remoting always
+// replaces a member that registered over REST.
 func (p *plan) checkConflicts() *Error {
-	reg, group, rest := p.reg, p.before.group, p.reg.Source == FromREST
+	reg, group, isREST := p.reg, p.before.group, p.reg.Source == FromREST
 	switch {
 	case len(p.group.Members) > maxMembers:
 		return &Error{Kind: Invalid, Field: "brokerName", Message: "the broker name has {n} members already", Args: []any{"n", maxMembers}}
 
-	case rest && !reg.Takeover && p.otherGroup != nil:
-		return conflict(addressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.otherGroup.Name)
+	case isREST && !reg.Takeover && p.inOtherGroup != nil:
+		return conflict(codeAddressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.inOtherGroup.Name)
 
-	case rest && p.group.Cluster != reg.Cluster:
-		return conflict(inOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}", "cluster", p.group.Cluster)
+	case isREST && p.group.Cluster != reg.Cluster:
+		return conflict(codeInOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}", "cluster", p.group.Cluster)
 
-	case rest && !reg.Takeover && p.checkOwner() != nil:
+	case isREST && !reg.Takeover && p.checkOwner() != nil:
 		return p.checkOwner()
 
-	case p.rival != nil && !p.rival.Unconfirmed() && p.rival.Cluster == reg.Cluster && p.rival.Version.State > reg.Version.State &&
-		(rest || p.rival.Source == FromRemoting):
-		return conflict(staleState, "", "the broker id is in use by {addr} with a higher state version", "addr", p.rival.Addr)
+	case p.sameID != nil && !p.sameID.Unconfirmed() && p.sameID.Cluster == reg.Cluster && p.sameID.Version.State > reg.Version.State &&
+		(isREST || p.sameID.Source == FromRemoting):
+		return conflict(codeStaleState, "", "the broker id is in use by {addr} with a higher state version", "addr", p.sameID.Addr)
 
-	case !rest && !reg.Saved && reg.Topics.single() && (group == nil || group.Addr(reg.ID) == ""):
-		return conflict(singleTopic, "", "an unregistered broker cannot register a single topic")
+	case !isREST && !reg.Saved && reg.Topics.isSingleTopic() && (group == nil || group.Addr(reg.ID) == ""):
+		return conflict(codeSingleTopic, "", "an unregistered broker cannot register a single topic")
 	}
 	return nil
 }
 
 func (p *plan) checkOwner() *Error {
-	for _, l := range []*Live{p.own, p.rival} {
+	for _, l := range []*Live{p.sameAddr, p.sameID} {
 		if l != nil {
-			if err := (Claim{Owner: p.reg.Owner}).check(l, heldByRemoting); err != nil {
+			if err := (Claim{Owner: p.reg.Owner}).check(l, codeHeldByRemoting); err != nil {
 				return err
 			}
 		}
@@ -167,15 +171,16 @@ func (p *plan) checkOwner() *Error {
 	return nil
 }
 
-// findConflict sets the conflict of a registration that is accepted.
-func (p *plan) findConflict() {
+// recordAcceptedConflict records a conflict with another broker that does not prevent the registration.
+func (p *plan) recordAcceptedConflict() {
 	switch {
 	case p.group.Cluster != p.reg.Cluster:
-		p.clash = *conflict(inOtherCluster, "", "the broker name belongs to cluster {cluster}", "cluster", p.group.Cluster)
-	case p.rival != nil && p.before.group.Cluster != p.reg.Cluster:
-		p.clash = *conflict(inOtherCluster, "", "the broker name belonged to cluster {cluster}, and the id to {addr}", "cluster", p.before.group.Cluster, "addr", p.rival.Addr)
-	case p.rival != nil && p.own == nil && p.reg.Source == FromRemoting: // otherwise a change of role, or requested by the owner
-		p.clash = *conflict(placeTaken, "", "the broker id was in use by {addr}", "addr", p.rival.Addr)
+		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belongs to cluster {cluster}", "cluster", p.group.Cluster)
+	case p.sameID != nil && p.before.group.Cluster != p.reg.Cluster:
+		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belonged to cluster {cluster}, and the id to {addr}", "cluster", p.before.group.Cluster, "addr", p.sameID.Addr)
+	// A change of role within the group is not a conflict, and neither is a move that the owner requests over REST.
+	case p.sameID != nil && p.sameAddr == nil && p.reg.Source == FromRemoting:
+		p.acceptedConflict = *conflict(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameID.Addr)
 	}
 }
 
@@ -183,48 +188,50 @@ func (p *plan) findConflict() {
 // registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	recent := p.recentTopics
-	p.recentTopics, p.table = recent.add(s, p.reg.Topics, now)
-	p.topics = p.recentTopics.topics[:p.recentTopics.latest]
+	p.recentTopics, p.initialTopics = recent.add(s, p.reg.Topics, now)
+	p.topics = p.recentTopics.topics[:p.recentTopics.latestCount]
 	if p.reg.Replace {
-		p.recentTopics.topics, p.recentTopics.recent = p.topics, p.recentTopics.latest
+		p.recentTopics.topics, p.recentTopics.roundCount = p.topics, p.recentTopics.latestCount
 	}
-	if !p.counts {
+	if !p.ownsTopics {
 		return
 	}
 	if p.before.table == nil {
 		// Insert in the order of the index of all topics, which is faster.
-		if p.table.len() == 0 { // the sender listed the same before, but as a slave
-			p.table = indexOf(p.topics)
+		if p.initialTopics.len() == 0 { // no index was built, because the member listed the same topics earlier as a slave
+			p.initialTopics = newIndex(p.topics)
 		}
-		p.changed = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.table.all())
+		p.changed = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.initialTopics.all())
 		return
 	}
-	p.isReturn = !last.counts || last.ID != p.reg.ID || last.Acting != p.reg.Acting
-	// With a new data version, a slave that acts as master makes the topics that it names read-only. A master, or a
-	// first slave without the acting flag, makes them writable again. Each part of a list has a new version.
+	p.takesOverTopics = !last.ownsTopics || last.ID != p.reg.ID || last.Acting != p.reg.Acting
+	// With a new data version, an acting master makes the topics that it lists read-only. A master, or a prime slave
+	// without enableActingMaster, makes them writable again. Each part of a split topic list has its own data
+	// version.
 	isNewVersion := last.Version != p.reg.Version
-	closes := isNewVersion && p.readOnly
-	opens := isNewVersion && !p.readOnly && p.group.everActing && p.before.table.wipe == nil
-	// What was registered last is what the broker has here if nobody has changed that since.
-	untouched := !p.isReturn && !closes && !opens && last.basis.table == p.before.table
+	clearsWritePerm := isNewVersion && p.isActingMaster
+	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everActing && p.before.table.wipe == nil
+	// If the topic table has not changed since the previous registration, topics that repeat that registration need
+	// no comparison.
+	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.comparedWith.table == p.before.table
 	for i, l := range p.topics {
-		if untouched && i < recent.latest && recent.topics[i] == l {
+		if canSkipRepeats && i < recent.latestCount && recent.topics[i] == l {
 			continue
 		}
-		registered, seen := s.part(l, p.before.table)
-		switchesPerm := closes && seen.Writable() || opens && !seen.Writable() && l.Config.Writable()
-		if registered == nil || registered.Config != l.Config || switchesPerm || p.isReturn && seen != p.spec(l) {
+		registered, inRoute := s.topicOnBroker(l, p.before.table)
+		switchesPerm := clearsWritePerm && inRoute.Writable() || restoresWritePerm && !inRoute.Writable() && l.Config.Writable()
+		if registered == nil || registered.Config != l.Config || switchesPerm || p.takesOverTopics && inRoute != p.routeQueues(l) {
 			p.changed = append(p.changed, l)
 		}
 	}
 	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0 {
-		p.sortOutUnlisted(s, now)
+		p.classifyUnlistedTopics(s, now)
 	}
 }
 
-// sortOutUnlisted determines which of the topics that the member has not named recently are removed, and which
-// stay unconfirmed.
-func (p *plan) sortOutUnlisted(s *Snapshot, now time.Time) {
+// classifyUnlistedTopics looks at the stored topics that the member has not registered recently, and decides which
+// are removed and which stay unconfirmed.
+func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 	listed := make(map[string]bool, len(p.recentTopics.topics))
 	for _, l := range p.recentTopics.topics {
 		listed[l.Name] = true
@@ -234,48 +241,47 @@ func (p *plan) sortOutUnlisted(s *Snapshot, now time.Time) {
 		if listed[l.Name] {
 			continue
 		}
-		isUnconfirmed := p.unconfirmed.getHashed(l.Name, l.h) != nil
-		hasLeft := isUnconfirmed && s.spansRound(&p.recentTopics, now) ||
-			p.before.rules.DeleteTopicWithBrokerRegistration && s.complete(&p.recentTopics, s.topics.getHashed(l.Name, l.h), now)
+		isUnconfirmed := p.unconfirmed.getHashed(l.Name, l.keyHash) != nil
+		isDeletedOnBroker := isUnconfirmed && s.spansRound(&p.recentTopics, now) ||
+			p.before.rules.DeleteTopicWithBrokerRegistration && s.isAbsenceConclusive(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
 		switch {
-		case p.reg.Replace || hasLeft:
+		case p.reg.Replace || isDeletedOnBroker:
 			p.removed = append(p.removed, l)
 		case isUnconfirmed:
 			unconfirmed = append(unconfirmed, l)
 		}
 	}
-	p.unconfirmed = indexOf(unconfirmed)
+	p.unconfirmed = newIndex(unconfirmed)
 }
 
-// part returns the registered configuration of a topic in a broker's table and the queues that
-// routes show.
-func (s *Snapshot) part(l *Listed, tab *table) (registered *Listed, seen QueueSpec) {
-	if registered = tab.topics.getHashed(l.Name, l.h); registered != nil {
-		seen = s.topics.getHashed(l.Name, l.h).layout.find(tab.broker).QueueSpec
+// topicOnBroker looks up a topic in a broker's table. It returns the topic as the broker registered it, or nil, and
+// the queues that routes show.
+func (s *Snapshot) topicOnBroker(l *Listed, tab *topicTable) (registered *Listed, inRoute QueueSpec) {
+	if registered = tab.topics.getHashed(l.Name, l.keyHash); registered != nil {
+		inRoute = s.topics.getHashed(l.Name, l.keyHash).layout.find(tab.broker).QueueSpec
 	}
-	return registered, seen
+	return registered, inRoute
 }
 
-// spec returns the queues that routes show for a listed topic.
-func (p *plan) spec(l *Listed) QueueSpec {
+// routeQueues returns the queues that routes show for a listed topic.
+func (p *plan) routeQueues(l *Listed) QueueSpec {
 	q := l.Config.QueueSpec
-	if p.readOnly {
+	if p.isActingMaster {
 		q.Perm &^= PermWrite
 	}
 	return q
 }
 
-// keepVersion sets the data version of a registration without one to that of the member it
-// replaces.
+// keepVersion implements [Registration.KeepVersion]: it copies the data version from the member that is replaced.
 func (p *plan) keepVersion() {
-	for _, l := range []*Live{p.rival, p.own} {
+	for _, l := range []*Live{p.sameID, p.sameAddr} {
 		if l != nil && p.reg.KeepVersion {
 			p.reg.Version = l.Version
 		}
 	}
 }
 
-// increaseVersion increases this data version if the topics change.
+// increaseVersion increases the data version that keepVersion copied, if the topics change.
 func (p *plan) increaseVersion(now time.Time) {
 	if p.reg.KeepVersion && len(p.changed)+len(p.removed) > 0 {
 		p.reg.Version.Timestamp = now.UnixMilli()

@@ -58,10 +58,10 @@ func TestWhoIsRefused(t *testing.T) {
 		{"no topic of an unknown broker", held, broker{cluster: "c", name: "b", addr: "@b"}, ""},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			b := newBed(t)
-			b.must(x.before, "")
+			b := newFixture(t)
+			b.mustRegister(x.before, "")
 			before := b.Snapshot()
-			_, err := b.try(x.x, "")
+			_, err := b.tryRegister(x.x, "")
 			got := ""
 			if e, ok := errors.AsType[*Error](err); ok {
 				got = e.Code
@@ -78,11 +78,11 @@ func TestWhoIsRefused(t *testing.T) {
 // registered T with 4 queues and U with 8, with version 1.
 func TestWhatARegistrationDoesToATopic(t *testing.T) {
 	whole := func(r *Registration) { r.Replace = true }
-	wipe := func(b *bed) { b.WipeWritePerm("a", Cause{}) }
-	declare := func(b *bed) { b.declare("T", "a") } // with 2 queues
+	wipe := func(b *fixture) { b.WipeWritePerm("a", Cause{}) }
+	declare := func(b *fixture) { b.declare("T", "a") } // with 2 queues
 	for _, x := range []struct {
 		name      string
-		meanwhile func(*bed)
+		meanwhile func(*fixture)
 		x         broker
 		want      string // T afterwards
 	}{
@@ -96,26 +96,26 @@ func TestWhatARegistrationDoesToATopic(t *testing.T) {
 		{"the same again after somebody changed it", declare, broker{version: 1, topics: "T:4/4/6 U"}, "2/2/6/0"},
 		{"another content after somebody changed it", declare, broker{version: 1, topics: "T:5/5/6 U"}, "5/5/6/0"},
 		{"another version after somebody changed it", declare, broker{version: 2, topics: "T:4/4/6 U"}, "2/2/6/0"},
-		{"the same again after it was deleted", func(b *bed) { b.DeleteTopic("T", "", Cause{}) }, broker{version: 1, topics: "T:4/4/6 U"}, "4/4/6/0"},
+		{"the same again after it was deleted", func(b *fixture) { b.DeleteTopic("T", "", Cause{}) }, broker{version: 1, topics: "T:4/4/6 U"}, "4/4/6/0"},
 		{"a slave of a live master", nil, broker{id: 1, addr: "@s", version: 2, topics: "T:5/5/6 U"}, "4/4/6/0"},
 		{
-			"a slave that acts for a lost master", func(b *bed) { b.Unregister("c", "a", "@a", 0, Cause{}) },
+			"a slave that acts for a lost master", func(b *fixture) { b.Unregister("c", "a", "@a", 0, Cause{}) },
 			broker{id: 1, addr: "@s", version: 2, topics: "T:5/5/6 U", acting: ActingOn},
 			"5/5/4/0",
 		},
 		{
-			"a slave that acts already and names what the master had", func(b *bed) {
-				b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", version: 1, topics: "U V"}, "")
+			"a slave that acts already and names what the master had", func(b *fixture) {
+				b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@s", version: 1, topics: "U V"}, "")
 				b.Unregister("c", "a", "@a", 0, Cause{})
-				b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", version: 2, topics: "U V", acting: ActingOn}, "")
+				b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@s", version: 2, topics: "U V", acting: ActingOn}, "")
 			},
 			broker{id: 1, addr: "@s", version: 3, topics: "T:4/4/6 U V", acting: ActingOn},
 			"4/4/4/0",
 		},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			b := newBed(t)
-			b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T:4/4/6 U"}, "")
+			b := newFixture(t)
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T:4/4/6 U"}, "")
 			if x.meanwhile != nil {
 				x.meanwhile(b)
 			}
@@ -123,7 +123,7 @@ func TestWhatARegistrationDoesToATopic(t *testing.T) {
 			if x.x.addr == "" {
 				x.x.addr = "@a"
 			}
-			b.must(x.x, "")
+			b.mustRegister(x.x, "")
 			b.want("T", b.queue("T", "a"), x.want)
 		})
 	}
@@ -138,15 +138,15 @@ func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
 		x.version++
 		return x
 	}
-	declare := func(perm int32) func(*bed) {
-		return func(b *bed) {
+	declare := func(perm int32) func(*fixture) {
+		return func(b *fixture) {
 			b.DeclareTopic("T", []QueueData{{Broker: "a", QueueSpec: QueueSpec{ReadQueues: 2, WriteQueues: 2, Perm: perm}}}, Cause{})
 		}
 	}
-	wipe := func(b *bed) { b.WipeWritePerm("a", Cause{}) }
+	wipe := func(b *fixture) { b.WipeWritePerm("a", Cause{}) }
 	for name, x := range map[string]struct {
 		first, then broker
-		meanwhile   func(*bed)
+		meanwhile   func(*fixture)
 		want        string
 		changed     int
 	}{
@@ -159,10 +159,10 @@ func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
 		"an acting slave becomes the master":    {first: actingSlave, then: master, want: "4/4/6/0", changed: 1},
 		"an acting slave may no longer act":     {first: actingSlave, then: broker{id: 1, acting: ActingOff}, want: "4/4/6/0", changed: 1},
 	} {
-		b := newBed(t)
+		b := newFixture(t)
 		register := func(x broker) Registered {
 			x.cluster, x.name, x.addr, x.topics = "c", "a", "@a", topics
-			return b.must(x, "")
+			return b.mustRegister(x, "")
 		}
 		register(x.first)
 		if x.meanwhile != nil {
@@ -199,9 +199,9 @@ func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {
 			before: at("c", "a", "@a", nil), meanwhile: at("c", "a", "@b", nil), comes: at("c", "b", "@a", nil), want: "c @b",
 		},
 	} {
-		b := newBed(t)
-		b.must(x.before, "")
-		b.meet(x.comes, func(b *bed) { b.must(x.meanwhile, "") })
+		b := newFixture(t)
+		b.mustRegister(x.before, "")
+		b.registerInterruptedBy(x.comes, func(b *fixture) { b.mustRegister(x.meanwhile, "") })
 		l := b.Snapshot().Member("a", 0)
 		b.want(name, l.Cluster+" "+l.Addr, x.want)
 	}
@@ -224,7 +224,7 @@ func TestRepeatedNameAfterSameBeginning(t *testing.T) {
 	one, two := TopicConfig{QueueSpec: QueueSpec{ReadQueues: 1}}, TopicConfig{QueueSpec: QueueSpec{ReadQueues: 2}}
 	register(1, Listed{Name: "A", Config: one}, Listed{Name: "B", Config: one}, Listed{Name: "C", Config: one})
 	res := register(2, Listed{Name: "A", Config: one}, Listed{Name: "B", Config: one}, Listed{Name: "A", Config: two})
-	if res.Live.latest != 2 || len(res.Live.topics) != 3 {
+	if res.Live.latestCount != 2 || len(res.Live.topics) != 3 {
 		t.Errorf("%+v, listed %+v", res, res.Live.recentTopics)
 	}
 }

@@ -7,34 +7,34 @@ import (
 	"pgregory.net/rapid"
 )
 
-func (p *pair) unregister(t *rapid.T) {
+func (p *modelFixture) unregister(t *rapid.T) {
 	cluster, name, addr, id := anyCluster.Draw(t, "cluster"), anyName.Draw(t, "name"), anyAddr.Draw(t, "addr"), anyID.Draw(t, "id")
 	removed, err := p.Unregister(cluster, name, addr, id, Cause{Action: "unregisterBroker"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	want, notices := p.m.unregister(cluster, name, addr, id)
-	p.same(t, "removed", want, removed)
-	p.same(t, "notices", notices, p.notices())
+	p.wantEqual(t, "removed", want, removed)
+	p.wantEqual(t, "notices", notices, p.notices())
 }
 
-func (p *pair) releaseOne(t *rapid.T) {
+func (p *modelFixture) releaseOne(t *rapid.T) {
 	name := rapid.SampledFrom([]string{"k1", "k2", "k3"}).Draw(t, "conn")
 	left := p.Release(p.conn(name), Cause{Action: "close"})
 	want, notices := p.m.release(name)
-	p.same(t, "left", want, left)
-	p.same(t, "notices", notices, p.notices())
+	p.wantEqual(t, "left", want, left)
+	p.wantEqual(t, "notices", notices, p.notices())
 }
 
-func (p *pair) sweepSome(t *rapid.T) {
+func (p *modelFixture) sweepSome(t *rapid.T) {
 	d := rapid.SampledFrom([]time.Duration{0, time.Second, 5 * time.Second, 10 * time.Second, 11 * time.Second, 121 * time.Second}).Draw(t, "wait")
 	next := rapid.SampledFrom([]time.Duration{5 * time.Second, time.Second, 2 * time.Minute}).Draw(t, "next")
 	p.clock.advance(d)
 	p.m.now += d
 	got := p.Sweep(next, Cause{Action: "expire"})
 	expired, evicted, notices := p.m.sweep(next)
-	p.same(t, "expired", expired, got.Expired)
-	p.same(t, "notices", notices, p.notices())
+	p.wantEqual(t, "expired", expired, got.Expired)
+	p.wantEqual(t, "notices", notices, p.notices())
 	var gone []string
 	for _, c := range sortedConns(p.conns) {
 		if why := c.evictions(); len(why) > 0 {
@@ -44,32 +44,32 @@ func (p *pair) sweepSome(t *rapid.T) {
 			}
 		}
 	}
-	p.same(t, "closed connections", evicted, gone)
+	p.wantEqual(t, "closed connections", evicted, gone)
 }
 
-func (p *pair) heartbeat(t *rapid.T) {
+func (p *modelFixture) heartbeat(t *rapid.T) {
 	cluster, addr, name, conn := anyCluster.Draw(t, "cluster"), anyAddr.Draw(t, "addr"), anyName.Draw(t, "name"), anyConn.Draw(t, "conn")
 	before := p.Snapshot()
 	want := p.m.heartbeat(cluster, addr, name, conn)
 	if anyBool.Draw(t, "probe") {
 		v := DataVersion{State: rapid.Int64Range(0, 1).Draw(t, "state"), Counter: rapid.Int64Range(1, 2).Draw(t, "counter")}
 		stored, known, changed := p.Probe(cluster, addr, name, &v, p.conn(conn))
-		p.same(t, "known", want, known)
+		p.wantEqual(t, "known", want, known)
 		wantStored, owes := DataVersion{}, false
 		if l := p.m.lives[liveID{cluster, addr}]; want {
-			wantStored, owes = l.info.Version, l.owes
+			wantStored, owes = l.info.Version, l.needsFullCompare
 		}
-		p.same(t, "stored version", wantStored, stored)
-		p.same(t, "changed", !want || wantStored != v || owes, changed)
+		p.wantEqual(t, "stored version", wantStored, stored)
+		p.wantEqual(t, "changed", !want || wantStored != v || owes, changed)
 	} else {
-		p.same(t, "known", want, p.Heartbeat(cluster, addr, name, p.conn(conn)))
+		p.wantEqual(t, "known", want, p.Heartbeat(cluster, addr, name, p.conn(conn)))
 	}
 	if p.Snapshot() != before {
 		t.Fatal("a heartbeat made a new snapshot")
 	}
 }
 
-func (p *pair) perms(t *rapid.T) {
+func (p *modelFixture) perms(t *rapid.T) {
 	broker := anyName.Draw(t, "broker")
 	var topics, want int
 	var known, wantKnown bool
@@ -84,11 +84,11 @@ func (p *pair) perms(t *rapid.T) {
 		topics, known = p.ForceWritePerm(broker, Cause{Action: "force"})
 		want, wantKnown = p.m.restore(broker, func(modelPart) int32 { return 6 })
 	}
-	p.same(t, "topics", want, topics)
-	p.same(t, "known", wantKnown, known)
+	p.wantEqual(t, "topics", want, topics)
+	p.wantEqual(t, "known", wantKnown, known)
 }
 
-func (p *pair) delete(t *rapid.T) {
+func (p *modelFixture) delete(t *rapid.T) {
 	topic := anyTopic.Draw(t, "topic")
 	var got, want Deleted
 	switch rapid.IntRange(0, 2).Draw(t, "from") {
@@ -105,10 +105,10 @@ func (p *pair) delete(t *rapid.T) {
 		want = p.m.deleteTopic(topic, func(name string, _ *modelGroup) bool { return name == broker })
 	}
 	want.Revision = p.Snapshot().Revision
-	p.same(t, "deleted", want, got)
+	p.wantEqual(t, "deleted", want, got)
 }
 
-func (p *pair) declare(t *rapid.T) {
+func (p *modelFixture) declare(t *rapid.T) {
 	topic := anyTopic.Draw(t, "topic")
 	var queues []QueueData
 	for range rapid.IntRange(0, 2).Draw(t, "queues") {
@@ -116,11 +116,11 @@ func (p *pair) declare(t *rapid.T) {
 	}
 	created, err := p.DeclareTopic(topic, queues, Cause{Action: "registerTopic"})
 	want, ok := p.m.declare(topic, queues)
-	p.same(t, "created", want, created)
-	p.same(t, "done", ok, err == nil)
+	p.wantEqual(t, "created", want, created)
+	p.wantEqual(t, "done", ok, err == nil)
 }
 
-func (p *pair) keyValue(t *rapid.T) {
+func (p *modelFixture) keyValue(t *rapid.T) {
 	ns, key := rapid.SampledFrom([]string{OrderNamespace, "N"}).Draw(t, "namespace"), anyTopic.Draw(t, "key")
 	_, set := p.m.kv[ns][key]
 	if anyBool.Draw(t, "put") {
@@ -129,7 +129,7 @@ func (p *pair) keyValue(t *rapid.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.same(t, "created", !set, created)
+		p.wantEqual(t, "created", !set, created)
 		m := maps.Clone(p.m.kv[ns])
 		if m == nil {
 			m = map[string]string{}
@@ -142,7 +142,7 @@ func (p *pair) keyValue(t *rapid.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.same(t, "removed", set, removed)
+	p.wantEqual(t, "removed", set, removed)
 	if set {
 		m := maps.Clone(p.m.kv[ns])
 		delete(m, key)
@@ -150,7 +150,7 @@ func (p *pair) keyValue(t *rapid.T) {
 	}
 }
 
-func (p *pair) setRules(t *rapid.T) {
+func (p *modelFixture) setRules(t *rapid.T) {
 	r := p.m.rules
 	rules := []*bool{
 		&r.SupportActingMaster, &r.OrderMessageEnable, &r.DeleteTopicWithBrokerRegistration,

@@ -20,7 +20,7 @@ import (
 // their states, responses and changes after every step.
 func TestAgainstModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		p := newPair(t)
+		p := newModelFixture(t)
 		t.Repeat(map[string]func(*rapid.T){
 			"register":   p.register,
 			"again":      p.again,
@@ -40,83 +40,83 @@ func TestAgainstModel(t *testing.T) {
 	})
 }
 
-// pair is a registry with its model and the changes of both.
-type pair struct {
-	*bed
-	m     *model
-	sub   *Subscription
-	told  *told
-	last  []modelReg // the latest registrations, to be repeated
-	kept  []kept
-	plans []planned
-	heard []*Change // the changes of the present step
+// modelFixture is a registry with its model and the changes of both.
+type modelFixture struct {
+	*fixture
+	m           *model
+	sub         *Subscription
+	replica     *replica
+	last        []modelReg // the latest registrations, to be repeated
+	kept        []keptSnapshot
+	plans       []pendingPlan
+	stepChanges []*Change // the changes of the present step
 }
 
-// planned is a registration that was compared with an earlier state and not applied.
-type planned struct {
+// pendingPlan is a registration that was compared with an earlier state and not applied.
+type pendingPlan struct {
 	at   time.Time
 	reg  Registration
 	plan *plan
 }
 
-type kept struct {
+type keptSnapshot struct {
 	s    *Snapshot
 	dump string
 }
 
-func newPair(t *rapid.T) *pair {
-	p := &pair{bed: makeBed(t, Options{}), m: newModel(), told: newTold()}
+func newModelFixture(t *rapid.T) *modelFixture {
+	p := &modelFixture{fixture: newUncheckedFixture(t, Options{}), m: newModel(), replica: newReplica()}
 	_, p.sub = p.Subscribe(1000)
 	return p
 }
 
 // notices returns the notices in the changes since the last call.
-func (p *pair) notices() (out []MinIDChange) {
-	changes := collect(p.sub)
-	p.heard = append(p.heard, changes...)
+func (p *modelFixture) notices() (out []MinIDChange) {
+	changes := pendingChanges(p.sub)
+	p.stepChanges = append(p.stepChanges, changes...)
 	for _, c := range changes {
 		out = append(out, c.MinIDs...)
 	}
 	return out
 }
 
-func (p *pair) same(t *rapid.T, what string, want, got any) {
+func (p *modelFixture) wantEqual(t *rapid.T, what string, want, got any) {
 	t.Helper()
-	if d := cmp.Diff(want, got, exported, cmpopts.EquateEmpty()); d != "" {
+	if d := cmp.Diff(want, got, allowUnexported, cmpopts.EquateEmpty()); d != "" {
 		t.Fatalf("%s (-model +registry):\n%s", what, d)
 	}
 }
 
-var exported = cmp.AllowUnexported(modelPart{}, liveID{}, memberID{}, partID{}, modelAnswer{})
+var allowUnexported = cmp.AllowUnexported(modelPart{}, liveID{}, memberID{}, partID{}, modelAnswer{})
 
-func (p *pair) compare(t *rapid.T) {
+func (p *modelFixture) compare(t *rapid.T) {
 	s := p.Snapshot()
-	p.same(t, "state", p.m.plain(), plainOf(s))
+	p.wantEqual(t, "state", p.m.plain(), plainOf(s))
 	p.compareRoutes(t)
 	p.notices()
-	for _, c := range p.heard {
-		for _, wrong := range p.told.hear(c) {
+	for _, c := range p.stepChanges {
+		for _, wrong := range p.replica.apply(c) {
 			t.Fatalf("%s:\n%s", wrong, changeText(c))
 		}
 	}
-	if d := cmp.Diff(toldOf(s), p.told, exported, cmp.AllowUnexported(told{})); d != "" {
+	if d := cmp.Diff(replicaOf(s), p.replica, allowUnexported, cmp.AllowUnexported(replica{})); d != "" {
 		t.Fatalf("the changes tell something else than the state (-state +told):\n%s", d)
 	}
-	p.heard = nil
-	check(t, p.Registry)
+	p.stepChanges = nil
+	checkInvariants(t, p.Registry)
 	for i, k := range p.kept {
 		if now := dumpOf(k.s); now != k.dump {
 			t.Fatalf("kept snapshot %d has changed:\n%s", i, cmp.Diff(k.dump, now))
 		}
 	}
-	p.plans = slices.DeleteFunc(p.plans, func(x planned) bool { return !p.stillSame(t, x) })
-	if p.kept = append(p.kept, kept{s, dumpOf(s)}); len(p.kept) > 4 {
+	p.plans = slices.DeleteFunc(p.plans, func(x pendingPlan) bool { return !p.stillSame(t, x) })
+	if p.kept = append(p.kept, keptSnapshot{s, dumpOf(s)}); len(p.kept) > 4 {
 		p.kept = slices.Delete(p.kept, 1, 2)
 	}
 }
 
 // stillSame compares a plan that is reported as still valid with a new one.
-func (p *pair) stillSame(t *rapid.T, x planned) bool {
+func (p *modelFixture) stillSame(t *rapid.T, x pendingPlan) bool {
 	s := p.Snapshot()
 	if !x.plan.stillValid(s) {
 		return false
@@ -207,10 +207,10 @@ func anyRegistration(t *rapid.T) modelReg {
 	return reg
 }
 
-func (p *pair) register(t *rapid.T) { p.do(t, anyRegistration(t)) }
+func (p *modelFixture) register(t *rapid.T) { p.do(t, anyRegistration(t)) }
 
 // again repeats a recent registration, perhaps over another connection.
-func (p *pair) again(t *rapid.T) {
+func (p *modelFixture) again(t *rapid.T) {
 	if len(p.last) == 0 {
 		t.Skip("nothing to repeat")
 	}
@@ -222,7 +222,7 @@ func (p *pair) again(t *rapid.T) {
 }
 
 // amend repeats a registration with a small change, as brokers do.
-func (p *pair) amend(t *rapid.T) {
+func (p *modelFixture) amend(t *rapid.T) {
 	if len(p.last) == 0 {
 		t.Skip("nothing to amend")
 	}
@@ -250,7 +250,7 @@ func (p *pair) amend(t *rapid.T) {
 	p.do(t, reg)
 }
 
-func (p *pair) do(t *rapid.T, reg modelReg) {
+func (p *modelFixture) do(t *rapid.T, reg modelReg) {
 	s := p.Snapshot()
 	r := Registration{
 		MemberInfo: reg.info, Replace: reg.replace, Mappings: reg.mappings, Filters: reg.filters,
@@ -263,10 +263,10 @@ func (p *pair) do(t *rapid.T, reg modelReg) {
 		}
 	}
 	if anyBool.Draw(t, "only planned") && len(p.plans) < 4 {
-		p.plans = append(p.plans, planned{p.now(), r, s.plan(&r, p.now())})
+		p.plans = append(p.plans, pendingPlan{p.now(), r, s.plan(&r, p.now())})
 		return
 	}
-	r.Print = printOf(reg)
+	r.Print = fingerprintOf(reg)
 	var res Registered
 	var err error
 	reaffirmed := false
@@ -303,21 +303,21 @@ func (p *pair) do(t *rapid.T, reg modelReg) {
 		t.Fatalf("refused with %v, but not without a trace", err)
 	}
 	told := false // a clash is told with what it changes about members
-	for _, c := range p.heard {
+	for _, c := range p.stepChanges {
 		for _, m := range c.Members {
 			told = true
 			got.clash = got.clash || m.Code == "broker-in-other-cluster" && m.Op != OpRejected
 		}
 	}
 	want.clash = want.clash && told
-	p.same(t, fmt.Sprintf("answer to %+v", reg), want, got)
+	p.wantEqual(t, fmt.Sprintf("answer to %+v", reg), want, got)
 	if p.last = append(p.last, reg); len(p.last) > 6 {
 		p.last = p.last[1:]
 	}
 }
 
-// printOf identifies a registration like the hash of its bytes.
-func printOf(reg modelReg) Fingerprint {
+// fingerprintOf identifies a registration like the hash of its bytes.
+func fingerprintOf(reg modelReg) Fingerprint {
 	reg.conn = ""
 	h := fnv.New64a()
 	fmt.Fprintf(h, "%+v", reg)

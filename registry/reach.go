@@ -6,24 +6,24 @@ import (
 	"fingerpost/internal/orderconf"
 )
 
-// What clients can use, as the Java client decides it:
+// This file determines which queues clients can use, by the rules of the Java client:
+//   - Producers need a queue with write permission on a broker that has a master. A slave that acts as master serves
+//     consumers, but accepts no messages.
+//   - Consumers need a queue with read permission. They read from the master or, without a master, from any member.
 //
-//	to write   queues with write permission of a broker with a master. A slave that acts as
-//	           master serves consumers, but takes no messages.
-//	to read    queues with read permission, from the master or, if there is none, from any member
+// A suspended member (one that has stopped responding to probes) serves no clients, although it stays in routes.
+// Consumers keep trying a suspended master until it expires.
 //
-// A suspended member serves nobody, although routes keep it. Consumers wait for a suspended master until
-// it expires.
-//
-// If a route has an order configuration, producers choose among the queues that it names.
-// They go on choosing those of a broker without a master, and these sends fail.
+// If a route has an order configuration, producers select among the queues in that configuration. They even select
+// the queues of a broker without a master, and those sends fail.
 
-// Writable reports whether producers can write to a topic: to all queues that an order configuration names,
-// or else to some queue, while the route sends none of them to a suspended master.
+// Writable reports whether producers can write to a topic. With an order configuration, all configured queues must
+// be writable. Otherwise one writable queue is enough, provided that the route does not send producers to a
+// suspended master.
 func (s *Snapshot) Writable(t *Topic) bool {
 	if order := s.Order(t); order != "" {
-		chosen, working := s.orderedQueues(t, order, "")
-		return chosen > 0 && working == chosen
+		selectable, writable := s.countOrderedQueues(t, order, "")
+		return selectable > 0 && writable == selectable
 	}
 	hasQueue := slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
 	return hasQueue && !s.sendsToSuspended(t)
@@ -58,15 +58,15 @@ func (g *Group) ServesConsumers() bool {
 
 // hasWorkingMaster reports whether the group has a master that is not suspended.
 func (g *Group) hasWorkingMaster() bool {
-	i, found := g.at(0)
+	i, found := g.indexOfID(0)
 	return found && !g.Members[i].Suspended
 }
 
-// WritableQueues returns how many queues of a topic on a broker producers can write to.
+// WritableQueues returns the number of queues in q that producers of the topic can write to.
 func (s *Snapshot) WritableQueues(t *Topic, q QueueData) int {
 	if order := s.Order(t); order != "" {
-		_, working := s.orderedQueues(t, order, q.Broker)
-		return working
+		_, writable := s.countOrderedQueues(t, order, q.Broker)
+		return writable
 	}
 	if !q.Writable() || !s.groups.get(q.Broker).hasWorkingMaster() {
 		return 0
@@ -88,11 +88,12 @@ func (s *Snapshot) Order(t *Topic) string {
 	return e.Value
 }
 
-// orderedQueues returns how many queues of a broker, or of all for "", producers choose for an
-// order configuration, and how many of those take messages. Brokers refuse messages to an ordered
-// topic that they registered without write permission, but not if it was wiped here. If the
-// configuration is invalid, the Java client has no queue.
-func (s *Snapshot) orderedQueues(t *Topic, order, broker string) (chosen, working int) {
+// countOrderedQueues returns how many queues an order configuration lets producers select, and how many of these
+// queues accept messages. It counts the queues of one broker, or of all brokers if broker is "".
+//
+// Only the permission that the broker registered matters: a wipe on this server does not make the broker refuse
+// messages. An invalid configuration leaves the Java client with no queues.
+func (s *Snapshot) countOrderedQueues(t *Topic, order, broker string) (selectable, writable int) {
 	for _, e := range orderconf.Parse(order) {
 		if !e.Valid {
 			return 0, 0
@@ -100,11 +101,11 @@ func (s *Snapshot) orderedQueues(t *Topic, order, broker string) (chosen, workin
 		if broker != "" && broker != e.Broker {
 			continue
 		}
-		chosen += e.Queues
+		selectable += e.Queues
 		registered, _ := s.Registered(e.Broker, t.Name)
 		if q := t.layout.find(e.Broker); q != nil && s.groups.get(e.Broker).hasWorkingMaster() && registered.Writable() {
-			working += min(e.Queues, int(max(0, q.ReadQueues, q.WriteQueues)))
+			writable += min(e.Queues, int(max(0, q.ReadQueues, q.WriteQueues)))
 		}
 	}
-	return chosen, working
+	return selectable, writable
 }

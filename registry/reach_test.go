@@ -15,7 +15,7 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		}
 	}
 	again := func(name string, q QueueSpec) func(*Registry) {
-		return func(r *Registry) { reachable(t, r, name, 0, q) }
+		return func(r *Registry) { registerWithQueues(t, r, name, 0, q) }
 	}
 	order := func(value string) func(*Registry) {
 		return func(r *Registry) {
@@ -76,8 +76,8 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		t.Run(x.name, func(t *testing.T) {
 			r := New(Options{})
 			for _, b := range []string{"a", "b"} {
-				reachable(t, r, b, 0, QueueSpec{4, 4, 6, 0})
-				reachable(t, r, b, 1, QueueSpec{4, 4, 6, 0})
+				registerWithQueues(t, r, b, 0, QueueSpec{4, 4, 6, 0})
+				registerWithQueues(t, r, b, 1, QueueSpec{4, 4, 6, 0})
 			}
 			for _, do := range x.do {
 				r.Snapshot().Writable(r.Snapshot().Topic("T")) // must not be remembered for too long
@@ -97,8 +97,8 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 	}
 }
 
-// reachable registers a broker with the topic T, as brokers of 5.x that may act as master do.
-func reachable(t *testing.T, r *Registry, name string, id int64, q QueueSpec) {
+// registerWithQueues registers a broker with the topic T, as brokers of 5.x that may act as master do.
+func registerWithQueues(t *testing.T, r *Registry, name string, id int64, q QueueSpec) {
 	t.Helper()
 	reg := Registration{MemberInfo: MemberInfo{Cluster: "c", Name: name, ID: id, Addr: name + ":" + string(rune('0'+id)), Acting: ActingOn, Version: DataVersion{Counter: int64(q.Perm) + int64(q.ReadQueues)}}}
 	reg.Topics = Topics{}

@@ -15,89 +15,89 @@ func TestRepeatIsRecognised(t *testing.T) {
 	for _, x := range []struct {
 		name          string
 		master, slave bool // recognised afterwards
-		do            func(*bed)
+		do            func(*fixture)
 	}{
-		{"nothing", true, true, func(*bed) {}},
-		{"they are heard of", true, true, func(b *bed) {
+		{"nothing", true, true, func(*fixture) {}},
+		{"they are heard of", true, true, func(b *fixture) {
 			b.Heartbeat("c1", "@m", "a", b.conn("m"))
 			b.Probe("c1", "@s", "a", nil, b.conn("s"))
 		}},
-		{"another broker comes with the same topics", true, true, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "z", addr: "@z", topics: "T U X"}, "")
+		{"another broker comes with the same topics", true, true, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "z", addr: "@z", topics: "T U X"}, "")
 		}},
-		{"another broker's write permission is wiped", true, true, func(b *bed) { b.WipeWritePerm("other", Cause{}) }},
-		{"another broker's topic is deleted", true, true, func(b *bed) { b.DeleteTopicOf("T", "other", Cause{}) }},
-		{"another broker's topic is declared", true, true, func(b *bed) { b.declare("T", "other") }},
-		{"a key is set", true, true, func(b *bed) { b.change(1) }},
-		{"an order configuration is set", true, true, func(b *bed) {
+		{"another broker's write permission is wiped", true, true, func(b *fixture) { b.WipeWritePerm("other", Cause{}) }},
+		{"another broker's topic is deleted", true, true, func(b *fixture) { b.DeleteTopicOf("T", "other", Cause{}) }},
+		{"another broker's topic is declared", true, true, func(b *fixture) { b.declare("T", "other") }},
+		{"a key is set", true, true, func(b *fixture) { b.makeKVChanges(1) }},
+		{"an order configuration is set", true, true, func(b *fixture) {
 			if _, _, err := b.PutKV(OrderNamespace, "T", "a:4", KVCondition{}, Cause{}); err != nil {
 				t.Fatal(err)
 			}
 		}},
-		{"a registration is refused", true, true, func(b *bed) {
-			if _, err := b.try(broker{cluster: "c1", name: "a", addr: "@x", id: 7, topics: "T"}, ""); err == nil {
+		{"a registration is refused", true, true, func(b *fixture) {
+			if _, err := b.tryRegister(broker{cluster: "c1", name: "a", addr: "@x", id: 7, topics: "T"}, ""); err == nil {
 				t.Fatal("it is not refused")
 			}
 		}},
-		{"they are swept in time", true, true, func(b *bed) { b.pass(DefaultTimeout) }},
-		{"its write permission is wiped", false, true, func(b *bed) { b.WipeWritePerm("a", Cause{}) }},
-		{"wiped and restored", false, true, func(b *bed) {
+		{"they are swept in time", true, true, func(b *fixture) { b.advanceAndSweep(DefaultTimeout) }},
+		{"its write permission is wiped", false, true, func(b *fixture) { b.WipeWritePerm("a", Cause{}) }},
+		{"wiped and restored", false, true, func(b *fixture) {
 			b.WipeWritePerm("a", Cause{})
 			b.RestoreWritePerm("a", Cause{})
 		}},
-		{"forced", false, true, func(b *bed) {
+		{"forced", false, true, func(b *fixture) {
 			b.WipeWritePerm("a", Cause{})
 			b.ForceWritePerm("a", Cause{})
 		}},
-		{"its topic is deleted", false, true, func(b *bed) { b.DeleteTopic("T", "", Cause{}) }},
-		{"its topic is declared", false, true, func(b *bed) { b.declare("T", "a") }},
-		{"a topic is declared for it", false, true, func(b *bed) { b.declare("N", "a") }},
-		{"its mapping is said by another member", false, false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U", version: 2, change: func(r *Registration) {
+		{"its topic is deleted", false, true, func(b *fixture) { b.DeleteTopic("T", "", Cause{}) }},
+		{"its topic is declared", false, true, func(b *fixture) { b.declare("T", "a") }},
+		{"a topic is declared for it", false, true, func(b *fixture) { b.declare("N", "a") }},
+		{"its mapping is said by another member", false, false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U", version: 2, change: func(r *Registration) {
 				r.Mappings = []*Mapping{{Topic: "U", Broker: "a", TotalQueues: 1}}
 			}}, "")
-			b.must(slave, "s2") // so that the slave is not recognised either
-			b.must(broker{cluster: "c1", name: "a", addr: "@s", id: 2, topics: "T U", acting: ActingOff}, "s")
+			b.mustRegister(slave, "s2") // so that the slave is not recognised either
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@s", id: 2, topics: "T U", acting: ActingOff}, "s")
 		}},
-		{"a member joins", false, false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@n", id: 2, topics: "T U"}, "")
+		{"a member joins", false, false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@n", id: 2, topics: "T U"}, "")
 		}},
-		{"a member leaves", false, false, func(b *bed) { b.Unregister("c1", "a", "@t", 3, Cause{}) }},
-		{"a member changes the group's zone", false, false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@t", id: 3, topics: "T U", change: func(r *Registration) {
+		{"a member leaves", false, false, func(b *fixture) { b.Unregister("c1", "a", "@t", 3, Cause{}) }},
+		{"a member changes the group's zone", false, false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@t", id: 3, topics: "T U", change: func(r *Registration) {
 				r.Zone, r.HasZone = "z", true
 			}}, "")
 		}},
-		{"the rules change", false, false, func(b *bed) {
+		{"the rules change", false, false, func(b *fixture) {
 			r := DefaultRules()
 			r.DeleteTopicWithBrokerRegistration = true
 			b.SetRules(r, nil, Cause{})
 		}},
-		{"its place is taken", false, false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@n", topics: "T U"}, "")
+		{"its place is taken", false, false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@n", topics: "T U"}, "")
 		}},
-		{"its place is taken and given back", false, false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@n", topics: "T U"}, "")
-			b.must(broker{cluster: "c1", name: "a", addr: "@n", topics: "T U", id: 5}, "")
+		{"its place is taken and given back", false, false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@n", topics: "T U"}, "")
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@n", topics: "T U", id: 5}, "")
 		}},
-		{"the master registers something else", false, true, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@m", version: 2, topics: "T:4/4/6 U"}, "m")
+		{"the master registers something else", false, true, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@m", version: 2, topics: "T:4/4/6 U"}, "m")
 		}},
-		{"they leave", false, false, func(b *bed) {
+		{"they leave", false, false, func(b *fixture) {
 			b.Release(b.conn("m"), Cause{})
 			b.Release(b.conn("s"), Cause{})
 		}},
-		{"they expire", false, false, func(b *bed) { b.pass(DefaultTimeout + sweepEvery) }},
+		{"they expire", false, false, func(b *fixture) { b.advanceAndSweep(DefaultTimeout + sweepEvery) }},
 	} {
 		t.Run(strings.ReplaceAll(x.name, " ", "-"), func(t *testing.T) {
-			b := newBed(t)
-			b.must(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U"}, "")
-			b.must(broker{cluster: "c1", name: "a", addr: "@t", id: 3, topics: "T U"}, "")
-			b.must(master, "m")
-			b.must(slave, "s")
+			b := newFixture(t)
+			b.mustRegister(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U"}, "")
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@t", id: 3, topics: "T U"}, "")
+			b.mustRegister(master, "m")
+			b.mustRegister(slave, "s")
 			// Members that did not know each other register once more, as brokers do.
-			b.must(master, "m")
-			b.must(slave, "s")
+			b.mustRegister(master, "m")
+			b.mustRegister(slave, "s")
 			x.do(b)
 			b.recognise("master", master, "m", x.master)
 			b.recognise("slave", slave, "s", x.slave)
@@ -107,33 +107,33 @@ func TestRepeatIsRecognised(t *testing.T) {
 
 // A mapping for another broker counts once that broker has the topic, so its repeat is compared.
 func TestMappingForAnotherBrokerIsNotRecognised(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	early := broker{cluster: "c1", name: "a", addr: "@a", topics: "T V", change: func(r *Registration) {
 		r.Print, r.Mappings = Fingerprint{Lo: 1}, []*Mapping{{Topic: "U", Broker: "other", TotalQueues: 1}}
 	}}
-	b.must(early, "k")
-	b.must(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U"}, "")
+	b.mustRegister(early, "k")
+	b.mustRegister(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U"}, "")
 	b.recognise("broker", early, "k", false)
-	b.must(master, "m")
-	b.must(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U", change: func(r *Registration) {
+	b.mustRegister(master, "m")
+	b.mustRegister(broker{cluster: "c1", name: "other", addr: "@o", topics: "T U", change: func(r *Registration) {
 		r.Mappings = []*Mapping{{Topic: "U", Broker: "a", TotalQueues: 2}}
 	}}, "")
 	b.recognise("owner of the topic", master, "m", false)
 }
 
 func TestOwnMappingIsRecognised(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	a := broker{cluster: "c1", name: "a", addr: "@a", topics: "T V", change: func(r *Registration) {
 		r.Print, r.Mappings = Fingerprint{Lo: 1}, []*Mapping{{Topic: "T", Broker: "a", TotalQueues: 1}}
 	}}
-	b.must(a, "k")
+	b.mustRegister(a, "k")
 	b.recognise("broker", a, "k", true)
 }
 
 func TestReplacedMemberOfAGroupThatLeftIsNotRecognised(t *testing.T) {
-	b := newBed(t)
-	b.must(master, "m")
-	b.must(broker{cluster: "c1", name: "a", addr: "@n"}, "n")
+	b := newFixture(t)
+	b.mustRegister(master, "m")
+	b.mustRegister(broker{cluster: "c1", name: "a", addr: "@n"}, "n")
 	b.Release(b.conn("n"), Cause{})
 	b.recognise("master", master, "m", false)
 }
@@ -147,7 +147,7 @@ var (
 	}}
 )
 
-func (b *bed) declare(topic, broker string) {
+func (b *fixture) declare(topic, broker string) {
 	if _, err := b.DeclareTopic(topic, []QueueData{{broker, QueueSpec{2, 2, 6, 0}}}, Cause{}); err != nil {
 		b.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func (b *bed) declare(topic, broker string) {
 
 // recognise checks whether x is recognised as a repeat. If it is, the registration itself must
 // change nothing and return the same response; if not, it must be necessary.
-func (b *bed) recognise(what string, x broker, conn string, want bool) {
+func (b *fixture) recognise(what string, x broker, conn string, want bool) {
 	reg := Registration{}
 	x.change(&reg)
 	before := b.Snapshot()
@@ -173,7 +173,7 @@ func (b *bed) recognise(what string, x broker, conn string, want bool) {
 	if seen := b.Snapshot().Live(x.cluster, x.addr).LastSeen(); !seen.Equal(b.clock.now()) {
 		b.Errorf("the %s was last seen at %v", what, seen)
 	}
-	full := b.must(x, conn)
+	full := b.mustRegister(x, conn)
 	if full.Changed {
 		b.Errorf("the %s is recognised, but its registration changes something", what)
 	}
@@ -187,9 +187,9 @@ func (b *bed) recognise(what string, x broker, conn string, want bool) {
 
 // TestOnlyTheSameRepeatIsRecognised tries other bytes, other connections, and no bytes.
 func TestOnlyTheSameRepeatIsRecognised(t *testing.T) {
-	b := newBed(t)
-	b.must(master, "m")
-	b.must(broker{cluster: "c1", name: "n", addr: "@n", topics: "T U"}, "n") // without a print
+	b := newFixture(t)
+	b.mustRegister(master, "m")
+	b.mustRegister(broker{cluster: "c1", name: "n", addr: "@n", topics: "T U"}, "n") // without a print
 	print := Fingerprint{Hi: 1, Lo: 2, Len: 3}
 	for _, x := range []struct {
 		what, cluster, addr string
@@ -210,7 +210,7 @@ func TestOnlyTheSameRepeatIsRecognised(t *testing.T) {
 		}
 	}
 	// The bytes of the last registration count, not those of the one before.
-	b.must(broker{cluster: "c1", name: "a", addr: "@m", version: 1, topics: "T U V"}, "m")
+	b.mustRegister(broker{cluster: "c1", name: "a", addr: "@m", version: 1, topics: "T U V"}, "m")
 	if _, ok := b.Reaffirm("c1", "@m", print, b.conn("m")); ok {
 		t.Error("an older registration is recognised")
 	}
@@ -219,8 +219,8 @@ func TestOnlyTheSameRepeatIsRecognised(t *testing.T) {
 // TestRecognisedRepeatMovesToItsConnection repeats a registration over a new connection: the
 // broker moves to it, and closing the old one removes nothing.
 func TestRecognisedRepeatMovesToItsConnection(t *testing.T) {
-	b := newBed(t)
-	b.must(master, "m")
+	b := newFixture(t)
+	b.mustRegister(master, "m")
 	for i, conn := range []string{"m2", "m3", "m2"} {
 		if _, ok := b.Reaffirm("c1", "@m", Fingerprint{Hi: 1, Lo: 2, Len: 3}, b.conn(conn)); !ok {
 			t.Fatalf("repeat %d is not recognised", i)
@@ -244,9 +244,9 @@ func TestRecognisedRepeatMovesToItsConnection(t *testing.T) {
 
 // TestRecognisedRepeatHearsOfOthers changes data of other members in the response.
 func TestRecognisedRepeatHearsOfOthers(t *testing.T) {
-	b := newBed(t)
-	b.must(master, "m")
-	b.must(slave, "s")
+	b := newFixture(t)
+	b.mustRegister(master, "m")
+	b.mustRegister(slave, "s")
 	ask := func() Registered {
 		t.Helper()
 		res, ok := b.Reaffirm("c1", "@s", Fingerprint{Hi: 4, Lo: 5, Len: 6}, b.conn("s"))
@@ -263,7 +263,7 @@ func TestRecognisedRepeatHearsOfOthers(t *testing.T) {
 	}
 	moved := master
 	moved.change = func(r *Registration) { r.HAAddr = "@ha2" }
-	b.must(moved, "m")
+	b.mustRegister(moved, "m")
 	if res := ask(); res.MasterHAAddr != "@ha2" || res.Order.Topics["T"] != "a:4" {
 		t.Errorf("the slave hears %+v", res)
 	}
@@ -271,8 +271,8 @@ func TestRecognisedRepeatHearsOfOthers(t *testing.T) {
 
 // TestHotPathsDoNotAllocate counts the allocations of the most frequent requests.
 func TestHotPathsDoNotAllocate(t *testing.T) {
-	b := newBed(t)
-	b.must(master, "m")
+	b := newFixture(t)
+	b.mustRegister(master, "m")
 	topic, missing := []byte("T"), []byte("no such topic, and with a name longer than others")
 	holder, client := b.conn("m"), b.conn("client")
 	v := DataVersion{Counter: 1}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Topics are the topics of a registration. For repeated names, the last one is used.
+// Topics are the topics of a registration. If a name occurs twice, the last entry wins.
 type Topics []Listed
 
 // Add appends a topic.
@@ -15,87 +15,88 @@ func (ts *Topics) Add(name string, c TopicConfig) {
 	*ts = append(*ts, Listed{Name: name, Config: c})
 }
 
-// single reports whether there is exactly one name.
-func (ts Topics) single() bool {
+// isSingleTopic reports whether the list has exactly one distinct topic name.
+func (ts Topics) isSingleTopic() bool {
 	return len(ts) > 0 && !slices.ContainsFunc(ts, func(l Listed) bool { return l.Name != ts[0].Name })
 }
 
-// fullRound is the time in which a broker names each of its topics at least once. It registers every
-// 10 to 60 s. A new topic comes alone, and a long list may come in several parts.
-const fullRound = 3 * round
+// fullRound is the length of a round: a period in which a broker registers each of its topics at least once. Brokers
+// register every 10 to 60 s. A single registration may be incomplete: a new topic is registered on its own, and a
+// long topic list may be split into parts.
+const fullRound = 3 * defaultRegisterPeriod
 
-// recentTopics is the topics that a member has registered in this full round or in the last one. What it
-// named in neither has left the broker.
+// recentTopics holds the topics that a member has registered in the current round or the previous round. Any other
+// topic no longer exists on the broker.
 type recentTopics struct {
-	// topics has each topic once: first those of the latest registration, then the others of
-	// this round, then the others of the last one.
-	topics         []*Listed
-	latest, recent int       // numbers of topics in the latest registration and in this round
-	since, began   time.Time // start of the last round and of this one
+	// topics has no duplicates. It starts with the topics of the latest registration, continues with the rest of the
+	// current round, and ends with the rest of the previous round.
+	topics                     []*Listed
+	latestCount, roundCount    int // numbers of topics in the latest registration and in the current round
+	prevRoundStart, roundStart time.Time
 }
 
-// add returns the list after a registration, and an index of its topics. There is no index if
-// the list began with the same names in the same order, as it usually does.
+// add returns the list updated with the topics of a registration, and an index of ts. In the usual case, the list
+// already starts with the names of ts in the same order, and the returned index is empty.
 func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
-	case l.began.IsZero():
-		l.since, l.began = now, now
-	case now.Sub(latest(l.began, s.reg.pauses.excusedUntil())) >= fullRound:
-		l.topics, l.recent, l.since, l.began = l.topics[:l.recent], 0, l.began, now
+	case l.roundStart.IsZero():
+		l.prevRoundStart, l.roundStart = now, now
+	case now.Sub(latest(l.roundStart, s.reg.pauses.backlogEnd())) >= fullRound:
+		l.topics, l.roundCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundCount], 0, l.roundStart, now
 	}
 	before := l.topics
 	for i := range ts {
 		t := &ts[i]
 		if i == len(before) || t.Name != before[i].Name {
-			return l.reorder(s, ts, before)
+			return l.addReordered(s, ts, before)
 		}
 		if t.Config != before[i].Config {
-			if &l.topics[0] == &before[0] {
+			if &l.topics[0] == &before[0] { // copy on the first write
 				l.topics = slices.Clone(before)
 			}
-			l.topics[i] = s.share(&Listed{Name: before[i].Name, Config: t.Config, h: before[i].h})
+			l.topics[i] = s.internListed(&Listed{Name: before[i].Name, Config: t.Config, keyHash: before[i].keyHash})
 		}
 	}
-	l.latest, l.recent = len(ts), max(l.recent, len(ts))
+	l.latestCount, l.roundCount = len(ts), max(l.roundCount, len(ts))
 	return l, index[*Listed]{}
 }
 
-// reorder is add for other topics than those with which the list began.
-func (l recentTopics) reorder(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
-	var x index[*Listed]
-	own, topics := new(owner), make([]*Listed, len(ts))
+// addReordered is the slow path of add, used when the list does not start with the names of ts.
+func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
+	var byName index[*Listed]
+	token, topics := new(editToken), make([]*Listed, len(ts))
 	for i := range ts {
-		ts[i].h = hashString(ts[i].Name)
+		ts[i].keyHash = hashString(ts[i].Name)
 	}
-	for _, i := range inOrder(ts) {
-		topics[i] = s.share(&ts[i])
-		x.put(topics[i], own)
+	for _, i := range trieOrder(ts) {
+		topics[i] = s.internListed(&ts[i])
+		byName.put(topics[i], token)
 	}
-	if x.len() < len(ts) { // a name was repeated
-		topics = slices.AppendSeq(topics[:0], x.all())
+	if byName.len() < len(ts) { // a name was repeated
+		topics = slices.AppendSeq(topics[:0], byName.all())
 	}
-	recent := l.recent
-	l.latest, l.recent = len(topics), len(topics)
+	oldRoundCount := l.roundCount
+	l.latestCount, l.roundCount = len(topics), len(topics)
 	for i, t := range before {
-		if x.getHashed(t.Name, t.h) == nil {
+		if byName.getHashed(t.Name, t.keyHash) == nil {
 			topics = append(topics, t)
-			if i < recent {
-				l.recent++
+			if i < oldRoundCount {
+				l.roundCount++
 			}
 		}
 	}
 	l.topics = topics
-	return l, x
+	return l, byName
 }
 
-// spansRound reports whether the list has all topics that the broker had a full round ago.
+// spansRound reports whether l has collected registrations for at least a fullRound without a pause of this process.
 func (s *Snapshot) spansRound(l *recentTopics, now time.Time) bool {
-	return now.Sub(latest(l.since, s.reg.pauses.excusedUntil())) >= fullRound
+	return now.Sub(latest(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= fullRound
 }
 
-// complete reports whether the list would have a topic that the broker has here, because neither of
-// them is new.
-func (s *Snapshot) complete(l *recentTopics, t *Topic, now time.Time) bool {
+// isAbsenceConclusive reports whether the absence of t from l would prove that the broker has deleted t. For that, l
+// must span a full round, and t must have been unchanged for a full round.
+func (s *Snapshot) isAbsenceConclusive(l *recentTopics, t *Topic, now time.Time) bool {
 	return s.spansRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= fullRound
 }
 
@@ -103,33 +104,33 @@ func (s *Snapshot) complete(l *recentTopics, t *Topic, now time.Time) bool {
 func (l *Live) ListedTopics() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, t := range l.topics {
-			if !l.counts || !yield(t.Name) {
+			if !l.ownsTopics || !yield(t.Name) {
 				return
 			}
 		}
 	}
 }
 
-// Unlisted reports whether a broker no longer registers a topic that it still has here.
+// Unlisted reports whether the registry still has a topic on a broker although the broker no longer registers the topic.
 func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
-	counted := false
+	hasTopicOwner := false
 	for _, m := range s.Group(broker).Members {
 		l := s.LiveOf(m)
-		if l.counts && (l.Lists(t.Name) || !s.complete(&l.recentTopics, t, now)) {
+		if l.ownsTopics && (l.Lists(t.Name) || !s.isAbsenceConclusive(&l.recentTopics, t, now)) {
 			return false
 		}
-		counted = counted || l.counts
+		hasTopicOwner = hasTopicOwner || l.ownsTopics
 	}
-	return counted
+	return hasTopicOwner
 }
 
-// inOrder returns the positions of topics in the order of the first two levels of an index, in
-// which lookups and insertions are faster. Topics of the same name keep their order.
-func inOrder(ts []Listed) []int32 {
-	place := func(t *Listed) uint64 { return t.h&levelMask<<levelBits | t.h>>levelBits&levelMask }
-	var next [1 << (2 * levelBits)]int32 // position in order of the next topic with this place
+// trieOrder returns the positions in ts, sorted by each topic's slots in the first two levels of the hash trie.
+// Lookups and insertions are faster in this order. It is a stable counting sort.
+func trieOrder(ts []Listed) []int32 {
+	bucket := func(t *Listed) uint64 { return t.keyHash&levelMask<<levelBits | t.keyHash>>levelBits&levelMask }
+	var next [1 << (2 * levelBits)]int32 // for each bucket, the output position of its next topic
 	for i := range ts {
-		next[place(&ts[i])]++
+		next[bucket(&ts[i])]++
 	}
 	sum := int32(0)
 	for i, n := range next {
@@ -137,22 +138,22 @@ func inOrder(ts []Listed) []int32 {
 	}
 	order := make([]int32, len(ts))
 	for i := range ts {
-		at := &next[place(&ts[i])]
+		at := &next[bucket(&ts[i])]
 		order[*at] = int32(i) //nolint:gosec // bounded by the size of a registration
 		*at++
 	}
 	return order
 }
 
-// share returns the value of the broker that registered the topic last if it is equal, so that
-// thousands of topics on a hundred brokers are stored once.
-func (s *Snapshot) share(l *Listed) *Listed {
-	t := s.topics.getHashed(l.Name, l.h)
+// internListed returns a value equal to l that may be stored. It reuses the topic's most recently registered value
+// if possible, so that a topic on a hundred brokers is stored only once.
+func (s *Snapshot) internListed(l *Listed) *Listed {
+	t := s.topics.getHashed(l.Name, l.keyHash)
 	switch {
 	case t == nil:
-		return &Listed{Name: strings.Clone(l.Name), Config: l.Config, h: l.h}
+		return &Listed{Name: strings.Clone(l.Name), Config: l.Config, keyHash: l.keyHash}
 	case t.listed.Config == l.Config:
 		return t.listed
 	}
-	return &Listed{Name: t.Name, Config: l.Config, h: l.h}
+	return &Listed{Name: t.Name, Config: l.Config, keyHash: l.keyHash}
 }

@@ -13,11 +13,11 @@ import (
 // TestBadInputNamesItsField passes incomplete input: the refusal names the field, and the
 // registry does not change.
 func TestBadInputNamesItsField(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
 	before := b.Snapshot()
 	register := func(cluster, name, addr string) error {
-		_, err := b.try(broker{cluster: cluster, name: name, addr: addr, topics: "T U"}, "")
+		_, err := b.tryRegister(broker{cluster: cluster, name: name, addr: addr, topics: "T U"}, "")
 		return err
 	}
 	unregister := func(cluster, name, addr string) error {
@@ -60,19 +60,19 @@ func TestBadInputNamesItsField(t *testing.T) {
 
 // TestMembersOfAName registers very many members of one broker name. Those that are there can still change.
 func TestMembersOfAName(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	at := func(id int64) broker {
 		return broker{cluster: "c", name: "a", addr: fmt.Sprint("@", id), id: id, topics: "T U"}
 	}
 	for id := range int64(maxMembers) {
-		b.must(at(id), "k")
+		b.mustRegister(at(id), "k")
 	}
-	if _, err := b.try(at(maxMembers), "k"); KindOf(err) != Invalid {
+	if _, err := b.tryRegister(at(maxMembers), "k"); KindOf(err) != Invalid {
 		t.Errorf("one more: %v", err)
 	}
 	moved := at(5)
 	moved.addr = "@elsewhere"
-	b.must(moved, "k")
+	b.mustRegister(moved, "k")
 	b.want("members", fmt.Sprint(len(b.Snapshot().Group("a").Members)), fmt.Sprint(maxMembers))
 }
 
@@ -82,8 +82,8 @@ func TestLongTextsAreRefused(t *testing.T) {
 		if f.Type.Kind() != reflect.String || f.Name == "Owner" || f.Name == "Language" { // callers limit these
 			continue
 		}
-		_, err := newBed(t).try(broker{cluster: "c", name: "a", addr: "@a", change: func(r *Registration) {
-			reflect.ValueOf(&r.MemberInfo).Elem().FieldByIndex(f.Index).SetString(strings.Repeat("x", maxName+1))
+		_, err := newFixture(t).tryRegister(broker{cluster: "c", name: "a", addr: "@a", change: func(r *Registration) {
+			reflect.ValueOf(&r.MemberInfo).Elem().FieldByIndex(f.Index).SetString(strings.Repeat("x", maxNameBytes+1))
 		}}, "")
 		if KindOf(err) != Invalid {
 			t.Errorf("%s may have any length: limit it in MemberInfo.check", f.Name)
@@ -129,23 +129,23 @@ func TestAttributes(t *testing.T) {
 
 // Every conflict is counted. A refusal that repeats is reported once a minute.
 func TestConflictsAreCounted(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	_, sub := b.Subscribe(100)
 	at := func(addr, cluster, name string, state int64) broker {
 		return broker{cluster: cluster, name: name, addr: addr, topics: "T U", change: func(r *Registration) { r.Version.State = state }}
 	}
-	b.must(at("@a", "c", "a", 0), "")
-	b.must(at("@b", "c", "a", 0), "")
-	b.must(at("@b", "c", "b", 0), "")
-	b.must(at("@c", "d", "b", 5), "")
+	b.mustRegister(at("@a", "c", "a", 0), "")
+	b.mustRegister(at("@b", "c", "a", 0), "")
+	b.mustRegister(at("@b", "c", "b", 0), "")
+	b.mustRegister(at("@c", "d", "b", 5), "")
 	for range 4 {
-		if _, err := b.try(at("@d", "d", "b", 1), ""); err == nil {
+		if _, err := b.tryRegister(at("@d", "d", "b", 1), ""); err == nil {
 			t.Fatal("an old state is taken")
 		}
 		b.clock.advance(30 * time.Second)
 	}
 	counts, reported := b.Counts(), map[string]int{}
-	for _, c := range collect(sub) {
+	for _, c := range pendingChanges(sub) {
 		for _, m := range c.Members {
 			reported[m.Code]++
 		}
@@ -157,10 +157,10 @@ func TestConflictsAreCounted(t *testing.T) {
 }
 
 func TestRefusalsThatAlternateAreReportedOnceEach(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	for _, addr := range []string{"@a", "@b", "@a", "@b"} {
-		_, err := b.try(broker{cluster: "c", name: "a", addr: addr, topics: "T"}, "")
-		mustCode(t, err, singleTopic)
+		_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: addr, topics: "T"}, "")
+		mustCode(t, err, codeSingleTopic)
 	}
 	if changes, _ := b.History(); len(changes) != 2 {
 		t.Errorf("%d are reported", len(changes))
@@ -168,12 +168,12 @@ func TestRefusalsThatAlternateAreReportedOnceEach(t *testing.T) {
 }
 
 func TestRememberedRefusalsAreBounded(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	for key := range uint64(maxRefusals) {
 		b.refusals[key] = clockStart
 	}
-	_, err := b.try(broker{cluster: "c", name: "a", addr: "@a", topics: "T"}, "")
-	mustCode(t, err, singleTopic)
+	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T"}, "")
+	mustCode(t, err, codeSingleTopic)
 	if n := len(b.refusals); n > maxRefusals {
 		t.Errorf("%d are remembered", n)
 	}

@@ -8,48 +8,47 @@ import (
 	"time"
 )
 
-// DefaultTimeout is the timeout of a broker that sends none: the time of four registrations,
-// which come every 30 s.
+// DefaultTimeout is the heartbeat timeout of a broker that does not send its own. It spans four registration periods of 30 s.
 const DefaultTimeout = 120 * time.Second
 
-// Registration is a broker's registration.
+// Registration is the input of [Registry.Register]: the content of a REGISTER_BROKER request, or of its REST equivalent.
 type Registration struct {
 	MemberInfo
-	// From is the host that sent a registration over remoting. Print must depend on it.
+	// From is the host that sent a registration over remoting. The caller must include it in the Print fingerprint.
 	From netip.Addr
 	// Topics is nil for a registration that does not change the topics.
 	Topics Topics
-	// Replace removes all other topics from the broker at once.
+	// Replace marks Topics as the complete list, so the broker's other topics are removed at once.
 	Replace bool
 	// Mappings are the mappings of static topics.
 	Mappings []*Mapping
-	// Filters are the broker's filter servers; without HasFilters they are unchanged.
+	// Filters are the broker's filter servers. If HasFilters is false, the stored filter servers are kept.
 	Filters    []string
 	HasFilters bool
-	// Print is the hash of the registration for [Registry.Reaffirm].
+	// Print is the fingerprint by which [Registry.Reaffirm] recognizes a repeat of this registration.
 	Print Fingerprint
-	// Saved is whether an earlier process saved the registration, which may have changed since.
+	// Saved marks a registration that is restored from an [Image], and so may be out of date.
 	Saved bool
-	// Takeover allows a registration over REST to replace that of another owner or name.
+	// Takeover allows a registration over REST to replace a member that has another owner or broker name.
 	Takeover bool
 	// KeepVersion keeps the data version of the replaced registration, and increases it when
 	// the topics change.
 	KeepVersion bool
 
-	savedVersion DataVersion // of a Saved registration, whose Version is unset
+	savedVersion DataVersion // the full data version if Saved is set; Version then has only its State
 }
 
 // Registered is the result of a registration.
 type Registered struct {
-	// Created is whether the member is new, Changed whether anything visible changed.
-	// Revision contains the registration.
+	// Created is whether the member is new, and Changed is whether anything visible changed. Revision is the
+	// registry's revision after the registration.
 	Created, Changed bool
 	Revision         uint64
-	// MasterAddr and MasterHAAddr are the addresses of the confirmed master, for slaves only.
-	// MasterHasHA is whether the master has sent an HA address.
+	// MasterAddr and MasterHAAddr tell a slave where its master is. They are empty if the master is missing or
+	// [Live.Unconfirmed]. MasterHasHA is whether the master has sent an HA address.
 	MasterAddr, MasterHAAddr string
 	MasterHasHA              bool
-	// Order is the order configuration, nil if there is none or if the rules exclude it.
+	// Order is the order configuration. It is nil if none exists or returnOrderTopicConfigToBroker is off.
 	Order *OrderConfig
 	// Live is the new registration.
 	Live *Live
@@ -59,12 +58,14 @@ type Registered struct {
 	TopicsIgnored                                       bool
 }
 
-// Register applies a registration as one change, or refuses it. A missing name, cluster or
-// address is Invalid. Conflict has the code "stale-state-version" if a live broker with a higher
-// state has the id, "single-topic" if a new broker registers exactly one topic over remoting,
-// which would hide its full registration, and other codes for conflicts of registrations over
-// REST. The result of a refused registration contains only the order configuration. h is nil for
-// a member without a connection.
+// Register applies a registration as one change. h is the member's connection, or nil. Register fails with:
+//   - Invalid if the name, cluster or address is missing;
+//   - Conflict "stale-state-version" if an online broker with a higher state version has the id;
+//   - Conflict "single-topic" if a new broker registers exactly one topic over remoting, because accepting that topic
+//     would hide the broker's full registration;
+//   - Conflict with another of the [RefusalCodes], for a registration over REST.
+//
+// The result of a refused registration contains only the order configuration.
 func (r *Registry) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
 	return r.If(nil).Register(reg, h, cause)
 }
@@ -72,14 +73,14 @@ func (r *Registry) Register(reg Registration, h Holder, cause Cause) (res Regist
 // Register is [Registry.Register] with the precondition.
 func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
 	r := c.reg
-	if err := reg.MemberInfo.check(); err != nil {
+	if err := reg.MemberInfo.validate(); err != nil {
 		return res, err
 	}
-	// The comparison, which takes long for a long list, is made without the lock.
-	// What it was made of is compared by identity once the lock is held.
+	// Comparing a long topic list is slow, so the plan is made without the lock. Under the lock, the plan is made
+	// again only if its inputs have changed.
 	s := r.Snapshot()
 	p := s.plan(&reg, r.now())
-	after, err := r.transact(c.check, cause, func(d *draft) error {
+	after, err := r.transact(c.precondition, cause, func(d *draft) error {
 		if cur := r.Snapshot(); cur != s && !p.stillValid(cur) {
 			p = cur.plan(&reg, r.now())
 		}
@@ -89,7 +90,7 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			return p.refusal
 		}
 		res = d.register(p, h)
-		res.Live.lease.sender.note(h)
+		res.Live.lease.sender.record(h)
 		if h == nil {
 			d.bind(p.key, res.Live.lease)
 		} else {
@@ -112,10 +113,10 @@ const maxRefusals = 10_000
 
 // reportRefusal counts a refused registration, and reports it unless it was reported recently.
 // Registry.mu must be held.
-func (r *Registry) reportRefusal(m *MemberInfo, why *Error, cause Cause) {
-	r.counts.Refusals[Ended{m.Source, why.Code}]++
+func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
+	r.counts.Refusals[Ended{m.Source, refusal.Code}]++
 	now := r.now()
-	key := maphash.Comparable(seed, [...]string{m.Cluster, m.Name, strconv.FormatInt(m.ID, 10), m.Addr, why.Code})
+	key := maphash.Comparable(seed, [...]string{m.Cluster, m.Name, strconv.FormatInt(m.ID, 10), m.Addr, refusal.Code})
 	if now.Sub(r.refusals[key]) < refusalInterval {
 		return
 	}
@@ -123,45 +124,45 @@ func (r *Registry) reportRefusal(m *MemberInfo, why *Error, cause Cause) {
 		clear(r.refusals)
 	}
 	r.refusals[key] = now
-	r.report(Change{Cause: cause, Members: []MemberChange{{
-		Op: OpRejected, Broker: m.Name, ID: m.ID, After: new(*m), Code: why.Code, Detail: why.Message, Args: why.Args,
+	r.reportLocked(Change{Cause: cause, Members: []MemberChange{{
+		Op: OpRejected, Broker: m.Name, ID: m.ID, After: new(*m), Code: refusal.Code, Detail: refusal.Message, Args: refusal.Args,
 	}}})
 }
 
-// Reaffirm recognizes a registration with exactly the same bytes as the last one of the address,
-// which has no effect because nothing that it depends on has changed. It renews the lease, binds
-// it to h, and returns the result of Register. If ok is false, the registration must be decoded
-// and passed to Register.
-func (r *Registry) Reaffirm(cluster, addr string, print Fingerprint, h Holder) (res Registered, ok bool) {
+// Reaffirm is the fast path of [Registry.Register]. It applies if a registration has the same fingerprint as the
+// member's previous registration, and the member's group, topics and rules are unchanged. It then renews the lease,
+// binds the lease to h, and returns what Register would return. If ok is false, the caller must decode the
+// registration and call Register.
+func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Holder) (res Registered, ok bool) {
 	s := r.Snapshot()
 	l := s.Live(cluster, addr)
-	if l == nil || print == (Fingerprint{}) || l.print != print || l.owes || !s.unchanged(l) || !l.lease.touch(r.now()) {
+	if l == nil || fingerprint == (Fingerprint{}) || l.fingerprint != fingerprint || l.needsFullCompare || !s.planInputsUnchanged(l) || !l.lease.touch(r.now()) {
 		return res, false
 	}
 	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
 		return res, false
 	}
-	if h != nil && !slices.Equal(l.lease.held(), []Holder{h}) && !r.rebind(l, h, true) {
+	if h != nil && !slices.Equal(l.lease.loadHolders(), []Holder{h}) && !r.rebind(l, h, true) {
 		return res, false
 	}
-	l.lease.sender.note(h)
-	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.counts && l.latest > 0}
-	if l.counts {
-		res.SameTopics = l.latest
+	l.lease.sender.record(h)
+	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.ownsTopics && l.latestCount > 0}
+	if l.ownsTopics {
+		res.SameTopics = l.latestCount
 	}
-	s.addMaster(&res)
+	s.addMasterAndOrderConfig(&res)
 	return res, true
 }
 
-// unchanged reports whether everything that l's registration depends on is unchanged since it was
-// last compared. A suspension changes the group, so the next registration is not a repeat.
-func (s *Snapshot) unchanged(l *Live) bool {
-	b, g := l.basis, s.groups.get(l.Name)
-	return b.rules == s.rules && g != nil && g.Revision == l.group && (!l.counts || b.table == s.tables.get(l.Name))
+// planInputsUnchanged reports whether the rules, the group and the topics are as l's registration left them.
+// Suspending a member changes its group, so the member's next registration takes the slow path.
+func (s *Snapshot) planInputsUnchanged(l *Live) bool {
+	inputs, g := l.comparedWith, s.groups.get(l.Name)
+	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision && (!l.ownsTopics || inputs.table == s.tables.get(l.Name))
 }
 
-// addMaster adds the order configuration and, for a slave, the master's addresses to a result.
-func (s *Snapshot) addMaster(res *Registered) {
+// addMasterAndOrderConfig completes a result. Only slaves get the master's addresses.
+func (s *Snapshot) addMasterAndOrderConfig(res *Registered) {
 	l := res.Live
 	s.addOrderConfig(res)
 	if l.ID == 0 {
@@ -179,16 +180,16 @@ func (s *Snapshot) addOrderConfig(res *Registered) {
 	}
 }
 
-// maxName is the maximum length in bytes of what identifies a broker. Others remember it long after
-// the broker has left.
-const maxName = 512
+// maxNameBytes limits the names and addresses in a registration, because they stay in memory (in the history, for
+// example) long after the broker has left.
+const maxNameBytes = 512
 
-func (m *MemberInfo) check() error {
+func (m *MemberInfo) validate() error {
 	for _, x := range [...]struct{ field, text string }{
 		{"clusterName", m.Cluster}, {"brokerName", m.Name}, {"brokerAddr", m.Addr}, {"haServerAddr", m.HAAddr}, {"zoneName", m.Zone},
 	} {
-		if len(x.text) > maxName {
-			return InvalidField(x.field, "must not be longer than {n} bytes", "n", maxName)
+		if len(x.text) > maxNameBytes {
+			return InvalidField(x.field, "must not be longer than {n} bytes", "n", maxNameBytes)
 		}
 	}
 	switch "" {
@@ -208,110 +209,109 @@ func (d *draft) register(p *plan, h Holder) Registered {
 	if p.group != p.before.group {
 		d.putGroup(p.before.group, p.group)
 	}
-	if p.otherGroup != nil {
-		// After the new member is added, so that a cluster with one broker is not removed
-		// and created again.
-		d.removeFromGroup(p.otherGroup, p.otherGroup.ID)
-		d.reportRemoved(p.otherGroup, OpDeleted, addressTaken, "its address registered as {broker}", "broker", name)
+	if p.inOtherGroup != nil {
+		// This must follow putGroup, so that a cluster with one broker is not removed and created again.
+		d.removeFromGroup(p.inOtherGroup, p.inOtherGroup.ID)
+		d.reportRemoved(p.inOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", name)
 	}
-	res := Registered{Created: p.own == nil}
-	had := d.next.BrokerTopicCount(name)
-	d.many = len(p.changed)
+	res := Registered{Created: p.sameAddr == nil}
+	oldTopicCount := d.next.BrokerTopicCount(name)
+	d.topicCountHint = len(p.changed)
 	if len(p.changed) > 0 {
-		tab := d.table(name)
+		tab := d.mutableTable(name)
 		if p.before.table == nil {
-			tab.topics = p.table
+			tab.topics = p.initialTopics
 		}
 		for _, l := range p.changed {
-			d.setQueue(l, tab, p.spec(l))
+			d.setQueue(l, tab, p.routeQueues(l))
 		}
 	}
 	for _, l := range p.removed {
 		d.dropQueue(l.Name, name)
 	}
-	res.TopicsIgnored = !p.counts && len(p.topics) > 0
-	if p.counts {
+	res.TopicsIgnored = !p.ownsTopics && len(p.topics) > 0
+	if p.ownsTopics {
 		res.RemovedTopics = len(p.removed)
-		res.NewTopics = d.next.BrokerTopicCount(name) + res.RemovedTopics - had
+		res.NewTopics = d.next.BrokerTopicCount(name) + res.RemovedTopics - oldTopicCount
 		res.ChangedTopics = len(p.changed) - res.NewTopics
 		res.SameTopics = len(p.topics) - len(p.changed)
 		for _, m := range p.reg.Mappings {
 			if d.setMapping(m); m.Broker != name {
-				p.reg.Print = Fingerprint{} // the effect of a repeat depends on that broker too
+				p.reg.Print = Fingerprint{} // disable Reaffirm, which would miss changes of the other broker
 			}
 		}
 	}
 	d.endWipeAfterRegistration(p, h)
 	switch {
-	case p.reg.Saved && p.counts:
+	case p.reg.Saved && p.ownsTopics:
 		d.unconfirmTopics(name)
 	case p.unconfirmed.len() < d.next.table(name).unconfirmed.len():
-		d.table(name).unconfirmed = p.unconfirmed
+		d.mutableTable(name).unconfirmed = p.unconfirmed
 	}
 	res.Live = d.newLive(p)
-	d.next.lives.put(res.Live, d.owner)
+	d.next.lives.put(res.Live, d.token)
 	d.reportMember(res.Live, p)
 	d.notifyNewMinID(p, res.Live)
 	res.Changed = !d.change.empty()
-	d.next.addMaster(&res)
+	d.next.addMasterAndOrderConfig(&res)
 	return res
 }
 
-// newLive returns the new registration.
+// newLive builds the stored registration that results from a plan.
 func (d *draft) newLive(p *plan) *Live {
 	now := d.reg.now()
 	l := &Live{
-		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), print: p.reg.Print, k: p.key, h: hashString(p.key),
-		recentTopics: p.recentTopics, counts: p.counts, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
-		basis: basis{table: d.next.tables.get(p.reg.Name), rules: d.next.rules}, group: d.next.groups.get(p.reg.Name).Revision,
-		lease: &lease{pauses: d.reg.pauses}, unconfirmed: p.unconfirmedAfter(), savedVersion: p.reg.savedVersion,
+		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print, liveKey: p.key, keyHash: hashString(p.key),
+		recentTopics: p.recentTopics, ownsTopics: p.ownsTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
+		comparedWith: planInputs{table: d.next.tables.get(p.reg.Name), rules: d.next.rules}, groupRevision: d.next.groups.get(p.reg.Name).Revision,
+		lease: &lease{pauses: d.reg.pauses}, unconfirmedCause: p.nextUnconfirmedCause(), savedVersion: p.reg.savedVersion,
 	}
 	l.Probe = ProbeStatus{}
 	if p.live != nil {
 		l.lease, l.Registered = p.live.lease, p.live.Registered
 		l.Probe = p.live.probeStatusAfter(l, now)
-		l.responded = p.live.hasResponded() && l.Continues(p.live)
-		if p.live.same(l) && !p.live.Suspended() {
+		l.respondedEarlier = p.live.hasResponded() && l.Continues(p.live)
+		if p.live.hasSameInfo(l) && !p.live.Suspended() {
 			l.Revision = p.live.Revision
 		}
 	}
 	l.lease.touch(now)
 	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0
-	l.owes = l.Unconfirmed() || l.latest < len(l.topics) || l.counts && mayLoseTopics && l.latest < d.next.BrokerTopicCount(l.Name)
+	l.needsFullCompare = l.Unconfirmed() || l.latestCount < len(l.topics) || l.ownsTopics && mayLoseTopics && l.latestCount < d.next.BrokerTopicCount(l.Name)
 	return l
 }
 
 // reportRemoved reports a member that was removed.
 func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
-	if !l.isSaved() {
+	if !l.isRestored() {
 		removal.LastSeen = l.LastSeen()
 	}
 	d.change.Members = append(d.change.Members, removal)
 }
 
-// reportMember reports the changed member. Removing Before and then adding After yields the
-// current members.
+// reportMember reports the member's change, if any. A subscriber can track the members by removing the Before and
+// then adding the After of each [MemberChange].
 func (d *draft) reportMember(l *Live, p *plan) {
-	ch := MemberChange{Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.clash.Code, Detail: p.clash.Message, Args: p.clash.Args}
-	before := p.own
-	if p.rival != nil {
-		if p.own != nil {
-			d.reportRemoved(p.own, OpDeleted, addressMoved, "its address registered with another id")
+	ch := MemberChange{Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.acceptedConflict.Code, Detail: p.acceptedConflict.Message, Args: p.acceptedConflict.Args}
+	before := p.sameAddr
+	if p.sameID != nil {
+		if p.sameAddr != nil {
+			d.reportRemoved(p.sameAddr, OpDeleted, codeAddressMoved, "its address registered with another id")
 		}
-		before = p.rival
+		before = p.sameID
 	}
 	switch {
 	case before == nil:
 		ch.Op = OpCreated
 	case before.Owner != l.Owner:
 		ch.Op = OpOwnerChanged
-	case before.same(l) && before.Suspended():
+	case before.hasSameInfo(l) && before.Suspended():
 		ch.Op = OpResumed
-	case before.same(l) && p.group == p.before.group:
+	case before.hasSameInfo(l) && p.group == p.before.group:
 		return
-	case before.same(l) && ch.Detail == "":
-		// The last registration determines these, so members that disagree alternate.
+	case before.hasSameInfo(l) && ch.Detail == "":
+		// The group takes these values from its latest registration, so they flip back and forth if its members disagree.
 		ch.Detail = "filter servers, zone or acting master flag changed"
 	}
 	if before != nil {
@@ -320,9 +320,9 @@ func (d *draft) reportMember(l *Live, p *plan) {
 	d.change.Members = append(d.change.Members, ch)
 }
 
-// same reports whether two registrations say the same of the member. Their data versions may differ:
-// some brokers send a new one with each registration.
-func (l *Live) same(o *Live) bool {
+// hasSameInfo reports whether two registrations have the same MemberInfo, apart from the probe status and the data
+// version. Some brokers send a new data version with each registration.
+func (l *Live) hasSameInfo(o *Live) bool {
 	i := l.MemberInfo
 	i.Version, i.Probe = o.Version, o.Probe
 	return i == o.MemberInfo

@@ -17,8 +17,8 @@ type Options struct {
 	Rules *Rules
 	// KV is the initial key-value table.
 	KV KV
-	// SaveKV saves a table. It is called before the table becomes visible, and never
-	// concurrently. If it is nil, nothing is saved.
+	// SaveKV persists the key-value table. It is called before a change becomes visible, and never concurrently. If
+	// it is nil, nothing is saved.
 	SaveKV func(KV) error
 }
 
@@ -29,27 +29,27 @@ type Registry struct {
 	epoch   string
 	saveKV  func(KV) error
 
-	snap      atomic.Pointer[Snapshot]
-	digesting sync.Mutex
+	snap     atomic.Pointer[Snapshot]
+	digestMu sync.Mutex
 
 	// kvMu is held while the key-value table is saved. It must be locked before mu.
 	kvMu sync.Mutex
 
 	// mu is held by the writer. Nothing may block while it is held.
-	mu        sync.Mutex
-	holders   map[Holder]map[string]*lease // leases of each connection by live key
-	layouts   layouts
-	history   history
-	counts    Counts
-	refusals  map[uint64]time.Time // time of the last report, by hash
-	leftWiped map[string]bool      // broker sets that left while they were wiped, until their master is back
-	subs      map[*Subscription]struct{}
-	expected  []*expected // see Expect
-	pauses    *pauses
-	due       time.Time     // when the process is expected to show that it runs
-	lastPause time.Time     // end of the last pause
-	paused    time.Duration // since the last Sweep
-	restored  atomic.Bool   // whether Restore has registered members
+	mu                sync.Mutex
+	holders           map[Holder]map[string]*lease // each connection's leases, by liveKey
+	layouts           layoutPool
+	history           history
+	counts            Counts
+	refusals          map[uint64]time.Time // when each refused registration was last reported, by its hash
+	removedWhileWiped map[string]bool      // broker names; an entry stays until the master registers again
+	subs              map[*Subscription]struct{}
+	expectations      []*expectation // see Expect
+	pauses            *pauses
+	nextTickDue       time.Time // when the next call of Running or Sweep is expected
+	lastPauseEnd      time.Time
+	pausedSinceSweep  time.Duration
+	restored          atomic.Bool // whether Restore has registered members
 
 	wakeProber chan<- struct{} // see KeepDisconnected
 }
@@ -59,9 +59,9 @@ func New(o Options) *Registry {
 	r := &Registry{
 		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
 		holders: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
-		refusals: make(map[uint64]time.Time), layouts: layouts{bySum: make(map[uint64]weak.Pointer[layout])},
-		leftWiped: make(map[string]bool),
-		counts:    Counts{Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64)},
+		refusals: make(map[uint64]time.Time), layouts: layoutPool{bySum: make(map[uint64]weak.Pointer[layout])},
+		removedWhileWiped: make(map[string]bool),
+		counts:            Counts{Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64)},
 	}
 	if r.now == nil {
 		r.now = time.Now
@@ -72,15 +72,15 @@ func New(o Options) *Registry {
 	if o.Rules != nil {
 		rules = *o.Rules
 	}
-	kv := &kvTable{spaces: make(map[string]map[string]KVEntry, len(o.KV))}
+	kv := &kvTable{namespaces: make(map[string]map[string]KVEntry, len(o.KV))}
 	for ns, m := range o.KV {
-		es := make(map[string]KVEntry, len(m))
+		entries := make(map[string]KVEntry, len(m))
 		for k, v := range m {
-			es[k] = KVEntry{Value: v}
+			entries[k] = KVEntry{Value: v}
 		}
-		kv.set(ns, es)
+		kv.setNamespace(ns, entries)
 	}
-	r.snap.Store(&Snapshot{Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, view: newView(), names: new(names), digest: new(topicsDigest)})
+	r.snap.Store(&Snapshot{Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, view: newView(), names: new(topicNameCache), digest: new(topicsDigest)})
 	return r
 }
 
@@ -93,11 +93,11 @@ func (r *Registry) Snapshot() *Snapshot { return r.snap.Load() }
 // Started returns when the registry was created.
 func (r *Registry) Started() time.Time { return r.started }
 
-// Epoch returns the random identifier of this process's revisions.
+// Epoch returns a random id of this registry. Revisions can be compared only within one epoch.
 func (r *Registry) Epoch() string { return r.epoch }
 
-// SetRules changes the rules and reports the changed settings, including others than the rules,
-// as one change.
+// SetRules replaces the rules, and reports the changed settings in the same [Change]. The list may include settings
+// that are not part of [Rules].
 func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
 	r.update(cause, func(d *draft) {
 		d.change.Config = changed
@@ -113,11 +113,11 @@ func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
 func (r *Registry) Report(c Change) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.report(c)
+	r.reportLocked(c)
 }
 
-// report is Report with Registry.mu held.
-func (r *Registry) report(c Change) {
+// reportLocked is Report with Registry.mu held.
+func (r *Registry) reportLocked(c Change) {
 	c.Revision, c.Step, c.Time = r.Snapshot().Revision, false, r.now()
 	r.emit(&c)
 }

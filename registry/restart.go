@@ -5,46 +5,46 @@ import (
 	"sync/atomic"
 )
 
-// A broker's restart ends its wipe. Usually the broker leaves the registry in between, and the wipe goes
-// with it. But this server may miss that: it was down itself, or the broker's machine was reset and closed no
-// connection. The registration of the new process then comes over a new connection, and shows the restart
-// in one of two ways:
+// When a broker restarts, a wipe of its write permission ends. Usually the broker is removed from the registry while
+// it is down, and the wipe is removed with it. But this server can miss the downtime, because it was down too, or
+// because the broker's machine was reset without closing the connection. The restarted broker then registers over a
+// new connection, and the registration reveals the restart in one of two ways:
 //
-//   - Its request number has started over, and is less than half of the last one. A number that is only a little lower
-//     proves nothing: a broker that knows this server under two names registers over two connections in parallel.
-//   - Its data version is a later one whose counter has not increased. This is rare, because RocketMQ's brokers
-//     save their data version.
+//   - The request number has started over: it is less than half of the previous number. A slightly lower number proves
+//     nothing, because a broker that knows this server under two names registers over two connections in parallel.
+//   - The data version has a later timestamp, but its counter has not increased. This is rare, because RocketMQ's brokers
+//     persist their data version.
 
 // requestCounter is a [Holder] that knows the number of the request that it is serving.
 type requestCounter interface {
 	RequestNumber() (n uint32, ok bool)
 }
 
-// sender is where a member's last registration came from.
+// sender records the connection and the request number of a member's latest registration.
 type sender struct {
-	holder  atomic.Pointer[Holder] // nil before the first
-	request atomic.Uint32          // 0 if unknown
-	// previous is the connection before holder. A registration that was delayed there can arrive after a newer one.
+	holder        atomic.Pointer[Holder] // nil before the first registration
+	requestNumber atomic.Uint32          // 0 if unknown
+	// previous is the connection that the member used earlier. A delayed registration can still arrive over it.
 	previous atomic.Pointer[Holder]
 }
 
 func requestNumber(h Holder) (n uint32, ok bool) {
-	if counter, counts := h.(requestCounter); counts {
+	if counter, ok := h.(requestCounter); ok {
 		return counter.RequestNumber()
 	}
 	return 0, false
 }
 
-// note records a registration over h.
-func (s *sender) note(h Holder) {
-	if !s.is(h) {
+// record notes that a registration has arrived over h.
+func (s *sender) record(h Holder) {
+	if !s.isCurrentConnection(h) {
 		s.previous.Store(s.holder.Swap(new(h)))
 	}
 	n, _ := requestNumber(h)
-	s.request.Store(n)
+	s.requestNumber.Store(n)
 }
 
-func (s *sender) is(h Holder) bool {
+func (s *sender) isCurrentConnection(h Holder) bool {
 	last := s.holder.Load()
 	return last != nil && *last == h
 }
@@ -52,69 +52,69 @@ func (s *sender) is(h Holder) bool {
 // isNewConnection reports whether h is neither the current connection nor the previous one.
 func (s *sender) isNewConnection(h Holder) bool {
 	previous := s.previous.Load()
-	return !s.is(h) && (previous == nil || *previous != h)
+	return !s.isCurrentConnection(h) && (previous == nil || *previous != h)
 }
 
-// hasRestarted reports whether a registration with this data version comes from another process than the
-// member's last one. h is its connection, or nil.
+// hasRestarted reports whether a new registration shows that the broker has restarted since l. h (which may be nil)
+// and version are the new registration's connection and data version.
 func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
 	if h == nil || !l.lease.sender.isNewConnection(h) {
 		return false
 	}
-	if n, ok := requestNumber(h); ok && n < l.lease.sender.request.Load()/2 {
+	if n, ok := requestNumber(h); ok && n < l.lease.sender.requestNumber.Load()/2 {
 		return true
 	}
 	last := l.lastVersion()
 	return version.Timestamp > last.Timestamp && version.Counter <= last.Counter
 }
 
-// lastVersion returns the data version that the broker last registered, with this process or an earlier one.
+// lastVersion returns the data version that the broker last registered, even if that was before a warm restart of this server.
 func (l *Live) lastVersion() DataVersion {
 	return cmp.Or(l.savedVersion, l.Version)
 }
 
-// endWipeAfterRegistration ends a wipe if the registration shows a restart or the return of the master, or has made
-// all topics writable. It also reports the end of a wipe that left the registry with its broker set.
+// endWipeAfterRegistration ends a wipe if the master has restarted or rejoined, or if the registration has made all
+// topics writable. It also reports the end of a wipe when a broker set that was removed while wiped registers again.
 func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
-	// A registration that is copied from elsewhere does not show whether the wipe has ended there.
+	// A registration that was restored or copied from another name server does not show that the broker has come back.
 	isFromBroker := h != nil || p.reg.Source == FromREST
 	switch {
-	case isWiped && isMaster && p.own != nil && p.own.hasRestarted(h, p.reg.Version):
+	case isWiped && isMaster && p.sameAddr != nil && p.sameAddr.hasRestarted(h, p.reg.Version):
 		d.setPerms(name, registeredPerm)
-		d.endWipe(name, WipeEndedByRestart)
-	case isWiped && isMaster && p.isReturn:
+		d.endWipeIfRestored(name, WipeEndedByRestart)
+	case isWiped && isMaster && p.takesOverTopics:
 		code := ""
-		if isFromBroker && p.own == nil {
+		if isFromBroker && p.sameAddr == nil {
 			code = WipeEndedByReturn
 		}
-		d.setPerms(name, registeredPerm) // also for the topics of later parts of its list
-		d.endWipe(name, code)
+		d.setPerms(name, registeredPerm) // includes topics that only a later part of a split list will contain
+		d.endWipeIfRestored(name, code)
 	case isWiped && len(p.changed)+len(p.removed) > 0:
-		d.endWipe(name, "")
+		d.endWipeIfRestored(name, "")
 	}
-	if isMaster && d.reg.leftWiped[name] && d.next.BrokerTopicCount(name) > 0 {
-		delete(d.reg.leftWiped, name)
-		d.undo = append(d.undo, func() { d.reg.leftWiped[name] = true })
+	if isMaster && d.reg.removedWhileWiped[name] && d.next.BrokerTopicCount(name) > 0 {
+		delete(d.reg.removedWhileWiped, name)
+		d.undo = append(d.undo, func() { d.reg.removedWhileWiped[name] = true })
 		if isFromBroker && !isWiped && !d.next.IsReadOnly(name) {
 			d.reportRestored(name, WipeEndedByReturn)
 		}
 	}
 }
 
-// maxLeftWiped bounds the number of broker sets that are remembered to have left while they were wiped.
-const maxLeftWiped = 10_000
+// maxRemovedWhileWiped limits the size of Registry.removedWhileWiped.
+const maxRemovedWhileWiped = 10_000
 
-// rememberWipe records that a wiped broker set leaves, so that its return can be reported as the end of the wipe.
+// rememberWipe records that a wiped broker set is being removed, so that its return can be reported as the end of the wipe.
 func (d *draft) rememberWipe(broker string) {
-	left := d.reg.leftWiped
-	if left[broker] {
+	brokers := d.reg.removedWhileWiped
+	if brokers[broker] {
 		return
 	}
-	if len(left) >= maxLeftWiped {
-		clear(left)
+	if len(brokers) >= maxRemovedWhileWiped {
+		clear(brokers)
 	}
-	left[broker] = true
-	d.undo = append(d.undo, func() { delete(left, broker) })
+	brokers[broker] = true
+	d.undo = append(d.undo, func() { delete(brokers, broker) })
 }

@@ -6,15 +6,15 @@ import (
 	"testing"
 )
 
-// numbered is the connection of a broker that numbers its requests.
-type numbered struct{ request uint32 }
+// numberedConn is the connection of a broker that numbers its requests.
+type numberedConn struct{ request uint32 }
 
-func (*numbered) Evict(string) {}
+func (*numberedConn) Evict(string) {}
 
-func (c *numbered) RequestNumber() (uint32, bool) { return c.request, true }
+func (c *numberedConn) RequestNumber() (uint32, bool) { return c.request, true }
 
 // registerOver registers the master a as the remoting port does: a repeat is not compared.
-func (b *bed) registerOver(h Holder, version DataVersion) {
+func (b *fixture) registerOver(h Holder, version DataVersion) {
 	b.Helper()
 	print := Fingerprint{Hi: uint64(version.Timestamp), Lo: uint64(version.Counter), Len: 1}
 	if _, isRepeat := b.Reaffirm("c", "@a", print, h); isRepeat {
@@ -42,7 +42,7 @@ func TestRestartOfABrokerEndsItsWipe(t *testing.T) {
 		"the data version begins anew":      {request: 501, version: DataVersion{Timestamp: 2000, Counter: 5}, want: "a:6"},
 	} {
 		for restarts := range 3 {
-			b, first := newBed(t), new(numbered)
+			b, first := newFixture(t), new(numberedConn)
 			b.registerOver(first, before)
 			b.WipeWritePerm("a", Cause{})
 			b.registerOver(first, before)
@@ -51,7 +51,7 @@ func TestRestartOfABrokerEndsItsWipe(t *testing.T) {
 			for range restarts {
 				b = b.restarted()
 			}
-			b.registerOver(&numbered{request: x.request}, x.version)
+			b.registerOver(&numberedConn{request: x.request}, x.version)
 			b.want(name, b.perms("T"), x.want)
 			if isWiped := b.Snapshot().Wiped("a") != nil; isWiped != (x.want == "a:4") {
 				t.Errorf("%s, after %d restarts of the name server: wiped is %v", name, restarts, isWiped)
@@ -61,7 +61,7 @@ func TestRestartOfABrokerEndsItsWipe(t *testing.T) {
 }
 
 func TestRequestsOutOfOrderAreNoRestart(t *testing.T) {
-	b, conn := newBed(t), &numbered{request: 9}
+	b, conn := newFixture(t), &numberedConn{request: 9}
 	b.registerOver(conn, DataVersion{})
 	b.WipeWritePerm("a", Cause{})
 	conn.request = 8
@@ -70,19 +70,19 @@ func TestRequestsOutOfOrderAreNoRestart(t *testing.T) {
 }
 
 func TestLateRegistrationOverThePreviousConnectionIsNoRestart(t *testing.T) {
-	b, previous := newBed(t), &numbered{request: 4}
+	b, previous := newFixture(t), &numberedConn{request: 4}
 	b.registerOver(previous, DataVersion{})
 	b.WipeWritePerm("a", Cause{})
-	b.registerOver(&numbered{request: 16}, DataVersion{})
+	b.registerOver(&numberedConn{request: 16}, DataVersion{})
 	previous.request = 7
 	b.registerOver(previous, DataVersion{})
 	b.want("after the late registration", b.perms("T"), "a:4")
-	b.registerOver(&numbered{request: 1}, DataVersion{})
+	b.registerOver(&numberedConn{request: 1}, DataVersion{})
 	b.want("after a restart", b.perms("T"), "a:6")
 }
 
 func TestParallelRegistrationsAreNoRestart(t *testing.T) {
-	b, first, second := newBed(t), &numbered{request: 10}, new(numbered)
+	b, first, second := newFixture(t), &numberedConn{request: 10}, new(numberedConn)
 	b.registerOver(first, DataVersion{Timestamp: 1000, Counter: 5})
 	b.WipeWritePerm("a", Cause{})
 	first.request, second.request = 21, 20
@@ -96,10 +96,10 @@ func TestParallelRegistrationsAreNoRestart(t *testing.T) {
 
 func TestReturnOfAMasterOpensAllPartsOfItsList(t *testing.T) {
 	for name, acting := range map[string]Acting{"wiped": ActingOff, "read-only while a slave acted": ActingOn} {
-		b := newBed(t)
+		b := newFixture(t)
 		a := broker{cluster: "c", name: "a", addr: "@a", acting: acting, topics: "T U V W"}
-		b.must(a, "first")
-		b.must(broker{cluster: "c", name: "a", id: 1, addr: "@s", acting: acting}, "s")
+		b.mustRegister(a, "first")
+		b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@s", acting: acting}, "s")
 		if acting == ActingOff {
 			b.WipeWritePerm("a", Cause{})
 		}
@@ -107,7 +107,7 @@ func TestReturnOfAMasterOpensAllPartsOfItsList(t *testing.T) {
 		b.want(name+", without the master", b.perms("W"), "a:4")
 		for _, a.topics = range []string{"T U", "V W"} {
 			a.version++
-			b.must(a, "second")
+			b.mustRegister(a, "second")
 		}
 		b.want(name+", first part", b.perms("T"), "a:6")
 		b.want(name+", second part", b.perms("W"), "a:6")
@@ -118,7 +118,7 @@ func TestReturnOfAMasterOpensAllPartsOfItsList(t *testing.T) {
 }
 
 func TestOnlyANewConnectionWithLowerNumbersShowsARestart(t *testing.T) {
-	b, conn := newBed(t), &numbered{request: 500}
+	b, conn := newFixture(t), &numberedConn{request: 500}
 	b.registerOver(conn, DataVersion{})
 	l := b.Snapshot().Member("a", 0)
 	conn.request = 1
@@ -126,7 +126,7 @@ func TestOnlyANewConnectionWithLowerNumbersShowsARestart(t *testing.T) {
 	if l.hasRestarted(nil, later) || l.hasRestarted(conn, later) || l.hasRestarted(b.conn("without numbers"), DataVersion{}) {
 		t.Error("it has restarted")
 	}
-	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, new(numbered)); !isRepeat {
+	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, new(numberedConn)); !isRepeat {
 		t.Error("the registration after a restart is compared although there is no wipe to end")
 	}
 }
@@ -151,17 +151,17 @@ func TestWhoseReturnEndsAWipe(t *testing.T) {
 		"a copy of it to its slave": {slaveStays: true, comes: master, want: []string{""}},
 		"the slave as master":       {slaveStays: true, comes: promoted, conn: "k2", want: []string{""}},
 	} {
-		b := newBed(t)
-		b.must(master, "k1")
+		b := newFixture(t)
+		b.mustRegister(master, "k1")
 		if x.slaveStays {
-			b.must(slave, "k2")
+			b.mustRegister(slave, "k2")
 		}
 		b.WipeWritePerm("a", Cause{})
 		b.Release(b.conn("k1"), Cause{})
 		_, sub := b.Subscribe(8)
-		b.must(x.comes, x.conn)
+		b.mustRegister(x.comes, x.conn)
 		var got []string
-		for _, c := range collect(sub) {
+		for _, c := range pendingChanges(sub) {
 			for _, perm := range c.WritePerms {
 				got = append(got, perm.Code)
 			}
@@ -175,20 +175,20 @@ func TestWhoseReturnEndsAWipe(t *testing.T) {
 func TestWhatDoesNotEndAWipe(t *testing.T) {
 	master := broker{cluster: "c", name: "a", addr: "@A", topics: "T U V"}
 	slave := broker{cluster: "c", name: "a", addr: "@B", id: 1, acting: ActingOff, topics: "U V"}
-	for name, do := range map[string]func(*bed){
-		"the slave restarts": func(b *bed) {
+	for name, do := range map[string]func(*fixture){
+		"the slave restarts": func(b *fixture) {
 			restarted := slave
 			restarted.change = func(reg *Registration) { reg.Version.Timestamp++ }
-			b.must(restarted, "k3")
+			b.mustRegister(restarted, "k3")
 		},
-		"the slave stands in for the master": func(b *bed) {
+		"the slave stands in for the master": func(b *fixture) {
 			b.Release(b.conn("k1"), Cause{})
-			b.must(slave, "k2")
+			b.mustRegister(slave, "k2")
 		},
 	} {
-		b := newBed(t)
-		b.must(master, "k1")
-		b.must(slave, "k2")
+		b := newFixture(t)
+		b.mustRegister(master, "k1")
+		b.mustRegister(slave, "k2")
 		b.WipeWritePerm("a", Cause{})
 		do(b)
 		b.want(name, b.perms("T")+" "+b.wipeEnds(), "a:4 []")
@@ -196,19 +196,19 @@ func TestWhatDoesNotEndAWipe(t *testing.T) {
 }
 
 func TestRestartWithoutAWipeChangesNoPermission(t *testing.T) {
-	b := newBed(t)
-	b.registerOver(new(numbered), DataVersion{})
+	b := newFixture(t)
+	b.registerOver(new(numberedConn), DataVersion{})
 	b.DeclareTopic("T", []QueueData{{Broker: "a", QueueSpec: QueueSpec{Perm: PermRead}}}, Cause{})
-	b.registerOver(new(numbered), DataVersion{Timestamp: 1000})
+	b.registerOver(new(numberedConn), DataVersion{Timestamp: 1000})
 	b.want("T", b.perms("T")+" "+b.wipeEnds(), "a:4 []")
 }
 
 func TestWipeOfAReadOnlyBroker(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	a := broker{cluster: "c", name: "a", addr: "@A", topics: "T:4/4/4 U:4/4/4"}
-	b.must(a, "k")
+	b.mustRegister(a, "k")
 	b.WipeWritePerm("a", Cause{})
-	b.must(a, "k")
+	b.mustRegister(a, "k")
 	if b.Snapshot().Wiped("a") == nil {
 		t.Error("it is not wiped")
 	}
@@ -217,8 +217,8 @@ func TestWipeOfAReadOnlyBroker(t *testing.T) {
 }
 
 func TestWipeOfABrokerWithoutTopicsChangesNothing(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	before := b.Snapshot()
 	if topics, known := b.WipeWritePerm("a", Cause{}); topics != 0 || !known || b.Snapshot() != before {
 		t.Errorf("%d topics, known: %v, wipe: %+v", topics, known, b.Snapshot().Wiped("a"))
@@ -228,25 +228,25 @@ func TestWipeOfABrokerWithoutTopicsChangesNothing(t *testing.T) {
 func TestWipeThatLeftEndsOnceWhenTheMasterHasTopicsAgain(t *testing.T) {
 	master := broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}
 	slave := broker{cluster: "c", name: "a", addr: "@B", id: 1, acting: ActingOff, topics: "T U"}
-	leaveWiped := func(b *bed, x broker) {
-		b.must(x, "first")
+	leaveWiped := func(b *fixture, x broker) {
+		b.mustRegister(x, "first")
 		b.WipeWritePerm(x.name, Cause{})
 		b.Release(b.conn("first"), Cause{})
 	}
-	for name, meanwhile := range map[string]func(*bed){
-		"the master returns without topics": func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
-		"its slave returns":                 func(b *bed) { b.must(slave, "s") },
-		"its slave returns and is wiped": func(b *bed) {
-			b.must(slave, "s")
+	for name, meanwhile := range map[string]func(*fixture){
+		"the master returns without topics": func(b *fixture) { b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
+		"its slave returns":                 func(b *fixture) { b.mustRegister(slave, "s") },
+		"its slave returns and is wiped": func(b *fixture) {
+			b.mustRegister(slave, "s")
 			b.WipeWritePerm("a", Cause{})
 		},
-		"another broker leaves wiped": func(b *bed) { leaveWiped(b, broker{cluster: "c", name: "b", addr: "@C", topics: "T U"}) },
+		"another broker leaves wiped": func(b *fixture) { leaveWiped(b, broker{cluster: "c", name: "b", addr: "@C", topics: "T U"}) },
 	} {
-		b := newBed(t)
+		b := newFixture(t)
 		leaveWiped(b, master)
 		meanwhile(b)
 		b.want(name, b.wipeEnds(), "[]")
-		b.must(master, "k")
+		b.mustRegister(master, "k")
 		b.want(name+", then the master registers", b.wipeEnds(), `["broker-returned"]`)
 	}
 }
@@ -256,7 +256,7 @@ func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
 	r.update(Cause{}, func(d *draft) { d.rememberWipe("a") })
 	d := r.newDraft(Cause{})
 	d.rememberWipe("a")
-	if d.rollBack(); !r.leftWiped["a"] {
+	if d.rollBack(); !r.removedWhileWiped["a"] {
 		t.Error("it is forgotten")
 	}
 }
@@ -264,11 +264,11 @@ func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
 func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {
 	r := New(Options{})
 	r.update(Cause{}, func(d *draft) {
-		for i := range maxLeftWiped + 1 {
+		for i := range maxRemovedWhileWiped + 1 {
 			d.rememberWipe(strconv.Itoa(i))
 		}
 	})
-	if n := len(r.leftWiped); n > maxLeftWiped {
+	if n := len(r.removedWhileWiped); n > maxRemovedWhileWiped {
 		t.Errorf("%d are remembered", n)
 	}
 }

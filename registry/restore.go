@@ -11,10 +11,10 @@ import (
 // restoredTimeout is the maximum timeout of restored members.
 const restoredTimeout = 2 * time.Minute
 
-// Image is the brokers and topics of a snapshot as plain data, which can be saved and restored by
-// another process.
+// Image holds the brokers and topics of a snapshot as plain data. It is saved for a warm restart, and passed to
+// [Registry.Restore] by the next process.
 type Image struct {
-	// Topics are the registered topics, each different one once.
+	// Topics has one entry for each distinct pair of topic name and configuration.
 	Topics []*Listed
 	// Members are sorted by broker name and id.
 	Members []ImageMember
@@ -24,12 +24,12 @@ type Image struct {
 type ImageMember struct {
 	MemberInfo
 	Filters []string
-	// Topics are indexes into Image.Topics. Only the member whose topics are those of the
-	// group has any.
+	// Topics are indexes into Image.Topics. A group's topics are saved only with its master or, without a master,
+	// with the slave that has the lowest id.
 	Topics   []uint32
 	Mappings []*Mapping
-	// Overrides are the queues of those Topics that routes do not show as they were registered, and
-	// Wipe is the group's wiped write permission, or nil.
+	// Overrides has, by topic name, the queues that routes show if they differ from the registered queues. Wipe is
+	// nil unless the group's write permission is wiped.
 	Overrides map[string]QueueSpec
 	Wipe      *Wipe
 	// Grace, if it is not zero, is the timeout of the restored member.
@@ -37,25 +37,25 @@ type ImageMember struct {
 	// From is the host that registered the member, which allows the next process to probe it. It is unset
 	// for a member that could not be probed.
 	From netip.Addr
-	// RequestNumber is that of the member's last registration, or 0: see [Holder].
+	// RequestNumber is the request number of the member's latest registration, or 0: see [Holder].
 	RequestNumber uint32
 }
 
 // Image returns the snapshot as plain data, which must not be changed.
 func (s *Snapshot) Image() *Image {
 	img := new(Image)
-	known := make(map[*Listed]uint32, s.topics.len())
+	topicIndexes := make(map[*Listed]uint32, s.topics.len())
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			x := s.LiveOf(m).image()
 			x.Filters = m.Filters
-			if tab := s.tables.get(g.Name); tab != nil && m.ID == g.smallest() {
+			if tab := s.tables.get(g.Name); tab != nil && m.ID == g.minID() {
 				x.Wipe, x.Overrides = tab.wipe, s.overrides(tab)
 				for l := range tab.topics.all() {
-					i, ok := known[l]
+					i, ok := topicIndexes[l]
 					if !ok {
 						i = uint32(len(img.Topics)) //nolint:gosec // bounded by the number of topics
-						known[l] = i
+						topicIndexes[l] = i
 						img.Topics = append(img.Topics, l)
 					}
 					x.Topics = append(x.Topics, i)
@@ -72,9 +72,9 @@ func (s *Snapshot) Image() *Image {
 	return img
 }
 
-// image returns what is saved of a registration, apart from its group's data.
+// image returns the member's own fields of an ImageMember. The caller adds the data of the group.
 func (l *Live) image() ImageMember {
-	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.sender.request.Load()}
+	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.sender.requestNumber.Load()}
 	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
 	if l.Probe.State != ProbeUnreachable {
 		x.From = l.From
@@ -82,25 +82,25 @@ func (l *Live) image() ImageMember {
 	return x
 }
 
-// overrides returns the queues of a broker that routes do not show as they were registered.
-func (s *Snapshot) overrides(tab *table) map[string]QueueSpec {
+// overrides returns [ImageMember.Overrides] for a broker's table.
+func (s *Snapshot) overrides(tab *topicTable) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
 	for l := range tab.topics.all() {
-		if _, seen := s.part(l, tab); seen != l.Config.QueueSpec {
-			out[l.Name] = seen
+		if _, inRoute := s.topicOnBroker(l, tab); inRoute != l.Config.QueueSpec {
+			out[l.Name] = inRoute
 		}
 	}
 	return out
 }
 
-// Restore registers the members of an image, so that routes are available before the brokers
-// register again. Restored members expire after at most two minutes without a heartbeat. Their
-// data versions are not restored, so brokers that ask are told to register again; over REST the first
-// heartbeat says so. Until then they are [Live.Unconfirmed].
+// Restore registers the members of an image, so that routes are available before the brokers register again.
+// Restored members are [Live.Unconfirmed] until they register, and expire after at most two minutes without a
+// heartbeat. Their data versions are not restored, so QUERY_DATA_VERSION tells a broker to register again. A REST
+// member is told the same in response to its first heartbeat.
 func (r *Registry) Restore(img *Image, cause Cause) error {
-	missing := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
+	isOutOfRange := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
 	for _, m := range img.Members {
-		if slices.ContainsFunc(m.Topics, missing) {
+		if slices.ContainsFunc(m.Topics, isOutOfRange) {
 			return errors.New("a broker refers to a missing topic")
 		}
 	}
@@ -115,9 +115,9 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 		for _, i := range m.Topics {
 			reg.Topics.Add(img.Topics[i].Name, img.Topics[i].Config)
 		}
-		// A refused member is added by the broker's next registration.
+		// If the member is refused, skip it: the broker's next registration will add it.
 		if res, err := r.Register(reg, nil, cause); err == nil {
-			res.Live.lease.sender.request.Store(m.RequestNumber)
+			res.Live.lease.sender.requestNumber.Store(m.RequestNumber)
 			r.update(cause, func(d *draft) { d.restoreQueues(&m, reg.Topics) })
 		}
 	}
@@ -125,21 +125,21 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 	return nil
 }
 
-// restoreQueues adds what the registration of a restored member does not: its overrides and wipe, and
-// the topics that a master left to a slave.
+// restoreQueues restores the state that Register does not: the overrides, the wipe, and the topics of a group that
+// has only slaves left.
 func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 	if len(topics) == 0 || d.next.Group(m.Name) == nil {
 		return
 	}
-	tab := d.table(m.Name)
+	tab := d.mutableTable(m.Name)
 	for _, l := range topics {
-		l.h = hashString(l.Name)
+		l.keyHash = hashString(l.Name)
 		queues, overridden := m.Overrides[l.Name]
 		if !overridden {
 			queues = l.Config.QueueSpec
 		}
-		if overridden || tab.topics.getHashed(l.Name, l.h) == nil {
-			d.setQueue(d.next.share(&l), tab, queues)
+		if overridden || tab.topics.getHashed(l.Name, l.keyHash) == nil {
+			d.setQueue(d.next.internListed(&l), tab, queues)
 		}
 	}
 	for _, mapping := range m.Mappings {

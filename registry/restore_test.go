@@ -11,9 +11,9 @@ import (
 var byRestart = Cause{Face: "server", Action: "restore"}
 
 // restarted returns a new registry that was restored from the content of b.
-func (b *bed) restarted(rules ...func(*Rules)) *bed {
+func (b *fixture) restarted(rules ...func(*Rules)) *fixture {
 	b.Helper()
-	n := makeBed(b.TB, Options{}, rules...)
+	n := newUncheckedFixture(b.TB, Options{}, rules...)
 	if err := n.Restore(b.Snapshot().Image(), byRestart); err != nil {
 		b.Fatal(err)
 	}
@@ -27,55 +27,55 @@ func afterRevision(dump string) string {
 
 // Brokers, topics and all other data of routes are the same after a restart.
 func TestRestoredIsTheSame(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c1", name: "a", addr: "@A", acting: ActingOn, topics: "T U:2/2/4", change: func(r *Registration) {
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", acting: ActingOn, topics: "T U:2/2/4", change: func(r *Registration) {
 		r.Zone, r.HasZone, r.HAAddr, r.HasHA = "z", true, "@H", true
 		r.Mappings = []*Mapping{{Topic: "T", Broker: "a", TotalQueues: 4, CurrIDs: []QueueID{{1, 2}}}}
 	}}, "k1")
-	b.must(broker{cluster: "c1", name: "a", addr: "@S", id: 1, acting: ActingOn, topics: "T U:2/2/4", change: func(r *Registration) {
+	b.mustRegister(broker{cluster: "c1", name: "a", addr: "@S", id: 1, acting: ActingOn, topics: "T U:2/2/4", change: func(r *Registration) {
 		r.Zone, r.HasZone, r.Filters, r.HasFilters = "z", true, []string{"f"}, true
 	}}, "k2")
-	b.must(broker{cluster: "c1", name: "b", addr: "@B", id: 2, acting: ActingOn, topics: "T V"}, "k3") // no master: it acts
-	b.must(broker{cluster: "c2", name: "r", addr: "@R", topics: "W", change: func(r *Registration) {
+	b.mustRegister(broker{cluster: "c1", name: "b", addr: "@B", id: 2, acting: ActingOn, topics: "T V"}, "k3") // no master: it acts
+	b.mustRegister(broker{cluster: "c2", name: "r", addr: "@R", topics: "W", change: func(r *Registration) {
 		r.Source, r.Owner, r.Replace = FromREST, "me", true
 	}}, "")
 	n := b.restarted()
 	b.want("after the restart", afterRevision(n.dump()), afterRevision(b.dump()))
-	check(t, n.Registry)
+	checkInvariants(t, n.Registry)
 }
 
 // A restored broker needs heartbeats like any other, and gets its place back when it
 // registers.
 func TestRestoredBrokerComesBack(t *testing.T) {
-	old := newBed(t)
+	old := newFixture(t)
 	a := broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U V"}
-	old.must(a, "k1")
-	old.must(broker{cluster: "c1", name: "b", addr: "@B", version: 1, topics: "T W"}, "k2")
+	old.mustRegister(a, "k1")
+	old.mustRegister(broker{cluster: "c1", name: "b", addr: "@B", version: 1, topics: "T W"}, "k2")
 	b := old.restarted()
-	b.pass(time.Minute)
+	b.advanceAndSweep(time.Minute)
 	v := DataVersion{Counter: 7}
 	if _, known, changed := b.Probe("c1", "@A", "a", &v, b.conn("n1")); !known || !changed {
 		t.Errorf("known %v; it is asked to register: %v", known, changed)
 	}
-	if res := b.must(a, "n1"); res.Created || res.Live.latest != 3 {
+	if res := b.mustRegister(a, "n1"); res.Created || res.Live.latestCount != 3 {
 		t.Errorf("its registration did %+v", res)
 	}
 	if _, _, changed := b.Probe("c1", "@A", "a", &v, b.conn("n1")); changed {
 		t.Error("it is asked to register again")
 	}
-	b.pass(time.Minute + sweepEvery)
+	b.advanceAndSweep(time.Minute + sweepEvery)
 	b.want("a", b.addrs("a"), "0=@A")
 	b.want("b, which was not heard of", b.addrs("b"), "")
-	check(t, b.Registry)
+	checkInvariants(t, b.Registry)
 }
 
 // What was saved of a service may be older than its last registration, which it does not repeat by itself.
 func TestRestoredServiceRegistersAgain(t *testing.T) {
-	old, me := newBed(t), Claim{Owner: "me"}
+	old, me := newFixture(t), Claim{Owner: "me"}
 	service := broker{cluster: "c1", name: "r", addr: "@R", topics: "T", change: func(r *Registration) {
 		r.Source, r.Owner, r.Replace = FromREST, me.Owner, true
 	}}
-	old.must(service, "")
+	old.mustRegister(service, "")
 	b := old.restarted()
 	b.want("before it is back", b.addrs("r"), "0=@R")
 	for _, by := range []Claim{me, {Owner: me.Owner, Addr: "@moved"}} {
@@ -83,7 +83,7 @@ func TestRestoredServiceRegistersAgain(t *testing.T) {
 			t.Errorf("its first heartbeat: %v", err)
 		}
 	}
-	b.must(service, "")
+	b.mustRegister(service, "")
 	if _, err := b.Renew("r", 0, me); err != nil {
 		t.Errorf("a heartbeat after its registration: %v", err)
 	}
@@ -94,14 +94,14 @@ func TestRestoredTimeout(t *testing.T) {
 	for timeout, lives := range map[time.Duration]time.Duration{
 		-time.Second: 0, 10 * time.Second: 10 * time.Second, time.Hour: 2 * time.Minute, 100 * 365 * 24 * time.Hour: 2 * time.Minute,
 	} {
-		old := newBed(t)
-		old.must(broker{cluster: "c1", name: "a", addr: "@A", topics: "T U", change: func(r *Registration) { r.Timeout = timeout }}, "k1")
+		old := newFixture(t)
+		old.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", topics: "T U", change: func(r *Registration) { r.Timeout = timeout }}, "k1")
 		b := old.restarted()
-		b.pass(lives)
+		b.advanceAndSweep(lives)
 		if lives > 0 {
 			b.want("with timeout "+timeout.String(), b.addrs("a"), "0=@A")
 		}
-		b.pass(sweepEvery)
+		b.advanceAndSweep(sweepEvery)
 		b.want("later, with timeout "+timeout.String(), b.addrs("a"), "")
 	}
 }
@@ -109,11 +109,11 @@ func TestRestoredTimeout(t *testing.T) {
 // A restored registry need not wait for its brokers.
 func TestRestoredRoutesDoNotWait(t *testing.T) {
 	wait := func(r *Rules) { r.NeedWaitForService, r.WaitForService = true, 45*time.Second }
-	old := newBed(t, wait)
+	old := newFixture(t, wait)
 	if _, err := old.restarted(wait).Snapshot().Route([]byte("T")); err != errNotReady {
 		t.Errorf("nothing was restored: %v", err)
 	}
-	old.must(broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U"}, "")
+	old.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U"}, "")
 	if _, err := old.restarted(wait).Snapshot().Route([]byte("T")); err != nil {
 		t.Error(err)
 	}
@@ -123,18 +123,18 @@ func TestRestoredRoutesDoNotWait(t *testing.T) {
 // connection, so it depends on heartbeats, and closing a connection that it has not used does
 // not remove it.
 func TestEveryOrderAfterARestart(t *testing.T) {
-	old := makeBed(t, Options{})
+	old := newUncheckedFixture(t, Options{})
 	registers("@A", "k1").do(old)
-	for _, deeds := range [][]deed{
-		{registers("@A", "k1"), beats("@A", "k2"), closes("k1"), closes("k2"), fallsSilent, leaves("@A")},
-		{registers("@B", "k1"), beats("@A", "k2"), registers("@A", "k2"), closes("k1"), closes("k2"), fallsSilent},
+	for _, deeds := range [][]brokerEvent{
+		{registers("@A", "k1"), sendsHeartbeat("@A", "k2"), closes("k1"), closes("k2"), fallsSilent, unregisters("@A")},
+		{registers("@B", "k1"), sendsHeartbeat("@A", "k2"), registers("@A", "k2"), closes("k1"), closes("k2"), fallsSilent},
 	} {
 		orders := 0
-		permute(slices.Clone(deeds), func(order []deed) {
+		permute(slices.Clone(deeds), func(order []brokerEvent) {
 			orders++
-			b := live(t, old.restarted(), &fate{place: "@A", conn: map[string]string{"@A": ""}}, order)
+			b := runEvents(t, old.restarted(), &expectedState{masterAddr: "@A", conn: map[string]string{"@A": ""}}, order)
 			if orders%9 == 0 {
-				check(t, b.Registry)
+				checkInvariants(t, b.Registry)
 			}
 		})
 		if orders != 720 {
@@ -144,7 +144,7 @@ func TestEveryOrderAfterARestart(t *testing.T) {
 }
 
 func TestRestoreRefusesUnknownTopics(t *testing.T) {
-	err := newBed(t).Restore(&Image{Members: []ImageMember{{Topics: []uint32{1}}}}, byRestart)
+	err := newFixture(t).Restore(&Image{Members: []ImageMember{{Topics: []uint32{1}}}}, byRestart)
 	if err == nil {
 		t.Error("a topic that the image does not hold is taken")
 	}
@@ -152,26 +152,26 @@ func TestRestoreRefusesUnknownTopics(t *testing.T) {
 
 // A wipe survives restarts and the broker's next registration, and can still be undone.
 func TestRestoredWipe(t *testing.T) {
-	old := newBed(t)
+	old := newFixture(t)
 	a := broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U"}
-	old.must(a, "k1")
+	old.mustRegister(a, "k1")
 	writable := old.queue("T", "a")
 	old.WipeWritePerm("a", Cause{Actor: "ops"})
 
 	b := old.restarted().restarted()
-	b.must(a, "n1")
+	b.mustRegister(a, "n1")
 	b.want("after the restarts", b.queue("T", "a"), old.queue("T", "a"))
 	if w := b.Snapshot().Wiped("a"); w == nil || w.Cause.Actor != "ops" {
 		t.Errorf("the wipe is %+v", w)
 	}
 	b.RestoreWritePerm("a", Cause{})
 	b.want("after it is undone", b.queue("T", "a"), writable)
-	check(t, b.Registry)
+	checkInvariants(t, b.Registry)
 }
 
 func TestWipeWithoutTopicsIsNotRestored(t *testing.T) {
-	old := newBed(t)
-	old.must(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+	old := newFixture(t)
+	old.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	old.declare("T", "a")
 	old.WipeWritePerm("a", Cause{})
 	old.DeleteTopic("T", "", Cause{})
@@ -182,9 +182,9 @@ func TestWipeWithoutTopicsIsNotRestored(t *testing.T) {
 
 func TestRestoredSlaveKeepsWhatItsMasterLeft(t *testing.T) {
 	for _, wiped := range []bool{false, true} {
-		old := newBed(t)
-		old.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U", change: mapping("T", "a")}, "k1")
-		old.must(broker{cluster: "c", name: "a", addr: "@B", id: 1}, "k2")
+		old := newFixture(t)
+		old.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: "T U", change: mapping("T", "a")}, "k1")
+		old.mustRegister(broker{cluster: "c", name: "a", addr: "@B", id: 1}, "k2")
 		if wiped {
 			old.WipeWritePerm("a", Cause{})
 		}
@@ -199,10 +199,10 @@ func mapping(topic, broker string) func(*Registration) {
 }
 
 func TestImageHasEverythingOnce(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U", change: mapping("T", "a")}, "")
-	b.must(broker{cluster: "c", name: "a", addr: "@S", id: 1, topics: "T U"}, "")
-	b.must(broker{cluster: "c", name: "b", addr: "@B", topics: "T U", change: mapping("T", "b")}, "")
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: "T U", change: mapping("T", "a")}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@S", id: 1, topics: "T U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@B", topics: "T U", change: mapping("T", "b")}, "")
 	img := b.Snapshot().Image()
 	got := fmt.Sprint(len(img.Topics), " topics")
 	for _, m := range img.Members {
@@ -213,7 +213,7 @@ func TestImageHasEverythingOnce(t *testing.T) {
 
 func TestOnlyAMemberThatCanBeProbedIsSavedWithItsHost(t *testing.T) {
 	for state, want := range map[ProbeState]bool{ProbeResponding: true, ProbeUnreachable: false} {
-		b := newBed(t)
+		b := newFixture(t)
 		b.probedBroker("k", state)
 		if got := b.Snapshot().Image().Members[0].From; got.IsValid() != want {
 			t.Errorf("%v: the host is %v", state, got)
@@ -222,7 +222,7 @@ func TestOnlyAMemberThatCanBeProbedIsSavedWithItsHost(t *testing.T) {
 }
 
 func TestRestoreSkipsARefusedMember(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	img := &Image{Members: []ImageMember{{}, {MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()}}}
 	if err := b.Restore(img, byRestart); err != nil {
 		t.Fatal(err)
@@ -232,15 +232,15 @@ func TestRestoreSkipsARefusedMember(t *testing.T) {
 
 // Restore registers a member in one transaction, and adds its queues in another.
 func TestMemberThatLeftWhileItWasRestoredGetsNoTopics(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	b.update(byRestart, func(d *draft) { d.restoreQueues(&ImageMember{MemberInfo: MemberInfo{Name: "a"}}, Topics{{Name: "T"}}) })
 	b.want("topics", b.topicNames(), "")
 }
 
 func TestRestoredSlaveLeavesTheQueuesOfARegisteredMaster(t *testing.T) {
-	old, b := newBed(t), newBed(t)
-	old.must(broker{cluster: "c", name: "a", addr: "@S", id: 1, acting: ActingOff, topics: "T U"}, "")
-	b.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T:4/4/6 U"}, "")
+	old, b := newFixture(t), newFixture(t)
+	old.mustRegister(broker{cluster: "c", name: "a", addr: "@S", id: 1, acting: ActingOff, topics: "T U"}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: "T:4/4/6 U"}, "")
 	if err := b.Restore(old.Snapshot().Image(), byRestart); err != nil {
 		t.Fatal(err)
 	}
@@ -248,9 +248,9 @@ func TestRestoredSlaveLeavesTheQueuesOfARegisteredMaster(t *testing.T) {
 }
 
 func TestRestoringTheSameAgainChangesNoTopic(t *testing.T) {
-	old := newBed(t)
-	old.must(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "")
-	old.must(broker{cluster: "c", name: "b", addr: "@B", topics: "T:4/4/6 U"}, "")
+	old := newFixture(t)
+	old.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}, "")
+	old.mustRegister(broker{cluster: "c", name: "b", addr: "@B", topics: "T:4/4/6 U"}, "")
 	old.declare("T", "a")
 	b := old.restarted()
 	before := b.Snapshot().Topic("T")

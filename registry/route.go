@@ -9,25 +9,25 @@ import (
 
 // Route is the route of a topic for one state of the registry. It is immutable and shared.
 type Route struct {
-	// Brokers are the groups that have the topic, sorted by name. Each has at least one address.
-	// They have the same names as Queues.
+	// Brokers are the groups that have the topic, sorted by name. Each has at least one address. Brokers[i] and
+	// Queues[i] have the same broker name.
 	Brokers []RouteBroker
-	// Queues are sorted by broker name. Those of a suspended master may lack their write permission: see
-	// [Route.Registered].
+	// Queues are sorted by broker name. The write permission may be removed from the queues of a suspended master
+	// (one that has stopped responding to probes): see [Route.Registered].
 	Queues []QueueData
 	// OrderConf is the topic's order configuration; HasOrder is whether it has one.
 	OrderConf string
 	HasOrder  bool
-	// Mappings are those of a static topic, else nil.
+	// Mappings are the queue mappings of a static topic. They are nil for other topics.
 	Mappings []*Mapping
-	// Revision is that of the last change of anything except the queues. The route last
-	// changed at the larger of this and Topic.Revision.
+	// Revision is the revision at which the groups, the rules or the order configuration last changed.
+	// Topic.Revision covers the queues, so the revision of the whole route is the larger of the two.
 	Revision uint64
 	// Memo caches encoded forms of the route.
 	Memo Memo
 
-	view       *viewID // for which it was built
-	registered *Route  // as if nobody were suspended, nil if that makes no difference
+	view       *viewID // a cached route is valid only for snapshots with this view
+	registered *Route  // the route without the effect of suspensions; nil if they have no effect
 }
 
 // RouteBroker is a broker group in a route.
@@ -36,8 +36,7 @@ type RouteBroker struct {
 	Zone          string
 	HasZone       bool
 	Acting        bool
-	// Addrs are sorted by id. A slave that acts as master has the id 0, and ActingID is its
-	// own id.
+	// Addrs are sorted by id. A slave that acts as master is listed with the id 0, and ActingID is its real id.
 	Addrs    []Member
 	ActingID int64
 }
@@ -49,9 +48,8 @@ var (
 	errNotReady      = &Error{Kind: NotReady, Message: "the name server is waiting for brokers to register"}
 )
 
-// Route returns the route of a topic. It fails with TopicNotFound, or with NotReady during the
-// wait after the start, unless members were restored. It does not allocate if the route is
-// cached.
+// Route returns the route of a topic. It fails with TopicNotFound, or with NotReady during the startup wait: see
+// [Snapshot.ReadyIn]. It does not allocate if the route is cached.
 func (s *Snapshot) Route(topic []byte) (*Route, error) {
 	t := s.topics.getBytes(topic)
 	switch {
@@ -63,27 +61,27 @@ func (s *Snapshot) Route(topic []byte) (*Route, error) {
 	return s.RouteOf(t), nil
 }
 
-// RouteOf returns the route of a topic of this snapshot, even during the wait after the start.
+// RouteOf returns the route of a topic of this snapshot, even during the startup wait.
 func (s *Snapshot) RouteOf(t *Topic) *Route {
-	memo := &t.layout.route
+	cache := &t.layout.route
 	if s.hasOwnRoute(t) {
-		memo = &t.own
+		cache = &t.ownRoute
 	}
-	rt := memo.Load()
+	rt := cache.Load()
 	if rt == nil || rt.view != s.view.id {
 		rt = s.buildRoute(t, s.rules.SupportActingMaster)
-		memo.Store(rt)
+		cache.Store(rt)
 	}
-	return s.ifSteerable(t, rt)
+	return s.undoSteeringIfUnsafe(t, rt)
 }
 
-// RegisteredRoute is [Snapshot.RouteOf] as if nobody were suspended.
+// RegisteredRoute is like [Snapshot.RouteOf], but ignores suspensions.
 func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
 
-// Registered returns the route with the write permissions that suspensions have taken from it.
+// Registered returns the route as it would be without suspensions: suspended masters keep their write permission.
 func (r *Route) Registered() *Route { return cmp.Or(r.registered, r) }
 
-// WithAddrs returns a copy of the route in which each group has the members that addrs returns for it.
+// WithAddrs returns a copy of the route in which the Addrs of each broker b are replaced with addrs(b).
 func (r *Route) WithAddrs(addrs func(RouteBroker) []Member) *Route {
 	out := &Route{
 		Brokers: slices.Clone(r.Brokers), Queues: r.Queues, OrderConf: r.OrderConf, HasOrder: r.HasOrder,
@@ -98,15 +96,15 @@ func (r *Route) WithAddrs(addrs func(RouteBroker) []Member) *Route {
 	return out
 }
 
-// RouteWithoutActing returns the route of a topic with the true ids of all members.
+// RouteWithoutActing returns the route of a topic with the real broker ids: no slave is shown as acting master.
 func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 	if !s.rules.SupportActingMaster {
 		return s.RouteOf(t)
 	}
-	return s.ifSteerable(t, s.buildRoute(t, false))
+	return s.undoSteeringIfUnsafe(t, s.buildRoute(t, false))
 }
 
-// hasOwnRoute reports whether the topic's route depends on more than its layout and the groups.
+// hasOwnRoute reports whether the topic cannot share a cached route with other topics that have the same queues.
 func (s *Snapshot) hasOwnRoute(t *Topic) bool {
 	_, ordered := s.orderOf(t.Name)
 	return ordered || t.mappings != nil || isSyncTopic(t.Name)
@@ -119,7 +117,7 @@ func (s *Snapshot) orderOf(topic string) (KVEntry, bool) {
 	return s.KV(OrderNamespace, topic)
 }
 
-func (s *Snapshot) buildRoute(t *Topic, acting bool) *Route {
+func (s *Snapshot) buildRoute(t *Topic, supportActingMaster bool) *Route {
 	qs := t.layout.queues
 	order, hasOrder := s.orderOf(t.Name)
 	rt := &Route{
@@ -129,21 +127,21 @@ func (s *Snapshot) buildRoute(t *Topic, acting bool) *Route {
 	for _, q := range qs {
 		g := s.groups.get(q.Broker)
 		b := RouteBroker{Name: g.Name, Cluster: g.Cluster, Zone: g.Zone, HasZone: g.HasZone, Acting: g.Acting, Addrs: g.Members}
-		if acting && g.Acting && !q.Writable() && !g.HasMaster() && !isSyncTopic(t.Name) {
+		if supportActingMaster && g.Acting && !q.Writable() && !g.HasMaster() && !isSyncTopic(t.Name) {
 			b.showActingMaster()
 		}
 		rt.Brokers = append(rt.Brokers, b)
 		rt.Revision = max(rt.Revision, g.Revision)
 	}
-	return rt.steered()
+	return rt.avoidingSuspended()
 }
 
 func (b RouteBroker) hasMaster() bool {
 	return slices.ContainsFunc(b.Addrs, func(m Member) bool { return m.ID == 0 })
 }
 
-// showActingMaster gives the slave with the smallest id the id 0. Negative ids belong to
-// candidates without a role, which never act.
+// showActingMaster changes the lowest slave id to 0. Negative ids belong to brokers that have no role yet, which
+// never act as master.
 func (b *RouteBroker) showActingMaster() {
 	i := slices.IndexFunc(b.Addrs, func(m Member) bool { return m.ID > 0 })
 	if i < 0 {
@@ -154,12 +152,12 @@ func (b *RouteBroker) showActingMaster() {
 	b.Addrs = addrs // still sorted, because all ids before i are negative
 }
 
-// ForZone returns the route for clients in a zone: the groups in the zone, ignoring case, and
-// groups without a master. Suspended masters keep their write permission if the zone has no other
-// writable master. The result is not cached.
+// ForZone returns the route for clients in a zone. It keeps the groups in that zone (zone names are
+// case-insensitive), and all groups without a master. Suspended masters keep their write permission if the zone has
+// no other writable master. The result is not cached.
 func (r *Route) ForZone(zone string) *Route {
 	if r.registered != nil {
-		return r.registered.ForZone(zone).steered()
+		return r.registered.ForZone(zone).avoidingSuspended()
 	}
 	out := &Route{OrderConf: r.OrderConf, HasOrder: r.HasOrder, Mappings: r.Mappings, Revision: r.Revision}
 	for i, b := range r.Brokers {

@@ -2,8 +2,7 @@ package registry
 
 import "time"
 
-// Rules are the settings that apply to the registry. They are part of a [Snapshot]. The tags describe
-// them to the package config.
+// Rules are the settings that apply to the registry. They are part of a [Snapshot]. Package config reads the struct tags.
 type Rules struct {
 	SupportActingMaster               bool          `key:"supportActingMaster" java:"" live:"" doc:"list the slave with the lowest id as acting master in routes while the master is offline"`
 	OrderMessageEnable                bool          `key:"orderMessageEnable" java:"" live:"" doc:"include the order configuration of a topic in its route"`
@@ -15,8 +14,8 @@ type Rules struct {
 	NeedWaitForService                bool          `key:"needWaitForService" java:"" live:"" doc:"refuse route requests for the first waitSecondsForService seconds after the start"`
 	WaitForService                    time.Duration `key:"waitSecondsForService" java:"" live:"" default:"45" max:"2147483647" liveMax:"600" unit:"1s" doc:"seconds after the start during which route requests are refused, if needWaitForService is on; values above 600 count as 600"`
 
-	// AdvertiseAddresses is not applied by the registry. It is here so that a change is a new revision
-	// of all routes.
+	// AdvertiseAddresses is not applied by the registry. It is part of Rules so that changing it increases the
+	// revision of every route.
 	AdvertiseAddresses string `key:"advertise.addresses" group:"Advertised addresses" live:"" check:"advertiseRules" doc:"rules of the form FROM=TO that replace broker addresses in responses to clients that use advertise.listen or are listed in advertise.clients"`
 }
 

@@ -87,7 +87,7 @@ func registeredText(r Registered) string {
 		out = append(out, "unchanged")
 	}
 	if r.MasterAddr != "" {
-		out = append(out, "master "+r.MasterAddr+" ha "+word(r.MasterHAAddr))
+		out = append(out, "master "+r.MasterAddr+" ha "+quoteIfNeeded(r.MasterHAAddr))
 	}
 	if r.Order != nil {
 		out = append(out, fmt.Sprint("order ", r.Order.Topics))
@@ -274,8 +274,8 @@ func (s *script) lists(a []string) error {
 		s.say("unknown")
 		return nil
 	}
-	if l.counts {
-		s.say("%v, in a list that is %v old", l.Lists(a[2]), s.clock.now().Sub(l.since))
+	if l.ownsTopics {
+		s.say("%v, in a list that is %v old", l.Lists(a[2]), s.clock.now().Sub(l.prevRoundStart))
 	} else {
 		s.say("%v, nothing of it counts", l.Lists(a[2]))
 	}
@@ -287,7 +287,7 @@ func routeText(rt *Route) string {
 	for i, b := range rt.Brokers {
 		fmt.Fprintf(&out, "%s in %s {%s} %s", b.Name, b.Cluster, membersText(b.Addrs), specText(rt.Queues[i].QueueSpec))
 		if b.HasZone {
-			fmt.Fprintf(&out, " zone %s", word(b.Zone))
+			fmt.Fprintf(&out, " zone %s", quoteIfNeeded(b.Zone))
 		}
 		if b.Acting {
 			fmt.Fprint(&out, " acting")
@@ -297,13 +297,13 @@ func routeText(rt *Route) string {
 		}
 		for _, m := range b.Addrs {
 			if m.Filters != nil {
-				fmt.Fprintf(&out, " filters of %s: %s", m.Addr, words(m.Filters))
+				fmt.Fprintf(&out, " filters of %s: %s", m.Addr, joinQuoted(m.Filters))
 			}
 		}
 		fmt.Fprintln(&out)
 	}
 	if rt.HasOrder {
-		fmt.Fprintf(&out, "order %s\n", word(rt.OrderConf))
+		fmt.Fprintf(&out, "order %s\n", quoteIfNeeded(rt.OrderConf))
 	}
 	for _, m := range rt.Mappings {
 		fmt.Fprintf(&out, "mapping %s of %d: %v\n", m.Broker, m.TotalQueues, m.CurrIDs)
@@ -370,7 +370,7 @@ func changeText(c *Change) string {
 	}
 	for _, x := range c.MinIDs {
 		fmt.Fprintf(&out, "  tell %v: %s has min id %d at %s, offline %s, ha %s\n",
-			x.NoticeToAddr, x.Broker, x.MinID, x.MinAddr, word(x.OfflineAddr), word(x.HAAddr))
+			x.NoticeToAddr, x.Broker, x.MinID, x.MinAddr, quoteIfNeeded(x.OfflineAddr), quoteIfNeeded(x.HAAddr))
 	}
 	return out.String()
 }

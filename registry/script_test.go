@@ -47,7 +47,7 @@ func TestScripts(t *testing.T) {
 
 // runScript returns the script with the current output of its commands.
 func runScript(t *testing.T, text string) string {
-	s := &script{bed: newBed(t)}
+	s := &script{fixture: newFixture(t)}
 	_, s.changes = s.Subscribe(1000)
 	t.Cleanup(s.changes.Close)
 	var out strings.Builder
@@ -68,7 +68,7 @@ func runScript(t *testing.T, text string) string {
 		if err := run(s, words[1:]); err != nil {
 			t.Fatalf("line %d: %s: %v", n+1, line, err)
 		}
-		check(t, s.Registry)
+		checkInvariants(t, s.Registry)
 		for l := range strings.Lines(s.out.String()) {
 			out.WriteString("\t" + l)
 		}
@@ -78,7 +78,7 @@ func runScript(t *testing.T, text string) string {
 
 // script is a running script.
 type script struct {
-	*bed
+	*fixture
 	out     strings.Builder
 	changes *Subscription
 }
@@ -110,7 +110,7 @@ var commands = map[string]func(*script, []string) error{
 	}),
 	"pass": args(1, func(s *script, a []string) error {
 		d, err := time.ParseDuration(a[0])
-		for _, x := range s.pass(d) {
+		for _, x := range s.advanceAndSweep(d) {
 			s.swept(x)
 		}
 		return err
@@ -129,7 +129,7 @@ var commands = map[string]func(*script, []string) error{
 		return nil
 	}),
 	"changes": args(0, func(s *script, _ []string) error {
-		for _, c := range collect(s.changes) {
+		for _, c := range pendingChanges(s.changes) {
 			s.out.WriteString(changeText(c))
 		}
 		return nil

@@ -13,7 +13,7 @@ import (
 // Snapshot is the whole registry at one revision. It is immutable, except for the times of
 // heartbeats, and may be kept and used concurrently.
 type Snapshot struct {
-	// Epoch identifies the process, Revision the last change.
+	// Epoch is [Registry.Epoch]. Revision increases by one with each change.
 	Epoch    string
 	Revision uint64
 	// At is the time of the last change.
@@ -22,35 +22,36 @@ type Snapshot struct {
 	reg    *Registry
 	topics index[*Topic]
 	groups index[*Group]
-	tables index[*table]
+	tables index[*topicTable]
 	lives  index[*Live]
 	kv     *kvTable
 	rules  *Rules
 	view   *view
-	names  *names
+	names  *topicNameCache
 	digest *topicsDigest
 
-	// routesRevision is that of the last change that may affect all routes.
+	// routesRevision is the revision of the last change that may affect all routes.
 	routesRevision uint64
 }
 
-// view is replaced when the groups, the rules or the order configuration change: everything that
-// a route depends on besides the topic's own data.
+// view caches data that is derived from the groups. Snapshots share a view until the groups, the rules or the order
+// configuration change. Routes depend on the same three things, so a new view also invalidates all cached routes.
 type view struct {
-	id       *viewID
-	memo     Memo
-	once     sync.Once
-	clusters map[string][]string
-	sorted   []*Group
+	id           *viewID
+	memo         Memo
+	once         sync.Once
+	clusters     map[string][]string
+	sortedGroups []*Group
 }
 
-// viewID identifies a view without keeping its caches in memory. It must not have size zero.
+// viewID identifies a view without keeping its caches in memory. It must not have size zero, or pointers to
+// different ids could be equal.
 type viewID struct{ _ byte }
 
 func newView() *view { return &view{id: new(viewID)} }
 
-// names is replaced when the set of topic names changes.
-type names struct {
+// topicNameCache caches [Snapshot.TopicNames]. Snapshots share it until the set of topic names changes.
+type topicNameCache struct {
 	once   sync.Once
 	sorted []string
 }
@@ -58,13 +59,13 @@ type names struct {
 // Rules returns the rules of this snapshot.
 func (s *Snapshot) Rules() Rules { return *s.rules }
 
-// ReadyIn returns the remaining wait after the start before routes are available, in whole seconds, 0
-// if there is none or if members were restored.
+// ReadyIn returns how much longer route requests are refused because of needWaitForService, rounded up to whole
+// seconds. It returns 0 if the setting is off, the wait is over, or a warm restart has restored members.
 func (s *Snapshot) ReadyIn() time.Duration {
 	if !s.rules.NeedWaitForService || s.reg.restored.Load() {
 		return 0
 	}
-	wait := min(s.rules.WaitForService, 10*time.Minute) // brokers need half a minute
+	wait := min(s.rules.WaitForService, 10*time.Minute) // capped, because brokers register within half a minute
 	return max(0, wait-s.reg.now().Sub(s.reg.started)+time.Second-1).Truncate(time.Second)
 }
 
@@ -99,7 +100,7 @@ func (s *Snapshot) Group(name string) *Group { return s.groups.get(name) }
 // Groups returns all groups, sorted by name. The slice is shared.
 func (s *Snapshot) Groups() []*Group {
 	s.fillView()
-	return s.view.sorted
+	return s.view.sortedGroups
 }
 
 // Clusters returns the sorted broker names of each cluster. Each name belongs to exactly one
@@ -116,7 +117,7 @@ func (s *Snapshot) fillView() {
 	s.view.once.Do(func() {
 		gs := slices.AppendSeq(make([]*Group, 0, s.groups.len()), s.groups.all())
 		slices.SortFunc(gs, func(a, b *Group) int { return strings.Compare(a.Name, b.Name) })
-		s.view.sorted, s.view.clusters = gs, ClustersOf(gs)
+		s.view.sortedGroups, s.view.clusters = gs, ClustersOf(gs)
 	})
 }
 
@@ -129,16 +130,16 @@ func ClustersOf(groups []*Group) map[string][]string {
 	return out
 }
 
-// GroupsForTools returns the groups without services. Tools send requests to every broker that a
-// list names, and wait for its answer.
+// GroupsForTools returns the groups without the members that are not RocketMQ brokers: see [MemberInfo.Service].
+// Tools such as mqadmin send requests to every listed broker, and wait for the responses.
 func (s *Snapshot) GroupsForTools() []*Group {
 	isService := func(m Member) bool { return m.Service }
 	out := make([]*Group, 0, s.groups.len())
 	for _, g := range s.Groups() {
 		if slices.ContainsFunc(g.Members, isService) {
-			brokers := *g
-			brokers.Members = slices.DeleteFunc(slices.Clone(g.Members), isService)
-			g = &brokers
+			withoutServices := *g
+			withoutServices.Members = slices.DeleteFunc(slices.Clone(g.Members), isService)
+			g = &withoutServices
 		}
 		if len(g.Members) > 0 {
 			out = append(out, g)
@@ -157,10 +158,10 @@ func (s *Snapshot) Live(cluster, addr string) *Live {
 // snapshot.
 func (s *Snapshot) LiveOf(m Member) *Live { return s.Live(m.Cluster, m.Addr) }
 
-// Placed reports whether l is still a member of its group.
+// Placed reports whether l is still a member of its group. It is false once another address has taken l's broker id.
 func (s *Snapshot) Placed(l *Live) bool {
 	g := s.groups.get(l.Name)
-	return g != nil && g.place(l.Cluster, l.Addr) >= 0
+	return g != nil && g.indexOfAddr(l.Cluster, l.Addr) >= 0
 }
 
 // BrokerTopicCount returns the number of topics on the broker.
@@ -168,10 +169,10 @@ func (s *Snapshot) BrokerTopicCount(broker string) int {
 	return s.table(broker).topics.len()
 }
 
-// table returns the table of a broker, which is empty if it has none.
-func (s *Snapshot) table(broker string) *table { return cmp.Or(s.tables.get(broker), emptyTable) }
+// table returns the topic table of a broker, or an empty table.
+func (s *Snapshot) table(broker string) *topicTable { return cmp.Or(s.tables.get(broker), emptyTable) }
 
-var emptyTable = new(table)
+var emptyTable = new(topicTable)
 
 // BrokerTopics yields the topics of the broker with their registered configurations, in no
 // particular order.
@@ -204,8 +205,7 @@ func (s *Snapshot) AllTopics() ([]string, error) {
 	return s.TopicNames(), nil
 }
 
-// TopicsOfCluster returns the sorted topics of a cluster, none for an unknown one, or the error
-// Disabled.
+// TopicsOfCluster returns the sorted topics of a cluster, or the error Disabled. An unknown cluster has no topics.
 func (s *Snapshot) TopicsOfCluster(cluster string) ([]string, error) {
 	brokers := s.Clusters()[cluster]
 	return s.listTopics(func(t *Topic) bool {
@@ -213,8 +213,8 @@ func (s *Snapshot) TopicsOfCluster(cluster string) ([]string, error) {
 	})
 }
 
-// UnitTopics returns the sorted topics for whose system flag want returns true, or the error
-// Disabled. The flag is that of the first broker.
+// UnitTopics returns the sorted topics whose system flag satisfies want, or the error Disabled. Only the flag on a
+// topic's first broker is checked.
 func (s *Snapshot) UnitTopics(want func(flag int32) bool) ([]string, error) {
 	return s.listTopics(func(t *Topic) bool { return want(t.layout.queues[0].SysFlag) })
 }

@@ -7,24 +7,27 @@ import (
 	"fingerpost/internal/topicname"
 )
 
-// A suspension is one name server's guess, so it only steers producers: routes show the queues of a
-// suspended master without write permission. Readable queues and addresses never change, because the
-// consumers of a group ask different name servers and must all divide the same queues.
+// A master that stops responding to probes is suspended. A suspension is only this name server's guess, so its only
+// effect is to steer producers away: routes show the master's queues without write permission. Readable queues and
+// addresses never change, because the consumers of a group ask different name servers, and must all rebalance over
+// the same queues.
 //
-// A route stays as it was registered if it would have no writable master left, or unless any master is known to do
-// for its topic. The producers of an ordered topic choose a queue by key, a reply must reach the broker of the
-// requester, and a topic that is created from the route of TBW102 stays on the brokers that were writable there.
+// Producers are steered away only if another writable master remains, and only if the topic's messages may go to any
+// broker. For example, these routes never change:
+//   - ordered topics, whose producers select a queue by key;
+//   - reply topics, because a reply must reach the requester's broker;
+//   - TBW102, because an auto-created topic stays on the brokers that were writable in that route.
 
-// typeAttribute begins the line of [TopicConfig.Attributes] that has the message type.
+// typeAttribute is the prefix of the message type's line in [TopicConfig.Attributes].
 const typeAttribute = "message.type="
 
-// unorderedTypes are the message types for which any queue will do. MIXED allows FIFO messages.
-// A list of the ordered types would miss the next type that RocketMQ adds.
+// unorderedTypes are the message types that may go to any queue. MIXED is left out because it allows FIFO messages.
+// This is an allow list, so a type that RocketMQ adds later is treated as ordered.
 var unorderedTypes = []string{"NORMAL", "DELAY", "TRANSACTION", "UNSPECIFIED"}
 
-// steered returns the route without write permission on suspended masters. It returns r itself if there
-// are none, or if producers have no other master.
-func (r *Route) steered() *Route {
+// avoidingSuspended returns the route without write permission on suspended masters. It returns r itself if no
+// master is suspended, or if producers have no other master.
+func (r *Route) avoidingSuspended() *Route {
 	var suspended []int
 	hasOtherMaster := false
 	for i, b := range r.Brokers {
@@ -50,16 +53,16 @@ func (r *Route) steered() *Route {
 	return out
 }
 
-// ifSteerable returns a route of the topic, or its registered form if a suspension must not change it.
-// Topics with equal queues share a cached route, so this is decided for each lookup.
-func (s *Snapshot) ifSteerable(t *Topic, rt *Route) *Route {
+// undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be steered. Topics with
+// equal queues share a cached route, so the check runs on each lookup.
+func (s *Snapshot) undoSteeringIfUnsafe(t *Topic, rt *Route) *Route {
 	if rt.registered != nil && !s.isSteerable(t) {
 		return rt.registered
 	}
 	return rt
 }
 
-// isSteerable reports whether the topic belongs to applications, and nothing ties its messages to a queue.
+// isSteerable reports whether the topic is an application topic whose messages may go to any queue.
 func (s *Snapshot) isSteerable(t *Topic) bool {
 	if _, hasOrderConfig := s.KV(OrderNamespace, t.Name); hasOrderConfig || t.mappings != nil {
 		return false
@@ -73,10 +76,10 @@ func (s *Snapshot) isSteerable(t *Topic) bool {
 	return true
 }
 
-// isUnordered reports whether the topic declares no order, and has no message type or one that needs none.
+// isUnordered reports whether the topic's Order flag is off, and its message type is unset or among unorderedTypes.
 func (c TopicConfig) isUnordered() bool {
 	for line := range strings.SplitSeq(c.Attributes, "\n") {
-		messageType, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), typeAttribute) // as mqadmin writes it
+		messageType, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), typeAttribute) // mqadmin writes "+key=value"
 		if isType && !slices.Contains(unorderedTypes, messageType) {
 			return false
 		}
@@ -84,10 +87,10 @@ func (c TopicConfig) isUnordered() bool {
 	return !c.Order
 }
 
-// LeavesOut reports whether the route of a topic leaves out a member of one of its brokers.
+// LeavesOut reports whether a member is omitted from the route of a topic.
 //
 // Deprecated: It is always false. A suspension only takes the write permission from a route.
 func (s *Snapshot) LeavesOut(*Topic, Member) bool { return false }
 
-// InRoute reports whether the route of a topic has a member of a broker.
+// InRoute reports whether the route of a topic contains the broker name.
 func (s *Snapshot) InRoute(t *Topic, broker string) bool { return t.layout.find(broker) != nil }

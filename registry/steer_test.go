@@ -14,16 +14,16 @@ func permsOf(rt *Route) string {
 	return strings.Join(parts, " ")
 }
 
-func (b *bed) perms(topic string) string {
+func (b *fixture) perms(topic string) string {
 	return permsOf(b.Snapshot().RouteOf(b.Snapshot().Topic(topic)))
 }
 
 func TestSuspensionOnlySteersProducers(t *testing.T) {
-	b := newBed(t, func(r *Rules) { r.SupportActingMaster, r.NotifyMinBrokerIDChanged = true, true })
+	b := newFixture(t, func(r *Rules) { r.SupportActingMaster, r.NotifyMinBrokerIDChanged = true, true })
 	slave := broker{cluster: "c", name: "a", id: 1, addr: "@a1", acting: ActingOn}
-	b.must(broker{cluster: "c", name: "a", addr: "@a0", acting: ActingOn, topics: "T A"}, "a0")
-	b.must(slave, "a1")
-	b.must(broker{cluster: "c", name: "b", addr: "@b0", topics: "T B"}, "b0")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a0", acting: ActingOn, topics: "T A"}, "a0")
+	b.mustRegister(slave, "a1")
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@b0", topics: "T B"}, "b0")
 	before := b.Snapshot()
 
 	b.suspend("a", 1)
@@ -39,7 +39,7 @@ func TestSuspensionOnlySteersProducers(t *testing.T) {
 	b.want("with true ids", permsOf(s.RouteWithoutActing(s.Topic("T"))), "a:4 b:6")
 	b.want("the registered route", permsOf(s.RegisteredRoute(s.Topic("T"))), "a:6 b:6")
 	b.want("digest", s.TopicsDigest(), before.TopicsDigest())
-	b.want("the master that the slave is told", b.must(slave, "a1").MasterAddr, "@a0")
+	b.want("the master that the slave is told", b.mustRegister(slave, "a1").MasterAddr, "@a0")
 	if s.Wiped("a") != nil || len(s.Image().Members[0].Overrides) > 0 {
 		t.Error("the suspension looks like a wipe")
 	}
@@ -54,31 +54,31 @@ func TestSuspensionOnlySteersProducers(t *testing.T) {
 func TestLastWritableMasterIsSpared(t *testing.T) {
 	other := broker{cluster: "c", name: "b", addr: "@b0", topics: "T B"}
 	for name, x := range map[string]struct {
-		addOther func(*bed)
+		addOther func(*fixture)
 		want     string
 	}{
-		"only its slave": {func(*bed) {}, "a:6"},
-		"wiped": {func(b *bed) {
-			b.must(other, "b0")
+		"only its slave": {func(*fixture) {}, "a:6"},
+		"wiped": {func(b *fixture) {
+			b.mustRegister(other, "b0")
 			b.WipeWritePerm("b", Cause{})
 		}, "a:6 b:4"},
-		"suspended": {func(b *bed) {
-			b.must(other, "b0")
+		"suspended": {func(b *fixture) {
+			b.mustRegister(other, "b0")
 			b.suspend("b", 0)
 		}, "a:6 b:6"},
-		"without a master": {func(b *bed) {
-			b.must(other, "b0")
-			b.must(broker{cluster: "c", name: "b", id: 1, addr: "@b1"}, "b1")
+		"without a master": {func(b *fixture) {
+			b.mustRegister(other, "b0")
+			b.mustRegister(broker{cluster: "c", name: "b", id: 1, addr: "@b1"}, "b1")
 			b.Release(b.conn("b0"), Cause{})
 		}, "a:6 b:6"},
-		"without write queues": {func(b *bed) {
-			b.must(broker{cluster: "c", name: "b", addr: "@b0", topics: "T:0/0/6 B"}, "b0")
+		"without write queues": {func(b *fixture) {
+			b.mustRegister(broker{cluster: "c", name: "b", addr: "@b0", topics: "T:0/0/6 B"}, "b0")
 		}, "a:6 b:6"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := newBed(t)
-			b.must(broker{cluster: "c", name: "a", addr: "@a0", topics: "T A"}, "a0")
-			b.must(broker{cluster: "c", name: "a", id: 1, addr: "@a1"}, "a1")
+			b := newFixture(t)
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@a0", topics: "T A"}, "a0")
+			b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@a1"}, "a1")
 			x.addOther(b)
 			b.suspend("a", 0)
 			b.want("T", b.perms("T"), x.want)
@@ -87,18 +87,18 @@ func TestLastWritableMasterIsSpared(t *testing.T) {
 }
 
 func TestOrderedTopicsAreNotSteered(t *testing.T) {
-	b := newBed(t, func(r *Rules) { r.OrderMessageEnable = false })
+	b := newFixture(t, func(r *Rules) { r.OrderMessageEnable = false })
 	if _, _, err := b.PutKV(OrderNamespace, "Configured", "a:4;b:4", KVCondition{}, Cause{}); err != nil {
 		t.Fatal(err)
 	}
 	const topics = "Ordered Fifo Static Configured Plain Plus"
-	b.must(broker{cluster: "c", name: "a", addr: "@a", topics: topics, change: func(r *Registration) {
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: topics, change: func(r *Registration) {
 		r.Topics[0].Config.Order = true
 		r.Topics[1].Config.Attributes = FormatAttributes(map[string]string{"message.type": "FIFO", "queue.type": "SimpleCQ"})
 		r.Topics[5].Config.Attributes = "+message.type=FIFO"
 		r.Mappings = []*Mapping{{Topic: "Static", Broker: "a", TotalQueues: 4}}
 	}}, "a")
-	b.must(broker{cluster: "c", name: "b", addr: "@b", topics: topics}, "b")
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@b", topics: topics}, "b")
 	b.suspend("a", 0)
 	b.want("Plain", b.perms("Plain"), "a:4 b:6")
 	for _, topic := range []string{"Ordered", "Fifo", "Static", "Configured", "Plus"} {
@@ -125,9 +125,9 @@ func TestOnlyWhatIsKnownToBeSafeIsSteered(t *testing.T) {
 		{topic: "rmq_sys_REVIVE_LOG_c", want: asRegistered},
 		{topic: "c", want: asRegistered}, // the cluster's own
 	} {
-		b := newBed(t)
-		b.must(broker{cluster: "c", name: "a", addr: "@a", topics: x.topic + " A"}, "a")
-		b.must(broker{cluster: "c", name: "b", addr: "@b", topics: x.topic + " B", change: func(r *Registration) {
+		b := newFixture(t)
+		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: x.topic + " A"}, "a")
+		b.mustRegister(broker{cluster: "c", name: "b", addr: "@b", topics: x.topic + " B", change: func(r *Registration) {
 			if x.messageType != "" {
 				r.Topics[0].Config.Attributes = FormatAttributes(map[string]string{"message.type": x.messageType, "a": "b"})
 			}
@@ -138,10 +138,10 @@ func TestOnlyWhatIsKnownToBeSafeIsSteered(t *testing.T) {
 }
 
 func TestZoneKeepsItsLastWritableMaster(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	for name, zone := range map[string]string{"a": "east", "b": "east", "c": "west"} {
 		inZone := func(r *Registration) { r.Zone, r.HasZone = zone, true }
-		b.must(broker{cluster: "c", name: name, addr: "@" + name, topics: "T U", change: inZone}, name)
+		b.mustRegister(broker{cluster: "c", name: name, addr: "@" + name, topics: "T U", change: inZone}, name)
 	}
 	b.suspend("a", 0)
 	b.suspend("c", 0)

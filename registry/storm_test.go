@@ -17,7 +17,7 @@ import (
 
 // storm starts writers that apply n random operations each. It returns a channel that is
 // closed when all are done.
-func storm(b *bed, writers, n int) <-chan struct{} {
+func storm(b *fixture, writers, n int) <-chan struct{} {
 	var wg sync.WaitGroup
 	for w := range writers {
 		conns := [3]Holder{&conn{name: "x"}, &conn{name: "y"}, &conn{name: "z"}}
@@ -36,7 +36,7 @@ func storm(b *bed, writers, n int) <-chan struct{} {
 	return done
 }
 
-func stormStep(b *bed, r *rand.Rand, h Holder) {
+func stormStep(b *fixture, r *rand.Rand, h Holder) {
 	name, addr, id := fmt.Sprint("b", r.IntN(5)), fmt.Sprint("@", r.IntN(8)), int64(r.IntN(3))
 	topic := fmt.Sprint("T", r.IntN(12))
 	switch r.IntN(12) {
@@ -83,10 +83,10 @@ func stormStep(b *bed, r *rand.Rand, h Holder) {
 // TestReadersInAStorm reads during concurrent writes: every route is consistent, snapshots do
 // not change, and a copy built from the changes ends with the same state.
 func TestReadersInAStorm(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	const steps = 1500
 	snap, sub := b.Subscribe(4 * steps * 2)
-	k := toldOf(snap)
+	k := replicaOf(snap)
 	done := storm(b, 4, steps)
 	var readers sync.WaitGroup
 	var routes atomic.Int64
@@ -110,7 +110,7 @@ func TestReadersInAStorm(t *testing.T) {
 						continue
 					}
 					routes.Add(1)
-					if err := consistent(rt); err != nil {
+					if err := checkRoute(rt); err != nil {
 						t.Errorf("topic %d: %v", i, err)
 					}
 					rt.Memo.Encoded(0, func() []byte { return []byte(routeText(rt)) })
@@ -128,11 +128,11 @@ func TestReadersInAStorm(t *testing.T) {
 	readers.Wait()
 	sub.Close()
 	for c := range sub.C {
-		for _, wrong := range k.hear(c) {
+		for _, wrong := range k.apply(c) {
 			t.Fatalf("%s:\n%s", wrong, changeText(c))
 		}
 	}
-	if d := cmp.Diff(toldOf(b.Snapshot()), k, exported, cmp.AllowUnexported(told{})); d != "" {
+	if d := cmp.Diff(replicaOf(b.Snapshot()), k, allowUnexported, cmp.AllowUnexported(replica{})); d != "" {
 		t.Errorf("the changes tell something else than the state (-state +told):\n%s", d)
 	}
 	if sub.Lagged() || routes.Load() == 0 {
@@ -142,7 +142,7 @@ func TestReadersInAStorm(t *testing.T) {
 
 // TestSubscribersInAStorm subscribes repeatedly: no change is missing or duplicated.
 func TestSubscribersInAStorm(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	done := storm(b, 3, 1200)
 	var wg sync.WaitGroup
 	for range 3 {
@@ -184,7 +184,7 @@ func follow(t *testing.T, at uint64, c *Change) uint64 {
 
 // TestManyRegisterAtOnce registers brokers concurrently: each ends with its last registration.
 func TestManyRegisterAtOnce(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	var wg sync.WaitGroup
 	const brokers, rounds = 6, 60
 	for i := range brokers {
@@ -194,7 +194,7 @@ func TestManyRegisterAtOnce(t *testing.T) {
 					cluster: "c1", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: v,
 					topics: fmt.Sprintf("shared:%d/1/6 own%d:%d/1/6 all", v+1, i, v+1),
 				}
-				if _, err := b.try(x, ""); err != nil {
+				if _, err := b.tryRegister(x, ""); err != nil {
 					t.Errorf("%s: %v", x.name, err)
 				}
 			}
@@ -211,7 +211,7 @@ func TestManyRegisterAtOnce(t *testing.T) {
 // TestTwoRegisterForOnePlaceAtOnce registers two addresses for one place concurrently: the
 // registration with the highest revision wins completely.
 func TestTwoRegisterForOnePlaceAtOnce(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	type last struct {
 		rev    uint64
 		addr   string
@@ -223,7 +223,7 @@ func TestTwoRegisterForOnePlaceAtOnce(t *testing.T) {
 		wg.Go(func() {
 			for v := range 80 {
 				addr, queues := fmt.Sprint("@", w), fmt.Sprintf("%d/%d/6", w+1, v+1)
-				res, err := b.try(broker{cluster: "c1", name: "a", addr: addr, version: int64(v), topics: "T:" + queues + " U:" + queues}, "")
+				res, err := b.tryRegister(broker{cluster: "c1", name: "a", addr: addr, version: int64(v), topics: "T:" + queues + " U:" + queues}, "")
 				if err != nil {
 					t.Errorf("%s: %v", addr, err)
 				}
@@ -250,36 +250,36 @@ func TestPlanIsMadeAgain(t *testing.T) {
 	for _, x := range []struct {
 		name  string
 		holds bool
-		do    func(*bed)
+		do    func(*fixture)
 		want  string // T of a afterwards
 	}{
-		{"nothing", true, func(*bed) {}, "4/4/6/0"},
-		{"another broker registers", true, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "b", addr: "@b", topics: "T U"}, "")
+		{"nothing", true, func(*fixture) {}, "4/4/6/0"},
+		{"another broker registers", true, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "b", addr: "@b", topics: "T U"}, "")
 		}, "4/4/6/0"},
-		{"a wipe", false, func(b *bed) { b.WipeWritePerm("a", Cause{}) }, "4/4/6/0"},
-		{"a delete", false, func(b *bed) { b.DeleteTopic("T", "", Cause{}) }, "4/4/6/0"},
-		{"a delete of another's topic", true, func(b *bed) { b.DeleteTopic("X", "", Cause{}) }, "4/4/6/0"},
-		{"a slave joins", false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
+		{"a wipe", false, func(b *fixture) { b.WipeWritePerm("a", Cause{}) }, "4/4/6/0"},
+		{"a delete", false, func(b *fixture) { b.DeleteTopic("T", "", Cause{}) }, "4/4/6/0"},
+		{"a delete of another's topic", true, func(b *fixture) { b.DeleteTopic("X", "", Cause{}) }, "4/4/6/0"},
+		{"a slave joins", false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
 		}, "4/4/6/0"},
-		{"the broker registers", false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T:9/9/6 U"}, "")
+		{"the broker registers", false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T:9/9/6 U"}, "")
 		}, "4/4/6/0"},
-		{"the broker leaves", false, func(b *bed) { b.Unregister("c1", "a", "@a", 0, Cause{}) }, "4/4/6/0"},
-		{"the rules change", false, func(b *bed) {
+		{"the broker leaves", false, func(b *fixture) { b.Unregister("c1", "a", "@a", 0, Cause{}) }, "4/4/6/0"},
+		{"the rules change", false, func(b *fixture) {
 			r := DefaultRules()
 			r.DeleteTopicWithBrokerRegistration = true
 			b.SetRules(r, nil, Cause{})
 		}, "4/4/6/0"},
-		{"somebody else with a higher state takes the place", false, func(b *bed) {
-			b.must(broker{cluster: "c1", name: "a", addr: "@z", topics: "T U", change: func(r *Registration) { r.Version.State = 9 }}, "")
+		{"somebody else with a higher state takes the place", false, func(b *fixture) {
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@z", topics: "T U", change: func(r *Registration) { r.Version.State = 9 }}, "")
 		}, "8/8/6/0"},
 	} {
 		t.Run(strings.ReplaceAll(x.name, " ", "-"), func(t *testing.T) {
-			b := newBed(t)
-			b.must(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
-			b.must(broker{cluster: "c1", name: "x", addr: "@x", version: 1, topics: "X Y"}, "")
+			b := newFixture(t)
+			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+			b.mustRegister(broker{cluster: "c1", name: "x", addr: "@x", version: 1, topics: "X Y"}, "")
 			reg := Registration{MemberInfo: a.info()}
 			if p := b.Snapshot().plan(&reg, b.now()); !p.stillValid(b.Snapshot()) {
 				t.Fatal("a plan does not hold against what it was made of")
@@ -291,18 +291,18 @@ func TestPlanIsMadeAgain(t *testing.T) {
 			}
 			// The registration must see the change when it gets the writer's lock: the test holds the
 			// lock until the comparison, which needs no lock, is done.
-			b2 := newBed(t)
-			b2.must(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
-			b2.must(broker{cluster: "c1", name: "x", addr: "@x", version: 1, topics: "X Y"}, "")
-			b2.meet(a, x.do)
+			b2 := newFixture(t)
+			b2.mustRegister(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+			b2.mustRegister(broker{cluster: "c1", name: "x", addr: "@x", version: 1, topics: "X Y"}, "")
+			b2.registerInterruptedBy(a, x.do)
 			b2.want("T", b2.queue("T", "a"), x.want)
 		})
 	}
 }
 
-// meet registers x and calls do after the registration was compared with the current state and
+// registerInterruptedBy registers x and calls do after the registration was compared with the current state and
 // before it is written.
-func (b *bed) meet(x broker, do func(*bed)) {
+func (b *fixture) registerInterruptedBy(x broker, do func(*fixture)) {
 	compared := make(chan struct{})
 	var once sync.Once
 	now := b.Registry.now
@@ -315,6 +315,6 @@ func (b *bed) meet(x broker, do func(*bed)) {
 		})
 		return now()
 	}
-	_, _ = b.try(x, "") // whether it is refused shows in what stands
+	_, _ = b.tryRegister(x, "") // whether it is refused shows in what stands
 	<-compared
 }

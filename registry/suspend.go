@@ -5,15 +5,16 @@ import (
 	"time"
 )
 
-// A member that has stopped responding to probes is suspended. It stays registered, and steer.go says what
-// happens to its routes. The registry sends no probes, it is only told of their results.
+// A probe is a health check that this server sends to a broker. A member that has stopped responding to probes is
+// suspended: it stays registered, but producers are steered away from it (see steer.go). The registry sends no
+// probes itself; it only stores their results.
 
-// ProbeState is what probes have shown of a member.
+// ProbeState is a member's health according to probes.
 type ProbeState uint8
 
-// The states.
+// The values of [ProbeState].
 const (
-	// ProbePending is the state of a member that is not probed, or not yet.
+	// ProbePending is the state of a member that has no probe result.
 	ProbePending ProbeState = iota
 	ProbeResponding
 	ProbeSuspended
@@ -32,11 +33,12 @@ const (
 	ProbeNoResponse = "no-response"
 	// ProbeNoConnection means that no connection could be made.
 	ProbeNoConnection = "no-connection"
-	// ProbeRejected means that the other side closed the connection or is no broker, with and without TLS.
+	// ProbeRejected means that the remote end closed the connection or did not respond like a broker. Both TLS and
+	// plain TCP were tried.
 	ProbeRejected = "rejected"
-	// ProbeNotAllowed means that the address is not one to which this server may connect.
+	// ProbeNotAllowed means that this server is not allowed to connect to the address.
 	ProbeNotAllowed = "address-not-allowed"
-	// ProbeTooMany means that as many members are probed as can be.
+	// ProbeTooMany means that the limit on the number of probed members has been reached.
 	ProbeTooMany = "too-many-brokers"
 )
 
@@ -48,7 +50,7 @@ func ProbeReasons() []string {
 // ProbeStatus is the state of a member with its reason.
 type ProbeStatus struct {
 	State ProbeState
-	// Since is when the state began. It is zero if the member has never had another.
+	// Since is when the state began. It is zero if the member's state has never changed.
 	Since time.Time
 	// Reason is one of [ProbeReasons] for a member that is suspended or unreachable. Detail is the
 	// error, in English, or "".
@@ -66,14 +68,14 @@ type ProbeResult struct {
 	Reason, Detail string
 }
 
-// SetProbeResults applies results as one change. It ignores those of members that have left or have
-// registered from another host since. Only a responding member can be suspended, and only a response or
-// a registration ends a suspension.
+// SetProbeResults applies results as one change. It ignores a result if, since the probe, the member has left or has
+// registered from another host. Only a responding member can be suspended, and only a response or a registration
+// ends a suspension.
 func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	r.update(cause, func(d *draft) {
 		for _, result := range results {
-			l := d.next.lives.get(result.Of.k)
-			if l != nil && l.Continues(result.Of) && d.next.Placed(l) && l.Probe.accepts(result) {
+			l := d.next.lives.get(result.Of.liveKey)
+			if l != nil && l.Continues(result.Of) && d.next.Placed(l) && l.Probe.canChangeTo(result) {
 				d.setProbeStatus(l, result)
 			}
 		}
@@ -86,8 +88,8 @@ func (l *Live) Continues(earlier *Live) bool {
 	return l.lease == earlier.lease && l.From == earlier.From
 }
 
-// accepts reports whether a result is news that may follow the status.
-func (p ProbeStatus) accepts(result ProbeResult) bool {
+// canChangeTo reports whether result differs from the status and is an allowed transition.
+func (p ProbeStatus) canChangeTo(result ProbeResult) bool {
 	switch result.State {
 	case ProbeResponding:
 		return p.State != ProbeResponding
@@ -110,7 +112,7 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 		before := d.next.groups.get(l.Name)
 		g := new(*before)
 		g.Members = slices.Clone(before.Members)
-		g.Members[g.place(l.Cluster, l.Addr)].Suspended = l.Suspended()
+		g.Members[g.indexOfAddr(l.Cluster, l.Addr)].Suspended = l.Suspended()
 		d.putGroup(before, g)
 	}
 	if op, isEvent := probeOp(old.Probe.State, result.State); isEvent {
@@ -119,10 +121,10 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 			Op: op, Broker: l.Name, ID: l.ID, Before: new(old.MemberInfo), After: new(l.MemberInfo),
 		})
 	}
-	d.next.lives.put(l, d.owner)
+	d.next.lives.put(l, d.token)
 }
 
-// probeOp returns the change from one state to another. The first response of a member is no event.
+// probeOp returns the Op to report for a state transition. A pending member's first response is not reported.
 func probeOp(from, to ProbeState) (op Op, isEvent bool) {
 	switch {
 	case to == ProbeSuspended:
@@ -136,13 +138,13 @@ func probeOp(from, to ProbeState) (op Op, isEvent bool) {
 	}
 }
 
-// OfProbe reports whether the change is only one of the member's [ProbeStatus].
+// OfProbe reports whether only the member's [ProbeStatus] changed.
 func (c *MemberChange) OfProbe() bool {
 	return c.Op == OpSuspended || c.Op == OpResumed || c.Op == OpUnreachable || c.Op == OpReachable
 }
 
-// probeStatusAfter returns the status of a member that registers again as next. A registration ends
-// a suspension, and the member must then respond before it can be suspended again.
+// probeStatusAfter returns the member's status after next, its new registration. A registration ends a suspension,
+// and the member must then respond to a probe before it can be suspended again.
 func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {
 		return l.Probe

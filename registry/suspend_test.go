@@ -9,7 +9,7 @@ import (
 )
 
 // suspend has a member respond and then fall silent.
-func (b *bed) suspend(name string, id int64) {
+func (b *fixture) suspend(name string, id int64) {
 	l := b.Snapshot().Member(name, id)
 	b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeResponding}, {Of: l, State: ProbeSuspended, Reason: ProbeNoResponse}}, Cause{})
 }
@@ -22,15 +22,15 @@ func routedMembers(rt *Route) string {
 	return strings.Join(parts, ", ")
 }
 
-func (b *bed) routed(topic string) string {
+func (b *fixture) routed(topic string) string {
 	return routedMembers(b.Snapshot().RouteOf(b.Snapshot().Topic(topic)))
 }
 
 func TestRepeatedRegistrationEndsASuspension(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	same := Fingerprint{Len: 1}
 	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Print = same }}
-	b.must(a, "a")
+	b.mustRegister(a, "a")
 	b.suspend("a", 0)
 	if b.Heartbeat("c", "@a", "a", b.conn("a")); !b.Snapshot().Member("a", 0).Suspended() {
 		t.Error("a heartbeat ends the suspension")
@@ -39,9 +39,9 @@ func TestRepeatedRegistrationEndsASuspension(t *testing.T) {
 		t.Fatal("the registration counts as one without effect")
 	}
 	_, sub := b.Subscribe(10)
-	l := b.must(a, "a").Live
+	l := b.mustRegister(a, "a").Live
 	b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeSuspended}}, Cause{})
-	if changes := collect(sub); len(changes) != 1 || changes[0].Members[0].Op != OpResumed {
+	if changes := pendingChanges(sub); len(changes) != 1 || changes[0].Members[0].Op != OpResumed {
 		t.Errorf("the changes are %+v", changes)
 	}
 	b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeResponding}}, Cause{})
@@ -51,21 +51,21 @@ func TestRepeatedRegistrationEndsASuspension(t *testing.T) {
 }
 
 func TestResultsOfAnEarlierRegistrationAreIgnored(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}
-	left := b.must(a, "a").Live
+	left := b.mustRegister(a, "a").Live
 	b.Release(b.conn("a"), Cause{})
-	moved := b.must(a, "a").Live
+	moved := b.mustRegister(a, "a").Live
 	a.change = func(r *Registration) { r.From = netip.IPv6Loopback() }
-	b.must(a, "a")
+	b.mustRegister(a, "a")
 	b.SetProbeResults([]ProbeResult{{Of: left, State: ProbeResponding}, {Of: moved, State: ProbeResponding}}, Cause{})
 	b.want("state", b.Snapshot().Member("a", 0).Probe.State.String(), "pending")
 }
 
 func TestSuspensionIsNotRestored(t *testing.T) {
-	b, next := newBed(t), newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "a")
-	b.must(broker{cluster: "c", name: "b", addr: "@b", topics: "T U"}, "b")
+	b, next := newFixture(t), newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "a")
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@b", topics: "T U"}, "b")
 	b.suspend("a", 0)
 	img := b.Snapshot().Image()
 	if img.Members[0].Probe != (ProbeStatus{}) {
@@ -79,21 +79,21 @@ func TestSuspensionIsNotRestored(t *testing.T) {
 
 // Each result or registration comes a second after the one before.
 func TestProbeStatesAndTheirEvents(t *testing.T) {
-	result := func(state ProbeState, reason string) func(*bed) {
-		return func(b *bed) {
+	result := func(state ProbeState, reason string) func(*fixture) {
+		return func(b *fixture) {
 			b.SetProbeResults([]ProbeResult{{Of: b.Snapshot().Member("a", 0), State: state, Reason: reason}}, Cause{})
 		}
 	}
-	registration := func(change func(*Registration)) func(*bed) {
-		return func(b *bed) { b.must(broker{cluster: "c", name: "a", addr: "@a", change: change}, "k") }
+	registration := func(change func(*Registration)) func(*fixture) {
+		return func(b *fixture) { b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", change: change}, "k") }
 	}
-	b := newBed(t)
+	b := newFixture(t)
 	registration(nil)(b)
 	_, sub := b.Subscribe(8)
 	var since time.Time
 	for _, step := range []struct {
 		name  string
-		do    func(*bed)
+		do    func(*fixture)
 		state ProbeState
 		event string
 	}{
@@ -120,7 +120,7 @@ func TestProbeStatesAndTheirEvents(t *testing.T) {
 		b.clock.advance(time.Second)
 		step.do(b)
 		l, event, revision := b.Snapshot().Member("a", 0), "", before.Revision
-		for _, c := range collect(sub) {
+		for _, c := range pendingChanges(sub) {
 			event, revision = event+c.Members[0].Op.String(), c.Revision
 		}
 		if step.state != before.Probe.State {
@@ -133,9 +133,9 @@ func TestProbeStatesAndTheirEvents(t *testing.T) {
 }
 
 func TestResultsOfAReplacedMemberAreIgnored(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	replaced := b.probedBroker("k1", ProbeResponding)
-	b.must(broker{cluster: "c", name: "a", addr: "@B"}, "k2")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@B"}, "k2")
 	before := b.Snapshot()
 	if b.SetProbeResults([]ProbeResult{{Of: replaced, State: ProbeSuspended}}, Cause{}); b.Snapshot() != before {
 		t.Error("the result has changed the registry")

@@ -6,29 +6,29 @@ import (
 	"time"
 )
 
-// Swept is the result of a sweep.
+// Swept is the result of [Registry.Sweep].
 type Swept struct {
-	// Expired are the members whose heartbeats stopped, sorted by cluster and address.
-	// Registrations without a place in a group are removed but not included.
+	// Expired are the members whose heartbeats stopped, sorted by cluster and address. Registrations whose broker id
+	// another address has taken also expire, but are not listed.
 	Expired []MemberInfo
-	// Paused is for how long the process did not run since the last sweep.
+	// Paused is how long the process was paused since the previous sweep.
 	Paused time.Duration
 }
 
-// Sweep removes the members whose heartbeats stopped, and evicts connections without other
-// members. next is the time until the next call of Sweep or [Registry.Running].
+// Sweep removes the members whose heartbeats stopped, and evicts their connections unless other members still use
+// them. next is the time until the following call of Sweep or [Registry.Running].
 func (r *Registry) Sweep(next time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept
 	r.update(cause, func(d *draft) {
-		r.notePause(now)
-		out = Swept{Paused: r.paused, Expired: d.expire(now)}
-		r.paused, r.due = 0, now.Add(next)
+		r.detectPause(now)
+		out = Swept{Paused: r.pausedSinceSweep, Expired: d.expire(now)}
+		r.pausedSinceSweep, r.nextTickDue = 0, now.Add(next)
 	})
 	return out
 }
 
-// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped, except unconfirmed ones.
+// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. [Live.Unconfirmed] members always expire.
 func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
 
 // Suspect reports whether the member has expired and stays because of [Registry.KeepExpired].
@@ -36,28 +36,27 @@ func (l *Live) Suspect(now time.Time) bool {
 	return l.lease.keepExpired.Load() && !l.Unconfirmed() && now.After(l.ExpiresAt())
 }
 
-// expire removes the registrations that have expired, and returns those that were members of a
-// group.
-func (d *draft) expire(now time.Time) (gone []MemberInfo) {
-	var dead []*Live
+// expire removes the registrations that have expired, and returns the list for [Swept.Expired].
+func (d *draft) expire(now time.Time) (removed []MemberInfo) {
+	var expired []*Live
 	for l := range d.next.lives.all() {
-		kept := l.Suspect(now) && d.next.Placed(l)
-		if !kept && l.expire(now) {
+		shouldKeep := l.Suspect(now) && d.next.Placed(l)
+		if !shouldKeep && l.expire(now) {
 			d.undo = append(d.undo, l.lease.resume)
-			dead = append(dead, l)
+			expired = append(expired, l)
 		}
 	}
-	slices.SortFunc(dead, func(a, b *Live) int { return strings.Compare(a.k, b.k) })
-	for _, l := range dead {
-		held := l.lease.held()
+	slices.SortFunc(expired, func(a, b *Live) int { return strings.Compare(a.liveKey, b.liveKey) })
+	for _, l := range expired {
+		holders := l.lease.loadHolders()
 		if d.removeLive(l, OpExpired, l.ID) {
-			gone = append(gone, l.MemberInfo)
+			removed = append(removed, l.MemberInfo)
 		}
-		for _, h := range held {
+		for _, h := range holders {
 			if len(d.reg.holders[h]) == 0 {
-				d.evicted[h] = "expired: no heartbeat for " + l.Timeout.String()
+				d.evictReasons[h] = "expired: no heartbeat for " + l.Timeout.String()
 			}
 		}
 	}
-	return gone
+	return removed
 }

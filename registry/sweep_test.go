@@ -11,9 +11,9 @@ import (
 // register again.
 func TestSleepExpiresNobody(t *testing.T) {
 	for _, slept := range []time.Duration{6 * time.Second, 20 * time.Second, 5 * time.Minute, 30 * time.Hour} {
-		b := newBed(t)
-		b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "k")
-		b.pass(110 * time.Second)
+		b := newFixture(t)
+		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "k")
+		b.advanceAndSweep(110 * time.Second)
 		b.clock.advance(sweepEvery + slept)
 		if s := b.Sweep(sweepEvery, Cause{}); s.Paused != slept || len(s.Expired) > 0 {
 			t.Errorf("%v: %+v", slept, s)
@@ -25,10 +25,10 @@ func TestSleepExpiresNobody(t *testing.T) {
 		if !l.LastSeen().Equal(clockStart) {
 			t.Errorf("%v: the time that it was last heard of has become %v", slept, l.LastSeen())
 		}
-		if gone := b.pass(65 * time.Second); len(gone) > 0 {
+		if gone := b.advanceAndSweep(65 * time.Second); len(gone) > 0 {
 			t.Errorf("%v: too early: %+v", slept, gone)
 		}
-		if gone := b.pass(sweepEvery); len(gone) != 1 {
+		if gone := b.advanceAndSweep(sweepEvery); len(gone) != 1 {
 			t.Errorf("%v: not in time", slept)
 		}
 	}
@@ -38,20 +38,20 @@ func TestSleepExpiresNobody(t *testing.T) {
 // and whatever arrives first.
 func TestConnectionsThatEndedInAPause(t *testing.T) {
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
-	steps := map[string]func(*bed){
-		"the old connection ends":   func(b *bed) { b.Release(b.conn("old"), Cause{}) },
-		"the broker registers":      func(b *bed) { b.must(x, "new") },
-		"an old heartbeat is read":  func(b *bed) { b.Heartbeat("c", "@a", "a", b.conn("old")) },
-		"members are looked at":     func(b *bed) { b.Sweep(sweepEvery, Cause{}) },
-		"the process shows no life": func(*bed) {},
+	steps := map[string]func(*fixture){
+		"the old connection ends":   func(b *fixture) { b.Release(b.conn("old"), Cause{}) },
+		"the broker registers":      func(b *fixture) { b.mustRegister(x, "new") },
+		"an old heartbeat is read":  func(b *fixture) { b.Heartbeat("c", "@a", "a", b.conn("old")) },
+		"members are looked at":     func(b *fixture) { b.Sweep(sweepEvery, Cause{}) },
+		"the process shows no life": func(*fixture) {},
 	}
 	for first, one := range steps {
 		for second, two := range steps {
-			b := newBed(t)
-			b.must(x, "old")
+			b := newFixture(t)
+			b.mustRegister(x, "old")
 			b.Running(time.Second)
-			b.clock.advance(time.Second + maxDelay + 1)
-			for _, step := range []func(*bed){one, two, steps["the old connection ends"]} {
+			b.clock.advance(time.Second + pauseThreshold + 1)
+			for _, step := range []func(*fixture){one, two, steps["the old connection ends"]} {
 				step(b)
 				if b.addrs("a") == "" {
 					t.Fatalf("%s, %s: the broker has gone", first, second)
@@ -59,7 +59,7 @@ func TestConnectionsThatEndedInAPause(t *testing.T) {
 			}
 			// Later the end of a connection means again what it says.
 			b.Running(time.Second)
-			b.must(x, "new")
+			b.mustRegister(x, "new")
 			for range 5 {
 				b.clock.advance(time.Second)
 				b.Running(time.Second)
@@ -89,9 +89,9 @@ func TestSleepOfTheMachine(t *testing.T) {
 
 // A process that is always late still removes expired members.
 func TestAlwaysLateStillExpires(t *testing.T) {
-	b := newBed(t)
-	b.must(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "k")
-	b.pass(sweepEvery)
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "k")
+	b.advanceAndSweep(sweepEvery)
 	began := b.clock.now()
 	for b.addrs("a") != "" {
 		b.clock.advance(11 * time.Second)

@@ -2,8 +2,9 @@ package registry
 
 import "slices"
 
-// DeclareTopic sets the queues of a topic on registered brokers, until they register it otherwise. If one of them is not
-// registered, nothing is changed and the error is NotFound with the code "broker-not-found".
+// DeclareTopic sets the queues of a topic on registered brokers, as REGISTER_TOPIC_IN_NAMESRV does. The queues stay
+// until a broker registers a different configuration for the topic. If any of the brokers is not registered, nothing
+// is changed and the error is NotFound with the code "broker-not-found".
 func (r *Registry) DeclareTopic(topic string, queues []QueueData, cause Cause) (created bool, err error) {
 	return r.If(nil).DeclareTopic(topic, queues, cause)
 }
@@ -13,7 +14,7 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 	if topic == "" {
 		return false, InvalidField("topic", "must be given")
 	}
-	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
+	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
 		for _, q := range queues {
 			if d.next.groups.get(q.Broker) == nil {
 				return &Error{
@@ -23,10 +24,10 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 			}
 		}
 		for _, q := range queues {
-			tab := d.table(q.Broker)
+			tab := d.mutableTable(q.Broker)
 			l := tab.topics.get(topic)
 			if l == nil {
-				l, created = d.next.share(&Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, h: hashString(topic)}), true
+				l, created = d.next.internListed(&Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, keyHash: hashString(topic)}), true
 			}
 			d.setQueue(l, tab, q.QueueSpec)
 		}
@@ -37,15 +38,14 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 
 // Deleted is the result of deleting a topic.
 type Deleted struct {
-	// From are the brokers from which it was removed, sorted.
+	// From are the sorted names of the brokers from which the topic was removed.
 	From []string
-	// MayReturn are the brokers whose latest registrations contain the topic, so that their
-	// next one may add it again.
+	// MayReturn are the brokers that still register the topic, so their next registration may add it again.
 	MayReturn []string
 	Revision  uint64
 }
 
-// DeleteTopic deletes a topic from all brokers, or from those of one cluster if that is not "".
+// DeleteTopic deletes a topic from the brokers of a cluster, or from all brokers if cluster is "".
 func (r *Registry) DeleteTopic(topic, cluster string, cause Cause) Deleted {
 	out, _ := r.If(nil).DeleteTopic(topic, cluster, cause)
 	return out
@@ -67,10 +67,10 @@ func (c Conditional) DeleteTopicOf(topic, broker string, cause Cause) (Deleted, 
 	return c.deleteTopic(topic, func(g *Group) bool { return g.Name == broker }, cause)
 }
 
-func (c Conditional) deleteTopic(topic string, from func(*Group) bool, cause Cause) (Deleted, error) {
+func (c Conditional) deleteTopic(topic string, matches func(*Group) bool, cause Cause) (Deleted, error) {
 	var out Deleted
-	after, err := c.reg.transact(c.check, cause, func(d *draft) error {
-		out = d.next.WouldDelete(topic, from)
+	after, err := c.reg.transact(c.precondition, cause, func(d *draft) error {
+		out = d.next.WouldDelete(topic, matches)
 		for _, broker := range out.From {
 			d.dropQueue(topic, broker)
 		}
@@ -83,9 +83,8 @@ func (c Conditional) deleteTopic(topic string, from func(*Group) bool, cause Cau
 	return out, nil
 }
 
-// WouldDelete returns the result of deleting a topic from the groups for which from returns true,
-// without changing anything.
-func (s *Snapshot) WouldDelete(topic string, from func(*Group) bool) Deleted {
+// WouldDelete returns the result of deleting a topic from the matching groups, without changing anything.
+func (s *Snapshot) WouldDelete(topic string, matches func(*Group) bool) Deleted {
 	out := Deleted{From: []string{}, MayReturn: []string{}, Revision: s.Revision}
 	t := s.topics.get(topic)
 	if t == nil {
@@ -93,7 +92,7 @@ func (s *Snapshot) WouldDelete(topic string, from func(*Group) bool) Deleted {
 	}
 	for _, q := range t.layout.queues {
 		g := s.groups.get(q.Broker)
-		if !from(g) {
+		if !matches(g) {
 			continue
 		}
 		out.From = append(out.From, q.Broker)
@@ -110,9 +109,10 @@ func (s *Snapshot) Lists(broker, topic string) bool {
 	return g != nil && slices.ContainsFunc(g.Members, func(m Member) bool { return s.LiveOf(m).Lists(topic) })
 }
 
-// WipeWritePerm removes the write permission from all topics of a broker, until its next changed
-// registration, its restart or RestoreWritePerm. It returns the number of its topics, and false if the broker
-// is not registered.
+// WipeWritePerm removes the write permission from all topics of a broker. The wipe lasts until RestoreWritePerm is
+// called or the broker restarts. A single topic also regains its permission when the broker registers a changed
+// configuration for it. WipeWritePerm returns the number of the broker's topics, and whether the broker is
+// registered.
 func (r *Registry) WipeWritePerm(broker string, cause Cause) (topics int, known bool) {
 	topics, known, _ = r.If(nil).WipeWritePerm(broker, cause)
 	return topics, known
@@ -123,8 +123,8 @@ func (c Conditional) WipeWritePerm(broker string, cause Cause) (topics int, know
 	return c.setPerms(broker, OpWiped, cause, withoutWrite)
 }
 
-// RestoreWritePerm restores the registered permissions of a broker's topics. It returns the
-// number of its topics.
+// RestoreWritePerm restores the registered permissions of a broker's topics. It returns the number of topics, and
+// whether the broker is registered.
 func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topics int, known bool) {
 	topics, known, _ = r.If(nil).RestoreWritePerm(broker, cause)
 	return topics, known
@@ -152,15 +152,16 @@ func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
 func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*Listed, int32) int32) (topics int, known bool, err error) {
-	_, err = c.reg.transact(c.check, cause, func(d *draft) error {
+	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
 		known = d.next.groups.get(broker) != nil
 		topics = d.setPerms(broker, perm)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
-		// A wipe from before a warm restart is replaced, because a comparison with the peers may end it as outdated.
+		// A new wipe replaces a wipe that was restored by a warm restart. Otherwise the check against the peers
+		// could lift the restored wipe as outdated.
 		beginsWipe := op == OpWiped && topics > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
-			tab := d.table(broker)
+			tab := d.mutableTable(broker)
 			if op == OpRestored {
 				tab.wipe = nil
 				d.reportRestored(broker, "")
@@ -177,23 +178,23 @@ func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*List
 // setPerms sets the permission of each topic of a broker to the result of perm.
 func (d *draft) setPerms(broker string, perm func(*Listed, int32) int32) (topics int) {
 	for l := range d.next.table(broker).topics.all() {
-		tab := d.table(broker)
-		_, q := d.next.part(l, tab)
+		tab := d.mutableTable(broker)
+		_, q := d.next.topicOnBroker(l, tab)
 		q.Perm = perm(l, q.Perm)
 		d.setQueue(l, tab, q)
 	}
 	return d.next.BrokerTopicCount(broker)
 }
 
-// endWipe removes the wipe of a wiped broker if its registrations have restored all write permissions.
-func (d *draft) endWipe(broker, code string) {
+// endWipeIfRestored ends a broker's wipe if every topic that the broker registered as writable is writable again.
+func (d *draft) endWipeIfRestored(broker, code string) {
 	for l := range d.next.tables.get(broker).topics.all() {
 		q := d.next.topics.get(l.Name).layout.find(broker)
 		if l.Config.Perm&PermWrite != 0 && !q.Writable() {
 			return
 		}
 	}
-	d.table(broker).wipe = nil
+	d.mutableTable(broker).wipe = nil
 	d.reportRestored(broker, code)
 }
 
@@ -206,8 +207,8 @@ func (d *draft) reportRestored(broker, code string) {
 		WritePermChange{Op: OpRestored, Broker: broker, Topics: d.next.BrokerTopicCount(broker), Code: code})
 }
 
-// IsReadOnly reports whether a broker set's master has registered all its topics without write permission, as
-// brokerPermission=4 makes it do. Such a broker refuses messages, whatever the routes say.
+// IsReadOnly reports whether a broker set's master has registered all its topics without write permission, as it
+// does with brokerPermission=4. Such a broker refuses messages, whatever the routes say.
 func (s *Snapshot) IsReadOnly(broker string) bool {
 	if g := s.Group(broker); g == nil || !g.HasMaster() || s.BrokerTopicCount(broker) == 0 {
 		return false

@@ -2,12 +2,12 @@ package registry
 
 import "slices"
 
-// transact runs change on a draft of the next snapshot and publishes it. It is the only way to change
-// the snapshot. If check, which may be nil, or change fails or panics, the registry stays as it was.
-// The result is the snapshot that was current when the transaction ended.
+// transact calls change with a draft of the next snapshot, and publishes the draft. It is the only way to change the
+// snapshot. check is an optional precondition. If either function fails or panics, the registry stays as it was.
+// transact returns the snapshot that is current at the end of the transaction.
 func (r *Registry) transact(check func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
 	var evicted map[Holder]string
-	defer func() { // after the unlock, because a holder may call the registry
+	defer func() { // runs after the unlock, because Evict may call the registry
 		for h, reason := range evicted {
 			h.Evict(reason)
 		}
@@ -26,11 +26,11 @@ func (r *Registry) transact(check func(*Snapshot) error, cause Cause, change fun
 		return r.Snapshot(), err
 	}
 	d.commit()
-	evicted = d.evicted
+	evicted = d.evictReasons
 	return r.Snapshot(), nil
 }
 
-// update is transact for a change that has no precondition and cannot fail.
+// update is like transact, for a change that has no precondition and cannot fail.
 func (r *Registry) update(cause Cause, change func(*draft)) {
 	_, _ = r.transact(nil, cause, func(d *draft) error {
 		change(d)
@@ -40,7 +40,7 @@ func (r *Registry) update(cause Cause, change func(*draft)) {
 
 // commit publishes the draft if anything changed.
 func (d *draft) commit() {
-	d.updateReduced()
+	d.updateShrunkGroups()
 	n, last := d.next, d.reg.Snapshot()
 	viewChanged := n.groups != last.groups || n.rules != last.rules || n.kv.order != last.kv.order
 	if !viewChanged && d.change.empty() {
@@ -56,7 +56,7 @@ func (d *draft) commit() {
 		n.view = newView()
 	}
 	if d.namesChanged {
-		n.names = new(names)
+		n.names = new(topicNameCache)
 	}
 	if len(d.change.Topics) > 0 {
 		n.digest = new(topicsDigest)
@@ -68,17 +68,17 @@ func (d *draft) commit() {
 	d.reg.emit(d.change)
 }
 
-// rollBack restores the leases, which the draft shares with the current snapshot. A renewal stays,
-// because the member has shown that it is alive. After commit, rollBack does nothing.
+// rollBack undoes the draft's changes to mutable state, such as the leases that it shares with the current snapshot.
+// Lease renewals are not undone, because the member has shown that it is alive. After commit, rollBack does nothing.
 func (d *draft) rollBack() {
 	for _, undo := range slices.Backward(d.undo) {
 		undo()
 	}
 }
 
-// bind replaces the holders of a lease, unless the transaction is rolled back.
+// bind replaces the holders of a lease, and records how to undo that in a rollback.
 func (d *draft) bind(key string, l *lease, holders ...Holder) {
-	before := l.held()
+	before := l.loadHolders()
 	d.undo = append(d.undo, func() { d.reg.bind(key, l, before...) })
 	d.reg.bind(key, l, holders...)
 }

@@ -50,12 +50,12 @@ var conditionalWrites = map[string]func(Conditional) error{
 	},
 }
 
-// transactionBed has the wiped broker a and the writable broker w on one connection.
-func transactionBed(t *testing.T) *bed {
+// newTransactionFixture has the wiped broker a and the writable broker w on one connection.
+func newTransactionFixture(t *testing.T) *fixture {
 	t.Helper()
-	b := makeBed(t, Options{})
-	b.must(txBroker, "first")
-	b.must(broker{cluster: "c", name: "w", addr: "w:1", topics: "T1 T4"}, "first")
+	b := newUncheckedFixture(t, Options{})
+	b.mustRegister(txBroker, "first")
+	b.mustRegister(broker{cluster: "c", name: "w", addr: "w:1", topics: "T1 T4"}, "first")
 	b.WipeWritePerm("a", Cause{})
 	return b
 }
@@ -69,29 +69,29 @@ func panics(f func()) (panicked bool) {
 // The clock is read at the start of a transaction, during it and just before it is published.
 // Each of these readings panics in turn.
 func TestPanicInTransactionChangesNothing(t *testing.T) {
-	writes := map[string]func(*bed){
-		"Register over another connection": func(b *bed) {
+	writes := map[string]func(*fixture){
+		"Register over another connection": func(b *fixture) {
 			changed := txBroker
 			changed.topics = "T1 T2 T5"
-			b.must(changed, "second")
+			b.mustRegister(changed, "second")
 		},
-		"Register with a connection": func(b *bed) { b.must(txOther, "second") },
-		"Unregister":                 func(b *bed) { b.Unregister("c", "a", "a:1", 0, Cause{}) },
-		"Release":                    func(b *bed) { b.Release(b.conn("first"), Cause{}) },
-		"SetRules":                   func(b *bed) { b.SetRules(Rules{}, nil, Cause{}) },
-		"PutKV":                      func(b *bed) { b.PutKV("n", "k", "v", KVCondition{}, Cause{}) },
-		"Sweep": func(b *bed) {
+		"Register with a connection": func(b *fixture) { b.mustRegister(txOther, "second") },
+		"Unregister":                 func(b *fixture) { b.Unregister("c", "a", "a:1", 0, Cause{}) },
+		"Release":                    func(b *fixture) { b.Release(b.conn("first"), Cause{}) },
+		"SetRules":                   func(b *fixture) { b.SetRules(Rules{}, nil, Cause{}) },
+		"PutKV":                      func(b *fixture) { b.PutKV("n", "k", "v", KVCondition{}, Cause{}) },
+		"Sweep": func(b *fixture) {
 			b.clock.advance(2 * DefaultTimeout)
 			b.Sweep(time.Hour, Cause{})
 		},
 	}
 	for name, write := range conditionalWrites {
-		writes[name] = func(b *bed) { write(b.If(nil)) }
+		writes[name] = func(b *fixture) { write(b.If(nil)) }
 	}
 	for name, write := range writes {
 		t.Run(name, func(t *testing.T) {
 			for reading := 1; ; reading++ {
-				b := transactionBed(t)
+				b := newTransactionFixture(t)
 				before, sub := b.Subscribe(8)
 				left := reading
 				b.now = func() time.Time {
@@ -109,20 +109,20 @@ func TestPanicInTransactionChangesNothing(t *testing.T) {
 				b.wantUntouched(before, sub)
 				write(b)
 				b.want("the revision after a retry", fmt.Sprint(b.Snapshot().Revision), fmt.Sprint(before.Revision+1))
-				check(t, b.Registry)
+				checkInvariants(t, b.Registry)
 			}
 		})
 	}
 }
 
 // wantUntouched checks that a transactionBed is unlocked and as it was.
-func (b *bed) wantUntouched(before *Snapshot, sub *Subscription) {
+func (b *fixture) wantUntouched(before *Snapshot, sub *Subscription) {
 	b.Helper()
 	if !b.mu.TryLock() {
 		b.Fatal("the writers' lock is still held")
 	}
 	b.mu.Unlock()
-	if b.Snapshot() != before || len(collect(sub)) > 0 {
+	if b.Snapshot() != before || len(pendingChanges(sub)) > 0 {
 		b.Error("a change was published")
 	}
 	b.want("the first connection", infoNames(b.Held(b.conn("first"))), "a a:1, w w:1")
@@ -132,14 +132,14 @@ func (b *bed) wantUntouched(before *Snapshot, sub *Subscription) {
 	if !b.Heartbeat("c", "a:1", "a", nil) || !b.Heartbeat("c", "w:1", "w", nil) {
 		b.Error("a lease has ended")
 	}
-	check(b, b.Registry)
+	checkInvariants(b, b.Registry)
 }
 
 func TestPreconditionDecidesEveryWrite(t *testing.T) {
 	errStale := errors.New("stale")
 	for name, write := range conditionalWrites {
 		t.Run(name, func(t *testing.T) {
-			b := transactionBed(t)
+			b := newTransactionFixture(t)
 			before, sub := b.Subscribe(8)
 			if err := write(b.If(func(*Snapshot) error { return errStale })); !errors.Is(err, errStale) {
 				t.Errorf("the error is %v", err)
@@ -165,7 +165,7 @@ func TestPreconditionDecidesEveryWrite(t *testing.T) {
 				})
 			}
 			writers.Wait()
-			if n, changes := applied.Load(), len(collect(sub)); n != 1 || changes != 1 {
+			if n, changes := applied.Load(), len(pendingChanges(sub)); n != 1 || changes != 1 {
 				t.Errorf("%d writes with the same precondition succeeded and made %d changes, want 1", n, changes)
 			}
 		})

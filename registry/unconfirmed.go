@@ -2,24 +2,25 @@ package registry
 
 import "slices"
 
-// A member is unconfirmed if it comes from the saved file or has lost its connection, until it registers again.
-// Java would not have it at all, and another broker may have its address by now. So it only fills gaps in the routes
-// of clients: the other members of its group are not told of it, and it keeps no other broker out. With probes, it
-// stays while it responds, but only until it expires: a probe is no heartbeat.
+// A member is unconfirmed if it was restored from the warm-restart file or has lost its connection, and has not
+// registered since. The Java NameServer would not have such a member, and another broker may have its address by
+// now. So an unconfirmed member appears in the routes for clients, but the other members of its group are not told
+// about it, and it never blocks another broker's registration. If probes are on, the member stays only while it
+// responds to them. It still expires on time, because a probe does not count as a heartbeat.
 //
-// Java removes the topics of a group with its last member. So they become unconfirmed when no confirmed member remains,
-// and stay so until the broker names them. A list may come in several parts, so they leave only after a full round:
-// see recentTopics.
+// The Java NameServer removes the topics of a group with its last member. Here, the topics become unconfirmed when
+// no confirmed member remains, and each topic is confirmed when the broker registers it again. A broker may send its
+// topic list in parts, so topics that stay unconfirmed are removed only after a fullRound: see recentTopics.
 
-// bySavedFile is the value of Live.unconfirmed for a member that has not registered with this process.
-var bySavedFile = new(Cause)
+// causeRestored is the Live.unconfirmedCause of a restored member that has not yet registered with this process.
+var causeRestored = new(Cause)
 
 // Unconfirmed reports whether the member was restored or has lost its connection, and has not registered since.
-func (l *Live) Unconfirmed() bool { return l.unconfirmed != nil }
+func (l *Live) Unconfirmed() bool { return l.unconfirmedCause != nil }
 
-func (l *Live) isSaved() bool { return l.unconfirmed == bySavedFile }
+func (l *Live) isRestored() bool { return l.unconfirmedCause == causeRestored }
 
-// confirmedMembers returns the members of a group, which may be nil, that brokers may be told of.
+// confirmedMembers returns the members of g that are not unconfirmed. g may be nil.
 func (s *Snapshot) confirmedMembers(g *Group) []Member {
 	if g == nil {
 		return nil
@@ -27,28 +28,28 @@ func (s *Snapshot) confirmedMembers(g *Group) []Member {
 	return slices.DeleteFunc(slices.Clone(g.Members), func(m Member) bool { return s.LiveOf(m).Unconfirmed() })
 }
 
-// unconfirmedAfter returns Live.unconfirmed after the registration. As in Java, a single topic does not register
-// a broker.
-func (p *plan) unconfirmedAfter() *Cause {
+// nextUnconfirmedCause returns the value of Live.unconfirmedCause after the registration. A single-topic
+// registration does not confirm a member, just as it would not register a new broker in Java.
+func (p *plan) nextUnconfirmedCause() *Cause {
 	switch {
 	case p.reg.Saved:
-		return bySavedFile
-	case p.own != nil && p.reg.Source == FromRemoting && p.reg.Topics.single():
-		return p.own.unconfirmed
+		return causeRestored
+	case p.sameAddr != nil && p.reg.Source == FromRemoting && p.reg.Topics.isSingleTopic():
+		return p.sameAddr.unconfirmedCause
 	}
 	return nil
 }
 
-// outlast lets a member stay after one of its connections has ended. It is unconfirmed if that was the last one.
-func (d *draft) outlast(l *Live, h Holder, closed Cause) {
-	others := l.lease.heldWithout(h)
-	d.bind(l.k, l.lease, others...)
+// keepUnconfirmed keeps a member whose connection h has closed. The member becomes unconfirmed unless it has another connection.
+func (d *draft) keepUnconfirmed(l *Live, h Holder, cause Cause) {
+	others := l.lease.holdersExcept(h)
+	d.bind(l.liveKey, l.lease, others...)
 	if len(others) > 0 || l.Unconfirmed() {
 		return
 	}
 	next := new(*l)
-	next.unconfirmed, next.owes = &closed, true
-	d.next.lives.put(next, d.owner)
+	next.unconfirmedCause, next.needsFullCompare = &cause, true
+	d.next.lives.put(next, d.token)
 	if d.next.Placed(l) {
 		d.unconfirmOrphanedTopics(l.Name)
 	}
@@ -61,40 +62,42 @@ func (d *draft) unconfirmOrphanedTopics(broker string) {
 	}
 }
 
-// unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change them afterwards.
+// unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change the broker's topics
+// afterwards, because the two indexes now share their nodes.
 func (d *draft) unconfirmTopics(broker string) {
-	tab := d.table(broker)
+	tab := d.mutableTable(broker)
 	tab.unconfirmed = tab.topics
 }
 
-// KeepDisconnected makes [Registry.Release] keep the members that have responded to probes: a firewall may have
-// reset the connection. The caller must probe them, and call [Registry.RemoveDisconnected] for those that fail.
-// wake is signalled, without blocking, when a member has lost its connection. nil ends all this.
+// KeepDisconnected makes [Registry.Release] keep the members that have responded to probes, because a firewall may
+// have reset the connection. The caller must probe these members, and call [Registry.RemoveDisconnected] when a
+// probe fails. The registry sends to wake, without blocking, when a member has lost its connection. A nil channel
+// turns the feature off.
 func (r *Registry) KeepDisconnected(wake chan<- struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.wakeProber = wake
 }
 
-// Disconnected reports whether the member is unconfirmed, has no connection, and depends on its responses to probes.
+// Disconnected reports whether the member is unconfirmed, has no connection, and stays only while it responds to probes.
 func (l *Live) Disconnected() bool {
-	canBeProbed := l.From.IsValid() && (l.isSaved() || l.hasResponded())
-	return l.Unconfirmed() && len(l.lease.held()) == 0 && canBeProbed
+	canBeProbed := l.From.IsValid() && (l.isRestored() || l.hasResponded())
+	return l.Unconfirmed() && len(l.lease.loadHolders()) == 0 && canBeProbed
 }
 
-// hasResponded reports whether the member is known to respond to probes when it is well.
+// hasResponded reports whether the member has responded to a probe before, which makes a failed probe meaningful.
 func (l *Live) hasResponded() bool {
 	state := l.Probe.State
-	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.responded
+	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.respondedEarlier
 }
 
-// awaitsProbe reports whether a probe decides about a member that has lost its connection.
-func (d *draft) awaitsProbe(l *Live) bool {
+// shouldAwaitProbe reports whether a member that has lost its connection is kept until a probe shows whether it is alive.
+func (d *draft) shouldAwaitProbe(l *Live) bool {
 	return d.reg.wakeProber != nil && l.hasResponded() && d.next.Placed(l)
 }
 
-// signalProber wakes the caller of KeepDisconnected. It must be called after the transaction, whose result the
-// caller reads.
+// signalProber signals the channel that was passed to KeepDisconnected. It must be called after the transaction, so
+// that the prober sees the new snapshot.
 func (r *Registry) signalProber() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -104,16 +107,17 @@ func (r *Registry) signalProber() {
 	}
 }
 
-// RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected]. The cause
-// of the change is the end of its connection, or the given one if it was restored.
+// RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected]. The change is
+// attributed to the closing of the member's connection. A restored member had no connection, so the cause argument
+// is used instead.
 func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 	r.update(cause, func(d *draft) {
-		l := d.next.lives.get(probed.k)
+		l := d.next.lives.get(probed.liveKey)
 		if l == nil || !l.Continues(probed) || !l.Disconnected() {
 			return
 		}
-		if !l.isSaved() {
-			d.change.Cause = *l.unconfirmed
+		if !l.isRestored() {
+			d.change.Cause = *l.unconfirmedCause
 		}
 		d.removeLive(l, OpDisconnected, l.ID)
 	})

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// change advances the registry by n revisions.
-func (b *bed) change(n int) {
+// makeKVChanges advances the registry by n revisions.
+func (b *fixture) makeKVChanges(n int) {
 	for i := range n {
 		if _, _, err := b.PutKV("N", "step", fmt.Sprint(b.Snapshot().Revision, i), KVCondition{}, Cause{Action: "kv"}); err != nil {
 			b.Fatal(err)
@@ -19,21 +19,21 @@ func (b *bed) change(n int) {
 // TestSlowSubscriberIsClosed fills the buffer of one subscriber: it receives the buffered
 // changes, then the end and the reason. The others receive everything.
 func TestSlowSubscriberIsClosed(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	_, slow := b.Subscribe(2)
 	_, quick := b.Subscribe(10)
-	b.change(2)
+	b.makeKVChanges(2)
 	if slow.Lagged() {
 		t.Error("lagged with a buffer that is just full")
 	}
-	b.change(3)
-	if got := collect(slow); len(got) != 2 || got[1].Revision != 2 {
+	b.makeKVChanges(3)
+	if got := pendingChanges(slow); len(got) != 2 || got[1].Revision != 2 {
 		t.Errorf("the slow one got %d changes", len(got))
 	}
 	if _, open := <-slow.C; open || !slow.Lagged() {
 		t.Errorf("still open: %v, lagged: %v", open, slow.Lagged())
 	}
-	if got := collect(quick); len(got) != 5 || quick.Lagged() {
+	if got := pendingChanges(quick); len(got) != 5 || quick.Lagged() {
 		t.Errorf("the quick one got %d changes, lagged: %v", len(got), quick.Lagged())
 	}
 	slow.Close()
@@ -46,15 +46,15 @@ func TestSlowSubscriberIsClosed(t *testing.T) {
 		t.Errorf("%d subscriptions are kept", len(b.subs))
 	}
 	// Changes without subscribers are fine.
-	b.change(1)
+	b.makeKVChanges(1)
 }
 
 // TestHistoryIsBoundedInNumber makes more changes than the history keeps.
 func TestHistoryIsBoundedInNumber(t *testing.T) {
-	b := newBed(t)
-	b.change(historyChanges + 250)
+	b := newFixture(t)
+	b.makeKVChanges(maxHistoryChanges + 250)
 	changes, compacted := b.History()
-	if len(changes) != historyChanges || compacted != 250 || changes[0].Revision != 251 {
+	if len(changes) != maxHistoryChanges || compacted != 250 || changes[0].Revision != 251 {
 		t.Errorf("%d changes are kept from %d on, %d are gone", len(changes), changes[0].Revision, compacted)
 	}
 	// Reports use space but do not change the revision.
@@ -74,21 +74,21 @@ func TestHistoryIsBoundedInSize(t *testing.T) {
 	long := strings.Repeat("x", 1<<20)
 	for _, x := range []struct {
 		name string
-		do   func(*bed, int)
+		do   func(*fixture, int)
 	}{
-		{"values", func(b *bed, i int) { _, _, _ = b.PutKV("N", "k", fmt.Sprint(i, long), KVCondition{}, Cause{}) }},
-		{"topic names", func(b *bed, i int) {
-			b.must(broker{cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprint("T T", i, long)}, "")
+		{"values", func(b *fixture, i int) { _, _, _ = b.PutKV("N", "k", fmt.Sprint(i, long), KVCondition{}, Cause{}) }},
+		{"topic names", func(b *fixture, i int) {
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprint("T T", i, long)}, "")
 			b.DeleteTopic(fmt.Sprint("T", i, long), "", Cause{})
 		}},
-		{"settings", func(b *bed, i int) {
+		{"settings", func(b *fixture, i int) {
 			b.SetRules(DefaultRules(), []ConfigChange{{Key: "k", Before: fmt.Sprint(i), After: long}}, Cause{})
 		}},
-		{"members", func(b *bed, _ int) { b.Report(Change{Members: []MemberChange{{After: &MemberInfo{Zone: long}}}}) }},
-		{"details", func(b *bed, _ int) { b.Report(Change{Peers: []PeerChange{{Detail: long}}}) }},
+		{"members", func(b *fixture, _ int) { b.Report(Change{Members: []MemberChange{{After: &MemberInfo{Zone: long}}}}) }},
+		{"details", func(b *fixture, _ int) { b.Report(Change{Peers: []PeerChange{{Detail: long}}}) }},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			b := newBed(t)
+			b := newFixture(t)
 			for i := range 40 {
 				x.do(b, i)
 			}
@@ -99,13 +99,13 @@ func TestHistoryIsBoundedInSize(t *testing.T) {
 		})
 	}
 	// A single change above the limit is kept as the only one.
-	b := newBed(t)
-	b.change(3)
-	_, _, _ = b.PutKV("N", "k", strings.Repeat("x", historyBytes), KVCondition{}, Cause{})
+	b := newFixture(t)
+	b.makeKVChanges(3)
+	_, _, _ = b.PutKV("N", "k", strings.Repeat("x", maxHistoryBytes), KVCondition{}, Cause{})
 	if changes, compacted := b.History(); len(changes) != 1 || compacted != 3 {
 		t.Errorf("%d changes are kept, %d are gone", len(changes), compacted)
 	}
-	b.change(1)
+	b.makeKVChanges(1)
 	if changes, _ := b.History(); len(changes) != 1 {
 		t.Errorf("%d changes are kept", len(changes))
 	}
@@ -113,7 +113,7 @@ func TestHistoryIsBoundedInSize(t *testing.T) {
 
 // TestChangeSaysWhenAndWhy checks the fields that every change has.
 func TestChangeSaysWhenAndWhy(t *testing.T) {
-	b := newBed(t)
+	b := newFixture(t)
 	b.clock.advance(time.Hour)
 	cause := Cause{Face: "rest", Action: "putMember", Actor: "me", RequestID: "7"}
 	_, sub := b.Subscribe(1)

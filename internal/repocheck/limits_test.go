@@ -48,8 +48,8 @@ var remotingLimits = []limitRow{
 		chinese: "解压后的注册信息 | {size remoting/wire:maxInflated} | 响应码 1",
 	},
 	{
-		english: "broker name or address | {count registry:maxName} bytes | response code 1",
-		chinese: "Broker 的名称或地址 | {count registry:maxName} 字节 | 响应码 1",
+		english: "broker name or address | {count registry:maxNameBytes} bytes | response code 1",
+		chinese: "Broker 的名称或地址 | {count registry:maxNameBytes} 字节 | 响应码 1",
 	},
 	{
 		english: "brokers with one broker name | {count registry:maxMembers} | response code 1",
