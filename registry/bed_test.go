@@ -159,7 +159,7 @@ func (b *fixture) addrs(group string) string {
 func (b *fixture) want(what, got, want string) {
 	b.Helper()
 	if got != want {
-		b.Errorf("%s is %q, not %q", what, got, want)
+		b.Errorf("%s is %q, want %q", what, got, want)
 	}
 }
 

@@ -90,7 +90,7 @@ func BenchmarkRouteMiss(b *testing.B) {
 		}
 		for i := 0; b.Loop(); i += 7919 {
 			if _, err := f.Snapshot().Route(f.wire[i%len(f.wire)]); err == nil {
-				b.Fatal("found")
+				b.Fatal("an unknown topic has a route, want an error")
 			}
 		}
 	})
@@ -123,7 +123,7 @@ func BenchmarkRegisterRecognised(b *testing.B) {
 		h := f.conn("b1")
 		for b.Loop() {
 			if _, ok := f.Reaffirm("c", "@b1", Fingerprint{Len: 1}, h); !ok {
-				b.Fatal("not recognised")
+				b.Fatal("Reaffirm failed, want it to recognize the repeat")
 			}
 		}
 	})
@@ -189,7 +189,7 @@ func BenchmarkHeartbeat(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		if !f.Heartbeat("c", "@b1", "b1", h) {
-			b.Fatal("unknown")
+			b.Fatal("Heartbeat failed, want it to find the member")
 		}
 	}
 }

@@ -31,7 +31,7 @@ func checkInvariants(t rapid.TB, r *Registry) {
 	c.views()
 	c.history(r)
 	if c.failed {
-		t.Fatalf("in this state:\n%s", dumpOf(s))
+		t.Fatalf("the invariants above are violated in this state:\n%s", dumpOf(s))
 	}
 }
 
@@ -77,7 +77,7 @@ func (c *checker) groups() {
 			continue
 		}
 		if g.Revision > c.s.Revision {
-			c.Errorf("group %s is of revision %d", g.Name, g.Revision)
+			c.Errorf("group %s has revision %d, want at most %d", g.Name, g.Revision, c.s.Revision)
 		}
 		addrs, label := make(map[string]bool), false
 		for i, m := range g.Members {
@@ -114,16 +114,16 @@ func (c *checker) groups() {
 func (c *checker) lives() {
 	for l := range c.s.lives.all() {
 		if l.liveKey != liveKey(l.Cluster, l.Addr) {
-			c.Errorf("%s %s has key %q", l.Cluster, l.Addr, l.liveKey)
+			c.Errorf("%s %s has key %q, want %q", l.Cluster, l.Addr, l.liveKey, liveKey(l.Cluster, l.Addr))
 		}
 		if l.Revision > c.s.Revision {
-			c.Errorf("%s %s is of revision %d", l.Cluster, l.Addr, l.Revision)
+			c.Errorf("%s %s has revision %d, want at most %d", l.Cluster, l.Addr, l.Revision, c.s.Revision)
 		}
 		if l.lease.lastSeen.Load() < 0 {
 			c.Errorf("the lease of %s %s has ended", l.Cluster, l.Addr)
 		}
 		if l.ownsTopics && l.roundStart.IsZero() || l.latestCount > l.roundCount || l.roundCount > len(l.topics) {
-			c.Errorf("the list of %s %s is %+v", l.Cluster, l.Addr, l.recentTopics)
+			c.Errorf("the list of %s %s is %+v, want a started round and ascending counts", l.Cluster, l.Addr, l.recentTopics)
 		}
 		if l.ID < 0 && l.ownsTopics {
 			c.Errorf("the topics of %s %s count although its id is %d", l.Cluster, l.Addr, l.ID)
@@ -169,7 +169,7 @@ func (c *checker) topics() {
 	layouts := make(map[string]*layout)
 	for t := range c.s.topics.all() {
 		if t.Revision > c.s.Revision {
-			c.Errorf("topic %s is of revision %d", t.Name, t.Revision)
+			c.Errorf("topic %s has revision %d, want at most %d", t.Name, t.Revision, c.s.Revision)
 		}
 		if len(t.layout.queues) == 0 {
 			c.Errorf("topic %s has no queues", t.Name)
@@ -268,7 +268,7 @@ func (c *checker) views() {
 	}
 	slices.Sort(topics)
 	if !slices.Equal(topics, c.s.TopicNames()) {
-		c.Errorf("topic names are %v, not %v", c.s.TopicNames(), topics)
+		c.Errorf("topic names are %v, want %v", c.s.TopicNames(), topics)
 	}
 	clusters := make(map[string][]string)
 	for _, g := range slices.SortedFunc(c.s.groups.all(), func(a, b *Group) int { return strings.Compare(a.Name, b.Name) }) {
@@ -278,12 +278,12 @@ func (c *checker) views() {
 		}
 	}
 	if !maps.EqualFunc(clusters, c.s.Clusters(), slices.Equal) || len(c.s.Groups()) != c.s.groups.len() {
-		c.Errorf("clusters are %v, not %v", c.s.Clusters(), clusters)
+		c.Errorf("clusters are %v, want %v", c.s.Clusters(), clusters)
 	}
 	fresh := *c.s
 	fresh.digest = new(topicsDigest)
 	if got, want := c.s.TopicsDigest(), fresh.TopicsDigest(); got != want {
-		c.Errorf("the remembered digest is %s, not %s", got, want)
+		c.Errorf("the remembered digest is %s, want %s", got, want)
 	}
 }
 
@@ -295,7 +295,7 @@ func (c *checker) history(r *Registry) {
 		size += ch.estimateSize()
 		switch {
 		case ch.Step && ch.Revision != at+1:
-			c.Errorf("revision %d follows %d", ch.Revision, at)
+			c.Errorf("revision %d follows %d, want consecutive revisions", ch.Revision, at)
 		case !ch.Step && ch.Revision < at:
 			c.Errorf("a report of revision %d follows %d", ch.Revision, at)
 		}
@@ -305,7 +305,7 @@ func (c *checker) history(r *Registry) {
 		c.Errorf("the history ends at %d, the registry is at %d", at, c.s.Revision)
 	}
 	if size != r.history.bytes {
-		c.Errorf("the history counts %d bytes, not %d", r.history.bytes, size)
+		c.Errorf("the history counts %d bytes, want %d", r.history.bytes, size)
 	}
 	if c.s.routesRevision > c.s.Revision {
 		c.Errorf("the routes are of revision %d, the registry of %d", c.s.routesRevision, c.s.Revision)

@@ -22,7 +22,7 @@ func TestTopicsDigest(t *testing.T) {
 	y.mustRegister(a, "")
 	same := x.Snapshot().TopicsDigest()
 	if other := y.Snapshot().TopicsDigest(); other != same || len(same) != 16 {
-		t.Errorf("%s and %s of the same topics", same, other)
+		t.Errorf("digests of the same topics = %s and %s, want the same 16 digits", same, other)
 	}
 	for what, change := range map[string]func(b *fixture){
 		"a wipe":  func(b *fixture) { b.WipeWritePerm("z", Cause{}) },
@@ -38,7 +38,7 @@ func TestTopicsDigest(t *testing.T) {
 		b.mustRegister(z, "")
 		before := b.Snapshot()
 		if before.TopicsDigest() != same {
-			t.Errorf("before %s: %s", what, before.TopicsDigest())
+			t.Errorf("digest before %s = %s, want %s", what, before.TopicsDigest(), same)
 		}
 		change(b)
 		if b.Snapshot().TopicsDigest() == same || before.TopicsDigest() != same {
@@ -55,7 +55,7 @@ func TestOneDigestAtATime(t *testing.T) {
 	go func() { done <- b.Snapshot().TopicsDigest() }()
 	select {
 	case <-done:
-		t.Fatal("two are made at once")
+		t.Fatal("two digests are computed at once, want the second to wait")
 	case <-time.After(50 * time.Millisecond):
 	}
 	b.digestMu.Unlock()
@@ -75,6 +75,6 @@ func TestDigestReadsASharedLayoutOnce(t *testing.T) {
 		})
 	}
 	if one, many := allocsWith("a"), allocsWith(strings.Fields(topicRange(0, 30))...); many > 2*one {
-		t.Errorf("%v allocations with one broker, %v with many", one, many)
+		t.Errorf("%v allocations with one broker, %v with many, want at most twice as many", one, many)
 	}
 }

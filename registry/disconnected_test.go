@@ -17,26 +17,38 @@ func (b *fixture) probedBroker(conn string, states ...ProbeState) *Live {
 }
 
 func TestWhoDependsOnProbes(t *testing.T) {
-	for name, x := range map[string]struct {
-		change func(*Live)
-		want   bool
-	}{
-		"responding":       {change: func(*Live) {}, want: true},
-		"suspended":        {change: func(l *Live) { l.Probe.State = ProbeSuspended }, want: true},
-		"responded before": {change: func(l *Live) { l.Probe.State, l.respondedEarlier = ProbePending, true }, want: true},
-		"restored":         {change: func(l *Live) { l.Probe.State, l.unconfirmedCause = ProbePending, causeRestored }, want: true},
-		"never responded":  {change: func(l *Live) { l.Probe.State = ProbePending }},
-		"unreachable":      {change: func(l *Live) { l.Probe.State, l.respondedEarlier = ProbeUnreachable, true }},
-		"confirmed":        {change: func(l *Live) { l.unconfirmedCause = nil }},
-		"without a host":   {change: func(l *Live) { l.From = netip.Addr{} }},
-		"connected":        {change: func(l *Live) { l.lease.holders.Store(&[]Holder{new(conn)}) }},
-	} {
-		l := &Live{From: netip.MustParseAddr("127.0.0.1"), unconfirmedCause: new(Cause), lease: new(lease)}
-		l.Probe.State = ProbeResponding
-		if x.change(l); l.Disconnected() != x.want {
-			t.Errorf("%s: disconnected is %v", name, !x.want)
+	b := newFixture(t)
+	wantDisconnected := func(when string, want bool) {
+		t.Helper()
+		if got := b.Snapshot().Member("a", 0).Disconnected(); got != want {
+			t.Errorf("%s: Disconnected = %v, want %v", when, got, want)
 		}
 	}
+	loseConnectionAfter := func(states ...ProbeState) {
+		b.probedBroker("k", states...)
+		b.Unbind(b.conn("k"))
+	}
+	loseConnectionAfter()
+	wantDisconnected("never responded", false)
+	b = b.restarted()
+	wantDisconnected("restored", true)
+	b.probedBroker("", ProbeResponding)
+	wantDisconnected("confirmed", false)
+	loseConnectionAfter(ProbeResponding)
+	wantDisconnected("responding", true)
+	b.Heartbeat("c", "@A", "a", b.conn("k"))
+	wantDisconnected("connected by a heartbeat", false)
+	loseConnectionAfter(ProbeSuspended)
+	wantDisconnected("suspended", true)
+	loseConnectionAfter()
+	wantDisconnected("responded before its latest registration", true)
+	loseConnectionAfter(ProbeUnreachable)
+	wantDisconnected("unreachable", false)
+
+	withoutHost := b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k").Live
+	b.SetProbeResults([]ProbeResult{{Of: withoutHost, State: ProbeResponding}}, Cause{})
+	b.Unbind(b.conn("k"))
+	wantDisconnected("without a host", false)
 }
 
 func TestFailedProbeRemovesOnlyTheDisconnectedRegistration(t *testing.T) {
@@ -85,7 +97,7 @@ func TestWhoOutlastsItsConnection(t *testing.T) {
 		x.then(b)
 		b.Release(b.conn("k"), Cause{})
 		if stays := b.Snapshot().Live("c", "@A") != nil; stays != x.stays {
-			t.Errorf("%s: it stays: %v", name, stays)
+			t.Errorf("%s: the member stays = %v, want %v", name, stays, x.stays)
 		}
 	}
 }
@@ -109,7 +121,7 @@ func TestKeepExpiredKeepsOnlyConfirmedMembersWithAPlace(t *testing.T) {
 	b.Unbind(b.conn("k3"))
 	b.KeepExpired(true)
 	if kept.Suspect(b.clock.now()) {
-		t.Error("it is suspect before it has expired")
+		t.Error("the member is suspect before it has expired")
 	}
 	b.advanceAndSweep(DefaultTimeout + time.Minute)
 	b.want("the members", b.addrs("a")+b.addrs("b"), "0=@A")
@@ -121,7 +133,7 @@ func TestKeepExpiredKeepsOnlyConfirmedMembersWithAPlace(t *testing.T) {
 func TestWhichChangesAreOfProbes(t *testing.T) {
 	for op, want := range map[Op]bool{OpSuspended: true, OpResumed: true, OpUnreachable: true, OpReachable: true, OpChanged: false} {
 		if got := (&MemberChange{Op: op}).OfProbe(); got != want {
-			t.Errorf("%v: %v", op, got)
+			t.Errorf("OfProbe of %v = %v, want %v", op, got, want)
 		}
 	}
 }

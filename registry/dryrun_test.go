@@ -21,7 +21,7 @@ func TestDryRunsChangeNothing(t *testing.T) {
 	res, preview, err := b.WouldRegister(reg)
 	counts := [...]int{res.NewTopics, res.ChangedTopics, res.RemovedTopics, res.SameTopics}
 	if err != nil || !res.Changed || counts != [...]int{1, 1, 1, 1} {
-		t.Fatalf("%+v, %v", res, err)
+		t.Fatalf("WouldRegister = %+v, %v, want one new, one changed, one removed and one unchanged topic", res, err)
 	}
 	if _, err := before.WouldRemove("a", 0, Claim{}); err == nil {
 		t.Error("a broker would be removed without force")
@@ -40,7 +40,7 @@ func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
 	b := newFixture(t)
 	reg := Registration{MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()}
 	if res, _, err := b.WouldRegister(reg); err != nil || !res.Created {
-		t.Errorf("a new member: %+v, %v", res, err)
+		t.Errorf("a new member: %+v, %v, want Created", res, err)
 	}
 	if _, _, err := b.WouldRegister(Registration{}); err == nil {
 		t.Error("a member without a name would be accepted")
@@ -51,7 +51,7 @@ func TestDryRunsRefuseWhatTheChangesWould(t *testing.T) {
 
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	if m, err := b.Snapshot().WouldRemove("a", 0, Claim{Owner: "ops", Force: true}); err != nil || m.Addr != "@A" {
-		t.Errorf("a forced removal: %+v, %v", m, err)
+		t.Errorf("a forced removal: %+v, %v, want the member @A", m, err)
 	}
 }
 

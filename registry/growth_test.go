@@ -129,7 +129,7 @@ func (g *growthFixture) measure(b *testing.B) {
 		h := g.conn("x")
 		for b.Loop() {
 			if _, ok := g.Reaffirm("c", "@x", Fingerprint{Len: 1}, h); !ok {
-				b.Fatal("not recognised")
+				b.Fatal("Reaffirm failed, want it to recognize the repeat")
 			}
 		}
 	})
@@ -197,7 +197,7 @@ func TestCostsDoNotGrowWithTheRegistry(t *testing.T) {
 		// One more level of the index, with up to 64 entries for each path of a hundred topics, and
 		// half as much again for size classes of the runtime.
 		if b > a*5/2 {
-			t.Errorf("%s takes %d bytes with 30,000 topics and %d with 1,000", c.name, b, a)
+			t.Errorf("%s takes %d bytes with 30,000 topics and %d with 1,000, want at most 2.5 times as many", c.name, b, a)
 		}
 	}
 }

@@ -22,17 +22,17 @@ func TestUnchangedListCostsAComparison(t *testing.T) {
 				reg.Topics.Add(l.Name, l.Config)
 			}
 			if res, err := b.Register(reg, nil, Cause{}); err != nil || res.Changed {
-				t.Errorf("%+v, %v", res, err)
+				t.Errorf("Register = %+v, %v, want no change", res, err)
 			}
 		})
 	}
 	if n := allocs(); n > 40 {
-		t.Errorf("an unchanged list of 2,000 topics makes %v allocations", n)
+		t.Errorf("an unchanged list of 2,000 topics makes %v allocations, want at most 40", n)
 	}
 	b.WipeWritePerm("a", Cause{})
 	b.mustRegister(x, "")
 	if n := allocs(); n > 40 {
-		t.Errorf("an unchanged list of 2,000 wiped topics makes %v allocations", n)
+		t.Errorf("an unchanged list of 2,000 wiped topics makes %v allocations, want at most 40", n)
 	}
 }
 
@@ -51,16 +51,16 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 		seen := b.clock.now()
 		end()
 		if b.renew(l, "a", b.conn("k2")) || b.rebind(l, b.conn("k2"), false) {
-			t.Errorf("%s, but is heard of", what)
+			t.Errorf("%s: the ended lease was renewed or bound, want both to fail", what)
 		}
 		if !l.LastSeen().Equal(seen) || !l.ExpiresAt().Equal(seen.Add(DefaultTimeout)) {
-			t.Errorf("%s; it was last seen at %v, not %v", what, l.LastSeen(), seen)
+			t.Errorf("%s; it was last seen at %v, want %v", what, l.LastSeen(), seen)
 		}
 		// A later registration with the same address is another member.
 		b.mustRegister(x, "")
 		b.clock.advance(time.Second)
 		if b.renew(l, "a", nil) || b.rebind(l, b.conn("k2"), false) {
-			t.Errorf("%s, but its successor is renewed for it", what)
+			t.Errorf("%s: the ended lease was renewed or bound after a new registration, want both to fail", what)
 		}
 		b.Unregister("c", "a", "@a", 0, Cause{})
 	}
@@ -74,10 +74,10 @@ func TestClockThatStepsBackRenewsNothingAway(t *testing.T) {
 	seen := b.clock.now()
 	b.clock.advance(-30 * time.Second)
 	if !b.Heartbeat("c", "@a", "a", nil) || !b.Snapshot().Live("c", "@a").LastSeen().Equal(seen) {
-		t.Errorf("last seen at %v, not %v", b.Snapshot().Live("c", "@a").LastSeen(), seen)
+		t.Errorf("last seen at %v, want %v", b.Snapshot().Live("c", "@a").LastSeen(), seen)
 	}
 	if s := b.Sweep(sweepEvery, Cause{}); len(s.Expired) > 0 || s.Paused > 0 {
-		t.Errorf("swept: %+v", s)
+		t.Errorf("Sweep = %+v, want no expiry and no pause", s)
 	}
 }
 
@@ -92,7 +92,7 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 	}
 	for what, m := range map[string]*Memo{"groups": s.GroupsMemo(), "route": &rt.Memo} {
 		if m.Peek(1) != nil {
-			t.Errorf("%s: something is there before it is built", what)
+			t.Errorf("%s: the slot is filled before the first build, want nil", what)
 		}
 		first := string(m.Encoded(1, func() []byte {
 			// Another goroutine is faster.
@@ -102,7 +102,7 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 		again := string(m.Encoded(1, func() []byte { return []byte("again") }))
 		other := string(m.Encoded(2, func() []byte { return []byte("other") }))
 		if first != "quick" || again != "quick" || string(m.Peek(1)) != "quick" || other != "other" || m.Peek(0) != nil {
-			t.Errorf("%s: built %q, %q and %q", what, first, again, other)
+			t.Errorf("%s: built %q, %q and %q, want quick, quick and other", what, first, again, other)
 		}
 	}
 	// Values are removed together with their source, and not before.
@@ -171,11 +171,12 @@ func TestRouteRevision(t *testing.T) {
 		s := b.Snapshot()
 		now := s.RouteOf(s.Topic("T")).Revision
 		if moved := now != before; moved != x.moves || moved && now != s.Revision {
-			t.Errorf("step %d, %s: from %d to %d at %d", i, x.what, before, now, s.Revision)
+			t.Errorf("step %d, %s: route revision went from %d to %d, want a change to %d: %v",
+				i, x.what, before, now, s.Revision, x.moves)
 		}
 	}
 	if in := b.Snapshot().ReadyIn(); in != 0 || !b.Started().Equal(clockStart) {
-		t.Errorf("ready in %v, started at %v", in, b.Started())
+		t.Errorf("ready in %v, started at %v, want 0 and %v", in, b.Started(), clockStart)
 	}
 }
 
@@ -184,6 +185,6 @@ func TestRouteRevision(t *testing.T) {
 func TestReadyAtLast(t *testing.T) {
 	rules := Rules{NeedWaitForService: true, WaitForService: 1000 * time.Hour}
 	if in := New(Options{Rules: &rules}).Snapshot().ReadyIn(); in <= 0 || in > 10*time.Minute || in%time.Second != 0 {
-		t.Errorf("ready in %v", in)
+		t.Errorf("ready in %v, want whole seconds from 1s to 10m", in)
 	}
 }

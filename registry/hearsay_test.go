@@ -19,10 +19,10 @@ func TestHeardOfOverAnotherConnection(t *testing.T) {
 				b.want("the last connection's members", infoNames(b.Held(b.conn("asked"))), "a @A")
 				b.want("the earlier one's", infoNames(b.Held(b.conn("own"))), "")
 				if n := b.Release(b.conn(order[0]), Cause{Action: "close"}); n != 0 || b.addrs("a") != "0=@A" {
-					t.Errorf("the first connection took %d members along, the group is %q", n, b.addrs("a"))
+					t.Errorf("closing the first connection removed %d members and left %q, want 0 and 0=@A", n, b.addrs("a"))
 				}
 				if n := b.Release(b.conn(order[1]), Cause{Action: "close"}); n != 1 || b.addrs("a") != "" {
-					t.Errorf("the last connection took %d members along, the group is %q", n, b.addrs("a"))
+					t.Errorf("closing the last connection removed %d members and left %q, want 1 and no group", n, b.addrs("a"))
 				}
 			})
 		}
@@ -36,7 +36,7 @@ func TestHeartbeatOverItsOwnConnectionEndsOtherClaims(t *testing.T) {
 		b.Heartbeat("c1", "@A", "a", b.conn(conn))
 	}
 	if n := b.Release(b.conn("own"), Cause{}); n != 1 {
-		t.Errorf("its own connection took %d members along", n)
+		t.Errorf("closing the broker's connection removed %d members, want 1", n)
 	}
 }
 
@@ -49,10 +49,10 @@ func TestRegistrationEndsEarlierClaims(t *testing.T) {
 	b.mustRegister(me, "new")
 	for _, old := range []string{"own", "asked"} {
 		if n := b.Release(b.conn(old), Cause{Action: "close"}); n != 0 {
-			t.Errorf("%s took %d members along", old, n)
+			t.Errorf("closing %s removed %d members, want 0", old, n)
 		}
 	}
 	if n := b.Release(b.conn("new"), Cause{Action: "close"}); n != 1 {
-		t.Errorf("its own connection took %d members along", n)
+		t.Errorf("closing the new connection removed %d members, want 1", n)
 	}
 }

@@ -16,15 +16,15 @@ func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
 	lease.end()
 	defer lease.resume()
 	if b.Heartbeat("c", "h:1", "bridge", nil) {
-		t.Error("a heartbeat succeeds")
+		t.Error("Heartbeat succeeded, want it to fail")
 	}
 	if _, known, _ := b.Probe("c", "h:1", "bridge", nil, nil); known {
-		t.Error("its data version is known")
+		t.Error("Probe knows the member, want it unknown")
 	}
 	_, err = b.Renew("bridge", 0, Claim{Owner: "me"})
 	mustCode(t, err, "member-not-found")
 	if res.Live.expire(clockStart.Add(time.Hour)) {
-		t.Error("it expires a second time")
+		t.Error("the lease expired a second time, want only once")
 	}
 }
 
@@ -63,6 +63,6 @@ func TestRepeatOfAnEndedLeaseMustRegister(t *testing.T) {
 	lease.end()
 	defer lease.resume()
 	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, conn); isRepeat {
-		t.Error("it is taken for a repeat")
+		t.Error("Reaffirm accepted an ended lease, want a full registration")
 	}
 }

@@ -12,7 +12,7 @@ func TestTailFollowsTheRegistry(t *testing.T) {
 	b := newFixture(t)
 	first, second := b.Tail(), b.Tail()
 	if first.Last != 0 || first.Changed != second.Changed {
-		t.Errorf("the tails of an empty registry are %+v and %+v", first, second)
+		t.Errorf("the tails of an empty registry are %+v and %+v, want Last 0 and the same channel", first, second)
 	}
 	a := broker{cluster: "c", name: "a", addr: "@A"}
 	b.mustRegister(a, "k")
@@ -24,7 +24,7 @@ func TestTailFollowsTheRegistry(t *testing.T) {
 	a.version++
 	b.mustRegister(a, "k")
 	if tail := b.Tail(); tail.Last != 1 || tail.Snapshot != b.Snapshot() {
-		t.Errorf("after an invisible change, the tail is %+v", tail)
+		t.Errorf("after an invisible change, the tail is %+v, want Last 1 and the current snapshot", tail)
 	}
 
 	// A writer stores the snapshot before it adds the change.
@@ -33,7 +33,7 @@ func TestTailFollowsTheRegistry(t *testing.T) {
 	b.snap.Store(&ahead)
 	defer b.snap.Store(current)
 	if got := b.Tail().Snapshot.Revision; got != current.Revision {
-		t.Errorf("the tail has revision %d without its change", got)
+		t.Errorf("the tail has revision %d without its change, want %d", got, current.Revision)
 	}
 }
 
@@ -44,7 +44,7 @@ func TestOnlyStepsAreCompacted(t *testing.T) {
 		h.add(&Change{Revision: 1})
 	}
 	if len(h.changes) != maxHistoryChanges || h.compacted != 0 {
-		t.Errorf("%d changes, compacted up to %d", len(h.changes), h.compacted)
+		t.Errorf("%d changes, compacted up to %d, want %d and 0", len(h.changes), h.compacted, maxHistoryChanges)
 	}
 }
 
@@ -67,7 +67,7 @@ func TestFollowReportsLostChangesAndGoesOn(t *testing.T) {
 		cancel()
 		<-done
 		if got := fmt.Sprint(lost); got != "[false true false]" {
-			t.Errorf("lost: %s", got)
+			t.Errorf("lost: %s, want [false true false]", got)
 		}
 	})
 }
@@ -96,7 +96,7 @@ func TestCountsOfMovesAndRemovals(t *testing.T) {
 		t.Errorf("%d topics were created, want 2", got)
 	}
 	if got := b.Counts().Topics[OpChanged]; got != 0 {
-		t.Errorf("%d mappings count as changed topics", got)
+		t.Errorf("%d mappings count as changed topics, want 0", got)
 	}
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", acting: ActingOff}, "k1") // changes, but stays
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@B"}, "k2")                    // takes the id
@@ -124,6 +124,6 @@ func TestEqualChangesOfTopicsAreReportedTogether(t *testing.T) {
 	}
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", topics: topics.String()}, "k")
 	if got := len(b.lastChange().Topics); got != 2 {
-		t.Errorf("topics of two kinds make %d entries", got)
+		t.Errorf("topics of two kinds make %d entries, want 2", got)
 	}
 }

@@ -70,7 +70,7 @@ func TestIndexAgainstMap(t *testing.T) {
 			x.delHashed(k, hash(k), o)
 		}
 		if x.root != nil || x.len() != 0 {
-			t.Fatalf("emptied, but %d values and root %v", x.len(), x.root)
+			t.Fatalf("the emptied index has %d values and root %v, want 0 and nil", x.len(), x.root)
 		}
 	})
 }
@@ -78,10 +78,10 @@ func TestIndexAgainstMap(t *testing.T) {
 func sameIndex(t *rapid.T, what string, x index[*item], m map[string]*item, keys []string, hash func(string) uint64) {
 	for _, k := range keys {
 		if got := find(x.root, hash(k), k); got != m[k] {
-			t.Fatalf("%s: %s is %v, not %v", what, k, got, m[k])
+			t.Fatalf("%s: %s is %v, want %v", what, k, got, m[k])
 		}
 		if got := find(x.root, hash(k), []byte(k)); got != m[k] {
-			t.Fatalf("%s: by bytes %s is %v, not %v", what, k, got, m[k])
+			t.Fatalf("%s: by bytes %s is %v, want %v", what, k, got, m[k])
 		}
 	}
 	seen := map[string]*item{}
@@ -92,7 +92,7 @@ func sameIndex(t *rapid.T, what string, x index[*item], m map[string]*item, keys
 		seen[v.k] = v
 	}
 	if !maps.Equal(seen, m) || x.len() != len(m) {
-		t.Fatalf("%s: yields %d, says %d, has %d", what, len(seen), x.len(), len(m))
+		t.Fatalf("%s: all yields %d values and len is %d, want the %d values of the map", what, len(seen), x.len(), len(m))
 	}
 	if x.root != nil {
 		if err := wellFormed(x.root, 0, true); err != nil {
@@ -144,7 +144,7 @@ func TestIndexStopsYielding(t *testing.T) {
 			}
 		}
 		if n != stop {
-			t.Fatalf("stopped at %d, not %d", n, stop)
+			t.Fatalf("stopped at %d, want %d", n, stop)
 		}
 	}
 }
@@ -166,7 +166,7 @@ func TestIndexSharesWhatDoesNotChange(t *testing.T) {
 		}
 	}
 	if fresh < 1 || fresh > 6 {
-		t.Errorf("changing one of 100,000 made %d of %d nodes", fresh, len(before))
+		t.Errorf("changing one of 100,000 values copied %d of %d nodes, want 1 to 6", fresh, len(before))
 	}
 	if v := x.get("7"); v.n != 0 {
 		t.Errorf("the version before has changed")
@@ -202,7 +202,7 @@ func TestNamesThatLookAlike(t *testing.T) {
 	got := slices.Clone(b.Snapshot().TopicNames())
 	slices.Sort(names)
 	if !slices.Equal(got, names) {
-		t.Errorf("topics %q, not %q", got, names)
+		t.Errorf("topics %q, want %q", got, names)
 	}
 	for i := range 4 {
 		b.want(fmt.Sprintf("group %d", i), fmt.Sprint(b.Snapshot().Group(fmt.Sprint("b", i)) != nil), "true")
@@ -212,6 +212,6 @@ func TestNamesThatLookAlike(t *testing.T) {
 func TestIndexChangesTheNodesOfItsOwnerInPlace(t *testing.T) {
 	x, o, v := index[*item]{}, new(editToken), &item{k: "k"}
 	if n := testing.AllocsPerRun(10, func() { x.put(v, o) }); n != 0 {
-		t.Errorf("replacing a value makes %v allocations", n)
+		t.Errorf("replacing a value makes %v allocations, want 0", n)
 	}
 }

@@ -156,7 +156,7 @@ func TestEveryOrderOfCleanUps(t *testing.T) {
 				}
 			})
 			if orders != 5040 {
-				t.Fatalf("%d orders of seven deeds", orders)
+				t.Fatalf("ran %d orders of seven events, want 5040", orders)
 			}
 		})
 	}
@@ -181,7 +181,7 @@ func runEvents(t *testing.T, b *fixture, f *expectedState, order []brokerEvent) 
 		}
 		for addr, c := range f.conn {
 			if got := connOf(b.Snapshot().Live("c1", addr)); got != c {
-				t.Fatalf("%s: %s lives by %q, not %q", describeEvents(order, i), addr, got, c)
+				t.Fatalf("%s: %s lives by %q, want %q", describeEvents(order, i), addr, got, c)
 			}
 		}
 	}
@@ -223,7 +223,7 @@ func TestExpiryAndHeartbeatAtOnce(t *testing.T) {
 		go func() { known <- b.Heartbeat("c1", "@A", "a", conn) }()
 		s := b.Sweep(sweepEvery, Cause{Action: "expire"})
 		if there := b.addrs("a") != ""; <-known != there || there == (len(s.Expired) == 1) {
-			t.Fatalf("round %d: expired %v, group %q", i, s.Expired, b.addrs("a"))
+			t.Fatalf("round %d: expired %v, group %q, want either the heartbeat or the expiry to win", i, s.Expired, b.addrs("a"))
 		}
 		checkInvariants(t, b.Registry)
 	}
@@ -239,15 +239,15 @@ func TestRegistrationOverridesDecidedExpiry(t *testing.T) {
 	b.clock.advance(time.Second)
 	before := b.Snapshot()
 	if res := b.mustRegister(a, "k2"); res.Created || res.Changed {
-		t.Errorf("it is created: %v, changed: %v", res.Created, res.Changed)
+		t.Errorf("Created = %v, Changed = %v, want neither", res.Created, res.Changed)
 	}
 	b.clock.advance(4 * time.Second)
 	if s := b.Sweep(sweepEvery, Cause{}); len(s.Expired) > 0 {
-		t.Errorf("%v expired", s.Expired)
+		t.Errorf("%v expired, want none", s.Expired)
 	}
 	b.Release(b.conn("k1"), Cause{})
 	if b.Snapshot().Revision != before.Revision {
-		t.Errorf("revision %d, not %d", b.Snapshot().Revision, before.Revision)
+		t.Errorf("revision %d, want %d", b.Snapshot().Revision, before.Revision)
 	}
 	b.want("group", b.addrs("a"), "0=@A")
 }
@@ -273,14 +273,15 @@ func TestManyLeaveTogether(t *testing.T) {
 	}
 	s := b.Snapshot()
 	if s.Revision != before.Revision+brokers/2 || s.TopicCount() != topics+brokers/2 {
-		t.Errorf("revision %d, %d topics", s.Revision, s.TopicCount())
+		t.Errorf("revision %d, %d topics, want %d and %d",
+			s.Revision, s.TopicCount(), before.Revision+brokers/2, topics+brokers/2)
 	}
 	for topic := range s.Topics() {
 		if n := len(topic.Queues()); n != brokers/2 && n != 1 {
-			t.Errorf("topic %s has %d parts", topic.Name, n)
+			t.Errorf("topic %s is on %d brokers, want 1 or %d", topic.Name, n, brokers/2)
 		}
 	}
 	if before.TopicCount() != topics+brokers {
-		t.Errorf("the old snapshot has %d topics", before.TopicCount())
+		t.Errorf("the old snapshot has %d topics, want %d", before.TopicCount(), topics+brokers)
 	}
 }

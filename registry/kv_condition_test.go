@@ -25,9 +25,9 @@ func TestKVConditions(t *testing.T) {
 	}
 	e, created, err := r.PutKV("n", "old", "2", KVCondition{Revision: &zero}, Cause{})
 	if err != nil || created || e.Revision != 1 {
-		t.Errorf("got %+v %v %v", e, created, err)
+		t.Errorf("PutKV = %+v, %v, %v, want revision 1, false, nil", e, created, err)
 	}
 	if removed, err := r.DeleteKV("n", "old", KVCondition{Present: true, Revision: &e.Revision}, Cause{}); !removed || err != nil {
-		t.Errorf("got %v %v", removed, err)
+		t.Errorf("DeleteKV = %v, %v, want true, nil", removed, err)
 	}
 }

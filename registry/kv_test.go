@@ -29,23 +29,23 @@ func TestUnsavedKeyChangesNothing(t *testing.T) {
 	fail = full
 	e, created, err := b.PutKV("N", "k", "new", KVCondition{}, Cause{})
 	if KindOf(err) != Unsaved || !errors.Is(err, full) || created || e.Value != "old" {
-		t.Errorf("put: %+v, %v, %v", e, created, err)
+		t.Errorf("put: %+v, %v, %v, want the old value, false, Unsaved", e, created, err)
 	}
 	if e, created, err := b.PutKV("M", "k", "new", KVCondition{}, Cause{}); KindOf(err) != Unsaved || created || e != (KVEntry{}) {
-		t.Errorf("put into a new namespace: %+v, %v, %v", e, created, err)
+		t.Errorf("put into a new namespace: %+v, %v, %v, want no entry, false, Unsaved", e, created, err)
 	}
 	if removed, err := b.DeleteKV("N", "k", KVCondition{}, Cause{}); KindOf(err) != Unsaved || removed {
-		t.Errorf("delete: %v, %v", removed, err)
+		t.Errorf("delete: %v, %v, want false, Unsaved", removed, err)
 	}
 	if b.Snapshot() != before || len(pendingChanges(sub)) != 0 {
-		t.Errorf("at revision %d:\n%s", b.Snapshot().Revision, b.dump())
+		t.Errorf("want no change after failed saves, got revision %d:\n%s", b.Snapshot().Revision, b.dump())
 	}
 	fail = nil
 	if _, _, err := b.PutKV("N", "j", "x", KVCondition{}, Cause{}); err != nil {
 		t.Fatal(err)
 	}
 	if want := (KV{"N": {"k": "old", "j": "x"}}); cmp.Diff(want, disk) != "" || cmp.Diff(want, b.Snapshot().AllKV()) != "" {
-		t.Errorf("on disk %v, in the registry %v", disk, b.Snapshot().AllKV())
+		t.Errorf("on disk %v, in the registry %v, want %v", disk, b.Snapshot().AllKV(), want)
 	}
 	checkInvariants(t, b.Registry)
 }
@@ -58,7 +58,7 @@ func TestKeyIsSavedBeforeItIsSeen(t *testing.T) {
 	b = newUncheckedFixture(t, Options{SaveKV: func(kv KV) error {
 		saves++
 		if _, set := b.Snapshot().KV("N", "k"); set || kv["N"]["k"] != "v" {
-			t.Errorf("while saving %v the registry has %v", kv, b.Snapshot().AllKV())
+			t.Errorf("while saving %v the registry has %v, want the new key only in the saved table", kv, b.Snapshot().AllKV())
 		}
 		// This would block for ever if saving held the writer's lock.
 		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
@@ -71,7 +71,7 @@ func TestKeyIsSavedBeforeItIsSeen(t *testing.T) {
 		}
 	}
 	if e, _ := b.Snapshot().KV("N", "k"); e.Value != "v" || e.Revision != 2 || saves != 1 {
-		t.Errorf("the key is %+v after %d saves", e, saves)
+		t.Errorf("the key is %+v after %d saves, want the value v at revision 2 after 1 save", e, saves)
 	}
 	checkInvariants(t, b.Registry)
 }
@@ -108,7 +108,7 @@ func TestKeysPutAtOnceAreAllSaved(t *testing.T) {
 			if _, _, err := b.PutKV("lock", "k", fmt.Sprint(w), KVCondition{Absent: true}, Cause{}); err == nil {
 				won.Add(1)
 			} else if KindOf(err) != Conflict {
-				t.Error(err)
+				t.Errorf("conditional PutKV = %v, want nil or Conflict", err)
 			}
 		})
 	}
@@ -118,7 +118,7 @@ func TestKeysPutAtOnceAreAllSaved(t *testing.T) {
 		n += len(m)
 	}
 	if n != 8*20+1 || won.Load() != 1 || cmp.Diff(disk, b.Snapshot().AllKV()) != "" {
-		t.Errorf("%d keys on disk, %d won", n, won.Load())
+		t.Errorf("%d keys on disk, %d conditional writes succeeded, want the registry's 161 keys and 1", n, won.Load())
 	}
 	checkInvariants(t, b.Registry)
 }
@@ -132,36 +132,36 @@ func TestKeyConditions(t *testing.T) {
 		return e, err
 	}
 	if _, err := put("a", KVCondition{Revision: at(1)}); KindOf(err) != Conflict {
-		t.Errorf("changed though it is not there: %v", err)
+		t.Errorf("put of a missing key with a revision = %v, want Conflict", err)
 	}
 	e, err := put("a", KVCondition{Absent: true})
 	if err != nil || e.Revision != 1 {
-		t.Fatalf("%+v, %v", e, err)
+		t.Fatalf("put of a new key = %+v, %v, want revision 1", e, err)
 	}
 	if old, err := put("b", KVCondition{Absent: true}); KindOf(err) != Conflict || old != e {
-		t.Errorf("put though it is there: %+v, %v", old, err)
+		t.Errorf("put of an existing key with Absent = %+v, %v, want %+v, Conflict", old, err, e)
 	}
 	b.makeKVChanges(1) // another key of the namespace
 	if e, err = put("b", KVCondition{Revision: at(e.Revision)}); err != nil || e.Value != "b" {
-		t.Errorf("%+v, %v", e, err)
+		t.Errorf("put with the current revision = %+v, %v, want the value b", e, err)
 	}
 	if _, err := put("b", KVCondition{Revision: at(1)}); KindOf(err) != Conflict {
-		t.Errorf("an outdated condition holds for an equal value: %v", err)
+		t.Errorf("put of an equal value with an outdated revision = %v, want Conflict", err)
 	}
 	if same, err := put("b", KVCondition{}); err != nil || same != e {
-		t.Errorf("an equal value gives %+v, %v", same, err)
+		t.Errorf("an equal value gives %+v, %v, want %+v", same, err, e)
 	}
 	if _, err := b.DeleteKV("N", "k", KVCondition{Revision: at(1)}, Cause{}); KindOf(err) != Conflict {
-		t.Errorf("deleted in another state: %v", err)
+		t.Errorf("delete with an outdated revision = %v, want Conflict", err)
 	}
 	if removed, err := b.DeleteKV("N", "k", KVCondition{Revision: at(e.Revision)}, Cause{}); err != nil || !removed {
-		t.Errorf("removed: %v, %v", removed, err)
+		t.Errorf("removed: %v, %v, want true, nil", removed, err)
 	}
 	for _, x := range [][2]string{{"", "k"}, {"N", ""}} {
 		_, _, err := b.PutKV(x[0], x[1], "v", KVCondition{}, Cause{})
 		var refusal *Error
 		if !errors.As(err, &refusal) || refusal.Kind != Invalid || refusal.Field == "" {
-			t.Errorf("%q: %v", x, err)
+			t.Errorf("%q: %v, want Invalid with a field", x, err)
 		}
 	}
 }
@@ -180,16 +180,16 @@ func TestKeyTableIsACopy(t *testing.T) {
 	}
 	m["k"] = KVEntry{Value: "spoilt"}
 	if d := cmp.Diff(KV{"N": {"k": "v"}, "empty": {}}, s.AllKV()); d != "" {
-		t.Error(d)
+		t.Errorf("AllKV (-want +got):\n%s", d)
 	}
 	if _, err := s.KVNamespace("M"); KindOf(err) != NotFound {
-		t.Errorf("an unknown namespace: %v", err)
+		t.Errorf("an unknown namespace: %v, want NotFound", err)
 	}
 	if m, err := s.KVNamespace("empty"); err != nil || len(m) != 0 {
-		t.Errorf("an empty namespace: %v, %v", m, err)
+		t.Errorf("an empty namespace: %v, %v, want no keys and no error", m, err)
 	}
 	if got := fmt.Sprint(s.KVNamespaces()); got != "[N empty]" {
-		t.Errorf("namespaces %s", got)
+		t.Errorf("namespaces %s, want [N empty]", got)
 	}
 	// A table read before a change does not have the change.
 	b.makeKVChanges(1)
@@ -213,6 +213,6 @@ func TestKeyWithAnEmptyValueExists(t *testing.T) {
 func TestBrokersGetNoOtherNamespaceAsOrderConfiguration(t *testing.T) {
 	b := newUncheckedFixture(t, Options{KV: KV{"N": {"T": "value"}}})
 	if order := b.mustRegister(master, "m").Order; order != nil {
-		t.Errorf("it is %v", order.Topics)
+		t.Errorf("the order configuration is %v, want nil", order.Topics)
 	}
 }

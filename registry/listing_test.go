@@ -75,7 +75,7 @@ func TestPartsOfAListTakeNothingAway(t *testing.T) {
 				b.mustRegister(x, "")
 				s := b.Snapshot()
 				if n := s.BrokerTopicCount("a"); n < before {
-					t.Fatalf("step %d removed %d topics", step, before-n)
+					t.Fatalf("step %d removed %d topics, want 0", step, before-n)
 				}
 				for topic := range s.Topics() {
 					if s.Unlisted(topic, "a", b.clock.now()) {
@@ -114,7 +114,7 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 			began := b.clock.now()
 			for b.Snapshot().Topic("Gone") != nil {
 				if b.clock.now().Sub(began) > 2*fullRound+time.Minute {
-					t.Fatal("it is still there")
+					t.Fatal("the deleted topic is still there, want it removed within two rounds")
 				}
 				reg := Registration{}
 				brokerAfterDeletion.change(&reg)
@@ -124,7 +124,7 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 				b.clock.advance(30 * time.Second)
 			}
 			if took := b.clock.now().Sub(began); took < fullRound {
-				t.Errorf("it left after %v", took)
+				t.Errorf("the topic was removed after %v, want at least %v", took, fullRound)
 			}
 			b.mustRegister(brokerAfterDeletion, "")
 			reg := Registration{}
@@ -147,13 +147,13 @@ func TestWholeListIsAskedForAfterAPart(t *testing.T) {
 	}
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
 	for _, step := range []struct {
-		topics string
-		owes   bool
+		topics    string
+		isPartial bool
 	}{{"T U", false}, {"N", true}, {"T U N", false}, {"T", true}, {"N U", true}, {"T U N", false}} {
 		x.topics = step.topics
 		b.mustRegister(x, "")
-		if changed(x.version) != step.owes {
-			t.Errorf("after %s, the whole list is asked for: %v", x.topics, !step.owes)
+		if changed(x.version) != step.isPartial {
+			t.Errorf("after %s, the whole list is asked for: %v, want %v", x.topics, !step.isPartial, step.isPartial)
 		}
 		if x.version++; !changed(x.version) {
 			t.Error("another version is called unchanged")
@@ -172,12 +172,13 @@ func TestNewVersionAloneIsNoChange(t *testing.T) {
 		x.version++
 		x.topics = part
 		if res := b.mustRegister(x, ""); res.Changed {
-			t.Errorf("%s: %+v", part, res)
+			t.Errorf("%s: %+v, want no change", part, res)
 		}
 	}
 	s := b.Snapshot()
 	if s.Revision != before.Revision || s.Wiped("a") == nil || s.Member("a", 0).Version.Counter != x.version {
-		t.Errorf("revision %d after %d, version %+v", s.Revision, before.Revision, s.Member("a", 0).Version)
+		t.Errorf("revision %d after %d, version %+v, want the same revision, a wipe and the counter %d",
+			s.Revision, before.Revision, s.Member("a", 0).Version, x.version)
 	}
 	x.topics = "T:4/4/6 U"
 	b.mustRegister(x, "")
@@ -200,7 +201,7 @@ func TestPauseIsNoRound(t *testing.T) {
 	before := b.Snapshot().BrokerTopicCount("a")
 	b.mustRegister(x, "")
 	if n := b.Snapshot().BrokerTopicCount("a"); n < before {
-		t.Errorf("%d topics left", before-n)
+		t.Errorf("%d topics were removed, want 0", before-n)
 	}
 }
 
@@ -224,7 +225,7 @@ func TestWhoIsAskedToRegisterForATopicThatItDoesNotList(t *testing.T) {
 			b.mustRegister(x, x.addr)
 			_, _, asked := b.Probe(x.cluster, x.addr, x.name, &DataVersion{Counter: x.version}, nil)
 			if asked != (deletes && x.id == 0) {
-				t.Errorf("id %d, topics are deleted: %v; it is asked: %v", x.id, deletes, asked)
+				t.Errorf("id %d, topics are deleted: %v; asked to register = %v, want %v", x.id, deletes, asked, !asked)
 			}
 		}
 	}

@@ -37,7 +37,7 @@ func TestWhichBrokersAreReadOnly(t *testing.T) {
 	b.mustRegister(broker{cluster: "c", name: "no topics", addr: "@4"}, "")
 	for _, name := range []string{"read-only", "writable", "no master", "no topics", "unknown"} {
 		if got := b.Snapshot().IsReadOnly(name); got != (name == "read-only") {
-			t.Errorf("%s: %v", name, got)
+			t.Errorf("IsReadOnly(%q) = %v, want %v", name, got, !got)
 		}
 	}
 }
@@ -64,7 +64,7 @@ func TestOrderConfigurationIgnoresANegativeCount(t *testing.T) {
 
 func TestConsumersWaitForASuspendedMaster(t *testing.T) {
 	if (&Group{Members: []Member{{Addr: "@A", Suspended: true}, {ID: 1, Addr: "@B"}}}).ServesConsumers() {
-		t.Error("the slave serves them")
+		t.Error("ServesConsumers = true, want false")
 	}
 }
 
@@ -72,7 +72,7 @@ func TestGroupsDifferInZoneAndService(t *testing.T) {
 	g := &Group{Members: []Member{{}}}
 	for _, other := range []*Group{{HasZone: true, Members: g.Members}, {Members: []Member{{Service: true}}}} {
 		if g.equal(other) {
-			t.Errorf("%+v makes no difference", other)
+			t.Errorf("%+v equals %+v, want a difference", other, g)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestToolsGetNoServices(t *testing.T) {
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	b.mustRegister(broker{cluster: "c", name: "b", addr: "@B", change: asService}, "")
 	if got := b.Snapshot().GroupsForTools(); len(got) != 1 || got[0] != b.Snapshot().Group("a") {
-		t.Errorf("the groups are %+v", got)
+		t.Errorf("the groups are %+v, want only a", got)
 	}
 }
 
@@ -106,7 +106,7 @@ func TestResultSaysWhetherTopicsCount(t *testing.T) {
 		repeated, isRepeat := b.Reaffirm("c", x.addr, print, b.conn(x.addr))
 		for _, res := range []Registered{compared, repeated} {
 			if !isRepeat || res.TopicsIgnored != x.ignored || res.SameTopics != x.same {
-				t.Errorf("%s: %+v", x.addr, res)
+				t.Errorf("%s: %+v, want a repeat with TopicsIgnored %v and SameTopics %d", x.addr, res, x.ignored, x.same)
 			}
 		}
 	}

@@ -13,7 +13,7 @@ func TestDerivedCachesUpToItsBound(t *testing.T) {
 	for key := range 2 * maxDerived {
 		got := Derived(&m, key, func() string { return "rebuilt" })
 		if (got == "cached") != (key < maxDerived) {
-			t.Errorf("key %d is %s", key, got)
+			t.Errorf("key %d is %s, want exactly the first %d keys cached", key, got, maxDerived)
 		}
 	}
 }
@@ -23,7 +23,7 @@ func TestDerivedSeparatesKeyTypes(t *testing.T) {
 	var m Memo
 	Derived(&m, 0, func() int { return 7 })
 	if got := Derived(&m, otherKey(0), func() string { return "other" }); got != "other" {
-		t.Errorf("got %q", got)
+		t.Errorf("Derived = %q, want other", got)
 	}
 }
 
@@ -35,7 +35,7 @@ func TestDerivedConcurrently(t *testing.T) {
 			for i := range 1000 {
 				key := i % (2 * maxDerived)
 				if got := Derived(&m, key, func() int { return -key }); got != -key {
-					t.Errorf("key %d has %d", key, got)
+					t.Errorf("key %d has %d, want %d", key, got, -key)
 				}
 			}
 		})
@@ -55,12 +55,12 @@ func TestEncodedFormIsBuiltOnce(t *testing.T) {
 	for _, text := range []string{"first", "second"} {
 		got := m.Encoded(0, func() []byte {
 			if text != "first" {
-				t.Error("it is built again")
+				t.Error("build was called again, want the cached bytes")
 			}
 			return []byte(text)
 		})
 		if string(got) != "first" {
-			t.Errorf("got %s", got)
+			t.Errorf("Encoded = %s, want first", got)
 		}
 	}
 }

@@ -38,7 +38,8 @@ func TestBrokersShareWhatTheyListAlike(t *testing.T) {
 		layouts[topic.layout] = true
 	}
 	if len(listed) != topics || len(layouts) != 1 {
-		t.Errorf("%d values for %d topics of %d brokers, %d layouts", len(listed), topics, brokers, len(layouts))
+		t.Errorf("%d values for %d topics of %d brokers, %d layouts, want one value per topic and one layout",
+			len(listed), topics, brokers, len(layouts))
 	}
 	// Topics with the same layout share one route and its encoded form.
 	rt := s.RouteOf(s.Topic("T0"))
@@ -67,7 +68,7 @@ func TestRepeatKeepsItsList(t *testing.T) {
 		}
 	}
 	if same != 99 {
-		t.Errorf("%d of 100 values are shared with the list before", same)
+		t.Errorf("%d of 100 values are shared with the list before, want 99", same)
 	}
 }
 
@@ -84,7 +85,7 @@ func TestLayoutsGoWithTheirTopics(t *testing.T) {
 		}
 	}
 	if n := len(b.layouts.bySum); n > 2*minLayoutSweep+2 {
-		t.Errorf("of %d layouts %d are remembered", 2*kinds, n)
+		t.Errorf("of %d layouts %d are remembered, want at most %d", 2*kinds, n, 2*minLayoutSweep+2)
 	}
 }
 
@@ -112,7 +113,7 @@ func TestNothingOldIsKeptAlive(t *testing.T) {
 		t.Error("the old view is kept alive, with the answers in it")
 	}
 	if live.Value() != nil || topic.Value() != nil {
-		t.Error("what left is kept alive")
+		t.Error("the removed member or its topic is kept alive")
 	}
 	if b.Snapshot().Topic("T1").layout.route.Load() == nil {
 		t.Error("the route that stays is not remembered, so this test proves nothing")
@@ -131,7 +132,7 @@ func TestMembersKeepNoOldGroup(t *testing.T) {
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@b", id: 1, topics: "T U"}, "")
 	runtime.GC()
 	if s := b.Snapshot(); old.Value() != nil || s.planInputsUnchanged(s.Live("c", "@a")) || !s.planInputsUnchanged(s.Live("c", "@b")) {
-		t.Errorf("the old group is kept: %v", old.Value() != nil)
+		t.Errorf("the old group is kept: %v, want it freed, and a full comparison only for @a", old.Value() != nil)
 	}
 }
 
@@ -142,7 +143,7 @@ func TestRefusalsKeepNoTopics(t *testing.T) {
 	var topics weak.Pointer[Listed]
 	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: func(r *Registration) { topics = weak.Make(&r.Topics[0]) }}, "")
 	if changes, _ := b.History(); err == nil || changes[len(changes)-1].Members[0].Op != OpRejected {
-		t.Fatalf("not refused and reported: %v", err)
+		t.Fatalf("Register = %v, want a refusal that is in the history", err)
 	}
 	runtime.GC()
 	if topics.Value() != nil {
@@ -171,7 +172,7 @@ func TestHistoryOfNotices(t *testing.T) {
 		}
 	}
 	if told == 0 || 16*told > maxHistoryBytes {
-		t.Errorf("the history has %d addresses to which notices were sent", told)
+		t.Errorf("the history has %d addresses to which notices were sent, want 1 to %d", told, maxHistoryBytes/16)
 	}
 }
 
@@ -197,7 +198,7 @@ func TestBigRegistryFitsItsBudget(t *testing.T) {
 	used := heap() - before
 	// 300 brokers with 10,000 topics each in 1 GB allow 350 bytes for each topic on a broker.
 	if perPart := used / (brokers * topics); perPart > 120 {
-		t.Errorf("%d bytes for each of %d parts, %d in all", perPart, brokers*topics, used)
+		t.Errorf("%d bytes for each of %d parts, %d in all, want at most 120 each", perPart, brokers*topics, used)
 	}
 	runtime.KeepAlive(b)
 }
@@ -215,11 +216,11 @@ func TestListOfAllTopicsHasEachOnce(t *testing.T) {
 	s := b.Snapshot()
 	all, err := s.AllTopics()
 	if err != nil || len(all) != 1200+9 {
-		t.Errorf("%d topics, %v", len(all), err)
+		t.Errorf("%d topics, %v, want 1209", len(all), err)
 	}
 	for i := 1; i < len(all); i++ {
 		if all[i-1] >= all[i] {
-			t.Fatalf("%s comes after %s", all[i], all[i-1])
+			t.Fatalf("%s comes after %s, want sorted names without duplicates", all[i], all[i-1])
 		}
 	}
 	count := func(list []string, err error) string { return fmt.Sprint(len(list), " ", err) }
@@ -238,28 +239,28 @@ func TestListOfAllTopicsHasEachOnce(t *testing.T) {
 		"unit":    func() ([]string, error) { return s.UnitTopics(func(int32) bool { return true }) },
 	} {
 		if list, err := f(); KindOf(err) != Disabled || list != nil {
-			t.Errorf("%s, switched off: %d topics, %v", what, len(list), err)
+			t.Errorf("%s, switched off: %d topics, %v, want Disabled", what, len(list), err)
 		}
 	}
 	if s.TopicCount() != len(s.TopicNames()) || s.BrokerTopicCount("b0") != 1003 || s.BrokerTopicCount("nobody") != 0 {
-		t.Errorf("%d topics, %d of b0", s.TopicCount(), s.BrokerTopicCount("b0"))
+		t.Errorf("%d topics, %d of b0, want %d and 1003", s.TopicCount(), s.BrokerTopicCount("b0"), len(s.TopicNames()))
 	}
 	n := 0
 	for topic, c := range s.BrokerTopics("b1") {
 		if q, ok := topic.Queue("b1"); !ok || q.QueueSpec != c.QueueSpec {
-			t.Errorf("%s of b1 is %v, registered %v", topic.Name, q, c)
+			t.Errorf("%s of b1 is %v, want the registered %v", topic.Name, q, c)
 		}
 		n++
 	}
 	if n != 1003 {
-		t.Errorf("%d topics of b1", n)
+		t.Errorf("%d topics of b1, want 1003", n)
 	}
 }
 
 func TestLayoutsWithEqualSumsStayApart(t *testing.T) {
 	layouts := &New(Options{}).layouts
 	if a, b := layouts.intern([]QueueData{{Broker: "a"}}, 1), layouts.intern([]QueueData{{Broker: "b"}}, 1); a == b {
-		t.Error("they are the same")
+		t.Error("different queues with equal sums share a layout, want two layouts")
 	}
 }
 
@@ -277,7 +278,7 @@ func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
 	}
 	small := new(Change)
 	if n := testing.AllocsPerRun(100, func() { h.add(small) }); n != 0 {
-		t.Errorf("adding a change makes %v allocations", n)
+		t.Errorf("adding a change makes %v allocations, want 0", n)
 	}
 }
 

@@ -47,7 +47,7 @@ func TestKeptDataVersionMovesOnlyWithTheTopics(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := r.Snapshot().Member("bridge", 0); got.Addr != "h:2" || got.Version.Counter != 4 {
-		t.Errorf("after a move to another address: %+v", got.MemberInfo)
+		t.Errorf("after a move to another address: %+v, want h:2 with the counter 4", got.MemberInfo)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestRemoveNeedsTheClaim(t *testing.T) {
 	_, err = r.Remove("bridge", 7, Claim{Owner: "me"}, Cause{})
 	mustCode(t, err, "member-not-found")
 	if n := r.Snapshot().Revision; n != 2 {
-		t.Fatalf("refusals have moved the revision to %d", n)
+		t.Fatalf("refusals have moved the revision to %d, want 2", n)
 	}
 	for name, by := range map[string]Claim{"bridge": {Owner: "me"}, "real": {Owner: "you", Any: true, Force: true}} {
 		if _, err := r.Remove(name, 0, by, Cause{}); err != nil {
@@ -87,7 +87,7 @@ func TestRemoveNeedsTheClaim(t *testing.T) {
 		}
 	}
 	if s := r.Snapshot(); s.TopicCount() != 0 || len(s.Groups()) != 0 {
-		t.Error("something is left")
+		t.Error("the member or its topics remain, want them removed")
 	}
 }
 
@@ -104,6 +104,6 @@ func TestOnlyAValidClaimRenews(t *testing.T) {
 		t.Errorf("a refusal has renewed the lease at %v", seen)
 	}
 	if _, err := b.Renew("bridge", 0, Claim{Owner: "me", Addr: "h:1"}); err != nil || !res.Live.LastSeen().After(clockStart) {
-		t.Errorf("last seen at %v: %v", res.Live.LastSeen(), err)
+		t.Errorf("last seen at %v: %v, want a renewed lease", res.Live.LastSeen(), err)
 	}
 }

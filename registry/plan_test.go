@@ -2,6 +2,7 @@ package registry
 
 import (
 	"errors"
+	"slices"
 	"testing"
 )
 
@@ -224,7 +225,8 @@ func TestRepeatedNameAfterSameBeginning(t *testing.T) {
 	one, two := TopicConfig{QueueSpec: QueueSpec{ReadQueues: 1}}, TopicConfig{QueueSpec: QueueSpec{ReadQueues: 2}}
 	register(1, Listed{Name: "A", Config: one}, Listed{Name: "B", Config: one}, Listed{Name: "C", Config: one})
 	res := register(2, Listed{Name: "A", Config: one}, Listed{Name: "B", Config: one}, Listed{Name: "A", Config: two})
-	if res.Live.latestCount != 2 || len(res.Live.topics) != 3 {
-		t.Errorf("%+v, listed %+v", res, res.Live.recentTopics)
+	listed := slices.Sorted(res.Live.ListedTopics())
+	if res.ChangedTopics != 1 || res.SameTopics != 1 || !slices.Equal(listed, []string{"A", "B", "C"}) {
+		t.Errorf("Register = %+v, listing %v, want one changed and one unchanged topic, listing [A B C]", res, listed)
 	}
 }

@@ -40,7 +40,7 @@ func (p *modelFixture) sweepSome(t *rapid.T) {
 		if why := c.evictions(); len(why) > 0 {
 			gone = append(gone, c.name)
 			if len(why) > 1 {
-				t.Fatalf("connection %s was closed %d times", c.name, len(why))
+				t.Fatalf("connection %s was closed %d times, want at most once", c.name, len(why))
 			}
 		}
 	}

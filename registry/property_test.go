@@ -124,7 +124,7 @@ func (p *modelFixture) stillSame(t *rapid.T, x pendingPlan) bool {
 	old, now := x.plan, s.plan(&x.reg, x.at)
 	if old.group != old.before.group || now.group != now.before.group {
 		if !old.group.equal(now.group) {
-			t.Fatalf("a plan holds, but the group would be %+v, not %+v", now.group, old.group)
+			t.Fatalf("a plan holds, but the group would be %+v, want %+v", now.group, old.group)
 		}
 		now.group = old.group
 	}
@@ -297,10 +297,11 @@ func (p *modelFixture) do(t *rapid.T, reg modelReg) {
 	}
 	now := p.Snapshot()
 	if res.Changed != (now.Revision != s.Revision) || err == nil && res.Revision != now.Revision {
-		t.Fatalf("changed: %v, revision %d after %d, answered as %d", res.Changed, now.Revision, s.Revision, res.Revision)
+		t.Fatalf("Changed = %v, revision %d after %d, Registered.Revision = %d, want them to agree",
+			res.Changed, now.Revision, s.Revision, res.Revision)
 	}
 	if err != nil && now != s {
-		t.Fatalf("refused with %v, but not without a trace", err)
+		t.Fatalf("refused with %v and replaced the snapshot, want no change", err)
 	}
 	told := false // a clash is told with what it changes about members
 	for _, c := range p.stepChanges {

@@ -36,7 +36,7 @@ func TestRepeatIsRecognised(t *testing.T) {
 		}},
 		{"a registration is refused", true, true, func(b *fixture) {
 			if _, err := b.tryRegister(broker{cluster: "c1", name: "a", addr: "@x", id: 7, topics: "T"}, ""); err == nil {
-				t.Fatal("it is not refused")
+				t.Fatal("the registration was accepted, want a refusal")
 			}
 		}},
 		{"they are swept in time", true, true, func(b *fixture) { b.advanceAndSweep(DefaultTimeout) }},
@@ -162,16 +162,16 @@ func (b *fixture) recognise(what string, x broker, conn string, want bool) {
 	b.clock.advance(time.Second)
 	got, ok := b.Reaffirm(x.cluster, x.addr, reg.Print, b.conn(conn))
 	if ok != want {
-		b.Errorf("the %s is recognised: %v", what, ok)
+		b.Errorf("the %s is recognised: %v, want %v", what, ok, want)
 	}
 	if b.Snapshot() != before {
-		b.Errorf("the %s moved something", what)
+		b.Errorf("the repeat of the %s replaced the snapshot, want no change", what)
 	}
 	if !ok {
 		return
 	}
 	if seen := b.Snapshot().Live(x.cluster, x.addr).LastSeen(); !seen.Equal(b.clock.now()) {
-		b.Errorf("the %s was last seen at %v", what, seen)
+		b.Errorf("the %s was last seen at %v, want %v", what, seen, b.clock.now())
 	}
 	full := b.mustRegister(x, conn)
 	if full.Changed {
@@ -206,7 +206,7 @@ func TestOnlyTheSameRepeatIsRecognised(t *testing.T) {
 		{"nobody", "c1", "@x", print, false},
 	} {
 		if _, ok := b.Reaffirm(x.cluster, x.addr, x.print, b.conn("m")); ok != x.want {
-			t.Errorf("%s: recognised: %v", x.what, ok)
+			t.Errorf("%s: recognised: %v, want %v", x.what, ok, x.want)
 		}
 	}
 	// The bytes of the last registration count, not those of the one before.
@@ -231,11 +231,11 @@ func TestRecognisedRepeatMovesToItsConnection(t *testing.T) {
 	}
 	for _, conn := range []string{"m", "m3"} {
 		if n := b.Release(b.conn(conn), Cause{}); n != 0 {
-			t.Errorf("%d left with %s", n, conn)
+			t.Errorf("%d members were removed with %s, want 0", n, conn)
 		}
 	}
 	if n := b.Release(b.conn("m2"), Cause{}); n != 1 {
-		t.Errorf("%d left with the connection it was last heard of over", n)
+		t.Errorf("%d members were removed with the latest connection, want 1", n)
 	}
 	if _, ok := b.Reaffirm("c1", "@m", Fingerprint{Hi: 1, Lo: 2, Len: 3}, b.conn("m2")); ok {
 		t.Error("a broker that has left is recognised")
@@ -256,7 +256,7 @@ func TestRecognisedRepeatHearsOfOthers(t *testing.T) {
 		return res
 	}
 	if res := ask(); res.MasterAddr != "@m" || res.MasterHAAddr != "@ha" || res.Order != nil {
-		t.Errorf("the slave hears %+v", res)
+		t.Errorf("the slave gets %+v, want the master @m, @ha and no order configuration", res)
 	}
 	if _, _, err := b.PutKV(OrderNamespace, "T", "a:4", KVCondition{}, Cause{}); err != nil {
 		t.Fatal(err)
@@ -265,7 +265,7 @@ func TestRecognisedRepeatHearsOfOthers(t *testing.T) {
 	moved.change = func(r *Registration) { r.HAAddr = "@ha2" }
 	b.mustRegister(moved, "m")
 	if res := ask(); res.MasterHAAddr != "@ha2" || res.Order.Topics["T"] != "a:4" {
-		t.Errorf("the slave hears %+v", res)
+		t.Errorf("the slave gets %+v, want @ha2 and the order configuration a:4", res)
 	}
 }
 
@@ -293,7 +293,7 @@ func TestHotPathsDoNotAllocate(t *testing.T) {
 	} {
 		ok := true
 		if n := testing.AllocsPerRun(100, func() { ok = ok && x.do() }); n != 0 || !ok {
-			t.Errorf("%s makes %v allocations, does what it should: %v", x.what, n, ok)
+			t.Errorf("%s makes %v allocations and succeeds: %v, want 0 and true", x.what, n, ok)
 		}
 	}
 }

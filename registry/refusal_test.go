@@ -23,14 +23,14 @@ func TestBadInputNamesItsField(t *testing.T) {
 	unregister := func(cluster, name, addr string) error {
 		removed, err := b.Unregister(cluster, name, addr, 0, Cause{})
 		if removed {
-			t.Error("something was removed")
+			t.Error("a member was removed, want no change")
 		}
 		return err
 	}
 	declare := func(topic, broker string) error {
 		created, err := b.DeclareTopic(topic, []QueueData{{"a", QueueSpec{}}, {broker, QueueSpec{}}}, Cause{})
 		if created {
-			t.Error("something was declared")
+			t.Error("a topic was declared, want no change")
 		}
 		return err
 	}
@@ -50,7 +50,7 @@ func TestBadInputNamesItsField(t *testing.T) {
 	} {
 		var e *Error
 		if !errors.As(x.err, &e) || e.Kind != x.kind || e.Field != x.field || e.Message == "" {
-			t.Errorf("%v: kind %v, not %v of field %s", x.err, KindOf(x.err), x.kind, x.field)
+			t.Errorf("%v: kind %v, want %v of field %s", x.err, KindOf(x.err), x.kind, x.field)
 		}
 	}
 	if b.Snapshot() != before {
@@ -68,7 +68,7 @@ func TestMembersOfAName(t *testing.T) {
 		b.mustRegister(at(id), "k")
 	}
 	if _, err := b.tryRegister(at(maxMembers), "k"); KindOf(err) != Invalid {
-		t.Errorf("one more: %v", err)
+		t.Errorf("a member above the limit: %v, want Invalid", err)
 	}
 	moved := at(5)
 	moved.addr = "@elsewhere"
@@ -86,7 +86,7 @@ func TestLongTextsAreRefused(t *testing.T) {
 			reflect.ValueOf(&r.MemberInfo).Elem().FieldByIndex(f.Index).SetString(strings.Repeat("x", maxNameBytes+1))
 		}}, "")
 		if KindOf(err) != Invalid {
-			t.Errorf("%s may have any length: limit it in MemberInfo.check", f.Name)
+			t.Errorf("%s may have any length: limit it in MemberInfo.validate", f.Name)
 		}
 	}
 }
@@ -103,14 +103,14 @@ func TestKindsHaveNames(t *testing.T) {
 	e := &Error{Kind: Unsaved, Message: "not saved", Err: fs.ErrPermission}
 	wrapped := fmt.Errorf("put: %w", e)
 	if KindOf(wrapped) != Unsaved || !errors.Is(wrapped, fs.ErrPermission) || e.Error() != "not saved: permission denied" {
-		t.Errorf("%v is of kind %v", wrapped, KindOf(wrapped))
+		t.Errorf("%v is of kind %v, want Unsaved with its cause", wrapped, KindOf(wrapped))
 	}
 	if KindOf(fs.ErrPermission) != Internal || KindOf(nil) != Internal {
-		t.Error("what is no refusal has a kind")
+		t.Error("KindOf gives a foreign error a specific kind, want Internal")
 	}
 	for op := OpCreated; op <= OpReachable; op++ {
 		if name := Kind(op.String()); name == "" || seen[name] {
-			t.Errorf("op %d is %q", op, op)
+			t.Errorf("op %d is %q, want a unique name", op, op)
 		}
 		seen[Kind(op.String())] = true
 	}
@@ -120,10 +120,10 @@ func TestKindsHaveNames(t *testing.T) {
 func TestAttributes(t *testing.T) {
 	text := FormatAttributes(map[string]string{"+message.type": "FIFO", "b": "x=y", "a": ""})
 	if again := FormatAttributes(map[string]string{"a": "", "b": "x=y", "+message.type": "FIFO"}); text != again {
-		t.Errorf("%q and %q of the same attributes", text, again)
+		t.Errorf("%q and %q of the same attributes, want equal texts", text, again)
 	}
 	if text != "+message.type=FIFO\na=\nb=x=y" || FormatAttributes(nil) != "" {
-		t.Errorf("attributes are written %q", text)
+		t.Errorf("attributes are written %q, want sorted lines of key=value", text)
 	}
 }
 
@@ -140,7 +140,7 @@ func TestConflictsAreCounted(t *testing.T) {
 	b.mustRegister(at("@c", "d", "b", 5), "")
 	for range 4 {
 		if _, err := b.tryRegister(at("@d", "d", "b", 1), ""); err == nil {
-			t.Fatal("an old state is taken")
+			t.Fatal("a stale state version was accepted, want a refusal")
 		}
 		b.clock.advance(30 * time.Second)
 	}
@@ -163,7 +163,7 @@ func TestRefusalsThatAlternateAreReportedOnceEach(t *testing.T) {
 		mustCode(t, err, codeSingleTopic)
 	}
 	if changes, _ := b.History(); len(changes) != 2 {
-		t.Errorf("%d are reported", len(changes))
+		t.Errorf("%d refusals are reported, want 2", len(changes))
 	}
 }
 
@@ -175,6 +175,6 @@ func TestRememberedRefusalsAreBounded(t *testing.T) {
 	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T"}, "")
 	mustCode(t, err, codeSingleTopic)
 	if n := len(b.refusals); n > maxRefusals {
-		t.Errorf("%d are remembered", n)
+		t.Errorf("%d refusals are remembered, want at most %d", n, maxRefusals)
 	}
 }

@@ -54,7 +54,7 @@ func TestRestartOfABrokerEndsItsWipe(t *testing.T) {
 			b.registerOver(&numberedConn{request: x.request}, x.version)
 			b.want(name, b.perms("T"), x.want)
 			if isWiped := b.Snapshot().Wiped("a") != nil; isWiped != (x.want == "a:4") {
-				t.Errorf("%s, after %d restarts of the name server: wiped is %v", name, restarts, isWiped)
+				t.Errorf("%s, after %d restarts of the name server: wiped is %v, want %v", name, restarts, isWiped, !isWiped)
 			}
 		}
 	}
@@ -124,7 +124,7 @@ func TestOnlyANewConnectionWithLowerNumbersShowsARestart(t *testing.T) {
 	conn.request = 1
 	later := DataVersion{Timestamp: 1000}
 	if l.hasRestarted(nil, later) || l.hasRestarted(conn, later) || l.hasRestarted(b.conn("without numbers"), DataVersion{}) {
-		t.Error("it has restarted")
+		t.Error("a restart was detected, want none")
 	}
 	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, new(numberedConn)); !isRepeat {
 		t.Error("the registration after a restart is compared although there is no wipe to end")
@@ -210,7 +210,7 @@ func TestWipeOfAReadOnlyBroker(t *testing.T) {
 	b.WipeWritePerm("a", Cause{})
 	b.mustRegister(a, "k")
 	if b.Snapshot().Wiped("a") == nil {
-		t.Error("it is not wiped")
+		t.Error("the broker has no wipe, want one")
 	}
 	b.RestoreWritePerm("a", Cause{})
 	b.want("the end of the wipe", b.wipeEnds(), `["broker-read-only"]`)
@@ -221,7 +221,7 @@ func TestWipeOfABrokerWithoutTopicsChangesNothing(t *testing.T) {
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
 	before := b.Snapshot()
 	if topics, known := b.WipeWritePerm("a", Cause{}); topics != 0 || !known || b.Snapshot() != before {
-		t.Errorf("%d topics, known: %v, wipe: %+v", topics, known, b.Snapshot().Wiped("a"))
+		t.Errorf("%d topics, known: %v, wipe: %+v, want 0, true and no change", topics, known, b.Snapshot().Wiped("a"))
 	}
 }
 
@@ -257,7 +257,7 @@ func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
 	d := r.newDraft(Cause{})
 	d.rememberWipe("a")
 	if d.rollBack(); !r.removedWhileWiped["a"] {
-		t.Error("it is forgotten")
+		t.Error("the rollback forgot the earlier wipe, want it remembered")
 	}
 }
 
@@ -269,6 +269,6 @@ func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {
 		}
 	})
 	if n := len(r.removedWhileWiped); n > maxRemovedWhileWiped {
-		t.Errorf("%d are remembered", n)
+		t.Errorf("%d wipes are remembered, want at most %d", n, maxRemovedWhileWiped)
 	}
 }

@@ -55,13 +55,13 @@ func TestRestoredBrokerComesBack(t *testing.T) {
 	b.advanceAndSweep(time.Minute)
 	v := DataVersion{Counter: 7}
 	if _, known, changed := b.Probe("c1", "@A", "a", &v, b.conn("n1")); !known || !changed {
-		t.Errorf("known %v; it is asked to register: %v", known, changed)
+		t.Errorf("Probe: known = %v, changed = %v, want both true", known, changed)
 	}
-	if res := b.mustRegister(a, "n1"); res.Created || res.Live.latestCount != 3 {
-		t.Errorf("its registration did %+v", res)
+	if res := b.mustRegister(a, "n1"); res.Created || res.SameTopics != 3 {
+		t.Errorf("Register = %+v, want an existing member with 3 unchanged topics", res)
 	}
 	if _, _, changed := b.Probe("c1", "@A", "a", &v, b.conn("n1")); changed {
-		t.Error("it is asked to register again")
+		t.Error("Probe after the registration: changed = true, want false")
 	}
 	b.advanceAndSweep(time.Minute + sweepEvery)
 	b.want("a", b.addrs("a"), "0=@A")
@@ -80,12 +80,12 @@ func TestRestoredServiceRegistersAgain(t *testing.T) {
 	b.want("before it is back", b.addrs("r"), "0=@R")
 	for _, by := range []Claim{me, {Owner: me.Owner, Addr: "@moved"}} {
 		if _, err := b.Renew("r", 0, by); KindOf(err) != NotFound {
-			t.Errorf("its first heartbeat: %v", err)
+			t.Errorf("its first heartbeat: %v, want NotFound", err)
 		}
 	}
 	b.mustRegister(service, "")
 	if _, err := b.Renew("r", 0, me); err != nil {
-		t.Errorf("a heartbeat after its registration: %v", err)
+		t.Errorf("a heartbeat after its registration: %v, want nil", err)
 	}
 }
 
@@ -111,7 +111,7 @@ func TestRestoredRoutesDoNotWait(t *testing.T) {
 	wait := func(r *Rules) { r.NeedWaitForService, r.WaitForService = true, 45*time.Second }
 	old := newFixture(t, wait)
 	if _, err := old.restarted(wait).Snapshot().Route([]byte("T")); err != errNotReady {
-		t.Errorf("nothing was restored: %v", err)
+		t.Errorf("nothing was restored: %v, want NotReady", err)
 	}
 	old.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U"}, "")
 	if _, err := old.restarted(wait).Snapshot().Route([]byte("T")); err != nil {
@@ -138,7 +138,7 @@ func TestEveryOrderAfterARestart(t *testing.T) {
 			}
 		})
 		if orders != 720 {
-			t.Fatalf("%d orders of six deeds", orders)
+			t.Fatalf("ran %d orders of six events, want 720", orders)
 		}
 	}
 }
@@ -146,7 +146,7 @@ func TestEveryOrderAfterARestart(t *testing.T) {
 func TestRestoreRefusesUnknownTopics(t *testing.T) {
 	err := newFixture(t).Restore(&Image{Members: []ImageMember{{Topics: []uint32{1}}}}, byRestart)
 	if err == nil {
-		t.Error("a topic that the image does not hold is taken")
+		t.Error("Restore accepted a topic index that is out of range, want an error")
 	}
 }
 
@@ -162,7 +162,7 @@ func TestRestoredWipe(t *testing.T) {
 	b.mustRegister(a, "n1")
 	b.want("after the restarts", b.queue("T", "a"), old.queue("T", "a"))
 	if w := b.Snapshot().Wiped("a"); w == nil || w.Cause.Actor != "ops" {
-		t.Errorf("the wipe is %+v", w)
+		t.Errorf("the wipe is %+v, want a wipe by ops", w)
 	}
 	b.RestoreWritePerm("a", Cause{})
 	b.want("after it is undone", b.queue("T", "a"), writable)
@@ -176,7 +176,7 @@ func TestWipeWithoutTopicsIsNotRestored(t *testing.T) {
 	old.WipeWritePerm("a", Cause{})
 	old.DeleteTopic("T", "", Cause{})
 	if wipe := old.restarted().Snapshot().Wiped("a"); wipe != nil {
-		t.Errorf("the wipe is %+v", wipe)
+		t.Errorf("the wipe is %+v, want nil", wipe)
 	}
 }
 
@@ -216,7 +216,7 @@ func TestOnlyAMemberThatCanBeProbedIsSavedWithItsHost(t *testing.T) {
 		b := newFixture(t)
 		b.probedBroker("k", state)
 		if got := b.Snapshot().Image().Members[0].From; got.IsValid() != want {
-			t.Errorf("%v: the host is %v", state, got)
+			t.Errorf("%v: the host is %v, want a saved host: %v", state, got, want)
 		}
 	}
 }
@@ -255,6 +255,6 @@ func TestRestoringTheSameAgainChangesNoTopic(t *testing.T) {
 	b := old.restarted()
 	before := b.Snapshot().Topic("T")
 	if err := b.Restore(old.Snapshot().Image(), byRestart); err != nil || b.Snapshot().Topic("T") != before {
-		t.Errorf("T has changed, or it has failed: %v", err)
+		t.Errorf("Restore = %v, want nil and T unchanged", err)
 	}
 }

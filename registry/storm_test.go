@@ -136,7 +136,7 @@ func TestReadersInAStorm(t *testing.T) {
 		t.Errorf("the changes tell something else than the state (-state +told):\n%s", d)
 	}
 	if sub.Lagged() || routes.Load() == 0 {
-		t.Errorf("lagged: %v, routes read: %d", sub.Lagged(), routes.Load())
+		t.Errorf("lagged: %v, routes read: %d, want no lag and some routes", sub.Lagged(), routes.Load())
 	}
 }
 
@@ -177,7 +177,7 @@ func TestSubscribersInAStorm(t *testing.T) {
 
 func follow(t *testing.T, at uint64, c *Change) uint64 {
 	if c.Step && c.Revision != at+1 || !c.Step && c.Revision < at {
-		t.Errorf("after revision %d came %d (%v)", at, c.Revision, c.Step)
+		t.Errorf("after revision %d came %d (%v), want consecutive revisions", at, c.Revision, c.Step)
 	}
 	return c.Revision
 }
@@ -287,7 +287,7 @@ func TestPlanIsMadeAgain(t *testing.T) {
 			p := b.Snapshot().plan(&reg, b.now())
 			x.do(b)
 			if p.stillValid(b.Snapshot()) != x.holds {
-				t.Errorf("the plan holds: %v", !x.holds)
+				t.Errorf("stillValid = %v, want %v", !x.holds, x.holds)
 			}
 			// The registration must see the change when it gets the writer's lock: the test holds the
 			// lock until the comparison, which needs no lock, is done.

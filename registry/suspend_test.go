@@ -42,7 +42,7 @@ func TestRepeatedRegistrationEndsASuspension(t *testing.T) {
 	l := b.mustRegister(a, "a").Live
 	b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeSuspended}}, Cause{})
 	if changes := pendingChanges(sub); len(changes) != 1 || changes[0].Members[0].Op != OpResumed {
-		t.Errorf("the changes are %+v", changes)
+		t.Errorf("the changes are %+v, want one OpResumed", changes)
 	}
 	b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeResponding}}, Cause{})
 	if _, ok := b.Reaffirm("c", "@a", same, b.conn("a")); !ok {
@@ -69,7 +69,7 @@ func TestSuspensionIsNotRestored(t *testing.T) {
 	b.suspend("a", 0)
 	img := b.Snapshot().Image()
 	if img.Members[0].Probe != (ProbeStatus{}) {
-		t.Errorf("the image has %+v", img.Members[0].Probe)
+		t.Errorf("the image has %+v, want no probe status", img.Members[0].Probe)
 	}
 	if err := next.Restore(img, Cause{}); err != nil {
 		t.Fatal(err)

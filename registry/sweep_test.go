@@ -16,20 +16,20 @@ func TestSleepExpiresNobody(t *testing.T) {
 		b.advanceAndSweep(110 * time.Second)
 		b.clock.advance(sweepEvery + slept)
 		if s := b.Sweep(sweepEvery, Cause{}); s.Paused != slept || len(s.Expired) > 0 {
-			t.Errorf("%v: %+v", slept, s)
+			t.Errorf("after a sleep of %v, Sweep = %+v, want that pause and no expiry", slept, s)
 		}
 		l := b.Snapshot().Live("c", "@a")
 		if got := l.ExpiresAt().Sub(b.clock.now()); got != 65*time.Second {
-			t.Errorf("%v: %v are left", slept, got)
+			t.Errorf("%v: %v are left, want 65s", slept, got)
 		}
 		if !l.LastSeen().Equal(clockStart) {
-			t.Errorf("%v: the time that it was last heard of has become %v", slept, l.LastSeen())
+			t.Errorf("%v: LastSeen = %v, want %v", slept, l.LastSeen(), clockStart)
 		}
 		if gone := b.advanceAndSweep(65 * time.Second); len(gone) > 0 {
-			t.Errorf("%v: too early: %+v", slept, gone)
+			t.Errorf("%v: swept %+v, want no expiry within 65s", slept, gone)
 		}
 		if gone := b.advanceAndSweep(sweepEvery); len(gone) != 1 {
-			t.Errorf("%v: not in time", slept)
+			t.Errorf("%v: the member did not expire, want an expiry after 65s", slept)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestConnectionsThatEndedInAPause(t *testing.T) {
 			for _, step := range []func(*fixture){one, two, steps["the old connection ends"]} {
 				step(b)
 				if b.addrs("a") == "" {
-					t.Fatalf("%s, %s: the broker has gone", first, second)
+					t.Fatalf("%s, %s: the broker has gone, want it to stay", first, second)
 				}
 			}
 			// Later the end of a connection means again what it says.
@@ -66,7 +66,7 @@ func TestConnectionsThatEndedInAPause(t *testing.T) {
 			}
 			b.Release(b.conn("new"), Cause{})
 			if b.addrs("a") != "" {
-				t.Errorf("%s, %s: the broker stays", first, second)
+				t.Errorf("%s, %s: the broker stays, want it removed", first, second)
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func TestSleepOfTheMachine(t *testing.T) {
 		// The first field of a Time has the seconds of the wall clock above 30 bits of nanoseconds.
 		*(*uint64)(unsafe.Pointer(&now)) += 3600 << 30
 		if got := r.SilentSince(now).Sub(now); got != backlogTime {
-			t.Errorf("after sleep %d, silence counts after %v", i+1, got)
+			t.Errorf("after sleep %d, silence counts after %v, want %v", i+1, got, backlogTime)
 		}
 	}
 }
@@ -96,7 +96,7 @@ func TestAlwaysLateStillExpires(t *testing.T) {
 	for b.addrs("a") != "" {
 		b.clock.advance(11 * time.Second)
 		if s := b.Sweep(sweepEvery, Cause{}); s.Paused != 6*time.Second {
-			t.Fatalf("%+v", s)
+			t.Fatalf("Sweep = %+v, want a pause of 6s", s)
 		}
 		if b.clock.now().Sub(began) > 10*time.Minute {
 			t.Fatal("a dead member is kept for ever")

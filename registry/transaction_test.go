@@ -102,7 +102,7 @@ func TestPanicInTransactionChangesNothing(t *testing.T) {
 				}
 				if !panics(func() { write(b) }) {
 					if reading <= 2 {
-						t.Fatalf("the clock was read only %d times", reading-1)
+						t.Fatalf("the clock was read only %d times, want at least 2", reading-1)
 					}
 					return
 				}
@@ -142,7 +142,7 @@ func TestPreconditionDecidesEveryWrite(t *testing.T) {
 			b := newTransactionFixture(t)
 			before, sub := b.Subscribe(8)
 			if err := write(b.If(func(*Snapshot) error { return errStale })); !errors.Is(err, errStale) {
-				t.Errorf("the error is %v", err)
+				t.Errorf("the error is %v, want %v", err, errStale)
 			}
 			if !panics(func() { write(b.If(func(*Snapshot) error { panic("injected") })) }) {
 				t.Error("the panic was lost")

@@ -28,13 +28,13 @@ func TestSlowSubscriberIsClosed(t *testing.T) {
 	}
 	b.makeKVChanges(3)
 	if got := pendingChanges(slow); len(got) != 2 || got[1].Revision != 2 {
-		t.Errorf("the slow one got %d changes", len(got))
+		t.Errorf("the slow subscriber got %d changes, want the first 2", len(got))
 	}
 	if _, open := <-slow.C; open || !slow.Lagged() {
-		t.Errorf("still open: %v, lagged: %v", open, slow.Lagged())
+		t.Errorf("still open: %v, lagged: %v, want closed and lagged", open, slow.Lagged())
 	}
 	if got := pendingChanges(quick); len(got) != 5 || quick.Lagged() {
-		t.Errorf("the quick one got %d changes, lagged: %v", len(got), quick.Lagged())
+		t.Errorf("the quick subscriber got %d changes, lagged: %v, want 5 and false", len(got), quick.Lagged())
 	}
 	slow.Close()
 	quick.Close()
@@ -42,8 +42,8 @@ func TestSlowSubscriberIsClosed(t *testing.T) {
 	if _, open := <-quick.C; open || quick.Lagged() {
 		t.Error("closed by its owner, but open or lagged")
 	}
-	if len(b.subs) != 0 {
-		t.Errorf("%d subscriptions are kept", len(b.subs))
+	if n := b.Counts().Subscribers; n != 0 {
+		t.Errorf("%d subscriptions are kept, want 0", n)
 	}
 	// Changes without subscribers are fine.
 	b.makeKVChanges(1)
@@ -55,14 +55,15 @@ func TestHistoryIsBoundedInNumber(t *testing.T) {
 	b.makeKVChanges(maxHistoryChanges + 250)
 	changes, compacted := b.History()
 	if len(changes) != maxHistoryChanges || compacted != 250 || changes[0].Revision != 251 {
-		t.Errorf("%d changes are kept from %d on, %d are gone", len(changes), changes[0].Revision, compacted)
+		t.Errorf("%d changes are kept from %d on, %d are gone, want %d, 251 and 250",
+			len(changes), changes[0].Revision, compacted, maxHistoryChanges)
 	}
 	// Reports use space but do not change the revision.
 	for range 10 {
 		b.Report(Change{Server: []Op{OpStarted}})
 	}
 	if _, compacted := b.History(); compacted != 260 {
-		t.Errorf("%d are gone", compacted)
+		t.Errorf("compacted = %d, want 260", compacted)
 	}
 }
 
@@ -94,7 +95,7 @@ func TestHistoryIsBoundedInSize(t *testing.T) {
 			}
 			changes, _ := b.History()
 			if len(changes) == 0 || len(changes) > 20 {
-				t.Errorf("of 40 or more changes of a megabyte %d are kept", len(changes))
+				t.Errorf("of 40 or more changes of a megabyte %d are kept, want 1 to 20", len(changes))
 			}
 		})
 	}
@@ -103,11 +104,11 @@ func TestHistoryIsBoundedInSize(t *testing.T) {
 	b.makeKVChanges(3)
 	_, _, _ = b.PutKV("N", "k", strings.Repeat("x", maxHistoryBytes), KVCondition{}, Cause{})
 	if changes, compacted := b.History(); len(changes) != 1 || compacted != 3 {
-		t.Errorf("%d changes are kept, %d are gone", len(changes), compacted)
+		t.Errorf("%d changes are kept, %d are gone, want 1 and 3", len(changes), compacted)
 	}
 	b.makeKVChanges(1)
 	if changes, _ := b.History(); len(changes) != 1 {
-		t.Errorf("%d changes are kept", len(changes))
+		t.Errorf("%d changes are kept, want 1", len(changes))
 	}
 }
 
@@ -122,17 +123,17 @@ func TestChangeSaysWhenAndWhy(t *testing.T) {
 	}
 	c := <-sub.C
 	if c.Cause != cause || !c.Time.Equal(b.clock.now()) || !c.Step || c.Revision != 1 {
-		t.Errorf("the change is %+v", c)
+		t.Errorf("the change is %+v, want revision 1 at the current time with the cause %+v", c, cause)
 	}
 	if s := b.Snapshot(); !s.At.Equal(c.Time) {
-		t.Errorf("the snapshot is of %v", s.At)
+		t.Errorf("Snapshot.At = %v, want %v", s.At, c.Time)
 	}
 	b.Report(Change{Revision: 99, Step: true, Server: []Op{OpStarted}})
 	if c := <-sub.C; c.Revision != 1 || c.Step {
-		t.Errorf("a report has revision %d, step %v", c.Revision, c.Step)
+		t.Errorf("a report has revision %d, step %v, want 1 and false", c.Revision, c.Step)
 	}
 	sub.Close()
 	if got := FormatRevision(b.Epoch(), 12); got != b.Epoch()+".12" || len(b.Epoch()) != 8 || New(Options{}).Epoch() == b.Epoch() {
-		t.Errorf("a revision is written %q", got)
+		t.Errorf("a revision is written %q, want a random epoch of 8 characters and .12", got)
 	}
 }
