@@ -66,3 +66,48 @@ func TestRepeatOfAnEndedLeaseMustRegister(t *testing.T) {
 		t.Error("Reaffirm accepted an ended lease, want a full registration")
 	}
 }
+
+// TestEndedLeaseIsNotRenewed sends a heartbeat for a member that has just left, with a lease
+// that was looked up before.
+func TestEndedLeaseIsNotRenewed(t *testing.T) {
+	b := newFixture(t)
+	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
+	for what, end := range map[string]func(){
+		"it unregistered":       func() { b.Unregister("c", "a", "@a", 0, Cause{}) },
+		"its connection closed": func() { b.Release(b.conn("k"), Cause{}) },
+		"it expired":            func() { b.advanceAndSweep(DefaultTimeout + sweepEvery) },
+	} {
+		b.mustRegister(x, "k")
+		l := b.Snapshot().Live("c", "@a")
+		seen := b.clock.now()
+		end()
+		if b.renew(l, "a", b.conn("k2")) || b.rebind(l, b.conn("k2"), false) {
+			t.Errorf("%s: the ended lease was renewed or bound, want both to fail", what)
+		}
+		if !l.LastSeen().Equal(seen) || !l.ExpiresAt().Equal(seen.Add(DefaultTimeout)) {
+			t.Errorf("%s; it was last seen at %v, want %v", what, l.LastSeen(), seen)
+		}
+		// A later registration with the same address is another member.
+		b.mustRegister(x, "")
+		b.clock.advance(time.Second)
+		if b.renew(l, "a", nil) || b.rebind(l, b.conn("k2"), false) {
+			t.Errorf("%s: the ended lease was renewed or bound after a new registration, want both to fail", what)
+		}
+		b.Unregister("c", "a", "@a", 0, Cause{})
+	}
+}
+
+// TestClockThatStepsBackShortensNoLease sends a heartbeat with an earlier time.
+func TestClockThatStepsBackShortensNoLease(t *testing.T) {
+	b := newFixture(t)
+	b.advanceAndSweep(time.Minute)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+	seen := b.clock.now()
+	b.clock.advance(-30 * time.Second)
+	if !b.Heartbeat("c", "@a", "a", nil) || !b.Snapshot().Live("c", "@a").LastSeen().Equal(seen) {
+		t.Errorf("last seen at %v, want %v", b.Snapshot().Live("c", "@a").LastSeen(), seen)
+	}
+	if s := b.Sweep(sweepEvery, Cause{}); len(s.Expired) > 0 || s.Paused > 0 {
+		t.Errorf("Sweep = %+v, want no expiry and no pause", s)
+	}
+}

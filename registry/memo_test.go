@@ -64,3 +64,48 @@ func TestEncodedFormIsBuiltOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestMemosKeepWhatWasBuiltFirst checks that a memo keeps the first value.
+func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
+	s := b.Snapshot()
+	rt, err := s.Route([]byte("T"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for what, m := range map[string]*Memo{"groups": s.GroupsMemo(), "route": &rt.Memo} {
+		if m.Peek(1) != nil {
+			t.Errorf("%s: the slot is filled before the first build, want nil", what)
+		}
+		first := string(m.Encoded(1, func() []byte {
+			// Another goroutine is faster.
+			m.Encoded(1, func() []byte { return []byte("quick") })
+			return []byte("slow")
+		}))
+		again := string(m.Encoded(1, func() []byte { return []byte("again") }))
+		other := string(m.Encoded(2, func() []byte { return []byte("other") }))
+		if first != "quick" || again != "quick" || string(m.Peek(1)) != "quick" || other != "other" || m.Peek(0) != nil {
+			t.Errorf("%s: built %q, %q and %q, want quick, quick and other", what, first, again, other)
+		}
+	}
+	// Values are removed together with their source, and not before.
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U"}, "")
+	now := b.Snapshot()
+	if now.names != s.names || now.GroupsMemo() != s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo != &rt.Memo {
+		t.Error("a change of neither names, groups nor queues forgets them")
+	}
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 3, topics: "T U V"}, "")
+	if now := b.Snapshot(); now.names == s.names || now.GroupsMemo() != s.GroupsMemo() {
+		t.Error("a new topic does not forget the names, or forgets the groups")
+	}
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
+	if now := b.Snapshot(); now.GroupsMemo() == s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo == &rt.Memo {
+		t.Error("a new member does not forget groups and routes")
+	}
+	s = b.Snapshot()
+	b.makeKVChanges(1)
+	if now := b.Snapshot(); now.names != s.names || now.digest != s.digest {
+		t.Error("a key forgets the names or the digest of the topics")
+	}
+}

@@ -305,3 +305,32 @@ func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestUnchangedListCostsAComparison counts the allocations of a repeated registration with
+// many topics.
+func TestUnchangedListCostsAComparison(t *testing.T) {
+	b := newFixture(t)
+	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: topicRange(0, 2000)}
+	b.mustRegister(x, "")
+	reg := Registration{MemberInfo: x.info()}
+	allocs := func() float64 {
+		return testing.AllocsPerRun(10, func() {
+			reg.Topics = Topics{}
+			for i := range b.Snapshot().Live("c", "@a").topics {
+				l := b.Snapshot().Live("c", "@a").topics[i]
+				reg.Topics.Add(l.Name, l.Config)
+			}
+			if res, err := b.Register(reg, nil, Cause{}); err != nil || res.Changed {
+				t.Errorf("Register = %+v, %v, want no change", res, err)
+			}
+		})
+	}
+	if n := allocs(); n > 40 {
+		t.Errorf("an unchanged list of 2,000 topics makes %v allocations, want at most 40", n)
+	}
+	b.WipeWritePerm("a", Cause{})
+	b.mustRegister(x, "")
+	if n := allocs(); n > 40 {
+		t.Errorf("an unchanged list of 2,000 wiped topics makes %v allocations, want at most 40", n)
+	}
+}

@@ -5,7 +5,7 @@ import "testing"
 // When a tool sends requests for a broker over its own connection and closes it, the broker
 // must stay. When a broker sent only heartbeats over its new connection, closing the old one
 // must not remove it.
-func TestHeardOfOverAnotherConnection(t *testing.T) {
+func TestHeartbeatOverAnotherConnection(t *testing.T) {
 	ask := map[string]func(b *fixture, conn string){
 		"a heartbeat": func(b *fixture, conn string) { b.Heartbeat("c1", "@A", "a", b.conn(conn)) },
 		"a question":  func(b *fixture, conn string) { b.Probe("c1", "@A", "a", nil, b.conn(conn)) },
