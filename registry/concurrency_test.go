@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 // All tests here run a fixed number of steps, independent of time, and are also meant for the
@@ -22,7 +24,7 @@ func storm(b *fixture, writers, n int) <-chan struct{} {
 	for w := range writers {
 		conns := [3]Holder{&conn{name: "x"}, &conn{name: "y"}, &conn{name: "z"}}
 		wg.Go(func() {
-			r := rand.New(rand.NewPCG(uint64(w), 7))
+			r := rand.New(rand.NewPCG(testenv.Seed(uint64(w)), 7))
 			for range n {
 				stormStep(b, r, conns[r.IntN(3)])
 			}
