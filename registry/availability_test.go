@@ -50,14 +50,26 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		{"all is well", nil, 8, true, true},
 		{"one master left", []func(*Registry){leave("a", 0)}, 4, true, true},
 		{"one master left, writes to the other are stopped", []func(*Registry){leave("a", 0), wipe("b")}, 0, false, true},
-		{"and allowed again", []func(*Registry){leave("a", 0), wipe("b"), func(r *Registry) { r.RestoreWritePerm("b", Cause{}) }}, 4, true, true},
+		{
+			"and allowed again", []func(*Registry){
+				leave("a", 0), wipe("b"), func(r *Registry) { r.RestoreWritePerm("b", Cause{}) },
+			}, 4, true, true,
+		},
 		{"both masters left", []func(*Registry){leave("a", 0), leave("b", 0)}, 0, false, true},
-		{"both masters left, slaves act", []func(*Registry){rules(func(x *Rules) { x.SupportActingMaster = true }), leave("a", 0), leave("b", 0)}, 0, false, true},
+		{
+			"both masters left, slaves act", []func(*Registry){
+				rules(func(x *Rules) { x.SupportActingMaster = true }), leave("a", 0), leave("b", 0),
+			}, 0, false, true,
+		},
 		{"all of one broker left", []func(*Registry){leave("a", 0, 1)}, 4, true, true},
 		{"suspended", []func(*Registry){suspend("a")}, 4, true, true},
 		{"suspended, but not steered", []func(*Registry){order("a:2"), suspend("a")}, 4, false, true},
 		{"suspended, not steered, but wiped", []func(*Registry){order("a:2"), suspend("a"), wipe("a")}, 4, true, true},
-		{"suspended, not steered, but without queues", []func(*Registry){order("a:2"), again("a", QueueSpec{3, 0, 6, 0}), suspend("a")}, 4, true, true},
+		{
+			"suspended, not steered, but without queues", []func(*Registry){
+				order("a:2"), again("a", QueueSpec{3, 0, 6, 0}), suspend("a"),
+			}, 4, true, true,
+		},
 		{"read only", []func(*Registry){again("a", QueueSpec{4, 4, 4, 0}), again("b", QueueSpec{4, 4, 4, 0})}, 0, false, true},
 		{"write only", []func(*Registry){again("a", QueueSpec{4, 4, 2, 0}), again("b", QueueSpec{4, 4, 2, 0})}, 8, true, false},
 		{"no queues", []func(*Registry){again("a", QueueSpec{0, 0, 6, 0}), again("b", QueueSpec{0, 0, 6, 0})}, 0, false, false},
@@ -68,7 +80,11 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		{"ordered, the other master left", []func(*Registry){carried, order("b:2;"), leave("a", 0)}, 2, true, true},
 		{"ordered, a whole broker left", []func(*Registry){carried, order("a:2;b:2"), leave("a", 0, 1)}, 2, false, true},
 		{"ordered, wiped here", []func(*Registry){carried, order("a:2;b:2"), wipe("a")}, 4, true, true},
-		{"ordered, closed by a broker", []func(*Registry){carried, order("a:2;b:2"), again("a", QueueSpec{4, 4, 4, 0})}, 2, false, true},
+		{
+			"ordered, closed by a broker", []func(*Registry){
+				carried, order("a:2;b:2"), again("a", QueueSpec{4, 4, 4, 0}),
+			}, 2, false, true,
+		},
 		{"ordered, with too many queues", []func(*Registry){carried, order("a:2;b:8")}, 6, false, true},
 		{"ordered, without a number", []func(*Registry){carried, order("a;b:4")}, 0, false, true},
 		{"ordered, by nothing", []func(*Registry){carried, order("")}, 8, true, true},
@@ -90,7 +106,8 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 			}
 			for range 2 {
 				if s.Writable(topic) != x.writable || s.Readable(topic) != x.readable || queues != x.queues {
-					t.Errorf("writable %v, readable %v, %d queues; want %v, %v, %d", s.Writable(topic), s.Readable(topic), queues, x.writable, x.readable, x.queues)
+					t.Errorf("writable %v, readable %v, %d queues; want %v, %v, %d",
+						s.Writable(topic), s.Readable(topic), queues, x.writable, x.readable, x.queues)
 				}
 			}
 		})
@@ -100,7 +117,13 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 // registerWithQueues registers a broker with the topic T, as brokers of 5.x that may act as master do.
 func registerWithQueues(t *testing.T, r *Registry, name string, id int64, q QueueSpec) {
 	t.Helper()
-	reg := Registration{MemberInfo: MemberInfo{Cluster: "c", Name: name, ID: id, Addr: name + ":" + string(rune('0'+id)), Acting: ActingOn, Version: DataVersion{Counter: int64(q.Perm) + int64(q.ReadQueues)}}}
+	reg := Registration{
+		MemberInfo: MemberInfo{
+			Cluster: "c", Name: name, ID: id, Addr: name + ":" + string(rune('0'+id)), Acting: ActingOn, Version: DataVersion{
+				Counter: int64(q.Perm) + int64(q.ReadQueues),
+			},
+		},
+	}
 	reg.Topics = Topics{}
 	reg.Topics.Add("T", TopicConfig{QueueSpec: q})
 	reg.Topics.Add("U", TopicConfig{QueueSpec: QueueSpec{4, 4, 6, 0}})

@@ -221,12 +221,14 @@ type MinIDChange struct {
 }
 
 func (c *Change) empty() bool {
-	return len(c.Members)+len(c.Topics)+len(c.Clusters)+len(c.WritePerms)+len(c.KV)+len(c.Config)+len(c.Server)+len(c.Peers)+len(c.MinIDs) == 0
+	return len(c.Members)+len(c.Topics)+len(c.Clusters)+len(c.WritePerms)+len(c.KV)+
+		len(c.Config)+len(c.Server)+len(c.Peers)+len(c.MinIDs) == 0
 }
 
 // estimateSize returns roughly how many bytes the change occupies in the history.
 func (c *Change) estimateSize() int {
-	n := 320 + 96*len(c.Topics) + 640*len(c.Members) + 64*(len(c.Clusters)+len(c.WritePerms)) + 256*(len(c.Config)+len(c.Server)+len(c.Peers))
+	n := 320 + 96*len(c.Topics) + 640*len(c.Members) + 64*(len(c.Clusters)+len(c.WritePerms)) +
+		256*(len(c.Config)+len(c.Server)+len(c.Peers))
 	n += 64 * len(c.placements)
 	for _, x := range c.Topics {
 		n += 16 * len(x.Topics)

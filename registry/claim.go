@@ -19,7 +19,8 @@ func (c Claim) check(l *Live, remotingConflictCode string) *Error {
 	case l == nil:
 		return &Error{Kind: NotFound, Code: "member-not-found", Message: "no such member is registered"}
 	case l.Source == FromRemoting && !c.Force:
-		return conflict(remotingConflictCode, "", "the broker id is in use by {addr}, which registered over remoting", "addr", l.Addr)
+		return conflict(remotingConflictCode, "", "the broker id is in use by {addr}, which registered over remoting",
+			"addr", l.Addr)
 	case l.Source == FromREST && l.Owner != c.Owner && !c.Any:
 		return conflict(codeHeldByOther, "", "the broker id belongs to another principal")
 	case c.Addr != "" && l.Addr != c.Addr:

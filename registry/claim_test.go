@@ -9,7 +9,11 @@ import (
 // restMember registers a REST member with topics of one queue each.
 func restMember(t *testing.T, r *Registry, owner, addr string, topics ...string) (Registered, error) {
 	t.Helper()
-	reg := Registration{MemberInfo: MemberInfo{Cluster: "c", Name: "bridge", Addr: addr, Timeout: time.Minute, Source: FromREST, Owner: owner}, KeepVersion: true}
+	reg := Registration{
+		MemberInfo: MemberInfo{
+			Cluster: "c", Name: "bridge", Addr: addr, Timeout: time.Minute, Source: FromREST, Owner: owner,
+		}, KeepVersion: true,
+	}
 	if topics != nil {
 		reg.Replace, reg.Topics = true, Topics{}
 		for _, n := range topics {
@@ -69,7 +73,10 @@ func TestRemoveNeedsTheClaim(t *testing.T) {
 	if _, err := restMember(t, r, "me", "h:1", "A"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := r.Register(Registration{MemberInfo: MemberInfo{Cluster: "c", Name: "real", Addr: "h:2", Timeout: time.Minute}}, nil, Cause{}); err != nil {
+	if _, err := r.Register(Registration{MemberInfo: MemberInfo{
+		Cluster: "c", Name: "real", Addr: "h:2",
+		Timeout: time.Minute,
+	}}, nil, Cause{}); err != nil {
 		t.Fatal(err)
 	}
 	_, err := r.Remove("bridge", 0, Claim{Owner: "you"}, Cause{})

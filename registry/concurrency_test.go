@@ -225,7 +225,9 @@ func TestTwoRegisterForOnePlaceAtOnce(t *testing.T) {
 		wg.Go(func() {
 			for v := range 80 {
 				addr, queues := fmt.Sprint("@", w), fmt.Sprintf("%d/%d/6", w+1, v+1)
-				res, err := b.tryRegister(broker{cluster: "c1", name: "a", addr: addr, version: int64(v), topics: "T:" + queues + " U:" + queues}, "")
+				res, err := b.tryRegister(broker{
+					cluster: "c1", name: "a", addr: addr, version: int64(v), topics: "T:" + queues + " U:" + queues,
+				}, "")
 				if err != nil {
 					t.Errorf("%s: %v", addr, err)
 				}
@@ -275,7 +277,9 @@ func TestPlanIsMadeAgain(t *testing.T) {
 			b.SetRules(r, nil, Cause{})
 		}, "4/4/6/0"},
 		{"somebody else with a higher state takes the place", false, func(b *fixture) {
-			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@z", topics: "T U", change: func(r *Registration) { r.Version.State = 9 }}, "")
+			b.mustRegister(broker{
+				cluster: "c1", name: "a", addr: "@z", topics: "T U", change: func(r *Registration) { r.Version.State = 9 },
+			}, "")
 		}, "8/8/6/0"},
 	} {
 		t.Run(strings.ReplaceAll(x.name, " ", "-"), func(t *testing.T) {

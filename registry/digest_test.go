@@ -12,7 +12,9 @@ func TestTopicsDigest(t *testing.T) {
 	mapped := func(r *Registration) {
 		r.Mappings = []*Mapping{{Topic: "T", Said: "T", Broker: "a", TotalQueues: 4, CurrIDs: []QueueID{{0, 1}}}}
 	}
-	a, z := broker{cluster: "c", name: "a", addr: "@a", topics: "T:4/4/6 U", change: mapped}, broker{cluster: "c", name: "z", addr: "@z", topics: "T V"}
+	a, z := broker{
+		cluster: "c", name: "a", addr: "@a", topics: "T:4/4/6 U", change: mapped,
+	}, broker{cluster: "c", name: "z", addr: "@z", topics: "T V"}
 	x, y := newFixture(t), newFixture(t)
 	x.mustRegister(a, "")
 	x.mustRegister(z, "")

@@ -81,7 +81,9 @@ func TestWhoOutlastsItsConnection(t *testing.T) {
 		"responding":                     {states: []ProbeState{ProbeResponding}, then: again, stays: true},
 		"registered after a suspension":  {states: []ProbeState{ProbeResponding, ProbeSuspended}, then: again, stays: true},
 		"registered twice, never probed": {then: again},
-		"probes have been switched off":  {states: []ProbeState{ProbeResponding}, then: func(b *fixture) { b.KeepDisconnected(nil) }},
+		"probes have been switched off": {
+			states: []ProbeState{ProbeResponding}, then: func(b *fixture) { b.KeepDisconnected(nil) },
+		},
 		"registered from another host": {
 			states: []ProbeState{ProbeResponding},
 			then:   func(b *fixture) { b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k") },

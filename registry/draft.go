@@ -32,7 +32,8 @@ func (r *Registry) newDraft(cause Cause) *draft {
 	next := *r.Snapshot()
 	return &draft{
 		reg: r, next: &next, token: new(editToken), change: &Change{Cause: cause}, nowMillis: r.now().UnixMilli(),
-		editResults: make(map[layoutEdit]editResult), evictReasons: make(map[Holder]string), shrunkGroups: make(map[string]string),
+		editResults: make(map[layoutEdit]editResult), evictReasons: make(map[Holder]string),
+		shrunkGroups: make(map[string]string),
 	}
 }
 
@@ -48,7 +49,9 @@ func (d *draft) mutableTable(broker string) *topicTable {
 	case t.token == d.token:
 		return t
 	default:
-		t = &topicTable{broker: broker, topics: t.topics, wipe: t.wipe, unconfirmed: t.unconfirmed, token: d.token, keyHash: t.keyHash}
+		t = &topicTable{
+			broker: broker, topics: t.topics, wipe: t.wipe, unconfirmed: t.unconfirmed, token: d.token, keyHash: t.keyHash,
+		}
 	}
 	d.next.tables.put(t, d.token)
 	return t
@@ -144,11 +147,14 @@ func (d *draft) setMapping(m *Mapping) {
 		return // the mapping would never be removed
 	}
 	mappings := old.Mappings()
-	i, found := slices.BinarySearchFunc(mappings, m.Broker, func(x *Mapping, b string) int { return strings.Compare(x.Broker, b) })
+	i, found := slices.BinarySearchFunc(mappings, m.Broker, func(x *Mapping, b string) int {
+		return strings.Compare(x.Broker, b)
+	})
 	if found && reflect.DeepEqual(mappings[i], m) {
 		return
 	}
-	t := d.putTopic(old, editResult{old.layout, &TopicChange{Op: OpChanged, Mapping: true, Broker: m.Broker, Before: q.QueueSpec, After: q.QueueSpec}})
+	change := &TopicChange{Op: OpChanged, Mapping: true, Broker: m.Broker, Before: q.QueueSpec, After: q.QueueSpec}
+	t := d.putTopic(old, editResult{to: old.layout, change: change})
 	if mappings = slices.Clone(mappings); !found {
 		mappings = slices.Insert(mappings, i, m)
 	}

@@ -90,5 +90,8 @@ func conflict(code, field, english string, args ...any) *Error {
 // InvalidField returns the error for an invalid value. english is the message template that follows the field's
 // name, such as "must be given".
 func InvalidField(field, english string, args ...any) *Error {
-	return &Error{Kind: Invalid, Field: field, Message: "{key} {why}", Args: []any{"key", field, "why", &Error{Message: english, Args: args}}}
+	return &Error{
+		Kind: Invalid, Field: field, Message: "{key} {why}",
+		Args: []any{"key", field, "why", &Error{Message: english, Args: args}},
+	}
 }

@@ -67,10 +67,14 @@ func TestOnlyAChangeThatWasAnnouncedInFullGetsItsCause(t *testing.T) {
 		change Change
 		isOps  bool
 	}{
-		"topic and key":      {change: Change{Topics: announced, KV: []KVChange{key}}, isOps: true},
-		"with a mapping":     {change: Change{Topics: []*TopicChange{announced[0], mapping}}, isOps: true},
-		"fewer permissions":  {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 4})}, isOps: true},
-		"more permissions":   {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: PermReadWrite})}},
+		"topic and key":  {change: Change{Topics: announced, KV: []KVChange{key}}, isOps: true},
+		"with a mapping": {change: Change{Topics: []*TopicChange{announced[0], mapping}}, isOps: true},
+		"fewer permissions": {
+			change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 4})}, isOps: true,
+		},
+		"more permissions": {
+			change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: PermReadWrite})},
+		},
 		"other read queues":  {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 8, WriteQueues: 4})}},
 		"other write queues": {change: Change{Topics: topic(OpChanged, "a", "T", QueueSpec{ReadQueues: 4, WriteQueues: 8})}},
 		"another broker":     {change: Change{Topics: topic(OpChanged, "b", "T", spec)}},
@@ -87,7 +91,10 @@ func TestOnlyAChangeThatWasAnnouncedInFullGetsItsCause(t *testing.T) {
 		"nothing":            {},
 	} {
 		r := New(Options{})
-		r.Expect(Change{Cause: Cause{Actor: "ops"}, Topics: append(topic(OpDeleted, "a", "Old", QueueSpec{}), announced...), KV: []KVChange{key}})
+		r.Expect(Change{
+			Cause: Cause{Actor: "ops"}, Topics: append(topic(OpDeleted, "a", "Old", QueueSpec{}),
+				announced...), KV: []KVChange{key},
+		})
 		r.Expect(Change{Cause: Cause{Actor: "others"}, KV: []KVChange{othersKey}})
 		want := ""
 		if x.isOps {

@@ -149,7 +149,10 @@ func (n *node[V]) writable(token *editToken) *node[V] {
 	if n.token == token {
 		return n
 	}
-	return &node[V]{token: token, valueBits: n.valueBits, childBits: n.childBits, vals: slices.Clone(n.vals), children: slices.Clone(n.children)}
+	return &node[V]{
+		token: token, valueBits: n.valueBits, childBits: n.childBits, vals: slices.Clone(n.vals),
+		children: slices.Clone(n.children),
+	}
 }
 
 func (n *node[V]) put(v V, h uint64, shift uint, token *editToken) (*node[V], bool) {

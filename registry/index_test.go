@@ -110,7 +110,8 @@ func wellFormed[V keyed](n *node[V], shift uint, root bool) error {
 		}
 		return nil
 	}
-	if n.valueBits&n.childBits != 0 || bits.OnesCount64(n.valueBits) != len(n.vals) || bits.OnesCount64(n.childBits) != len(n.children) {
+	if n.valueBits&n.childBits != 0 || bits.OnesCount64(n.valueBits) != len(n.vals) ||
+		bits.OnesCount64(n.childBits) != len(n.children) {
 		return fmt.Errorf("places %x and %x for %d values and %d nodes", n.valueBits, n.childBits, len(n.vals), len(n.children))
 	}
 	if !root && len(n.children) == 0 && len(n.vals) < 2 {
@@ -194,7 +195,9 @@ func TestNamesThatLookAlike(t *testing.T) {
 		st.Add(n, TopicConfig{QueueSpec: QueueSpec{1, 1, 6, 0}})
 	}
 	for i, at := range [][2]string{{"c", "x"}, {"c\x00x", "y"}, {"c", "x\x00y"}, {"c\x00", "x"}} {
-		reg := Registration{MemberInfo: MemberInfo{Cluster: at[0], Addr: at[1], Name: fmt.Sprint("b", i), Timeout: DefaultTimeout}, Topics: st}
+		reg := Registration{
+			MemberInfo: MemberInfo{Cluster: at[0], Addr: at[1], Name: fmt.Sprint("b", i), Timeout: DefaultTimeout}, Topics: st,
+		}
 		if _, err := b.Register(reg, nil, Cause{}); err != nil {
 			t.Fatal(err)
 		}

@@ -143,7 +143,9 @@ func (r *Registry) changeKV(ch KVChange, when KVCondition, cause Cause) (e KVEnt
 	ch.Before = e.Value
 	if r.saveKV != nil {
 		if err := r.saveKV(r.Snapshot().kv.withChange(ch, 0).toKV()); err != nil {
-			return e, existed, &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
+			return e, existed, &Error{
+				Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err,
+			}
 		}
 	}
 	r.update(cause, func(d *draft) {

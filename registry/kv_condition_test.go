@@ -27,7 +27,8 @@ func TestKVConditions(t *testing.T) {
 	if err != nil || created || e.Revision != 1 {
 		t.Errorf("PutKV = %+v, %v, %v, want revision 1, false, nil", e, created, err)
 	}
-	if removed, err := r.DeleteKV("n", "old", KVCondition{Present: true, Revision: &e.Revision}, Cause{}); !removed || err != nil {
+	if removed, err := r.DeleteKV("n", "old",
+		KVCondition{Present: true, Revision: &e.Revision}, Cause{}); !removed || err != nil {
 		t.Errorf("DeleteKV = %v, %v, want true, nil", removed, err)
 	}
 }

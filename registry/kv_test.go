@@ -31,7 +31,8 @@ func TestUnsavedKeyChangesNothing(t *testing.T) {
 	if KindOf(err) != Unsaved || !errors.Is(err, full) || created || e.Value != "old" {
 		t.Errorf("put: %+v, %v, %v, want the old value, false, Unsaved", e, created, err)
 	}
-	if e, created, err := b.PutKV("M", "k", "new", KVCondition{}, Cause{}); KindOf(err) != Unsaved || created || e != (KVEntry{}) {
+	if e, created, err := b.PutKV("M", "k", "new", KVCondition{}, Cause{}); KindOf(err) != Unsaved ||
+		created || e != (KVEntry{}) {
 		t.Errorf("put into a new namespace: %+v, %v, %v, want no entry, false, Unsaved", e, created, err)
 	}
 	if removed, err := b.DeleteKV("N", "k", KVCondition{}, Cause{}); KindOf(err) != Unsaved || removed {

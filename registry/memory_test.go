@@ -24,7 +24,9 @@ func TestBrokersShareWhatTheyListAlike(t *testing.T) {
 	b := newFixture(t)
 	const brokers, topics = 12, 300
 	for i := range brokers {
-		b.mustRegister(broker{cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: topicRange(0, topics)}, "")
+		b.mustRegister(broker{
+			cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: topicRange(0, topics),
+		}, "")
 	}
 	s := b.Snapshot()
 	listed := map[*Listed]bool{}
@@ -77,7 +79,9 @@ func TestLayoutsGoWithTheirTopics(t *testing.T) {
 	b := newFixture(t)
 	const kinds = 4 * minLayoutSweep
 	for i := range kinds {
-		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprintf("T:%d/1/6 U:1/%d/6", i, i)}, "")
+		b.mustRegister(broker{
+			cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprintf("T:%d/1/6 U:1/%d/6", i, i),
+		}, "")
 		if i%(minLayoutSweep/4) == 0 { // so that at each sweep most can go, whenever Go itself collects garbage
 			b.history.changes = nil // so that only layouts are measured
 			b.history.bytes, b.history.compacted = 0, b.Snapshot().Revision
@@ -131,7 +135,8 @@ func TestMembersKeepNoOldGroup(t *testing.T) {
 	old := weak.Make(b.Snapshot().Group("a"))
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@b", id: 1, topics: "T U"}, "")
 	runtime.GC()
-	if s := b.Snapshot(); old.Value() != nil || s.planInputsUnchanged(s.Live("c", "@a")) || !s.planInputsUnchanged(s.Live("c", "@b")) {
+	if s := b.Snapshot(); old.Value() != nil || s.planInputsUnchanged(s.Live("c", "@a")) ||
+		!s.planInputsUnchanged(s.Live("c", "@b")) {
 		t.Errorf("the old group is kept: %v, want it freed, and a full comparison only for @a", old.Value() != nil)
 	}
 }
@@ -139,9 +144,13 @@ func TestMembersKeepNoOldGroup(t *testing.T) {
 // TestRefusalsKeepNoTopics refuses a registration: the history has it, but not its topics.
 func TestRefusalsKeepNoTopics(t *testing.T) {
 	b := newFixture(t)
-	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Version.State = 1 }}, "")
+	b.mustRegister(broker{
+		cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Version.State = 1 },
+	}, "")
 	var topics weak.Pointer[Listed]
-	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: func(r *Registration) { topics = weak.Make(&r.Topics[0]) }}, "")
+	_, err := b.tryRegister(broker{
+		cluster: "c", name: "a", addr: "@b", topics: "T U", change: func(r *Registration) { topics = weak.Make(&r.Topics[0]) },
+	}, "")
 	if changes, _ := b.History(); err == nil || changes[len(changes)-1].Members[0].Op != OpRejected {
 		t.Fatalf("Register = %v, want a refusal that is in the history", err)
 	}
@@ -189,7 +198,9 @@ func TestBigRegistryFitsItsBudget(t *testing.T) {
 	before := heap()
 	b := newUncheckedFixture(t, Options{})
 	for i := range brokers {
-		b.mustRegister(broker{cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: topicRange(0, topics)}, "")
+		b.mustRegister(broker{
+			cluster: "c", name: fmt.Sprint("b", i), addr: fmt.Sprint("@", i), version: 1, topics: topicRange(0, topics),
+		}, "")
 	}
 	for topic := range b.Snapshot().Topics() {
 		b.Snapshot().RouteOf(topic)
@@ -228,7 +239,9 @@ func TestListOfAllTopicsHasEachOnce(t *testing.T) {
 	b.want("topics of c1", count(s.TopicsOfCluster("c1")), "1003 <nil>")
 	b.want("topics of nobody", count(s.TopicsOfCluster("nobody")), "0 <nil>")
 	b.want("unit topics", count(s.UnitTopics(func(f int32) bool { return f&FlagUnit != 0 })), "6 <nil>")
-	b.want("subscribed units", count(s.UnitTopics(func(f int32) bool { return f&FlagUnit == 0 && f&FlagUnitSub != 0 })), "3 <nil>")
+	b.want("subscribed units", count(s.UnitTopics(func(f int32) bool {
+		return f&FlagUnit == 0 && f&FlagUnitSub != 0
+	})), "3 <nil>")
 	r := DefaultRules()
 	r.EnableAllTopicList, r.EnableTopicList = false, false
 	b.SetRules(r, nil, Cause{})
@@ -285,7 +298,9 @@ func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
 // The costs are measured in indexes of the broker's topics, which take most of them.
 func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
 	const runs = 3
-	b, x := newUncheckedFixture(t, Options{}), broker{cluster: "c", name: "a", addr: "@a", topics: topicRange(0, 1000), change: stateOf(1)}
+	b, x := newUncheckedFixture(t, Options{}), broker{
+		cluster: "c", name: "a", addr: "@a", topics: topicRange(0, 1000), change: stateOf(1),
+	}
 	listed := b.mustRegister(x, "").Live.topics
 	oneIndex := testing.AllocsPerRun(runs, func() { newIndex(listed) })
 	topics := make(Topics, len(listed))

@@ -38,7 +38,9 @@ func (d *draft) isLossOfMinID(l *Live, g *Group, requestBrokerID int64) bool {
 func (d *draft) notifyLostMinID(g *Group, offlineAddr string) {
 	members := d.next.confirmedMembers(g)
 	if d.next.rules.NotifyMinBrokerIDChanged && len(members) > 0 {
-		d.addNotice(MinIDChange{Broker: g.Name, MinID: members[0].ID, MinAddr: members[0].Addr, OfflineAddr: offlineAddr}, members)
+		d.addNotice(MinIDChange{
+			Broker: g.Name, MinID: members[0].ID, MinAddr: members[0].Addr, OfflineAddr: offlineAddr,
+		}, members)
 	}
 }
 

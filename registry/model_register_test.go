@@ -98,7 +98,8 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	returned := own == nil || !own.ownsTopics || own.info.ID != in.ID || own.info.Acting != in.Acting
 	next.unconfirmed = own != nil && own.unconfirmed && in.Source == FromRemoting && len(said) == 1
 	if own != nil && !own.unconfirmed {
-		next.listed, next.round, next.since, next.began, next.needsFullCompare = own.listed, own.round, own.since, own.began, own.needsFullCompare
+		next.listed, next.round, next.since, next.began = own.listed, own.round, own.since, own.began
+		next.needsFullCompare = own.needsFullCompare
 	}
 	switch {
 	case !reg.given:
@@ -111,7 +112,8 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	}
 	if !reg.recognised {
 		mayLoseTopics := m.rules.DeleteTopicWithBrokerRegistration || len(m.unconfirmed[in.Name]) > 0
-		next.needsFullCompare = next.unconfirmed || len(next.listed) > len(said) || next.ownsTopics && mayLoseTopics && len(m.topicsOf(in.Name)) > len(said)
+		next.needsFullCompare = next.unconfirmed || len(next.listed) > len(said) || next.ownsTopics &&
+			mayLoseTopics && len(m.topicsOf(in.Name)) > len(said)
 	}
 	m.lives[liveID{in.Cluster, in.Addr}] = next
 
@@ -153,7 +155,9 @@ func (l *modelLive) recordTopics(said map[string]TopicConfig, whole, first bool,
 }
 
 // applyTopics applies the topics of an accepted registration.
-func (m *model) applyTopics(reg modelReg, said map[string]TopicConfig, returned, versioned bool, next *modelLive, readOnly bool, a *modelAnswer) {
+func (m *model) applyTopics(
+	reg modelReg, said map[string]TopicConfig, returned, versioned bool, next *modelLive, readOnly bool, a *modelAnswer,
+) {
 	name, changed := reg.info.Name, false
 	for topic, c := range said {
 		p, has := m.topics[topic][name]
@@ -173,7 +177,8 @@ func (m *model) applyTopics(reg modelReg, said map[string]TopicConfig, returned,
 	delete(m.unconfirmed, name)
 	for _, topic := range m.topicsOf(name) {
 		_, listed := next.listed[topic]
-		overdue := m.rules.DeleteTopicWithBrokerRegistration && m.now-max(next.since, m.changed[topic], m.backlogEnd) >= 90*time.Second
+		overdue := m.rules.DeleteTopicWithBrokerRegistration &&
+			m.now-max(next.since, m.changed[topic], m.backlogEnd) >= 90*time.Second
 		unconfirmed := slices.Contains(wasUnconfirmed, topic)
 		switch {
 		case listed:

@@ -50,7 +50,10 @@ func (m *model) plain() plainState {
 		p.Groups[name] = x
 	}
 	for id, l := range m.lives {
-		x := plainLive{Info: l.info, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare, OwnsTopics: l.ownsTopics, Seen: l.seen, Conn: l.conn}
+		x := plainLive{
+			Info: l.info, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare,
+			OwnsTopics: l.ownsTopics, Seen: l.seen, Conn: l.conn,
+		}
 		for topic, said := range l.listed {
 			x.Listed[topic] = said.config
 		}
@@ -81,7 +84,10 @@ func plainOf(s *Snapshot) plainState {
 		}
 	}
 	for l := range s.lives.all() {
-		x := plainLive{Info: l.MemberInfo, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare, OwnsTopics: l.ownsTopics, Seen: l.LastSeen().Sub(clockStart)}
+		x := plainLive{
+			Info: l.MemberInfo, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare,
+			OwnsTopics: l.ownsTopics, Seen: l.LastSeen().Sub(clockStart),
+		}
 		for _, y := range l.topics {
 			x.Listed[y.Name] = y.Config
 		}

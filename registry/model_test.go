@@ -75,7 +75,8 @@ type modelPart struct {
 func newModel() *model {
 	return &model{
 		rules: DefaultRules(), lives: map[liveID]*modelLive{}, groups: map[string]*modelGroup{},
-		lastPause: -time.Hour, topics: map[string]map[string]modelPart{}, mappings: map[string]map[string]*Mapping{}, wiped: map[string]bool{}, kv: KV{},
+		lastPause: -time.Hour, topics: map[string]map[string]modelPart{},
+		mappings: map[string]map[string]*Mapping{}, wiped: map[string]bool{}, kv: KV{},
 		unconfirmed: map[string][]string{},
 	}
 }

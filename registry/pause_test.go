@@ -29,7 +29,9 @@ func TestHowLongADeadBrokerStaysAfterAPause(t *testing.T) {
 		"its own timeout is longer": {timeout: DefaultTimeout, lastSign: heartbeat, want: 125 * time.Second},
 	} {
 		b := newFixture(t)
-		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Timeout = tc.timeout }}, "k")
+		b.mustRegister(broker{
+			cluster: "c", name: "a", addr: "@a", topics: "T U", change: func(r *Registration) { r.Timeout = tc.timeout },
+		}, "k")
 		b.pause(8 * time.Second)
 		b.advanceAndSweep(tc.afterPause)
 		tc.lastSign(b)

@@ -139,20 +139,24 @@ func (p *plan) checkConflicts() *Error {
 	reg, group, isREST := p.reg, p.before.group, p.reg.Source == FromREST
 	switch {
 	case len(p.group.Members) > maxMembers:
-		return &Error{Kind: Invalid, Field: "brokerName", Message: "the broker name has {n} members already", Args: []any{"n", maxMembers}}
+		return &Error{
+			Kind: Invalid, Field: "brokerName", Message: "the broker name has {n} members already", Args: []any{"n", maxMembers},
+		}
 
 	case isREST && !reg.Takeover && p.inOtherGroup != nil:
 		return conflict(codeAddressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.inOtherGroup.Name)
 
 	case isREST && p.group.Cluster != reg.Cluster:
-		return conflict(codeInOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}", "cluster", p.group.Cluster)
+		return conflict(codeInOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}",
+			"cluster", p.group.Cluster)
 
 	case isREST && !reg.Takeover && p.checkOwner() != nil:
 		return p.checkOwner()
 
-	case p.sameID != nil && !p.sameID.Unconfirmed() && p.sameID.Cluster == reg.Cluster && p.sameID.Version.State > reg.Version.State &&
-		(isREST || p.sameID.Source == FromRemoting):
-		return conflict(codeStaleState, "", "the broker id is in use by {addr} with a higher state version", "addr", p.sameID.Addr)
+	case p.sameID != nil && !p.sameID.Unconfirmed() && p.sameID.Cluster == reg.Cluster &&
+		p.sameID.Version.State > reg.Version.State && (isREST || p.sameID.Source == FromRemoting):
+		return conflict(codeStaleState, "", "the broker id is in use by {addr} with a higher state version",
+			"addr", p.sameID.Addr)
 
 	case !isREST && !reg.Saved && reg.Topics.isSingleTopic() && (group == nil || group.Addr(reg.ID) == ""):
 		return conflict(codeSingleTopic, "", "an unregistered broker cannot register a single topic")
@@ -175,9 +179,12 @@ func (p *plan) checkOwner() *Error {
 func (p *plan) recordAcceptedConflict() {
 	switch {
 	case p.group.Cluster != p.reg.Cluster:
-		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belongs to cluster {cluster}", "cluster", p.group.Cluster)
+		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belongs to cluster {cluster}",
+			"cluster", p.group.Cluster)
 	case p.sameID != nil && p.before.group.Cluster != p.reg.Cluster:
-		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belonged to cluster {cluster}, and the id to {addr}", "cluster", p.before.group.Cluster, "addr", p.sameID.Addr)
+		p.acceptedConflict = *conflict(codeInOtherCluster, "",
+			"the broker name belonged to cluster {cluster}, and the id to {addr}",
+			"cluster", p.before.group.Cluster, "addr", p.sameID.Addr)
 	// A change of role within the group is not a conflict, and neither is a move that the owner requests over REST.
 	case p.sameID != nil && p.sameAddr == nil && p.reg.Source == FromRemoting:
 		p.acceptedConflict = *conflict(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameID.Addr)
@@ -220,7 +227,8 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		}
 		registered, inRoute := s.topicOnBroker(l, p.before.table)
 		switchesPerm := clearsWritePerm && inRoute.Writable() || restoresWritePerm && !inRoute.Writable() && l.Config.Writable()
-		if registered == nil || registered.Config != l.Config || switchesPerm || p.takesOverTopics && inRoute != p.routeQueues(l) {
+		if registered == nil || registered.Config != l.Config || switchesPerm ||
+			p.takesOverTopics && inRoute != p.routeQueues(l) {
 			p.changed = append(p.changed, l)
 		}
 	}
@@ -243,7 +251,8 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 		}
 		isUnconfirmed := p.unconfirmed.getHashed(l.Name, l.keyHash) != nil
 		isDeletedOnBroker := isUnconfirmed && s.spansRound(&p.recentTopics, now) ||
-			p.before.rules.DeleteTopicWithBrokerRegistration && s.isAbsenceConclusive(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
+			p.before.rules.DeleteTopicWithBrokerRegistration &&
+				s.isAbsenceConclusive(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
 		switch {
 		case p.reg.Replace || isDeletedOnBroker:
 			p.removed = append(p.removed, l)

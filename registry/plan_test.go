@@ -23,16 +23,28 @@ func TestWhoIsRefused(t *testing.T) {
 		x      broker
 		want   string
 	}{
-		{"REST, from the address of another broker", held, broker{cluster: "c", name: "b", addr: "@a", change: byREST("me")}, "address-in-use"},
+		{
+			"REST, from the address of another broker", held, broker{
+				cluster: "c", name: "b", addr: "@a", change: byREST("me"),
+			}, "address-in-use",
+		},
 		{
 			"REST, from the address of another broker, taking it over", held,
 			broker{cluster: "c", name: "b", addr: "@a", change: func(r *Registration) { byREST("me")(r); r.Takeover = true }},
 			"",
 		},
 		{"a broker, from the address of another broker", held, broker{cluster: "c", name: "b", addr: "@a", topics: "T U"}, ""},
-		{"REST, with a name of another cluster", held, broker{cluster: "d", name: "a", addr: "@b", id: 1, change: byREST("me")}, "broker-in-other-cluster"},
+		{
+			"REST, with a name of another cluster", held, broker{
+				cluster: "d", name: "a", addr: "@b", id: 1, change: byREST("me"),
+			}, "broker-in-other-cluster",
+		},
 		{"a broker, with a name of another cluster", held, broker{cluster: "d", name: "a", addr: "@b", id: 1, topics: "T U"}, ""},
-		{"REST, where a broker is", held, broker{cluster: "c", name: "a", addr: "@b", change: byREST("me")}, "member-held-by-remoting"},
+		{
+			"REST, where a broker is", held, broker{
+				cluster: "c", name: "a", addr: "@b", change: byREST("me"),
+			}, "member-held-by-remoting",
+		},
 		{
 			"REST, where somebody else's member is",
 			broker{cluster: "c", name: "a", addr: "@a", change: byREST("you")},
@@ -45,7 +57,11 @@ func TestWhoIsRefused(t *testing.T) {
 			broker{cluster: "c", name: "a", addr: "@b", change: func(r *Registration) { byREST("me")(r); r.Takeover = true }},
 			"",
 		},
-		{"an older state than the holder's", held, broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: stateOf(4)}, "stale-state-version"},
+		{
+			"an older state than the holder's", held, broker{
+				cluster: "c", name: "a", addr: "@b", topics: "T U", change: stateOf(4),
+			}, "stale-state-version",
+		},
 		{
 			"REST, with an older state than its own member's",
 			broker{cluster: "c", name: "a", addr: "@a", change: func(r *Registration) { byREST("me")(r); r.Version.State = 5 }},
@@ -54,7 +70,11 @@ func TestWhoIsRefused(t *testing.T) {
 		},
 		{"the holder's state", held, broker{cluster: "c", name: "a", addr: "@b", topics: "T U", change: stateOf(5)}, ""},
 		{"one topic of an unknown broker", held, broker{cluster: "c", name: "b", addr: "@b", topics: "T"}, "single-topic"},
-		{"one topic of a saved broker", held, broker{cluster: "c", name: "b", addr: "@b", topics: "T", change: func(r *Registration) { r.Saved = true }}, ""},
+		{
+			"one topic of a saved broker", held, broker{
+				cluster: "c", name: "b", addr: "@b", topics: "T", change: func(r *Registration) { r.Saved = true },
+			}, "",
+		},
 		{"one topic of a known broker", held, broker{cluster: "c", name: "a", addr: "@a", topics: "T", change: stateOf(5)}, ""},
 		{"no topic of an unknown broker", held, broker{cluster: "c", name: "b", addr: "@b"}, ""},
 	} {
@@ -97,7 +117,11 @@ func TestWhatARegistrationDoesToATopic(t *testing.T) {
 		{"the same again after somebody changed it", declare, broker{version: 1, topics: "T:4/4/6 U"}, "2/2/6/0"},
 		{"another content after somebody changed it", declare, broker{version: 1, topics: "T:5/5/6 U"}, "5/5/6/0"},
 		{"another version after somebody changed it", declare, broker{version: 2, topics: "T:4/4/6 U"}, "2/2/6/0"},
-		{"the same again after it was deleted", func(b *fixture) { b.DeleteTopic("T", "", Cause{}) }, broker{version: 1, topics: "T:4/4/6 U"}, "4/4/6/0"},
+		{
+			"the same again after it was deleted", func(b *fixture) {
+				b.DeleteTopic("T", "", Cause{})
+			}, broker{version: 1, topics: "T:4/4/6 U"}, "4/4/6/0",
+		},
 		{"a slave of a live master", nil, broker{id: 1, addr: "@s", version: 2, topics: "T:5/5/6 U"}, "4/4/6/0"},
 		{
 			"a slave that acts for a lost master", func(b *fixture) { b.Unregister("c", "a", "@a", 0, Cause{}) },
@@ -108,7 +132,9 @@ func TestWhatARegistrationDoesToATopic(t *testing.T) {
 			"a slave that acts already and names what the master had", func(b *fixture) {
 				b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@s", version: 1, topics: "U V"}, "")
 				b.Unregister("c", "a", "@a", 0, Cause{})
-				b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@s", version: 2, topics: "U V", acting: ActingOn}, "")
+				b.mustRegister(broker{
+					cluster: "c", name: "a", id: 1, addr: "@s", version: 2, topics: "U V", acting: ActingOn,
+				}, "")
 			},
 			broker{id: 1, addr: "@s", version: 3, topics: "T:4/4/6 U V", acting: ActingOn},
 			"4/4/4/0",
@@ -141,7 +167,9 @@ func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
 	}
 	declare := func(perm int32) func(*fixture) {
 		return func(b *fixture) {
-			b.DeclareTopic("T", []QueueData{{Broker: "a", QueueSpec: QueueSpec{ReadQueues: 2, WriteQueues: 2, Perm: perm}}}, Cause{})
+			b.DeclareTopic("T", []QueueData{
+				{Broker: "a", QueueSpec: QueueSpec{ReadQueues: 2, WriteQueues: 2, Perm: perm}},
+			}, Cause{})
 		}
 	}
 	wipe := func(b *fixture) { b.WipeWritePerm("a", Cause{}) }
@@ -151,14 +179,22 @@ func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
 		want        string
 		changed     int
 	}{
-		"a new version opens":                   {first: master, meanwhile: declare(4), then: newVersion(master), want: "4/4/6/0", changed: 1},
-		"the same version does not":             {first: master, meanwhile: declare(4), then: master, want: "2/2/4/0"},
-		"nor one of a group that may not act":   {meanwhile: declare(4), then: broker{version: 1}, want: "2/2/4/0"},
-		"nor one of a wiped master":             {first: master, meanwhile: wipe, then: newVersion(master), want: "4/4/4/0"},
-		"a new version leaves what is writable": {first: master, meanwhile: declare(6), then: newVersion(master), want: "2/2/6/0"},
-		"an acting slave leaves what is closed": {first: actingSlave, meanwhile: declare(4), then: newVersion(actingSlave), want: "2/2/4/0"},
-		"an acting slave becomes the master":    {first: actingSlave, then: master, want: "4/4/6/0", changed: 1},
-		"an acting slave may no longer act":     {first: actingSlave, then: broker{id: 1, acting: ActingOff}, want: "4/4/6/0", changed: 1},
+		"a new version opens": {
+			first: master, meanwhile: declare(4), then: newVersion(master), want: "4/4/6/0", changed: 1,
+		},
+		"the same version does not":           {first: master, meanwhile: declare(4), then: master, want: "2/2/4/0"},
+		"nor one of a group that may not act": {meanwhile: declare(4), then: broker{version: 1}, want: "2/2/4/0"},
+		"nor one of a wiped master":           {first: master, meanwhile: wipe, then: newVersion(master), want: "4/4/4/0"},
+		"a new version leaves what is writable": {
+			first: master, meanwhile: declare(6), then: newVersion(master), want: "2/2/6/0",
+		},
+		"an acting slave leaves what is closed": {
+			first: actingSlave, meanwhile: declare(4), then: newVersion(actingSlave), want: "2/2/4/0",
+		},
+		"an acting slave becomes the master": {first: actingSlave, then: master, want: "4/4/6/0", changed: 1},
+		"an acting slave may no longer act": {
+			first: actingSlave, then: broker{id: 1, acting: ActingOff}, want: "4/4/6/0", changed: 1,
+		},
 	} {
 		b := newFixture(t)
 		register := func(x broker) Registered {
@@ -188,10 +224,12 @@ func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {
 		want                     string // the cluster and the address of the master of a
 	}{
 		"the holder of the id gets a higher state": {
-			before: at("c", "a", "@a", nil), meanwhile: at("c", "a", "@a", stateOf(9)), comes: at("c", "a", "@b", nil), want: "c @a",
+			before: at("c", "a", "@a", nil), meanwhile: at("c", "a", "@a", stateOf(9)),
+			comes: at("c", "a", "@b", nil), want: "c @a",
 		},
 		"a broker takes the address in its earlier cluster": {
-			before: at("c", "a", "@a", byREST("me")), meanwhile: at("c", "a", "@a", nil), comes: at("d", "a", "@a", byREST("me")), want: "c @a",
+			before: at("c", "a", "@a", byREST("me")), meanwhile: at("c", "a", "@a", nil),
+			comes: at("d", "a", "@a", byREST("me")), want: "c @a",
 		},
 		"the address registers under another name": {
 			before: at("c", "a", "@a", nil), meanwhile: at("c", "b", "@b", nil), comes: at("c", "a", "@b", nil), want: "c @b",

@@ -27,7 +27,9 @@ func (p *modelFixture) releaseOne(t *rapid.T) {
 }
 
 func (p *modelFixture) sweepSome(t *rapid.T) {
-	d := rapid.SampledFrom([]time.Duration{0, time.Second, 5 * time.Second, 10 * time.Second, 11 * time.Second, 121 * time.Second}).Draw(t, "wait")
+	d := rapid.SampledFrom([]time.Duration{
+		0, time.Second, 5 * time.Second, 10 * time.Second, 11 * time.Second, 121 * time.Second,
+	}).Draw(t, "wait")
 	next := rapid.SampledFrom([]time.Duration{5 * time.Second, time.Second, 2 * time.Minute}).Draw(t, "next")
 	p.clock.advance(d)
 	p.m.now += d

@@ -183,7 +183,10 @@ func anyRegistration(t *rapid.T) modelReg {
 	}
 	switch rapid.IntRange(0, 5).Draw(t, "extras") {
 	case 0:
-		reg.info.Source, reg.info.Owner, reg.replace, reg.conn = FromREST, rapid.SampledFrom([]string{"me", "you"}).Draw(t, "owner"), true, ""
+		reg.info.Source, reg.info.Owner, reg.replace, reg.conn = FromREST, rapid.SampledFrom([]string{
+			"me",
+			"you",
+		}).Draw(t, "owner"), true, ""
 		reg.takeover = anyBool.Draw(t, "takeover")
 	case 1:
 		reg.info.Zone, reg.info.HasZone = rapid.SampledFrom([]string{"", "z1"}).Draw(t, "zone"), true

@@ -136,7 +136,11 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 	}
 }
 
-var brokerAfterDeletion = broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U", change: func(r *Registration) { r.Print = Fingerprint{Hi: 1, Len: 1} }}
+var brokerAfterDeletion = broker{
+	cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U", change: func(r *Registration) {
+		r.Print = Fingerprint{Hi: 1, Len: 1}
+	},
+}
 
 // A broker with forceRegister=false registers only if it is told that its version has changed.
 func TestWholeListIsAskedForAfterAPart(t *testing.T) {

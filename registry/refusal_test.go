@@ -132,7 +132,9 @@ func TestConflictsAreCounted(t *testing.T) {
 	b := newFixture(t)
 	_, sub := b.Subscribe(100)
 	at := func(addr, cluster, name string, state int64) broker {
-		return broker{cluster: cluster, name: name, addr: addr, topics: "T U", change: func(r *Registration) { r.Version.State = state }}
+		return broker{
+			cluster: cluster, name: name, addr: addr, topics: "T U", change: func(r *Registration) { r.Version.State = state },
+		}
 	}
 	b.mustRegister(at("@a", "c", "a", 0), "")
 	b.mustRegister(at("@b", "c", "a", 0), "")

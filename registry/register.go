@@ -136,7 +136,8 @@ func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Holder) (res Registered, ok bool) {
 	s := r.Snapshot()
 	l := s.Live(cluster, addr)
-	if l == nil || fingerprint == (Fingerprint{}) || l.fingerprint != fingerprint || l.needsFullCompare || !s.planInputsUnchanged(l) || !l.lease.touch(r.now()) {
+	isRepeat := l != nil && fingerprint != (Fingerprint{}) && l.fingerprint == fingerprint
+	if !isRepeat || l.needsFullCompare || !s.planInputsUnchanged(l) || !l.lease.touch(r.now()) {
 		return res, false
 	}
 	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
@@ -158,7 +159,8 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 // Suspending a member changes its group, so the member's next registration takes the slow path.
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
 	inputs, g := l.comparedWith, s.groups.get(l.Name)
-	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision && (!l.ownsTopics || inputs.table == s.tables.get(l.Name))
+	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
+		(!l.ownsTopics || inputs.table == s.tables.get(l.Name))
 }
 
 // addMasterAndOrderConfig completes a result. Only slaves get the master's addresses.
@@ -186,7 +188,11 @@ const maxNameBytes = 512
 
 func (m *MemberInfo) validate() error {
 	for _, x := range [...]struct{ field, text string }{
-		{"clusterName", m.Cluster}, {"brokerName", m.Name}, {"brokerAddr", m.Addr}, {"haServerAddr", m.HAAddr}, {"zoneName", m.Zone},
+		{"clusterName", m.Cluster},
+		{"brokerName", m.Name},
+		{"brokerAddr", m.Addr},
+		{"haServerAddr", m.HAAddr},
+		{"zoneName", m.Zone},
 	} {
 		if len(x.text) > maxNameBytes {
 			return InvalidField(x.field, "must not be longer than {n} bytes", "n", maxNameBytes)
@@ -261,10 +267,14 @@ func (d *draft) register(p *plan, h Holder) Registered {
 func (d *draft) newLive(p *plan) *Live {
 	now := d.reg.now()
 	l := &Live{
-		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print, liveKey: p.key, keyHash: hashString(p.key),
+		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print,
+		liveKey: p.key, keyHash: hashString(p.key),
 		recentTopics: p.recentTopics, ownsTopics: p.ownsTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
-		comparedWith: planInputs{table: d.next.tables.get(p.reg.Name), rules: d.next.rules}, groupRevision: d.next.groups.get(p.reg.Name).Revision,
-		lease: &lease{pauses: d.reg.pauses}, unconfirmedCause: p.nextUnconfirmedCause(), savedVersion: p.reg.savedVersion,
+		comparedWith:     planInputs{table: d.next.tables.get(p.reg.Name), rules: d.next.rules},
+		groupRevision:    d.next.groups.get(p.reg.Name).Revision,
+		lease:            &lease{pauses: d.reg.pauses},
+		unconfirmedCause: p.nextUnconfirmedCause(),
+		savedVersion:     p.reg.savedVersion,
 	}
 	l.Probe = ProbeStatus{}
 	if p.live != nil {
@@ -277,7 +287,9 @@ func (d *draft) newLive(p *plan) *Live {
 	}
 	l.lease.touch(now)
 	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0
-	l.needsFullCompare = l.Unconfirmed() || l.latestCount < len(l.topics) || l.ownsTopics && mayLoseTopics && l.latestCount < d.next.BrokerTopicCount(l.Name)
+	omitsRecentTopics := l.latestCount < len(l.topics)
+	omitsStoredTopics := l.ownsTopics && l.latestCount < d.next.BrokerTopicCount(l.Name)
+	l.needsFullCompare = l.Unconfirmed() || omitsRecentTopics || mayLoseTopics && omitsStoredTopics
 	return l
 }
 
@@ -293,7 +305,10 @@ func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any)
 // reportMember reports the member's change, if any. A subscriber can track the members by removing the Before and
 // then adding the After of each [MemberChange].
 func (d *draft) reportMember(l *Live, p *plan) {
-	ch := MemberChange{Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.acceptedConflict.Code, Detail: p.acceptedConflict.Message, Args: p.acceptedConflict.Args}
+	ch := MemberChange{
+		Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.acceptedConflict.Code,
+		Detail: p.acceptedConflict.Message, Args: p.acceptedConflict.Args,
+	}
 	before := p.sameAddr
 	if p.sameID != nil {
 		if p.sameAddr != nil {

@@ -61,7 +61,9 @@ func New(o Options) *Registry {
 		holders: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
 		refusals: make(map[uint64]time.Time), layouts: layoutPool{bySum: make(map[uint64]weak.Pointer[layout])},
 		removedWhileWiped: make(map[string]bool),
-		counts:            Counts{Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64)},
+		counts: Counts{
+			Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64),
+		},
 	}
 	if r.now == nil {
 		r.now = time.Now
@@ -80,7 +82,10 @@ func New(o Options) *Registry {
 		}
 		kv.setNamespace(ns, entries)
 	}
-	r.snap.Store(&Snapshot{Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, view: newView(), names: new(topicNameCache), digest: new(topicsDigest)})
+	r.snap.Store(&Snapshot{
+		Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, view: newView(),
+		names: new(topicNameCache), digest: new(topicsDigest),
+	})
 	return r
 }
 

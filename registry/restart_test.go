@@ -20,7 +20,9 @@ func (b *fixture) registerOver(h Holder, version DataVersion) {
 	if _, isRepeat := b.Reaffirm("c", "@a", print, h); isRepeat {
 		return
 	}
-	reg := Registration{MemberInfo: MemberInfo{Cluster: "c", Name: "a", Addr: "@a", Timeout: DefaultTimeout, Version: version}, Print: print}
+	reg := Registration{
+		MemberInfo: MemberInfo{Cluster: "c", Name: "a", Addr: "@a", Timeout: DefaultTimeout, Version: version}, Print: print,
+	}
 	for _, topic := range []string{"T", "U"} {
 		reg.Topics.Add(topic, TopicConfig{QueueSpec: QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: PermReadWrite}})
 	}
@@ -234,13 +236,17 @@ func TestWipeThatLeftEndsOnceWhenTheMasterHasTopicsAgain(t *testing.T) {
 		b.Release(b.conn("first"), Cause{})
 	}
 	for name, meanwhile := range map[string]func(*fixture){
-		"the master returns without topics": func(b *fixture) { b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k") },
-		"its slave returns":                 func(b *fixture) { b.mustRegister(slave, "s") },
+		"the master returns without topics": func(b *fixture) {
+			b.mustRegister(broker{cluster: "c", name: "a", addr: "@A"}, "k")
+		},
+		"its slave returns": func(b *fixture) { b.mustRegister(slave, "s") },
 		"its slave returns and is wiped": func(b *fixture) {
 			b.mustRegister(slave, "s")
 			b.WipeWritePerm("a", Cause{})
 		},
-		"another broker leaves wiped": func(b *fixture) { leaveWiped(b, broker{cluster: "c", name: "b", addr: "@C", topics: "T U"}) },
+		"another broker leaves wiped": func(b *fixture) {
+			leaveWiped(b, broker{cluster: "c", name: "b", addr: "@C", topics: "T U"})
+		},
 	} {
 		b := newFixture(t)
 		leaveWiped(b, master)

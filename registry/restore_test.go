@@ -92,10 +92,13 @@ func TestRestoredServiceRegistersAgain(t *testing.T) {
 // After a restart the timeout of a broker is at most two minutes.
 func TestRestoredTimeout(t *testing.T) {
 	for timeout, lives := range map[time.Duration]time.Duration{
-		-time.Second: 0, 10 * time.Second: 10 * time.Second, time.Hour: 2 * time.Minute, 100 * 365 * 24 * time.Hour: 2 * time.Minute,
+		-time.Second: 0, 10 * time.Second: 10 * time.Second, time.Hour: 2 * time.Minute,
+		100 * 365 * 24 * time.Hour: 2 * time.Minute,
 	} {
 		old := newFixture(t)
-		old.mustRegister(broker{cluster: "c1", name: "a", addr: "@A", topics: "T U", change: func(r *Registration) { r.Timeout = timeout }}, "k1")
+		old.mustRegister(broker{
+			cluster: "c1", name: "a", addr: "@A", topics: "T U", change: func(r *Registration) { r.Timeout = timeout },
+		}, "k1")
 		b := old.restarted()
 		b.advanceAndSweep(lives)
 		if lives > 0 {

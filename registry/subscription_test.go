@@ -10,7 +10,8 @@ import (
 // makeKVChanges advances the registry by n revisions.
 func (b *fixture) makeKVChanges(n int) {
 	for i := range n {
-		if _, _, err := b.PutKV("N", "step", fmt.Sprint(b.Snapshot().Revision, i), KVCondition{}, Cause{Action: "kv"}); err != nil {
+		if _, _, err := b.PutKV("N", "step",
+			fmt.Sprint(b.Snapshot().Revision, i), KVCondition{}, Cause{Action: "kv"}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -133,7 +134,8 @@ func TestChangeSaysWhenAndWhy(t *testing.T) {
 		t.Errorf("a report has revision %d, step %v, want 1 and false", c.Revision, c.Step)
 	}
 	sub.Close()
-	if got := FormatRevision(b.Epoch(), 12); got != b.Epoch()+".12" || len(b.Epoch()) != 8 || New(Options{}).Epoch() == b.Epoch() {
+	if got := FormatRevision(b.Epoch(), 12); got != b.Epoch()+".12" || len(b.Epoch()) != 8 ||
+		New(Options{}).Epoch() == b.Epoch() {
 		t.Errorf("a revision is written %q, want a random epoch of 8 characters and .12", got)
 	}
 }

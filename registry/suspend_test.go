@@ -11,7 +11,9 @@ import (
 // suspend has a member respond and then fall silent.
 func (b *fixture) suspend(name string, id int64) {
 	l := b.Snapshot().Member(name, id)
-	b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeResponding}, {Of: l, State: ProbeSuspended, Reason: ProbeNoResponse}}, Cause{})
+	b.SetProbeResults([]ProbeResult{
+		{Of: l, State: ProbeResponding}, {Of: l, State: ProbeSuspended, Reason: ProbeNoResponse},
+	}, Cause{})
 }
 
 func routedMembers(rt *Route) string {
@@ -113,7 +115,10 @@ func TestProbeStatesAndTheirEvents(t *testing.T) {
 		{name: "the first host again", do: registration(nil), state: ProbePending},
 		{name: "a response from there", do: result(ProbeResponding, ""), state: ProbeResponding},
 		{name: "silence there", do: result(ProbeSuspended, ProbeNoResponse), state: ProbeSuspended, event: "suspended"},
-		{name: "a change while suspended", do: registration(func(r *Registration) { r.HAAddr = "@ha" }), state: ProbePending, event: "changed"},
+		{
+			name: "a change while suspended", do: registration(func(r *Registration) { r.HAAddr = "@ha" }),
+			state: ProbePending, event: "changed",
+		},
 		{name: "another change", do: registration(nil), state: ProbePending, event: "changed"},
 	} {
 		before := b.Snapshot().Member("a", 0)

@@ -27,7 +27,8 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 			tab := d.mutableTable(q.Broker)
 			l := tab.topics.get(topic)
 			if l == nil {
-				l, created = d.next.internListed(&Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, keyHash: hashString(topic)}), true
+				declared := &Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, keyHash: hashString(topic)}
+				l, created = d.next.internListed(declared), true
 			}
 			d.setQueue(l, tab, q.QueueSpec)
 		}
@@ -151,7 +152,9 @@ func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
-func (c Conditional) setPerms(broker string, op Op, cause Cause, perm func(*Listed, int32) int32) (topics int, known bool, err error) {
+func (c Conditional) setPerms(
+	broker string, op Op, cause Cause, perm func(*Listed, int32) int32,
+) (topics int, known bool, err error) {
 	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
 		known = d.next.groups.get(broker) != nil
 		topics = d.setPerms(broker, perm)

@@ -97,14 +97,18 @@ func TestTopicThatIsDeclaredAmongUnconfirmedOnesStays(t *testing.T) {
 }
 
 func TestTopicsStayConfirmedWithTheirMaster(t *testing.T) {
-	master, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
+	master, slave := broker{
+		cluster: "c", name: "a", addr: "@a", topics: "T U",
+	}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
 	for name, do := range map[string]func(*fixture){
 		"a slave loses its connection": func(b *fixture) {
 			b.mustRegister(slave, "s")
 			b.Unbind(b.conn("s"))
 		},
 		"a replaced master loses its connection": func(b *fixture) { b.Unbind(b.conn("replaced")) },
-		"a slave is restored":                    func(b *fixture) { b.Restore(&Image{Members: []ImageMember{{MemberInfo: slave.info()}}}, byRestart) },
+		"a slave is restored": func(b *fixture) {
+			b.Restore(&Image{Members: []ImageMember{{MemberInfo: slave.info()}}}, byRestart)
+		},
 	} {
 		b := newFixture(t)
 		b.mustRegister(broker{cluster: "c", name: "a", addr: "@replaced", topics: "T U Kept"}, "replaced")
@@ -167,7 +171,9 @@ func TestRepeatThatOverlapsTheEndOfTheOldConnectionConfirms(t *testing.T) {
 
 func TestMasterEndsTheSavedTopicsOfItsSlave(t *testing.T) {
 	old := newFixture(t)
-	a, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
+	a, slave := broker{
+		cluster: "c", name: "a", addr: "@a", topics: "T U Gone",
+	}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
 	old.mustRegister(a, "a")
 	old.mustRegister(slave, "s")
 	old.Release(old.conn("a"), Cause{})
@@ -182,7 +188,9 @@ func TestMasterEndsTheSavedTopicsOfItsSlave(t *testing.T) {
 }
 
 func TestSlaveIsNotGivenAnUnconfirmedMaster(t *testing.T) {
-	master, slave := broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
+	master, slave := broker{
+		cluster: "c", name: "a", addr: "@a", topics: "T U",
+	}, broker{cluster: "c", name: "a", id: 1, addr: "@s"}
 	whenUnconfirmed(t, func(b *fixture) { b.mustRegister(master, "a") }, func(b *fixture) {
 		b.want("the slave's master", b.mustRegister(slave, "s").MasterAddr, "")
 		b.want("the route", b.routed("T"), "0=@a 1=@s")
@@ -193,7 +201,9 @@ func TestSlaveIsNotGivenAnUnconfirmedMaster(t *testing.T) {
 
 func TestUnconfirmedMemberKeepsNobodyOut(t *testing.T) {
 	whenUnconfirmed(t, func(b *fixture) {
-		b.mustRegister(broker{cluster: "c", name: "a", addr: "@old", topics: "T U", change: func(r *Registration) { r.Version.State = 5 }}, "a")
+		b.mustRegister(broker{
+			cluster: "c", name: "a", addr: "@old", topics: "T U", change: func(r *Registration) { r.Version.State = 5 },
+		}, "a")
 	}, func(b *fixture) {
 		b.mustRegister(broker{cluster: "c", name: "a", addr: "@new", topics: "T U"}, "new")
 		b.want("a", b.addrs("a"), "0=@new")
