@@ -23,8 +23,8 @@ func (e *env) advertise(text string) {
 }
 
 // getWaiting returns the response to a long poll during which change is called.
-func (e *env) getWaiting(change func(), path string, headers ...string) *answer {
-	done := make(chan *answer, 1)
+func (e *env) getWaiting(change func(), path string, headers ...string) *testResponse {
+	done := make(chan *testResponse, 1)
 	go func() { done <- e.get(path+"&wait=20s", headers...) }()
 	for e.h.server.Load().LongPolls == 0 && len(done) == 0 {
 		time.Sleep(time.Millisecond)
@@ -47,21 +47,21 @@ func TestAdvertisedReads(t *testing.T) {
 			e := newEnv(t)
 			e.register(registry.MemberInfo{Cluster: "c", Name: "a", Addr: innerAddr, Zone: "z", HasZone: true}, "T")
 			plain, advertised := v1+path, v1+path+"&advertised=true"
-			plainTag := e.get(plain).ok(t, 200).Header.Get("Etag")
-			e.get(advertised, ifNoneMatch, plainTag).ok(t, http.StatusNotModified)
+			plainTag := e.get(plain).wantStatus(t, 200).Header.Get("Etag")
+			e.get(advertised, ifNoneMatch, plainTag).wantStatus(t, http.StatusNotModified)
 
 			tag := plainTag
 			for _, host := range []string{"first", "second"} {
-				a := e.getWaiting(func() { e.advertise("*=" + host) }, advertised, ifNoneMatch, tag).ok(t, 200)
+				a := e.getWaiting(func() { e.advertise("*=" + host) }, advertised, ifNoneMatch, tag).wantStatus(t, 200)
 				if body := string(a.body); !strings.Contains(body, host+":10911") || strings.Contains(body, innerAddr) {
 					t.Errorf("want only %s in %s", host, body)
 				}
 				tag = a.Header.Get("Etag")
-				e.get(plain, ifNoneMatch, plainTag).ok(t, http.StatusNotModified)
+				e.get(plain, ifNoneMatch, plainTag).wantStatus(t, http.StatusNotModified)
 			}
 			e.advertise("*=second,unrelated=x")
-			e.get(advertised, ifNoneMatch, tag).ok(t, http.StatusNotModified)
-			e.get(plain+"&advertised=maybe").problem(t, 400, "validation-failed")
+			e.get(advertised, ifNoneMatch, tag).wantStatus(t, http.StatusNotModified)
+			e.get(plain+"&advertised=maybe").wantProblem(t, 400, "validation-failed")
 		})
 	}
 }
@@ -73,7 +73,7 @@ func TestAdvertisedRuleFollowsActingMaster(t *testing.T) {
 	e.advertise("a/0=master,a/1=slave")
 	for acting, id := range map[string]string{"auto": "0", "off": "1"} {
 		var route api.TopicRoute
-		e.get(v1+"/topics/T/route?advertised&actingMaster="+acting).ok(t, 200).into(t, &route)
+		e.get(v1+"/topics/T/route?advertised&actingMaster="+acting).wantStatus(t, 200).decode(t, &route)
 		expectEqual(t, acting, route.BrokerDatas[0].BrokerAddrs, map[string]string{id: "slave:10911"})
 	}
 }
@@ -82,20 +82,20 @@ func TestClientRequestsAdvertisedAddresses(t *testing.T) {
 	e, ctx := newEnv(t), t.Context()
 	e.broker("a", 0, innerAddr, "T")
 	e.advertise("*=outer")
-	c := worked(api.New(e.srv.URL, api.Options{}))(t)
+	c := must(api.New(e.srv.URL, api.Options{}))(t)
 	defer c.CloseIdleConnections()
 	topics := []string{"T"}
 	results := map[string]any{
-		"Route":       worked(c.Route(ctx, "T", api.RouteOptions{Advertised: true}))(t),
-		"Routes":      worked(c.Routes(ctx, api.RoutesOptions{Topics: topics, Advertised: true}))(t),
-		"QueryRoutes": worked(c.QueryRoutes(ctx, api.RouteQuery{Topics: topics, Advertised: true}))(t),
-		"ClusterInfo": worked(c.AdvertisedClusterInfo(ctx, api.Read{}))(t),
-		"Events":      worked(c.Events(ctx, api.EventsOptions{Advertised: true}))(t),
-		"Event":       worked(c.Event(ctx, e.reg.Epoch()+".1", api.EventOptions{Advertised: true}))(t),
+		"Route":       must(c.Route(ctx, "T", api.RouteOptions{Advertised: true}))(t),
+		"Routes":      must(c.Routes(ctx, api.RoutesOptions{Topics: topics, Advertised: true}))(t),
+		"QueryRoutes": must(c.QueryRoutes(ctx, api.RouteQuery{Topics: topics, Advertised: true}))(t),
+		"ClusterInfo": must(c.AdvertisedClusterInfo(ctx, api.Read{}))(t),
+		"Events":      must(c.Events(ctx, api.EventsOptions{Advertised: true}))(t),
+		"Event":       must(c.Event(ctx, e.reg.Epoch()+".1", api.EventOptions{Advertised: true}))(t),
 		"POST":        e.admin(http.MethodPost, v1+"/routes/query?advertised=true", `{"topics":["T"]}`).String(),
 	}
 	for item, err := range c.Watch(ctx, &api.Watch{Snapshot: true, Advertised: true}) {
-		if results["Watch"] = worked(item, err)(t); item.Event != api.ItemHello {
+		if results["Watch"] = must(item, err)(t); item.Event != api.ItemHello {
 			break
 		}
 	}
@@ -115,7 +115,7 @@ func TestAdvertisedWatchersAreResetByNewRules(t *testing.T) {
 	stream.until(t, `"brokerAddr":"first:10911"`)
 
 	before := "advertised=true&since=" + e.get(v1+"/events").Header.Get("Namesrv-Revision")
-	e.getWaiting(func() { e.advertise("*=second") }, v1+"/events?"+before).problem(t, 410, "revision-compacted")
+	e.getWaiting(func() { e.advertise("*=second") }, v1+"/events?"+before).wantProblem(t, 410, "revision-compacted")
 	stream.until(t, `"reason":"reconfigured"`)
 	stream.until(t, `"brokerAddr":"second:10911"`)
 	e.openStream(before, nil).until(t, `"reason":"reconfigured"`)
@@ -135,7 +135,7 @@ func TestAdvertiseProblems(t *testing.T) {
 	}
 	counts := func() map[string]float64 {
 		out := map[string]float64{}
-		for _, family := range worked(metrics.Gather())(t) {
+		for _, family := range must(metrics.Gather())(t) {
 			if family.GetName() == MetricsPrefix+"advertise_problems" {
 				for _, m := range family.GetMetric() {
 					out[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
@@ -145,13 +145,13 @@ func TestAdvertiseProblems(t *testing.T) {
 		return out
 	}
 	const explain = v1 + "/topics/T/route/explain"
-	if a := e.get(explain).ok(t, 200); strings.Contains(a.String(), "advertise") || len(counts()) > 0 {
+	if a := e.get(explain).wantStatus(t, 200); strings.Contains(a.String(), "advertise") || len(counts()) > 0 {
 		t.Errorf("without rules: %v and %s, want no advertise metrics or notes", counts(), a)
 	}
 
 	e.advertise("good=outer,bad={brokerName},twin1=same,twin2=same")
 	var explanation api.Explanation
-	e.get(explain).ok(t, 200).into(t, &explanation)
+	e.get(explain).wantStatus(t, 200).decode(t, &explanation)
 	got := map[string]string{}
 	for _, b := range explanation.Brokers {
 		got[b.BrokerName] = b.Members[0].BrokerAddr + " as " + b.Members[0].Advertised.Addr

@@ -69,7 +69,7 @@ func TestBadInput(t *testing.T) {
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			before := e.reg.Snapshot()
-			p := e.admin("PUT", x.path, x.body).problem(t, x.status, x.code)
+			p := e.admin("PUT", x.path, x.body).wantProblem(t, x.status, x.code)
 			if e.reg.Snapshot() != before {
 				t.Error("a refused request changed the registry")
 			}
@@ -86,7 +86,7 @@ func TestBadInput(t *testing.T) {
 			if where != x.where || !strings.Contains(says, x.says) && !strings.Contains(p.Detail, x.says) {
 				t.Errorf("at %q: %s (%s), want %q at %q", where, says, p.Detail, x.says, x.where)
 			}
-			zh := e.admin("PUT", x.path, x.body, "Accept-Language", "zh-CN").problem(t, x.status, x.code)
+			zh := e.admin("PUT", x.path, x.body, "Accept-Language", "zh-CN").wantProblem(t, x.status, x.code)
 			if zh.Title == p.Title || zh.Detail == p.Detail {
 				t.Errorf("in Chinese: %s: %s, want title and detail translated", zh.Title, zh.Detail)
 			}
@@ -109,11 +109,11 @@ func TestAddresses(t *testing.T) {
 // All errors are reported at once, at most 50.
 func TestAllErrorsAtOnce(t *testing.T) {
 	e := newEnv(t)
-	p := e.admin("PUT", "/api/v1/brokers/b/members/0", `{"brokerAddr":"x","topicConfigTable":{"T":{"readQueueNums":-1,"writeQueueNums":99999}}}`).problem(t, 400, "validation-failed")
+	p := e.admin("PUT", "/api/v1/brokers/b/members/0", `{"brokerAddr":"x","topicConfigTable":{"T":{"readQueueNums":-1,"writeQueueNums":99999}}}`).wantProblem(t, 400, "validation-failed")
 	if len(p.Errors) != 4 {
 		t.Errorf("got %+v, want 4 errors", p.Errors)
 	}
-	p = e.get("/api/v1/topics?limit=0&type=x&format=xml").problem(t, 400, "validation-failed")
+	p = e.get("/api/v1/topics?limit=0&type=x&format=xml").wantProblem(t, 400, "validation-failed")
 	if len(p.Errors) != 3 {
 		t.Errorf("got %+v, want 3 errors", p.Errors)
 	}
@@ -121,7 +121,7 @@ func TestAllErrorsAtOnce(t *testing.T) {
 	for i := range 80 {
 		fmt.Fprintf(&many, `"x%d":{},`, i)
 	}
-	p = e.admin("PUT", "/api/v1/brokers/b/members/0", `{"topicConfigTable":{`+many.String()+`"T":{}}}`).problem(t, 400, "validation-failed")
+	p = e.admin("PUT", "/api/v1/brokers/b/members/0", `{"topicConfigTable":{`+many.String()+`"T":{}}}`).wantProblem(t, 400, "validation-failed")
 	if len(p.Errors) != 50 {
 		t.Errorf("got %d errors, want 50", len(p.Errors))
 	}
@@ -134,39 +134,39 @@ func TestBodiesThatAreTooLarge(t *testing.T) {
 		const head = `{"clusterName":"C","brokerAddr":"h:1"`
 		return head + strings.Repeat(" ", n-len(head)-1) + "}"
 	}
-	e.admin("PUT", "/api/v1/brokers/b/members/0", pad(8<<20)).ok(t, 201)
-	e.admin("PUT", "/api/v1/brokers/b/members/0", pad(8<<20+1)).problem(t, 413, "body-too-large")
-	chunked := func(n int) *answer {
+	e.admin("PUT", "/api/v1/brokers/b/members/0", pad(8<<20)).wantStatus(t, 201)
+	e.admin("PUT", "/api/v1/brokers/b/members/0", pad(8<<20+1)).wantProblem(t, 413, "body-too-large")
+	chunked := func(n int) *testResponse {
 		req, _ := http.NewRequestWithContext(t.Context(), "PUT", e.srv.URL+"/api/v1/brokers/b/members/0", struct{ *strings.Reader }{strings.NewReader(pad(n))})
 		req.ContentLength = -1
 		req.Header.Set("Content-Type", "application/json")
 		req.Header.Set("Authorization", "Bearer "+e.token)
 		return e.send(req)
 	}
-	chunked(8<<20).ok(t, 200)
-	chunked(8<<20+1).problem(t, 413, "body-too-large")
-	e.admin("PUT", "/api/v1/kv/n/k", pad(64<<10+1)).problem(t, 413, "body-too-large")
+	chunked(8<<20).wantStatus(t, 200)
+	chunked(8<<20+1).wantProblem(t, 413, "body-too-large")
+	e.admin("PUT", "/api/v1/kv/n/k", pad(64<<10+1)).wantProblem(t, 413, "body-too-large")
 	var many strings.Builder
 	for i := range maxTopics + 1 {
 		fmt.Fprintf(&many, `"%d":{"readQueueNums":1,"writeQueueNums":1},`, i)
 	}
 	table := strings.TrimSuffix(many.String(), ",")
-	p := e.admin("PUT", "/api/v1/brokers/b/members/0", `{"clusterName":"C","brokerAddr":"h:1","topicConfigTable":{`+table+`}}`).problem(t, 413, "body-too-large")
+	p := e.admin("PUT", "/api/v1/brokers/b/members/0", `{"clusterName":"C","brokerAddr":"h:1","topicConfigTable":{`+table+`}}`).wantProblem(t, 413, "body-too-large")
 	if !strings.Contains(p.Detail, "100000 topics, not 100001") || e.reg.Snapshot().TopicCount() != 0 {
 		t.Errorf("got %+v, want the limit of 100000 topics named, and no topic registered", p)
 	}
-	e.get("/api/v1/routes?topic=t"+strings.Repeat("&topic=t", 1000)).problem(t, 400, "validation-failed")
+	e.get("/api/v1/routes?topic=t"+strings.Repeat("&topic=t", 1000)).wantProblem(t, 400, "validation-failed")
 }
 
 func TestTypesOfBodies(t *testing.T) {
 	e := newEnv(t)
 	for _, ct := range []string{"text/plain", "application/x-www-form-urlencoded", "multipart/form-data", "", "application/json-patch+json", "x"} {
-		p := e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", ct).problem(t, 415, "unsupported-media-type")
+		p := e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", ct).wantProblem(t, 415, "unsupported-media-type")
 		if !strings.Contains(p.Detail, "application/json") {
 			t.Errorf("got %s, want a mention of application/json", p.Detail)
 		}
 	}
-	e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", "application/json; charset=utf-8").ok(t, 201)
+	e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", "application/json; charset=utf-8").wantStatus(t, 201)
 }
 
 // The server does not wait for ever for a body, and least for that of a caller without a
@@ -230,7 +230,7 @@ func TestAmbiguousParameters(t *testing.T) {
 		t.Error("a refused request changed the registry")
 	}
 	for _, query := range []string{"match=a*&match=b*", "limit=1&limit=2", "writable=true&writable=false"} {
-		if p := e.get("/api/v1/topics?"+query).problem(t, 400, "validation-failed"); len(p.Errors) != 1 || !strings.Contains(p.Detail, "only once") {
+		if p := e.get("/api/v1/topics?"+query).wantProblem(t, 400, "validation-failed"); len(p.Errors) != 1 || !strings.Contains(p.Detail, "only once") {
 			t.Errorf("%s: %+v, want one error about a repeated parameter", query, p)
 		}
 	}
@@ -242,15 +242,15 @@ func TestPathsWithEmptyParts(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	for _, path := range []string{"//api/v1/topics/T", "/api/v1/topics//T", "/api/v1//topics/T"} {
-		if p := e.admin("DELETE", path, "").problem(t, 404, "no-such-endpoint"); !strings.Contains(p.Detail, path) {
+		if p := e.admin("DELETE", path, "").wantProblem(t, 404, "no-such-endpoint"); !strings.Contains(p.Detail, path) {
 			t.Errorf("%s: %s, want the path in the detail", path, p.Detail)
 		}
 	}
-	e.get("/api/v1/topics/T").ok(t, 200)
+	e.get("/api/v1/topics/T").wantStatus(t, 200)
 }
 
 func TestTopicNameMayRepeatItsKey(t *testing.T) {
 	e := newEnv(t)
-	e.admin("PUT", memberPath, strings.Replace(teamTopics, `"TeamA":{`, `"TeamA":{"topicName":"TeamA",`, 1)).ok(t, 201)
-	e.get(v1+"/topics/TeamA/route").ok(t, 200)
+	e.admin("PUT", memberPath, strings.Replace(teamTopics, `"TeamA":{`, `"TeamA":{"topicName":"TeamA",`, 1)).wantStatus(t, 201)
+	e.get(v1+"/topics/TeamA/route").wantStatus(t, 200)
 }

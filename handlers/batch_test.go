@@ -17,21 +17,21 @@ func TestQueryRoutesHasNoPages(t *testing.T) {
 		names = append(names, "T"+strconv.Itoa(i))
 	}
 	for _, zone := range []string{"a", "b"} {
-		e.register(registry.MemberInfo{Cluster: "C", Name: zone, Addr: zone + ":1", Zone: zone, HasZone: true, Timeout: hung}, names...)
+		e.register(registry.MemberInfo{Cluster: "C", Name: zone, Addr: zone + ":1", Zone: zone, HasZone: true, Timeout: hangTimeout}, names...)
 	}
 	query := api.RouteQuery{Topics: append(names, "missing"), Zone: new("b")}
-	got := worked(e.client().QueryRoutes(t.Context(), query))(t)
+	got := must(e.client().QueryRoutes(t.Context(), query))(t)
 	expectEqual(t, "routes", len(got.Items), len(names))
 	expectEqual(t, "not found", got.NotFound, []string{"missing"})
 	expectEqual(t, "first broker in the zone", got.Items[0].Route.BrokerDatas[0].BrokerName, "b")
 
 	query.Topics = append(query.Topics, "one-too-many")
-	e.do("POST", v1+"/routes/query", string(httpapi.EncodeJSON(query))).problem(t, 400, "validation-failed")
-	e.do("POST", v1+"/routes/query", `{"topics":[]}`).problem(t, 400, "validation-failed")
+	e.do("POST", v1+"/routes/query", string(httpapi.EncodeJSON(query))).wantProblem(t, 400, "validation-failed")
+	e.do("POST", v1+"/routes/query", `{"topics":[]}`).wantProblem(t, 400, "validation-failed")
 }
 
 func TestHeartbeatsHaveTheirOwnResults(t *testing.T) {
-	e := furnished(t)
+	e := newPopulatedEnv(t)
 	e.broker("bridge-java", 0, "10.0.0.3:10911")
 	e.token = tokenOf("registrar")
 	var batch api.HeartbeatBatch
@@ -40,7 +40,7 @@ func TestHeartbeatsHaveTheirOwnResults(t *testing.T) {
 	}
 	member := e.reg.Snapshot().Member("bridge-1", 0)
 	before := member.LastSeen()
-	results := worked(e.client().Heartbeats(t.Context(), batch))(t).Items
+	results := must(e.client().Heartbeats(t.Context(), batch))(t).Items
 	for i, status := range []int{403, 404, 409, 200} {
 		expectEqual(t, results[i].BrokerName, results[i].Status, status)
 	}
@@ -49,15 +49,15 @@ func TestHeartbeatsHaveTheirOwnResults(t *testing.T) {
 }
 
 func TestExport(t *testing.T) {
-	e := furnished(t)
+	e := newPopulatedEnv(t)
 	e.token = tokenOf("admin")
-	got := worked(e.client().Export(t.Context()))(t)
+	got := must(e.client().Export(t.Context()))(t)
 	expectEqual(t, "brokers, topics, settings", []int{len(got.Brokers), len(got.Topics), len(got.Config)}, []int{2, 4, 2})
 	expectEqual(t, "queues", got.Topics[0].Parts[0].WriteQueueNums, 8)
 	expectEqual(t, "key", got.KV[registry.OrderNamespace]["Orders"], "broker-a:4")
 
 	var kinds []string
-	for line := range strings.Lines(string(e.admin("GET", v1+"/export?format=ndjson", "").ok(t, 200).body)) {
+	for line := range strings.Lines(string(e.admin("GET", v1+"/export?format=ndjson", "").wantStatus(t, 200).body)) {
 		kinds = append(kinds, strings.Split(line, `"`)[1])
 	}
 	expectEqual(t, "lines", strings.Join(kinds, " "), "head broker broker topic topic topic topic kv config config")

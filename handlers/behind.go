@@ -28,7 +28,8 @@ const (
 var notFoundCodes = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
 
 func behindProblem() *httpapi.Problem {
-	p := httpapi.NewProblem("name-server-not-ready", "This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
+	p := httpapi.NewProblem("name-server-not-ready",
+		"This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
 	p.RetryAfter = time.Second
 	return p
 }
@@ -42,7 +43,8 @@ func (e peerConfirmedError) Unwrap() error { return e.error }
 func (h *Handler) confirmedTopicNotFound(c *httpapi.Call, topic string) error {
 	// The topic exists here only as restored by a warm restart. topicNotFound would suggest the very name that was requested.
 	if c.Snap.Topic(topic) != nil {
-		return peerConfirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.", "topic", topic)}
+		return peerConfirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.",
+			"topic", topic)}
 	}
 	return peerConfirmedError{error: h.topicNotFound(c, topic)}
 }

@@ -34,11 +34,11 @@ func newEnvBehind(t *testing.T) (*env, *peer) {
 }
 
 // await repeats a read until it has a status. On a busy machine a peer may miss its second to answer.
-func (e *env) await(path string, status int, headers ...string) *answer {
+func (e *env) await(path string, status int, headers ...string) *testResponse {
 	e.t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		if a := e.get(path, headers...); a.StatusCode == status || time.Now().After(end) {
-			return a.ok(e.t, status)
+			return a.wantStatus(e.t, status)
 		}
 	}
 }
@@ -57,12 +57,12 @@ func TestReadsOfAServerThatIsBehind(t *testing.T) {
 			t.Errorf("%s lacks %s: %s", path, want, a)
 		}
 	}
-	e.await(v1+"/topics/Typo/route", http.StatusNotFound).problem(t, http.StatusNotFound, "topic-not-found")
+	e.await(v1+"/topics/Typo/route", http.StatusNotFound).wantProblem(t, http.StatusNotFound, "topic-not-found")
 	notReady := func(paths ...string) {
 		t.Helper()
 		for _, path := range paths {
 			a := e.await(v1+path, http.StatusServiceUnavailable) // a peer's answer is reused for a moment
-			if a.problem(t, http.StatusServiceUnavailable, "name-server-not-ready"); a.Header.Get("Retry-After") == "" {
+			if a.wantProblem(t, http.StatusServiceUnavailable, "name-server-not-ready"); a.Header.Get("Retry-After") == "" {
 				t.Errorf("%s: no Retry-After", path)
 			}
 		}
@@ -70,7 +70,7 @@ func TestReadsOfAServerThatIsBehind(t *testing.T) {
 	notReady("/topics/Orders", "/topics/Orders/route/explain", "/routes?match=O*",
 		"/brokers/broker-a", "/brokers/broker-a/members/0", "/clusters/DefaultCluster")
 	// This is how a broker learns that it must register again.
-	e.admin(http.MethodPost, v1+"/brokers/broker-a/members/0/heartbeat", "{}").problem(t, http.StatusNotFound, "member-not-found")
+	e.admin(http.MethodPost, v1+"/brokers/broker-a/members/0/heartbeat", "{}").wantProblem(t, http.StatusNotFound, "member-not-found")
 
 	p.mu.Lock()
 	p.down = true
@@ -79,7 +79,7 @@ func TestReadsOfAServerThatIsBehind(t *testing.T) {
 	}
 	p.mu.Unlock()
 	notReady("/topics/Orders/route", "/topics/Typo/route", "/routes?topic=Orders", "/cluster-info")
-	e.admin(http.MethodPost, v1+"/routes/query", `{"topics":["Orders"]}`).problem(t, http.StatusServiceUnavailable, "name-server-not-ready")
+	e.admin(http.MethodPost, v1+"/routes/query", `{"topics":["Orders"]}`).wantProblem(t, http.StatusServiceUnavailable, "name-server-not-ready")
 }
 
 func TestPeerOverrulesARestoredTopic(t *testing.T) {
@@ -112,7 +112,7 @@ func TestLongPollFollowsThePeer(t *testing.T) {
 		p.put(t, 16)
 	}()
 	var route api.TopicRoute
-	e.await(v1+"/topics/Orders/route?wait=20s", http.StatusOK, "If-None-Match", etag).into(t, &route)
+	e.await(v1+"/topics/Orders/route?wait=20s", http.StatusOK, "If-None-Match", etag).decode(t, &route)
 	if got := route.QueueDatas[0].WriteQueueNums; got != 16 {
 		t.Errorf("%d queues, want 16", got)
 	}

@@ -13,7 +13,7 @@ func BenchmarkRouteHandler(b *testing.B) {
 	e := newEnv(b, func(d *Deps) { d.Log = slog.New(slog.NewJSONHandler(io.Discard, nil)) })
 	e.broker("broker-a", 0, "10.0.0.1:10911", "OrderCreated")
 	r := httptest.NewRequestWithContext(b.Context(), "GET", "http://127.0.0.1:8876/api/v1/topics/OrderCreated/route", nil)
-	w := &nowhere{header: http.Header{}}
+	w := &discardWriter{header: http.Header{}}
 	b.ReportAllocs()
 	for b.Loop() {
 		clear(w.header)
@@ -24,14 +24,14 @@ func BenchmarkRouteHandler(b *testing.B) {
 	}
 }
 
-// nowhere is a response writer that discards everything.
-type nowhere struct {
+// discardWriter is a response writer that discards everything.
+type discardWriter struct {
 	header http.Header
 	status int
 }
 
-func (w *nowhere) Header() http.Header         { return w.header }
-func (w *nowhere) WriteHeader(s int)           { w.status = s }
-func (w *nowhere) Write(b []byte) (int, error) { return len(b), nil }
+func (w *discardWriter) Header() http.Header         { return w.header }
+func (w *discardWriter) WriteHeader(s int)           { w.status = s }
+func (w *discardWriter) Write(b []byte) (int, error) { return len(b), nil }
 
 const memberPath = "/api/v1/brokers/bridge-1/members/0"

@@ -80,8 +80,9 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	states := c.Query.Words("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState)
 	sources := c.Query.Words("source", "remoting", "rest")
 	matchesQuery := func(m api.Member) bool {
+		isMemberZone := func(zone string) bool { return m.ZoneName != nil && strings.EqualFold(zone, *m.ZoneName) }
 		return passesMatchParam(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
-			(len(zones) == 0 || m.ZoneName != nil && slices.ContainsFunc(zones, func(z string) bool { return strings.EqualFold(z, *m.ZoneName) })) &&
+			(len(zones) == 0 || slices.ContainsFunc(zones, isMemberZone)) &&
 			(len(sources) == 0 || slices.Contains(sources, m.Source)) &&
 			(len(states) == 0 || slices.Contains(states, m.State) || slices.Contains(states, anyState))
 	}
@@ -140,7 +141,9 @@ func addOfflineMember(sets map[string]api.BrokerSet, m api.Member) {
 // memberTable returns a table with one line per broker. With a [Console], it also shows write latency and replication.
 func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable.Table {
 	traffic := h.readMasterTraffic(c)
-	columns := []string{"BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION"}
+	columns := []string{
+		"BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION",
+	}
 	tb := texttable.New(append(columns, traffic.columns()...)...)
 	for _, s := range sets {
 		for _, m := range s.Members {

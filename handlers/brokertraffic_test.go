@@ -43,7 +43,7 @@ func TestCauseIsInTheCallersLanguage(t *testing.T) {
 	for _, language := range []lang.Language{lang.Chinese, lang.English} {
 		for _, path := range []string{"/api/v1/groups", "/api/v1/groups/pay"} {
 			for _, accept := range []string{"application/json", "text/plain"} {
-				text := e.get(path, "Accept", accept, "Accept-Language", language.String()).ok(t, 200).String()
+				text := e.get(path, "Accept", accept, "Accept-Language", language.String()).wantStatus(t, 200).String()
 				if !strings.Contains(text, language.Format(cause.What)) || !strings.Contains(text, language.Format(cause.Help)) {
 					t.Errorf("%s as %s lacks the cause in %s:\n%s", path, accept, language, text)
 				}
@@ -57,7 +57,7 @@ func TestBrokerTableOfAConsole(t *testing.T) {
 		e := newEnv(t, options...)
 		e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
 		e.broker("broker-a", 1, "10.0.0.2:10911", "Orders")
-		return e.get("/api/v1/brokers", "Accept", "text/plain").ok(t, 200).String()
+		return e.get("/api/v1/brokers", "Accept", "text/plain").wantStatus(t, 200).String()
 	}
 	want := regexp.MustCompile(`VERSION +WRITE-LATENCY +REPLICATION\n.* 4000\.5ms +-\n.* - +stalled\n`)
 	if text := table(func(d *Deps) { d.Console = new(stalledConsole) }); !want.MatchString(text) {

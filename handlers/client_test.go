@@ -22,8 +22,8 @@ func (e *env) client() *api.Client {
 	return c
 }
 
-// worked returns v and fails the test if there is an error.
-func worked[T any](v T, err error) func(testing.TB) T {
+// must returns v and fails the test if there is an error.
+func must[T any](v T, err error) func(testing.TB) T {
 	return func(t testing.TB) T {
 		t.Helper()
 		if err != nil {
@@ -33,8 +33,8 @@ func worked[T any](v T, err error) func(testing.TB) T {
 	}
 }
 
-// refusal returns the problem in an error and checks its code.
-func refusal(t testing.TB, err error, status int, code string) *api.Problem {
+// wantAPIProblem returns the problem in an error and checks its code.
+func wantAPIProblem(t testing.TB, err error, status int, code string) *api.Problem {
 	t.Helper()
 	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || p.Status != status || p.Code != code {
@@ -43,7 +43,7 @@ func refusal(t testing.TB, err error, status int, code string) *api.Problem {
 	return p
 }
 
-func spec(queues int32) api.TopicConfig {
+func topicConfig(queues int32) api.TopicConfig {
 	return api.TopicConfig{ReadQueueNums: &queues, WriteQueueNums: &queues}
 }
 
@@ -53,27 +53,27 @@ var bridgePath = []string{"brokers", "bridge-1", "members", "0"}
 func TestClient(t *testing.T) {
 	e := newEnv(t)
 	c, ctx := e.client(), t.Context()
-	reg := api.Registration{ClusterName: "DefaultCluster", BrokerAddr: "10.0.0.9:10911", TopicConfigTable: map[string]api.TopicConfig{"%RETRY%g": spec(4)}}
-	if r := worked(api.Send[api.Registered](ctx, c, http.MethodPut, nil, reg, bridgePath...))(t); r.TopicCount != 1 || r.NextHeartbeatMillis != 20_000 || r.Owner != "token:admin" {
+	reg := api.Registration{ClusterName: "DefaultCluster", BrokerAddr: "10.0.0.9:10911", TopicConfigTable: map[string]api.TopicConfig{"%RETRY%g": topicConfig(4)}}
+	if r := must(api.Send[api.Registered](ctx, c, http.MethodPut, nil, reg, bridgePath...))(t); r.TopicCount != 1 || r.NextHeartbeatMillis != 20_000 || r.Owner != "token:admin" {
 		t.Errorf("registered: %+v, want 1 topic, the next heartbeat in 20 s and the owner token:admin", r)
 	}
-	if m := worked(api.Get[api.Member](ctx, c, nil, bridgePath...))(t); m.Source != "rest" {
+	if m := must(api.Get[api.Member](ctx, c, nil, bridgePath...))(t); m.Source != "rest" {
 		t.Errorf("member: %+v, want the source rest", m)
 	}
-	if r := worked(api.Get[api.TopicRoute](ctx, c, url.Values{"actingMaster": {"off"}}, "topics", "%RETRY%g", "route"))(t); r.BrokerDatas[0].BrokerAddrs["0"] != "10.0.0.9:10911" {
+	if r := must(api.Get[api.TopicRoute](ctx, c, url.Values{"actingMaster": {"off"}}, "topics", "%RETRY%g", "route"))(t); r.BrokerDatas[0].BrokerAddrs["0"] != "10.0.0.9:10911" {
 		t.Errorf("route: %+v, want the master 10.0.0.9:10911", r)
 	}
-	if table := string(worked(c.Raw(ctx, http.MethodGet, "text/plain", nil, nil, "brokers"))(t)); !strings.HasPrefix(table, "BROKER ") {
+	if table := string(must(c.Raw(ctx, http.MethodGet, "text/plain", nil, nil, "brokers"))(t)); !strings.HasPrefix(table, "BROKER ") {
 		t.Errorf("brokers as text: %s, want a table that begins with BROKER", table)
 	}
-	if s := worked(api.Send[api.KVSet](ctx, c, http.MethodPut, nil, api.KVPut{Value: new("v")}, "kv", "n", "a/b"))(t); !s.Created {
+	if s := must(api.Send[api.KVSet](ctx, c, http.MethodPut, nil, api.KVPut{Value: new("v")}, "kv", "n", "a/b"))(t); !s.Created {
 		t.Errorf("key: %+v, want Created", s)
 	}
-	if kv := worked(api.Get[api.KVEntry](ctx, c, nil, "kv", "n", "a/b"))(t); kv.Value != "v" {
+	if kv := must(api.Get[api.KVEntry](ctx, c, nil, "kv", "n", "a/b"))(t); kv.Value != "v" {
 		t.Errorf("key: %+v, want the value v", kv)
 	}
-	worked(api.Send[any](ctx, c, http.MethodDelete, nil, nil, "kv", "n", "a/b"))(t)
-	worked(api.Send[any](ctx, c, http.MethodDelete, nil, nil, bridgePath...))(t)
+	must(api.Send[any](ctx, c, http.MethodDelete, nil, nil, "kv", "n", "a/b"))(t)
+	must(api.Send[any](ctx, c, http.MethodDelete, nil, nil, bridgePath...))(t)
 }
 
 func TestClientProblems(t *testing.T) {
@@ -81,11 +81,11 @@ func TestClientProblems(t *testing.T) {
 	c, ctx := e.client(), t.Context()
 	e.broker("broker-a", 0, "10.0.0.1:10911", "OrderCreated")
 	_, err := api.Get[api.TopicRoute](ctx, c, nil, "topics", "OrderCreatd", "route")
-	if p := refusal(t, err, 404, "topic-not-found"); p.Suggestions[0] != "OrderCreated" || !strings.HasPrefix(p.Error(), "topic-not-found: ") {
+	if p := wantAPIProblem(t, err, 404, "topic-not-found"); p.Suggestions[0] != "OrderCreated" || !strings.HasPrefix(p.Error(), "topic-not-found: ") {
 		t.Errorf("got %+v, want the suggestion OrderCreated, and an error text that begins with the code", p)
 	}
 	_, err = api.Send[any](ctx, c, http.MethodPut, nil, api.Registration{ClusterName: "c", BrokerAddr: "x"}, bridgePath...)
-	if p := refusal(t, err, 400, "validation-failed"); len(p.Errors) != 1 || *p.Errors[0].Pointer != "/brokerAddr" {
+	if p := wantAPIProblem(t, err, 400, "validation-failed"); len(p.Errors) != 1 || *p.Errors[0].Pointer != "/brokerAddr" {
 		t.Errorf("got %+v, want one error at /brokerAddr", p)
 	}
 	for _, part := range []string{"", ".", ".."} {
@@ -98,10 +98,10 @@ func TestClientProblems(t *testing.T) {
 		http.Redirect(w, r, "/elsewhere", http.StatusFound)
 	}))
 	defer other.Close()
-	astray := worked(api.New(other.URL, api.Options{}))(t)
+	astray := must(api.New(other.URL, api.Options{}))(t)
 	defer astray.CloseIdleConnections()
 	_, err = api.Get[api.Version](ctx, astray, nil, "version")
-	refusal(t, err, http.StatusFound, api.CodeForeignAnswer)
+	wantAPIProblem(t, err, http.StatusFound, api.CodeForeignAnswer)
 }
 
 func TestClientRefusesWrongOptions(t *testing.T) {

@@ -23,27 +23,27 @@ func bridgeRegistration() api.Registration {
 	return api.Registration{
 		ClusterName:      "Bridges",
 		BrokerAddr:       "10.0.0.9:10911",
-		TopicConfigTable: map[string]api.TopicConfig{"%RETRY%g": spec(4)},
+		TopicConfigTable: map[string]api.TopicConfig{"%RETRY%g": topicConfig(4)},
 	}
 }
 
 func TestClientRegisters(t *testing.T) {
 	c, ctx, reg := newEnv(t).client(), t.Context(), bridgeRegistration()
-	register := func() *api.Registered { return worked(c.Register(ctx, "bridge-1", 0, reg, api.RegisterOptions{}))(t) }
+	register := func() *api.Registered { return must(c.Register(ctx, "bridge-1", 0, reg, api.RegisterOptions{}))(t) }
 	version := register().DataVersion
-	expectEqual(t, "language", worked(c.Member(ctx, "bridge-1", 0, api.Read{}))(t).Language, "fingerpost-go")
-	expectEqual(t, "version", worked(c.Heartbeat(ctx, "bridge-1", 0, nil))(t).DataVersion, version)
-	expectEqual(t, "changed", worked(c.Heartbeat(ctx, "bridge-1", 0, &version))(t).Changed, false)
+	expectEqual(t, "language", must(c.Member(ctx, "bridge-1", 0, api.Read{}))(t).Language, "fingerpost-go")
+	expectEqual(t, "version", must(c.Heartbeat(ctx, "bridge-1", 0, nil))(t).DataVersion, version)
+	expectEqual(t, "changed", must(c.Heartbeat(ctx, "bridge-1", 0, &version))(t).Changed, false)
 
 	reg.TopicConfigTable = nil
 	expectEqual(t, "topics after a nil table", register().TopicCount, 1)
 	reg.TopicConfigTable = map[string]api.TopicConfig{}
 	expectEqual(t, "topics after an empty table", register().TopicCount, 0)
-	expectEqual(t, "changed", worked(c.Heartbeat(ctx, "bridge-1", 0, &version))(t).Changed, true)
+	expectEqual(t, "changed", must(c.Heartbeat(ctx, "bridge-1", 0, &version))(t).Changed, true)
 
 	expectEqual(t, "unregister", c.Unregister(ctx, "bridge-1", 0, api.UnregisterOptions{}), nil)
 	_, err := c.Heartbeat(ctx, "bridge-1", 0, nil)
-	refusal(t, err, 404, "member-not-found")
+	wantAPIProblem(t, err, 404, "member-not-found")
 }
 
 func TestHeartbeatAcceptsAnyBody(t *testing.T) {
@@ -55,80 +55,80 @@ func TestHeartbeatAcceptsAnyBody(t *testing.T) {
 		`{"load":1,"dataVersion":{"counter":99}}`: true,
 	} {
 		var pulse api.Pulse
-		e.admin("POST", "/api/v1/brokers/bridge/members/0/heartbeat", body).ok(t, 200).into(t, &pulse)
+		e.admin("POST", "/api/v1/brokers/bridge/members/0/heartbeat", body).wantStatus(t, 200).decode(t, &pulse)
 		expectEqual(t, body, pulse.Changed, changed)
 	}
 }
 
 func TestClientReads(t *testing.T) {
 	c, ctx := newClustersEnv(t).client(), t.Context()
-	expectEqual(t, "route", len(worked(c.Route(ctx, "Orders", api.RouteOptions{ActingMaster: "off"}))(t).QueueDatas), 2)
-	routes := worked(c.Routes(ctx, api.RoutesOptions{Topics: []string{"Orders", "%DLQ%g"}}))(t)
+	expectEqual(t, "route", len(must(c.Route(ctx, "Orders", api.RouteOptions{ActingMaster: "off"}))(t).QueueDatas), 2)
+	routes := must(c.Routes(ctx, api.RoutesOptions{Topics: []string{"Orders", "%DLQ%g"}}))(t)
 	expectEqual(t, "missing routes", routes.NotFound, []string{"%DLQ%g"})
-	expectEqual(t, "explanation", worked(c.ExplainRoute(ctx, "Orders", ""))(t).WritableQueues, 16)
+	expectEqual(t, "explanation", must(c.ExplainRoute(ctx, "Orders", ""))(t).WritableQueues, 16)
 	filter := api.TopicFilter{Brokers: []string{"broker-a"}, Types: []string{"normal"}}
-	expectEqual(t, "topics", worked(c.Topics(ctx, api.TopicsOptions{TopicFilter: filter}))(t).Total, 1)
-	expectEqual(t, "topic", worked(c.Topic(ctx, "Payments", api.Read{}))(t).BrokerCount, 1)
-	expectEqual(t, "brokers", worked(c.Brokers(ctx, api.BrokersOptions{Sources: []string{"rest"}}))(t).Total, 1)
-	expectEqual(t, "broker", len(worked(c.Broker(ctx, "broker-a", api.Read{}))(t).Members), 2)
+	expectEqual(t, "topics", must(c.Topics(ctx, api.TopicsOptions{TopicFilter: filter}))(t).Total, 1)
+	expectEqual(t, "topic", must(c.Topic(ctx, "Payments", api.Read{}))(t).BrokerCount, 1)
+	expectEqual(t, "brokers", must(c.Brokers(ctx, api.BrokersOptions{Sources: []string{"rest"}}))(t).Total, 1)
+	expectEqual(t, "broker", len(must(c.Broker(ctx, "broker-a", api.Read{}))(t).Members), 2)
 
-	events := worked(c.Events(ctx, api.EventsOptions{Actors: []string{"token:admin"}, Since: "10m"}))(t)
+	events := must(c.Events(ctx, api.EventsOptions{Actors: []string{"token:admin"}, Since: "10m"}))(t)
 	members := api.EventOptions{ChangeFilter: api.ChangeFilter{Kinds: []string{api.KindMember}}}
-	expectEqual(t, "event", worked(c.Event(ctx, events.Items[0].Revision, members))(t).Changes[0].BrokerName, "bridge")
+	expectEqual(t, "event", must(c.Event(ctx, events.Items[0].Revision, members))(t).Changes[0].BrokerName, "bridge")
 
-	expectEqual(t, "version", worked(c.Version(ctx))(t).Name, "fingerpost")
-	expectEqual(t, "role", worked(c.WhoAmI(ctx))(t).Role, "admin")
-	expectEqual(t, "connections", worked(c.Connections(ctx, api.ConnectionsOptions{}))(t).Items, []api.Connection{})
-	expectEqual(t, "peers", worked(c.Peers(ctx))(t).Items, []api.Peer{})
+	expectEqual(t, "version", must(c.Version(ctx))(t).Name, "fingerpost")
+	expectEqual(t, "role", must(c.WhoAmI(ctx))(t).Role, "admin")
+	expectEqual(t, "connections", must(c.Connections(ctx, api.ConnectionsOptions{}))(t).Items, []api.Connection{})
+	expectEqual(t, "peers", must(c.Peers(ctx))(t).Items, []api.Peer{})
 	_, err := c.PeerDiff(ctx, "127.0.0.1:1", api.PeerDiffOptions{Limit: 1})
-	refusal(t, err, 404, "peer-not-found")
+	wantAPIProblem(t, err, 404, "peer-not-found")
 }
 
 func TestClientChanges(t *testing.T) {
 	c, ctx := newClustersEnv(t).client(), t.Context()
-	writable := func() bool { return worked(c.Topic(ctx, "Payments", api.Read{}))(t).Writable }
-	worked(c.WipeWritePerm(ctx, "broker-b", api.DryRun))(t)
+	writable := func() bool { return must(c.Topic(ctx, "Payments", api.Read{}))(t).Writable }
+	must(c.WipeWritePerm(ctx, "broker-b", api.DryRun))(t)
 	expectEqual(t, "writable after a dry run", writable(), true)
-	worked(c.WipeWritePerm(ctx, "broker-b", api.Apply))(t)
+	must(c.WipeWritePerm(ctx, "broker-b", api.Apply))(t)
 	expectEqual(t, "writable after a wipe", writable(), false)
-	worked(c.RestoreWritePerm(ctx, "broker-b", api.RestorePrevious, api.Apply))(t)
+	must(c.RestoreWritePerm(ctx, "broker-b", api.RestorePrevious, api.Apply))(t)
 	expectEqual(t, "writable after a restore", writable(), true)
 
-	expectEqual(t, "part", worked(c.DeleteTopicPart(ctx, "Orders", "broker-a", api.Apply))(t).RemovedFrom, []string{"broker-a"})
-	expectEqual(t, "topic", worked(c.DeleteTopic(ctx, "Orders", "", api.Apply))(t).RemovedFrom, []string{"broker-b"})
+	expectEqual(t, "part", must(c.DeleteTopicPart(ctx, "Orders", "broker-a", api.Apply))(t).RemovedFrom, []string{"broker-a"})
+	expectEqual(t, "topic", must(c.DeleteTopic(ctx, "Orders", "", api.Apply))(t).RemovedFrom, []string{"broker-b"})
 
-	worked(c.PatchConfig(ctx, map[string]any{"scanNotActiveBrokerInterval": 700}, api.Write{}))(t)
-	expectEqual(t, "setting", worked(c.Config(ctx, api.List{Match: "scan*"}))(t).Items[0].Value, "700")
+	must(c.PatchConfig(ctx, map[string]any{"scanNotActiveBrokerInterval": 700}, api.Write{}))(t)
+	expectEqual(t, "setting", must(c.Config(ctx, api.List{Match: "scan*"}))(t).Items[0].Value, "700")
 }
 
 func TestClientState(t *testing.T) {
 	c, ctx := newEnv(t).client(), t.Context()
 	var state api.State
 	conditional := api.Write{State: &state}
-	worked(c.PutKV(ctx, "n", "a/b", "1", api.KVWrite{Write: conditional, Create: true}))(t)
+	must(c.PutKV(ctx, "n", "a/b", "1", api.KVWrite{Write: conditional, Create: true}))(t)
 	_, err := c.PutKV(ctx, "n", "a/b", "2", api.KVWrite{Create: true})
-	refusal(t, err, 412, "precondition-failed")
+	wantAPIProblem(t, err, 412, "precondition-failed")
 	if _, err := c.KV(ctx, "n", "a/b", api.Read{State: &state}); !errors.Is(err, api.ErrUnchanged) {
 		t.Errorf("got %v, want ErrUnchanged", err)
 	}
 
 	old := state
-	worked(c.PutKV(ctx, "n", "a/b", "2", api.KVWrite{Write: api.Write{State: &state, Effect: api.DryRun}}))(t)
+	must(c.PutKV(ctx, "n", "a/b", "2", api.KVWrite{Write: api.Write{State: &state, Effect: api.DryRun}}))(t)
 	expectEqual(t, "state after a dry run", state, old)
-	worked(c.PutKV(ctx, "n", "a/b", "2", api.KVWrite{Write: conditional}))(t)
-	refusal(t, c.DeleteKV(ctx, "n", "a/b", api.Write{State: &old}), 412, "precondition-failed")
-	expectEqual(t, "value", worked(c.KV(ctx, "n", "a/b", api.Read{State: &old, Wait: time.Minute}))(t).Value, "2")
-	expectEqual(t, "table", worked(c.KVTable(ctx, "n", api.Read{}))(t).Table, map[string]string{"a/b": "2"})
-	expectEqual(t, "namespaces", worked(c.KVNamespaces(ctx, api.Read{}))(t).Total, 1)
+	must(c.PutKV(ctx, "n", "a/b", "2", api.KVWrite{Write: conditional}))(t)
+	wantAPIProblem(t, c.DeleteKV(ctx, "n", "a/b", api.Write{State: &old}), 412, "precondition-failed")
+	expectEqual(t, "value", must(c.KV(ctx, "n", "a/b", api.Read{State: &old, Wait: time.Minute}))(t).Value, "2")
+	expectEqual(t, "table", must(c.KVTable(ctx, "n", api.Read{}))(t).Table, map[string]string{"a/b": "2"})
+	expectEqual(t, "namespaces", must(c.KVNamespaces(ctx, api.Read{}))(t).Total, 1)
 	expectEqual(t, "delete", c.DeleteKV(ctx, "n", "a/b", conditional), nil)
 }
 
 func TestClientHealth(t *testing.T) {
 	e := newEnv(t)
 	c := e.client()
-	expectEqual(t, "running", worked(c.Health(t.Context(), api.Readyz))(t).Status, "ok")
-	e.h.stopping.Store(true)
-	expectEqual(t, "stopping", worked(c.Health(t.Context(), api.Readyz))(t).Status, "failing")
+	expectEqual(t, "running", must(c.Health(t.Context(), api.Readyz))(t).Status, "ok")
+	e.h.SetStopping()
+	expectEqual(t, "stopping", must(c.Health(t.Context(), api.Readyz))(t).Status, "failing")
 }
 
 func TestClientOptions(t *testing.T) {
@@ -159,7 +159,7 @@ func watchUntil(t *testing.T, c *api.Client, w *api.Watch, event string) api.Wat
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for item, err := range c.Watch(ctx, w) {
-		if worked(item, err)(t).Event == event {
+		if must(item, err)(t).Event == event {
 			return item
 		}
 	}

@@ -17,7 +17,7 @@ func newClustersEnv(t *testing.T) *env {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
 	e.broker("broker-a", 1, "10.0.0.2:10911", "Orders")
 	e.broker("broker-b", 0, "10.0.0.3:10911", "Orders", "Payments")
-	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"Bridges","brokerAddr":"10.0.0.9:10911","zoneName":"hz"}`).ok(t, 201)
+	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"Bridges","brokerAddr":"10.0.0.9:10911","zoneName":"hz"}`).wantStatus(t, 201)
 	return e
 }
 
@@ -44,7 +44,7 @@ func TestClusterList(t *testing.T) {
 		{list: api.List{Match: "Def*"}, want: want[1:]},
 		{list: api.List{Match: "none"}, want: want[:0]},
 	} {
-		got := worked(c.Clusters(t.Context(), test.list))(t)
+		got := must(c.Clusters(t.Context(), test.list))(t)
 		if diff := cmp.Diff(test.want, got.Items); diff != "" || got.Next != test.next {
 			t.Errorf("%+v: next %q, items (-want +got):\n%s", test.list, got.Next, diff)
 		}
@@ -53,9 +53,9 @@ func TestClusterList(t *testing.T) {
 
 func TestClusterProblems(t *testing.T) {
 	e := newClustersEnv(t)
-	e.admin("DELETE", "/api/v1/brokers/broker-a/members/0?force=true", "").ok(t, 204)
-	e.admin("DELETE", "/api/v1/brokers/broker-b/write-perm", "").ok(t, 200)
-	got := worked(e.client().Cluster(t.Context(), "DefaultCluster", api.Read{}))(t)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/members/0?force=true", "").wantStatus(t, 204)
+	e.admin("DELETE", "/api/v1/brokers/broker-b/write-perm", "").wantStatus(t, 200)
+	got := must(e.client().Cluster(t.Context(), "DefaultCluster", api.Read{}))(t)
 	want := []api.BrokerProblem{{BrokerName: "broker-a", Code: "no-master"}, {BrokerName: "broker-b", Code: "write-perm-wiped"}}
 	if got.Health != "degraded" || !slices.Equal(got.Problems, want) {
 		t.Errorf("got %+v, want degraded with the problems %+v", got, want)
@@ -64,14 +64,14 @@ func TestClusterProblems(t *testing.T) {
 		"clusters":                `(?s)^CLUSTER +BROKERS +MEMBERS +MASTERS +TOPICS +ZONES +HEALTH +NAMES\n.*DefaultCluster +2 +2 +1 +3 +- +degraded`,
 		"clusters/DefaultCluster": `(?s)^BROKER .*broker-a +1 +slave.*problem broker-a: no-master`,
 	} {
-		if a := e.get("/api/v1/"+path+"?format=text").ok(t, 200); !regexp.MustCompile(pattern).Match(a.body) {
+		if a := e.get("/api/v1/"+path+"?format=text").wantStatus(t, 200); !regexp.MustCompile(pattern).Match(a.body) {
 			t.Errorf("no %s in %s", pattern, a)
 		}
 	}
 }
 
 func TestUnknownCluster(t *testing.T) {
-	p := newClustersEnv(t).get("/api/v1/clusters/Bridgs").problem(t, 404, "cluster-not-found")
+	p := newClustersEnv(t).get("/api/v1/clusters/Bridgs").wantProblem(t, 404, "cluster-not-found")
 	if !slices.Equal(p.Suggestions, []string{"Bridges"}) {
 		t.Errorf("suggestions %v, want [Bridges]", p.Suggestions)
 	}
@@ -86,7 +86,7 @@ func TestClusterInfo(t *testing.T) {
 		},
 		ClusterAddrTable: map[string][]string{"Bridges": {"bridge"}, "DefaultCluster": {"broker-a", "broker-b"}},
 	}
-	got := worked(newClustersEnv(t).client().ClusterInfo(t.Context(), api.Read{}))(t)
+	got := must(newClustersEnv(t).client().ClusterInfo(t.Context(), api.Read{}))(t)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -15,31 +15,31 @@ import (
 
 func (e *env) etag(path string, headers ...string) string {
 	e.t.Helper()
-	return e.get(path, headers...).ok(e.t, 200).Header.Get("Etag")
+	return e.get(path, headers...).wantStatus(e.t, 200).Header.Get("Etag")
 }
 
 func TestEveryReadIsConditional(t *testing.T) {
-	e := furnished(t)
+	e := newPopulatedEnv(t)
 	for _, x := range examples {
 		if !strings.HasPrefix(x.op, "GET "+v1) || strings.HasSuffix(x.op, "/watch") {
 			continue
 		}
 		x.headers = []string{ifNoneMatch, "*"}
-		a := e.ask(x, "admin")
+		a := e.sendExample(x, "admin")
 		if a.StatusCode != 304 || a.Header.Get("Etag") == "" || a.Header.Get("Vary") != "Accept, Accept-Encoding, Accept-Language" {
 			t.Errorf("%s: %s %v, want 304 with ETag and Vary", x.path, a.Status, a.Header)
 		}
 		x.headers = []string{ifNoneMatch, `"other"`}
-		e.ask(x, "admin").ok(t, 200)
+		e.sendExample(x, "admin").wantStatus(t, 200)
 	}
-	e.get(v1+"/topics/none", ifNoneMatch, "*").problem(t, 404, "topic-not-found")
+	e.get(v1+"/topics/none", ifNoneMatch, "*").wantProblem(t, 404, "topic-not-found")
 }
 
 func TestLongPollsEndOnlyWithTheirOwnChange(t *testing.T) {
 	move := func(e *env) {
-		e.admin("PUT", memberPath, strings.NewReplacer("10.0.0.9", "10.0.0.8", "4", "5", `{"cl`, `{"zoneName":"z","cl`).Replace(bridge)).ok(e.t, 200)
+		e.admin("PUT", memberPath, strings.NewReplacer("10.0.0.9", "10.0.0.8", "4", "5", `{"cl`, `{"zoneName":"z","cl`).Replace(bridge)).wantStatus(e.t, 200)
 	}
-	setKey := func(e *env) { e.admin("PUT", v1+"/kv/n/k", `{"value":"longer"}`).ok(e.t, 200) }
+	setKey := func(e *env) { e.admin("PUT", v1+"/kv/n/k", `{"value":"longer"}`).wantStatus(e.t, 200) }
 	for path, change := range map[string]func(*env){
 		"/routes?topic=T&": move, "/topics?": move, "/topics/T?": move, "/topics/T/route?": move, "/topics/T/route?format=text&": move,
 		"/brokers?": move, "/brokers/bridge-1?": move, "/brokers/bridge-1/members/0?": move,
@@ -48,24 +48,24 @@ func TestLongPollsEndOnlyWithTheirOwnChange(t *testing.T) {
 	} {
 		t.Run(path, func(t *testing.T) {
 			e := newEnv(t)
-			e.admin("PUT", memberPath, bridge).ok(t, 201)
-			e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 201)
+			e.admin("PUT", memberPath, bridge).wantStatus(t, 201)
+			e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).wantStatus(t, 201)
 			before := e.etag(v1 + path)
 
-			e.admin("POST", memberPath+"/heartbeat", "").ok(t, 200)
-			e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 200)
+			e.admin("POST", memberPath+"/heartbeat", "").wantStatus(t, 200)
+			e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).wantStatus(t, 200)
 			if strings.HasPrefix(path, "/kv") {
 				move(e)
 			} else {
 				setKey(e)
 			}
-			e.get(v1+path, ifNoneMatch, `"other", `+before).ok(t, 304)
+			e.get(v1+path, ifNoneMatch, `"other", `+before).wantStatus(t, 304)
 
-			done := make(chan *answer, 1)
+			done := make(chan *testResponse, 1)
 			go func() { done <- e.get(v1+path+"wait=300s", ifNoneMatch, before) }()
-			e.waiting(1)
+			e.awaitLongPolls(1)
 			change(e)
-			if after := (<-done).ok(t, 200).Header.Get("Etag"); after == before || after != e.etag(v1+path) {
+			if after := (<-done).wantStatus(t, 200).Header.Get("Etag"); after == before || after != e.etag(v1+path) {
 				t.Errorf("the ETag was %s, and is %s, want a new ETag that equals that of a fresh read", before, after)
 			}
 		})
@@ -73,12 +73,12 @@ func TestLongPollsEndOnlyWithTheirOwnChange(t *testing.T) {
 }
 
 func TestFormsHaveTheirOwnETags(t *testing.T) {
-	e := furnished(t)
+	e := newPopulatedEnv(t)
 	for _, path := range []string{"/topics", "/topics/Orders/route", "/kv/ORDER_TOPIC_CONFIG/Orders", "/config", "/overview"} {
 		json, text := e.etag(v1+path), e.etag(v1+path, "Accept", "text/plain")
-		e.get(v1+path, ifNoneMatch, json, "Accept", "text/plain").ok(t, 200)
-		e.get(v1+path, ifNoneMatch, text).ok(t, 200)
-		e.get(v1+path, ifNoneMatch, text, "Accept", "text/plain", "Accept-Language", "zh").ok(t, 200)
+		e.get(v1+path, ifNoneMatch, json, "Accept", "text/plain").wantStatus(t, 200)
+		e.get(v1+path, ifNoneMatch, text).wantStatus(t, 200)
+		e.get(v1+path, ifNoneMatch, text, "Accept", "text/plain", "Accept-Language", "zh").wantStatus(t, 200)
 	}
 }
 
@@ -89,10 +89,10 @@ func TestEveryWriteIsConditional(t *testing.T) {
 		if ops[i].Action == "" {
 			continue
 		}
-		e := furnished(t)
+		e := newPopulatedEnv(t)
 		before := e.reg.Snapshot().Revision
 		for _, wrong := range []string{`"other"`, `"` + e.reg.Epoch() + `.999"`, `""`, ","} {
-			e.do(ops[i].Method, x.path, x.body, "Authorization", "Bearer "+tokenOf("admin"), ifMatch, wrong).problem(t, 412, "precondition-failed")
+			e.do(ops[i].Method, x.path, x.body, "Authorization", "Bearer "+tokenOf("admin"), ifMatch, wrong).wantProblem(t, 412, "precondition-failed")
 		}
 		if e.reg.Snapshot().Revision != before {
 			t.Errorf("%s changed the registry despite a wrong ETag", x.op)
@@ -113,10 +113,10 @@ func TestAnETagServesOneWrite(t *testing.T) {
 		{read: v1 + "/config", method: "PATCH", body: `{"scanNotActiveBrokerInterval":6000}`},
 	} {
 		e := newEnv(t)
-		e.admin("PUT", memberPath, bridge, ifMatch, "*").problem(t, 412, "precondition-failed")
-		e.admin("PUT", memberPath, bridge, ifNoneMatch, "*").ok(t, 201)
-		e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 201)
-		e.admin(x.method, x.read+x.suffix, x.body, ifNoneMatch, "*").problem(t, 412, "precondition-failed")
+		e.admin("PUT", memberPath, bridge, ifMatch, "*").wantProblem(t, 412, "precondition-failed")
+		e.admin("PUT", memberPath, bridge, ifNoneMatch, "*").wantStatus(t, 201)
+		e.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).wantStatus(t, 201)
+		e.admin(x.method, x.read+x.suffix, x.body, ifNoneMatch, "*").wantProblem(t, 412, "precondition-failed")
 		etag := e.etag(x.read + "?format=text")
 		var succeeded atomic.Int32
 		var wg sync.WaitGroup
@@ -137,10 +137,10 @@ func TestAnETagServesOneWrite(t *testing.T) {
 
 func TestBrokerETagCoversItsTopics(t *testing.T) {
 	e := newEnv(t)
-	e.admin("PUT", memberPath, bridge).ok(t, 201)
+	e.admin("PUT", memberPath, bridge).wantStatus(t, 201)
 	etag := e.etag(v1 + "/brokers/bridge-1")
-	e.admin("PUT", memberPath, strings.Replace(bridge, `"T"`, `"U"`, 1)).ok(t, 200)
-	e.admin("DELETE", v1+"/brokers/bridge-1/write-perm", "", ifMatch, etag).problem(t, 412, "precondition-failed")
+	e.admin("PUT", memberPath, strings.Replace(bridge, `"T"`, `"U"`, 1)).wantStatus(t, 200)
+	e.admin("DELETE", v1+"/brokers/bridge-1/write-perm", "", ifMatch, etag).wantProblem(t, 412, "precondition-failed")
 }
 
 func TestPreconditionsAreCheckedWithTheWrite(t *testing.T) {
@@ -149,9 +149,9 @@ func TestPreconditionsAreCheckedWithTheWrite(t *testing.T) {
 		d.HasRoom = func(int, func() bool) bool { meanwhile(); return true }
 	})
 	meanwhile = func() {
-		e.register(registry.MemberInfo{Cluster: "DefaultCluster", Name: "bridge-1", Addr: "10.0.0.1:1", Timeout: hung}, "U")
+		e.register(registry.MemberInfo{Cluster: "DefaultCluster", Name: "bridge-1", Addr: "10.0.0.1:1", Timeout: hangTimeout}, "U")
 	}
-	e.admin("PUT", memberPath+"?takeover", bridge, ifNoneMatch, "*").problem(t, 412, "precondition-failed")
+	e.admin("PUT", memberPath+"?takeover", bridge, ifNoneMatch, "*").wantProblem(t, 412, "precondition-failed")
 }
 
 func TestParametersAreCheckedOnAnEmptyNode(t *testing.T) {

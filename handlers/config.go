@@ -74,7 +74,11 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 		case string, json.Number, bool:
 			values[k] = new(fmt.Sprint(v))
 		default:
-			fieldErrors = append(fieldErrors, httpapi.FieldError{Pointer: httpapi.PointerTo(k), Code: "wrong-type", Detail: lang.Say("must be a string, a number, true, false or null")})
+			fieldErrors = append(fieldErrors, httpapi.FieldError{
+				Pointer: httpapi.PointerTo(k),
+				Code:    "wrong-type",
+				Detail:  lang.Say("must be a string, a number, true, false or null"),
+			})
 		}
 	}
 	if len(fieldErrors) > 0 {

@@ -58,7 +58,7 @@ func withConsole(d *Deps) { d.Console = new(fakeConsole) }
 func TestFiguresOfBrokers(t *testing.T) {
 	e := newEnv(t, withConsole)
 	var l api.ConsumerGroupList
-	e.get("/api/v1/groups?limit=1").ok(t, 200).into(t, &l)
+	e.get("/api/v1/groups?limit=1").wantStatus(t, 200).decode(t, &l)
 	if l.Total != 2 || len(l.Items) != 1 || l.Next != "billing" {
 		t.Errorf("got %+v, want 1 of 2 groups, and the cursor billing", l)
 	}
@@ -72,18 +72,18 @@ func TestFiguresOfBrokers(t *testing.T) {
 		"/metrics/brokers":         {"rocketmq_broker_up"},
 		"/api/v1/overview":         {"The disk is full on broker-a", "The disk is full on broker-b"},
 	} {
-		text := e.get(path, "Accept", "text/plain").ok(t, 200).String()
+		text := e.get(path, "Accept", "text/plain").wantStatus(t, 200).String()
 		for _, line := range lines {
 			if !strings.Contains(text, line) {
 				t.Errorf("%s lacks %q:\n%s", path, line, text)
 			}
 		}
 	}
-	e.get("/api/v1/groups/order-sv").problem(t, 404, "group-not-found")
+	e.get("/api/v1/groups/order-sv").wantProblem(t, 404, "group-not-found")
 	if who := e.get("/api/v1/whoami").String(); !strings.Contains(who, `"traffic":true`) || strings.Contains(who, "readOnly") {
 		t.Errorf("whoami returned %s, want traffic and no readOnly", who)
 	}
-	newEnv(t).get("/api/v1/groups").problem(t, 404, "no-such-endpoint")
+	newEnv(t).get("/api/v1/groups").wantProblem(t, 404, "no-such-endpoint")
 }
 
 // deniedConsole has a broker that has begun to deny access.

@@ -59,7 +59,7 @@ func BenchmarkRegistrar(b *testing.B) {
 			body := `{"clusterName":"C","brokerAddr":"127.0.0.1:1","topicConfigTable":{"` +
 				strings.Join(similarTopics(size), queues+`,"`) + queues + `}}`
 			e, team := newEnv(b, withTokens("team registrar * order-*"), withoutLog), sendingToken(tokenOf("team"))
-			e.direct(http.MethodPut, memberPath, strings.NewReader(body), team).ok(b, http.StatusCreated)
+			e.direct(http.MethodPut, memberPath, strings.NewReader(body), team).wantStatus(b, http.StatusCreated)
 			put := httptest.NewRequestWithContext(b.Context(), http.MethodPut, "http://localhost"+memberPath, nil)
 			beat := httptest.NewRequestWithContext(b.Context(), http.MethodPost, "http://localhost"+memberPath+"/heartbeat", nil)
 			put.Header.Set("Content-Type", "application/json")
@@ -77,7 +77,7 @@ func withoutLog(d *Deps) { d.Log = slog.New(slog.NewJSONHandler(io.Discard, nil)
 
 // measure repeats a request with each of the bodies in turn.
 func (e *env) measure(b *testing.B, r *http.Request, status int, bodies ...string) {
-	w, reader := &nowhere{header: http.Header{}}, new(strings.Reader)
+	w, reader := &discardWriter{header: http.Header{}}, new(strings.Reader)
 	body := io.NopCloser(reader)
 	serve := func(i int) {
 		clear(w.header)

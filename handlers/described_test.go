@@ -24,8 +24,8 @@ var description = sync.OnceValues(func() (*openapi3.T, error) {
 	return openapi3.NewLoader().LoadFromFile(descriptionFile)
 })
 
-// isOwn has the operations that this package serves itself.
-var isOwn = sync.OnceValue(func() map[string]bool {
+// ownOperations has the operations that this package serves itself.
+var ownOperations = sync.OnceValue(func() map[string]bool {
 	own := make(map[string]bool)
 	for _, o := range Operations() {
 		own[o.Method+" "+o.Pattern] = true
@@ -39,9 +39,9 @@ var asVersion30 = &openapi3.T{OpenAPI: "3.0.3"}
 
 var localTime = regexp.MustCompile(`"\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:\d\d"`)
 
-// described fails the test if the status, type, headers or body of a response do not match the
+// checkAgainstOpenAPI fails the test if the status, type, headers or body of a response do not match the
 // description. It checks every response in these tests.
-func (e *env) described(req *http.Request, a *answer) {
+func (e *env) checkAgainstOpenAPI(req *http.Request, a *testResponse) {
 	e.t.Helper()
 	if at := localTime.Find(a.body); at != nil {
 		e.t.Errorf("%s %s: the time %s is not in UTC", req.Method, req.URL, at)
@@ -52,7 +52,7 @@ func (e *env) described(req *http.Request, a *answer) {
 	}
 	at := e.h.server.OperationOf(req)
 	isOtherForm := req.URL.Query().Has("format") && req.URL.Query().Get("format") != "text"
-	if at == nil || e.h.deps.Site.BasePath != "" || isOtherForm || !isOwn()[at.Method+" "+at.Pattern] {
+	if at == nil || e.h.deps.Site.BasePath != "" || isOtherForm || !ownOperations()[at.Method+" "+at.Pattern] {
 		return // no such operation, a form of earlier releases, or a stand-in for what others serve
 	}
 	method, path := at.Method, at.Pattern
@@ -166,6 +166,6 @@ func TestDurationsAndTimesAreDescribedWithTheirLimits(t *testing.T) {
 func TestTheRootOfTheAPIIsTheIndex(t *testing.T) {
 	e := newEnv(t)
 	for _, path := range []string{v1, v1 + "/"} {
-		expectEqual(t, path, string(e.get(path).ok(t, 200).body), string(e.get("/").body))
+		expectEqual(t, path, string(e.get(path).wantStatus(t, 200).body), string(e.get("/").body))
 	}
 }

@@ -21,21 +21,21 @@ func newDirectEnv(t *testing.T, credentials *auth.Authenticator) *env {
 		Settings: newFakeSettings(),
 		Log:      slog.New(slog.DiscardHandler),
 	}
-	complete(t, &deps)
-	h := worked(New(deps))(t)
+	fillDefaultDeps(t, &deps)
+	h := must(New(deps))(t)
 	t.Cleanup(h.Close)
 	return &env{t: t, reg: deps.Registry, h: h}
 }
 
 // direct calls the handler without a socket.
-func (e *env) direct(method, path string, body io.Reader, changes ...func(*http.Request)) *answer {
+func (e *env) direct(method, path string, body io.Reader, changes ...func(*http.Request)) *testResponse {
 	r, w := httptest.NewRequest(method, "http://localhost"+path, body), httptest.NewRecorder()
 	r.Header.Set("Content-Type", "application/json")
 	for _, change := range changes {
 		change(r)
 	}
 	e.h.ServeHTTP(w, r)
-	return &answer{Response: w.Result(), body: w.Body.Bytes()}
+	return &testResponse{Response: w.Result(), body: w.Body.Bytes()}
 }
 
 func sendingToken(token string) func(*http.Request) {

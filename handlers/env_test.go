@@ -39,13 +39,13 @@ const v1 = httpapi.Prefix
 
 // env is a server on a loopback port with its registry, log and credentials.
 type env struct {
-	t     testing.TB
-	reg   *registry.Registry
-	h     *Handler
-	srv   *httptest.Server
-	set   *fakeSettings
-	token string // of an admin
-	log   *lines
+	t        testing.TB
+	reg      *registry.Registry
+	h        *Handler
+	srv      *httptest.Server
+	settings *fakeSettings
+	token    string // of an admin
+	log      *logBuffer
 }
 
 // option changes the configuration of the server.
@@ -53,18 +53,18 @@ type option func(*Deps)
 
 func newEnv(t testing.TB, opts ...option) *env {
 	t.Helper()
-	e := &env{t: t, reg: registry.New(registry.Options{}), set: newFakeSettings(), log: new(lines)}
+	e := &env{t: t, reg: registry.New(registry.Options{}), settings: newFakeSettings(), log: new(logBuffer)}
 	file := filepath.Join(t.TempDir(), "admin-token")
 	e.token = auth.NewToken() // a token that the server creates would wait for the disk
 	if err := os.WriteFile(file, []byte(e.token), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	keeper, err := auth.New(auth.Options{AdminTokenFile: file, AnonymousRole: auth.Viewer})
+	authenticator, err := auth.New(auth.Options{AdminTokenFile: file, AnonymousRole: auth.Viewer})
 	if err != nil {
 		t.Fatal(err)
 	}
 	d := Deps{
-		Registry: e.reg, Auth: keeper, Settings: e.set,
+		Registry: e.reg, Auth: authenticator, Settings: e.settings,
 		Log:     slog.New(slog.NewJSONHandler(e.log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 		Site:    Site{Loopback: true},
 		Version: api.Version{Name: "fingerpost", Version: "test", Compatibility: "5.5.0"},
@@ -73,7 +73,7 @@ func newEnv(t testing.TB, opts ...option) *env {
 		o(&d)
 	}
 	e.reg = d.Registry
-	complete(t, &d)
+	fillDefaultDeps(t, &d)
 	if e.h, err = New(d); err != nil {
 		t.Fatal(err)
 	}
@@ -85,8 +85,8 @@ func newEnv(t testing.TB, opts ...option) *env {
 	return e
 }
 
-// complete fills in what a server always has, unless the test has set it.
-func complete(t testing.TB, d *Deps) {
+// fillDefaultDeps fills in what a server always has, unless the test has set it.
+func fillDefaultDeps(t testing.TB, d *Deps) {
 	if d.Overview == nil {
 		w := overview.New(d.Registry)
 		ctx, cancel := context.WithCancel(context.Background())
@@ -121,38 +121,38 @@ func complete(t testing.TB, d *Deps) {
 	}
 }
 
-// answer is the response to a request.
-type answer struct {
+// testResponse is the response to a request.
+type testResponse struct {
 	*http.Response
 	body []byte
 }
 
-func (a *answer) String() string { return a.Status + "\n" + string(a.body) }
+func (a *testResponse) String() string { return a.Status + "\n" + string(a.body) }
 
 // decode reads the body into v.
-func (a *answer) into(t testing.TB, v any) {
+func (a *testResponse) decode(t testing.TB, v any) {
 	t.Helper()
 	if err := json.Unmarshal(a.body, v); err != nil {
 		t.Fatalf("%v in %s", err, a)
 	}
 }
 
-// problem decodes the body as a problem, and checks its status and code.
-func (a *answer) problem(t testing.TB, status int, code string) *api.Problem {
+// wantProblem decodes the body as a problem, and checks its status and code.
+func (a *testResponse) wantProblem(t testing.TB, status int, code string) *api.Problem {
 	t.Helper()
 	if a.StatusCode != status || a.Header.Get("Content-Type") != "application/problem+json" {
 		t.Fatalf("got %s with %q, want %d %s", a, a.Header.Get("Content-Type"), status, code)
 	}
 	var p api.Problem
-	a.into(t, &p)
+	a.decode(t, &p)
 	if p.Code != code || p.Status != status {
 		t.Fatalf("got %s, want the code %s", a, code)
 	}
 	return &p
 }
 
-// ok fails the test if the response has another status.
-func (a *answer) ok(t testing.TB, status int) *answer {
+// wantStatus fails the test if the response has another status.
+func (a *testResponse) wantStatus(t testing.TB, status int) *testResponse {
 	t.Helper()
 	if a.StatusCode != status {
 		t.Fatalf("got %s, want %d", a, status)
@@ -161,18 +161,18 @@ func (a *answer) ok(t testing.TB, status int) *answer {
 }
 
 // get sends a GET request without credentials. headers are alternating names and values.
-func (e *env) get(path string, headers ...string) *answer {
+func (e *env) get(path string, headers ...string) *testResponse {
 	e.t.Helper()
 	return e.do("GET", path, "", headers...)
 }
 
 // admin sends a request with the admin's token, and the body as JSON.
-func (e *env) admin(method, path, body string, headers ...string) *answer {
+func (e *env) admin(method, path, body string, headers ...string) *testResponse {
 	e.t.Helper()
 	return e.do(method, path, body, append([]string{"Authorization", "Bearer " + e.token}, headers...)...)
 }
 
-func (e *env) do(method, path, body string, headers ...string) *answer {
+func (e *env) do(method, path, body string, headers ...string) *testResponse {
 	e.t.Helper()
 	var in io.Reader
 	if body != "" {
@@ -201,7 +201,7 @@ var client = &http.Client{
 	Transport:     &http.Transport{DisableCompression: true, DisableKeepAlives: true},
 }
 
-func (e *env) send(req *http.Request) *answer {
+func (e *env) send(req *http.Request) *testResponse {
 	e.t.Helper()
 	resp, err := client.Do(req)
 	if err != nil {
@@ -216,8 +216,8 @@ func (e *env) send(req *http.Request) *answer {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	a := &answer{resp, body}
-	e.described(req, a)
+	a := &testResponse{resp, body}
+	e.checkAgainstOpenAPI(req, a)
 	return a
 }
 
@@ -298,19 +298,19 @@ func (s *fakeSettings) Patch(values map[string]*string, version uint64, dry bool
 	return out, nil
 }
 
-// lines collects the log.
-type lines struct {
+// logBuffer collects the log.
+type logBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
 }
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.Write(p)
 }
 
-func (l *lines) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.String()
@@ -322,11 +322,11 @@ func tokenOf(name string) string { return "fp_token-of-" + name + "-for-tests" }
 // withTokens creates a tokens file with these lines "name role [brokers [topics]]", each with the
 // token of tokenOf.
 func withTokens(grants ...string) option {
-	return func(d *Deps) { d.Auth = keeperOf(auth.Options{AnonymousRole: auth.Viewer}, grants...) }
+	return func(d *Deps) { d.Auth = newAuthenticator(auth.Options{AnonymousRole: auth.Viewer}, grants...) }
 }
 
-// keeperOf makes credentials of such grants.
-func keeperOf(o auth.Options, grants ...string) *auth.Authenticator {
+// newAuthenticator returns an authenticator for grants in the format of [withTokens].
+func newAuthenticator(o auth.Options, grants ...string) *auth.Authenticator {
 	var b strings.Builder
 	for _, g := range grants {
 		f := strings.Fields(g)

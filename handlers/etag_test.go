@@ -13,16 +13,16 @@ func twoNodes(t *testing.T) (first, second *env) {
 	first = newEnv(t)
 	first.broker("a", 0, "127.0.0.1:1", "T", "U")
 	first.broker("b", 0, "127.0.0.1:2", "T")
-	first.admin("PUT", memberPath, bridge).ok(t, 201)
-	first.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 201)
+	first.admin("PUT", memberPath, bridge).wantStatus(t, 201)
+	first.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).wantStatus(t, 201)
 	first.reg.WipeWritePerm("b", registry.Cause{Actor: "one"})
 
 	later := registry.New(registry.Options{Now: func() time.Time { return time.Now().Add(time.Second) }})
 	second = newEnv(t, func(d *Deps) { d.Registry = later })
-	second.admin("PUT", v1+"/kv/n/k", `{"value":"old"}`).ok(t, 201)
-	second.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).ok(t, 200)
-	second.admin("PUT", memberPath, strings.ReplaceAll(bridge, "4", "5")).ok(t, 201)
-	second.admin("PUT", memberPath, bridge).ok(t, 200)
+	second.admin("PUT", v1+"/kv/n/k", `{"value":"old"}`).wantStatus(t, 201)
+	second.admin("PUT", v1+"/kv/n/k", `{"value":"v"}`).wantStatus(t, 200)
+	second.admin("PUT", memberPath, strings.ReplaceAll(bridge, "4", "5")).wantStatus(t, 201)
+	second.admin("PUT", memberPath, bridge).wantStatus(t, 200)
 	second.broker("b", 0, "127.0.0.1:2", "T")
 	second.reg.WipeWritePerm("b", registry.Cause{Actor: "another"})
 	second.broker("a", 0, "127.0.0.1:1", "U", "T")
@@ -41,7 +41,7 @@ func TestEqualContentHasOneETag(t *testing.T) {
 			t.Errorf("%s has another ETag on the second node:\n%s\n%s", path, first.get(v1+path), a)
 		}
 	}
-	second.get(v1+"/config", ifNoneMatch, first.etag(v1+"/config")).ok(t, 200)
+	second.get(v1+"/config", ifNoneMatch, first.etag(v1+"/config")).wantStatus(t, 200)
 }
 
 func TestAnETagServesAWriteOnAnotherNode(t *testing.T) {
@@ -53,19 +53,19 @@ func TestAnETagServesAWriteOnAnotherNode(t *testing.T) {
 	} {
 		first, second := twoNodes(t)
 		etag := first.etag(x.read)
-		second.admin(x.method, x.read+x.suffix, x.body, ifMatch, etag).ok(t, 200)
-		second.admin(x.method, x.read+x.suffix, x.body, ifMatch, etag).problem(t, 412, "precondition-failed")
+		second.admin(x.method, x.read+x.suffix, x.body, ifMatch, etag).wantStatus(t, 200)
+		second.admin(x.method, x.read+x.suffix, x.body, ifMatch, etag).wantProblem(t, 412, "precondition-failed")
 	}
 }
 
 func TestADataVersionThatWasSentIsContent(t *testing.T) {
 	e := newEnv(t)
 	withCounter := func(n string) string { return `{"dataVersion":{"counter":` + n + `},` + bridge[1:] }
-	etag := e.admin("PUT", memberPath, withCounter("1")).ok(t, 201).Header.Get("Etag")
+	etag := e.admin("PUT", memberPath, withCounter("1")).wantStatus(t, 201).Header.Get("Etag")
 	list := e.etag(v1 + "/brokers")
-	e.admin("PUT", memberPath, withCounter("2"), ifMatch, etag).ok(t, 200)
-	e.admin("PUT", memberPath, withCounter("3"), ifMatch, etag).problem(t, 412, "precondition-failed")
-	e.get(v1+"/brokers", ifNoneMatch, list).ok(t, 200)
+	e.admin("PUT", memberPath, withCounter("2"), ifMatch, etag).wantStatus(t, 200)
+	e.admin("PUT", memberPath, withCounter("3"), ifMatch, etag).wantProblem(t, 412, "precondition-failed")
+	e.get(v1+"/brokers", ifNoneMatch, list).wantStatus(t, 200)
 }
 
 func TestARevisionInIfMatchNoticesAChangeThatWasUndone(t *testing.T) {
@@ -77,11 +77,11 @@ func TestARevisionInIfMatchNoticesAChangeThatWasUndone(t *testing.T) {
 		e.broker("a", 0, "127.0.0.1:1", "U")
 		var before, after struct{ Revision string }
 		change(e, 1)
-		e.get(path).into(t, &before)
+		e.get(path).decode(t, &before)
 		change(e, 2)
 		change(e, 1)
-		e.get(path).into(t, &after)
-		e.admin("DELETE", path, "", ifMatch, `"`+before.Revision+`"`).problem(t, 412, "precondition-failed")
+		e.get(path).decode(t, &after)
+		e.admin("DELETE", path, "", ifMatch, `"`+before.Revision+`"`).wantProblem(t, 412, "precondition-failed")
 		if a := e.admin("DELETE", path, "", ifMatch, `"`+after.Revision+`"`); a.StatusCode >= 300 {
 			t.Errorf("%s with its current revision: %s, want success", path, a)
 		}
@@ -89,31 +89,31 @@ func TestARevisionInIfMatchNoticesAChangeThatWasUndone(t *testing.T) {
 }
 
 func TestReadsObeyIfMatch(t *testing.T) {
-	e := furnished(t)
+	e := newPopulatedEnv(t)
 	for _, x := range examples {
 		if !strings.HasPrefix(x.op, "GET "+v1) || strings.HasSuffix(x.op, "/watch") {
 			continue
 		}
 		x.headers = []string{ifMatch, `"other"`}
-		e.ask(x, "admin").problem(t, 412, "precondition-failed")
+		e.sendExample(x, "admin").wantProblem(t, 412, "precondition-failed")
 		x.headers = []string{ifMatch, "*"}
-		e.ask(x, "admin").ok(t, 200)
+		e.sendExample(x, "admin").wantStatus(t, 200)
 	}
 	const route = v1 + "/topics/Orders/route"
 	etag := e.etag(route)
-	e.get(route, ifMatch, etag).ok(t, 200)
-	e.get(route+"?wait=300s", ifMatch, `"other"`, ifNoneMatch, etag).problem(t, 412, "precondition-failed")
-	e.get(v1+"/topics/none/route", ifMatch, etag).problem(t, 404, "topic-not-found")
+	e.get(route, ifMatch, etag).wantStatus(t, 200)
+	e.get(route+"?wait=300s", ifMatch, `"other"`, ifNoneMatch, etag).wantProblem(t, 412, "precondition-failed")
+	e.get(v1+"/topics/none/route", ifMatch, etag).wantProblem(t, 404, "topic-not-found")
 }
 
 func TestETagsOfCompressingProxiesMatch(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
 	for _, path := range []string{"/topics/Orders/route", "/topics/Orders", "/topics?format=text"} {
-		unclosed := strings.TrimSuffix(e.get(v1+path).ok(t, 200).Header.Get("ETag"), `"`)
+		unclosed := strings.TrimSuffix(e.get(v1+path).wantStatus(t, 200).Header.Get("ETag"), `"`)
 		for suffix, status := range map[string]int{"-gzip": 304, "-br": 304, "-zstd": 304, "-other": 200} {
-			e.get(v1+path, ifNoneMatch, unclosed+suffix+`"`).ok(t, status)
+			e.get(v1+path, ifNoneMatch, unclosed+suffix+`"`).wantStatus(t, status)
 		}
-		e.get(v1+path, ifMatch, unclosed+`-gzip"`).ok(t, 200)
+		e.get(v1+path, ifMatch, unclosed+`-gzip"`).wantStatus(t, 200)
 	}
 }

@@ -66,7 +66,8 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 			"example", c.Revision(c.Snap.Revision))
 	}
 	since := c.Query.Time("since")
-	limit, pageCursor := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", 0, -1<<62, 1<<62)
+	limit := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
+	pageCursor := c.Query.Number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
 	f.History = tail
 	changes := tail.Changes
@@ -126,7 +127,8 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 		cursor := watch.NewCursor(tail, watcherOf(c))
 		switch reset := cursor.Rewind(tail, since); {
 		case reset == api.ResetReconfigured:
-			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The setting advertise.addresses has changed since {revision}.",
+			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted",
+				"The setting advertise.addresses has changed since {revision}.",
 				"revision", c.Query.One("since"))
 		case reset != "":
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
@@ -143,7 +145,9 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 }
 
 // readEvents returns one page of the change sets after cursor. The cursor must have been positioned in the same tail.
-func (h *Handler) readEvents(c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int) api.EventList {
+func (h *Handler) readEvents(
+	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
+) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
 	budget := httpapi.EventBudget{Limit: limit}
 	f.History = tail
@@ -225,17 +229,20 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	revision, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
-		return httpapi.Reply{}, httpapi.MalformedPath("revision", "must be a revision such as {example}", "example", c.Revision(c.Snap.Revision))
+		return httpapi.Reply{}, httpapi.MalformedPath("revision", "must be a revision such as {example}",
+			"example", c.Revision(c.Snap.Revision))
 	}
 	if epoch == c.Snap.Epoch && revision > c.Snap.Revision {
-		return httpapi.Reply{}, httpapi.NewProblem("event-not-found", "There is no revision {revision} yet; the current one is {current}.",
+		return httpapi.Reply{}, httpapi.NewProblem("event-not-found",
+			"There is no revision {revision} yet; the current one is {current}.",
 			"revision", param, "current", c.Revision(c.Snap.Revision))
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.Snap.Epoch {
-		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.", "revision", param)
+		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.",
+			"revision", param)
 	}
 	f, err := changeFilter(c)
 	if err != nil {

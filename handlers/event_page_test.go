@@ -24,7 +24,7 @@ func TestPagesOfEventsEndEarly(t *testing.T) {
 	}
 	for _, query := range []string{"", "&sort=revision", "&since=" + e.reg.Epoch() + ".0"} {
 		var first, second api.EventList
-		e.direct("GET", v1+"/events?limit=1000"+query, nil).ok(t, 200).into(t, &first)
+		e.direct("GET", v1+"/events?limit=1000"+query, nil).wantStatus(t, 200).decode(t, &first)
 		if len(first.Items) > httpapi.MaxLimit/topicCount+1 {
 			t.Fatalf("%q: the page has %d change sets, want at most %d", query, len(first.Items), httpapi.MaxLimit/topicCount+1)
 		}
@@ -32,7 +32,7 @@ func TestPagesOfEventsEndEarly(t *testing.T) {
 		if strings.Contains(query, "since") {
 			next = "&since=" + first.Revision
 		}
-		e.direct("GET", v1+"/events?limit=1000"+next, nil).ok(t, 200).into(t, &second)
+		e.direct("GET", v1+"/events?limit=1000"+next, nil).wantStatus(t, 200).decode(t, &second)
 		sets, revisions := slices.Concat(first.Items, second.Items), make(map[string]bool)
 		for _, set := range sets {
 			revisions[set.Revision] = true

@@ -24,7 +24,7 @@ func TestChangeSetOfManyTopics(t *testing.T) {
 		t.Fatalf("the revision is %d, want 1", r)
 	}
 	var l api.EventList
-	e.get("/api/v1/events").ok(t, 200).into(t, &l)
+	e.get("/api/v1/events").wantStatus(t, 200).decode(t, &l)
 	if len(l.Items) != 1 || !l.Items[0].Truncated || len(l.Items[0].Changes) != 200 || l.Items[0].Counts["topic"] != 10_001 {
 		t.Fatalf("%d sets, counts %v, want one set of 10001 topics, truncated to 200 changes", len(l.Items), l.Items[0].Counts)
 	}
@@ -32,7 +32,7 @@ func TestChangeSetOfManyTopics(t *testing.T) {
 	after := "0"
 	for pages := 0; after != ""; pages++ {
 		var p api.EventPage
-		e.get("/api/v1/events/"+l.Items[0].Revision+"?kind=topic&limit=3000&after="+after).ok(t, 200).into(t, &p)
+		e.get("/api/v1/events/"+l.Items[0].Revision+"?kind=topic&limit=3000&after="+after).wantStatus(t, 200).decode(t, &p)
 		if p.Total != 10_001 || p.Truncated || pages > 3 {
 			t.Fatalf("page %d: total %d, want 10001, not truncated, and no page after page 3", pages, p.Total)
 		}
@@ -46,7 +46,7 @@ func TestChangeSetOfManyTopics(t *testing.T) {
 	}
 	// A filter finds its topic in any part of a change set.
 	var p api.EventPage
-	e.get("/api/v1/events/"+e.reg.Epoch()+".1?topic=T09999&kind=topic").ok(t, 200).into(t, &p)
+	e.get("/api/v1/events/"+e.reg.Epoch()+".1?topic=T09999&kind=topic").wantStatus(t, 200).decode(t, &p)
 	if p.Total != 1 || p.Changes[0].Topic != "T09999" || p.Changes[0].After["perm"] != 6.0 {
 		t.Errorf("got %+v, want only T09999, with perm 6", p)
 	}
@@ -59,10 +59,10 @@ func TestEventsNameTheirCause(t *testing.T) {
 	if id != "my-id" {
 		t.Errorf("the request id is %q, want my-id", id)
 	}
-	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"`+strings.Repeat("x", 2000)+`"}`).ok(t, 201)
-	e.admin("PUT", "/api/v1/brokers/broker-a/members/0", bridge).problem(t, 409, "member-held-by-remoting")
+	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"`+strings.Repeat("x", 2000)+`"}`).wantStatus(t, 201)
+	e.admin("PUT", "/api/v1/brokers/broker-a/members/0", bridge).wantProblem(t, 409, "member-held-by-remoting")
 	var l api.EventList
-	e.get("/api/v1/events").ok(t, 200).into(t, &l)
+	e.get("/api/v1/events").wantStatus(t, 200).decode(t, &l)
 	var got []string
 	for _, s := range l.Items {
 		c := s.Changes[len(s.Changes)-1]
@@ -91,19 +91,19 @@ func TestEventsNameTheirCause(t *testing.T) {
 		"actor=token:*": 3, "kind=kv": 1, "topic=T": 3, "broker=broker-a": 3, "since=1h": 4,
 		"since=2000-01-01T00:00:00Z": 4, "kind=member&kind=kv": 3, "limit=2": 2,
 	} {
-		e.get("/api/v1/events?"+query).ok(t, 200).into(t, &l)
+		e.get("/api/v1/events?"+query).wantStatus(t, 200).decode(t, &l)
 		if len(l.Items) != n {
 			t.Errorf("%s: %d, want %d", query, len(l.Items), n)
 		}
 	}
-	e.get("/api/v1/events?since=yesterday").problem(t, 400, "validation-failed")
-	e.get("/api/v1/events?since=2000-01-01T00:00:00+08:00").ok(t, 200) // as date -Iseconds prints it
+	e.get("/api/v1/events?since=yesterday").wantProblem(t, 400, "validation-failed")
+	e.get("/api/v1/events?since=2000-01-01T00:00:00+08:00").wantStatus(t, 200) // as date -Iseconds prints it
 	// Without a revision there is nothing to wait for.
 	for _, query := range []string{"wait=1s", "since=&wait=1s", "since=10m&wait=1s"} {
-		e.get("/api/v1/events?"+query).problem(t, 400, "validation-failed")
+		e.get("/api/v1/events?"+query).wantProblem(t, 400, "validation-failed")
 	}
-	e.get("/api/v1/events/other.1").problem(t, 410, "revision-compacted")
-	e.get("/api/v1/events/x").problem(t, 400, "malformed-path")
+	e.get("/api/v1/events/other.1").wantProblem(t, 410, "revision-compacted")
+	e.get("/api/v1/events/x").wantProblem(t, 400, "malformed-path")
 }
 
 func TestPagesOfEvents(t *testing.T) {
@@ -117,7 +117,7 @@ func TestPagesOfEvents(t *testing.T) {
 	var got []string
 	for after := ""; ; {
 		var l api.EventList
-		e.get("/api/v1/events?limit=3"+after).ok(t, 200).into(t, &l)
+		e.get("/api/v1/events?limit=3"+after).wantStatus(t, 200).decode(t, &l)
 		if l.Total != 10 {
 			t.Errorf("total %d, want 10", l.Total)
 		}
@@ -131,7 +131,7 @@ func TestPagesOfEvents(t *testing.T) {
 	if want := "k4 r4 k3 r3 k2 r2 k1 r1 k0 r0"; strings.Join(got, " ") != want {
 		t.Errorf("the pages hold %v, want %s", got, want)
 	}
-	e.get("/api/v1/events?after=nonsense").problem(t, 400, "validation-failed")
+	e.get("/api/v1/events?after=nonsense").wantProblem(t, 400, "validation-failed")
 }
 
 // A page that ends within many refusals continues there, even if some of them were dropped
@@ -148,7 +148,7 @@ func TestPagesOfEventsThatAreForgotten(t *testing.T) {
 	report(10_000) // as many as are kept, all of one revision
 	var l api.EventList
 	page := func(after string) (actions []string) {
-		e.get("/api/v1/events?limit=50"+after).ok(t, 200).into(t, &l)
+		e.get("/api/v1/events?limit=50"+after).wantStatus(t, 200).decode(t, &l)
 		for _, s := range l.Items {
 			actions = append(actions, s.Cause.Action)
 		}
@@ -176,12 +176,12 @@ func TestEventsOfTheDay(t *testing.T) {
 	known := overview.New(next)
 	known.Remember(w.Memory())
 	e := newEnv(t, func(d *Deps) { d.Registry, d.Overview = next, known })
-	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"1"}`).ok(t, 201)
-	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"2"}`).ok(t, 200)
+	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"1"}`).wantStatus(t, 201)
+	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"2"}`).wantStatus(t, 200)
 	var got []string
 	for after := ""; ; {
 		var l api.EventList
-		e.get("/api/v1/events?limit=3"+after).ok(t, 200).into(t, &l)
+		e.get("/api/v1/events?limit=3"+after).wantStatus(t, 200).decode(t, &l)
 		if l.Total != 7 {
 			t.Errorf("total %d, want 7", l.Total)
 		}
@@ -198,7 +198,7 @@ func TestEventsOfTheDay(t *testing.T) {
 	}
 	for query, want := range map[string]int{"kind=kv": 7, "kind=member": 0, "actor=user*": 5, "kind=kv&actor=user1": 1, "broker=a": 0, "cluster=C": 0} {
 		var l api.EventList
-		if e.get("/api/v1/events?"+query).ok(t, 200).into(t, &l); l.Total != want {
+		if e.get("/api/v1/events?"+query).wantStatus(t, 200).decode(t, &l); l.Total != want {
 			t.Errorf("%s: %d, want %d", query, l.Total, want)
 		}
 	}

@@ -119,9 +119,9 @@ func TestEveryOperationHasAnExample(t *testing.T) {
 	}
 }
 
-// furnished returns a server with the data for every example. Its REST members belong to the
+// newPopulatedEnv returns a server with the data for every example. Its REST members belong to the
 // registrar.
-func furnished(t testing.TB, opts ...option) *env {
+func newPopulatedEnv(t testing.TB, opts ...option) *env {
 	e := newEnv(t, append([]option{withTokens("viewer viewer", "registrar registrar bridge-*", "admin admin"), func(d *Deps) {
 		d.Registry = registry.New(registry.Options{KV: registry.KV{registry.OrderNamespace: {"Orders": "broker-a:4"}}})
 		d.Drain = new(instantDrain)
@@ -130,13 +130,13 @@ func furnished(t testing.TB, opts ...option) *env {
 		}
 	}, withPeer(t, new(peer)), withConsole}, opts...)...)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders", "%RETRY%g")
-	e.do("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "Authorization", "Bearer "+tokenOf("registrar")).ok(t, 201)
+	e.do("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "Authorization", "Bearer "+tokenOf("registrar")).wantStatus(t, 201)
 	return e
 }
 
-// ask sends the request of an example as a principal of furnished, or without credentials for
+// sendExample sends the request of an example as a principal of newPopulatedEnv, or without credentials for
 // "".
-func (e *env) ask(x example, who string) *answer {
+func (e *env) sendExample(x example, who string) *testResponse {
 	e.t.Helper()
 	method, _, _ := strings.Cut(x.op, " ")
 	if strings.HasSuffix(x.op, "/gone") && who == "admin" { // there is something to forget
@@ -169,7 +169,7 @@ func (d *instantDrain) Cancel(registry.Cause) error {
 
 func TestClientDrains(t *testing.T) {
 	c, ctx := newEnv(t, func(d *Deps) { d.Drain = new(instantDrain) }).client(), t.Context()
-	worked(c.Drain(ctx))(t)
-	expectEqual(t, "state", worked(c.DrainState(ctx))(t).State, api.DrainDrained)
-	expectEqual(t, "state", worked(c.CancelDrain(ctx))(t).State, api.DrainServing)
+	must(c.Drain(ctx))(t)
+	expectEqual(t, "state", must(c.DrainState(ctx))(t).State, api.DrainDrained)
+	expectEqual(t, "state", must(c.CancelDrain(ctx))(t).State, api.DrainServing)
 }

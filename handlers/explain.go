@@ -46,12 +46,14 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	if hasOrderConf {
 		out.OrderConf = api.OrderExplanation{Set: true, Value: order.Value, Carried: rules.OrderMessageEnable}
-		out.Notes = c.NoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried", "The topic has an order configuration, but orderMessageEnable is off.")
+		out.Notes = c.NoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried",
+			"The topic has an order configuration, but orderMessageEnable is off.")
 	}
 	readyIn := c.Snap.ReadyIn()
 	out.Notes = c.NoteIf(out.Notes, readyIn > 0, "not-ready", "Routes are not available for another {wait}.", "wait", readyIn)
 	peer := h.routeSource()
-	out.Notes = c.NoteIf(out.Notes, peer != "", "behind", "Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
+	out.Notes = c.NoteIf(out.Notes, peer != "", "behind",
+		"Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
 	offline := h.offlineMembers(c, v)
 	offlineMembersOf := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(offline), func(m api.Member) bool { return m.BrokerName != broker })
@@ -128,12 +130,14 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
 		case i >= 0 && change.Members[i].After == nil: // this note goes first, because the topic will not return by itself
-			out = slices.Insert(out, 0, c.Note("topic-removed", "Broker {broker} went offline at {timestamp} and came back without the topic.",
+			out = slices.Insert(out, 0, c.Note("topic-removed",
+				"Broker {broker} went offline at {timestamp} and came back without the topic.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time)))
 		case i < 0:
 			out = append(out, c.Note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "action", change.Cause.Action, "actor", change.Cause.Actor))
-			out = c.NoteIf(out, c.Snap.Lists(removal.broker, topic), "still-listed", "Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
+			out = c.NoteIf(out, c.Snap.Lists(removal.broker, topic), "still-listed",
+				"Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
 				"broker", removal.broker)
 		}
 	}
@@ -143,17 +147,21 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 			continue
 		}
 		if l := findOffline(broker); l != nil {
-			out = append(out, c.Note("order-conf-broker-missing", "The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
+			out = append(out, c.Note("order-conf-broker-missing",
+				"The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
 		} else {
-			out = append(out, c.Note("order-conf-broker-missing", "The order configuration lists broker {broker}, which is not registered.",
+			out = append(out, c.Note("order-conf-broker-missing",
+				"The order configuration lists broker {broker}, which is not registered.",
 				"broker", broker))
 		}
 	}
 	return out
 }
 
-func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string) api.BrokerExplanation {
+func explainBroker(
+	c *httpapi.Call, v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string,
+) api.BrokerExplanation {
 	g := c.Snap.Group(q.Broker)
 	part := v.TopicPart(t.Name, q)
 	out := api.BrokerExplanation{
@@ -179,15 +187,20 @@ func explainBroker(c *httpapi.Call, v *convert.View, t *registry.Topic, q regist
 		"zone", zone)
 	out.Notes = c.NoteIf(out.Notes, actingID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
 		"id", actingID)
-	out.Notes = c.NoteIf(out.Notes, out.InRoute && actingID == 0 && !g.HasMaster(), "no-master", "It has no master, so producers cannot write to it.")
-	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)), "zone-without-master",
+	out.Notes = c.NoteIf(out.Notes, out.InRoute && actingID == 0 && !g.HasMaster(), "no-master",
+		"It has no master, so producers cannot write to it.")
+	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)),
+		"zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
 	out.Notes = c.NoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
 		"Its write permission was wiped by {actor} over {source}, until it restarts or registers changed topics.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
-	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !isRegisteredWritable, "registered-read-only", "The broker registered the topic without write permission.")
-	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted", "Its latest registrations no longer contain the topic.")
-	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members, func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
+	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !isRegisteredWritable, "registered-read-only",
+		"The broker registered the topic without write permission.")
+	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted",
+		"Its latest registrations no longer contain the topic.")
+	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members,
+		func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
 	if cluster := v.JoinedCluster(g, t); cluster != "" {
 		out.Notes = append(out.Notes, sharedTopicNote(c, g.Name, cluster, t.Name))
@@ -215,9 +228,12 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (note
 		case !m.Suspended:
 			notes = append(notes, c.Note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
 		case m.ID == 0 && isWriteSuspended:
-			notes = append(notes, c.Note("suspended", "Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", values...))
+			notes = append(notes, c.Note("suspended",
+				"Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", values...))
 		default:
-			notes = append(notes, c.Note("suspended-in-route", "Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, for an application's unordered topic that has another writable master.", values...))
+			notes = append(notes, c.Note("suspended-in-route",
+				"Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, for an application's unordered topic that has another writable master.",
+				values...))
 		}
 	}
 	return notes

@@ -37,7 +37,7 @@ func TestExplainNamesSuspensions(t *testing.T) {
 		"OnlyA/route/explain?zone=west": {"a out unusable: zone-filtered suspended-in-route"},
 	} {
 		var explanation api.Explanation
-		e.get(v1+"/topics/"+path).ok(t, 200).into(t, &explanation)
+		e.get(v1+"/topics/"+path).wantStatus(t, 200).decode(t, &explanation)
 		var got []string
 		for _, b := range explanation.Brokers {
 			place, use := "out", "unusable"
@@ -66,7 +66,7 @@ func TestTablesNameSuspensions(t *testing.T) {
 		"/topics?writable=false&format=text": `OnlyA`,
 		"/topics?readable=false&format=text": `OnlyA`,
 	} {
-		if body := e.get(v1+path).ok(t, 200).body; !regexp.MustCompile(want).Match(body) {
+		if body := e.get(v1+path).wantStatus(t, 200).body; !regexp.MustCompile(want).Match(body) {
 			t.Errorf("%s does not match %s:\n%s", path, want, body)
 		}
 	}
@@ -74,10 +74,10 @@ func TestTablesNameSuspensions(t *testing.T) {
 
 func TestSuspensionFailsOnlyHealthz(t *testing.T) {
 	e := withProbedBrokers(t)
-	e.get(v1+"/overview").ok(t, 200) // which /healthz may otherwise lag behind
-	e.get("/readyz").ok(t, 200)
+	e.get(v1+"/overview").wantStatus(t, 200) // which /healthz may otherwise lag behind
+	e.get("/readyz").wantStatus(t, 200)
 	const want = "[-] brokers failed: a at 127.0.0.1:1 is suspended; suspended brokers: 1\n"
-	if a := e.get("/healthz?verbose").ok(t, 503); !strings.Contains(string(a.body), want) {
+	if a := e.get("/healthz?verbose").wantStatus(t, 503); !strings.Contains(string(a.body), want) {
 		t.Errorf("/healthz returned %s, want it to contain %q", a, want)
 	}
 }

@@ -21,27 +21,27 @@ func TestFanout(t *testing.T) {
 	e := newEnv(t, withPeer(t, p, "unreachable:9876"))
 	c, ctx := e.client().OnPeersToo(), t.Context()
 	e.broker("a", 0, "10.0.0.1:10911", "%RETRY%g")
-	dry := worked(c.WipeWritePerm(ctx, "a", api.DryRun))(t).Results
+	dry := must(c.WipeWritePerm(ctx, "a", api.DryRun))(t).Results
 	expectEqual(t, "codes", []string{dry[0].Problem.Code, dry[1].Problem.Code}, []string{"broker-not-found", "peer-unreachable"})
 
 	there := &env{t: t, reg: p.reg}
 	there.broker("a", 0, "10.0.0.1:10911", "%RETRY%g")
-	there.register(registry.MemberInfo{Cluster: "Other", Name: "b", Addr: "10.0.0.2:10911", Timeout: hung}, "%RETRY%g")
+	there.register(registry.MemberInfo{Cluster: "Other", Name: "b", Addr: "10.0.0.2:10911", Timeout: hangTimeout}, "%RETRY%g")
 	before := p.reg.Snapshot().Revision
-	expectEqual(t, "dry run", worked(c.DeleteTopic(ctx, "%RETRY%g", "", api.DryRun))(t).Results[0].Status, 200)
-	e.admin("PUT", v1+"/kv/n/k?fanout=peers", `{"value":"v"}`, ifMatch, "*").problem(t, 412, "precondition-failed")
+	expectEqual(t, "dry run", must(c.DeleteTopic(ctx, "%RETRY%g", "", api.DryRun))(t).Results[0].Status, 200)
+	e.admin("PUT", v1+"/kv/n/k?fanout=peers", `{"value":"v"}`, ifMatch, "*").wantProblem(t, 412, "precondition-failed")
 	expectEqual(t, "revision of the peer", p.reg.Snapshot().Revision, before)
 
-	expectEqual(t, "topics", worked(c.WipeWritePerm(ctx, "a", api.Apply))(t).Results[0].TopicCount, new(2))
+	expectEqual(t, "topics", must(c.WipeWritePerm(ctx, "a", api.Apply))(t).Results[0].TopicCount, new(2))
 	expectEqual(t, "wiped", p.reg.Snapshot().Wiped("a") != nil, true)
-	text := e.admin("PUT", v1+"/brokers/a/write-perm?fanout=peers&format=text", "").ok(t, 200).String()
+	text := e.admin("PUT", v1+"/brokers/a/write-perm?fanout=peers&format=text", "").wantStatus(t, 200).String()
 	expectEqual(t, text, strings.Contains(text, "peer unreachable:9876 503"), true)
 	expectEqual(t, "restored", p.reg.Snapshot().Wiped("a"), nil)
 
-	worked(c.DeleteTopic(ctx, "%RETRY%g", "DefaultCluster", api.Apply))(t)
+	must(c.DeleteTopic(ctx, "%RETRY%g", "DefaultCluster", api.Apply))(t)
 	expectEqual(t, "remaining broker", p.reg.Snapshot().Topic("%RETRY%g").Queues()[0].Broker, "b")
 
-	worked(c.PutKV(ctx, "n", "a/b", "v", api.KVWrite{}))(t)
+	must(c.PutKV(ctx, "n", "a/b", "v", api.KVWrite{}))(t)
 	expectEqual(t, "keys", p.reg.Snapshot().AllKV()["n"], map[string]string{"a/b": "v"})
 	_, partly := errors.AsType[*api.PeersFailed](c.DeleteKV(ctx, "n", "a/b", api.Write{}))
 	expectEqual(t, "failed on a peer", partly, true)
@@ -50,8 +50,8 @@ func TestFanout(t *testing.T) {
 
 func TestFanoutWithoutPeersChangesNothing(t *testing.T) {
 	e := newEnv(t)
-	e.admin("PUT", v1+"/kv/n/k?fanout=peers", `{"value":"v"}`).problem(t, 400, "validation-failed")
-	e.get(v1+"/kv/n/k").problem(t, 404, "kv-not-found")
+	e.admin("PUT", v1+"/kv/n/k?fanout=peers", `{"value":"v"}`).wantProblem(t, 400, "validation-failed")
+	e.get(v1+"/kv/n/k").wantProblem(t, 404, "kv-not-found")
 }
 
 func (p *peer) setDown(down bool) {
@@ -83,7 +83,7 @@ func TestFanoutOfDeletionsCanBeRepeated(t *testing.T) {
 	c, ctx := e.client().OnAllServers(), t.Context()
 	e.broker("a", 0, "10.0.0.1:10911", "T", "U")
 	(&env{t: t, reg: p.reg}).broker("a", 0, "10.0.0.1:10911", "T", "V")
-	worked(c.PutKV(ctx, "n", "k", "v", api.KVWrite{}))(t)
+	must(c.PutKV(ctx, "n", "k", "v", api.KVWrite{}))(t)
 
 	p.setDown(true)
 	unreachable := map[string]string{"peer:9876": "peer-unreachable"}
@@ -93,19 +93,19 @@ func TestFanoutOfDeletionsCanBeRepeated(t *testing.T) {
 		expectEqual(t, "key", failures(t, c.DeleteKV(ctx, "n", "k", api.Write{})), unreachable)
 	}
 	p.setDown(false)
-	e.admin("DELETE", v1+"/topics/T?fanout=peers&cluster=", "").problem(t, 404, "topic-not-found")
-	e.admin("DELETE", v1+"/topics/T?fanout=peers&cluster=Other", "").problem(t, 404, "topic-not-found")
+	e.admin("DELETE", v1+"/topics/T?fanout=peers&cluster=", "").wantProblem(t, 404, "topic-not-found")
+	e.admin("DELETE", v1+"/topics/T?fanout=peers&cluster=Other", "").wantProblem(t, 404, "topic-not-found")
 	expectEqual(t, "the peer has the topic", p.reg.Snapshot().Topic("T") != nil, true)
-	worked(c.DeleteTopic(ctx, "T", "DefaultCluster", api.Apply))(t)
+	must(c.DeleteTopic(ctx, "T", "DefaultCluster", api.Apply))(t)
 	expectEqual(t, "the peer has the topic", p.reg.Snapshot().Topic("T") != nil, false)
 	expectEqual(t, "error", c.DeleteKV(ctx, "n", "k", api.Write{}), nil)
 	expectEqual(t, "keys", len(p.reg.Snapshot().AllKV()["n"]), 0)
 
 	// The peer has nothing to delete, and then nobody has.
-	worked(c.DeleteTopic(ctx, "U", "", api.DryRun))(t)
-	expectEqual(t, "status", worked(c.DeleteTopic(ctx, "U", "", api.Apply))(t).Results[0].Status, 200)
-	e.admin("DELETE", v1+"/topics/U?fanout=peers", "").problem(t, 404, "topic-not-found")
-	e.admin("DELETE", v1+"/kv/n/k?fanout=peers", "").problem(t, 404, "kv-not-found")
+	must(c.DeleteTopic(ctx, "U", "", api.DryRun))(t)
+	expectEqual(t, "status", must(c.DeleteTopic(ctx, "U", "", api.Apply))(t).Results[0].Status, 200)
+	e.admin("DELETE", v1+"/topics/U?fanout=peers", "").wantProblem(t, 404, "topic-not-found")
+	e.admin("DELETE", v1+"/kv/n/k?fanout=peers", "").wantProblem(t, 404, "kv-not-found")
 }
 
 func TestFanoutNamesServersWithoutTheBroker(t *testing.T) {
@@ -120,10 +120,10 @@ func TestFanoutNamesServersWithoutTheBroker(t *testing.T) {
 	_, err = c.WipeWritePerm(ctx, "there", api.Apply)
 	expectEqual(t, "only there", failures(t, err), map[string]string{"self": "broker-not-found"})
 	expectEqual(t, "wiped there", p.reg.Snapshot().Wiped("there") != nil, true)
-	e.admin("DELETE", v1+"/brokers/nowhere/write-perm?fanout=peers", "").problem(t, 404, "broker-not-found")
+	e.admin("DELETE", v1+"/brokers/nowhere/write-perm?fanout=peers", "").wantProblem(t, 404, "broker-not-found")
 
 	e.broker("there", 0, "10.0.0.2:10911", "T")
-	worked(c.WipeWritePerm(ctx, "there", api.Apply))(t)
+	must(c.WipeWritePerm(ctx, "there", api.Apply))(t)
 	expectEqual(t, "wiped here", e.reg.Snapshot().Wiped("there") != nil, true)
 }
 
@@ -172,7 +172,7 @@ func TestPartialWipe(t *testing.T) {
 	x := await(1)[0]
 	expectEqual(t, "values", x.What.Values, map[string]any{"broker": "a", "n": 1, "all": 2})
 	expectEqual(t, "command", x.Help.Values["command2"], any("fingerpost brokers restore a --all-servers"))
-	text := e.get(v1+"/brokers?format=text").ok(t, 200).String()
+	text := e.get(v1+"/brokers?format=text").wantStatus(t, 200).String()
 	expectEqual(t, text, strings.Contains(text, "Writes to a are stopped on 1 of 2 name servers"), true)
 	e.awaitPeer("reachable", 2)
 	expectEqual(t, "unexplained differences", len(incidentsNow(e.h, "peer/peer:9876")), 0)

@@ -37,10 +37,10 @@ func newFeedBubble(t *testing.T) *feedBubble {
 		Registry: reg, RequireSubscribe: true, Authenticate: func(*http.Request) (string, bool) { return "viewer", true },
 	})
 	d := Deps{
-		Registry: reg, Auth: keeperOf(auth.Options{AnonymousRole: auth.Viewer}, "admin admin"), Feed: feed,
+		Registry: reg, Auth: newAuthenticator(auth.Options{AnonymousRole: auth.Viewer}, "admin admin"), Feed: feed,
 		Settings: newFakeSettings(), Log: slog.New(slog.DiscardHandler), Overview: overview.New(reg),
 	}
-	complete(t, &d)
+	fillDefaultDeps(t, &d)
 	h, err := New(d)
 	if err != nil {
 		t.Fatal(err)

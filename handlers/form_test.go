@@ -27,11 +27,11 @@ func TestForms(t *testing.T) {
 		{"?format=text", "application/json", "text/plain; charset=utf-8"},
 		{"?format=json", "text/plain", "application/json"},
 	} {
-		if got := e.get("/api/v1/topics"+x.query, "Accept", x.accept).ok(t, 200).Header.Get("Content-Type"); got != x.want {
+		if got := e.get("/api/v1/topics"+x.query, "Accept", x.accept).wantStatus(t, 200).Header.Get("Content-Type"); got != x.want {
 			t.Errorf("%s with Accept %q is %s, want %s", x.query, x.accept, got, x.want)
 		}
 	}
-	e.get("/api/v1/topics?format=xml").problem(t, 400, "validation-failed")
+	e.get("/api/v1/topics?format=xml").wantProblem(t, 400, "validation-failed")
 }
 
 // What a table says in words is in the caller's language.
@@ -44,7 +44,7 @@ func TestNotesOfTables(t *testing.T) {
 		"GET /api/v1/peers":                          "\n# 未配置其他 NameServer",
 	} {
 		method, path, _ := strings.Cut(target, " ")
-		if text := string(e.admin(method, path, "", "Accept", "text/plain", "Accept-Language", "zh").ok(t, 200).body); !strings.Contains(text, want) {
+		if text := string(e.admin(method, path, "", "Accept", "text/plain", "Accept-Language", "zh").wantStatus(t, 200).body); !strings.Contains(text, want) {
 			t.Errorf("%s: no %q in\n%s", target, want, text)
 		}
 	}
@@ -53,12 +53,12 @@ func TestNotesOfTables(t *testing.T) {
 func TestMethods(t *testing.T) {
 	e := newEnv(t)
 	a := e.do("POST", "/api/v1/topics", "{}")
-	a.problem(t, 405, "method-not-allowed")
+	a.wantProblem(t, 405, "method-not-allowed")
 	if a.Header.Get("Allow") != "GET, HEAD" {
 		t.Errorf("Allow is %q, want GET, HEAD", a.Header.Get("Allow"))
 	}
 	a = e.do("OPTIONS", "/api/v1/brokers/x%2Dy/members/0", "")
-	a.problem(t, 405, "method-not-allowed")
+	a.wantProblem(t, 405, "method-not-allowed")
 	if a.Header.Get("Allow") != "DELETE, GET, HEAD, PATCH, PUT" {
 		t.Errorf("Allow is %q, want DELETE, GET, HEAD, PATCH, PUT", a.Header.Get("Allow"))
 	}
@@ -71,22 +71,22 @@ func TestMethods(t *testing.T) {
 			t.Errorf("HEAD %s: %s %v, GET %s, want the same status and content type, and no body", path, h.Status, h.Header, g.Status)
 		}
 	}
-	e.get("/api/v2/topics").problem(t, 404, "no-such-endpoint")
-	e.get("/api/v1/topics/").problem(t, 404, "no-such-endpoint")
-	e.do("OPTIONS", "/nothing", "").problem(t, 404, "no-such-endpoint")
+	e.get("/api/v2/topics").wantProblem(t, 404, "no-such-endpoint")
+	e.get("/api/v1/topics/").wantProblem(t, 404, "no-such-endpoint")
+	e.do("OPTIONS", "/nothing", "").wantProblem(t, 404, "no-such-endpoint")
 }
 
 func TestBelowAPath(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Site.BasePath = "/mq/" })
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T", "U")
-	e.get("/mq/api/v1/topics/T/route").ok(t, 200)
-	e.get("/mq/api/v1/topics/%25x%5Fy/route").problem(t, 404, "topic-not-found")
-	e.get("/api/v1/topics/T/route").problem(t, 404, "no-such-endpoint")
-	e.get("/mqx").problem(t, 404, "no-such-endpoint")
+	e.get("/mq/api/v1/topics/T/route").wantStatus(t, 200)
+	e.get("/mq/api/v1/topics/%25x%5Fy/route").wantProblem(t, 404, "topic-not-found")
+	e.get("/api/v1/topics/T/route").wantProblem(t, 404, "no-such-endpoint")
+	e.get("/mqx").wantProblem(t, 404, "no-such-endpoint")
 	if a := e.get("/mq"); a.StatusCode != 307 || a.Header.Get("Location") != "/mq/" {
 		t.Errorf("got %s, want 307 to /mq/", a)
 	}
-	if p := e.get("/mq/api/v1/topics/x").problem(t, 404, "topic-not-found"); p.Type != "urn:problem:topic-not-found" || p.Help == "" {
+	if p := e.get("/mq/api/v1/topics/x").wantProblem(t, 404, "topic-not-found"); p.Type != "urn:problem:topic-not-found" || p.Help == "" {
 		t.Errorf("the type is %s, want urn:problem:topic-not-found with a help text", p.Type)
 	}
 	if c := e.do("POST", "/mq/api/v1/session", `{"token":"`+e.token+`"}`).Header.Get("Set-Cookie"); !strings.Contains(c, "Path=/mq;") {
@@ -106,28 +106,28 @@ func TestProbes(t *testing.T) {
 			{"kv-persist", Healthy, func() error { return bad }},
 		}
 	})
-	e.get("/livez").ok(t, 200)
-	a := e.get("/readyz").ok(t, 503)
+	e.get("/livez").wantStatus(t, 200)
+	a := e.get("/readyz").wantStatus(t, 503)
 	if !strings.HasPrefix(string(a.body), "[-] warmed-up failed: routes are available in ") || a.Header.Get("Retry-After") == "" {
 		t.Errorf("got %s, want warmed-up to fail, with Retry-After", a)
 	}
-	e.get("/api/v1/topics/x/route").problem(t, 503, "name-server-not-ready")
+	e.get("/api/v1/topics/x/route").wantProblem(t, 503, "name-server-not-ready")
 	e.reg.SetRules(registry.DefaultRules(), nil, registry.Cause{})
-	if a := e.get("/readyz").ok(t, 200); string(a.body) != "ok\n" {
+	if a := e.get("/readyz").wantStatus(t, 200); string(a.body) != "ok\n" {
 		t.Errorf("got %s, want ok", a)
 	}
 	bad = errors.New("the disk is full")
-	if a := e.get("/healthz?verbose").ok(t, 503); string(a.body) != "[+] serving ok\n[+] not-stopping ok\n[+] not-draining ok\n[+] warmed-up ok\n[+] has-brokers ok\n[+] reaper ok\n[+] kv-loaded ok\n[-] kv-persist failed: the disk is full\n[+] topics ok\n[+] brokers ok\nfailing\n" {
+	if a := e.get("/healthz?verbose").wantStatus(t, 503); string(a.body) != "[+] serving ok\n[+] not-stopping ok\n[+] not-draining ok\n[+] warmed-up ok\n[+] has-brokers ok\n[+] reaper ok\n[+] kv-loaded ok\n[-] kv-persist failed: the disk is full\n[+] topics ok\n[+] brokers ok\nfailing\n" {
 		t.Errorf("got %s, want all ten checks, with only kv-persist failing", a)
 	}
-	if a := e.get("/healthz").ok(t, 503); string(a.body) != "[-] kv-persist failed: the disk is full\nfailing\n" {
+	if a := e.get("/healthz").wantStatus(t, 503); string(a.body) != "[-] kv-persist failed: the disk is full\nfailing\n" {
 		t.Errorf("got %s, want only the failure of kv-persist", a)
 	}
-	e.get("/readyz").ok(t, 200)
+	e.get("/readyz").wantStatus(t, 200)
 	e.h.SetStopping()
-	e.get("/readyz").ok(t, 503)
-	e.get("/livez").ok(t, 200)
-	e.get("/api/v1/topics").ok(t, 200)
+	e.get("/readyz").wantStatus(t, 503)
+	e.get("/livez").wantStatus(t, 200)
+	e.get("/api/v1/topics").wantStatus(t, 200)
 }
 
 func TestIndexAndMounted(t *testing.T) {
@@ -140,7 +140,7 @@ func TestIndexAndMounted(t *testing.T) {
 	if a := e.get("/", "Accept", "text/html,*/*;q=0.8"); a.StatusCode != 302 || a.Header.Get("Location") != "/ui/" {
 		t.Errorf("a browser gets %s, want 302 to /ui/", a)
 	}
-	index := string(e.get("/").ok(t, 200).body)
+	index := string(e.get("/").wantStatus(t, 200).body)
 	for _, o := range e.h.server.Operations() {
 		if !o.Deprecated && !strings.Contains(index, o.Pattern) {
 			t.Errorf("the index has no %s", o.Pattern)
@@ -149,19 +149,19 @@ func TestIndexAndMounted(t *testing.T) {
 	for path, want := range map[string]string{
 		"/ui/app.js?v=1": "ui/ui/app.js", "/ws": "feed/ws", "/openapi.json": "openapi/openapi.json", "/metrics": "metrics/metrics",
 	} {
-		if a := e.get(path).ok(t, 200); string(a.body) != want {
+		if a := e.get(path).wantStatus(t, 200); string(a.body) != want {
 			t.Errorf("%s: %s, want %q", path, a, want)
 		}
 	}
-	e.get("/debug/pprof/heap").problem(t, 401, "unauthenticated")
-	e.do("GET", "/debug/pprof/heap", "", "Authorization", "Bearer "+tokenOf("ops")).ok(t, 200)
+	e.get("/debug/pprof/heap").wantProblem(t, 401, "unauthenticated")
+	e.do("GET", "/debug/pprof/heap", "", "Authorization", "Bearer "+tokenOf("ops")).wantStatus(t, 200)
 	strict := newEnv(t, func(d *Deps) {
-		d.Auth, d.Metrics, d.MetricsNeedViewer = keeperOf(auth.Options{AnonymousRole: auth.None}, "ops admin"), served("metrics"), true
+		d.Auth, d.Metrics, d.MetricsNeedViewer = newAuthenticator(auth.Options{AnonymousRole: auth.None}, "ops admin"), served("metrics"), true
 	})
-	strict.get("/metrics").problem(t, 401, "unauthenticated")
+	strict.get("/metrics").wantProblem(t, 401, "unauthenticated")
 	bare := newEnv(t)
 	for _, path := range []string{"/ui/", "/ws", "/openapi.json", "/metrics", "/debug/pprof/"} {
-		bare.get(path).problem(t, 404, "no-such-endpoint")
+		bare.get(path).wantProblem(t, 404, "no-such-endpoint")
 	}
 }
 
@@ -191,7 +191,7 @@ func TestLargeResponsesAreCompressed(t *testing.T) {
 	}
 	e.broker("broker-a", 0, "10.0.0.1:10911", many...)
 	for path, large := range map[string]bool{"/api/v1/topics": true, "/api/v1/topics/T1/route": false} {
-		plain := e.get(path).ok(t, http.StatusOK)
+		plain := e.get(path).wantStatus(t, http.StatusOK)
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, e.srv.URL+path, nil)
 		if err != nil {
 			t.Fatal(err)

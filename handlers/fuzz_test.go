@@ -10,8 +10,8 @@ import (
 	"fingerpost/api"
 )
 
-// bodied has the operations with a body, each with valid and nearly valid bodies.
-var bodied = []struct {
+// operationsWithBody has the operations with a body, each with valid and nearly valid bodies.
+var operationsWithBody = []struct {
 	method, path string
 	bodies       []string
 }{
@@ -30,7 +30,7 @@ var bodied = []struct {
 // or a problem of a known kind, never an internal error; refused requests must change nothing,
 // and routes must stay consistent.
 func FuzzBodies(f *testing.F) {
-	for i, o := range bodied {
+	for i, o := range operationsWithBody {
 		for _, b := range o.bodies {
 			f.Add(uint8(i), []byte(b))
 		}
@@ -41,7 +41,7 @@ func FuzzBodies(f *testing.F) {
 	e := newEnv(f)
 	e.broker("b", 1, "10.0.0.9:10911", "T")
 	f.Fuzz(func(t *testing.T, which uint8, body []byte) {
-		o := bodied[int(which)%len(bodied)]
+		o := operationsWithBody[int(which)%len(operationsWithBody)]
 		req := httptest.NewRequestWithContext(t.Context(), o.method, o.path, strings.NewReader(string(body)))
 		req.Host = "127.0.0.1"
 		req.Header.Set("Authorization", "Bearer "+e.token)
@@ -49,7 +49,7 @@ func FuzzBodies(f *testing.F) {
 		if o.method == http.MethodPatch {
 			req.Header.Set("Content-Type", "application/merge-patch+json")
 		}
-		before, settings := e.reg.Snapshot(), e.set.Version()
+		before, settings := e.reg.Snapshot(), e.settings.Version()
 		rec := httptest.NewRecorder()
 		e.h.ServeHTTP(rec, req)
 		got := rec.Result()
@@ -59,7 +59,7 @@ func FuzzBodies(f *testing.F) {
 			if err := json.Unmarshal(text, &p); err != nil || p.Code == "" || p.Status != got.StatusCode || got.StatusCode >= 500 {
 				t.Fatalf("%s %s was answered with %s: %v, %s, want a problem with a 4xx status", o.method, o.path, got.Status, err, text)
 			}
-			if e.reg.Snapshot() != before || e.set.Version() != settings {
+			if e.reg.Snapshot() != before || e.settings.Version() != settings {
 				t.Fatalf("%s %s was refused with %s, but has changed something", o.method, o.path, text)
 			}
 			return

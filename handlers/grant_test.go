@@ -30,7 +30,7 @@ func TestTopicGrantIsCheckedAtTheWrite(t *testing.T) {
 	for _, query := range []string{"", "?dryRun=true"} {
 		e := newEnv(t, withTokens(teamGrant))
 		body := slowBody(teamMember, func() { e.register(paymentsBroker(1), "Payments") })
-		e.direct("PUT", memberPath+query, body, sendingToken(tokenOf("team"))).problem(t, 403, "forbidden")
+		e.direct("PUT", memberPath+query, body, sendingToken(tokenOf("team"))).wantProblem(t, 403, "forbidden")
 	}
 }
 
@@ -38,18 +38,18 @@ func TestApprovalOfHeartbeatsEndsWithItsRegistration(t *testing.T) {
 	withChangingToken(t, func(t *testing.T, e *env, grant func(string, string, ...string)) {
 		ops := sendingToken(tokenOf("ops"))
 		grant("ops", "registrar", "Team*")
-		e.direct("PUT", memberPath, strings.NewReader(teamTopics), ops).ok(t, 201)
-		e.direct("POST", memberPath+"/heartbeat", nil, ops).ok(t, 200)
+		e.direct("PUT", memberPath, strings.NewReader(teamTopics), ops).wantStatus(t, 201)
+		e.direct("POST", memberPath+"/heartbeat", nil, ops).wantStatus(t, 200)
 		grant("ops", "registrar", "Team*", "Payments")
-		e.direct("PUT", memberPath, strings.NewReader(strings.Replace(teamTopics, "TeamA", "Payments", 1)), ops).ok(t, 200)
+		e.direct("PUT", memberPath, strings.NewReader(strings.Replace(teamTopics, "TeamA", "Payments", 1)), ops).wantStatus(t, 200)
 		grant("ops", "registrar", "Team*")
-		e.direct("POST", memberPath+"/heartbeat", nil, ops).problem(t, 403, "forbidden")
+		e.direct("POST", memberPath+"/heartbeat", nil, ops).wantProblem(t, 403, "forbidden")
 	})
 }
 
 // Brokers come and go before, during and after the registrar's requests.
 func TestRegistrarStaysWithinItsGrant(t *testing.T) {
-	credentials := keeperOf(auth.Options{}, teamGrant)
+	credentials := newAuthenticator(auth.Options{}, teamGrant)
 	e := newDirectEnv(t, credentials)
 	accepted := 0
 	rapid.Check(t, func(t *rapid.T) {

@@ -113,7 +113,7 @@ func errorTable(l lang.Language) string {
 func TestEveryRefusalHasHelp(t *testing.T) {
 	for _, code := range registry.RefusalCodes() {
 		if _, ok := problemTypes[code]; !ok && code != "single-topic" { // only over remoting
-			t.Errorf("%s is not in the catalogue of codes.go", code)
+			t.Errorf("%s is not in problemTypes in codes.go", code)
 		}
 	}
 }

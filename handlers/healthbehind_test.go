@@ -26,5 +26,5 @@ func TestNodeWithoutBrokersNamesItsPeer(t *testing.T) {
 			t.Fatalf("the overview is\n%s\nand /healthz\n%s\nwant both to name the peer", status, health)
 		}
 	}
-	e.get("/readyz").ok(t, 200)
+	e.get("/readyz").wantStatus(t, 200)
 }

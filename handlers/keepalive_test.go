@@ -52,7 +52,7 @@ type keptBroker struct {
 // withKeptBroker runs a test in simulated time, after the first registration.
 func withKeptBroker(t *testing.T, test func(*testing.T, *keptBroker)) {
 	t.Helper()
-	credentials := keeperOf(auth.Options{}, "bridge registrar bridge-*")
+	credentials := newAuthenticator(auth.Options{}, "bridge registrar bridge-*")
 	synctest.Test(t, func(t *testing.T) {
 		deps := Deps{
 			Registry: registry.New(registry.Options{}),
@@ -61,8 +61,8 @@ func withKeptBroker(t *testing.T, test func(*testing.T, *keptBroker)) {
 			Log:      slog.New(slog.DiscardHandler),
 			Site:     Site{Loopback: true},
 		}
-		complete(t, &deps)
-		h := worked(New(deps))(t)
+		fillDefaultDeps(t, &deps)
+		h := must(New(deps))(t)
 		defer h.Close()
 		transport := &directTransport{handler: h}
 		options := api.Options{Token: tokenOf("bridge"), HTTP: &http.Client{Transport: transport}}
@@ -71,7 +71,7 @@ func withKeptBroker(t *testing.T, test func(*testing.T, *keptBroker)) {
 		k := &keptBroker{
 			registry:  deps.Registry,
 			transport: transport,
-			client:    worked(api.New("http://127.0.0.1", options))(t),
+			client:    must(api.New("http://127.0.0.1", options))(t),
 			stop:      stop,
 			events:    make(chan api.KeepAliveEvent, 100),
 			result:    make(chan error, 1),
@@ -100,7 +100,7 @@ func (k *keptBroker) expectRegistration(t *testing.T) {
 func (k *keptBroker) replace(t *testing.T, addr string) {
 	t.Helper()
 	reg := api.Registration{ClusterName: "Bridges", BrokerAddr: addr, TopicConfigTable: map[string]api.TopicConfig{}}
-	worked(k.client.Register(t.Context(), "bridge-1", 0, reg, api.RegisterOptions{}))(t)
+	must(k.client.Register(t.Context(), "bridge-1", 0, reg, api.RegisterOptions{}))(t)
 }
 
 func TestKeepAliveSendsHeartbeatsAndUnregisters(t *testing.T) {
@@ -120,8 +120,8 @@ func TestKeepAliveSendsHeartbeatsAndUnregisters(t *testing.T) {
 
 func TestKeepAliveRegistersAgain(t *testing.T) {
 	withKeptBroker(t, func(t *testing.T, k *keptBroker) {
-		worked(k.registry.Remove("bridge-1", 0, registry.Claim{Any: true}, registry.Cause{}))(t)
-		refusal(t, (<-k.events).Err, 404, "member-not-found")
+		must(k.registry.Remove("bridge-1", 0, registry.Claim{Any: true}, registry.Cause{}))(t)
+		wantAPIProblem(t, (<-k.events).Err, 404, "member-not-found")
 		k.expectRegistration(t)
 
 		k.replace(t, bridgeRegistration().BrokerAddr)
@@ -149,7 +149,7 @@ func TestKeepAliveBacksOff(t *testing.T) {
 func TestKeepAliveYieldsToASuccessor(t *testing.T) {
 	withKeptBroker(t, func(t *testing.T, k *keptBroker) {
 		k.replace(t, "10.0.0.8:10911")
-		refusal(t, <-k.result, 409, "member-taken-over")
+		wantAPIProblem(t, <-k.result, 409, "member-taken-over")
 	})
 	withKeptBroker(t, func(t *testing.T, k *keptBroker) {
 		k.replace(t, "10.0.0.8:10911")
@@ -161,7 +161,7 @@ func TestKeepAliveYieldsToASuccessor(t *testing.T) {
 
 func TestKeepAliveRefusesInvalidInput(t *testing.T) {
 	c := newEnv(t).client()
-	refusal(t, c.KeepAlive(t.Context(), api.KeepAlive{BrokerName: "bridge-1"}), 400, "validation-failed")
+	wantAPIProblem(t, c.KeepAlive(t.Context(), api.KeepAlive{BrokerName: "bridge-1"}), 400, "validation-failed")
 	if err := c.KeepAlive(t.Context(), api.KeepAlive{Registration: bridgeRegistration()}); err == nil {
 		t.Error("an empty broker name is accepted")
 	}

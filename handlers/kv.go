@@ -123,7 +123,8 @@ const maxKVNameLength = 255
 func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
 	ns, key := c.Param("namespace"), c.Param("key")
 	if max(utf8.RuneCountInString(ns), utf8.RuneCountInString(key)) > maxKVNameLength {
-		return httpapi.Reply{}, httpapi.MalformedPath("key", "must be at most {max} characters long, like the namespace", "max", maxKVNameLength)
+		return httpapi.Reply{}, httpapi.MalformedPath("key", "must be at most {max} characters long, like the namespace",
+			"max", maxKVNameLength)
 	}
 	body, err := httpapi.Decode[api.KVPut](c, httpapi.MaxBody)
 	if err != nil {
@@ -161,12 +162,16 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	if ns != registry.OrderNamespace {
 		return nil
 	}
-	// english is a message template. The translation check finds templates by this parameter name.
-	invalidValue := func(code, english string, args ...any) *httpapi.Problem {
-		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{Pointer: httpapi.PointerTo("value"), Code: code, Detail: lang.Say(english, args...)}})
+	invalidValue := func(code, template string, args ...any) *httpapi.Problem {
+		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{
+			Pointer: httpapi.PointerTo("value"),
+			Code:    code,
+			Detail:  lang.Say(template, args...),
+		}})
 	}
 	malformed := func() *httpapi.Problem {
-		return invalidValue("order-conf-malformed", "must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
+		return invalidValue("order-conf-malformed",
+			"must name each broker once, with its number of queues, such as broker-a:4;broker-b:4")
 	}
 	entries := orderconf.Parse(value)
 	if endsInEmptyEntry := strings.HasSuffix(value, ";;"); endsInEmptyEntry || len(entries) == 0 {

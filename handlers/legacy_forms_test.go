@@ -30,12 +30,12 @@ func formsEnv(t *testing.T, legacyForms bool) *env {
 	for time.Now().UnixMilli() <= e.reg.Snapshot().Topic("Orders").ChangedMillis { // for distinct values of updatedAt
 		time.Sleep(time.Millisecond)
 	}
-	e.admin("PUT", v1+"/brokers/b/members/0", formsBridge).ok(t, 201)
+	e.admin("PUT", v1+"/brokers/b/members/0", formsBridge).wantStatus(t, 201)
 	return e
 }
 
 // containsAll fails the test unless the body has all parts. Runs of white space count as one blank.
-func (a *answer) containsAll(t *testing.T, parts ...string) {
+func (a *testResponse) containsAll(t *testing.T, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(strings.Join(strings.Fields(string(a.body)), " "), part) {
@@ -77,10 +77,10 @@ func TestLegacyListParameters(t *testing.T) {
 		path, field, want := c[0], c[1], c[2]
 		var got []string
 		for next := v1 + "/" + path + "&limit=1&format=ndjson"; next != "" && len(got) < 10; {
-			a := e.get(next).ok(t, 200)
+			a := e.get(next).wantStatus(t, 200)
 			if len(a.body) > 0 {
 				var item map[string]any
-				a.into(t, &item)
+				a.decode(t, &item)
 				got = append(got, strings.TrimPrefix(fmt.Sprint(item[field]), e.reg.Epoch()+"."))
 			}
 			next, _, _ = strings.Cut(strings.TrimPrefix(a.Header.Get("Link"), "<"), ">")
@@ -92,9 +92,9 @@ func TestLegacyListParameters(t *testing.T) {
 	for _, path := range []string{
 		"topics?perm=Q", "topics?sort=size", "topics?sort=updatedAt&after=Orders", "events?until=x", "version?format=ndjson",
 	} {
-		e.get(v1+"/"+path).problem(t, 400, "validation-failed")
+		e.get(v1+"/"+path).wantProblem(t, 400, "validation-failed")
 	}
-	if p := e.get(v1+"/topics?x").problem(t, 400, "unknown-parameter"); strings.Contains(p.Detail, "prefix") {
+	if p := e.get(v1+"/topics?x").wantProblem(t, 400, "unknown-parameter"); strings.Contains(p.Detail, "prefix") {
 		t.Errorf("a deprecated parameter is suggested: %s", p.Detail)
 	}
 }
@@ -137,12 +137,12 @@ func TestLegacyPlainValues(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t)
 	const key = v1 + "/kv/n/a%2Fb"
-	put := func(value string) *answer { return e.admin("PUT", key, value, "Content-Type", "text/plain") }
-	if at := put("值\n").ok(t, 201).Header.Get("Location"); at != key {
+	put := func(value string) *testResponse { return e.admin("PUT", key, value, "Content-Type", "text/plain") }
+	if at := put("值\n").wantStatus(t, 201).Header.Get("Location"); at != key {
 		t.Errorf("created at %q, want %q", at, key)
 	}
-	put("\xff").problem(t, 400, "validation-failed")
-	put(strings.Repeat("x", httpapi.MaxBody+1)).problem(t, 413, "body-too-large")
+	put("\xff").wantProblem(t, 400, "validation-failed")
+	put(strings.Repeat("x", httpapi.MaxBody+1)).wantProblem(t, 413, "body-too-large")
 	if a := e.get(key + "?raw"); string(a.body) != "值\n" {
 		t.Errorf("got %s, want the value with its newline", a)
 	}
@@ -151,14 +151,14 @@ func TestLegacyPlainValues(t *testing.T) {
 func TestLegacyMemberDryRun(t *testing.T) {
 	e := formsEnv(t, false)
 	before := e.reg.Snapshot().Revision
-	e.admin("PUT", v1+"/brokers/b/members/0?dryRun", strings.Replace(formsBridge, "Fifo", "rmq_sys_new", 1)).ok(t, 200).containsAll(t,
+	e.admin("PUT", v1+"/brokers/b/members/0?dryRun", strings.Replace(formsBridge, "Fifo", "rmq_sys_new", 1)).wantStatus(t, 200).containsAll(t,
 		`"topics":{"created":1,"changed":0,"removed":1,"unchanged":1}`, `"heartbeatTimeoutMillis":86400000`,
 		"ttl-clamped", "loopback-address", "topic-name-reserved")
-	e.admin("PUT", v1+"/brokers/b/members/1?dryRun", strings.Replace(formsBridge, "0.1:1", "0.1:2", 1)).ok(t, 200).containsAll(t,
+	e.admin("PUT", v1+"/brokers/b/members/1?dryRun", strings.Replace(formsBridge, "0.1:1", "0.1:2", 1)).wantStatus(t, 200).containsAll(t,
 		`"masterAddr":"127.0.0.1:1"`, "slave-topics-ignored")
-	e.admin("PUT", v1+"/brokers/a/members/0?dryRun", formsBridge).ok(t, 409)
-	e.admin("DELETE", v1+"/brokers/b/members/1?dryRun", "").ok(t, 404)
-	if a := e.admin("DELETE", v1+"/brokers/b/members/0?dryRun", "").ok(t, 204); a.Header.Get("Namesrv-Dry-Run") != "true" {
+	e.admin("PUT", v1+"/brokers/a/members/0?dryRun", formsBridge).wantStatus(t, 409)
+	e.admin("DELETE", v1+"/brokers/b/members/1?dryRun", "").wantStatus(t, 404)
+	if a := e.admin("DELETE", v1+"/brokers/b/members/0?dryRun", "").wantStatus(t, 204); a.Header.Get("Namesrv-Dry-Run") != "true" {
 		t.Errorf("got %v, want Namesrv-Dry-Run: true", a.Header)
 	}
 	if e.reg.Snapshot().Revision != before {
@@ -192,7 +192,7 @@ func TestLegacyFormsSetting(t *testing.T) {
 			e.admin(method, v1+"/"+path, "").containsAll(t, want[i])
 		}
 		e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Orders", `{"value":"unknown:4"}`).
-			ok(t, []int{400, 201}[i]).containsAll(t, "order-conf-broker-missing")
+			wantStatus(t, []int{400, 201}[i]).containsAll(t, "order-conf-broker-missing")
 
 		client, err := api.New(e.srv.URL, api.Options{Token: e.token})
 		if err != nil {
@@ -204,7 +204,7 @@ func TestLegacyFormsSetting(t *testing.T) {
 			t.Errorf("the client read %+v, %v, want Orders, which may return from broker a", deleted, err)
 		}
 
-		e.admin("DELETE", v1+"/brokers/a/members/0?force", "").ok(t, 204)
+		e.admin("DELETE", v1+"/brokers/a/members/0?force", "").wantStatus(t, 204)
 		for end := time.Now().Add(time.Minute); len(e.h.deps.Overview.Left()) == 0 && time.Now().Before(end); {
 			time.Sleep(10 * time.Millisecond)
 		}

@@ -39,7 +39,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 				{"Authorization", "Basic eDp5"},
 				{"Origin", "https://elsewhere.example"},
 			} {
-				a := e.do(method, path+"?t=1&verbose=%zz", "", x...).ok(t, 200)
+				a := e.do(method, path+"?t=1&verbose=%zz", "", x...).wantStatus(t, 200)
 				if got := a.Header.Get("Content-Type"); got != httpapi.MediaText {
 					t.Errorf("%s %s with %s is %s, want %s", method, path, x, got, httpapi.MediaText)
 				}
@@ -74,14 +74,14 @@ func TestMembersAreServedAtOnce(t *testing.T) {
 	wg.Wait()
 }
 
-// inBubble returns a handler in simulated time.
-func inBubble(t *testing.T, opts ...option) *Handler {
+// newSynctestHandler returns a handler in simulated time.
+func newSynctestHandler(t *testing.T, opts ...option) *Handler {
 	t.Helper()
 	d := Deps{Registry: registry.New(registry.Options{}), Settings: newFakeSettings(), Log: slog.New(slog.DiscardHandler)}
 	for _, o := range append([]option{withTokens("ops admin")}, opts...) {
 		o(&d)
 	}
-	complete(t, &d)
+	fillDefaultDeps(t, &d)
 	h, err := New(d)
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func inBubble(t *testing.T, opts ...option) *Handler {
 // Callers with a credential wait for each other, however many they are, and nobody else waits for them.
 func TestSlotsOfViewers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := inBubble(t)
+		h := newSynctestHandler(t)
 		for h.server.Slots(true).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		for credential, want := range map[string]int{"Bearer " + tokenOf("ops"): http.StatusServiceUnavailable, "": http.StatusOK} {
@@ -109,7 +109,7 @@ func TestSlotsOfViewers(t *testing.T) {
 // Whoever waits for the next overview keeps nobody from being served.
 func TestOverviewNeedsNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := inBubble(t)
+		h := newSynctestHandler(t)
 		for h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		h.server.Slots(false).Leave()
@@ -137,7 +137,7 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 // A request without a credential waits for a slot for a while.
 func TestSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := inBubble(t)
+		h := newSynctestHandler(t)
 		for h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		ask := func() int {
@@ -235,7 +235,7 @@ func (s *slowReader) Write([]byte) (int, error) {
 // Every response has to be read in time. If many large ones are not read, the oldest end earlier.
 func TestResponsesThatAreNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := inBubble(t, func(d *Deps) {
+		h := newSynctestHandler(t, func(d *Deps) {
 			d.Metrics = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 				fmt.Fprint(w, strings.Repeat("x", 8<<20-32<<10)) // a quarter of the limit, less the buffer of a file
 			})

@@ -109,7 +109,9 @@ func timeoutOf(millis int64) time.Duration {
 
 // register applies a registration, unless the request is a dry run, and returns the response. precondition is called
 // under the registry's lock.
-func (h *Handler) register(c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration) (httpapi.Reply, error) {
+func (h *Handler) register(
+	c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration,
+) (httpapi.Reply, error) {
 	err := checkRegistrationGrant(c, &reg)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -220,12 +222,13 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 				Detail:  lang.Say("must equal its key {topic}, or be left out", "topic", name),
 			})
 		}
-		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: registry.QueueSpec{
+		queues := registry.QueueSpec{
 			ReadQueues:  *t.ReadQueueNums,
 			WriteQueues: *t.WriteQueueNums,
 			Perm:        generic.ValueOr(t.Perm, registry.PermReadWrite),
 			SysFlag:     generic.ValueOr(t.TopicSysFlag, 0),
-		}})
+		}
+		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: queues})
 	}
 	if len(fieldErrors) > 0 {
 		return nil, httpapi.WrongBody("validation-failed", fieldErrors)
@@ -234,7 +237,11 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 }
 
 func noQueuesError(path ...string) httpapi.FieldError {
-	return httpapi.FieldError{Pointer: httpapi.PointerTo(path...), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue")}
+	return httpapi.FieldError{
+		Pointer: httpapi.PointerTo(path...),
+		Code:    "no-queues",
+		Detail:  lang.Say("must have at least one read queue or write queue"),
+	}
 }
 
 // nextHeartbeatMillis returns how long a broker should wait before its next heartbeat. A third of the timeout tolerates

@@ -17,10 +17,10 @@ func BenchmarkChangedMember(b *testing.B) {
 	body := strings.Replace(bridge, `"T"`, topics.String()+`"T"`, 1)
 	other := strings.Replace(body, `"perm":6`, `"perm":4`, 1)
 	team := sendingToken(tokenOf("team"))
-	e.direct("PUT", memberPath, strings.NewReader(body), team).ok(b, 201)
+	e.direct("PUT", memberPath, strings.NewReader(body), team).wantStatus(b, 201)
 	b.ReportAllocs()
 	for b.Loop() {
 		body, other = other, body
-		e.direct("PUT", memberPath, strings.NewReader(body), team).ok(b, 200)
+		e.direct("PUT", memberPath, strings.NewReader(body), team).wantStatus(b, 200)
 	}
 }

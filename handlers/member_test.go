@@ -17,9 +17,9 @@ const bridge = `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","t
 
 func TestRegisterMember(t *testing.T) {
 	e := newEnv(t)
-	a := e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "User-Agent", "order-bridge/1.2").ok(t, 201)
+	a := e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "User-Agent", "order-bridge/1.2").wantStatus(t, 201)
 	var r api.Registered
-	a.into(t, &r)
+	a.decode(t, &r)
 	if a.Header.Get("Namesrv-Revision") != e.reg.Epoch()+".1" {
 		t.Errorf("headers %v, want revision 1 in Namesrv-Revision", a.Header)
 	}
@@ -30,32 +30,32 @@ func TestRegisterMember(t *testing.T) {
 	if left := time.Until(r.ExpiresAt.Time); left > time.Minute || left < 0 || r.LeftMillis > 60_000 {
 		t.Errorf("expires in %s, left %d, want at most a minute", left, r.LeftMillis)
 	}
-	if route := e.get("/api/v1/topics/T/route").ok(t, 200); !strings.Contains(string(route.body), `"brokerAddrs":{"0":"10.0.0.9:10911"}`) {
+	if route := e.get("/api/v1/topics/T/route").wantStatus(t, 200); !strings.Contains(string(route.body), `"brokerAddrs":{"0":"10.0.0.9:10911"}`) {
 		t.Errorf("the route is %s, want the master 10.0.0.9:10911", route)
 	}
 	// Repeating the request changes nothing, and the version stays.
-	b := e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "User-Agent", "order-bridge/1.2").ok(t, 200)
-	b.into(t, &r)
+	b := e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge, "User-Agent", "order-bridge/1.2").wantStatus(t, 200)
+	b.decode(t, &r)
 	if r.DataVersion.Counter != 1 || b.Header.Get("Namesrv-Revision") != a.Header.Get("Namesrv-Revision") {
 		t.Errorf("again: %s %v, want data version and revision unchanged", b, b.Header)
 	}
 	// A full list of topics removes all others.
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", strings.Replace(bridge, `"T"`, `"U"`, 1)).ok(t, 200).into(t, &r)
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", strings.Replace(bridge, `"T"`, `"U"`, 1)).wantStatus(t, 200).decode(t, &r)
 	if r.TopicCount != 1 || r.DataVersion.Counter != 2 {
 		t.Errorf("another topic: %+v, want 1 topic and data version 2", r)
 	}
-	e.get("/api/v1/topics/T/route").problem(t, 404, "topic-not-found")
+	e.get("/api/v1/topics/T/route").wantProblem(t, 404, "topic-not-found")
 	// Without a list of topics they stay unchanged.
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911"}`).ok(t, 200)
-	e.get("/api/v1/topics/U/route").ok(t, 200)
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911"}`).wantStatus(t, 200)
+	e.get("/api/v1/topics/U/route").wantStatus(t, 200)
 	// An empty list removes all topics.
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":1,"topicConfigTable":{}}`).ok(t, 200).into(t, &r)
-	e.get("/api/v1/topics/U/route").problem(t, 404, "topic-not-found")
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":1,"topicConfigTable":{}}`).wantStatus(t, 200).decode(t, &r)
+	e.get("/api/v1/topics/U/route").wantProblem(t, 404, "topic-not-found")
 	if r.HeartbeatTimeoutMillis != 5000 {
 		t.Errorf("a timeout of %d ms, want 5000", r.HeartbeatTimeoutMillis)
 	}
 	// The largest number, as for "never", is a day.
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":9223372036854775807}`).ok(t, 200).into(t, &r)
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":9223372036854775807}`).wantStatus(t, 200).decode(t, &r)
 	// After a restart the broker is back with its next heartbeat, like others within 30 s.
 	if r.HeartbeatTimeoutMillis != 86_400_000 || r.NextHeartbeatMillis != 30_000 {
 		t.Errorf("a timeout of %d ms, the next heartbeat after %d ms, want 86400000 and 30000", r.HeartbeatTimeoutMillis, r.NextHeartbeatMillis)
@@ -68,7 +68,7 @@ func TestServicesAndTools(t *testing.T) {
 	for answers, want := range map[string]string{"false": "", "true": "DefaultCluster"} {
 		body := strings.Replace(bridge, "{", `{"answersTools":`+answers+",", 1)
 		var r api.Registered
-		e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", body).into(t, &r)
+		e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", body).decode(t, &r)
 		got := ""
 		for _, g := range e.reg.Snapshot().GroupsForTools() {
 			got += g.Cluster
@@ -76,7 +76,7 @@ func TestServicesAndTools(t *testing.T) {
 		if got != want || fmt.Sprint(r.AnswersTools) != answers {
 			t.Errorf("answersTools=%s: tools see %q, the registration is %+v, want tools to see %q", answers, got, r.Member, want)
 		}
-		e.get("/api/v1/topics/T/route").ok(t, 200)
+		e.get("/api/v1/topics/T/route").wantStatus(t, 200)
 	}
 }
 
@@ -90,8 +90,8 @@ func TestOwnershipOfMembers(t *testing.T) {
 		t.Helper()
 		a := e.do(method, "/api/v1/brokers/"+path, body, "Authorization", "Bearer "+tokenOf(who), "Accept-Language", "zh-CN")
 		if code == "" {
-			a.ok(t, status)
-		} else if p := a.problem(t, status, code); englishWords.MatchString(p.Detail) || !strings.HasSuffix(p.Detail, "。") {
+			a.wantStatus(t, status)
+		} else if p := a.wantProblem(t, status, code); englishWords.MatchString(p.Detail) || !strings.HasSuffix(p.Detail, "。") {
 			t.Errorf("%s is not in Chinese: %s", code, p.Detail)
 		}
 	}
@@ -134,26 +134,26 @@ func TestTopicsOfMembers(t *testing.T) {
 	e := newEnv(t, withTokens("pay registrar pay-* Pay*", "ops admin"))
 	// A slave whose master is down.
 	e.register(registry.MemberInfo{Cluster: "DefaultCluster", Name: "pay-1", ID: 1, Addr: "10.0.0.1:10911", Timeout: time.Minute, Acting: registry.ActingOff}, "OrderCreated", "PayDone")
-	register := func(place, topics string) *answer {
+	register := func(place, topics string) *testResponse {
 		return e.do("PUT", "/api/v1/brokers/"+place, `{"clusterName":"DefaultCluster","brokerAddr":"6.6.6.6:1"`+topics+`}`,
 			"Authorization", "Bearer "+tokenOf("pay"))
 	}
 	const topic = `,"topicConfigTable":{"PayDone":{"readQueueNums":1,"writeQueueNums":1},"%s":{"readQueueNums":1,"writeQueueNums":1}}`
 	before := e.reg.Snapshot().Revision
-	for _, a := range []*answer{
+	for _, a := range []*testResponse{
 		register("pay-2/members/0", fmt.Sprintf(topic, "OrderCreated")), register("pay-2/members/0", fmt.Sprintf(topic, "TBW102")), register("pay-1/members/0", ""), register("pay-1/members/0", fmt.Sprintf(topic, "PayLater")),
 	} {
-		a.problem(t, 403, "forbidden")
+		a.wantProblem(t, 403, "forbidden")
 		if !strings.Contains(string(a.body), "token:pay may register the topics Pay*, not ") {
 			t.Errorf("got %s, want a refusal that names the pattern Pay*", a)
 		}
 	}
-	register("pay-3/members/1", "").problem(t, 403, "forbidden") // the master may come later, with any topics
+	register("pay-3/members/1", "").wantProblem(t, 403, "forbidden") // the master may come later, with any topics
 	if after := e.reg.Snapshot().Revision; after != before {
 		t.Error("a refused registration changed something")
 	}
-	register("pay-2/members/0", fmt.Sprintf(topic, "PayLater")).ok(t, 201)
-	e.do("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/PayDone", `{}`, "Authorization", "Bearer "+tokenOf("pay")).problem(t, 403, "forbidden")
+	register("pay-2/members/0", fmt.Sprintf(topic, "PayLater")).wantStatus(t, 201)
+	e.do("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/PayDone", `{}`, "Authorization", "Bearer "+tokenOf("pay")).wantProblem(t, 403, "forbidden")
 }
 
 // When memory is short, only those who are registered can register.
@@ -162,27 +162,27 @@ func TestNoMemoryForMembers(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
 		d.HasRoom = func(_ int, registered func() bool) bool { return !full.Load() || registered() }
 	})
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge).ok(t, 201)
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge).wantStatus(t, 201)
 	full.Store(true)
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge).ok(t, 200)
-	e.admin("PUT", "/api/v1/brokers/bridge-2/members/0", bridge).problem(t, 503, "overloaded")
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge).wantStatus(t, 200)
+	e.admin("PUT", "/api/v1/brokers/bridge-2/members/0", bridge).wantProblem(t, 503, "overloaded")
 }
 
 func TestHeartbeatOfMember(t *testing.T) {
 	e := newEnv(t)
-	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge).ok(t, 201)
+	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", bridge).wantStatus(t, 201)
 	revision := e.reg.Snapshot().Revision
 	var p api.Pulse
-	e.admin("POST", "/api/v1/brokers/bridge-1/members/0/heartbeat", "").ok(t, 200).into(t, &p)
+	e.admin("POST", "/api/v1/brokers/bridge-1/members/0/heartbeat", "").wantStatus(t, 200).decode(t, &p)
 	if p.NextHeartbeatMillis != 20_000 || e.reg.Snapshot().Revision != revision {
 		t.Errorf("got %+v, want the next heartbeat in 20 s, and no new revision", p)
 	}
-	e.admin("POST", "/api/v1/brokers/nobody/members/0/heartbeat", "").problem(t, 404, "member-not-found")
+	e.admin("POST", "/api/v1/brokers/nobody/members/0/heartbeat", "").wantProblem(t, 404, "member-not-found")
 
-	if a := e.admin("DELETE", "/api/v1/brokers/bridge-1/members/0", "").ok(t, 204); len(a.body) != 0 {
+	if a := e.admin("DELETE", "/api/v1/brokers/bridge-1/members/0", "").wantStatus(t, 204); len(a.body) != 0 {
 		t.Errorf("got %s, want no body", a)
 	}
-	e.get("/api/v1/brokers/bridge-1/members/0").problem(t, 404, "broker-not-found")
+	e.get("/api/v1/brokers/bridge-1/members/0").wantProblem(t, 404, "broker-not-found")
 }
 
 // A member without heartbeats expires. Its next heartbeat returns an error, and PUT registers
@@ -192,15 +192,15 @@ func TestMemberExpiresAndReturns(t *testing.T) {
 	clock := func() time.Time { return now }
 	e := newEnv(t, func(d *Deps) { d.Registry = registry.New(registry.Options{Now: clock}) })
 	const path = "/api/v1/brokers/bridge-1/members/0"
-	e.admin("PUT", path, bridge).ok(t, 201)
+	e.admin("PUT", path, bridge).wantStatus(t, 201)
 	for range 13 {
 		now = now.Add(5 * time.Second)
 		e.reg.Sweep(5*time.Second, registry.Cause{Face: "server", Action: "expire"})
 	}
-	e.get("/api/v1/topics/T/route").problem(t, 404, "topic-not-found")
-	e.admin("POST", path+"/heartbeat", "").problem(t, 404, "member-not-found")
-	e.admin("PUT", path, bridge).ok(t, 201)
-	e.get("/api/v1/topics/T/route").ok(t, 200)
+	e.get("/api/v1/topics/T/route").wantProblem(t, 404, "topic-not-found")
+	e.admin("POST", path+"/heartbeat", "").wantProblem(t, 404, "member-not-found")
+	e.admin("PUT", path, bridge).wantStatus(t, 201)
+	e.get("/api/v1/topics/T/route").wantStatus(t, 200)
 }
 
 func TestRegistryErrorsAreTranslated(t *testing.T) {

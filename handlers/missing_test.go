@@ -14,7 +14,7 @@ func TestMissNeedsNoWritersLock(t *testing.T) {
 	e := newEnv(t)
 	e.broker("a", 0, "127.0.0.1:1", "Orders")
 	e.reg.If(func(*registry.Snapshot) error {
-		e.direct("GET", v1+"/topics/Missing/route", nil).problem(t, 404, "topic-not-found")
+		e.direct("GET", v1+"/topics/Missing/route", nil).wantProblem(t, 404, "topic-not-found")
 		return errors.ErrUnsupported
 	}).WipeWritePerm("a", registry.Cause{})
 }
@@ -28,7 +28,7 @@ func TestSuggestionsAreSearchedOncePerRevision(t *testing.T) {
 	if first[0] != "order-events-00001" || &first[0] != &again[0] {
 		t.Errorf("got %v, and then %v from another search, want one cached slice that begins with order-events-00001", first, again)
 	}
-	e.admin("DELETE", v1+"/topics/"+first[0], "").ok(t, 200)
+	e.admin("DELETE", v1+"/topics/"+first[0], "").wantStatus(t, 200)
 	if got := suggestTopics(e.reg.Snapshot(), misspelled); slices.Contains(got, first[0]) {
 		t.Errorf("a deleted topic is suggested: %v", got)
 	}

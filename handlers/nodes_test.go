@@ -55,8 +55,8 @@ func (c *simulatedCluster) restart(addr string) {
 		Settings: newFakeSettings(),
 		Log:      slog.New(slog.DiscardHandler),
 	}
-	complete(c.t, &deps)
-	h := worked(New(deps))(c.t)
+	fillDefaultDeps(c.t, &deps)
+	h := must(New(deps))(c.t)
 	node := &simulatedNode{Firewalled: nstest.ServeFirewalled(c.t, c.scheme, h), registry: deps.Registry, handler: h}
 	c.t.Cleanup(node.stop)
 	if old := c.node(addr); old != nil {
@@ -81,7 +81,7 @@ func (c *simulatedCluster) client() *api.Nodes {
 	for i := range len(c.nodes) {
 		urls = append(urls, c.scheme+"://"+nodeAddr(i))
 	}
-	return worked(api.NewNodes(urls, api.Options{Token: tokenOf("bridge"), HTTP: &http.Client{Transport: transport}}))(c.t)
+	return must(api.NewNodes(urls, api.Options{Token: tokenOf("bridge"), HTTP: &http.Client{Transport: transport}}))(c.t)
 }
 
 // startInstance starts an instance with a new address. It also follows its topic, so that its connections are never idle.
@@ -168,7 +168,7 @@ func (c *simulatedCluster) run(random *rand.Rand) {
 func TestNodesKeepOneOwnerThroughRandomFaults(t *testing.T) {
 	nstest.Slow(t, "plays many random steps")
 	t.Parallel()
-	credentials := keeperOf(auth.Options{}, "bridge registrar bridge-*")
+	credentials := newAuthenticator(auth.Options{}, "bridge registrar bridge-*")
 	for _, scheme := range []string{"http", "https"} {
 		for seed := range testenv.Seeds(8) {
 			size, timeout := 2+int(seed%2), []time.Duration{9 * time.Second, 12 * time.Second}[seed/2%2]
@@ -189,7 +189,7 @@ func TestNodesKeepOneOwnerThroughRandomFaults(t *testing.T) {
 }
 
 func TestDeadRivalOnOneNodeLeavesTheOthersAlone(t *testing.T) {
-	credentials := keeperOf(auth.Options{}, "bridge registrar bridge-*")
+	credentials := newAuthenticator(auth.Options{}, "bridge registrar bridge-*")
 	synctest.Test(t, func(t *testing.T) {
 		c := &simulatedCluster{
 			t: t, scheme: "http", timeout: 9 * time.Second, credentials: credentials,
@@ -206,7 +206,7 @@ func TestDeadRivalOnOneNodeLeavesTheOthersAlone(t *testing.T) {
 		reg := c.node(nodeAddr(0)).registry
 		rival := reg.Snapshot().Member("bridge-1", 0).MemberInfo
 		rival.Addr, rival.Timeout = "10.0.0.99:10911", time.Minute
-		worked(reg.Register(registry.Registration{MemberInfo: rival}, nil, registry.Cause{}))(t)
+		must(reg.Register(registry.Registration{MemberInfo: rival}, nil, registry.Cause{}))(t)
 		c.pass(2 * c.timeout)
 		for _, i := range []int{1, 2} {
 			if c.node(nodeAddr(i)).registry.Snapshot().Member("bridge-1", 0) == nil {

@@ -12,7 +12,7 @@ import (
 // What the faces say about one topic is the same: it is on broker-a, which lost its master, and on
 // broker-b, which takes no writes. Another one left with its only broker.
 func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
-	e, scrape := newScraped(t)
+	e, scrape := newMetricsEnv(t)
 	for i, b := range []string{"broker-a", "broker-b", "broker-c"} {
 		e.broker(b, 0, "10.0.0.1:"+string(rune('1'+i)), "Order", "Only-"+b)
 		e.broker(b, 1, "10.0.0.2:"+string(rune('1'+i)), "Order", "Only-"+b)
@@ -34,14 +34,14 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 	leave("broker-c", 0)
 	leave("broker-c", 1)
 	var o api.Overview
-	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 	if r := o.Reach; r.Topics != 6 || r.Writable != 1 || r.Readable != 5 || r.Unwritable() != 4 {
 		t.Errorf("the overview counts %+v, want 6 topics: 1 writable, 5 readable, 4 unwritable", r)
 	}
 	list := func(query, want string) {
 		t.Helper()
 		var l api.TopicList
-		if e.get("/api/v1/topics?"+query).ok(t, 200).into(t, &l); names(l) != want {
+		if e.get("/api/v1/topics?"+query).wantStatus(t, 200).decode(t, &l); names(l) != want {
 			t.Errorf("%s: %s, want %s", query, names(l), want)
 		}
 	}
@@ -53,21 +53,21 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 		list(query, want)
 	}
 	var x api.Explanation
-	e.get("/api/v1/topics/Order/route/explain").ok(t, 200).into(t, &x)
+	e.get("/api/v1/topics/Order/route/explain").wantStatus(t, 200).decode(t, &x)
 	if x.WritableQueues != 0 || x.ReadableQueues != 16 {
 		t.Errorf("explained are %d writable and %d readable queues, want 0 and 16", x.WritableQueues, x.ReadableQueues)
 	}
 	for path, want := range map[string]string{
 		"/api/v1/topics/Order/route": "writable queues 0", "/api/v1/topics?match=Order": " read  ", "/api/v1/overview": "4 topics have not been writable",
 	} {
-		if text := string(e.get(path, "Accept", "text/plain").ok(t, 200).body); !strings.Contains(text, want) {
+		if text := string(e.get(path, "Accept", "text/plain").wantStatus(t, 200).body); !strings.Contains(text, want) {
 			t.Errorf("%s lacks %q:\n%s", path, want, text)
 		}
 	}
 	if got := scrape(); got["unwritable_topics"] != 4 || got["unreadable_topics"] != 1 || got["check{check=topics}"] != 0 {
 		t.Errorf("the scrape has %v and %v, want 4 unwritable topics, 1 unreadable, and a failing check", got["unwritable_topics"], got["unreadable_topics"])
 	}
-	e.get("/healthz").ok(t, 503)
+	e.get("/healthz").wantStatus(t, 503)
 	retired.Topics.Add("Only-broker-c", closed) // still the fault of the one that took its messages
 	if _, err := e.reg.Register(retired, nil, registry.Cause{}); err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func TestOverviewReportsTheServerItself(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
 	e.awaitPeer("reachable", 1)
 	var o api.Overview
-	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 	got := ""
 	for _, x := range o.Incidents {
 		got += x.ID + ": " + x.Effect.Text + " " + x.Help.Text + "\n"
@@ -110,7 +110,7 @@ func TestOverviewHelpsWithPeers(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
 	e.awaitPeer("reachable", 2)
 	var o api.Overview
-	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 	if x := o.Incidents[0]; x.What.Text != "Name server peer:9876 is out of sync: Deleted and Retired" || !strings.Contains(x.Help.Text, "deleteTopic") {
 		t.Errorf("got %q with the help %q, want Deleted and Retired out of sync, and deleteTopic advised", x.What.Text, x.Help.Text)
 	}
@@ -121,7 +121,7 @@ func TestOverviewOfAPeerThatIsDown(t *testing.T) {
 		e := newEnv(t, withPeer(t, &peer{down: true}), func(d *Deps) { d.Mirrored, d.Overview.Mirrors = mirrored, mirrored })
 		e.awaitPeer("unreachable", 0)
 		var o api.Overview
-		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+		e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 		if x := o.Incidents[0]; x.What.Text != "Name server peer:9876 is not responding" || x.Level != want || x.Since == nil {
 			t.Errorf("got %+v, want peer:9876 not responding, with a start time and the level %v", x, want)
 		}

@@ -18,7 +18,7 @@ func (*failingConsole) Groups(context.Context, map[string][]string) []api.Consum
 func TestOverviewNamesGroups(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Console = new(failingConsole) })
 	var o api.Overview
-	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 	if !slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.ID == "group/billing" }) {
 		t.Errorf("incidents: %+v, want group/billing among them", o.Incidents)
 	}
@@ -38,7 +38,7 @@ func TestOverviewFollowsMirror(t *testing.T) {
 			d.Overview.SetMirror(fakeMirror{{Address: d.Peers.List()[0].Peer, State: state}})
 		})
 		var o api.Overview
-		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+		e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 		alarm := slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Level == "bad" })
 		if alarm != stopped || len(o.NameServers) != 1 || o.NameServers[0].State != state {
 			t.Errorf("%s: name servers %+v, incidents %+v, want one name server in that state, and alarm = %t", state, o.NameServers, o.Incidents, stopped)

@@ -21,7 +21,7 @@ func TestNamesAreDecodedOnce(t *testing.T) {
 	} {
 		for _, prefix := range []string{"/mq/api/v1/kv/a/", "/mq/api/v1/%6bv/b/"} {
 			var got api.KVSet
-			e.admin("PUT", prefix+escaped, `{"value":"v"}`).ok(t, 201).into(t, &got)
+			e.admin("PUT", prefix+escaped, `{"value":"v"}`).wantStatus(t, 201).decode(t, &got)
 			if got.Key != want {
 				t.Errorf("%s%s names the key %q, want %q", prefix, escaped, got.Key, want)
 			}
@@ -33,9 +33,9 @@ func TestNamesAreDecodedOnce(t *testing.T) {
 func TestEmptySegmentsNameNothing(t *testing.T) {
 	e := newEnv(t, withConsole)
 	for _, path := range []string{"/kv//k", "/kv/n/", "/kv/n/k/", "/topics/T/", "/topics/T/brokers/", "/topics//brokers"} {
-		e.admin("DELETE", v1+path, "").problem(t, 404, "no-such-endpoint")
+		e.admin("DELETE", v1+path, "").wantProblem(t, 404, "no-such-endpoint")
 	}
-	e.admin("DELETE", v1+"/", "").problem(t, 405, "method-not-allowed")
+	e.admin("DELETE", v1+"/", "").wantProblem(t, 405, "method-not-allowed")
 }
 
 func TestInsideAnotherRouter(t *testing.T) {

@@ -44,7 +44,8 @@ func peerTable(peerList ...api.Peer) *texttable.Table {
 			tb.Row(p.Peer, p.State, p.Software, "", "", "", "", "", "", p.LastError)
 			continue
 		}
-		tb.Row(p.Peer, p.State, p.Software, p.BrokerCount, p.MemberCount, p.TopicCount, p.Differences, p.Pending, p.CheckedAt, p.LastError)
+		tb.Row(p.Peer, p.State, p.Software, p.BrokerCount, p.MemberCount, p.TopicCount, p.Differences,
+			p.Pending, p.CheckedAt, p.LastError)
 	}
 	return tb
 }

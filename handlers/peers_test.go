@@ -87,7 +87,7 @@ func (e *env) awaitPeer(state string, differences int) api.Peer {
 	e.t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		var diff api.PeerDiff
-		e.get("/api/v1/peers/peer:9876/diff").ok(e.t, 200).into(e.t, &diff)
+		e.get("/api/v1/peers/peer:9876/diff").wantStatus(e.t, 200).decode(e.t, &diff)
 		if p := diff.Peer; p.State == state && p.Differences == differences {
 			return p
 		}
@@ -119,7 +119,7 @@ func TestPeers(t *testing.T) {
 		t.Errorf("the metric says %v, want 1", n)
 	}
 	var diff api.PeerDiff
-	e.get("/api/v1/peers/peer:9876/diff").ok(t, 200).into(t, &diff)
+	e.get("/api/v1/peers/peer:9876/diff").wantStatus(t, 200).decode(t, &diff)
 	if diff.Total != 1 || diff.Next != "" || diff.Items[0].Since == nil {
 		t.Fatalf("got %+v, want one difference with a start time", diff)
 	}
@@ -130,15 +130,15 @@ func TestPeers(t *testing.T) {
 	}, diff.Items[0]); d != "" {
 		t.Errorf("the difference (-want +got):\n%s", d)
 	}
-	if s := string(e.get("/api/v1/peers?format=text").ok(t, 200).body); !strings.Contains(s, "peer:9876  reachable  fingerpost") || !strings.Contains(s, "\n# peer:9876: broker broker-a only-here\n") {
+	if s := string(e.get("/api/v1/peers?format=text").wantStatus(t, 200).body); !strings.Contains(s, "peer:9876  reachable  fingerpost") || !strings.Contains(s, "\n# peer:9876: broker broker-a only-here\n") {
 		t.Errorf("as text:\n%s\nwant a reachable peer, and a note that broker-a is only here", s)
 	}
 	var rest api.PeerDiff
-	if e.get("/api/v1/peers/peer:9876/diff?after=1").ok(t, 200).into(t, &rest); rest.Total != 1 || len(rest.Items) != 0 {
+	if e.get("/api/v1/peers/peer:9876/diff?after=1").wantStatus(t, 200).decode(t, &rest); rest.Total != 1 || len(rest.Items) != 0 {
 		t.Errorf("after the first: %+v, want a total of 1 and no items", rest)
 	}
-	set, events := api.EventList{}, e.get("/api/v1/events?kind=peer").ok(t, 200)
-	if events.into(t, &set); set.Total != 1 || set.Items[0].Changes[0].Op != "diverged" || set.Items[0].Changes[0].Peer != "peer:9876" {
+	set, events := api.EventList{}, e.get("/api/v1/events?kind=peer").wantStatus(t, 200)
+	if events.decode(t, &set); set.Total != 1 || set.Items[0].Changes[0].Op != "diverged" || set.Items[0].Changes[0].Peer != "peer:9876" {
 		t.Errorf("events: %s, want one event, in which peer:9876 diverged", events)
 	}
 	p.change(true)
@@ -200,13 +200,13 @@ func TestPeersBadInput(t *testing.T) {
 		{"GET", "/api/v1/peers/peer:9876/diff?after=99999999999", 400, "validation-failed", "after"},
 		{"GET", "/api/v1/peers?kind=x", 400, "unknown-parameter", "kind"},
 	} {
-		p := e.admin(x.method, x.path, "").problem(t, x.status, x.code)
+		p := e.admin(x.method, x.path, "").wantProblem(t, x.status, x.code)
 		if x.where != "" && (len(p.Errors) != 1 || p.Errors[0].Parameter != x.where) {
 			t.Errorf("%s: %+v, want one error at %s", x.path, p.Errors, x.where)
 		}
 	}
-	e.admin("GET", "/api/v1/peers/peer:987/diff", "").problem(t, 404, "peer-not-found")
-	e.get("/api/v1/peers/peer:9876/diff").ok(t, 200)
+	e.admin("GET", "/api/v1/peers/peer:987/diff", "").wantProblem(t, 404, "peer-not-found")
+	e.get("/api/v1/peers/peer:9876/diff").wantStatus(t, 200)
 }
 
 // Differences have no topic names if the caller may not list topics.
@@ -215,15 +215,15 @@ func TestPeersHideTopics(t *testing.T) {
 	rules := e.reg.Snapshot().Rules()
 	rules.EnableTopicList = false
 	e.reg.SetRules(rules, nil, registry.Cause{})
-	e.get("/api/v1/peers/peer:9876/diff").problem(t, 403, "listing-disabled")
-	e.get("/api/v1/peers").ok(t, 200)
-	e.admin("GET", "/api/v1/peers/peer:9876/diff", "").ok(t, 200)
+	e.get("/api/v1/peers/peer:9876/diff").wantProblem(t, 403, "listing-disabled")
+	e.get("/api/v1/peers").wantStatus(t, 200)
+	e.admin("GET", "/api/v1/peers/peer:9876/diff", "").wantStatus(t, 200)
 }
 
 func TestNoPeers(t *testing.T) {
 	e := newEnv(t)
 	var list api.PeerList
-	if e.get("/api/v1/peers").ok(t, 200).into(t, &list); list.Total != 0 || list.Items == nil {
+	if e.get("/api/v1/peers").wantStatus(t, 200).decode(t, &list); list.Total != 0 || list.Items == nil {
 		t.Errorf("got %+v, want an empty list that is not null", list)
 	}
 }
@@ -232,10 +232,10 @@ func TestNoPeers(t *testing.T) {
 func TestPeersReportAKeyWithDifferentValues(t *testing.T) {
 	p := new(peer)
 	e := newEnv(t, withPeer(t, p))
-	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"first"}`).ok(t, 201)
-	e.admin("PUT", v1+"/kv/app/mode", `{"value":"second"}`).ok(t, 200)
+	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"first"}`).wantStatus(t, 201)
+	e.admin("PUT", v1+"/kv/app/mode", `{"value":"second"}`).wantStatus(t, 200)
 	expectEqual(t, "differing keys", e.awaitPeer("reachable", 1).ByKind["kv"], 1)
-	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"second"}`).ok(t, 200)
+	e.admin("PUT", v1+"/kv/app/mode?fanout=peers", `{"value":"second"}`).wantStatus(t, 200)
 	e.awaitPeer("reachable", 0)
 }
 

@@ -18,12 +18,12 @@ func TestClusterTroubleFailsOnlyHealthz(t *testing.T) {
 	for check, cause := range map[string]func(*env){
 		"peers-agree": func(*env) { differs = errors.New("a peer differs") },
 		"topics": func(e *env) {
-			e.admin("PUT", memberPath, bridge).ok(t, 201)
+			e.admin("PUT", memberPath, bridge).wantStatus(t, 201)
 			e.reg.WipeWritePerm("bridge-1", registry.Cause{})
 		},
 		"has-brokers": comeAndLeave,
 		"brokers": func(e *env) {
-			e.admin("PUT", memberPath, bridge).ok(t, 201)
+			e.admin("PUT", memberPath, bridge).wantStatus(t, 201)
 			comeAndLeave(e)
 		},
 	} {
@@ -32,13 +32,13 @@ func TestClusterTroubleFailsOnlyHealthz(t *testing.T) {
 			d.Checks = []Check{{Name: "peers-agree", Probe: Healthy, Run: func() error { return differs }}}
 		})
 		cause(e)
-		e.get(v1+"/overview").ok(t, 200) // which /healthz may otherwise lag behind
+		e.get(v1+"/overview").wantStatus(t, 200) // which /healthz may otherwise lag behind
 		for _, path := range []string{"/livez", "/readyz"} {
-			if a := e.get(path).ok(t, 200); string(a.body) != "ok\n" || a.Header.Get("Namesrv-Probe-Scope") != "node" {
+			if a := e.get(path).wantStatus(t, 200); string(a.body) != "ok\n" || a.Header.Get("Namesrv-Probe-Scope") != "node" {
 				t.Errorf("%s: %s returned %s, want ok with the scope node", check, path, a)
 			}
 		}
-		a := e.get("/healthz").ok(t, 503)
+		a := e.get("/healthz").wantStatus(t, 503)
 		first, rest, _ := strings.Cut(string(a.body), "\n")
 		if !strings.HasPrefix(first, "[-] "+check+" failed: ") || rest != clusterNote+"failing\n" {
 			t.Errorf("%s: /healthz returned %s, want that check to fail, followed by the note about the cluster", check, a)

@@ -40,46 +40,46 @@ func TestAddressesFollowTheCallersPrefix(t *testing.T) {
 				t.Errorf("%s%s lacks %s", c.host, path, want)
 			}
 		}
-		signedIn := e.do("POST", v1+"/session", `{"token":"`+e.token+`"}`, via...).ok(t, 200)
+		signedIn := e.do("POST", v1+"/session", `{"token":"`+e.token+`"}`, via...).wantStatus(t, 200)
 		expectEqual(t, "the cookie's path at "+c.host, signedIn.Cookies()[0].Path, c.cookiePath)
 	}
 }
 
 func sessionCookieOf(e *env, headers ...string) string {
-	cookie := e.do("POST", v1+"/session", `{"token":"`+e.token+`"}`, headers...).ok(e.t, 200).Cookies()[0]
+	cookie := e.do("POST", v1+"/session", `{"token":"`+e.token+`"}`, headers...).wantStatus(e.t, 200).Cookies()[0]
 	return cookie.Name + "=" + cookie.Value
 }
 
 func TestSignOutEndsTheSessionOfAnEarlierPath(t *testing.T) {
 	e := newEnv(t)
 	earlier := sessionCookieOf(e)
-	e.do("DELETE", v1+"/session", "", "Cookie", sessionCookieOf(e)+"; "+earlier).ok(t, 204)
-	e.do("PUT", v1+"/kv/n/k", `{"value":"v"}`, "Cookie", earlier).problem(t, 401, "unauthenticated")
+	e.do("DELETE", v1+"/session", "", "Cookie", sessionCookieOf(e)+"; "+earlier).wantStatus(t, 204)
+	e.do("PUT", v1+"/kv/n/k", `{"value":"v"}`, "Cookie", earlier).wantProblem(t, 401, "unauthenticated")
 }
 
 func TestPasswordOfAProxy(t *testing.T) {
 	const password = "Basic c3RhZmY6bWFkZS11cA=="
 	trusting := func(d *Deps) { d.Site.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} }
 	e := newEnv(t, trusting)
-	put := func(headers ...string) *answer { return e.do("PUT", v1+"/kv/n/k", `{"value":"v"}`, headers...) }
+	put := func(headers ...string) *testResponse { return e.do("PUT", v1+"/kv/n/k", `{"value":"v"}`, headers...) }
 	session := sessionCookieOf(e, "Authorization", password)
-	put("Authorization", password).problem(t, 401, "unauthenticated")
-	put("Authorization", "Bearer wrong", "Cookie", session).problem(t, 401, "unauthenticated")
-	put("Authorization", password, "Cookie", session).ok(t, 201)
+	put("Authorization", password).wantProblem(t, 401, "unauthenticated")
+	put("Authorization", "Bearer wrong", "Cookie", session).wantProblem(t, 401, "unauthenticated")
+	put("Authorization", password, "Cookie", session).wantStatus(t, 201)
 
 	users := filepath.Join(t.TempDir(), "users")
 	if err := os.WriteFile(users, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	keeper, err := auth.New(auth.Options{UsersFile: users, AnonymousRole: auth.Viewer})
+	authenticator, err := auth.New(auth.Options{UsersFile: users, AnonymousRole: auth.Viewer})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, e := range map[string]*env{
 		"an unlisted proxy":       newEnv(t),
-		"a server with passwords": newEnv(t, trusting, func(d *Deps) { d.Auth = keeper }),
+		"a server with passwords": newEnv(t, trusting, func(d *Deps) { d.Auth = authenticator }),
 	} {
-		p := e.get(v1+"/topics", "Authorization", password, "X-Forwarded-For", "127.0.0.2").problem(t, 401, "unauthenticated")
+		p := e.get(v1+"/topics", "Authorization", password, "X-Forwarded-For", "127.0.0.2").wantProblem(t, 401, "unauthenticated")
 		if !strings.Contains(p.Detail, "proxy") {
 			t.Errorf("%s: %s, want a mention of the proxy", name, p.Detail)
 		}
@@ -92,7 +92,7 @@ func TestWholeAPIRefusesAWrongToken(t *testing.T) {
 	names := strings.NewReplacer("{", "", "}", "")
 	for _, op := range e.h.server.Operations() {
 		if strings.HasPrefix(op.Pattern, "/api/") {
-			e.do(op.Method, names.Replace(op.Pattern), "", "Authorization", "Bearer wrong").problem(t, 401, "unauthenticated")
+			e.do(op.Method, names.Replace(op.Pattern), "", "Authorization", "Bearer wrong").wantProblem(t, 401, "unauthenticated")
 		}
 	}
 }
@@ -100,7 +100,7 @@ func TestWholeAPIRefusesAWrongToken(t *testing.T) {
 func TestProbesAnswerOutsideTheBasePath(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Site.BasePath = "/mq" })
 	for _, path := range []string{"/livez", "/readyz", "/mq/livez", "/mq/readyz"} {
-		e.get(path).ok(t, 200)
+		e.get(path).wantStatus(t, 200)
 	}
 }
 
@@ -112,8 +112,8 @@ func TestSpellingsOfAllowedHosts(t *testing.T) {
 		"2001:db8::1":             "[2001:db8::1]",
 	} {
 		e := newEnv(t, func(d *Deps) { d.Site.AllowedHosts = []string{entry} })
-		e.get(v1+"/topics", "Host", host).ok(t, 200)
-		e.get(v1+"/topics", "Host", "other.example:8443").problem(t, 403, "host-not-allowed")
+		e.get(v1+"/topics", "Host", host).wantStatus(t, 200)
+		e.get(v1+"/topics", "Host", "other.example:8443").wantProblem(t, 403, "host-not-allowed")
 	}
 }
 
@@ -123,9 +123,9 @@ func TestSpellingsOfOrigins(t *testing.T) {
 		d.Site.ExternalURL = "https://Ops.example:443/ns1"
 	})
 	for origin, status := range map[string]int{"https://portal.example": 204, "https://ops.example": 204, "https://portal.example:8443": 403} {
-		e.do("DELETE", v1+"/session", "", "Origin", origin, "Sec-Fetch-Site", "cross-site").ok(t, status)
+		e.do("DELETE", v1+"/session", "", "Origin", origin, "Sec-Fetch-Site", "cross-site").wantStatus(t, status)
 	}
-	preflight := e.do("OPTIONS", v1+"/topics", "", "Origin", "https://portal.example").ok(t, 204)
+	preflight := e.do("OPTIONS", v1+"/topics", "", "Origin", "https://portal.example").wantStatus(t, 204)
 	if allowed := preflight.Header.Get("Access-Control-Allow-Headers"); !strings.HasSuffix(allowed, ", *") {
 		t.Errorf("a listed origin may send only %s, want * too", allowed)
 	}

@@ -81,7 +81,7 @@ func TestUsableQueues(t *testing.T) {
 				}
 			}
 			var got api.Explanation
-			e.get("/api/v1/topics/T/route/explain").ok(t, http.StatusOK).into(t, &got)
+			e.get("/api/v1/topics/T/route/explain").wantStatus(t, http.StatusOK).decode(t, &got)
 			if got.WritableQueues != c.Write || got.ReadableQueues != c.Read {
 				t.Errorf("%d writable and %d readable queues, want %d and %d", got.WritableQueues, got.ReadableQueues, c.Write, c.Read)
 			}

@@ -29,25 +29,25 @@ import (
 // and a consumer try all topics, as the Java client does, and whatever the server says must agree.
 func TestWhoCanWriteAgainstModel(t *testing.T) {
 	t.Parallel()
-	keeper := keeperOf(auth.Options{AnonymousRole: auth.Viewer})
+	authenticator := newAuthenticator(auth.Options{AnonymousRole: auth.Viewer})
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {
-			w := &world{T: t, keeper: keeper, since: make(map[string]time.Time)}
+			w := &clusterModel{T: t, authenticator: authenticator, since: make(map[string]time.Time)}
 			w.start(nil, nil)
 			defer func() { w.stop() }()
 			for _, name := range []string{"a", "b", "c", "s"} { // s is a service
-				b := &machine{name: name, cluster: map[bool]string{true: "c2", false: "c1"}[name == "c"], up: map[int64]string{0: "10.0.0.9:" + name}}
+				b := &modelBroker{name: name, cluster: map[bool]string{true: "c2", false: "c1"}[name == "c"], up: map[int64]string{0: "10.0.0.9:" + name}}
 				b.topics = specs{w.pick("topic", "T1", "T2", "T3"): {ReadQueues: 4, WriteQueues: 4, Perm: 6}}
 				w.brokers = append(w.brokers, b)
 				w.register(b)
 			}
-			steps := map[string]func(*machine){
-				"come": w.come, "come again": w.come, "leave": w.leave, "fall silent": w.silent, "configure": w.configure, "configure again": w.configure,
-				"delete topic": w.delete, "order": w.order, "restart": w.restart, "wait": func(*machine) { w.pass(time.Minute) },
-				"brokerPermission": func(b *machine) { b.closed = b.closed != (b.name != "s" && len(b.up) > 0); w.register(b) },
-				"stop writes":      func(b *machine) { w.reg.WipeWritePerm(b.name, registry.Cause{}) },
-				"allow writes":     func(b *machine) { w.reg.RestoreWritePerm(b.name, registry.Cause{}) },
-				"forget":           func(b *machine) { w.overview.Forget(b.name); b.had = nil },
+			steps := map[string]func(*modelBroker){
+				"come": w.startMember, "come again": w.startMember, "leave": w.leave, "fall silent": w.expireMembers, "configure": w.configure, "configure again": w.configure,
+				"delete topic": w.delete, "order": w.order, "restart": w.restart, "wait": func(*modelBroker) { w.advanceTime(time.Minute) },
+				"brokerPermission": func(b *modelBroker) { b.closed = b.closed != (b.name != "s" && len(b.up) > 0); w.register(b) },
+				"stop writes":      func(b *modelBroker) { w.reg.WipeWritePerm(b.name, registry.Cause{}) },
+				"allow writes":     func(b *modelBroker) { w.reg.RestoreWritePerm(b.name, registry.Cause{}) },
+				"forget":           func(b *modelBroker) { w.overview.Forget(b.name); b.lostTopics = nil },
 			}
 			for range rapid.IntRange(1, 12).Draw(t, "steps") {
 				step := w.pick("step", slices.Sorted(maps.Keys(steps))...)
@@ -63,48 +63,48 @@ func TestWhoCanWriteAgainstModel(t *testing.T) {
 	})
 }
 
-// world is a server and the brokers that it describes.
-type world struct {
+// clusterModel is a server and the brokers that it describes.
+type clusterModel struct {
 	*rapid.T
-	keeper   *auth.Authenticator
-	reg      *registry.Registry
-	overview *overview.Watcher
-	h        *Handler
-	metrics  *prometheus.Registry
-	stop     func()
-	brokers  []*machine
-	since    map[string]time.Time // when trouble with a topic was first seen
+	authenticator *auth.Authenticator
+	reg           *registry.Registry
+	overview      *overview.Watcher
+	h             *Handler
+	metrics       *prometheus.Registry
+	stop          func()
+	brokers       []*modelBroker
+	since         map[string]time.Time // when trouble with a topic was first seen
 }
 
 type specs map[string]registry.QueueSpec
 
-// machine is a broker set. Its topics may be closed by brokerPermission=4.
-type machine struct {
-	name, cluster string
-	closed        bool
-	up            map[int64]string // addresses by id
-	topics, had   specs            // had is what somebody misses since the last member left
-	version       int64
+// modelBroker is a broker set. Its topics may be closed by brokerPermission=4.
+type modelBroker struct {
+	name, cluster      string
+	closed             bool
+	up                 map[int64]string // addresses by id
+	topics, lostTopics specs            // lostTopics are the topics that it had when its last member went offline
+	version            int64
 }
 
-func (b *machine) takes(q registry.QueueSpec) bool {
+func (b *modelBroker) acceptsWrites(q registry.QueueSpec) bool {
 	return !b.closed && q.Perm&registry.PermWrite != 0 && q.WriteQueues > 0
 }
 
-func (w *world) pick(what string, from ...string) string {
+func (w *clusterModel) pick(what string, from ...string) string {
 	return rapid.SampledFrom(from).Draw(w.T, what)
 }
 
-func (w *world) must(err error) {
+func (w *clusterModel) must(err error) {
 	if err != nil {
 		w.Fatal(err)
 	}
 }
 
-func (w *world) start(kv registry.KV, rules *registry.Rules) {
+func (w *clusterModel) start(kv registry.KV, rules *registry.Rules) {
 	w.reg, w.metrics = registry.New(registry.Options{KV: kv, Rules: rules}), prometheus.NewRegistry()
-	d := Deps{Registry: w.reg, Auth: w.keeper, Settings: newFakeSettings(), Log: slog.New(slog.DiscardHandler), Overview: overview.New(w.reg), Registerer: w.metrics}
-	complete(nil, &d)
+	d := Deps{Registry: w.reg, Auth: w.authenticator, Settings: newFakeSettings(), Log: slog.New(slog.DiscardHandler), Overview: overview.New(w.reg), Registerer: w.metrics}
+	fillDefaultDeps(nil, &d)
 	h, err := New(d)
 	w.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -115,9 +115,9 @@ func (w *world) start(kv registry.KV, rules *registry.Rules) {
 }
 
 // register registers all members after a change.
-func (w *world) register(b *machine) { b.version++; w.again(b) }
+func (w *clusterModel) register(b *modelBroker) { b.version++; w.reregister(b) }
 
-func (w *world) again(b *machine) {
+func (w *clusterModel) reregister(b *modelBroker) {
 	for _, id := range slices.Sorted(maps.Keys(b.up)) {
 		r := registry.Registration{Topics: registry.Topics{}, MemberInfo: registry.MemberInfo{
 			Cluster: b.cluster, Name: b.name, ID: id, Addr: b.up[id], Timeout: 2 * time.Minute, Acting: registry.ActingOff, Version: registry.DataVersion{Counter: b.version},
@@ -143,30 +143,30 @@ func (w *world) again(b *machine) {
 	}
 }
 
-// pass lets time pass, in which brokers register and those that fell silent expire.
-func (w *world) pass(d time.Duration) {
+// advanceTime lets time pass, in which brokers register and those that fell silent expire.
+func (w *clusterModel) advanceTime(d time.Duration) {
 	for ; d > 0; d -= 30 * time.Second {
 		time.Sleep(30 * time.Second)
 		for _, b := range w.brokers {
-			w.again(b)
+			w.reregister(b)
 		}
 		w.reg.Sweep(time.Hour, registry.Cause{})
 	}
 }
 
-func (w *world) come(b *machine) {
+func (w *clusterModel) startMember(b *modelBroker) {
 	if id := rapid.Int64Range(0, 1).Draw(w.T, "id"); b.up[id] == "" && (id == 0 || b.name != "s") {
-		b.up[id], b.had = fmt.Sprint(w.pick("host", "10.0.0.1:", "10.0.0.2:"), b.name, id), nil
-		w.again(b)
+		b.up[id], b.lostTopics = fmt.Sprint(w.pick("host", "10.0.0.1:", "10.0.0.2:"), b.name, id), nil
+		w.reregister(b)
 	}
 }
 
-func (w *world) leave(b *machine) { w.lose(b, false) }
+func (w *clusterModel) leave(b *modelBroker) { w.lose(b, false) }
 
-func (w *world) silent(b *machine) { w.lose(b, true); w.pass(3 * time.Minute) }
+func (w *clusterModel) expireMembers(b *modelBroker) { w.lose(b, true); w.advanceTime(3 * time.Minute) }
 
 // lose lets one or all members leave, with a word or without.
-func (w *world) lose(b *machine, silent bool) {
+func (w *clusterModel) lose(b *modelBroker, silent bool) {
 	all, ids := rapid.Bool().Draw(w.T, "all"), slices.Sorted(maps.Keys(b.up))
 	for _, id := range ids {
 		if delete(b.up, id); !silent {
@@ -178,22 +178,22 @@ func (w *world) lose(b *machine, silent bool) {
 		}
 	}
 	if len(ids) > 0 && len(b.up) == 0 && (silent || b.name != "s") { // nobody misses a service that unregistered
-		b.had = maps.Clone(b.topics)
+		b.lostTopics = maps.Clone(b.topics)
 	}
 }
 
-func (w *world) configure(b *machine) {
+func (w *clusterModel) configure(b *modelBroker) {
 	n := rapid.SampledFrom([]int32{4, 4, 4, 0, 8})
 	b.topics[w.pick("topic", "T1", "T2", "T3")] = registry.QueueSpec{ReadQueues: n.Draw(w.T, "read"), WriteQueues: n.Draw(w.T, "write"), Perm: rapid.SampledFrom([]int32{6, 6, 6, 4, 2, 0}).Draw(w.T, "perm")}
 	w.register(b)
 }
 
-func (w *world) delete(*machine) {
+func (w *clusterModel) delete(*modelBroker) {
 	topic := w.pick("topic", "T1", "T2", "T3")
 	known := w.reg.Snapshot().Topic(topic) != nil
 	for _, b := range w.brokers {
 		if delete(b.topics, topic); known {
-			delete(b.had, topic)
+			delete(b.lostTopics, topic)
 		}
 		w.register(b)
 	}
@@ -201,7 +201,7 @@ func (w *world) delete(*machine) {
 	w.overview.TopicDeleted(topic, "") // as the remoting port does
 }
 
-func (w *world) order(*machine) {
+func (w *clusterModel) order(*modelBroker) {
 	_, _, err := w.reg.PutKV(registry.OrderNamespace, w.pick("topic", "T1", "T2", "T3"), w.pick("value", "", "a:4", "a:4;b:4", "b:2;c:2;", "a", "a:0", "x:4", "c:8"), registry.KVCondition{}, registry.Cause{})
 	w.must(err)
 	r := w.reg.Snapshot().Rules()
@@ -210,7 +210,7 @@ func (w *world) order(*machine) {
 }
 
 // restart starts another process with what the last one saved. The broker may not return.
-func (w *world) restart(b *machine) {
+func (w *clusterModel) restart(b *modelBroker) {
 	w.stop()
 	var saved bytes.Buffer
 	w.must(warmfile.Encode(&saved, warmfile.File{Day: new(overview.StoreDay(*w.overview.Memory()))}))
@@ -228,11 +228,11 @@ func (w *world) restart(b *machine) {
 	if rapid.Bool().Draw(w.T, "dies") {
 		w.lose(b, true)
 	}
-	w.pass(3 * time.Minute)
+	w.advanceTime(3 * time.Minute)
 }
 
 // ask returns the plain text, and the JSON in into, which stays empty for what does not exist.
-func (w *world) ask(path string, into any) string {
+func (w *clusterModel) ask(path string, into any) string {
 	out := [2]*httptest.ResponseRecorder{httptest.NewRecorder(), httptest.NewRecorder()}
 	for i, accept := range []string{"text/plain", "application/json"} {
 		r := httptest.NewRequestWithContext(context.Background(), "GET", "http://localhost/api/v1/"+path, nil)
@@ -246,7 +246,7 @@ func (w *world) ask(path string, into any) string {
 }
 
 // try sends a message to each queue that a Java producer chooses, and looks for queues to read from.
-func (w *world) try(topic string) (sent, refused int, readable, ordered bool) {
+func (w *clusterModel) try(topic string) (sent, refused int, readable, ordered bool) {
 	var rt api.TopicRoute
 	w.ask("topics/"+topic+"/route", &rt)
 	masters := make(map[string]string)
@@ -254,7 +254,7 @@ func (w *world) try(topic string) (sent, refused int, readable, ordered bool) {
 		masters[b.BrokerName] = b.BrokerAddrs["0"]
 	}
 	send := func(broker string, queues int) {
-		i := slices.IndexFunc(w.brokers, func(b *machine) bool { return b.name == broker && b.up[0] != "" && b.up[0] == masters[broker] })
+		i := slices.IndexFunc(w.brokers, func(b *modelBroker) bool { return b.name == broker && b.up[0] != "" && b.up[0] == masters[broker] })
 		works := 0
 		if i >= 0 && (!ordered || !w.brokers[i].closed && w.brokers[i].topics[topic].Perm&registry.PermWrite != 0) {
 			works = min(queues, int(max(w.brokers[i].topics[topic].ReadQueues, w.brokers[i].topics[topic].WriteQueues)))
@@ -277,7 +277,7 @@ func (w *world) try(topic string) (sent, refused int, readable, ordered bool) {
 	return sent, refused, readable, ordered
 }
 
-func (w *world) compare() {
+func (w *clusterModel) compare() {
 	var o api.Overview
 	text := w.ask("overview", &o)
 	same := func(what string, got, want any) {
@@ -291,10 +291,10 @@ func (w *world) compare() {
 		there, lost, open := false, false, false // open is whether somebody means it to be writable
 		for _, b := range w.brokers {
 			q, has := b.topics[topic]
-			missed, had := b.had[topic]
+			missed, had := b.lostTopics[topic]
 			has = has && len(b.up) > 0
-			there, lost, open = there || has, lost || had, open || had && b.takes(missed) || has && q.WriteQueues > 0 && (b.closed || b.takes(q))
-			exact = exact && !b.closed && !w.reg.Snapshot().Rules().OrderMessageEnable && (!had || b.takes(missed))
+			there, lost, open = there || has, lost || had, open || had && b.acceptsWrites(missed) || has && q.WriteQueues > 0 && (b.closed || b.acceptsWrites(q))
+			exact = exact && !b.closed && !w.reg.Snapshot().Rules().OrderMessageEnable && (!had || b.acceptsWrites(missed))
 		}
 		if lost && !there {
 			unreadable, open = append(unreadable, topic), true
@@ -350,8 +350,8 @@ func (w *world) compare() {
 		same("not writable in "+c.ClusterName, c.Reach.Unwritable(), len(list("writable=false&cluster="+c.ClusterName)))
 		for _, set := range c.Sets {
 			b := w.brokers[strings.Index("abcs", set.BrokerName)]
-			same("known "+b.name, len(b.up) > 0 || b.had != nil, true)
-			same("topics of "+b.name, set.Topics, max(len(b.had), len(b.topics)*min(1, len(b.up))))
+			same("known "+b.name, len(b.up) > 0 || b.lostTopics != nil, true)
+			same("topics of "+b.name, set.Topics, max(len(b.lostTopics), len(b.topics)*min(1, len(b.up))))
 		}
 	}
 	for topic, began := range w.since {

@@ -99,7 +99,8 @@ func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 	}
 	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
 		for _, role := range convert.Roles() {
-			Gauge(to, "active_brokers", "Registered brokers by source and role.", count[sourceAndRole{source.String(), role}], labelSource, source.String(), "role", role)
+			Gauge(to, "active_brokers", "Registered brokers by source and role.",
+				count[sourceAndRole{source.String(), role}], labelSource, source.String(), "role", role)
 		}
 	}
 	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", lateBrokers)
@@ -119,9 +120,11 @@ func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {
 		}
 	}
 	Gauge(to, "responding_brokers", "Brokers that respond to probes.", states[registry.ProbeResponding])
-	Gauge(to, "suspended_brokers", "Brokers that are suspended because they stopped responding to probes.", states[registry.ProbeSuspended])
+	Gauge(to, "suspended_brokers", "Brokers that are suspended because they stopped responding to probes.",
+		states[registry.ProbeSuspended])
 	for _, reason := range registry.ProbeReasons() {
-		Gauge(to, "unreachable_brokers", "Brokers that cannot be probed and stay in routes, by reason.", unreachableByReason[reason], "reason", reason)
+		Gauge(to, "unreachable_brokers", "Brokers that cannot be probed and stay in routes, by reason.",
+			unreachableByReason[reason], "reason", reason)
 	}
 }
 
@@ -137,7 +140,8 @@ func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 		if p.CheckedAt != nil {
 			checkedAt = float64(p.CheckedAt.UnixMilli()) / 1e3
 		}
-		Gauge(to, "peer_last_check_timestamp_seconds", "Time of the last complete comparison with a peer, 0 if there was none.", checkedAt, "peer", p.Peer)
+		Gauge(to, "peer_last_check_timestamp_seconds",
+			"Time of the last complete comparison with a peer, 0 if there was none.", checkedAt, "peer", p.Peer)
 		for _, k := range peers.Kinds {
 			Gauge(to, "peer_differences", "Differences from a peer that were seen twice, by kind.", p.ByKind[k], "peer", p.Peer, "kind", k)
 		}
@@ -148,8 +152,10 @@ func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 // may be newer than the scrape's snapshot.
 func (h *Handler) collectAvailability(to chan<- prometheus.Metric) {
 	diagnosis := h.deps.Overview.Recent()
-	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.", diagnosis.Reach.Unwritable())
-	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.", diagnosis.Reach.Unreadable())
+	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.",
+		diagnosis.Reach.Unwritable())
+	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.",
+		diagnosis.Reach.Unreadable())
 	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.Offline()))
 	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.checkWarmedUp() != nil))
 }
@@ -176,10 +182,12 @@ func (h *Handler) collectCounts(to chan<- prometheus.Metric) {
 		}
 	}
 	for _, code := range registry.ConflictCodes() {
-		Counter(to, "conflicts_total", "Registrations that took the name, id or address of another broker, by kind.", counts.Conflicts[code], "kind", code)
+		Counter(to, "conflicts_total", "Registrations that took the name, id or address of another broker, by kind.",
+			counts.Conflicts[code], "kind", code)
 	}
 	for _, op := range []registry.Op{registry.OpCreated, registry.OpChanged, registry.OpDeleted} {
-		Counter(to, "topic_changes_total", "Topics created, changed or deleted on a broker, by operation.", counts.Topics[op], "op", op.String())
+		Counter(to, "topic_changes_total", "Topics created, changed or deleted on a broker, by operation.",
+			counts.Topics[op], "op", op.String())
 	}
 	Gauge(to, "history_bytes", "Approximate memory used by the history of changes.", counts.HistoryBytes)
 	Counter(to, "subscribers_lagged_total", "Subscriptions to changes that were dropped because they fell behind.", counts.Lagged)

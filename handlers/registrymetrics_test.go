@@ -13,9 +13,9 @@ import (
 	"fingerpost/registry"
 )
 
-// newScraped returns a server and its metrics: the value of each series, by its text in a
+// newMetricsEnv returns a server and its metrics: the value of each series, by its text in a
 // scrape. For histograms it is the count.
-func newScraped(t *testing.T, opts ...option) (e *env, scrape func() map[string]float64) {
+func newMetricsEnv(t *testing.T, opts ...option) (e *env, scrape func() map[string]float64) {
 	t.Helper()
 	reg := prometheus.NewPedanticRegistry()
 	e = newEnv(t, append(opts, func(d *Deps) { d.Registerer = reg })...)
@@ -45,7 +45,7 @@ func newScraped(t *testing.T, opts ...option) (e *env, scrape func() map[string]
 // At the same revision a scrape and the registry have the same numbers, and a scrape is consistent
 // during changes.
 func TestScrapeEqualsTheRegistry(t *testing.T) {
-	e, scrape := newScraped(t)
+	e, scrape := newMetricsEnv(t)
 	compare := func() bool {
 		got, s := scrape(), e.reg.Snapshot()
 		if uint64(got["revision"]) != s.Revision {
@@ -95,7 +95,7 @@ func TestScrapeEqualsTheRegistry(t *testing.T) {
 }
 
 func TestMetricsFollowTheRegistry(t *testing.T) {
-	e, scrape := newScraped(t)
+	e, scrape := newMetricsEnv(t)
 	e.broker("a", 0, "h:1", "Orders")
 	e.broker("a", 1, "h:2")
 	e.broker("b", 1, "h:3")
@@ -129,14 +129,14 @@ func TestMetricsFollowTheRegistry(t *testing.T) {
 }
 
 func TestRegistrationsAndLimitsAreCounted(t *testing.T) {
-	e, scrape := newScraped(t)
+	e, scrape := newMetricsEnv(t)
 	member := "/api/v1/brokers/r/members/0"
-	e.admin("PUT", member, `{"clusterName":"c","brokerAddr":"10.0.0.1:10911"}`).ok(t, 201)
-	e.admin("PUT", member, `{"clusterName":"c"}`).problem(t, 400, "validation-failed")
-	e.admin("PUT", "/api/v1/brokers/other/members/0", `{"clusterName":"c","brokerAddr":"10.0.0.1:10911"}`).problem(t, 409, "address-in-use")
-	e.admin("PUT", "/api/v1/brokers/r/members/1", `{"clusterName":"d","brokerAddr":"10.0.0.2:10911"}`).problem(t, 409, "broker-in-other-cluster")
-	e.admin("POST", member+"/heartbeat", "").ok(t, 200)
-	e.do("GET", "/api/v1/topics", "", "Authorization", "Bearer wrong").problem(t, 401, "unauthenticated")
+	e.admin("PUT", member, `{"clusterName":"c","brokerAddr":"10.0.0.1:10911"}`).wantStatus(t, 201)
+	e.admin("PUT", member, `{"clusterName":"c"}`).wantProblem(t, 400, "validation-failed")
+	e.admin("PUT", "/api/v1/brokers/other/members/0", `{"clusterName":"c","brokerAddr":"10.0.0.1:10911"}`).wantProblem(t, 409, "address-in-use")
+	e.admin("PUT", "/api/v1/brokers/r/members/1", `{"clusterName":"d","brokerAddr":"10.0.0.2:10911"}`).wantProblem(t, 409, "broker-in-other-cluster")
+	e.admin("POST", member+"/heartbeat", "").wantStatus(t, 200)
+	e.do("GET", "/api/v1/topics", "", "Authorization", "Bearer wrong").wantProblem(t, 401, "unauthenticated")
 	got := scrape()
 	for k, want := range map[string]float64{
 		"registrations_total{result=registered,source=rest}": 1, "registrations_total{result=invalid,source=rest}": 1,
@@ -177,11 +177,11 @@ func BenchmarkScrape(b *testing.B) {
 
 // A panic is counted for the port on which it happened.
 func TestPanicsAreCounted(t *testing.T) {
-	e, scrape := newScraped(t, func(d *Deps) {
+	e, scrape := newMetricsEnv(t, func(d *Deps) {
 		d.Connections = func() []api.Connection { panic("wanted") }
 	})
 	for range 2 {
-		e.get("/api/v1/connections").problem(t, 500, "internal-error")
+		e.get("/api/v1/connections").wantProblem(t, 500, "internal-error")
 	}
 	if n := scrape()["panics_total{face=rest}"]; n != 2 {
 		t.Errorf("%v panics are shown, want 2", n)

@@ -11,14 +11,14 @@ func TestMemoryGuardCoversChunkedAndSlowBodies(t *testing.T) {
 		room := maxRegistrationBytes
 		e := newEnv(t, func(d *Deps) { d.HasRoom = func(size int, _ func() bool) bool { return size <= room } })
 		admin := sendingToken(e.token)
-		e.direct("PUT", memberPath, strings.NewReader(bridge), admin).ok(t, 201)
+		e.direct("PUT", memberPath, strings.NewReader(bridge), admin).wantStatus(t, 201)
 		for room = 0; room < len(body); room++ {
-			e.direct(method, memberPath, strings.NewReader(body), admin).problem(t, 503, "overloaded")
-			e.direct(method, memberPath, slowBody(body, func() {}), admin).problem(t, 503, "overloaded")
+			e.direct(method, memberPath, strings.NewReader(body), admin).wantProblem(t, 503, "overloaded")
+			e.direct(method, memberPath, slowBody(body, func() {}), admin).wantProblem(t, 503, "overloaded")
 		}
-		e.direct(method, memberPath, slowBody(body, func() {}), admin).ok(t, 200)
+		e.direct(method, memberPath, slowBody(body, func() {}), admin).wantStatus(t, 200)
 
 		sized := func(r *http.Request) { r.ContentLength = int64(len(body)) }
-		e.direct(method, memberPath, slowBody(body, func() { room = 0 }), admin, sized).problem(t, 503, "overloaded")
+		e.direct(method, memberPath, slowBody(body, func() { room = 0 }), admin, sized).wantProblem(t, 503, "overloaded")
 	}
 }

@@ -117,7 +117,8 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 			memberIndex := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
 			member := v.Member(g, g.Members[memberIndex])
 			addr := shownRoute.Brokers[i].Addrs[j].Addr
-			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID, member.Role, addr, stateText(member), expiresIn(member))
+			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID,
+				member.Role, addr, stateText(member), expiresIn(member))
 		}
 	}
 	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writableQueues)
@@ -193,11 +194,13 @@ type topicSelection struct {
 func (h *Handler) selectRoutes(c *httpapi.Call) (topicSelection, error) {
 	switch requestedTopics := c.Query.All("topic"); {
 	case len(requestedTopics) > maxBatchTopics:
-		return topicSelection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.", "max", maxBatchTopics)
+		return topicSelection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.",
+			"max", maxBatchTopics)
 	case len(requestedTopics) > 0:
 		return h.selectByName(c, slices.Compact(slices.Sorted(slices.Values(requestedTopics))))
 	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.Query.Has) && c.Overrides.Filter == nil:
-		return topicSelection{}, httpapi.NewProblem("validation-failed", "Set topic, or at least one of match, cluster, broker and type.")
+		return topicSelection{}, httpapi.NewProblem("validation-failed",
+			"Set topic, or at least one of match, cluster, broker and type.")
 	}
 	if err := checkMayListTopics(c); err != nil {
 		return topicSelection{}, err

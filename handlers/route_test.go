@@ -14,7 +14,7 @@ func TestRouteOfTopic(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "OrderCreated", "%RETRY%order-svc")
 	e.broker("broker-a", 1, "10.0.0.2:10911")
 
-	a := e.get("/api/v1/topics/OrderCreated/route").ok(t, 200)
+	a := e.get("/api/v1/topics/OrderCreated/route").wantStatus(t, 200)
 	want := `{"brokerDatas":[{"brokerAddrs":{"0":"10.0.0.1:10911","1":"10.0.0.2:10911"},"brokerName":"broker-a","cluster":"DefaultCluster","enableActingMaster":false}],` +
 		`"filterServerTable":{},"queueDatas":[{"brokerName":"broker-a","perm":6,"readQueueNums":8,"topicSysFlag":0,"writeQueueNums":8}]}` + "\n"
 	if string(a.body) != want {
@@ -36,11 +36,11 @@ func TestRouteOfTopic(t *testing.T) {
 		t.Errorf("with its own ETag %s: %s, want 304 without a body", tag, b)
 	}
 	for _, path := range []string{"/api/v1/topics/%25RETRY%25order-svc/route", "/api/v1/topics/%25RETRY%25order%2Dsvc/route"} {
-		if b := e.get(path).ok(t, 200); string(b.body) != want {
+		if b := e.get(path).wantStatus(t, 200); string(b.body) != want {
 			t.Errorf("%s: %s, want %s", path, b, want)
 		}
 	}
-	text := string(e.get("/api/v1/topics/OrderCreated/route?format=text").ok(t, 200).body)
+	text := string(e.get("/api/v1/topics/OrderCreated/route?format=text").wantStatus(t, 200).body)
 	if !strings.HasPrefix(text, "BROKER    CLUSTER         ZONE  PERM  WRITE  READ  ID  ROLE    ADDRESS         STATE  EXPIRES-IN\nbroker-a  DefaultCluster  -     RW-   8      8     0   master  10.0.0.1:10911  live   ") ||
 		!strings.Contains(text, "# topic OrderCreated  writable queues 8") {
 		t.Errorf("as text:\n%s\nwant the broker's row and 8 writable queues", text)
@@ -53,12 +53,12 @@ func TestRouteOfTopic(t *testing.T) {
 func TestRouteOfUnknownTopic(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "OrderCreated")
-	p := e.get("/api/v1/topics/OrderCreatd/route").problem(t, 404, "topic-not-found")
+	p := e.get("/api/v1/topics/OrderCreatd/route").wantProblem(t, 404, "topic-not-found")
 	if len(p.Suggestions) != 1 || p.Suggestions[0] != "OrderCreated" ||
 		p.Detail != "No registered broker has topic OrderCreatd. Did you mean OrderCreated?" || p.Errors == nil {
 		t.Errorf("got %+v, want topic-not-found with the suggestion OrderCreated", p)
 	}
-	zh := e.get("/api/v1/topics/OrderCreatd/route", "Accept-Language", "zh-CN,zh;q=0.9,en;q=0.8").problem(t, 404, "topic-not-found")
+	zh := e.get("/api/v1/topics/OrderCreatd/route", "Accept-Language", "zh-CN,zh;q=0.9,en;q=0.8").wantProblem(t, 404, "topic-not-found")
 	if zh.Title != "Topic 没有路由" || !strings.Contains(zh.Detail, "是否要找 OrderCreated") {
 		t.Errorf("in Chinese: %+v, want title and suggestion translated", zh)
 	}
@@ -71,7 +71,7 @@ func TestGoneBrokerAsText(t *testing.T) {
 	if _, err := e.reg.Unregister("DefaultCluster", "broker-a", "10.0.0.1:10911", 0, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
-	if text := string(e.get("/api/v1/brokers?state=gone&format=text").ok(t, 200).body); !regexp.MustCompile(` gone +- `).MatchString(text) {
+	if text := string(e.get("/api/v1/brokers?state=gone&format=text").wantStatus(t, 200).body); !regexp.MustCompile(` gone +- `).MatchString(text) {
 		t.Errorf("got:\n%s\nwant a gone broker without an expiry", text)
 	}
 }

@@ -132,9 +132,12 @@ func (h *Handler) adminRoutes(r chi.Router) {
 		r.Use(h.refuseOnMirror)
 
 		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", httpapi.Serve(h.withFanout(h.deleteTopic)))
-		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}/brokers/{brokerName}", httpapi.Serve(h.deleteTopicFromBroker))
-		r.With(httpapi.Writes("restoreWritePerm", brokerVersion)).Put("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.restoreWritePerm)))
-		r.With(httpapi.Writes("wipeWritePerm", brokerVersion)).Delete("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.wipeWritePerm)))
+		r.With(httpapi.Writes("deleteTopic", topicVersion)).
+			Delete("/topics/{topic}/brokers/{brokerName}", httpapi.Serve(h.deleteTopicFromBroker))
+		r.With(httpapi.Writes("restoreWritePerm", brokerVersion)).
+			Put("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.restoreWritePerm)))
+		r.With(httpapi.Writes("wipeWritePerm", brokerVersion)).
+			Delete("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.wipeWritePerm)))
 		r.With(httpapi.Writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.putKey)))
 		r.With(httpapi.Writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.deleteKey)))
 		r.With(httpapi.Writes("patchConfig", h.configVersion)).Patch("/config", httpapi.Serve(h.patchConfig))

@@ -51,7 +51,7 @@ func pointer(keys ...string) string {
 }
 
 // validateBody checks a JSON body by the rules of JSON Schema 2020-12, if the operation describes one.
-func validateBody(op *openapi3.Operation, a *answer) error {
+func validateBody(op *openapi3.Operation, a *testResponse) error {
 	response := cmp.Or(op.Responses.Status(a.StatusCode), op.Responses.Default())
 	if response == nil || a.StatusCode == http.StatusNotModified {
 		return nil
@@ -81,9 +81,9 @@ func TestBodiesThatDifferFromTheirSchemaAreFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := newEnv(t)
-	for path, a := range map[string]*answer{
-		v1 + "/version":        e.get(v1+"/version").ok(t, 200),
-		v1 + "/topics/{topic}": e.get(v1+"/topics/none").ok(t, 404),
+	for path, a := range map[string]*testResponse{
+		v1 + "/version":        e.get(v1+"/version").wantStatus(t, 200),
+		v1 + "/topics/{topic}": e.get(v1+"/topics/none").wantStatus(t, 404),
 	} {
 		a.body = []byte("{}")
 		err := validateBody(doc.Paths.Value(path).Get, a)

@@ -31,11 +31,11 @@ func TestRoleMatrix(t *testing.T) {
 		for _, who := range []string{"", "viewer", "registrar", "admin"} {
 			t.Run(x.op+" as "+who, func(t *testing.T) {
 				role, _ := auth.ParseRole(who)
-				e := furnished(t, func(d *Deps) {
-					d.Auth = keeperOf(auth.Options{}, "viewer viewer", "registrar registrar bridge-*", "admin admin")
+				e := newPopulatedEnv(t, func(d *Deps) {
+					d.Auth = newAuthenticator(auth.Options{}, "viewer viewer", "registrar registrar bridge-*", "admin admin")
 				})
 				before := e.reg.Snapshot().Revision
-				a := e.ask(x, who)
+				a := e.sendExample(x, who)
 				want := x.status
 				if want == 0 {
 					want = 200
@@ -51,7 +51,7 @@ func TestRoleMatrix(t *testing.T) {
 					t.Errorf("%s %s as %q: %s, want %d", x.op, x.path, who, a, want)
 				}
 				if want >= 400 {
-					a.problem(t, want, map[int]string{401: "unauthenticated", 403: "forbidden"}[want])
+					a.wantProblem(t, want, map[int]string{401: "unauthenticated", 403: "forbidden"}[want])
 				}
 				if (who == "" || want >= 400) && e.reg.Snapshot().Revision != before {
 					t.Errorf("%s as %q changed the registry", x.op, who)
@@ -93,7 +93,7 @@ func TestNobodyNeedsACredentialInALaboratory(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := newEnv(t, func(d *Deps) { d.Auth = k })
-	a := e.do("PUT", "/api/v1/brokers/b/members/0", bridge).ok(t, 201)
+	a := e.do("PUT", "/api/v1/brokers/b/members/0", bridge).wantStatus(t, 201)
 	if !strings.Contains(string(a.body), `"owner":"anonymous"`) {
 		t.Errorf("got %s, want the owner anonymous", a)
 	}
@@ -104,10 +104,10 @@ func TestWrongTokensLockNobodyOut(t *testing.T) {
 	e := newEnv(t)
 	for range 10 {
 		for _, header := range []string{"Bearer nonsense", "Basic eDp5", "Digest x", "Bearer", "Bearer fp_wrong"} {
-			e.get("/api/v1/whoami", "Authorization", header).problem(t, 401, "unauthenticated")
+			e.get("/api/v1/whoami", "Authorization", header).wantProblem(t, 401, "unauthenticated")
 		}
 	}
-	e.get("/api/v1/topics", "Authorization", "Bearer "+e.token).ok(t, 200)
+	e.get("/api/v1/topics", "Authorization", "Bearer "+e.token).wantStatus(t, 200)
 	if log := e.log.String(); strings.Contains(log, "nonsense") || strings.Contains(log, e.token) || strings.Contains(log, "fp_wrong") || !strings.Contains(log, "invalid credential") {
 		t.Error("the log contains a credential, or does not mention the failure")
 	}
@@ -127,36 +127,36 @@ func TestPasswords(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := newEnv(t, func(d *Deps) { d.Auth = k })
-	ask := func(name, password string) *answer {
+	ask := func(name, password string) *testResponse {
 		req, _ := http.NewRequestWithContext(t.Context(), "GET", e.srv.URL+"/api/v1/whoami", nil)
 		req.SetBasicAuth(name, password)
 		return e.send(req)
 	}
 	for range 2 { // the second time it is remembered
-		if a := ask("ops", "s3cret").ok(t, 200); string(a.body) != `{"principal":"user:ops","role":"admin","brokers":[],"topics":[],"method":"basic"}`+"\n" {
+		if a := ask("ops", "s3cret").wantStatus(t, 200); string(a.body) != `{"principal":"user:ops","role":"admin","brokers":[],"topics":[],"method":"basic"}`+"\n" {
 			t.Errorf("got %s, want user:ops as admin, by the method basic", a)
 		}
 	}
-	ask("nobody", "s3cret").problem(t, 401, "unauthenticated")
+	ask("nobody", "s3cret").wantProblem(t, 401, "unauthenticated")
 	for i := range 5 {
-		ask("ops", fmt.Sprint("wrong", i)).problem(t, 401, "unauthenticated")
+		ask("ops", fmt.Sprint("wrong", i)).wantProblem(t, 401, "unauthenticated")
 	}
 	a := ask("ops", "another")
-	a.problem(t, 429, "rate-limited")
+	a.wantProblem(t, 429, "rate-limited")
 	if a.Header.Get("Retry-After") != "12" {
 		t.Errorf("Retry-After is %q, want 12", a.Header.Get("Retry-After"))
 	}
-	e.do("POST", "/api/v1/session", `{"name":"ops","password":"yet another"}`).problem(t, 429, "rate-limited")
-	ask("ops", "s3cret").problem(t, 429, "rate-limited") // else the status would reveal the right password
+	e.do("POST", "/api/v1/session", `{"name":"ops","password":"yet another"}`).wantProblem(t, 429, "rate-limited")
+	ask("ops", "s3cret").wantProblem(t, 429, "rate-limited") // else the status would reveal the right password
 }
 
 func TestSessions(t *testing.T) {
 	e := newEnv(t, withTokens("ops admin"))
-	e.do("POST", "/api/v1/session", `{"token":"wrong"}`).problem(t, 401, "unauthenticated")
-	e.do("POST", "/api/v1/session", `{}`).problem(t, 400, "validation-failed")
-	a := e.do("POST", "/api/v1/session", `{"token":"`+tokenOf("ops")+`"}`).ok(t, 200)
+	e.do("POST", "/api/v1/session", `{"token":"wrong"}`).wantProblem(t, 401, "unauthenticated")
+	e.do("POST", "/api/v1/session", `{}`).wantProblem(t, 400, "validation-failed")
+	a := e.do("POST", "/api/v1/session", `{"token":"`+tokenOf("ops")+`"}`).wantStatus(t, 200)
 	var who api.WhoAmI
-	a.into(t, &who)
+	a.decode(t, &who)
 	if who.Method != "session" || who.Role != "admin" || who.Principal != "token:ops" || who.SessionEndsAt == nil {
 		t.Errorf("got %s, want an admin session of token:ops with an end time", a)
 	}
@@ -170,13 +170,13 @@ func TestSessions(t *testing.T) {
 	if strings.Contains(e.log.String(), strings.TrimPrefix(name, sessionCookie+"=")) {
 		t.Error("the log tells the session's secret")
 	}
-	e.get("/api/v1/whoami", "Cookie", name).ok(t, 200).into(t, &who)
+	e.get("/api/v1/whoami", "Cookie", name).wantStatus(t, 200).decode(t, &who)
 	if who.Method != "session" {
 		t.Errorf("got %+v, want the method session", who)
 	}
 	// The page must send the version of the settings that it has shown.
-	e.do("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":1}`, "Cookie", name).problem(t, 428, "precondition-required")
-	e.do("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "Cookie", name).ok(t, 201)
+	e.do("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":1}`, "Cookie", name).wantProblem(t, 428, "precondition-required")
+	e.do("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "Cookie", name).wantStatus(t, 201)
 	changes, _ := e.reg.History()
 	if c := changes[len(changes)-1].Cause; c.Face != "dashboard" || c.Actor != "token:ops" {
 		t.Errorf("the cause is %+v, want token:ops on the dashboard", c)
@@ -184,8 +184,8 @@ func TestSessions(t *testing.T) {
 	if role, ok := e.h.Authenticate(requestWith("Cookie", strings.Replace(name, name[:strings.Index(name, "=")], sessionCookie, 1))); role != "admin" || !ok {
 		t.Errorf("Authenticate returned %s, %v, want admin, true", role, ok)
 	}
-	e.do("DELETE", "/api/v1/session", "", "Cookie", name).ok(t, 204)
-	e.get("/api/v1/whoami", "Cookie", name).ok(t, 200).into(t, &who)
+	e.do("DELETE", "/api/v1/session", "", "Cookie", name).wantStatus(t, 204)
+	e.get("/api/v1/whoami", "Cookie", name).wantStatus(t, 200).decode(t, &who)
 	if who.Method != "anonymous" {
 		t.Errorf("after the end: %+v, want the method anonymous", who)
 	}
@@ -212,14 +212,14 @@ func TestForeignHostsAreRefused(t *testing.T) {
 	} {
 		a := e.get("/api/v1/topics", "Host", host)
 		if ok {
-			a.ok(t, 200)
+			a.wantStatus(t, 200)
 		} else {
-			a.problem(t, 403, "host-not-allowed")
-			e.do("POST", "/api/v1/topics", "", "Host", host).problem(t, 403, "host-not-allowed") // not 405
+			a.wantProblem(t, 403, "host-not-allowed")
+			e.do("POST", "/api/v1/topics", "", "Host", host).wantProblem(t, 403, "host-not-allowed") // not 405
 		}
 	}
 	open := newEnv(t, func(d *Deps) { d.Site.Loopback = false })
-	open.get("/api/v1/topics", "Host", "anything.example").ok(t, 200)
+	open.get("/api/v1/topics", "Host", "anything.example").wantStatus(t, 200)
 }
 
 func TestPagesOfOtherOriginsChangeNothing(t *testing.T) {
@@ -228,35 +228,35 @@ func TestPagesOfOtherOriginsChangeNothing(t *testing.T) {
 		d.Site.CORSOrigins = []string{"https://friend.example"}
 		d.Site.ExternalURL = "https://mq.example"
 	})
-	put := func(headers ...string) *answer {
+	put := func(headers ...string) *testResponse {
 		return e.do("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, headers...)
 	}
-	put("Origin", "https://attacker.example", "Sec-Fetch-Site", "cross-site").problem(t, 403, "cross-origin-blocked")
-	put("Origin", "https://attacker.example").problem(t, 403, "cross-origin-blocked")
-	put("Origin", "null", "Sec-Fetch-Site", "same-site").problem(t, 403, "cross-origin-blocked")
+	put("Origin", "https://attacker.example", "Sec-Fetch-Site", "cross-site").wantProblem(t, 403, "cross-origin-blocked")
+	put("Origin", "https://attacker.example").wantProblem(t, 403, "cross-origin-blocked")
+	put("Origin", "null", "Sec-Fetch-Site", "same-site").wantProblem(t, 403, "cross-origin-blocked")
 	if e.reg.Snapshot().Revision != 0 {
 		t.Fatal("a cross-origin request changed the registry")
 	}
-	put("Origin", "https://mq.example", "Sec-Fetch-Site", "cross-site").ok(t, 201) // behind a proxy that changes Host
-	a := put("Origin", "https://friend.example", "Sec-Fetch-Site", "cross-site").ok(t, 200)
+	put("Origin", "https://mq.example", "Sec-Fetch-Site", "cross-site").wantStatus(t, 201) // behind a proxy that changes Host
+	a := put("Origin", "https://friend.example", "Sec-Fetch-Site", "cross-site").wantStatus(t, 200)
 	if a.Header.Get("Access-Control-Allow-Origin") != "https://friend.example" || a.Header.Get("Access-Control-Allow-Credentials") != "" {
 		t.Errorf("headers %v, want the origin allowed, without credentials", a.Header)
 	}
-	put().ok(t, 200) // no browser at all
+	put().wantStatus(t, 200) // no browser at all
 	// Otherwise a cache would return a response for another origin.
 	if v := e.get("/api/v1/topics", "Origin", "https://attacker.example").Header.Get("Vary"); v != "Origin" {
 		t.Errorf("the answer varies by %q, want Origin", v)
 	}
-	if h := e.get("/api/v1/topics", "Origin", "https://attacker.example").ok(t, 200).Header; h.Get("Access-Control-Allow-Origin") != "" {
+	if h := e.get("/api/v1/topics", "Origin", "https://attacker.example").wantStatus(t, 200).Header; h.Get("Access-Control-Allow-Origin") != "" {
 		t.Errorf("headers for a stranger: %v, want no Access-Control-Allow-Origin", h)
 	}
-	pre := e.do("OPTIONS", "/api/v1/kv/n/k", "", "Origin", "https://friend.example", "Access-Control-Request-Method", "PUT").ok(t, 204)
+	pre := e.do("OPTIONS", "/api/v1/kv/n/k", "", "Origin", "https://friend.example", "Access-Control-Request-Method", "PUT").wantStatus(t, 204)
 	if !strings.Contains(pre.Header.Get("Access-Control-Allow-Methods"), "PUT") || !strings.Contains(pre.Header.Get("Access-Control-Allow-Headers"), "Authorization") {
 		t.Errorf("preflight %v, want PUT and Authorization allowed", pre.Header)
 	}
-	e.do("OPTIONS", "/api/v1/kv/n/k", "", "Origin", "https://attacker.example", "Access-Control-Request-Method", "PUT").problem(t, 405, "method-not-allowed")
+	e.do("OPTIONS", "/api/v1/kv/n/k", "", "Origin", "https://attacker.example", "Access-Control-Request-Method", "PUT").wantProblem(t, 405, "method-not-allowed")
 	// A form can send text/plain, but only with POST, and there is no such operation.
-	e.do("POST", "/api/v1/kv/n/k", "v", "Content-Type", "text/plain").problem(t, 405, "method-not-allowed")
+	e.do("POST", "/api/v1/kv/n/k", "v", "Content-Type", "text/plain").wantProblem(t, 405, "method-not-allowed")
 }
 
 func TestClientAddressBehindAProxy(t *testing.T) {
@@ -266,13 +266,13 @@ func TestClientAddressBehindAProxy(t *testing.T) {
 		{"6.6.6.6, 203.0.113.8 , ::ffff:127.0.0.9", "203.0.113.8"}, // two proxies
 		{"6.6.6.6, nonsense", "127.0.0.1"},
 	} {
-		e.do("PUT", "/api/v1/kv/n/k"+strconv.Itoa(i), `{"value":"v"}`, "Authorization", "Bearer "+tokenOf("ops"), "X-Forwarded-For", x.header).ok(t, 201)
+		e.do("PUT", "/api/v1/kv/n/k"+strconv.Itoa(i), `{"value":"v"}`, "Authorization", "Bearer "+tokenOf("ops"), "X-Forwarded-For", x.header).wantStatus(t, 201)
 		if log := e.log.String(); !strings.Contains(log, `"addr":"`+x.want+`"`) || strings.Contains(log, "6.6.6.6") {
 			t.Errorf("%s: the log is %s, want the address %s and not 6.6.6.6", x.header, log, x.want)
 		}
 	}
 	plain := newEnv(t)
-	plain.admin("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "X-Forwarded-For", "203.0.113.7").ok(t, 201)
+	plain.admin("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "X-Forwarded-For", "203.0.113.7").wantStatus(t, 201)
 	if strings.Contains(plain.log.String(), "203.0.113.7") {
 		t.Error("the forwarded address was logged although no proxy is trusted")
 	}
@@ -282,10 +282,10 @@ func TestClientAddressBehindAProxy(t *testing.T) {
 // without values.
 func TestAudit(t *testing.T) {
 	e := newEnv(t, withTokens("ops admin", "looker viewer"))
-	e.do("PUT", "/api/v1/kv/n/k", `{"value":"hunter2"}`, "Authorization", "Bearer "+tokenOf("ops"), "X-Request-Id", "r-1").ok(t, 201)
-	e.do("DELETE", "/api/v1/kv/n/k?dryRun=true", "", "Authorization", "Bearer "+tokenOf("ops")).ok(t, 204)
-	e.do("PUT", "/api/v1/kv/n/k", `{"value":"hunter3"}`, "Authorization", "Bearer "+tokenOf("looker")).problem(t, 403, "forbidden")
-	e.do("PATCH", "/api/v1/config", `{"kvConfigPath":"/secret"}`, "Authorization", "Bearer "+tokenOf("ops")).problem(t, 403, "config-key-protected")
+	e.do("PUT", "/api/v1/kv/n/k", `{"value":"hunter2"}`, "Authorization", "Bearer "+tokenOf("ops"), "X-Request-Id", "r-1").wantStatus(t, 201)
+	e.do("DELETE", "/api/v1/kv/n/k?dryRun=true", "", "Authorization", "Bearer "+tokenOf("ops")).wantStatus(t, 204)
+	e.do("PUT", "/api/v1/kv/n/k", `{"value":"hunter3"}`, "Authorization", "Bearer "+tokenOf("looker")).wantProblem(t, 403, "forbidden")
+	e.do("PATCH", "/api/v1/config", `{"kvConfigPath":"/secret"}`, "Authorization", "Bearer "+tokenOf("ops")).wantProblem(t, 403, "config-key-protected")
 	var audits []string
 	for line := range strings.Lines(e.log.String()) {
 		if strings.Contains(line, `"msg":"audit"`) {
@@ -317,11 +317,11 @@ func TestPanicsAreAnsweredAsNothing(t *testing.T) {
 		d.Connections = func() []api.Connection { panic("secret detail") }
 		d.Environment = func() string { panic(http.ErrAbortHandler) }
 	})
-	p := e.get("/api/v1/connections").problem(t, 500, "internal-error")
+	p := e.get("/api/v1/connections").wantProblem(t, 500, "internal-error")
 	if strings.Contains(fmt.Sprint(p), "secret") || !strings.Contains(e.log.String(), "secret detail") || !strings.Contains(e.log.String(), strings.TrimPrefix(p.Instance, "urn:request:")) {
 		t.Errorf("got %+v, want the panic's text only in the log, with the request id", p)
 	}
-	if e.get("/api/v1/connections"); !e.freeSlots() {
+	if e.get("/api/v1/connections"); !e.allSlotsFree() {
 		t.Error("a slot was not released after the panic")
 	}
 }

@@ -23,7 +23,7 @@ func TestOverviewNamesMissingController(t *testing.T) {
 	for value, want := range map[string]bool{"true": true, "false": false} {
 		e := newEnv(t, func(d *Deps) { d.Settings = controllerSetting{Settings: d.Settings, value: value} })
 		var o api.Overview
-		e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+		e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 		if got := slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return x.Kind == "controller" }); got != want {
 			t.Errorf("%s: incidents %+v, want a controller incident: %t", value, o.Incidents, want)
 		}
@@ -41,7 +41,7 @@ func TestOverviewSaysThatTopicsAreUnread(t *testing.T) {
 		}
 	})
 	var o api.Overview
-	e.get("/api/v1/overview").ok(t, 200).into(t, &o)
+	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
 	saysWhy := slices.ContainsFunc(o.Incidents, func(x api.Incident) bool { return strings.Contains(x.What.Text, "request 206: disable") })
 	if o.Answer.Text != "The topics could not be read from the name servers." || !saysWhy {
 		t.Errorf("%q, incidents %+v, want the overview to say that the topics could not be read, and why", o.Answer.Text, o.Incidents)

@@ -27,10 +27,10 @@ func TestRESTBrokerIsWarnedOfAnotherClustersTopic(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			e := newEnv(t)
 			e.broker("broker-a", 0, "127.0.0.1:10911", "Orders")
-			e.admin("PUT", v1+"/brokers/bridge/members/0", registration("Bridges", "127.0.0.1:30911", "Bridged")).ok(t, 201)
+			e.admin("PUT", v1+"/brokers/bridge/members/0", registration("Bridges", "127.0.0.1:30911", "Bridged")).wantStatus(t, 201)
 
 			var registered api.Registered
-			e.admin("PUT", v1+"/brokers/demo/members/0", registration(x.cluster, "127.0.0.1:20911", x.topic)).ok(t, 201).into(t, &registered)
+			e.admin("PUT", v1+"/brokers/demo/members/0", registration(x.cluster, "127.0.0.1:20911", x.topic)).wantStatus(t, 201).decode(t, &registered)
 			i := slices.IndexFunc(registered.Warnings, isWarning)
 			if (i >= 0) != x.warns {
 				t.Fatalf("the warnings are %v, want a shared-topic warning: %t", registered.Warnings, x.warns)
@@ -40,7 +40,7 @@ func TestRESTBrokerIsWarnedOfAnotherClustersTopic(t *testing.T) {
 			}
 
 			var explained api.Explanation
-			e.get(v1+"/topics/"+x.topic+"/route/explain").ok(t, 200).into(t, &explained)
+			e.get(v1+"/topics/"+x.topic+"/route/explain").wantStatus(t, 200).decode(t, &explained)
 			for _, b := range explained.Brokers {
 				if slices.ContainsFunc(b.Notes, isWarning) != (x.warns && b.BrokerName == "demo") {
 					t.Errorf("the notes of %s are %v, want the warning only on demo, and only if its registration was warned", b.BrokerName, b.Notes)

@@ -149,7 +149,8 @@ func (h *Handler) getTopic(c *httpapi.Call) (httpapi.Reply, error) {
 			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, operations,
 				convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}
-		tb.Note("topic %s  type %s  message %s  updated %s", texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
+		tb.Note("topic %s  type %s  message %s  updated %s",
+			texttable.Cell(out.Topic), out.Type, cmp.Or(out.MessageType, "unknown"), out.UpdatedAt)
 		return tb
 	}}, nil
 }

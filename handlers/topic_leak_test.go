@@ -30,8 +30,8 @@ func withSecretTopics(t *testing.T) *env {
 		server.broker("broker-a", 0, "127.0.0.1:1", "Known")
 	}
 	e.broker("broker-a", 0, "127.0.0.1:1", "Known", "Orders", "OrdersDeleted")
-	e.admin("DELETE", v1+"/topics/OrdersDeleted", "").ok(t, 200)
-	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Orders", `{"value":"broker-a:4"}`).ok(t, 201)
+	e.admin("DELETE", v1+"/topics/OrdersDeleted", "").wantStatus(t, 200)
+	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Orders", `{"value":"broker-a:4"}`).wantStatus(t, 201)
 	e.broker("broker-b", 0, "127.0.0.1:2", "OrdersLost")
 	e.reg.Unregister("DefaultCluster", "broker-b", "127.0.0.1:2", 0, registry.Cause{})
 	e.reg.Report(registry.Change{Peers: []registry.PeerChange{

@@ -43,7 +43,7 @@ func TestListTopics(t *testing.T) {
 		"limit=2&after=zzz":            "",
 	} {
 		var l api.TopicList
-		e.get("/api/v1/topics?"+query).ok(t, 200).into(t, &l)
+		e.get("/api/v1/topics?"+query).wantStatus(t, 200).decode(t, &l)
 		if names(l) != want || l.Items == nil {
 			t.Errorf("%s: %s, want %s", query, names(l), want)
 		}
@@ -59,7 +59,7 @@ func TestTopicItem(t *testing.T) {
 		t.Fatal(err)
 	}
 	var l api.TopicList
-	e.get("/api/v1/topics?match=Orders").ok(t, 200).into(t, &l)
+	e.get("/api/v1/topics?match=Orders").wantStatus(t, 200).decode(t, &l)
 	got := l.Items[0]
 	if *got.OrderConf != "broker-a:4" {
 		t.Errorf("its order configuration is %s, want broker-a:4", *got.OrderConf)
@@ -74,7 +74,7 @@ func TestTopicItem(t *testing.T) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
 	var one api.Topic
-	e.get("/api/v1/topics/Orders").ok(t, 200).into(t, &one)
+	e.get("/api/v1/topics/Orders").wantStatus(t, 200).decode(t, &one)
 	if len(one.Brokers) != 2 || one.Brokers[1].PermText != "R--" || one.Brokers[1].RegisteredPerm != 6 || *one.OrderConf != "broker-a:4" {
 		t.Errorf("got %+v, want 2 brokers, the second R-- but registered with perm 6, and the order broker-a:4", one)
 	}
@@ -92,7 +92,7 @@ func TestPagesAreStable(t *testing.T) {
 	after := ""
 	for n := 0; n == 0 || after != ""; n++ {
 		var l api.TopicList
-		e.get("/api/v1/topics?match=T*&limit=7&after="+after).ok(t, 200).into(t, &l)
+		e.get("/api/v1/topics?match=T*&limit=7&after="+after).wantStatus(t, 200).decode(t, &l)
 		for _, x := range l.Items {
 			if len(x.Topic) == 3 {
 				seen = append(seen, x.Topic)
@@ -115,7 +115,7 @@ func TestListsOfAnEmptyServer(t *testing.T) {
 			Total *int              `json:"total"`
 			Items []json.RawMessage `json:"items"`
 		}
-		e.get("/api/v1/"+path).ok(t, 200).into(t, &l)
+		e.get("/api/v1/"+path).wantStatus(t, 200).decode(t, &l)
 		if l.Items == nil || len(l.Items) != 0 || l.Total == nil {
 			t.Errorf("%s has no empty list", path)
 		}
@@ -125,7 +125,7 @@ func TestListsOfAnEmptyServer(t *testing.T) {
 		"brokers/x/members/0": "broker-not-found",
 		"kv/x":                "kv-not-found", "kv/x/y": "kv-not-found", "events/" + e.reg.Epoch() + ".99": "event-not-found", "nothing": "no-such-endpoint",
 	} {
-		if p := e.get("/api/v1/"+path).problem(t, 404, code); strings.HasSuffix(path, "explain") && strings.Contains(p.Help, "explain") {
+		if p := e.get("/api/v1/"+path).wantProblem(t, 404, code); strings.HasSuffix(path, "explain") && strings.Contains(p.Help, "explain") {
 			t.Errorf("%s leads to itself: %s", path, p.Help)
 		}
 	}
@@ -134,15 +134,15 @@ func TestListsOfAnEmptyServer(t *testing.T) {
 func TestRoutes(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "A", "B", "%RETRY%g")
-	e.get("/api/v1/routes").problem(t, 400, "validation-failed")
+	e.get("/api/v1/routes").wantProblem(t, 400, "validation-failed")
 	var l api.RouteList
-	a := e.get("/api/v1/routes?topic=%25RETRY%25g&topic=nope&topic=A").ok(t, 200)
-	a.into(t, &l)
+	a := e.get("/api/v1/routes?topic=%25RETRY%25g&topic=nope&topic=A").wantStatus(t, 200)
+	a.decode(t, &l)
 	if len(l.Items) != 2 || l.Items[0].Topic != "%RETRY%g" || fmt.Sprint(l.NotFound) != "[nope]" ||
 		l.Items[1].Route.BrokerDatas[0].BrokerAddrs["0"] != "10.0.0.1:10911" {
 		t.Errorf("got %s, want the routes of the existing topics, and the other names in notFound", a)
 	}
-	e.get("/api/v1/routes?match=A").ok(t, 200).into(t, &l)
+	e.get("/api/v1/routes?match=A").wantStatus(t, 200).decode(t, &l)
 	if len(l.Items) != 1 {
 		t.Errorf("by prefix: %+v, want 1 route", l.Items)
 	}
@@ -151,7 +151,7 @@ func TestRoutes(t *testing.T) {
 		many = append(many, fmt.Sprint("T", i))
 	}
 	e.broker("broker-b", 0, "10.0.0.2:10911", many...)
-	e.get("/api/v1/routes?topic="+strings.Join(many, "&topic=")).ok(t, 200).into(t, &l)
+	e.get("/api/v1/routes?topic="+strings.Join(many, "&topic=")).wantStatus(t, 200).decode(t, &l)
 	if len(l.Items) != len(many) {
 		t.Errorf("of %d topics asked for, the response has %d", len(many), len(l.Items))
 	}
@@ -172,7 +172,7 @@ func TestRoutesOfManyBrokers(t *testing.T) {
 	seen := 0
 	for after, pages := "", 1; ; pages++ {
 		var l api.RouteList
-		e.get("/api/v1/routes?match=Q*&limit=10000&after="+after).ok(t, 200).into(t, &l)
+		e.get("/api/v1/routes?match=Q*&limit=10000&after="+after).wantStatus(t, 200).decode(t, &l)
 		if seen += len(l.Items); l.Next == "" && pages == 2 {
 			break
 		}
@@ -196,7 +196,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 	routes := make(map[string]string)
 	tags := make(map[string]bool)
 	for _, q := range []string{"", "?zone=Z1", "?zone=z2", "?actingMaster=off", "?zone=z2&actingMaster=off"} {
-		a := e.get("/api/v1/topics/T/route"+q).ok(t, 200)
+		a := e.get("/api/v1/topics/T/route"+q).wantStatus(t, 200)
 		routes[q] = string(a.body)
 		tags[a.Header.Get("Etag")] = true
 	}
@@ -225,7 +225,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 		"?zone=z1": "bz1:true bz2:false zone-filtered lone:true no-master zone-without-master member-late shut:false zone-filtered registered-read-only topic-in-other-cluster slaves:false zone-filtered",
 	} {
 		var x api.Explanation
-		e.get("/api/v1/topics/T/route/explain"+q).ok(t, 200).into(t, &x)
+		e.get("/api/v1/topics/T/route/explain"+q).wantStatus(t, 200).decode(t, &x)
 		got := make(map[string]string)
 		for _, b := range x.Brokers {
 			got[b.BrokerName] = fmt.Sprint(b.InRoute)
@@ -242,7 +242,7 @@ func TestZonesAndActingMasters(t *testing.T) {
 		"state=late": "lone slave", "source=remoting&cluster=C": "bz1 master, bz2 master, slaves actingMaster",
 	} {
 		var l api.BrokerList
-		e.get("/api/v1/brokers?"+q).ok(t, 200).into(t, &l)
+		e.get("/api/v1/brokers?"+q).wantStatus(t, 200).decode(t, &l)
 		got := make([]string, len(l.Items))
 		for i, b := range l.Items {
 			got[i] = b.BrokerName + " " + b.Members[0].Role
@@ -257,29 +257,29 @@ func TestExplainRoute(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	e.broker("broker-a", 1, "10.0.0.2:10911")
-	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").ok(t, 200)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").wantStatus(t, 200)
 	if _, err := e.reg.Unregister("DefaultCluster", "broker-a", "10.0.0.2:10911", 1, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
 	var x api.Explanation
-	a := e.get("/api/v1/topics/T/route/explain").ok(t, 200)
-	a.into(t, &x)
+	a := e.get("/api/v1/topics/T/route/explain").wantStatus(t, 200)
+	a.decode(t, &x)
 	b := x.Brokers[0]
 	if !b.InRoute || b.Perm != 4 || b.RegisteredPerm != 6 || b.WipedBy == nil || b.WipedBy.Actor != "token:admin" || b.WipedBy.Face != "rest" ||
 		len(b.Gone) != 1 || b.Gone[0].BrokerID != 1 || b.Gone[0].State != "gone" || b.Notes[0].Code != "write-perm-wiped" || x.Notes[0].Code != "nothing-writable" || x.ReadableQueues != 8 {
 		t.Errorf("got %s, want a wiped broker whose slave 1 is gone, nothing writable and 8 readable queues", a)
 	}
 	var l api.BrokerList
-	e.get("/api/v1/brokers?state=all").ok(t, 200).into(t, &l)
+	e.get("/api/v1/brokers?state=all").wantStatus(t, 200).decode(t, &l)
 	if len(l.Items) != 1 || len(l.Items[0].Members) != 2 || l.Items[0].Members[1].State != "gone" {
 		t.Errorf("state=all: %+v, want one set of 2 members, the second gone", l.Items)
 	}
 	if m := l.Items[0].Members[1]; m.GoneSince == nil || m.Reason == nil || m.Reason.Text != "shut down" {
 		t.Errorf("got %+v, want GoneSince and the reason: shut down", m)
 	}
-	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").ok(t, 204)
-	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").problem(t, 404, "broker-not-found")
-	e.get("/api/v1/brokers?state=gone").ok(t, 200).into(t, &l)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").wantStatus(t, 204)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").wantProblem(t, 404, "broker-not-found")
+	e.get("/api/v1/brokers?state=gone").wantStatus(t, 200).decode(t, &l)
 	if len(l.Items) != 0 {
 		t.Errorf("after it was forgotten: %+v, want no brokers", l.Items)
 	}
@@ -289,51 +289,51 @@ func TestWriteTopics(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	before := e.reg.Snapshot()
-	e.admin("DELETE", "/api/v1/topics/T?dryRun=true", "").ok(t, 200)
-	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm?dryRun=true", "").ok(t, 200)
-	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?dryRun=true", "").ok(t, 200)
+	e.admin("DELETE", "/api/v1/topics/T?dryRun=true", "").wantStatus(t, 200)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm?dryRun=true", "").wantStatus(t, 200)
+	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?dryRun=true", "").wantStatus(t, 200)
 	if e.reg.Snapshot() != before {
 		t.Fatal("dry runs have changed something")
 	}
 	var d api.TopicDeleted
-	e.admin("DELETE", "/api/v1/topics/T", "").ok(t, 200).into(t, &d)
+	e.admin("DELETE", "/api/v1/topics/T", "").wantStatus(t, 200).decode(t, &d)
 	if fmt.Sprint(d.RemovedFrom) != "[broker-a]" || len(d.MayReturnFrom) != 1 || d.MayReturnFrom[0] != "broker-a" {
 		t.Errorf("got %+v, want broker-a in RemovedFrom and MayReturnFrom", d)
 	}
 	if want := "[sh bin/mqadmin deleteTopic -n localhost:9876 -c "; !strings.HasPrefix(fmt.Sprint(d.DeleteWith), want) {
 		t.Errorf("got %q, want %s", d.DeleteWith, want)
 	}
-	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).ok(t, 201)
-	if got := e.admin("DELETE", "/api/v1/topics/Bridged?dryRun=true", "").ok(t, 200).body; strings.Contains(string(got), "deleteWith") {
+	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).wantStatus(t, 201)
+	if got := e.admin("DELETE", "/api/v1/topics/Bridged?dryRun=true", "").wantStatus(t, 200).body; strings.Contains(string(got), "deleteWith") {
 		t.Errorf("mqadmin does not know the service, but got %s", got)
 	}
-	e.admin("DELETE", "/api/v1/topics/T", "").problem(t, 404, "topic-not-found")
+	e.admin("DELETE", "/api/v1/topics/T", "").wantProblem(t, 404, "topic-not-found")
 	e.declare("New", "broker-a", 2)
-	e.admin("DELETE", "/api/v1/topics/New/brokers/broker-a", "").ok(t, 200).into(t, &d)
+	e.admin("DELETE", "/api/v1/topics/New/brokers/broker-a", "").wantStatus(t, 200).decode(t, &d)
 	if len(d.MayReturnFrom) != 0 {
 		t.Errorf("got %+v, want an empty MayReturnFrom", d)
 	}
-	e.admin("DELETE", "/api/v1/topics/TBW102?cluster=nope", "").problem(t, 404, "cluster-not-found")
+	e.admin("DELETE", "/api/v1/topics/TBW102?cluster=nope", "").wantProblem(t, 404, "cluster-not-found")
 }
 
 func TestWritePermission(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	var w api.WritePermChanged
-	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").ok(t, 200).into(t, &w)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").wantStatus(t, 200).decode(t, &w)
 	if w.TopicCount != 2 || w.WritePerm != "wiped" {
 		t.Errorf("got %+v, want 2 topics wiped", w)
 	}
-	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm", "").ok(t, 200).into(t, &w)
+	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm", "").wantStatus(t, 200).decode(t, &w)
 	if q, _ := e.reg.Snapshot().Topic("TBW102").Queue("broker-a"); q.Perm != 7 {
 		t.Errorf("restored to %d, %+v, want perm 7", q.Perm, w)
 	}
-	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?mode=rw", "").ok(t, 200)
+	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?mode=rw", "").wantStatus(t, 200)
 	if q, _ := e.reg.Snapshot().Topic("TBW102").Queue("broker-a"); q.Perm != 6 {
 		t.Errorf("read and write is %d, want 6", q.Perm)
 	}
-	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?mode=x", "").problem(t, 400, "validation-failed")
-	e.admin("DELETE", "/api/v1/brokers/nobody/write-perm", "").problem(t, 404, "broker-not-found")
+	e.admin("PUT", "/api/v1/brokers/broker-a/write-perm?mode=x", "").wantProblem(t, 400, "validation-failed")
+	e.admin("DELETE", "/api/v1/brokers/nobody/write-perm", "").wantProblem(t, 404, "broker-not-found")
 }
 
 // The response for a topic names the brokers that no longer list it.
@@ -347,12 +347,12 @@ func TestUnlistedTopic(t *testing.T) {
 	}
 	for topic, want := range map[string]bool{"Kept": false, "Left": true} {
 		var out api.Topic
-		e.get("/api/v1/topics/"+topic).ok(t, 200).into(t, &out)
+		e.get("/api/v1/topics/"+topic).wantStatus(t, 200).decode(t, &out)
 		if out.Brokers[0].Unlisted != want {
 			t.Errorf("%s: %+v, want Unlisted = %t", topic, out, want)
 		}
 		var why api.Explanation
-		e.get("/api/v1/topics/"+topic+"/route/explain").ok(t, 200).into(t, &why)
+		e.get("/api/v1/topics/"+topic+"/route/explain").wantStatus(t, 200).decode(t, &why)
 		if got := slices.ContainsFunc(why.Brokers[0].Notes, func(n api.Note) bool { return n.Code == "unlisted" }); got != want {
 			t.Errorf("%s: %+v, want the note unlisted: %t", topic, why, want)
 		}
@@ -363,20 +363,20 @@ func TestListingIsForThoseWithACredential(t *testing.T) {
 	rules := registry.DefaultRules()
 	rules.EnableAllTopicList = false
 	e := newEnv(t, func(d *Deps) { d.Registry = registry.New(registry.Options{Rules: &rules}) })
-	e.get("/api/v1/topics").problem(t, 403, "listing-disabled")
+	e.get("/api/v1/topics").wantProblem(t, 403, "listing-disabled")
 	rules.EnableAllTopicList, rules.EnableTopicList = true, false
 	e.reg.SetRules(rules, nil, registry.Cause{})
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T", "Orders")
-	e.get("/api/v1/topics").problem(t, 403, "listing-disabled")
+	e.get("/api/v1/topics").wantProblem(t, 403, "listing-disabled")
 	for _, path := range []string{"routes?match=T"} {
-		e.get("/api/v1/"+path).problem(t, 403, "listing-disabled")
+		e.get("/api/v1/"+path).wantProblem(t, 403, "listing-disabled")
 	}
-	if p := e.get("/api/v1/topics/Order").problem(t, 404, "topic-not-found"); p.Suggestions != nil || strings.Contains(p.Detail, "Did you mean") {
+	if p := e.get("/api/v1/topics/Order").wantProblem(t, 404, "topic-not-found"); p.Suggestions != nil || strings.Contains(p.Detail, "Did you mean") {
 		t.Errorf("a name that may not be listed is proposed: %+v", p)
 	}
-	e.admin("GET", "/api/v1/topics", "").ok(t, 200)
-	e.get("/api/v1/topics/T").ok(t, 200)
-	e.get("/api/v1/routes?topic=T").ok(t, 200)
+	e.admin("GET", "/api/v1/topics", "").wantStatus(t, 200)
+	e.get("/api/v1/topics/T").wantStatus(t, 200)
+	e.get("/api/v1/routes?topic=T").wantStatus(t, 200)
 }
 
 func TestNamesInPaths(t *testing.T) {
@@ -385,7 +385,7 @@ func TestNamesInPaths(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", odd...)
 	for _, n := range odd {
 		var topic api.Topic
-		e.get("/api/v1/topics/"+url.PathEscape(n)).ok(t, 200).into(t, &topic)
+		e.get("/api/v1/topics/"+url.PathEscape(n)).wantStatus(t, 200).decode(t, &topic)
 		if topic.Topic != n {
 			t.Errorf("asked for %q, got %q", n, topic.Topic)
 		}
@@ -394,12 +394,12 @@ func TestNamesInPaths(t *testing.T) {
 		for _, b := range []byte(n) {
 			all += fmt.Sprintf("%%%02X", b)
 		}
-		e.get("/api/v1/topics/"+all).ok(t, 200).into(t, &topic)
+		e.get("/api/v1/topics/"+all).wantStatus(t, 200).decode(t, &topic)
 		if topic.Topic != n {
 			t.Errorf("asked for %q escaped, got %q", n, topic.Topic)
 		}
 		var l api.RouteList
-		e.get("/api/v1/routes?topic="+url.QueryEscape(n)).ok(t, 200).into(t, &l)
+		e.get("/api/v1/routes?topic="+url.QueryEscape(n)).wantStatus(t, 200).decode(t, &l)
 		if len(l.Items) != 1 || l.Items[0].Topic != n {
 			t.Errorf("by query: got %+v, want only %q", l.Items, n)
 		}
@@ -411,7 +411,7 @@ func TestNamesInPaths(t *testing.T) {
 		if path == "/api/v1/brokers/b/members/x" {
 			path = "/api/v1/brokers/broker-a/members/x"
 		}
-		p := e.get(path).problem(t, 400, "malformed-path")
+		p := e.get(path).wantProblem(t, 400, "malformed-path")
 		if len(p.Errors) != 1 || p.Errors[0].Parameter != part {
 			t.Errorf("%s: %+v, want one error at %s", path, p, part)
 		}
@@ -424,7 +424,7 @@ func TestExplainLostTopic(t *testing.T) {
 	explain := func(topic string) string {
 		t.Helper()
 		var x api.Explanation
-		e.get("/api/v1/topics/"+topic+"/route/explain").ok(t, 200).into(t, &x)
+		e.get("/api/v1/topics/"+topic+"/route/explain").wantStatus(t, 200).decode(t, &x)
 		out := ""
 		for _, n := range x.Notes {
 			out += n.Code + ": " + stamp.ReplaceAllString(n.Detail, "TIME") + "\n"
@@ -461,19 +461,19 @@ func TestExplainLostTopic(t *testing.T) {
 		t.Errorf("after the last broker:\n%s\nwant broker-left notes for both brokers", got)
 	}
 	var x api.Explanation
-	e.get("/api/v1/topics/Shared/route/explain").ok(t, 200).into(t, &x)
+	e.get("/api/v1/topics/Shared/route/explain").wantStatus(t, 200).decode(t, &x)
 	if len(x.Brokers) != 2 || x.Brokers[0].BrokerName != "broker-a" || len(x.Brokers[0].Gone) != 1 || x.Brokers[1].Gone[0].BrokerAddr != "10.0.0.2:10911" {
 		t.Errorf("the brokers that left: %+v, want broker-a and broker-b with their gone members", x.Brokers)
 	}
-	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).ok(t, 201)
-	e.admin("DELETE", "/api/v1/brokers/bridge/members/0", "").ok(t, 204)
+	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).wantStatus(t, 201)
+	e.admin("DELETE", "/api/v1/brokers/bridge/members/0", "").wantStatus(t, 204)
 	if got, want := explain("Bridged"), "broker-left: Broker bridge had the topic and went offline at TIME: shut down.\n"; got != want {
 		t.Errorf("after the service that had it:\n%s\nwant %s", got, want)
 	}
-	e.get("/api/v1/topics/Never/route/explain").problem(t, 404, "topic-not-found")
+	e.get("/api/v1/topics/Never/route/explain").wantProblem(t, 404, "topic-not-found")
 	e.broker("broker-d", 0, "10.0.0.4:10911", "Shared2")
 	for _, path := range []string{"", "/route"} {
-		p := e.get("/api/v1/topics/Shared"+path).problem(t, 404, "topic-not-found")
+		p := e.get("/api/v1/topics/Shared"+path).wantProblem(t, 404, "topic-not-found")
 		if got := stamp.ReplaceAllString(p.Detail, "TIME"); got != "No registered broker has topic Shared. Broker broker-a had the topic and went offline at TIME: shut down." {
 			t.Errorf("%s: %s, want it to say that broker-a had the topic and shut down", path, got)
 		}
@@ -491,7 +491,7 @@ func TestOrderedTopicThatFailsInPart(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"route?format=text", "route/explain"} {
-		if a := e.get("/api/v1/topics/T/"+path).ok(t, 200); !strings.Contains(string(a.body), orderConfFailsNote) {
+		if a := e.get("/api/v1/topics/T/"+path).wantStatus(t, 200); !strings.Contains(string(a.body), orderConfFailsNote) {
 			t.Errorf("%s: %s, want the note %q", path, a.body, orderConfFailsNote)
 		}
 	}

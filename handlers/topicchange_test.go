@@ -35,26 +35,26 @@ func TestTopicsOnBrokers(t *testing.T) {
 	c := new(fakeConsole)
 	e := newEnv(t, func(d *Deps) { d.Console, d.Mirrored = c, true })
 	const path = "/api/v1/topics/Orders/brokers"
-	text := e.admin("PUT", path, `{"clusterNames":["C"],"writeQueueNums":4}`, "Accept", "text/plain").ok(t, 200).String()
+	text := e.admin("PUT", path, `{"clusterNames":["C"],"writeQueueNums":4}`, "Accept", "text/plain").wantStatus(t, 200).String()
 	if c.asked != "put Orders C" || !strings.Contains(text, "create  done") {
 		t.Errorf("%s: %s, want put Orders C, with the step create done", c.asked, text)
 	}
-	if text = e.admin("DELETE", path, "", "Accept", "text/plain").ok(t, 207).String(); c.asked != "delete Orders" || !strings.Contains(text, "delete  failed  refused") {
+	if text = e.admin("DELETE", path, "", "Accept", "text/plain").wantStatus(t, 207).String(); c.asked != "delete Orders" || !strings.Contains(text, "delete  failed  refused") {
 		t.Errorf("%s: %s, want delete Orders, with the step delete failed", c.asked, text)
 	}
-	e.admin("PUT", path, `{"clusterNames":["none"]}`).problem(t, 404, "cluster-not-found")
-	e.admin("PUT", path, `{"writeQueueNums":-1}`).problem(t, 400, "validation-failed")
-	if p := e.admin("PUT", path, `{"perm":99}`).problem(t, 400, "validation-failed"); !strings.Contains(p.Detail, "must be one of 0, 2, 4, 6, not 99") {
+	e.admin("PUT", path, `{"clusterNames":["none"]}`).wantProblem(t, 404, "cluster-not-found")
+	e.admin("PUT", path, `{"writeQueueNums":-1}`).wantProblem(t, 400, "validation-failed")
+	if p := e.admin("PUT", path, `{"perm":99}`).wantProblem(t, 400, "validation-failed"); !strings.Contains(p.Detail, "must be one of 0, 2, 4, 6, not 99") {
 		t.Errorf("got %+v, want the valid permissions listed", p)
 	}
-	e.admin("PUT", "/api/v1/topics/a%20b/brokers", `{}`).problem(t, 400, "malformed-path")
-	e.do("DELETE", path, "").problem(t, 401, "unauthenticated")
+	e.admin("PUT", "/api/v1/topics/a%20b/brokers", `{}`).wantProblem(t, 400, "malformed-path")
+	e.do("DELETE", path, "").wantProblem(t, 401, "unauthenticated")
 
 	// What is mirrored can only be read.
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
-	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").problem(t, 403, "read-only")
-	e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":6000}`).problem(t, 403, "read-only")
-	e.get("/api/v1/topics/Orders").ok(t, 200)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").wantProblem(t, 403, "read-only")
+	e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":6000}`).wantProblem(t, 403, "read-only")
+	e.get("/api/v1/topics/Orders").wantStatus(t, 200)
 }
 
 // fakePlanner has every topic, and refuses to change it.
@@ -80,19 +80,19 @@ func TestPlannedTopicChanges(t *testing.T) {
 	p := new(fakePlanner)
 	e := newEnv(t, func(d *Deps) { d.Console = p })
 	const path = "/api/v1/topics/Orders/brokers"
-	text := e.admin("PUT", path, `{}`, "Accept", "text/plain").ok(t, 207).String()
+	text := e.admin("PUT", path, `{}`, "Accept", "text/plain").wantStatus(t, 207).String()
 	for _, want := range []string{"write=4,read=8,perm=6,message.type=FIFO", "risk on a: It is static.", "--force"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
-	e.admin("PUT", path+"?force=true", `{}`).ok(t, 200)
-	e.admin("PUT", path+"?createOnly=true", `{}`).problem(t, 409, "conflict")
-	e.admin("PUT", path, `{}`, "If-None-Match", "*").problem(t, 412, "precondition-failed")
+	e.admin("PUT", path+"?force=true", `{}`).wantStatus(t, 200)
+	e.admin("PUT", path+"?createOnly=true", `{}`).wantProblem(t, 409, "conflict")
+	e.admin("PUT", path, `{}`, "If-None-Match", "*").wantProblem(t, 412, "precondition-failed")
 
 	const popRetry = "/api/v1/topics/%25RETRY%25g+T/brokers?force=true"
-	e.admin("PUT", popRetry, `{}`).problem(t, 400, "malformed-path")
-	e.admin("DELETE", popRetry, "").ok(t, 200)
+	e.admin("PUT", popRetry, `{}`).wantProblem(t, 400, "malformed-path")
+	e.admin("DELETE", popRetry, "").wantStatus(t, 200)
 	if !p.request.Delete || p.request.Topic != "%RETRY%g+T" {
 		t.Errorf("got %+v, want the deletion of %%RETRY%%g+T", p.request)
 	}
@@ -102,8 +102,8 @@ func TestDeletionInOneCluster(t *testing.T) {
 	p := new(fakePlanner)
 	e := newEnv(t, func(d *Deps) { d.Console = p })
 	const path = "/api/v1/topics/Orders/brokers?force=true&cluster="
-	e.admin("DELETE", path, "").problem(t, 404, "cluster-not-found")
-	e.admin("DELETE", path+"Test", "").ok(t, 200)
+	e.admin("DELETE", path, "").wantProblem(t, 404, "cluster-not-found")
+	e.admin("DELETE", path+"Test", "").wantStatus(t, 200)
 	if p.request.Cluster != "Test" {
 		t.Errorf("got %+v, want the cluster Test", p.request)
 	}
@@ -112,8 +112,8 @@ func TestDeletionInOneCluster(t *testing.T) {
 func TestOnlyNewTopicNamesAreChecked(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Console = new(fakePlanner) })
 	const path = "/api/v1/topics/shop.orders/brokers?force=true"
-	e.admin("PUT", path, `{}`).problem(t, 400, "malformed-path")
-	e.admin("DELETE", path, "").ok(t, 200)
+	e.admin("PUT", path, `{}`).wantProblem(t, 400, "malformed-path")
+	e.admin("DELETE", path, "").wantStatus(t, 200)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "shop.orders")
-	e.admin("PUT", path, `{}`).ok(t, 200)
+	e.admin("PUT", path, `{}`).wantStatus(t, 200)
 }

@@ -82,7 +82,9 @@ func (f *topicFilter) selects(name string) bool {
 	if !f.selectsState(t) {
 		return false
 	}
-	matchesLostBroker := slices.ContainsFunc(f.lostBrokers[name], func(broker string) bool { return f.selectsBroker(broker, f.clusterByBroker[broker]) })
+	matchesLostBroker := slices.ContainsFunc(f.lostBrokers[name], func(broker string) bool {
+		return f.selectsBroker(broker, f.clusterByBroker[broker])
+	})
 	if t == nil {
 		return matchesLostBroker
 	}
@@ -109,5 +111,6 @@ func (f *topicFilter) selectsState(t *registry.Topic) bool {
 }
 
 func (f *topicFilter) selectsBroker(broker, cluster string) bool {
-	return (len(f.brokers) == 0 || slices.Contains(f.brokers, broker)) && (len(f.clusters) == 0 || slices.Contains(f.clusters, cluster))
+	return (len(f.brokers) == 0 || slices.Contains(f.brokers, broker)) &&
+		(len(f.clusters) == 0 || slices.Contains(f.clusters, cluster))
 }

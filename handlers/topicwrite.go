@@ -83,7 +83,8 @@ func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokers [
 	namesrvAddr := cmp.Or(addresses.Remote, addresses.Local)
 	for _, g := range c.Snap.GroupsForTools() {
 		if slices.Contains(brokers, g.Name) {
-			commands = append(commands, "sh bin/mqadmin deleteTopic -n "+namesrvAddr+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
+			commands = append(commands,
+				"sh bin/mqadmin deleteTopic -n "+namesrvAddr+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
 		}
 	}
 	slices.Sort(commands)

@@ -16,7 +16,7 @@ func TestConsoleWithoutTopicListDeniesNoTopic(t *testing.T) {
 	})
 	for _, path := range []string{"", "/route", "/route/explain"} {
 		a := e.get("/api/v1/topics/Unlisted" + path)
-		if a.problem(t, http.StatusServiceUnavailable, "name-server-not-ready"); !strings.Contains(a.String(), "code 16") {
+		if a.wantProblem(t, http.StatusServiceUnavailable, "name-server-not-ready"); !strings.Contains(a.String(), "code 16") {
 			t.Errorf("%s: %s, want the name server's error in the detail", path, a)
 		}
 	}

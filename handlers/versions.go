@@ -33,7 +33,9 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if m == nil || err != nil {
 		return httpapi.Version{}
 	}
-	topicsHash := convert.Cached(s, topicConfigHashKey{broker: m.Name}, func() uint64 { return hashOfTopics(s, m.Name, appendTopicConfig) })
+	topicsHash := convert.Cached(s, topicConfigHashKey{broker: m.Name}, func() uint64 {
+		return hashOfTopics(s, m.Name, appendTopicConfig)
+	})
 	parts := []any{stableRegistration(m), topicsHash}
 	for _, member := range s.Group(m.Name).Members {
 		if member.ID == id && len(member.Filters) > 0 {
@@ -49,7 +51,9 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 		return httpapi.Version{}
 	}
 	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
-	topicsHash := convert.Cached(s, routeQueuesHashKey{broker: g.Name}, func() uint64 { return hashOfTopics(s, g.Name, appendRouteQueues) })
+	topicsHash := convert.Cached(s, routeQueuesHashKey{broker: g.Name}, func() uint64 {
+		return hashOfTopics(s, g.Name, appendRouteQueues)
+	})
 	isWiped := s.Wiped(g.Name) != nil
 	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, topicsHash)}
 }

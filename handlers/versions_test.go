@@ -20,10 +20,10 @@ func TestSecondWriterOfAMemberIsRefused(t *testing.T) {
 		strings.Replace(bridge, `{`, `{"filterServerList":["127.0.0.1:3"],`, 1),
 	} {
 		e := newEnv(t)
-		e.admin("PUT", memberPath, bridge).ok(t, 201)
+		e.admin("PUT", memberPath, bridge).wantStatus(t, 201)
 		etag := e.etag(memberPath)
-		e.admin("PUT", memberPath, changed, ifMatch, etag).ok(t, 200)
-		e.admin("PUT", memberPath, bridge, ifMatch, etag).problem(t, 412, "precondition-failed")
+		e.admin("PUT", memberPath, changed, ifMatch, etag).wantStatus(t, 200)
+		e.admin("PUT", memberPath, bridge, ifMatch, etag).wantProblem(t, 412, "precondition-failed")
 	}
 }
 
@@ -61,18 +61,18 @@ func fieldChanges(changes map[string]func(), path string, v reflect.Value) {
 }
 
 func TestEveryStoredFieldChangesTheVersion(t *testing.T) {
-	e := newDirectEnv(t, keeperOf(auth.Options{AnonymousRole: auth.Viewer}))
+	e := newDirectEnv(t, newAuthenticator(auth.Options{AnonymousRole: auth.Viewer}))
 	versionOf := func(s storedRegistration, isWiped bool) string {
 		s.Mapping.Topic, s.Mapping.Broker = s.Topic, s.Member.Name
 		reg := registry.Registration{MemberInfo: s.Member, Mappings: []*registry.Mapping{&s.Mapping}, Filters: s.Filters, HasFilters: true}
 		reg.Topics.Add(s.Topic, s.Config)
 		reg.Topics.Add("TBW102", registry.TopicConfig{})
-		worked(e.reg.Register(reg, nil, registry.Cause{}))(t)
+		must(e.reg.Register(reg, nil, registry.Cause{}))(t)
 		defer e.reg.Unregister(reg.Cluster, reg.Name, reg.Addr, reg.ID, registry.Cause{})
 		if isWiped {
 			e.reg.WipeWritePerm(reg.Name, registry.Cause{})
 		}
-		version, _, _ := strings.Cut(e.direct("GET", memberPath, nil).ok(t, 200).Header.Get("ETag"), "-")
+		version, _, _ := strings.Cut(e.direct("GET", memberPath, nil).wantStatus(t, 200).Header.Get("ETag"), "-")
 		return version
 	}
 	rapid.Check(t, func(t *rapid.T) {

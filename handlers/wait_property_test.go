@@ -27,13 +27,13 @@ type bubble struct {
 
 func newBubble(t *testing.T) *bubble {
 	d := Deps{
-		Registry: registry.New(registry.Options{}), Auth: keeperOf(auth.Options{AnonymousRole: auth.Viewer}, "admin admin"),
+		Registry: registry.New(registry.Options{}), Auth: newAuthenticator(auth.Options{AnonymousRole: auth.Viewer}, "admin admin"),
 		Settings: newFakeSettings(), Log: slog.New(slog.DiscardHandler),
 	}
 	// It does not run: it takes in changes when it is asked.
 	watcher := overview.New(d.Registry)
 	d.Overview = watcher
-	complete(t, &d)
+	fillDefaultDeps(t, &d)
 	h, err := New(d)
 	if err != nil {
 		t.Fatal(err)

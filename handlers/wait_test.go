@@ -15,14 +15,14 @@ import (
 	"fingerpost/registry"
 )
 
-// hung is the time limit for events that normally happen at once, long enough for a busy
+// hangTimeout is the time limit for events that normally happen at once, long enough for a busy
 // machine.
-const hung = 3 * time.Minute
+const hangTimeout = 3 * time.Minute
 
-// waiting waits until there are n long polls.
-func (e *env) waiting(n int) {
+// awaitLongPolls waits until there are n long polls.
+func (e *env) awaitLongPolls(n int) {
 	e.t.Helper()
-	for deadline := time.Now().Add(hung); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(hangTimeout); ; time.Sleep(time.Millisecond) {
 		if have, _ := e.h.waiters.Counts(); have == n {
 			return
 		}
@@ -50,9 +50,9 @@ func TestWaitForARoute(t *testing.T) {
 		"a member":       func() { e.broker("broker-a", 1, "10.0.0.2:10911") },
 		"the permission": func() { e.reg.WipeWritePerm("broker-a", registry.Cause{}) },
 	} {
-		done := make(chan *answer, 1)
+		done := make(chan *testResponse, 1)
 		go func() { done <- e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag) }()
-		e.waiting(1)
+		e.awaitLongPolls(1)
 		e.declare("U", "broker-a", int32(len(name))) // not its concern
 		select {
 		case a := <-done:
@@ -60,7 +60,7 @@ func TestWaitForARoute(t *testing.T) {
 		default:
 		}
 		change()
-		a := (<-done).ok(t, 200)
+		a := (<-done).wantStatus(t, 200)
 		if a.Header.Get("Etag") == tag {
 			t.Errorf("%s: the same ETag, want a new one", name)
 		}
@@ -68,18 +68,18 @@ func TestWaitForARoute(t *testing.T) {
 			t.Errorf("%s: the revision is %s, want the current revision", name, r)
 		}
 		tag = a.Header.Get("Etag")
-		e.waiting(0)
+		e.awaitLongPolls(0)
 	}
-	done := make(chan *answer, 1)
+	done := make(chan *testResponse, 1)
 	go func() { done <- e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag) }()
-	e.waiting(1)
+	e.awaitLongPolls(1)
 	e.reg.DeleteTopic("T", "", registry.Cause{})
-	(<-done).problem(t, 404, "topic-not-found")
+	(<-done).wantProblem(t, 404, "topic-not-found")
 	// Who knows of no route waits until there is one.
 	go func() { done <- e.get("/api/v1/topics/T/route?wait=60s") }()
-	e.waiting(1)
+	e.awaitLongPolls(1)
 	e.declare("T", "broker-a", 1)
-	(<-done).ok(t, 200)
+	(<-done).wantStatus(t, 200)
 }
 
 func TestWaitEnds(t *testing.T) {
@@ -93,19 +93,19 @@ func TestWaitEnds(t *testing.T) {
 		t.Errorf("after %s: %s, want 304 after at least 500ms", time.Since(began), a)
 	}
 	began = time.Now()
-	if e.get("/api/v1/topics/missing/route?wait=500ms").problem(t, 404, "topic-not-found"); time.Since(began) < 500*time.Millisecond {
+	if e.get("/api/v1/topics/missing/route?wait=500ms").wantProblem(t, 404, "topic-not-found"); time.Since(began) < 500*time.Millisecond {
 		t.Errorf("the long poll of a missing topic ended after %s, want at least 500ms", time.Since(began))
 	}
 	// Without an ETag, or with one of another process, the request returns at once.
-	e.get("/api/v1/topics/T/route?wait=60s").ok(t, 200)
-	e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", `"earlier.0123456789abcdef"`).ok(t, 200)
+	e.get("/api/v1/topics/T/route?wait=60s").wantStatus(t, 200)
+	e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", `"earlier.0123456789abcdef"`).wantStatus(t, 200)
 	for _, bad := range []string{"x", "499ms", "301s", "-5s"} {
-		e.get("/api/v1/topics/T/route?wait="+bad).problem(t, 400, "validation-failed")
+		e.get("/api/v1/topics/T/route?wait="+bad).wantProblem(t, 400, "validation-failed")
 	}
 	// Stopping the server ends the long poll.
-	done := make(chan *answer, 1)
+	done := make(chan *testResponse, 1)
 	go func() { done <- e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag) }()
-	e.waiting(1)
+	e.awaitLongPolls(1)
 	e.h.Close()
 	if a := <-done; a.StatusCode != http.StatusNotModified {
 		t.Errorf("at the end: %s, want 304", a)
@@ -124,24 +124,24 @@ func TestEveryResourceWakes(t *testing.T) {
 		{"topics/T/route", func() {
 			rules.OrderMessageEnable = true
 			e.reg.SetRules(rules, []registry.ConfigChange{{Key: "orderMessageEnable", After: "true"}}, registry.Cause{})
-			e.admin("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/T", `{"value":"broker-a:4"}`).ok(t, 201)
+			e.admin("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/T", `{"value":"broker-a:4"}`).wantStatus(t, 201)
 		}},
 	} {
-		tag := e.get("/api/v1/"+x.path).ok(t, 200).Header.Get("Etag")
-		done := make(chan *answer, 1)
+		tag := e.get("/api/v1/"+x.path).wantStatus(t, 200).Header.Get("Etag")
+		done := make(chan *testResponse, 1)
 		go func() { done <- e.get("/api/v1/"+x.path+"?wait=60s", "If-None-Match", tag) }()
-		e.waiting(1)
+		e.awaitLongPolls(1)
 		x.change()
 		select {
 		case a := <-done:
-			a.ok(t, 200)
+			a.wantStatus(t, 200)
 			if a.Header.Get("Etag") == tag {
 				t.Errorf("%d %s: the ETag is the same, want a new one", i, x.path)
 			}
-		case <-time.After(hung):
+		case <-time.After(hangTimeout):
 			t.Fatalf("%s did not wake", x.path)
 		}
-		e.waiting(0)
+		e.awaitLongPolls(0)
 	}
 }
 
@@ -153,25 +153,25 @@ func TestLongPollsAreCounted(t *testing.T) {
 	tag := e.get("/api/v1/topics/T/route").Header.Get("Etag")
 	var wg sync.WaitGroup
 	for range 8 {
-		wg.Go(func() { e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag).ok(t, 200) })
+		wg.Go(func() { e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag).wantStatus(t, 200) })
 	}
-	e.waiting(8)
-	if !e.freeSlots() {
+	e.awaitLongPolls(8)
+	if !e.allSlotsFree() {
 		t.Error("a long poll keeps its slot")
 	}
 	p := e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag)
-	p.problem(t, 429, "too-many-watchers")
+	p.wantProblem(t, 429, "too-many-watchers")
 	if p.Header.Get("Retry-After") == "" {
 		t.Error("no Retry-After")
 	}
-	wg.Go(func() { e.admin("GET", "/api/v1/topics/T/route?wait=60s", "", "If-None-Match", tag).ok(t, 200) })
-	e.waiting(9)
+	wg.Go(func() { e.admin("GET", "/api/v1/topics/T/route?wait=60s", "", "If-None-Match", tag).wantStatus(t, 200) })
+	e.awaitLongPolls(9)
 	e.declare("T", "broker-a", 1)
 	wg.Wait()
 }
 
-// freeSlots reports whether no request has a slot.
-func (e *env) freeSlots() bool {
+// allSlotsFree reports whether no request has a slot.
+func (e *env) allSlotsFree() bool {
 	for range runtime.GOMAXPROCS(0) {
 		if e.h.server.Slots(false).Enter(context.Background(), netip.Addr{}, 0) != nil {
 			return false
@@ -211,17 +211,17 @@ func TestSocketsAreCounted(t *testing.T) {
 		})
 		<-open
 	}
-	e.get("/api/v1/version").ok(t, 200)
-	if !e.freeSlots() {
+	e.get("/api/v1/version").wantStatus(t, 200)
+	if !e.allSlotsFree() {
 		t.Error("a websocket keeps its slot")
 	}
-	e.get("/ws").problem(t, 429, "too-many-watchers")
+	e.get("/ws").wantProblem(t, 429, "too-many-watchers")
 	close(end)
 	wg.Wait()
 }
 
-// herd starts n long polls without sockets, each for another topic.
-func herd(tb testing.TB, n int) (e *env, end func()) {
+// startLongPolls starts n long polls without sockets, each for another topic.
+func startLongPolls(tb testing.TB, n int) (e *env, end func()) {
 	e = newEnv(tb, func(d *Deps) { d.Legacy.Limits.Waiters = 10 * n })
 	topics := make([]string, n)
 	for i := range topics {
@@ -247,52 +247,52 @@ func herd(tb testing.TB, n int) (e *env, end func()) {
 			}
 		})
 	}
-	e.waiting(n)
+	e.awaitLongPolls(n)
 	return e, func() {
 		e.h.Close()
 		wg.Wait()
 	}
 }
 
-// wakes returns how often a long poll was woken.
-func (e *env) wakes() uint64 {
+// wakeCount returns how often a long poll was woken.
+func (e *env) wakeCount() uint64 {
 	_, woken := e.h.waiters.Counts()
 	return woken
 }
 
 // A change of one topic wakes only its long poll, among 5,000.
 func TestOneChangeWakesOne(t *testing.T) {
-	e, end := herd(t, 5000)
+	e, end := startLongPolls(t, 5000)
 	defer end()
 	for i := range 5 {
-		before := e.wakes()
+		before := e.wakeCount()
 		e.declare(fmt.Sprintf("T%d", 7*i), "broker-a", 2)
-		for e.wakes() == before {
+		for e.wakeCount() == before {
 			time.Sleep(time.Millisecond)
 		}
-		e.waiting(5000)
-		if n := e.wakes() - before; n != 1 {
+		e.awaitLongPolls(5000)
+		if n := e.wakeCount() - before; n != 1 {
 			t.Fatalf("%d were woken, want 1", n)
 		}
 	}
 }
 
 func BenchmarkLongPollHerd(b *testing.B) {
-	e, end := herd(b, 5000)
+	e, end := startLongPolls(b, 5000)
 	defer end()
-	began := e.wakes()
+	began := e.wakeCount()
 	i := 0
 	for b.Loop() {
 		i++
-		before := e.wakes()
+		before := e.wakeCount()
 		// The number of queues must differ each time: it begins with 8, and 97 does not divide 5000.
 		e.declare(fmt.Sprintf("T%d", i*7919%5000), "broker-a", int32(i%97+9))
-		for e.wakes() == before {
+		for e.wakeCount() == before {
 			time.Sleep(10 * time.Microsecond)
 		}
 	}
 	b.StopTimer()
-	b.ReportMetric(float64(e.wakes()-began)/float64(i), "wakes/op")
+	b.ReportMetric(float64(e.wakeCount()-began)/float64(i), "wakes/op")
 }
 
 // Whoever names the revision of the last response gets all later changes once, oldest first.
@@ -301,21 +301,21 @@ func TestFollowEvents(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	const path = "/api/v1/events?kind=topic&topic=T&limit=2&since="
 	var l api.EventList
-	e.get("/api/v1/events").ok(t, 200).into(t, &l)
+	e.get("/api/v1/events").wantStatus(t, 200).decode(t, &l)
 	start := l.Revision
-	done := make(chan *answer, 1)
+	done := make(chan *testResponse, 1)
 	go func() { done <- e.get(path + start + "&wait=60s") }()
-	e.waiting(1)
+	e.awaitLongPolls(1)
 	for n := range int32(3) { // which the filter leaves out
-		before := e.wakes()
+		before := e.wakeCount()
 		e.declare("U", "broker-a", 10+n)
-		for e.wakes() == before {
+		for e.wakeCount() == before {
 			time.Sleep(time.Millisecond)
 		}
-		e.waiting(1)
+		e.awaitLongPolls(1)
 	}
 	e.declare("T", "broker-a", 1)
-	if (<-done).ok(t, 200).into(t, &l); len(l.Items) != 1 || l.Items[0].Revision != l.Revision {
+	if (<-done).wantStatus(t, 200).decode(t, &l); len(l.Items) != 1 || l.Items[0].Revision != l.Revision {
 		t.Errorf("got %+v, want one change set with the list's revision", l)
 	}
 	for n := range int32(5) {
@@ -324,7 +324,7 @@ func TestFollowEvents(t *testing.T) {
 	}
 	var seen []any
 	for at := start; ; at = l.Revision {
-		e.get(path+at).ok(t, 200).into(t, &l)
+		e.get(path+at).wantStatus(t, 200).decode(t, &l)
 		for _, set := range l.Items {
 			seen = append(seen, set.Changes[0].After["readQueueNums"])
 		}
@@ -335,16 +335,16 @@ func TestFollowEvents(t *testing.T) {
 	if fmt.Sprint(seen) != "[1 2 3 4 5 6]" {
 		t.Errorf("the changes are %v, want 1 to 6", seen)
 	}
-	if e.get(path+l.Revision+"&wait=500ms").ok(t, 200).into(t, &l); len(l.Items) != 0 {
+	if e.get(path+l.Revision+"&wait=500ms").wantStatus(t, 200).decode(t, &l); len(l.Items) != 0 {
 		t.Errorf("nothing happened, but there is %+v", l)
 	}
 	for _, since := range []string{"earlier0.1", e.reg.Epoch() + ".999"} {
-		e.get(path+since).problem(t, 410, "revision-compacted")
+		e.get(path+since).wantProblem(t, 410, "revision-compacted")
 	}
 	for n := range int32(10_050) { // more than the history keeps
 		e.declare("U", "broker-a", 1+n%2)
 	}
-	e.get(path+start).problem(t, 410, "revision-compacted")
+	e.get(path+start).wantProblem(t, 410, "revision-compacted")
 }
 
 // The number of open websockets is limited.
@@ -363,13 +363,13 @@ func TestFeedsAreCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	e.get("/ws").problem(t, 429, "too-many-watchers")
+	e.get("/ws").wantProblem(t, 429, "too-many-watchers")
 	close(end)
-	for deadline := time.Now().Add(hung); e.h.server.Load().Websockets > 0; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(hangTimeout); e.h.server.Load().Websockets > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("a websocket that ended is still counted")
 		}
 	}
 	e.h.Close()
-	e.get("/ws").problem(t, 503, "shutting-down")
+	e.get("/ws").wantProblem(t, 503, "shutting-down")
 }

@@ -97,10 +97,10 @@ func TestWatchSendsAFilteredSnapshotAfterAReset(t *testing.T) {
 func TestWatchRefusals(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.MaxWatchers = 1 })
 	for _, query := range []string{"since=7", "since=a%0Ab.7", "quiet=2m", "kind=banana", "snapshot=banana"} {
-		e.get(v1+"/watch?"+query).problem(t, 400, "validation-failed")
+		e.get(v1+"/watch?"+query).wantProblem(t, 400, "validation-failed")
 	}
 	e.openStream("", nil).until(t, "hello")
-	e.get(v1+"/watch").problem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch").wantProblem(t, 429, "too-many-watchers")
 }
 
 func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
@@ -120,7 +120,7 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	e.reg.SetRules(rules, toggled, registry.Cause{})
 	opened.until(t, "reset")
 	e.broker("a", 0, "127.0.0.1:1", "Secret1", "Secret2")
-	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:4"}`).ok(t, 201)
+	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:4"}`).wantStatus(t, 201)
 
 	stream, socket := e.openStream("snapshot", nil), e.openSocket("", nil)
 	admin := e.openSocket("", http.Header{"Authorization": {"Bearer " + e.token}})
@@ -128,15 +128,15 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	got := stream.until(t, "bookmark") + socket.until(t, `"topicsHidden":true`)
 
 	e.broker("a", 0, "127.0.0.1:1", "Secret1", "Secret2", "Secret3")
-	e.admin("DELETE", v1+"/topics/Secret2", "").ok(t, 200)
-	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:2"}`).ok(t, 200)
+	e.admin("DELETE", v1+"/topics/Secret2", "").wantStatus(t, 200)
+	e.admin("PUT", v1+"/kv/ORDER_TOPIC_CONFIG/Secret1", `{"value":"a:2"}`).wantStatus(t, 200)
 	e.reg.Report(registry.Change{Peers: []registry.PeerChange{{Op: registry.OpDiverged, Peer: "p", After: 1, Detail: "Secret1"}}})
 	e.broker("final", 0, "127.0.0.1:2", "Secret4", "Secret5")
 	admin.until(t, "Secret4")
 	got += opened.until(t, "final") + stream.until(t, "final") + socket.until(t, "final")
 	since := "/events?since=" + e.reg.Epoch() + ".0"
 	for _, path := range []string{"/events", "/events?format=text", since, "/events/" + e.reg.Epoch() + ".2"} {
-		if a := e.get(v1+path).ok(t, 200); strings.Contains(a.String(), "Secret") {
+		if a := e.get(v1+path).wantStatus(t, 200); strings.Contains(a.String(), "Secret") {
 			t.Errorf("%s: %s, want no topic names", path, a)
 		}
 	}
@@ -144,7 +144,7 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 		t.Errorf("a topic is named in:\n%s", got)
 	}
 
-	e.get(v1+"/watch?topic=S*").problem(t, 403, "listing-disabled")
+	e.get(v1+"/watch?topic=S*").wantProblem(t, 403, "listing-disabled")
 	if named := e.get(v1 + "/events?topic=Secret4").String(); !strings.Contains(named, "Secret4") || strings.Contains(named, "Secret5") {
 		t.Errorf("a caller who knows one name gets %s, want Secret4 and not Secret5", named)
 	}
@@ -152,22 +152,22 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	e.reg.SetRules(registry.DefaultRules(), toggled, registry.Cause{})
 	stream.until(t, "Secret5")
 	socket.until(t, `"op":"reset"`)
-	e.get(v1+since).problem(t, 410, "revision-compacted")
+	e.get(v1+since).wantProblem(t, 410, "revision-compacted")
 }
 
 func TestAnEventSourceIsToldWhenToTryAgain(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.MaxWatchers = 1 })
 	postponed := func(want string) {
 		t.Helper()
-		a := e.get(v1+"/watch", "Accept", httpapi.MediaEventStream).ok(t, 200)
+		a := e.get(v1+"/watch", "Accept", httpapi.MediaEventStream).wantStatus(t, 200)
 		expectEqual(t, "response", a.Header.Get("Content-Type")+"\n"+string(a.body), httpapi.MediaEventStream+"\n"+want)
 	}
 	e.openStream("", nil).until(t, "hello")
 	postponed(": too-many-watchers\nretry: 5000\n")
-	e.get(v1+"/watch", "Accept", "*/*").problem(t, 429, "too-many-watchers")
-	e.get(v1+"/watch", "Accept", httpapi.MediaNDJSON).problem(t, 429, "too-many-watchers")
-	e.get(v1+"/watch?format=ndjson", "Accept", httpapi.MediaEventStream).problem(t, 429, "too-many-watchers")
-	e.get(v1+"/watch?kind=banana", "Accept", httpapi.MediaEventStream).problem(t, 400, "validation-failed")
+	e.get(v1+"/watch", "Accept", "*/*").wantProblem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch", "Accept", httpapi.MediaNDJSON).wantProblem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch?format=ndjson", "Accept", httpapi.MediaEventStream).wantProblem(t, 429, "too-many-watchers")
+	e.get(v1+"/watch?kind=banana", "Accept", httpapi.MediaEventStream).wantProblem(t, 400, "validation-failed")
 	e.h.Close()
 	postponed(": shutting-down\nretry: 2000\n")
 }
@@ -177,9 +177,9 @@ func TestTheWebsocketChecksItsParameter(t *testing.T) {
 		d.Feed = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUpgradeRequired) })
 	})
 	for _, query := range []string{"advertised=yes", "advertised=true&advertised=false"} {
-		e.get("/ws?"+query).problem(t, 400, "validation-failed")
+		e.get("/ws?"+query).wantProblem(t, 400, "validation-failed")
 	}
 	for _, query := range []string{"advertised", "advertised=1", "advertised=FALSE", "dashboard"} {
-		e.get("/ws?"+query).ok(t, http.StatusUpgradeRequired)
+		e.get("/ws?"+query).wantStatus(t, http.StatusUpgradeRequired)
 	}
 }

@@ -22,15 +22,15 @@ func TestBrokerThatIsReadOnlyByItself(t *testing.T) {
 
 	for broker, isReadOnly := range map[string]bool{"open": false, "shut": true} {
 		var set api.BrokerSet
-		e.get(v1+"/brokers/"+broker).ok(t, 200).into(t, &set)
+		e.get(v1+"/brokers/"+broker).wantStatus(t, 200).decode(t, &set)
 		var restored api.WritePermChanged
-		e.admin("PUT", v1+"/brokers/"+broker+"/write-perm", "").ok(t, 200).into(t, &restored)
+		e.admin("PUT", v1+"/brokers/"+broker+"/write-perm", "").wantStatus(t, 200).decode(t, &restored)
 		if set.ReadOnly != isReadOnly || restored.ReadOnly != isReadOnly || set.WritePerm != "granted" || restored.WritePerm != "granted" {
 			t.Errorf("%s is %+v, and restoring it returns %+v, want granted and ReadOnly = %t in both", broker, set, restored, isReadOnly)
 		}
 	}
 	saysSo := regexp.MustCompile(`(?s)\nshut [^\n]* read-only .*shut itself is read-only.*brokerPermission`)
-	for _, table := range []*answer{
+	for _, table := range []*testResponse{
 		e.get(v1 + "/brokers?format=text"),
 		e.admin("PUT", v1+"/brokers/shut/write-perm?format=text", ""),
 		e.admin("PUT", v1+"/brokers/shut/write-perm?format=text&mode=rw", ""),
@@ -45,7 +45,7 @@ func TestWipeSaysThatARestartEndsIt(t *testing.T) {
 	e := newEnv(t)
 	e.broker("a", 0, "127.0.0.1:10911", "Orders")
 	for language, want := range map[string]string{"en": "until the broker restarts", "zh-CN": "Broker 重启"} {
-		table := e.admin("DELETE", v1+"/brokers/a/write-perm?format=text", "", "Accept-Language", language).ok(t, 200)
+		table := e.admin("DELETE", v1+"/brokers/a/write-perm?format=text", "", "Accept-Language", language).wantStatus(t, 200)
 		if !strings.Contains(string(table.body), want) {
 			t.Errorf("no %q in %s", want, table)
 		}
@@ -59,7 +59,7 @@ func TestWipeNamesTheTopicsThatLoseTheirLastMaster(t *testing.T) {
 	e.broker("c", 0, "127.0.0.1:30911", "BesideWiped")
 	unwritable := func(method, path string) string {
 		var out api.WritePermChanged
-		e.admin(method, v1+"/brokers/"+path, "").ok(t, 200).into(t, &out)
+		e.admin(method, v1+"/brokers/"+path, "").wantStatus(t, 200).decode(t, &out)
 		if out.UnwritableTopics == nil {
 			return ""
 		}
@@ -76,7 +76,7 @@ func TestWipeNamesTheTopicsThatLoseTheirLastMaster(t *testing.T) {
 			t.Errorf("%s %s names %q, want %q", step.method, step.path, got, step.want)
 		}
 	}
-	table := e.admin("DELETE", v1+"/brokers/a/write-perm?dryRun=true&format=text", "").ok(t, 200)
+	table := e.admin("DELETE", v1+"/brokers/a/write-perm?dryRun=true&format=text", "").wantStatus(t, 200)
 	if !strings.Contains(string(table.body), "sends to them fail: BesideWiped, Only.") {
 		t.Errorf("the table does not name the topics:\n%s", table)
 	}

@@ -21,7 +21,7 @@ func TestAdvertisedSubscriptionHasItsOwnMessages(t *testing.T) {
 		inside.subscribe(api.FeedRequest{ID: "s"})
 		outside.subscribe(api.FeedRequest{ID: "s", Advertised: true})
 
-		put(t, e.reg, "a", 2, 8, 1)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
 		for c, want := range map[*client]string{inside: "a:10911", outside: "first:10911"} {
 			m := c.want(opChanges)
 			if m.Groups[0].Members[0].BrokerAddr != want || m.Items[0].Changes[1].After["brokerAddr"] != want {

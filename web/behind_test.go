@@ -23,7 +23,7 @@ func TestSubscribersWaitForTheirSnapshot(t *testing.T) {
 				t.Fatalf("after %s: %+v, want a waiting ack for s within %s", time.Since(began), m, 2*bookmarkInterval)
 			}
 		}
-		put(t, e.reg, "a", 2, 8, 1)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
 		time.Sleep(time.Second)
 		behind.Store(false)
 		if m, err := c.read(); err != nil || m.Op != opSnapshot || len(m.Members) != 1 {

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,6 +45,8 @@ type env struct {
 	srv  *http.Server
 	done chan struct{}
 
+	activeRequests atomic.Int32
+
 	mu   sync.Mutex
 	role string // what Authenticate says; "" is nobody
 }
@@ -62,7 +65,12 @@ func newEnv(t testing.TB, o FeedOptions) *env {
 	}
 	o.Version = "test"
 	e.feed = NewFeed(o)
-	e.srv = &http.Server{Handler: e.feed, ReadHeaderTimeout: time.Second}
+	serve := func(w http.ResponseWriter, r *http.Request) {
+		e.activeRequests.Add(1)
+		defer e.activeRequests.Add(-1)
+		e.feed.ServeHTTP(w, r)
+	}
+	e.srv = &http.Server{Handler: http.HandlerFunc(serve), ReadHeaderTimeout: time.Second}
 	e.srv.RegisterOnShutdown(func() { e.feed.Close() })
 	go func() {
 		defer close(e.done)
@@ -77,10 +85,9 @@ func (e *env) setRole(role string) {
 	e.role = role
 }
 
-func (e *env) sockets() int {
-	e.feed.mu.Lock()
-	defer e.feed.mu.Unlock()
-	return len(e.feed.sockets)
+// openSockets counts the calls of Feed.ServeHTTP that have not returned.
+func (e *env) openSockets() int {
+	return int(e.activeRequests.Load())
 }
 
 // close stops everything and waits for it.
@@ -127,7 +134,7 @@ func (e *env) tryDial(o *websocket.DialOptions) (*client, *http.Response, error)
 	return &client{Conn: conn, t: e.t, pipe: pipe}, res, nil
 }
 
-// message is a message from the server, strictly decoded.
+// read returns the next message from the server, strictly decoded.
 func (c *client) read() (api.FeedMessage, error) {
 	var m api.FeedMessage
 	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
@@ -159,8 +166,8 @@ func (c *client) next() api.FeedMessage {
 	return m
 }
 
-// follow opens a websocket and also reads the first snapshot.
-func (e *env) follow() *client {
+// dialAndReadSnapshot opens a websocket and also reads the first snapshot.
+func (e *env) dialAndReadSnapshot() *client {
 	e.t.Helper()
 	c := e.dial()
 	for !c.want(opSnapshot).Last {
@@ -168,8 +175,8 @@ func (e *env) follow() *client {
 	return c
 }
 
-// again requests a new snapshot.
-func (c *client) again() {
+// requestSnapshot requests a new snapshot.
+func (c *client) requestSnapshot() {
 	c.t.Helper()
 	if err := c.Write(context.Background(), websocket.MessageText, []byte("again")); err != nil {
 		c.t.Fatal(err)
@@ -205,8 +212,8 @@ func (c *client) wantClose() websocket.CloseError {
 	}
 }
 
-// put registers a master with topics t0 to t(n-1) of w write queues.
-func put(t testing.TB, r *registry.Registry, broker string, n int, w int32, counter int64) {
+// registerMaster registers a master with topics t0 to t(n-1) of w write queues.
+func registerMaster(t testing.TB, r *registry.Registry, broker string, n int, w int32, counter int64) {
 	t.Helper()
 	info := registry.MemberInfo{
 		Cluster: "c", Name: broker, Addr: broker + ":10911", Timeout: 2 * time.Minute,
@@ -222,8 +229,8 @@ func put(t testing.TB, r *registry.Registry, broker string, n int, w int32, coun
 	}
 }
 
-// topic sets the queues of one topic, which is a single change.
-func topic(t testing.TB, r *registry.Registry, name, broker string, w int32) {
+// setTopic sets the queues of one topic, which is a single change.
+func setTopic(t testing.TB, r *registry.Registry, name, broker string, w int32) {
 	t.Helper()
 	_, err := r.DeclareTopic(name, []registry.QueueData{{Broker: broker, QueueSpec: registry.QueueSpec{ReadQueues: 8, WriteQueues: w, Perm: 6}}}, cause("setTopic"))
 	if err != nil {
@@ -250,7 +257,7 @@ func newMirror() *mirror {
 	return &mirror{members: map[string]string{}, queues: map[string]string{}, wiped: map[string]bool{}}
 }
 
-func (m *mirror) take(msg api.FeedMessage) error {
+func (m *mirror) apply(msg api.FeedMessage) error {
 	switch msg.Op {
 	case opSnapshot:
 		return m.snapshot(msg)

@@ -48,7 +48,7 @@ func fanOut(b *testing.B, sockets int) {
 		Registry:     reg,
 		Authenticate: func(*http.Request) (string, bool) { return "viewer", true },
 	})
-	put(b, reg, "a", 2, 8, 1)
+	registerMaster(b, reg, "a", 2, 8, 1)
 	srv := httptest.NewServer(feed)
 	defer func() {
 		feed.Close()
@@ -71,7 +71,7 @@ func fanOut(b *testing.B, sockets int) {
 	for b.Loop() {
 		i++
 		begin := time.Now()
-		topic(b, reg, "t0", "a", 10+i%2)
+		setTopic(b, reg, "t0", "a", 10+i%2)
 		for f := range strings.FieldsSeq(<-said) {
 			at, err := strconv.ParseInt(f, 10, 64)
 			if err != nil {

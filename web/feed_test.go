@@ -19,7 +19,7 @@ func TestSnapshotThenChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{Assets: "v-1"})
 		defer e.close()
-		put(t, e.reg, "a", 3, 8, 1)
+		registerMaster(t, e.reg, "a", 3, 8, 1)
 		e.reg.WipeWritePerm("a", cause("wipeWritePerm"))
 		time.Sleep(time.Second) // until the feed has seen them
 
@@ -35,16 +35,16 @@ func TestSnapshotThenChanges(t *testing.T) {
 			t.Errorf("its wipe is %+v, want 3 topics wiped by token:test, with a time", w)
 		}
 		m := newMirror()
-		if err := m.take(snap); err != nil {
+		if err := m.apply(snap); err != nil {
 			t.Fatal(err)
 		}
 
-		put(t, e.reg, "b", 2, 4, 1)
+		registerMaster(t, e.reg, "b", 2, 4, 1)
 		changes := c.want(opChanges)
 		if len(changes.Items) != 1 || len(changes.Groups) != 1 || changes.Groups[0].BrokerName != "b" || changes.Groups[0].Members[0].BrokerAddr != "b:10911" {
 			t.Errorf("the change is %+v, want one change set, with the group b at b:10911", changes.FeedChanges)
 		}
-		if err := m.take(changes); err != nil {
+		if err := m.apply(changes); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(textOf(e.reg.Snapshot()), m.text()); diff != "" {
@@ -76,12 +76,12 @@ func TestEverybodyEndsWithTheTruth(t *testing.T) {
 	nstest.Slow(t, "sends very many changes")
 	for seed := range testenv.Seeds(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { endWithTheTruth(t, rand.New(rand.NewPCG(seed, 1))) })
+			synctest.Test(t, func(t *testing.T) { checkClientsConverge(t, rand.New(rand.NewPCG(seed, 1))) })
 		})
 	}
 }
 
-func endWithTheTruth(t *testing.T, rnd *rand.Rand) {
+func checkClientsConverge(t *testing.T, rnd *rand.Rand) {
 	e := newEnv(t, FeedOptions{})
 	defer e.close()
 	type ending struct {
@@ -102,12 +102,12 @@ func endWithTheTruth(t *testing.T, rnd *rand.Rand) {
 				t.Error(err)
 				break
 			}
-			if err := m.take(msg); err != nil {
+			if err := m.apply(msg); err != nil {
 				t.Error(err)
 				break
 			}
 			if m.broken && !asked {
-				c.again()
+				c.requestSnapshot()
 			}
 			asked = m.broken
 			select {
@@ -135,7 +135,7 @@ func endWithTheTruth(t *testing.T, rnd *rand.Rand) {
 			if i%40 == 0 {
 				n = 250 // more than a frame tells
 			}
-			put(t, e.reg, b, n, 4+int32(rnd.IntN(4)), i+1)
+			registerMaster(t, e.reg, b, n, 4+int32(rnd.IntN(4)), i+1)
 		case 1:
 			if _, err := e.reg.Unregister("c", b, b+":10911", 0, cause("unregisterBroker")); err != nil {
 				t.Error(err)
@@ -148,7 +148,7 @@ func endWithTheTruth(t *testing.T, rnd *rand.Rand) {
 			e.reg.DeleteTopic(fmt.Sprint("t", rnd.IntN(50)), "", cause("deleteTopic"))
 		default:
 			if e.reg.Snapshot().Group(b) != nil {
-				topic(t, e.reg, fmt.Sprint("t", rnd.IntN(50)), b, int32(rnd.IntN(16)))
+				setTopic(t, e.reg, fmt.Sprint("t", rnd.IntN(50)), b, int32(rnd.IntN(16)))
 			}
 		}
 		time.Sleep(time.Duration(rnd.IntN(12)) * time.Millisecond)
@@ -167,11 +167,11 @@ func TestBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 2, 8, 1)
-		c := e.follow()
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		c := e.dialAndReadSnapshot()
 		time.Sleep(time.Second)
 		begin := time.Now()
-		topic(t, e.reg, "t0", "a", 1)
+		setTopic(t, e.reg, "t0", "a", 1)
 		c.want(opChanges)
 		if waited := time.Since(begin); waited != 0 {
 			t.Errorf("an idle watcher heard of a change after %v, want no delay", waited)
@@ -179,7 +179,7 @@ func TestBatches(t *testing.T) {
 		go func() {
 			for i := range 1000 {
 				time.Sleep(time.Millisecond)
-				topic(t, e.reg, "t0", "a", 2+int32(i%2))
+				setTopic(t, e.reg, "t0", "a", 2+int32(i%2))
 			}
 		}()
 		frames, sets := 0, 0
@@ -203,8 +203,8 @@ func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 2, 8, 1)
-		slow, fast := e.follow(), e.follow()
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		slow, fast := e.dialAndReadSnapshot(), e.dialAndReadSnapshot()
 		got := make(chan int)
 		go func() {
 			n := 0
@@ -214,7 +214,7 @@ func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
 			got <- n
 		}()
 		for i := range 12_000 {
-			topic(t, e.reg, "t0", "a", 1+int32(i%2))
+			setTopic(t, e.reg, "t0", "a", 1+int32(i%2))
 			time.Sleep(time.Millisecond)
 		}
 		if n := <-got; n != 12_000 {
@@ -227,10 +227,10 @@ func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
 		if end.Op != opReset || end.Reason != api.ResetLagged {
 			t.Fatalf("got %s %s instead of a reset", end.Op, end.Reason)
 		}
-		topic(t, e.reg, "t0", "a", 77)
-		slow.again()
+		setTopic(t, e.reg, "t0", "a", 77)
+		slow.requestSnapshot()
 		m := newMirror()
-		if err := m.take(slow.want(opSnapshot)); err != nil || m.text() != textOf(e.reg.Snapshot()) {
+		if err := m.apply(slow.want(opSnapshot)); err != nil || m.text() != textOf(e.reg.Snapshot()) {
 			t.Errorf("after the reset comes %s, %v, want the registry's state", m.text(), err)
 		}
 	})
@@ -241,10 +241,10 @@ func TestFeedFallsBehindTheRegistry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 2, 8, 1)
-		c := e.follow()
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		c := e.dialAndReadSnapshot()
 		for i := range 21_000 { // twice the history, within one batch interval
-			topic(t, e.reg, "t0", "a", 1+int32(i%2))
+			setTopic(t, e.reg, "t0", "a", 1+int32(i%2))
 		}
 		time.Sleep(2 * batchInterval)
 		for m := c.next(); m.Op != opReset; m = c.next() {
@@ -252,9 +252,9 @@ func TestFeedFallsBehindTheRegistry(t *testing.T) {
 				t.Fatalf("got %s, want %s", m.Op, opChanges)
 			}
 		}
-		c.again()
+		c.requestSnapshot()
 		c.want(opSnapshot)
-		topic(t, e.reg, "t0", "a", 77)
+		setTopic(t, e.reg, "t0", "a", 77)
 		if m := c.want(opChanges); m.Items[0].Changes[0].After["writeQueueNums"] != float64(77) {
 			t.Errorf("got %+v, want 77 write queues", m.Items)
 		}
@@ -266,9 +266,9 @@ func TestBookmarks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 2, 8, 1)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
 		synctest.Wait() // the feed has seen this, so it is no change for the page
-		c := e.follow()
+		c := e.dialAndReadSnapshot()
 		begin := time.Now()
 		m := c.want(opBookmark)
 		if len(m.Heard) != 1 || m.Heard[0].BrokerName != "a" || m.Time == nil {
@@ -282,7 +282,7 @@ func TestBookmarks(t *testing.T) {
 		if d := time.Since(begin); d != 5*bookmarkInterval {
 			t.Errorf("five bookmarks took %v, want %v", d, 5*bookmarkInterval)
 		}
-		put(t, e.reg, "a", 2, 8, 1)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
 		if m = c.want(opBookmark); len(m.Heard) != 1 {
 			t.Errorf("the bookmark is %+v, want 1 heartbeat", m)
 		}
@@ -293,7 +293,7 @@ func TestTopicFactsFollow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		c := e.follow()
+		c := e.dialAndReadSnapshot()
 		info := registry.MemberInfo{Cluster: "c", Name: "a", Addr: "a:1", Timeout: time.Minute, Version: registry.DataVersion{Counter: 1}}
 		st := registry.Topics{}
 		st.Add("plain", registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}})
@@ -317,14 +317,14 @@ func TestLargeSnapshotIsCut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 20_000, 8, 1)
+		registerMaster(t, e.reg, "a", 20_000, 8, 1)
 		c := e.dial()
 		m := newMirror()
 		parts := 0
 		for {
 			msg := c.want(opSnapshot) // reads at most 256 KiB
 			parts++
-			if err := m.take(msg); err != nil {
+			if err := m.apply(msg); err != nil {
 				t.Fatal(err)
 			}
 			if msg.Last {

@@ -85,7 +85,7 @@ func overSocket(e *env, r *replica) (receive, disconnect func()) {
 		case m.Op == opReset:
 			r.resets[m.Reason]++
 			r.revision = ""
-			c.say(`{"op":"subscribe","id":"s","snapshot":true}`)
+			c.sendText(`{"op":"subscribe","id":"s","snapshot":true}`)
 		case m.Op == opSnapshot:
 			if err := r.snapshot(m); err != nil {
 				r.t.Fatal(err)
@@ -237,7 +237,7 @@ func changeAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
 		case 3:
 			reg.DeleteTopic(fmt.Sprint("t", rnd.IntN(10)), "", cause("deleteTopic"))
 		default:
-			put(t, reg, broker, 2+rnd.IntN(10), 1+rnd.Int32N(4), int64(reg.Snapshot().Revision))
+			registerMaster(t, reg, broker, 2+rnd.IntN(10), 1+rnd.Int32N(4), int64(reg.Snapshot().Revision))
 		}
 		time.Sleep(time.Duration(rnd.IntN(3)) * 15 * time.Millisecond)
 	}
@@ -316,7 +316,7 @@ func regroupAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
 	case n == 5:
 		reg.WipeWritePerm(m.Name, cause("wipeWritePerm"))
 	case n == 6 && reg.Snapshot().Group(m.Name) != nil:
-		topic(t, reg, name, m.Name, 1+rnd.Int32N(4))
+		setTopic(t, reg, name, m.Name, 1+rnd.Int32N(4))
 	default:
 		r := registry.Registration{MemberInfo: m, Replace: rnd.IntN(2) == 0}
 		config := registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 8, WriteQueues: 1 + rnd.Int32N(2), Perm: 6}}
@@ -364,8 +364,8 @@ func filteredText(s *registry.Snapshot, f *convert.Filter) string {
 // overflowHistory makes changes until the first of them have left the history.
 func overflowHistory(t *testing.T, reg *registry.Registry) {
 	start := reg.Snapshot().Revision
-	put(t, reg, "busy", 2, 8, int64(start))
+	registerMaster(t, reg, "busy", 2, 8, int64(start))
 	for i := int32(0); reg.Tail().Compacted < start+10; i++ {
-		topic(t, reg, "t0", "busy", 1+i%2)
+		setTopic(t, reg, "t0", "busy", 1+i%2)
 	}
 }

@@ -29,8 +29,11 @@ const (
 // The reasons for closing a socket, as sent to the client.
 var (
 	goingAway    = websocket.CloseError{Code: websocket.StatusGoingAway, Reason: "the server is stopping"}
-	sessionEnded = websocket.CloseError{Code: websocket.StatusPolicyViolation, Reason: "the session has ended or its role has changed"}
-	invalidText  = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
+	sessionEnded = websocket.CloseError{
+		Code:   websocket.StatusPolicyViolation,
+		Reason: "the session has ended or its role has changed",
+	}
+	invalidText = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
 )
 
 // ServeHTTP opens a socket and returns when it is closed.

@@ -98,7 +98,7 @@ func TestNoMessageAfterTheSession(t *testing.T) {
 		defer c.CloseNow()
 		c.want(opSnapshot)
 		e.setRole("")
-		put(t, e.reg, "a", 2, 8, 1)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
 		if _, message, err := c.Read(t.Context()); websocket.CloseStatus(err) != websocket.StatusPolicyViolation {
 			t.Errorf("got %s, %v, want a close with StatusPolicyViolation", message, err)
 		}
@@ -147,12 +147,12 @@ func TestShutdownSaysGoodbye(t *testing.T) {
 func TestShutdownDuringAPing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
-		put(t, e.reg, "a", 2, 8, 1)
-		stuck := e.follow()
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		stuck := e.dialAndReadSnapshot()
 		// It reads but answers no ping until just before the server stops.
 		_ = stuck.pipe.SetReadDeadline(time.Now().Add(checkInterval + time.Second))
 		_, _ = io.Copy(io.Discard, stuck.pipe)
-		topic(t, e.reg, "t0", "a", 3)
+		setTopic(t, e.reg, "t0", "a", 3)
 		time.Sleep(time.Second)
 		begin := time.Now()
 		e.close()
@@ -168,15 +168,15 @@ func TestStuckSocketIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 2, 8, 1)
-		c := e.follow()
-		topic(t, e.reg, "t0", "a", 3)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		c := e.dialAndReadSnapshot()
+		setTopic(t, e.reg, "t0", "a", 3)
 		time.Sleep(25 * time.Second)
-		if n := e.sockets(); n != 1 {
+		if n := e.openSockets(); n != 1 {
 			t.Errorf("%d sockets after 25 s, want 1", n)
 		}
 		time.Sleep(20 * time.Second)
-		if n := e.sockets(); n != 0 {
+		if n := e.openSockets(); n != 0 {
 			t.Errorf("%d sockets after 45 s, want 0", n)
 		}
 		_ = c.CloseNow()
@@ -198,11 +198,11 @@ func TestSilentSocketIsClosed(t *testing.T) {
 			}
 		}()
 		time.Sleep(30 * time.Second)
-		if n := e.sockets(); n != 1 {
+		if n := e.openSockets(); n != 1 {
 			t.Errorf("%d sockets after one ping, want 1", n)
 		}
 		time.Sleep(60 * time.Second)
-		if n := e.sockets(); n != 0 {
+		if n := e.openSockets(); n != 0 {
 			t.Errorf("%d sockets after two pings, want 0", n)
 		}
 		_ = c.pipe.Close()
@@ -228,11 +228,11 @@ func TestSnapshotsNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 2, 8, 1)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
 		slot := make(chan struct{}, 1)
 		e.srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.feed.ServeHTTP(slotWriter{w, slot}, r) })
 		stuck := e.dial()
-		e.follow()
+		e.dialAndReadSnapshot()
 		slot <- struct{}{}
 		waits := e.dial()
 		go func() {

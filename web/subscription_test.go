@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/coder/websocket"
 	"github.com/google/go-cmp/cmp"
@@ -14,7 +15,7 @@ import (
 	"fingerpost/api"
 )
 
-func (c *client) say(text string) {
+func (c *client) sendText(text string) {
 	c.t.Helper()
 	if err := c.Write(context.Background(), websocket.MessageText, []byte(text)); err != nil {
 		c.t.Fatal(err)
@@ -25,7 +26,7 @@ func (c *client) subscribe(r api.FeedRequest) {
 	c.t.Helper()
 	r.Op = api.FeedSubscribe
 	text, _ := json.Marshal(r)
-	c.say(string(text))
+	c.sendText(string(text))
 	if m := c.want(opAck); m.ID != r.ID {
 		c.t.Fatalf("the ack of %q has the id %q", r.ID, m.ID)
 	}
@@ -35,24 +36,24 @@ func TestSubscriptionReplacesTheImplicitOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 3, 8, 1)
-		put(t, e.reg, "b", 2, 8, 1)
-		c := e.follow()
+		registerMaster(t, e.reg, "a", 3, 8, 1)
+		registerMaster(t, e.reg, "b", 2, 8, 1)
+		c := e.dialAndReadSnapshot()
 		c.subscribe(api.FeedRequest{ID: `"s"`, Topics: []string{"t2"}, Snapshot: true})
 		if m := c.want(opSnapshot); m.ID != `"s"` || len(m.Topics) != 1 || len(m.Members) != 1 {
 			t.Errorf("the snapshot of %s is %+v, want the subscription's id, 1 topic and 1 member", m.ID, m.FeedSnapshot)
 		}
-		topic(t, e.reg, "t0", "a", 1)
-		topic(t, e.reg, "t2", "b", 1)
+		setTopic(t, e.reg, "t0", "a", 1)
+		setTopic(t, e.reg, "t2", "b", 1)
 		if m := c.want(opChanges); len(m.Items) != 1 || m.Items[0].Changes[1].Topic != "t2" || m.Groups[0].BrokerName != "b" {
 			t.Errorf("the changes are %+v, want one change set with t2 and the group b", m.FeedChanges)
 		}
-		c.say(`{"op":"unsubscribe","id":"\"s\""}`)
+		c.sendText(`{"op":"unsubscribe","id":"\"s\""}`)
 		c.want(opAck)
-		topic(t, e.reg, "t2", "b", 2)
-		<-e.feed.round.Load().done
+		setTopic(t, e.reg, "t2", "b", 2)
+		time.Sleep(bookmarkInterval) // long enough for the change to be sent, if the subscription still existed
 		synctest.Wait()
-		c.say(`{"op":"ping"}`)
+		c.sendText(`{"op":"ping"}`)
 		c.want(opPong)
 	})
 }
@@ -67,7 +68,7 @@ func TestDifferentFiltersShareNoMessage(t *testing.T) {
 			clients[name] = e.dial()
 			clients[name].subscribe(api.FeedRequest{ID: "s", Kinds: []string{api.KindTopic}, Topics: []string{name}})
 		}
-		put(t, e.reg, "a", len(clients), 8, 1)
+		registerMaster(t, e.reg, "a", len(clients), 8, 1)
 		for name, c := range clients {
 			if got := c.want(opChanges).Items[0].Changes; len(got) != 1 || got[0].Topic != name {
 				t.Errorf("the subscriber of %s got %+v, want one change of that topic", name, got)
@@ -94,7 +95,7 @@ func TestInvalidRequests(t *testing.T) {
 			manyTopics:                                  "validation-failed",
 			`{"op":"subscribe","id":"one more"}`:        "too-many-watchers",
 		} {
-			c.say(text)
+			c.sendText(text)
 			if m := c.want(opError); m.Problem.Code != code {
 				t.Errorf("%s: got %v, want %s", text, m.Problem, code)
 			}
@@ -107,12 +108,12 @@ func TestFirstRequestWithAnUnknownOp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		c := e.follow()
-		c.say(`{"op":"nonsense","id":"s"}`)
+		c := e.dialAndReadSnapshot()
+		c.sendText(`{"op":"nonsense","id":"s"}`)
 		if m := c.want(opError); m.ID != "s" || m.Problem.Code != "validation-failed" {
 			t.Errorf("got %+v, want validation-failed for the id s", m)
 		}
-		c.again()
+		c.requestSnapshot()
 		c.want(opSnapshot)
 	})
 }
@@ -121,8 +122,8 @@ func TestOutline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		put(t, e.reg, "a", 1200, 8, 1)
-		put(t, e.reg, "b", 200, 8, 1)
+		registerMaster(t, e.reg, "a", 1200, 8, 1)
+		registerMaster(t, e.reg, "b", 200, 8, 1)
 		e.reg.WipeWritePerm("a", cause("wipeWritePerm"))
 		want := &api.FeedOutline{Topics: 1200, Brokers: []api.FeedBrokerOutline{
 			{BrokerName: "a", TopicCount: 1200, Unwritable: 1000},
