@@ -10,8 +10,9 @@ import (
 type backlog struct {
 	topic, broker string
 	queues        []brokers.TopicQueue
+	moving        []brokers.TopicQueue // those whose offset has moved since the reading before
 	lag           int64
-	movingLag     int64 // the part of lag in queues whose offset has moved since the reading before
+	movingLag     int64 // the part of lag in those queues
 	isStuck       bool  // whether the queues are stuck, rather than just behind
 	isConsumed    bool  // whether the group's offsets move in any queue of the topic on this broker
 	lacksMaster   bool  // whether the figures are not fresh from the master
@@ -37,6 +38,7 @@ func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue)
 			x.queues = append(x.queues, brokers.TopicQueue{Topic: t.name, Queue: id})
 			x.lag += lag
 			if p.idleFor(i) == 0 {
+				x.moving = append(x.moving, brokers.TopicQueue{Topic: t.name, Queue: id})
 				x.movingLag += lag
 			}
 		}

@@ -218,6 +218,7 @@ func (p *path) connected() *api.GroupCause {
 // nothing: pop consumers hold none, and a proxy does not respond.
 func (p *path) progresses() *api.GroupCause {
 	standsStill := p.isStuck || p.group.pace == stuck && p.movingLag == 0
+	groupMoves := p.isConsumed && p.group.pace != stuck && p.group.isMostlyMoving()
 	allAreHeld := true
 	for _, q := range p.queues {
 		switch client, unfinished, isHeld := p.owners.of(q); {
@@ -229,7 +230,7 @@ func (p *path) progresses() *api.GroupCause {
 				What: lang.Say("Client {client} of group {group} has fetched messages, but does not finish them", "group", p.group.Group, "client", client.ID),
 				Help: lang.Say("Look at the first waiting message (see the group's page), or take a thread dump on {host}.", "host", hostOf(client)),
 			}
-		case unfinished > handful && p.group.pace != stuck && p.group.isMostlyMoving():
+		case unfinished > handful && groupMoves && slices.Contains(p.moving, q):
 			return &api.GroupCause{
 				Code: clientSlow,
 				What: lang.Say("The clients of group {group} process messages more slowly than they arrive", "group", p.group.Group),

@@ -56,3 +56,29 @@ func TestClientsGetTimeToReturnAfterAnOutage(t *testing.T) {
 		b.wantGroup("offline", "offline")
 	})
 }
+
+func TestHungClientIsNotSlowWhileAnotherHasMoreLag(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		h := newHalves(b)
+		second := queueOn("two")
+		second.ID = 1
+		h.two.assigned[works][second] = 0
+		for round := range int64(12) {
+			h.two.topic("orders", 80+round, 500+100*round)
+			h.two.commit("orders", "g", 0, 100*round)
+			b.stay(roundInterval)
+			if cause := b.group("g").Cause; cause != nil && cause.Code == clientSlow {
+				t.Fatalf("round %d: %s", round, cause.What.Text)
+			}
+		}
+	})
+}
+
+func TestFirstCommitAtTheStartIsNoProgress(t *testing.T) {
+	r := &reading{queues: []queue{{kept: 50, end: 50}}}
+	p := progress{positions: []int64{0}}
+	r.trackIdle(&p, r, progress{positions: []int64{noPosition}}, roundInterval.Seconds())
+	if got := p.idleFor(0); got != roundInterval {
+		t.Errorf("idle for %s, want %s", got, roundInterval)
+	}
+}

@@ -64,7 +64,7 @@ func (r *reading) movement(p progress, old *reading, before progress) (forward, 
 // trackIdle counts how long messages have waited in each queue without its offset moving.
 func (r *reading) trackIdle(p *progress, old *reading, before progress, seconds float64) {
 	for i, q := range old.queues {
-		if from := old.position(before, i); from == r.position(*p, i) && q.lag(from) > 0 {
+		if from := old.position(before, i); max(0, from) == max(0, r.position(*p, i)) && q.lag(from) > 0 {
 			if p.idle == nil {
 				p.idle = make([]uint8, len(r.queues))
 			}
