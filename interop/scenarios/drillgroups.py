@@ -15,6 +15,7 @@ SLOW_TPS = 10  # the group slow consumes 2 messages a second, and commits them u
 CLIENT_EXPIRES = 120  # seconds without a heartbeat after which a broker drops a client
 REWOUND = 240  # more messages than the group slow consumes between two readings
 BACKLOG = 80
+BURST_SECONDS = 60  # of traffic that may wait for a healthy group while it consumes
 WATCHED = 120  # seconds
 ALL_GROUPS = 201  # request code
 
@@ -137,7 +138,8 @@ def watch_backlog(load: Load, case: str, truth: Cause) -> None:
     def look(console: Console) -> Sight:
         row = group_row(console, load.group)
         figures = f"{row['state']} with a lag of {row['lag']}"
-        if row["state"] == "fine" and row["lag"] > BACKLOG:
+        consumes_a_burst = row.get("outPerSecond") and row["lag"] < BURST_SECONDS * row.get("inPerSecond", 0)
+        if row["state"] == "fine" and row["lag"] > BACKLOG and not consumes_a_burst:
             return Sight(Verdict.WRONG, figures)
         sight = at_group(load.group, truth, culprit=f"@{load.group}-0")(console)
         return Sight(Verdict.SYMPTOM_ONLY, figures) if sight.verdict == Verdict.MISSED else sight
