@@ -6,24 +6,25 @@ import (
 	"fingerpost/internal/advertise"
 )
 
-// Advertise says who gets advertised broker addresses. The rules are in registry.Rules.
+// Advertise selects the clients that get advertised broker addresses instead of the registered ones. The rules that map
+// the addresses are in registry.Rules.
 type Advertise struct {
 	Listen  string   `key:"advertise.listen" check:"hostPort" doc:"second remoting address, which serves only clients and gives them the advertised broker addresses; the default host is bindAddress"`
 	Clients []string `key:"advertise.clients" check:"network" doc:"addresses and networks of clients that get the advertised broker addresses on the main port too"`
 }
 
-// advertiseAddresses is the key of the rules.
-const advertiseAddresses = "advertise.addresses"
+// advertiseAddressesKey is the setting that holds the address mapping rules.
+const advertiseAddressesKey = "advertise.addresses"
 
-// advertiseRules checks a list of rules.
-func advertiseRules(text string) error {
+// checkAdvertiseRules checks the syntax of the address mapping rules.
+func checkAdvertiseRules(text string) error {
 	if _, err := advertise.Parse(text); err != nil {
 		return phrase("is invalid: {why}", "why", err)
 	}
 	return nil
 }
 
-// onOneLine replaces the line breaks and tabs of rules, as in a YAML block, with spaces.
-func onOneLine(rules string) string {
+// joinLines replaces line breaks and tabs with spaces, so that rules can be written as a multi-line YAML block.
+func joinLines(rules string) string {
 	return strings.NewReplacer("\r\n", " ", "\n", " ", "\t", " ").Replace(rules)
 }

@@ -25,10 +25,10 @@ func TestAdvertiseRulesSurviveARestart(t *testing.T) {
 	}
 	rules := many.String() + "*={brokerName}.example"
 	s, file := open(t, "")
-	if _, err := s.Patch(map[string]*string{advertiseAddresses: &rules}, 0, false, cause); err != nil {
+	if _, err := s.Patch(map[string]*string{advertiseAddressesKey: &rules}, 0, false, cause); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Patch(map[string]*string{advertiseAddresses: new("a=b,c")}, 0, false, cause); err == nil {
+	if _, err := s.Patch(map[string]*string{advertiseAddressesKey: new("a=b,c")}, 0, false, cause); err == nil {
 		t.Error("a bad rule was accepted")
 	}
 	if again, _ := open(t, string(file.text)); again.Current().AdvertiseAddresses != rules {
@@ -54,7 +54,7 @@ func TestAdvertiseSettingsAreOneGroup(t *testing.T) {
 
 func TestAdvertiseRulesMaySpanLines(t *testing.T) {
 	s, _ := open(t, "")
-	if _, err := s.Patch(map[string]*string{advertiseAddresses: new("a=x,\r\nb=y,\nc\t=z\n")}, 0, false, cause); err != nil {
+	if _, err := s.Patch(map[string]*string{advertiseAddressesKey: new("a=x,\r\nb=y,\nc\t=z\n")}, 0, false, cause); err != nil {
 		t.Fatal(err)
 	}
 	if text := string(s.Text()); !strings.Contains(text, "advertise.addresses=a=x, b=y, c =z\n") {

@@ -1,10 +1,9 @@
-// Package config manages the settings. Each is a field of [Config] with tags, from which the
-// properties file, environment variables, flags, requests 318 and 319, the REST API and the
-// manual are derived. To add a setting, add a field.
+// Package config manages the settings. Each setting is a field of [Config]. Its struct tags define how it appears in
+// the properties file, environment variables, flags, UPDATE_NAMESRV_CONFIG and GET_NAMESRV_CONFIG, the REST API and the
+// manual. To add a setting, add a field.
 //
-// A value comes from the first of these sources that has it: a change while running, a flag, an
-// environment variable, the file, the default. A change while running is saved in the file before
-// it takes effect.
+// The sources of a value are, from highest to lowest precedence: a runtime change, a flag, an environment variable, the
+// file, the default. A runtime change is saved in the file before it takes effect.
 //
 // The file is a Java properties file with the keys of the Java NameServer, so either program can
 // use it. Changes edit its lines in place and keep comments and order.

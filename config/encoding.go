@@ -10,8 +10,8 @@ import (
 	"fingerpost/internal/input/textfile"
 )
 
-// fileText returns the text of a properties file.
-func fileText(data []byte) (string, error) {
+// decodeFile returns the text of a properties file.
+func decodeFile(data []byte) (string, error) {
 	text, err := textfile.Decode(data)
 	return utf8Text([]byte(text)), err
 }
@@ -23,9 +23,9 @@ func isLatin1(data []byte) bool {
 	return !utf8.ValidString(text)
 }
 
-// fileBytes encodes the new text of a properties file. One that was read as ISO-8859-1 is written so
-// too, which keeps its comments intact whatever their real encoding is.
-func fileBytes(text string, old []byte) []byte {
+// encodeFile encodes the new text of a properties file. If the old content was read as ISO-8859-1, the new text is
+// written as ISO-8859-1 too, which keeps comments intact whatever their real encoding is.
+func encodeFile(text string, old []byte) []byte {
 	if isLatin1(old) {
 		if data, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(text)); err == nil && isLatin1(data) {
 			return data
@@ -41,8 +41,8 @@ func looksLikeGBK(value string) bool {
 	return err == nil && isGBK
 }
 
-// checkProperties returns an error for a properties file that is damaged, as after a crash. Mistakes of
-// people are no damage: for these, the backup would undo their other changes.
+// checkProperties returns an error if a properties file is corrupt, as after a crash, so that its backup is loaded.
+// Syntax errors do not count, because loading the backup would undo the operator's other edits.
 func checkProperties(data []byte) error {
 	if text, _ := textfile.Decode(data); strings.Contains(text, "\x00") {
 		return errors.New("it contains zero bytes")

@@ -23,7 +23,7 @@ const (
 	tlsProtocolsKey  = "tls.protocols"
 	tlsCiphersKey    = "tls.ciphers"
 	tlsTestModeKey   = "tls.test.mode.enable"
-	// defaultTLSFile is the tls.config.file of the Java NameServer if its options name none.
+	// defaultTLSFile is the Java NameServer's default for tls.config.file.
 	defaultTLSFile = "/etc/rocketmq/tls.properties"
 )
 
@@ -34,15 +34,15 @@ var (
 	rocketMQProperty = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
 )
 
-// javaOptions adds the system properties in the variables of RocketMQ's start scripts, and the file
-// of TLS settings that they name. It must be called last: all other sources take precedence.
-func (l *loader) javaOptions(env map[string]string) {
+// loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables of RocketMQ's start
+// scripts, and then tls.config.file. It must be called last: all other sources take precedence.
+func (l *loader) loadJavaOptions(env map[string]string) {
 	options := make(values)
 	usesTLS := false
 	var tlsFiles []string
 	for _, p := range javaopt.Properties(env) {
-		key, v := mainKey(p.Key), value{text: p.Value, origin: FromEnv, where: p.Variable}
-		l.noteTLS(key, v)
+		key, v := resolveAlias(p.Key), value{text: p.Value, origin: FromEnv, location: p.Variable}
+		l.recordTLSValue(key, v)
 		options[key] = v
 		if key == tlsFileKey {
 			tlsFiles = append(tlsFiles, v.text)
@@ -50,42 +50,42 @@ func (l *loader) javaOptions(env map[string]string) {
 		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemSetting.MatchString(key)
 	}
 	if usesTLS {
-		l.tlsFile(options)
+		l.loadTLSFile(options)
 	}
 	for _, path := range tlsFiles {
 		if path != options[tlsFileKey].text {
-			l.noteReplacedTLSFile(path)
+			l.recordReplacedTLSFile(path)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(options)) {
-		l.javaOption(key, options[key])
+		l.applyJavaOption(key, options[key])
 	}
 	l.warnOfTestMode(options)
 }
 
-// javaOption uses a system property, or warns that it has no effect. Messages leave out its value,
+// applyJavaOption uses a system property, or warns that it has no effect. Messages leave out its value,
 // which may be a password.
-func (l *loader) javaOption(key string, v value) {
-	row, known := Find(key)
-	other, overridden := l.given[key]
+func (l *loader) applyJavaOption(key string, v value) {
+	setting, isSetting := Find(key)
+	override, overridden := l.explicit[key]
 	switch {
 	case key == tlsFileKey, key == tlsTestModeKey && v.is("false"), v.is(""):
-	case known && !systemSetting.MatchString(key):
-		l.warn("%s: %s has no effect there, as in Java: set %s", v.where, key, row.Env())
-	case known && !overridden:
-		l.given[key] = v
-	case known:
-		if !v.is(other.text) && !tlsGuards[key].trust { // checkTLSDemands warns of those
-			l.warn("%s: %s has no effect because %s also sets it", v.where, key, other.where)
+	case isSetting && !systemSetting.MatchString(key):
+		l.warn("%s: %s has no effect there, as in Java: set %s", v.location, key, setting.Env())
+	case isSetting && !overridden:
+		l.explicit[key] = v
+	case isSetting:
+		if !v.is(override.text) && !tlsGuards[key].isCAFile { // checkTLSDemands warns of overridden CA files
+			l.warn("%s: %s has no effect because %s also sets it", v.location, key, override.location)
 		}
-	case missing[key] != "":
-		l.warn("%s: %s is set, but %s", v.where, key, missing[key])
+	case unsupportedWarnings[key] != "":
+		l.warn("%s: %s is set, but %s", v.location, key, unsupportedWarnings[key])
 	case key == "jdk.tls.server.protocols", key == "jdk.tls.server.cipherSuites":
-		l.warn("%s: %s has no effect on this server: set %s or %s", v.where, key, tlsProtocolsKey, tlsCiphersKey)
+		l.warn("%s: %s has no effect on this server: set %s or %s", v.location, key, tlsProtocolsKey, tlsCiphersKey)
 	case key == "user.home":
-		l.warn("%s: user.home has no effect: set HOME, or kvConfigPath and configStorePath", v.where)
+		l.warn("%s: user.home has no effect: set HOME, or kvConfigPath and configStorePath", v.location)
 	case rocketMQProperty.MatchString(key):
-		l.warn("%s: %s has no effect on this server", v.where, quote(key))
+		l.warn("%s: %s has no effect on this server", v.location, quote(key))
 	}
 }
 
@@ -95,23 +95,23 @@ func (l *loader) warnOfTestMode(options values) {
 		return
 	}
 	for _, key := range []string{tlsClientAuthKey, tlsCertKey} {
-		if v := options[key]; !v.is("") && !v.is("none") && v == l.given[key] {
+		if v := options[key]; !v.is("") && !v.is("none") && v == l.explicit[key] {
 			l.warn("%s: %s applies, although Java ignores it without %s=false: check the certificates of brokers and clients, "+
-				"and add that setting", v.where, key, tlsTestModeKey)
+				"and add that setting", v.location, key, tlsTestModeKey)
 			return
 		}
 	}
 }
 
-// tlsFile adds the server's settings in tls.config.file to the options. As in Java, they take
-// precedence over all options but the mode, and the default file need not exist.
-func (l *loader) tlsFile(options values) {
-	named := options[tlsFileKey]
-	path := cmp.Or(named.text, defaultTLSFile)
+// loadTLSFile merges the server settings from tls.config.file into options. As in Java, the file overrides every option
+// except tls.server.mode, and the default file need not exist.
+func (l *loader) loadTLSFile(options values) {
+	fileOption := options[tlsFileKey]
+	path := cmp.Or(fileOption.text, defaultTLSFile)
 	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if named.text != "" {
-			l.fail("%s: %s names %s, which does not exist: correct or remove the option", named.where, tlsFileKey, path)
+		if fileOption.text != "" {
+			l.fail("%s: %s names %s, which does not exist: correct or remove the option", fileOption.location, tlsFileKey, path)
 		}
 		return
 	}
@@ -119,38 +119,39 @@ func (l *loader) tlsFile(options values) {
 		l.fail("%s: %w", tlsFileKey, err)
 		return
 	}
-	ps := l.properties(path, []byte(text))
-	if undecoded, err := os.ReadFile(path); err == nil {
-		l.warnOfJavaReading(path, undecoded, ps, tlsFileReader)
+	props := l.parseFile(path, []byte(text))
+	if rawBytes, err := os.ReadFile(path); err == nil {
+		l.warnIfJavaReadsDifferently(path, rawBytes, props, tlsFileReader)
 	}
 	_, hasMode := options[tlsModeKey]
-	for _, p := range ps {
-		v := value{text: p.value, origin: FromEnv, where: fmt.Sprintf("%s line %d", path, p.line)}
-		l.noteTLS(p.key, v)
+	for _, p := range props {
+		v := value{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)}
+		l.recordTLSValue(p.key, v)
 		if !strings.HasPrefix(p.key, "tls.client.") && (p.key != tlsModeKey || !hasMode) {
 			options[p.key] = v
 		}
 	}
-	_, setElsewhere := l.given[tlsModeKey]
+	_, setElsewhere := l.explicit[tlsModeKey]
 	if mode := options[tlsModeKey]; !hasMode && !setElsewhere && (mode.is("enforcing") || mode.is("disabled")) {
 		l.warn("%s: %s=%s applies, although Java does not read the mode from this file and stays permissive: "+
-			"check that brokers and clients can connect, and set it with -D", mode.where, tlsModeKey, strings.TrimSpace(mode.text))
+			"check that brokers and clients can connect, and set it with -D",
+			mode.location, tlsModeKey, strings.TrimSpace(mode.text))
 	}
 }
 
-// noteReplacedTLSFile keeps the demands of a tls.config.file that a later option has replaced. Java does not
-// open such a file, so it need not be readable.
-func (l *loader) noteReplacedTLSFile(path string) {
+// recordReplacedTLSFile handles a tls.config.file that a later -D option has replaced: it records the file's values for
+// [loader.checkTLSDemands]. Java never opens a replaced file, so read errors are ignored.
+func (l *loader) recordReplacedTLSFile(path string) {
 	text, err := textfile.Read(path)
 	if err != nil {
 		return
 	}
-	for _, p := range l.properties(path, []byte(text)) {
-		l.noteTLS(p.key, value{text: p.value, origin: FromEnv, where: fmt.Sprintf("%s line %d", path, p.line)})
+	for _, p := range l.parseFile(path, []byte(text)) {
+		l.recordTLSValue(p.key, value{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)})
 	}
 }
 
-// is reports whether the value is this word.
+// is reports whether the value equals word, ignoring case and surrounding whitespace.
 func (v value) is(word string) bool {
 	return strings.EqualFold(strings.TrimSpace(v.text), strings.TrimSpace(word))
 }

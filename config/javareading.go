@@ -9,27 +9,28 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// This server forgives blanks and encodings that the Java NameServer does not. A line that Java has
-// always misread or skipped then takes effect when the server is replaced, so each one gets a warning.
+// This server tolerates whitespace and encodings that the Java NameServer does not. A line that Java has always misread
+// or skipped would silently take effect after a migration, so each such line gets a warning.
 
-// javaReader returns a value as the Java NameServer uses it and as this server does, in comparable forms.
-// ok is false if Java ignores the value.
+// javaReader interprets a value twice, as the Java NameServer does and as this server does, so that the results can be
+// compared. ok is false if Java ignores the value.
 type javaReader func(text string) (java, ours string, ok bool)
 
-// mainFileReader returns how NamesrvStartup reads a key, or nil if only one of the servers has it.
+// mainFileReader returns the reader for a key of the main properties file, modelled on Java's NamesrvStartup. It
+// returns nil unless both servers read the key from that file.
 func mainFileReader(key string) javaReader {
-	row, known := Find(key)
-	if !known || !row.Java || key == "configStorePath" {
+	setting, isSetting := Find(key)
+	if !isSetting || !setting.Java || key == "configStorePath" {
 		return nil
 	}
-	switch row.Type() {
+	switch setting.Type() {
 	case "bool":
 		return readBoolean
 	case "int":
 		return readNumber
 	case "list":
 		return func(text string) (java, ours string, ok bool) {
-			entries := row.split(text)
+			entries := setting.split(text)
 			for i := range entries {
 				entries[i] = strings.TrimSpace(entries[i])
 			}
@@ -39,7 +40,8 @@ func mainFileReader(key string) javaReader {
 	return func(text string) (java, ours string, ok bool) { return javaTrim(text), strings.TrimSpace(text), true }
 }
 
-// tlsFileReader returns how TlsHelper reads a key of tls.config.file, or nil. It trims no value.
+// tlsFileReader returns the reader for a key of tls.config.file, or nil. It is modelled on Java's TlsHelper, which does
+// not trim values.
 func tlsFileReader(key string) javaReader {
 	switch key {
 	case tlsTestModeKey, "tls.server.authClient":
@@ -48,7 +50,7 @@ func tlsFileReader(key string) javaReader {
 		return readClientAuth
 	case tlsProtocolsKey, tlsCiphersKey:
 		return func(text string) (java, ours string, ok bool) {
-			return strings.TrimRight(text, ","), strings.Join(strings.FieldsFunc(text, separatesTLSNames), ","), true
+			return strings.TrimRight(text, ","), strings.Join(strings.FieldsFunc(text, isTLSNameSeparator), ","), true
 		}
 	case tlsCertKey, "tls.server.keyPath", "tls.server.trustCertPath":
 		return func(text string) (java, ours string, ok bool) { return text, strings.TrimSpace(text), true }
@@ -87,57 +89,57 @@ func joinEntries(entries []string) string {
 // javaProperties returns the values that Java finds in a file, which it always decodes as ISO-8859-1.
 func javaProperties(data []byte) map[string]string {
 	text, _ := charmap.ISO8859_1.NewDecoder().Bytes(data) // decodes every byte
-	ps, _ := parseProperties(string(text))                // Java takes nothing from a file with an error
+	props, _ := parseProperties(string(text))             // Java takes nothing from a file with an error
 	found := make(map[string]string)
-	for _, p := range ps {
+	for _, p := range props {
 		found[p.key] = p.value
 	}
 	return found
 }
 
-// warnOfJavaReading warns of each value that Java reads differently. ps are the properties that this
-// server found in data.
-func (l *loader) warnOfJavaReading(path string, data []byte, ps []property, readerOf func(key string) javaReader) {
-	inJava := javaProperties(data)
-	lastLine := make(map[string]int) // by key, the offset of the line that counts
-	for _, p := range ps {
+// warnIfJavaReadsDifferently warns of each value that Java reads differently. props is the result of parsing data here.
+func (l *loader) warnIfJavaReadsDifferently(path string, data []byte, props []property, readerOf func(key string) javaReader) {
+	javaValues := javaProperties(data)
+	lastLine := make(map[string]int) // offset of each key's last line, which overrides earlier lines
+	for _, p := range props {
 		lastLine[p.key] = p.start
 	}
-	for _, p := range ps {
+	for _, p := range props {
 		read := readerOf(p.key)
 		if read == nil || p.start != lastLine[p.key] {
 			continue
 		}
-		text, found := inJava[p.key]
+		text, found := javaValues[p.key]
 		java, _, ok := read(text)
 		_, ours, _ := read(p.value)
-		row, known := Find(p.key)
+		setting, isSetting := Find(p.key)
 		switch ignored := !found || !ok; {
-		case ignored && known && ours == row.Default, !ignored && java == ours:
+		case ignored && isSetting && ours == setting.Default, !ignored && java == ours:
 		case ignored:
 			l.warn("%s line %d: %s is read as %s, but Java ignores the line: %s",
-				path, p.line, p.key, quote(ours), adviceOnReading(p, text, found))
+				path, p.line, p.key, quote(ours), mismatchAdvice(p, text, found))
 		default:
 			l.warn("%s line %d: %s is read as %s, but Java reads %s: %s",
-				path, p.line, p.key, quote(ours), quote(java), adviceOnReading(p, text, found))
+				path, p.line, p.key, quote(ours), quote(java), mismatchAdvice(p, text, found))
 		}
 	}
 }
 
-// adviceOnReading says how to make both servers agree on a property, whose text in Java is given if found.
-func adviceOnReading(p property, text string, found bool) string {
-	const check = "check which value you want, and "
+// mismatchAdvice says how to make both servers read p alike. found is whether Java finds the key, and text is the
+// value that Java finds.
+func mismatchAdvice(p property, text string, found bool) string {
+	const prefix = "check which value you want, and "
 	switch {
 	case !found:
-		return check + "save the file as UTF-8 without a byte order mark"
+		return prefix + "save the file as UTF-8 without a byte order mark"
 	case strings.TrimSpace(p.value) != p.value:
-		return check + "remove the blanks around it"
+		return prefix + "remove the blanks around it"
 	case text != p.value:
-		return check + `write characters other than ASCII as \uXXXX`
+		return prefix + `write characters other than ASCII as \uXXXX`
 	case p.key == tlsProtocolsKey, p.key == tlsCiphersKey:
-		return check + "separate the names with commas alone"
+		return prefix + "separate the names with commas alone"
 	case p.key == "configBlackList":
-		return check + "separate the entries with semicolons alone"
+		return prefix + "separate the entries with semicolons alone"
 	}
-	return check + "write it without other characters"
+	return prefix + "write it without other characters"
 }

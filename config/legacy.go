@@ -7,10 +7,9 @@ import (
 	"fingerpost/api"
 )
 
-// Legacy are the deprecated settings. They have their effect, but the help and the manual leave
-// them out; docs/deprecated.md lists them. A field without a default is zero unless it was given, and
-// the server then uses its built-in value, which the tag builtin repeats for display. Where zero is
-// a valid value, [Config.Given] tells the two apart.
+// Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them. An unset field without
+// a default is zero, and the server then uses a built-in value; the struct tag "builtin" repeats that value for
+// display. Use [Config.Given] to tell an explicit zero from an unset field.
 type Legacy struct {
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
@@ -67,7 +66,8 @@ type Legacy struct {
 	MassExpiryHold    bool          `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
 	MassExpiryLimit   time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
 
-	// The server derives these itself. They are kept and shown, with a warning at the start.
+	// The server computes the following limits itself. Configured values are kept and shown, but only cause a warning
+	// at startup.
 	BrokerConnections      int           `key:"remoting.brokerConnections" nextStart:"" derived:"" max:"2147483647" doc:"no effect: the server sizes this itself"`
 	MaxInFlightBytes       int           `key:"remoting.maxInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
 	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
@@ -76,10 +76,10 @@ type Legacy struct {
 	MaxHeavy               int           `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 }
 
-// toLegacyForm changes the setting's item to the form of release 0.1.0.
+// toLegacyForm rewrites the type and default in item the way release 0.1.0 reported them.
 func (s *Setting) toLegacyForm(item *api.ConfigItem) {
 	switch {
-	case s.size:
+	case s.isSize:
 		item.Type = "size"
 		if n, err := parseSize(item.Default); err == nil {
 			item.Default = formatSize(n)
@@ -103,15 +103,16 @@ func checkAccessModes(c *Config) (errs []error) {
 		{key: "remoting.access.admin", mode: c.Legacy.AdminAccess, addresses: c.Access.Admins},
 		{key: "remoting.access.config", mode: c.Legacy.ConfigAccess, addresses: c.Legacy.ConfigAddresses},
 	} {
-		needs := func(other string) {
-			errs = append(errs, fmt.Errorf("%s: %s=%s needs %s", c.given[class.key].where, class.key, class.mode, other))
+		reportMissing := func(missingKey string) {
+			errs = append(errs, fmt.Errorf("%s: %s=%s needs %s",
+				c.explicit[class.key].location, class.key, class.mode, missingKey))
 		}
-		combined := class.mode == "either" || class.mode == "both"
-		if (combined || class.mode == "signed") && c.Legacy.KeysFile == "" {
-			needs("remoting.access.keysFile")
+		needsListAndKeys := class.mode == "either" || class.mode == "both"
+		if (needsListAndKeys || class.mode == "signed") && c.Legacy.KeysFile == "" {
+			reportMissing("remoting.access.keysFile")
 		}
-		if (combined || class.mode == "listed") && len(class.addresses) == 0 {
-			needs(class.key + "Addresses")
+		if (needsListAndKeys || class.mode == "listed") && len(class.addresses) == 0 {
+			reportMissing(class.key + "Addresses")
 		}
 	}
 	return errs

@@ -79,15 +79,15 @@ func TestPatchForTheNextStart(t *testing.T) {
 
 func TestSecuritySettingsCannotBePatched(t *testing.T) {
 	s, _ := open(t, "configBlackList=http.maxBody")
-	for _, row := range settings {
-		if row.Key == advertiseAddresses {
+	for _, setting := range settings {
+		if setting.Key == advertiseAddressesKey {
 			continue // administrators change the rules while running
 		}
-		if !securityKeys.MatchString(row.Key) && row.check == nil && row.Key != "http.maxBody" && row.Key != "legacy.forms" {
+		if !securityKeys.MatchString(setting.Key) && setting.check == nil && setting.Key != "http.maxBody" && setting.Key != "legacy.forms" {
 			continue
 		}
-		if _, err := s.Patch(map[string]*string{row.Key: nil}, 0, false, cause); registry.KindOf(err) != registry.Denied {
-			t.Errorf("%s: %v", row.Key, err)
+		if _, err := s.Patch(map[string]*string{setting.Key: nil}, 0, false, cause); registry.KindOf(err) != registry.Denied {
+			t.Errorf("%s: %v", setting.Key, err)
 		}
 	}
 }

@@ -20,17 +20,17 @@ type File interface {
 	Save(data []byte) error
 }
 
-// Source are the sources of settings.
+// Source tells [Load] where to read settings from.
 type Source struct {
 	// Path is the properties file named on the command line (-c), which must exist. If it is
 	// empty, FINGERPOST_CONFIG_FILE is used, else the file at configStorePath if it exists.
 	Path string
-	// Env are environment variables. An empty one is as good as none, because container tools set
-	// such.
+	// Env holds the environment variables. An empty variable counts as unset, because container tools often define
+	// empty variables.
 	Env map[string]string
 	// Flags are values given on the command line, by key.
 	Flags map[string]string
-	// Home is the user's home directory and State the directory for programs' state, or "" if
+	// Home is the user's home directory, and State is the directory that $XDG_STATE_HOME stands for. Each is "" if
 	// unknown.
 	Home, State string
 	// Open returns the file at a path. check returns an error for invalid content.
@@ -40,8 +40,9 @@ type Source struct {
 // PathEnv is the environment variable that names the properties file if no flag does.
 const PathEnv = EnvPrefix + "CONFIG_FILE"
 
-// otherEnv matches the variables that the commands read, and those that Kubernetes sets for services.
-var otherEnv = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
+// nonSettingEnv matches NAME=VALUE for environment variables that have our prefix but are not settings: the CLI's own
+// variables, and the variables that Kubernetes sets for Services.
+var nonSettingEnv = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
 
 // The sources of a value.
 const (
@@ -52,24 +53,25 @@ const (
 	FromRuntime = "runtime" // a change while running
 )
 
-// value is a value as given, with its source, such as "--listen-port" or "x.properties line 3".
+// value is the unparsed value of a setting. origin is one of the From constants. location is the exact source for
+// messages, such as "--listen-port" or "x.properties line 3".
 type value struct {
-	text, origin, where string
+	text, origin, location string
 }
 
-// runtimeValue returns a value that was given while the server ran.
+// runtimeValue returns the value for a runtime change.
 func runtimeValue(text string) value {
-	return value{text: text, origin: FromRuntime, where: "a change while running"}
+	return value{text: text, origin: FromRuntime, location: "a change while running"}
 }
 
-// values are the given values, by key.
+// values holds explicitly set values by setting key.
 type values map[string]value
 
 // Load reads all settings. The warnings, without a final full stop, are to be logged once the log
 // exists. The error lists all problems, one per line.
 func Load(src Source) (s *Store, warnings []string, err error) {
-	l := loader{given: make(values), overrides: make(values)}
-	l.environment(src.Env)
+	l := loader{explicit: make(values), overrides: make(values)}
+	l.loadEnv(src.Env)
 	for _, key := range slices.Sorted(maps.Keys(src.Flags)) {
 		l.add(l.overrides, key, value{src.Flags[key], FromFlag, "--" + flagName(key)})
 	}
@@ -79,34 +81,35 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	defaults := Default(src.Home, src.State)
 	path := cmp.Or(l.overrides["configStorePath"].text, defaults.ConfigStorePath)
 	s = &Store{defaults: defaults, file: src.Open(path, checkProperties), overrides: l.overrides}
-	l.file(s.file, path)
-	maps.Copy(l.given, l.overrides)
-	l.unknownVariables(src.Env)
-	l.javaOptions(src.Env)
+	l.loadFile(s.file, path)
+	maps.Copy(l.explicit, l.overrides)
+	l.reportUnknownEnv(src.Env)
+	l.loadJavaOptions(src.Env)
 	l.checkTLSDemands()
-	l.warnWithoutEffect()
-	l.warnOfDoubtfulValues()
-	for _, row := range settings {
-		if _, ok := l.given[row.Key]; !ok && src.Home == "" && strings.ContainsAny(row.Default, "~$") {
-			l.fail("%s has no default because the user's home directory is not known: set it, or HOME", row.Key)
+	l.warnOfIneffectiveSettings()
+	l.warnOfLikelyMistakes()
+	for _, setting := range settings {
+		if _, ok := l.explicit[setting.Key]; !ok && src.Home == "" && strings.ContainsAny(setting.Default, "~$") {
+			l.fail("%s has no default because the user's home directory is not known: set it, or HOME", setting.Key)
 		}
 	}
-	cfg, errs := build(defaults, l.given)
+	cfg, errs := buildConfig(defaults, l.explicit)
 	l.checkTLS(cfg.TLS)
 	if l.errs = append(l.errs, errs...); len(l.errs) > 0 {
 		return nil, l.warnings, errors.Join(l.errs...)
 	}
-	s.protected = append([]string{"configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome"}, cfg.ConfigBlackList...)
-	s.cur.Store(&state{cfg: cfg, given: l.given, version: 1})
+	s.protectedKeys = append([]string{"configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome"},
+		cfg.ConfigBlackList...)
+	s.cur.Store(&state{cfg: cfg, explicit: l.explicit, version: 1})
 	return s, l.warnings, nil
 }
 
 // loader collects the values that Load finds.
 type loader struct {
-	given, overrides values     // overrides are from flags and variables
-	tlsValues        []tlsValue // from all sources, including those that were replaced
-	warnings         []string
-	errs             []error
+	explicit, overrides values     // overrides are from flags and environment variables
+	tlsValues           []tlsValue // from all sources, including overridden values
+	warnings            []string
+	errs                []error
 }
 
 func (l *loader) fail(format string, a ...any) { l.errs = append(l.errs, fmt.Errorf(format, a...)) }
@@ -117,20 +120,20 @@ func (l *loader) warn(format string, a ...any) {
 
 // add adds a value under its key.
 func (l *loader) add(into values, key string, v value) {
-	l.noteTLS(key, v)
-	row, known := Find(key)
+	l.recordTLSValue(key, v)
+	setting, isSetting := Find(key)
 	switch {
-	case known && row.optional() && strings.TrimSpace(v.text) == "":
+	case isSetting && setting.isOptional() && strings.TrimSpace(v.text) == "":
 		delete(into, key)
-	case known, isJava(key) && v.origin == FromFile:
+	case isSetting, isJavaOnly(key) && v.origin == FromFile:
 		into[key] = v
 	default:
-		l.fail("%s: unknown setting %s%s", v.where, quote(key), didYouMean(key))
+		l.fail("%s: unknown setting %s%s", v.location, quote(key), didYouMean(key))
 	}
 }
 
-// environment adds the values of environment variables.
-func (l *loader) environment(env map[string]string) {
+// loadEnv adds the values of environment variables.
+func (l *loader) loadEnv(env map[string]string) {
 	for _, s := range settings {
 		for _, name := range []string{s.AlsoEnv, s.Env()} {
 			if text := env[name]; text != "" {
@@ -139,49 +142,50 @@ func (l *loader) environment(env map[string]string) {
 		}
 	}
 	if home := env["ROCKETMQ_HOME"]; home != "" {
-		l.given["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"} // in Java the file takes precedence
+		l.explicit["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"} // in Java the file takes precedence
 	}
 }
 
-// unknownVariables reports the variables with this program's prefix that are no setting.
-func (l *loader) unknownVariables(env map[string]string) {
+// reportUnknownEnv reports environment variables that begin with [EnvPrefix] but match no setting.
+func (l *loader) reportUnknownEnv(env map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(env)) {
-		key, ours := strings.CutPrefix(name, EnvPrefix)
+		key, hasPrefix := strings.CutPrefix(name, EnvPrefix)
 		hasName := func(s *Setting) bool { return s.Env() == name || s.AlsoEnv == name }
-		if !ours || env[name] == "" || slices.ContainsFunc(settings, hasName) {
+		if !hasPrefix || env[name] == "" || slices.ContainsFunc(settings, hasName) {
 			continue
 		}
-		if meant := misspeltSecuritySetting(name); meant != "" && l.overrides[meant].where == "" {
-			l.fail("unknown environment variable %s resembles the security setting %s: correct or remove it", name, envName(meant))
+		if intendedKey := misspeltSecuritySetting(name); intendedKey != "" && l.overrides[intendedKey].location == "" {
+			l.fail("unknown environment variable %s resembles the security setting %s: correct or remove it",
+				name, envName(intendedKey))
 			continue
 		}
-		if otherEnv.MatchString(name + "=" + env[name]) {
+		if nonSettingEnv.MatchString(name + "=" + env[name]) {
 			continue
 		}
 		hint := ""
-		if near, ok := Nearest(key); ok {
-			hint = "; did you mean " + envName(near) + "?"
+		if nearestKey, ok := Nearest(key); ok {
+			hint = "; did you mean " + envName(nearestKey) + "?"
 		}
-		l.warn("unknown environment variable %s%s", name, hint) // no error, because it may be somebody else's
+		l.warn("unknown environment variable %s%s", name, hint) // only a warning: another program may own the variable
 	}
 }
 
-// warnWithoutEffect warns of given settings whose effect would be missed.
-func (l *loader) warnWithoutEffect() {
-	for _, key := range slices.Sorted(maps.Keys(l.given)) {
-		v := l.given[key]
-		if text := asJava(key, v.text); missing[key] != "" && text != "" && text != javaSettings[key] {
-			l.warn("%s: %s is set, but %s", v.where, key, missing[key])
+// warnOfIneffectiveSettings warns of settings that are set but have no effect, where the operator probably expects one.
+func (l *loader) warnOfIneffectiveSettings() {
+	for _, key := range slices.Sorted(maps.Keys(l.explicit)) {
+		v := l.explicit[key]
+		if text := formatAsJava(key, v.text); unsupportedWarnings[key] != "" && text != "" && text != javaOnlyDefaults[key] {
+			l.warn("%s: %s is set, but %s", v.location, key, unsupportedWarnings[key])
 		}
-		if row, ok := Find(key); ok && row.derived {
-			l.warn("%s: %s has no effect because the server sizes this itself; it can be removed", v.where, key)
+		if setting, ok := Find(key); ok && setting.isDerived {
+			l.warn("%s: %s has no effect because the server sizes this itself; it can be removed", v.location, key)
 		}
 	}
 }
 
-// file adds the values of the properties file.
-func (l *loader) file(f File, path string) {
-	by := l.overrides["configStorePath"].where
+// loadFile adds the values of the properties file.
+func (l *loader) loadFile(f File, path string) {
+	pathSource := l.overrides["configStorePath"].location
 	data, note, err := f.Load()
 	if note != "" {
 		l.warn("%s", note)
@@ -190,51 +194,51 @@ func (l *loader) file(f File, path string) {
 	case err != nil:
 		l.errs = append(l.errs, err)
 		return
-	case data == nil && (by == "-c" || by == PathEnv):
-		l.fail("%s: the file %s does not exist", by, path)
+	case data == nil && (pathSource == "-c" || pathSource == PathEnv):
+		l.fail("%s: the file %s does not exist", pathSource, path)
 		return
 	}
-	ps := l.properties(path, data)
-	l.warnOfJavaReading(path, data, ps, mainFileReader)
-	for _, p := range ps {
-		key, where := mainKey(p.key), fmt.Sprintf("%s line %d", path, p.line)
+	props := l.parseFile(path, data)
+	l.warnIfJavaReadsDifferently(path, data, props, mainFileReader)
+	for _, p := range props {
+		key, location := resolveAlias(p.key), fmt.Sprintf("%s line %d", path, p.line)
 		if key == "configStorePath" {
 			continue // changes are saved in the file that was read
 		}
-		v := value{text: p.value, origin: FromFile, where: where}
+		v := value{text: p.value, origin: FromFile, location: location}
 		l.warnOfRepeatedList(key, v)
-		l.add(l.given, key, v)
+		l.add(l.explicit, key, v)
 	}
 }
 
 // warnOfRepeatedList warns of a line that replaces a list, which its author may have meant to extend.
 func (l *loader) warnOfRepeatedList(key string, v value) {
-	row, known := Find(key)
-	isList := known && (row.Type() == "list" || key == advertiseAddresses)
-	if earlier := l.given[key]; isList && earlier.text != "" && earlier.text != v.text {
-		l.warn("%s: %s replaces the value from %s: to use both, join them with a comma", v.where, key, earlier.where)
+	setting, isSetting := Find(key)
+	isList := isSetting && (setting.Type() == "list" || key == advertiseAddressesKey)
+	if earlier := l.explicit[key]; isList && earlier.text != "" && earlier.text != v.text {
+		l.warn("%s: %s replaces the value from %s: to use both, join them with a comma", v.location, key, earlier.location)
 	}
 }
 
-// properties parses the content of a file.
-func (l *loader) properties(path string, data []byte) []property {
-	text, errEncoding := fileText(data)
-	ps, errSyntax := parseProperties(text)
+// parseFile parses the content of a file.
+func (l *loader) parseFile(path string, data []byte) []property {
+	text, errEncoding := decodeFile(data)
+	props, errSyntax := parseProperties(text)
 	if err := cmp.Or(errEncoding, errSyntax); err != nil {
 		l.fail("%s: %w", path, err)
 	}
 	latin1 := isLatin1(data)
-	for _, p := range ps {
+	for _, p := range props {
 		if latin1 && looksLikeGBK(p.value) {
 			l.warn("%s line %d: the value of %s looks like GBK, but is read as ISO-8859-1, as in Java: "+
 				"convert the file with iconv -f GBK -t UTF-8", path, p.line, p.key)
 		}
 	}
-	return ps
+	return props
 }
 
-// mainKey returns the key of the setting that RocketMQ knows by another key, or else key itself.
-func mainKey(key string) string {
+// resolveAlias resolves a RocketMQ alias ([Setting.Also]) to the setting's key. Any other key is returned unchanged.
+func resolveAlias(key string) string {
 	for _, s := range settings {
 		if s.Also != "" && s.Also == key {
 			return s.Key
@@ -243,8 +247,7 @@ func mainKey(key string) string {
 	return key
 }
 
-// Default returns the default settings. home is the user's home directory, state the directory
-// for programs' state.
+// Default returns the default settings. In default paths, home replaces "~" and state replaces "$XDG_STATE_HOME".
 func Default(home, state string) Config {
 	var c Config
 	dirs := strings.NewReplacer("~", home, "$XDG_STATE_HOME", state)
@@ -259,22 +262,22 @@ func Default(home, state string) Config {
 	return c
 }
 
-// build returns the settings with the given values, and the problems it found.
-func build(defaults Config, given values) (*Config, []error) {
+// buildConfig applies the explicit values to the defaults, and returns the result with all validation errors.
+func buildConfig(defaults Config, explicit values) (*Config, []error) {
 	c := defaults
-	c.given = given
+	c.explicit = explicit
 	var errs []error
 	for _, s := range settings {
-		if v, ok := given[s.Key]; ok {
+		if v, ok := explicit[s.Key]; ok {
 			if err := s.parse(&c, v.text); err != nil {
-				errs = append(errs, fmt.Errorf("%s: %s %w", v.where, s.Key, err))
+				errs = append(errs, fmt.Errorf("%s: %s %w", v.location, s.Key, err))
 			}
 		}
 	}
 	for _, s := range settings {
 		v := s.Format(&c)
-		if other, ok := Find(s.Needs); ok && v != "" && v != "false" && other.Format(&c) == "" {
-			errs = append(errs, fmt.Errorf("%s: %s needs %s", given[s.Key].where, s.Key, s.Needs))
+		if dependency, ok := Find(s.Needs); ok && v != "" && v != "false" && dependency.Format(&c) == "" {
+			errs = append(errs, fmt.Errorf("%s: %s needs %s", explicit[s.Key].location, s.Key, s.Needs))
 		}
 	}
 	return &c, append(errs, checkAccessModes(&c)...)

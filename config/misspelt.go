@@ -7,7 +7,7 @@ import (
 	"fingerpost/internal/text/typo"
 )
 
-// securityKeys matches the settings without which the server may be more open than intended.
+// securityKeys matches the security settings. Ignoring a misspelt one could leave the server more open than intended.
 var securityKeys = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
 	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
 

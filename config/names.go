@@ -14,7 +14,7 @@ const EnvPrefix = "FINGERPOST_"
 // wordStart matches the start of a word within a key: listen|Port, external|URL, CA|File.
 var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
 
-// flagNames has the results of flagName by key. Each start needs those of all settings several times.
+// flagNames caches the results of flagName by key, because startup needs every flag name several times.
 var flagNames sync.Map
 
 // flagName returns a setting's name on the command line, without the dashes: "listen-port"
@@ -39,19 +39,20 @@ func Nearest(key string) (string, bool) {
 	if len(key) > 100 {
 		return "", false
 	}
-	best, least := "", max(2, len(key)/3)+1
+	best, fewestTypos := "", max(2, len(key)/3)+1
 	for _, s := range settings {
-		if d := typo.Count(normalize(key), normalize(s.Key), least); d < least {
-			best, least = s.Key, d
+		if d := typo.Count(normalize(key), normalize(s.Key), fewestTypos); d < fewestTypos {
+			best, fewestTypos = s.Key, d
 		}
 	}
 	return best, best != ""
 }
 
-// didYouMean returns the end of a message about an unknown key, which may be empty.
+// didYouMean returns the suffix " (did you mean …?)" for a message about an unknown key. The suffix is empty if no key
+// is similar. It has the type error so that it can be translated: see [phrase].
 func didYouMean(key string) error {
-	if near, ok := Nearest(key); ok {
-		return phrase(" (did you mean {key}?)", "key", near)
+	if nearestKey, ok := Nearest(key); ok {
+		return phrase(" (did you mean {key}?)", "key", nearestKey)
 	}
 	return phrase("")
 }

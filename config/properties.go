@@ -11,15 +11,14 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// This parser of Java properties, which are used in the file and in request 318, reads every
-// text in testdata like java.util.Properties. github.com/magiconair/properties reads a third
-// of them differently.
+// This file parses Java properties, the format of the settings file and of UPDATE_NAMESRV_CONFIG. It reads every sample
+// in testdata as java.util.Properties does; github.com/magiconair/properties reads a third of the samples differently.
 
-// property is a key with its value in a text.
+// property is a parsed key and value, with its position in the source text.
 type property struct {
 	key, value string
 	line       int // first line, counted from 1
-	start, end int // its bytes in the text, including the line end
+	start, end int // byte offsets in the text, including the line ending
 }
 
 // blanks are the separators within a line.
@@ -36,7 +35,7 @@ func utf8Text(text []byte) string {
 
 // parseProperties returns all properties of a text in order, including repeated keys.
 func parseProperties(text string) ([]property, error) {
-	var ps []property
+	var props []property
 	line := 1
 	for start := 0; start < len(text); {
 		content, size, ok := logicalLine(text[start:])
@@ -51,15 +50,15 @@ func parseProperties(text string) ([]property, error) {
 		if value != "" && (value[0] == '=' || value[0] == ':') {
 			value = strings.TrimLeft(value[1:], blanks)
 		}
-		var ok1, ok2 bool
-		p.key, ok1 = unescape(content[:split])
-		p.value, ok2 = unescape(value)
-		if !ok1 || !ok2 {
+		var keyOK, valueOK bool
+		p.key, keyOK = unescape(content[:split])
+		p.value, valueOK = unescape(value)
+		if !keyOK || !valueOK {
 			return nil, fmt.Errorf(`line %d has a \u without four hexadecimal digits`, p.line)
 		}
-		ps = append(ps, p)
+		props = append(props, p)
 	}
-	return ps, nil
+	return props, nil
 }
 
 // logicalLine returns the first line of a text with its continuation lines, and their length in
@@ -158,7 +157,7 @@ func escape(value string) string {
 // setProperty returns text with key set to value, or removed if value is nil. Everything else is
 // unchanged.
 func setProperty(text, key string, value *string) (string, error) {
-	ps, err := parseProperties(text)
+	props, err := parseProperties(text)
 	if err != nil {
 		return "", err
 	}
@@ -166,7 +165,7 @@ func setProperty(text, key string, value *string) (string, error) {
 	if value != nil {
 		line = key + "=" + escape(*value) + "\n"
 	}
-	for _, p := range slices.Backward(ps) { // the last of repeated keys is used
+	for _, p := range slices.Backward(props) { // the last of repeated keys is used
 		if p.key == key {
 			text = text[:p.start] + line + text[p.end:]
 			line = ""

@@ -13,20 +13,20 @@ import (
 	"pgregory.net/rapid"
 )
 
-func toMap(ps []property) map[string]string {
+func toMap(props []property) map[string]string {
 	m := map[string]string{}
-	for _, p := range ps {
+	for _, p := range props {
 		m[p.key] = p.value
 	}
 	return m
 }
 
 func parsed(t interface{ Fatalf(string, ...any) }, text []byte) map[string]string {
-	ps, err := parseProperties(utf8Text(text))
+	props, err := parseProperties(utf8Text(text))
 	if err != nil {
 		t.Fatalf("%q: %v", text, err)
 	}
-	return toMap(ps)
+	return toMap(props)
 }
 
 // Each text is parsed like Java's Properties class does; see testdata/JavaReader.java.
@@ -43,10 +43,10 @@ func TestPropertiesLikeJava(t *testing.T) {
 			t.Fatal(err)
 		}
 		text := c[0].(string)
-		ps, err := parseProperties(text)
+		props, err := parseProperties(text)
 		if c[1] == nil {
 			if err == nil {
-				t.Errorf("%q: read as %v, Java refuses it", text, toMap(ps))
+				t.Errorf("%q: read as %v, Java refuses it", text, toMap(props))
 			}
 			continue
 		}
@@ -56,7 +56,7 @@ func TestPropertiesLikeJava(t *testing.T) {
 		}
 		if err != nil {
 			t.Errorf("%q: %v, Java reads %v", text, err, want)
-		} else if d := cmp.Diff(want, toMap(ps)); d != "" {
+		} else if d := cmp.Diff(want, toMap(props)); d != "" {
 			t.Errorf("%q: %s", text, d)
 		}
 	}
@@ -85,7 +85,7 @@ func TestPropertiesBytes(t *testing.T) {
 
 func TestPropertiesLines(t *testing.T) {
 	text := "# c\n\na=1\r\nb=\\\n  2\\\n  3\n\rc=4"
-	ps, err := parseProperties(text)
+	props, err := parseProperties(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestPropertiesLines(t *testing.T) {
 		Text string
 	}
 	var got []at
-	for _, p := range ps {
+	for _, p := range props {
 		got = append(got, at{p.key, p.line, text[p.start:p.end]})
 	}
 	want := []at{{"a", 3, "a=1\r\n"}, {"b", 4, "b=\\\n  2\\\n  3\n"}, {"c", 7, "c=4"}}
@@ -177,18 +177,18 @@ func FuzzProperties(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		text = []byte(utf8Text(text))
-		ps, err := parseProperties(string(text))
+		props, err := parseProperties(string(text))
 		if err != nil {
 			return
 		}
 		end := 0
-		for _, p := range ps {
+		for _, p := range props {
 			if p.start < end || p.end <= p.start || p.end > len(text) {
 				t.Fatalf("%q: property at %d to %d after %d", text, p.start, p.end, end)
 			}
 			end = p.end
 		}
-		if len(toMap(ps)) > len(text) {
+		if len(toMap(props)) > len(text) {
 			t.Fatal("more keys than bytes")
 		}
 	})

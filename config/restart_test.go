@@ -41,10 +41,10 @@ func TestChangesSurviveARestart(t *testing.T) {
 			case 2:
 				_, err = s.Patch(map[string]*string{key: nil}, 0, false, cause)
 			}
-			if row, ok := Find(key); ok && row.NextStart && err == nil {
-				pending[key] = row.Default
+			if setting, ok := Find(key); ok && setting.NextStart && err == nil {
+				pending[key] = setting.Default
 				if how == 1 {
-					pending[key], _ = row.canonical(value)
+					pending[key], _ = setting.canonicalize(value)
 				}
 			}
 			after, next := s.Items(), s.Version()

@@ -14,9 +14,9 @@ import (
 	"fingerpost/registry"
 )
 
-// Setting describes a field of [Config], as its tags do.
+// Setting describes a field of [Config]. It is built from the field's struct tags.
 type Setting struct {
-	// Key is the name in the file, in requests 318 and 319, and in the REST API.
+	// Key is the name in the file, in remoting requests and in the REST API.
 	Key string
 	// Doc is the description in English, without a final full stop.
 	Doc string
@@ -25,38 +25,38 @@ type Setting struct {
 	// Default is the default value. "~" is the user's home directory and "$XDG_STATE_HOME" the
 	// directory for programs' state.
 	Default string
-	// Java is whether the Java NameServer also has the setting. Request 319 always returns these.
+	// Java is whether the Java NameServer also has the setting. GET_NAMESRV_CONFIG returns such settings even if they
+	// are not set.
 	Java bool
-	// Live is whether the setting can be changed while the server runs. The others are paths,
-	// addresses and access rules, or are read only at the start.
+	// Live is whether a runtime change takes effect at once. It is false for paths, addresses, access rules and
+	// settings that need a restart.
 	Live bool
 	// NextStart is whether a change while the server runs is saved for the next start.
 	NextStart bool
-	// Min and Max bound a number. LiveMin and LiveMax, if not 0, are narrower bounds for changes
-	// while the server runs, so that none of them can stop it from working.
+	// Min and Max bound a number. LiveMin and LiveMax, if not 0, are narrower bounds for runtime changes, so that a
+	// runtime change cannot break the server.
 	Min, Max, LiveMin, LiveMax int64
-	// Unit is the unit of a time that is written as a number; 0 for a time written as "1m30s".
+	// Unit is the unit of a duration that is written as a plain number. It is 0 for a duration written as "1m30s".
 	Unit time.Duration
 	// Words are the possible values of an enumeration.
 	Words []string
 	// Needs is another setting that this one requires.
 	Needs string
-	// Also is another key for it in a file, AlsoEnv another environment variable; both are
-	// RocketMQ's.
+	// Also is RocketMQ's alias for Key in a properties file. AlsoEnv is an alias for the environment variable.
 	Also, AlsoEnv string
 	// Deprecated is whether the help and the manual leave the setting out.
 	Deprecated bool
 
-	size      bool               // a number of bytes, which may have a unit
-	addresses bool               // if it is a list, then of name servers
-	derived   bool               // the server derives the value itself
-	builtin   string             // what the server uses while a deprecated number is not given; "" if nothing
-	inertType string             // the type of a setting without a field; see inertSettings
-	check     func(string) error // checks a string, or each entry of a list
-	index     []int              // of the field, as for reflect.Value.FieldByIndex
+	isSize     bool               // a number of bytes, which may have a unit
+	isHostPort bool               // the value, or each list entry, is HOST:PORT
+	isDerived  bool               // the server computes the value and ignores the setting
+	builtin    string             // the value in effect while a deprecated number is unset, or ""
+	noOpType   string             // set only for Java-only settings, which have no field; see noOpSettings
+	check      func(string) error // checks a string, or each entry of a list
+	index      []int              // locates the field in Config, for reflect.Value.FieldByIndex
 }
 
-var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), inertSettings()...)
+var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), noOpSettings()...)
 
 var settingsByKey = func() map[string]*Setting {
 	byKey := make(map[string]*Setting, len(settings))
@@ -66,31 +66,31 @@ var settingsByKey = func() map[string]*Setting {
 	return byKey
 }()
 
-// settingsOf returns the settings of a struct, which is the field of Config with this index.
+// settingsOf returns the settings that struct type t declares. index is the field index of t within Config.
 func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 	for i := range t.NumField() {
-		f, at := t.Field(i), append(slices.Clone(index), i)
+		f, fieldIndex := t.Field(i), append(slices.Clone(index), i)
 		if !f.IsExported() {
 			continue
 		}
 		if f.Type.Kind() == reflect.Struct {
-			all = append(all, settingsOf(f.Type, f.Tag.Get("group"), at...)...)
+			all = append(all, settingsOf(f.Type, f.Tag.Get("group"), fieldIndex...)...)
 			continue
 		}
 		tag := f.Tag.Get
 		s := &Setting{
 			Key: tag("key"), Doc: tag("doc"), Group: cmp.Or(tag("group"), group),
 			Default: tag("default"), Words: strings.Fields(tag("enum")),
-			Needs: tag("needs"), Also: tag("also"), AlsoEnv: tag("env"), check: checks[tag("check")], index: at,
+			Needs: tag("needs"), Also: tag("also"), AlsoEnv: tag("env"), check: validators[tag("check")], index: fieldIndex,
 		}
 		if _, s.Java = f.Tag.Lookup("java"); s.Java {
 			s.Group = "As in the Java NameServer"
 		}
 		_, s.Live = f.Tag.Lookup("live")
-		_, s.size = f.Tag.Lookup("size")
+		_, s.isSize = f.Tag.Lookup("size")
 		_, s.NextStart = f.Tag.Lookup("nextStart")
-		_, s.derived = f.Tag.Lookup("derived")
-		s.addresses = tag("check") == "hostPort"
+		_, s.isDerived = f.Tag.Lookup("derived")
+		s.isHostPort = tag("check") == "hostPort"
 		s.builtin = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()
 		s.Unit, _ = time.ParseDuration(tag("unit"))
@@ -125,14 +125,14 @@ func (s *Setting) Env() string { return envName(s.Key) }
 
 // Type returns the setting's type: bool, int, duration, size, string, list or words.
 func (s *Setting) Type() string {
-	if s.inertType != "" {
-		return s.inertType
+	if s.noOpType != "" {
+		return s.noOpType
 	}
 	t := reflect.TypeFor[Config]().FieldByIndex(s.index).Type
 	switch {
 	case len(s.Words) > 0:
 		return "words"
-	case s.size && s.Deprecated:
+	case s.isSize && s.Deprecated:
 		return "size"
 	case s.Unit > 0:
 		return "int"
@@ -144,7 +144,7 @@ func (s *Setting) Type() string {
 	return t.String()
 }
 
-// Range describes the allowed values in any language, such as "0–65535", or returns "".
+// Range describes the allowed values in a form that needs no translation, such as "0–65535", or returns "".
 func (s *Setting) Range() string {
 	switch {
 	case len(s.Words) > 0:
@@ -154,16 +154,16 @@ func (s *Setting) Range() string {
 	case s.Max == 0:
 		return ""
 	case s.zeroIsOff():
-		return s.Default + ", " + s.number(s.Min) + "–" + s.number(s.Max)
+		return s.Default + ", " + s.formatNumber(s.Min) + "–" + s.formatNumber(s.Max)
 	}
-	return s.number(s.Min) + "–" + s.number(s.Max)
+	return s.formatNumber(s.Min) + "–" + s.formatNumber(s.Max)
 }
 
-// zeroIsOff reports whether the setting is a time that is off by default, and has a minimum otherwise.
+// zeroIsOff reports whether the setting is a duration that accepts 0s, meaning off, in spite of its minimum.
 func (s *Setting) zeroIsOff() bool { return s.Default == "0s" && s.Min > 0 }
 
-// number formats a number in the setting's syntax.
-func (s *Setting) number(n int64) string {
+// formatNumber formats a number in the setting's syntax.
+func (s *Setting) formatNumber(n int64) string {
 	switch s.Type() {
 	case "duration":
 		return time.Duration(n).String()
@@ -173,25 +173,24 @@ func (s *Setting) number(n int64) string {
 	return strconv.FormatInt(n, 10)
 }
 
-// optional reports whether the setting is a number without a default, for which an empty value
-// means that it is not given.
-func (s *Setting) optional() bool { return s.Deprecated && s.Max > 0 && s.Default == "" }
+// isOptional reports whether the setting is a deprecated number without a default. An empty value leaves it unset.
+func (s *Setting) isOptional() bool { return s.Deprecated && s.Max > 0 && s.Default == "" }
 
 // Format returns the setting's value in c.
 func (s *Setting) Format(c *Config) string {
 	switch {
-	case s.inertType != "" && c.Given(s.Key):
-		return asJava(s.Key, c.given[s.Key].text)
-	case s.inertType != "":
+	case s.noOpType != "" && c.Given(s.Key):
+		return formatAsJava(s.Key, c.explicit[s.Key].text)
+	case s.noOpType != "":
 		return s.Default
-	case s.optional() && !c.Given(s.Key):
+	case s.isOptional() && !c.Given(s.Key):
 		return s.builtin
 	}
 	switch p := s.field(c).(type) {
 	case *int:
-		return s.number(int64(*p))
+		return s.formatNumber(int64(*p))
 	case *time.Duration:
-		return s.number(int64(*p / max(s.Unit, 1)))
+		return s.formatNumber(int64(*p / max(s.Unit, 1)))
 	case *[]string:
 		return strings.Join(*p, ";")
 	default:
@@ -199,11 +198,11 @@ func (s *Setting) Format(c *Config) string {
 	}
 }
 
-// display is Format, except that a size keeps its unit if it was given with one.
-func (s *Setting) display(c *Config) string {
+// displayValue is Format, except that a size keeps its unit if it was given with one.
+func (s *Setting) displayValue(c *Config) string {
 	text := s.Format(c)
-	hasUnit := strings.ContainsFunc(c.given[s.Key].text, unicode.IsLetter)
-	if s.size && (hasUnit || c.Legacy.Forms) {
+	hasUnit := strings.ContainsFunc(c.explicit[s.Key].text, unicode.IsLetter)
+	if s.isSize && (hasUnit || c.Legacy.Forms) {
 		if n, err := parseSize(text); err == nil {
 			return formatSize(n)
 		}
@@ -211,47 +210,46 @@ func (s *Setting) display(c *Config) string {
 	return text
 }
 
-// canonical checks a value for a change while the server runs, and returns it as it is saved.
-func (s *Setting) canonical(text string) (string, error) {
-	if s.inertType != "" {
-		return s.parseInert(text)
+// canonicalize validates the value of a runtime change, and returns the form to save in the file.
+func (s *Setting) canonicalize(text string) (string, error) {
+	if s.noOpType != "" {
+		return s.parseNoOpValue(text)
 	}
-	c := Config{given: values{s.Key: runtimeValue(text)}}
-	if err := s.whileRunning().parse(&c, text); err != nil {
+	c := Config{explicit: values{s.Key: runtimeValue(text)}}
+	if err := s.withRuntimeBounds().parse(&c, text); err != nil {
 		return "", err
 	}
 	return s.Format(&c), nil
 }
 
-// parse sets the setting in c. An error continues a sentence that begins with the key: "must be
-// …".
+// parse parses text and stores the value in c. An error reads "must be …"; the caller puts the key in front.
 func (s *Setting) parse(c *Config, text string) error {
 	text = strings.TrimSpace(text)
-	if s.inertType != "" || s.optional() && text == "" {
+	if s.noOpType != "" || s.isOptional() && text == "" {
 		return nil
 	}
 	switch p := s.field(c).(type) {
 	case *bool:
 		*p = strings.EqualFold(text, "true")
 		if !*p && !strings.EqualFold(text, "false") {
-			return s.wrong(text)
+			return s.rangeError(text)
 		}
 	case *int, *time.Duration:
 		n, err := s.parseNumber(text)
 		isOff := n == 0 && s.zeroIsOff()
 		if err != nil || n < s.Min && !isOff || n > s.Max {
-			return s.wrong(text)
+			return s.rangeError(text)
 		}
 		reflect.ValueOf(p).Elem().SetInt(n * int64(max(s.Unit, 1)))
 	case *string:
-		if s.Key == advertiseAddresses {
-			text = onOneLine(text)
+		if s.Key == advertiseAddressesKey {
+			text = joinLines(text)
 		}
 		*p = text
 		if i := slices.IndexFunc(s.Words, func(w string) bool { return strings.EqualFold(w, text) }); i >= 0 {
 			*p = s.Words[i]
 		} else if len(s.Words) > 0 {
-			return s.wrong(text)
+			return s.rangeError(text)
 		}
 		return s.checkText(text)
 	case *[]string:
@@ -271,23 +269,23 @@ func (s *Setting) parse(c *Config, text string) error {
 
 // split returns the entries of a list.
 func (s *Setting) split(list string) []string {
-	if s.addresses {
+	if s.isHostPort {
 		return addrlist.Split(list)
 	}
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ';' || r == ',' })
 }
 
-// phrase returns an error that continues a sentence. See [registry.Error] for args.
+// phrase returns a translatable sentence fragment as an error. args fill the placeholders, as in [registry.Error].
 func phrase(english string, args ...any) error { return &registry.Error{Message: english, Args: args} }
 
-// whileRunning returns the setting with the bounds for changes while the server runs.
-func (s *Setting) whileRunning() *Setting {
+// withRuntimeBounds returns a copy of the setting whose Min and Max are the bounds for runtime changes.
+func (s *Setting) withRuntimeBounds() *Setting {
 	live := *s
 	live.Min, live.Max = cmp.Or(s.LiveMin, s.Min), cmp.Or(s.LiveMax, s.Max)
 	return &live
 }
 
-func (s *Setting) wrong(text string) error {
+func (s *Setting) rangeError(text string) error {
 	return phrase("must be {range}, not {value}", "range", s.Range(), "value", quote(text))
 }
 
@@ -297,22 +295,22 @@ func (s *Setting) parseNumber(text string) (int64, error) {
 		d, err := time.ParseDuration(text)
 		return int64(d), err
 	}
-	if s.size {
+	if s.isSize {
 		return parseSize(text)
 	}
 	return strconv.ParseInt(text, 10, 32)
 }
 
-// maxText is the maximum length of a string, more than any path, address or name needs.
-const maxText = 4096
+// maxTextLength is the maximum length of a string, more than any path, address or name needs.
+const maxTextLength = 4096
 
 // checkText checks a string, or an entry of a list.
 func (s *Setting) checkText(text string) error {
 	switch {
-	case len(text) > maxText && s.Key != advertiseAddresses: // which has a limit of its own
-		return phrase("must not be longer than {n} bytes", "n", maxText)
+	case len(text) > maxTextLength && s.Key != advertiseAddressesKey: // advertise.Parse has its own limit
+		return phrase("must not be longer than {n} bytes", "n", maxTextLength)
 	case strings.ContainsFunc(text, unicode.IsControl):
-		// A line end would show as another setting in the answer to request 319.
+		// A line break would look like another setting in the response to GET_NAMESRV_CONFIG.
 		return phrase("must not contain control characters, as in {value}", "value", quote(text))
 	case s.check != nil && text != "":
 		return s.check(text)

@@ -6,8 +6,8 @@ import (
 	"fingerpost/registry"
 )
 
-// Config contains the value of every setting, and its tags describe them: see [Setting]. The manual
-// and the help have the order of the fields.
+// Config contains the value of every setting. The struct tags describe the settings: see [Setting]. The manual and the
+// help list the settings in field order.
 type Config struct {
 	KVConfigPath    string `key:"kvConfigPath" java:"" default:"~/namesrv/kvConfig.json" doc:"file that holds the key-value table, in the Java NameServer's format"`
 	ConfigStorePath string `key:"configStorePath" java:"" default:"~/namesrv/namesrv.properties" env:"FINGERPOST_CONFIG_FILE" doc:"properties file that is read at the start, if it exists, and that keeps changes made while running"`
@@ -48,11 +48,11 @@ type Config struct {
 
 	Legacy Legacy `group:"Deprecated"`
 
-	given values
+	explicit values
 }
 
-// Given reports whether a setting was given in the file, by a variable or a flag, or while running.
-func (c *Config) Given(key string) bool { return c.given[key].where != "" }
+// Given reports whether a setting was set explicitly: in the file, by an environment variable or a flag, or at runtime.
+func (c *Config) Given(key string) bool { return c.explicit[key].location != "" }
 
 // Remoting are the settings of the remoting port.
 type Remoting struct {
@@ -109,7 +109,7 @@ type Auth struct {
 	UsersFile     string `key:"auth.usersFile" doc:"file with user names, roles and password hashes"`
 }
 
-// Console are the settings of what asks brokers for their traffic.
+// Console holds the settings of the console, the component that sends admin requests to brokers.
 type Console struct {
 	KeyFile      string   `key:"console.keyFile" needs:"console.signTo" doc:"file with the key for reading from brokers with access control: accessKey and secretKey, as in mqadmin's tools.yml"`
 	AdminKeyFile string   `key:"console.adminKeyFile" needs:"console.signTo" doc:"file like console.keyFile, with a key that may change topics; the console uses this key only for topic changes"`

@@ -59,9 +59,9 @@ func TestTagsAreComplete(t *testing.T) {
 		}
 		c := Default(home, home)
 		text := s.Format(&c)
-		again := Config{given: values{s.Key: runtimeValue(text)}}
+		again := Config{explicit: values{s.Key: runtimeValue(text)}}
 		if text == "" {
-			again.given = nil
+			again.explicit = nil
 		}
 		if err := s.parse(&again, text); err != nil {
 			t.Errorf("the default of %s, %q, %v", s.Key, text, err)
@@ -74,7 +74,7 @@ func TestTagsAreComplete(t *testing.T) {
 // Settings with paths, addresses or permissions cannot be changed at run time.
 func TestProtectedSettingsAreClosed(t *testing.T) {
 	for _, s := range Settings() {
-		if s.Key == advertiseAddresses {
+		if s.Key == advertiseAddressesKey {
 			continue // see TestAdvertiseRulesAreNotChangedBy318
 		}
 		key := strings.ToLower(s.Key)

@@ -17,22 +17,22 @@ import (
 
 // Store holds the current settings and changes them. Its methods may be called concurrently.
 type Store struct {
-	defaults  Config
-	file      File
-	overrides values   // from flags and variables, which apply again at the next start
-	protected []string // keys that cannot be changed while running
+	defaults      Config
+	file          File
+	overrides     values   // from flags and environment variables; they override the file again after a restart
+	protectedKeys []string // keys that cannot be changed while running
 
 	cur atomic.Pointer[state]
 
-	mu   sync.Mutex // held during a change, including its save
-	subs []func(Change)
+	mu          sync.Mutex // held during a change, including its save
+	subscribers []func(Change)
 }
 
 // state is one version of the settings. It is immutable.
 type state struct {
-	cfg     *Config
-	given   values
-	version uint64
+	cfg      *Config
+	explicit values
+	version  uint64
 }
 
 // Change is a change of settings, as passed to subscribers.
@@ -57,35 +57,34 @@ func (s *Store) Version() uint64 { return s.cur.Load().version }
 func (s *Store) Subscribe(apply func(Change)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.subs = append(s.subs, apply)
+	s.subscribers = append(s.subscribers, apply)
 }
 
-// SetPort sets the listenPort that is shown to the port that was chosen for 0, as Java does. It
-// must be called before the store is used concurrently.
+// SetPort records the port that the operating system chose for listenPort=0, so that the real port is reported, as in
+// Java. It must be called before the store is used concurrently.
 func (s *Store) SetPort(port int) {
 	st := s.cur.Load()
-	v := st.given["listenPort"]
+	v := st.explicit["listenPort"]
 	v.text = strconv.Itoa(port)
-	st.given["listenPort"] = v
+	st.explicit["listenPort"] = v
 	st.cfg.ListenPort = port
 }
 
-// Update changes settings for request 318, whose body is Java properties. It changes all of them
-// or none, and only settings that take effect at once.
+// Update handles UPDATE_NAMESRV_CONFIG, whose body is Java properties. The update is atomic, and changes only settings
+// that take effect at once.
 //
-// A protected key, one of this server alone that is read only at the start, or
-// allowRemoteConfig=false is Denied, with the key in Field.
-// A malformed text, with the code "malformed-properties", or an invalid value is
-// Invalid. If the settings cannot be saved, the error is Unsaved. All other keys are ignored, with
-// a warning.
+// The error is Denied if allowRemoteConfig is false. It is also Denied, with the key in Field, for a protected key, for
+// advertise.addresses, and for a Fingerpost-only setting that needs a restart. It is Invalid for an invalid value or
+// for malformed text (code "malformed-properties"), and Unsaved if the file cannot be saved. Other keys that cannot be
+// applied are ignored with a warning.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
-	ps, err := parseProperties(utf8Text(text))
+	props, err := parseProperties(utf8Text(text))
 	if err != nil {
 		return nil, &registry.Error{Kind: registry.Invalid, Code: "malformed-properties", Message: "the settings are not Java properties", Err: err}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(ps) > 0 && !s.Current().AllowRemoteConfig {
+	if len(props) > 0 && !s.Current().AllowRemoteConfig {
 		return nil, &registry.Error{
 			Kind: registry.Denied, Code: "remote-config-off",
 			Message: "settings cannot be changed over the remoting port because allowRemoteConfig is false",
@@ -93,12 +92,12 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 	}
 	edits := make(map[string]*string)
 	var ignored []string
-	for _, p := range ps {
-		row, known := Find(p.key)
+	for _, p := range props {
+		setting, isSetting := Find(p.key)
 		switch {
-		case slices.Contains(s.protected, p.key), known && s.refusesRemotely(row):
-			return nil, denied(p.key)
-		case !known, !row.Live, isInvalidInert(row, p.value):
+		case slices.Contains(s.protectedKeys, p.key), isSetting && s.deniesRemoteUpdate(setting):
+			return nil, deniedError(p.key)
+		case !isSetting, !setting.Live, isInvalidNoOpValue(setting, p.value):
 			ignored = append(ignored, quote(p.key))
 		default:
 			edits[p.key] = &p.value // the last of repeated keys is used
@@ -113,54 +112,55 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 			n, strings.Join(ignored[:min(n, 20)], ", ")))
 	}
 	for _, key := range res.Overridden {
-		warnings = append(warnings, fmt.Sprintf("%s is also set by %s, which takes precedence at the next start", key, s.overrides[key].where))
+		warnings = append(warnings, fmt.Sprintf("%s is also set by %s, which takes precedence at the next start",
+			key, s.overrides[key].location))
 	}
 	return warnings, nil
 }
 
-// refusesRemotely reports whether request 318 fails if it has this setting. Release 0.1.0 ignored
-// those that need a restart.
-func (s *Store) refusesRemotely(row *Setting) bool {
-	ignored := row.NextStart && (row.Deprecated || s.Current().Legacy.Forms)
-	redirectsClients := row.Key == advertiseAddresses
-	return redirectsClients || !row.Java && !row.Live && !ignored
+// deniesRemoteUpdate reports whether UPDATE_NAMESRV_CONFIG must fail if it contains the setting. For compatibility with
+// release 0.1.0, a NextStart setting is ignored instead if it is deprecated or legacy.forms is on.
+func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
+	ignored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
+	redirectsClients := setting.Key == advertiseAddressesKey
+	return redirectsClients || !setting.Java && !setting.Live && !ignored
 }
 
-// isInvalidInert reports whether text is an invalid value of a setting without effect, which is no
-// reason to refuse request 318.
-func isInvalidInert(row *Setting, text string) bool {
-	if row.inertType == "" {
+// isInvalidNoOpValue reports whether text is an invalid value for a Java-only setting. Such a setting has no effect here,
+// so Update ignores the value instead of failing.
+func isInvalidNoOpValue(setting *Setting, text string) bool {
+	if setting.noOpType == "" {
 		return false
 	}
-	_, err := row.parseInert(text)
+	_, err := setting.parseNoOpValue(text)
 	return err != nil
 }
 
-// Patch changes settings by key, like a JSON merge patch: nil removes a setting from the file, so
-// that its flag, variable or default applies again. It changes all of them or none. Limits and
-// formats that are read only at the start are saved for the next one.
+// Patch changes settings atomically, like a JSON merge patch: nil removes a setting from the file, so that its flag,
+// environment variable or default applies again. [Setting.NextStart] settings are saved, but take effect only after a
+// restart.
 //
 // If version is not 0 and not the current one, the error is Conflict with the code
 // "precondition-failed". An unknown key or an invalid value is Invalid; a setting that cannot be
 // changed while running is Denied with the code "config-key-protected". Both have the key in
 // Field. Several problems are joined, one *registry.Error each. If the settings cannot be saved,
-// the error is Unsaved. With dry, nothing is changed, and the result says what would change.
-func (s *Store) Patch(edits map[string]*string, version uint64, dry bool, cause registry.Cause) (api.ConfigUpdate, error) {
+// the error is Unsaved. With dryRun, nothing is changed, and the result says what would change.
+func (s *Store) Patch(edits map[string]*string, version uint64, dryRun bool, cause registry.Cause) (api.ConfigUpdate, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if version != 0 && version != s.Version() {
 		return api.ConfigUpdate{}, &registry.Error{Kind: registry.Conflict, Code: "precondition-failed", Message: "the settings have changed since they were read"}
 	}
-	return s.apply(edits, dry, cause)
+	return s.apply(edits, dryRun, cause)
 }
 
-// mutable reports whether a setting can be changed while the server runs, with effect at once
+// isMutable reports whether a setting can be changed while the server runs, with effect at once
 // or at the next start.
-func (s *Store) mutable(row *Setting) bool {
-	return (row.Live || row.NextStart) && !slices.Contains(s.protected, row.Key)
+func (s *Store) isMutable(setting *Setting) bool {
+	return (setting.Live || setting.NextStart) && !slices.Contains(s.protectedKeys, setting.Key)
 }
 
-func denied(key string) error {
+func deniedError(key string) error {
 	return &registry.Error{Kind: registry.Denied, Code: "config-key-protected", Field: key, Message: "{key} cannot be changed while running: set it in the file and restart", Args: []any{"key", quote(key)}}
 }
 
@@ -168,66 +168,66 @@ func invalid(key, english string, args ...any) error {
 	return &registry.Error{Kind: registry.Invalid, Code: "bad-config-value", Field: key, Message: english, Args: args}
 }
 
-// apply is Patch without the version. s.mu must be held.
-func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
+// apply is Patch without the version check. s.mu must be held.
+func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
 	res = api.ConfigUpdate{Applied: []string{}, Unchanged: []string{}, RestartRequired: []string{}, Overridden: []string{}}
 	if len(edits) == 0 {
 		return res, nil
 	}
 	old := s.cur.Load()
-	next := &state{given: maps.Clone(old.given), version: old.version + 1}
-	onDisk, _, err := s.file.Load() // it may have been edited since
+	next := &state{explicit: maps.Clone(old.explicit), version: old.version + 1}
+	onDisk, _, err := s.file.Load() // the file may have been edited by hand since startup
 	if err != nil {
-		return res, unsaved(err)
+		return res, unsavedError(err)
 	}
-	before, err := fileText(onDisk)
+	oldText, err := decodeFile(onDisk)
 	if err != nil {
-		return res, unsaved(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
+		return res, unsavedError(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
 	}
-	text, keys := before, slices.Sorted(maps.Keys(edits))
-	atStart := maps.Clone(old.given) // with the edits, as the next start finds them
+	text, keys := oldText, slices.Sorted(maps.Keys(edits))
+	nextStartValues := maps.Clone(old.explicit)
 	var errs []error
 	for _, key := range keys {
-		row, known := Find(key)
-		if !known {
+		setting, isSetting := Find(key)
+		if !isSetting {
 			errs = append(errs, invalid(key, "{key} is not a setting of this server{near}", "key", quote(key), "near", didYouMean(key)))
 			continue
 		}
-		if !s.mutable(row) {
-			return res, denied(key)
+		if !s.isMutable(setting) {
+			return res, deniedError(key)
 		}
 		v := edits[key]
-		if v != nil && row.optional() && strings.TrimSpace(*v) == "" {
+		if v != nil && setting.isOptional() && strings.TrimSpace(*v) == "" {
 			v = nil
 		}
 		if v != nil {
-			canonical, err := row.canonical(*v)
+			canonical, err := setting.canonicalize(*v)
 			if err != nil {
 				errs = append(errs, invalid(key, "{key} {why}", "key", key, "why", err))
 				continue
 			}
 			v = &canonical
 		}
-		s.edit(atStart, key, v)
-		if row.Live {
-			s.edit(next.given, key, v)
+		s.edit(nextStartValues, key, v)
+		if setting.Live {
+			s.edit(next.explicit, key, v)
 		}
-		if text, err = row.saveIn(text, v); err != nil {
-			return res, unsaved(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
+		if text, err = setting.setInProperties(text, v); err != nil {
+			return res, unsavedError(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
 		}
 	}
 	if len(errs) > 0 {
 		return res, errors.Join(errs...)
 	}
-	next.cfg, _ = build(s.defaults, next.given)
-	maps.Copy(atStart, s.overrides)
-	restarted, _ := build(s.defaults, atStart)
+	next.cfg, _ = buildConfig(s.defaults, next.explicit)
+	maps.Copy(nextStartValues, s.overrides)
+	cfgAfterRestart, _ := buildConfig(s.defaults, nextStartValues)
 	change := Change{New: next.cfg, Cause: cause}
 	for _, key := range keys {
-		row, _ := Find(key)
-		c := registry.ConfigChange{Key: key, Before: row.Format(old.cfg), After: row.Format(next.cfg)}
+		setting, _ := Find(key)
+		c := registry.ConfigChange{Key: key, Before: setting.Format(old.cfg), After: setting.Format(next.cfg)}
 		switch {
-		case row.NextStart && row.Format(restarted) != c.Before:
+		case setting.NextStart && setting.Format(cfgAfterRestart) != c.Before:
 			res.RestartRequired = append(res.RestartRequired, key)
 		case c.Before == c.After:
 			res.Unchanged = append(res.Unchanged, key)
@@ -235,23 +235,23 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 			res.Applied = append(res.Applied, key)
 			change.Keys = append(change.Keys, c)
 		}
-		if s.overrides[key].where != "" && edits[key] != nil {
+		if s.overrides[key].location != "" && edits[key] != nil {
 			res.Overridden = append(res.Overridden, key)
 		}
 	}
-	if dry || text == before && len(change.Keys) == 0 {
+	if dryRun || text == oldText && len(change.Keys) == 0 {
 		return res, nil
 	}
-	if text != before {
-		if strings.TrimSpace(before) == "" || strings.TrimSpace(text) == "" {
-			text = fileHeader + text // for an empty file, its backup would be read
+	if text != oldText {
+		if strings.TrimSpace(oldText) == "" || strings.TrimSpace(text) == "" {
+			text = fileHeader + text // never save an empty file: Load would fall back to the backup
 		}
-		if err := s.file.Save(fileBytes(text, onDisk)); err != nil {
-			return res, unsaved(err)
+		if err := s.file.Save(encodeFile(text, onDisk)); err != nil {
+			return res, unsavedError(err)
 		}
 	}
 	if len(change.Keys) > 0 {
-		for _, apply := range s.subs {
+		for _, apply := range s.subscribers {
 			apply(change)
 		}
 	}
@@ -259,20 +259,20 @@ func (s *Store) apply(edits map[string]*string, dry bool, cause registry.Cause) 
 	return res, nil
 }
 
-// edit sets a value. For nil, the setting's flag, variable or default applies again.
-func (s *Store) edit(given values, key string, text *string) {
+// edit sets the value of key in explicit. If text is nil, the flag, environment variable or default applies again.
+func (s *Store) edit(explicit values, key string, text *string) {
 	switch override, overridden := s.overrides[key]; {
 	case text != nil:
-		given[key] = runtimeValue(*text)
+		explicit[key] = runtimeValue(*text)
 	case overridden:
-		given[key] = override
+		explicit[key] = override
 	default:
-		delete(given, key)
+		delete(explicit, key)
 	}
 }
 
-// saveIn returns a properties file with this value of the setting, or without the setting for nil.
-func (s *Setting) saveIn(file string, text *string) (string, error) {
+// setInProperties returns the content of a properties file with the setting set to text, or removed if text is nil.
+func (s *Setting) setInProperties(file string, text *string) (string, error) {
 	file, err := setProperty(file, s.Key, text)
 	if err != nil || s.Also == "" {
 		return file, err
@@ -283,27 +283,26 @@ func (s *Setting) saveIn(file string, text *string) (string, error) {
 // fileHeader is the first line of a new file.
 const fileHeader = "# Settings changed while the server ran. Others can be added and apply after a restart.\n"
 
-func unsaved(err error) error {
+func unsavedError(err error) error {
 	return &registry.Error{Kind: registry.Unsaved, Message: "the settings could not be saved, nothing was changed", Err: err}
 }
 
-// Text returns the response to request 319: sorted lines of key=value, without escapes and
-// secrets. It has the settings of the Java NameServer, and others that are set in the file or were
-// changed while running.
+// Text returns the response body of GET_NAMESRV_CONFIG: sorted, unescaped lines of key=value, without secrets. It
+// contains the Java NameServer's settings, and any other setting that is set in the file or was changed at runtime.
 func (s *Store) Text() []byte {
 	st := s.cur.Load()
 	all := make(map[string]string)
-	for _, row := range settings {
-		if o := st.given[row.Key].origin; row.Java || o == FromFile || o == FromRuntime {
-			all[row.Key] = row.display(st.cfg)
+	for _, setting := range settings {
+		if origin := st.explicit[setting.Key].origin; setting.Java || origin == FromFile || origin == FromRuntime {
+			all[setting.Key] = setting.displayValue(st.cfg)
 		}
 	}
-	for key, v := range st.given {
-		if isJava(key) && !secrets[key] {
-			all[key] = asJava(key, v.text)
+	for key, v := range st.explicit {
+		if isJavaOnly(key) && !secretKeys[key] {
+			all[key] = formatAsJava(key, v.text)
 		}
 	}
-	maps.DeleteFunc(all, func(key, text string) bool { return isJava(key) && text == "" })
+	maps.DeleteFunc(all, func(key, text string) bool { return isJavaOnly(key) && text == "" })
 	var out []byte
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		out = fmt.Appendf(out, "%s=%s\n", key, all[key])
@@ -316,22 +315,26 @@ func (s *Store) Text() []byte {
 func (s *Store) Items() []api.ConfigItem {
 	st := s.cur.Load()
 	items := make([]api.ConfigItem, len(settings))
-	for i, row := range settings {
+	for i, setting := range settings {
 		items[i] = api.ConfigItem{
-			Key: row.Key, Value: row.display(st.cfg), Default: row.Format(&s.defaults), Source: cmp.Or(st.given[row.Key].origin, FromDefault),
-			Type: row.Type(), Range: row.whileRunning().Range(), Mutable: s.mutable(row), Doc: row.Doc,
-			RestartRequired: row.NextStart && s.mutable(row), Deprecated: row.Deprecated,
+			Key: setting.Key, Value: setting.displayValue(st.cfg), Default: setting.Format(&s.defaults),
+			Source: cmp.Or(st.explicit[setting.Key].origin, FromDefault),
+			Type:   setting.Type(), Range: setting.withRuntimeBounds().Range(), Mutable: s.isMutable(setting), Doc: setting.Doc,
+			RestartRequired: setting.NextStart && s.isMutable(setting), Deprecated: setting.Deprecated,
 		}
 		if st.cfg.Legacy.Forms {
-			row.toLegacyForm(&items[i])
+			setting.toLegacyForm(&items[i])
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(st.given)) {
+	for _, key := range slices.Sorted(maps.Keys(st.explicit)) {
 		if _, listed := Find(key); listed {
 			continue
 		}
-		item := api.ConfigItem{Key: key, Value: asJava(key, st.given[key].text), Source: FromFile, Type: "string", Doc: inertDoc, Deprecated: true}
-		if secrets[key] {
+		item := api.ConfigItem{
+			Key: key, Value: formatAsJava(key, st.explicit[key].text), Source: FromFile,
+			Type: "string", Doc: noOpDoc, Deprecated: true,
+		}
+		if secretKeys[key] {
 			item.Value, item.Secret = "***", true
 		}
 		items = append(items, item)
@@ -339,5 +342,6 @@ func (s *Store) Items() []api.ConfigItem {
 	return items
 }
 
-// Where returns the variable, flag or line of the file that sets a setting, "" for a default.
-func (s *Store) Where(key string) string { return s.cur.Load().given[key].where }
+// Where returns the source of a setting's value: an environment variable, a flag or a line of the file. It returns ""
+// for a default.
+func (s *Store) Where(key string) string { return s.cur.Load().explicit[key].location }

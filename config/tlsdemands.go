@@ -5,62 +5,65 @@ import (
 	"strings"
 )
 
-// The rule for TLS settings: a value that is stricter than the default is a demand, wherever it is
-// given. The server starts only if the value in effect meets every demand.
+// Precedence must never weaken TLS silently. A TLS value that is stricter than the default is called a demand, even if
+// another source overrides it. The server starts only if the values in effect are at least as strict as every demand.
 
-// tlsGuard says how the values of a TLS setting compare.
+// tlsGuard compares the strictness of two values of a TLS setting.
 type tlsGuard struct {
-	// weaker reports whether the value in effect allows something that the demanded one does not.
-	weaker func(inEffect, demanded string) bool
-	// trust marks a file of authorities. Whether another file trusts more is unknown.
-	trust bool
+	// isWeaker reports whether the value in effect allows something that the demanded one does not.
+	isWeaker func(inEffect, demanded string) bool
+	// isCAFile marks the path of a CA file. Two CA files cannot be ranked, so overriding one with another only causes a
+	// warning.
+	isCAFile bool
 }
 
 // tlsGuards has a guard for each TLS setting.
 var tlsGuards = map[string]tlsGuard{
-	tlsModeKey:                 {weaker: ranked("enforcing")},
-	tlsClientAuthKey:           {weaker: ranked("optional", "require")},
-	"tls.server.authClient":    {weaker: ranked("true")},
-	"tls.server.minVersion":    {weaker: ranked("1.3")},
-	tlsProtocolsKey:            {weaker: allowsMore(protocolsOf)},
-	tlsCiphersKey:              {weaker: allowsMore(suitesOf)},
-	tlsCertKey:                 {weaker: emptied},
-	"tls.server.keyPath":       {weaker: emptied},
-	"tls.server.trustCertPath": {weaker: emptied, trust: true},
-	"http.tls.minVersion":      {weaker: ranked("1.3")},
-	"http.tls.certFile":        {weaker: emptied},
-	"http.tls.keyFile":         {weaker: emptied},
-	"http.tls.clientCAFile":    {weaker: emptied, trust: true},
-	"peers.tls":                {weaker: ranked("unverified", "on")},
-	"console.tls":              {weaker: ranked("unverified", "on")},
+	tlsModeKey:                 {isWeaker: weakerByRank("enforcing")},
+	tlsClientAuthKey:           {isWeaker: weakerByRank("optional", "require")},
+	"tls.server.authClient":    {isWeaker: weakerByRank("true")},
+	"tls.server.minVersion":    {isWeaker: weakerByRank("1.3")},
+	tlsProtocolsKey:            {isWeaker: weakerIfAllowsMore(protocolsOf)},
+	tlsCiphersKey:              {isWeaker: weakerIfAllowsMore(suitesOf)},
+	tlsCertKey:                 {isWeaker: weakerIfEmpty},
+	"tls.server.keyPath":       {isWeaker: weakerIfEmpty},
+	"tls.server.trustCertPath": {isWeaker: weakerIfEmpty, isCAFile: true},
+	"http.tls.minVersion":      {isWeaker: weakerByRank("1.3")},
+	"http.tls.certFile":        {isWeaker: weakerIfEmpty},
+	"http.tls.keyFile":         {isWeaker: weakerIfEmpty},
+	"http.tls.clientCAFile":    {isWeaker: weakerIfEmpty, isCAFile: true},
+	"peers.tls":                {isWeaker: weakerByRank("unverified", "on")},
+	"console.tls":              {isWeaker: weakerByRank("unverified", "on")},
 }
 
-// ranked compares words. It takes those that are stricter than the default, the strictest last.
-func ranked(words ...string) func(inEffect, demanded string) bool {
+// weakerByRank returns the isWeaker function of an enumeration. words are the values stricter than the default, strictest
+// last.
+func weakerByRank(words ...string) func(inEffect, demanded string) bool {
 	return func(inEffect, demanded string) bool {
 		return slices.Index(words, strings.ToLower(inEffect)) < slices.Index(words, strings.ToLower(demanded))
 	}
 }
 
-// allowsMore compares lists of what is allowed.
-func allowsMore(parse func(list string) selection) func(inEffect, demanded string) bool {
+// weakerIfAllowsMore returns the isWeaker function of a list of protocols or cipher suites.
+func weakerIfAllowsMore(parse func(list string) tlsSelection) func(inEffect, demanded string) bool {
 	return func(inEffect, demanded string) bool {
 		allowed := parse(demanded).ids
 		return slices.ContainsFunc(parse(inEffect).ids, func(id uint16) bool { return !slices.Contains(allowed, id) })
 	}
 }
 
-// emptied compares paths.
-func emptied(inEffect, demanded string) bool { return inEffect == "" && demanded != "" }
+// weakerIfEmpty is the isWeaker function of a file path.
+func weakerIfEmpty(inEffect, demanded string) bool { return inEffect == "" && demanded != "" }
 
-// tlsValue is a value of a TLS setting, which another may have replaced.
+// tlsValue is the value that one source gives a TLS setting. Another source may override it.
 type tlsValue struct {
 	key string
 	value
 }
 
-// noteTLS keeps a value for [loader.checkTLSDemands] if it belongs to a TLS setting. All sources call it.
-func (l *loader) noteTLS(key string, v value) {
+// recordTLSValue records v for [loader.checkTLSDemands] if key is a TLS setting. It must be called for every value of every
+// source.
+func (l *loader) recordTLSValue(key string, v value) {
 	if _, ok := tlsGuards[key]; ok {
 		l.tlsValues = append(l.tlsValues, tlsValue{key: key, value: v})
 	}
@@ -70,38 +73,38 @@ func (l *loader) noteTLS(key string, v value) {
 func (l *loader) checkTLSDemands() {
 	for _, demand := range l.tlsValues {
 		guard := tlsGuards[demand.key]
-		winner, given := l.given[demand.key]
+		winner, isSet := l.explicit[demand.key]
 		inEffect, demanded := strings.TrimSpace(winner.text), strings.TrimSpace(demand.text)
-		switch weakened := guard.weaker(inEffect, demanded); {
-		case weakened && given:
+		switch weakened := guard.isWeaker(inEffect, demanded); {
+		case weakened && isSet:
 			l.fail("%s has %s=%s, but %s has %s, which allows more: remove one of them",
-				demand.where, demand.key, demanded, winner.where, quote(inEffect))
+				demand.location, demand.key, demanded, winner.location, quote(inEffect))
 		case weakened:
 			l.fail("%s has %s=%s, which has no effect there or is emptied by a later option: set %s",
-				demand.where, demand.key, demanded, envName(demand.key))
-		case guard.trust && demanded != "" && demanded != inEffect:
-			l.warn("%s: %s has no effect because %s also sets it", demand.where, demand.key, winner.where)
+				demand.location, demand.key, demanded, envName(demand.key))
+		case guard.isCAFile && demanded != "" && demanded != inEffect:
+			l.warn("%s: %s has no effect because %s also sets it", demand.location, demand.key, winner.location)
 		}
 	}
 }
 
-// checkTLS fails for demands that the settings in effect cannot meet, and warns of those that reach
-// less far than they seem to.
+// checkTLS reports an error for TLS settings that cannot work together, and warns of settings that protect less than
+// they seem to.
 func (l *loader) checkTLS(t TLS) {
-	where := func(key string) string { return l.given[key].where }
+	location := func(key string) string { return l.explicit[key].location }
 	switch {
 	case t.Mode == "enforcing" && t.CertPath == "":
-		l.fail("%s: %s=enforcing needs %s", where(tlsModeKey), tlsModeKey, tlsCertKey)
+		l.fail("%s: %s=enforcing needs %s", location(tlsModeKey), tlsModeKey, tlsCertKey)
 	case t.NeedClientAuth != "require" || t.Mode == "enforcing":
 	case t.Mode == "permissive" && t.CertPath == "":
-		l.fail("%s: %s=require needs %s", where(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
+		l.fail("%s: %s=require needs %s", location(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
 	default:
 		l.warn("%s: %s=require does not apply to plain connections, which %s=%s accepts: set it to enforcing",
-			where(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
+			location(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
 	}
 	if t.NeedClientAuth == "require" && !t.AuthClient {
 		l.warn("%s: %s=require accepts any certificate, as in Java: set tls.server.authClient=true to verify them",
-			where(tlsClientAuthKey), tlsClientAuthKey)
+			location(tlsClientAuthKey), tlsClientAuthKey)
 	}
 	l.checkHandshake(t)
 }
@@ -110,35 +113,38 @@ func (l *loader) checkTLS(t TLS) {
 func (l *loader) checkHandshake(t TLS) {
 	for _, list := range []struct {
 		key string
-		selection
+		tlsSelection
 	}{
-		{key: tlsProtocolsKey, selection: protocolsOf(t.Protocols)},
-		{key: tlsCiphersKey, selection: suitesOf(t.Ciphers)},
+		{key: tlsProtocolsKey, tlsSelection: protocolsOf(t.Protocols)},
+		{key: tlsCiphersKey, tlsSelection: suitesOf(t.Ciphers)},
 	} {
-		where := l.given[list.key].where
+		location := l.explicit[list.key].location
 		switch {
 		case len(list.invalid) > 0:
-			l.fail("%s: %s must be names such as %s, separated by commas, not %s", where, list.key, list.example, quote(list.invalid[0]))
+			l.fail("%s: %s must be names such as %s, separated by commas, not %s",
+				location, list.key, list.example, quote(list.invalid[0]))
 			return
 		case len(list.ids) == 0:
-			l.fail("%s: %s names nothing that this server offers: add one such as %s", where, list.key, list.example)
+			l.fail("%s: %s names nothing that this server offers: add one such as %s", location, list.key, list.example)
 			return
 		case len(list.unsupported) > 0:
-			l.warn("%s: %s names %s, which this server does not offer", where, list.key, strings.Join(list.unsupported, ", "))
+			l.warn("%s: %s names %s, which this server does not offer", location, list.key, strings.Join(list.unsupported, ", "))
 		}
 	}
-	const whyNot13 = "TLS 1.3 needs all of TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384 and TLS_CHACHA20_POLY1305_SHA256 " +
+	const tls13Rule = "TLS 1.3 needs all of TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384 and TLS_CHACHA20_POLY1305_SHA256 " +
 		"in the list, because this server cannot turn off one of them"
-	versions, ciphersAt := t.versions(), l.given[tlsCiphersKey].where
-	usable := withSuites(versions, suitesOf(t.Ciphers).ids)
+	versions, ciphersLocation := t.versions(), l.explicit[tlsCiphersKey].location
+	usableVersions := versionsUsableWith(versions, suitesOf(t.Ciphers).ids)
 	switch {
 	case len(versions) == 0:
-		l.fail("%s: %s has no version that tls.server.minVersion=%s allows", l.given[tlsProtocolsKey].where, tlsProtocolsKey, t.MinVersion)
-	case len(usable) == 0 && !hasTLS13(versions):
-		l.fail("%s: %s has no cipher suite for TLS 1.2, the only version that %s allows", ciphersAt, tlsCiphersKey, tlsProtocolsKey)
-	case len(usable) == 0:
-		l.fail("%s: %s leaves no TLS version: %s", ciphersAt, tlsCiphersKey, whyNot13)
-	case hasTLS13(versions) && !hasTLS13(usable):
-		l.warn("%s: %s leaves only TLS 1.2: %s", ciphersAt, tlsCiphersKey, whyNot13)
+		l.fail("%s: %s has no version that tls.server.minVersion=%s allows",
+			l.explicit[tlsProtocolsKey].location, tlsProtocolsKey, t.MinVersion)
+	case len(usableVersions) == 0 && !hasTLS13(versions):
+		l.fail("%s: %s has no cipher suite for TLS 1.2, the only version that %s allows",
+			ciphersLocation, tlsCiphersKey, tlsProtocolsKey)
+	case len(usableVersions) == 0:
+		l.fail("%s: %s leaves no TLS version: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
+	case hasTLS13(versions) && !hasTLS13(usableVersions):
+		l.warn("%s: %s leaves only TLS 1.2: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
 	}
 }

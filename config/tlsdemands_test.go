@@ -28,7 +28,7 @@ func loadFrom(t *testing.T, dir, key string, bySource map[string]string) (inEffe
 	src, file := source("", `JAVA_TOOL_OPTIONS=-Dtls.config.file="`+tlsFile+`"`)
 	src.Flags = map[string]string{}
 	for other, guard := range tlsGuards {
-		if isPath := guard.weaker("", "path") && other != tlsProtocolsKey && other != tlsCiphersKey; isPath && other != key {
+		if isPath := guard.isWeaker("", "path") && other != tlsProtocolsKey && other != tlsCiphersKey; isPath && other != key {
 			src.Flags[other] = "path"
 		}
 	}

@@ -8,22 +8,22 @@ import (
 	"unicode"
 )
 
-// selection is what tls.protocols or tls.ciphers names.
-type selection struct {
-	ids         []uint16 // what the server offers of it; everything for an empty list
+// tlsSelection is the parsed value of tls.protocols or tls.ciphers.
+type tlsSelection struct {
+	ids         []uint16 // the listed entries that the server supports; all supported IDs if the list is empty
 	unsupported []string // names that the server does not offer
-	invalid     []string // entries that are no names, such as OpenSSL's "HIGH" or "!aNULL"
-	example     string   // a name for messages
+	invalid     []string // entries that are not protocol or suite names, such as OpenSSL's "HIGH" or "!aNULL"
+	example     string   // a valid name to suggest in error messages
 }
 
-// offer is a TLS version or cipher suite of this server.
-type offer struct {
+// tlsOption is a TLS version or cipher suite that this server supports.
+type tlsOption struct {
 	id    uint16
 	names []string
 }
 
 var (
-	offeredProtocols = []offer{
+	offeredProtocols = []tlsOption{
 		{id: tls.VersionTLS13, names: []string{"TLSv1.3"}},
 		{id: tls.VersionTLS12, names: []string{"TLSv1.2"}},
 	}
@@ -31,7 +31,7 @@ var (
 
 	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
 	// offeredSuites are the suites that Go considers secure.
-	offeredSuites = []offer{
+	offeredSuites = []tlsOption{
 		suite(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
 		suite(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
 		suite(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
@@ -49,33 +49,33 @@ var (
 	suiteName = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
 )
 
-// suite returns a cipher suite with the names that Netty takes: the standard one, the same beginning
-// with SSL_, and that of OpenSSL or BoringSSL.
-func suite(id uint16, openSSL string) offer {
+// suite returns a cipher suite with the three names that Netty accepts: the standard TLS_ name, its SSL_ variant, and
+// the OpenSSL or BoringSSL name.
+func suite(id uint16, openSSL string) tlsOption {
 	standard := tls.CipherSuiteName(id)
-	return offer{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSL}}
+	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSL}}
 }
 
-func protocolsOf(list string) selection { return selectFrom(offeredProtocols, oldProtocol, list) }
+func protocolsOf(list string) tlsSelection { return parseTLSNames(offeredProtocols, oldProtocol, list) }
 
-func suitesOf(list string) selection { return selectFrom(offeredSuites, suiteName, list) }
+func suitesOf(list string) tlsSelection { return parseTLSNames(offeredSuites, suiteName, list) }
 
-func separatesTLSNames(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
+func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
-// selectFrom parses a list of names. otherName matches those that exist but are not offered.
-func selectFrom(offers []offer, otherName *regexp.Regexp, list string) selection {
-	s := selection{example: offers[0].names[0]}
+// parseTLSNames parses a list of protocol or suite names. unsupportedName matches names that are valid but not supported.
+func parseTLSNames(options []tlsOption, unsupportedName *regexp.Regexp, list string) tlsSelection {
+	s := tlsSelection{example: options[0].names[0]}
 	if list == "" {
-		for _, o := range offers {
+		for _, o := range options {
 			s.ids = append(s.ids, o.id)
 		}
 	}
-	for name := range strings.FieldsFuncSeq(list, separatesTLSNames) {
+	for name := range strings.FieldsFuncSeq(list, isTLSNameSeparator) {
 		isName := func(other string) bool { return strings.EqualFold(name, other) }
-		switch i := slices.IndexFunc(offers, func(o offer) bool { return slices.ContainsFunc(o.names, isName) }); {
+		switch i := slices.IndexFunc(options, func(o tlsOption) bool { return slices.ContainsFunc(o.names, isName) }); {
 		case i >= 0:
-			s.ids = append(s.ids, offers[i].id)
-		case otherName.MatchString(name):
+			s.ids = append(s.ids, options[i].id)
+		case unsupportedName.MatchString(name):
 			s.unsupported = append(s.unsupported, name)
 		default:
 			s.invalid = append(s.invalid, name)
@@ -93,16 +93,16 @@ func (t TLS) versions() []uint16 {
 
 func hasTLS13(versions []uint16) bool { return slices.Contains(versions, tls.VersionTLS13) }
 
-// withSuites returns those of the versions that can be served with nothing but these suites. Go always
-// enables every suite of TLS 1.3.
-func withSuites(versions, suites []uint16) []uint16 {
-	lacksOneOf13 := slices.ContainsFunc(tls13Suites, func(id uint16) bool { return !slices.Contains(suites, id) })
-	hasOneOf12 := slices.ContainsFunc(suites, func(id uint16) bool { return !slices.Contains(tls13Suites, id) })
+// versionsUsableWith returns the TLS versions that can be served using only the given suites. TLS 1.3 needs all of its suites
+// in the list, because Go cannot disable any of them.
+func versionsUsableWith(versions, suites []uint16) []uint16 {
+	lacksTLS13Suite := slices.ContainsFunc(tls13Suites, func(id uint16) bool { return !slices.Contains(suites, id) })
+	hasTLS12Suite := slices.ContainsFunc(suites, func(id uint16) bool { return !slices.Contains(tls13Suites, id) })
 	return slices.DeleteFunc(slices.Clone(versions), func(version uint16) bool {
 		if version == tls.VersionTLS13 {
-			return lacksOneOf13
+			return lacksTLS13Suite
 		}
-		return !hasOneOf12
+		return !hasTLS12Suite
 	})
 }
 
@@ -111,7 +111,7 @@ func withSuites(versions, suites []uint16) []uint16 {
 func (t TLS) Restrict(conf *tls.Config) {
 	suites := suitesOf(t.Ciphers).ids
 	conf.MinVersion, conf.MaxVersion = tls.VersionTLS13, tls.VersionTLS12
-	for _, version := range withSuites(t.versions(), suites) {
+	for _, version := range versionsUsableWith(t.versions(), suites) {
 		conf.MinVersion, conf.MaxVersion = min(conf.MinVersion, version), max(conf.MaxVersion, version)
 	}
 	if t.Ciphers != "" {

@@ -14,11 +14,11 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// identify authenticates the caller. An invalid credential is refused even if the operation needs
+// authenticate authenticates the caller. An invalid credential is refused even if the operation needs
 // none.
-func (c *Call) identify() (err error) {
-	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" && !c.isPasswordOfProxy(header[0]) {
-		c.Who, err = c.identifyByHeader(header[0])
+func (c *Call) authenticate() (err error) {
+	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" && !c.isProxyPassword(header[0]) {
+		c.Who, err = c.authenticateHeader(header[0])
 		return err
 	}
 	if c.Request.TLS != nil && len(c.Request.TLS.VerifiedChains) > 0 {
@@ -39,9 +39,10 @@ func (c *Call) identify() (err error) {
 	return nil
 }
 
-// isPasswordOfProxy reports whether an Authorization header was meant for a trusted proxy, which has forwarded it. That
-// is certain only if the server has no passwords itself. Such a header counts as absent, so it grants nothing.
-func (c *Call) isPasswordOfProxy(header string) bool {
+// isProxyPassword reports whether an Authorization header holds Basic credentials for a trusted proxy, which has
+// forwarded them. The server can be sure of this only if it has no password users itself. The header is then ignored
+// and grants nothing.
+func (c *Call) isProxyPassword(header string) bool {
 	scheme, _, _ := strings.Cut(header, " ")
 	if !strings.EqualFold(scheme, "Basic") || c.srv.opts.Auth.HasPasswords() {
 		return false
@@ -51,14 +52,14 @@ func (c *Call) isPasswordOfProxy(header string) bool {
 	return slices.ContainsFunc(c.srv.opts.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// identifyByHeader checks the credential in an Authorization header.
-func (c *Call) identifyByHeader(header string) (auth.Principal, error) {
-	scheme, rest, _ := strings.Cut(header, " ")
+// authenticateHeader checks the credential in an Authorization header.
+func (c *Call) authenticateHeader(header string) (auth.Principal, error) {
+	scheme, credential, _ := strings.Cut(header, " ")
 	var who auth.Principal
 	err := auth.ErrUnknown
 	switch {
 	case strings.EqualFold(scheme, "Bearer"):
-		who, err = c.srv.opts.Auth.Bearer(strings.TrimSpace(rest))
+		who, err = c.srv.opts.Auth.Bearer(strings.TrimSpace(credential))
 	case strings.EqualFold(scheme, "Basic"):
 		if name, password, ok := c.Request.BasicAuth(); ok {
 			if err := c.checkLoginRate(false); err != nil {
@@ -80,7 +81,7 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 		p := NewProblem("rate-limited", "This address has tried too many wrong passwords for this user.")
 		p.RetryAfter = auth.AttemptInterval
 		return p
-	case !errors.Is(err, auth.ErrUnknown): // the caller has gone
+	case !errors.Is(err, auth.ErrUnknown): // the client disconnected during the check
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}
 	switch scheme {
@@ -102,55 +103,55 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }
 
-// checkLoginRate applies [Limits.LoginDelay]. Valid tokens are always accepted: they cannot be guessed, and nobody must
-// be able to lock out others at the same address.
+// checkLoginRate applies [Limits.LoginDelay]. It is not called for valid tokens: tokens cannot be guessed, and failed
+// logins must not lock out other callers at the same address.
 func (c *Call) checkLoginRate(failed bool) error {
 	delay := c.srv.opts.Limits.LoginDelay
-	isRecheck := c.ResponseWriter == nil || c.waited // of a request that was admitted before
+	isRecheck := c.ResponseWriter == nil || c.isLongLived // the request has already been admitted once
 	if delay == nil || isRecheck {
 		return nil
 	}
 	return RateLimited(delay(c.Address(), failed))
 }
 
-// Authenticate returns the role of a request's credential. ok is false if that is invalid or has no role.
+// Authenticate returns the role of a request's credential. ok is false if the credential is invalid or has no role.
 func (s *Server) Authenticate(r *http.Request) (role string, ok bool) {
 	c := &Call{srv: s, Request: r}
-	if err := c.identify(); err != nil || c.Who.Role == auth.None {
+	if err := c.authenticate(); err != nil || c.Who.Role == auth.None {
 		return "", false
 	}
 	return c.Who.Role.String(), true
 }
 
 // authorize refuses callers whose role is not sufficient.
-func (c *Call) authorize(need auth.Role) error {
+func (c *Call) authorize(required auth.Role) error {
 	switch {
-	case c.Who.Role >= need:
+	case c.Who.Role >= required:
 		return nil
 	case c.Who.Name == auth.AnonymousName:
-		return NewProblem("unauthenticated", "This operation requires the role {role}. Sign in or send a token.", "role", need)
+		return NewProblem("unauthenticated", "This operation requires the role {role}. Sign in or send a token.", "role", required)
 	default:
 		return NewProblem("forbidden", "This operation requires the role {required}, and {user} has the role {role}.",
-			"required", need, "user", c.Who.Name, "role", c.Who.Role)
+			"required", required, "user", c.Who.Name, "role", c.Who.Role)
 	}
 }
 
 // audit logs an attempt to change something, whether it succeeded or not.
 func (c *Call) audit() {
 	level := slog.LevelInfo
-	if c.Operation.frequent {
+	if c.Operation.isFrequent {
 		level = slog.LevelDebug
 	}
 	if !c.srv.opts.Log.Enabled(context.Background(), level) {
 		return
 	}
-	var named []string
+	var pathValues []string
 	for _, value := range c.PathParams() {
-		named = append(named, value)
+		pathValues = append(pathValues, value)
 	}
 	c.srv.opts.Log.LogAttrs(context.Background(), level, "audit",
-		slog.String("action", c.Operation.Action), slog.String("subject", cmp.Or(c.Subject, strings.Join(named, "/"))),
-		slog.String("result", cmp.Or(c.result, "ok")), slog.Int("status", c.status),
+		slog.String("action", c.Operation.Action), slog.String("subject", cmp.Or(c.Subject, strings.Join(pathValues, "/"))),
+		slog.String("result", cmp.Or(c.problemCode, "ok")), slog.Int("status", c.status),
 		slog.String("principal", c.Who.Name), slog.String("role", c.Who.Role.String()), slog.String("addr", c.Address().String()),
 		slog.String("revision", c.Header().Get("Namesrv-Revision")), slog.Bool("dry_run", c.DryRun), slog.String("req_id", c.RequestID))
 }

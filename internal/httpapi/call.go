@@ -30,22 +30,22 @@ type Call struct {
 	// Who is the caller, and SessionEnds the expiry of their session, if they have one.
 	Who         auth.Principal
 	SessionEnds time.Time
-	// Snap is the state that the response describes. A handler that changes something refreshes it.
+	// Snap is the registry snapshot that the response describes. After a write, the handler calls [Call.Refresh].
 	Snap  *registry.Snapshot
 	Query Query
-	// DryRun is whether the request has dryRun, AsText whether it asks for the text form.
+	// DryRun is the query parameter dryRun. AsText is whether the caller asks for plain text instead of JSON.
 	DryRun, AsText bool
-	// Subject says in the audit log what is changed, if the path does not.
+	// Subject names the changed resource in the audit log. The default is the path parameters.
 	Subject string
 	// Overrides are set by the operation's hook.
 	Overrides Overrides
 
-	srv    *Server
-	target VersionFunc  // of what is changed, for If-Match
-	result string       // code of the problem, if there was one
-	status int          // 0 until the header is written
-	slot   *share.Queue // the queue whose slot it holds, see AcquireSlot
-	waited bool         // whether it was a watch or a long poll
+	srv           *Server
+	targetVersion VersionFunc  // returns the version of the resource being written, for If-Match
+	problemCode   string       // empty unless the request failed
+	status        int          // 0 until the header is written
+	slotQueue     *share.Queue // the queue in which the call holds a slot, or nil; see AcquireSlot
+	isLongLived   bool         // whether the request became a watch or a long poll
 }
 
 // Server returns the server that received the request.
@@ -57,14 +57,14 @@ func (c *Call) Status() int { return c.status }
 // Language returns the language of the response.
 func (c *Call) Language() lang.Language { return negotiate.Language(c.Request) }
 
-// Refresh makes the call describe the current state.
+// Refresh sets c.Snap to the current registry snapshot.
 func (c *Call) Refresh() { c.Snap = c.srv.opts.Snapshot() }
 
 // Unwrap implements the interface of [http.ResponseController].
 func (c *Call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
-// setWriteDeadline sets the deadline for what is written next. Package httpconn does so for whole
-// connections, but an HTTP/2 client can keep the server from writing to a single stream.
+// setWriteDeadline sets the deadline for the next write to an HTTP/2 stream. Package httpconn sets deadlines per
+// connection, but an HTTP/2 client can stall a single stream.
 func (c *Call) setWriteDeadline() {
 	if c.Request.ProtoMajor > 1 {
 		_ = http.NewResponseController(c.ResponseWriter).SetWriteDeadline(time.Now().Add(httpconn.WriteTimeout)) // always supported
@@ -94,8 +94,7 @@ func (c *Call) Write(b []byte) (int, error) {
 // IsRead reports whether the method is GET or HEAD.
 func (c *Call) IsRead() bool { return c.Operation.Method == http.MethodGet }
 
-// Address returns the caller's address. That of a trusted proxy is replaced with the one before it
-// in X-Forwarded-For.
+// Address returns the client's IP address. It follows X-Forwarded-For from right to left past all trusted proxies.
 func (c *Call) Address() netip.Addr {
 	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
 	addr := peer.Addr().Unmap().WithZone("")
@@ -104,11 +103,11 @@ func (c *Call) Address() netip.Addr {
 		return addr
 	}
 	for _, hop := range slices.Backward(strings.Split(strings.Join(forwarded, ","), ",")) {
-		before, err := netip.ParseAddr(strings.TrimSpace(hop))
+		hopAddr, err := netip.ParseAddr(strings.TrimSpace(hop))
 		if err != nil || !slices.ContainsFunc(c.srv.opts.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			break
 		}
-		addr = before.Unmap().WithZone("")
+		addr = hopAddr.Unmap().WithZone("")
 	}
 	return addr
 }
@@ -132,12 +131,12 @@ func (c *Call) UntilClose() (context.Context, context.CancelFunc) {
 	}
 }
 
-// copyBuffer is the size of the buffer through which net/http sends a file.
-const copyBuffer = 32 << 10
+// copyBufferSize is the size of the buffer through which net/http sends a file.
+const copyBufferSize = 32 << 10
 
 // Delegate lets a handler of another package respond.
 func (c *Call) Delegate(next http.Handler) (Reply, error) {
-	c.WhileUnread(copyBuffer, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
+	c.WhileUnread(copyBufferSize, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
 	return Reply{Sent: true}, nil
 }
 

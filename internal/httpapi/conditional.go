@@ -15,15 +15,15 @@ const (
 	anyTag      = "*"
 )
 
-// tagsIn returns the ETags in a header.
-func (c *Call) tagsIn(name string) []string { return header.ParseList(c.Request.Header, name) }
+// etagsIn returns the ETags in a header.
+func (c *Call) etagsIn(name string) []string { return header.ParseList(c.Request.Header, name) }
 
 // codingSuffixes are what proxies such as Apache httpd and Caddy append inside an ETag when they compress.
 var codingSuffixes = []string{"-gzip", "-br", "-zstd", "-deflate"}
 
-// opaque returns an ETag without W/ and the name of a coding, which proxies add when they compress, and without quotes,
-// which shells remove.
-func opaque(etag string) string {
+// normalizeETag normalizes an ETag for comparison. It strips W/ and the encoding suffix, because compressing proxies add them.
+// It also strips the quotes, because they often get lost in a shell.
+func normalizeETag(etag string) string {
 	tag := strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)
 	for _, suffix := range codingSuffixes {
 		tag = strings.TrimSuffix(tag, suffix)
@@ -35,44 +35,47 @@ func opaque(etag string) string {
 // matches a request without the header: a long poll then waits for the resource to appear.
 func (c *Call) hasCached(etag string) bool {
 	if etag == "" {
-		return len(c.tagsIn(ifNoneMatch)) == 0
+		return len(c.etagsIn(ifNoneMatch)) == 0
 	}
-	return c.names(ifNoneMatch, etag)
+	return c.headerHasETag(ifNoneMatch, etag)
 }
 
-// names reports whether a header has the ETag of the requested form, or *.
-func (c *Call) names(name, etag string) bool {
-	return slices.ContainsFunc(c.tagsIn(name), func(tag string) bool { return tag == anyTag || opaque(tag) == opaque(c.formTag(etag)) })
+// headerHasETag reports whether the named header contains * or etag, adjusted to the requested format (JSON or text).
+func (c *Call) headerHasETag(name, etag string) bool {
+	return slices.ContainsFunc(c.etagsIn(name), func(tag string) bool {
+		return tag == anyTag || normalizeETag(tag) == normalizeETag(c.etagForFormat(etag))
+	})
 }
 
 // failsIfMatch reports whether a read has an If-Match header that does not name this ETag.
 func (c *Call) failsIfMatch(etag string) bool {
-	return etag != "" && c.IsRead() && c.Request.Header.Get(ifMatch) != "" && !c.names(ifMatch, etag)
+	return etag != "" && c.IsRead() && c.Request.Header.Get(ifMatch) != "" && !c.headerHasETag(ifMatch, etag)
 }
 
-func notCurrent() *Problem {
+func staleETagProblem() *Problem {
 	return NewProblem("precondition-failed", "If-Match does not have the current ETag of the resource.")
 }
 
-// Version is the state of a resource that a write can require. It is zero if the resource does not exist.
+// Version identifies the state of a resource for conditional writes. It is zero if the resource does not exist.
 type Version struct {
-	// Digest is a hash of what writes depend on, so servers with equal content have equal digests.
+	// Digest is a hash of the content that matters to writes. Servers with equal content have equal digests.
 	Digest string
-	// Revision, if the resource has one, is stricter in If-Match: it does not hold after a change that was undone.
+	// Revision is optional, and stricter than Digest in If-Match: after a change is undone, the old digest matches
+	// again but the old revision does not.
 	Revision string
 }
 
 // VersionFunc returns the version of the resource that a request names. It may run under the registry's lock.
 type VersionFunc func(*Call, *registry.Snapshot) Version
 
-// Unversioned is the target of a write without a resource, which no If-Match fits.
+// Unversioned is the [VersionFunc] for writes that have no target resource. Any If-Match fails.
 func Unversioned(*Call, *registry.Snapshot) Version { return Version{} }
 
 // MustExist reports whether the request has If-Match: *.
 func (c *Call) MustExist() bool { return c.Request.Header.Get(ifMatch) == anyTag }
 
 // MustBeAbsent reports whether the request has If-None-Match: *.
-func (c *Call) MustBeAbsent() bool { return slices.Contains(c.tagsIn(ifNoneMatch), anyTag) }
+func (c *Call) MustBeAbsent() bool { return slices.Contains(c.etagsIn(ifNoneMatch), anyTag) }
 
 // IsConditionalWrite reports whether the request changes something, and has If-Match or If-None-Match. An empty header
 // counts as none, since programs send one when they have no ETag.
@@ -85,22 +88,22 @@ func (c *Call) CheckPreconditions(s *registry.Snapshot) error {
 	if !c.IsConditionalWrite() {
 		return nil
 	}
-	return c.CheckVersion(c.target(c, s))
+	return c.CheckVersion(c.targetVersion(c, s))
 }
 
 // CheckVersion is like [Call.CheckPreconditions] for a version that the caller has read.
 func (c *Call) CheckVersion(v Version) error {
 	isCurrent := func(tag string) bool {
-		tagged, _, _ := strings.Cut(opaque(tag), "-")
-		return v.Digest != "" && (tag == anyTag || tagged == v.Digest || v.Revision != "" && tagged == v.Revision)
+		tagVersion, _, _ := strings.Cut(normalizeETag(tag), "-")
+		return v.Digest != "" && (tag == anyTag || tagVersion == v.Digest || v.Revision != "" && tagVersion == v.Revision)
 	}
 	mustMatch := c.Request.Header.Get(ifMatch) != ""
 	switch {
 	case mustMatch && v.Digest == "":
 		return NewProblem("precondition-failed", "If-Match requires that the resource exists, and it does not.")
-	case mustMatch && !slices.ContainsFunc(c.tagsIn(ifMatch), isCurrent):
-		return notCurrent()
-	case slices.ContainsFunc(c.tagsIn(ifNoneMatch), isCurrent):
+	case mustMatch && !slices.ContainsFunc(c.etagsIn(ifMatch), isCurrent):
+		return staleETagProblem()
+	case slices.ContainsFunc(c.etagsIn(ifNoneMatch), isCurrent):
 		return NewProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")
 	}
 	return nil

@@ -24,15 +24,15 @@ const MaxBody = 64 << 10
 
 // Decode decodes and validates a request body of at most limit bytes.
 func Decode[T any](c *Call, limit int64) (v T, err error) {
-	if custom := c.Overrides.Decode; custom != nil {
-		err = custom(&v, limit)
+	if customDecode := c.Overrides.Decode; customDecode != nil {
+		err = customDecode(&v, limit)
 	} else {
 		err = c.DecodeJSON(&v, limit)
 	}
 	return v, err
 }
 
-// DecodeJSON is [Decode] without the replacement of a hook.
+// DecodeJSON is like [Decode], but ignores [Overrides.Decode].
 func (c *Call) DecodeJSON(into any, limit int64) error {
 	contentType := c.Request.Header.Get("Content-Type")
 	if !isJSON(contentType) {
@@ -41,12 +41,12 @@ func (c *Call) DecodeJSON(into any, limit int64) error {
 	}
 	body, err := io.ReadAll(c.limitedBody(limit))
 	if err != nil {
-		return readProblem(err)
+		return bodyReadProblem(err)
 	}
 	if err := decodeStrictly(bytes.TrimPrefix(body, []byte(byteOrderMark)), into); err != nil {
 		return err
 	}
-	if err := c.endBody(); err != nil {
+	if err := c.finishBody(); err != nil {
 		return err
 	}
 	return c.Validate(into)
@@ -62,7 +62,7 @@ func isJSON(contentType string) bool {
 
 // decodeStrictly decodes exactly one value without unknown fields.
 func decodeStrictly(body []byte, into any) error {
-	if !utf8.Valid(body) { // else other bytes would become U+FFFD
+	if !utf8.Valid(body) { // encoding/json would silently replace invalid bytes with U+FFFD
 		return NewProblem("malformed-json", "The body is not UTF-8.")
 	}
 	d := strictDecoder(body)
@@ -82,8 +82,8 @@ func strictDecoder(value []byte) *json.Decoder {
 	return d
 }
 
-// TryDecode decodes an optional body, and reports whether it could. It refuses no body: the error is that of
-// [Call.Reauthorize].
+// TryDecode decodes an optional body and reports whether it succeeded. A missing or malformed body is not an error;
+// errors come only from [Call.Reauthorize].
 func (c *Call) TryDecode(into any) (bool, error) {
 	if c.Request.ContentLength == 0 {
 		return false, nil
@@ -97,14 +97,15 @@ func (c *Call) TryDecode(into any) (bool, error) {
 func (c *Call) ReadBody(limit int64) ([]byte, error) {
 	body, err := io.ReadAll(c.limitedBody(limit))
 	if err != nil {
-		return nil, readProblem(err)
+		return nil, bodyReadProblem(err)
 	}
-	return body, c.endBody()
+	return body, c.finishBody()
 }
 
-// endBody follows a complete body, which may have taken long to arrive.
-func (c *Call) endBody() error {
-	_ = c.bodyDeadline(time.Time{}) // not supported by httptest.ResponseRecorder
+// finishBody clears the read deadline once the body has been read. It also checks the credential again, because the body
+// may have taken long to arrive.
+func (c *Call) finishBody() error {
+	_ = c.setBodyDeadline(time.Time{}) // not supported by httptest.ResponseRecorder
 	return c.Reauthorize()
 }
 
@@ -118,24 +119,24 @@ const byteOrderMark = "\ufeff"
 // skipBOM returns a body without a byte order mark.
 func skipBOM(body io.Reader) io.Reader {
 	buffered := bufio.NewReaderSize(body, len(byteOrderMark))
-	if start, _ := buffered.Peek(len(byteOrderMark)); string(start) == byteOrderMark { // the next read repeats an error
+	if start, _ := buffered.Peek(len(byteOrderMark)); string(start) == byteOrderMark { // a read error is left to the next read
 		_, _ = buffered.Discard(len(byteOrderMark))
 	}
 	return buffered
 }
 
-// bodyDeadline sets the deadline for receiving the body.
-func (c *Call) bodyDeadline(t time.Time) error {
+// setBodyDeadline sets the deadline for receiving the body.
+func (c *Call) setBodyDeadline(t time.Time) error {
 	return http.NewResponseController(c.ResponseWriter).SetReadDeadline(t)
 }
 
-// readProblem returns the problem for a body that did not arrive completely.
-func readProblem(err error) error {
-	if refusal, ok := errors.AsType[*Problem](err); ok { // by a reader that guards the body
+// bodyReadProblem returns the problem for a body that did not arrive completely.
+func bodyReadProblem(err error) error {
+	if refusal, ok := errors.AsType[*Problem](err); ok { // from a wrapper around Request.Body
 		return refusal
 	}
-	if big, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return NewProblem("body-too-large", "The body is larger than {max} bytes.", "max", big.Limit)
+	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return NewProblem("body-too-large", "The body is larger than {max} bytes.", "max", tooLarge.Limit)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return &Problem{Code: "request-timeout"}
@@ -145,11 +146,12 @@ func readProblem(err error) error {
 
 // decodeProblem returns the problem for the error of decoding a body into a type.
 func decodeProblem(err error, body []byte, into reflect.Type) error {
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return WrongBody("validation-failed", []FieldError{{
 			Pointer: PointerTo(pathOfError(body, into)...), Code: "wrong-type",
 			Detail: lang.Say("must be {type}, not {value}, near byte {position}",
-				"type", lang.Say(cmp.Or(jsonTypes[wrong.Type.Kind()], "an object")), "value", wrong.Value, "position", wrong.Offset),
+				"type", lang.Say(cmp.Or(jsonTypes[jsonErr.Type.Kind()], "an object")),
+				"value", jsonErr.Value, "position", jsonErr.Offset),
 		}})
 	}
 	// encoding/json has no type for this error.
@@ -158,23 +160,23 @@ func decodeProblem(err error, body []byte, into reflect.Type) error {
 			Pointer: PointerTo(pathOfError(body, into)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
-	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
+	if jsonErr, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return NewProblem("malformed-json", "The body is not valid JSON at byte {position}: {reason}.",
-			"position", wrong.Offset, "reason", err)
+			"position", jsonErr.Offset, "reason", err)
 	}
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// WrongBody returns a problem with the invalid fields of a body. Its detail describes the first.
+// WrongBody returns a problem that lists the invalid fields of a body. Its detail describes the first field.
 func WrongBody(code string, errs []FieldError) *Problem {
-	where := any(*errs[0].Pointer)
-	if where == "" {
-		where = lang.Say("The body")
+	field := any(*errs[0].Pointer)
+	if field == "" {
+		field = lang.Say("The body")
 	}
-	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", where, "reason", errs[0].Detail)}
+	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", field, "reason", errs[0].Detail)}
 }
 
-// jsonTypes describes the JSON types of fields. All others are objects.
+// jsonTypes names the JSON type of each Go kind for error messages. Kinds that are not listed are called objects.
 var jsonTypes = map[reflect.Kind]string{
 	reflect.Bool: "true or false", reflect.String: "a string", reflect.Slice: "an array",
 	reflect.Int32: "a 32-bit integer", reflect.Int64: "a 64-bit integer",

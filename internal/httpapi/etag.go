@@ -2,15 +2,16 @@ package httpapi
 
 import "strings"
 
-// An ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". Reads compare all of it. Writes compare only the version, so the
-// ETag of any form of a resource serves in If-Match. Both parts depend on content alone, so that a caller can take
-// an ETag from one server to another.
+// An ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". Reads compare the whole ETag. Writes compare only VERSION, so If-Match
+// accepts the ETag of either the JSON or the text response. VERSION and DIGEST depend only on content, so an ETag from
+// one server is valid on another.
 
-// RevisionETag returns the strong ETag of a resource of this process, whose content changes only with this revision.
+// RevisionETag returns a strong ETag for a resource that changes only when its revision does. The ETag is valid only
+// for this server process.
 func (c *Call) RevisionETag(revision uint64) string { return `"` + c.Revision(revision) + `"` }
 
-// ContentETag returns the ETag of a response body. It is weak, because it ignores what differs while the resource is
-// the same. A resource that cannot be written has no version.
+// ContentETag returns the ETag of a response body. The ETag is weak, because the digest leaves out volatile fields such
+// as heartbeat times. version is "" for a read-only resource.
 func (c *Call) ContentETag(version string, body any) string {
 	return weakETag(version, c.srv.opts.Digest(c, body))
 }
@@ -22,7 +23,7 @@ func weakETag(version, digest string) string {
 	return `W/"` + version + "-" + digest + `"`
 }
 
-// WithETag gives the reply to a read the ETag of its body, unless it has one.
+// WithETag sets rep.ETag from the body, if the request is a read and rep has no ETag yet.
 func (c *Call) WithETag(rep Reply) Reply {
 	if c.needsETag(rep) {
 		rep.ETag = c.ContentETag(rep.Version, rep.Body)
@@ -35,7 +36,8 @@ func (c *Call) needsETag(rep Reply) bool {
 	return rep.ETag == "" && rep.Body != nil && isRead && c.Operation.InAPI()
 }
 
-// encodeOnce sets Raw and ETag from one encoding, if the body allows that. The body must not change afterwards.
+// encodeOnce sets both rep.Raw and rep.ETag from a single JSON encoding, if [Options.EncodeWithDigest] supports the
+// body. The body must not change afterwards.
 func (c *Call) encodeOnce(rep Reply) Reply {
 	encode := c.srv.opts.EncodeWithDigest
 	if encode == nil || rep.Raw != nil || !c.needsETag(rep) {
@@ -47,8 +49,8 @@ func (c *Call) encodeOnce(rep Reply) Reply {
 	return rep
 }
 
-// formTag returns the ETag of the form that the caller has requested, for that of the JSON form.
-func (c *Call) formTag(etag string) string {
+// etagForFormat converts the ETag of the JSON response to the ETag of the requested format (JSON or text).
+func (c *Call) etagForFormat(etag string) string {
 	if etag == "" || !c.AsText {
 		return etag
 	}

@@ -13,32 +13,35 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// Callers with a valid credential wait for nobody else. What follows bounds what all others can use
-// together, and gives each address a share of it.
+// Authenticated callers never queue behind anonymous callers. Anonymous callers are limited both in total and per
+// address.
 
 const (
-	// slotTimeout is how long a request waits for a slot.
+	// slotTimeout is how long a request waits for a concurrency slot: see [Call.AcquireSlot].
 	slotTimeout = 5 * time.Second
 	// The values of [DefaultLimits].
 	bodyTimeout          = 30 * time.Second
 	anonymousBodyTimeout = 5 * time.Second
 	maxLongPolls         = 20_000
-	// maxUnread is the maximum size of large responses that are being read without a credential.
-	maxUnread = 32 << 20
+	// maxInFlightBytes caps the total size of the large responses that are being sent to anonymous clients.
+	maxInFlightBytes = 32 << 20
 )
 
-// Limits are the limits that a server's owner can choose.
+// Limits are the configurable limits of a [Server].
 type Limits struct {
-	// BodyTimeout is how long a request body may take to arrive, AnonymousBodyTimeout the same without a credential.
+	// BodyTimeout is how long a request body may take to arrive. AnonymousBodyTimeout applies instead to anonymous
+	// callers.
 	BodyTimeout, AnonymousBodyTimeout time.Duration
-	// LongPolls is the maximum number of long polls, Watches that of websockets and streams.
+	// LongPolls is the maximum number of open long polls. Watches is the maximum number of open websockets and streams.
 	LongPolls, Watches int
 	// WatchesPerAddress, unless 0, is the maximum for each address, with or without a credential.
 	WatchesPerAddress int
-	// WriteDelay, unless nil, counts a write, and returns how long its caller must wait if there were too many.
+	// WriteDelay, unless nil, rate-limits writes. It is called for each write, and returns 0 or the time until the
+	// caller may retry.
 	WriteDelay func(*Call) time.Duration
-	// LoginDelay is the same for a password that is about to be checked, or a credential that has failed.
-	LoginDelay func(from netip.Addr, failed bool) time.Duration
+	// LoginDelay, unless nil, rate-limits logins. It is called before a password check and, with failed set, after a
+	// failed authentication. It returns 0 or the time until the caller may retry.
+	LoginDelay func(addr netip.Addr, failed bool) time.Duration
 }
 
 // DefaultLimits returns the built-in limits, with a maximum for websockets and streams.
@@ -46,23 +49,23 @@ func DefaultLimits(watches int) Limits {
 	return Limits{BodyTimeout: bodyTimeout, AnonymousBodyTimeout: anonymousBodyTimeout, LongPolls: maxLongPolls, Watches: watches}
 }
 
-// known reports whether the caller has a valid credential. If none is needed for changes, everybody
-// is known.
-func (c *Call) known() bool {
+// isTrusted reports whether the caller is exempt from the limits for anonymous callers: it has a valid credential, or
+// authentication is turned off.
+func (c *Call) isTrusted() bool {
 	return c.Who.Role == auth.Admin || c.Who.Method != "" && c.Who.Method != auth.Anonymous
 }
 
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous and authenticated
 // callers each have one slot per processor, so that a flood of anonymous reads does not delay brokers.
 func (c *Call) AcquireSlot() error {
-	if c.slot != nil {
+	if c.slotQueue != nil {
 		return nil
 	}
-	slots := c.srv.Slots(c.known())
+	slots := c.srv.Slots(c.isTrusted())
 	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.Address(), slotTimeout) != nil {
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}
-	c.slot = slots
+	c.slotQueue = slots
 	return nil
 }
 
@@ -77,16 +80,16 @@ func (s *Server) Slots(authenticated bool) *share.Queue {
 // ReleaseSlot releases the slot, if the caller has one. It must be called before the server waits for the
 // caller or for a change.
 func (c *Call) ReleaseSlot() {
-	if c.slot != nil {
-		c.slot.Leave()
-		c.slot = nil
+	if c.slotQueue != nil {
+		c.slotQueue.Leave()
+		c.slotQueue = nil
 	}
 }
 
-// WithoutSlot runs a slow request to another server, during which others may have the caller's slot. It refreshes
-// the snapshot.
+// WithoutSlot releases the concurrency slot while fetch, a slow request to another server, runs. It reacquires the slot
+// if fetch succeeds, and always refreshes c.Snap.
 func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
-	hadSlot := c.slot != nil
+	hadSlot := c.slotQueue != nil
 	c.ReleaseSlot()
 	result, err := fetch()
 	if hadSlot && err == nil {
@@ -96,58 +99,60 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	return result, err
 }
 
-// quota bounds how many watches or long polls are open at the same time. Without a credential,
-// half of them can be open, and a tenth from one address.
+// quota limits the number of open watches or long polls. Anonymous callers get half of limit in total, and a tenth of
+// limit per address.
 type quota struct {
 	limit int
-	// perAddress, unless 0, replaces the tenth and also applies to callers with a credential.
+	// perAddress, unless 0, is the limit per address for all callers. It replaces the default for anonymous callers.
 	perAddress int
 
-	mu        sync.Mutex
-	open      int
-	anonymous int
-	from      map[netip.Addr]int // those that are limited by address, see [share.Group]
+	mu            sync.Mutex
+	open          int
+	openAnonymous int
+	openByAddr    map[netip.Addr]int // open requests that count against a per-address limit, keyed by [share.Group]
 }
 
 func newQuota(limit, perAddress int) quota {
-	return quota{limit: limit, perAddress: perAddress, from: make(map[netip.Addr]int)}
+	return quota{limit: limit, perAddress: perAddress, openByAddr: make(map[netip.Addr]int)}
 }
 
-// take counts a watch or long poll, which the caller must end.
-func (q *quota) take(c *Call) (end func(), err error) {
-	known, from, most := c.known(), share.Group(c.Address()), max(q.limit/10, 1)
+// acquire admits a watch or long poll if the quota allows it. Call end when the request finishes.
+func (q *quota) acquire(c *Call) (end func(), err error) {
+	isTrusted, addr, anonymousPerAddr := c.isTrusted(), share.Group(c.Address()), max(q.limit/10, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	var refused *Problem
+	var problem *Problem
 	switch {
-	case q.open >= q.limit || !known && q.anonymous >= (q.limit+1)/2:
-		refused = NewProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.open)
-	case q.perAddress > 0 && q.from[from] >= q.perAddress:
-		refused = NewProblem("too-many-watchers", "This address has reached its maximum of {max} such requests.", "max", q.perAddress)
-	case q.perAddress == 0 && !known && q.from[from] >= most:
-		refused = NewProblem("too-many-watchers", "This address has reached its maximum of {max} such requests without a credential.",
-			"max", most)
+	case q.open >= q.limit || !isTrusted && q.openAnonymous >= (q.limit+1)/2:
+		problem = NewProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.open)
+	case q.perAddress > 0 && q.openByAddr[addr] >= q.perAddress:
+		problem = NewProblem("too-many-watchers",
+			"This address has reached its maximum of {max} such requests.", "max", q.perAddress)
+	case q.perAddress == 0 && !isTrusted && q.openByAddr[addr] >= anonymousPerAddr:
+		problem = NewProblem("too-many-watchers",
+			"This address has reached its maximum of {max} such requests without a credential.",
+			"max", anonymousPerAddr)
 	}
-	if refused != nil {
-		refused.RetryAfter = 5 * time.Second
-		return nil, refused
+	if problem != nil {
+		problem.RetryAfter = 5 * time.Second
+		return nil, problem
 	}
-	count := func(n int) {
+	adjustCounts := func(n int) {
 		q.open += n
-		if !known {
-			q.anonymous += n
+		if !isTrusted {
+			q.openAnonymous += n
 		}
-		if !known || q.perAddress > 0 {
-			if q.from[from] += n; q.from[from] == 0 {
-				delete(q.from, from)
+		if !isTrusted || q.perAddress > 0 {
+			if q.openByAddr[addr] += n; q.openByAddr[addr] == 0 {
+				delete(q.openByAddr, addr)
 			}
 		}
 	}
-	count(1)
+	adjustCounts(1)
 	return func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		count(-1)
+		adjustCounts(-1)
 	}, nil
 }
 
@@ -157,58 +162,59 @@ func (q *quota) count() int {
 	return q.open
 }
 
-// unread has the large responses that are being read without a credential. If they need too much
-// memory, the oldest is interrupted.
-type unread struct {
-	mu     sync.Mutex
-	size   int
-	oldest []*unreadBody
+// inFlightResponses tracks the large responses that are being sent to anonymous clients. When their total size exceeds
+// maxInFlightBytes, the oldest responses are aborted.
+type inFlightResponses struct {
+	mu    sync.Mutex
+	size  int
+	queue []*inFlightResponse // oldest first
 }
 
-type unreadBody struct {
+type inFlightResponse struct {
 	size int
 	rc   *http.ResponseController
 }
 
-// add adds a response, which must be removed when it has been read.
-func (u *unread) add(b *unreadBody) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.oldest = append(u.oldest, b)
-	for u.size += b.size; u.size > maxUnread && len(u.oldest) > 1; u.oldest = u.oldest[1:] {
-		_ = u.oldest[0].rc.SetWriteDeadline(time.Unix(1, 0)) // always supported
-		u.size -= u.oldest[0].size
+// add starts tracking a response. Call remove once the response has been written.
+func (f *inFlightResponses) add(resp *inFlightResponse) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.queue = append(f.queue, resp)
+	for f.size += resp.size; f.size > maxInFlightBytes && len(f.queue) > 1; f.queue = f.queue[1:] {
+		_ = f.queue[0].rc.SetWriteDeadline(time.Unix(1, 0)) // always supported
+		f.size -= f.queue[0].size
 	}
 }
 
-func (u *unread) remove(b *unreadBody) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if i := slices.Index(u.oldest, b); i >= 0 {
-		u.oldest = slices.Delete(u.oldest, i, i+1)
-		u.size -= b.size
+func (f *inFlightResponses) remove(resp *inFlightResponse) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if i := slices.Index(f.queue, resp); i >= 0 {
+		f.queue = slices.Delete(f.queue, i, i+1)
+		f.size -= resp.size
 	}
 }
 
-// WhileUnread calls write, which needs size bytes until the client has read the response.
+// WhileUnread calls write, which holds size bytes of memory until the client has read the response. For a large
+// response to an anonymous client, those bytes count against maxInFlightBytes while write runs.
 func (c *Call) WhileUnread(size int, write func()) {
-	if !c.known() && size > writeBuffer {
-		b := &unreadBody{size: size, rc: http.NewResponseController(c.ResponseWriter)}
-		c.srv.unread.add(b)
-		defer c.srv.unread.remove(b)
+	if !c.isTrusted() && size > writeBufferSize {
+		resp := &inFlightResponse{size: size, rc: http.NewResponseController(c.ResponseWriter)}
+		c.srv.inFlight.add(resp)
+		defer c.srv.inFlight.remove(resp)
 	}
 	write()
 }
 
-// ReadFrom implements [io.ReaderFrom]. It sends a file that [http.ServeContent] has in memory without a buffer, which
-// each unread response would hold.
+// ReadFrom implements [io.ReaderFrom]. It writes in-memory files from [http.ServeContent] directly, so that slow
+// clients do not each hold a copy buffer.
 func (c *Call) ReadFrom(src io.Reader) (int64, error) {
 	if part, ok := src.(*io.LimitedReader); ok {
 		if file, ok := part.R.(*bytes.Reader); ok && int64(file.Len()) == part.N {
 			return file.WriteTo(c)
 		}
 	}
-	return io.Copy(struct{ io.Writer }{c}, src) // hides this method
+	return io.Copy(struct{ io.Writer }{c}, src) // the wrapper keeps io.Copy from calling ReadFrom again
 }
 
 // WriteBody writes the whole body after the header.

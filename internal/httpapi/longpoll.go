@@ -7,15 +7,16 @@ import (
 	"time"
 )
 
-// LongPoll is [Serve] for a read with the parameter wait, which its annotations must declare. With If-None-Match, the
-// response is delayed until the resource has another ETag; without it, until the resource exists. Any change
-// wakes the request.
+// LongPoll is like [Serve] for a read that supports ?wait; the handler's swag annotations must declare that parameter.
+// With If-None-Match, the response is delayed until the ETag changes. Without the header, it is delayed until the
+// resource exists. Every change wakes the request to check again.
 func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
-// LongPollOn is [LongPoll] for a read that is woken only under the value of a path parameter: see [Waiters].
+// LongPollOn is like [LongPoll], but only changes to one resource wake the request. The value of the path parameter
+// param is the request's key in [Waiters].
 func LongPollOn(param string, read Handler) http.HandlerFunc {
-	read = hooked(read)
-	return withSlot(checked(func(c *Call) (Reply, error) {
+	read = withHook(read)
+	return withSlot(withRequestChecks(func(c *Call) (Reply, error) {
 		if !c.Query.Has("wait") {
 			return read(c)
 		}
@@ -23,12 +24,12 @@ func LongPollOn(param string, read Handler) http.HandlerFunc {
 	}))
 }
 
-// poll repeats a read until its result differs from what the caller has.
+// poll repeats read until the result differs from the client's cached copy, or the wait times out.
 func (c *Call) poll(key string, read Handler) (Reply, error) {
-	var missing error
-	isOld := func(etag string) bool { return c.hasCached(etag) && !c.failsIfMatch(etag) }
-	rep, err := c.WaitForChange(key, isOld, func() (Reply, error) {
-		if key == AnyChange { // every change wakes all of these, and lists can be long
+	var notFoundErr error
+	isUnchanged := func(etag string) bool { return c.hasCached(etag) && !c.failsIfMatch(etag) }
+	rep, err := c.WaitForChange(key, isUnchanged, func() (Reply, error) {
+		if key == AnyChange { // these polls all wake at once and may build long lists, so limit their concurrency
 			if err := c.AcquireSlot(); err != nil {
 				return Reply{}, err
 			}
@@ -36,49 +37,48 @@ func (c *Call) poll(key string, read Handler) (Reply, error) {
 		}
 		rep, err := read(c)
 		if err != nil && c.srv.opts.Explain(err).Status == http.StatusNotFound {
-			missing = err
+			notFoundErr = err
 			return Reply{}, nil
 		}
 		return c.WithETag(rep), err
 	})
 	if err == nil && rep.ETag == "" {
-		return rep, missing
+		return rep, notFoundErr
 	}
 	return rep, err
 }
 
-// Limits of the parameter wait.
+// Bounds of the query parameter "wait".
 const (
 	minWait = 500 * time.Millisecond
 	maxWait = 300 * time.Second
 )
 
-// WaitForChange returns the result of read. With the parameter wait, it calls read again after
-// each change that wakes the key, from time to time, and at the end, until the ETag is not old any more.
-// A random part is added to the time, so that requests that arrived together do not all return
-// together.
-func (c *Call) WaitForChange(key string, isOld func(etag string) bool, read func() (Reply, error)) (Reply, error) {
-	d := c.Query.Duration("wait", minWait, maxWait)
+// WaitForChange returns the result of read. With ?wait, it repeats read until isUnchanged returns false or the wait times
+// out. It reads whenever key is woken, periodically, and once more at the timeout. The timeout has random jitter, so
+// that requests that arrived together do not all return together.
+func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
+	wait := c.Query.Duration("wait", minWait, maxWait)
 	rep, err := read()
-	if err != nil || c.Query.Err() != nil || d == 0 || !isOld(rep.ETag) || c.Request.Method == http.MethodHead {
+	if err != nil || c.Query.Err() != nil || wait == 0 || !isUnchanged(rep.ETag) || c.Request.Method == http.MethodHead {
 		return rep, err
 	}
-	end, err := c.srv.waits.take(c)
+	end, err := c.srv.longPolls.acquire(c)
 	if err != nil {
 		return rep, err
 	}
 	defer end()
-	c.waited = true
+	c.isLongLived = true
 	c.ReleaseSlot()
-	timer := time.NewTimer(d + rand.N(d/20))
+	timer := time.NewTimer(wait + rand.N(wait/20))
 	defer timer.Stop()
 	changed := c.srv.opts.Waiters.add(key)
 	defer c.srv.opts.Waiters.remove(key, changed)
-	for isOver := false; ; {
+	for isLastRead := false; ; {
 		// Read after subscribing, so that no change is missed.
 		began := time.Now()
 		c.Refresh()
-		if rep, err = read(); err != nil || !isOld(rep.ETag) || isOver {
+		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
 			return rep, cmp.Or(c.Reauthorize(), err)
 		}
 		recheck := c.srv.opts.Waiters.recheckAfter(key, time.Since(began))
@@ -89,9 +89,9 @@ func (c *Call) WaitForChange(key string, isOld func(etag string) bool, read func
 		case <-changed:
 		case <-time.After(recheck):
 		case <-timer.C:
-			isOver = true
+			isLastRead = true
 		case <-c.srv.ctx.Done():
-			isOver = true
+			isLastRead = true
 		case <-c.Request.Context().Done():
 			return rep, nil
 		}

@@ -10,7 +10,7 @@ import (
 // MetricsPrefix is the prefix of all metrics of the server.
 const MetricsPrefix = "rocketmq_namesrv_"
 
-// Names without the prefix, and help texts, of metrics that the remoting port has too.
+// Names (without MetricsPrefix) and help texts of the metrics that HTTP shares with the remoting port.
 const (
 	FamilyRequests  = "requests_total"
 	HelpRequests    = "Requests by face, operation and result."
@@ -20,7 +20,7 @@ const (
 	HelpPanics      = "Requests that ended in a panic by face."
 )
 
-// Face names the REST API in causes, logs and metrics.
+// Face identifies the REST API, as opposed to the remoting port, in [Call.Cause], logs and metrics.
 const Face = "rest"
 
 // requestMetrics are the metrics of HTTP requests. No label contains a name, an address or a principal:
@@ -33,22 +33,22 @@ type requestMetrics struct {
 	panics       prometheus.Counter
 }
 
-// results are the values of the label result, by status class.
-var results = [...]string{"unknown", "informational", "ok", "not_modified", "refused", "failed"}
+// resultLabels are the values of the label "result", indexed by HTTP status / 100.
+var resultLabels = [...]string{"unknown", "informational", "ok", "not_modified", "refused", "failed"}
 
-// limitCodes are the problems of requests refused by a limit.
+// limitCodes are the problem codes of requests that a limit has refused.
 var limitCodes = map[string]bool{
 	"overloaded": true, "rate-limited": true, "too-many-watchers": true, "body-too-large": true, "request-timeout": true,
 }
 
-func newRequestMetrics(to prometheus.Registerer) *requestMetrics {
-	rest := prometheus.Labels{"face": Face}
+func newRequestMetrics(registerer prometheus.Registerer) *requestMetrics {
+	faceLabel := prometheus.Labels{"face": Face}
 	m := &requestMetrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: MetricsPrefix + FamilyRequests, Help: HelpRequests, ConstLabels: rest,
+			Name: MetricsPrefix + FamilyRequests, Help: HelpRequests, ConstLabels: faceLabel,
 		}, []string{"op", "result"}),
 		durations: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: MetricsPrefix + FamilyDurations, Help: HelpDurations, ConstLabels: rest,
+			Name: MetricsPrefix + FamilyDurations, Help: HelpDurations, ConstLabels: faceLabel,
 			Buckets: []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5},
 		}, []string{"class"}),
 		authFailures: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -59,7 +59,9 @@ func newRequestMetrics(to prometheus.Registerer) *requestMetrics {
 			Name: MetricsPrefix + "limited_total",
 			Help: "HTTP requests refused by a limit, by error code.",
 		}, []string{"reason"}),
-		panics: prometheus.NewCounter(prometheus.CounterOpts{Name: MetricsPrefix + FamilyPanics, Help: HelpPanics, ConstLabels: rest}),
+		panics: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: MetricsPrefix + FamilyPanics, Help: HelpPanics, ConstLabels: faceLabel,
+		}),
 	}
 	for _, scheme := range []string{"bearer", "basic", "session", "other"} {
 		m.authFailures.WithLabelValues(scheme)
@@ -67,7 +69,7 @@ func newRequestMetrics(to prometheus.Registerer) *requestMetrics {
 	for code := range limitCodes {
 		m.limited.WithLabelValues(code)
 	}
-	to.MustRegister(m.requests, m.durations, m.authFailures, m.limited, m.panics)
+	registerer.MustRegister(m.requests, m.durations, m.authFailures, m.limited, m.panics)
 	return m
 }
 
@@ -76,24 +78,24 @@ func (s *Server) RequestCounters() prometheus.Collector { return s.metrics.reque
 
 // operationMetrics are the metrics of requests for one operation.
 type operationMetrics struct {
-	requests [len(results)]func() prometheus.Counter // a counter appears with its first request
+	requests [len(resultLabels)]func() prometheus.Counter // created lazily, so that unused counters are not exported
 	duration prometheus.Observer
 }
 
-func (m *requestMetrics) of(name, class string) *operationMetrics {
-	of := &operationMetrics{duration: m.durations.WithLabelValues(class)}
-	for i, result := range results {
-		of.requests[i] = sync.OnceValue(func() prometheus.Counter { return m.requests.WithLabelValues(name, result) })
+func (m *requestMetrics) forOperation(name, class string) *operationMetrics {
+	opMetrics := &operationMetrics{duration: m.durations.WithLabelValues(class)}
+	for i, result := range resultLabels {
+		opMetrics.requests[i] = sync.OnceValue(func() prometheus.Counter { return m.requests.WithLabelValues(name, result) })
 	}
-	return of
+	return opMetrics
 }
 
 func (m *requestMetrics) observe(c *Call, took time.Duration) {
-	c.Operation.metrics.requests[min(c.status/100, len(results)-1)]().Inc()
-	if limitCodes[c.result] {
-		m.limited.WithLabelValues(c.result).Inc()
+	c.Operation.metrics.requests[min(c.status/100, len(resultLabels)-1)]().Inc()
+	if limitCodes[c.problemCode] {
+		m.limited.WithLabelValues(c.problemCode).Inc()
 	}
-	if !c.waited {
+	if !c.isLongLived {
 		c.Operation.metrics.duration.Observe(took.Seconds())
 	}
 }

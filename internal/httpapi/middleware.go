@@ -20,12 +20,12 @@ func (s *Server) observe(next http.Handler) http.Handler {
 		w.Header()["X-Request-Id"] = []string{c.RequestID}
 		w.Header()["X-Content-Type-Options"] = nosniff
 		s.requests.Add(1)
-		defer s.done(c)
+		defer s.finishRequest(c)
 		next.ServeHTTP(c, r)
 	})
 }
 
-// CallOf returns the call of a request. Middleware must pass on the writer that it gets.
+// CallOf returns w as a [Call]. It panics if a middleware has replaced the response writer.
 func CallOf(w http.ResponseWriter) *Call { return w.(*Call) }
 
 // maxRequestID is the maximum length of a request id set by the caller.
@@ -40,8 +40,8 @@ func requestID(r *http.Request) string {
 	return hex.EncodeToString(random[:])
 }
 
-// done counts and logs a finished request.
-func (s *Server) done(c *Call) {
+// finishRequest counts and logs a finished request.
+func (s *Server) finishRequest(c *Call) {
 	s.requests.Add(-1)
 	c.ReleaseSlot()
 	if c.Operation.Action != "" {
@@ -60,14 +60,14 @@ func recoverPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
 			if p := recover(); p != nil {
-				CallOf(w).panicked(p)
+				CallOf(w).handlePanic(p)
 			}
 		}()
 		next.ServeHTTP(w, r)
 	})
 }
 
-func (c *Call) panicked(p any) {
+func (c *Call) handlePanic(p any) {
 	if p == http.ErrAbortHandler {
 		panic(p)
 	}
@@ -79,20 +79,21 @@ func (c *Call) panicked(p any) {
 	c.Fail(&Problem{Code: "internal-error"})
 }
 
-// limitBodyTime sets the deadline for the body of a caller who is not known yet. That is needed even if the handler
-// ignores the body, because net/http reads the rest of it before the next request.
+// limitBodyTime applies AnonymousBodyTimeout until the caller is authenticated. The deadline is needed even if the
+// handler ignores the body, because net/http drains the body before the next request.
 func limitBodyTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
-			_ = c.bodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // not supported by httptest.ResponseRecorder
-			c.setWriteDeadline()                                                    // for 100 Continue
+			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // httptest does not support deadlines
+			c.setWriteDeadline()                                                       // for 100 Continue
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// Require returns middleware that checks the host name, the origin and the credential, and admits callers with at
-// least this role. Every route but the probes has it, by With or in a Group, so that it runs after routing.
+// Require returns middleware that checks the host name, the origin and the credential, and admits callers with at least
+// this role. Every route except the health probes needs it. Attach it with chi's With or Group, so that it runs after
+// routing.
 func Require(role auth.Role) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler { return &roleGuard{role: role, next: next} }
 }
@@ -106,7 +107,7 @@ func (g *roleGuard) describe(o *Operation) { o.Role = g.role }
 
 func (g *roleGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
-	c.routed(r)
+	c.setOperation(r)
 	if err := c.admit(g.role); err != nil {
 		c.Fail(err)
 		return
@@ -118,33 +119,35 @@ func (c *Call) admit(role auth.Role) error {
 	if err := c.srv.checkOrigin(c.Request); err != nil {
 		return err
 	}
-	if err := c.identify(); err != nil {
+	if err := c.authenticate(); err != nil {
 		return err
 	}
-	if c.known() {
+	if c.isTrusted() {
 		httpconn.Known(c.Request.Context())
 		if c.Request.ContentLength != 0 {
-			_ = c.bodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // as in limitBodyTime
+			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // as in limitBodyTime
 		}
 	}
 	return c.authorize(role)
 }
 
-// Writes returns middleware for an operation that changes something. The action names it in the audit log and the
-// history, and If-Match is compared with the target's version.
-func Writes(action string, target VersionFunc) func(http.Handler) http.Handler {
-	return func(next http.Handler) http.Handler { return &write{action: action, target: target, next: next} }
+// Writes returns middleware for a write operation. action names the operation in the audit log and the history.
+// targetVersion returns the version that If-Match is compared with.
+func Writes(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {
+	return func(next http.Handler) http.Handler {
+		return &writeGuard{action: action, targetVersion: targetVersion, next: next}
+	}
 }
 
-type write struct {
-	action string
-	target VersionFunc
-	next   http.Handler
+type writeGuard struct {
+	action        string
+	targetVersion VersionFunc
+	next          http.Handler
 }
 
-func (m *write) describe(o *Operation) { o.Action = m.action }
+func (g *writeGuard) describe(o *Operation) { o.Action = g.action }
 
-func (m *write) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (g *writeGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
 	if delay := c.srv.opts.Limits.WriteDelay; delay != nil {
 		if err := RateLimited(delay(c)); err != nil {
@@ -152,6 +155,6 @@ func (m *write) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	c.target = m.target
-	m.next.ServeHTTP(w, r)
+	c.targetVersion = g.targetVersion
+	g.next.ServeHTTP(w, r)
 }

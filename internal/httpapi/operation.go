@@ -19,23 +19,23 @@ type Operation struct {
 	Method, Pattern string
 	// Role is the required role.
 	Role auth.Role
-	// ID is the operationId in the OpenAPI description, Tag its group there.
+	// ID and Tag are the operationId and the tag in the OpenAPI description.
 	ID, Tag string
-	// Action names a change in its cause and in the audit log; it is "" for reads.
+	// Action names a write in [Call.Cause] and in the audit log. It is "" for reads.
 	Action string
-	// Deprecated operations are left out of the index and the manual.
+	// Deprecated operations are left out of the manual and of the endpoint list at the API's root.
 	Deprecated bool
 
-	name     string // for logs and metrics
-	class    string // the label of operations with similar durations
-	frequent bool
-	streams  bool
-	params   queryParams
-	hook     Hook
-	metrics  *operationMetrics
+	name          string // for logs and metrics
+	class         string // label in the duration metric; groups operations of similar cost
+	isFrequent    bool
+	isEventStream bool
+	params        queryParams
+	hook          Hook
+	metrics       *operationMetrics
 }
 
-// Classes of operations, unless [Class] names another.
+// Default values of Operation.class. [Class] overrides them.
 const (
 	classRead  = "read"
 	classList  = "list"
@@ -54,7 +54,7 @@ func (o *Operation) InAPI() bool { return strings.HasPrefix(o.Pattern, Prefix) }
 // Params returns the names of the query parameters, sorted.
 func (o *Operation) Params() []string { return generic.SortedKeys(o.params) }
 
-// Offers reports whether the description lists a value for a parameter.
+// Offers reports whether value is in the OpenAPI enum of a query parameter.
 func (o *Operation) Offers(param, value string) bool {
 	schema := o.params[param]
 	return schema != nil && slices.Contains(schema.Enum, value)
@@ -72,12 +72,12 @@ func (o *Operation) defaultClass() string {
 	return classRead
 }
 
-// describer is middleware that knows something about the operations behind it.
+// describer is middleware that fills in fields of the [Operation] it wraps, such as the required role.
 type describer interface {
 	describe(*Operation)
 }
 
-// marker is middleware that only describes the operations behind it.
+// marker is a [describer] that passes requests through unchanged.
 type marker struct {
 	http.Handler
 	mark func(*Operation)
@@ -90,35 +90,35 @@ func Deprecated(next http.Handler) http.Handler {
 	return marker{Handler: next, mark: func(o *Operation) { o.Deprecated = true }}
 }
 
-// Frequent is middleware for writes that are routine. The audit log has them only at the level debug.
+// Frequent is middleware that marks routine writes, which are audited only at debug level.
 func Frequent(next http.Handler) http.Handler {
-	return marker{Handler: next, mark: func(o *Operation) { o.frequent = true }}
+	return marker{Handler: next, mark: func(o *Operation) { o.isFrequent = true }}
 }
 
 // EventStream is middleware for an operation that an EventSource may call: see [Call.postponeStream].
 func EventStream(next http.Handler) http.Handler {
-	return marker{Handler: next, mark: func(o *Operation) { o.streams = true }}
+	return marker{Handler: next, mark: func(o *Operation) { o.isEventStream = true }}
 }
 
-// Class returns middleware that gives operations a label of their own in the metric of durations.
+// Class returns middleware that sets the label "class" under which an operation's durations are recorded.
 func Class(label string) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return marker{Handler: next, mark: func(o *Operation) { o.class = label }}
 	}
 }
 
-// OperationsOf returns the operations of routes without serving them, sorted by path.
+// OperationsOf returns the operations that routes registers, sorted by path. It needs no server.
 func OperationsOf(routes func(chi.Router)) []*Operation {
 	router := chi.NewRouter()
 	routes(router)
-	return walk(router)
+	return collectOperations(router)
 }
 
-func walk(router chi.Routes) []*Operation {
+func collectOperations(router chi.Routes) []*Operation {
 	var all []*Operation
 	_ = chi.Walk(router, func(method, pattern string, next http.Handler, middlewares ...func(http.Handler) http.Handler) error {
 		o := &Operation{Method: method, Pattern: strings.TrimSuffix(pattern, "*")}
-		if d := descriptions()[o.key()]; d != nil {
+		if d := openAPIOperations()[o.key()]; d != nil {
 			o.ID, o.Tag, o.params = d.ID, d.Tag, d.params
 		}
 		for _, wrap := range middlewares {
@@ -141,8 +141,8 @@ func SortOperations(all []*Operation) {
 	})
 }
 
-// routed notes the operation that chi has found for the request.
-func (c *Call) routed(r *http.Request) {
+// setOperation sets c.Operation to the operation that chi has matched.
+func (c *Call) setOperation(r *http.Request) {
 	method := chi.RouteContext(r.Context()).RouteMethod // GET for HEAD
 	c.Request, c.Operation = r, c.srv.opsByKey[operationKey{method: method, pattern: strings.TrimSuffix(r.Pattern, "*")}]
 }

@@ -23,9 +23,9 @@ func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
 	return PageOfSize(c, all, name, DefaultLimit)
 }
 
-// PageOfSize is like [Page] with another default for the parameter limit.
+// PageOfSize is like [Page] with size as the default of ?limit.
 func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, api.Page) {
-	all = selected(c, all)
+	all = applyFilter(c, all)
 	limit, after := c.Query.Number("limit", size, 1, MaxLimit), c.Query.One("after")
 	p := c.SinglePage(len(all))
 	if paginate := c.Overrides.Paginate; paginate != nil {
@@ -44,9 +44,9 @@ func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, ap
 	return append([]T{}, all[first:last]...), p
 }
 
-// NumberedPage is like [Page] for a list without names, whose pages start at an index.
+// NumberedPage is like [Page] for a list of unnamed items. The cursor is an index.
 func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
-	all = selected(c, all)
+	all = applyFilter(c, all)
 	first := min(c.Query.Number("after", 0, 0, math.MaxInt32), len(all))
 	last := min(first+c.Query.Number("limit", DefaultLimit, 1, MaxLimit), len(all))
 	p := c.SinglePage(len(all))
@@ -56,7 +56,7 @@ func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
 	return append([]T{}, all[first:last]...), p
 }
 
-// EventBudget decides when a page of change sets ends: at its limit, or early once the sets have [MaxLimit] changes.
+// EventBudget decides when a page of change sets is full: after Limit sets, or once they contain [MaxLimit] changes.
 type EventBudget struct {
 	// Limit is the maximum number of change sets.
 	Limit         int
@@ -66,7 +66,7 @@ type EventBudget struct {
 // HasRoom reports whether another change set fits into the page.
 func (b *EventBudget) HasRoom() bool { return b.sets < b.Limit && b.changes < MaxLimit }
 
-// Count counts a change set of the page.
+// Count records that a change set was added to the page.
 func (b *EventBudget) Count(set *api.ChangeSet) {
 	b.sets++
 	b.changes += len(set.Changes)
@@ -77,22 +77,23 @@ func (c *Call) SinglePage(total int) api.Page {
 	return api.Page{Revision: c.Revision(c.Snap.Revision), Total: total}
 }
 
-// OwnName is the name of an item in a list of names.
+// OwnName is the name function to pass to [Page] for a list of strings.
 func OwnName(name string) string { return name }
 
-// PassesFilter reports whether an item passes the filter of a hook. Lists that have no pages must ask for each item.
+// PassesFilter reports whether an item passes [Overrides.Filter]. Handlers that do not use [Page] or [NumberedPage]
+// must call it for each item.
 func (c *Call) PassesFilter(item any) bool {
 	return c.Overrides.Filter == nil || c.Overrides.Filter(item)
 }
 
-func selected[T any](c *Call, all []T) []T {
+func applyFilter[T any](c *Call, all []T) []T {
 	if c.Overrides.Filter == nil {
 		return all
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !c.Overrides.Filter(item) })
 }
 
-// NoteTotal adds the total and the next page to a table.
+// NoteTotal adds a footer with the total and the cursor of the next page to a text table.
 func NoteTotal(tb *texttable.Table, p api.Page, items int) {
 	tb.Note("total %d", p.Total)
 	if p.Next != "" {

@@ -18,7 +18,7 @@ import (
 // queryParams are the query parameters of an operation, by name.
 type queryParams map[string]*paramSchema
 
-// paramSchema is what the description allows for a parameter.
+// paramSchema is the OpenAPI schema of a parameter.
 type paramSchema struct {
 	Type             string
 	Enum             []string
@@ -28,8 +28,9 @@ type paramSchema struct {
 	deprecated bool
 }
 
-// descriptions returns the operations in the OpenAPI description, so that the server accepts what it describes.
-var descriptions = sync.OnceValue(func() map[operationKey]*Operation {
+// openAPIOperations returns the operations in the OpenAPI description. Requests are validated against them, so
+// the server accepts exactly the documented parameters.
+var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 	var doc struct {
 		Paths map[string]map[string]struct {
 			OperationID string
@@ -47,16 +48,16 @@ var descriptions = sync.OnceValue(func() map[operationKey]*Operation {
 	}
 	all := make(map[operationKey]*Operation)
 	for pattern, operations := range doc.Paths {
-		for method, described := range operations {
+		for method, spec := range operations {
 			o := &Operation{
 				Method:  strings.ToUpper(method),
 				Pattern: pattern,
-				ID:      described.OperationID,
-				Tag:     strings.Join(described.Tags, ","),
+				ID:      spec.OperationID,
+				Tag:     strings.Join(spec.Tags, ","),
 				params:  make(queryParams),
 			}
-			o.Role, _ = auth.ParseRole(described.Role) // it fails for "none", which is the zero value
-			for _, p := range described.Parameters {
+			o.Role, _ = auth.ParseRole(spec.Role) // "none" fails to parse, which leaves auth.None
+			for _, p := range spec.Parameters {
 				if p.In == "query" {
 					p.Schema.deprecated = p.Deprecated
 					o.params[p.Name] = p.Schema
@@ -69,9 +70,9 @@ var descriptions = sync.OnceValue(func() map[operationKey]*Operation {
 })
 
 // DescribedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
-func DescribedOperations() []*Operation { return slices.Collect(maps.Values(descriptions())) }
+func DescribedOperations() []*Operation { return slices.Collect(maps.Values(openAPIOperations())) }
 
-// readParams checks the parameters in the query and the path, and reads those that all operations share.
+// readParams checks the parameters in the query and the path, and sets c.Query, c.DryRun and c.AsText.
 func (c *Call) readParams() (err error) {
 	if raw := c.Request.URL.RawQuery; raw != "" {
 		if c.Query, err = parseQuery(raw, c.Operation.params); err != nil {
@@ -99,7 +100,7 @@ func (c *Call) CheckDeclaredParams() error {
 	return q.Err()
 }
 
-// parseQuery parses a query, and notes invalid values in it. Unknown parameters are refused, because a misspelled
+// parseQuery parses a query, and records invalid values in q. Unknown parameters are refused, because a misspelled
 // filter must not return everything.
 func parseQuery(raw string, params queryParams) (q Query, err error) {
 	if q.values, err = url.ParseQuery(raw); err != nil {
@@ -118,7 +119,7 @@ func parseQuery(raw string, params queryParams) (q Query, err error) {
 		}
 	}
 	if len(unknown) > 0 {
-		return q, wrongParameters("unknown-parameter", unknown)
+		return q, invalidParamsProblem("unknown-parameter", unknown)
 	}
 	return q, nil
 }
@@ -132,7 +133,7 @@ func (p queryParams) names() string {
 	return strings.Join(names, ", ")
 }
 
-// check notes an error if a parameter does not fit its schema.
+// check records an error if a parameter does not match its schema.
 func (q *Query) check(name string, schema *paramSchema) {
 	switch {
 	case name == "wait": // a schema has no bounds for durations

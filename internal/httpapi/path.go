@@ -15,7 +15,7 @@ import (
 // routePath is middleware that gives chi the path to route.
 func (s *Server) routePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		path, ok := s.belowBase(canonicalPath(r.URL))
+		path, ok := s.stripBasePath(canonicalPath(r.URL))
 		if !ok {
 			s.notFound(w, r)
 			return
@@ -25,13 +25,13 @@ func (s *Server) routePath(next http.Handler) http.Handler {
 	})
 }
 
-// belowBase returns a path without the base path. It refuses empty segments, which chi would take for parameters.
-// The root of the API is another name of the index.
-func (s *Server) belowBase(path string) (string, bool) {
-	if path == "/livez" || path == "/readyz" { // their callers do not come through the proxy
+// stripBasePath removes the base path from path, and reports whether the result can be routed. Empty segments are refused,
+// because chi would match them as parameters. Prefix and Prefix+"/" map to "/".
+func (s *Server) stripBasePath(path string) (string, bool) {
+	if path == "/livez" || path == "/readyz" { // health probes do not come through the proxy
 		return path, true
 	}
-	if outside := s.opts.OutsideBase; outside != nil && outside(path) {
+	if isOutsideBase := s.opts.OutsideBase; isOutsideBase != nil && isOutsideBase(path) {
 		return path, true
 	}
 	path, ok := strings.CutPrefix(path, s.opts.Site.BasePath)
@@ -41,8 +41,8 @@ func (s *Server) belowBase(path string) (string, bool) {
 	return path, ok && strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
 }
 
-// canonicalPath returns a path in whose segments exactly % and / are escaped. Left alone, chi routes the escaped path
-// of some requests and the decoded path of others, so that a name such as %RETRY%g would be decoded twice or never.
+// canonicalPath returns the path of u with only % and / escaped within each segment. By default, chi routes the escaped
+// path of some requests and the decoded path of others, so a name such as %RETRY%g would be decoded twice or never.
 func canonicalPath(u *url.URL) string {
 	if u.RawPath == "" {
 		return strings.ReplaceAll(u.Path, "%", "%25")
@@ -77,28 +77,28 @@ func (c *Call) PathParams() iter.Seq2[string, string] {
 // IsText reports whether s is UTF-8 without control characters.
 func IsText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
 
-// notFound responds to a request for a path that does not exist, or only for other methods.
+// notFound handles requests that match no route. It responds with 405, a redirect or 404.
 func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
 	if err := s.checkOrigin(r); err != nil {
 		c.Fail(err)
 		return
 	}
-	path, asSent := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
-	relative, isBelowBase := s.belowBase(path)
+	path, rawPath := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
+	relative, isBelowBase := s.stripBasePath(path)
 	target := s.opts.Redirects[relative]
 	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
 	switch allow := s.allowedMethods(path); {
 	case allow != "":
 		w.Header().Set("Allow", allow)
-		c.Fail(NewProblem("method-not-allowed", "{path} supports {methods}.", "path", asSent, "methods", allow))
+		c.Fail(NewProblem("method-not-allowed", "{path} supports {methods}.", "path", rawPath, "methods", allow))
 	case s.allowedMethods(path+"/") != "": // such as /ui
-		to := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
-		c.Redirect(to.String(), http.StatusTemporaryRedirect)
+		withSlash := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
+		c.Redirect(withSlash.String(), http.StatusTemporaryRedirect)
 	case isRead && isBelowBase && target != "":
 		c.Redirect(target, http.StatusFound)
 	default:
-		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", asSent))
+		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", rawPath))
 	}
 }
 
@@ -115,7 +115,7 @@ func (s *Server) allowedMethods(path string) string {
 
 // findOperation returns the operation that would serve a canonical path, or nil.
 func (s *Server) findOperation(method, path string) *Operation {
-	path, ok := s.belowBase(path)
+	path, ok := s.stripBasePath(path)
 	if !ok {
 		return nil
 	}

@@ -26,8 +26,8 @@ type Problem struct {
 
 // FieldError is an invalid field or parameter of a request.
 type FieldError struct {
-	Pointer   *string // in the body
-	Parameter string  // or in the query or path
+	Pointer   *string // JSON pointer to the field, if the error is in the body
+	Parameter string  // name of the parameter, if the error is in the query or path
 	Code      string
 	Detail    api.Sentence
 }
@@ -39,7 +39,8 @@ func (p *Problem) Error() string { return p.Code + ": " + lang.English.Format(p.
 
 func (p *Problem) Unwrap() error { return p.Cause }
 
-// NewProblem returns a problem with a detail in English, with values as for [lang.Say].
+// NewProblem returns a problem whose detail is an English message template. args fill its placeholders, as in
+// [lang.Say].
 func NewProblem(code, english string, args ...any) *Problem {
 	return &Problem{Code: code, Detail: lang.Say(english, args...)}
 }

@@ -10,14 +10,14 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Query is the query parameters of a request with the errors found in them, which are reported
+// Query holds the query parameters of a request. Its getters collect validation errors, which [Query.Err] reports
 // together.
 type Query struct {
 	values url.Values
 	errs   []FieldError
 }
 
-func wrongParameters(code string, errs []FieldError) *Problem {
+func invalidParamsProblem(code string, errs []FieldError) *Problem {
 	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", errs[0].Parameter, "reason", errs[0].Detail)}
 }
 
@@ -35,7 +35,7 @@ func (q *Query) Err() error {
 	if len(q.errs) == 0 {
 		return nil
 	}
-	return wrongParameters("validation-failed", q.errs)
+	return invalidParamsProblem("validation-failed", q.errs)
 }
 
 // Has reports whether the request has a parameter.
@@ -68,20 +68,20 @@ func (q *Query) Flag(name string) bool {
 }
 
 // Number returns an integer parameter, or the default if it is missing or invalid.
-func (q *Query) Number(name string, otherwise, least, most int) int {
+func (q *Query) Number(name string, fallback, minValue, maxValue int) int {
 	if !q.Has(name) {
-		return otherwise
+		return fallback
 	}
 	n, err := strconv.Atoi(q.One(name))
-	if err != nil || n < least || n > most {
+	if err != nil || n < minValue || n > maxValue {
 		q.Reject(name, "out-of-range", "must be an integer from {min} to {max}, not {value}",
-			"min", least, "max", most, "value", strconv.Quote(q.One(name)))
-		return otherwise
+			"min", minValue, "max", maxValue, "value", strconv.Quote(q.One(name)))
+		return fallback
 	}
 	return n
 }
 
-// Word returns a parameter with one of these values. The first is the default.
+// Word returns the value of an enum parameter, which must be one of words. The default is words[0].
 func (q *Query) Word(name string, words ...string) string {
 	if !q.Has(name) {
 		return words[0]
@@ -90,7 +90,7 @@ func (q *Query) Word(name string, words ...string) string {
 	return q.One(name)
 }
 
-// Words returns all values of a parameter, each of which must be one of these.
+// Words returns all values of a repeatable enum parameter. Each value must be one of words.
 func (q *Query) Words(name string, words ...string) []string {
 	for _, v := range q.values[name] {
 		if !slices.Contains(words, v) {
@@ -102,14 +102,14 @@ func (q *Query) Words(name string, words ...string) []string {
 }
 
 // Duration returns a duration such as 30s, 0 if it is missing or invalid.
-func (q *Query) Duration(name string, least, most time.Duration) time.Duration {
+func (q *Query) Duration(name string, minValue, maxValue time.Duration) time.Duration {
 	if !q.Has(name) {
 		return 0
 	}
 	d, err := time.ParseDuration(q.One(name))
-	if err != nil || d < least || d > most {
+	if err != nil || d < minValue || d > maxValue {
 		q.Reject(name, "out-of-range", "must be a duration from {min} to {max}, not {value}",
-			"min", least, "max", most, "value", strconv.Quote(q.One(name)))
+			"min", minValue, "max", maxValue, "value", strconv.Quote(q.One(name)))
 		return 0
 	}
 	return d
@@ -133,7 +133,7 @@ func (q *Query) Time(name string) time.Time {
 	return time.Now().Add(-d)
 }
 
-// Set replaces the values of a parameter, for a request that has them elsewhere.
+// Set replaces the values of a parameter. It is for requests that carry their parameters outside the query string.
 func (q *Query) Set(name string, values ...string) {
 	if q.values == nil {
 		q.values = make(url.Values)

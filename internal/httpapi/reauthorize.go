@@ -2,20 +2,21 @@ package httpapi
 
 import "fingerpost/internal/auth"
 
-// reidentify authenticates the request again, because a request that waits can outlast its credential.
-func (c *Call) reidentify() (auth.Principal, error) {
-	again := &Call{srv: c.srv, Request: c.Request, RequestID: c.RequestID}
-	err := again.identify()
-	return again.Who, err
+// reauthenticate authenticates the request again, because a request that waits can outlast its credential.
+func (c *Call) reauthenticate() (auth.Principal, error) {
+	recheck := &Call{srv: c.srv, Request: c.Request, RequestID: c.RequestID}
+	err := recheck.authenticate()
+	return recheck.Who, err
 }
 
-// Reauthorize refuses a request whose credential has ended while the server waited for a body or a change. A write
-// needs unchanged rights, because its handler may have checked them before it read the body.
+// Reauthorize refuses a request whose credential expired or was revoked while the server waited for the body or for a
+// change. For a write, the caller's rights must also be unchanged, because the handler may have checked them before it
+// read the body.
 func (c *Call) Reauthorize() error {
 	if c.Operation.Role == auth.None {
 		return nil
 	}
-	who, err := c.reidentify()
+	who, err := c.reauthenticate()
 	if err != nil {
 		return err
 	}
@@ -31,6 +32,6 @@ func (c *Call) Authorized() bool { return c.Reauthorize() == nil }
 
 // IsAnonymous reports whether the request lacks a credential that is still valid.
 func (c *Call) IsAnonymous() bool {
-	who, err := c.reidentify()
+	who, err := c.reauthenticate()
 	return err != nil || who.Name == auth.AnonymousName
 }

@@ -16,19 +16,20 @@ import (
 
 // Reply is a successful response.
 type Reply struct {
-	// Status is 200 if it is 0.
+	// Status defaults to 200.
 	Status int
 	// Body is encoded as JSON. Raw, if set, is sent instead.
 	Body any
 	Raw  []byte
-	// Table returns the text form, Plain a text form that is no table. Without either, it is indented JSON.
+	// Table or Plain renders the response for callers who ask for text. If both are nil, those callers get indented
+	// JSON.
 	Table func() *texttable.Table
 	Plain func() []byte
 	// ContentType is the type of Raw if it is not JSON.
 	ContentType string
-	// ETag is the ETag of the JSON form, in quotes. A read without one gets that of its body.
+	// ETag is the quoted ETag of the JSON response. If it is empty for a read, it is computed from Body.
 	ETag string
-	// Version begins the ETag that is computed from the body, for If-Match.
+	// Version is the first part of a computed ETag, which writes compare with If-Match.
 	Version string
 	// Sent is whether the handler has already written the response.
 	Sent bool
@@ -36,31 +37,31 @@ type Reply struct {
 	ReadOnly bool
 	// Header has further headers. It may be nil.
 	Header http.Header
-	// Source is what Body was made from, for a [Hook] that adds to it. It may be nil.
+	// Source is the data that Body was built from, so that a [Hook] can extend Body. It may be nil.
 	Source any
 }
 
-// answer writes a reply.
-func (c *Call) answer(rep Reply) {
-	hd := c.Header()
+// writeReply writes a reply.
+func (c *Call) writeReply(rep Reply) {
+	header := c.Header()
 	if c.Operation.InAPI() {
 		c.setRevision()
 		rep = c.WithETag(c.encodeOnce(rep))
 	}
 	if c.failsIfMatch(rep.ETag) {
-		c.Fail(notCurrent())
+		c.Fail(staleETagProblem())
 		return
 	}
-	maps.Copy(hd, rep.Header)
+	maps.Copy(header, rep.Header)
 	if rep.Status == http.StatusCreated && c.Operation.Method == http.MethodPut {
-		hd.Set("Location", c.OwnURL())
+		header.Set("Location", c.OwnURL())
 	}
-	addVary(hd)
-	// After a 304 for a weak ETag, a browser would show the old times of heartbeats.
+	addVary(header)
+	// Weak ETags ignore heartbeat times, so a browser that cached the response would show stale times after a 304.
 	if rep.ETag == "" || isWeak(rep.ETag) {
-		hd["Cache-Control"] = noStore
+		header["Cache-Control"] = noStore
 	} else {
-		hd["Cache-Control"] = noCache
+		header["Cache-Control"] = noCache
 	}
 	if rep.Status == http.StatusNoContent {
 		c.WriteHeader(rep.Status)
@@ -73,11 +74,11 @@ func (c *Call) answer(rep Reply) {
 		body, contentType = c.render(rep)
 	}
 	if rep.ETag != "" {
-		etag := c.formTag(rep.ETag)
-		if c.compresses(body) && !isWeak(etag) {
+		etag := c.etagForFormat(rep.ETag)
+		if c.shouldCompress(body) && !isWeak(etag) {
 			etag = "W/" + etag
 		}
-		hd["Etag"] = []string{etag}
+		header["Etag"] = []string{etag}
 	}
 	if isUnchanged {
 		c.WriteHeader(http.StatusNotModified)
@@ -86,22 +87,22 @@ func (c *Call) answer(rep Reply) {
 	c.send(max(rep.Status, http.StatusOK), contentType, body)
 }
 
-// setRevision names the snapshot of the response in its header.
+// setRevision sets the response headers that identify c.Snap.
 func (c *Call) setRevision() {
 	values := []string{c.Revision(c.Snap.Revision), c.Snap.Epoch} // one allocation for both
-	hd := c.Header()
-	hd["Namesrv-Revision"], hd["Namesrv-Epoch"] = values[:1:1], values[1:]
+	header := c.Header()
+	header["Namesrv-Revision"], header["Namesrv-Epoch"] = values[:1:1], values[1:]
 }
 
-// negotiated are the request headers that select the form of a response.
-const negotiated = "Accept, Accept-Encoding, Accept-Language"
+// negotiationHeaders are the request headers that select the form of a response.
+const negotiationHeaders = "Accept, Accept-Encoding, Accept-Language"
 
-// addVary adds the negotiated headers to those that middleware has named.
-func addVary(hd http.Header) {
-	if named := hd["Vary"]; len(named) > 0 {
-		hd["Vary"] = append(named, negotiated)
+// addVary adds the content negotiation headers to Vary, keeping any values that middleware has set.
+func addVary(header http.Header) {
+	if existing := header["Vary"]; len(existing) > 0 {
+		header["Vary"] = append(existing, negotiationHeaders)
 	} else {
-		hd["Vary"] = varyNegotiated
+		header["Vary"] = varyNegotiated
 	}
 }
 
@@ -140,7 +141,7 @@ func (c *Call) wantsText() bool {
 	return negotiate.ContentType(c.Request, "application/json", "text/plain") == "text/plain"
 }
 
-// Revision formats a revision of this process.
+// Revision formats revision n together with the epoch that identifies this server process.
 func (c *Call) Revision(n uint64) string { return registry.FormatRevision(c.Snap.Epoch, n) }
 
 // Media types of responses.
@@ -158,7 +159,7 @@ var (
 	noCache = []string{"no-cache"}
 	noStore = []string{"no-store"}
 
-	varyNegotiated = []string{negotiated}
+	varyNegotiated = []string{negotiationHeaders}
 
 	typeJSON  = []string{MediaJSON}
 	typeText  = []string{MediaText}
@@ -166,22 +167,22 @@ var (
 )
 
 const (
-	// autoLengthLimit is the length from which net/http does not set Content-Length.
+	// autoLengthLimit is the body size at which net/http stops setting Content-Length automatically.
 	autoLengthLimit = 2048
-	// writeBuffer is the length that a connection accepts without the client reading.
-	writeBuffer = 16 << 10
+	// writeBufferSize is how many bytes can be written to a connection without waiting for the client to read.
+	writeBufferSize = 16 << 10
 )
 
 // send writes a response.
 func (c *Call) send(status int, contentType []string, body []byte) {
-	hd := c.Header()
-	hd["Content-Type"] = contentType
-	if c.compresses(body) {
-		hd["Content-Encoding"] = []string{"gzip"}
+	header := c.Header()
+	header["Content-Type"] = contentType
+	if c.shouldCompress(body) {
+		header["Content-Encoding"] = []string{"gzip"}
 		body = compress(body)
 	}
 	if len(body) >= autoLengthLimit || c.Request.Method == http.MethodHead {
-		hd["Content-Length"] = []string{strconv.Itoa(len(body))}
+		header["Content-Length"] = []string{strconv.Itoa(len(body))}
 	}
 	c.WriteHeader(status)
 	if c.Request.Method != http.MethodHead {
@@ -189,18 +190,18 @@ func (c *Call) send(status int, contentType []string, body []byte) {
 	}
 }
 
-// gzipFrom is the size in bytes from which a response is compressed for those who accept it.
-// Routes and heartbeats are smaller.
-const gzipFrom = 16 << 10
+// minGzipSize is the size of the smallest response that is compressed, if the client accepts gzip. Route and heartbeat
+// responses are smaller.
+const minGzipSize = 16 << 10
 
-func (c *Call) compresses(body []byte) bool {
-	return len(body) >= gzipFrom && negotiate.Gzip(c.Request)
+func (c *Call) shouldCompress(body []byte) bool {
+	return len(body) >= minGzipSize && negotiate.Gzip(c.Request)
 }
 
 func compress(body []byte) []byte {
 	var b bytes.Buffer
 	z, _ := gzip.NewWriterLevel(&b, gzip.BestSpeed) // the level is valid
-	_, _ = z.Write(body)                            // a buffer takes everything
+	_, _ = z.Write(body)                            // writing to a bytes.Buffer cannot fail
 	_ = z.Close()
 	return b.Bytes()
 }
@@ -219,22 +220,22 @@ func EncodeJSON(v any) []byte {
 // Fail writes a problem. The header must not be written yet.
 func (c *Call) Fail(err error) {
 	p, log := c.srv.opts.Explain(err), c.srv.opts.Log
-	c.result = p.Code
+	c.problemCode = p.Code
 	if p.Code == "internal-error" {
 		log.Error("a request failed", "req_id", c.RequestID, "op", c.Operation.name, "err", p.Cause)
 	} else if p.Cause != nil {
 		log.Warn("a request was refused", "req_id", c.RequestID, "op", c.Operation.name, "code", p.Code, "err", p.Cause)
 	}
-	hd, l := c.Header(), c.Language()
-	delete(hd, "Etag")
-	addVary(hd)
-	hd["Cache-Control"] = noStore
-	hd["Content-Language"] = []string{l.String()}
+	header, l := c.Header(), c.Language()
+	delete(header, "Etag")
+	addVary(header)
+	header["Cache-Control"] = noStore
+	header["Content-Language"] = []string{l.String()}
 	if p.RetryAfter > 0 {
-		hd["Retry-After"] = []string{strconv.Itoa(int((p.RetryAfter + time.Second - 1) / time.Second))}
+		header["Retry-After"] = []string{strconv.Itoa(int((p.RetryAfter + time.Second - 1) / time.Second))}
 	}
 	if p.Status == http.StatusUnauthorized {
-		hd["Www-Authenticate"] = challenge
+		header["Www-Authenticate"] = bearerChallenge
 	}
 	if c.Snap != nil {
 		c.setRevision()
@@ -250,4 +251,4 @@ func (c *Call) Fail(err error) {
 	c.send(p.Status, typeError, EncodeJSON(p.Render(l, c.RequestID)))
 }
 
-var challenge = []string{`Bearer realm="fingerpost"`}
+var bearerChallenge = []string{`Bearer realm="fingerpost"`}

@@ -5,11 +5,11 @@ import "net/http"
 // Handler handles a request that has passed the middleware.
 type Handler func(*Call) (Reply, error)
 
-// Hook runs in place of an operation's handler, and usually calls it. It can change the request, through
-// the call's [Overrides], and the reply. A long poll runs it for each read.
+// Hook wraps an operation's handler. It can set the call's [Overrides] before it calls next, and change the reply
+// afterwards. A long poll runs the hook for each read.
 type Hook func(c *Call, next Handler) (Reply, error)
 
-// Overrides replace parts of how one request is read. Each may be zero.
+// Overrides let a [Hook] customize decoding, filtering and paging for one request. All fields are optional.
 type Overrides struct {
 	// MaxBody replaces the handler's limit for the size of the body.
 	MaxBody int64
@@ -17,31 +17,33 @@ type Overrides struct {
 	Decode func(into any, limit int64) error
 	// Filter reports whether an item stays in a list.
 	Filter func(item any) bool
-	// Paginate replaces the order by name. It returns the indexes of a page, and the cursor of the next.
+	// Paginate replaces the default paging by name. It returns the indexes of the page's items, and the cursor of the
+	// next page.
 	Paginate func(names []string, limit int) (indexes []int, next string)
 }
 
 // Serve adapts a handler of the API. Parameters and preconditions are checked before it does any work.
-func Serve(handle Handler) http.HandlerFunc { return withSlot(checked(hooked(handle))) }
+func Serve(handle Handler) http.HandlerFunc { return withSlot(withRequestChecks(withHook(handle))) }
 
-// ServeAnyQuery adapts a handler whose query belongs to others, such as browsers, Prometheus or pprof.
-func ServeAnyQuery(handle Handler) http.HandlerFunc { return withSlot(hooked(handle)) }
+// ServeAnyQuery is like [Serve] without the checks, for endpoints whose query parameters are chosen by browsers,
+// Prometheus or pprof.
+func ServeAnyQuery(handle Handler) http.HandlerFunc { return withSlot(withHook(handle)) }
 
-// ServeProbe adapts a probe. Its callers take any response but 200 for a server that is down, so it waits for no slot
-// and ignores everything else about a request, such as its credential or the host name, which may be a pod's address.
-// Probes reveal no secrets.
+// ServeProbe adapts the handler of a health probe. Probers treat any status but 200 as a server that is down, so a
+// probe does not wait for a concurrency slot. Neither the credential nor the host name, which may be a pod's address,
+// is checked. That is safe because probes reveal no secrets.
 func ServeProbe(handle Handler) http.HandlerFunc {
-	handle = hooked(handle)
+	handle = withHook(handle)
 	return func(w http.ResponseWriter, r *http.Request) {
 		c := CallOf(w)
-		c.routed(r)
+		c.setOperation(r)
 		c.Query.values = r.URL.Query()
 		c.respond(handle)
 	}
 }
 
-// hooked runs a handler through the hook of its operation.
-func hooked(handle Handler) Handler {
+// withHook runs a handler through the hook of its operation.
+func withHook(handle Handler) Handler {
 	return func(c *Call) (Reply, error) {
 		if c.Operation.hook == nil {
 			return handle(c)
@@ -50,8 +52,9 @@ func hooked(handle Handler) Handler {
 	}
 }
 
-// checked checks parameters and preconditions before a handler, and reports the invalid parameters that it finds.
-func checked(handle Handler) Handler {
+// withRequestChecks checks parameters and preconditions before it calls handle. Afterwards it reports any parameters that handle
+// rejected.
+func withRequestChecks(handle Handler) Handler {
 	return func(c *Call) (Reply, error) {
 		if err := c.readParams(); err != nil {
 			return Reply{}, err
@@ -67,7 +70,8 @@ func checked(handle Handler) Handler {
 	}
 }
 
-// withSlot responds to a read once it has a slot. Other requests have a body, for which the server waits.
+// withSlot makes reads wait for a concurrency slot before handle runs. Other requests take no slot here, because they
+// would hold it while their body arrives.
 func withSlot(handle Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		c := CallOf(w)
@@ -89,6 +93,6 @@ func (c *Call) respond(handle Handler) {
 	case err != nil:
 		c.Fail(c.srv.opts.MapError(c, err))
 	case !rep.Sent:
-		c.answer(rep)
+		c.writeReply(rep)
 	}
 }

@@ -25,10 +25,10 @@ const Prefix = "/api/v1"
 
 // Options configure a [Server]. All are required unless noted.
 type Options struct {
-	// Snapshot returns the current state, which a request reads.
+	// Snapshot returns the current registry snapshot.
 	Snapshot func() *registry.Snapshot
 	Auth     *auth.Authenticator
-	// SessionsFile keeps sessions across restarts; "" keeps none.
+	// SessionsFile stores sessions across restarts. If it is "", sessions are kept only in memory.
 	SessionsFile string
 	Log          *slog.Logger
 	Registerer   prometheus.Registerer
@@ -36,27 +36,29 @@ type Options struct {
 	Limits       Limits
 	// Waiters wakes the long polls.
 	Waiters *Waiters
-	// Rules are the validation tags that the validator lacks.
+	// Rules are custom validation tags for request bodies.
 	Rules []Rule
 
-	// Explain returns the problem for any error, with the status and the texts of its code.
+	// Explain converts any error to a problem, and fills in the status, title and help for the problem's code.
 	Explain func(error) *Problem
-	// MapError returns the error to report for that of a handler, once a long poll has ended.
+	// MapError can replace a handler's error just before it is sent. In a long poll, it sees only the final error.
 	MapError func(*Call, error) error
 	// Digest returns the hash of a response body for its ETag.
 	Digest func(c *Call, body any) string
-	// EncodeWithDigest, if set, returns the JSON of a body and its Digest, or nil if one encoding cannot serve both.
+	// EncodeWithDigest, if set, returns the JSON of a body and its digest in one pass. It returns nil if the digest
+	// needs a separate encoding.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
-	// PollInterval returns how often long polls must at least repeat their read, however many there are; usually 0.
+	// PollInterval returns the longest time between two reads of a long poll, regardless of load. It usually returns 0,
+	// for no limit.
 	PollInterval func() time.Duration
 
-	// HookFor returns the hook of an operation. It is called once for each, and may be nil.
+	// HookFor, unless nil, returns the hook of an operation. It is called once per operation.
 	HookFor func(*Operation) Hook
 	// FormatProblem, unless nil, replaces the encoding of error responses.
 	FormatProblem func(*Call, *api.Problem) (contentType string, body []byte)
 	// OutsideBase, unless nil, reports whether a path is also served without the base path.
 	OutsideBase func(path string) bool
-	// Redirects, which may be nil, maps paths that are no operations to their targets, both without the base path.
+	// Redirects, which may be nil, maps unrouted paths to redirect targets. Keys and values omit the base path.
 	Redirects map[string]string
 }
 
@@ -71,17 +73,17 @@ type Server struct {
 	router    chi.Router
 	ops       []*Operation // sorted by path
 	opsByKey  map[operationKey]*Operation
-	unrouted  *Operation // of requests for no operation
+	unrouted  *Operation // placeholder for requests that match no route
 	origins   *http.CrossOriginProtection
 	validator func() *validator.Validate
 	sessions  auth.Sessions
 	anonymous auth.Principal
 	metrics   *requestMetrics
 
-	watches, waits quota
-	unread         unread
-	requests       atomic.Int32 // in progress, including watches and long polls
-	open           [transports]atomic.Int32
+	watches, longPolls quota
+	inFlight           inFlightResponses
+	requests           atomic.Int32 // in progress, including watches and long polls
+	openWatches        [transportCount]atomic.Int32
 
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc
@@ -90,7 +92,7 @@ type Server struct {
 // New returns a server for the routes. It fails for an invalid origin.
 func New(o Options, routes func(chi.Router)) (*Server, error) {
 	o.Site = o.Site.normalized()
-	origins, err := crossOrigin(&o.Site)
+	origins, err := newCSRFProtection(&o.Site)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +109,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		anonymous:          o.Auth.Anonymous(),
 		metrics:            newRequestMetrics(o.Registerer),
 		watches:            newQuota(o.Limits.Watches, o.Limits.WatchesPerAddress),
-		waits:              newQuota(o.Limits.LongPolls, 0),
+		longPolls:          newQuota(o.Limits.LongPolls, 0),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 
@@ -116,22 +118,22 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 	s.router.MethodNotAllowed(s.notFound)
 	routes(s.router)
 
-	s.ops = walk(s.router)
+	s.ops = collectOperations(s.router)
 	for _, op := range s.ops {
-		op.metrics = s.metrics.of(op.name, op.class)
+		op.metrics = s.metrics.forOperation(op.name, op.class)
 		if o.HookFor != nil {
 			op.hook = o.HookFor(op)
 		}
 		s.opsByKey[op.key()] = op
 	}
-	s.unrouted = &Operation{name: "none", metrics: s.metrics.of("none", classOther)}
+	s.unrouted = &Operation{name: "none", metrics: s.metrics.forOperation("none", classOther)}
 	return s, nil
 }
 
 // ServeHTTP serves a request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if chi.RouteContext(r.Context()) != nil {
-		// Inside another chi router, ours would continue its routing instead of beginning with the whole path.
+		// When mounted in another chi router, drop that router's context, so that routing starts from the full path.
 		r = r.WithContext(context.WithValue(r.Context(), chi.RouteCtxKey, nil))
 	}
 	s.router.ServeHTTP(w, r)
@@ -151,11 +153,11 @@ type Load struct{ Requests, LongPolls, Websockets, Streams int }
 
 // Load returns the current load.
 func (s *Server) Load() Load {
-	longPolls := s.waits.count()
+	longPolls := s.longPolls.count()
 	return Load{
 		Requests:   max(0, int(s.requests.Load())-s.watches.count()-longPolls),
 		LongPolls:  longPolls,
-		Websockets: int(s.open[OverWebsocket].Load()),
-		Streams:    int(s.open[OverStream].Load()),
+		Websockets: int(s.openWatches[OverWebsocket].Load()),
+		Streams:    int(s.openWatches[OverStream].Load()),
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// sessionCookie is the name of the cookie that carries a session, without its port.
+// sessionCookie is the base name of the session cookie: see [cookieName].
 const sessionCookie = "fingerpost_session"
 
 // cookieName returns the name of the session's cookie. It contains the port, because browsers send
@@ -42,8 +42,8 @@ func (c *Call) SignIn(body api.Login) error {
 	if err = c.credentialProblem("session", err); err != nil {
 		return err
 	}
-	secret, ends := c.srv.sessions.Start(who)
-	c.Who, c.SessionEnds = who, ends
+	secret, expiry := c.srv.sessions.Start(who)
+	c.Who, c.SessionEnds = who, expiry
 	c.Who.Method = auth.Session
 	c.srv.opts.Log.Info("a session was started", "principal", who.Name, "role", who.Role.String(), "addr", c.Address().String(), "req_id", c.RequestID)
 	http.SetCookie(c, c.srv.cookie(c.Request, secret, 0))
@@ -52,17 +52,17 @@ func (c *Call) SignIn(body api.Login) error {
 
 // SignOut ends the caller's session, if there is one.
 func (c *Call) SignOut() {
-	for _, cookie := range c.Request.CookiesNamed(cookieName(c.Request)) { // one for each path that the server has had
+	for _, cookie := range c.Request.CookiesNamed(cookieName(c.Request)) { // the browser may have a cookie for each path prefix
 		c.srv.sessions.End(cookie.Value)
 	}
 	http.SetCookie(c, c.srv.cookie(c.Request, "", -1))
 }
 
-// SignInLink returns a link to the dashboard at a base URL that signs in once. The secret is in the fragment, which
-// browsers send to nobody.
+// SignInLink returns a single-use sign-in link to the dashboard at the URL base. The secret is in the URL fragment,
+// which browsers do not send in requests.
 func (s *Server) SignInLink(who auth.Principal, base string) api.SignInLink {
-	secret, ends := s.sessions.Link(who)
-	return api.SignInLink{URL: strings.TrimSuffix(base, "/") + "/ui/#/?signin=" + secret, ExpiresAt: api.TimeOf(ends)}
+	secret, expiry := s.sessions.Link(who)
+	return api.SignInLink{URL: strings.TrimSuffix(base, "/") + "/ui/#/?signin=" + secret, ExpiresAt: api.TimeOf(expiry)}
 }
 
 // cookie returns the session cookie. It is not sent to other sites or readable by scripts.

@@ -12,7 +12,8 @@ import (
 	"strings"
 )
 
-// Site describes how clients reach the server. Its fields are released as those of handlers.Site.
+// Site describes how clients reach the server. Its fields are public API through handlers.Site, and must stay
+// compatible.
 type Site struct {
 	// BasePath is the path prefix of all URLs, such as "/mq", or "".
 	BasePath string
@@ -31,22 +32,22 @@ type Site struct {
 	TLS bool
 }
 
-// normalized returns the site with its hosts and origins in the form in which requests are compared with them.
+// normalized returns a copy of the site whose hosts and origins can be compared directly with request headers.
 func (s Site) normalized() Site {
 	s.AllowedHosts, s.CORSOrigins = slices.Clone(s.AllowedHosts), slices.Clone(s.CORSOrigins)
 	for i, entry := range s.AllowedHosts {
 		s.AllowedHosts[i] = hostnameOf(entry)
 	}
 	for i, entry := range s.CORSOrigins {
-		if u, err := url.Parse(entry); err == nil && u.Path+u.RawQuery+u.Fragment == "" { // crossOrigin refuses the others
+		if u, err := url.Parse(entry); err == nil && u.Path+u.RawQuery+u.Fragment == "" { // newCSRFProtection rejects the rest
 			s.CORSOrigins[i] = cmp.Or(OriginOf(entry), entry)
 		}
 	}
 	return s
 }
 
-// hostnameOf returns the name in an allowed host, which may have been copied from an address bar. The port does not
-// matter, because DNS rebinding depends on the name alone.
+// hostnameOf extracts the host name from an entry of AllowedHosts, which may be a whole URL. The port is dropped,
+// because DNS rebinding depends on the name alone.
 func hostnameOf(entry string) string {
 	if _, err := netip.ParseAddr(entry); err == nil {
 		return entry
@@ -87,8 +88,8 @@ func isLocalAddress(r *http.Request, host string) bool {
 	return ok && err == nil && local.IP.Equal(ip.AsSlice())
 }
 
-// crossOrigin returns the protection against changes by pages of other origins.
-func crossOrigin(site *Site) (*http.CrossOriginProtection, error) {
+// newCSRFProtection returns the CSRF protection, which trusts the CORS origins and the external URL.
+func newCSRFProtection(site *Site) (*http.CrossOriginProtection, error) {
 	p := http.NewCrossOriginProtection()
 	trusted := slices.Clone(site.CORSOrigins)
 	if origin := OriginOf(site.ExternalURL); origin != "" {
@@ -109,22 +110,24 @@ func (s *Server) allowOrigins(next http.Handler) http.Handler {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		hd, origin := w.Header(), r.Header.Get("Origin")
-		hd.Add("Vary", "Origin")
+		header, origin := w.Header(), r.Header.Get("Origin")
+		header.Add("Vary", "Origin")
 		if !slices.Contains(allowed, origin) {
 			next.ServeHTTP(w, r)
 			return
 		}
-		hd.Set("Access-Control-Allow-Origin", origin)
-		hd.Set("Access-Control-Expose-Headers", "ETag, Link, Location, Namesrv-Dry-Run, Namesrv-Epoch, Namesrv-Revision, Retry-After, X-Request-Id")
+		header.Set("Access-Control-Allow-Origin", origin)
+		header.Set("Access-Control-Expose-Headers",
+			"ETag, Link, Location, Namesrv-Dry-Run, Namesrv-Epoch, Namesrv-Revision, Retry-After, X-Request-Id")
 		if r.Method != http.MethodOptions {
 			next.ServeHTTP(w, r)
 			return
 		}
-		hd.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
+		header.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
 		// HTTP libraries and tracers add headers of their own. The wildcard covers all but Authorization.
-		hd.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID, X-Request-Id, *")
-		hd.Set("Access-Control-Max-Age", "600")
+		header.Set("Access-Control-Allow-Headers",
+			"Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID, X-Request-Id, *")
+		header.Set("Access-Control-Max-Age", "600")
 		w.WriteHeader(http.StatusNoContent)
 	})
 }

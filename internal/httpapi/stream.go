@@ -14,34 +14,35 @@ type Transport int
 const (
 	OverWebsocket Transport = iota
 	OverStream
-	transports
+	transportCount
 )
 
 // BeginWatch admits a websocket or a stream, and counts it until end is called.
-func (c *Call) BeginWatch(over Transport) (end func(), err error) {
+func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 	if c.srv.ctx.Err() != nil {
 		return nil, &Problem{Code: "shutting-down", RetryAfter: 2 * time.Second}
 	}
-	c.waited = true
+	c.isLongLived = true
 	c.ReleaseSlot()
-	release, err := c.srv.watches.take(c)
+	release, err := c.srv.watches.acquire(c)
 	if err != nil {
 		return nil, err
 	}
-	c.srv.open[over].Add(1)
+	c.srv.openWatches[transport].Add(1)
 	return func() {
 		release()
-		c.srv.open[over].Add(-1)
+		c.srv.openWatches[transport].Add(-1)
 	}, nil
 }
 
-// temporaryRefusals are the problems of a stream that end without the caller doing anything.
+// temporaryRefusals are the problem codes after which a stream's client only needs to retry later.
 var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overloaded"}
 
-// postponeStream tells an EventSource when to try again, and reports whether it did. Any status but 200 would close it
-// for good. Other callers do not send its header Accept, and get the problem.
+// postponeStream answers a temporarily refused EventSource with status 200 and a retry delay, because an EventSource
+// never reconnects after another status. It reports whether it has responded. An EventSource is recognized by its
+// Accept header.
 func (c *Call) postponeStream(p *Problem) bool {
-	if !c.Operation.streams || !slices.Contains(temporaryRefusals, p.Code) {
+	if !c.Operation.isEventStream || !slices.Contains(temporaryRefusals, p.Code) {
 		return false
 	}
 	if c.Request.Header.Get("Accept") != MediaEventStream || c.Request.URL.Query().Get("format") == "ndjson" {

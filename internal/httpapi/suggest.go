@@ -9,8 +9,8 @@ import (
 const (
 	maxSuggestions = 3
 	maxTypos       = 2
-	// maxCompared is the maximum number of names that are compared.
-	maxCompared = 20_000
+	// maxCandidates is the maximum number of names that are compared.
+	maxCandidates = 20_000
 	// maxNameLength is the length in bytes of the longest name that gets suggestions.
 	maxNameLength = 512
 )
@@ -22,7 +22,7 @@ func Nearest(name string, names []string) []string {
 	}
 	var found [maxTypos + 1][]string // by number of typos
 	matcher := typo.NewMatcher(name, maxTypos)
-	for _, n := range names[:min(len(names), maxCompared)] {
+	for _, n := range names[:min(len(names), maxCandidates)] {
 		if d := matcher.Count(n); d <= maxTypos && d < len(name) && len(found[d]) < maxSuggestions {
 			found[d] = append(found[d], n)
 		}

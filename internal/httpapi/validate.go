@@ -16,10 +16,10 @@ import (
 
 // Rule is a validation tag for strings.
 type Rule struct {
-	// Tag is its name in the tags of a body's type, Code that of its errors.
+	// Tag is the rule's name in "validate" struct tags. Code is the code of the resulting [FieldError].
 	Tag, Code string
 	Check     func(string) bool
-	// Explain says what is wrong with a value, which is quoted.
+	// Explain says what is wrong with a value. It receives the value already quoted.
 	Explain func(value string) api.Sentence
 }
 
@@ -37,35 +37,35 @@ func newValidator(rules []Rule) *validator.Validate {
 
 // Validate validates a decoded body. All errors are reported together.
 func (c *Call) Validate(v any) error {
-	bad, _ := errors.AsType[validator.ValidationErrors](c.srv.validator().Struct(v)) // nil for types without tags
-	if len(bad) == 0 {
+	violations, _ := errors.AsType[validator.ValidationErrors](c.srv.validator().Struct(v)) // nil for types without tags
+	if len(violations) == 0 {
 		return nil
 	}
 	var errs []FieldError
-	for _, e := range bad[:min(len(bad), MaxErrors)] {
-		code, detail := ruleText(e, c.srv.opts.Rules)
-		errs = append(errs, FieldError{Pointer: PointerTo(placeOf(e.Namespace())...), Code: code, Detail: detail})
+	for _, e := range violations[:min(len(violations), MaxErrors)] {
+		code, detail := describeViolation(e, c.srv.opts.Rules)
+		errs = append(errs, FieldError{Pointer: PointerTo(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
 	}
 	return WrongBody("validation-failed", errs)
 }
 
-// placeOf splits the validator's path to a field, "Body.table[key].field", into
+// splitFieldPath splits the validator's path to a field, "Body.table[key].field", into
 // names.
-func placeOf(namespace string) []string {
+func splitFieldPath(namespace string) []string {
 	_, rest, _ := strings.Cut(namespace, ".") // the type's own name
 	var names []string
-	for _, match := range placeForm.FindAllStringSubmatch(rest, -1) {
+	for _, match := range fieldPathSegment.FindAllStringSubmatch(rest, -1) {
 		key, field := match[1], match[2]
 		names = append(names, key+field)
 	}
 	return names
 }
 
-// placeForm matches a field, or a key in brackets, which may contain dots and brackets.
-var placeForm = regexp.MustCompile(`(?s)\[(.*?)\](?:\.|$)|([^.[\]]+)`)
+// fieldPathSegment matches a field, or a key in brackets, which may contain dots and brackets.
+var fieldPathSegment = regexp.MustCompile(`(?s)\[(.*?)\](?:\.|$)|([^.[\]]+)`)
 
-// ruleText describes the rule that a value breaks.
-func ruleText(e validator.FieldError, rules []Rule) (code string, detail api.Sentence) {
+// describeViolation describes the rule that a value breaks.
+func describeViolation(e validator.FieldError, rules []Rule) (code string, detail api.Sentence) {
 	value := fmt.Sprint(e.Value())
 	if e.Kind() == reflect.String {
 		value = strconv.Quote(strings.ToValidUTF8(value[:min(len(value), 64)], ""))

@@ -8,13 +8,13 @@ import (
 // AnyChange is the key of long polls that wait for any change.
 const AnyChange = ""
 
-// Waiters are the long polls, by a key that says which changes concern them. The zero value has none. Its
-// methods may be called concurrently.
+// Waiters tracks the waiting long polls by key. A key, such as a topic name, identifies the changes that a poll waits
+// for. The zero value is ready to use, and the methods may be called concurrently.
 type Waiters struct {
 	mu      sync.Mutex
 	waiting map[string]map[chan struct{}]struct{}
 	total   int
-	woken   uint64
+	wakeUps uint64
 }
 
 // add returns a channel that receives a value when the key is woken.
@@ -55,12 +55,12 @@ func (w *Waiters) Wake(keys ...string) {
 	}
 }
 
-// WakeFunc is like Wake for the keys that a change concerns.
-func (w *Waiters) WakeFunc(concerns func(key string) bool) {
+// WakeFunc is like Wake for every key for which isAffected returns true.
+func (w *Waiters) WakeFunc(isAffected func(key string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for key := range w.waiting {
-		if concerns(key) {
+		if isAffected(key) {
 			w.signal(key)
 		}
 	}
@@ -70,38 +70,39 @@ func (w *Waiters) signal(key string) {
 	for wake := range w.waiting[key] {
 		select {
 		case wake <- struct{}{}:
-			w.woken++
+			w.wakeUps++
 		default:
 		}
 	}
 }
 
-// Counts returns how many long polls wait, and how often one was woken.
-func (w *Waiters) Counts() (waiting int, woken uint64) {
+// Counts returns the number of waiting long polls and the total number of wake-ups.
+func (w *Waiters) Counts() (waiting int, wakeUps uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.total, w.woken
+	return w.total, w.wakeUps
 }
 
 // Some responses change with time alone, such as when a heartbeat is late. So long polls also repeat their read
 // from time to time.
 const (
-	// minRecheck is the time between two such reads unless there are many long polls.
-	minRecheck = time.Second
-	// recheckShare limits these reads to one part in this many of a processor's time.
-	recheckShare = 20
-	// wakeCost is about what it takes to wake a request.
+	// minRecheckInterval is the shortest time between two periodic reads of a long poll.
+	minRecheckInterval = time.Second
+	// recheckCPUDivisor limits periodic reads to 1/recheckCPUDivisor of one processor's time.
+	recheckCPUDivisor = 20
+	// wakeCost is the approximate processor time needed to wake a request.
 	wakeCost = 50 * time.Microsecond
 )
 
-// recheckAfter returns when a long poll repeats a read that took this long. Those with a key are cheap and can be
-// very many, so they do not slow down those of lists.
-func (w *Waiters) recheckAfter(key string, took time.Duration) time.Duration {
+// recheckAfter returns the delay before a long poll's next periodic read. The delay grows with readTime and with the
+// number of polls. Polls for a single key are cheap but numerous, so they are counted separately and do not slow down
+// AnyChange polls.
+func (w *Waiters) recheckAfter(key string, readTime time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	alike := len(w.waiting[AnyChange])
+	pollCount := len(w.waiting[AnyChange])
 	if key != AnyChange {
-		alike = w.total - alike
+		pollCount = w.total - pollCount
 	}
-	return max(minRecheck, (took+wakeCost)*time.Duration(alike*recheckShare))
+	return max(minRecheckInterval, (readTime+wakeCost)*time.Duration(pollCount*recheckCPUDivisor))
 }

@@ -7,18 +7,18 @@ import (
 )
 
 // Map returns the result of f for each item.
-func Map[T, U any](all []T, f func(T) U) []U {
-	out := make([]U, len(all))
-	for i, x := range all {
+func Map[T, U any](items []T, f func(T) U) []U {
+	out := make([]U, len(items))
+	for i, x := range items {
 		out[i] = f(x)
 	}
 	return out
 }
 
 // ValueOr returns the value of an optional field, or a default.
-func ValueOr[T any](p *T, otherwise T) T {
+func ValueOr[T any](p *T, fallback T) T {
 	if p == nil {
-		return otherwise
+		return fallback
 	}
 	return *p
 }

@@ -8,32 +8,32 @@ import (
 	"fingerpost/internal/input/addrlist"
 )
 
-// checks are the checks of the syntax of values, by the tag in [Config]. Each error continues a
-// sentence that begins with the key.
-var checks = map[string]func(string) error{
-	"hostPort": hostPort, "webURL": webURL, "origin": origin, "network": network, "basePath": basePath,
-	"unitAddress": unitAddress, "advertiseRules": advertiseRules,
+// validators maps each value of the struct tag "check" in [Config] to its validator. Callers put the setting's key in front
+// of a validator's error, which therefore reads "must be …".
+var validators = map[string]func(string) error{
+	"hostPort": checkHostPort, "webURL": checkWebURL, "origin": checkOrigin, "network": checkNetwork, "basePath": checkBasePath,
+	"unitAddress": checkUnitAddress, "advertiseRules": checkAdvertiseRules,
 }
 
-// hostPort checks an address: a host, which may be empty, and a port.
-func hostPort(v string) error {
+// checkHostPort checks an address: a host, which may be empty, and a port.
+func checkHostPort(v string) error {
 	if !addrlist.Valid(v) {
 		return phrase("must be HOST:PORT or [IPv6]:PORT, not {value}", "value", quote(v))
 	}
 	return nil
 }
 
-// unitAddress checks the address of a name server for the clients of a unit.
-func unitAddress(v string) error {
+// checkUnitAddress checks an entry UNIT=HOST:PORT, which assigns a name server to the clients with that unitName.
+func checkUnitAddress(v string) error {
 	unit, address, _ := strings.Cut(v, "=")
-	if unit == "" || strings.ContainsAny(unit, " /?#%") || hostPort(address) != nil {
+	if unit == "" || strings.ContainsAny(unit, " /?#%") || checkHostPort(address) != nil {
 		return phrase("must hold entries such as east=10.0.0.1:9876, not {value}", "value", quote(v))
 	}
 	return nil
 }
 
-// webURL checks the http or https URL of a server.
-func webURL(v string) error {
+// checkWebURL checks the http or https URL of a server.
+func checkWebURL(v string) error {
 	u, err := url.Parse(v)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		return phrase("must be a URL such as https://names.example.com, not {value}", "value", quote(v))
@@ -41,16 +41,16 @@ func webURL(v string) error {
 	return nil
 }
 
-// origin checks a web origin.
-func origin(v string) error {
-	if u, err := url.Parse(v); err != nil || webURL(v) != nil || u.Path != "" {
+// checkOrigin checks a web origin.
+func checkOrigin(v string) error {
+	if u, err := url.Parse(v); err != nil || checkWebURL(v) != nil || u.Path != "" {
 		return phrase("must be an origin such as https://ops.example.com, without a path, not {value}", "value", quote(v))
 	}
 	return nil
 }
 
-// network checks an address or a network.
-func network(v string) error {
+// checkNetwork checks an address or a network.
+func checkNetwork(v string) error {
 	if _, err := netip.ParsePrefix(v); err == nil {
 		return nil
 	}
@@ -60,8 +60,8 @@ func network(v string) error {
 	return phrase("must hold addresses or networks such as 10.0.0.5 or 10.0.0.0/8, not {value}", "value", quote(v))
 }
 
-// basePath checks a prefix of URL paths.
-func basePath(v string) error {
+// checkBasePath checks a prefix of URL paths.
+func checkBasePath(v string) error {
 	if !strings.HasPrefix(v, "/") || strings.HasSuffix(v, "/") || strings.Contains(v, "//") || strings.ContainsAny(v, "?#% \\") {
 		return phrase("must be empty or a path such as /names, without a slash at its end, not {value}", "value", quote(v))
 	}

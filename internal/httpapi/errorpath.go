@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// pathOfError returns the path to the first unknown field or value of a wrong type in valid JSON that cannot be
-// decoded into t. The errors of encoding/json lack the keys of maps and the indexes of arrays.
+// pathOfError locates the error when value is valid JSON but cannot be decoded into t. It returns the path to the first
+// unknown field or wrongly typed value. The errors of encoding/json lack map keys and array indexes.
 func pathOfError(value []byte, t reflect.Type) []string {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -27,14 +27,14 @@ func pathOfError(value []byte, t reflect.Type) []string {
 	return nil
 }
 
-// openers are the tokens with which the values of composite types begin.
-var openers = map[reflect.Kind]json.Delim{reflect.Struct: '{', reflect.Map: '{', reflect.Slice: '['}
+// openingDelims are the tokens with which the values of composite types begin.
+var openingDelims = map[reflect.Kind]json.Delim{reflect.Struct: '{', reflect.Map: '{', reflect.Slice: '['}
 
 // childrenOf yields the fields of an object or the items of an array, or nothing if the value is not of this kind.
 func childrenOf(value []byte, kind reflect.Kind) iter.Seq2[string, json.RawMessage] {
 	return func(yield func(string, json.RawMessage) bool) {
 		d := json.NewDecoder(bytes.NewReader(value))
-		if first, err := d.Token(); err != nil || first != openers[kind] {
+		if first, err := d.Token(); err != nil || first != openingDelims[kind] {
 			return
 		}
 		for i := 0; d.More(); i++ {

@@ -8,9 +8,9 @@ import (
 	"sync"
 )
 
-// This file decides which address redirects, links, cookies and the API's description name.
+// This file chooses the server's public URL for redirects, links, cookies and the OpenAPI description.
 
-// externalAddress is [Site.ExternalURL] in the spelling of browsers. Without that URL, all fields are empty.
+// externalAddress is [Site.ExternalURL], normalized as browsers do. All fields are empty if ExternalURL is not set.
 type externalAddress struct {
 	origin   string
 	host     string // with the port, unless that is the default
@@ -45,10 +45,10 @@ func (e externalAddress) hasHost(host string) bool {
 	return strings.EqualFold(host, e.host) || strings.EqualFold(host, e.hostname)
 }
 
-// isBelowExternalPath reports whether the caller has used an external URL that has a path. The server's own port must
-// keep working too, for example through a tunnel while the proxy is down. The headers need no trust, because they only
-// choose between two configured paths.
-func (s *Server) isBelowExternalPath(r *http.Request) bool {
+// usesExternalPath reports whether the external URL has a path and the request came through that URL. This is
+// decided per request because direct access must keep working, for example through a tunnel while the proxy is down.
+// Forged headers are harmless: they only choose between two configured paths.
+func (s *Server) usesExternalPath(r *http.Request) bool {
 	if s.external.path == "" {
 		return false
 	}
@@ -57,25 +57,26 @@ func (s *Server) isBelowExternalPath(r *http.Request) bool {
 		r.Header.Get("Origin") == s.external.origin
 }
 
-// PathPrefix returns the path below which the sender of a request sees the server, such as "/mq", or "".
+// PathPrefix returns the server's path prefix as the client sees it, such as "/mq", or "".
 func (s *Server) PathPrefix(r *http.Request) string {
-	if s.isBelowExternalPath(r) {
+	if s.usesExternalPath(r) {
 		return s.external.path
 	}
 	return s.opts.Site.BasePath
 }
 
-// Redirect redirects to a target such as "/ui/". An external URL is sent whole, so that a proxy which adds its prefix
-// to redirects does not add it twice.
+// Redirect redirects to a target such as "/ui/". Behind an external URL with a path, Location is absolute, so that a
+// proxy that rewrites redirects does not add its prefix twice.
 func (c *Call) Redirect(target string, status int) {
 	base := c.srv.opts.Site.BasePath
-	if c.srv.isBelowExternalPath(c.Request) {
+	if c.srv.usesExternalPath(c.Request) {
 		base = c.LinkBase()
 	}
 	http.Redirect(c, c.Request, base+target, status)
 }
 
-// ForPathPrefix returns a handler for [Call.Delegate] whose response contains the caller's [Server.PathPrefix].
+// ForPathPrefix returns a handler for [Call.Delegate] whose responses depend on [Server.PathPrefix]. It builds and
+// caches one handler per prefix.
 func ForPathPrefix(build func(prefix string) http.Handler) http.Handler {
 	var byPrefix sync.Map // a server has at most two prefixes
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -11,11 +11,10 @@ import (
 	"fingerpost/internal/input/textfile"
 )
 
-// javaSettings are settings of the Java NameServer that have no effect here. They are kept in
-// the file, so that a Java node can use it again, and returned by request 319. Those with a
-// value, Java's default, are always returned, and the others if the file has them, like those of
-// javaParts.
-var javaSettings = parseKeyValues(`
+// javaOnlyDefaults maps the Java NameServer's settings that have no effect here to their Java defaults. They stay in the
+// file, so that a Java node can use the file again. GET_NAMESRV_CONFIG always returns the keys listed with a default.
+// It returns the other keys, and keys that match javaOnlyPrefixes, only if they are set.
+var javaOnlyDefaults = parseKeyValues(`
 	clientRequestThreadPoolNums=8
 	clientRequestThreadPoolQueueCapacity=50000
 	clusterTest=false
@@ -43,48 +42,48 @@ var javaSettings = parseKeyValues(`
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
-// inertSettings returns the javaSettings that also have a flag and a variable. They have no field
-// in [Config].
-func inertSettings() (all []*Setting) {
-	for _, key := range slices.Sorted(maps.Keys(javaSettings)) {
-		s := &Setting{Key: key, Doc: inertDoc, Group: "Deprecated", Default: javaSettings[key], Java: true, Deprecated: true}
+// noOpSettings returns the no-op settings: the Java-only settings that are also accepted as flags and environment
+// variables. They have no field in [Config].
+func noOpSettings() (all []*Setting) {
+	for _, key := range slices.Sorted(maps.Keys(javaOnlyDefaults)) {
+		s := &Setting{Key: key, Doc: noOpDoc, Group: "Deprecated", Default: javaOnlyDefaults[key], Java: true, Deprecated: true}
 		switch {
 		case key == "rocketmqHome":
-			s.inertType = "string"
+			s.noOpType = "string"
 		case s.Default == "":
 			continue
 		case s.Default == "true", s.Default == "false":
-			s.inertType, s.Live = "bool", true
+			s.noOpType, s.Live = "bool", true
 		default:
-			s.inertType, s.Live, s.Max = "int", true, math.MaxInt32
+			s.noOpType, s.Live, s.Max = "int", true, math.MaxInt32
 		}
 		all = append(all, s)
 	}
 	return all
 }
 
-// inertDoc describes all settings that only the Java NameServer uses.
-const inertDoc = "no effect: kept for the Java NameServer"
+// noOpDoc describes all settings that only the Java NameServer uses.
+const noOpDoc = "no effect: kept for the Java NameServer"
 
-// parseInert returns the value of an inert setting in its canonical form.
-func (s *Setting) parseInert(text string) (string, error) {
+// parseNoOpValue validates the value of a no-op setting and returns its canonical form.
+func (s *Setting) parseNoOpValue(text string) (string, error) {
 	text = strings.TrimSpace(text)
-	if s.inertType == "bool" {
+	if s.noOpType == "bool" {
 		if word := strings.ToLower(text); word == "true" || word == "false" {
 			return word, nil
 		}
 	} else if n, err := s.parseNumber(text); err == nil && n >= 0 {
-		return s.number(n), nil
+		return s.formatNumber(n), nil
 	}
-	return "", s.wrong(text)
+	return "", s.rangeError(text)
 }
 
-// javaParts are the beginnings of all settings of parts that only the Java NameServer has. None of ours
-// begins with them.
-var javaParts = regexp.MustCompile(`^(client|controller|jRaft|metric|tls\.client\.|com\.rocketmq\.remoting\.(socket|write)\.)`)
+// javaOnlyPrefixes matches the keys of components that only the Java NameServer has. It matches no key of [Config].
+var javaOnlyPrefixes = regexp.MustCompile(`^(client|controller|jRaft|metric|` +
+	`tls\.client\.|com\.rocketmq\.remoting\.(socket|write)\.)`)
 
-// missing are the Java settings whose effect would be missed, with what to do instead.
-var missing = map[string]string{
+// unsupportedWarnings has the warning text for each Java-only setting that an operator may be relying on.
+var unsupportedWarnings = map[string]string{
 	"clusterTest":               "this server does not look for unknown topics in another environment",
 	"enableControllerInNamesrv": "this server has no controller: run RocketMQ's controller as a separate process",
 	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",
@@ -93,8 +92,8 @@ var missing = map[string]string{
 	"tls.server.keyPassword":    textfile.EncryptedKeyAdvice,
 }
 
-// secrets are the Java settings that are never returned.
-var secrets = map[string]bool{
+// secretKeys are the Java-only settings whose values are never shown.
+var secretKeys = map[string]bool{
 	"metricsGrpcExporterHeader": true, "socksProxyConfig": true, "tls.client.keyPassword": true, "tls.server.keyPassword": true,
 }
 
@@ -108,18 +107,18 @@ func parseKeyValues(text string) map[string]string {
 	return m
 }
 
-// asJava returns the value of a Java setting as request 319 returns it. Java treats every boolean
-// other than "true" as false.
-func asJava(key, text string) string {
+// formatAsJava formats the value of a Java-only setting for GET_NAMESRV_CONFIG. Java treats every boolean other than "true"
+// as false.
+func formatAsJava(key, text string) string {
 	text = strings.TrimSpace(text)
-	if d := javaSettings[key]; d == "true" || d == "false" {
+	if d := javaOnlyDefaults[key]; d == "true" || d == "false" {
 		return strconv.FormatBool(strings.EqualFold(text, "true"))
 	}
 	return text
 }
 
-// isJava reports whether only the Java NameServer has a setting.
-func isJava(key string) bool {
-	_, ok := javaSettings[key]
-	return ok || javaParts.MatchString(key)
+// isJavaOnly reports whether only the Java NameServer has a setting.
+func isJavaOnly(key string) bool {
+	_, ok := javaOnlyDefaults[key]
+	return ok || javaOnlyPrefixes.MatchString(key)
 }

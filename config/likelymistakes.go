@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// likelyMistakes are parts of a value that were hardly meant to belong to it.
+// likelyMistakes match text that probably ended up in a value by mistake, such as a trailing comment or quotes.
 var likelyMistakes = []struct {
 	pattern *regexp.Regexp
 	cause   string
@@ -20,12 +20,12 @@ var likelyMistakes = []struct {
 // freeTextKey matches the keys of paths and other settings whose syntax is not checked.
 var freeTextKey = regexp.MustCompile(`(Path|File|Dir|productEnvName|configBlackList|allowedHosts)$`)
 
-// warnOfDoubtfulValues warns of values that probably differ from what was meant. They are used as Java
-// reads them, because data may already be stored at such a path.
-func (l *loader) warnOfDoubtfulValues() {
+// warnOfLikelyMistakes warns of values that match [likelyMistakes]. The values are not corrected: Java takes them
+// literally too, so data may already be stored under the mistaken path.
+func (l *loader) warnOfLikelyMistakes() {
 	for _, s := range settings {
-		v, given := l.given[s.Key]
-		if !given || !freeTextKey.MatchString(s.Key) {
+		v, isSet := l.explicit[s.Key]
+		if !isSet || !freeTextKey.MatchString(s.Key) {
 			continue
 		}
 		text := strings.TrimSpace(v.text)
@@ -34,7 +34,7 @@ func (l *loader) warnOfDoubtfulValues() {
 		}
 		for _, mistake := range likelyMistakes {
 			if mistake.pattern.MatchString(text) {
-				l.warn("%s: %s is read as %q: %s", v.where, s.Key, text, mistake.cause)
+				l.warn("%s: %s is read as %q: %s", v.location, s.Key, text, mistake.cause)
 				break
 			}
 		}
