@@ -8,12 +8,12 @@ import (
 	"fingerpost/registry"
 )
 
-func TestAdvertiseRulesAreNotChangedBy318(t *testing.T) {
+func TestAdvertiseRulesAreNotChangedOverRemoting(t *testing.T) {
 	s, _ := open(t, "advertise.addresses=*=old")
 	for _, line := range []string{"advertise.addresses=*=new", "advertise.addresses=", "advertise.listen=:1", "advertise.clients=::1"} {
 		_, err := s.Update([]byte("orderMessageEnable=true\n"+line), cause)
 		if registry.KindOf(err) != registry.Denied || s.Version() != 1 {
-			t.Errorf("%s: %v, version %d", line, err, s.Version())
+			t.Errorf("%s: got %v and version %d, want Denied and version 1", line, err, s.Version())
 		}
 	}
 }
@@ -32,22 +32,22 @@ func TestAdvertiseRulesSurviveARestart(t *testing.T) {
 		t.Error("a bad rule was accepted")
 	}
 	if again, _ := open(t, string(file.text)); again.Current().AdvertiseAddresses != rules {
-		t.Errorf("after a restart: %.100q", again.Current().AdvertiseAddresses)
+		t.Errorf("rules after a restart: got %.100q, want %.100q", again.Current().AdvertiseAddresses, rules)
 	}
 }
 
 func TestBadAdvertiseRuleStopsTheStart(t *testing.T) {
-	src, _ := source("advertise.addresses = a=b,c=d:0")
+	src, _ := newSource("advertise.addresses = a=b,c=d:0")
 	const want = `line 1: advertise.addresses is invalid: rule "c=d:0": in TO, port "0" is not`
 	if _, _, err := Load(src); err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error with %q", err, want)
 	}
 }
 
 func TestAdvertiseSettingsAreOneGroup(t *testing.T) {
 	for _, s := range Settings() {
 		if strings.HasPrefix(s.Key, "advertise.") != (s.Group == "Advertised addresses") {
-			t.Errorf("%s is in the group %q", s.Key, s.Group)
+			t.Errorf("%s is in the group %q, want exactly the advertise.* settings in Advertised addresses", s.Key, s.Group)
 		}
 	}
 }
@@ -58,7 +58,7 @@ func TestAdvertiseRulesMaySpanLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := string(s.Text()); !strings.Contains(text, "advertise.addresses=a=x, b=y, c =z\n") {
-		t.Errorf("request 319 gets %q", text)
+		t.Errorf("Text() = %q, want the rules on one line", text)
 	}
 }
 
@@ -70,10 +70,10 @@ func TestRepeatedListIsReported(t *testing.T) {
 		"peers=\npeers=b:1":                                false,
 		"listenPort=1\nlistenPort=2":                       false,
 	} {
-		src, _ := source(file)
+		src, _ := newSource(file)
 		_, warnings, err := Load(src)
 		if got := strings.Contains(strings.Join(warnings, "\n"), "line 1: to use both"); got != want || err != nil {
-			t.Errorf("%q: %q, %v", file, warnings, err)
+			t.Errorf("%q: got %q, %v; want no error, and a warning: %t", file, warnings, err, want)
 		}
 	}
 }

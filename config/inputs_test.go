@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// loaded returns a setting's value, or "refused", and all warnings and errors.
-func loaded(key, file string, env ...string) (value, messages string) {
-	src, _ := source(file, env...)
+// loadSetting returns a setting's value, or "refused", and all warnings and errors.
+func loadSetting(key, file string, env ...string) (value, messages string) {
+	src, _ := newSource(file, env...)
 	store, warnings, err := Load(src)
 	if err != nil {
 		return "refused", err.Error()
@@ -18,7 +18,7 @@ func loaded(key, file string, env ...string) (value, messages string) {
 	return setting.Format(store.Current()), strings.Join(warnings, "\n")
 }
 
-func says(messages, want string) bool {
+func messagesMatch(messages, want string) bool {
 	return strings.Contains(messages, want) && (messages == "") == (want == "")
 }
 
@@ -37,7 +37,7 @@ func TestFilesAsPeopleWriteThem(t *testing.T) {
 		{file: "dataDir=C:/Program Files/mq#1", key: "dataDir", want: "C:/Program Files/mq#1"},
 		{file: "tls.config.file=tls.properties", key: tlsModeKey, want: "permissive", message: "JAVA_OPT_EXT"},
 	} {
-		if got, messages := loaded(c.key, c.file); got != c.want || !says(messages, c.message) {
+		if got, messages := loadSetting(c.key, c.file); got != c.want || !messagesMatch(messages, c.message) {
 			t.Errorf("%q: got %q, %q; want %q, %q", c.file, got, messages, c.want, c.message)
 		}
 	}
@@ -51,7 +51,7 @@ func TestSavingKeepsComments(t *testing.T) {
 		store, file := open(t, before)
 		_, err := store.Update([]byte("productEnvName=a"), cause)
 		if err != nil || string(file.text) != want+"productEnvName=a\n" {
-			t.Errorf("%q became %q, %v", before, file.text, err)
+			t.Errorf("%q became %q, %v; want %q", before, file.text, err, want+"productEnvName=a\n")
 		}
 	}
 }
@@ -92,12 +92,12 @@ func TestJavaOptions(t *testing.T) {
 		{ext: enforcing + tlsFile("d", certificate), want: "enforcing", message: "certPath applies, although Java ignores it"},
 		{file: certificate, ext: enforcing + " -Dtls.server.need.client.auth=require", want: "enforcing", message: "auth applies, although"},
 	} {
-		got, messages := loaded(tlsModeKey, c.file, "JAVA_OPT="+c.opt+notOfThisMachine, "JAVA_OPT_EXT="+c.ext)
-		if got != c.want || !says(messages, c.message) || strings.Contains(messages, "hidden") {
-			t.Errorf("%+v: got %q, %q", c, got, messages)
+		got, messages := loadSetting(tlsModeKey, c.file, "JAVA_OPT="+c.opt+notOfThisMachine, "JAVA_OPT_EXT="+c.ext)
+		if got != c.want || !messagesMatch(messages, c.message) || strings.Contains(messages, "hidden") {
+			t.Errorf("%+v: got %q, %q; want %q, %q and no secret", c, got, messages, c.want, c.message)
 		}
 	}
-	if got, messages := loaded("remoting.frameMaxLength", "", "JAVA_OPT=-Dcom.rocketmq.remoting.frameMaxLength=70000"); got != "70000" {
-		t.Errorf("the frame length is %s: %s", got, messages)
+	if got, messages := loadSetting("remoting.frameMaxLength", "", "JAVA_OPT=-Dcom.rocketmq.remoting.frameMaxLength=70000"); got != "70000" {
+		t.Errorf("the frame length is %s, want 70000: %s", got, messages)
 	}
 }

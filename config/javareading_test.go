@@ -25,7 +25,7 @@ func TestLinesThatJavaReadsDifferently(t *testing.T) {
 		{file: "configBlackList=a;b; ", key: "configBlackList", want: "a;b"},
 		{file: "warmRestart.enabled=true ", key: "warmRestart.enabled", want: "true"},
 	} {
-		if got, messages := loaded(c.key, c.file); got != c.want || !says(messages, c.message) {
+		if got, messages := loadSetting(c.key, c.file); got != c.want || !messagesMatch(messages, c.message) {
 			t.Errorf("%q: got %q, %q; want %q, %q", c.file, got, messages, c.want, c.message)
 		}
 	}
@@ -47,7 +47,7 @@ func TestTLSLinesThatJavaReadsDifferently(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, messages := loaded(tlsModeKey, "", "JAVA_OPT=-Dtls.config.file="+path); !says(messages, message) {
+		if _, messages := loadSetting(tlsModeKey, "", "JAVA_OPT=-Dtls.config.file="+path); !messagesMatch(messages, message) {
 			t.Errorf("%q: got %q, want %q", text, messages, message)
 		}
 	}

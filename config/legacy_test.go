@@ -16,7 +16,7 @@ func TestPrintedSettingsOfReleasesOpen(t *testing.T) {
 			t.Fatal(err)
 		}
 		s, _ := open(t, string(text))
-		got := shown(s.Items())
+		got := valuesByKey(s.Items())
 		for line := range strings.Lines(string(text)) {
 			key, want, _ := strings.Cut(strings.TrimSpace(line), "=")
 			if value, ok := got[key]; !ok || value != want {
@@ -31,7 +31,7 @@ func TestItemsInLegacyForms(t *testing.T) {
 	for key, want := range map[string]string{
 		"remoting.frameMaxLength": "size 16MiB 16MiB", "log.level": "level info info", "remotingProtection": "words on on",
 	} {
-		if it := item(t, s, key); it.Type+" "+it.Value+" "+it.Default != want {
+		if it := findItem(t, s, key); it.Type+" "+it.Value+" "+it.Default != want {
 			t.Errorf("%+v, want %s", it, want)
 		}
 	}
@@ -43,11 +43,11 @@ func TestGiven(t *testing.T) {
 		"shutdown.drain": true, "http.maxBody": true, "http.writesPerSecond": false, "remotingProtection": false, "clusterTest": false,
 	} {
 		if s.Current().Given(key) != want {
-			t.Errorf("%s: given is not %v", key, want)
+			t.Errorf("Given(%q) = %t, want %t", key, !want, want)
 		}
 	}
 	if got := s.Current().Legacy; got.MaxBody != 2048 || got.MaxBatchBody != 0 {
-		t.Errorf("%+v", got)
+		t.Errorf("MaxBody = %d, MaxBatchBody = %d; want 2048 and 0", got.MaxBody, got.MaxBatchBody)
 	}
 }
 
@@ -65,15 +65,15 @@ func TestPatchForTheNextStart(t *testing.T) {
 	} {
 		res, err := s.Patch(map[string]*string{key: step.value}, 0, false, cause)
 		if err != nil || slices.Contains(res.RestartRequired, key) != step.restart || len(res.Applied) > 0 {
-			t.Fatalf("%+v, %v", res, err)
+			t.Fatalf("got %+v, %v; want nothing applied, and restart required: %t", res, err, step.restart)
 		}
 		restarted, _ := open(t, string(f.text))
 		if now, next := s.Current().Remoting.FrameMaxLength, restarted.Current().Remoting.FrameMaxLength; now != 2<<20 || next != step.next {
-			t.Errorf("%d now, %d after a restart with %q", now, next, f.text)
+			t.Errorf("got %d now and %d after a restart with %q, want 2 MiB and %d", now, next, f.text, step.next)
 		}
 	}
-	if it := item(t, s, key); !it.Mutable || !it.RestartRequired {
-		t.Errorf("%+v", it)
+	if it := findItem(t, s, key); !it.Mutable || !it.RestartRequired {
+		t.Errorf("got %+v, want Mutable and RestartRequired", it)
 	}
 }
 
@@ -83,11 +83,12 @@ func TestSecuritySettingsCannotBePatched(t *testing.T) {
 		if setting.Key == advertiseAddressesKey {
 			continue // administrators change the rules while running
 		}
-		if !securityKeys.MatchString(setting.Key) && setting.check == nil && setting.Key != "http.maxBody" && setting.Key != "legacy.forms" {
+		if !securityKeys.MatchString(setting.Key) && setting.check == nil &&
+			setting.Key != "http.maxBody" && setting.Key != "legacy.forms" {
 			continue
 		}
 		if _, err := s.Patch(map[string]*string{setting.Key: nil}, 0, false, cause); registry.KindOf(err) != registry.Denied {
-			t.Errorf("%s: %v", setting.Key, err)
+			t.Errorf("%s: got %v, want Denied", setting.Key, err)
 		}
 	}
 }
@@ -107,7 +108,7 @@ func TestMisspeltSecurityVariables(t *testing.T) {
 		"TLS_SERVICE_HOST":               "",
 		"TLS_SERVER_KEY_PASSWORD":        "",
 	} {
-		src, _ := source("-", EnvPrefix+name+"=x")
+		src, _ := newSource("-", EnvPrefix+name+"=x")
 		_, _, err := Load(src)
 		if (err != nil) != (meant != "") || err != nil && !strings.Contains(err.Error(), EnvPrefix+meant+":") {
 			t.Errorf("%s: %v, want %q", name, err, meant)
@@ -117,11 +118,11 @@ func TestMisspeltSecurityVariables(t *testing.T) {
 
 func TestSecretsAreMasked(t *testing.T) {
 	s, _ := open(t, "socksProxyConfig=hunter2\nuseTLS=true\n")
-	if it := item(t, s, "socksProxyConfig"); it.Value != "***" || !it.Secret {
-		t.Errorf("%+v", it)
+	if it := findItem(t, s, "socksProxyConfig"); it.Value != "***" || !it.Secret {
+		t.Errorf("got %+v, want a masked secret", it)
 	}
-	if it := item(t, s, "useTLS"); it.Value != "true" || it.Secret || it.Mutable {
-		t.Errorf("%+v", it)
+	if it := findItem(t, s, "useTLS"); it.Value != "true" || it.Secret || it.Mutable {
+		t.Errorf("got %+v, want the value true, neither secret nor mutable", it)
 	}
 }
 
@@ -135,7 +136,7 @@ func FuzzSize(f *testing.F) {
 			return
 		}
 		if again, err := parseSize(formatSize(n)); err != nil || again != n || n < 0 {
-			t.Errorf("%q is %d, then %d, %v", text, n, again, err)
+			t.Errorf("%q is %d, and %d, %v after a round trip; want the same size, not negative", text, n, again, err)
 		}
 	})
 }

@@ -16,7 +16,7 @@ func javaFile(t *testing.T) string {
 	return string(b)
 }
 
-// The configuration file of a Java name server works unchanged, and the response to 319 is the
+// The configuration file of a Java name server works unchanged, and the response to GET_NAMESRV_CONFIG is the
 // same as there.
 func TestJavasFileLoads(t *testing.T) {
 	const path = "/home/rocketmq/ns.properties"
@@ -27,20 +27,20 @@ func TestJavasFileLoads(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := string(s.Text()); got != text {
-		t.Errorf("319 answers\n%s", got)
+		t.Errorf("Text() is\n%swant\n%s", got, text)
 	}
 	if c := s.Current(); c.ListenPort != 9877 || c.BindAddress != "127.0.0.1" || !c.OrderMessageEnable {
-		t.Errorf("read as %+v", c)
+		t.Errorf("got %+v, want 127.0.0.1:9877 with orderMessageEnable", c)
 	}
 	if len(notes) != 0 {
-		t.Errorf("notes %v", notes)
+		t.Errorf("got warnings %q, want none", notes)
 	}
 	if _, err := s.Update([]byte("orderMessageEnable=false\n"), cause); err != nil {
 		t.Fatal(err)
 	}
 	want := strings.Replace(text, "orderMessageEnable=true", "orderMessageEnable=false", 1)
 	if got := string(d[path].text); got != want {
-		t.Errorf("saved as\n%s", got)
+		t.Errorf("saved\n%swant\n%s", got, want)
 	}
 }
 
@@ -49,12 +49,12 @@ func TestSettingsOfNewerJava(t *testing.T) {
 	for text, want := range map[string]bool{"controllerNovelty=1": true, "jRaftNovelty=1": true, "metricsNovelty=1": true, "serverNovelty=1": false} {
 		d := disk{"ns": {text: []byte(text)}}
 		if _, _, err := Load(Source{Path: "ns", Home: home, State: home, Open: d.open}); (err == nil) != want {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got %v, want accepted: %t", text, err, want)
 		}
 	}
 }
 
-// Without configuration the response to 319 is the same as that of a Java name server.
+// Without configuration the response to GET_NAMESRV_CONFIG is the same as that of a Java name server.
 func TestTextOfDefaults(t *testing.T) {
 	s, _ := open(t, "-", "ROCKETMQ_HOME=/opt/rocketmq")
 	want := strings.NewReplacer("useTLS=false\n", "", "listenPort=9877", "listenPort=9876", "bindAddress=127.0.0.1", "bindAddress=0.0.0.0",
@@ -70,7 +70,7 @@ func TestTextOfDefaults(t *testing.T) {
 
 func TestPrecedence(t *testing.T) {
 	env := []string{"FINGERPOST_LISTEN_PORT=3", "FINGERPOST_BIND_ADDRESS=3.3.3.3", "FINGERPOST_PRODUCT_ENV_NAME="}
-	src, _ := source("listenPort = 2 \nbindAddress=2.2.2.2\nproductEnvName=two\nwaitSecondsForService=2\n", env...)
+	src, _ := newSource("listenPort = 2 \nbindAddress=2.2.2.2\nproductEnvName=two\nwaitSecondsForService=2\n", env...)
 	src.Flags = map[string]string{"listenPort": "4"}
 	s, _, err := Load(src)
 	if err != nil {
@@ -83,7 +83,7 @@ func TestPrecedence(t *testing.T) {
 		"waitSecondsForService": "2 file " + storePath + " line 4",
 		"http.maxWatchers":      "2000 default ",
 	} {
-		it := item(t, s, key)
+		it := findItem(t, s, key)
 		if got := it.Value + " " + it.Source + " " + s.Where(key); got != want {
 			t.Errorf("%s: %s, want %s", key, got, want)
 		}
@@ -91,8 +91,8 @@ func TestPrecedence(t *testing.T) {
 	if _, err := s.Update([]byte("productEnvName=five"), cause); err != nil {
 		t.Fatal(err)
 	}
-	if it := item(t, s, "productEnvName"); it.Value != "five" || it.Source != FromRuntime || it.Default != "center" {
-		t.Errorf("after a change: %+v", it)
+	if it := findItem(t, s, "productEnvName"); it.Value != "five" || it.Source != FromRuntime || it.Default != "center" {
+		t.Errorf("after a change: got %+v, want the runtime value five and the default center", it)
 	}
 }
 
@@ -123,14 +123,14 @@ func TestRefusals(t *testing.T) {
 		{name: "serialize type", file: "-", env: []string{"ROCKETMQ_SERIALIZE_TYPE=XML"}, want: []string{"ROCKETMQ_SERIALIZE_TYPE: rocketmq.serialize.type must be JSON, ROCKETMQ"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			src, _ := source(c.file, c.env...)
+			src, _ := newSource(c.file, c.env...)
 			src.Flags = c.flags
 			s, _, err := Load(src)
 			if err == nil {
-				t.Fatalf("loaded %+v", s.Current())
+				t.Fatalf("loaded %+v, want the errors %q", s.Current(), c.want)
 			}
 			if n := len(strings.Split(err.Error(), "\n")); n != len(c.want) {
-				t.Errorf("%d sentences: %v", n, err)
+				t.Errorf("got %d errors, want %d: %v", n, len(c.want), err)
 			}
 			for _, w := range c.want {
 				if !strings.Contains(err.Error(), w) {
@@ -162,7 +162,7 @@ func TestWarnings(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			src, _ := source(c.file, c.env...)
+			src, _ := newSource(c.file, c.env...)
 			_, notes, err := Load(src)
 			if err != nil {
 				t.Fatal(err)
@@ -201,7 +201,7 @@ func TestWhichFile(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := files()
-			s, notes, err := Load(Source{Path: c.path, Env: variables(c.env), Home: home, State: home, Open: d.open})
+			s, notes, err := Load(Source{Path: c.path, Env: envMap(c.env), Home: home, State: home, Open: d.open})
 			if c.fail != "" {
 				if err == nil || !strings.Contains(err.Error(), c.fail) {
 					t.Fatalf("got %v, want %q", err, c.fail)
@@ -212,29 +212,30 @@ func TestWhichFile(t *testing.T) {
 				t.Fatal(err)
 			}
 			if cfg := s.Current(); cfg.ListenPort != c.want || cfg.ConfigStorePath != c.store || notes != nil {
-				t.Errorf("port %d from %s, notes %q", cfg.ListenPort, cfg.ConfigStorePath, notes)
+				t.Errorf("got port %d from %s, warnings %q; want %d from %s, no warnings",
+					cfg.ListenPort, cfg.ConfigStorePath, notes, c.want, c.store)
 			}
 			if _, err := s.Update([]byte("orderMessageEnable=true"), cause); err != nil || d[c.store].saves != 1 {
-				t.Errorf("saved %d times in %s, %v", d[c.store].saves, c.store, err)
+				t.Errorf("saved %d times in %s, %v; want one save", d[c.store].saves, c.store, err)
 			}
-			if it := item(t, s, "configStorePath"); it.Value != c.store {
-				t.Errorf("shown as %+v", it)
+			if it := findItem(t, s, "configStorePath"); it.Value != c.store {
+				t.Errorf("configStorePath = %q, want %q", it.Value, c.store)
 			}
 		})
 	}
 }
 
 func TestFileTrouble(t *testing.T) {
-	src, f := source("")
+	src, f := newSource("")
 	f.loadErr = errors.New("both are broken")
 	if _, _, err := Load(src); err == nil || !strings.Contains(err.Error(), "both are broken") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, f.loadErr)
 	}
-	src, f = source("listenPort=5")
+	src, f = newSource("listenPort=5")
 	f.note = "the backup was used"
 	_, notes, err := Load(src)
 	if err != nil || notes[0] != f.note {
-		t.Errorf("notes %v, %v", notes, err)
+		t.Errorf("got warnings %q, %v; want %q", notes, err, f.note)
 	}
 	for text, want := range map[string]string{"a=\\u12": "", "listenPort=1\n\x00\x00": "zero bytes", "listenPort=1": ""} {
 		if err := checkProperties([]byte(text)); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -246,26 +247,26 @@ func TestFileTrouble(t *testing.T) {
 func TestNoHome(t *testing.T) {
 	_, _, err := Load(Source{Open: disk{}.open})
 	if err == nil || !strings.Contains(err.Error(), "configStorePath has no default") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that configStorePath has no default", err)
 	}
 	env := []string{"FINGERPOST_CONFIG_STORE_PATH=/s"}
-	_, _, err = Load(Source{Open: disk{}.open, Env: variables(env)})
+	_, _, err = Load(Source{Open: disk{}.open, Env: envMap(env)})
 	if err == nil || !strings.Contains(err.Error(), "kvConfigPath has no default") || !strings.Contains(err.Error(), "dataDir has no default") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want errors that kvConfigPath and dataDir have no default", err)
 	}
 	env = append(env, "FINGERPOST_KV_CONFIG_PATH=/k", "FINGERPOST_DATA_DIR=/d")
-	if _, _, err := Load(Source{Open: disk{}.open, Env: variables(env)}); err != nil {
-		t.Error(err)
+	if _, _, err := Load(Source{Open: disk{}.open, Env: envMap(env)}); err != nil {
+		t.Errorf("with all paths set: got %v, want no error", err)
 	}
 }
 
 func TestOtherNames(t *testing.T) {
 	s, _ := open(t, "com.rocketmq.remoting.frameMaxLength=33554432\n", "ROCKETMQ_SERIALIZE_TYPE=ROCKETMQ")
 	if r := s.Current().Remoting; r.FrameMaxLength != 32<<20 || r.SerializeType != "ROCKETMQ" {
-		t.Errorf("read as %+v", r)
+		t.Errorf("got %+v, want frames of 32 MiB and ROCKETMQ", r)
 	}
 	s, _ = open(t, "rocketmqHome=/opt/file\n", "ROCKETMQ_HOME=/opt/env")
 	if !strings.Contains(string(s.Text()), "rocketmqHome=/opt/file\n") {
-		t.Errorf("319 answers\n%s", s.Text())
+		t.Errorf("want rocketmqHome=/opt/file in\n%s", s.Text())
 	}
 }

@@ -43,17 +43,17 @@ const (
 	storePath = home + "/namesrv/namesrv.properties"
 )
 
-// source returns a source with one file at the default path, which is missing if text is "-".
-func source(text string, env ...string) (Source, *memFile) {
+// newSource returns a source with one file at the default path, which is missing if text is "-".
+func newSource(text string, env ...string) (Source, *memFile) {
 	f := &memFile{text: []byte(text)}
 	if text == "-" {
 		f.text = nil
 	}
-	return Source{Home: home, State: home + "/.local/state", Env: variables(env), Open: disk{storePath: f}.open}, f
+	return Source{Home: home, State: home + "/.local/state", Env: envMap(env), Open: disk{storePath: f}.open}, f
 }
 
-// variables returns environment variables given as KEY=value.
-func variables(env []string) map[string]string {
+// envMap returns environment variables given as KEY=value.
+func envMap(env []string) map[string]string {
 	vars := make(map[string]string)
 	for _, kv := range env {
 		name, value, _ := strings.Cut(kv, "=")
@@ -64,7 +64,7 @@ func variables(env []string) map[string]string {
 
 func open(t *testing.T, text string, env ...string) (*Store, *memFile) {
 	t.Helper()
-	src, f := source(text, env...)
+	src, f := newSource(text, env...)
 	s, _, err := Load(src)
 	if err != nil {
 		t.Fatal(err)
@@ -74,7 +74,7 @@ func open(t *testing.T, text string, env ...string) (*Store, *memFile) {
 
 var cause = registry.Cause{Face: "remoting", Action: "updateNamesrvConfig", Actor: "10.0.0.1:5000"}
 
-func item(t *testing.T, s *Store, key string) api.ConfigItem {
+func findItem(t *testing.T, s *Store, key string) api.ConfigItem {
 	t.Helper()
 	for _, it := range s.Items() {
 		if it.Key == key {

@@ -21,7 +21,7 @@ func toMap(props []property) map[string]string {
 	return m
 }
 
-func parsed(t interface{ Fatalf(string, ...any) }, text []byte) map[string]string {
+func mustParse(t interface{ Fatalf(string, ...any) }, text []byte) map[string]string {
 	props, err := parseProperties(utf8Text(text))
 	if err != nil {
 		t.Fatalf("%q: %v", text, err)
@@ -57,11 +57,11 @@ func TestPropertiesLikeJava(t *testing.T) {
 		if err != nil {
 			t.Errorf("%q: %v, Java reads %v", text, err, want)
 		} else if d := cmp.Diff(want, toMap(props)); d != "" {
-			t.Errorf("%q: %s", text, d)
+			t.Errorf("%q (-want +got): %s", text, d)
 		}
 	}
 	if n < 1500 {
-		t.Errorf("only %d texts", n)
+		t.Errorf("compared %d texts, want at least 1500", n)
 	}
 }
 
@@ -77,7 +77,7 @@ func TestPropertiesBytes(t *testing.T) {
 		"a=\\u4e2d\\u6587":    "中文",
 		"a=1\\\r\n   2\r\n#b": "12",
 	} {
-		if got := parsed(t, []byte(text))["a"]; got != want {
+		if got := mustParse(t, []byte(text))["a"]; got != want {
 			t.Errorf("%q: read %q, want %q", text, got, want)
 		}
 	}
@@ -100,11 +100,11 @@ func TestPropertiesLines(t *testing.T) {
 	}
 	want := []at{{"a", 3, "a=1\r\n"}, {"b", 4, "b=\\\n  2\\\n  3\n"}, {"c", 7, "c=4"}}
 	if d := cmp.Diff(want, got); d != "" {
-		t.Error(d)
+		t.Errorf("properties (-want +got): %s", d)
 	}
 	_, err = parseProperties("a=1\n\nb=\\u12")
 	if err == nil || !strings.HasPrefix(err.Error(), "line 3 ") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error in line 3", err)
 	}
 }
 
@@ -126,8 +126,8 @@ func TestSetProperty(t *testing.T) {
 		if err != nil || got != c.want {
 			t.Errorf("%q with %s=%q: got %q, %v; want %q", c.text, c.key, c.value, got, err, c.want)
 		}
-		if v := parsed(t, []byte(got))[c.key]; v != c.value {
-			t.Errorf("%q: read back %q", got, v)
+		if v := mustParse(t, []byte(got))[c.key]; v != c.value {
+			t.Errorf("%q: read back %q, want %q", got, v, c.value)
 		}
 	}
 }
@@ -145,7 +145,7 @@ func anyText(t *rapid.T) []byte {
 func TestEditsChangeOneKey(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := anyText(t)
-		before := parsed(t, text)
+		before := mustParse(t, text)
 		key := rapid.SampledFrom([]string{"a", "b", "key"}).Draw(t, "key")
 		value := rapid.String().Draw(t, "value")
 
@@ -156,7 +156,7 @@ func TestEditsChangeOneKey(t *testing.T) {
 		want := map[string]string{}
 		maps.Copy(want, before)
 		want[key] = value
-		if d := cmp.Diff(want, parsed(t, []byte(set)), ignoreEmptyKey); d != "" {
+		if d := cmp.Diff(want, mustParse(t, []byte(set)), ignoreEmptyKey); d != "" {
 			t.Fatalf("%q set to %q: %s", text, set, d)
 		}
 
@@ -165,7 +165,7 @@ func TestEditsChangeOneKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		delete(before, key)
-		if d := cmp.Diff(before, parsed(t, []byte(removed)), ignoreEmptyKey); d != "" {
+		if d := cmp.Diff(before, mustParse(t, []byte(removed)), ignoreEmptyKey); d != "" {
 			t.Fatalf("%q without %s is %q: %s", text, key, removed, d)
 		}
 	})
@@ -184,7 +184,7 @@ func FuzzProperties(f *testing.F) {
 		end := 0
 		for _, p := range props {
 			if p.start < end || p.end <= p.start || p.end > len(text) {
-				t.Fatalf("%q: property at %d to %d after %d", text, p.start, p.end, end)
+				t.Fatalf("%q: property at %d to %d, want a non-empty range between %d and the end", text, p.start, p.end, end)
 			}
 			end = p.end
 		}

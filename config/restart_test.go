@@ -15,7 +15,7 @@ import (
 // change has no effect.
 func TestChangesSurviveARestart(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		src, f := source(rapid.SampledFrom([]string{
+		src, f := newSource(rapid.SampledFrom([]string{
 			"-", "", "# c\nproductEnvName=x\nwaitSecondsForService=5", "com.rocketmq.remoting.frameMaxLength=33554432\nlog.level=warn\\\n  \n",
 		}).Draw(t, "file"))
 		s, _, err := Load(src)
@@ -48,11 +48,11 @@ func TestChangesSurviveARestart(t *testing.T) {
 				}
 			}
 			after, next := s.Items(), s.Version()
-			if err != nil && (version != next || cmp.Diff(shown(before), shown(after)) != "") {
+			if err != nil && (version != next || cmp.Diff(valuesByKey(before), valuesByKey(after)) != "") {
 				t.Fatalf("refused with %v, but changed", err)
 			}
 			if k := registry.KindOf(err); err != nil && k != registry.Denied && k != registry.Invalid {
-				t.Fatalf("refused with %v", err)
+				t.Fatalf("got %v, want Denied or Invalid", err)
 			}
 		}
 		again, _, err := Load(Source{Home: src.Home, State: src.State, Open: disk{storePath: f}.open})
@@ -64,13 +64,13 @@ func TestChangesSurviveARestart(t *testing.T) {
 			want[it.Key] = it.Value
 		}
 		maps.Copy(want, pending)
-		if d := cmp.Diff(want, shown(again.Items())); d != "" {
+		if d := cmp.Diff(want, valuesByKey(again.Items())); d != "" {
 			t.Fatalf("after a restart with %q: %s", f.text, d)
 		}
 	})
 }
 
-func shown(items []api.ConfigItem) map[string]string {
+func valuesByKey(items []api.ConfigItem) map[string]string {
 	m := map[string]string{}
 	for _, it := range items {
 		m[it.Key] = it.Value
@@ -89,8 +89,8 @@ func FuzzUpdate(f *testing.F) {
 			t.Errorf("%q: refused with %v, but changed", text, err)
 		}
 		for _, key := range []string{"kvConfigPath", "configStorePath", "configBlackList", "http.listen", "listenPort", "dataDir"} {
-			if it := item(t, s, key); it.Value != it.Default {
-				t.Errorf("%q: %s became %q", text, key, it.Value)
+			if it := findItem(t, s, key); it.Value != it.Default {
+				t.Errorf("%q: %s became %q, want the default %q", text, key, it.Value, it.Default)
 			}
 		}
 	})

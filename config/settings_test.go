@@ -12,21 +12,21 @@ import (
 
 func TestNamesAreDistinct(t *testing.T) {
 	seen := map[string]string{}
-	taken := func(name, key string) {
+	removals := func(name, key string) {
 		if seen[name] != "" {
 			t.Errorf("%s and %s are both called %s", key, seen[name], name)
 		}
 		seen[name] = key
 	}
 	for _, s := range settings {
-		taken(s.Key, s.Key)
+		removals(s.Key, s.Key)
 		for _, other := range []string{s.Also, s.AlsoEnv} {
 			if other != "" {
-				taken(other, s.Key)
+				removals(other, s.Key)
 			}
 		}
-		taken("--"+s.Flag(), s.Key)
-		taken(s.Env(), s.Key)
+		removals("--"+s.Flag(), s.Key)
+		removals(s.Env(), s.Key)
 	}
 }
 
@@ -52,7 +52,7 @@ func TestNames(t *testing.T) {
 func TestTagsAreComplete(t *testing.T) {
 	for _, s := range Settings() {
 		if s.Doc == "" || strings.HasSuffix(s.Doc, ".") || s.Type() == "" {
-			t.Errorf("%s: doc %q, type %q", s.Key, s.Doc, s.Type())
+			t.Errorf("%s: doc %q, type %q; want both, and no final full stop", s.Key, s.Doc, s.Type())
 		}
 		if number := slices.Contains([]string{"int", "duration", "size"}, s.Type()); number != (s.Max > 0) {
 			t.Errorf("%s is a number without a bound, or bounded without being one", s.Key)
@@ -75,7 +75,7 @@ func TestTagsAreComplete(t *testing.T) {
 func TestProtectedSettingsAreClosed(t *testing.T) {
 	for _, s := range Settings() {
 		if s.Key == advertiseAddressesKey {
-			continue // see TestAdvertiseRulesAreNotChangedBy318
+			continue // see TestAdvertiseRulesAreNotChangedOverRemoting
 		}
 		key := strings.ToLower(s.Key)
 		for _, part := range []string{"path", "file", "dir", "home", "listen", "address", "hosts", "origins", "prox", "url", "auth", "tls", "peers", "pprof", "metrics", "insecure", "blacklist", "remoteconfig"} {
@@ -89,7 +89,7 @@ func TestProtectedSettingsAreClosed(t *testing.T) {
 func TestDefaultsAreTheRegistrys(t *testing.T) {
 	c := Default(home, home)
 	if d := cmp.Diff(registry.DefaultRules(), c.Rules); d != "" {
-		t.Error(d)
+		t.Errorf("default rules (-registry +config): %s", d)
 	}
 }
 
@@ -172,7 +172,7 @@ func TestParse(t *testing.T) {
 				t.Errorf("%s=%.40q: got %v, want %q", c.key, c.text, err, c.fail)
 			}
 		case err != nil:
-			t.Errorf("%s=%.40q: %v", c.key, c.text, err)
+			t.Errorf("%s=%.40q: got %v, want %q", c.key, c.text, err, c.want)
 		case s.Format(&cfg) != c.want:
 			t.Errorf("%s=%.40q: read as %q, want %q", c.key, c.text, s.Format(&cfg), c.want)
 		}

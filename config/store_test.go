@@ -15,8 +15,8 @@ import (
 	"fingerpost/registry"
 )
 
-// The effect of request 318 for each text. A refusal changes neither the settings, the
-// response to 319, the version nor the file.
+// The effect of UPDATE_NAMESRV_CONFIG for each text. A refusal changes neither the settings, the
+// response to GET_NAMESRV_CONFIG, the version nor the file.
 func TestUpdate(t *testing.T) {
 	const before = "productEnvName=lab\nsocksProxyConfig={}\n"
 	for _, c := range []struct {
@@ -81,18 +81,18 @@ func TestUpdate(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, f := open(t, before)
-			var told []Change
-			s.Subscribe(func(c Change) { told = append(told, c) })
+			var notifications []Change
+			s.Subscribe(func(c Change) { notifications = append(notifications, c) })
 			text, version := string(s.Text()), s.Version()
 
 			warnings, err := s.Update([]byte(c.text), cause)
 			if c.code != "" {
 				e, ok := errors.AsType[*registry.Error](err)
 				if !ok || e.Kind != c.kind || e.Code != c.code || e.Field != c.field {
-					t.Errorf("got %#v, %v", e, err)
+					t.Errorf("got %#v, %v; want kind %v, code %q, field %q", e, err, c.kind, c.code, c.field)
 				}
-				if string(s.Text()) != text || s.Version() != version || f.saves != 0 || len(told) > 0 || len(warnings) > 0 {
-					t.Errorf("the refusal left traces: version %d, %d saves, told %v, warned %q", s.Version(), f.saves, told, warnings)
+				if string(s.Text()) != text || s.Version() != version || f.saves != 0 || len(notifications) > 0 || len(warnings) > 0 {
+					t.Errorf("the refusal left traces: version %d, %d saves, told %v, warned %q", s.Version(), f.saves, notifications, warnings)
 				}
 				return
 			}
@@ -100,15 +100,15 @@ func TestUpdate(t *testing.T) {
 				t.Fatal(err)
 			}
 			var changed []string
-			for _, ch := range told {
+			for _, ch := range notifications {
 				for _, k := range ch.Keys {
 					changed = append(changed, k.Key+" "+k.Before+" "+k.After)
 				}
 				if ch.Cause != cause || ch.New != s.Current() {
-					t.Errorf("told of %+v", ch)
+					t.Errorf("the subscriber got %+v, want the current settings and cause %+v", ch, cause)
 				}
 			}
-			if got := strings.Join(changed, ", "); got != c.want || len(told) > 1 {
+			if got := strings.Join(changed, ", "); got != c.want || len(notifications) > 1 {
 				t.Errorf("changed %q, want %q", got, c.want)
 			}
 			if got := string(f.text); got != before+c.file {
@@ -118,13 +118,13 @@ func TestUpdate(t *testing.T) {
 				t.Errorf("warned %q, want %q", got, c.warn)
 			}
 			if c.want == "" && string(s.Text()) != text && c.file == "" {
-				t.Errorf("319 changed to %s", s.Text())
+				t.Errorf("Text() changed to\n%swant\n%s", s.Text(), text)
 			}
 		})
 	}
 }
 
-func TestUpdateShownIn319(t *testing.T) {
+func TestTextShowsUpdates(t *testing.T) {
 	s, _ := open(t, "-")
 	if _, err := s.Update([]byte("productEnvName=x\nserverSelectorThreads=1"), cause); err != nil {
 		t.Fatal(err)
@@ -145,10 +145,10 @@ func TestUpdateMakesAFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := string(f.text); got != fileHeader+"orderMessageEnable=true\n" {
-		t.Errorf("saved %q", got)
+		t.Errorf("saved %q, want the header and orderMessageEnable=true", got)
 	}
 	again, _ := open(t, string(f.text))
-	if !again.Current().OrderMessageEnable || item(t, again, "orderMessageEnable").Source != FromFile {
+	if !again.Current().OrderMessageEnable || findItem(t, again, "orderMessageEnable").Source != FromFile {
 		t.Error("the change did not survive a restart")
 	}
 }
@@ -157,10 +157,10 @@ func TestUpdateOverriddenAtTheNextStart(t *testing.T) {
 	s, _ := open(t, "-", "FINGERPOST_PRODUCT_ENV_NAME=env")
 	w, err := s.Update([]byte("productEnvName=now"), cause)
 	if want := "productEnvName is also set by FINGERPOST_PRODUCT_ENV_NAME, which takes precedence at the next start"; err != nil || len(w) != 1 || w[0] != want {
-		t.Errorf("warned %q, %v", w, err)
+		t.Errorf("got warnings %q, %v; want %q", w, err, want)
 	}
 	if got := s.Current().ProductEnvName; got != "now" {
-		t.Errorf("in force is %q", got)
+		t.Errorf("productEnvName = %q, want %q", got, "now")
 	}
 }
 
@@ -168,18 +168,18 @@ func TestBlackList(t *testing.T) {
 	s, _ := open(t, "configBlackList= productEnvName ;; noSuchKey;clusterTest")
 	for _, text := range []string{"productEnvName=x", "noSuchKey=1", "clusterTest=true", "kvConfigPath=/x", "configBlackList=", "configStorePath=/", "rocketmqHome=/"} {
 		if _, err := s.Update([]byte(text), cause); registry.KindOf(err) != registry.Denied {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got %v, want Denied", text, err)
 		}
 	}
 	if _, err := s.Update([]byte("orderMessageEnable=true"), cause); err != nil {
-		t.Error(err)
+		t.Errorf("unlisted key: got %v, want no error", err)
 	}
 	v := "x"
 	if _, err := s.Patch(map[string]*string{"productEnvName": &v}, 0, false, cause); registry.KindOf(err) != registry.Denied {
-		t.Errorf("REST: %v", err)
+		t.Errorf("Patch: got %v, want Denied", err)
 	}
-	if it := item(t, s, "productEnvName"); it.Mutable {
-		t.Errorf("%+v", it)
+	if it := findItem(t, s, "productEnvName"); it.Mutable {
+		t.Errorf("got %+v, want an item that is not mutable", it)
 	}
 }
 
@@ -187,11 +187,11 @@ func TestRemoteConfigOff(t *testing.T) {
 	s, _ := open(t, "allowRemoteConfig=false")
 	_, err := s.Update([]byte("orderMessageEnable=true"), cause)
 	if e, ok := errors.AsType[*registry.Error](err); !ok || e.Kind != registry.Denied || e.Code != "remote-config-off" {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want Denied with the code remote-config-off", err)
 	}
 	v := "true"
 	if _, err := s.Patch(map[string]*string{"orderMessageEnable": &v}, 0, false, cause); err != nil {
-		t.Errorf("REST has credentials of its own: %v", err)
+		t.Errorf("Patch: got %v, want no error, because REST has its own credentials", err)
 	}
 }
 
@@ -207,16 +207,16 @@ func TestHarmfulValues(t *testing.T) {
 		for _, v := range []string{x.low, x.high} {
 			s, _ := open(t, "-")
 			if _, err := s.Update([]byte(x.key+"="+v), cause); registry.KindOf(err) != registry.Invalid {
-				t.Errorf("%s=%s over remoting: %v", x.key, v, err)
+				t.Errorf("%s=%s over remoting: got %v, want Invalid", x.key, v, err)
 			}
 			if _, err := s.Patch(map[string]*string{x.key: &v}, 0, false, cause); registry.KindOf(err) != registry.Invalid {
-				t.Errorf("%s=%s over REST: %v", x.key, v, err)
+				t.Errorf("%s=%s over REST: got %v, want Invalid", x.key, v, err)
 			}
 		}
 	}
 	s, _ := open(t, "serverChannelMaxIdleTimeSeconds=0\nwaitSecondsForService=999999999\nneedWaitForService=true\n")
 	if c := s.Current(); c.IdleTimeout != 0 || c.WaitForService != 999_999_999*time.Second {
-		t.Errorf("%v, %v", c.IdleTimeout, c.WaitForService)
+		t.Errorf("got %v and %v, want the file's 0s and 999999999s", c.IdleTimeout, c.WaitForService)
 	}
 }
 
@@ -228,7 +228,7 @@ func TestManyUnknownKeys(t *testing.T) {
 	}
 	w, err := s.Update([]byte(b.String()), cause)
 	if err != nil || len(w) != 1 || !strings.HasPrefix(w[0], "1000 settings") || len(w[0]) > 4000 {
-		t.Errorf("%q, %v", w, err)
+		t.Errorf("got %q, %v; want one warning about 1000 settings, of at most 4000 bytes", w, err)
 	}
 }
 
@@ -240,14 +240,14 @@ func TestSaveFails(t *testing.T) {
 	before := string(s.Text())
 	_, err := s.Update([]byte("productEnvName=b"), cause)
 	if registry.KindOf(err) != registry.Unsaved || !errors.Is(err, f.saveErr) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want Unsaved wrapping %v", err, f.saveErr)
 	}
 	if called || string(s.Text()) != before || s.Version() != 1 {
 		t.Error("a change that was not saved was applied")
 	}
 	f.saveErr = nil
 	if _, err := s.Update([]byte("productEnvName=b"), cause); err != nil || s.Current().ProductEnvName != "b" {
-		t.Errorf("afterwards: %v", err)
+		t.Errorf("retry: got %q, %v; want b", s.Current().ProductEnvName, err)
 	}
 }
 
@@ -256,7 +256,7 @@ func TestPatch(t *testing.T) {
 	s, f := open(t, "# mine\nproductEnvName=a\n", "FINGERPOST_LOG_LEVEL=warn")
 	dry, err := s.Patch(map[string]*string{"orderMessageEnable": text("true")}, 1, true, cause)
 	if err != nil || !slices.Equal(dry.Applied, []string{"orderMessageEnable"}) {
-		t.Errorf("dry: %+v, %v", dry, err)
+		t.Errorf("dry run: got %+v, %v; want orderMessageEnable in Applied", dry, err)
 	}
 	if s.Current().OrderMessageEnable || f.saves != 0 || s.Version() != 1 {
 		t.Error("a dry run changed something")
@@ -268,21 +268,21 @@ func TestPatch(t *testing.T) {
 	want := api.ConfigUpdate{Applied: []string{"log.level", "orderMessageEnable"}, Unchanged: []string{"enableTopicList"}, Overridden: []string{"log.level"}}
 	want.RestartRequired = []string{}
 	if d := cmp.Diff(want, res); d != "" {
-		t.Error(d)
+		t.Errorf("result (-want +got): %s", d)
 	}
 	if got := string(f.text); got != "# mine\nproductEnvName=a\nenableTopicList=true\nlog.level=debug\norderMessageEnable=true\n" || s.Version() != 2 {
-		t.Errorf("saved %q, version %d", got, s.Version())
+		t.Errorf("saved %q, version %d; want the three keys appended in order, and version 2", got, s.Version())
 	}
 
-	taken := map[string]*string{"orderMessageEnable": nil, "productEnvName": nil, "log.level": nil, "enableTopicList": nil}
-	if _, err = s.Patch(taken, 2, false, cause); err != nil || s.Version() != 3 {
-		t.Fatal(err)
+	removals := map[string]*string{"orderMessageEnable": nil, "productEnvName": nil, "log.level": nil, "enableTopicList": nil}
+	if _, err = s.Patch(removals, 2, false, cause); err != nil || s.Version() != 3 {
+		t.Fatalf("removal: got %v and version %d, want no error and version 3", err, s.Version())
 	}
 	if c := s.Current(); c.OrderMessageEnable || c.ProductEnvName != "center" || c.LogLevel != "warn" || string(f.text) != "# mine\n" {
-		t.Errorf("taken out: %+v, %q", c, f.text)
+		t.Errorf("after removal: got %+v, %q; want the defaults, log level warn, and only the comment in the file", c, f.text)
 	}
-	if _, err = s.Patch(taken, 0, false, cause); err != nil || s.Version() != 3 || f.saves != 2 {
-		t.Errorf("nothing to do: version %d, %v, %d saves", s.Version(), err, f.saves)
+	if _, err = s.Patch(removals, 0, false, cause); err != nil || s.Version() != 3 || f.saves != 2 {
+		t.Errorf("repeated removal: got version %d, %v, %d saves; want version 3 and 2 saves", s.Version(), err, f.saves)
 	}
 }
 
@@ -310,7 +310,7 @@ func TestPatchRefusals(t *testing.T) {
 			before := s.Items()
 			_, err := s.Patch(c.edit, c.version, false, cause)
 			if registry.KindOf(err) != c.kind {
-				t.Errorf("got %v", err)
+				t.Errorf("got %v, want kind %v", err, c.kind)
 			}
 			for _, w := range c.want {
 				if err == nil || !strings.Contains(err.Error(), w) {
@@ -332,14 +332,14 @@ func TestEditsByHandAreKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := string(f.text); got != "# by hand\nproductEnvName=b\nlistenPort=1\norderMessageEnable=true\n" {
-		t.Errorf("saved %q", got)
+		t.Errorf("saved %q, want the edited file followed by orderMessageEnable=true", got)
 	}
 	if c := s.Current(); c.ProductEnvName != "a" || c.ListenPort != 9876 {
 		t.Error("what was written by hand counts before a restart")
 	}
 	f.loadErr = errors.New("cannot be read")
 	if _, err := s.Update([]byte("orderMessageEnable=false"), cause); registry.KindOf(err) != registry.Unsaved || !errors.Is(err, f.loadErr) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want Unsaved wrapping %v", err, f.loadErr)
 	}
 	if !s.Current().OrderMessageEnable {
 		t.Error("a change that was not saved was applied")
@@ -350,21 +350,21 @@ func TestSecretsAreNotShown(t *testing.T) {
 	const secret = "hunter2"
 	s, f := open(t, "socksProxyConfig="+secret+"\nuseTLS=true\n")
 	if strings.Contains(string(s.Text()), secret) || !strings.Contains(string(s.Text()), "useTLS=true") {
-		t.Errorf("319 answers\n%s", s.Text())
+		t.Errorf("want useTLS=true and no secret in\n%s", s.Text())
 	}
 	if _, err := s.Update([]byte("orderMessageEnable=true"), cause); err != nil || !strings.Contains(string(f.text), secret) {
-		t.Errorf("the file lost it: %q, %v", f.text, err)
+		t.Errorf("saved %q, %v; want the secret to stay in the file", f.text, err)
 	}
 }
 
-func TestBound(t *testing.T) {
+func TestSetPortReportsTheChosenPort(t *testing.T) {
 	s, _ := open(t, "listenPort=0")
 	s.SetPort(40123)
 	if s.Current().ListenPort != 40123 || !strings.Contains(string(s.Text()), "listenPort=40123\n") {
 		t.Error("the port is not shown")
 	}
 	if _, err := s.Update([]byte("orderMessageEnable=true"), cause); err != nil || s.Current().ListenPort != 40123 {
-		t.Errorf("after a change: %d, %v", s.Current().ListenPort, err)
+		t.Errorf("after a change: got port %d, %v; want 40123", s.Current().ListenPort, err)
 	}
 }
 
@@ -377,7 +377,7 @@ func TestConcurrentReaders(t *testing.T) {
 			for range 200 {
 				c := s.Current()
 				if c.OrderMessageEnable != c.SupportActingMaster {
-					t.Error("half a change")
+					t.Errorf("got %t and %t, want both settings to change together", c.OrderMessageEnable, c.SupportActingMaster)
 				}
 				s.Text()
 				s.Items()
@@ -389,7 +389,7 @@ func TestConcurrentReaders(t *testing.T) {
 			for i := range 50 {
 				on := (i+w)%2 == 0
 				if _, err := s.Update(fmt.Appendf(nil, "orderMessageEnable=%v\nsupportActingMaster=%v", on, on), cause); err != nil {
-					t.Error(err)
+					t.Errorf("concurrent Update: got %v, want no error", err)
 				}
 			}
 		})

@@ -25,7 +25,7 @@ var tlsSources = []string{
 func loadFrom(t *testing.T, dir, key string, bySource map[string]string) (inEffect string, warnings []string, err error) {
 	t.Helper()
 	tlsFile := filepath.Join(dir, "tls.properties")
-	src, file := source("", `JAVA_TOOL_OPTIONS=-Dtls.config.file="`+tlsFile+`"`)
+	src, file := newSource("", `JAVA_TOOL_OPTIONS=-Dtls.config.file="`+tlsFile+`"`)
 	src.Flags = map[string]string{}
 	for other, guard := range tlsGuards {
 		if isPath := guard.isWeaker("", "path") && other != tlsProtocolsKey && other != tlsCiphersKey; isPath && other != key {
@@ -97,7 +97,8 @@ func TestNoSourceWeakensAnother(t *testing.T) {
 				got, _, err := loadFrom(t, dir, c.key, map[string]string{strictIn: c.strict, weakIn: c.weak})
 				named := err != nil && strings.Contains(err.Error(), fmt.Sprintf(" has %s=%s,", c.key, c.strict))
 				if strictWins && got != c.strict || !strictWins && !named {
-					t.Errorf("%s: %q in %s, %q in %s: got %q, %v", c.key, c.strict, strictIn, c.weak, weakIn, got, err)
+					t.Errorf("%s: %q in %s, %q in %s: got %q, %v; want the strict value to win (%t), or else an error naming the sources",
+						c.key, c.strict, strictIn, c.weak, weakIn, got, err, strictWins)
 				}
 			}
 		}
@@ -114,8 +115,8 @@ func TestReplacingWithoutWeakening(t *testing.T) {
 		{key: "tls.server.trustCertPath", file: "old", flag: "new", warning: "--tls-server-trust-cert-path also sets it"},
 	} {
 		got, warnings, err := loadFrom(t, t.TempDir(), c.key, map[string]string{"file": c.file, "flag": c.flag})
-		if err != nil || got != c.flag || !says(strings.Join(warnings, "\n"), c.warning) {
-			t.Errorf("%+v: got %q, %q, %v", c, got, warnings, err)
+		if err != nil || got != c.flag || !messagesMatch(strings.Join(warnings, "\n"), c.warning) {
+			t.Errorf("%+v: got %q, %q, %v; want %q, %q", c, got, warnings, err, c.flag, c.warning)
 		}
 	}
 }
@@ -124,7 +125,7 @@ func TestEveryTLSSettingHasAGuard(t *testing.T) {
 	for _, s := range settings {
 		isTLS := slices.Contains(strings.Split(s.Key, "."), "tls") && s.Key != "tls.server.handshakeTimeout"
 		if _, guarded := tlsGuards[s.Key]; guarded != isTLS {
-			t.Errorf("%s: has a guard: %v", s.Key, guarded)
+			t.Errorf("%s: has a guard: %t, want %t", s.Key, guarded, isTLS)
 		}
 	}
 }
@@ -150,13 +151,12 @@ func TestDemandsThatCannotBeMet(t *testing.T) {
 		{file: "tls.server.need.client.auth=require\ntls.server.certPath=c\ntls.server.keyPath=k", starts: true, message: "plain connections"},
 		{file: "peers.tls=on\npeers.tls=off", message: "line 1 has peers.tls=on"},
 	} {
-		if got, messages := loaded(tlsModeKey, c.file); (got != "refused") != c.starts || !says(messages, c.message) {
-			t.Errorf("%+v: got %q, %q", c, got, messages)
+		if got, messages := loadSetting(tlsModeKey, c.file); (got != "refused") != c.starts || !messagesMatch(messages, c.message) {
+			t.Errorf("%q: got %q, %q; want a start: %t, and %q", c.file, got, messages, c.starts, c.message)
 		}
 	}
 }
 
-// Whatever the lists are, a handshake uses nothing that they leave out.
 func TestSecondTLSFileDoesNotWeakenTheFirst(t *testing.T) {
 	const pair = "tls.test.mode.enable=false\ntls.server.certPath=c\ntls.server.keyPath=k\n"
 	strict, other := filepath.Join(t.TempDir(), "strict"), filepath.Join(t.TempDir(), "other")
@@ -166,13 +166,13 @@ func TestSecondTLSFileDoesNotWeakenTheFirst(t *testing.T) {
 		}
 	}
 	load := func(first, second string) ([]string, error) {
-		src, _ := source("", `JAVA_TOOL_OPTIONS=-Dtls.server.mode=enforcing -Djdk.tls.server.protocols=TLSv1.3 -Dtls.config.file="`+first+`"`)
+		src, _ := newSource("", `JAVA_TOOL_OPTIONS=-Dtls.server.mode=enforcing -Djdk.tls.server.protocols=TLSv1.3 -Dtls.config.file="`+first+`"`)
 		src.Env["JDK_JAVA_OPTIONS"] = `-Dtls.config.file="` + second + `"`
 		_, warnings, err := Load(src)
 		return warnings, err
 	}
 	if _, err := load(strict, other); err == nil || !strings.Contains(err.Error(), strict+" line 4") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got %v, want an error that names %s line 4", err, strict)
 	}
 	warnings, err := load(other, strict)
 	if err != nil {
@@ -185,6 +185,7 @@ func TestSecondTLSFileDoesNotWeakenTheFirst(t *testing.T) {
 	}
 }
 
+// Whatever the lists are, a handshake uses nothing that they leave out.
 func FuzzTLSLists(f *testing.F) {
 	f.Add("TLSv1.2, TLSv1.3", gcm128+":TLS_AES_128_GCM_SHA256")
 	f.Add("TLSv1", "HIGH")
@@ -198,7 +199,7 @@ func FuzzTLSLists(f *testing.F) {
 		wrong12 := offers(tls.VersionTLS12) && (!lists(protocols, "TLSv1.2") || !lists(ciphers, "ECDHE"))
 		wrong13 := offers(tls.VersionTLS13) && (!lists(protocols, "TLSv1.3") || !lists(ciphers, "CHACHA20"))
 		if wrong12 || wrong13 || offers(tls.VersionTLS11) {
-			t.Errorf("versions %x to %x", conf.MinVersion, conf.MaxVersion)
+			t.Errorf("got versions %x to %x, want only what %q and %q allow", conf.MinVersion, conf.MaxVersion, protocols, ciphers)
 		}
 	})
 }

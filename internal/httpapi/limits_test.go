@@ -3,41 +3,58 @@ package httpapi
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"testing"
+	"time"
 
 	"fingerpost/internal/auth"
 )
 
-// From many addresses too, half of the watches are for callers with a credential.
-func TestHalfOfTheWatches(t *testing.T) {
+// Anonymous callers get only half of the watches, even from many addresses.
+func TestHalfOfTheWatchesAreReserved(t *testing.T) {
 	q := newQuota(4, 0)
 	for i, x := range []struct {
-		method auth.Method
-		free   bool
+		method     auth.Method
+		isAdmitted bool
 	}{{auth.Anonymous, true}, {auth.Anonymous, true}, {auth.Anonymous, false}, {auth.Token, true}, {auth.Token, true}, {auth.Token, false}} {
-		_, err := q.acquire(&Call{Request: &http.Request{RemoteAddr: fmt.Sprintf("10.0.0.%d:1", i)}, Who: auth.Principal{Method: x.method}})
-		if (err == nil) != x.free {
-			t.Errorf("caller %d: %v", i, err)
+		request := &http.Request{RemoteAddr: fmt.Sprintf("10.0.0.%d:1", i)}
+		_, err := q.acquire(&Call{Request: request, Who: auth.Principal{Method: x.method}})
+		if (err == nil) != x.isAdmitted {
+			t.Errorf("caller %d: got %v, want admitted: %t", i, err, x.isAdmitted)
 		}
 	}
 }
 
-// A response counts as unread only until it has been written, also if it was interrupted.
-func TestUnreadResponsesAreReleased(t *testing.T) {
-	var u inFlightResponses
-	bodies := make([]*inFlightResponse, 5)
-	for i := range bodies {
-		bodies[i] = &inFlightResponse{size: maxInFlightBytes / 2, rc: http.NewResponseController(httptest.NewRecorder())}
-		u.add(bodies[i])
+// abortRecorder records whether its response was aborted with a write deadline in the past.
+type abortRecorder struct {
+	http.ResponseWriter
+	isAborted bool
+}
+
+func (r *abortRecorder) SetWriteDeadline(deadline time.Time) error {
+	r.isAborted = !deadline.IsZero() && deadline.Before(time.Now())
+	return nil
+}
+
+// The budget fits two of five overlapping responses. The second round has the same result only if every response of
+// the first, aborted or not, has released its bytes exactly once.
+func TestOldestResponsesAreAbortedAndAllAreReleased(t *testing.T) {
+	var srv Server
+	var writeOverlapping func(writers []abortRecorder)
+	writeOverlapping = func(writers []abortRecorder) {
+		if len(writers) > 0 {
+			c := &Call{ResponseWriter: &writers[0], srv: &srv}
+			c.WhileUnread(maxInFlightBytes/2, func() { writeOverlapping(writers[1:]) })
+		}
 	}
-	if u.size != maxInFlightBytes {
-		t.Errorf("%d bytes are held", u.size)
+	var rounds [2][5]abortRecorder
+	for round := range rounds {
+		writeOverlapping(rounds[round][:])
 	}
-	for _, b := range bodies {
-		u.remove(b)
-	}
-	if u.size != 0 || len(u.queue) != 0 {
-		t.Errorf("left: %d bytes of %d responses", u.size, len(u.queue))
+	for round, writers := range rounds {
+		for i, w := range writers {
+			if want := i < 3; w.isAborted != want {
+				t.Errorf("round %d, response %d: aborted = %t, want %t", round, i, w.isAborted, want)
+			}
+		}
 	}
 }

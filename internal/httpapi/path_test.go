@@ -15,7 +15,7 @@ func FuzzCanonicalPath(f *testing.F) {
 		}
 		segment := strings.TrimPrefix(canonicalPath(u), "/x/")
 		if got, err := url.PathUnescape(segment); got != name || err != nil || strings.Contains(segment, "/") {
-			t.Errorf("%q became %q", name, segment)
+			t.Errorf("%q became %q, want one segment that decodes to the name", name, segment)
 		}
 	})
 }

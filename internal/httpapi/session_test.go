@@ -9,7 +9,7 @@ import (
 func TestCookiesOfPorts(t *testing.T) {
 	for host, want := range map[string]string{"localhost:8876": "fingerpost_session_8876", "[::1]:1": "fingerpost_session_1", "names.example": "fingerpost_session"} {
 		if got := cookieName(&http.Request{Host: host}); got != want {
-			t.Errorf("%s: %s", host, got)
+			t.Errorf("%s: got cookie %s, want %s", host, got, want)
 		}
 	}
 }
@@ -20,7 +20,7 @@ func TestSecureCookies(t *testing.T) {
 		for _, s := range sites {
 			srv := Server{opts: Options{Site: s}}
 			if got := srv.cookie(new(http.Request), "", 0).Secure; got != want {
-				t.Errorf("%+v: %t", s, got)
+				t.Errorf("%+v: Secure = %t, want %t", s, got, want)
 			}
 		}
 	}

@@ -12,9 +12,9 @@ func TestManyLongPollsRecheckLessOften(t *testing.T) {
 		w.add("T")
 	}
 	if got := w.recheckAfter("T", 0); got != 20*time.Second {
-		t.Errorf("one of many with a key: %s", got)
+		t.Errorf("one of many polls with a key rechecks after %s, want 20s", got)
 	}
 	if got := w.recheckAfter(AnyChange, 10*time.Millisecond); got != minRecheckInterval {
-		t.Errorf("the only list: %s", got)
+		t.Errorf("the only AnyChange poll rechecks after %s, want %s", got, minRecheckInterval)
 	}
 }
