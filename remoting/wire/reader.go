@@ -22,11 +22,12 @@ const (
 // All returned strings point into one copy of the input. Clone a string before keeping it, or it keeps the
 // whole input in memory.
 type Reader struct {
-	input       string
-	pos         int
-	depth       int
-	entriesLeft int // how many more members and elements are allowed
-	err         *BodyError
+	input      string
+	pos        int
+	depth      int
+	entries    int // how many members and elements have been read
+	entryLimit int
+	err        *BodyError
 
 	maxTopics int // limit on the topics in a registration
 }
@@ -55,7 +56,7 @@ func Decode[T []byte | string](body T, name string, read func(*Reader)) error {
 }
 
 func decodeText(text, name string, entryLimit int, read func(*Reader)) error {
-	r := &Reader{input: toValidUTF8(text), entriesLeft: entryLimit}
+	r := &Reader{input: toValidUTF8(text), entryLimit: entryLimit}
 	read(r)
 	r.expectEnd()
 	return r.bodyError(name)
@@ -128,8 +129,8 @@ func (r *Reader) Each(read func(name string)) {
 		r.Fail("nested too deep")
 	}
 	for r.err == nil && !r.accept(end) {
-		if r.entriesLeft--; r.entriesLeft < 0 {
-			r.failOverLimit("members and elements", maxEntries)
+		if r.entries++; r.entries > r.entryLimit {
+			r.failOverLimit("members and elements", r.entryLimit)
 		}
 		name := ""
 		if isObject {

@@ -60,3 +60,11 @@ func TestReader(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorNamesTheEntryLimitThatApplies(t *testing.T) {
+	const want = "more than 2 members and elements"
+	err := decodeText("[1,2,3]", "header", 2, func(r *Reader) { r.value() })
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}

@@ -39,7 +39,7 @@ func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) 
 	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), inflatedAllowance+inflatedPerByte*len(body))
 	text, err := inflateText(body, maxSize)
 	r := &entryReader{rest: text}
-	r.entriesLeft, r.maxTopics = len(text), limits.maxTopics()
+	r.entryLimit, r.maxTopics = len(text), limits.maxTopics()
 	switch {
 	case errors.Is(err, errInflatedTooLarge):
 		r.failOverLimit("bytes when inflated", maxSize)
