@@ -36,16 +36,16 @@ var remotingLimits = []limitRow{
 		chinese: "单个请求或响应 | {size remoting.frameMaxLength} | 关闭连接",
 	},
 	{
-		english: "request header | {size remoting/wire:maxReceived} | the connection is closed",
-		chinese: "请求头 | {size remoting/wire:maxReceived} | 关闭连接",
+		english: "request header | {size remoting/wire:defaultMaxHeader} | the connection is closed",
+		chinese: "请求头 | {size remoting/wire:defaultMaxHeader} | 关闭连接",
 	},
 	{
-		english: "topics in one registration | {count remoting/wire:maxTopics} | response code 1",
-		chinese: "单次注册的 Topic 数 | {count remoting/wire:maxTopics} | 响应码 1",
+		english: "topics in one registration | {count remoting/wire:defaultMaxTopics} | response code 1",
+		chinese: "单次注册的 Topic 数 | {count remoting/wire:defaultMaxTopics} | 响应码 1",
 	},
 	{
-		english: "registration after decompression | {size remoting/wire:maxInflated} | response code 1",
-		chinese: "解压后的注册信息 | {size remoting/wire:maxInflated} | 响应码 1",
+		english: "registration after decompression | {size remoting/wire:defaultMaxInflated} | response code 1",
+		chinese: "解压后的注册信息 | {size remoting/wire:defaultMaxInflated} | 响应码 1",
 	},
 	{
 		english: "broker name or address | {count registry:maxNameBytes} bytes | response code 1",
@@ -68,12 +68,12 @@ var remotingLimits = []limitRow{
 		chinese: "空闲时间 | {time serverChannelMaxIdleTimeSeconds} | 关闭连接",
 	},
 	{
-		english: "time to read a response | {time remoting:writeTimeout} | the connection is closed",
-		chinese: "读取响应的时间 | {time remoting:writeTimeout} | 关闭连接",
+		english: "time to read a response | {time remoting:defaultWriteTimeout} | the connection is closed",
+		chinese: "读取响应的时间 | {time remoting:defaultWriteTimeout} | 关闭连接",
 	},
 	{
-		english: "time for a TLS handshake | {time remoting:handshakeTimeout} | the connection is closed",
-		chinese: "TLS 握手的时间 | {time remoting:handshakeTimeout} | 关闭连接",
+		english: "time for a TLS handshake | {time remoting:defaultHandshakeTimeout} | the connection is closed",
+		chinese: "TLS 握手的时间 | {time remoting:defaultHandshakeTimeout} | 关闭连接",
 	},
 }
 
@@ -87,10 +87,10 @@ var httpLimits = []limitRow{
 		chinese: "连接数 | {count internal/server:maxHTTPConnections} | 关闭一个没有凭据的连接",
 	},
 	{
-		english: "request body | {size internal/httpapi:MaxBody}; a registration {size handlers:maxRegistration}, " +
-			"a batch {size handlers:maxBatchBody}, a sign-in {size handlers:maxLogin} | status 413",
-		chinese: "请求体 | {size internal/httpapi:MaxBody}；注册 {size handlers:maxRegistration}，" +
-			"批量请求 {size handlers:maxBatchBody}，登录 {size handlers:maxLogin} | 状态码 413",
+		english: "request body | {size internal/httpapi:MaxBody}; a registration {size handlers:maxRegistrationBytes}, " +
+			"a batch {size handlers:maxBatchBody}, a sign-in {size handlers:maxLoginBytes} | status 413",
+		chinese: "请求体 | {size internal/httpapi:MaxBody}；注册 {size handlers:maxRegistrationBytes}，" +
+			"批量请求 {size handlers:maxBatchBody}，登录 {size handlers:maxLoginBytes} | 状态码 413",
 	},
 	{
 		english: "topics in one registration | {count handlers:maxTopics} | status 413",
@@ -106,8 +106,8 @@ var httpLimits = []limitRow{
 		chinese: "读取响应的时间 | {time internal/admission/httpconn:WriteTimeout} | 关闭连接",
 	},
 	{
-		english: "unread responses to all callers without a credential | {size internal/httpapi:maxUnread} | the oldest response is cut off",
-		chinese: "无凭据调用方未读取的响应总量 | {size internal/httpapi:maxUnread} | 中断最早的响应",
+		english: "unread responses to all callers without a credential | {size internal/httpapi:maxInFlightBytes} | the oldest response is cut off",
+		chinese: "无凭据调用方未读取的响应总量 | {size internal/httpapi:maxInFlightBytes} | 中断最早的响应",
 	},
 	{
 		english: "websockets and event streams | {count http.maxWatchers} | status 429",
