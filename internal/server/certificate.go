@@ -28,7 +28,9 @@ var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionT
 
 // newCertificate loads a certificate and its key. clientCAFile, if set, holds the CAs that sign client certificates. All
 // other TLS settings are copied from base.
-func newCertificate(listener string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string) (*certificate, error) {
+func newCertificate(
+	listener string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string,
+) (*certificate, error) {
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
 		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)

@@ -112,7 +112,9 @@ func (n *consoleNode) mirrorNameServers() error {
 	}
 	client := o.Server
 	client.Timeout = mirrorTimeout
-	n.mirror = mirror.New(mirror.Options{Registry: n.registry, Addrs: n.nameServers, Client: client, Log: n.log.With("face", "mirror")})
+	n.mirror = mirror.New(mirror.Options{
+		Registry: n.registry, Addrs: n.nameServers, Client: client, Log: n.log.With("face", "mirror"),
+	})
 	n.startTask("mirroring name servers", n.mirror.Run)
 	o.Servers = func() []string { return n.network.Names.Resolve(n.ctx, n.nameServers) }
 	o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh

@@ -156,6 +156,7 @@ func (n *node) serveAddressList() error {
 	s := n.newHTTPServer("nsaddr")
 	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, n.tuning.addressListTimeout, n.tuning.addressListTimeout
 	n.startService("the name server list", func() error { return s.Serve(n.httpConns.Listen(ln)) }, s.Shutdown)
-	n.log.Info("serving the list of name servers", "addr", boundAddr(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
+	n.log.Info("serving the list of name servers",
+		"addr", boundAddr(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
 	return nil
 }

@@ -21,7 +21,9 @@ func (n *node) checks() []handlers.Check {
 		{Name: "config-persist", Probe: handlers.Healthy, Run: n.settingsSaveStatus.check},
 		{Name: "registry-persist", Probe: handlers.Healthy, Run: n.registrySaveStatus.check},
 	}
-	return append(slices.Concat(builtInChecks, n.extraChecks), handlers.Check{Name: "certificates", Probe: handlers.Healthy, Run: n.checkCertificates})
+	return append(slices.Concat(builtInChecks, n.extraChecks), handlers.Check{
+		Name: "certificates", Probe: handlers.Healthy, Run: n.checkCertificates,
+	})
 }
 
 func (n *node) checkSweeper() error {

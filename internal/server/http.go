@@ -124,9 +124,10 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
 		n.certificates = append(n.certificates, c)
-		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		currentConfig := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 			return c.tlsConfig.Get(), httpconn.AcquireSlot(hello.Conn)
-		}}
+		}
+		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: currentConfig}
 	}
 	authenticator, err := n.newAuthenticator(cfg)
 	if err != nil {
@@ -220,7 +221,8 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: n.tuning.certRolesFile,
 		AdminTokenFile: AdminTokenFile(cfg), Log: n.log.With("face", "rest"),
 	}
-	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && isLoopback(cfg.HTTP.Listen) && !hasCredentials(cfg) {
+	isLocalWithoutCredentials := isLoopback(cfg.HTTP.Listen) && !hasCredentials(cfg)
+	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && isLocalWithoutCredentials {
 		o.AnonymousRole = auth.Viewer
 	}
 	if cfg.HTTP.InsecureNoAuth {
@@ -229,7 +231,8 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 	}
 	k, err := auth.New(o)
 	if err != nil && o.AdminTokenFile != "" {
-		n.log.Error("no administrator token could be created, so nothing can be changed over HTTP", "file", o.AdminTokenFile, "err", err)
+		n.log.Error("no administrator token could be created, so nothing can be changed over HTTP",
+			"file", o.AdminTokenFile, "err", err)
 		o.AdminTokenFile = ""
 		k, err = auth.New(o)
 	}

@@ -20,12 +20,16 @@ func (n *node) applyLegacy() error {
 		return err
 	}
 	n.tuning.applyLegacy(n.store.Current)
-	n.tuning.beforeSweep, n.tuning.reportLegacyDenials, n.tuning.overrideAddressList = legacyNode.BeforeSweep, legacyNode.Denials, legacyNode.AddressList
+	n.tuning.beforeSweep = legacyNode.BeforeSweep
+	n.tuning.reportLegacyDenials = legacyNode.Denials
+	n.tuning.overrideAddressList = legacyNode.AddressList
 	if legacyNode.DNS != nil {
 		n.tuning.refuseEmptyList = true
 		n.startTask("the lookup of name servers", legacyNode.DNS.Run)
 	}
-	n.kvSaveStatus.observer, n.settingsSaveStatus.observer, n.registrySaveStatus.observer = &legacyNode.KVSaves, &legacyNode.SettingsSaves, &legacyNode.RegistrySaves
+	n.kvSaveStatus.observer = &legacyNode.KVSaves
+	n.settingsSaveStatus.observer = &legacyNode.SettingsSaves
+	n.registrySaveStatus.observer = &legacyNode.RegistrySaves
 	n.extraChecks = append(n.extraChecks, legacyNode.Checks()...)
 	n.collectors = append(n.collectors, handlers.Collector(legacyNode.Collect))
 	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Legacy = legacyNode.HTTP(n.awaitNameServers) })
@@ -43,7 +47,10 @@ func (t *tuning) applyLegacy(settings func() *config.Config) {
 	t.addressListTimeout, t.refuseEmptyList = cmp.Or(legacySettings.BodyTimeout, t.addressListTimeout), legacySettings.Forms
 	t.saveTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.saveTimeout)
 	t.stopTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.stopTimeout)
-	t.peers = peers.Options{Interval: legacySettings.PeersInterval, RoutesPerSecond: legacySettings.PeersRoutesPerSecond, WarmUp: &legacySettings.PeersWarmUp}
+	t.peers = peers.Options{
+		Interval: legacySettings.PeersInterval, RoutesPerSecond: legacySettings.PeersRoutesPerSecond,
+		WarmUp: &legacySettings.PeersWarmUp,
+	}
 	t.warm.maxAge, t.warm.maxGrace = cmp.Or(legacySettings.WarmRestartMaxAge, t.warm.maxAge), legacySettings.WarmRestartLimit
 	t.warm.decodeVersion1 = func(data []byte) (*registry.Image, time.Time, error) {
 		return legacynode.DecodeSnapshot(data, legacySettings.Forms)

@@ -31,7 +31,8 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 	}
 	switch {
 	case err != nil:
-		log.Warn("the file cannot be locked: make sure that this user may write to its folder, and that no other server uses it", "file", path, "err", err)
+		log.Warn("the file cannot be locked: make sure that this user may write to its folder, and that no other server uses it",
+			"file", path, "err", err)
 		return nil, nil
 	case !locked:
 		return nil, inUseError(path, setting)
@@ -52,7 +53,8 @@ func inUseError(path, setting string) error {
 		suggestedPath = filepath.Dir(path) + "-2"
 	}
 	definition, _ := config.Find(setting)
-	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s", path, owner, setting, definition.Flag(), suggestedPath)
+	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s",
+		path, owner, setting, definition.Flag(), suggestedPath)
 }
 
 // lock locks a file until the node stops.

@@ -74,7 +74,8 @@ const alwaysLogOffset slog.Level = 100
 // secret.
 func logSettings(log *slog.Logger, c config.Change) {
 	for _, k := range c.Keys {
-		withCause(log, c.Cause).Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "setting changed", "key", k.Key, "from", k.Before, "to", k.After)
+		withCause(log, c.Cause).Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "setting changed",
+			"key", k.Key, "from", k.Before, "to", k.After)
 	}
 }
 

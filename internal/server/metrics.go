@@ -22,7 +22,8 @@ const faceRemoting = "remoting"
 // newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.
 func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 	reg := prometheus.NewRegistry()
-	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), handlers.Collector(n.collect))
+	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		handlers.Collector(n.collect))
 	reg.MustRegister(handlers.Collector(n.collectDenials))
 	reg.MustRegister(n.collectors...)
 	return reg, promhttp.HandlerFor(reg, promhttp.HandlerOpts{
@@ -38,7 +39,8 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 		if a.Result == "busy" {
 			busyResponses += a.Count
 		}
-		handlers.Counter(to, handlers.FamilyRequests, handlers.HelpRequests, a.Count, "face", faceRemoting, "op", a.Op, "result", a.Result)
+		handlers.Counter(to, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
+			"face", faceRemoting, "op", a.Op, "result", a.Result)
 	}
 	for rank := range s.Ranks {
 		r := &s.Ranks[rank]
@@ -47,17 +49,22 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 			refused += busyResponses
 		}
 		for result, n := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refused} {
-			handlers.Counter(to, "ranked_total", "Remoting requests that needed much memory or CPU, by rank of the sender: served at once, delayed for more than a second, or refused.",
+			handlers.Counter(to, "ranked_total",
+				"Remoting requests that needed much memory or CPU, by rank of the sender: served at once, delayed for more than a second, or refused.",
 				n, "rank", remoting.Rank(rank).String(), "result", result)
 		}
 	}
 	for c := range s.Durations {
 		count, sum, buckets := s.Durations[c].Read()
-		desc := handlers.Describe(handlers.FamilyDurations, handlers.HelpDurations, "face", faceRemoting, "class", remoting.Class(c).String())
+		desc := handlers.Describe(handlers.FamilyDurations, handlers.HelpDurations,
+			"face", faceRemoting, "class", remoting.Class(c).String())
 		to <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
 	}
-	for result, n := range map[string]*atomic.Uint64{"registered": &s.Registered, "reaffirmed": &s.Reaffirmed, "refused": &s.Refused, "invalid": &s.Invalid} {
-		handlers.Counter(to, handlers.FamilyRegistrations, handlers.HelpRegistrations, n.Load(), "source", faceRemoting, "result", result)
+	for result, n := range map[string]*atomic.Uint64{
+		"registered": &s.Registered, "reaffirmed": &s.Reaffirmed, "refused": &s.Refused, "invalid": &s.Invalid,
+	} {
+		handlers.Counter(to, handlers.FamilyRegistrations, handlers.HelpRegistrations, n.Load(),
+			"source", faceRemoting, "result", result)
 	}
 	handlers.Counter(to, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, s.Heartbeats.Load(), "source", faceRemoting)
 	handlers.Counter(to, handlers.FamilyPanics, handlers.HelpPanics, s.Panics.Load(), "face", faceRemoting)
@@ -68,32 +75,40 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	}
 	handlers.Gauge(to, "tls_connections", "Remoting connections that use TLS.", tlsConns)
 	for direction, n := range map[string]uint64{"received": received, "sent": sent} {
-		handlers.Counter(to, "bytes_total", "Bytes on the remoting port by direction, without what TLS adds.", n, "direction", direction)
+		handlers.Counter(to, "bytes_total",
+			"Bytes on the remoting port by direction, without what TLS adds.", n, "direction", direction)
 	}
 	handlers.Counter(to, "connections_accepted_total", "Connections accepted on the remoting port.", s.Accepted.Load())
-	handlers.Counter(to, "connections_rejected_total", "Remoting connections closed or refused because there were too many.", s.Rejected.Load())
+	handlers.Counter(to, "connections_rejected_total",
+		"Remoting connections closed or refused because there were too many.", s.Rejected.Load())
 	for reason, n := range map[string]*atomic.Uint64{
 		"idle": &s.Idle, "slow_reader": &s.SlowReaders, "stalled": &s.Stalled, "wrong_protocol": &s.WrongProtocol,
 		"bad_frame": &s.BadFrames, "evicted": &s.Evicted,
 	} {
-		handlers.Counter(to, "connections_closed_total", "Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
+		handlers.Counter(to, "connections_closed_total",
+			"Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
 	overLimit := s.OverLimit.Load() // read before BadFrames, which includes it, so that the difference is never negative
 	for reason, n := range map[string]uint64{
-		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(), "cut_short": s.CutShort.Load(),
+		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(),
+		"cut_short": s.CutShort.Load(),
 	} {
-		handlers.Counter(to, "frames_refused_total", "Remoting requests that were too large, unreadable, unexpected or incomplete, by reason.", n, "reason", reason)
+		handlers.Counter(to, "frames_refused_total",
+			"Remoting requests that were too large, unreadable, unexpected or incomplete, by reason.", n, "reason", reason)
 	}
 	trustedConns, anonymousConns, evictedConns := n.httpConns.Counts()
 	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", trustedConns, "rank", "live")
 	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", anonymousConns, "rank", "others")
-	handlers.Counter(to, "http_connections_closed_total", "HTTP connections without a valid credential that were closed to make room.", evictedConns)
+	handlers.Counter(to, "http_connections_closed_total",
+		"HTTP connections without a valid credential that were closed to make room.", evictedConns)
 	handlers.Counter(to, "tls_handshakes_failed_total", "TLS handshakes that failed on the remoting port.", s.Handshakes.Load())
 	handlers.Gauge(to, "overloaded", "1 while the server tells clients that it is busy.", handlers.OneIf(n.remoting.Overloaded()))
 	for result, n := range map[string]*atomic.Uint64{"sent": &s.Notices, "lost": &s.LostNotices} {
-		handlers.Counter(to, "min_id_notices_total", "Notifications of a changed lowest broker id by result.", n.Load(), "result", result)
+		handlers.Counter(to, "min_id_notices_total",
+			"Notifications of a changed lowest broker id by result.", n.Load(), "result", result)
 	}
 	for _, c := range n.certificates {
-		handlers.Gauge(to, "tls_certificate_not_after_timestamp_seconds", "Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.listener)
+		handlers.Gauge(to, "tls_certificate_not_after_timestamp_seconds",
+			"Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.listener)
 	}
 }

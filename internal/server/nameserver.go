@@ -86,7 +86,8 @@ func (n *node) restoreRoutes() error {
 	cfg := n.store.Current()
 	n.restore(cfg.DataDir, cfg.WarmRestart)
 	if wait := n.registry.Snapshot().ReadyIn(); wait > 0 {
-		n.log.Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "clients get no routes yet", "for", wait, "setting", "needWaitForService")
+		n.log.Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "clients get no routes yet",
+			"for", wait, "setting", "needWaitForService")
 	}
 	return nil
 }

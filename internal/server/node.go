@@ -66,7 +66,9 @@ type node struct {
 }
 
 func newNode(ctx context.Context, o Options) *node {
-	return &node{ctx: ctx, opts: o, startTime: time.Now(), tuning: defaultTuning(), network: systemNetwork(), serviceErr: make(chan error, 1)}
+	return &node{
+		ctx: ctx, opts: o, startTime: time.Now(), tuning: defaultTuning(), network: systemNetwork(), serviceErr: make(chan error, 1),
+	}
 }
 
 // runInOrder runs startup steps until one fails. [node.stop] undoes the steps that ran.
@@ -130,7 +132,8 @@ func (n *node) announce(addrAttrs ...any) {
 	if advertiseAddr != "" {
 		addrAttrs = append(addrAttrs, "advertise", advertiseAddr)
 	}
-	n.log.Info("serving", append(addrAttrs, "version", n.opts.Version.Version, "after", time.Since(n.startTime).Round(time.Millisecond))...)
+	n.log.Info("serving",
+		append(addrAttrs, "version", n.opts.Version.Version, "after", time.Since(n.startTime).Round(time.Millisecond))...)
 	if advertiseAddr != "" {
 		n.log.Info("clients get advertised broker addresses at " + advertiseAddr)
 	}

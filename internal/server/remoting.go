@@ -53,7 +53,9 @@ func (n *node) createRemotingServer() error {
 // serveRemoting serves the main remoting port and, if configured, the advertise.listen port.
 func (n *node) serveRemoting() error {
 	mainGate := newGate(n.network, n.remotingPort)
-	n.drainer = &drainer{remoting: n.remoting, gates: gates{mainGate}, settings: n.store.Current, outOfService: &n.outOfService, log: n.log}
+	n.drainer = &drainer{
+		remoting: n.remoting, gates: gates{mainGate}, settings: n.store.Current, outOfService: &n.outOfService, log: n.log,
+	}
 	if n.advertisedPort != nil {
 		advertiseGate := newGate(n.network, n.advertisedPort)
 		n.drainer.gates = append(n.drainer.gates, advertiseGate)

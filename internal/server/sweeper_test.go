@@ -59,7 +59,7 @@ func TestSweepIntervals(t *testing.T) {
 	})
 }
 
-func TestReaperTakesOutTheSilent(t *testing.T) {
+func TestSweepRemovesExpiredBrokers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reg := registry.New(registry.Options{})
 		r := &sweeper{registry: reg, log: slog.New(slog.DiscardHandler), startTime: time.Now(), interval: func() time.Duration { return firstSweepDelay }}

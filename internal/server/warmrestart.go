@@ -55,7 +55,9 @@ type warmRestart struct {
 	warnOnce      sync.Once
 }
 
-func newWarmRestart(o warmOptions, r *registry.Registry, watcher *overview.Watcher, saved *saveStatus, log *slog.Logger) *warmRestart {
+func newWarmRestart(
+	o warmOptions, r *registry.Registry, watcher *overview.Watcher, saved *saveStatus, log *slog.Logger,
+) *warmRestart {
 	return &warmRestart{
 		warmOptions: o,
 		registry:    r,
