@@ -17,8 +17,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// phase is how long each load lasts.
-const phase = 3 * time.Second
+// phaseDuration is how long each load lasts.
+const phaseDuration = 3 * time.Second
 
 // BenchmarkBehind compares the lookups per second of a node that is behind with those of one that is not,
 // over loopback, with 2,000 topics on four brokers and the peer 2 ms away. A peer like Java does not tell
@@ -26,7 +26,7 @@ const phase = 3 * time.Second
 func BenchmarkBehind(b *testing.B) {
 	for _, kind := range []string{"fingerpost", "java"} {
 		b.Run("peer="+kind, func(b *testing.B) {
-			topics := numbered(2000)
+			topics := numberedNames(2000)
 			s := newBenchSet(b, topics)
 			s.nodes["b:1"].java = kind == "java"
 			behind := s.watch("a:1", s.distantPeer)
@@ -51,14 +51,14 @@ func BenchmarkBehind(b *testing.B) {
 // BenchmarkOverload measures how many routes a node relays per second when its peer is the limit, and how many
 // when it is asked for ten times that. No topic is asked twice, so no answer is reused.
 func BenchmarkOverload(b *testing.B) {
-	topics := numbered(50_000)
+	topics := numberedNames(50_000)
 	s := newBenchSet(b, topics)
 	s.nodes["b:1"].lookupTime = time.Millisecond
 	var capacity, overloaded float64
 	for b.Loop() {
 		capacity = relayAtCapacity(s.watch("a:1", s.distantPeer), topics)
 		perSecond := int(10 * capacity)
-		overloaded = relayAtRate(b, s.watch("a:1", s.distantPeer), topics[:perSecond*int(phase/time.Second)], perSecond)
+		overloaded = relayAtRate(b, s.watch("a:1", s.distantPeer), topics[:perSecond*int(phaseDuration/time.Second)], perSecond)
 	}
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(capacity, "capacity/s")
@@ -67,9 +67,9 @@ func BenchmarkOverload(b *testing.B) {
 }
 
 // newBenchSet returns an empty node a:1, and the nodes b:1 and c:1 with four brokers.
-func newBenchSet(b *testing.B, topics []string) *set {
+func newBenchSet(b *testing.B, topics []string) *nodeSet {
 	s := newSet(b, all...)
-	s.fetches = true
+	s.relaysRoutes = true
 	for i := range 4 {
 		s.register(broker{name: fmt.Sprint("broker-", i), addr: fmt.Sprint("127.0.0.1:", i+1), topics: topics}, "b:1", "c:1")
 	}
@@ -77,7 +77,7 @@ func newBenchSet(b *testing.B, topics []string) *set {
 }
 
 // distantPeer makes b:1 the only peer, with responses that arrive after 2 ms. Comparisons ask for few routes.
-func (s *set) distantPeer(o *peers.Options) {
+func (s *nodeSet) distantPeer(o *peers.Options) {
 	o.Addrs, o.RoutesPerSecond = []string{"b:1"}, 1
 	o.Client.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
 		conn, err := s.dial(ctx, network, addr)
@@ -116,7 +116,7 @@ func copyDelayed(to io.Writer, from io.Reader, delay time.Duration) {
 }
 
 // listen makes a node serve a port on loopback too, and returns its address.
-func (s *set) listen(node string) string {
+func (s *nodeSet) listen(node string) string {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		s.t.Fatal(err)
@@ -168,7 +168,7 @@ func perSecondOf(workers int, work func(worker int, more func() bool)) float64 {
 	began := time.Now()
 	more := func() bool {
 		successes.Add(1)
-		return time.Since(began) < phase
+		return time.Since(began) < phaseDuration
 	}
 	for i := range workers {
 		wg.Go(func() { work(i, more) })

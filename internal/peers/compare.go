@@ -13,8 +13,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Server is a name server to compare: an [nsclient.Client], or this server's own registry. A
-// request that it refuses returns an [nsclient.Error].
+// Server is a name server to compare: an [nsclient.Client], or this server's own registry. The methods return an
+// [nsclient.Error] if the server responds with an error code.
 type Server interface {
 	Node(ctx context.Context) (*nsclient.Node, error)
 	NodeWithServices(ctx context.Context) (*nsclient.Node, error)
@@ -28,27 +28,27 @@ var ErrSame = errors.New("both addresses belong to the same server")
 
 // Comparison is the result of comparing two servers.
 type Comparison struct {
-	// Node describes the second server. Topics is the number of its topics, nil if it does
-	// not list them.
+	// Node describes the second server passed to [Compare]. Topics is that server's topic count, or nil if it refuses
+	// to list its topics.
 	Node        *nsclient.Node
 	Topics      *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
 
-	routePause               time.Duration // between two requests for a route
+	routePause               time.Duration // delay between two route requests
 	routesAsked, routesTotal int
 }
 
-// routesPerSecond is the default limit of requests for routes to one server.
-const routesPerSecond = 2000
+// defaultRoutesPerSecond is the default rate limit for route requests to one server.
+const defaultRoutesPerSecond = 2000
 
-// Compare compares two servers. It ignores heartbeats, times and versions, which always differ.
-// It compares only the given namespaces of the key-value table, because servers do not list them.
+// Compare compares two servers. It ignores heartbeats, timestamps and data versions, which always differ. KV config is
+// compared only in the given namespaces, because RocketMQ has no request that lists namespaces.
 func Compare(ctx context.Context, here, there Server, namespaces []string) (*Comparison, error) {
-	return compareAtRate(ctx, here, there, namespaces, routesPerSecond)
+	return compareAtRate(ctx, here, there, namespaces, defaultRoutesPerSecond)
 }
 
-// compareAtRate is Compare with at most rate requests for routes per second.
+// compareAtRate is like [Compare], with route requests limited to the given rate per second.
 func compareAtRate(ctx context.Context, here, there Server, namespaces []string, rate int) (*Comparison, error) {
 	local, err := here.NodeWithServices(ctx)
 	if err != nil {
@@ -61,20 +61,20 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	if local.Epoch != "" && local.Epoch == c.Node.Epoch {
 		return c, ErrSame
 	}
-	if own, ok := here.(localServer); ok {
-		local.ClusterInfo = own.brokers(listedBy(c.Node))
+	if thisServer, ok := here.(localServer); ok {
+		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.Node))
 	} else if local.Services && !c.Node.Services {
 		if local, err = here.Node(ctx); err != nil {
 			return nil, err
 		}
 	}
-	both := c.brokers(local.ClusterInfo)
-	equal := local.Topics != "" && local.Topics == c.Node.Topics
-	if err := c.topics(ctx, here, there, both, equal); err != nil {
+	sharedBrokers := c.compareBrokers(local.ClusterInfo)
+	sameDigest := local.Topics != "" && local.Topics == c.Node.Topics
+	if err := c.compareTopics(ctx, here, there, sharedBrokers, sameDigest); err != nil {
 		return nil, err
 	}
 	for _, ns := range namespaces {
-		if err := c.keys(ctx, here, there, ns); err != nil {
+		if err := c.compareKV(ctx, here, there, ns); err != nil {
 			return nil, err
 		}
 	}
@@ -84,66 +84,65 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	return c, nil
 }
 
-// nodeOf returns a server's brokers, with or without services.
-func nodeOf(ctx context.Context, s Server, services bool) (*nsclient.Node, error) {
-	if services {
+// nodeOf returns a server's broker list, with or without services (members that are not RocketMQ brokers).
+func nodeOf(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
+	if withServices {
 		return s.NodeWithServices(ctx)
 	}
 	return s.Node(ctx)
 }
 
-// brokers compares brokers and their members, and returns the names of the brokers that both
-// servers have. Members and topics of other brokers are not compared: they are missing because
-// the broker is.
-func (c *Comparison) brokers(local *wire.ClusterInfo) (both map[string]int) {
-	both = make(map[string]int)
+// compareBrokers compares brokers and their members, and returns the names of the brokers that both servers have. A
+// broker that one server lacks counts as a single difference; its members and topics are not reported separately.
+func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]int) {
+	sharedBrokers = make(map[string]int)
 	for _, b := range slices.Concat(local.Brokers, c.Node.Brokers) {
-		both[b.Name]++
+		sharedBrokers[b.Name]++
 	}
-	maps.DeleteFunc(both, func(_ string, servers int) bool { return servers < 2 })
-	var t tables
+	maps.DeleteFunc(sharedBrokers, func(_ string, servers int) bool { return servers < 2 })
+	var t itemTables
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Node.Brokers} {
 		for _, b := range brokers {
-			has := map[string]any{"clusterName": b.Cluster, "zoneName": b.Zone, "enableActingMaster": b.EnableActingMaster}
+			properties := map[string]any{"clusterName": b.Cluster, "zoneName": b.Zone, "enableActingMaster": b.EnableActingMaster}
 			var addrs []string
 			for _, a := range b.Addrs {
 				addrs = append(addrs, a.Addr)
-				if both[b.Name] > 0 {
+				if sharedBrokers[b.Name] > 0 {
 					t.put(side, api.PeerDifference{Kind: KindMember, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr}})
 				}
 			}
-			if both[b.Name] == 0 {
-				has["brokerAddrs"] = addrs
+			if sharedBrokers[b.Name] == 0 {
+				properties["brokerAddrs"] = addrs
 			}
-			t.put(side, api.PeerDifference{Kind: KindBroker, BrokerName: b.Name, Here: has})
+			t.put(side, api.PeerDifference{Kind: KindBroker, BrokerName: b.Name, Here: properties})
 		}
 	}
-	c.add(t)
-	return both
+	c.addDifferences(t)
+	return sharedBrokers
 }
 
-// topics compares the routes of all topics that either server lists. equal says that they are
-// known to be equal.
-func (c *Comparison) topics(ctx context.Context, here, there Server, both map[string]int, equal bool) error {
+// compareTopics compares the routes of all topics that either server lists. If the servers have the same topics
+// digest, it only records the topic count.
+func (c *Comparison) compareTopics(ctx context.Context, here, there Server, sharedBrokers map[string]int, sameDigest bool) error {
 	names, err := here.Topics(ctx)
 	if err != nil && !nsclient.Refused(err) {
 		return err
 	}
 	c.Topics = new(len(names))
-	if equal {
+	if sameDigest {
 		return nil
 	}
-	remote, err := there.Topics(ctx)
-	switch c.Topics = new(len(remote)); {
+	remoteNames, err := there.Topics(ctx)
+	switch c.Topics = new(len(remoteNames)); {
 	case nsclient.Refused(err):
 		c.Topics, c.Notes = nil, append(c.Notes, NoteTopicsNotListed)
 	case err != nil:
 		return err
 	}
-	if len(both) == 0 {
-		return nil // one server has just started: its topics are missing because its brokers are
+	if len(sharedBrokers) == 0 {
+		return nil // routes are compared only on shared brokers, and a server that has just started has none
 	}
-	names = slices.Concat(names, remote)
+	names = slices.Concat(names, remoteNames)
 	slices.Sort(names)
 	names = slices.Compact(names)
 	c.routesTotal = len(names)
@@ -155,7 +154,7 @@ func (c *Comparison) topics(ctx context.Context, here, there Server, both map[st
 		}
 		var routes [2]map[string]map[string]any
 		for side, s := range []Server{here, there} {
-			if routes[side], err = queues(ctx, s, topic, both); err != nil {
+			if routes[side], err = queueProperties(ctx, s, topic, sharedBrokers); err != nil {
 				break
 			}
 		}
@@ -166,32 +165,31 @@ func (c *Comparison) topics(ctx context.Context, here, there Server, both map[st
 		case err != nil:
 			return err
 		}
-		c.route(topic, routes)
+		c.compareRoute(topic, routes)
 		c.routesAsked++
 	}
 	return nil
 }
 
-// route compares the queues of a topic on each broker or, if one server lacks the topic, only the
-// topic.
-func (c *Comparison) route(topic string, routes [2]map[string]map[string]any) {
-	var t tables
-	both := len(routes[0]) > 0 && len(routes[1]) > 0
+// compareRoute compares a topic's queues broker by broker. A topic that one server lacks counts as a single difference.
+func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]any) {
+	var t itemTables
+	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
 	for side, brokers := range routes {
-		if !both && len(brokers) > 0 {
+		if !onBothServers && len(brokers) > 0 {
 			t.put(side, api.PeerDifference{Kind: KindTopic, Topic: topic, Here: map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))}})
 		}
-		for broker, has := range brokers {
-			if both {
-				t.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker, Here: has})
+		for broker, properties := range brokers {
+			if onBothServers {
+				t.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker, Here: properties})
 			}
 		}
 	}
-	c.add(t)
+	c.addDifferences(t)
 }
 
-// queues returns the properties of a topic on each of the brokers, none for an unknown topic.
-func queues(ctx context.Context, s Server, topic string, brokers map[string]int) (map[string]map[string]any, error) {
+// queueProperties returns a topic's queue settings on the given brokers, by broker name. It returns nil for an unknown topic.
+func queueProperties(ctx context.Context, s Server, topic string, brokers map[string]int) (map[string]map[string]any, error) {
 	rt, err := s.Route(ctx, topic)
 	if nsclient.Is(err, wire.TopicNotExist) {
 		return nil, nil
@@ -206,16 +204,16 @@ func queues(ctx context.Context, s Server, topic string, brokers map[string]int)
 		}
 	}
 	for _, m := range rt.Mappings {
-		if has := out[m.Broker]; has != nil {
-			has["mappingTotalQueues"], has["mappingEpoch"] = m.TotalQueues, m.Epoch
+		if properties := out[m.Broker]; properties != nil {
+			properties["mappingTotalQueues"], properties["mappingEpoch"] = m.TotalQueues, m.Epoch
 		}
 	}
 	return out, nil
 }
 
-// keys compares a namespace of the key-value table, unless a server refuses the request.
-func (c *Comparison) keys(ctx context.Context, here, there Server, namespace string) error {
-	var t tables
+// compareKV compares one KV config namespace. The namespace is skipped if either server refuses the request.
+func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespace string) error {
+	var t itemTables
 	for side, s := range []Server{here, there} {
 		entries, err := s.KVList(ctx, namespace)
 		switch {
@@ -228,6 +226,6 @@ func (c *Comparison) keys(ctx context.Context, here, there Server, namespace str
 			t.put(side, api.PeerDifference{Kind: KindKV, Namespace: &namespace, Key: &e.Name, Here: map[string]any{"value": e.Value}})
 		}
 	}
-	c.add(t)
+	c.addDifferences(t)
 	return nil
 }

@@ -17,8 +17,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// stub is a server with one broker, one topic and one key.
-type stub struct {
+// stubServer is a server with one broker, one topic and one key.
+type stubServer struct {
 	epoch    string
 	services bool // whether it lists a service on request
 	noBroker bool
@@ -27,7 +27,7 @@ type stub struct {
 	failures map[string]error // by method
 }
 
-func (s stub) Node(context.Context) (*nsclient.Node, error) {
+func (s stubServer) Node(context.Context) (*nsclient.Node, error) {
 	node := &nsclient.Node{ClusterInfo: new(wire.ClusterInfo), Epoch: s.epoch}
 	if !s.noBroker {
 		node.Brokers = []wire.BrokerData{{Name: "a"}}
@@ -35,7 +35,7 @@ func (s stub) Node(context.Context) (*nsclient.Node, error) {
 	return node, s.failures["Node"]
 }
 
-func (s stub) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
+func (s stubServer) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
 	node, _ := s.Node(ctx)
 	if node.Services = s.services; s.services {
 		node.Brokers = append(node.Brokers, wire.BrokerData{Name: "service"})
@@ -43,47 +43,51 @@ func (s stub) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
 	return node, s.failures["NodeWithServices"]
 }
 
-func (s stub) Topics(context.Context) ([]string, error) { return []string{"T"}, s.failures["Topics"] }
+func (s stubServer) Topics(context.Context) ([]string, error) {
+	return []string{"T"}, s.failures["Topics"]
+}
 
-func (s stub) Route(context.Context, string) (*wire.Route, error) {
+func (s stubServer) Route(context.Context, string) (*wire.Route, error) {
 	mappings := []wire.TopicMapping{{Broker: "a", Epoch: s.mapping}, {Broker: "elsewhere"}}
 	return &wire.Route{Queues: []wire.QueueData{{Broker: "a"}}, Mappings: mappings}, s.failures["Route"]
 }
 
-func (s stub) KVList(context.Context, string) ([]wire.Field, error) {
+func (s stubServer) KVList(context.Context, string) ([]wire.Field, error) {
 	if err := s.failures["KVList"]; err != nil {
 		return nil, err
 	}
 	return []wire.Field{{Name: "k", Value: s.value}}, nil
 }
 
-func failing(method string, err error) stub { return stub{failures: map[string]error{method: err}} }
+func failingServer(method string, err error) stubServer {
+	return stubServer{failures: map[string]error{method: err}}
+}
 
 func TestCompareTwoServers(t *testing.T) {
 	refused, broken := &nsclient.Error{Code: wire.NoPermission}, io.ErrClosedPipe
 	for name, x := range map[string]struct {
-		here, there stub
+		here, there stubServer
 		want        string
 		err         error
 	}{
 		"two without an epoch":    {},
-		"one server":              {here: stub{epoch: "e"}, there: stub{epoch: "e"}, err: ErrSame},
-		"services on both":        {here: stub{services: true}, there: stub{services: true}},
-		"services only here":      {here: stub{services: true}},
-		"services only there":     {there: stub{services: true}},
-		"another mapping":         {there: stub{mapping: 1}, want: "route T a value"},
-		"keys are refused":        {there: failing("KVList", refused)},
-		"no namespace":            {there: failing("KVList", &nsclient.Error{Code: wire.QueryNotFound}), want: "kv N k only-here"},
-		"topics are refused here": {here: failing("Topics", refused)},
-		"no broker in common":     {here: failing("Route", broken), there: stub{noBroker: true}, want: "broker a only-here"},
-		"brokers fail here":       {here: failing("NodeWithServices", broken), err: broken},
-		"brokers fail there":      {there: failing("Node", broken), err: broken},
-		"asking again fails":      {here: stub{services: true, failures: map[string]error{"Node": broken}}, err: broken},
-		"no need to ask again":    {here: failing("Node", broken)},
-		"topics fail here":        {here: failing("Topics", broken), err: broken},
-		"topics fail there":       {there: failing("Topics", broken), err: broken},
-		"a route fails here":      {here: failing("Route", broken), err: broken},
-		"keys fail":               {there: failing("KVList", broken), err: broken},
+		"one server":              {here: stubServer{epoch: "e"}, there: stubServer{epoch: "e"}, err: ErrSame},
+		"services on both":        {here: stubServer{services: true}, there: stubServer{services: true}},
+		"services only here":      {here: stubServer{services: true}},
+		"services only there":     {there: stubServer{services: true}},
+		"another mapping":         {there: stubServer{mapping: 1}, want: "route T a value"},
+		"keys are refused":        {there: failingServer("KVList", refused)},
+		"no namespace":            {there: failingServer("KVList", &nsclient.Error{Code: wire.QueryNotFound}), want: "kv N k only-here"},
+		"topics are refused here": {here: failingServer("Topics", refused)},
+		"no broker in common":     {here: failingServer("Route", broken), there: stubServer{noBroker: true}, want: "broker a only-here"},
+		"brokers fail here":       {here: failingServer("NodeWithServices", broken), err: broken},
+		"brokers fail there":      {there: failingServer("Node", broken), err: broken},
+		"asking again fails":      {here: stubServer{services: true, failures: map[string]error{"Node": broken}}, err: broken},
+		"no need to ask again":    {here: failingServer("Node", broken)},
+		"topics fail here":        {here: failingServer("Topics", broken), err: broken},
+		"topics fail there":       {there: failingServer("Topics", broken), err: broken},
+		"a route fails here":      {here: failingServer("Route", broken), err: broken},
+		"keys fail":               {there: failingServer("KVList", broken), err: broken},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c, err := Compare(t.Context(), x.here, x.there, []string{"N"})
@@ -106,8 +110,8 @@ func TestNameSkipsEmptyParts(t *testing.T) {
 	}
 }
 
-// differences returns a report with a difference for each letter.
-func differences(letters string) *Report {
+// reportWithDifferences returns a report with a difference for each letter.
+func reportWithDifferences(letters string) *Report {
 	r := &Report{Peer: api.Peer{State: Reachable}}
 	for _, letter := range letters {
 		r.Items = append(r.Items, api.PeerDifference{Kind: KindTopic, Topic: string(letter), Difference: "value"})
@@ -124,7 +128,7 @@ func TestEventsOfAComparison(t *testing.T) {
 		{after: "abcdefg", want: "diverged topic a value; topic b value; topic c value; topic d value; topic e value; and 2 more"},
 	} {
 		reg := registry.New(registry.Options{})
-		newComparer(new(reader), Options{Registry: reg}).reportChanges(differences(x.before), differences(x.after))
+		newComparer(new(reader), Options{Registry: reg}).reportChanges(reportWithDifferences(x.before), reportWithDifferences(x.after))
 		got := ""
 		for _, c := range reg.Tail().Changes {
 			got += fmt.Sprint(c.Peers[0].Op, " ", c.Peers[0].Detail)
@@ -141,7 +145,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 	} {
 		node.ClusterInfo = new(wire.ClusterInfo)
 		var r Report
-		if r.describe(&Comparison{Node: &node}); r.Software != want {
+		if r.setSummary(&Comparison{Node: &node}); r.Software != want {
 			t.Errorf("%s is taken for %s", want, r.Software)
 		}
 	}
@@ -150,7 +154,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
 	for asked, want := range map[int]bool{1: false, 2: true} {
 		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
-		r.describe(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesAsked: asked, routesTotal: 2})
+		r.setSummary(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesAsked: asked, routesTotal: 2})
 		if got := r.RoutesCheckedAt != nil; got != want {
 			t.Errorf("with %d of 2 routes: %v", asked, got)
 		}
@@ -164,7 +168,7 @@ func TestOnlyABrokerThatAPeerLacksHasItsTopicsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	var r Report
-	newComparer(new(reader), Options{Registry: reg}).confirm(&r, &Comparison{Differences: []api.PeerDifference{
+	newComparer(new(reader), Options{Registry: reg}).confirmDifferences(&r, &Comparison{Differences: []api.PeerDifference{
 		{Kind: KindBroker, BrokerName: "a", Difference: "only-here"},
 		{Kind: KindBroker, BrokerName: "a", Difference: "value"},
 		{Kind: KindMember, BrokerName: "a", Difference: "only-here"},
@@ -179,8 +183,8 @@ func TestOnlyABrokerThatAPeerLacksHasItsTopicsCounted(t *testing.T) {
 }
 
 func TestOnlyALongValueIsShortened(t *testing.T) {
-	for size, want := range map[int]any{maxValue: nil, maxValue + 1: maxValue + 1} {
-		if got := shortened(map[string]any{"value": strings.Repeat("x", size)})["valueBytes"]; got != want {
+	for size, want := range map[int]any{maxValueBytes: nil, maxValueBytes + 1: maxValueBytes + 1} {
+		if got := withoutLongValue(map[string]any{"value": strings.Repeat("x", size)})["valueBytes"]; got != want {
 			t.Errorf("%d bytes: the length is %v", size, got)
 		}
 	}

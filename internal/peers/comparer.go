@@ -14,40 +14,40 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// comparer compares this server with one peer repeatedly, and keeps a report. Only run uses seen.
+// comparer periodically compares this server with one peer, and keeps the latest report.
 type comparer struct {
-	peer     *reader
-	opts     Options
-	last     atomic.Pointer[Report]
-	requests chan chan struct{}   // for a comparison at once; the channel is closed after it
-	seen     map[string]time.Time // when differences were first found, if the last comparison found them too
-	left     chan struct{}        // closed when it is no longer a peer
+	peer       *reader
+	opts       Options
+	lastReport atomic.Pointer[Report]
+	requests   chan chan struct{}   // requests an immediate comparison; the sent channel is closed when it is done
+	firstSeen  map[string]time.Time // when each current difference was first found; used only by [comparer.run]
+	removed    chan struct{}        // closed when the peer is removed from the peer list
 }
 
 func newComparer(peer *reader, o Options) *comparer {
-	x := &comparer{peer: peer, opts: o, requests: make(chan chan struct{}), left: make(chan struct{})}
-	x.last.Store(&Report{Peer: api.Peer{
-		Peer: peer.addr, State: Unknown, Since: api.TimeOf(peer.added), ByKind: map[string]int{}, Notes: []string{},
+	x := &comparer{peer: peer, opts: o, requests: make(chan chan struct{}), removed: make(chan struct{})}
+	x.lastReport.Store(&Report{Peer: api.Peer{
+		Peer: peer.addr, State: Unknown, Since: api.TimeOf(peer.addedAt), ByKind: map[string]int{}, Notes: []string{},
 	}})
 	return x
 }
 
-// checkInterval is the time after which a peer is at least asked for its brokers. It is compared at
-// once if it does not answer or if some have come or left.
-const checkInterval = 30 * time.Second
+// memberCheckInterval is how often a peer's member count is checked between comparisons, if [Options.Interval] is
+// longer. A failed check or a changed count triggers a comparison immediately.
+const memberCheckInterval = 30 * time.Second
 
-// run compares the peer repeatedly until ctx ends. isForeign reports whether it belongs to another cluster.
+// run repeats the comparison until ctx ends. isForeign reports whether the peer belongs to another cluster.
 func (x *comparer) run(ctx context.Context, isForeign func() bool) {
-	var requested chan struct{}
+	var requestDone chan struct{}
 	for {
 		wait := x.compareOnce(ctx, isForeign)
 		if ctx.Err() != nil {
 			return
 		}
-		if requested != nil {
-			close(requested)
+		if requestDone != nil {
+			close(requestDone)
 		}
-		requested = x.waitUntilDue(ctx, wait)
+		requestDone = x.waitUntilDue(ctx, wait)
 		if ctx.Err() != nil {
 			return
 		}
@@ -65,13 +65,13 @@ func (x *comparer) compareSoon() {
 // waitUntilDue returns when the next comparison is due or ctx ends. If [Watcher.Check] requested the
 // comparison, it returns the channel to close afterwards.
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
-	var linked chan struct{} // a peer must not be reported as unreachable while it supplies routes
-	if x.last.Load().State == Unreachable {
+	var linked chan struct{} // rechecks an unreachable peer as soon as routes can be fetched from it again
+	if x.lastReport.Load().State == Unreachable {
 		linked = x.peer.linked
 	}
-	for ; ; wait -= checkInterval {
+	for ; ; wait -= memberCheckInterval {
 		select {
-		case <-time.After(min(wait, checkInterval)):
+		case <-time.After(min(wait, memberCheckInterval)):
 		case done := <-x.requests:
 			return done
 		case <-linked:
@@ -79,23 +79,23 @@ func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan st
 		case <-ctx.Done():
 			return nil
 		}
-		if wait <= checkInterval || !x.isAsBefore(ctx) {
+		if wait <= memberCheckInterval || !x.hasSameMemberCount(ctx) {
 			return nil
 		}
 	}
 }
 
-// isAsBefore reports whether the peer has as many members as when it was compared.
-func (x *comparer) isAsBefore(ctx context.Context) bool {
+// hasSameMemberCount reports whether the peer responds and has as many members as at the last comparison.
+func (x *comparer) hasSameMemberCount(ctx context.Context) bool {
 	count := 0
-	err := x.peer.visit(ctx, func(s session) error {
-		count = members(s.node.ClusterInfo)
+	err := x.peer.withSession(ctx, func(s session) error {
+		count = countMembers(s.node.ClusterInfo)
 		return nil
 	})
-	return err == nil && count == x.last.Load().MemberCount
+	return err == nil && count == x.lastReport.Load().MemberCount
 }
 
-func members(info *wire.ClusterInfo) (count int) {
+func countMembers(info *wire.ClusterInfo) (count int) {
 	for _, b := range info.Brokers {
 		count += len(b.Addrs)
 	}
@@ -109,24 +109,24 @@ func (x *comparer) compareOnce(ctx context.Context, isForeign func() bool) time.
 	if ctx.Err() != nil {
 		return 0
 	}
-	now, old := time.Now(), x.last.Load()
+	now, old := time.Now(), x.lastReport.Load()
 	r := *old
 	r.LastError = ""
 	state, wait := Reachable, x.opts.Interval
-	// This server cannot reach itself while it drains.
+	// During shutdown this server cannot connect to its own address, which must not turn Self into Unreachable.
 	stillSelf := err != nil && old.State == Self
 	switch {
 	case errors.Is(err, ErrSame), stillSelf:
-		state, r.Software = Self, fingerpost
+		state, r.Software = Self, softwareFingerpost
 	case err != nil:
 		state, wait = Unreachable, x.opts.Recheck
 		r.LastError = err.Error()
 	default:
 		r.CheckedAt = api.TimeOf(now)
 		r.TookMillis = now.Sub(began).Milliseconds()
-		r.describe(c)
-		x.confirm(&r, c, now)
-		if r.Differences > 0 && isForeign() { // servers that start together have different brokers for a moment
+		r.setSummary(c)
+		x.confirmDifferences(&r, c, now)
+		if r.Differences > 0 && isForeign() { // wait for confirmed differences: new servers may briefly share no broker
 			r.Notes = append(r.Notes, NoteForeign)
 		}
 		if r.Pending > 0 {
@@ -136,7 +136,7 @@ func (x *comparer) compareOnce(ctx context.Context, isForeign func() bool) time.
 	if state != old.State {
 		r.State, r.Since = state, api.TimeOf(now)
 	}
-	x.last.Store(&r)
+	x.lastReport.Store(&r)
 	x.reportChanges(old, &r)
 	return wait
 }
@@ -148,8 +148,8 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 	if !slices.Contains(namespaces, registry.OrderNamespace) {
 		namespaces = append(namespaces, registry.OrderNamespace)
 	}
-	local := localServer{registry: x.opts.Registry, services: !x.opts.Mirror}
-	err = x.peer.visit(ctx, func(s session) error {
+	local := localServer{registry: x.opts.Registry, hasServices: !x.opts.Mirror}
+	err = x.peer.withSession(ctx, func(s session) error {
 		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond)
 		return err
 	})
@@ -159,19 +159,19 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 // maxNamespaces is the maximum number of namespaces to compare.
 const maxNamespaces = 100
 
-// fingerpost is the software of a peer that is one.
-const fingerpost = "fingerpost"
+// softwareFingerpost is the value of [api.Peer.Software] for a Fingerpost peer.
+const softwareFingerpost = "fingerpost"
 
-// describe records what the peer is and has.
-func (r *Report) describe(c *Comparison) {
+// setSummary copies the peer's software, version, counts and notes from c into the report.
+func (r *Report) setSummary(c *Comparison) {
 	r.Software, r.Version = "other", c.Node.Version.String()
 	switch {
 	case c.Node.Epoch != "":
-		r.Software, r.Version = fingerpost, ""
+		r.Software, r.Version = softwareFingerpost, ""
 	case c.Node.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount, r.Notes = len(c.Node.Brokers), members(c.Node.ClusterInfo), c.Topics, append([]string{}, c.Notes...)
+	r.BrokerCount, r.MemberCount, r.TopicCount, r.Notes = len(c.Node.Brokers), countMembers(c.Node.ClusterInfo), c.Topics, append([]string{}, c.Notes...)
 	r.ClusterCount = len(c.Node.Clusters)
 	r.RoutesAsked, r.RoutesTotal = c.routesAsked, c.routesTotal
 	if c.routesAsked == c.routesTotal {
@@ -179,25 +179,25 @@ func (r *Report) describe(c *Comparison) {
 	}
 }
 
-// maxKept is the maximum number of differences kept for a peer.
-const maxKept = 10_000
+// maxDifferences is the maximum number of differences kept for a peer.
+const maxDifferences = 10_000
 
-// confirm divides the differences into confirmed ones, which have lasted for [Options.Recheck], and
-// pending ones. It forgets differences that were not found again.
-func (x *comparer) confirm(r *Report, c *Comparison, now time.Time) {
-	found := c.Differences
-	if len(found) > maxKept {
-		found, r.Notes = found[:maxKept], append(r.Notes, NoteTruncated)
+// confirmDifferences adds to the report the differences that have lasted for [Options.Recheck], and counts newer
+// differences as pending. It forgets differences that were not found again.
+func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
+	differences := c.Differences
+	if len(differences) > maxDifferences {
+		differences, r.Notes = differences[:maxDifferences], append(r.Notes, NoteTruncated)
 	}
 	r.Items, r.ByKind, r.Pending = nil, make(map[string]int), 0
-	seen := make(map[string]time.Time)
-	for _, d := range found {
+	firstSeen := make(map[string]time.Time)
+	for _, d := range differences {
 		name := Describe(&d)
-		since, again := x.seen[name]
-		if !again {
+		since, seenBefore := x.firstSeen[name]
+		if !seenBefore {
 			since = now
 		}
-		seen[name] = since
+		firstSeen[name] = since
 		if now.Sub(since) < x.opts.Recheck {
 			r.Pending++
 			continue
@@ -209,11 +209,10 @@ func (x *comparer) confirm(r *Report, c *Comparison, now time.Time) {
 		r.Items = append(r.Items, d)
 		r.ByKind[d.Kind]++
 	}
-	x.seen, r.Differences = seen, len(r.Items)
+	x.firstSeen, r.Differences = firstSeen, len(r.Items)
 }
 
-// maxNamed is the maximum number of differences named in an event.
-const maxNamed = 5
+const maxDifferencesInEvent = 5
 
 // reportChanges reports events if the peer has become reachable or unreachable, or if its
 // differences have changed.
@@ -231,22 +230,22 @@ func (x *comparer) reportChanges(old, r *Report) {
 	case old.State == Unreachable:
 		report(registry.PeerChange{Op: registry.OpReachable})
 	}
-	known := make(map[string]bool)
+	alreadyReported := make(map[string]bool)
 	for _, d := range old.Items {
-		known[Describe(&d)] = true
+		alreadyReported[Describe(&d)] = true
 	}
 	var added []string
 	for _, d := range r.Items {
-		if name := Describe(&d); !known[name] {
+		if name := Describe(&d); !alreadyReported[name] {
 			added = append(added, name)
 		}
 	}
 	c := registry.PeerChange{Op: registry.OpChanged, Before: len(old.Items), After: len(r.Items)}
 	switch {
 	case len(added) > 0:
-		c.Op, c.Detail = registry.OpDiverged, strings.Join(added[:min(len(added), maxNamed)], "; ")
-		if len(added) > maxNamed {
-			c.Detail += fmt.Sprintf("; and %d more", len(added)-maxNamed)
+		c.Op, c.Detail = registry.OpDiverged, strings.Join(added[:min(len(added), maxDifferencesInEvent)], "; ")
+		if len(added) > maxDifferencesInEvent {
+			c.Detail += fmt.Sprintf("; and %d more", len(added)-maxDifferencesInEvent)
 		}
 		if slices.Contains(r.Notes, NoteForeign) {
 			c.Detail = NoteForeign + "; " + c.Detail

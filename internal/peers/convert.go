@@ -27,7 +27,7 @@ func groupsOf(info *wire.ClusterInfo) []*registry.Group {
 
 func byID(a, b registry.Member) int { return cmp.Compare(a.ID, b.ID) }
 
-// membersOf converts the addresses of a broker set. filters has the filter servers by address.
+// membersOf converts the addresses of a broker group. filters maps each broker address to its filter servers.
 func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Member {
 	out := make([]registry.Member, len(b.Addrs))
 	for i, a := range b.Addrs {
@@ -36,20 +36,20 @@ func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Membe
 	return out
 }
 
-// routeOf converts a peer's route, which may be in any order, and returns nil if it has no broker with
-// queues. groups are the peer's brokers with their true ids.
-func routeOf(topic string, from *wire.Route, groups []*registry.Group) *registry.Route {
-	queues := make(map[string]registry.QueueSpec, len(from.Queues))
-	for _, q := range from.Queues {
+// routeOf converts a peer's route and sorts its brokers by name. It returns nil if no broker has queues. groups is the
+// peer's broker list, which supplies the registered ids of slaves that act as master.
+func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *registry.Route {
+	queues := make(map[string]registry.QueueSpec, len(peerRoute.Queues))
+	for _, q := range peerRoute.Queues {
 		queues[q.Broker] = registry.QueueSpec{ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag}
 	}
-	filters := make(map[string][]string, len(from.FilterServers))
-	for _, f := range from.FilterServers {
+	filters := make(map[string][]string, len(peerRoute.FilterServers))
+	for _, f := range peerRoute.FilterServers {
 		filters[f.Addr] = f.Servers
 	}
-	route := &registry.Route{OrderConf: from.OrderTopicConf, HasOrder: from.HasOrderTopicConf}
-	slices.SortFunc(from.Brokers, func(a, b wire.BrokerData) int { return strings.Compare(a.Name, b.Name) })
-	for _, b := range from.Brokers {
+	route := &registry.Route{OrderConf: peerRoute.OrderTopicConf, HasOrder: peerRoute.HasOrderTopicConf}
+	slices.SortFunc(peerRoute.Brokers, func(a, b wire.BrokerData) int { return strings.Compare(a.Name, b.Name) })
+	for _, b := range peerRoute.Brokers {
 		spec, hasQueues := queues[b.Name]
 		if !hasQueues || len(b.Addrs) == 0 {
 			continue
@@ -63,7 +63,7 @@ func routeOf(topic string, from *wire.Route, groups []*registry.Group) *registry
 	if len(route.Brokers) == 0 {
 		return nil
 	}
-	for _, m := range from.Mappings {
+	for _, m := range peerRoute.Mappings {
 		route.Mappings = append(route.Mappings, &registry.Mapping{
 			Topic: topic, Said: m.Topic, Broker: m.Broker, TotalQueues: m.TotalQueues, Epoch: m.Epoch,
 			Scope: m.Scope, HasScope: m.HasScope, Dirty: m.Dirty, CurrIDs: m.IDs,
@@ -72,22 +72,22 @@ func routeOf(topic string, from *wire.Route, groups []*registry.Group) *registry
 	return route
 }
 
-// actingID returns the true id of the member that a route shows as master, 0 unless that is a slave.
+// actingID returns the registered id of the slave that acts as master in b, or 0 if no slave does.
 func actingID(b *wire.BrokerData, groups []*registry.Group) int64 {
-	master := slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
+	masterIndex := slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
 	g := groupNamed(groups, b.Name)
-	if !b.EnableActingMaster || master < 0 || g == nil {
+	if !b.EnableActingMaster || masterIndex < 0 || g == nil {
 		return 0
 	}
 	for _, m := range g.Members {
-		if m.Addr == b.Addrs[master].Addr {
+		if m.Addr == b.Addrs[masterIndex].Addr {
 			return m.ID
 		}
 	}
 	return 0
 }
 
-// withoutActing returns a route in which slaves that act as master have their own ids.
+// withoutActing returns a route in which slaves that act as master have their registered ids instead of 0.
 func withoutActing(rt *registry.Route) *registry.Route {
 	return rt.WithAddrs(func(b registry.RouteBroker) []registry.Member {
 		addrs := slices.Clone(b.Addrs)

@@ -9,15 +9,15 @@ import (
 
 // The kinds of differences.
 const (
-	// KindBroker is a broker name: whether it exists, its cluster and its zone.
+	// KindBroker means that a broker name is missing on one server, or has a different cluster or zone.
 	KindBroker = "broker"
-	// KindMember is a broker id, under a broker name that both servers have, and its address.
+	// KindMember means that both servers have a broker name, but one of its broker ids is missing or has a different address.
 	KindMember = "member"
-	// KindTopic is a topic that only one server has, although both have its brokers.
+	// KindTopic means that a topic is missing on one server, although both servers have the topic's brokers.
 	KindTopic = "topic"
-	// KindRoute is a topic that both servers have, on a broker that both have.
+	// KindRoute means that both servers have a topic and a broker, but the topic's queues on that broker differ.
 	KindRoute = "route"
-	// KindKV is a key of the key-value table.
+	// KindKV means that a KV config key is missing on one server, or has a different value.
 	KindKV = "kv"
 )
 
@@ -41,41 +41,42 @@ func Name(d *api.PeerDifference) string {
 // Describe returns a difference in words, such as "broker broker-b only-here".
 func Describe(d *api.PeerDifference) string { return d.Kind + " " + Name(d) + " " + d.Difference }
 
-// tables are what two servers have, by kind and name. The properties are in the field Here.
-type tables [2]map[string]api.PeerDifference
+// itemTables holds the items to compare, keyed by kind and name. Index 0 is the first server ("here"), and index 1 the
+// second ("there"). In both tables, an item's properties are stored in [api.PeerDifference.Here].
+type itemTables [2]map[string]api.PeerDifference
 
-func (t *tables) put(side int, d api.PeerDifference) {
+func (t *itemTables) put(side int, d api.PeerDifference) {
 	if t[side] == nil {
 		t[side] = make(map[string]api.PeerDifference)
 	}
 	t[side][Describe(&d)] = d
 }
 
-// add adds the differences between two servers.
-func (c *Comparison) add(t tables) {
+// addDifferences appends the items that differ between the two tables to c.Differences.
+func (c *Comparison) addDifferences(t itemTables) {
 	for name, d := range t[0] {
-		other, both := t[1][name]
+		other, onBothServers := t[1][name]
 		switch {
-		case !both:
+		case !onBothServers:
 			d.Difference = "only-here"
-		case differ(d.Here, other.Here):
+		case reduceToDifferences(d.Here, other.Here):
 			d.Difference, d.There = "value", other.Here
 		default:
 			continue
 		}
-		d.Here, d.There = shortened(d.Here), shortened(d.There)
+		d.Here, d.There = withoutLongValue(d.Here), withoutLongValue(d.There)
 		c.Differences = append(c.Differences, d)
 	}
 	for name, d := range t[1] {
-		if _, both := t[0][name]; !both {
-			d.Difference, d.Here, d.There = "only-there", nil, shortened(d.Here)
+		if _, onBothServers := t[0][name]; !onBothServers {
+			d.Difference, d.Here, d.There = "only-there", nil, withoutLongValue(d.Here)
 			c.Differences = append(c.Differences, d)
 		}
 	}
 }
 
-// differ removes equal properties from both sets and reports whether any remain.
-func differ(here, there map[string]any) bool {
+// reduceToDifferences deletes equal properties from both maps, and reports whether any properties remain.
+func reduceToDifferences(here, there map[string]any) bool {
 	for k, v := range here {
 		if there[k] == v {
 			delete(here, k)
@@ -85,12 +86,12 @@ func differ(here, there map[string]any) bool {
 	return len(here)+len(there) > 0
 }
 
-// maxValue is the maximum length in bytes of a value that is kept.
-const maxValue = 1 << 10
+// maxValueBytes is the size of the longest KV config value that a difference includes.
+const maxValueBytes = 1 << 10
 
-// shortened replaces a long value with its length.
-func shortened(properties map[string]any) map[string]any {
-	if v, _ := properties["value"].(string); len(v) > maxValue {
+// withoutLongValue replaces a KV config value longer than maxValueBytes with its length.
+func withoutLongValue(properties map[string]any) map[string]any {
+	if v, _ := properties["value"].(string); len(v) > maxValueBytes {
 		return map[string]any{"valueBytes": len(v)}
 	}
 	return properties

@@ -1,33 +1,42 @@
-// Package peers is what a name server does with the others. RocketMQ needs no communication between
-// name servers: each broker registers with all of them, and if one has lost a broker, its clients see
-// other queues than the rest. This package finds such differences, and bridges the time until the
-// brokers have registered again. Peers may be Java name servers; they are read with the requests of
-// RocketMQ's own tools and clients.
+// Package peers compares this name server with the other name servers of its cluster, and relays their routes while
+// this server lacks brokers.
 //
-// A [Watcher] joins the following parts. Comparing and relaying share only the readers.
+// RocketMQ needs no communication between name servers: each broker registers with all of them. If one server loses a
+// broker, its clients see different queues than other clients do. This package finds such differences, and covers the
+// time until the brokers have registered again. Peers may be Java name servers, so they are queried with the same
+// requests that RocketMQ's tools and clients send.
+//
+// A [Watcher] combines the parts below. Comparing and relaying share only the readers.
+//
+// # Terms
+//
+// A member is a master or slave of a broker group. A service is a member that is not a RocketMQ broker. A member is
+// unconfirmed if it was restored from disk or lost its connection, and has not registered since; otherwise it is
+// confirmed. A server is behind while its peers have more recent broker registrations than it has. A wipe is the
+// removal of a broker's write permission by WIPE_WRITE_PERM_OF_BROKER.
 //
 // # Reading
 //
-// The list of peers follows DNS names, so peers come and go (list.go). Each peer has one reader, which alone
-// connects to it, and keeps an inventory of what it last said about its brokers (reader.go, poll.go).
+// The peer list follows DNS changes, so peers come and go (list.go). Each peer has one reader, which makes all
+// connections to the peer and keeps the peer's latest broker list, called its inventory (reader.go, poll.go).
 //
 // # Comparing
 //
-// [Compare] compares two servers once. A comparer does that with one peer repeatedly (comparer.go). It confirms a
-// difference after [Options.Recheck], because brokers register with one server after another. Write permissions
+// [Compare] compares two servers once. A comparer repeats the comparison with one peer (comparer.go). It reports a
+// difference only after [Options.Recheck], because brokers register with one server after another. Write permissions
 // are compared on all peers at the same moment (wipes.go).
 //
 // # Relaying
 //
-// After its start, and after it has lost all its brokers, a server may be behind. The relay then has the readers
-// poll. One goroutine derives an immutable state from the inventories and the registry (judge.go, evidence.go), and
-// queries only load it (relay.go).
+// A server may be behind after it starts and after it loses all its brokers. During that time the readers poll the
+// peers. One goroutine derives an immutable state from the inventories and the registry (evaluator.go, membership.go),
+// and queries only load that state (relay.go).
 //
-// While the server is behind, [Watcher.Route] asks a peer (fetch.go, link.go) and takes each broker of
-// the route from whichever server knows it better (merge.go). Nothing is copied into the registry.
+// While the server is behind, [Watcher.Route] fetches the route from a peer (fetch.go, link.go) and merges it with the
+// local route, broker by broker (merge.go). Nothing is copied into the registry.
 //
 // # Changes
 //
-// The relay changes this server only to end a saved wipe that the peers no longer have (settle.go). Only
-// [Watcher.FanOut] changes peers, for an operator.
+// The relay changes the registry in one case only: it lifts a wipe that was restored from disk if a peer no longer has
+// the wipe (saved_wipes.go). Peers are changed only by [Watcher.FanOut], at an operator's request.
 package peers

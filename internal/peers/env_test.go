@@ -25,38 +25,38 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// set is a set of name servers, each with its registry and remoting port. They are connected by
-// pipes, so that the test can run in a synctest bubble.
-type set struct {
+// nodeSet is a set of name servers, each with its registry and remoting port. They are connected by pipes, so that the
+// test can run in a synctest bubble.
+type nodeSet struct {
 	t     testing.TB
 	mu    sync.Mutex // for dial and restart
 	nodes map[string]*node
 
-	versions int64
-	fetches  bool // whether nodes that are behind answer from a peer; watch them before anybody connects
+	versions     int64
+	relaysRoutes bool // whether nodes relay their peers' routes; call watch before any client connects
 }
 
 // node is a name server of a set.
 type node struct {
-	set  *set
+	set  *nodeSet
 	addr string
 	reg  *registry.Registry
 	srv  *remoting.Server
 	ln   *nstest.Pipes
 	stop func()
 
-	mu    sync.Mutex
-	down  bool
-	java  bool // ignores request fields that only a Fingerpost sends
-	asked map[wire.RequestCode]int
-	odd   func(net.Conn) // replaces the server
+	mu            sync.Mutex
+	down          bool
+	java          bool // ignores request fields that only a Fingerpost sends
+	requestCounts map[wire.RequestCode]int
+	fakeServer    func(net.Conn) // replaces the server
 	// lookupTime, if it is not zero, is how long the node takes for each lookup on a connection.
 	lookupTime time.Duration
-	dialed     int
+	dialCount  int
 }
 
-func newSet(t testing.TB, addrs ...string) *set {
-	s := &set{t: t, nodes: make(map[string]*node)}
+func newSet(t testing.TB, addrs ...string) *nodeSet {
+	s := &nodeSet{t: t, nodes: make(map[string]*node)}
 	for _, a := range addrs {
 		s.nodes[a] = s.start(a)
 	}
@@ -64,19 +64,19 @@ func newSet(t testing.TB, addrs ...string) *set {
 }
 
 // inSet runs a test with three nodes that answer from a peer while they are behind.
-func inSet(t *testing.T, test func(*testing.T, *set)) {
+func inSet(t *testing.T, test func(*testing.T, *nodeSet)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSet(t, "a:1", "b:1", "c:1")
-		s.fetches = true
+		s.relaysRoutes = true
 		test(t, s)
 	})
 }
 
-func (s *set) start(addr string) *node {
+func (s *nodeSet) start(addr string) *node {
 	n := &node{
 		set: s, addr: addr, reg: registry.New(registry.Options{}), ln: nstest.NewPipes(),
-		asked: make(map[wire.RequestCode]int),
+		requestCounts: make(map[wire.RequestCode]int),
 	}
 	srv := &remoting.Server{Registry: n.reg, Settings: n, Log: slog.New(slog.DiscardHandler)}
 	n.srv = srv
@@ -95,7 +95,7 @@ func (s *set) start(addr string) *node {
 }
 
 // restart replaces a node with a new process, which has an empty registry.
-func (s *set) restart(addr string) {
+func (s *nodeSet) restart(addr string) {
 	s.nodes[addr].stop()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -103,7 +103,7 @@ func (s *set) restart(addr string) {
 }
 
 // restartWarm is restart with the brokers and topics that the node had.
-func (s *set) restartWarm(addr string) {
+func (s *nodeSet) restartWarm(addr string) {
 	s.t.Helper()
 	saved := s.nodes[addr].reg.Snapshot().Image()
 	s.restart(addr)
@@ -117,7 +117,7 @@ func (n *node) Text() []byte { return nil }
 
 func (n *node) Update([]byte, registry.Cause) ([]string, error) { return nil, nil }
 
-// change changes a node.
+// change calls f with the node's lock held.
 func (n *node) change(f func(*node)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -125,36 +125,36 @@ func (n *node) change(f func(*node)) {
 }
 
 // dial connects to a node and counts the requests.
-func (s *set) dial(_ context.Context, _, addr string) (net.Conn, error) {
+func (s *nodeSet) dial(_ context.Context, _, addr string) (net.Conn, error) {
 	s.mu.Lock()
 	n := s.nodes[addr]
 	s.mu.Unlock()
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.dialed++
+	n.dialCount++
 	if n.down {
 		return nil, errors.New("connection refused")
 	}
-	if n.odd != nil {
+	if n.fakeServer != nil {
 		client, server := net.Pipe()
-		go n.odd(server)
+		go n.fakeServer(server)
 		return client, nil
 	}
 	client, err := n.ln.Dial()
 	if err != nil {
 		return nil, err
 	}
-	return &counted{Conn: client, n: n}, nil
+	return &countingConn{Conn: client, n: n}, nil
 }
 
-// counted counts the requests over a connection.
-type counted struct {
+// countingConn counts the requests over a connection.
+type countingConn struct {
 	net.Conn
 	n    *node
 	rest []byte // the start of a request
 }
 
-func (c *counted) Write(b []byte) (int, error) {
+func (c *countingConn) Write(b []byte) (int, error) {
 	for c.rest = append(c.rest, b...); ; {
 		f, size, ok, err := wire.SplitFrame(c.rest, 0)
 		if !ok || err != nil {
@@ -167,14 +167,14 @@ func (c *counted) Write(b []byte) (int, error) {
 	}
 }
 
-func (c *counted) writeFrame(f wire.Frame) error {
+func (c *countingConn) writeFrame(f wire.Frame) error {
 	var cmd wire.Command
 	if err := cmd.Decode(f); err != nil {
 		return err
 	}
 	var delay time.Duration
 	c.n.change(func(n *node) {
-		n.asked[wire.RequestCode(cmd.Code)]++
+		n.requestCounts[wire.RequestCode(cmd.Code)]++
 		if n.java {
 			cmd.Ext = slices.DeleteFunc(cmd.Ext, func(x wire.Field) bool { return x.Name == wire.FieldDigests })
 		}
@@ -190,31 +190,31 @@ func (c *counted) writeFrame(f wire.Frame) error {
 	return err
 }
 
-// requests returns the number of requests with this code since the last call.
-func (n *node) requests(code wire.RequestCode) int {
+// takeRequestCount returns the number of requests with this code since the last call.
+func (n *node) takeRequestCount(code wire.RequestCode) int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	count := n.asked[code]
-	n.asked[code] = 0
+	count := n.requestCounts[code]
+	n.requestCounts[code] = 0
 	return count
 }
 
-// dials returns the number of connection attempts since the last call.
-func (n *node) dials() (count int) {
-	n.change(func(n *node) { count, n.dialed = n.dialed, 0 })
+// takeDialCount returns the number of connection attempts since the last call.
+func (n *node) takeDialCount() (count int) {
+	n.change(func(n *node) { count, n.dialCount = n.dialCount, 0 })
 	return count
 }
 
-// move makes an address lead to the node of another one.
-func (s *set) move(addr, to string) {
+// move points addr at the node that listens on another address.
+func (s *nodeSet) move(addr, to string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.nodes[addr] = s.nodes[to]
 }
 
-// alter lets f change a node's responses.
-func (n *node) alter(f func(req, resp *wire.Command)) {
-	n.change(func(n *node) { n.odd = func(c net.Conn) { n.forward(c, f) } })
+// alterResponses lets f change a node's responses.
+func (n *node) alterResponses(f func(req, resp *wire.Command)) {
+	n.change(func(n *node) { n.fakeServer = func(c net.Conn) { n.forward(c, f) } })
 }
 
 // forward serves a connection with the node's responses, as f changes them.
@@ -225,7 +225,7 @@ func (n *node) forward(c net.Conn, f func(req, resp *wire.Command)) {
 		return
 	}
 	defer conn.Close()
-	server := &counted{Conn: conn, n: n}
+	server := &countingConn{Conn: conn, n: n}
 	for req := peers.ReadCommand(c); req != nil; req = peers.ReadCommand(c) {
 		peers.WriteCommand(server, req)
 		resp := peers.ReadCommand(server)
@@ -239,7 +239,7 @@ func (n *node) forward(c net.Conn, f func(req, resp *wire.Command)) {
 
 // refuse replaces a node's responses to one kind of request with a refusal.
 func (n *node) refuse(request wire.RequestCode, code wire.ResponseCode) {
-	n.alter(func(req, resp *wire.Command) {
+	n.alterResponses(func(req, resp *wire.Command) {
 		if wire.RequestCode(req.Code) == request {
 			*resp = *wire.Response(code, req.Opaque)
 		}
@@ -247,13 +247,13 @@ func (n *node) refuse(request wire.RequestCode, code wire.ResponseCode) {
 }
 
 // watch compares a node with all others until the test ends.
-func (s *set) watch(at string, change func(*peers.Options)) *peers.Watcher {
+func (s *nodeSet) watch(at string, change func(*peers.Options)) *peers.Watcher {
 	w, _ := s.watchUntilStopped(at, change)
 	return w
 }
 
 // watchUntilStopped is watch with a function that ends it earlier.
-func (s *set) watchUntilStopped(at string, change func(*peers.Options)) (_ *peers.Watcher, stop func()) {
+func (s *nodeSet) watchUntilStopped(at string, change func(*peers.Options)) (_ *peers.Watcher, stop func()) {
 	n := s.nodes[at]
 	o := peers.Options{
 		Registry: n.reg, Client: nsclient.Options{Dial: s.dial},
@@ -267,7 +267,7 @@ func (s *set) watchUntilStopped(at string, change func(*peers.Options)) (_ *peer
 		change(&o)
 	}
 	w := peers.New(o)
-	if s.fetches {
+	if s.relaysRoutes {
 		n.srv.Peers = w
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -281,8 +281,8 @@ func (s *set) watchUntilStopped(at string, change func(*peers.Options)) (_ *peer
 	return w, stop
 }
 
-// only is an option that replaces the peers.
-func only(addrs ...string) func(*peers.Options) {
+// withPeers is an option that replaces the peers.
+func withPeers(addrs ...string) func(*peers.Options) {
 	return func(o *peers.Options) { o.Addrs = addrs }
 }
 
@@ -298,7 +298,7 @@ type broker struct {
 }
 
 // register registers a broker with the nodes.
-func (s *set) register(b broker, with ...string) {
+func (s *nodeSet) register(b broker, with ...string) {
 	s.t.Helper()
 	if b.cluster == "" {
 		b.cluster = "c"
@@ -307,7 +307,7 @@ func (s *set) register(b broker, with ...string) {
 		reg := registry.Registration{MemberInfo: registry.MemberInfo{
 			Cluster: b.cluster, Name: b.name, ID: b.id, Addr: b.addr, Timeout: 24 * time.Hour, Source: registry.FromREST, Service: b.service,
 			Zone: b.zone, HasZone: b.zone != "",
-			Version: registry.DataVersion{Counter: s.version()},
+			Version: registry.DataVersion{Counter: s.nextVersion()},
 		}, Replace: true, Topics: registry.Topics{}}
 		for _, t := range b.topics {
 			name, queues, _ := strings.Cut(t, ":")
@@ -325,14 +325,14 @@ func (s *set) register(b broker, with ...string) {
 	}
 }
 
-// version returns a new data version: those of a broker always differ between nodes.
-func (s *set) version() int64 {
+// nextVersion returns a new data version, because a broker's data version always differs between nodes.
+func (s *nodeSet) nextVersion() int64 {
 	s.versions++
 	return s.versions
 }
 
-// found returns the confirmed differences with a peer, one per line.
-func found(t *testing.T, w *peers.Watcher, addr string) string {
+// confirmedDifferences returns the confirmed differences with a peer, one per line.
+func confirmedDifferences(t *testing.T, w *peers.Watcher, addr string) string {
 	t.Helper()
 	r := w.Report(addr)
 	if r == nil {
@@ -345,8 +345,8 @@ func found(t *testing.T, w *peers.Watcher, addr string) string {
 	return strings.Join(lines, "\n")
 }
 
-// events returns the peer events in a registry's history.
-func events(r *registry.Registry) (out []string) {
+// peerEvents returns the peer events in a registry's history.
+func peerEvents(r *registry.Registry) (out []string) {
 	changes, _ := r.History()
 	for _, c := range changes {
 		for _, p := range c.Peers {
@@ -356,7 +356,7 @@ func events(r *registry.Registry) (out []string) {
 	return out
 }
 
-func (s *set) put(addr, ns, key, value string) {
+func (s *nodeSet) putKV(addr, ns, key, value string) {
 	s.t.Helper()
 	if _, _, err := s.nodes[addr].reg.PutKV(ns, key, value, registry.KVCondition{}, registry.Cause{}); err != nil {
 		s.t.Fatal(err)
@@ -364,7 +364,7 @@ func (s *set) put(addr, ns, key, value string) {
 }
 
 // advertisedClient connects to a node's port for advertised addresses.
-func (s *set) advertisedClient(addr string) *nsclient.Client {
+func (s *nodeSet) advertisedClient(addr string) *nsclient.Client {
 	s.t.Helper()
 	ln := nstest.NewPipes()
 	go func() { _ = s.nodes[addr].srv.ServeAdvertised(ln) }()

@@ -6,73 +6,79 @@ import (
 	"time"
 )
 
-// This file decides what the lists of peers prove: which peers belong to this cluster, and which
-// members are gone although a server still lists them.
+// This file draws two conclusions from the peers' broker lists (inventories): which peers belong to this cluster, and
+// which members have stopped although some server still lists them.
 
-// sortOutForeign returns the peers that have members and belong to this server's cluster, and the
-// addresses of those that belong to another.
-func (j *judge) sortOutForeign(inventories []*inventory) (related []*inventory, foreign []string) {
-	candidates := slices.DeleteFunc(slices.Clone(inventories), func(in *inventory) bool { return in == nil || len(in.members) == 0 })
-	known := maps.Clone(j.own)
-	for key, d := range j.departures {
-		known[key] = d.listing
+// splitByCluster returns the peers in this server's cluster, and the addresses of the peers in other clusters. Peers
+// without members are in neither result.
+func (e *evaluator) splitByCluster(inventories []*inventory) (clusterPeers []*inventory, foreign []string) {
+	candidates := slices.DeleteFunc(slices.Clone(inventories), func(inv *inventory) bool { return inv == nil || len(inv.members) == 0 })
+	recentMembers := maps.Clone(e.localMembers)
+	for key, d := range e.departures {
+		recentMembers[key] = d.memberEntry
 	}
-	// Peers that share a member with this server vouch for the others. If there are none, any peer does.
-	witnesses := slices.DeleteFunc(slices.Clone(candidates), func(in *inventory) bool { return !in.members.overlaps(known) })
-	direct := len(witnesses) > 0
-	if !direct {
-		witnesses = candidates
+	// A peer is in this cluster if it shares a member with a reference peer. The reference peers are the peers that
+	// share a member with this server or, if there are none, all other peers.
+	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool { return !inv.members.overlaps(recentMembers) })
+	anyOverlapsLocal := len(referencePeers) > 0
+	if !anyOverlapsLocal {
+		referencePeers = candidates
 	}
-	nothingToShare := len(candidates) == 1 && j.own.count(isBroker) == 0
-	for _, in := range candidates {
-		vouches := func(other *inventory) bool { return (direct || other != in) && other.members.overlaps(in.members) }
-		if nothingToShare || slices.ContainsFunc(witnesses, vouches) {
-			related = append(related, in)
+	nothingToCompareWith := len(candidates) == 1 && e.localMembers.count(isBroker) == 0
+	for _, inv := range candidates {
+		sharesMember := func(other *inventory) bool {
+			return (anyOverlapsLocal || other != inv) && other.members.overlaps(inv.members)
+		}
+		if nothingToCompareWith || slices.ContainsFunc(referencePeers, sharesMember) {
+			clusterPeers = append(clusterPeers, inv)
 		} else {
-			foreign = append(foreign, in.addr)
+			foreign = append(foreign, inv.addr)
 		}
 	}
-	return related, foreign
+	return clusterPeers, foreign
 }
 
-// withoutOutdated leaves out the last lists of failed peers, provided that a peer with registered brokers responds.
-// A peer that is gone for good would otherwise keep this server waiting for brokers that no longer exist.
-func withoutOutdated(related []*inventory) []*inventory {
-	isCurrent := func(in *inventory) bool { return in.link != nil && in.members.count(isConfirmedBroker) > 0 }
-	if !slices.ContainsFunc(related, isCurrent) {
-		return related
+// withoutDownPeers drops the inventories of peers that are down, provided that some peer with registered brokers
+// responds. A decommissioned peer would otherwise keep this server waiting for brokers that no longer exist.
+func withoutDownPeers(clusterPeers []*inventory) []*inventory {
+	isCurrent := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isConfirmedBroker) > 0 }
+	if !slices.ContainsFunc(clusterPeers, isCurrent) {
+		return clusterPeers
 	}
-	isDown := func(in *inventory) bool { return in.failed && !in.busy && !in.reconnecting }
-	return slices.DeleteFunc(slices.Clone(related), isDown)
+	isDown := func(inv *inventory) bool { return inv.pollFailed && !inv.overloaded && !inv.reconnecting }
+	return slices.DeleteFunc(slices.Clone(clusterPeers), isDown)
 }
 
-func isConfirmedBroker(l listing) bool { return isConfirmed(l) && isBroker(l) }
+func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }
 
-// sameLoss is the time within which members that leave before the last one count as lost with it.
-const sameLoss = 5 * time.Second
+// simultaneousLossWindow groups departures: members that leave within this time before the registry becomes empty
+// count as lost in the same outage as the last broker.
+const simultaneousLossWindow = 5 * time.Second
 
-// goneMembers returns the members that no relayed answer may have.
-func (j *judge) goneMembers(related []*inventory) map[memberKey]bool {
-	isMissed := func(key memberKey, l listing) bool {
-		return slices.ContainsFunc(related, func(in *inventory) bool {
-			_, listed := in.members[key]
-			return in.isComplete() && !listed && in.lists(l.Member)
+// goneMembers returns the members that are believed to have stopped. They are removed from all relayed responses.
+func (e *evaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
+	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
+		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
+			_, listed := inv.members[key]
+			return inv.isComplete() && !listed && inv.wouldList(m.Member)
 		})
 	}
 	gone := make(map[memberKey]bool)
-	for key, l := range j.own {
-		hasConfirmed := func(in *inventory) bool { return in.link != nil && in.members[key].confirmed }
-		if !l.confirmed && isMissed(key, l) && !slices.ContainsFunc(related, hasConfirmed) {
+	for key, m := range e.localMembers {
+		confirmsMember := func(inv *inventory) bool { return inv.link != nil && inv.members[key].confirmed }
+		if !m.confirmed && isAbsentOnAPeer(key, m) && !slices.ContainsFunc(clusterPeers, confirmsMember) {
 			gone[key] = true
 		}
 	}
-	for key, d := range j.departures {
-		// A member that leaves while others stay has probably stopped, and a peer that lists it has not
-		// noticed. If all leave, it is probably this server that is cut off. Then it takes a second
-		// server to declare one gone, and one of the last to leave is doubted only once another is back.
-		leftAlone := d.at.After(j.emptiedAt)
-		lostWithTheLast := j.empty && j.emptiedAt.Sub(d.at) < sameLoss
-		if leftAlone && !j.empty || !lostWithTheLast && isMissed(key, d.listing) {
+	for key, d := range e.departures {
+		// A member that leaves while others stay has probably stopped, even if a peer still lists it.
+		//
+		// If all members leave, this server is probably cut off from the network. A member then counts as gone only if
+		// a peer lacks it too. Members that left with the last broker never count as gone while the registry is still
+		// empty.
+		leftSinceLastEmpty := d.at.After(e.emptiedAt)
+		leftWithLastBroker := e.empty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
+		if leftSinceLastEmpty && !e.empty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
 			gone[key] = true
 		}
 	}

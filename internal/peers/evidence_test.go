@@ -33,8 +33,8 @@ func (b broker) withTopics(topics ...string) broker {
 }
 
 // inSettledSet is inSet with nodes that have had brokerA and brokerB for a while.
-func inSettledSet(t *testing.T, test func(*testing.T, *set)) {
-	inSet(t, func(t *testing.T, s *set) {
+func inSettledSet(t *testing.T, test func(*testing.T, *nodeSet)) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
 		s.register(brokerB, all...)
 		time.Sleep(warmUp)
@@ -43,7 +43,7 @@ func inSettledSet(t *testing.T, test func(*testing.T, *set)) {
 }
 
 func TestPeersOverruleARestoredBrokerThatIsGone(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restartWarm("a:1")
 		s.remove(brokerA, "b:1", "c:1")
 		w := s.watch("a:1", nil)
@@ -66,7 +66,7 @@ func TestPeersOverruleARestoredBrokerThatIsGone(t *testing.T) {
 func TestPeersOverruleARestoredTopic(t *testing.T) {
 	for name, java := range map[string]bool{"fingerpost": false, "java": true} {
 		t.Run(name, func(t *testing.T) {
-			inSettledSet(t, func(t *testing.T, s *set) {
+			inSettledSet(t, func(t *testing.T, s *nodeSet) {
 				s.nodes["b:1"].java, s.nodes["c:1"].java = java, java
 				s.restartWarm("a:1")
 				s.register(brokerA.withTopics("New", "Newer"), "b:1", "c:1")
@@ -83,7 +83,7 @@ func TestPeersOverruleARestoredTopic(t *testing.T) {
 // A peer has other topics than this node as long as it has fewer brokers. That must not cost this node the
 // restored brokers that the peer has not heard from yet.
 func TestPeerWithFewerBrokersTakesNoneAway(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restartWarm("a:1")
 		s.restart("b:1")
 		s.nodes["c:1"].down = true
@@ -105,7 +105,7 @@ func TestPeerWithFewerBrokersTakesNoneAway(t *testing.T) {
 }
 
 func TestRestoredBrokerStaysIfAnyPeerHasHeardFromIt(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restartWarm("a:1")
 		s.remove(brokerA, "b:1")
 		s.remove(brokerB, "c:1")
@@ -115,7 +115,7 @@ func TestRestoredBrokerStaysIfAnyPeerHasHeardFromIt(t *testing.T) {
 }
 
 func TestWhatPeersHaveOnlyRestoredIsNoEvidence(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA.withTopics("Newest", "Both"), "a:1")
 		s.register(brokerC, "b:1", "c:1")
 		var watchers []*peers.Watcher
@@ -144,7 +144,7 @@ func TestWhatPeersHaveOnlyRestoredIsNoEvidence(t *testing.T) {
 }
 
 func TestNodesThatEachLackABroker(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerC, "a:1", "b:1")
 		s.register(brokerA, "a:1")
 		s.register(brokerB, "b:1")
@@ -164,7 +164,7 @@ func TestNodesThatEachLackABroker(t *testing.T) {
 }
 
 func TestOwnMasterDecidesAboutItsTopics(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restart("a:1")
 		s.register(brokerA.withTopics("New", "Newer"), "a:1") // the peers have missed this
 		s.watch("a:1", nil)
@@ -176,7 +176,7 @@ func TestOwnMasterDecidesAboutItsTopics(t *testing.T) {
 }
 
 func TestBrokerThatWasSeenToLeaveIsNotRelayed(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerC, all...)
 		s.restart("a:1")
 		s.register(brokerA, "a:1")
@@ -199,7 +199,7 @@ type connection struct{ _ byte }
 func (*connection) Evict(string) {}
 
 func TestBrokerThatLeftWhileUnconfirmedIsNotRelayed(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerC, all...)
 		s.restart("a:1")
 		s.register(brokerC, "a:1")
@@ -218,7 +218,7 @@ func TestBrokerThatLeftWhileUnconfirmedIsNotRelayed(t *testing.T) {
 }
 
 func TestSlaveOfANewPeerDoesNotHideASavedMaster(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(slaveA, all...)
 		s.restartWarm("a:1")
 		s.restart("b:1")
@@ -232,7 +232,7 @@ func TestSlaveOfANewPeerDoesNotHideASavedMaster(t *testing.T) {
 func TestEmptyNodeLeavesOutWhatItAndAPeerSawLeaveEarlier(t *testing.T) {
 	for gap, want := range map[time.Duration]string{time.Second: bothAddrs, 20 * time.Second: brokerB.addr} {
 		t.Run(gap.String(), func(t *testing.T) {
-			inSettledSet(t, func(t *testing.T, s *set) {
+			inSettledSet(t, func(t *testing.T, s *nodeSet) {
 				s.watch("a:1", nil)
 				time.Sleep(warmUp)
 				s.remove(brokerA, "a:1", "c:1")
@@ -248,14 +248,14 @@ func TestEmptyNodeLeavesOutWhatItAndAPeerSawLeaveEarlier(t *testing.T) {
 }
 
 func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
-	restarts := map[string]func(*set){
-		"running": func(*set) {},
-		"cold":    func(s *set) { s.restart("a:1") },
-		"warm":    func(s *set) { s.restartWarm("a:1") },
+	restarts := map[string]func(*nodeSet){
+		"running": func(*nodeSet) {},
+		"cold":    func(s *nodeSet) { s.restart("a:1") },
+		"warm":    func(s *nodeSet) { s.restartWarm("a:1") },
 	}
 	for name, restart := range restarts {
 		t.Run(name, func(t *testing.T) {
-			inSettledSet(t, func(t *testing.T, s *set) {
+			inSettledSet(t, func(t *testing.T, s *nodeSet) {
 				s.nodes["0:1"] = s.start("0:1")
 				for i, name := range []string{"broker-a", "broker-b", "broker-c"} { // the usual names
 					s.register(broker{name: name, addr: "10.9.9.9:" + string(rune('1'+i)), topics: []string{"Both", "Theirs"}}, "0:1")
@@ -273,13 +273,13 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 				if err := w.CaughtUp(); err != nil {
 					t.Error(err)
 				}
-				time.Sleep(most)
+				time.Sleep(maxComparisonGap)
 				for _, p := range w.List() {
 					if slices.Contains(p.Notes, peers.NoteForeign) != (p.Peer == "0:1") {
 						t.Errorf("%s has the notes %q", p.Peer, p.Notes)
 					}
 				}
-				if got := strings.Join(events(s.nodes["a:1"].reg), "\n"); !strings.Contains(got, peers.NoteForeign) {
+				if got := strings.Join(peerEvents(s.nodes["a:1"].reg), "\n"); !strings.Contains(got, peers.NoteForeign) {
 					t.Errorf("the events are:\n%s", got)
 				}
 			})
@@ -289,7 +289,7 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 
 func TestServiceDoesNotHideTheLossOfAllBrokers(t *testing.T) {
 	nstest.Slow(t, "polls for two simulated hours")
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
 		s.register(bridge, "a:1")
 		s.watch("a:1", nil)
@@ -307,7 +307,7 @@ func TestServiceDoesNotHideTheLossOfAllBrokers(t *testing.T) {
 }
 
 func TestClusterOfServicesCatchesUp(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(broker{name: "x", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}, all...)
 		s.register(broker{name: "y", addr: "10.0.0.6:1", service: true, topics: []string{"S", "T"}}, "b:1")
 		w := s.watch("a:1", nil)
@@ -323,12 +323,12 @@ func TestNodeThatHasCaughtUpNeitherPollsNorAllocates(t *testing.T) {
 		s.register(brokerA, "a:1", "b:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(5 * time.Second)
-		s.nodes["b:1"].requests(wire.GetBrokerClusterInfo)
+		s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo)
 		time.Sleep(20 * time.Second)
-		if n := s.nodes["b:1"].requests(wire.GetBrokerClusterInfo); n > 0 {
+		if n := s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo); n > 0 {
 			t.Errorf("%d polls", n)
 		}
-		s.put("a:1", "N", "k", "v") // a change that leaves the brokers as they are
+		s.putKV("a:1", "N", "k", "v") // a change that leaves the brokers as they are
 		synctest.Wait()
 		if n := testing.AllocsPerRun(100, func() { w.Behind() }); n > 0 {
 			t.Errorf("%v allocations", n)
@@ -350,7 +350,7 @@ func TestNodeThatStaysBehindDoesNotAllocateToSaySo(t *testing.T) {
 }
 
 // suspend suspends the master of a broker on a node.
-func (s *set) suspend(b broker, at string) {
+func (s *nodeSet) suspend(b broker, at string) {
 	reg := s.nodes[at].reg
 	frozen := reg.Snapshot().Member(b.name, 0)
 	reg.SetProbeResults([]registry.ProbeResult{

@@ -12,17 +12,17 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// fanoutTimeout is less than the 10 s for which the commands wait, so that they get the results.
+// fanoutTimeout is shorter than the CLI's 10 s request timeout, so that the CLI gets the outcomes even if a peer hangs.
 const fanoutTimeout = 8 * time.Second
 
-// ErrNotOnPeer means that a peer does not have what would be changed.
+// ErrNotOnPeer means that a peer does not have the broker, topic or key to change.
 var ErrNotOnPeer = errors.New("not found on the peer")
 
-// Change is an operator's change as a request over remoting. It may be repeated.
+// Change is an operator's change, expressed as a remoting request. It is idempotent.
 type Change struct {
 	Code   wire.RequestCode
 	Fields wire.Fields
-	// DryRun only checks that the peers have what would be changed.
+	// DryRun only checks that the peers have the broker, topic or key to change.
 	DryRun bool
 }
 
@@ -37,7 +37,7 @@ type Outcome struct {
 
 // FanOut sends a change to all peers at once, and returns the outcomes sorted by address.
 func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
-	// This server has made the change, so it continues even if the caller disconnects.
+	// The change has already been applied locally, so finish the fan-out even if the caller disconnects.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fanoutTimeout)
 	defer cancel()
 	addrs := w.currentAddrs(ctx)
@@ -47,44 +47,45 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 		wg.Go(func() { outcomes[i] = w.apply(ctx, addr, change) })
 	}
 	wg.Wait()
-	signal(w.wipes.due)
+	signal(w.wipes.checkRequested)
 	return slices.DeleteFunc(outcomes, func(o Outcome) bool { return errors.Is(o.Err, ErrSame) })
 }
 
-// currentAddrs looks up the peers again, so that a change also reaches a node that has just been added.
+// currentAddrs resolves the peers' DNS names again, so that a change also reaches a node that has just been added.
 func (w *Watcher) currentAddrs(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, fanoutTimeout/4)
 	defer cancel()
-	return slices.Compact(slices.Sorted(slices.Values(w.list.opts.Client.Names.Resolve(ctx, w.list.opts.Addrs))))
+	return slices.Compact(slices.Sorted(slices.Values(w.peers.opts.Client.Names.Resolve(ctx, w.peers.opts.Addrs))))
 }
 
-// apply makes a change on one peer. The outcome has [ErrSame] if that is this server.
+// apply makes a change on one peer. The outcome has [ErrSame] if addr is this server's own address.
 func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome {
-	r := newReader(w.list, addr) // for a node that the list does not have yet
-	if p := w.list.find(addr); p != nil {
+	r := newReader(w.peers, addr) // used if addr is not in the peer list yet
+	if p := w.peers.find(addr); p != nil {
 		r = p.reader
 	}
-	same := Outcome{Peer: addr, Err: ErrSame}
-	if r.isSelf.Load() && !w.list.opts.Client.Names.IsName(addr) { // a name may lead to another node by now
-		return same
+	selfOutcome := Outcome{Peer: addr, Err: ErrSame}
+	if r.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) { // a DNS name may point to another node by now
+		return selfOutcome
 	}
 	out := Outcome{Peer: addr}
-	out.Err = r.visit(ctx, func(s session) (err error) {
+	out.Err = r.withSession(ctx, func(s session) (err error) {
 		if change.Code == wire.WipeWritePermOfBroker || change.Code == wire.AddWritePermOfBroker {
 			out.TopicCount, err = change.setWritePerm(ctx, s.Client, s.node)
 			return err
 		}
 		return change.sendIfNeeded(ctx, s.Client)
 	})
-	if r.isSelf.Load() && !isUnresolved(out.Err) { // this server cannot reach itself while it drains
-		return same
+	if r.isSelf.Load() && !isUnresolved(out.Err) { // during shutdown, this server cannot connect to its own address
+		return selfOutcome
 	}
-	_, unconnected := errors.AsType[dialError](out.Err)
-	out.Connected = !unconnected
+	_, dialFailed := errors.AsType[dialError](out.Err)
+	out.Connected = !dialFailed
 	return out
 }
 
-// setWritePerm returns the number of affected topics. Name servers report success for a broker that they do not know.
+// setWritePerm wipes or restores a broker's write permission, and returns the number of affected topics. Name servers
+// report success even for an unknown broker, so the peer's broker list is checked to detect [ErrNotOnPeer].
 func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node *nsclient.Node) (topicCount *int, err error) {
 	if !c.DryRun {
 		response, err := client.Call(ctx, c.Code, c.Fields, nil)
@@ -98,15 +99,15 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node 
 		}
 	}
 	name := c.Fields.Text(wire.FieldBrokerName).Value
-	listed := slices.ContainsFunc(node.Brokers, func(b wire.BrokerData) bool { return b.Name == name })
-	changed := topicCount != nil && *topicCount > 0 // some releases do not list services
-	if !listed && !changed {
+	isListed := slices.ContainsFunc(node.Brokers, func(b wire.BrokerData) bool { return b.Name == name })
+	changedTopics := topicCount != nil && *topicCount > 0 // some releases omit non-broker members from the broker list
+	if !isListed && !changedTopics {
 		return nil, ErrNotOnPeer
 	}
 	return topicCount, nil
 }
 
-// sendIfNeeded sends a change of a key or topic, unless there is nothing to delete.
+// sendIfNeeded sends a KV config or topic change. If the key or topic to delete does not exist, it returns [ErrNotOnPeer].
 func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error {
 	err := c.findTarget(ctx, client)
 	switch {
@@ -119,7 +120,7 @@ func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error
 	return err
 }
 
-// findTarget looks up what a deletion would remove.
+// findTarget checks that the key or topic to delete exists on the peer. It returns nil for other kinds of changes.
 func (c Change) findTarget(ctx context.Context, client *nsclient.Client) error {
 	switch c.Code {
 	case wire.DeleteKVConfig:

@@ -50,9 +50,9 @@ func TestFanOutChangesWhatAPeerHas(t *testing.T) {
 		"delete an unknown topic":   {change: peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: topic("X", "c")}, err: peers.ErrNotOnPeer},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, all...)
-				s.put("b:1", "N", "k", "v")
+				s.putKV("b:1", "N", "k", "v")
 				w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"a:1", "b:1"} })
 				outcomes := w.FanOut(t.Context(), x.change)
 				if len(outcomes) != 1 {
@@ -62,7 +62,7 @@ func TestFanOutChangesWhatAPeerHas(t *testing.T) {
 				if got.TopicCount != nil {
 					topics = fmt.Sprint(*got.TopicCount)
 				}
-				if sent := s.nodes["b:1"].requests(x.change.Code); !errors.Is(got.Err, x.err) || topics != x.topics || sent != x.sent {
+				if sent := s.nodes["b:1"].takeRequestCount(x.change.Code); !errors.Is(got.Err, x.err) || topics != x.topics || sent != x.sent {
 					t.Errorf("%d requests, %q topics: %v", sent, topics, got.Err)
 				}
 			})
@@ -71,7 +71,7 @@ func TestFanOutChangesWhatAPeerHas(t *testing.T) {
 }
 
 func TestFanOutReachesAPeerThatRefusesLookups(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
 		s.waitForService("b:1")
 		w := s.watch("a:1", nil)
@@ -83,7 +83,7 @@ func TestFanOutReachesAPeerThatRefusesLookups(t *testing.T) {
 }
 
 func TestFanOutDoesNotDialThisServerAgain(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
 		w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"a:1"} })
 		synctest.Wait()
@@ -95,7 +95,7 @@ func TestFanOutDoesNotDialThisServerAgain(t *testing.T) {
 	})
 }
 
-func (s *set) waitForService(addr string) {
+func (s *nodeSet) waitForService(addr string) {
 	rules := s.nodes[addr].reg.Snapshot().Rules()
 	rules.NeedWaitForService, rules.WaitForService = true, time.Minute
 	s.nodes[addr].reg.SetRules(rules, nil, registry.Cause{})
@@ -106,10 +106,10 @@ func wipeOf(name string) peers.Change {
 }
 
 func TestFanOutReportsARefusedWipe(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
 		s.nodes["b:1"].refuse(wire.WipeWritePermOfBroker, wire.NoPermission)
-		got := s.watch("a:1", only("b:1")).FanOut(t.Context(), wipeOf(brokerA.name))
+		got := s.watch("a:1", withPeers("b:1")).FanOut(t.Context(), wipeOf(brokerA.name))
 		if len(got) != 1 || !got[0].Connected || !nsclient.Is(got[0].Err, wire.NoPermission) {
 			t.Errorf("the outcomes are %+v", got)
 		}
@@ -117,10 +117,10 @@ func TestFanOutReportsARefusedWipe(t *testing.T) {
 }
 
 func TestFanOutWipesAServiceThatAPeerDoesNotList(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S"}}, all...)
 		s.nodes["b:1"].java = true
-		if got := s.watch("a:1", only("b:1")).FanOut(t.Context(), wipeOf("bridge")); len(got) != 1 || got[0].Err != nil {
+		if got := s.watch("a:1", withPeers("b:1")).FanOut(t.Context(), wipeOf("bridge")); len(got) != 1 || got[0].Err != nil {
 			t.Errorf("the outcomes are %+v", got)
 		}
 	})
@@ -128,17 +128,17 @@ func TestFanOutWipesAServiceThatAPeerDoesNotList(t *testing.T) {
 
 func TestFanOutToANameThatHasLedToThisServer(t *testing.T) {
 	for name, x := range map[string]struct {
-		then        func(*set)
+		then        func(*nodeSet)
 		lookupFails bool
 		want        string
 	}{
-		"it still does":            {then: func(*set) {}},
-		"this server drains":       {then: func(s *set) { s.nodes["a:1"].change(func(n *node) { n.down = true }) }},
-		"it leads to another node": {then: func(s *set) { s.move("a:1", "b:1") }, want: "a:1 <nil>"},
-		"it is not resolved":       {then: func(*set) {}, lookupFails: true, want: "a:1 dial tcp: no such host"},
+		"it still does":            {then: func(*nodeSet) {}},
+		"this server drains":       {then: func(s *nodeSet) { s.nodes["a:1"].change(func(n *node) { n.down = true }) }},
+		"it leads to another node": {then: func(s *nodeSet) { s.move("a:1", "b:1") }, want: "a:1 <nil>"},
+		"it is not resolved":       {then: func(*nodeSet) {}, lookupFails: true, want: "a:1 dial tcp: no such host"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, all...)
 				var fails atomic.Bool
 				names := nsclient.NewNames(func(context.Context, string, string) ([]netip.Addr, error) {
@@ -156,7 +156,7 @@ func TestFanOutToANameThatHasLedToThisServer(t *testing.T) {
 				for _, o := range w.FanOut(t.Context(), wipeOf(brokerA.name)) {
 					got += fmt.Sprint(o.Peer, " ", o.Err)
 				}
-				if sent := self.requests(wire.WipeWritePermOfBroker); got != x.want || sent > 0 {
+				if sent := self.takeRequestCount(wire.WipeWritePermOfBroker); got != x.want || sent > 0 {
 					t.Errorf("the outcomes are %q, want %q; %d requests to itself", got, x.want, sent)
 				}
 			})

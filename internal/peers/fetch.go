@@ -10,58 +10,61 @@ import (
 )
 
 const (
-	// fetchTimeout is how long a caller waits for all peers. A Java client gives up after 3 s.
+	// fetchTimeout limits the total time that [Watcher.Route] waits for peers. A Java client gives up after 3 s.
 	fetchTimeout = 2 * time.Second
-	// maxTopicLength is the length in bytes of the longest name that is passed on. A peer closes the
-	// connection after a request that it cannot read, so callers could otherwise make it look dead.
+	// maxTopicLength is the length in bytes of the longest topic name that is forwarded to a peer. A peer closes the
+	// connection after a request that it cannot parse, so without the limit a client could make the peer look dead.
 	maxTopicLength = 4096
 )
 
 // The errors of [Watcher.Route].
 var (
-	// ErrNoRoute means that a peer has answered, and that the topic has no route.
+	// ErrNoRoute means that a peer responded and the topic has no route.
 	ErrNoRoute = errors.New("the topic has no route")
-	// ErrNoAnswer means that no peer that is ahead of this server answers.
+	// ErrNoAnswer means that this server lacks brokers, and none of the peers that have them responded.
 	ErrNoAnswer = errors.New("no peer has answered in time")
-	// ErrBusy means that a peer answers, but has too many requests to answer this one in time.
+	// ErrBusy means that the peer is up, but too overloaded to respond in time.
 	ErrBusy = errors.New("too many lookups are waiting for the peer")
 )
 
 // Query selects a route.
 type Query struct {
 	Topic string
-	// Zone is that of the client, or "". The caller must still filter the route by it.
+	// Zone is the client's zone, or "". The caller must still filter the returned route by zone.
 	Zone string
-	// TrueIDs is whether slaves that act as master are to have their own ids.
+	// TrueIDs makes a slave that acts as master appear with its registered broker id instead of 0.
 	TrueIDs bool
 }
 
-// Route resolves a topic for a client of either port, with registered addresses. It returns nil and no
-// error if this server's registry has the answer: it is not behind, the peer adds nothing, or no peer
-// answers for a topic that is registered here. It waits for two seconds at most.
+// Route fetches a topic's route from a peer and merges it with the local route, for remoting and HTTP clients alike.
+// The route has the addresses that the brokers registered, not advertised addresses. Route waits at most two seconds.
+//
+// A result of (nil, nil) tells the caller to use the local registry: this server is not behind its peers, the peer's
+// route adds nothing, or no peer responded and the topic is registered locally.
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
-	st := w.relaying().informed()
-	// A server that waits for service refuses all lookups from its start, so that it never begins to refuse them later.
+	st := w.relayOrNil().stateAfterFirstPolls()
+	// Do not relay during the waitSecondsForService period. Otherwise this server would serve routes at first, and
+	// then begin to refuse lookups once it has caught up.
 	if !st.behind || st.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}
 	if len(q.Topic) > maxTopicLength || !utf8.ValidString(q.Topic) {
-		return nil, unlessRegistered(st.snapshot, q.Topic, ErrNoRoute)
+		return nil, errUnlessRegistered(st.snapshot, q.Topic, ErrNoRoute)
 	}
 	failure := ErrNoAnswer
 	if st.peerIsBusy {
 		failure = ErrBusy
 	}
 	for _, src := range st.sources {
-		// Only the peer can tell whether a suspension leaves a zone without a writable master. It is asked
-		// for no zone without brokers, so the names that clients send take no memory.
-		a, err := src.link.route(routeKey{topic: q.Topic, zone: src.zoneNamed(q.Zone)}, src.groups, deadline)
+		// Send the zone along, because only the peer knows whether suspending a broker would leave the zone without a
+		// writable master. Unknown zones are dropped, so that arbitrary zone names from clients cannot fill the cache.
+		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.zoneNamed(q.Zone)}, src.groups, deadline)
 		switch {
 		case err == nil:
-			return a.resolve(q, src, st.snapshot)
+			return resp.mergeCached(q, src, st.snapshot)
 		case errors.Is(err, ErrBusy):
-			return nil, unlessRegistered(st.snapshot, q.Topic, ErrBusy)
+			return nil, errUnlessRegistered(st.snapshot, q.Topic, ErrBusy)
 		case isOverloaded(err):
 			failure = ErrBusy
 		}
@@ -69,70 +72,72 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	if !w.Behind() {
 		return nil, nil
 	}
-	return nil, unlessRegistered(w.relay.registry.Snapshot(), q.Topic, failure)
+	return nil, errUnlessRegistered(w.relay.registry.Snapshot(), q.Topic, failure)
 }
 
-// unlessRegistered returns err if this server has nothing to say about a topic.
-func unlessRegistered(s *registry.Snapshot, topic string, err error) error {
+// errUnlessRegistered returns err, or nil if the topic is in the local registry.
+func errUnlessRegistered(s *registry.Snapshot, topic string, err error) error {
 	if s.Topic(topic) != nil {
 		return nil
 	}
 	return err
 }
 
-// resolution is an answer merged with this server's route. It is kept so that it is encoded only once.
-type resolution struct {
+// mergeResult is a peer's route merged with the local route. It is cached so that the route is encoded only once.
+type mergeResult struct {
 	source *source
 	route  *registry.Route
 	err    error
 }
 
-// resolve returns the result of [Watcher.Route]. s is the snapshot from which src was derived.
-func (a *answer) resolve(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
+// mergeCached merges the peer's route with the local route, and reuses the previous result if src is unchanged. s is
+// the snapshot from which src was derived.
+func (resp *routeResponse) mergeCached(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
 	if q.TrueIDs {
-		return a.mergeWithOwn(q, src, s)
+		return resp.mergeWithLocal(q, src, s)
 	}
-	r := a.resolved.Load()
+	r := resp.lastMerge.Load()
 	if r == nil || r.source != src {
-		r = &resolution{source: src}
-		r.route, r.err = a.mergeWithOwn(q, src, s)
-		a.resolved.Store(r)
+		r = &mergeResult{source: src}
+		r.route, r.err = resp.mergeWithLocal(q, src, s)
+		resp.lastMerge.Store(r)
 	}
 	return r.route, r.err
 }
 
-func (a *answer) mergeWithOwn(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
-	var own *registry.Route
+func (resp *routeResponse) mergeWithLocal(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
+	var localRoute *registry.Route
 	switch t := s.Topic(q.Topic); {
 	case t != nil && q.TrueIDs:
-		own = s.RouteWithoutActing(t)
+		localRoute = s.RouteWithoutActing(t)
 	case t != nil:
-		own = s.RouteOf(t)
+		localRoute = s.RouteOf(t)
 	}
-	if own != nil && a.key.zone != "" {
-		own = own.ForZone(a.key.zone)
+	if localRoute != nil && resp.key.zone != "" {
+		localRoute = localRoute.ForZone(resp.key.zone)
 	}
-	theirs := a.route
-	if theirs != nil && q.TrueIDs {
-		theirs = withoutActing(theirs)
+	peerRoute := resp.route
+	if peerRoute != nil && q.TrueIDs {
+		peerRoute = withoutActing(peerRoute)
 	}
-	switch merged := src.merge(own, theirs); merged {
+	switch merged := src.merge(localRoute, peerRoute); merged {
 	case nil:
 		return nil, ErrNoRoute
-	case own:
+	case localRoute:
 		return nil, nil
 	default:
 		return merged, nil
 	}
 }
 
-// Groups is like [Watcher.Route] for all brokers, sorted by name. They are those of the last poll, and
-// must not be changed. It fails only with [ErrNoAnswer].
+// Groups returns the local broker groups merged with a peer's groups from the last poll, sorted by name. The result
+// must not be changed. As with [Watcher.Route], (nil, nil) tells the caller to use the local registry. The only
+// possible error is [ErrNoAnswer].
 func (w *Watcher) Groups() ([]*registry.Group, error) {
-	st := w.relaying().informed()
+	st := w.relayOrNil().stateAfterFirstPolls()
 	for _, src := range st.sources {
 		if src.link.isOpen() {
-			return src.merged, nil
+			return src.mergedGroups, nil
 		}
 	}
 	if st.behind {
@@ -141,7 +146,7 @@ func (w *Watcher) Groups() ([]*registry.Group, error) {
 	return nil, nil
 }
 
-// GroupsForTools is like [Watcher.Groups] without services.
+// GroupsForTools is like [Watcher.Groups], but omits services (non-broker members), which admin tools cannot query.
 func (w *Watcher) GroupsForTools() ([]*registry.Group, error) {
 	all, err := w.Groups()
 	if all == nil {
@@ -149,10 +154,10 @@ func (w *Watcher) GroupsForTools() ([]*registry.Group, error) {
 	}
 	groups := make([]*registry.Group, 0, len(all))
 	for _, g := range all {
-		brokers := *g
-		brokers.Members = slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return m.Service })
-		if len(brokers.Members) > 0 {
-			groups = append(groups, &brokers)
+		withoutServices := *g
+		withoutServices.Members = slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return m.Service })
+		if len(withoutServices.Members) > 0 {
+			groups = append(groups, &withoutServices)
 		}
 	}
 	return groups, nil

@@ -17,7 +17,7 @@ import (
 )
 
 // client connects to a node as a producer does.
-func (s *set) client(addr string) *nsclient.Client {
+func (s *nodeSet) client(addr string) *nsclient.Client {
 	s.t.Helper()
 	c, err := nsclient.Dial(s.t.Context(), addr, nsclient.Options{Dial: s.dial})
 	if err != nil {
@@ -27,7 +27,7 @@ func (s *set) client(addr string) *nsclient.Client {
 	return c
 }
 
-// wantRoute looks up a topic and compares the addresses in its route; "" stands for code 17.
+// wantRoute looks up a topic and compares the addresses in its route; "" stands for TOPIC_NOT_EXIST.
 func wantRoute(t *testing.T, c *nsclient.Client, topic, want string) {
 	t.Helper()
 	route, err := c.Route(t.Context(), topic)
@@ -70,7 +70,7 @@ func addresses(brokers []wire.BrokerData) (out []string) {
 	return out
 }
 
-func (s *set) remove(b broker, from ...string) {
+func (s *nodeSet) remove(b broker, from ...string) {
 	s.t.Helper()
 	for _, addr := range from {
 		if _, err := s.nodes[addr].reg.Remove(b.name, b.id, registry.Claim{Force: true}, registry.Cause{}); err != nil {
@@ -80,8 +80,8 @@ func (s *set) remove(b broker, from ...string) {
 }
 
 // freeze makes a node accept connections and never respond.
-func (s *set) freeze(addr string) {
-	s.nodes[addr].change(func(n *node) { n.odd = func(c net.Conn) { _, _ = io.Copy(io.Discard, c) } })
+func (s *nodeSet) freeze(addr string) {
+	s.nodes[addr].change(func(n *node) { n.fakeServer = func(c net.Conn) { _, _ = io.Copy(io.Discard, c) } })
 	s.nodes[addr].stop()
 }
 
@@ -90,7 +90,7 @@ const bothAddrs = "10.0.0.1:10911 10.0.0.2:10911"
 func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
 	for _, java := range []bool{false, true} {
 		t.Run(fmt.Sprintf("java=%v", java), func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.nodes["c:1"].java = java
 				s.register(brokerA, "b:1", "c:1")
 				s.register(brokerB, "c:1")
@@ -111,9 +111,9 @@ func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
 				s.register(brokerA, "a:1")
 				wantRoute(t, c, "Both", bothAddrs)
 				s.register(brokerB, "a:1")
-				s.nodes["c:1"].requests(wire.GetRouteInfoByTopic)
+				s.nodes["c:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 				wantRoute(t, c, "Both", bothAddrs)
-				if n := s.nodes["c:1"].requests(wire.GetRouteInfoByTopic); n > 0 || w.Behind() {
+				if n := s.nodes["c:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 || w.Behind() {
 					t.Errorf("%d routes were fetched after catching up", n)
 				}
 			})
@@ -122,7 +122,7 @@ func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
 }
 
 func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1")
 		s.register(brokerB, "a:1", "b:1")
 		w := s.watch("a:1", nil)
@@ -151,7 +151,7 @@ func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
 }
 
 func TestPeersThatWereEmptyAreKnownToHaveBrokers(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.watch("a:1", nil)
 		time.Sleep(1500 * time.Millisecond)
 		s.register(brokerA, "a:1", "b:1")
@@ -162,7 +162,7 @@ func TestPeersThatWereEmptyAreKnownToHaveBrokers(t *testing.T) {
 }
 
 func TestPeerThatSuppliesRoutesIsNotReportedUnreachable(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		s.nodes["b:1"].change(func(n *node) { n.down = true })
 		w := s.watch("a:1", nil)
@@ -176,7 +176,7 @@ func TestPeerThatSuppliesRoutesIsNotReportedUnreachable(t *testing.T) {
 }
 
 func TestDifferencesEndWhenTheNodeHasCaughtUp(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1", "c:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(15 * time.Second)
@@ -192,7 +192,7 @@ func TestDifferencesEndWhenTheNodeHasCaughtUp(t *testing.T) {
 }
 
 func TestOneHopOnly(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "c:1")
 		s.watch("b:1", func(o *peers.Options) { o.Addrs = []string{"c:1"} })
 		w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
@@ -219,7 +219,7 @@ func TestOneHopOnly(t *testing.T) {
 }
 
 func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1", "c:1")
 		s.register(brokerB, "b:1")
 		w := s.watch("a:1", func(o *peers.Options) { o.WarmUp = new(time.Second) })
@@ -245,7 +245,7 @@ func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
 }
 
 func TestOwnRulesApplyToAPeersRoute(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1")
 		s.register(broker{name: "local", addr: "10.0.0.9:1", topics: []string{"OnlyHere", "X"}}, "a:1")
 		s.register(brokerB, "b:1")
@@ -264,12 +264,12 @@ func TestOwnRulesApplyToAPeersRoute(t *testing.T) {
 }
 
 func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
 		s.register(bridge, "b:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(interval)
-		if got := found(t, w, "b:1"); got != "broker bridge only-there" || w.CaughtUp() == nil {
+		if got := confirmedDifferences(t, w, "b:1"); got != "broker bridge only-there" || w.CaughtUp() == nil {
 			t.Errorf("found %q; caught up: %v", got, w.CaughtUp())
 		}
 		c := s.client("a:1")
@@ -277,8 +277,8 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 		wantBrokers(t, c, "") // tools would wait for it
 
 		s.register(bridge, "a:1")
-		time.Sleep(most)
-		if got := found(t, w, "b:1"); got != "" || w.Behind() {
+		time.Sleep(maxComparisonGap)
+		if got := confirmedDifferences(t, w, "b:1"); got != "" || w.Behind() {
 			t.Errorf("found %q; behind: %v", got, w.Behind())
 		}
 		s.nodes["b:1"].change(func(n *node) { n.java = true })
@@ -291,7 +291,7 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 func TestSavedBrokerDoesNotCountAsCaughtUp(t *testing.T) {
 	for _, changed := range []bool{false, true} {
 		t.Run(fmt.Sprintf("changed=%v", changed), func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, "a:1", "b:1")
 				s.restartWarm("a:1")
 				grown := brokerA
@@ -316,7 +316,7 @@ func TestSavedBrokerDoesNotCountAsCaughtUp(t *testing.T) {
 }
 
 func TestNodeThatWaitsForServiceNeverBeginsToRefuse(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		s.register(brokerB, "b:1")
 		reg := s.nodes["a:1"].reg
@@ -335,7 +335,7 @@ func TestNodeThatWaitsForServiceNeverBeginsToRefuse(t *testing.T) {
 }
 
 func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1", "c:1")
 		s.register(brokerB, "b:1", "c:1")
 		s.suspend(brokerB, "b:1")
@@ -346,14 +346,14 @@ func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
 			t.Errorf("the route is %+v, %v", route, err)
 		}
 		time.Sleep(interval)
-		if got := found(t, w, "b:1"); got != "broker broker-c only-here" {
+		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-c only-here" {
 			t.Errorf("found %q", got)
 		}
 	})
 }
 
 func TestNameThatAPeerCannotReadIsNotPassedOn(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)
 		for _, topic := range []string{strings.Repeat("x", 4097), "\xff"} {
@@ -361,14 +361,14 @@ func TestNameThatAPeerCannotReadIsNotPassedOn(t *testing.T) {
 				t.Errorf("a name of %d bytes: %v", len(topic), err)
 			}
 		}
-		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > 0 {
+		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 {
 			t.Errorf("%d lookups", n)
 		}
 	})
 }
 
 func TestBrokersComeFromAPeerOnlyWhileBehind(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true}, "b:1")
 		w := s.watch("a:1", nil)
@@ -400,7 +400,7 @@ func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
 }
 
 func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		w := peers.New(peers.Options{Registry: s.nodes["a:1"].reg, Addrs: []string{"b:1"}})
 		s.register(brokerB, "a:1")
 		wantRouteError(t, w, peers.ErrNoAnswer)
@@ -408,18 +408,18 @@ func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
 }
 
 func TestMirrorIsComparedButNeverBehind(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
 		time.Sleep(recheck + poll)
-		if got := found(t, w, "b:1"); got != "broker broker-a only-there" || w.MayBeBehind() {
+		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-a only-there" || w.MayBeBehind() {
 			t.Errorf("found %q; it may be behind: %v", got, w.MayBeBehind())
 		}
 	})
 }
 
 func TestCatchingUpRepeatsOnlyComparisonsWithDifferences(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(recheck + 2*poll)
@@ -437,7 +437,7 @@ func TestCatchingUpRepeatsOnlyComparisonsWithDifferences(t *testing.T) {
 }
 
 func TestFollowReportsChangesOnlyWhileBehind(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(2 * poll) // the first polls are over

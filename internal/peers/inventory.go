@@ -8,113 +8,117 @@ import (
 	"fingerpost/registry"
 )
 
-// memberKey identifies a member on all servers. Its id changes with its role, and its name alone is
-// no proof: many clusters have a broker-a.
+// memberKey identifies a master or slave across name servers. The broker id is unsuitable because it changes on
+// failover, and the broker name alone is ambiguous because many clusters have a broker-a.
 type memberKey struct{ broker, addr string }
 
 func keyOf(broker string, m registry.Member) memberKey {
 	return memberKey{broker: broker, addr: m.Addr}
 }
 
-// listing is what a server knows of a member.
-type listing struct {
+// memberEntry is a member as one name server lists it.
+type memberEntry struct {
 	registry.Member
-	confirmed bool // see [registry.Live.Unconfirmed]
+	confirmed bool // false if the member has not registered since it was restored from disk or lost its connection
 }
 
-// roster is the members of a server.
-type roster map[memberKey]listing
+// memberSet holds all members that one name server lists.
+type memberSet map[memberKey]memberEntry
 
-func rosterOf(s *registry.Snapshot) roster {
-	r := make(roster)
+func memberSetOf(s *registry.Snapshot) memberSet {
+	members := make(memberSet)
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			r[keyOf(g.Name, m)] = listing{Member: m, confirmed: !s.LiveOf(m).Unconfirmed()}
+			members[keyOf(g.Name, m)] = memberEntry{Member: m, confirmed: !s.LiveOf(m).Unconfirmed()}
 		}
 	}
-	return r
+	return members
 }
 
 // count returns the number of members for which f returns true.
-func (r roster) count(f func(listing) bool) (n int) {
-	for _, l := range r {
-		if f(l) {
+func (set memberSet) count(f func(memberEntry) bool) (n int) {
+	for _, m := range set {
+		if f(m) {
 			n++
 		}
 	}
 	return n
 }
 
-func isConfirmed(l listing) bool { return l.confirmed }
+func isConfirmed(m memberEntry) bool { return m.confirmed }
 
-// isBroker reports whether the member is a real broker. Services keep their registration in other ways,
-// so they do not show that brokers can reach a server.
-func isBroker(l listing) bool { return !l.Service }
+// isBroker reports whether the member is a RocketMQ broker rather than a service (a non-broker member). Services renew
+// their registrations differently, so their presence does not prove that brokers can reach a server.
+func isBroker(m memberEntry) bool { return !m.Service }
 
 // overlaps reports whether two servers have a member in common.
-func (r roster) overlaps(other roster) bool {
-	for key := range r {
-		if _, both := other[key]; both {
+func (set memberSet) overlaps(other memberSet) bool {
+	for key := range set {
+		if _, isShared := other[key]; isShared {
 			return true
 		}
 	}
 	return false
 }
 
-// inventory is what a peer last said about its brokers. It is immutable. It outlasts the peer's
-// answers: a server that is cut off from brokers and peers alike still knows that it is behind.
+// inventory is a peer's latest broker list and connection status. It is immutable. The broker list is kept when the
+// peer stops responding, so that a server cut off from both brokers and peers still knows that it lacks brokers.
 type inventory struct {
-	addr      string
-	groups    []*registry.Group // sorted by name
-	members   roster
-	confirmed int                        // number of confirmed members
-	lists     func(registry.Member) bool // whether the peer would list a member of this server
-	// warmingUp is whether the peer may lack running brokers.
+	addr           string
+	groups         []*registry.Group // sorted by name
+	members        memberSet
+	confirmedCount int                        // number of confirmed members
+	wouldList      func(registry.Member) bool // false for members that the peer would omit; see [memberFilterOf]
+	// warmingUp is true if the peer reports that running brokers may not have registered with it yet.
 	warmingUp bool
 
-	// link is the connection over which the peer said this. It is nil if that has been closed.
+	// link is the open polling connection to the peer, or nil if there is none.
 	link *link
-	// failed is whether the last poll failed, and busy whether the reason is that the peer is overloaded.
-	failed, busy bool
-	// reconnecting is whether only an established link has ended. A reset connection does not show that the peer is down.
+	// pollFailed is true if the last poll failed. overloaded is true if it failed with SYSTEM_BUSY.
+	pollFailed, overloaded bool
+	// reconnecting is true if the link has closed and no attempt to reconnect has failed yet. A connection reset alone
+	// does not prove that the peer is down.
 	reconnecting bool
-	// self is whether the address is this server's own.
-	self bool
+	// isSelf is true if addr is this server's own address.
+	isSelf bool
 }
 
-// inventoryOf converts a response to request 106. isListed reports whether tools get a member.
-func inventoryOf(addr string, node *nsclient.Node, isListed func(memberKey) bool) *inventory {
-	in := &inventory{
-		addr: addr, groups: groupsOf(node.ClusterInfo), members: make(roster),
-		lists: listedBy(node), warmingUp: node.WarmingUp,
+// inventoryOf converts a GET_BROKER_CLUSTER_INFO response. Members for which isRealBroker is false are marked as services.
+func inventoryOf(addr string, node *nsclient.Node, isRealBroker func(memberKey) bool) *inventory {
+	inv := &inventory{
+		addr: addr, groups: groupsOf(node.ClusterInfo), members: make(memberSet),
+		wouldList: memberFilterOf(node), warmingUp: node.WarmingUp,
 	}
 	unconfirmed := slices.Sorted(slices.Values(node.Unconfirmed))
-	for _, g := range in.groups {
+	for _, g := range inv.groups {
 		for i := range g.Members {
 			m := &g.Members[i]
 			key := keyOf(g.Name, *m)
-			m.Service = !isListed(key)
+			m.Service = !isRealBroker(key)
 			_, isUnconfirmed := slices.BinarySearch(unconfirmed, m.Addr)
-			in.members[key] = listing{Member: *m, confirmed: !isUnconfirmed}
+			inv.members[key] = memberEntry{Member: *m, confirmed: !isUnconfirmed}
 		}
 	}
-	in.confirmed = in.members.count(isConfirmed)
-	return in
+	inv.confirmedCount = inv.members.count(isConfirmed)
+	return inv
 }
 
-// isComplete reports whether the absence of a member says that it is gone: the peer answers, and has
-// had the time to hear from all brokers.
-func (in *inventory) isComplete() bool { return in.link != nil && !in.warmingUp && in.confirmed > 0 }
+// isComplete reports whether the inventory can be trusted to list every running broker: the peer is connected, and all
+// brokers have had time to register with it.
+func (inv *inventory) isComplete() bool {
+	return inv.link != nil && !inv.warmingUp && inv.confirmedCount > 0
+}
 
 // hasConfirmedMaster reports whether the master of a broker is confirmed on the peer.
-func (in *inventory) hasConfirmedMaster(broker string) bool {
-	g := groupNamed(in.groups, broker)
-	return g != nil && in.members[memberKey{broker: broker, addr: g.Addr(0)}].confirmed
+func (inv *inventory) hasConfirmedMaster(broker string) bool {
+	g := groupNamed(inv.groups, broker)
+	return g != nil && inv.members[memberKey{broker: broker, addr: g.Addr(0)}].confirmed
 }
 
-// zoneNamed returns a zone as the peer's brokers spell it, or "" if none is in it.
-func (in *inventory) zoneNamed(zone string) string {
-	for _, g := range in.groups {
+// zoneNamed matches zone case-insensitively, and returns the spelling that the peer's brokers use. It returns "" if no
+// broker is in the zone.
+func (inv *inventory) zoneNamed(zone string) string {
+	for _, g := range inv.groups {
 		if g.HasZone && strings.EqualFold(g.Zone, zone) {
 			return g.Zone
 		}
@@ -122,7 +126,7 @@ func (in *inventory) zoneNamed(zone string) string {
 	return ""
 }
 
-// groupNamed returns one of the sorted groups, or nil.
+// groupNamed returns the group with the given name, or nil. groups must be sorted by name.
 func groupNamed(groups []*registry.Group, name string) *registry.Group {
 	i, found := slices.BinarySearchFunc(groups, name, func(g *registry.Group, name string) int { return strings.Compare(g.Name, name) })
 	if !found {

@@ -7,7 +7,7 @@ import (
 )
 
 func TestIsolatedNodeKeepsItsClients(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		s.watch("a:1", nil)
 		c := s.client("a:1")
@@ -22,7 +22,7 @@ func TestIsolatedNodeKeepsItsClients(t *testing.T) {
 }
 
 func TestDeadPeersListIsIgnoredWhileAnotherPeerResponds(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1", "c:1")
 		s.register(brokerB, "c:1")
 		s.watch("a:1", nil)

@@ -12,49 +12,50 @@ import (
 )
 
 const (
-	// firstPollWait is how long callers wait for the peers once this server may be behind.
+	// firstPollWait is how long route lookups wait for the peers' first responses after polling begins.
 	firstPollWait = time.Second
-	// rememberFor is how long a departure is remembered. A peer that lists the member for longer has
-	// heard from it since, because brokers expire after two minutes.
-	rememberFor = 150 * time.Second
+	// departureTTL is how long a [departure] is remembered. Brokers expire after two minutes, so a peer that still
+	// lists the member after this time must have received a newer registration or heartbeat.
+	departureTTL = 150 * time.Second
 )
 
 var errPeersUnknown = errors.New("catching up: a peer has not answered yet")
 
-// judge derives each state from the registry, the inventories and what it remembers of earlier ones. It
-// does no I/O and does not read the clock.
-type judge struct {
+// evaluator decides whether this server is behind its peers, that is, whether they have more recent broker
+// registrations. It computes each [relayState] from the registry, the peers' broker lists (inventories) and the
+// history in its own fields. It does no I/O and does not read the clock.
+type evaluator struct {
 	warmUp time.Duration
-	// readyBy is when this server is ready at the latest, and ready whether it has been.
-	readyBy time.Time
-	ready   bool
-	// catchUpBy is when this server stops waiting for the brokers of its peers, zero if it has.
+	// readyBy is the deadline after which this server reports ready even if it has not caught up.
+	readyBy      time.Time
+	hasBeenReady bool
+	// catchUpBy is when this server stops waiting for its peers' brokers to register locally. It is zero once the wait is over.
 	catchUpBy time.Time
-	// pollsBegan is when it last became possible that this server is behind, zero if it is not.
+	// pollsBegan is when the current period of polling began. It is zero while this server cannot be behind.
 	pollsBegan time.Time
 
-	own          roster
-	registered   map[memberKey]bool // those of own that have been confirmed at some time
-	departures   map[memberKey]departure
-	needsBrokers bool // whether this server or a peer has had a real broker
-	empty        bool
-	emptiedAt    time.Time // when this server last became empty
+	localMembers  memberSet
+	everConfirmed map[memberKey]bool // the local members that have registered with this process at least once
+	departures    map[memberKey]departure
+	needsBrokers  bool // whether this server or a peer has ever had a RocketMQ broker; see [isEmpty]
+	empty         bool
+	emptiedAt     time.Time // when this server last became empty
 }
 
-// departure is a member that had registered with this process, and has left.
+// departure records that a member registered with this process and was later removed from the registry.
 type departure struct {
-	listing
+	memberEntry
 	at time.Time
 }
 
-func newJudge(warmUp time.Duration, now time.Time) *judge {
-	return &judge{
+func newEvaluator(warmUp time.Duration, now time.Time) *evaluator {
+	return &evaluator{
 		warmUp: warmUp, readyBy: now.Add(warmUp), catchUpBy: now.Add(warmUp), pollsBegan: now,
-		registered: make(map[memberKey]bool), departures: make(map[memberKey]departure),
+		everConfirmed: make(map[memberKey]bool), departures: make(map[memberKey]departure),
 	}
 }
 
-// isEmpty reports whether a server has no member or, with needsBrokers, only services.
+// isEmpty reports whether the registry has no members. If needsBrokers is set, services (non-broker members) do not count.
 func isEmpty(s *registry.Snapshot, needsBrokers bool) bool {
 	for _, g := range s.Groups() {
 		for i := range g.Members {
@@ -66,132 +67,135 @@ func isEmpty(s *registry.Snapshot, needsBrokers bool) bool {
 	return true
 }
 
-// next returns the state at a time that is not before that of the last call.
-func (j *judge) next(s *registry.Snapshot, inventories []*inventory, now time.Time) *state {
-	j.noteDepartures(rosterOf(s), now)
-	related, foreign := j.sortOutForeign(inventories)
-	j.noteEmptiness(s, related, now)
-	st := &state{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: j.needsBrokers, foreign: foreign}
+// nextState computes the state at the given time, which must not go backwards between calls.
+func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, now time.Time) *relayState {
+	e.recordDepartures(memberSetOf(s), now)
+	clusterPeers, foreign := e.splitByCluster(inventories)
+	e.updateEmptiness(s, clusterPeers, now)
+	st := &relayState{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: e.needsBrokers, foreignAddrs: foreign}
 
-	// A lost connection alone does not begin the polls, because probes or a registration settle that soon.
-	alwaysOpen := j.empty || !j.pollsBegan.IsZero() && j.own.count(isConfirmed) < len(j.own)
-	if alwaysOpen || now.Before(j.catchUpBy) {
-		j.compare(st, related, now)
+	// Unconfirmed members (see [registry.Live.Unconfirmed]) prolong polling but do not start it: after a lost
+	// connection, a probe or a new registration soon shows whether the broker is alive.
+	mustKeepPolling := e.empty || !e.pollsBegan.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
+	if mustKeepPolling || now.Before(e.catchUpBy) {
+		e.compareWithPeers(st, clusterPeers, now)
 	}
-	if st.mayBeBehind = alwaysOpen || st.behind; !st.mayBeBehind {
-		j.catchUpBy, j.pollsBegan = time.Time{}, time.Time{}
+	if st.mayBeBehind = mustKeepPolling || st.behind; !st.mayBeBehind {
+		e.catchUpBy, e.pollsBegan = time.Time{}, time.Time{}
 	}
-	if j.ready = j.ready || st.catchingUp == nil || !now.Before(j.readyBy); j.ready {
-		st.catchingUp = nil
+	if e.hasBeenReady = e.hasBeenReady || st.notReadyErr == nil || !now.Before(e.readyBy); e.hasBeenReady {
+		st.notReadyErr = nil
 	}
 	if st.mayBeBehind {
-		st.expires = j.nextDeadline(now)
+		st.expires = e.nextDeadline(now)
 	}
 	return st
 }
 
-func (j *judge) noteDepartures(own roster, now time.Time) {
-	for key, l := range j.own {
-		if _, stays := own[key]; !stays && j.registered[key] {
-			j.departures[key] = departure{listing: l, at: now}
-			delete(j.registered, key)
+func (e *evaluator) recordDepartures(localMembers memberSet, now time.Time) {
+	for key, m := range e.localMembers {
+		if _, isPresent := localMembers[key]; !isPresent && e.everConfirmed[key] {
+			e.departures[key] = departure{memberEntry: m, at: now}
+			delete(e.everConfirmed, key)
 		}
 	}
-	for key, l := range own {
-		if l.confirmed {
-			j.registered[key] = true
+	for key, m := range localMembers {
+		if m.confirmed {
+			e.everConfirmed[key] = true
 		}
 	}
-	maps.DeleteFunc(j.departures, func(key memberKey, d departure) bool {
-		_, isBack := own[key]
-		return isBack || now.Sub(d.at) >= rememberFor
+	maps.DeleteFunc(e.departures, func(key memberKey, d departure) bool {
+		_, isBack := localMembers[key]
+		return isBack || now.Sub(d.at) >= departureTTL
 	})
-	j.own = own
+	e.localMembers = localMembers
 }
 
-// noteEmptiness starts the time for catching up when an empty server gets its first broker. Otherwise
-// that broker would take the routes of all others away.
-func (j *judge) noteEmptiness(s *registry.Snapshot, related []*inventory, now time.Time) {
-	hasBroker := func(in *inventory) bool { return in.link != nil && in.members.count(isBroker) > 0 }
-	j.needsBrokers = j.needsBrokers || j.own.count(isBroker) > 0 || slices.ContainsFunc(related, hasBroker)
-	wasEmpty := j.empty
-	j.empty = isEmpty(s, j.needsBrokers)
+// updateEmptiness tracks whether the registry is empty, and starts the catch-up period when the first broker
+// registers. Without that period, relaying would stop at once and clients would lose the routes of all other brokers.
+func (e *evaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*inventory, now time.Time) {
+	hasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
+	e.needsBrokers = e.needsBrokers || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
+	wasEmpty := e.empty
+	e.empty = isEmpty(s, e.needsBrokers)
 	switch {
-	case j.empty && !wasEmpty:
-		j.emptiedAt = now
-	case !j.empty && wasEmpty:
-		j.catchUpBy = now.Add(j.warmUp)
+	case e.empty && !wasEmpty:
+		e.emptiedAt = now
+	case !e.empty && wasEmpty:
+		e.catchUpBy = now.Add(e.warmUp)
 	}
 }
 
-// firstBrokerListedBy returns when the inventories have the brokers that registered as this server began to catch up.
-func (j *judge) firstBrokerListedBy() time.Time { return j.catchUpBy.Add(2*pollInterval - j.warmUp) }
+// foreignGraceEnd returns the time until which a peer that shares no broker with this server may still turn out to be
+// in the same cluster. Two polls after the catch-up period starts, the inventories include the first broker that
+// registered.
+func (e *evaluator) foreignGraceEnd() time.Time { return e.catchUpBy.Add(2*pollInterval - e.warmUp) }
 
-// compare fills in the state of a server that may be behind.
-func (j *judge) compare(st *state, related []*inventory, now time.Time) {
-	if j.pollsBegan.IsZero() {
-		j.pollsBegan = now
+// compareWithPeers records in st whether this server is behind, and which peers to fetch routes from.
+func (e *evaluator) compareWithPeers(st *relayState, clusterPeers []*inventory, now time.Time) {
+	if e.pollsBegan.IsZero() {
+		e.pollsBegan = now
 	}
-	isUnpolled := func(in *inventory) bool { return in == nil || in.link == nil && !in.failed && !in.self }
+	isUnpolled := func(inv *inventory) bool { return inv == nil || inv.link == nil && !inv.pollFailed && !inv.isSelf }
 	if slices.ContainsFunc(st.inventories, isUnpolled) {
-		st.behind, st.catchingUp = true, errPeersUnknown
-		st.awaitsPeers = now.Sub(j.pollsBegan) < firstPollWait
+		st.behind, st.notReadyErr = true, errPeersUnknown
+		st.awaitsPeers = now.Sub(e.pollsBegan) < firstPollWait
 	}
-	if len(st.foreign) > 0 {
+	if len(st.foreignAddrs) > 0 {
 		// The inventories are from different moments, so a peer of this cluster may briefly seem to share no broker.
-		mayShare := now.Before(j.firstBrokerListedBy())
-		st.behind = st.behind || mayShare
-		if mayShare || j.empty {
-			st.catchingUp = errPeersUnknown
+		mayShareBroker := now.Before(e.foreignGraceEnd())
+		st.behind = st.behind || mayShareBroker
+		if mayShareBroker || e.empty {
+			st.notReadyErr = errPeersUnknown
 		}
 	}
-	gone := j.goneMembers(related)
-	overruled := false
-	for key := range j.own {
-		overruled = overruled || gone[key]
+	gone := e.goneMembers(clusterPeers)
+	hasGoneMember := false
+	for key := range e.localMembers {
+		hasGoneMember = hasGoneMember || gone[key]
 	}
-	st.behind = st.behind || overruled
-	most := 0
-	for _, in := range withoutOutdated(related) {
-		lacking := j.lacking(in, gone)
-		st.behind = st.behind || lacking > 0
-		st.peerIsBusy = st.peerIsBusy || lacking > 0 && in.busy
-		if lacking > 0 && in.confirmed > most {
-			most = in.confirmed
-			st.catchingUp = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", most-lacking, most)
+	st.behind = st.behind || hasGoneMember
+	maxConfirmed := 0
+	for _, inv := range withoutDownPeers(clusterPeers) {
+		missingCount := e.countMissing(inv, gone)
+		st.behind = st.behind || missingCount > 0
+		st.peerIsBusy = st.peerIsBusy || missingCount > 0 && inv.overloaded
+		if missingCount > 0 && inv.confirmedCount > maxConfirmed {
+			maxConfirmed = inv.confirmedCount
+			st.notReadyErr = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", maxConfirmed-missingCount, maxConfirmed)
 		}
-		if in.link != nil && (lacking > 0 || overruled && in.isComplete()) {
-			st.sources = append(st.sources, newSource(in, lacking, st.snapshot, j.own, gone))
+		if inv.link != nil && (missingCount > 0 || hasGoneMember && inv.isComplete()) {
+			st.sources = append(st.sources, newSource(inv, missingCount, st.snapshot, e.localMembers, gone))
 		}
 	}
 	slices.SortStableFunc(st.sources, func(a, b *source) int {
-		return cmp.Or(cmp.Compare(b.lacking, a.lacking), cmp.Compare(b.confirmed, a.confirmed))
+		return cmp.Or(cmp.Compare(b.missingCount, a.missingCount), cmp.Compare(b.confirmedCount, a.confirmedCount))
 	})
 }
 
-// lacking returns the number of members that are confirmed on a peer but not here.
-func (j *judge) lacking(in *inventory, gone map[memberKey]bool) (n int) {
-	for key, theirs := range in.members {
-		if theirs.confirmed && !j.own[key].confirmed && !gone[key] {
+// countMissing returns the number of members that are confirmed on a peer, but missing or unconfirmed locally.
+func (e *evaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int) {
+	for key, peerMember := range inv.members {
+		if peerMember.confirmed && !e.localMembers[key].confirmed && !gone[key] {
 			n++
 		}
 	}
 	return n
 }
 
-// nextDeadline returns the first time after now at which the state may change by itself, or zero.
-func (j *judge) nextDeadline(now time.Time) (first time.Time) {
+// nextDeadline returns the next time at which a timeout may change the state, or zero if there is none.
+func (e *evaluator) nextDeadline(now time.Time) (first time.Time) {
 	consider := func(t time.Time) {
 		if t.After(now) && (first.IsZero() || t.Before(first)) {
 			first = t
 		}
 	}
-	consider(j.readyBy)
-	consider(j.catchUpBy)
-	consider(j.firstBrokerListedBy())
-	consider(j.pollsBegan.Add(firstPollWait))
-	for _, d := range j.departures {
-		consider(d.at.Add(rememberFor))
+	consider(e.readyBy)
+	consider(e.catchUpBy)
+	consider(e.foreignGraceEnd())
+	consider(e.pollsBegan.Add(firstPollWait))
+	for _, d := range e.departures {
+		consider(d.at.Add(departureTTL))
 	}
 	return first
 }

@@ -11,33 +11,33 @@ import (
 	"fingerpost/registry"
 )
 
-// rosterFrom returns masters such as "a b? s$". A question mark stands for an unconfirmed one, and a dollar sign for
+// memberSetFrom returns masters such as "a b? s$". A question mark stands for an unconfirmed one, and a dollar sign for
 // a service.
-func rosterFrom(text string) roster {
-	r := make(roster)
+func memberSetFrom(text string) memberSet {
+	r := make(memberSet)
 	for word := range strings.FieldsSeq(text) {
 		name := strings.TrimRight(word, "?$")
 		m := registry.Member{Addr: name, Service: strings.Contains(word, "$")}
-		r[keyOf(name, m)] = listing{Member: m, confirmed: !strings.Contains(word, "?")}
+		r[keyOf(name, m)] = memberEntry{Member: m, confirmed: !strings.Contains(word, "?")}
 	}
 	return r
 }
 
-// linkedPeer returns the inventory of a peer that answers and has these members: see rosterFrom.
+// linkedPeer returns the inventory of a peer that answers and has these members: see memberSetFrom.
 func linkedPeer(members string, changes ...func(*inventory)) *inventory {
-	in := &inventory{addr: members, members: rosterFrom(members), link: new(link), lists: func(registry.Member) bool { return true }}
-	in.confirmed = in.members.count(isConfirmed)
+	in := &inventory{addr: members, members: memberSetFrom(members), link: new(link), wouldList: func(registry.Member) bool { return true }}
+	in.confirmedCount = in.members.count(isConfirmed)
 	for _, change := range changes {
 		change(in)
 	}
 	return in
 }
 
-func unlinked(in *inventory)      { in.link, in.failed = nil, true }
+func unlinked(in *inventory)      { in.link, in.pollFailed = nil, true }
 func warmingUp(in *inventory)     { in.warmingUp = true }
-func hidesServices(in *inventory) { in.lists = func(m registry.Member) bool { return !m.Service } }
+func hidesServices(in *inventory) { in.wouldList = func(m registry.Member) bool { return !m.Service } }
 
-func goneNames(j *judge, related ...*inventory) string {
+func goneNames(j *evaluator, related ...*inventory) string {
 	var names []string
 	for key := range maps.Keys(j.goneMembers(related)) {
 		names = append(names, key.broker)
@@ -60,7 +60,7 @@ func TestWhichAbsenceProvesThatAMemberIsGone(t *testing.T) {
 		"another peer has heard from it":        {related: []*inventory{linkedPeer("a"), linkedPeer("b")}, want: "s"},
 		"that other peer has stopped answering": {related: []*inventory{linkedPeer("a"), linkedPeer("b", unlinked)}, want: "b s"},
 	} {
-		if got := goneNames(&judge{own: rosterFrom("a b? c s$?")}, x.related...); got != x.want {
+		if got := goneNames(&evaluator{localMembers: memberSetFrom("a b? c s$?")}, x.related...); got != x.want {
 			t.Errorf("%s: %q are gone, want %q", name, got, x.want)
 		}
 	}
@@ -80,9 +80,9 @@ func TestWhichDepartureProvesThatAMemberIsGone(t *testing.T) {
 		"another is back, and a peer lacks it": {peer: "a", want: "b"},
 		"a service left an empty server":       {left: time.Second, empty: true, peer: "a b"},
 	} {
-		j := &judge{empty: x.empty, emptiedAt: emptiedAt, departures: make(map[memberKey]departure)}
-		for key, l := range rosterFrom("b") {
-			j.departures[key] = departure{listing: l, at: emptiedAt.Add(x.left)}
+		j := &evaluator{empty: x.empty, emptiedAt: emptiedAt, departures: make(map[memberKey]departure)}
+		for key, l := range memberSetFrom("b") {
+			j.departures[key] = departure{memberEntry: l, at: emptiedAt.Add(x.left)}
 		}
 		if got := goneNames(j, linkedPeer(x.peer)); got != x.want {
 			t.Errorf("%s: %q are gone, want %q", name, got, x.want)
@@ -91,10 +91,10 @@ func TestWhichDepartureProvesThatAMemberIsGone(t *testing.T) {
 }
 
 func TestOnlyWhatIsConfirmedThereAndNotHereIsLacking(t *testing.T) {
-	j := &judge{own: rosterFrom("both restored?")}
+	j := &evaluator{localMembers: memberSetFrom("both restored?")}
 	gone := map[memberKey]bool{{broker: "gone", addr: "gone"}: true}
 	for members, want := range map[string]int{"both": 0, "restored": 1, "new": 1, "new?": 0, "gone": 0} {
-		if got := j.lacking(linkedPeer(members), gone); got != want {
+		if got := j.countMissing(linkedPeer(members), gone); got != want {
 			t.Errorf("%s: %d are lacking, want %d", members, got, want)
 		}
 	}
@@ -112,7 +112,7 @@ func TestWhichPeersAreForeign(t *testing.T) {
 		for members := range strings.SplitSeq(x.peers, ",") {
 			inventories = append(inventories, linkedPeer(members))
 		}
-		if _, foreign := (&judge{own: rosterFrom(x.own)}).sortOutForeign(inventories); fmt.Sprint(foreign) != x.want {
+		if _, foreign := (&evaluator{localMembers: memberSetFrom(x.own)}).splitByCluster(inventories); fmt.Sprint(foreign) != x.want {
 			t.Errorf("%q with the peers %q: %v are foreign, want %s", x.own, x.peers, foreign, x.want)
 		}
 	}
@@ -120,15 +120,15 @@ func TestWhichPeersAreForeign(t *testing.T) {
 
 func TestOnlyAMemberThatHadRegisteredDeparts(t *testing.T) {
 	now := time.Unix(1000, 0)
-	j := newJudge(time.Minute, now)
+	j := newEvaluator(time.Minute, now)
 	for _, step := range []struct {
 		own        string
 		after      time.Duration
 		departures int
 	}{
-		{own: "a b c?"}, {departures: 2}, {own: "a?", departures: 1}, {departures: 1}, {after: rememberFor},
+		{own: "a b c?"}, {departures: 2}, {own: "a?", departures: 1}, {departures: 1}, {after: departureTTL},
 	} {
-		if j.noteDepartures(rosterFrom(step.own), now.Add(step.after)); len(j.departures) != step.departures {
+		if j.recordDepartures(memberSetFrom(step.own), now.Add(step.after)); len(j.departures) != step.departures {
 			t.Errorf("%+v: the departures are %v", step, j.departures)
 		}
 	}

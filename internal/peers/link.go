@@ -12,73 +12,74 @@ import (
 )
 
 const (
-	// stallTimeout is how long a peer may answer no lookup at all before its link is given up.
+	// stallTimeout is how long a peer may send no response, while lookups are pending, before the link is closed.
 	stallTimeout = time.Second
-	// reuseFor is how long an answer is used after the peer gave it, or confirmed that nothing has changed.
-	reuseFor = time.Second
-	// reuseIfBusy is how old a route may be if it would otherwise be refused.
-	reuseIfBusy = 10 * time.Second
-	// maxCached is the estimated memory in bytes for the answers of one peer.
-	maxCached = 32 << 20
+	// cacheTTL is how long a cached response is used after it was fetched, or after a poll found the peer unchanged.
+	cacheTTL = time.Second
+	// staleCacheTTL is the maximum age of a cached route that is served when a lookup fails because of overload.
+	staleCacheTTL = 10 * time.Second
+	// maxCacheBytes limits the estimated memory of one peer's cached responses.
+	maxCacheBytes = 32 << 20
 
-	// The number of lookups that are with the peer at a time varies between minWindow and maxWindow, so
-	// that it answers within about targetDelay. A longer queue there would make every answer late.
+	// The window is the limit on lookups in flight. It adapts between minWindow and maxWindow so that the peer
+	// responds within about targetDelay. With more lookups queued on the peer, every response would be late.
 	minWindow   = 4
 	maxWindow   = 512
 	targetDelay = 250 * time.Millisecond
-	// Other lookups wait here. New ones are shed at once if the first has waited for targetDelay, and
-	// any that has waited for queueTimeout is shed.
+	// queueTimeout is how long a lookup may wait for room in the window before it fails with [ErrBusy]. New lookups
+	// fail immediately if the oldest queued lookup has already waited for targetDelay.
 	queueTimeout = time.Second
 )
 
 var errStalled = errors.New("the peer has stopped answering")
 
-// link is the connection over which routes are fetched from one process of a peer, with the answers that
-// it has given. Its methods may be called concurrently.
+// link is a connection for fetching routes from a peer, with a cache of the responses. The cache is discarded with the
+// connection, so it never outlives the peer's process. The methods may be called concurrently.
 type link struct {
 	pipeline *nsclient.Pipeline
 
-	mu      sync.Mutex // never held while waiting
-	answers map[routeKey]*answer
-	cached  int // their estimated size
-	// generation changes whenever the peer's routes may have. confirmedAt is when they last had not.
+	mu         sync.Mutex // never held while waiting
+	cache      map[routeKey]*routeResponse
+	cacheBytes int // estimated
+	// generation is incremented whenever the peer's routes may have changed, which invalidates the cache. unchangedAt
+	// is when a poll last found the routes unchanged.
 	generation  uint64
-	confirmedAt time.Time
+	unchangedAt time.Time
 
-	lookups    map[routeKey]*lookup // queued or sent
-	queue      []*lookup
-	sent       int
-	window     int
-	progressAt time.Time // when a lookup was last answered, or one was sent while there was none
-	busy       bool      // whether the peer refused the last lookup that it answered as overloaded
+	lookups          map[routeKey]*lookup // queued or in flight
+	queue            []*lookup
+	inFlight         int
+	window           int
+	progressAt       time.Time // when the last response arrived, or a lookup was sent on an idle link
+	isPeerOverloaded bool      // set by a SYSTEM_BUSY response, cleared by the next successful lookup
 }
 
 type routeKey struct{ topic, zone string }
 
-// answer is what a peer has said about a topic.
-type answer struct {
+// routeResponse is a peer's decoded response to GET_ROUTEINFO_BY_TOPIC.
+type routeResponse struct {
 	key        routeKey
-	route      *registry.Route // nil for "no route"
+	route      *registry.Route // nil if the topic has no route
 	size       int
 	generation uint64
-	validAt    time.Time // the latest time at which it is known to have been true; guarded by link.mu
-	resolved   atomic.Pointer[resolution]
+	validAt    time.Time // when the response was last known to be current; guarded by link.mu
+	lastMerge  atomic.Pointer[mergeResult]
 }
 
-// lookup is a request that all callers with the same key share. It goes on if they give up.
+// lookup is a route request that all callers with the same key share. It continues even if the callers time out.
 type lookup struct {
 	key              routeKey
 	groups           []*registry.Group // the peer's brokers
 	queuedAt, sentAt time.Time
-	generation       uint64 // when it was sent
+	generation       uint64 // link.generation at the time of sending
 
-	done   chan struct{} // closed when the following are set
-	answer *answer
-	err    error
+	done     chan struct{} // closed once response and err are set
+	response *routeResponse
+	err      error
 }
 
 func newLink(p *nsclient.Pipeline) *link {
-	return &link{pipeline: p, answers: make(map[routeKey]*answer), lookups: make(map[routeKey]*lookup), window: minWindow}
+	return &link{pipeline: p, cache: make(map[routeKey]*routeResponse), lookups: make(map[routeKey]*lookup), window: minWindow}
 }
 
 func (l *link) isOpen() bool {
@@ -90,76 +91,76 @@ func (l *link) isOpen() bool {
 	}
 }
 
-// whyEnded returns the error for a link that is not open. An overloaded Fingerpost closes the
-// connections whose requests it has refused.
-func (l *link) whyEnded() error {
+// closeReason returns the error to report for a closed link. An overloaded Fingerpost closes the connection after
+// responding with SYSTEM_BUSY, so a close that follows such a response is reported as overload.
+func (l *link) closeReason() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.busy {
+	if l.isPeerOverloaded {
 		return &nsclient.Error{Request: wire.GetRouteInfoByTopic, Code: wire.SystemBusy}
 	}
 	return ErrNoAnswer
 }
 
-// isOverloaded reports whether err is the refusal of an overloaded peer.
+// isOverloaded reports whether err is a peer's SYSTEM_BUSY response.
 func isOverloaded(err error) bool { return nsclient.Is(err, wire.SystemBusy) }
 
-// confirm records that the peer's routes had not changed at a time.
-func (l *link) confirm(at time.Time) {
+// renewCache records that the peer's routes were still unchanged at the given time.
+func (l *link) renewCache(at time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.confirmedAt = at
+	l.unchangedAt = at
 }
 
-// outdate records that the peer's routes may have changed.
-func (l *link) outdate() {
+// invalidateCache records that the peer's routes may have changed.
+func (l *link) invalidateCache() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.generation++
-	l.confirmedAt = time.Time{}
+	l.unchangedAt = time.Time{}
 }
 
-// route returns the peer's answer, or an older route if the lookup is shed. It fails with [ErrBusy], the
-// peer's refusal, or the reason why the link has ended.
-func (l *link) route(key routeKey, groups []*registry.Group, deadline time.Time) (*answer, error) {
+// route returns the peer's response for key. Under overload it falls back to a stale cached route. It fails with
+// [ErrBusy], the peer's error response, or the reason why the link was closed.
+func (l *link) route(key routeKey, groups []*registry.Group, deadline time.Time) (*routeResponse, error) {
 	if !l.isOpen() {
-		return nil, l.whyEnded()
+		return nil, l.closeReason()
 	}
-	a, pending, err := l.start(key, groups)
+	result, pending, err := l.startLookup(key, groups)
 	if pending != nil {
-		a, err = l.await(pending, deadline)
+		result, err = l.await(pending, deadline)
 	}
 	if err != nil && !l.isOpen() {
-		err = l.whyEnded()
+		err = l.closeReason()
 	}
 	if errors.Is(err, ErrBusy) || isOverloaded(err) {
-		if older := l.olderRoute(key); older != nil {
-			return older, nil
+		if stale := l.staleRoute(key); stale != nil {
+			return stale, nil
 		}
 	}
-	return a, err
+	return result, err
 }
 
-// start returns a current answer, a lookup to wait for, or [ErrBusy].
-func (l *link) start(key routeKey, groups []*registry.Group) (*answer, *lookup, error) {
+// startLookup returns one of three results: a fresh cached response, a lookup to wait for, or [ErrBusy].
+func (l *link) startLookup(key routeKey, groups []*registry.Group) (*routeResponse, *lookup, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
-	if a := l.answers[key]; a != nil && a.generation == l.generation {
-		if l.confirmedAt.After(a.validAt) {
-			a.validAt = l.confirmedAt
+	if cached := l.cache[key]; cached != nil && cached.generation == l.generation {
+		if l.unchangedAt.After(cached.validAt) {
+			cached.validAt = l.unchangedAt
 		}
-		if now.Sub(a.validAt) < reuseFor {
-			return a, nil, nil
+		if now.Sub(cached.validAt) < cacheTTL {
+			return cached, nil, nil
 		}
 	}
 	if pending := l.lookups[key]; pending != nil {
 		return nil, pending, nil
 	}
-	// A peer that has said nothing for a while is more likely dead than busy. Callers then wait, so that
-	// they get the answer of the next one.
-	isAnswering := now.Sub(l.progressAt) < targetDelay
-	if isAnswering && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetDelay {
+	// A peer that has been silent for targetDelay is more likely dead than busy. In that case queue the lookup instead
+	// of returning ErrBusy, so that the caller detects the stall and tries the next peer.
+	isResponding := now.Sub(l.progressAt) < targetDelay
+	if isResponding && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetDelay {
 		return nil, nil, ErrBusy
 	}
 	pending := &lookup{key: key, groups: groups, queuedAt: now, done: make(chan struct{})}
@@ -171,7 +172,7 @@ func (l *link) start(key routeKey, groups []*registry.Group) (*answer, *lookup, 
 
 // sendQueued sends lookups until the window is full. The caller holds mu.
 func (l *link) sendQueued(now time.Time) {
-	for len(l.queue) > 0 && l.sent < l.window {
+	for len(l.queue) > 0 && l.inFlight < l.window {
 		next := l.queue[0]
 		l.queue[0], l.queue = nil, l.queue[1:]
 		if now.Sub(next.queuedAt) >= queueTimeout {
@@ -179,51 +180,51 @@ func (l *link) sendQueued(now time.Time) {
 			continue
 		}
 		next.sentAt, next.generation = now, l.generation
-		done := func(resp *wire.Command, err error) { l.receive(next, resp, err) }
-		if err := l.pipeline.Send(wire.GetRouteInfoByTopic, nsclient.RouteFields(next.key.topic, next.key.zone), nil, done); err != nil {
+		onResponse := func(resp *wire.Command, err error) { l.receive(next, resp, err) }
+		if err := l.pipeline.Send(wire.GetRouteInfoByTopic, nsclient.RouteFields(next.key.topic, next.key.zone), nil, onResponse); err != nil {
 			l.finish(next, nil, err)
 			continue
 		}
-		if l.sent++; l.sent == 1 {
+		if l.inFlight++; l.inFlight == 1 {
 			l.progressAt = now
 		}
 	}
 }
 
-// finish ends a lookup. The caller holds mu.
-func (l *link) finish(done *lookup, a *answer, err error) {
-	delete(l.lookups, done.key)
-	done.answer, done.err = a, err
-	close(done.done)
+// finish stores the result of a lookup and wakes the callers that wait for it. The caller holds mu.
+func (l *link) finish(finished *lookup, result *routeResponse, err error) {
+	delete(l.lookups, finished.key)
+	finished.response, finished.err = result, err
+	close(finished.done)
 }
 
 // receive handles the result of a lookup that was sent.
-func (l *link) receive(sent *lookup, resp *wire.Command, err error) {
-	a, err := sent.decode(resp, err)
+func (l *link) receive(pending *lookup, resp *wire.Command, err error) {
+	result, err := pending.decode(resp, err)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
 	switch {
-	case now.Sub(sent.sentAt) > targetDelay:
+	case now.Sub(pending.sentAt) > targetDelay:
 		l.window = max(l.window-1, minWindow)
 	case len(l.queue) > 0:
 		l.window = min(l.window+1, maxWindow)
 	}
-	l.sent--
+	l.inFlight--
 	l.progressAt = now
-	if l.busy = l.busy || isOverloaded(err); err == nil {
-		l.busy = false
-		l.keep(a)
+	if l.isPeerOverloaded = l.isPeerOverloaded || isOverloaded(err); err == nil {
+		l.isPeerOverloaded = false
+		l.addToCache(result)
 	}
-	l.finish(sent, a, err)
+	l.finish(pending, result, err)
 	l.sendQueued(now)
 }
 
-func (sent *lookup) decode(resp *wire.Command, err error) (*answer, error) {
-	const overhead, copiesOfBody = 512, 6 // decoded, merged and encoded in several forms
-	a := &answer{key: sent.key, size: overhead + len(sent.key.topic), generation: sent.generation, validAt: sent.sentAt}
+func (lk *lookup) decode(resp *wire.Command, err error) (*routeResponse, error) {
+	const overhead, copiesOfBody = 512, 6 // a route is kept decoded, merged, and encoded in several formats
+	result := &routeResponse{key: lk.key, size: overhead + len(lk.key.topic), generation: lk.generation, validAt: lk.sentAt}
 	if nsclient.Is(err, wire.TopicNotExist) {
-		return a, nil
+		return result, nil
 	}
 	if err != nil {
 		return nil, err
@@ -232,32 +233,32 @@ func (sent *lookup) decode(resp *wire.Command, err error) (*answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.size += copiesOfBody * len(resp.Body)
-	if a.route = routeOf(sent.key.topic, route, sent.groups); a.route == nil && sent.key.zone != "" {
-		a.route = new(registry.Route) // the topic exists, but not in this zone
+	result.size += copiesOfBody * len(resp.Body)
+	if result.route = routeOf(lk.key.topic, route, lk.groups); result.route == nil && lk.key.zone != "" {
+		result.route = new(registry.Route) // the topic exists, but not in this zone
 	}
-	return a, nil
+	return result, nil
 }
 
-// keep caches an answer, and makes room by dropping arbitrary others. The caller holds mu.
-func (l *link) keep(a *answer) {
-	if old := l.answers[a.key]; old != nil {
-		l.cached -= old.size
+// addToCache caches a response, and evicts arbitrary entries while the cache is too large. The caller holds mu.
+func (l *link) addToCache(result *routeResponse) {
+	if old := l.cache[result.key]; old != nil {
+		l.cacheBytes -= old.size
 	}
-	l.answers[a.key] = a
-	l.cached += a.size
-	for key, other := range l.answers {
-		if l.cached <= maxCached {
+	l.cache[result.key] = result
+	l.cacheBytes += result.size
+	for key, other := range l.cache {
+		if l.cacheBytes <= maxCacheBytes {
 			break
 		}
-		delete(l.answers, key)
-		l.cached -= other.size
+		delete(l.cache, key)
+		l.cacheBytes -= other.size
 	}
 }
 
-// await waits for a lookup. It ends the link if the peer has stopped answering, but not merely because
-// this answer is late.
-func (l *link) await(pending *lookup, deadline time.Time) (*answer, error) {
+// await waits for the result of a lookup. It closes the link if the peer has stopped responding altogether. If only
+// this lookup misses its deadline, the link stays open.
+func (l *link) await(pending *lookup, deadline time.Time) (*routeResponse, error) {
 	for {
 		l.mu.Lock()
 		untilStalled := time.Until(l.progressAt.Add(stallTimeout))
@@ -265,7 +266,7 @@ func (l *link) await(pending *lookup, deadline time.Time) (*answer, error) {
 		l.mu.Unlock()
 		switch {
 		case !isPending:
-			return pending.answer, pending.err
+			return pending.response, pending.err
 		case untilStalled <= 0:
 			l.pipeline.Abort(errStalled)
 			return nil, errStalled
@@ -279,12 +280,13 @@ func (l *link) await(pending *lookup, deadline time.Time) (*answer, error) {
 	}
 }
 
-// olderRoute returns a cached route that is better than none, or nil. An older "no route" is not.
-func (l *link) olderRoute(key routeKey) *answer {
+// staleRoute returns a cached route younger than staleCacheTTL, or nil. It never returns a stale "no route" response,
+// because the topic may exist by now.
+func (l *link) staleRoute(key routeKey) *routeResponse {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if a := l.answers[key]; a != nil && a.route != nil && time.Since(a.validAt) < reuseIfBusy {
-		return a
+	if cached := l.cache[key]; cached != nil && cached.route != nil && time.Since(cached.validAt) < staleCacheTTL {
+		return cached
 	}
 	return nil
 }

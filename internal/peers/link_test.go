@@ -19,8 +19,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// numbered returns the names of so many topics.
-func numbered(count int) []string {
+// numberedNames returns count topic names.
+func numberedNames(count int) []string {
 	names := make([]string, count)
 	for i := range names {
 		names[i] = fmt.Sprint("T", i)
@@ -28,12 +28,12 @@ func numbered(count int) []string {
 	return names
 }
 
-// tally is the results of lookups.
-type tally struct{ routes, busy, other, late atomic.Int64 }
+// lookupCounts counts lookups by result.
+type lookupCounts struct{ routes, busy, other, late atomic.Int64 }
 
-// offer looks up each topic, at a steady rate and without waiting for earlier answers.
-func offer(w *peers.Watcher, topics []string, perSecond int) *tally {
-	var results tally
+// lookUpAtRate looks up each topic, at a steady rate and without waiting for earlier answers.
+func lookUpAtRate(w *peers.Watcher, topics []string, perSecond int) *lookupCounts {
+	var results lookupCounts
 	var wg sync.WaitGroup
 	for _, topic := range topics {
 		wg.Go(func() {
@@ -59,20 +59,20 @@ func TestOverloadShedsOnlyTheExcess(t *testing.T) {
 	const capacity, seconds = 40, 10
 	for _, perSecond := range []int{35, 45, 10 * capacity} {
 		t.Run(fmt.Sprint(perSecond), func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
-				topics := numbered(perSecond * seconds)
+			inSet(t, func(t *testing.T, s *nodeSet) {
+				topics := numberedNames(perSecond * seconds)
 				s.register(brokerA.withTopics(topics...), "b:1")
 				s.nodes["b:1"].lookupTime = time.Second / capacity
 				w := s.watch("a:1", nil)
 				time.Sleep(5 * time.Second)
-				s.nodes["b:1"].change(func(n *node) { n.dialed = 0 })
-				got := offer(w, topics, perSecond)
+				s.nodes["b:1"].change(func(n *node) { n.dialCount = 0 })
+				got := lookUpAtRate(w, topics, perSecond)
 				if want := min(perSecond, capacity) * seconds; got.routes.Load() < int64(want) || got.other.Load()+got.late.Load() > 0 {
 					t.Errorf("%d routes, want %d; %d busy, %d late, %d other", got.routes.Load(), want, got.busy.Load(), got.late.Load(), got.other.Load())
 				}
 				s.nodes["b:1"].change(func(n *node) {
-					if n.dialed > 1 { // that of a comparison
-						t.Errorf("%d new connections", n.dialed)
+					if n.dialCount > 1 { // that of a comparison
+						t.Errorf("%d new connections", n.dialCount)
 					}
 				})
 			})
@@ -81,9 +81,9 @@ func TestOverloadShedsOnlyTheExcess(t *testing.T) {
 }
 
 func TestShedLookupsGetAnOlderRouteOrBusy(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
-		topics := numbered(2000)
-		s.register(brokerA.withTopics(append(numbered(2000), "Cached")...), "b:1")
+	inSet(t, func(t *testing.T, s *nodeSet) {
+		topics := numberedNames(2000)
+		s.register(brokerA.withTopics(append(numberedNames(2000), "Cached")...), "b:1")
 		s.register(brokerB, "a:1", "b:1")
 		s.nodes["b:1"].java, s.nodes["b:1"].lookupTime = true, 25*time.Millisecond
 		w := s.watch("a:1", nil)
@@ -92,7 +92,7 @@ func TestShedLookupsGetAnOlderRouteOrBusy(t *testing.T) {
 		wantRoute(t, c, "Unknown", "")
 		var wg sync.WaitGroup
 		defer wg.Wait()
-		wg.Go(func() { offer(w, topics, 400) })
+		wg.Go(func() { lookUpAtRate(w, topics, 400) })
 		time.Sleep(2 * time.Second)
 		wantRoute(t, c, "Cached", brokerA.addr)
 		wantRoute(t, c, "B", brokerB.addr)
@@ -113,12 +113,12 @@ func refuseAsBusy(c net.Conn) {
 }
 
 func TestOverloadedOrDeadPeerDoesNotMeanNoRoute(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)
 		c := s.client("a:1")
 		wantRoute(t, c, "A", brokerA.addr)
-		s.nodes["b:1"].change(func(n *node) { n.odd = refuseAsBusy })
+		s.nodes["b:1"].change(func(n *node) { n.fakeServer = refuseAsBusy })
 		s.nodes["b:1"].stop()
 		time.Sleep(2 * poll)
 		wantBusy(t, c, "A")
@@ -141,14 +141,14 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 		mostFetches int
 	}{"fingerpost": {mostFetches: 1}, "java": {java: true, mostFetches: 13}} {
 		t.Run(name, func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, "b:1")
 				s.nodes["b:1"].java, s.nodes["b:1"].lookupTime = c.java, 100*time.Millisecond
 				w := s.watch("a:1", nil)
 				time.Sleep(11 * time.Second) // after the comparisons
-				s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
-				got := offer(w, strings.Fields(strings.Repeat("A ", 1000)), 100)
-				if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > c.mostFetches || got.routes.Load() != 1000 {
+				s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
+				got := lookUpAtRate(w, strings.Fields(strings.Repeat("A ", 1000)), 100)
+				if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > c.mostFetches || got.routes.Load() != 1000 {
 					t.Errorf("%d routes from %d requests", got.routes.Load(), n)
 				}
 
@@ -174,18 +174,18 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 
 func TestCacheIsBounded(t *testing.T) {
 	nstest.Slow(t, "fills the cache")
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)
 		const count = 8000 // of names that take more than the cache's 32 MiB
 		long := strings.Repeat("x", 4000)
 		for round, atLeast := range []int{count, count / 20} {
-			for _, topic := range numbered(count) {
+			for _, topic := range numberedNames(count) {
 				if _, err := w.Route(peers.Query{Topic: long + topic}); !errors.Is(err, peers.ErrNoRoute) {
 					t.Fatal(err)
 				}
 			}
-			if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n < atLeast {
+			if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n < atLeast {
 				t.Errorf("%d requests in round %d", n, round)
 			}
 		}
@@ -193,13 +193,13 @@ func TestCacheIsBounded(t *testing.T) {
 }
 
 func TestPeerThatFreezesIsReplacedWithinASecond(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
-		topics := numbered(500)
+	inSet(t, func(t *testing.T, s *nodeSet) {
+		topics := numberedNames(500)
 		s.register(brokerA.withTopics(topics...), "b:1", "c:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(5 * time.Second)
 		s.nodes["b:1"].change(func(n *node) { n.lookupTime = 10 * time.Second })
-		if got := offer(w, topics, 100); got.routes.Load() != 500 {
+		if got := lookUpAtRate(w, topics, 100); got.routes.Load() != 500 {
 			t.Errorf("%d routes, %d busy, %d late, %d other", got.routes.Load(), got.busy.Load(), got.late.Load(), got.other.Load())
 		}
 		s.nodes["b:1"].change(func(n *node) { n.lookupTime = 0 })
@@ -208,7 +208,7 @@ func TestPeerThatFreezesIsReplacedWithinASecond(t *testing.T) {
 }
 
 func TestRestartedPeerIsNotTakenForWhatItWas(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restartWarm("a:1")
 		s.register(brokerA.withTopics("New", "Both"), "b:1", "c:1")
 		s.watch("a:1", nil)
@@ -244,7 +244,7 @@ func writableIn(t *testing.T, c *nsclient.Client, zone string) string {
 }
 
 func TestRelayedRouteKeepsTheLastWritableMasterOfAZone(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		east, west := brokerA, brokerB
 		east.zone, west.zone = "East", "West"
 		s.register(east, "b:1")
@@ -257,20 +257,20 @@ func TestRelayedRouteKeepsTheLastWritableMasterOfAZone(t *testing.T) {
 				t.Errorf("in zone %q, %q are writable, want %q", zone, got, want)
 			}
 		}
-		s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
-		for _, zone := range numbered(100) {
+		s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
+		for _, zone := range numberedNames(100) {
 			if got := writableIn(t, c, zone); got != "" {
 				t.Errorf("in zone %q, %q are writable", zone, got)
 			}
 		}
-		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > 0 {
+		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 {
 			t.Errorf("zones without brokers caused %d requests", n)
 		}
 	})
 }
 
 func TestSuspensionDoesNotCountOnABrokerThatIsGone(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restartWarm("a:1")
 		s.remove(brokerA, "b:1", "c:1")
 		s.register(brokerB, "a:1")
@@ -283,7 +283,7 @@ func TestSuspensionDoesNotCountOnABrokerThatIsGone(t *testing.T) {
 }
 
 func TestOwnSuspensionAppliesToAMergedRoute(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		east, west := brokerA, brokerB
 		east.zone, west.zone = "East", "West"
 		s.register(east, "a:1", "b:1")
@@ -314,7 +314,7 @@ func wantRouteError(t *testing.T, w *peers.Watcher, want error) {
 func TestPeerThatRefusesLookups(t *testing.T) {
 	for code, want := range map[wire.ResponseCode]error{wire.SystemBusy: peers.ErrBusy, wire.SystemError: peers.ErrNoAnswer} {
 		t.Run(want.Error(), func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, "b:1")
 				s.nodes["b:1"].refuse(wire.GetRouteInfoByTopic, code)
 				wantRouteError(t, s.watch("a:1", nil), want)
@@ -324,7 +324,7 @@ func TestPeerThatRefusesLookups(t *testing.T) {
 }
 
 func TestNodeThatCatchesUpDuringALookupAnswersItself(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		s.nodes["b:1"].lookupTime = 2 * time.Second
 		w := s.watch("a:1", nil)

@@ -7,38 +7,38 @@ import (
 	"sync/atomic"
 )
 
-// list has a peer for each node of [Options.Addrs]. Its methods may be called concurrently.
-type list struct {
-	opts  Options
-	peers atomic.Pointer[[]*peer]
+// peerList holds a peer for each address that [Options.Addrs] resolves to. Its methods may be called concurrently.
+type peerList struct {
+	opts    Options
+	current atomic.Pointer[[]*peer]
 
-	outdated chan struct{} // tells run that a DNS name may have other addresses
-	news     chan struct{} // tells the relay that the peers or their inventories have changed
+	dnsChanged chan struct{} // wakes [peerList.run] when a DNS name may resolve to different addresses
+	changed    chan struct{} // wakes the [relay] when the set of peers or a peer's [inventory] has changed
 }
 
-// peer is a node of the list.
+// peer is one name server in the list.
 type peer struct {
 	*reader
 	comparer *comparer
 }
 
-func newList(o Options) *list {
-	l := &list{opts: o, outdated: make(chan struct{}, 1), news: make(chan struct{}, 1)}
-	l.peers.Store(new([]*peer))
-	l.set(o.Addrs)
+func newPeerList(o Options) *peerList {
+	l := &peerList{opts: o, dnsChanged: make(chan struct{}, 1), changed: make(chan struct{}, 1)}
+	l.current.Store(new([]*peer))
+	l.setAddrs(o.Addrs)
 	return l
 }
 
 // all returns the peers, sorted by address. The slice must not be changed.
-func (l *list) all() []*peer { return *l.peers.Load() }
+func (l *peerList) all() []*peer { return *l.current.Load() }
 
 // others returns the peers that are not known to be this server.
-func (l *list) others() []*peer {
+func (l *peerList) others() []*peer {
 	return slices.DeleteFunc(slices.Clone(l.all()), func(p *peer) bool { return p.isSelf.Load() })
 }
 
 // find returns the peer with this address, or nil.
-func (l *list) find(addr string) *peer {
+func (l *peerList) find(addr string) *peer {
 	for _, p := range l.all() {
 		if p.addr == addr {
 			return p
@@ -47,8 +47,8 @@ func (l *list) find(addr string) *peer {
 	return nil
 }
 
-// inventories returns that of each peer, nil for those that have neither answered nor failed yet.
-func (l *list) inventories() []*inventory {
+// inventories returns the latest [inventory] of each peer. An entry is nil until the peer responds or a poll fails.
+func (l *peerList) inventories() []*inventory {
 	peers := l.all()
 	all := make([]*inventory, len(peers))
 	for i, p := range peers {
@@ -57,8 +57,8 @@ func (l *list) inventories() []*inventory {
 	return all
 }
 
-// set replaces the peers, keeps those that stay, and returns those that have left.
-func (l *list) set(addrs []string) (left []*peer) {
+// setAddrs updates the list to match addrs, reusing existing peers, and returns the peers that it removed.
+func (l *peerList) setAddrs(addrs []string) (removed []*peer) {
 	var next []*peer
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(addrs))) {
 		p := l.find(addr)
@@ -68,27 +68,27 @@ func (l *list) set(addrs []string) (left []*peer) {
 		}
 		next = append(next, p)
 	}
-	old := *l.peers.Swap(&next)
-	signal(l.news)
+	old := *l.current.Swap(&next)
+	signal(l.changed)
 	return slices.DeleteFunc(slices.Clone(old), func(p *peer) bool { return slices.Contains(next, p) })
 }
 
-// run follows the DNS names until ctx ends. It calls serve for each peer in a goroutine, with a context that
-// ends when the peer leaves the list.
-func (l *list) run(ctx context.Context, serve func(context.Context, *peer)) {
+// run keeps the list in sync with DNS until ctx ends. It calls serve for each peer in a goroutine, with a context that
+// ends when the peer is removed from the list.
+func (l *peerList) run(ctx context.Context, serve func(context.Context, *peer)) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	names, addrs := l.opts.Client.Names, l.opts.Addrs
-	// A slow lookup must not delay the other peers for long.
-	first, cancel := context.WithTimeout(ctx, firstPollWait)
-	names.Resolve(first, addrs)
+	// One slow DNS lookup must not delay the start of the other peers for long.
+	firstLookupCtx, cancel := context.WithTimeout(ctx, firstPollWait)
+	names.Resolve(firstLookupCtx, addrs)
 	cancel()
-	wg.Go(func() { names.Follow(ctx, addrs, func() { signal(l.outdated) }) })
+	wg.Go(func() { names.Follow(ctx, addrs, func() { signal(l.dnsChanged) }) })
 
 	stops := make(map[*peer]context.CancelFunc)
 	for {
-		for _, p := range l.set(names.Expand(addrs)) {
-			close(p.comparer.left)
+		for _, p := range l.setAddrs(names.Expand(addrs)) {
+			close(p.comparer.removed)
 			if stop := stops[p]; stop != nil {
 				stop()
 			}
@@ -96,13 +96,13 @@ func (l *list) run(ctx context.Context, serve func(context.Context, *peer)) {
 		}
 		for _, p := range l.all() {
 			if stops[p] == nil {
-				whileListed, stop := context.WithCancel(ctx)
+				peerCtx, stop := context.WithCancel(ctx)
 				stops[p] = stop
-				wg.Go(func() { serve(whileListed, p) })
+				wg.Go(func() { serve(peerCtx, p) })
 			}
 		}
 		select {
-		case <-l.outdated:
+		case <-l.dnsChanged:
 		case <-ctx.Done():
 			return
 		}

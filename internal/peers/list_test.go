@@ -72,9 +72,9 @@ func TestANameStandsForAllItsAddresses(t *testing.T) {
 
 		publish(self, third)
 		wantPeers("10.1.0.1:1 self, 10.1.0.3:1 reachable")
-		s.nodes[second].dials()
-		time.Sleep(most)
-		if n := s.nodes[second].dials(); n > 0 {
+		s.nodes[second].takeDialCount()
+		time.Sleep(maxComparisonGap)
+		if n := s.nodes[second].takeDialCount(); n > 0 {
 			t.Errorf("%d connections to a node that has left", n)
 		}
 	})
@@ -92,7 +92,7 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s, began := newSet(t, self, second, third), time.Now()
-				s.fetches = true
+				s.relaysRoutes = true
 				s.register(brokerA, second, third)
 				names := nsclient.NewNames(func(ctx context.Context, _, _ string) (ips []netip.Addr, err error) {
 					select {
@@ -133,7 +133,7 @@ func TestNodeThatIsCutOffRemembersAPeerThatJoinedLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const self, old, later = "10.1.0.1:1", "10.1.0.2:1", "10.1.0.3:1"
 		s, began := newSet(t, self, old, later), time.Now()
-		s.fetches = true
+		s.relaysRoutes = true
 		s.register(brokerA, self, old, later)
 		names := nsclient.NewNames(func(context.Context, string, string) ([]netip.Addr, error) {
 			peer := old
@@ -143,7 +143,7 @@ func TestNodeThatIsCutOffRemembersAPeerThatJoinedLater(t *testing.T) {
 			return []netip.Addr{netip.MustParseAddrPort(self).Addr(), netip.MustParseAddrPort(peer).Addr()}, nil
 		})
 		s.watch(self, func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"ns:1"}, names })
-		time.Sleep(most)
+		time.Sleep(maxComparisonGap)
 		s.nodes[later].change(func(n *node) { n.down = true })
 		s.remove(brokerA, self)
 		wantBusy(t, s.client(self), "A")

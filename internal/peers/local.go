@@ -10,27 +10,28 @@ import (
 
 // localServer implements [Server] for this process.
 type localServer struct {
-	registry *registry.Registry
-	services bool // whether the registry has them
+	registry    *registry.Registry
+	hasServices bool // whether the registry can hold services (members that are not RocketMQ brokers)
 }
 
-// Node returns no brokers, because which of them are compared depends on the peer.
-func (o localServer) Node(context.Context) (*nsclient.Node, error) {
-	s := o.registry.Snapshot()
-	return &nsclient.Node{Epoch: s.Epoch, Topics: s.TopicsDigest(), Services: o.services}, nil
+// Node returns this server's epoch and topics digest. The broker list depends on the peer being compared, so it is
+// omitted here and built by [localServer.clusterInfo].
+func (l localServer) Node(context.Context) (*nsclient.Node, error) {
+	s := l.registry.Snapshot()
+	return &nsclient.Node{Epoch: s.Epoch, Topics: s.TopicsDigest(), Services: l.hasServices}, nil
 }
 
-func (o localServer) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
-	return o.Node(ctx)
+func (l localServer) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
+	return l.Node(ctx)
 }
 
-// brokers returns the brokers with those members that a peer would list.
-func (o localServer) brokers(lists func(registry.Member) bool) *wire.ClusterInfo {
+// clusterInfo returns the local brokers, limited to the members for which include returns true.
+func (l localServer) clusterInfo(include func(registry.Member) bool) *wire.ClusterInfo {
 	info := new(wire.ClusterInfo)
-	for _, g := range o.registry.Snapshot().Groups() {
+	for _, g := range l.registry.Snapshot().Groups() {
 		b := wire.BrokerData{Name: g.Name, Cluster: g.Cluster, Zone: g.Zone, EnableActingMaster: g.Acting}
 		for _, m := range g.Members {
-			if lists(m) {
+			if include(m) {
 				b.Addrs = append(b.Addrs, wire.BrokerAddr{ID: m.ID, Addr: m.Addr})
 			}
 		}
@@ -41,27 +42,29 @@ func (o localServer) brokers(lists func(registry.Member) bool) *wire.ClusterInfo
 	return info
 }
 
-// listedBy returns a function that reports whether a server would list a member if it had it. Java has
-// no services, and of the releases that do not say whether they list them, one does.
-func listedBy(n *nsclient.Node) func(registry.Member) bool {
+// memberFilterOf returns a filter for the local members that can be expected in the broker list of peer n.
+//
+// Brokers are always expected, and so are services if the peer sets Services. Otherwise a service is expected only if
+// the peer lists its address: Java has no services, but Fingerpost 0.1.0 lists them without setting Services.
+func memberFilterOf(n *nsclient.Node) func(registry.Member) bool {
 	if n.Services {
 		return func(registry.Member) bool { return true }
 	}
-	listed := make(map[string]bool)
+	listedAddrs := make(map[string]bool)
 	for _, b := range n.Brokers {
 		for _, a := range b.Addrs {
-			listed[a.Addr] = true
+			listedAddrs[a.Addr] = true
 		}
 	}
-	return func(m registry.Member) bool { return !m.Service || listed[m.Addr] }
+	return func(m registry.Member) bool { return !m.Service || listedAddrs[m.Addr] }
 }
 
-func (o localServer) Topics(context.Context) ([]string, error) {
-	return o.registry.Snapshot().TopicNames(), nil
+func (l localServer) Topics(context.Context) ([]string, error) {
+	return l.registry.Snapshot().TopicNames(), nil
 }
 
-func (o localServer) Route(_ context.Context, topic string) (*wire.Route, error) {
-	t := o.registry.Snapshot().Topic(topic)
+func (l localServer) Route(_ context.Context, topic string) (*wire.Route, error) {
+	t := l.registry.Snapshot().Topic(topic)
 	if t == nil {
 		return nil, &nsclient.Error{Code: wire.TopicNotExist}
 	}
@@ -77,8 +80,8 @@ func (o localServer) Route(_ context.Context, topic string) (*wire.Route, error)
 	return out, nil
 }
 
-func (o localServer) KVList(_ context.Context, namespace string) ([]wire.Field, error) {
-	table, _ := o.registry.Snapshot().KVNamespace(namespace) // a missing namespace is compared as an empty one
+func (l localServer) KVList(_ context.Context, namespace string) ([]wire.Field, error) {
+	table, _ := l.registry.Snapshot().KVNamespace(namespace) // a missing namespace is compared as an empty one
 	var out []wire.Field
 	for k, e := range table {
 		out = append(out, wire.Field{Name: k, Value: e.Value})

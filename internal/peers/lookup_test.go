@@ -14,28 +14,28 @@ import (
 
 const routeBody = `{"brokerDatas":[{"brokerName":"a","brokerAddrs":{0:"a:1"}}],"queueDatas":[{"brokerName":"a","perm":6}]}`
 
-// withLink runs a test with a link to a script, in simulated time.
-func withLink(t *testing.T, test func(*testing.T, *link, *script)) {
+// withLink runs a test with a link to a scripted peer, in simulated time.
+func withLink(t *testing.T, test func(*testing.T, *link, *scriptedPeer)) {
 	synctest.Test(t, func(t *testing.T) {
-		client, peer := connectToScript(t)
+		client, peer := connectToScriptedPeer(t)
 		l := newLink(client.Pipeline())
 		defer l.pipeline.Close()
 		test(t, l, peer)
 	})
 }
 
-// asked is the outcome of a lookup in words, once it has one.
-type asked chan string
+// pendingResult delivers a description of a lookup's result when the lookup ends.
+type pendingResult chan string
 
-// ask starts a lookup, and waits until it has ended or is blocked.
-func ask(l *link, key routeKey) asked {
-	outcome := make(asked, 1)
-	go func() { outcome <- inWords(l.route(key, nil, time.Now().Add(fetchTimeout))) }()
+// lookUpAsync starts a lookup, and waits until it has ended or is blocked.
+func lookUpAsync(l *link, key routeKey) pendingResult {
+	outcome := make(pendingResult, 1)
+	go func() { outcome <- describeResult(l.route(key, nil, time.Now().Add(fetchTimeout))) }()
 	synctest.Wait()
 	return outcome
 }
 
-func inWords(a *answer, err error) string {
+func describeResult(a *routeResponse, err error) string {
 	switch {
 	case errors.Is(err, ErrBusy):
 		return "shed"
@@ -51,7 +51,7 @@ func inWords(a *answer, err error) string {
 	return fmt.Sprint("brokers: ", len(a.route.Brokers))
 }
 
-func (a asked) want(t *testing.T, want string) {
+func (a pendingResult) want(t *testing.T, want string) {
 	t.Helper()
 	synctest.Wait()
 	got := "waiting"
@@ -63,10 +63,10 @@ func (a asked) want(t *testing.T, want string) {
 	}
 }
 
-// askMany starts lookups of so many topics, and returns the last.
-func askMany(l *link, prefix string, count int) (last asked) {
+// lookUpManyAsync starts count lookups of different topics, and returns the pending result of the last lookup.
+func lookUpManyAsync(l *link, prefix string, count int) (last pendingResult) {
 	for i := range count {
-		last = ask(l, routeKey{topic: fmt.Sprint(prefix, i)})
+		last = lookUpAsync(l, routeKey{topic: fmt.Sprint(prefix, i)})
 	}
 	return last
 }
@@ -78,8 +78,8 @@ func TestWhatAResponseMeans(t *testing.T) {
 		{body: `{}`, want: "no route"},
 		{body: `[`, want: "failed"},
 	} {
-		withLink(t, func(t *testing.T, l *link, peer *script) {
-			outcome := ask(l, routeKey{topic: "T", zone: x.zone})
+		withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
+			outcome := lookUpAsync(l, routeKey{topic: "T", zone: x.zone})
 			peer.respond(wire.Success, x.body)
 			outcome.want(t, x.want)
 		})
@@ -92,17 +92,17 @@ func TestHowLongARouteIsReused(t *testing.T) {
 		refusal wire.ResponseCode
 		want    string
 	}{
-		"the peer is busy":      {age: reuseFor, refusal: wire.SystemBusy, want: "brokers: 1"},
-		"the route is too old":  {age: reuseIfBusy, refusal: wire.SystemBusy, want: "overloaded"},
-		"it has another reason": {age: reuseFor, refusal: wire.SystemError, want: "failed"},
+		"the peer is busy":      {age: cacheTTL, refusal: wire.SystemBusy, want: "brokers: 1"},
+		"the route is too old":  {age: staleCacheTTL, refusal: wire.SystemBusy, want: "overloaded"},
+		"it has another reason": {age: cacheTTL, refusal: wire.SystemError, want: "failed"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withLink(t, func(t *testing.T, l *link, peer *script) {
+			withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 				key := routeKey{topic: "T"}
-				ask(l, key)
+				lookUpAsync(l, key)
 				peer.respond(wire.Success, routeBody)
 				time.Sleep(x.age)
-				again := ask(l, key)
+				again := lookUpAsync(l, key)
 				peer.respond(x.refusal, "")
 				again.want(t, x.want)
 			})
@@ -120,29 +120,29 @@ func TestWhyALinkHasEnded(t *testing.T) {
 		"the peer was overloaded": {responses: []wire.ResponseCode{wire.SystemBusy}, want: "overloaded"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withLink(t, func(t *testing.T, l *link, peer *script) {
+			withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 				key := routeKey{topic: "T"}
 				for _, code := range x.responses {
-					ask(l, key)
+					lookUpAsync(l, key)
 					peer.respond(code, routeBody)
 				}
-				queued := askMany(l, "U", minWindow+1)
+				queued := lookUpManyAsync(l, "U", minWindow+1)
 				peer.hangUp()
 				queued.want(t, x.want)
-				ask(l, key).want(t, x.want) // even if its route is cached
+				lookUpAsync(l, key).want(t, x.want) // even if its route is cached
 			})
 		})
 	}
 }
 
 func TestAnswerJustBeforeTheEndOfALinkCounts(t *testing.T) {
-	withLink(t, func(t *testing.T, l *link, _ *script) {
+	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
 		key := routeKey{topic: "T"}
 		pending := &lookup{key: key, done: make(chan struct{})}
 		l.lookups[key], l.progressAt = pending, time.Now()
-		outcome := ask(l, key)
+		outcome := lookUpAsync(l, key)
 		l.mu.Lock() // so that the caller sees both at once
-		l.finish(pending, new(answer), nil)
+		l.finish(pending, new(routeResponse), nil)
 		l.pipeline.Abort(io.EOF)
 		l.mu.Unlock()
 		outcome.want(t, "no route")
@@ -150,17 +150,17 @@ func TestAnswerJustBeforeTheEndOfALinkCounts(t *testing.T) {
 }
 
 func TestNewLookupsDoNotHideThatAPeerHasStalled(t *testing.T) {
-	withLink(t, func(t *testing.T, l *link, _ *script) {
-		first := ask(l, routeKey{topic: "T"})
+	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
+		first := lookUpAsync(l, routeKey{topic: "T"})
 		time.Sleep(stallTimeout / 2)
-		ask(l, routeKey{topic: "U"})
+		lookUpAsync(l, routeKey{topic: "U"})
 		time.Sleep(stallTimeout / 2)
 		first.want(t, "no answer")
 	})
 }
 
 func TestLateAnswerDoesNotEndTheLink(t *testing.T) {
-	withLink(t, func(t *testing.T, l *link, _ *script) {
+	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
 		if _, err := l.route(routeKey{topic: "T"}, nil, time.Now().Add(stallTimeout/2)); !errors.Is(err, ErrBusy) || !l.isOpen() {
 			t.Errorf("%v; the link is open: %v", err, l.isOpen())
 		}
@@ -168,11 +168,11 @@ func TestLateAnswerDoesNotEndTheLink(t *testing.T) {
 }
 
 func TestLookupIsShedAtOnceBehindASlowQueue(t *testing.T) {
-	withLink(t, func(t *testing.T, l *link, peer *script) {
-		askMany(l, "T", 2*minWindow)
+	withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
+		lookUpManyAsync(l, "T", 2*minWindow)
 		time.Sleep(2 * targetDelay)
 		peer.respond(wire.TopicNotExist, "")
-		ask(l, routeKey{topic: "U"}).want(t, "shed")
+		lookUpAsync(l, routeKey{topic: "U"}).want(t, "shed")
 	})
 }
 
@@ -186,11 +186,11 @@ func TestWindowGrowsOnlyIfAFastPeerHasAQueue(t *testing.T) {
 		"a slow peer": {lookups: minWindow + 1, delay: 2 * targetDelay, want: minWindow},
 		"no queue":    {lookups: minWindow, want: minWindow},
 	} {
-		withLink(t, func(t *testing.T, l *link, peer *script) {
-			askMany(l, "T", x.lookups)
+		withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
+			lookUpManyAsync(l, "T", x.lookups)
 			time.Sleep(x.delay)
 			peer.respond(wire.TopicNotExist, "")
-			askMany(l, "U", minWindow)
+			lookUpManyAsync(l, "U", minWindow)
 			if got := len(peer.requests); got != x.want {
 				t.Errorf("%s: %d lookups are with the peer, want %d", name, got, x.want)
 			}
@@ -201,19 +201,19 @@ func TestWindowGrowsOnlyIfAFastPeerHasAQueue(t *testing.T) {
 func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
 	l := newLink(nil)
 	for i, topic := range []string{"T", "T", "U", "V"} {
-		l.keep(&answer{key: routeKey{topic: topic}, size: maxCached / 2})
-		if want := []int{1, 1, 2, 2}[i]; len(l.answers) != want {
-			t.Errorf("%d answers after number %d, want %d", len(l.answers), i, want)
+		l.addToCache(&routeResponse{key: routeKey{topic: topic}, size: maxCacheBytes / 2})
+		if want := []int{1, 1, 2, 2}[i]; len(l.cache) != want {
+			t.Errorf("%d answers after number %d, want %d", len(l.cache), i, want)
 		}
 	}
 }
 
 // The state names a link until the relay has learned of its end.
 func TestBrokersDoNotComeFromALinkThatHasEnded(t *testing.T) {
-	withLink(t, func(t *testing.T, l *link, peer *script) {
+	withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 		w := New(Options{Registry: registry.New(registry.Options{})})
-		src := &source{inventory: &inventory{link: l}, merged: []*registry.Group{{Name: "a"}}}
-		w.relay.state.Store(&state{behind: true, sources: []*source{src}})
+		src := &source{inventory: &inventory{link: l}, mergedGroups: []*registry.Group{{Name: "a"}}}
+		w.relay.state.Store(&relayState{behind: true, sources: []*source{src}})
 		peer.hangUp()
 		if groups, err := w.Groups(); !errors.Is(err, ErrNoAnswer) {
 			t.Errorf("%+v, %v", groups, err)

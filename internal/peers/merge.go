@@ -7,97 +7,99 @@ import (
 	"fingerpost/registry"
 )
 
-// source is a peer to ask, with the rules by which its answers and this server's are merged. Each
-// broker is taken from the server that knows it better, so a peer that lacks a broker takes nothing
-// away that is confirmed here. A source is immutable.
+// source is a peer to fetch routes from, with the rules for merging its routes with local routes. It is immutable.
+//
+// Each broker group is taken from its preferred server: the server whose members of that group rank higher (see
+// [memberEntry.rank]). A peer that lacks a broker therefore never hides a confirmed local registration. For
+// "confirmed", see [registry.Live.Unconfirmed].
 type source struct {
 	*inventory
-	// lacking is the number of members that are confirmed there but not here.
-	lacking int
-	// keepsOwn has the brokers for which this server's word counts. For all others the peer's does.
-	keepsOwn map[string]bool
-	// extra are, by broker, the members that only the server whose word does not count has confirmed.
-	extra map[string][]registry.Member
-	gone  map[memberKey]bool
-	// merged are the brokers of both servers, sorted by name.
-	merged []*registry.Group
+	// missingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
+	missingCount int
+	// prefersLocal holds the names of the brokers that are taken from this server. All other brokers are taken from the peer.
+	prefersLocal map[string]bool
+	// extraMembers holds, by broker name, the confirmed members that the preferred server lacks and the other server has.
+	extraMembers map[string][]registry.Member
+	goneMembers  map[memberKey]bool
+	// mergedGroups are the broker groups of both servers, sorted by name.
+	mergedGroups []*registry.Group
 }
 
-// How well a server knows a broker. Its master decides about the topics.
+// The ranks of members, lowest first. Masters outrank slaves because the master's registration defines a broker's topics.
 const (
-	unknown = iota
+	noMember = iota
 	unconfirmedSlave
 	confirmedSlave
 	unconfirmedMaster
 	confirmedMaster
 )
 
-func (l listing) knowledge() int {
+func (m memberEntry) rank() int {
 	switch {
-	case l.ID == 0 && l.confirmed:
+	case m.ID == 0 && m.confirmed:
 		return confirmedMaster
-	case l.ID == 0:
+	case m.ID == 0:
 		return unconfirmedMaster
-	case l.confirmed:
+	case m.confirmed:
 		return confirmedSlave
 	}
 	return unconfirmedSlave
 }
 
-func newSource(in *inventory, lacking int, s *registry.Snapshot, own roster, gone map[memberKey]bool) *source {
+func newSource(inv *inventory, missingCount int, s *registry.Snapshot, localMembers memberSet, gone map[memberKey]bool) *source {
 	src := &source{
-		inventory: in, lacking: lacking, gone: gone, merged: []*registry.Group{},
-		keepsOwn: make(map[string]bool), extra: make(map[string][]registry.Member),
+		inventory: inv, missingCount: missingCount, goneMembers: gone, mergedGroups: []*registry.Group{},
+		prefersLocal: make(map[string]bool), extraMembers: make(map[string][]registry.Member),
 	}
-	ours, theirs := make(map[string]int), make(map[string]int)
-	for key, l := range own {
+	localRank, peerRank := make(map[string]int), make(map[string]int)
+	for key, m := range localMembers {
 		if !gone[key] {
-			ours[key.broker] = max(ours[key.broker], l.knowledge())
+			localRank[key.broker] = max(localRank[key.broker], m.rank())
 		}
 	}
-	for key, l := range in.members {
-		if l.confirmed && !gone[key] { // its unconfirmed members only fill gaps
-			theirs[key.broker] = max(theirs[key.broker], l.knowledge())
+	for key, m := range inv.members {
+		if m.confirmed && !gone[key] { // the peer's unconfirmed members never outrank local members
+			peerRank[key.broker] = max(peerRank[key.broker], m.rank())
 		}
 	}
 	for _, g := range s.Groups() {
-		if ours[g.Name] > unknown && ours[g.Name] >= theirs[g.Name] {
-			src.keepsOwn[g.Name] = true
-			src.addGroup(g, groupNamed(in.groups, g.Name), in.members)
+		if localRank[g.Name] > noMember && localRank[g.Name] >= peerRank[g.Name] {
+			src.prefersLocal[g.Name] = true
+			src.addGroup(g, groupNamed(inv.groups, g.Name), inv.members)
 		}
 	}
-	for _, g := range in.groups {
-		if !src.keepsOwn[g.Name] {
-			src.addGroup(g, s.Group(g.Name), own)
+	for _, g := range inv.groups {
+		if !src.prefersLocal[g.Name] {
+			src.addGroup(g, s.Group(g.Name), localMembers)
 		}
 	}
-	slices.SortFunc(src.merged, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(src.mergedGroups, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
 	return src
 }
 
-// addGroup adds a broker of the server whose word counts. other is the same broker on the other server,
-// or nil, and others are that server's members.
-func (src *source) addGroup(g, other *registry.Group, others roster) {
-	if other != nil {
-		for _, m := range other.Members {
+// addGroup adds g, a broker group from the preferred server, to mergedGroups. otherGroup is the same group on the
+// other server, or nil. otherMembers are all members of the other server.
+func (src *source) addGroup(g, otherGroup *registry.Group, otherMembers memberSet) {
+	if otherGroup != nil {
+		for _, m := range otherGroup.Members {
 			key := keyOf(g.Name, m)
 			isListed := slices.ContainsFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr })
-			if others[key].confirmed && !isListed && !src.gone[key] {
-				src.extra[g.Name] = append(src.extra[g.Name], m)
+			if otherMembers[key].confirmed && !isListed && !src.goneMembers[key] {
+				src.extraMembers[g.Name] = append(src.extraMembers[g.Name], m)
 			}
 		}
 	}
 	merged := *g
 	if merged.Members, _ = src.mergeMembers(g.Name, g.Members); len(merged.Members) > 0 {
-		src.merged = append(src.merged, &merged)
+		src.mergedGroups = append(src.mergedGroups, &merged)
 	}
 }
 
-// mergeMembers removes the members that are gone, and adds the extra ones whose ids are free.
+// mergeMembers removes goneMembers from members, and adds the extraMembers whose id and address are not in use.
 func (src *source) mergeMembers(broker string, members []registry.Member) (merged []registry.Member, changed bool) {
-	merged = slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return src.gone[keyOf(broker, m)] })
+	merged = slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return src.goneMembers[keyOf(broker, m)] })
 	changed = len(merged) < len(members)
-	for _, m := range src.extra[broker] {
+	for _, m := range src.extraMembers[broker] {
 		if !slices.ContainsFunc(merged, func(x registry.Member) bool { return x.ID == m.ID || x.Addr == m.Addr }) {
 			merged, changed = append(merged, m), true
 		}
@@ -106,26 +108,27 @@ func (src *source) mergeMembers(broker string, members []registry.Member) (merge
 	return merged, changed
 }
 
-// merge returns the route that results from this server's and the peer's, each of which may be nil.
-// It returns own itself if the peer changes nothing, and nil if no broker remains.
-func (src *source) merge(own, theirs *registry.Route) *registry.Route {
-	merged := src.mergeRoutes(own, theirs)
-	if merged != nil && own != nil && !hasWritableMaster(merged) {
-		// A suspension here may have counted on a broker that is not in the result.
-		return src.mergeRoutes(own.Registered(), theirs)
+// merge combines the local route and the peer's route, either of which may be nil. It returns localRoute itself if the
+// peer changes nothing, and nil if no broker remains.
+func (src *source) merge(localRoute, peerRoute *registry.Route) *registry.Route {
+	merged := src.mergeRoutes(localRoute, peerRoute)
+	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
+		// This server suspends writes to a broker only while another master is writable. The merge may have dropped
+		// that master, so merge again without the local suspensions.
+		return src.mergeRoutes(localRoute.Registered(), peerRoute)
 	}
 	return merged
 }
 
-func (src *source) mergeRoutes(own, theirs *registry.Route) *registry.Route {
+func (src *source) mergeRoutes(localRoute, peerRoute *registry.Route) *registry.Route {
 	out := new(registry.Route)
-	fromPeer, allOfPeer := src.take(out, theirs, false)
-	fromHere, allOfOwn := src.take(out, own, true)
+	peerCount, isPeerRouteIntact := src.copyPreferredBrokers(out, peerRoute, false)
+	localCount, isLocalRouteIntact := src.copyPreferredBrokers(out, localRoute, true)
 	switch {
-	case fromPeer == 0 && allOfOwn:
-		return own
-	case fromHere == 0 && allOfPeer:
-		return theirs
+	case peerCount == 0 && isLocalRouteIntact:
+		return localRoute
+	case localCount == 0 && isPeerRouteIntact:
+		return peerRoute
 	case len(out.Brokers) == 0:
 		return nil
 	}
@@ -135,23 +138,23 @@ func (src *source) mergeRoutes(own, theirs *registry.Route) *registry.Route {
 	return out
 }
 
-// take adds those brokers of a server's route to out for which that server's word counts. It returns
-// their number, and whether that is the whole route without a change.
-func (src *source) take(out, from *registry.Route, isOwn bool) (taken int, whole bool) {
+// copyPreferredBrokers copies brokers from one server's route to out, skipping brokers for which the other server is
+// preferred. It returns the number of brokers copied, and whether the whole route was copied unchanged.
+func (src *source) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (count int, isIntact bool) {
 	if from == nil {
 		return 0, false
 	}
 	if from.HasOrder {
 		out.OrderConf, out.HasOrder = from.OrderConf, true
 	}
-	whole = true
+	isIntact = true
 	for i, b := range from.Brokers {
 		addrs, changed := src.mergeMembers(b.Name, b.Addrs)
-		if src.keepsOwn[b.Name] != isOwn || len(addrs) == 0 {
-			whole = false
+		if src.prefersLocal[b.Name] != isLocal || len(addrs) == 0 {
+			isIntact = false
 			continue
 		}
-		whole = whole && !changed
+		isIntact = isIntact && !changed
 		b.Addrs = addrs
 		out.Brokers = append(out.Brokers, b)
 		out.Queues = append(out.Queues, from.Queues[i])
@@ -160,9 +163,9 @@ func (src *source) take(out, from *registry.Route, isOwn bool) (taken int, whole
 				out.Mappings = append(out.Mappings, m)
 			}
 		}
-		taken++
+		count++
 	}
-	return taken, whole
+	return count, isIntact
 }
 
 func hasWritableMaster(rt *registry.Route) bool {

@@ -19,14 +19,14 @@ func routeFrom(brokers string) *registry.Route {
 	return rt
 }
 
-func TestKnowledgeRanksMastersAboveSlaves(t *testing.T) {
+func TestMastersRankAboveSlaves(t *testing.T) {
 	slave := registry.Member{ID: 1}
-	last := unknown
-	for _, l := range []listing{{Member: slave}, {Member: slave, confirmed: true}, {}, {confirmed: true}} {
-		if l.knowledge() <= last {
+	last := noMember
+	for _, l := range []memberEntry{{Member: slave}, {Member: slave, confirmed: true}, {}, {confirmed: true}} {
+		if l.rank() <= last {
 			t.Errorf("%+v ranks no higher than the one before", l)
 		}
-		last = l.knowledge()
+		last = l.rank()
 	}
 }
 
@@ -35,7 +35,7 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 	own.Mappings = []*registry.Mapping{{Broker: "a", Epoch: 1}, {Broker: "b", Epoch: 1}}
 	theirs.Mappings = []*registry.Mapping{{Broker: "a", Epoch: 2}, {Broker: "b", Epoch: 2}}
 	theirs.OrderConf, theirs.HasOrder = "a:1", true
-	got := (&source{keepsOwn: map[string]bool{"a": true}}).merge(own, theirs)
+	got := (&source{prefersLocal: map[string]bool{"a": true}}).merge(own, theirs)
 	if len(got.Mappings) != 2 || got.Mappings[0].Epoch != 1 || got.Mappings[1].Epoch != 2 || got.OrderConf != "a:1" {
 		t.Errorf("the route is %+v", got)
 	}
@@ -43,33 +43,33 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 
 // A route that is returned itself keeps its encoded forms.
 func TestMergeReturnsAWholeRouteItself(t *testing.T) {
-	src, own, theirs := &source{keepsOwn: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
+	src, own, theirs := &source{prefersLocal: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
 	if src.merge(own, nil) != own || src.merge(nil, theirs) != theirs {
 		t.Error("a route was copied")
 	}
-	src.gone = map[memberKey]bool{{broker: "a", addr: "a"}: true}
+	src.goneMembers = map[memberKey]bool{{broker: "a", addr: "a"}: true}
 	if got := src.merge(own, nil); got != nil {
 		t.Errorf("without its only member, the route is %+v", got)
 	}
 }
 
 func TestExtraMemberNeedsAFreeIDAndAddress(t *testing.T) {
-	src := &source{extra: map[string][]registry.Member{"a": {{Addr: "x"}, {ID: 1, Addr: "a"}, {ID: 2, Addr: "y"}}}}
+	src := &source{extraMembers: map[string][]registry.Member{"a": {{Addr: "x"}, {ID: 1, Addr: "a"}, {ID: 2, Addr: "y"}}}}
 	if got, changed := src.mergeMembers("a", []registry.Member{{Addr: "a"}}); !changed || len(got) != 2 || got[1].Addr != "y" {
 		t.Errorf("the members are %+v", got)
 	}
 }
 
 func TestOnlyAConfirmedMemberThatIsMissingIsExtra(t *testing.T) {
-	other, others := &registry.Group{Name: "a"}, make(roster)
+	other, others := &registry.Group{Name: "a"}, make(memberSet)
 	for i, addr := range []string{"listed", "restored", "gone", "new"} {
 		m := registry.Member{ID: int64(i), Addr: addr}
 		other.Members = append(other.Members, m)
-		others[keyOf("a", m)] = listing{Member: m, confirmed: addr != "restored"}
+		others[keyOf("a", m)] = memberEntry{Member: m, confirmed: addr != "restored"}
 	}
-	src := &source{extra: make(map[string][]registry.Member), gone: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
+	src := &source{extraMembers: make(map[string][]registry.Member), goneMembers: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
 	src.addGroup(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
-	if got := src.extra["a"]; len(got) != 1 || got[0].Addr != "new" {
+	if got := src.extraMembers["a"]; len(got) != 1 || got[0].Addr != "new" {
 		t.Errorf("the extra members are %+v", got)
 	}
 }
@@ -84,18 +84,18 @@ func TestWritableMasterNeedsBoth(t *testing.T) {
 
 func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
 	s, src := registry.New(registry.Options{}).Snapshot(), new(source)
-	a := &answer{route: routeFrom("a")}
+	a := &routeResponse{route: routeFrom("a")}
 	a.route.Brokers[0].ActingID = 2
 	for _, x := range []struct {
 		query Query
 		want  int64
 	}{{}, {query: Query{TrueIDs: true}, want: 2}, {}} {
-		if rt, err := a.resolve(x.query, src, s); err != nil || rt.Brokers[0].Addrs[0].ID != x.want {
+		if rt, err := a.mergeCached(x.query, src, s); err != nil || rt.Brokers[0].Addrs[0].ID != x.want {
 			t.Errorf("%+v: %+v, %v", x.query, rt, err)
 		}
 	}
-	first := a.resolved.Load()
-	if _, err := a.resolve(Query{}, src, s); err != nil || first == nil || a.resolved.Load() != first {
+	first := a.lastMerge.Load()
+	if _, err := a.mergeCached(Query{}, src, s); err != nil || first == nil || a.lastMerge.Load() != first {
 		t.Errorf("the route was merged again: %v", err)
 	}
 }
@@ -116,37 +116,37 @@ func TestTrueIDsApplyToOwnRoutes(t *testing.T) {
 	reg.SetRules(rules, nil, registry.Cause{})
 	acting := registry.MemberInfo{Name: "a", ID: 2, Addr: "a:2", Acting: registry.ActingOn}
 	mustRegister(t, reg, acting, topicWith("T", registry.PermRead))
-	src := &source{keepsOwn: map[string]bool{"a": true}}
+	src := &source{prefersLocal: map[string]bool{"a": true}}
 	for trueIDs, want := range map[bool]int64{false: 0, true: 2} {
-		rt, err := (&answer{route: routeFrom("b")}).resolve(Query{Topic: "T", TrueIDs: trueIDs}, src, reg.Snapshot())
+		rt, err := (&routeResponse{route: routeFrom("b")}).mergeCached(Query{Topic: "T", TrueIDs: trueIDs}, src, reg.Snapshot())
 		if err != nil || len(rt.Brokers) != 2 || rt.Brokers[0].Addrs[0].ID != want {
 			t.Errorf("with true ids %v: %+v, %v", trueIDs, rt, err)
 		}
 	}
-	if _, err := new(answer).resolve(Query{Topic: "Unknown", TrueIDs: true}, src, reg.Snapshot()); !errors.Is(err, ErrNoRoute) {
+	if _, err := new(routeResponse).mergeCached(Query{Topic: "Unknown", TrueIDs: true}, src, reg.Snapshot()); !errors.Is(err, ErrNoRoute) {
 		t.Errorf("an unknown topic: %v", err)
 	}
 }
 
-func TestWhoseWordCountsForABroker(t *testing.T) {
+func TestWhichServerIsPreferredForABroker(t *testing.T) {
 	// server returns a server with members of the broker a, such as "0? 1". Their ids are also their addresses.
-	server := func(members string) (*registry.Snapshot, roster) {
-		reg, r := registry.New(registry.Options{}), make(roster)
+	server := func(members string) (*registry.Snapshot, memberSet) {
+		reg, r := registry.New(registry.Options{}), make(memberSet)
 		for word := range strings.FieldsSeq(members) {
 			m := registry.Member{ID: int64(word[0] - '0'), Addr: word[:1]}
 			mustRegister(t, reg, registry.MemberInfo{Name: "a", ID: m.ID, Addr: m.Addr, Acting: registry.ActingOn})
-			r[keyOf("a", m)] = listing{Member: m, confirmed: len(word) == 1}
+			r[keyOf("a", m)] = memberEntry{Member: m, confirmed: len(word) == 1}
 		}
 		return reg.Snapshot(), r
 	}
 	for name, x := range map[string]struct {
 		here, there, gone string
-		keepsOwn          bool
+		prefersLocal      bool
 		groups            int
 	}{
 		"its master is gone":             {here: "0? 1?", there: "1", gone: "0", groups: 1},
-		"the peer's master is gone":      {here: "1", there: "0 1", gone: "0", keepsOwn: true, groups: 1},
-		"the peer has restored a master": {here: "1", there: "0? 1", keepsOwn: true, groups: 1},
+		"the peer's master is gone":      {here: "1", there: "0 1", gone: "0", prefersLocal: true, groups: 1},
+		"the peer has restored a master": {here: "1", there: "0? 1", prefersLocal: true, groups: 1},
 		"only the peer has a member":     {here: "0?", there: "1?", gone: "0", groups: 1},
 		"no member remains":              {there: "0", gone: "0"},
 	} {
@@ -154,8 +154,8 @@ func TestWhoseWordCountsForABroker(t *testing.T) {
 		peer, theirs := server(x.there)
 		gone := map[memberKey]bool{{broker: "a", addr: x.gone}: true}
 		src := newSource(&inventory{groups: peer.Groups(), members: theirs}, 0, s, own, gone)
-		if src.keepsOwn["a"] != x.keepsOwn || len(src.merged) != x.groups {
-			t.Errorf("%s: its own word counts: %v; %d brokers", name, src.keepsOwn["a"], len(src.merged))
+		if src.prefersLocal["a"] != x.prefersLocal || len(src.mergedGroups) != x.groups {
+			t.Errorf("%s: its own word counts: %v; %d brokers", name, src.prefersLocal["a"], len(src.mergedGroups))
 		}
 	}
 }

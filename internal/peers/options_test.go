@@ -69,7 +69,7 @@ func TestWarmUp(t *testing.T) {
 	}
 }
 
-// Release 0.1.0 lists services in request 106. They count here if, and only if, the peer lists them.
+// Release 0.1.0 lists services in its GET_BROKER_CLUSTER_INFO response. Local services count only if the peer lists them.
 func TestServicesThatAPeerLists(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -93,18 +93,18 @@ func TestServicesThatAPeerLists(t *testing.T) {
 			t.Error(err)
 		}
 		time.Sleep(time.Minute)
-		if got := found(t, w, "b:1"); got != "" {
+		if got := confirmedDifferences(t, w, "b:1"); got != "" {
 			t.Errorf("differences: %s", got)
 		}
 	})
 }
 
 func TestServiceThatAFingerpostLacksIsADifference(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true}, "a:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(recheck + poll)
-		if got := found(t, w, "b:1"); got != "broker bridge only-here" {
+		if got := confirmedDifferences(t, w, "b:1"); got != "broker bridge only-here" {
 			t.Errorf("found %q", got)
 		}
 	})

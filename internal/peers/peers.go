@@ -16,26 +16,27 @@ type Options struct {
 	// Addrs are the remoting addresses of the peers. They may include this server. Client.Names expands the
 	// DNS names among them.
 	Addrs []string
-	// Interval is the time between two comparisons with a peer (30 s).
+	// Interval is the time between two comparisons with a peer. The default is 30 s.
 	Interval time.Duration
-	// Recheck is the time until a new difference, or a peer that did not respond, is checked
-	// again (10 s, or Interval if that is shorter).
+	// Recheck is the delay before a new difference or an unreachable peer is checked again. The default is 10 s, or
+	// Interval if Interval is shorter.
 	Recheck time.Duration
-	// RoutesPerSecond limits the requests for routes to each peer (2,000).
+	// RoutesPerSecond limits the route requests that a comparison sends to each peer. The default is 2,000.
 	RoutesPerSecond int
-	// WarmUp is how long [Watcher.CaughtUp] waits at most; nil means a minute.
-	// Without a limit, a Service that hides unready pods would keep the brokers away for good.
+	// WarmUp is the longest time for which [Watcher.CaughtUp] reports this server as not ready; nil means a minute.
+	// The limit prevents a deadlock: a Kubernetes Service hides unready pods, so brokers could never register.
 	WarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
-	// Mirror is whether Registry is a copy of the peers. It then has no services and is never behind.
+	// Mirror is true if Registry is copied from the peers instead of filled by registrations. A mirror has no services
+	// (non-broker members) and never relays routes.
 	Mirror bool
 }
 
 // Watcher compares this server with its peers while Run runs. Its methods may be called
 // concurrently. A nil Watcher has no peers.
 type Watcher struct {
-	list  *list
+	peers *peerList
 	relay *relay // nil for a mirror
 	wipes *wipeComparer
 }
@@ -44,26 +45,26 @@ type Watcher struct {
 func New(o Options) *Watcher {
 	o.Interval = cmp.Or(o.Interval, 30*time.Second)
 	o.Recheck = cmp.Or(o.Recheck, min(o.Interval, 10*time.Second))
-	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, routesPerSecond)
+	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, defaultRoutesPerSecond)
 	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
-	w := &Watcher{list: newList(o)}
-	w.wipes = &wipeComparer{list: w.list, due: make(chan struct{}, 1)}
+	w := &Watcher{peers: newPeerList(o)}
+	w.wipes = &wipeComparer{peers: w.peers, checkRequested: make(chan struct{}, 1)}
 	if !o.Mirror {
-		w.relay = newRelay(w.list)
+		w.relay = newRelay(w.peers)
 	}
 	return w
 }
 
-// Run compares all peers, and finds out whether this server is behind them, until ctx ends. A slow peer
-// does not delay the others. It must be called only once.
+// Run compares this server with all peers, and tracks whether it is behind them, until ctx ends. A slow peer does not
+// delay the others. Run must be called only once.
 func (w *Watcher) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	if w.relay != nil {
 		wg.Go(func() { w.relay.run(ctx) })
-		wg.Go(func() { w.Follow(ctx, w.recheckOnceCaughtUp) })
+		wg.Go(func() { w.Follow(ctx, w.recheckIfCaughtUp) })
 	}
-	w.list.run(ctx, func(ctx context.Context, p *peer) {
+	w.peers.run(ctx, func(ctx context.Context, p *peer) {
 		if w.relay != nil {
 			wg.Go(func() { p.poll(ctx, w.relay) })
 		}
@@ -71,13 +72,13 @@ func (w *Watcher) Run(ctx context.Context) {
 	})
 }
 
-// recheckOnceCaughtUp repeats the comparisons that found differences while this server was behind.
-func (w *Watcher) recheckOnceCaughtUp() {
+// recheckIfCaughtUp repeats the comparisons that found differences, unless this server is still behind its peers.
+func (w *Watcher) recheckIfCaughtUp() {
 	if w.Behind() {
 		return
 	}
-	for _, p := range w.list.all() {
-		if p.comparer.last.Load().Differences > 0 {
+	for _, p := range w.peers.all() {
+		if p.comparer.lastReport.Load().Differences > 0 {
 			p.comparer.compareSoon()
 		}
 	}
@@ -88,5 +89,5 @@ func (w *Watcher) Interval() time.Duration {
 	if w == nil {
 		return 0
 	}
-	return w.list.opts.Interval
+	return w.peers.opts.Interval
 }

@@ -18,8 +18,8 @@ import (
 const (
 	interval = 30 * time.Second // as by default
 	recheck  = 10 * time.Second
-	// most is the longest time between two comparisons.
-	most = interval + 10*time.Second
+	// maxComparisonGap is the longest time between two comparisons.
+	maxComparisonGap = interval + 10*time.Second
 )
 
 var (
@@ -39,27 +39,27 @@ func TestEqualNodes(t *testing.T) {
 				s.register(brokerB, "c:1", "b:1", "a:1")
 				w := s.watch("a:1", nil)
 				time.Sleep(time.Second)
-				s.nodes["b:1"].requests(wire.GetBrokerClusterInfo) // with those of the start
-				s.nodes["b:1"].requests(wire.GetRouteInfoByTopic)
+				s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo) // with those of the start
+				s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 				time.Sleep(10 * interval)
 				for _, st := range w.List() {
 					if st.State != peers.Reachable || st.Differences != 0 || st.Pending != 0 || st.BrokerCount != 2 || st.MemberCount != 2 || *st.TopicCount != 3 || st.LastError != "" {
 						t.Errorf("%+v", st)
 					}
-					if age := time.Since(st.CheckedAt.Time); age > most {
+					if age := time.Since(st.CheckedAt.Time); age > maxComparisonGap {
 						t.Errorf("%s was looked at %s ago", st.Peer, age)
 					}
 				}
-				if got := events(s.nodes["a:1"].reg); len(got) > 0 {
+				if got := peerEvents(s.nodes["a:1"].reg); len(got) > 0 {
 					t.Errorf("events of equal nodes: %s", got)
 				}
 				// Two Fingerposts with equal digests do not request topics or routes.
 				b, c := s.nodes["b:1"], s.nodes["c:1"]
-				if n := c.requests(wire.GetRouteInfoByTopic) + c.requests(wire.GetAllTopicListFromNamesrv); n > 0 {
+				if n := c.takeRequestCount(wire.GetRouteInfoByTopic) + c.takeRequestCount(wire.GetAllTopicListFromNamesrv); n > 0 {
 					t.Errorf("%d topics and routes were asked for", n)
 				}
-				comparisons := b.requests(wire.GetBrokerClusterInfo)
-				if routes := b.requests(wire.GetRouteInfoByTopic); java && routes != 3*comparisons || !java && routes != 0 {
+				comparisons := b.takeRequestCount(wire.GetBrokerClusterInfo)
+				if routes := b.takeRequestCount(wire.GetRouteInfoByTopic); java && routes != 3*comparisons || !java && routes != 0 {
 					t.Errorf("%d routes in %d comparisons", routes, comparisons)
 				}
 			})
@@ -78,7 +78,7 @@ func TestMissingRegistration(t *testing.T) {
 		s.register(brokerB, "a:1")
 		time.Sleep(2 * interval)
 		// Its topics are not reported separately.
-		if got, want := found(t, w, "b:1"), "broker broker-b only-here"; got != want {
+		if got, want := confirmedDifferences(t, w, "b:1"), "broker broker-b only-here"; got != want {
 			t.Errorf("found %q, want %q", got, want)
 		}
 		r := w.Report("b:1")
@@ -88,11 +88,11 @@ func TestMissingRegistration(t *testing.T) {
 			t.Errorf("%+v", r)
 		}
 		s.register(brokerB, "b:1")
-		time.Sleep(most + time.Second)
-		if got := found(t, w, "b:1"); got != "" {
+		time.Sleep(maxComparisonGap + time.Second)
+		if got := confirmedDifferences(t, w, "b:1"); got != "" {
 			t.Errorf("still found %q", got)
 		}
-		if d := cmp.Diff([]string{"b:1 diverged 0→1 broker broker-b only-here", "b:1 converged 1→0 "}, events(s.nodes["a:1"].reg)); d != "" {
+		if d := cmp.Diff([]string{"b:1 diverged 0→1 broker broker-b only-here", "b:1 converged 1→0 "}, peerEvents(s.nodes["a:1"].reg)); d != "" {
 			t.Error(d)
 		}
 	})
@@ -102,29 +102,29 @@ func TestMissingRegistration(t *testing.T) {
 func TestKinds(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		differ      func(s *set)
+		differ      func(s *nodeSet)
 		here, there string // what a:1 and b:1 find
 	}{
 		"member": {
-			differ: func(s *set) { s.register(broker{name: "broker-a", id: 1, addr: "10.0.0.9:1"}, "a:1") },
+			differ: func(s *nodeSet) { s.register(broker{name: "broker-a", id: 1, addr: "10.0.0.9:1"}, "a:1") },
 			here:   "member broker-a 1 only-here", there: "member broker-a 1 only-there",
 		},
 		"address": {
-			differ: func(s *set) {
+			differ: func(s *nodeSet) {
 				s.register(broker{name: "broker-a", id: 1, addr: "10.0.0.8:1"}, "a:1")
 				s.register(broker{name: "broker-a", id: 1, addr: "10.0.0.9:1"}, "b:1")
 			},
 			here: "member broker-a 1 value", there: "member broker-a 1 value",
 		},
 		"cluster": {
-			differ: func(s *set) {
+			differ: func(s *nodeSet) {
 				s.register(broker{name: "broker-c", addr: "10.0.0.3:1", topics: []string{"C", "D"}}, "a:1")
 				s.register(broker{name: "broker-c", addr: "10.0.0.3:1", topics: []string{"C", "D"}, cluster: "other"}, "b:1")
 			},
 			here: "broker broker-c value", there: "broker broker-c value",
 		},
 		"topic": {
-			differ: func(s *set) {
+			differ: func(s *nodeSet) {
 				b := brokerA
 				b.topics = append([]string{"New"}, b.topics...)
 				s.register(b, "a:1")
@@ -132,7 +132,7 @@ func TestKinds(t *testing.T) {
 			here: "topic New only-here", there: "topic New only-there",
 		},
 		"topic of a broker that both have and of one that only one has": {
-			differ: func(s *set) {
+			differ: func(s *nodeSet) {
 				b := brokerA
 				b.topics = append([]string{"New"}, b.topics...)
 				s.register(b, "a:1")
@@ -142,7 +142,7 @@ func TestKinds(t *testing.T) {
 			there: "broker broker-c only-there\ntopic New only-there",
 		},
 		"route": {
-			differ: func(s *set) {
+			differ: func(s *nodeSet) {
 				b := brokerA
 				b.topics = []string{"A:8", "Both"}
 				s.register(b, "a:1")
@@ -150,7 +150,7 @@ func TestKinds(t *testing.T) {
 			here: "route A broker-a value", there: "route A broker-a value",
 		},
 		"part of a route": {
-			differ: func(s *set) {
+			differ: func(s *nodeSet) {
 				b := brokerB
 				b.topics = append([]string{"A"}, b.topics...)
 				s.register(b, "a:1")
@@ -158,19 +158,19 @@ func TestKinds(t *testing.T) {
 			here: "route A broker-b only-here", there: "route A broker-b only-there",
 		},
 		"wipe": {
-			differ: func(s *set) { s.nodes["b:1"].reg.WipeWritePerm("broker-b", registry.Cause{}) },
+			differ: func(s *nodeSet) { s.nodes["b:1"].reg.WipeWritePerm("broker-b", registry.Cause{}) },
 			here:   "route B broker-b value\nroute Both broker-b value", there: "route B broker-b value\nroute Both broker-b value",
 		},
 		"order configuration": {
-			differ: func(s *set) { s.put("a:1", registry.OrderNamespace, "A", "broker-a:4") },
+			differ: func(s *nodeSet) { s.putKV("a:1", registry.OrderNamespace, "A", "broker-a:4") },
 			here:   "kv ORDER_TOPIC_CONFIG A only-here", there: "kv ORDER_TOPIC_CONFIG A only-there",
 		},
 		"key": {
-			differ: func(s *set) { s.put("a:1", "ns", "k", "1"); s.put("b:1", "ns", "k", "2") },
+			differ: func(s *nodeSet) { s.putKV("a:1", "ns", "k", "1"); s.putKV("b:1", "ns", "k", "2") },
 			here:   "kv ns k value", there: "kv ns k value",
 		},
 		"key that only the other can name": {
-			differ: func(s *set) { s.put("b:1", "ns", "k", "2") },
+			differ: func(s *nodeSet) { s.putKV("b:1", "ns", "k", "2") },
 			here:   "", there: "kv ns k only-here",
 		},
 	} {
@@ -186,10 +186,10 @@ func TestKinds(t *testing.T) {
 					time.Sleep(interval)
 					c.differ(s)
 					time.Sleep(2 * interval)
-					if got := found(t, here, "b:1"); got != c.here {
+					if got := confirmedDifferences(t, here, "b:1"); got != c.here {
 						t.Errorf("java=%v: here %q, want %q", java, got, c.here)
 					}
-					if got := found(t, there, "a:1"); got != c.there {
+					if got := confirmedDifferences(t, there, "a:1"); got != c.there {
 						t.Errorf("java=%v: there %q, want %q", java, got, c.there)
 					}
 				})
@@ -213,7 +213,7 @@ func TestPassingDifference(t *testing.T) {
 		}
 		s.register(brokerB, "b:1")
 		time.Sleep(5 * interval)
-		if got := events(s.nodes["a:1"].reg); len(got) > 0 || w.List()[0].Pending != 0 {
+		if got := peerEvents(s.nodes["a:1"].reg); len(got) > 0 || w.List()[0].Pending != 0 {
 			t.Errorf("%q, %+v", got, w.List()[0])
 		}
 	})
@@ -234,7 +234,7 @@ func TestBoundedRate(t *testing.T) {
 		s.watch("a:1", nil)
 		for range 3 {
 			time.Sleep(time.Second)
-			if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n < 1000 || n > 2001 {
+			if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n < 1000 || n > 2001 {
 				t.Errorf("%d routes in a second", n)
 			}
 		}
@@ -259,12 +259,12 @@ func TestTruncated(t *testing.T) {
 		if len(r.Items) != 10_000 || r.ByKind[peers.KindTopic] != 10_000 || !strings.Contains(strings.Join(r.Notes, " "), peers.NoteTruncated) {
 			t.Errorf("%d items, %+v", len(r.Items), r.Peer)
 		}
-		if got := events(s.nodes["a:1"].reg); len(got) != 1 || !strings.HasSuffix(got[0], "topic T00004 only-here; and 9995 more") {
+		if got := peerEvents(s.nodes["a:1"].reg); len(got) != 1 || !strings.HasSuffix(got[0], "topic T00004 only-here; and 9995 more") {
 			t.Errorf("%q", got)
 		}
 		s.register(b, "b:1")
-		time.Sleep(most + time.Second)
-		if got := found(t, w, "b:1"); got != "" {
+		time.Sleep(maxComparisonGap + time.Second)
+		if got := confirmedDifferences(t, w, "b:1"); got != "" {
 			t.Errorf("still found %d", len(got))
 		}
 	})

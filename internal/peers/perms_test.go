@@ -26,7 +26,7 @@ func TestWhichTopicShowsAWipe(t *testing.T) {
 	for i := range 100 {
 		many = append(many, writable(fmt.Sprint("T", i)))
 	}
-	mustRegister(t, reg, registry.MemberInfo{Name: "broker", Addr: "a:1"}, append(many, writable(selfTest))...)
+	mustRegister(t, reg, registry.MemberInfo{Name: "broker", Addr: "a:1"}, append(many, writable(selfTestTopic))...)
 	mustRegister(t, reg, registry.MemberInfo{Name: "service", Addr: "b:1"}, writable("T0"))
 	mustRegister(t, reg, registry.MemberInfo{Name: "read-only", Addr: "c:1"}, topicWith("T0", registry.PermRead))
 	mustRegister(t, reg, registry.MemberInfo{Name: "headless", Addr: "d:1"}, writable("T0"))
@@ -34,7 +34,7 @@ func TestWhichTopicShowsAWipe(t *testing.T) {
 	if _, err := reg.Remove("headless", 0, registry.Claim{Force: true}, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
-	if got := sampleOf(reg.Snapshot()).topics; !maps.Equal(got, map[string]string{"broker": selfTest, "service": "T0"}) {
+	if got := sampleOf(reg.Snapshot()).topics; !maps.Equal(got, map[string]string{"broker": selfTestTopic, "service": "T0"}) {
 		t.Errorf("the topics are %v", got)
 	}
 }
@@ -48,11 +48,11 @@ func TestWritePermsOfAPeer(t *testing.T) {
 		{Name: "headless", Addrs: slave},
 		{Name: "only-there", Addrs: master},
 	}}}
-	wanted := sample{digest: "other", topics: map[string]string{"a": "First", "b": "T", "c": "T", "headless": "T"}}
+	wanted := topicSample{digest: "other", topics: map[string]string{"a": "First", "b": "T", "c": "T", "headless": "T"}}
 	const route = `{"queueDatas":[{"brokerName":"b","perm":6},{"brokerName":"c","perm":4},{"brokerName":"headless","perm":4}]}`
 	for first, want := range map[wire.ResponseCode]writePerms{wire.TopicNotExist: {"b": true, "c": false}, wire.SystemBusy: nil} {
 		synctest.Test(t, func(t *testing.T) {
-			client, peer := connectToScript(t)
+			client, peer := connectToScriptedPeer(t)
 			result := make(chan writePerms, 1)
 			go func() { result <- session{Client: client, node: node}.writePerms(t.Context(), wanted) }()
 			peer.respond(first, "")
@@ -75,7 +75,7 @@ func TestNoPeerIsAskedAboutWipesWithoutATopic(t *testing.T) {
 	New(Options{Registry: reg, Addrs: []string{"b:1"}, Client: nsclient.Options{Dial: dial}}).wipes.findPartialWipes(t.Context(), reg.Snapshot())
 }
 
-func TestOnlyNewsOfWipesRepeatsTheComparisons(t *testing.T) {
+func TestOnlyChangedWipesRepeatTheComparisons(t *testing.T) {
 	w := New(Options{Registry: registryFrom(t, ""), Addrs: []string{"b:1"}})
 	requests := make(chan chan struct{}, 10)
 	w.find("b:1").comparer.requests = requests
@@ -93,26 +93,26 @@ func TestOnlyNewsOfWipesRepeatsTheComparisons(t *testing.T) {
 
 func TestWhichPeersAreAskedAboutASavedWipe(t *testing.T) {
 	for name, x := range map[string]struct {
-		change func(*inventory, *state, *list)
+		change func(*inventory, *relayState, *peerList)
 		want   int
 	}{
-		"it has the master":  {change: func(*inventory, *state, *list) {}, want: 1},
-		"it has restored it": {change: func(in *inventory, _ *state, _ *list) { in.members = rosterFrom("a?") }},
-		"it does not answer": {change: func(in *inventory, _ *state, _ *list) { unlinked(in) }},
-		"it is foreign":      {change: func(in *inventory, st *state, _ *list) { st.foreign = []string{in.addr} }},
-		"it has left":        {change: func(_ *inventory, _ *state, l *list) { l.set(nil) }},
-		"it has left and returned": {change: func(in *inventory, _ *state, l *list) {
-			l.set(nil)
-			l.set([]string{in.addr})
+		"it has the master":  {change: func(*inventory, *relayState, *peerList) {}, want: 1},
+		"it has restored it": {change: func(in *inventory, _ *relayState, _ *peerList) { in.members = memberSetFrom("a?") }},
+		"it does not answer": {change: func(in *inventory, _ *relayState, _ *peerList) { unlinked(in) }},
+		"it is foreign":      {change: func(in *inventory, st *relayState, _ *peerList) { st.foreignAddrs = []string{in.addr} }},
+		"it has left":        {change: func(_ *inventory, _ *relayState, l *peerList) { l.setAddrs(nil) }},
+		"it has left and returned": {change: func(in *inventory, _ *relayState, l *peerList) {
+			l.setAddrs(nil)
+			l.setAddrs([]string{in.addr})
 		}},
 	} {
 		in := linkedPeer("a")
 		in.groups = registryFrom(t, "a").Snapshot().Groups()
-		l, st := newList(Options{Addrs: []string{in.addr}}), &state{inventories: []*inventory{in}}
-		l.find(in.addr).note(in)
+		l, st := newPeerList(Options{Addrs: []string{in.addr}}), &relayState{inventories: []*inventory{in}}
+		l.find(in.addr).setInventory(in)
 		x.change(in, st, l)
-		if got := (&settler{list: l, wipes: map[string]*savedWipe{"a": {}}}).witnesses(st); len(got) != x.want {
-			t.Errorf("%s: %d witnesses, want %d", name, len(got), x.want)
+		if got := (&wipeReconciler{peers: l, wipes: map[string]*savedWipe{"a": {}}}).selectVoters(st); len(got) != x.want {
+			t.Errorf("%s: %d voters, want %d", name, len(got), x.want)
 		}
 	}
 }
@@ -121,10 +121,10 @@ func TestWipeThatIsRenewedWhileThePeersAreAskedStays(t *testing.T) {
 	reg := registry.New(registry.Options{})
 	mustRegister(t, reg, registry.MemberInfo{Name: "a", Addr: "a:1"}, topicWith("T", registry.PermReadWrite))
 	reg.WipeWritePerm("a", registry.Cause{})
-	w := newSettler(newList(Options{Registry: reg}), reg.Snapshot())
+	w := newWipeReconciler(newPeerList(Options{Registry: reg}), reg.Snapshot())
 	reg.RestoreWritePerm("a", registry.Cause{})
 	reg.WipeWritePerm("a", registry.Cause{})
-	if w.endWipe("a", w.wipes["a"]); reg.Snapshot().Wiped("a") == nil {
+	if w.restoreWritePerm("a", w.wipes["a"]); reg.Snapshot().Wiped("a") == nil {
 		t.Error("the new wipe has ended")
 	}
 }

@@ -9,29 +9,29 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// pollInterval is the time between two requests for a peer's brokers while this server may be behind. It
-// is shorter than [reuseFor], so that a poll confirms the cached routes before they expire.
+// pollInterval is the time between two requests for a peer's broker list. It is shorter than [cacheTTL], so that a
+// poll renews the cached routes before they expire.
 const pollInterval = 900 * time.Millisecond
 
-var errAdvertised = errors.New("the peer's address is that of its advertise.listen")
+var errAdvertisedPort = errors.New("the peer's address is that of its advertise.listen")
 
-// poll keeps the inventory current until ctx ends, while the relay needs it. At other times visits update it,
-// and there is no lasting connection.
-func (r *reader) poll(ctx context.Context, demand *relay) {
+// poll refreshes the peer's broker list (its [inventory]) until ctx ends. While the relay needs no polls, polling
+// pauses and the connection is closed; [reader.withSession] then updates the inventory instead.
+func (r *reader) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
-		st := demand.state.Load()
-		r.isPaused.Store(!demand.needsPolls())
+		st := relay.state.Load()
+		r.isPaused.Store(!relay.needsPolls())
 		if r.isPaused.Load() {
 			waitFor(ctx, st.replaced)
 			continue
 		}
-		next := time.NewTimer(pollInterval)
-		switch err := r.pollOverOneLink(ctx, next, demand.needsPolls); {
+		pollTimer := time.NewTimer(pollInterval)
+		switch err := r.pollOverOneLink(ctx, pollTimer, relay.needsPolls); {
 		case errors.Is(err, ErrSame):
-			r.note(&inventory{addr: r.addr, self: true})
-			waitFor(ctx, r.moved)
+			r.setInventory(&inventory{addr: r.addr, isSelf: true})
+			waitFor(ctx, r.notSelf)
 		case err != nil:
-			waitFor(ctx, next.C)
+			waitFor(ctx, pollTimer.C)
 		}
 	}
 }
@@ -43,25 +43,24 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 	}
 }
 
-// pollOverOneLink connects to the peer and polls it whenever next fires, until that fails or is no longer
-// needed.
-func (r *reader) pollOverOneLink(ctx context.Context, next *time.Timer, isNeeded func() bool) (err error) {
+// pollOverOneLink connects to the peer and polls whenever pollTimer fires, until a poll fails or isNeeded returns false.
+func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isNeeded func() bool) (err error) {
 	client, err := r.dial(ctx)
 	if err == nil {
 		if err = client.Establish(ctx); err != nil {
-			_ = client.Close() // it has failed
+			_ = client.Close() // the error from Establish is the one to report
 		}
 	}
 	if err != nil {
-		// A name that is not resolved yet is a peer that has not responded yet, and gets as much time.
-		if !isUnresolved(err) || time.Since(r.added) >= nsclient.DefaultTimeout {
-			r.noteUnlinked(err)
+		// Give a new peer's DNS name as long to resolve as a peer gets to respond, before recording a failure.
+		if !isUnresolved(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
+			r.recordNoLink(err)
 		}
 		return err
 	}
 	l := newLink(client.Pipeline())
 	defer l.pipeline.Close()
-	defer func() { r.noteUnlinked(err) }()
+	defer func() { r.recordNoLink(err) }()
 	var last *nsclient.Node
 	for {
 		if last, err = r.pollOnce(ctx, l, last); err != nil {
@@ -71,86 +70,89 @@ func (r *reader) pollOverOneLink(ctx context.Context, next *time.Timer, isNeeded
 			return nil
 		}
 		select {
-		case <-next.C:
-			next.Reset(pollInterval)
+		case <-pollTimer.C:
+			pollTimer.Reset(pollInterval)
 		case <-l.pipeline.Ended():
-			return l.whyEnded()
+			return l.closeReason()
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-// pollOnce asks the peer for its brokers, which also tells it to answer the link from its own registry.
-// last is the previous result on this link, or nil.
+// pollOnce fetches the peer's broker list. The request also tells the peer to serve this link from its own registry,
+// without relaying. last is the previous result on this link, or nil.
 func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	node, err := l.pipeline.NodeForFetching(ctx)
-	if err == nil && node.Advertised { // on the peer's main port, the first request has ended that
+	// The peer's main port may rewrite broker addresses to advertised addresses, but stops after the first request
+	// from another name server, so ask again. The advertise.listen port always rewrites them.
+	if err == nil && node.Advertised {
 		node, err = l.pipeline.NodeForFetching(ctx)
 	}
 	if err == nil {
-		err = r.identify(node)
+		err = r.checkNotSelf(node)
 	}
 	switch {
 	case err != nil:
 		return nil, err
 	case node.Advertised:
-		return nil, errAdvertised
+		return nil, errAdvertisedPort
 	case last != nil && isUnchanged(last, node):
-		l.confirm(began)
+		l.renewCache(began)
 		return node, nil
 	}
-	l.outdate()
-	isListed, err := listedForTools(ctx, l, node)
+	l.invalidateCache()
+	isRealBroker, err := fetchBrokerFilter(ctx, l, node)
 	if err != nil {
 		return nil, err
 	}
-	in := inventoryOf(r.addr, node, isListed)
-	in.link = l
-	r.note(in)
+	inv := inventoryOf(r.addr, node, isRealBroker)
+	inv.link = l
+	r.setInventory(inv)
 	if last == nil {
 		signal(r.linked)
 	}
 	return node, nil
 }
 
-// isUnchanged reports whether a peer is known to answer as it did before.
-func isUnchanged(before, now *nsclient.Node) bool {
-	sameRoutes := now.Revision != "" && now.Revision == before.Revision
-	return sameRoutes && now.WarmingUp == before.WarmingUp && slices.Equal(now.Unconfirmed, before.Unconfirmed)
+// isUnchanged reports whether two polls prove that the peer's routes and member states have not changed.
+func isUnchanged(before, current *nsclient.Node) bool {
+	sameRoutes := current.Revision != "" && current.Revision == before.Revision
+	return sameRoutes && current.WarmingUp == before.WarmingUp && slices.Equal(current.Unconfirmed, before.Unconfirmed)
 }
 
-// listedForTools returns a function that reports whether a member of the peer is not a service.
-func listedForTools(ctx context.Context, l *link, node *nsclient.Node) (func(memberKey) bool, error) {
+// fetchBrokerFilter returns a function that tells the peer's RocketMQ brokers from its services (non-broker members).
+// If node includes services, it fetches the broker list that admin tools get, which omits them.
+func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(memberKey) bool, error) {
 	if !node.Services {
-		return listsAll, nil
+		return anyMember, nil
 	}
 	info, err := l.pipeline.ClusterInfo(ctx)
 	if err != nil {
 		return nil, err
 	}
-	listed := make(map[memberKey]bool)
+	realBrokers := make(map[memberKey]bool)
 	for _, b := range info.Brokers {
 		for _, a := range b.Addrs {
-			listed[memberKey{broker: b.Name, addr: a.Addr}] = true
+			realBrokers[memberKey{broker: b.Name, addr: a.Addr}] = true
 		}
 	}
-	return func(key memberKey) bool { return listed[key] }, nil
+	return func(key memberKey) bool { return realBrokers[key] }, nil
 }
 
-func listsAll(memberKey) bool { return true }
+func anyMember(memberKey) bool { return true }
 
-// noteUnlinked records that there is no link to the peer, because of err. That is nil only after a successful poll.
-func (r *reader) noteUnlinked(err error) {
+// recordNoLink marks the peer's inventory as disconnected. err is the cause, or nil if polling paused after a successful poll.
+func (r *reader) recordNoLink(err error) {
 	unlinked := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {
-		if last.failed && !last.reconnecting && last.busy == isOverloaded(err) {
+		if last.pollFailed && !last.reconnecting && last.overloaded == isOverloaded(err) {
 			return
 		}
 		unlinked = *last
 		unlinked.reconnecting = last.link != nil
 	}
-	unlinked.link, unlinked.failed, unlinked.busy = nil, err != nil, isOverloaded(err)
-	r.note(&unlinked)
+	unlinked.link, unlinked.pollFailed, unlinked.overloaded = nil, err != nil, isOverloaded(err)
+	r.setInventory(&unlinked)
 }

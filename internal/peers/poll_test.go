@@ -20,14 +20,14 @@ import (
 func TestPollIsOneRequest(t *testing.T) {
 	for _, java := range []bool{false, true} {
 		t.Run(fmt.Sprintf("java=%v", java), func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, "b:1")
 				s.nodes["b:1"].java = java
 				s.watch("a:1", nil)
 				time.Sleep(poll / 2)
-				s.nodes["b:1"].requests(wire.GetBrokerClusterInfo)
+				s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo)
 				time.Sleep(poll)
-				if n := s.nodes["b:1"].requests(wire.GetBrokerClusterInfo); n != 1 {
+				if n := s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo); n != 1 {
 					t.Errorf("%d requests", n)
 				}
 			})
@@ -36,14 +36,14 @@ func TestPollIsOneRequest(t *testing.T) {
 }
 
 func TestOwnAddressIsPolledOnlyOnceAnotherNodeHasIt(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		self := s.nodes["a:1"]
-		w := s.watch("a:1", only("a:1"))
+		w := s.watch("a:1", withPeers("a:1"))
 		synctest.Wait()
-		self.requests(wire.GetBrokerClusterInfo)
+		self.takeRequestCount(wire.GetBrokerClusterInfo)
 		time.Sleep(3 * poll)
-		if n := self.requests(wire.GetBrokerClusterInfo); n > 0 || w.Behind() {
+		if n := self.takeRequestCount(wire.GetBrokerClusterInfo); n > 0 || w.Behind() {
 			t.Errorf("%d polls of itself; behind: %v", n, w.Behind())
 		}
 		s.move("a:1", "b:1")
@@ -57,9 +57,9 @@ func TestOwnAddressIsPolledOnlyOnceAnotherNodeHasIt(t *testing.T) {
 func TestPollsResumeWithoutADelay(t *testing.T) {
 	for _, pause := range []time.Duration{poll / 2, poll} {
 		t.Run(pause.String(), func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, "a:1", "b:1")
-				s.watch("a:1", only("b:1"))
+				s.watch("a:1", withPeers("b:1"))
 				time.Sleep(pause)
 				s.remove(brokerA, "a:1")
 				began := time.Now()
@@ -90,9 +90,9 @@ func TestWhichPeersSupplyRoutes(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSet(t, func(t *testing.T, s *set) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
 				s.register(brokerA, "b:1")
-				s.nodes["b:1"].alter(x.alter)
+				s.nodes["b:1"].alterResponses(x.alter)
 				s.watch("a:1", nil)
 				wantRoute(t, s.client("a:1"), "A", x.want)
 			})
@@ -101,20 +101,20 @@ func TestWhichPeersSupplyRoutes(t *testing.T) {
 }
 
 func TestPollsDoNotHurryAComparisonThatFails(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		b := s.nodes["b:1"]
 		b.java = true
-		b.alter(func(req, resp *wire.Command) {
+		b.alterResponses(func(req, resp *wire.Command) {
 			if wire.RequestCode(req.Code) == wire.GetAllTopicListFromNamesrv {
 				resp.Body = []byte("[")
 			}
 		})
 		w := s.watch("a:1", nil)
 		time.Sleep(poll)
-		b.dials()
+		b.takeDialCount()
 		time.Sleep(recheck / 2)
-		if n := b.dials(); n > 0 || w.Report("b:1").State != peers.Unreachable {
+		if n := b.takeDialCount(); n > 0 || w.Report("b:1").State != peers.Unreachable {
 			t.Errorf("%d comparisons: %+v", n, w.List())
 		}
 	})
@@ -138,13 +138,13 @@ func refusingCertificates(t *testing.T) (server, client *tls.Config) {
 }
 
 func TestPeerThatRefusesTheClientCertificateIsPolled(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		server, client := refusingCertificates(t)
 		var open atomic.Int32
 		var isReady atomic.Bool
 		b := s.nodes["b:1"]
-		b.odd = func(c net.Conn) {
+		b.fakeServer = func(c net.Conn) {
 			open.Add(1)
 			defer open.Add(-1)
 			b.forward(tls.Server(c, server), func(req, resp *wire.Command) {
@@ -167,9 +167,9 @@ func TestPeerThatRefusesTheClientCertificateIsPolled(t *testing.T) {
 }
 
 func TestComparisonsKeepTrackOfAPeerThatIsNotPolled(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1")
-		w := s.watch("a:1", only("b:1"))
+		w := s.watch("a:1", withPeers("b:1"))
 		time.Sleep(2 * poll)
 		s.register(brokerB, "c:1")
 		s.move("b:1", "c:1")

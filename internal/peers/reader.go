@@ -9,26 +9,26 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// reader makes all connections to one peer, and remembers what the peer has said about itself and its brokers. Its
-// methods may be called concurrently.
+// reader makes all connections to one peer, and keeps the peer's latest broker list (its [inventory]). The methods may
+// be called concurrently.
 type reader struct {
-	list  *list
-	addr  string
-	added time.Time
+	peers   *peerList
+	addr    string
+	addedAt time.Time
 
-	inventory atomic.Pointer[inventory] // nil until the peer has answered or a poll has failed
-	isPaused  atomic.Bool               // whether the polls have paused, so that visits keep the inventory current
-	isSelf    atomic.Bool               // whether this server itself gave the last response
+	inventory atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
+	isPaused  atomic.Bool               // whether polling is paused; [reader.withSession] then updates the inventory
+	isSelf    atomic.Bool               // whether the last response from addr came from this server itself
 
-	moved  chan struct{} // tells poll that another server has responded at the address
-	linked chan struct{} // tells the comparer that polls have begun to succeed
+	notSelf chan struct{} // wakes [reader.poll] when a server other than this one responds at addr
+	linked  chan struct{} // wakes the [comparer] after the first successful poll on a new connection
 }
 
-func newReader(l *list, addr string) *reader {
-	return &reader{list: l, addr: addr, added: time.Now(), moved: make(chan struct{}, 1), linked: make(chan struct{}, 1)}
+func newReader(l *peerList, addr string) *reader {
+	return &reader{peers: l, addr: addr, addedAt: time.Now(), notSelf: make(chan struct{}, 1), linked: make(chan struct{}, 1)}
 }
 
-// dialError means that there was no connection to the peer.
+// dialError means that connecting to the peer failed.
 type dialError struct{ error }
 
 func (e dialError) Unwrap() error { return e.error }
@@ -40,71 +40,72 @@ func isUnresolved(err error) bool {
 
 // dial connects to the peer, or fails with a [dialError].
 func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
-	client, err := nsclient.Dial(ctx, r.addr, r.list.opts.Client)
+	client, err := nsclient.Dial(ctx, r.addr, r.peers.opts.Client)
 	if err == nil {
 		return client, nil
 	}
-	signal(r.list.outdated) // the dial may have looked a name up again
+	signal(r.peers.dnsChanged) // dialing may have resolved the DNS name to new addresses
 	return nil, dialError{error: err}
 }
 
-// identify returns [ErrSame] if a response comes from this server.
-func (r *reader) identify(node *nsclient.Node) error {
-	isSelf := node.Epoch == r.list.opts.Registry.Snapshot().Epoch
+// checkNotSelf records whether node is this server itself, and returns [ErrSame] if so.
+func (r *reader) checkNotSelf(node *nsclient.Node) error {
+	isSelf := node.Epoch == r.peers.opts.Registry.Snapshot().Epoch
 	r.isSelf.Store(isSelf)
 	if isSelf {
 		return ErrSame
 	}
-	signal(r.moved)
+	signal(r.notSelf)
 	return nil
 }
 
-// session is a connection on which a peer has listed its brokers, and answers from its own registry.
+// session is a short-lived connection to a peer, with the broker list that was fetched first. On this connection the
+// peer responds from its own registry and does not relay the routes of other servers.
 type session struct {
 	*nsclient.Client
 	node *nsclient.Node
 }
 
-// Node returns what the peer said when the session began.
+// Node returns the broker list that was fetched when the session began.
 func (s session) Node(context.Context) (*nsclient.Node, error) { return s.node, nil }
 
-// NodeWithServices is Node.
+// NodeWithServices returns the same result as [session.Node].
 func (s session) NodeWithServices(context.Context) (*nsclient.Node, error) { return s.node, nil }
 
-// visit calls use with a new session. It fails with [ErrSame] if the peer is this server.
-func (r *reader) visit(ctx context.Context, use func(session) error) error {
+// withSession opens a session, passes it to use, and closes it. It fails with [ErrSame] if the peer is this server.
+func (r *reader) withSession(ctx context.Context, use func(session) error) error {
 	client, err := r.dial(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = client.Close() }() // all responses have been read
-	node, err := nodeOf(ctx, client, !r.list.opts.Mirror)
+	node, err := nodeOf(ctx, client, !r.peers.opts.Mirror)
 	if err != nil {
 		return err
 	}
-	if err := r.identify(node); err != nil {
+	if err := r.checkNotSelf(node); err != nil {
 		return err
 	}
-	r.noteVisit(node)
+	r.updateInventoryIfPaused(node)
 	return use(session{Client: client, node: node})
 }
 
-// noteVisit replaces the inventory while the polls pause.
-func (r *reader) noteVisit(node *nsclient.Node) {
+// updateInventoryIfPaused replaces the inventory with the brokers of node, if polling is paused.
+func (r *reader) updateInventoryIfPaused(node *nsclient.Node) {
 	last := r.inventory.Load()
 	if r.isPaused.Load() {
-		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, listsAll)) // a poll that has resumed meanwhile knows better
-		signal(r.list.news)
+		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, anyMember)) // keep a concurrent poll's newer result
+		signal(r.peers.changed)
 	}
 }
 
-// note replaces the inventory.
-func (r *reader) note(in *inventory) {
-	r.inventory.Store(in)
-	signal(r.list.news)
+// setInventory replaces the inventory and notifies the [relay].
+func (r *reader) setInventory(inv *inventory) {
+	r.inventory.Store(inv)
+	signal(r.peers.changed)
 }
 
-// signal wakes the reader of a channel with a buffer of one, unless that is already due.
+// signal does a non-blocking send on c. The channel has a buffer of one, so repeated signals are coalesced.
 func signal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:

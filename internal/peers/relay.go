@@ -10,80 +10,82 @@ import (
 	"fingerpost/registry"
 )
 
-// state says whether this server is behind its peers, and where routes then come from. It is immutable.
-type state struct {
-	// What it was derived from.
+// relayState says whether this server is behind its peers (see [Watcher.Behind]), and which peers to fetch routes
+// from. It is immutable.
+type relayState struct {
+	// The inputs from which the state was computed.
 	snapshot    *registry.Snapshot
 	inventories []*inventory
-	// expires is when time alone may change it, zero for never.
+	// expires is when the state must be recomputed even if the inputs are unchanged. Zero means never.
 	expires time.Time
-	// replaced is closed when there is a later state.
+	// replaced is closed when a newer state is published.
 	replaced chan struct{}
 
 	mayBeBehind, behind bool
-	// awaitsPeers is whether the first polls have just been sent and not all of them answered.
+	// awaitsPeers is true if polling has just begun and some peer has not responded yet.
 	awaitsPeers bool
-	// needsBrokers is whether the loss of the last real broker makes this server behind, although
-	// services remain.
+	// needsBrokers is true if a registry that has only services (non-broker members) counts as empty; see [isEmpty].
 	needsBrokers bool
-	// catchingUp says why this server is not ready. Once it is nil, it is so in all later states.
-	catchingUp error
-	// sources are the peers to ask, the best first. There are none unless this server is behind.
+	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
+	notReadyErr error
+	// sources are the peers to fetch routes from, best first. The list is empty unless this server is behind.
 	sources []*source
-	// peerIsBusy is whether a peer that is ahead is missing from them because it is overloaded.
+	// peerIsBusy is true if a peer has brokers that this server lacks, but is too overloaded to be a source.
 	peerIsBusy bool
-	// foreign are the addresses of the peers that belong to another cluster.
-	foreign []string
+	// foreignAddrs are the addresses of the peers that belong to another cluster.
+	foreignAddrs []string
 }
 
-// neverBehind is the state of a mirror, and of a server without peers.
-var neverBehind = new(state)
+// neverBehind is the state of a server that has no peers or runs with [Options.Mirror].
+var neverBehind = new(relayState)
 
-// relay finds out whether this server is behind its peers. Its methods may be called concurrently. A nil relay is
-// never behind.
+// relay tracks whether this server is behind its peers and must relay their routes to its clients. The methods may be
+// called concurrently. A nil relay is never behind.
 type relay struct {
-	list     *list
-	registry *registry.Registry
-	settler  *settler
+	peers          *peerList
+	registry       *registry.Registry
+	wipeReconciler *wipeReconciler
 
-	state   atomic.Pointer[state]
-	judge   *judge           // only publishStates uses it
-	refresh chan chan *state // asks publishStates for an up-to-date state
-	running atomic.Bool      // whether it has started
-	stopped chan struct{}    // closed when it has ended
+	state     atomic.Pointer[relayState]
+	evaluator *evaluator            // used only by the publishStates goroutine
+	refresh   chan chan *relayState // asks publishStates for an up-to-date state
+	running   atomic.Bool           // whether [relay.run] has started
+	stopped   chan struct{}         // closed when publishStates returns
 }
 
-func newRelay(l *list) *relay {
+func newRelay(l *peerList) *relay {
 	now, s := time.Now(), l.opts.Registry.Snapshot()
 	r := &relay{
-		list: l, registry: l.opts.Registry, settler: newSettler(l, s), judge: newJudge(*l.opts.WarmUp, now),
-		refresh: make(chan chan *state), stopped: make(chan struct{}),
+		peers: l, registry: l.opts.Registry, wipeReconciler: newWipeReconciler(l, s), evaluator: newEvaluator(*l.opts.WarmUp, now),
+		refresh: make(chan chan *relayState), stopped: make(chan struct{}),
 	}
-	r.state.Store(r.judge.next(s, l.inventories(), now))
+	r.state.Store(r.evaluator.nextState(s, l.inventories(), now))
 	return r
 }
 
-// relaying returns the relay, or nil.
-func (w *Watcher) relaying() *relay {
+// relayOrNil returns w.relay, and is safe to call on a nil Watcher.
+func (w *Watcher) relayOrNil() *relay {
 	if w == nil {
 		return nil
 	}
 	return w.relay
 }
 
-// run keeps the state current, and settles the saved wipes, until ctx ends.
+// run keeps the state current and runs the [wipeReconciler], until ctx ends.
 func (r *relay) run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	r.running.Store(true)
-	wg.Go(func() { r.settler.run(ctx, r.informed) })
+	wg.Go(func() { r.wipeReconciler.run(ctx, r.stateAfterFirstPolls) })
 	r.publishStates(ctx)
 }
 
-func (r *relay) needsPolls() bool { return r.state.Load().mayBeBehind || r.settler.hasWork.Load() }
+func (r *relay) needsPolls() bool {
+	return r.state.Load().mayBeBehind || r.wipeReconciler.hasWork.Load()
+}
 
-// publishStates replaces the state whenever the registry, an inventory or the time requires it, until
-// ctx ends. It does no I/O, so callers can wait for it.
+// publishStates recomputes the state whenever the registry or a peer's [inventory] changes or the state expires, until
+// ctx ends. It does no I/O, so request handlers can safely wait for a new state.
 func (r *relay) publishStates(ctx context.Context) {
 	defer close(r.stopped)
 	for {
@@ -97,7 +99,7 @@ func (r *relay) publishStates(ctx context.Context) {
 		case reply := <-r.refresh:
 			reply <- r.publish()
 		case <-changed:
-		case <-r.list.news:
+		case <-r.peers.changed:
 		case <-expired:
 		case <-ctx.Done():
 			return
@@ -106,27 +108,27 @@ func (r *relay) publishStates(ctx context.Context) {
 }
 
 // publish replaces the state if it is out of date, and returns the current one.
-func (r *relay) publish() *state {
-	old, s, inventories := r.state.Load(), r.registry.Snapshot(), r.list.inventories()
-	// Outside the time in which a server may be behind, only its members matter.
+func (r *relay) publish() *relayState {
+	old, s, inventories := r.state.Load(), r.registry.Snapshot(), r.peers.inventories()
+	// Once this server has caught up, registry changes affect the state only if they change the members.
 	sameMembers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
 	if (sameMembers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
 		return old
 	}
-	st := r.judge.next(s, inventories, time.Now())
+	st := r.evaluator.nextState(s, inventories, time.Now())
 	r.state.Store(st)
 	close(old.replaced)
 	return st
 }
 
-func (st *state) isCurrentFor(s *registry.Snapshot) bool {
+func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
 	return st.snapshot == s && (st.expires.IsZero() || time.Now().Before(st.expires))
 }
 
-// current returns the state. If the registry has just changed in a way that may matter, it waits for the
-// next one: a server must not deny a topic in the moment after it has lost its last broker. A server
-// that has caught up and has a broker never waits or allocates here.
-func (r *relay) current() *state {
+// currentState returns the state, and first waits for a refresh if a registry change may have outdated it. Otherwise a
+// server could respond with TOPIC_NOT_EXIST just after losing its last broker. On a server that has caught up and has
+// a broker, the call never waits or allocates.
+func (r *relay) currentState() *relayState {
 	if r == nil {
 		return neverBehind
 	}
@@ -134,15 +136,15 @@ func (r *relay) current() *state {
 	if !st.mayBeBehind && !isEmpty(s, st.needsBrokers) || st.isCurrentFor(s) {
 		return st
 	}
-	return r.refreshed()
+	return r.refreshState()
 }
 
-// refreshed returns a state that is derived from everything that has happened so far.
-func (r *relay) refreshed() *state {
+// refreshState returns a state that reflects the latest registry snapshot and inventories.
+func (r *relay) refreshState() *relayState {
 	if !r.running.Load() {
 		return r.state.Load()
 	}
-	reply := make(chan *state, 1)
+	reply := make(chan *relayState, 1)
 	select {
 	case r.refresh <- reply:
 		return <-reply
@@ -151,10 +153,10 @@ func (r *relay) refreshed() *state {
 	}
 }
 
-// informed is current, but waits for the first polls if they have just been sent. Otherwise the peer that
-// answers first would be taken for the best.
-func (r *relay) informed() *state {
-	st := r.current()
+// stateAfterFirstPolls is like [relay.currentState], but if polling has just begun it waits for the peers' first
+// responses. Otherwise the fastest peer would be chosen as the source instead of the most complete peer.
+func (r *relay) stateAfterFirstPolls() *relayState {
+	st := r.currentState()
 	for st.awaitsPeers && time.Now().Before(st.expires) {
 		select {
 		case <-st.replaced:
@@ -162,35 +164,34 @@ func (r *relay) informed() *state {
 		case <-r.stopped:
 			return st
 		}
-		st = r.current()
+		st = r.currentState()
 	}
 	return st
 }
 
-// CaughtUp returns nil once the brokers of its peers have registered with this server, no peer has been reached, or the
-// warm-up has passed. From then on it always returns nil.
-func (w *Watcher) CaughtUp() error { return w.relaying().current().catchingUp }
+// CaughtUp is the readiness check. It returns nil once the peers' brokers have registered with this server, all peers
+// have proved unreachable, or [Options.WarmUp] has passed. From then on it always returns nil.
+func (w *Watcher) CaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
-// MayBeBehind reports whether [Watcher.Behind] is true, or can become so without a change of the registry.
-func (w *Watcher) MayBeBehind() bool { return w.relaying().current().mayBeBehind }
+// MayBeBehind reports whether [Watcher.Behind] is true, or could become true without a change to the local registry.
+func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayBeBehind }
 
-// Behind reports whether callers should get routes from [Watcher.Route], because peers know brokers
-// better than this server does, or may do so.
-func (w *Watcher) Behind() bool { return w.relaying().current().behind }
+// Behind reports whether peers have, or may have, more recent broker registrations than this server. If so, callers
+// should get routes from [Watcher.Route].
+func (w *Watcher) Behind() bool { return w.relayOrNil().currentState().behind }
 
-// Ahead returns the peer that routes are fetched from, and the number of its members. The address is ""
-// if this server is not behind or no such peer answers.
+// Ahead returns the address and member count of the peer that routes are fetched from. The address is "" if this
+// server is not behind or no suitable peer responds.
 func (w *Watcher) Ahead() (addr string, members int) {
-	if sources := w.relaying().current().sources; len(sources) > 0 {
+	if sources := w.relayOrNil().currentState().sources; len(sources) > 0 {
 		return sources[0].addr, len(sources[0].members)
 	}
 	return "", 0
 }
 
-// BrokersAhead returns the brokers of the peer that routes are fetched from, as it last listed them.
-// They must not be changed.
+// BrokersAhead returns the latest broker list of the peer that routes are fetched from. The result must not be changed.
 func (w *Watcher) BrokersAhead() []*registry.Group {
-	if sources := w.relaying().current().sources; len(sources) > 0 {
+	if sources := w.relayOrNil().currentState().sources; len(sources) > 0 {
 		return sources[0].groups
 	}
 	return nil
@@ -198,16 +199,16 @@ func (w *Watcher) BrokersAhead() []*registry.Group {
 
 // isForeign reports whether the peer at an address belongs to another cluster.
 func (r *relay) isForeign(addr string) bool {
-	return r != nil && slices.Contains(r.refreshed().foreign, addr)
+	return r != nil && slices.Contains(r.refreshState().foreignAddrs, addr)
 }
 
-// followInterval is the minimum time between two calls of [Watcher.Follow].
+// followInterval is the minimum time between two callbacks from [Watcher.Follow].
 const followInterval = 500 * time.Millisecond
 
-// Follow calls changed whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until
-// ctx ends. For a peer that does not tell its revision, such as Java, that is after every poll.
-func (w *Watcher) Follow(ctx context.Context, changed func()) {
-	r := w.relaying()
+// Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until ctx ends.
+// If a peer reports no revision, as with a Java name server, every poll counts as a change.
+func (w *Watcher) Follow(ctx context.Context, onChange func()) {
+	r := w.relayOrNil()
 	if r == nil {
 		return
 	}
@@ -221,7 +222,7 @@ func (w *Watcher) Follow(ctx context.Context, changed func()) {
 		if st = r.state.Load(); !wasBehind && !st.behind {
 			continue
 		}
-		changed()
+		onChange()
 		select {
 		case <-time.After(followInterval):
 		case <-ctx.Done():

@@ -9,23 +9,23 @@ import (
 
 // Check compares a peer now, and waits until [Watcher.Report] has the result or ctx ends.
 func (w *Watcher) Check(ctx context.Context, addr string) error {
-	p, notAPeer := w.find(addr), fmt.Errorf("%s is not a peer", addr)
+	p, errNotAPeer := w.find(addr), fmt.Errorf("%s is not a peer", addr)
 	if p == nil {
-		return notAPeer
+		return errNotAPeer
 	}
 	done := make(chan struct{})
 	select {
 	case p.comparer.requests <- done:
-	case <-p.comparer.left:
-		return notAPeer
+	case <-p.comparer.removed:
+		return errNotAPeer
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	select {
 	case <-done:
 		return nil
-	case <-p.comparer.left:
-		return notAPeer
+	case <-p.comparer.removed:
+		return errNotAPeer
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -45,15 +45,15 @@ const (
 
 // Notes say what could not be compared. More may be added.
 const (
-	// NoteTopicsNotListed means that the peer does not list its topics, so topics that only it
-	// has are not found.
+	// NoteTopicsNotListed means that the peer refuses to list its topics, so topics that exist only on the peer are
+	// not detected.
 	NoteTopicsNotListed = "topics-not-listed"
 	// NoteRoutesNotReady means that the peer does not return routes yet.
 	NoteRoutesNotReady = "routes-not-ready"
 	// NoteTruncated means that there are too many differences to keep.
 	NoteTruncated = "truncated"
-	// NoteForeign means that the peer shares no broker with this server or its other peers. Its
-	// routes are not relayed.
+	// NoteForeign means that the peer shares no broker with this server or the other peers, and so seems to belong to
+	// another cluster. This server does not serve routes from such a peer.
 	NoteForeign = "no-shared-broker"
 )
 
@@ -62,25 +62,26 @@ func (w *Watcher) List() []api.Peer {
 	if w == nil {
 		return nil
 	}
-	all := w.list.all()
+	all := w.peers.all()
 	out := make([]api.Peer, len(all))
 	for i, p := range all {
-		out[i] = p.comparer.last.Load().Peer
+		out[i] = p.comparer.lastReport.Load().Peer
 	}
 	return out
 }
 
 // OwnAddrs returns the addresses in the list of peers that belong to this server.
-func (w *Watcher) OwnAddrs() (own []string) {
+func (w *Watcher) OwnAddrs() (addrs []string) {
 	for _, p := range w.List() {
 		if p.State == Self {
-			own = append(own, p.Peer)
+			addrs = append(addrs, p.Peer)
 		}
 	}
-	return own
+	return addrs
 }
 
-// Report is a peer with its confirmed differences, sorted. It must not be changed.
+// Report is a peer's status with its sorted, confirmed differences. A difference is confirmed once it has lasted for
+// [Options.Recheck]. A Report must not be changed.
 type Report struct {
 	api.Peer
 	Items []api.PeerDifference
@@ -89,13 +90,13 @@ type Report struct {
 // Report returns the latest report on a peer, nil if addr is not a peer.
 func (w *Watcher) Report(addr string) *Report {
 	if p := w.find(addr); p != nil {
-		return p.comparer.last.Load()
+		return p.comparer.lastReport.Load()
 	}
 	return nil
 }
 
-// Differences returns the confirmed differences from a peer. There are none if addr is not a peer, which
-// it may have been a moment ago. They must not be changed.
+// Differences returns the confirmed differences from a peer. The result must not be changed. It is nil if addr is not
+// a peer, for example because a DNS change has just removed it.
 func (w *Watcher) Differences(addr string) []api.PeerDifference {
 	if r := w.Report(addr); r != nil {
 		return r.Items
@@ -108,10 +109,10 @@ func (w *Watcher) find(addr string) *peer {
 	if w == nil {
 		return nil
 	}
-	return w.list.find(addr)
+	return w.peers.find(addr)
 }
 
-// Agree returns an error that names a peer with confirmed differences.
+// Agree returns nil if no reachable peer has confirmed differences. Otherwise the error names the first peer that differs.
 func (w *Watcher) Agree() error {
 	for _, p := range w.List() {
 		if p.State == Reachable && p.Differences > 0 {

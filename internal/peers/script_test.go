@@ -25,17 +25,17 @@ func WriteCommand(c net.Conn, cmd *wire.Command) {
 	_, _ = c.Write(frame)
 }
 
-// script is the peer's end of a connection. The test gives each response.
-type script struct {
+// scriptedPeer is the peer's end of a connection. The test gives each response.
+type scriptedPeer struct {
 	conn     net.Conn
 	requests chan *wire.Command // those without a response
 }
 
-// connectToScript must be called in a synctest bubble.
-func connectToScript(t *testing.T) (*nsclient.Client, *script) {
+// connectToScriptedPeer must be called in a synctest bubble.
+func connectToScriptedPeer(t *testing.T) (*nsclient.Client, *scriptedPeer) {
 	t.Helper()
 	ours, theirs := net.Pipe()
-	peer := &script{conn: theirs, requests: make(chan *wire.Command, 100)}
+	peer := &scriptedPeer{conn: theirs, requests: make(chan *wire.Command, 100)}
 	go func() {
 		for req := ReadCommand(theirs); req != nil; req = ReadCommand(theirs) {
 			peer.requests <- req
@@ -51,14 +51,14 @@ func connectToScript(t *testing.T) (*nsclient.Client, *script) {
 }
 
 // respond answers the oldest request, and waits for the effects.
-func (s *script) respond(code wire.ResponseCode, body string) {
+func (s *scriptedPeer) respond(code wire.ResponseCode, body string) {
 	resp := wire.Response(code, (<-s.requests).Opaque)
 	resp.Body = []byte(body)
 	WriteCommand(s.conn, resp)
 	synctest.Wait()
 }
 
-func (s *script) hangUp() {
+func (s *scriptedPeer) hangUp() {
 	_ = s.conn.Close()
 	synctest.Wait()
 }

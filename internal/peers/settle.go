@@ -11,44 +11,45 @@ import (
 	"fingerpost/registry"
 )
 
-// A wipe from a warm restart may be out of date. While this server was down, the broker may have
-// restarted or an operator may have restored its permission, and nothing here would show it.
+// A write-permission wipe (WIPE_WRITE_PERM_OF_BROKER) that was loaded from disk at startup may be out of date. While
+// this server was down, the broker may have restarted, or an operator may have made it writable again. Only the peers
+// can tell.
 
-// savedWipe is a wipe of the last process that has not been settled.
+// savedWipe is a wipe that was loaded from disk and has not been verified with the peers yet.
 type savedWipe struct {
 	revision uint64
-	// registered is whether the master had registered here at the last reading.
-	registered bool
+	// masterHadRegistered is true if the broker's master had registered with this server by the previous check.
+	masterHadRegistered bool
 }
 
-// settler asks the peers about the saved wipes. Only run uses wipes.
-type settler struct {
-	list    *list
-	began   time.Time
-	wipes   map[string]*savedWipe // by broker
-	hasWork atomic.Bool           // whether there are any
+// wipeReconciler checks the saved wipes against the peers, and lifts the wipes that are out of date.
+type wipeReconciler struct {
+	peers     *peerList
+	startedAt time.Time
+	wipes     map[string]*savedWipe // by broker name; used only by [wipeReconciler.run], so it needs no lock
+	hasWork   atomic.Bool           // whether any saved wipes remain
 }
 
-func newSettler(l *list, s *registry.Snapshot) *settler {
-	w := &settler{list: l, began: time.Now(), wipes: make(map[string]*savedWipe)}
+func newWipeReconciler(l *peerList, s *registry.Snapshot) *wipeReconciler {
+	r := &wipeReconciler{peers: l, startedAt: time.Now(), wipes: make(map[string]*savedWipe)}
 	for _, broker := range wipedBrokers(s) {
-		w.wipes[broker] = &savedWipe{revision: s.Wiped(broker).Revision}
+		r.wipes[broker] = &savedWipe{revision: s.Wiped(broker).Revision}
 	}
-	w.hasWork.Store(len(w.wipes) > 0)
-	return w
+	r.hasWork.Store(len(r.wipes) > 0)
+	return r
 }
 
-// holds reports whether the broker still has this wipe, and not none or a newer one.
-func (x *savedWipe) holds(s *registry.Snapshot, broker string) bool {
+// isInEffect reports whether the saved wipe has been neither lifted nor replaced by a newer wipe.
+func (saved *savedWipe) isInEffect(s *registry.Snapshot, broker string) bool {
 	wipe := s.Wiped(broker)
-	return wipe != nil && wipe.Revision == x.revision
+	return wipe != nil && wipe.Revision == saved.revision
 }
 
-// run returns when all wipes are settled or ctx ends. informed returns the relay's state.
-func (w *settler) run(ctx context.Context, informed func() *state) {
-	defer w.hasWork.Store(false)
-	for len(w.wipes) > 0 {
-		w.settleOnce(ctx, informed())
+// run checks the saved wipes until none remain or ctx ends. getState supplies the peers' latest broker lists.
+func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
+	defer r.hasWork.Store(false)
+	for len(r.wipes) > 0 {
+		r.reconcileOnce(ctx, getState())
 		select {
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
@@ -57,64 +58,66 @@ func (w *settler) run(ctx context.Context, informed func() *state) {
 	}
 }
 
-// settleOnce ends each saved wipe that is missing on a peer that has confirmed the broker. One such peer
-// is enough, because the others may only have restored the wipe too.
+// reconcileOnce lifts a saved wipe if the broker is writable on any peer with which its master is currently
+// registered. One such peer is enough, because the other peers may also have loaded an outdated wipe from disk.
 //
-// A wipe that they all have stays for good once the broker has registered here too: until then, they may
-// not have learned of its restart either. Peers that do not answer are awaited during the warm-up.
-func (w *settler) settleOnce(ctx context.Context, st *state) {
-	s := w.list.opts.Registry.Snapshot()
-	maps.DeleteFunc(w.wipes, func(broker string, x *savedWipe) bool { return !x.holds(s, broker) })
-	witnesses := w.witnesses(st)
-	if len(witnesses) == 0 {
+// A wipe is kept, and no longer checked, once all peers have it and the master has registered with this server. Before
+// that registration, the peers may not have noticed a broker restart either. After [Options.WarmUp], peers that do not
+// respond are ignored.
+func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
+	s := r.peers.opts.Registry.Snapshot()
+	maps.DeleteFunc(r.wipes, func(broker string, saved *savedWipe) bool { return !saved.isInEffect(s, broker) })
+	voters := r.selectVoters(st)
+	if len(voters) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
-	perms := readWritePermsOf(ctx, witnesses, sampleOf(s))
-	for broker, x := range w.wipes {
-		found := PartialWipe{Broker: broker}
-		for i, p := range witnesses {
+	perms := readWritePermsOf(ctx, voters, sampleOf(s))
+	for broker, saved := range r.wipes {
+		votes := PartialWipe{Broker: broker}
+		for i, p := range voters {
 			if p.inventory.Load().hasConfirmedMaster(broker) {
-				found.count(p.addr, perms[i])
+				votes.addServer(p.addr, perms[i])
 			}
 		}
-		peersAgree := len(found.Wiped) == len(w.list.others()) || len(found.Wiped) > 0 && time.Since(w.began) >= *w.list.opts.WarmUp
+		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && time.Since(r.startedAt) >= *r.peers.opts.WarmUp
 		switch {
-		case len(found.Writable) > 0:
-			w.endWipe(broker, x)
-			delete(w.wipes, broker)
-		case peersAgree && x.registered:
-			delete(w.wipes, broker)
+		case len(votes.Writable) > 0:
+			r.restoreWritePerm(broker, saved)
+			delete(r.wipes, broker)
+		case peersAgree && saved.masterHadRegistered:
+			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)
-		x.registered = master != nil && !master.Unconfirmed()
+		saved.masterHadRegistered = master != nil && !master.Unconfirmed()
 	}
 }
 
-// witnesses returns the peers of this cluster that answer and have confirmed a broker with a saved wipe.
-func (w *settler) witnesses(st *state) (witnesses []*peer) {
-	brokers := slices.Collect(maps.Keys(w.wipes))
-	for _, in := range st.inventories {
-		answers := in != nil && in.link != nil && !slices.Contains(st.foreign, in.addr)
-		if !answers || !slices.ContainsFunc(brokers, in.hasConfirmedMaster) {
+// selectVoters returns the peers to ask: reachable peers in this cluster with which a wiped broker's master is registered.
+func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
+	brokers := slices.Collect(maps.Keys(r.wipes))
+	for _, inv := range st.inventories {
+		isReachableClusterPeer := inv != nil && inv.link != nil && !slices.Contains(st.foreignAddrs, inv.addr)
+		if !isReachableClusterPeer || !slices.ContainsFunc(brokers, inv.hasConfirmedMaster) {
 			continue
 		}
-		if p := w.list.find(in.addr); p != nil && p.inventory.Load() != nil { // else it has just left the list
-			witnesses = append(witnesses, p)
+		if p := r.peers.find(inv.addr); p != nil && p.inventory.Load() != nil { // the peer may just have been removed
+			voters = append(voters, p)
 		}
 	}
-	return witnesses
+	return voters
 }
 
 var errWipeReplaced = errors.New("the saved wipe has ended or has been replaced")
 
-func (w *settler) endWipe(broker string, x *savedWipe) {
-	unchanged := w.list.opts.Registry.If(func(s *registry.Snapshot) error {
-		if !x.holds(s, broker) {
+func (r *wipeReconciler) restoreWritePerm(broker string, saved *savedWipe) {
+	guardedRegistry := r.peers.opts.Registry.If(func(s *registry.Snapshot) error {
+		if !saved.isInEffect(s, broker) {
 			return errWipeReplaced
 		}
 		return nil
 	})
-	_, _, _ = unchanged.RestoreWritePerm(broker, registry.Cause{Face: "server", Action: "comparePeers"}) // else nothing is left to do
+	// An error means that the wipe is already gone or replaced, so nothing is left to do.
+	_, _, _ = guardedRegistry.RestoreWritePerm(broker, registry.Cause{Face: "server", Action: "comparePeers"})
 }

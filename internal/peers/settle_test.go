@@ -8,13 +8,13 @@ import (
 	"fingerpost/registry"
 )
 
-func (s *set) wipe(b broker, at ...string) {
+func (s *nodeSet) wipe(b broker, at ...string) {
 	for _, addr := range at {
 		s.nodes[addr].reg.WipeWritePerm(b.name, registry.Cause{})
 	}
 }
 
-func (s *set) unwipe(b broker, at ...string) {
+func (s *nodeSet) unwipe(b broker, at ...string) {
 	for _, addr := range at {
 		s.nodes[addr].reg.RestoreWritePerm(b.name, registry.Cause{})
 	}
@@ -22,23 +22,23 @@ func (s *set) unwipe(b broker, at ...string) {
 
 func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 	cases := map[string]struct {
-		whileDown func(*set)
+		whileDown func(*nodeSet)
 		stays     bool
 	}{
-		"the peers have it":      {whileDown: func(*set) {}, stays: true},
-		"one peer lacks it":      {whileDown: func(s *set) { s.unwipe(brokerA, "b:1") }},
-		"no peer has it":         {whileDown: func(s *set) { s.unwipe(brokerA, "b:1", "c:1") }},
-		"no peer has the broker": {whileDown: func(s *set) { s.remove(brokerA, "b:1", "c:1") }, stays: true},
-		"no peer answers":        {whileDown: func(s *set) { s.freeze("b:1"); s.freeze("c:1") }, stays: true},
-		"a Java peer lacks it": {whileDown: func(s *set) {
+		"the peers have it":      {whileDown: func(*nodeSet) {}, stays: true},
+		"one peer lacks it":      {whileDown: func(s *nodeSet) { s.unwipe(brokerA, "b:1") }},
+		"no peer has it":         {whileDown: func(s *nodeSet) { s.unwipe(brokerA, "b:1", "c:1") }},
+		"no peer has the broker": {whileDown: func(s *nodeSet) { s.remove(brokerA, "b:1", "c:1") }, stays: true},
+		"no peer answers":        {whileDown: func(s *nodeSet) { s.freeze("b:1"); s.freeze("c:1") }, stays: true},
+		"a Java peer lacks it": {whileDown: func(s *nodeSet) {
 			s.unwipe(brokerA, "b:1")
 			s.nodes["b:1"].java, s.nodes["c:1"].down = true, true
 		}},
-		"the peer that has it has only restored it": {whileDown: func(s *set) {
+		"the peer that has it has only restored it": {whileDown: func(s *nodeSet) {
 			s.unwipe(brokerA, "b:1")
 			s.restartWarm("c:1")
 		}},
-		"the peers that lack it have only restored the broker": {stays: true, whileDown: func(s *set) {
+		"the peers that lack it have only restored the broker": {stays: true, whileDown: func(s *nodeSet) {
 			s.unwipe(brokerA, "b:1", "c:1")
 			s.restartWarm("b:1")
 			s.restartWarm("c:1")
@@ -46,7 +46,7 @@ func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			inSettledSet(t, func(t *testing.T, s *set) {
+			inSettledSet(t, func(t *testing.T, s *nodeSet) {
 				s.wipe(brokerA, all...)
 				s.restartWarm("a:1")
 				c.whileDown(s)
@@ -65,7 +65,7 @@ func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 
 // Two nodes that were down when a wipe ended must not confirm it to each other.
 func TestRestoredWipeWaitsForALatePeer(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.wipe(brokerA, "a:1", "b:1")
 		s.restartWarm("a:1")
 		s.restartWarm("b:1")
@@ -83,29 +83,29 @@ func TestRestoredWipeWaitsForALatePeer(t *testing.T) {
 
 func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
 	cases := map[string]struct {
-		then  func(*set)
+		then  func(*nodeSet)
 		stays bool
 	}{
-		"the broker has not registered yet": {then: func(*set) {}},
-		"the broker has registered":         {stays: true, then: func(s *set) { s.register(brokerA, "a:1") }},
-		"it has registered, and a peer has been down for the warm-up": {stays: true, then: func(s *set) {
+		"the broker has not registered yet": {then: func(*nodeSet) {}},
+		"the broker has registered":         {stays: true, then: func(s *nodeSet) { s.register(brokerA, "a:1") }},
+		"it has registered, and a peer has been down for the warm-up": {stays: true, then: func(s *nodeSet) {
 			s.freeze("c:1")
 			s.register(brokerA, "a:1")
 			time.Sleep(warmUp)
 		}},
-		"only its slave is left": {stays: true, then: func(s *set) {
+		"only its slave is left": {stays: true, then: func(s *nodeSet) {
 			s.register(slaveA, "a:1")
 			s.remove(brokerA, "a:1")
 		}},
-		"an operator has ended it": {then: func(s *set) { s.unwipe(brokerA, "a:1") }},
-		"an operator has wiped it anew": {stays: true, then: func(s *set) {
+		"an operator has ended it": {then: func(s *nodeSet) { s.unwipe(brokerA, "a:1") }},
+		"an operator has wiped it anew": {stays: true, then: func(s *nodeSet) {
 			s.unwipe(brokerA, "a:1")
 			s.wipe(brokerA, "a:1")
 		}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			inSettledSet(t, func(t *testing.T, s *set) {
+			inSettledSet(t, func(t *testing.T, s *nodeSet) {
 				s.wipe(brokerA, all...)
 				s.restartWarm("a:1")
 				s.watch("a:1", nil)
@@ -122,7 +122,7 @@ func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
 	}
 }
 
-func (s *set) wantWiped(b broker, want bool) {
+func (s *nodeSet) wantWiped(b broker, want bool) {
 	s.t.Helper()
 	if got := s.nodes["a:1"].reg.Snapshot().Wiped(b.name) != nil; got != want {
 		s.t.Errorf("%s is wiped: %v, want %v", b.name, got, want)
@@ -130,14 +130,14 @@ func (s *set) wantWiped(b broker, want bool) {
 }
 
 func TestEachRestoredWipeNeedsAPeerThatHasHeardFromItsBroker(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.wipe(brokerA, "a:1")
 		s.wipe(brokerB, "a:1", "b:1")
 		s.restartWarm("a:1")
 		s.restartWarm("b:1")
 		s.register(brokerA, "a:1")
 		s.register(brokerB, "b:1")
-		s.watch("a:1", only("b:1"))
+		s.watch("a:1", withPeers("b:1"))
 		time.Sleep(warmUp + 3*poll)
 		s.wantWiped(brokerA, true)
 		s.register(brokerA, "b:1")
@@ -147,13 +147,13 @@ func TestEachRestoredWipeNeedsAPeerThatHasHeardFromItsBroker(t *testing.T) {
 }
 
 func TestRestoredWipeWaitsForTheFirstPeerAfterCatchingUp(t *testing.T) {
-	inSettledSet(t, func(t *testing.T, s *set) {
+	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.wipe(brokerA, "a:1")
 		s.restartWarm("a:1")
 		s.register(brokerA, "a:1")
 		s.register(brokerB, "a:1")
 		s.move("c:1", "a:1")
-		s.watch("a:1", only("c:1"))
+		s.watch("a:1", withPeers("c:1"))
 		time.Sleep(5 * poll)
 		s.wantWiped(brokerA, true)
 		s.move("c:1", "b:1")

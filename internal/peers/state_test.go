@@ -22,11 +22,11 @@ func mustRegister(t *testing.T, reg *registry.Registry, member registry.MemberIn
 	}
 }
 
-// registryFrom returns a registry with these members: see rosterFrom.
+// registryFrom returns a registry with these members: see memberSetFrom.
 func registryFrom(t *testing.T, members string) *registry.Registry {
 	t.Helper()
 	register := func(reg *registry.Registry, confirmed bool) {
-		for key, l := range rosterFrom(members) {
+		for key, l := range memberSetFrom(members) {
 			if l.confirmed == confirmed {
 				mustRegister(t, reg, registry.MemberInfo{Name: key.broker, Addr: key.addr, Service: l.Service, Source: registry.FromREST})
 			}
@@ -42,7 +42,7 @@ func registryFrom(t *testing.T, members string) *registry.Registry {
 }
 
 // summary describes a state. Each source has the number of members that this server lacks.
-func (st *state) summary() string {
+func (st *relayState) summary() string {
 	var parts []string
 	switch {
 	case st.behind:
@@ -50,20 +50,20 @@ func (st *state) summary() string {
 	case st.mayBeBehind:
 		parts = append(parts, "polls")
 	}
-	if st.catchingUp != nil {
-		progress, _, _ := strings.Cut(st.catchingUp.Error(), ":")
+	if st.notReadyErr != nil {
+		progress, _, _ := strings.Cut(st.notReadyErr.Error(), ":")
 		parts = append(parts, progress)
 	}
 	if st.peerIsBusy {
 		parts = append(parts, "busy")
 	}
 	for _, src := range st.sources {
-		parts = append(parts, fmt.Sprintf("%d from %s", src.lacking, src.addr))
+		parts = append(parts, fmt.Sprintf("%d from %s", src.missingCount, src.addr))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func overloaded(in *inventory) { in.link, in.failed, in.busy = nil, true, true }
+func overloaded(in *inventory) { in.link, in.pollFailed, in.overloaded = nil, true, true }
 
 func TestStatesOfAServer(t *testing.T) {
 	const soon, late = 2 * pollInterval, 2 * time.Minute // the warm-up is a minute
@@ -75,7 +75,7 @@ func TestStatesOfAServer(t *testing.T) {
 	}
 	with := func(peers ...*inventory) []*inventory { return peers }
 	for name, steps := range map[string][]step{
-		"it lists itself": {{own: "a", peers: with(&inventory{self: true})}},
+		"it lists itself": {{own: "a", peers: with(&inventory{isSelf: true})}},
 		"the peer with the most counts": {
 			{own: "a", peers: with(linkedPeer("a b c"), linkedPeer("a b"), linkedPeer("a")), want: "behind, catching up 1/3, 2 from a b c, 1 from a b"},
 		},
@@ -101,19 +101,19 @@ func TestStatesOfAServer(t *testing.T) {
 		},
 		"only a service remains":  {{own: "a s$"}, {at: late, own: "s$", want: "polls"}},
 		"only a peer has brokers": {{at: late, own: "s$", peers: with(linkedPeer("a s$")), want: "behind, 1 from a s$"}},
-		// Without a link, an inventory may be from a visit, which takes services for brokers.
+		// Without a link, an inventory may be from a session, which takes services for brokers.
 		"that peer is not polled": {{at: late, own: "s$", peers: with(linkedPeer("s", unlinked))}},
 		"what was lost with the last broker stays so": {
 			{own: "a b"},
 			{at: late, want: "polls"},
-			{at: late + 2*sameLoss, want: "polls"},
-			{at: late + 2*sameLoss, peers: with(linkedPeer("a b"), linkedPeer("a")), want: "behind, 2 from a b, 1 from a"},
+			{at: late + 2*simultaneousLossWindow, want: "polls"},
+			{at: late + 2*simultaneousLossWindow, peers: with(linkedPeer("a b"), linkedPeer("a")), want: "behind, 2 from a b, 1 from a"},
 		},
 	} {
 		began := time.Unix(1000, 0)
-		j := newJudge(time.Minute, began)
+		j := newEvaluator(time.Minute, began)
 		for i, x := range steps {
-			if got := j.next(registryFrom(t, x.own).Snapshot(), x.peers, began.Add(x.at)).summary(); got != x.want {
+			if got := j.nextState(registryFrom(t, x.own).Snapshot(), x.peers, began.Add(x.at)).summary(); got != x.want {
 				t.Errorf("%s, step %d: %q, want %q", name, i, got, x.want)
 			}
 		}
@@ -126,7 +126,7 @@ func TestConfirmationOfAMemberIsAChange(t *testing.T) {
 	}
 }
 
-func TestServerThatHasCaughtUpIsJudgedAgainOnlyIfItsMembersChange(t *testing.T) {
+func TestServerThatHasCaughtUpIsEvaluatedAgainOnlyIfItsMembersChange(t *testing.T) {
 	reg := registryFrom(t, "a")
 	r := New(Options{Registry: reg}).relay
 	before := r.publish()

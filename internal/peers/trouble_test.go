@@ -26,13 +26,13 @@ func TestPeerDown(t *testing.T) {
 		down := time.Now()
 		s.nodes["b:1"].change(func(n *node) { n.down = true })
 		s.nodes["b:1"].stop()
-		time.Sleep(most + time.Second)
+		time.Sleep(maxComparisonGap + time.Second)
 		b := w.Report("b:1")
 		c := w.Report("c:1")
 		if b.State != peers.Unreachable || b.LastError == "" || b.Since.Before(down) || b.CheckedAt.After(down) {
 			t.Errorf("the peer that is gone: %+v", b.Peer)
 		}
-		if c.State != peers.Reachable || c.LastError != "" || down.Sub(c.Since.Time) < interval || time.Since(c.CheckedAt.Time) > most {
+		if c.State != peers.Reachable || c.LastError != "" || down.Sub(c.Since.Time) < interval || time.Since(c.CheckedAt.Time) > maxComparisonGap {
 			t.Errorf("the other one: %+v", c.Peer)
 		}
 		s.restart("b:1")
@@ -41,7 +41,7 @@ func TestPeerDown(t *testing.T) {
 		if b := w.Report("b:1"); b.State != peers.Reachable || b.LastError != "" || b.Since.Before(down) {
 			t.Errorf("the peer that came back: %+v", b.Peer)
 		}
-		got := events(s.nodes["a:1"].reg)
+		got := peerEvents(s.nodes["a:1"].reg)
 		if len(got) != 2 || !strings.HasPrefix(got[0], "b:1 unreachable") || !strings.Contains(got[0], "refused") || !strings.HasPrefix(got[1], "b:1 reachable") {
 			t.Errorf("events: %q", got)
 		}
@@ -59,14 +59,14 @@ func TestRarelyCompared(t *testing.T) {
 		s.register(brokerB, "a:1", "b:1")
 		w := s.watch("a:1", func(o *peers.Options) { o.Interval = time.Hour })
 		time.Sleep(10 * time.Minute)
-		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n != 3 {
+		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n != 3 {
 			t.Errorf("%d routes were asked for", n)
 		}
 		if _, err := s.nodes["b:1"].reg.Remove("broker-b", 0, registry.Claim{Force: true}, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
-		if got := found(t, w, "b:1"); got != "broker broker-b only-here" {
+		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-b only-here" {
 			t.Errorf("found %q", got)
 		}
 		s.nodes["b:1"].change(func(n *node) { n.down = true })
@@ -77,8 +77,8 @@ func TestRarelyCompared(t *testing.T) {
 	})
 }
 
-// TestOddPeers has an address that does not belong to a name server.
-func TestOddPeers(t *testing.T) {
+// TestFaultyPeers has an address that does not belong to a name server.
+func TestFaultyPeers(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		odd  func(net.Conn)
@@ -94,25 +94,25 @@ func TestOddPeers(t *testing.T) {
 		},
 		"silence":       {odd: func(c net.Conn) { _, _ = io.Copy(io.Discard, c) }, want: "no response in time"},
 		"an early end":  {odd: func(c net.Conn) { _, _ = c.Read(make([]byte, 64<<10)); _ = c.Close() }, want: "EOF"},
-		"half a body":   {odd: answering(`{"brokerAddrTable":{"b":`), want: "cluster information"},
-		"another thing": {odd: answering(`[1,2,3]`), want: "cluster information"},
+		"half a body":   {odd: respondingWith(`{"brokerAddrTable":{"b":`), want: "cluster information"},
+		"another thing": {odd: respondingWith(`[1,2,3]`), want: "cluster information"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := newSet(t, "a:1", "b:1", "c:1")
 				s.register(brokerA, "a:1", "c:1")
-				s.nodes["b:1"].change(func(n *node) { n.odd = c.odd })
+				s.nodes["b:1"].change(func(n *node) { n.fakeServer = c.odd })
 				w := s.watch("a:1", nil)
 				time.Sleep(5 * interval)
 				b := w.Report("b:1")
 				if b.State != peers.Unreachable || !strings.Contains(b.LastError, c.want) || b.Differences != 0 || b.CheckedAt != nil {
 					t.Errorf("the odd one: %+v", b.Peer)
 				}
-				if c := w.Report("c:1"); c.State != peers.Reachable || time.Since(c.CheckedAt.Time) > most {
+				if c := w.Report("c:1"); c.State != peers.Reachable || time.Since(c.CheckedAt.Time) > maxComparisonGap {
 					t.Errorf("the other one: %+v", c.Peer)
 				}
-				if got := events(s.nodes["a:1"].reg); len(got) != 1 {
+				if got := peerEvents(s.nodes["a:1"].reg); len(got) != 1 {
 					t.Errorf("events: %q", got)
 				}
 			})
@@ -120,8 +120,8 @@ func TestOddPeers(t *testing.T) {
 	}
 }
 
-// answering returns a server that responds to every request with success and this body.
-func answering(body string) func(net.Conn) {
+// respondingWith returns a server that responds to every request with success and this body.
+func respondingWith(body string) func(net.Conn) {
 	return func(c net.Conn) {
 		defer c.Close()
 		buf := make([]byte, 64<<10)
@@ -159,7 +159,7 @@ func TestSelf(t *testing.T) {
 		if list := w.List(); list[0].State != peers.Self || list[1].State != peers.Reachable {
 			t.Errorf("%+v", list)
 		}
-		if got := found(t, w, "a:1"); got != "" {
+		if got := confirmedDifferences(t, w, "a:1"); got != "" {
 			t.Errorf("differs from itself: %s", got)
 		}
 		s.freeze("a:1") // as during a drain, it cannot reach itself
@@ -187,7 +187,7 @@ func TestListsSwitchedOff(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.Sleep(2 * interval)
 		r := w.Report("b:1")
-		if got := found(t, w, "b:1"); got != "topic New only-here" || r.TopicCount != nil || strings.Join(r.Notes, " ") != peers.NoteTopicsNotListed {
+		if got := confirmedDifferences(t, w, "b:1"); got != "topic New only-here" || r.TopicCount != nil || strings.Join(r.Notes, " ") != peers.NoteTopicsNotListed {
 			t.Errorf("found %q, %+v", got, r.Peer)
 		}
 	})
@@ -273,7 +273,7 @@ func TestCatchingUp(t *testing.T) {
 }
 
 func TestRarelyComparedPeerWithoutBrokersGoesDown(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1")
 		w := s.watch("a:1", func(o *peers.Options) { o.Interval = time.Hour })
 		time.Sleep(recheck + poll)
@@ -291,19 +291,19 @@ func TestRarelyComparedPeerWithoutBrokersGoesDown(t *testing.T) {
 }
 
 func TestComparisonThatIsStoppedHasNoResult(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
 		w, stop := s.watchUntilStopped("a:1", nil)
 		time.Sleep(2 * poll)
 		s.freeze("b:1")
-		s.nodes["c:1"].dials()
+		s.nodes["c:1"].takeDialCount()
 		time.AfterFunc(time.Second, stop)
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		if err := w.Check(ctx, "b:1"); err == nil || w.Report("b:1").State != peers.Reachable {
 			t.Errorf("%v: %+v", err, w.List())
 		}
-		if n := s.nodes["c:1"].dials(); n > 0 {
+		if n := s.nodes["c:1"].takeDialCount(); n > 0 {
 			t.Errorf("%d connections to the peer that was not due", n)
 		}
 	})

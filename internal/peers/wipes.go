@@ -13,24 +13,26 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// No request asks whether a write permission is wiped. It shows in the route of any topic that the broker has
-// registered as writable, so one such topic is looked up for each broker, on all servers at the same moment.
-// The price is that a broker also looks wiped if it has registered that topic as read-only with only some servers.
+// RocketMQ has no request that tells whether WIPE_WRITE_PERM_OF_BROKER is in effect for a broker. A wipe is visible,
+// however, in the route of any topic that the broker registered as writable. So one such topic per broker is looked up
+// on all servers at the same moment. Limitation: a broker also looks wiped if it has registered that topic as
+// read-only with only some servers.
 
 const (
-	// wipeInterval is the time between two readings of the write permissions.
-	wipeInterval = 15 * time.Second
-	// wipeDelay is how soon a wipe or restoration on this server causes a reading.
-	wipeDelay = time.Second
-	// selfTest is a topic of every RocketMQ broker, so that one lookup usually covers all of them.
-	selfTest = "SELF_TEST_TOPIC"
+	// wipeCheckInterval is the time between two checks of the write permissions.
+	wipeCheckInterval = 15 * time.Second
+	// wipeCheckDelay is how soon a check follows after a write permission is wiped or restored on this server.
+	wipeCheckDelay = time.Second
+	// selfTestTopic exists on every RocketMQ broker, so one lookup usually covers all brokers.
+	selfTestTopic = "SELF_TEST_TOPIC"
 )
 
 // PartialWipe is a broker whose write permission is wiped on some name servers only. Servers that do not respond, or
-// do not have its master, are not counted.
+// lack the broker's master, are not counted.
 type PartialWipe struct {
 	Broker string
-	// Wiped and Writable are the sorted addresses of the servers. This one is "", unless it is a mirror.
+	// Wiped and Writable are sorted name server addresses. The local server appears as "", or is omitted if
+	// [Options.Mirror] is set.
 	Wiped, Writable []string
 }
 
@@ -39,7 +41,7 @@ func (w *Watcher) PartialWipes() []PartialWipe {
 	if w == nil {
 		return nil
 	}
-	return w.wipes.last()
+	return w.wipes.lastResult()
 }
 
 // WatchWipes keeps [Watcher.PartialWipes] up to date until ctx ends.
@@ -47,55 +49,55 @@ func (w *Watcher) WatchWipes(ctx context.Context) { w.wipes.run(ctx) }
 
 // wipeComparer compares the write permissions of all peers repeatedly.
 type wipeComparer struct {
-	list  *list
-	found atomic.Pointer[[]PartialWipe]
-	due   chan struct{} // asks run for a reading soon
+	peers          *peerList
+	result         atomic.Pointer[[]PartialWipe]
+	checkRequested chan struct{} // asks [wipeComparer.run] to check soon
 }
 
-func (w *wipeComparer) last() []PartialWipe {
-	if found := w.found.Load(); found != nil {
-		return *found
+func (w *wipeComparer) lastResult() []PartialWipe {
+	if wipes := w.result.Load(); wipes != nil {
+		return *wipes
 	}
 	return nil
 }
 
 func (w *wipeComparer) run(ctx context.Context) {
-	interval := min(wipeInterval, w.list.opts.Interval)
-	var readAt time.Time
-	var wipedThen []string
+	interval := min(wipeCheckInterval, w.peers.opts.Interval)
+	var checkedAt time.Time
+	var wipedAtLastCheck []string
 	for requested := false; ; {
 		select {
-		case <-time.After(min(wipeDelay, interval)):
+		case <-time.After(min(wipeCheckDelay, interval)):
 		case <-ctx.Done():
 			return
 		}
-		tail := w.list.opts.Registry.Tail()
+		tail := w.peers.opts.Registry.Tail()
 		wiped := wipedBrokers(tail.Snapshot)
-		if requested || !slices.Equal(wiped, wipedThen) || time.Since(readAt) >= interval {
+		if requested || !slices.Equal(wiped, wipedAtLastCheck) || time.Since(checkedAt) >= interval {
 			w.publishWipes(w.findPartialWipes(ctx, tail.Snapshot))
-			readAt, wipedThen, requested = time.Now(), wiped, false
+			checkedAt, wipedAtLastCheck, requested = time.Now(), wiped, false
 		}
 		select {
-		case <-w.due:
+		case <-w.checkRequested:
 			requested = true
 		case <-tail.Changed:
-		case <-time.After(time.Until(readAt.Add(interval - wipeDelay))):
+		case <-time.After(time.Until(checkedAt.Add(interval - wipeCheckDelay))):
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// publishWipes stores a result. If it is new, the last comparisons are outdated, and are repeated.
-func (w *wipeComparer) publishWipes(found []PartialWipe) {
-	same := slices.EqualFunc(found, w.last(), func(a, b PartialWipe) bool {
+// publishWipes stores the result of a check. A changed result makes the peer reports outdated, so it triggers new comparisons.
+func (w *wipeComparer) publishWipes(wipes []PartialWipe) {
+	isSameResult := slices.EqualFunc(wipes, w.lastResult(), func(a, b PartialWipe) bool {
 		return a.Broker == b.Broker && slices.Equal(a.Wiped, b.Wiped)
 	})
-	w.found.Store(&found)
-	if same {
+	w.result.Store(&wipes)
+	if isSameResult {
 		return
 	}
-	for _, p := range w.list.others() {
+	for _, p := range w.peers.others() {
 		p.comparer.compareSoon()
 	}
 }
@@ -109,35 +111,35 @@ func wipedBrokers(s *registry.Snapshot) (names []string) {
 	return names
 }
 
-// writePerms says for each broker that a server has whether producers may write to it.
+// writePerms maps each broker name on one server to whether producers may write to the broker.
 type writePerms map[string]bool
 
-// sample is what is looked up on the peers.
-type sample struct {
-	topics map[string]string // by broker
-	here   writePerms
-	digest string // of this server's topics
+// topicSample holds the topics whose routes are looked up on the peers, one topic per broker.
+type topicSample struct {
+	topics     map[string]string // broker name to topic
+	localPerms writePerms
+	digest     string // digest of this server's topics
 }
 
-// sampleOf chooses a topic for each broker with a master.
-func sampleOf(s *registry.Snapshot) sample {
-	out := sample{topics: make(map[string]string), here: make(writePerms), digest: s.TopicsDigest()}
+// sampleOf chooses a topic that was registered as writable for each broker with a master.
+func sampleOf(s *registry.Snapshot) topicSample {
+	out := topicSample{topics: make(map[string]string), localPerms: make(writePerms), digest: s.TopicsDigest()}
 	choose := func(t *registry.Topic) {
 		for _, q := range t.Queues() {
 			if out.topics[q.Broker] != "" || !s.Group(q.Broker).HasMaster() {
 				continue
 			}
 			if registered, _ := s.Registered(q.Broker, t.Name); registered.Writable() {
-				out.topics[q.Broker], out.here[q.Broker] = t.Name, q.Writable()
+				out.topics[q.Broker], out.localPerms[q.Broker] = t.Name, q.Writable()
 			}
 		}
 	}
-	if t := s.Topic(selfTest); t != nil {
+	if t := s.Topic(selfTestTopic); t != nil {
 		choose(t)
 	}
-	brokers := len(s.Groups())
+	brokerCount := len(s.Groups())
 	for t := range s.Topics() {
-		if len(out.topics) == brokers {
+		if len(out.topics) == brokerCount {
 			break
 		}
 		choose(t)
@@ -145,61 +147,61 @@ func sampleOf(s *registry.Snapshot) sample {
 	return out
 }
 
-func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapshot) (found []PartialWipe) {
-	sample, others := sampleOf(s), w.list.others()
+func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapshot) (wipes []PartialWipe) {
+	sample, peers := sampleOf(s), w.peers.others()
 	if len(sample.topics) == 0 {
 		return nil
 	}
-	there := readWritePermsOf(ctx, others, sample)
+	peerPerms := readWritePermsOf(ctx, peers, sample)
 	for _, broker := range slices.Sorted(maps.Keys(sample.topics)) {
 		wipe := PartialWipe{Broker: broker}
-		if !w.list.opts.Mirror {
-			wipe.count("", sample.here)
+		if !w.peers.opts.Mirror {
+			wipe.addServer("", sample.localPerms)
 		}
-		for i, p := range others {
-			wipe.count(p.addr, there[i])
+		for i, p := range peers {
+			wipe.addServer(p.addr, peerPerms[i])
 		}
 		if len(wipe.Wiped) > 0 && len(wipe.Writable) > 0 {
-			found = append(found, wipe)
+			wipes = append(wipes, wipe)
 		}
 	}
-	return found
+	return wipes
 }
 
-// count adds a server, if it has the broker.
-func (x *PartialWipe) count(addr string, perms writePerms) {
-	switch writable, known := perms[x.Broker]; {
+// addServer appends addr to Writable or Wiped, according to that server's perms. A server without the broker is skipped.
+func (w *PartialWipe) addServer(addr string, perms writePerms) {
+	switch writable, hasBroker := perms[w.Broker]; {
 	case writable:
-		x.Writable = append(x.Writable, addr)
-	case known:
-		x.Wiped = append(x.Wiped, addr)
+		w.Writable = append(w.Writable, addr)
+	case hasBroker:
+		w.Wiped = append(w.Wiped, addr)
 	}
 }
 
-// readWritePermsOf reads several peers at the same moment.
-func readWritePermsOf(ctx context.Context, others []*peer, sample sample) []writePerms {
-	there := make([]writePerms, len(others))
+// readWritePermsOf reads the write permissions from several peers concurrently.
+func readWritePermsOf(ctx context.Context, peers []*peer, sample topicSample) []writePerms {
+	peerPerms := make([]writePerms, len(peers))
 	var wg sync.WaitGroup
-	for i, p := range others {
-		wg.Go(func() { there[i] = p.readWritePerms(ctx, sample) })
+	for i, p := range peers {
+		wg.Go(func() { peerPerms[i] = p.readWritePerms(ctx, sample) })
 	}
 	wg.Wait()
-	return there
+	return peerPerms
 }
 
-// readWritePerms returns nil for a peer that fails, which the comparison reports.
-func (r *reader) readWritePerms(ctx context.Context, sample sample) (perms writePerms) {
-	_ = r.visit(ctx, func(s session) error {
+// readWritePerms returns the peer's write permissions, or nil on failure. Reporting a failing peer is left to the [comparer].
+func (r *reader) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
+	_ = r.withSession(ctx, func(s session) error {
 		perms = s.writePerms(ctx, sample)
 		return nil
 	})
 	return perms
 }
 
-// writePerms returns nil if a request fails.
-func (s session) writePerms(ctx context.Context, sample sample) writePerms {
+// writePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
+func (s session) writePerms(ctx context.Context, sample topicSample) writePerms {
 	if s.node.Topics == sample.digest {
-		return sample.here
+		return sample.localPerms
 	}
 	perms, routes := make(writePerms), make(map[string]*wire.Route)
 	for _, b := range s.node.Brokers {

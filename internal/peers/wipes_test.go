@@ -12,7 +12,7 @@ import (
 )
 
 func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1")
 		s.register(slaveA, all...)
 		s.register(brokerB, all...)
@@ -29,7 +29,7 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 		wipe := func(addr string) { s.nodes[addr].reg.WipeWritePerm(brokerA.name, registry.Cause{}) }
 		want(0, "[]")
 		want(3*time.Second, "[]")
-		if n := s.nodes["b:1"].requests(wire.GetRouteInfoByTopic); n > 0 {
+		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 {
 			t.Errorf("%d lookups on a peer with the same topics", n)
 		}
 		wipe("a:1")
@@ -42,7 +42,7 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 }
 
 func TestMirrorShowsThePartialWipeOfAFanOutSoon(t *testing.T) {
-	inSet(t, func(t *testing.T, s *set) {
+	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
 		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
 		go w.WatchWipes(t.Context())
