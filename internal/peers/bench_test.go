@@ -34,7 +34,7 @@ func BenchmarkBehind(b *testing.B) {
 			behindAddr, caughtUpAddr := s.listen("a:1"), s.listen("c:1")
 			time.Sleep(2 * poll)
 			if !behind.Behind() || caughtUp.Behind() {
-				b.Fatal("the wrong node is behind")
+				b.Fatal("the wrong node is behind, want only the node without brokers to be behind")
 			}
 			var own, relayed float64
 			for b.Loop() {
@@ -194,7 +194,7 @@ func relayAtRate(b *testing.B, w *peers.Watcher, topics []string, perSecond int)
 		})
 	}
 	if wg.Wait(); failures.Load() > 0 {
-		b.Errorf("%d lookups were neither answered nor shed", failures.Load())
+		b.Errorf("%d lookups were neither answered nor shed, want 0", failures.Load())
 	}
 	return float64(routes.Load()) / time.Since(began).Seconds()
 }

@@ -106,7 +106,7 @@ func TestCompareTwoServers(t *testing.T) {
 
 func TestNameSkipsEmptyParts(t *testing.T) {
 	if got := Name(&api.PeerDifference{BrokerName: "a", Key: new("")}); got != "a" {
-		t.Errorf("the name is %q", got)
+		t.Errorf("the name is %q, want a", got)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 		node.ClusterInfo = new(wire.ClusterInfo)
 		var r Report
 		if r.setSummary(&Comparison{Node: &node}); r.Software != want {
-			t.Errorf("%s is taken for %s", want, r.Software)
+			t.Errorf("want software %s, got %s", want, r.Software)
 		}
 	}
 }
@@ -156,7 +156,7 @@ func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
 		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
 		r.setSummary(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesAsked: asked, routesTotal: 2})
 		if got := r.RoutesCheckedAt != nil; got != want {
-			t.Errorf("with %d of 2 routes: %v", asked, got)
+			t.Errorf("with %d of 2 routes: RoutesCheckedAt set = %v, want %v", asked, got, want)
 		}
 	}
 }
@@ -178,14 +178,14 @@ func TestOnlyABrokerThatAPeerLacksHasItsTopicsCounted(t *testing.T) {
 		counts = append(counts, d.TopicCount)
 	}
 	if !slices.Equal(counts, []int{2, 0, 0}) || len(r.Notes) > 0 {
-		t.Errorf("the counts are %v, and the notes %q", counts, r.Notes)
+		t.Errorf("the counts are %v, and the notes %q, want [2 0 0] and no notes", counts, r.Notes)
 	}
 }
 
 func TestOnlyALongValueIsShortened(t *testing.T) {
 	for size, want := range map[int]any{maxValueBytes: nil, maxValueBytes + 1: maxValueBytes + 1} {
 		if got := withoutLongValue(map[string]any{"value": strings.Repeat("x", size)})["valueBytes"]; got != want {
-			t.Errorf("%d bytes: the length is %v", size, got)
+			t.Errorf("%d bytes: the length is %v, want %v", size, got, want)
 		}
 	}
 }

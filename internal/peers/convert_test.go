@@ -36,10 +36,10 @@ func TestRouteOfAJavaPeer(t *testing.T) {
 		Mappings: []*registry.Mapping{{Topic: "T", Said: "T", Broker: "a", TotalQueues: 3, Epoch: 7, Scope: "__global__", HasScope: true}},
 	}
 	if d := cmp.Diff(want, routeOf("T", from, groups), cmpopts.IgnoreUnexported(registry.Route{}, registry.Memo{})); d != "" {
-		t.Error(d)
+		t.Errorf("route (-want +got):\n%s", d)
 	}
 	if got := routeOf("T", &wire.Route{}, nil); got != nil {
-		t.Errorf("a route without brokers: %+v", got)
+		t.Errorf("a route without brokers: %+v, want nil", got)
 	}
 }
 
@@ -47,10 +47,10 @@ func TestBrokersWithoutAddressesOrQueuesAreLeftOut(t *testing.T) {
 	t.Parallel()
 	empty, noQueues := wire.BrokerData{Name: "a"}, wire.BrokerData{Name: "b", Addrs: []wire.BrokerAddr{{Addr: "b:1"}}}
 	if got := groupsOf(&wire.ClusterInfo{Brokers: []wire.BrokerData{empty}}); len(got) > 0 {
-		t.Errorf("the groups are %+v", got)
+		t.Errorf("the groups are %+v, want none", got)
 	}
 	if got := routeOf("T", &wire.Route{Brokers: []wire.BrokerData{empty, noQueues}, Queues: []wire.QueueData{{Broker: "a"}}}, nil); got != nil {
-		t.Errorf("the route is %+v", got)
+		t.Errorf("the route is %+v, want nil", got)
 	}
 }
 

@@ -336,7 +336,7 @@ func confirmedDifferences(t *testing.T, w *peers.Watcher, addr string) string {
 	t.Helper()
 	r := w.Report(addr)
 	if r == nil {
-		t.Fatalf("there is no peer %s", addr)
+		t.Fatalf("Report(%s) = nil, want a report", addr)
 	}
 	var lines []string
 	for _, d := range r.Items {

@@ -58,7 +58,7 @@ func TestPeersOverruleARestoredBrokerThatIsGone(t *testing.T) {
 		s.register(brokerA, "a:1") // what the node hears itself always counts
 		wantRoute(t, c, "Both", bothAddrs)
 		if w.MayBeBehind() {
-			t.Error("it may be behind with all its brokers")
+			t.Error("MayBeBehind() = true with all brokers registered, want false")
 		}
 	})
 }
@@ -130,7 +130,7 @@ func TestWhatPeersHaveOnlyRestoredIsNoEvidence(t *testing.T) {
 		synctest.Wait()
 		for i, w := range watchers {
 			if w.Behind() || w.CaughtUp() != nil {
-				t.Errorf("%s: behind: %v, %v", all[i], w.Behind(), w.CaughtUp())
+				t.Errorf("%s: Behind() = %v, CaughtUp() = %v, want false and nil", all[i], w.Behind(), w.CaughtUp())
 			}
 		}
 
@@ -188,7 +188,7 @@ func TestBrokerThatWasSeenToLeaveIsNotRelayed(t *testing.T) {
 		wantRoute(t, c, "Both", brokerB.addr)
 		wantRoute(t, c, "A", "")
 		if s.register(brokerB, "a:1"); w.Behind() {
-			t.Error("it waits for the broker that has left")
+			t.Error("Behind() = true, want false: the only missing broker has left")
 		}
 	})
 }
@@ -276,11 +276,11 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 				time.Sleep(maxComparisonGap)
 				for _, p := range w.List() {
 					if slices.Contains(p.Notes, peers.NoteForeign) != (p.Peer == "0:1") {
-						t.Errorf("%s has the notes %q", p.Peer, p.Notes)
+						t.Errorf("%s has the notes %q, want NoteForeign on 0:1 only", p.Peer, p.Notes)
 					}
 				}
 				if got := strings.Join(peerEvents(s.nodes["a:1"].reg), "\n"); !strings.Contains(got, peers.NoteForeign) {
-					t.Errorf("the events are:\n%s", got)
+					t.Errorf("want an event with NoteForeign, got:\n%s", got)
 				}
 			})
 		})
@@ -312,7 +312,7 @@ func TestClusterOfServicesCatchesUp(t *testing.T) {
 		s.register(broker{name: "y", addr: "10.0.0.6:1", service: true, topics: []string{"S", "T"}}, "b:1")
 		w := s.watch("a:1", nil)
 		if time.Sleep(warmUp); w.MayBeBehind() {
-			t.Error("it waits for ever for a service that does not register here")
+			t.Error("MayBeBehind() = true after the warm-up, want false although a service never registered")
 		}
 	})
 }
@@ -326,12 +326,12 @@ func TestNodeThatHasCaughtUpNeitherPollsNorAllocates(t *testing.T) {
 		s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo)
 		time.Sleep(20 * time.Second)
 		if n := s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo); n > 0 {
-			t.Errorf("%d polls", n)
+			t.Errorf("%d polls, want 0", n)
 		}
 		s.putKV("a:1", "N", "k", "v") // a change that leaves the brokers as they are
 		synctest.Wait()
 		if n := testing.AllocsPerRun(100, func() { w.Behind() }); n > 0 {
-			t.Errorf("%v allocations", n)
+			t.Errorf("%v allocations, want 0", n)
 		}
 	})
 }
@@ -344,7 +344,7 @@ func TestNodeThatStaysBehindDoesNotAllocateToSaySo(t *testing.T) {
 		time.Sleep(warmUp + poll)
 		synctest.Wait()
 		if n := testing.AllocsPerRun(100, func() { w.Behind() }); n > 0 {
-			t.Errorf("%v allocations", n)
+			t.Errorf("%v allocations, want 0", n)
 		}
 	})
 }

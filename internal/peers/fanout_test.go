@@ -56,14 +56,14 @@ func TestFanOutChangesWhatAPeerHas(t *testing.T) {
 				w := s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"a:1", "b:1"} })
 				outcomes := w.FanOut(t.Context(), x.change)
 				if len(outcomes) != 1 {
-					t.Fatalf("the outcomes are %+v", outcomes)
+					t.Fatalf("the outcomes are %+v, want exactly one", outcomes)
 				}
 				got, topics := outcomes[0], ""
 				if got.TopicCount != nil {
 					topics = fmt.Sprint(*got.TopicCount)
 				}
 				if sent := s.nodes["b:1"].takeRequestCount(x.change.Code); !errors.Is(got.Err, x.err) || topics != x.topics || sent != x.sent {
-					t.Errorf("%d requests, %q topics: %v", sent, topics, got.Err)
+					t.Errorf("got %d requests, %q topics, error %v; want %d, %q, %v", sent, topics, got.Err, x.sent, x.topics, x.err)
 				}
 			})
 		})
@@ -77,7 +77,7 @@ func TestFanOutReachesAPeerThatRefusesLookups(t *testing.T) {
 		w := s.watch("a:1", nil)
 		w.FanOut(t.Context(), peers.Change{Code: wire.DeleteTopicInNamesrv, Fields: fields(wire.FieldTopic, "A")})
 		if s.nodes["b:1"].reg.Snapshot().Topic("A") != nil {
-			t.Error("the topic is still there")
+			t.Error("the topic is still there, want it deleted")
 		}
 	})
 }
@@ -90,7 +90,7 @@ func TestFanOutDoesNotDialThisServerAgain(t *testing.T) {
 		s.freeze("a:1") // as during a drain
 		began := time.Now()
 		if got := w.FanOut(t.Context(), peers.Change{Code: wire.DeleteKVConfig}); len(got) > 0 || time.Since(began) > 0 {
-			t.Errorf("after %v, the outcomes are %+v", time.Since(began), got)
+			t.Errorf("after %v, the outcomes are %+v, want no delay and no outcomes", time.Since(began), got)
 		}
 	})
 }
@@ -111,7 +111,7 @@ func TestFanOutReportsARefusedWipe(t *testing.T) {
 		s.nodes["b:1"].refuse(wire.WipeWritePermOfBroker, wire.NoPermission)
 		got := s.watch("a:1", withPeers("b:1")).FanOut(t.Context(), wipeOf(brokerA.name))
 		if len(got) != 1 || !got[0].Connected || !nsclient.Is(got[0].Err, wire.NoPermission) {
-			t.Errorf("the outcomes are %+v", got)
+			t.Errorf("the outcomes are %+v, want one connected peer with NO_PERMISSION", got)
 		}
 	})
 }
@@ -121,7 +121,7 @@ func TestFanOutWipesAServiceThatAPeerDoesNotList(t *testing.T) {
 		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S"}}, all...)
 		s.nodes["b:1"].java = true
 		if got := s.watch("a:1", withPeers("b:1")).FanOut(t.Context(), wipeOf("bridge")); len(got) != 1 || got[0].Err != nil {
-			t.Errorf("the outcomes are %+v", got)
+			t.Errorf("the outcomes are %+v, want one success", got)
 		}
 	})
 }

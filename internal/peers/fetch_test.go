@@ -32,7 +32,7 @@ func wantRoute(t *testing.T, c *nsclient.Client, topic, want string) {
 	t.Helper()
 	route, err := c.Route(t.Context(), topic)
 	if err != nil && !nsclient.Is(err, wire.TopicNotExist) {
-		t.Fatal(err)
+		t.Fatalf("lookup of %s: %v, want a route or TOPIC_NOT_EXIST", topic, err)
 	}
 	var got []string
 	if err == nil {
@@ -102,10 +102,10 @@ func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
 				wantRoute(t, c, "Unknown", "")
 				wantBrokers(t, c, bothAddrs)
 				if addr, members := w.Ahead(); addr != "c:1" || members != 2 {
-					t.Errorf("ahead: %s with %d", addr, members)
+					t.Errorf("ahead: %s with %d, want c:1 with 2", addr, members)
 				}
 				if n := s.nodes["a:1"].reg.Snapshot().TopicCount(); n != 0 {
-					t.Errorf("%d topics were copied", n)
+					t.Errorf("%d topics were copied, want 0", n)
 				}
 
 				s.register(brokerA, "a:1")
@@ -114,7 +114,7 @@ func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
 				s.nodes["c:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 				wantRoute(t, c, "Both", bothAddrs)
 				if n := s.nodes["c:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 || w.Behind() {
-					t.Errorf("%d routes were fetched after catching up", n)
+					t.Errorf("after catching up: %d routes fetched, Behind() = %v, want 0 and false", n, w.Behind())
 				}
 			})
 		})
@@ -133,7 +133,7 @@ func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
 		s.remove(brokerA, "a:1")
 		wantRoute(t, c, "Both", bothAddrs)
 		if err := w.CaughtUp(); err != nil {
-			t.Errorf("brokers must still reach it, but it is not ready: %v", err)
+			t.Errorf("CaughtUp() = %v, want nil so that brokers can still reach the server", err)
 		}
 
 		s.register(brokerA, "a:1")
@@ -145,7 +145,7 @@ func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
 		s.remove(brokerB, "b:1")
 		time.Sleep(2 * time.Second)
 		if w.Behind() {
-			t.Error("behind peers without brokers")
+			t.Error("Behind() = true, want false when the peers have no brokers")
 		}
 	})
 }
@@ -170,7 +170,7 @@ func TestPeerThatSuppliesRoutesIsNotReportedUnreachable(t *testing.T) {
 		s.nodes["b:1"].change(func(n *node) { n.down = false })
 		time.Sleep(time.Second)
 		if addr, _ := w.Ahead(); addr != "b:1" || w.Report(addr).State != peers.Reachable {
-			t.Errorf("routes come from %q; the peers are %+v", addr, w.List())
+			t.Errorf("routes come from %q; the peers are %+v, want b:1 as a reachable source", addr, w.List())
 		}
 	})
 }
@@ -181,12 +181,12 @@ func TestDifferencesEndWhenTheNodeHasCaughtUp(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.Sleep(15 * time.Second)
 		if w.Agree() == nil {
-			t.Fatal("the missing broker is no difference")
+			t.Fatal("Agree() = nil, want an error for the missing broker")
 		}
 		s.register(brokerA, "a:1")
 		time.Sleep(poll)
 		if err := w.Agree(); err != nil {
-			t.Errorf("after the registration: %v", err)
+			t.Errorf("Agree() after the registration = %v, want nil", err)
 		}
 	})
 }
@@ -200,7 +200,7 @@ func TestOneHopOnly(t *testing.T) {
 		wantRoute(t, s.client("b:1"), "A", brokerA.addr)
 		wantRoute(t, s.client("a:1"), "A", "")
 		if w.Behind() {
-			t.Error("it counts the brokers of its peer's peer")
+			t.Error("Behind() = true, want false: the brokers of a peer's peer must not count")
 		}
 
 		comparing := s.client("b:1")
@@ -239,7 +239,7 @@ func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
 		time.Sleep(time.Hour)
 		wantBusy(t, s.client("a:1"), "Both")
 		if _, err := w.Route(peers.Query{Topic: "Both"}); !errors.Is(err, peers.ErrNoAnswer) {
-			t.Errorf("a node that is cut off from brokers and peers returns %v", err)
+			t.Errorf("a node that is cut off from brokers and peers returns %v, want ErrNoAnswer", err)
 		}
 	})
 }
@@ -270,7 +270,7 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.Sleep(interval)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker bridge only-there" || w.CaughtUp() == nil {
-			t.Errorf("found %q; caught up: %v", got, w.CaughtUp())
+			t.Errorf("differences %q, CaughtUp() = %v, want broker bridge only-there and an error", got, w.CaughtUp())
 		}
 		c := s.client("a:1")
 		wantRoute(t, c, "S", bridge.addr)
@@ -279,11 +279,11 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 		s.register(bridge, "a:1")
 		time.Sleep(maxComparisonGap)
 		if got := confirmedDifferences(t, w, "b:1"); got != "" || w.Behind() {
-			t.Errorf("found %q; behind: %v", got, w.Behind())
+			t.Errorf("differences %q, Behind() = %v, want none and false", got, w.Behind())
 		}
 		s.nodes["b:1"].change(func(n *node) { n.java = true })
 		if got, err := peers.Compare(t.Context(), s.client("a:1"), s.client("b:1"), nil); err != nil || len(got.Differences) > 0 {
-			t.Errorf("with a server that lists no services: %+v, %v", got, err)
+			t.Errorf("with a server that lists no services: %+v, %v, want no differences", got, err)
 		}
 	})
 }
@@ -302,13 +302,13 @@ func TestSavedBrokerDoesNotCountAsCaughtUp(t *testing.T) {
 				w := s.watch("a:1", nil)
 				synctest.Wait()
 				if !w.Behind() || w.CaughtUp() == nil {
-					t.Errorf("behind: %v, caught up: %v", w.Behind(), w.CaughtUp())
+					t.Errorf("behind: %v, caught up: %v, want true and an error", w.Behind(), w.CaughtUp())
 				}
 				if changed {
 					wantRoute(t, s.client("a:1"), "New", brokerA.addr)
 				}
 				if s.register(grown, "a:1"); w.Behind() || w.CaughtUp() != nil {
-					t.Error("still behind after the registration")
+					t.Error("still behind after the registration, want caught up")
 				}
 			})
 		})
@@ -326,7 +326,7 @@ func TestNodeThatWaitsForServiceNeverBeginsToRefuse(t *testing.T) {
 		s.watch("a:1", nil)
 		c := s.client("a:1")
 		if _, err := c.Route(t.Context(), "Both"); !nsclient.Is(err, wire.SystemError) {
-			t.Errorf("during the wait a lookup returns %v", err)
+			t.Errorf("during the wait a lookup returns %v, want SYSTEM_ERROR", err)
 		}
 		s.register(brokerA, "a:1")
 		time.Sleep(rules.WaitForService)
@@ -343,11 +343,11 @@ func TestSuspensionIsFetchedButNoDifference(t *testing.T) {
 		s.watch("a:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
 		w := s.watch("c:1", func(o *peers.Options) { o.Addrs = []string{"b:1"} })
 		if route, err := s.client("a:1").Route(t.Context(), "Both"); err != nil || route.Queues[1].Perm != registry.PermRead {
-			t.Errorf("the route is %+v, %v", route, err)
+			t.Errorf("the route is %+v, %v, want the second broker read-only", route, err)
 		}
 		time.Sleep(interval)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-c only-here" {
-			t.Errorf("found %q", got)
+			t.Errorf("found %q, want broker broker-c only-here", got)
 		}
 	})
 }
@@ -358,11 +358,11 @@ func TestNameThatAPeerCannotReadIsNotPassedOn(t *testing.T) {
 		w := s.watch("a:1", nil)
 		for _, topic := range []string{strings.Repeat("x", 4097), "\xff"} {
 			if _, err := w.Route(peers.Query{Topic: topic}); !errors.Is(err, peers.ErrNoRoute) {
-				t.Errorf("a name of %d bytes: %v", len(topic), err)
+				t.Errorf("a name of %d bytes: %v, want ErrNoRoute", len(topic), err)
 			}
 		}
 		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 {
-			t.Errorf("%d lookups", n)
+			t.Errorf("%d lookups, want 0", n)
 		}
 	})
 }
@@ -373,12 +373,12 @@ func TestBrokersComeFromAPeerOnlyWhileBehind(t *testing.T) {
 		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true}, "b:1")
 		w := s.watch("a:1", nil)
 		if groups, err := w.GroupsForTools(); len(groups) != 1 || len(w.BrokersAhead()) != 2 {
-			t.Errorf("behind: %+v, %v", groups, err)
+			t.Errorf("behind: %+v, %v, want 1 of the peer's 2 groups", groups, err)
 		}
 		s.freeze("b:1")
 		synctest.Wait()
 		if groups, err := w.GroupsForTools(); groups != nil || !errors.Is(err, peers.ErrNoAnswer) {
-			t.Errorf("without the peer: %+v, %v", groups, err)
+			t.Errorf("without the peer: %+v, %v, want nil and ErrNoAnswer", groups, err)
 		}
 	})
 }
@@ -388,15 +388,15 @@ func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
 	route, routeErr := w.Route(peers.Query{Topic: "\xff"})
 	groups, groupsErr := w.GroupsForTools()
 	if route != nil || groups != nil || errors.Join(routeErr, groupsErr, w.Agree()) != nil {
-		t.Errorf("%+v, %v, %+v, %v", route, routeErr, groups, groupsErr)
+		t.Errorf("Route() = %+v, %v; groups = %+v, %v; Agree() = %v; want all nil", route, routeErr, groups, groupsErr, w.Agree())
 	}
 	if w.Interval() != 0 || w.PartialWipes() != nil || w.Differences("a:1") != nil || w.BrokersAhead() != nil {
-		t.Error("something is known of peers")
+		t.Error("want zero values from Interval, PartialWipes, Differences and BrokersAhead")
 	}
 	if addr, _ := w.Ahead(); addr != "" || w.Check(t.Context(), "a:1") == nil {
-		t.Error("there is a peer")
+		t.Error("want no address from Ahead, and an error from Check")
 	}
-	w.Follow(t.Context(), func() { t.Error("something has changed") })
+	w.Follow(t.Context(), func() { t.Error("Follow reported a change, want none") })
 }
 
 func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
@@ -413,7 +413,7 @@ func TestMirrorIsComparedButNeverBehind(t *testing.T) {
 		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
 		time.Sleep(recheck + poll)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-a only-there" || w.MayBeBehind() {
-			t.Errorf("found %q; it may be behind: %v", got, w.MayBeBehind())
+			t.Errorf("differences %q, MayBeBehind() = %v, want broker broker-a only-there and false", got, w.MayBeBehind())
 		}
 	})
 }
@@ -428,7 +428,7 @@ func TestCatchingUpRepeatsOnlyComparisonsWithDifferences(t *testing.T) {
 			before := w.Report(addr)
 			change()
 			if time.Sleep(2 * poll); w.Report(addr) != before {
-				t.Errorf("%s was compared again", addr)
+				t.Errorf("%s was compared again, want its report unchanged", addr)
 			}
 		}
 		wantNoComparison("b:1", func() { s.register(brokerA.withTopics("New"), "b:1") }) // still behind
@@ -449,7 +449,7 @@ func TestFollowReportsChangesOnlyWhileBehind(t *testing.T) {
 			change()
 			time.Sleep(2 * poll)
 			if got := len(changes) > before; got != changed {
-				t.Errorf("%s: reported is %v", what, got)
+				t.Errorf("%s: reported is %v, want %v", what, got, changed)
 			}
 		}
 		want("nothing happens", false, func() {})

@@ -129,7 +129,7 @@ func TestOnlyAMemberThatHadRegisteredDeparts(t *testing.T) {
 		{own: "a b c?"}, {departures: 2}, {own: "a?", departures: 1}, {departures: 1}, {after: departureTTL},
 	} {
 		if j.recordDepartures(memberSetFrom(step.own), now.Add(step.after)); len(j.departures) != step.departures {
-			t.Errorf("%+v: the departures are %v", step, j.departures)
+			t.Errorf("%+v: the departures are %v, want %d", step, j.departures, step.departures)
 		}
 	}
 }

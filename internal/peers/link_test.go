@@ -72,7 +72,7 @@ func TestOverloadShedsOnlyTheExcess(t *testing.T) {
 				}
 				s.nodes["b:1"].change(func(n *node) {
 					if n.dialCount > 1 { // that of a comparison
-						t.Errorf("%d new connections", n.dialCount)
+						t.Errorf("%d new connections, want at most 1", n.dialCount)
 					}
 				})
 			})
@@ -130,7 +130,7 @@ func TestOverloadedOrDeadPeerDoesNotMeanNoRoute(t *testing.T) {
 
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		go w.Follow(ctx, func() { t.Error("long polls were woken although the peer fails as before") })
+		go w.Follow(ctx, func() { t.Error("Follow reported a change, want none while the peer keeps failing") })
 		time.Sleep(3 * poll)
 	})
 }
@@ -149,7 +149,7 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 				s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 				got := lookUpAtRate(w, strings.Fields(strings.Repeat("A ", 1000)), 100)
 				if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > c.mostFetches || got.routes.Load() != 1000 {
-					t.Errorf("%d routes from %d requests", got.routes.Load(), n)
+					t.Errorf("%d routes from %d requests, want 1000 from at most %d", got.routes.Load(), n, c.mostFetches)
 				}
 
 				var changes atomic.Int32
@@ -158,13 +158,13 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 				go w.Follow(ctx, func() { changes.Add(1) })
 				time.Sleep(5 * time.Second)
 				if n := changes.Swap(0); n > 0 && !c.java {
-					t.Errorf("long polls were woken %d times without a change", n)
+					t.Errorf("long polls were woken %d times without a change, want 0", n)
 				}
 				wantRoute(t, s.client("a:1"), "A", brokerA.addr)
 				s.register(brokerA.withTopics("New", "Both"), "b:1")
 				time.Sleep(time.Second)
 				if synctest.Wait(); changes.Load() == 0 {
-					t.Error("long polls were not woken")
+					t.Error("Follow reported no change, want at least one")
 				}
 				wantRoute(t, s.client("a:1"), "A", "")
 			})
@@ -182,11 +182,11 @@ func TestCacheIsBounded(t *testing.T) {
 		for round, atLeast := range []int{count, count / 20} {
 			for _, topic := range numberedNames(count) {
 				if _, err := w.Route(peers.Query{Topic: long + topic}); !errors.Is(err, peers.ErrNoRoute) {
-					t.Fatal(err)
+					t.Fatalf("Route() = %v, want ErrNoRoute", err)
 				}
 			}
 			if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n < atLeast {
-				t.Errorf("%d requests in round %d", n, round)
+				t.Errorf("%d requests in round %d, want at least %d", n, round, atLeast)
 			}
 		}
 	})
@@ -200,7 +200,8 @@ func TestPeerThatFreezesIsReplacedWithinASecond(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		s.nodes["b:1"].change(func(n *node) { n.lookupTime = 10 * time.Second })
 		if got := lookUpAtRate(w, topics, 100); got.routes.Load() != 500 {
-			t.Errorf("%d routes, %d busy, %d late, %d other", got.routes.Load(), got.busy.Load(), got.late.Load(), got.other.Load())
+			t.Errorf("%d routes, %d busy, %d late, %d other, want 500 routes",
+				got.routes.Load(), got.busy.Load(), got.late.Load(), got.other.Load())
 		}
 		s.nodes["b:1"].change(func(n *node) { n.lookupTime = 0 })
 		time.Sleep(time.Minute)
@@ -260,11 +261,11 @@ func TestRelayedRouteKeepsTheLastWritableMasterOfAZone(t *testing.T) {
 		s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 		for _, zone := range numberedNames(100) {
 			if got := writableIn(t, c, zone); got != "" {
-				t.Errorf("in zone %q, %q are writable", zone, got)
+				t.Errorf("in zone %q, %q are writable, want none", zone, got)
 			}
 		}
 		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 {
-			t.Errorf("zones without brokers caused %d requests", n)
+			t.Errorf("zones without brokers caused %d requests, want 0", n)
 		}
 	})
 }
@@ -277,7 +278,7 @@ func TestSuspensionDoesNotCountOnABrokerThatIsGone(t *testing.T) {
 		s.suspend(brokerB, "a:1")
 		s.watch("a:1", nil)
 		if got := writableIn(t, s.client("a:1"), ""); got != "broker-b" {
-			t.Errorf("%q are writable", got)
+			t.Errorf("%q are writable, want broker-b", got)
 		}
 	})
 }
@@ -330,7 +331,7 @@ func TestNodeThatCatchesUpDuringALookupAnswersItself(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.AfterFunc(time.Second/2, func() { s.register(brokerA, "a:1") })
 		if route, err := w.Route(peers.Query{Topic: "Unknown"}); route != nil || err != nil {
-			t.Errorf("%+v, %v", route, err)
+			t.Errorf("Route() = %+v, %v, want nil, nil", route, err)
 		}
 	})
 }

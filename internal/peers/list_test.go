@@ -62,7 +62,7 @@ func TestANameStandsForAllItsAddresses(t *testing.T) {
 		publish(self, second, third)
 		wantWipe("10.1.0.2:1 <nil>, 10.1.0.3:1 <nil>") // before the next regular lookup
 		if s.nodes[third].reg.Snapshot().Wiped(brokerA.name) == nil {
-			t.Error("the new node still allows writes")
+			t.Error("the new node still allows writes, want the write permission wiped")
 		}
 		wantPeers("10.1.0.1:1 self, 10.1.0.2:1 reachable, 10.1.0.3:1 reachable")
 
@@ -75,7 +75,7 @@ func TestANameStandsForAllItsAddresses(t *testing.T) {
 		s.nodes[second].takeDialCount()
 		time.Sleep(maxComparisonGap)
 		if n := s.nodes[second].takeDialCount(); n > 0 {
-			t.Errorf("%d connections to a node that has left", n)
+			t.Errorf("%d connections to a node that has left, want 0", n)
 		}
 	})
 }
@@ -112,7 +112,8 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 				c := s.client(self)
 				for ; time.Since(began) < 3*time.Second; time.Sleep(100 * time.Millisecond) {
 					if _, err := c.Route(t.Context(), "A"); nsclient.Is(err, wire.TopicNotExist) || w.CaughtUp() == nil {
-						t.Fatalf("after %v the lookup returns %v, and the readiness check %v", time.Since(began), err, w.CaughtUp())
+						t.Fatalf("after %v: lookup error %v, CaughtUp() = %v, want no TOPIC_NOT_EXIST and not ready",
+							time.Since(began), err, w.CaughtUp())
 					}
 				}
 				if x.failsFor < time.Hour {
@@ -121,7 +122,7 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 				}
 				time.Sleep(nsclient.DefaultTimeout)
 				if wantRoute(t, c, "A", ""); w.CaughtUp() != nil {
-					t.Errorf("a node that reaches no peer still waits: %v", w.CaughtUp())
+					t.Errorf("CaughtUp() = %v, want nil when no peer is reachable", w.CaughtUp())
 				}
 			})
 		})

@@ -162,7 +162,7 @@ func TestNewLookupsDoNotHideThatAPeerHasStalled(t *testing.T) {
 func TestLateAnswerDoesNotEndTheLink(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
 		if _, err := l.route(routeKey{topic: "T"}, nil, time.Now().Add(stallTimeout/2)); !errors.Is(err, ErrBusy) || !l.isOpen() {
-			t.Errorf("%v; the link is open: %v", err, l.isOpen())
+			t.Errorf("error %v, link open = %v, want ErrBusy and true", err, l.isOpen())
 		}
 	})
 }
@@ -216,7 +216,7 @@ func TestBrokersDoNotComeFromALinkThatHasEnded(t *testing.T) {
 		w.relay.state.Store(&relayState{behind: true, sources: []*source{src}})
 		peer.hangUp()
 		if groups, err := w.Groups(); !errors.Is(err, ErrNoAnswer) {
-			t.Errorf("%+v, %v", groups, err)
+			t.Errorf("Groups() = %+v, %v, want ErrNoAnswer", groups, err)
 		}
 	})
 }

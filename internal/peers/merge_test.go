@@ -24,7 +24,7 @@ func TestMastersRankAboveSlaves(t *testing.T) {
 	last := noMember
 	for _, l := range []memberEntry{{Member: slave}, {Member: slave, confirmed: true}, {}, {confirmed: true}} {
 		if l.rank() <= last {
-			t.Errorf("%+v ranks no higher than the one before", l)
+			t.Errorf("want %+v to rank higher than the previous member", l)
 		}
 		last = l.rank()
 	}
@@ -37,7 +37,7 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 	theirs.OrderConf, theirs.HasOrder = "a:1", true
 	got := (&source{prefersLocal: map[string]bool{"a": true}}).merge(own, theirs)
 	if len(got.Mappings) != 2 || got.Mappings[0].Epoch != 1 || got.Mappings[1].Epoch != 2 || got.OrderConf != "a:1" {
-		t.Errorf("the route is %+v", got)
+		t.Errorf("the route is %+v, want mapping epochs 1 and 2, and order config a:1", got)
 	}
 }
 
@@ -45,18 +45,18 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 func TestMergeReturnsAWholeRouteItself(t *testing.T) {
 	src, own, theirs := &source{prefersLocal: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
 	if src.merge(own, nil) != own || src.merge(nil, theirs) != theirs {
-		t.Error("a route was copied")
+		t.Error("a route was copied, want the same pointer for an unchanged route")
 	}
 	src.goneMembers = map[memberKey]bool{{broker: "a", addr: "a"}: true}
 	if got := src.merge(own, nil); got != nil {
-		t.Errorf("without its only member, the route is %+v", got)
+		t.Errorf("without its only member, the route is %+v, want nil", got)
 	}
 }
 
 func TestExtraMemberNeedsAFreeIDAndAddress(t *testing.T) {
 	src := &source{extraMembers: map[string][]registry.Member{"a": {{Addr: "x"}, {ID: 1, Addr: "a"}, {ID: 2, Addr: "y"}}}}
 	if got, changed := src.mergeMembers("a", []registry.Member{{Addr: "a"}}); !changed || len(got) != 2 || got[1].Addr != "y" {
-		t.Errorf("the members are %+v", got)
+		t.Errorf("the members are %+v, want a and y, reported as changed", got)
 	}
 }
 
@@ -78,7 +78,7 @@ func TestWritableMasterNeedsBoth(t *testing.T) {
 	readOnly, slave := routeFrom("a"), routeFrom("a")
 	readOnly.Queues[0].Perm, slave.Brokers[0].Addrs[0].ID = registry.PermRead, 1
 	if got := fmt.Sprint(hasWritableMaster(routeFrom("a")), hasWritableMaster(readOnly), hasWritableMaster(slave)); got != "true false false" {
-		t.Errorf("got %s", got)
+		t.Errorf("hasWritableMaster of a master, a read-only master and a slave = %s, want true false false", got)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
 		want  int64
 	}{{}, {query: Query{TrueIDs: true}, want: 2}, {}} {
 		if rt, err := a.mergeCached(x.query, src, s); err != nil || rt.Brokers[0].Addrs[0].ID != x.want {
-			t.Errorf("%+v: %+v, %v", x.query, rt, err)
+			t.Errorf("%+v: %+v, %v, want broker id %d", x.query, rt, err, x.want)
 		}
 	}
 	first := a.lastMerge.Load()
@@ -120,11 +120,11 @@ func TestTrueIDsApplyToOwnRoutes(t *testing.T) {
 	for trueIDs, want := range map[bool]int64{false: 0, true: 2} {
 		rt, err := (&routeResponse{route: routeFrom("b")}).mergeCached(Query{Topic: "T", TrueIDs: trueIDs}, src, reg.Snapshot())
 		if err != nil || len(rt.Brokers) != 2 || rt.Brokers[0].Addrs[0].ID != want {
-			t.Errorf("with true ids %v: %+v, %v", trueIDs, rt, err)
+			t.Errorf("with true ids %v: %+v, %v, want 2 brokers, the first with id %d", trueIDs, rt, err, want)
 		}
 	}
 	if _, err := new(routeResponse).mergeCached(Query{Topic: "Unknown", TrueIDs: true}, src, reg.Snapshot()); !errors.Is(err, ErrNoRoute) {
-		t.Errorf("an unknown topic: %v", err)
+		t.Errorf("an unknown topic: %v, want ErrNoRoute", err)
 	}
 }
 

@@ -20,18 +20,18 @@ func TestCheckComparesAtOnce(t *testing.T) {
 		s.register(broker{name: "x", addr: "10.0.0.1:1", topics: []string{"A", "B"}}, "a:1")
 		for range 2 { // a second check does not confirm what may be a registration in progress
 			if err := w.Check(t.Context(), "b:1"); err != nil || w.Report("b:1").Pending != 1 {
-				t.Fatalf("%v, %+v", err, w.Report("b:1"))
+				t.Fatalf("Check() = %v, report %+v, want nil and 1 pending difference", err, w.Report("b:1"))
 			}
 		}
 		time.Sleep(11 * time.Second)
 		if items := w.Report("b:1").Items; len(items) != 1 || items[0].TopicCount != 2 {
-			t.Errorf("differences: %+v", items)
+			t.Errorf("differences: %+v, want one with 2 topics", items)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		stopped := peers.New(peers.Options{Registry: s.nodes["a:1"].reg, Addrs: []string{"b:1"}})
 		if err := stopped.Check(ctx, "b:1"); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("without Run: %v", err)
+			t.Errorf("without Run: %v, want DeadlineExceeded", err)
 		}
 	})
 }
@@ -46,7 +46,7 @@ func TestRoutesPerSecond(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		r := w.Report("b:1")
 		if r.TookMillis != 2000 || r.RoutesAsked != 4 || r.RoutesTotal != 4 || r.RoutesCheckedAt == nil || r.ClusterCount != 1 {
-			t.Errorf("%+v", r.Peer)
+			t.Errorf("got %+v, want 4 of 4 routes checked in 2000 ms, and 1 cluster", r.Peer)
 		}
 	})
 }
@@ -86,7 +86,7 @@ func TestServicesThatAPeerLists(t *testing.T) {
 		w := s.watch("a:1", nil)
 		synctest.Wait()
 		if w.CaughtUp() == nil {
-			t.Error("another service was counted for the missing one")
+			t.Error("CaughtUp() = nil, want an error: another service must not count for the missing one")
 		}
 		addService("bridge", "10.0.0.1:1")
 		if err := w.CaughtUp(); err != nil {
@@ -94,7 +94,7 @@ func TestServicesThatAPeerLists(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if got := confirmedDifferences(t, w, "b:1"); got != "" {
-			t.Errorf("differences: %s", got)
+			t.Errorf("differences: %s, want none", got)
 		}
 	})
 }
@@ -105,7 +105,7 @@ func TestServiceThatAFingerpostLacksIsADifference(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.Sleep(recheck + poll)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker bridge only-here" {
-			t.Errorf("found %q", got)
+			t.Errorf("found %q, want broker bridge only-here", got)
 		}
 	})
 }

@@ -44,23 +44,23 @@ func TestEqualNodes(t *testing.T) {
 				time.Sleep(10 * interval)
 				for _, st := range w.List() {
 					if st.State != peers.Reachable || st.Differences != 0 || st.Pending != 0 || st.BrokerCount != 2 || st.MemberCount != 2 || *st.TopicCount != 3 || st.LastError != "" {
-						t.Errorf("%+v", st)
+						t.Errorf("got %+v, want reachable with 2 brokers, 2 members, 3 topics, and no differences or error", st)
 					}
 					if age := time.Since(st.CheckedAt.Time); age > maxComparisonGap {
-						t.Errorf("%s was looked at %s ago", st.Peer, age)
+						t.Errorf("%s was compared %s ago, want at most %s", st.Peer, age, maxComparisonGap)
 					}
 				}
 				if got := peerEvents(s.nodes["a:1"].reg); len(got) > 0 {
-					t.Errorf("events of equal nodes: %s", got)
+					t.Errorf("events of equal nodes: %s, want none", got)
 				}
 				// Two Fingerposts with equal digests do not request topics or routes.
 				b, c := s.nodes["b:1"], s.nodes["c:1"]
 				if n := c.takeRequestCount(wire.GetRouteInfoByTopic) + c.takeRequestCount(wire.GetAllTopicListFromNamesrv); n > 0 {
-					t.Errorf("%d topics and routes were asked for", n)
+					t.Errorf("%d topics and routes were asked for, want 0", n)
 				}
 				comparisons := b.takeRequestCount(wire.GetBrokerClusterInfo)
 				if routes := b.takeRequestCount(wire.GetRouteInfoByTopic); java && routes != 3*comparisons || !java && routes != 0 {
-					t.Errorf("%d routes in %d comparisons", routes, comparisons)
+					t.Errorf("%d routes in %d comparisons, want 3 per comparison with Java, otherwise 0", routes, comparisons)
 				}
 			})
 		})
@@ -85,15 +85,15 @@ func TestMissingRegistration(t *testing.T) {
 		if d := r.Items[0]; time.Since(d.Since.Time) > 2*interval || cmp.Diff(d.Here, map[string]any{
 			"clusterName": "c", "zoneName": "", "enableActingMaster": false, "brokerAddrs": []string{"10.0.0.2:10911"},
 		}) != "" || d.There != nil || r.ByKind[peers.KindBroker] != 1 {
-			t.Errorf("%+v", r)
+			t.Errorf("got %+v, want one recent difference with broker-b's properties in Here only", r)
 		}
 		s.register(brokerB, "b:1")
 		time.Sleep(maxComparisonGap + time.Second)
 		if got := confirmedDifferences(t, w, "b:1"); got != "" {
-			t.Errorf("still found %q", got)
+			t.Errorf("still found %q, want no differences", got)
 		}
 		if d := cmp.Diff([]string{"b:1 diverged 0→1 broker broker-b only-here", "b:1 converged 1→0 "}, peerEvents(s.nodes["a:1"].reg)); d != "" {
-			t.Error(d)
+			t.Errorf("events (-want +got):\n%s", d)
 		}
 	})
 }
@@ -209,12 +209,12 @@ func TestPassingDifference(t *testing.T) {
 		s.register(brokerB, "a:1")
 		time.Sleep(interval + recheck/2)
 		if st := w.List()[0]; st.Pending != 1 || st.Differences != 0 {
-			t.Errorf("after one comparison: %+v", st)
+			t.Errorf("after one comparison: %+v, want 1 pending difference and none confirmed", st)
 		}
 		s.register(brokerB, "b:1")
 		time.Sleep(5 * interval)
 		if got := peerEvents(s.nodes["a:1"].reg); len(got) > 0 || w.List()[0].Pending != 0 {
-			t.Errorf("%q, %+v", got, w.List()[0])
+			t.Errorf("events %q, peer %+v, want no events and no pending differences", got, w.List()[0])
 		}
 	})
 }
@@ -235,7 +235,7 @@ func TestBoundedRate(t *testing.T) {
 		for range 3 {
 			time.Sleep(time.Second)
 			if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n < 1000 || n > 2001 {
-				t.Errorf("%d routes in a second", n)
+				t.Errorf("%d routes in a second, want 1000 to 2001", n)
 			}
 		}
 	})
@@ -257,15 +257,15 @@ func TestTruncated(t *testing.T) {
 		time.Sleep(2 * interval)
 		r := w.Report("b:1")
 		if len(r.Items) != 10_000 || r.ByKind[peers.KindTopic] != 10_000 || !strings.Contains(strings.Join(r.Notes, " "), peers.NoteTruncated) {
-			t.Errorf("%d items, %+v", len(r.Items), r.Peer)
+			t.Errorf("%d items, %+v, want 10000 topic differences and NoteTruncated", len(r.Items), r.Peer)
 		}
 		if got := peerEvents(s.nodes["a:1"].reg); len(got) != 1 || !strings.HasSuffix(got[0], "topic T00004 only-here; and 9995 more") {
-			t.Errorf("%q", got)
+			t.Errorf("events %q, want one that names 5 topics and counts 9995 more", got)
 		}
 		s.register(b, "b:1")
 		time.Sleep(maxComparisonGap + time.Second)
 		if got := confirmedDifferences(t, w, "b:1"); got != "" {
-			t.Errorf("still found %d", len(got))
+			t.Errorf("differences start with %.100q, want none", got)
 		}
 	})
 }

@@ -35,7 +35,7 @@ func TestWhichTopicShowsAWipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := sampleOf(reg.Snapshot()).topics; !maps.Equal(got, map[string]string{"broker": selfTestTopic, "service": "T0"}) {
-		t.Errorf("the topics are %v", got)
+		t.Errorf("the topics are %v, want SELF_TEST_TOPIC for broker and T0 for service", got)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestWritePermsOfAPeer(t *testing.T) {
 				peer.respond(wire.Success, route)
 			}
 			if got := <-result; !maps.Equal(got, want) || len(peer.requests) > 0 {
-				t.Errorf("after code %d: %v, and %d more requests", first, got, len(peer.requests))
+				t.Errorf("after code %d: %v, and %d more requests, want %v and 0", first, got, len(peer.requests), want)
 			}
 		})
 	}
@@ -69,7 +69,7 @@ func TestWritePermsOfAPeer(t *testing.T) {
 func TestNoPeerIsAskedAboutWipesWithoutATopic(t *testing.T) {
 	reg := registryFrom(t, "a")
 	dial := func(context.Context, string, string) (net.Conn, error) {
-		t.Error("the peer was dialled")
+		t.Error("the peer was dialled, want no connection")
 		return nil, errors.ErrUnsupported
 	}
 	New(Options{Registry: reg, Addrs: []string{"b:1"}, Client: nsclient.Options{Dial: dial}}).wipes.findPartialWipes(t.Context(), reg.Snapshot())
@@ -86,7 +86,7 @@ func TestOnlyChangedWipesRepeatTheComparisons(t *testing.T) {
 		{broker: "a", total: 1}, {broker: "a", total: 1}, {broker: "b", total: 2}, {broker: "b", wiped: "b:1", total: 3},
 	} {
 		if w.wipes.publishWipes([]PartialWipe{{Broker: x.broker, Wiped: []string{x.wiped}}}); len(requests) != x.total {
-			t.Errorf("%+v: %d comparisons", x, len(requests))
+			t.Errorf("%+v: %d comparisons, want %d", x, len(requests), x.total)
 		}
 	}
 }
@@ -125,6 +125,6 @@ func TestWipeThatIsRenewedWhileThePeersAreAskedStays(t *testing.T) {
 	reg.RestoreWritePerm("a", registry.Cause{})
 	reg.WipeWritePerm("a", registry.Cause{})
 	if w.restoreWritePerm("a", w.wipes["a"]); reg.Snapshot().Wiped("a") == nil {
-		t.Error("the new wipe has ended")
+		t.Error("the new wipe has ended, want it kept")
 	}
 }

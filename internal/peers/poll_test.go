@@ -28,7 +28,7 @@ func TestPollIsOneRequest(t *testing.T) {
 				s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo)
 				time.Sleep(poll)
 				if n := s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo); n != 1 {
-					t.Errorf("%d requests", n)
+					t.Errorf("%d requests, want 1", n)
 				}
 			})
 		})
@@ -44,12 +44,12 @@ func TestOwnAddressIsPolledOnlyOnceAnotherNodeHasIt(t *testing.T) {
 		self.takeRequestCount(wire.GetBrokerClusterInfo)
 		time.Sleep(3 * poll)
 		if n := self.takeRequestCount(wire.GetBrokerClusterInfo); n > 0 || w.Behind() {
-			t.Errorf("%d polls of itself; behind: %v", n, w.Behind())
+			t.Errorf("%d polls of itself; behind: %v, want 0 and false", n, w.Behind())
 		}
 		s.move("a:1", "b:1")
 		time.Sleep(interval)
 		if addr, _ := w.Ahead(); addr != "a:1" || w.Report(addr).State != peers.Reachable {
-			t.Errorf("routes come from %q; the peers are %+v", addr, w.List())
+			t.Errorf("routes come from %q; the peers are %+v, want a:1 as a reachable source", addr, w.List())
 		}
 	})
 }
@@ -64,7 +64,7 @@ func TestPollsResumeWithoutADelay(t *testing.T) {
 				s.remove(brokerA, "a:1")
 				began := time.Now()
 				if wantRoute(t, s.client("a:1"), "A", brokerA.addr); time.Since(began) > 0 {
-					t.Errorf("the lookup took %v", time.Since(began))
+					t.Errorf("the lookup took %v, want no delay", time.Since(began))
 				}
 			})
 		})
@@ -115,7 +115,7 @@ func TestPollsDoNotHurryAComparisonThatFails(t *testing.T) {
 		b.takeDialCount()
 		time.Sleep(recheck / 2)
 		if n := b.takeDialCount(); n > 0 || w.Report("b:1").State != peers.Unreachable {
-			t.Errorf("%d comparisons: %+v", n, w.List())
+			t.Errorf("%d comparisons: %+v, want 0 and b:1 unreachable", n, w.List())
 		}
 	})
 }
@@ -158,7 +158,7 @@ func TestPeerThatRefusesTheClientCertificateIsPolled(t *testing.T) {
 		})
 		time.Sleep(poll / 2)
 		if n := open.Load(); n > 0 {
-			t.Errorf("%d connections remain after failures", n)
+			t.Errorf("%d connections remain after failures, want 0", n)
 		}
 		isReady.Store(true)
 		time.Sleep(poll)
@@ -179,7 +179,7 @@ func TestComparisonsKeepTrackOfAPeerThatIsNotPolled(t *testing.T) {
 		}{{after: interval}, {after: recheck, isForeign: true}} {
 			time.Sleep(step.after)
 			if notes := w.Report("b:1").Notes; slices.Contains(notes, peers.NoteForeign) != step.isForeign {
-				t.Errorf("%+v: the notes are %q", step, notes)
+				t.Errorf("%+v: the notes are %q, want NoteForeign present = %v", step, notes, step.isForeign)
 			}
 		}
 	})

@@ -55,7 +55,7 @@ func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 					time.Sleep(wait)
 					synctest.Wait()
 					if stays := s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil; stays != c.stays {
-						t.Errorf("wiped after %s: %v", wait, stays)
+						t.Errorf("wiped after %s: %v, want %v", wait, stays, c.stays)
 					}
 				}
 			})
@@ -76,7 +76,7 @@ func TestRestoredWipeWaitsForALatePeer(t *testing.T) {
 		s.register(brokerA, "c:1")
 		time.Sleep(3 * time.Second)
 		if s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil {
-			t.Error("the wipe stays")
+			t.Error("the wipe stays, want it lifted")
 		}
 	})
 }
@@ -115,7 +115,7 @@ func TestOnlyAnUnsettledWipeEnds(t *testing.T) {
 				s.unwipe(brokerA, "b:1", "c:1")
 				time.Sleep(poll)
 				if stays := s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil; stays != c.stays {
-					t.Errorf("wiped: %v", stays)
+					t.Errorf("wiped: %v, want %v", stays, c.stays)
 				}
 			})
 		})

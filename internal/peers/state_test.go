@@ -122,7 +122,7 @@ func TestStatesOfAServer(t *testing.T) {
 
 func TestConfirmationOfAMemberIsAChange(t *testing.T) {
 	if isUnchanged(&nsclient.Node{Revision: "1", Unconfirmed: []string{"a:1"}}, &nsclient.Node{Revision: "1"}) {
-		t.Error("the peer is taken to answer as before")
+		t.Error("isUnchanged() = true after a member was confirmed, want false")
 	}
 }
 
@@ -134,9 +134,9 @@ func TestServerThatHasCaughtUpIsEvaluatedAgainOnlyIfItsMembersChange(t *testing.
 		t.Fatal(err)
 	}
 	if r.publish() != before {
-		t.Error("a key has replaced the state")
+		t.Error("a KV change replaced the state, want the same state")
 	}
 	if mustRegister(t, reg, registry.MemberInfo{Name: "b", Addr: "b"}); r.publish() == before {
-		t.Error("a member has not replaced the state")
+		t.Error("a new member left the state unchanged, want a new state")
 	}
 }

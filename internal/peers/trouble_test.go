@@ -30,20 +30,20 @@ func TestPeerDown(t *testing.T) {
 		b := w.Report("b:1")
 		c := w.Report("c:1")
 		if b.State != peers.Unreachable || b.LastError == "" || b.Since.Before(down) || b.CheckedAt.After(down) {
-			t.Errorf("the peer that is gone: %+v", b.Peer)
+			t.Errorf("the peer that is gone: %+v, want unreachable since the outage, with an error", b.Peer)
 		}
 		if c.State != peers.Reachable || c.LastError != "" || down.Sub(c.Since.Time) < interval || time.Since(c.CheckedAt.Time) > maxComparisonGap {
-			t.Errorf("the other one: %+v", c.Peer)
+			t.Errorf("the healthy peer: %+v, want reachable throughout and compared recently", c.Peer)
 		}
 		s.restart("b:1")
 		s.register(brokerA, "b:1")
 		time.Sleep(recheck + time.Second)
 		if b := w.Report("b:1"); b.State != peers.Reachable || b.LastError != "" || b.Since.Before(down) {
-			t.Errorf("the peer that came back: %+v", b.Peer)
+			t.Errorf("the peer that came back: %+v, want reachable again without an error", b.Peer)
 		}
 		got := peerEvents(s.nodes["a:1"].reg)
 		if len(got) != 2 || !strings.HasPrefix(got[0], "b:1 unreachable") || !strings.Contains(got[0], "refused") || !strings.HasPrefix(got[1], "b:1 reachable") {
-			t.Errorf("events: %q", got)
+			t.Errorf("events: %q, want b:1 unreachable (refused), then reachable", got)
 		}
 	})
 }
@@ -60,19 +60,19 @@ func TestRarelyCompared(t *testing.T) {
 		w := s.watch("a:1", func(o *peers.Options) { o.Interval = time.Hour })
 		time.Sleep(10 * time.Minute)
 		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n != 3 {
-			t.Errorf("%d routes were asked for", n)
+			t.Errorf("%d routes were asked for, want 3", n)
 		}
 		if _, err := s.nodes["b:1"].reg.Remove("broker-b", 0, registry.Claim{Force: true}, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-b only-here" {
-			t.Errorf("found %q", got)
+			t.Errorf("found %q, want broker broker-b only-here", got)
 		}
 		s.nodes["b:1"].change(func(n *node) { n.down = true })
 		time.Sleep(time.Minute)
 		if p := w.List()[0]; p.State != peers.Unreachable {
-			t.Errorf("got %+v", p)
+			t.Errorf("got %+v, want unreachable", p)
 		}
 	})
 }
@@ -107,13 +107,13 @@ func TestFaultyPeers(t *testing.T) {
 				time.Sleep(5 * interval)
 				b := w.Report("b:1")
 				if b.State != peers.Unreachable || !strings.Contains(b.LastError, c.want) || b.Differences != 0 || b.CheckedAt != nil {
-					t.Errorf("the odd one: %+v", b.Peer)
+					t.Errorf("the faulty peer: %+v, want unreachable and never compared, with error %q", b.Peer, c.want)
 				}
 				if c := w.Report("c:1"); c.State != peers.Reachable || time.Since(c.CheckedAt.Time) > maxComparisonGap {
-					t.Errorf("the other one: %+v", c.Peer)
+					t.Errorf("the healthy peer: %+v, want reachable and compared recently", c.Peer)
 				}
 				if got := peerEvents(s.nodes["a:1"].reg); len(got) != 1 {
-					t.Errorf("events: %q", got)
+					t.Errorf("events: %q, want exactly one", got)
 				}
 			})
 		})
@@ -157,15 +157,15 @@ func TestSelf(t *testing.T) {
 		w := s.watch("a:1", func(o *peers.Options) { o.Addrs = append(o.Addrs, "a:1") })
 		time.Sleep(2 * interval)
 		if list := w.List(); list[0].State != peers.Self || list[1].State != peers.Reachable {
-			t.Errorf("%+v", list)
+			t.Errorf("peers %+v, want self and reachable", list)
 		}
 		if got := confirmedDifferences(t, w, "a:1"); got != "" {
-			t.Errorf("differs from itself: %s", got)
+			t.Errorf("differs from itself: %s, want no differences", got)
 		}
 		s.freeze("a:1") // as during a drain, it cannot reach itself
 		time.Sleep(3 * interval)
 		if got := w.OwnAddrs(); len(got) != 1 || got[0] != "a:1" {
-			t.Errorf("its own addresses are %q: %+v", got, w.List())
+			t.Errorf("its own addresses are %q: %+v, want only a:1", got, w.List())
 		}
 	})
 }
@@ -188,7 +188,7 @@ func TestListsSwitchedOff(t *testing.T) {
 		time.Sleep(2 * interval)
 		r := w.Report("b:1")
 		if got := confirmedDifferences(t, w, "b:1"); got != "topic New only-here" || r.TopicCount != nil || strings.Join(r.Notes, " ") != peers.NoteTopicsNotListed {
-			t.Errorf("found %q, %+v", got, r.Peer)
+			t.Errorf("found %q, %+v, want topic New only-here, no topic count, and NoteTopicsNotListed", got, r.Peer)
 		}
 	})
 }
@@ -206,11 +206,11 @@ func TestRoutesNotReady(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.Sleep(interval)
 		if st := w.List()[0]; strings.Join(st.Notes, " ") != peers.NoteRoutesNotReady || st.State != peers.Reachable {
-			t.Errorf("before: %+v", st)
+			t.Errorf("before: %+v, want reachable with NoteRoutesNotReady", st)
 		}
 		time.Sleep(3 * interval)
 		if st := w.List()[0]; len(st.Notes) > 0 || st.CheckedAt == nil {
-			t.Errorf("after: %+v", st)
+			t.Errorf("after: %+v, want compared without notes", st)
 		}
 	})
 }
@@ -232,7 +232,7 @@ func TestCatchingUp(t *testing.T) {
 			}
 			w := s.watch("a:1", nil)
 			if w.CaughtUp() == nil {
-				t.Error("caught up before the peers have answered")
+				t.Error("CaughtUp() = nil before the peers have responded, want an error")
 			}
 			synctest.Wait()
 			want(t, w, 0, 3, false)
@@ -278,14 +278,14 @@ func TestRarelyComparedPeerWithoutBrokersGoesDown(t *testing.T) {
 		w := s.watch("a:1", func(o *peers.Options) { o.Interval = time.Hour })
 		time.Sleep(recheck + poll)
 		if w.Agree() == nil || w.Differences("b:1") == nil || w.Interval() != time.Hour {
-			t.Fatalf("every %v: %+v", w.Interval(), w.List())
+			t.Fatalf("interval %v, peers %+v, want 1h and differences from b:1", w.Interval(), w.List())
 		}
 		for _, addr := range []string{"b:1", "c:1"} {
 			s.nodes[addr].change(func(n *node) { n.down = true })
 		}
 		time.Sleep(interval)
 		if err := w.Agree(); err != nil || w.Report("b:1").State != peers.Unreachable {
-			t.Errorf("%v: %+v", err, w.List())
+			t.Errorf("Agree() = %v, peers %+v, want nil and b:1 unreachable", err, w.List())
 		}
 	})
 }
@@ -301,10 +301,10 @@ func TestComparisonThatIsStoppedHasNoResult(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		if err := w.Check(ctx, "b:1"); err == nil || w.Report("b:1").State != peers.Reachable {
-			t.Errorf("%v: %+v", err, w.List())
+			t.Errorf("Check() = %v, peers %+v, want an error and b:1 still reachable", err, w.List())
 		}
 		if n := s.nodes["c:1"].takeDialCount(); n > 0 {
-			t.Errorf("%d connections to the peer that was not due", n)
+			t.Errorf("%d connections to the peer that was not due, want 0", n)
 		}
 	})
 }

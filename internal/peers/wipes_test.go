@@ -30,7 +30,7 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 		want(0, "[]")
 		want(3*time.Second, "[]")
 		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n > 0 {
-			t.Errorf("%d lookups on a peer with the same topics", n)
+			t.Errorf("%d lookups on a peer with the same topics, want 0", n)
 		}
 		wipe("a:1")
 		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`)
@@ -52,7 +52,7 @@ func TestMirrorShowsThePartialWipeOfAFanOutSoon(t *testing.T) {
 		s.nodes["c:1"].change(func(n *node) { n.down = false })
 		time.Sleep(2 * time.Second)
 		if got := fmt.Sprintf("%q", w.PartialWipes()); got != `[{"broker-a" ["b:1"] ["c:1"]}]` {
-			t.Errorf("the partial wipes are %s", got)
+			t.Errorf("the partial wipes are %s, want broker-a wiped on b:1 and writable on c:1", got)
 		}
 	})
 }
