@@ -108,7 +108,9 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 			for _, a := range b.Addrs {
 				addrs = append(addrs, a.Addr)
 				if sharedBrokers[b.Name] > 0 {
-					t.put(side, api.PeerDifference{Kind: KindMember, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr}})
+					t.put(side, api.PeerDifference{
+						Kind: KindMember, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr},
+					})
 				}
 			}
 			if sharedBrokers[b.Name] == 0 {
@@ -177,7 +179,9 @@ func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]
 	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
 	for side, brokers := range routes {
 		if !onBothServers && len(brokers) > 0 {
-			t.put(side, api.PeerDifference{Kind: KindTopic, Topic: topic, Here: map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))}})
+			t.put(side, api.PeerDifference{
+				Kind: KindTopic, Topic: topic, Here: map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))},
+			})
 		}
 		for broker, properties := range brokers {
 			if onBothServers {
@@ -200,7 +204,9 @@ func queueProperties(ctx context.Context, s Server, topic string, brokers map[st
 	out := make(map[string]map[string]any)
 	for _, q := range rt.Queues {
 		if brokers[q.Broker] > 0 {
-			out[q.Broker] = map[string]any{"readQueueNums": q.ReadQueues, "writeQueueNums": q.WriteQueues, "perm": q.Perm, "topicSysFlag": q.SysFlag}
+			out[q.Broker] = map[string]any{
+				"readQueueNums": q.ReadQueues, "writeQueueNums": q.WriteQueues, "perm": q.Perm, "topicSysFlag": q.SysFlag,
+			}
 		}
 	}
 	for _, m := range rt.Mappings {
@@ -223,7 +229,9 @@ func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespac
 			return err
 		}
 		for _, e := range entries {
-			t.put(side, api.PeerDifference{Kind: KindKV, Namespace: &namespace, Key: &e.Name, Here: map[string]any{"value": e.Value}})
+			t.put(side, api.PeerDifference{
+				Kind: KindKV, Namespace: &namespace, Key: &e.Name, Here: map[string]any{"value": e.Value},
+			})
 		}
 	}
 	c.addDifferences(t)

@@ -171,7 +171,8 @@ func (r *Report) setSummary(c *Comparison) {
 	case c.Node.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount, r.Notes = len(c.Node.Brokers), countMembers(c.Node.ClusterInfo), c.Topics, append([]string{}, c.Notes...)
+	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.Node.Brokers), countMembers(c.Node.ClusterInfo), c.Topics
+	r.Notes = append([]string{}, c.Notes...)
 	r.ClusterCount = len(c.Node.Clusters)
 	r.RoutesAsked, r.RoutesTotal = c.routesAsked, c.routesTotal
 	if c.routesAsked == c.routesTotal {
@@ -202,7 +203,7 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 			r.Pending++
 			continue
 		}
-		if d.Kind == KindBroker && d.Difference == "only-here" {
+		if d.Kind == KindBroker && d.Difference == onlyHere {
 			d.TopicCount = x.opts.Registry.Snapshot().BrokerTopicCount(d.BrokerName)
 		}
 		d.Since = api.TimeOf(since)

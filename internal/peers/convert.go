@@ -41,7 +41,9 @@ func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Membe
 func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *registry.Route {
 	queues := make(map[string]registry.QueueSpec, len(peerRoute.Queues))
 	for _, q := range peerRoute.Queues {
-		queues[q.Broker] = registry.QueueSpec{ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag}
+		queues[q.Broker] = registry.QueueSpec{
+			ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag,
+		}
 	}
 	filters := make(map[string][]string, len(peerRoute.FilterServers))
 	for _, f := range peerRoute.FilterServers {

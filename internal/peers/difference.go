@@ -21,6 +21,13 @@ const (
 	KindKV = "kv"
 )
 
+// The values of [api.PeerDifference.Difference].
+const (
+	onlyHere     = "only-here"
+	onlyThere    = "only-there"
+	valueDiffers = "value"
+)
+
 // Kinds are all kinds of differences, in the order in which they are sorted.
 var Kinds = []string{KindBroker, KindMember, KindTopic, KindRoute, KindKV}
 
@@ -58,9 +65,9 @@ func (c *Comparison) addDifferences(t itemTables) {
 		other, onBothServers := t[1][name]
 		switch {
 		case !onBothServers:
-			d.Difference = "only-here"
+			d.Difference = onlyHere
 		case reduceToDifferences(d.Here, other.Here):
-			d.Difference, d.There = "value", other.Here
+			d.Difference, d.There = valueDiffers, other.Here
 		default:
 			continue
 		}
@@ -69,7 +76,7 @@ func (c *Comparison) addDifferences(t itemTables) {
 	}
 	for name, d := range t[1] {
 		if _, onBothServers := t[0][name]; !onBothServers {
-			d.Difference, d.Here, d.There = "only-there", nil, withoutLongValue(d.Here)
+			d.Difference, d.Here, d.There = onlyThere, nil, withoutLongValue(d.Here)
 			c.Differences = append(c.Differences, d)
 		}
 	}

@@ -12,14 +12,18 @@ import (
 // splitByCluster returns the peers in this server's cluster, and the addresses of the peers in other clusters. Peers
 // without members are in neither result.
 func (e *evaluator) splitByCluster(inventories []*inventory) (clusterPeers []*inventory, foreign []string) {
-	candidates := slices.DeleteFunc(slices.Clone(inventories), func(inv *inventory) bool { return inv == nil || len(inv.members) == 0 })
+	candidates := slices.DeleteFunc(slices.Clone(inventories), func(inv *inventory) bool {
+		return inv == nil || len(inv.members) == 0
+	})
 	recentMembers := maps.Clone(e.localMembers)
 	for key, d := range e.departures {
 		recentMembers[key] = d.memberEntry
 	}
 	// A peer is in this cluster if it shares a member with a reference peer. The reference peers are the peers that
 	// share a member with this server or, if there are none, all other peers.
-	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool { return !inv.members.overlaps(recentMembers) })
+	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool {
+		return !inv.members.overlaps(recentMembers)
+	})
 	anyOverlapsLocal := len(referencePeers) > 0
 	if !anyOverlapsLocal {
 		referencePeers = candidates

@@ -128,7 +128,9 @@ func (inv *inventory) zoneNamed(zone string) string {
 
 // groupNamed returns the group with the given name, or nil. groups must be sorted by name.
 func groupNamed(groups []*registry.Group, name string) *registry.Group {
-	i, found := slices.BinarySearchFunc(groups, name, func(g *registry.Group, name string) int { return strings.Compare(g.Name, name) })
+	i, found := slices.BinarySearchFunc(groups, name, func(g *registry.Group, name string) int {
+		return strings.Compare(g.Name, name)
+	})
 	if !found {
 		return nil
 	}

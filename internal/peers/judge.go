@@ -72,7 +72,10 @@ func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, no
 	e.recordDepartures(memberSetOf(s), now)
 	clusterPeers, foreign := e.splitByCluster(inventories)
 	e.updateEmptiness(s, clusterPeers, now)
-	st := &relayState{snapshot: s, inventories: inventories, replaced: make(chan struct{}), needsBrokers: e.needsBrokers, foreignAddrs: foreign}
+	st := &relayState{
+		snapshot: s, inventories: inventories, replaced: make(chan struct{}),
+		needsBrokers: e.needsBrokers, foreignAddrs: foreign,
+	}
 
 	// Unconfirmed members (see [registry.Live.Unconfirmed]) prolong polling but do not start it: after a lost
 	// connection, a probe or a new registration soon shows whether the broker is alive.
@@ -162,7 +165,8 @@ func (e *evaluator) compareWithPeers(st *relayState, clusterPeers []*inventory, 
 		st.peerIsBusy = st.peerIsBusy || missingCount > 0 && inv.overloaded
 		if missingCount > 0 && inv.confirmedCount > maxConfirmed {
 			maxConfirmed = inv.confirmedCount
-			st.notReadyErr = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most", maxConfirmed-missingCount, maxConfirmed)
+			st.notReadyErr = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most",
+				maxConfirmed-missingCount, maxConfirmed)
 		}
 		if inv.link != nil && (missingCount > 0 || hasGoneMember && inv.isComplete()) {
 			st.sources = append(st.sources, newSource(inv, missingCount, st.snapshot, e.localMembers, gone))

@@ -181,7 +181,8 @@ func (l *link) sendQueued(now time.Time) {
 		}
 		next.sentAt, next.generation = now, l.generation
 		onResponse := func(resp *wire.Command, err error) { l.receive(next, resp, err) }
-		if err := l.pipeline.Send(wire.GetRouteInfoByTopic, nsclient.RouteFields(next.key.topic, next.key.zone), nil, onResponse); err != nil {
+		fields := nsclient.RouteFields(next.key.topic, next.key.zone)
+		if err := l.pipeline.Send(wire.GetRouteInfoByTopic, fields, nil, onResponse); err != nil {
 			l.finish(next, nil, err)
 			continue
 		}

@@ -56,8 +56,9 @@ type relay struct {
 func newRelay(l *peerList) *relay {
 	now, s := time.Now(), l.opts.Registry.Snapshot()
 	r := &relay{
-		peers: l, registry: l.opts.Registry, wipeReconciler: newWipeReconciler(l, s), evaluator: newEvaluator(*l.opts.WarmUp, now),
-		refresh: make(chan chan *relayState), stopped: make(chan struct{}),
+		peers: l, registry: l.opts.Registry, wipeReconciler: newWipeReconciler(l, s),
+		evaluator: newEvaluator(*l.opts.WarmUp, now),
+		refresh:   make(chan chan *relayState), stopped: make(chan struct{}),
 	}
 	r.state.Store(r.evaluator.nextState(s, l.inventories(), now))
 	return r

@@ -81,7 +81,8 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 				votes.addServer(p.addr, perms[i])
 			}
 		}
-		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && time.Since(r.startedAt) >= *r.peers.opts.WarmUp
+		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.WarmUp
+		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
 		switch {
 		case len(votes.Writable) > 0:
 			r.restoreWritePerm(broker, saved)
