@@ -122,14 +122,15 @@ func TestOnlyAMemberThatHadRegisteredDeparts(t *testing.T) {
 	now := time.Unix(1000, 0)
 	j := newEvaluator(time.Minute, now)
 	for _, step := range []struct {
-		own        string
-		after      time.Duration
-		departures int
+		own      string
+		after    time.Duration
+		wantGone string
 	}{
-		{own: "a b c?"}, {departures: 2}, {own: "a?", departures: 1}, {departures: 1}, {after: departureTTL},
+		{own: "a b c?"}, {wantGone: "a b"}, {own: "a?", wantGone: "b"}, {wantGone: "b"}, {after: departureTTL},
 	} {
-		if j.recordDepartures(memberSetFrom(step.own), now.Add(step.after)); len(j.departures) != step.departures {
-			t.Errorf("%+v: the departures are %v, want %d", step, j.departures, step.departures)
+		j.recordDepartures(memberSetFrom(step.own), now.Add(step.after))
+		if got := goneNames(j); got != step.wantGone {
+			t.Errorf("%+v: %q are gone, want %q", step, got, step.wantGone)
 		}
 	}
 }

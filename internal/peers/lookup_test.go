@@ -199,13 +199,23 @@ func TestWindowGrowsOnlyIfAFastPeerHasAQueue(t *testing.T) {
 }
 
 func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
-	l := newLink(nil)
-	for i, topic := range []string{"T", "T", "U", "V"} {
-		l.addToCache(&routeResponse{key: routeKey{topic: topic}, size: maxCacheBytes / 2})
-		if want := []int{1, 1, 2, 2}[i]; len(l.cache) != want {
-			t.Errorf("%d answers after number %d, want %d", len(l.cache), i, want)
+	synctest.Test(t, func(t *testing.T) {
+		l := newLink(nil)
+		for i, topic := range []string{"T", "T", "U", "V"} {
+			l.addToCache(&routeResponse{
+				key: routeKey{topic: topic}, route: routeFrom("a"), size: maxCacheBytes / 2, validAt: time.Now(),
+			})
+			served := 0
+			for _, name := range []string{"T", "U", "V"} {
+				if l.staleRoute(routeKey{topic: name}) != nil {
+					served++
+				}
+			}
+			if want := []int{1, 1, 2, 2}[i]; served != want {
+				t.Errorf("step %d: the cache serves %d topics, want %d", i, served, want)
+			}
 		}
-	}
+	})
 }
 
 // The state names a link until the relay has learned of its end.

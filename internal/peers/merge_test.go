@@ -70,7 +70,7 @@ func TestOnlyAConfirmedMemberThatIsMissingIsExtra(t *testing.T) {
 	src := &source{extraMembers: make(map[string][]registry.Member), goneMembers: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
 	src.addGroup(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
 	if got := src.extraMembers["a"]; len(got) != 1 || got[0].Addr != "new" {
-		t.Errorf("the extra members are %+v", got)
+		t.Errorf("the extra members are %+v, want only new", got)
 	}
 }
 
@@ -94,9 +94,19 @@ func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
 			t.Errorf("%+v: %+v, %v, want broker id %d", x.query, rt, err, x.want)
 		}
 	}
-	first := a.lastMerge.Load()
-	if _, err := a.mergeCached(Query{}, src, s); err != nil || first == nil || a.lastMerge.Load() != first {
-		t.Errorf("the route was merged again: %v", err)
+}
+
+func TestMergedRouteIsReused(t *testing.T) {
+	s := registry.New(registry.Options{}).Snapshot()
+	// Dropping broker b makes each merge build a new route.
+	src := &source{goneMembers: map[memberKey]bool{{broker: "b", addr: "b"}: true}}
+	resp := &routeResponse{route: routeFrom("ab")}
+	first, err := resp.mergeCached(Query{}, src, s)
+	if err != nil || first == nil || first == resp.route {
+		t.Fatalf("first merge = %+v, %v, want a new route", first, err)
+	}
+	if second, err := resp.mergeCached(Query{}, src, s); err != nil || second != first {
+		t.Errorf("second merge = %p, %v, want the first route, %p", second, err, first)
 	}
 }
 
@@ -154,8 +164,11 @@ func TestWhichServerIsPreferredForABroker(t *testing.T) {
 		peer, theirs := server(x.there)
 		gone := map[memberKey]bool{{broker: "a", addr: x.gone}: true}
 		src := newSource(&inventory{groups: peer.Groups(), members: theirs}, 0, s, own, gone)
-		if src.prefersLocal["a"] != x.prefersLocal || len(src.mergedGroups) != x.groups {
-			t.Errorf("%s: its own word counts: %v; %d brokers", name, src.prefersLocal["a"], len(src.mergedGroups))
+		localRoute := routeFrom("a")
+		usesLocal := src.merge(localRoute, nil) != nil
+		if usesLocal != x.prefersLocal || len(src.mergedGroups) != x.groups {
+			t.Errorf("%s: local route used = %v, with %d brokers, want %v and %d",
+				name, usesLocal, len(src.mergedGroups), x.prefersLocal, x.groups)
 		}
 	}
 }
