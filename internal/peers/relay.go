@@ -170,8 +170,8 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 	return st
 }
 
-// CaughtUp is the readiness check. It returns nil once the peers' brokers have registered with this server, all peers
-// have proved unreachable, or [Options.WarmUp] has passed. From then on it always returns nil.
+// CaughtUp is the readiness check. It returns nil once the peers' brokers have registered with this server, no peer
+// could be reached since startup, or [Options.WarmUp] has passed. From then on it always returns nil.
 func (w *Watcher) CaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
 // MayBeBehind reports whether [Watcher.Behind] is true, or could become true without a change to the local registry.
