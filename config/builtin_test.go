@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// builtinConstants names the constant that each builtin tag repeats, as directory.name.
+// builtinConstants maps each setting with a "builtin" tag to the constant that the tag must equal, as directory.name.
 var builtinConstants = map[string]string{
 	"tls.server.handshakeTimeout": "remoting.defaultHandshakeTimeout",
 	"remoting.headerMaxLength":    "remoting/wire.defaultMaxHeader",
@@ -55,7 +55,7 @@ func TestBuiltinTagsMatchTheConstants(t *testing.T) {
 	}
 }
 
-// constantValue reads a number or duration from the source, because the constants are not exported.
+// constantValue reads the value of a numeric or duration constant from its Go source file, because it is not exported.
 func constantValue(t *testing.T, dir, name string) string {
 	t.Helper()
 	declaration := regexp.MustCompile(`(?m)^(?:const |\t)` + name + ` += (.+)`)

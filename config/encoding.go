@@ -16,8 +16,8 @@ func decodeFile(data []byte) (string, error) {
 	return utf8Text([]byte(text)), err
 }
 
-// isLatin1 reports whether a properties file is read as ISO-8859-1. That includes files in GBK: Java reads them
-// this way, so data may already be stored at a garbled path.
+// isLatin1 reports whether a properties file is read as ISO-8859-1. Files in GBK are deliberately read as ISO-8859-1
+// too: Java does the same, so existing data may be stored under the garbled path that results.
 func isLatin1(data []byte) bool {
 	text, _ := textfile.Decode(data)
 	return !utf8.ValidString(text)
@@ -41,9 +41,9 @@ func looksLikeGBK(value string) bool {
 	return err == nil && isGBK
 }
 
-// checkProperties returns an error if a properties file is corrupt, as after a crash, so that its backup is loaded.
+// checkIntegrity returns an error if a properties file is corrupt, as after a crash, so that its backup is loaded.
 // Syntax errors do not count, because loading the backup would undo the operator's other edits.
-func checkProperties(data []byte) error {
+func checkIntegrity(data []byte) error {
 	if text, _ := textfile.Decode(data); strings.Contains(text, "\x00") {
 		return errors.New("it contains zero bytes")
 	}

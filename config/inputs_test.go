@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// loadSetting returns a setting's value, or "refused", and all warnings and errors.
+// loadSetting loads a file and returns the value of key and the warnings. If Load fails, it returns "refused" and the error.
 func loadSetting(key, file string, env ...string) (value, messages string) {
 	src, _ := newSource(file, env...)
 	store, warnings, err := Load(src)

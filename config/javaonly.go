@@ -11,9 +11,10 @@ import (
 	"fingerpost/internal/input/textfile"
 )
 
-// javaOnlyDefaults maps the Java NameServer's settings that have no effect here to their Java defaults. They stay in the
-// file, so that a Java node can use the file again. GET_NAMESRV_CONFIG always returns the keys listed with a default.
-// It returns the other keys, and keys that match javaOnlyPrefixes, only if they are set.
+// javaOnlyDefaults maps the Java NameServer's settings that have no effect here to their Java defaults. These settings
+// are kept in the properties file, so that a Java NameServer can use the file again. GET_NAMESRV_CONFIG always returns
+// the keys that have a default below. Keys without a default, and keys that match javaOnlyPrefixes, are returned only
+// if set.
 var javaOnlyDefaults = parseKeyValues(`
 	clientRequestThreadPoolNums=8
 	clientRequestThreadPoolQueueCapacity=50000
@@ -97,7 +98,7 @@ var secretKeys = map[string]bool{
 	"metricsGrpcExporterHeader": true, "socksProxyConfig": true, "tls.client.keyPassword": true, "tls.server.keyPassword": true,
 }
 
-// parseKeyValues parses a list of key=value or key.
+// parseKeyValues parses whitespace-separated entries of the form key=value. A key alone has the value "".
 func parseKeyValues(text string) map[string]string {
 	m := make(map[string]string)
 	for field := range strings.FieldsSeq(text) {

@@ -28,14 +28,15 @@ const (
 )
 
 var (
-	// systemSetting matches the settings that the Java NameServer takes from system properties.
-	systemSetting = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
+	// systemPropertyKey matches the settings that the Java NameServer takes from system properties.
+	systemPropertyKey = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
+		`rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
 	// rocketMQProperty matches the system properties that are meant for RocketMQ, not for the JVM.
 	rocketMQProperty = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
 )
 
 // loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables of RocketMQ's start
-// scripts, and then tls.config.file. It must be called last: all other sources take precedence.
+// scripts, and then tls.config.file. It must run after the other sources are loaded, because they take precedence.
 func (l *loader) loadJavaOptions(env map[string]string) {
 	options := make(values)
 	usesTLS := false
@@ -47,7 +48,7 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 		if key == tlsFileKey {
 			tlsFiles = append(tlsFiles, v.text)
 		}
-		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemSetting.MatchString(key)
+		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemPropertyKey.MatchString(key)
 	}
 	if usesTLS {
 		l.loadTLSFile(options)
@@ -70,7 +71,7 @@ func (l *loader) applyJavaOption(key string, v value) {
 	override, overridden := l.explicit[key]
 	switch {
 	case key == tlsFileKey, key == tlsTestModeKey && v.is("false"), v.is(""):
-	case isSetting && !systemSetting.MatchString(key):
+	case isSetting && !systemPropertyKey.MatchString(key):
 		l.warn("%s: %s has no effect there, as in Java: set %s", v.location, key, setting.Env())
 	case isSetting && !overridden:
 		l.explicit[key] = v
@@ -89,7 +90,8 @@ func (l *loader) applyJavaOption(key string, v value) {
 	}
 }
 
-// warnOfTestMode warns of options that apply here, but that Java ignores in its test mode, which is on by default.
+// warnOfTestMode warns of TLS options that take effect here although Java would ignore them. Java ignores them while
+// tls.test.mode.enable is true, which is its default.
 func (l *loader) warnOfTestMode(options values) {
 	if options[tlsTestModeKey].is("false") {
 		return
@@ -103,8 +105,8 @@ func (l *loader) warnOfTestMode(options values) {
 	}
 }
 
-// loadTLSFile merges the server settings from tls.config.file into options. As in Java, the file overrides every option
-// except tls.server.mode, and the default file need not exist.
+// loadTLSFile merges the server settings from tls.config.file into options, the -D options. As in Java, the file
+// overrides every option except tls.server.mode, and the default file need not exist.
 func (l *loader) loadTLSFile(options values) {
 	fileOption := options[tlsFileKey]
 	path := cmp.Or(fileOption.text, defaultTLSFile)

@@ -17,7 +17,7 @@ import (
 type javaReader func(text string) (java, ours string, ok bool)
 
 // mainFileReader returns the reader for a key of the main properties file, modelled on Java's NamesrvStartup. It
-// returns nil unless both servers read the key from that file.
+// returns nil unless both the Java NameServer and this server read the key from that file.
 func mainFileReader(key string) javaReader {
 	setting, isSetting := Find(key)
 	if !isSetting || !setting.Java || key == "configStorePath" {
@@ -97,44 +97,44 @@ func javaProperties(data []byte) map[string]string {
 	return found
 }
 
-// warnIfJavaReadsDifferently warns of each value that Java reads differently. props is the result of parsing data here.
+// warnIfJavaReadsDifferently warns of each value that Java reads differently. data is the content of the file, and
+// props are the properties that this server parsed from it.
 func (l *loader) warnIfJavaReadsDifferently(path string, data []byte, props []property, readerOf func(key string) javaReader) {
 	javaValues := javaProperties(data)
-	lastLine := make(map[string]int) // offset of each key's last line, which overrides earlier lines
+	lastLineOffset := make(map[string]int) // offset of each key's last line, which overrides earlier lines
 	for _, p := range props {
-		lastLine[p.key] = p.start
+		lastLineOffset[p.key] = p.start
 	}
 	for _, p := range props {
 		read := readerOf(p.key)
-		if read == nil || p.start != lastLine[p.key] {
+		if read == nil || p.start != lastLineOffset[p.key] {
 			continue
 		}
-		text, found := javaValues[p.key]
-		java, _, ok := read(text)
+		javaText, javaFindsKey := javaValues[p.key]
+		java, _, ok := read(javaText)
 		_, ours, _ := read(p.value)
 		setting, isSetting := Find(p.key)
-		switch ignored := !found || !ok; {
+		switch ignored := !javaFindsKey || !ok; {
 		case ignored && isSetting && ours == setting.Default, !ignored && java == ours:
 		case ignored:
 			l.warn("%s line %d: %s is read as %s, but Java ignores the line: %s",
-				path, p.line, p.key, quote(ours), mismatchAdvice(p, text, found))
+				path, p.line, p.key, quote(ours), mismatchAdvice(p, javaText, javaFindsKey))
 		default:
 			l.warn("%s line %d: %s is read as %s, but Java reads %s: %s",
-				path, p.line, p.key, quote(ours), quote(java), mismatchAdvice(p, text, found))
+				path, p.line, p.key, quote(ours), quote(java), mismatchAdvice(p, javaText, javaFindsKey))
 		}
 	}
 }
 
-// mismatchAdvice says how to make both servers read p alike. found is whether Java finds the key, and text is the
-// value that Java finds.
-func mismatchAdvice(p property, text string, found bool) string {
+// mismatchAdvice says how to edit the file so that Java and this server read the same value for p.
+func mismatchAdvice(p property, javaText string, javaFindsKey bool) string {
 	const prefix = "check which value you want, and "
 	switch {
-	case !found:
+	case !javaFindsKey:
 		return prefix + "save the file as UTF-8 without a byte order mark"
 	case strings.TrimSpace(p.value) != p.value:
 		return prefix + "remove the blanks around it"
-	case text != p.value:
+	case javaText != p.value:
 		return prefix + `write characters other than ASCII as \uXXXX`
 	case p.key == tlsProtocolsKey, p.key == tlsCiphersKey:
 		return prefix + "separate the names with commas alone"

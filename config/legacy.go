@@ -7,9 +7,9 @@ import (
 	"fingerpost/api"
 )
 
-// Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them. An unset field without
-// a default is zero, and the server then uses a built-in value; the struct tag "builtin" repeats that value for
-// display. Use [Config.Given] to tell an explicit zero from an unset field.
+// Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them. If a setting has no
+// "default" tag and is not set, its field is zero and the server uses a built-in value. The "builtin" tag is a copy of
+// that value, used only for display. Use [Config.Given] to tell an explicit zero from an unset field.
 type Legacy struct {
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
@@ -91,8 +91,8 @@ func (s *Setting) toLegacyForm(item *api.ConfigItem) {
 	}
 }
 
-// checkAccessModes returns an error for each class of requests whose mode requires a list or keys
-// that are not configured.
+// checkAccessModes returns an error for each remoting.access mode that needs an address list or a keys file that is not
+// configured.
 func checkAccessModes(c *Config) (errs []error) {
 	for _, class := range []struct {
 		key, mode string

@@ -81,7 +81,7 @@ func TestSecuritySettingsCannotBePatched(t *testing.T) {
 	s, _ := open(t, "configBlackList=http.maxBody")
 	for _, setting := range settings {
 		if setting.Key == advertiseAddressesKey {
-			continue // administrators change the rules while running
+			continue // this setting is meant to be changed at runtime
 		}
 		if !securityKeys.MatchString(setting.Key) && setting.check == nil &&
 			setting.Key != "http.maxBody" && setting.Key != "legacy.forms" {

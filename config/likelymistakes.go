@@ -7,14 +7,14 @@ import (
 
 // likelyMistakes match text that probably ended up in a value by mistake, such as a trailing comment or quotes.
 var likelyMistakes = []struct {
-	pattern *regexp.Regexp
-	cause   string
+	pattern     *regexp.Regexp
+	explanation string
 }{
-	{pattern: regexp.MustCompile(`(^|\s)#|\s(//|[;!])|#\s`), cause: "a comment needs a line of its own"},
-	{pattern: regexp.MustCompile(`^["'“‘]|["'”’]$`), cause: "quotes are part of the value"},
-	{pattern: regexp.MustCompile(`[;,；，]$`), cause: "the punctuation at its end is part of the value"},
-	{pattern: regexp.MustCompile(`^~|\$[{A-Za-z]|%\w+%`), cause: "~ and variables are not expanded"},
-	{pattern: regexp.MustCompile(`^[A-Za-z]:[^/\\]`), cause: `a properties file needs / or \\ between directories`},
+	{pattern: regexp.MustCompile(`(^|\s)#|\s(//|[;!])|#\s`), explanation: "a comment needs a line of its own"},
+	{pattern: regexp.MustCompile(`^["'“‘]|["'”’]$`), explanation: "quotes are part of the value"},
+	{pattern: regexp.MustCompile(`[;,；，]$`), explanation: "the punctuation at its end is part of the value"},
+	{pattern: regexp.MustCompile(`^~|\$[{A-Za-z]|%\w+%`), explanation: "~ and variables are not expanded"},
+	{pattern: regexp.MustCompile(`^[A-Za-z]:[^/\\]`), explanation: `a properties file needs / or \\ between directories`},
 }
 
 // freeTextKey matches the keys of paths and other settings whose syntax is not checked.
@@ -34,7 +34,7 @@ func (l *loader) warnOfLikelyMistakes() {
 		}
 		for _, mistake := range likelyMistakes {
 			if mistake.pattern.MatchString(text) {
-				l.warn("%s: %s is read as %q: %s", v.location, s.Key, text, mistake.cause)
+				l.warn("%s: %s is read as %q: %s", v.location, s.Key, text, mistake.explanation)
 				break
 			}
 		}

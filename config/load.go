@@ -30,10 +30,9 @@ type Source struct {
 	Env map[string]string
 	// Flags are values given on the command line, by key.
 	Flags map[string]string
-	// Home is the user's home directory, and State is the directory that $XDG_STATE_HOME stands for. Each is "" if
-	// unknown.
+	// Home is the user's home directory. State replaces $XDG_STATE_HOME in default paths. Each is "" if unknown.
 	Home, State string
-	// Open returns the file at a path. check returns an error for invalid content.
+	// Open returns the file at a path. The file can call check to detect corrupt content.
 	Open func(path string, check func([]byte) error) File
 }
 
@@ -67,8 +66,8 @@ func runtimeValue(text string) value {
 // values holds explicitly set values by setting key.
 type values map[string]value
 
-// Load reads all settings. The warnings, without a final full stop, are to be logged once the log
-// exists. The error lists all problems, one per line.
+// Load reads all settings. It returns the warnings instead of logging them, because the logger does not exist yet.
+// Warnings have no final full stop. The error lists all problems, one per line.
 func Load(src Source) (s *Store, warnings []string, err error) {
 	l := loader{explicit: make(values), overrides: make(values)}
 	l.loadEnv(src.Env)
@@ -80,7 +79,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	defaults := Default(src.Home, src.State)
 	path := cmp.Or(l.overrides["configStorePath"].text, defaults.ConfigStorePath)
-	s = &Store{defaults: defaults, file: src.Open(path, checkProperties), overrides: l.overrides}
+	s = &Store{defaults: defaults, file: src.Open(path, checkIntegrity), overrides: l.overrides}
 	l.loadFile(s.file, path)
 	maps.Copy(l.explicit, l.overrides)
 	l.reportUnknownEnv(src.Env)
@@ -106,7 +105,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 
 // loader collects the values that Load finds.
 type loader struct {
-	explicit, overrides values     // overrides are from flags and environment variables
+	explicit, overrides values     // explicit is from all sources, overrides only from flags and environment variables
 	tlsValues           []tlsValue // from all sources, including overridden values
 	warnings            []string
 	errs                []error
@@ -118,12 +117,12 @@ func (l *loader) warn(format string, a ...any) {
 	l.warnings = append(l.warnings, fmt.Sprintf(format, a...))
 }
 
-// add adds a value under its key.
+// add stores v in into, or records an error if the key is unknown. An empty value unsets an optional number.
 func (l *loader) add(into values, key string, v value) {
 	l.recordTLSValue(key, v)
 	setting, isSetting := Find(key)
 	switch {
-	case isSetting && setting.isOptional() && strings.TrimSpace(v.text) == "":
+	case isSetting && setting.isOptionalNumber() && strings.TrimSpace(v.text) == "":
 		delete(into, key)
 	case isSetting, isJavaOnly(key) && v.origin == FromFile:
 		into[key] = v

@@ -16,8 +16,7 @@ func javaFile(t *testing.T) string {
 	return string(b)
 }
 
-// The configuration file of a Java name server works unchanged, and the response to GET_NAMESRV_CONFIG is the
-// same as there.
+// The configuration file of a Java NameServer works unchanged, and GET_NAMESRV_CONFIG returns what Java returns.
 func TestJavasFileLoads(t *testing.T) {
 	const path = "/home/rocketmq/ns.properties"
 	text := javaFile(t)
@@ -44,7 +43,7 @@ func TestJavasFileLoads(t *testing.T) {
 	}
 }
 
-// A file may have settings of newer Java name servers, but no others that are unknown.
+// A file may have settings of newer Java NameServers. Any other unknown key is an error.
 func TestSettingsOfNewerJava(t *testing.T) {
 	for text, want := range map[string]bool{"controllerNovelty=1": true, "jRaftNovelty=1": true, "metricsNovelty=1": true, "serverNovelty=1": false} {
 		d := disk{"ns": {text: []byte(text)}}
@@ -238,7 +237,7 @@ func TestFileTrouble(t *testing.T) {
 		t.Errorf("got warnings %q, %v; want %q", notes, err, f.note)
 	}
 	for text, want := range map[string]string{"a=\\u12": "", "listenPort=1\n\x00\x00": "zero bytes", "listenPort=1": ""} {
-		if err := checkProperties([]byte(text)); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := checkIntegrity([]byte(text)); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}

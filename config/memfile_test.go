@@ -28,7 +28,7 @@ func (f *memFile) Save(text []byte) error {
 	return nil
 }
 
-// disk has the files of a test by path.
+// disk maps paths to the in-memory files of a test.
 type disk map[string]*memFile
 
 func (d disk) open(path string, _ func([]byte) error) File {
@@ -43,7 +43,7 @@ const (
 	storePath = home + "/namesrv/namesrv.properties"
 )
 
-// newSource returns a source with one file at the default path, which is missing if text is "-".
+// newSource returns a source whose file at the default path contains text. If text is "-", the file does not exist.
 func newSource(text string, env ...string) (Source, *memFile) {
 	f := &memFile{text: []byte(text)}
 	if text == "-" {
@@ -52,7 +52,7 @@ func newSource(text string, env ...string) (Source, *memFile) {
 	return Source{Home: home, State: home + "/.local/state", Env: envMap(env), Open: disk{storePath: f}.open}, f
 }
 
-// envMap returns environment variables given as KEY=value.
+// envMap converts KEY=value entries to a map.
 func envMap(env []string) map[string]string {
 	vars := make(map[string]string)
 	for _, kv := range env {

@@ -11,8 +11,8 @@ import (
 var securityKeys = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
 	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
 
-// serviceVariable matches the names that Kubernetes derives from a Service.
-var serviceVariable = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
+// kubernetesServiceEnv matches the names that Kubernetes derives from a Service.
+var kubernetesServiceEnv = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
 
 // maxTypos is the number of typing errors up to which a name counts as a misspelling.
 const maxTypos = 2
@@ -22,10 +22,10 @@ const maxTypos = 2
 func misspeltSecuritySetting(variable string) string {
 	name := strings.TrimPrefix(variable, EnvPrefix)
 	key, ok := Nearest(name)
-	if !ok || !securityKeys.MatchString(key) || serviceVariable.MatchString(variable) {
+	if !ok || !securityKeys.MatchString(key) || kubernetesServiceEnv.MatchString(variable) {
 		return ""
 	}
-	if strings.HasPrefix(name, "REMOTING_ACCESS_") || typo.Count(normalize(name), normalize(key), maxTypos+1) <= maxTypos {
+	if strings.HasPrefix(name, "REMOTING_ACCESS_") || typo.Count(normalizeKey(name), normalizeKey(key), maxTypos+1) <= maxTypos {
 		return key
 	}
 	return ""

@@ -41,7 +41,7 @@ func Nearest(key string) (string, bool) {
 	}
 	best, fewestTypos := "", max(2, len(key)/3)+1
 	for _, s := range settings {
-		if d := typo.Count(normalize(key), normalize(s.Key), fewestTypos); d < fewestTypos {
+		if d := typo.Count(normalizeKey(key), normalizeKey(s.Key), fewestTypos); d < fewestTypos {
 			best, fewestTypos = s.Key, d
 		}
 	}
@@ -57,6 +57,6 @@ func didYouMean(key string) error {
 	return phrase("")
 }
 
-func normalize(key string) string {
+func normalizeKey(key string) string {
 	return strings.NewReplacer(".", "", "-", "", "_", "").Replace(strings.ToLower(key))
 }

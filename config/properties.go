@@ -21,7 +21,7 @@ type property struct {
 	start, end int // byte offsets in the text, including the line ending
 }
 
-// blanks are the separators within a line.
+// blanks are the characters that Java properties treat as whitespace within a line.
 const blanks = " \t\f"
 
 // utf8Text returns a text in UTF-8 without a byte order mark. Text that is not valid UTF-8 is
@@ -135,7 +135,7 @@ func unescape(raw string) (string, bool) {
 	return string(utf16.Decode(units)), true
 }
 
-// escape encodes a value for this parser and Java's.
+// escape encodes a value so that both [parseProperties] and java.util.Properties read it back unchanged.
 func escape(value string) string {
 	var b strings.Builder
 	for i, r := range value {

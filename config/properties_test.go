@@ -29,7 +29,7 @@ func mustParse(t interface{ Fatalf(string, ...any) }, text []byte) map[string]st
 	return toMap(props)
 }
 
-// Each text is parsed like Java's Properties class does; see testdata/JavaReader.java.
+// Each sample is parsed as java.util.Properties parses it; see testdata/JavaReader.java.
 func TestPropertiesLikeJava(t *testing.T) {
 	f, err := os.Open("testdata/java-properties.jsonl")
 	if err != nil {
@@ -140,8 +140,8 @@ func anyText(t *rapid.T) []byte {
 	}), 0, 24).Draw(t, "text"), ""))
 }
 
-// Setting or removing a key changes no other key, except that a backslash at the very end,
-// which is an empty key, may be removed.
+// Setting or removing a key changes no other key. The exception is a lone backslash at the end of the file: it is
+// parsed as an empty key, which an edit may remove.
 func TestEditsChangeOneKey(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := anyText(t)

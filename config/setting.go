@@ -28,8 +28,8 @@ type Setting struct {
 	// Java is whether the Java NameServer also has the setting. GET_NAMESRV_CONFIG returns such settings even if they
 	// are not set.
 	Java bool
-	// Live is whether a runtime change takes effect at once. It is false for paths, addresses, access rules and
-	// settings that need a restart.
+	// Live is whether a runtime change takes effect at once. It is false for paths, addresses (except
+	// advertise.addresses), access rules and settings that need a restart.
 	Live bool
 	// NextStart is whether a change while the server runs is saved for the next start.
 	NextStart bool
@@ -40,18 +40,18 @@ type Setting struct {
 	Unit time.Duration
 	// Words are the possible values of an enumeration.
 	Words []string
-	// Needs is another setting that this one requires.
+	// Needs is the key of another setting that must be set whenever this setting is used.
 	Needs string
 	// Also is RocketMQ's alias for Key in a properties file. AlsoEnv is an alias for the environment variable.
 	Also, AlsoEnv string
-	// Deprecated is whether the help and the manual leave the setting out.
+	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
 
 	isSize     bool               // a number of bytes, which may have a unit
 	isHostPort bool               // the value, or each list entry, is HOST:PORT
 	isDerived  bool               // the server computes the value and ignores the setting
 	builtin    string             // the value in effect while a deprecated number is unset, or ""
-	noOpType   string             // set only for Java-only settings, which have no field; see noOpSettings
+	noOpType   string             // the Type of a Java-only setting, which has no field in Config; otherwise ""
 	check      func(string) error // checks a string, or each entry of a list
 	index      []int              // locates the field in Config, for reflect.Value.FieldByIndex
 }
@@ -123,7 +123,7 @@ func (s *Setting) Flag() string { return flagName(s.Key) }
 // Env returns the setting's environment variable.
 func (s *Setting) Env() string { return envName(s.Key) }
 
-// Type returns the setting's type: bool, int, duration, size, string, list or words.
+// Type returns the setting's type: bool, int, duration, size, string, list, or words (an enumeration).
 func (s *Setting) Type() string {
 	if s.noOpType != "" {
 		return s.noOpType
@@ -173,8 +173,8 @@ func (s *Setting) formatNumber(n int64) string {
 	return strconv.FormatInt(n, 10)
 }
 
-// isOptional reports whether the setting is a deprecated number without a default. An empty value leaves it unset.
-func (s *Setting) isOptional() bool { return s.Deprecated && s.Max > 0 && s.Default == "" }
+// isOptionalNumber reports whether the setting is a deprecated number without a default. An empty value leaves it unset.
+func (s *Setting) isOptionalNumber() bool { return s.Deprecated && s.Max > 0 && s.Default == "" }
 
 // Format returns the setting's value in c.
 func (s *Setting) Format(c *Config) string {
@@ -183,7 +183,7 @@ func (s *Setting) Format(c *Config) string {
 		return formatAsJava(s.Key, c.explicit[s.Key].text)
 	case s.noOpType != "":
 		return s.Default
-	case s.isOptional() && !c.Given(s.Key):
+	case s.isOptionalNumber() && !c.Given(s.Key):
 		return s.builtin
 	}
 	switch p := s.field(c).(type) {
@@ -225,7 +225,7 @@ func (s *Setting) canonicalize(text string) (string, error) {
 // parse parses text and stores the value in c. An error reads "must be …"; the caller puts the key in front.
 func (s *Setting) parse(c *Config, text string) error {
 	text = strings.TrimSpace(text)
-	if s.noOpType != "" || s.isOptional() && text == "" {
+	if s.noOpType != "" || s.isOptionalNumber() && text == "" {
 		return nil
 	}
 	switch p := s.field(c).(type) {
@@ -289,7 +289,7 @@ func (s *Setting) rangeError(text string) error {
 	return phrase("must be {range}, not {value}", "range", s.Range(), "value", quote(text))
 }
 
-// parseNumber parses a number, or a time such as 1m30s.
+// parseNumber parses an integer, a size such as 64KiB or a duration such as 1m30s, depending on the setting.
 func (s *Setting) parseNumber(text string) (int64, error) {
 	if s.Type() == "duration" {
 		d, err := time.ParseDuration(text)

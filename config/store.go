@@ -37,7 +37,7 @@ type state struct {
 
 // Change is a change of settings, as passed to subscribers.
 type Change struct {
-	// New are the settings after the change. Current does not return them yet.
+	// New holds the settings after the change. While subscribers run, [Store.Current] still returns the old settings.
 	New *Config
 	// Keys are the changed settings, sorted by key.
 	Keys []registry.ConfigChange
@@ -52,8 +52,8 @@ func (s *Store) Current() *Config { return s.cur.Load().cfg }
 // each change increases it.
 func (s *Store) Version() uint64 { return s.cur.Load().version }
 
-// Subscribe registers apply to be called for every later change, one at a time, after the change
-// was saved and before [Store.Current] returns it. apply must not change settings.
+// Subscribe registers apply to be called for every later change. Calls never overlap. Each call happens after the
+// change is saved and before [Store.Current] returns the new settings. apply must not change settings.
 func (s *Store) Subscribe(apply func(Change)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,10 +73,10 @@ func (s *Store) SetPort(port int) {
 // Update handles UPDATE_NAMESRV_CONFIG, whose body is Java properties. The update is atomic, and changes only settings
 // that take effect at once.
 //
-// The error is Denied if allowRemoteConfig is false. It is also Denied, with the key in Field, for a protected key, for
-// advertise.addresses, and for a Fingerpost-only setting that needs a restart. It is Invalid for an invalid value or
-// for malformed text (code "malformed-properties"), and Unsaved if the file cannot be saved. Other keys that cannot be
-// applied are ignored with a warning.
+// The error is a [registry.Error]. Its kind is Denied if allowRemoteConfig is false. It is also Denied, with the key in
+// Field, for a protected key, for advertise.addresses, and for a Fingerpost-only setting that needs a restart. It is
+// Invalid for an invalid value or for malformed text (code "malformed-properties"), and Unsaved if the file cannot be
+// saved. Other keys that cannot be applied are ignored with a warning.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
 	props, err := parseProperties(utf8Text(text))
 	if err != nil {
@@ -140,11 +140,11 @@ func isInvalidNoOpValue(setting *Setting, text string) bool {
 // environment variable or default applies again. [Setting.NextStart] settings are saved, but take effect only after a
 // restart.
 //
-// If version is not 0 and not the current one, the error is Conflict with the code
-// "precondition-failed". An unknown key or an invalid value is Invalid; a setting that cannot be
-// changed while running is Denied with the code "config-key-protected". Both have the key in
-// Field. Several problems are joined, one *registry.Error each. If the settings cannot be saved,
-// the error is Unsaved. With dryRun, nothing is changed, and the result says what would change.
+// Errors are of type [registry.Error]. If version is neither 0 nor the current version, the kind is Conflict, with the
+// code "precondition-failed". An unknown key or an invalid value is Invalid; several such errors are joined. A setting
+// that cannot be changed while running is Denied, with the code "config-key-protected". Invalid and Denied errors have
+// the key in Field. If the settings cannot be saved, the kind is Unsaved. With dryRun, nothing is changed, and the
+// result says what would change.
 func (s *Store) Patch(edits map[string]*string, version uint64, dryRun bool, cause registry.Cause) (api.ConfigUpdate, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -197,7 +197,7 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 			return res, deniedError(key)
 		}
 		v := edits[key]
-		if v != nil && setting.isOptional() && strings.TrimSpace(*v) == "" {
+		if v != nil && setting.isOptionalNumber() && strings.TrimSpace(*v) == "" {
 			v = nil
 		}
 		if v != nil {

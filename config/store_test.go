@@ -15,8 +15,8 @@ import (
 	"fingerpost/registry"
 )
 
-// The effect of UPDATE_NAMESRV_CONFIG for each text. A refusal changes neither the settings, the
-// response to GET_NAMESRV_CONFIG, the version nor the file.
+// Each case is the body of an UPDATE_NAMESRV_CONFIG request. A refused request leaves the settings, the response to
+// GET_NAMESRV_CONFIG, the version and the file unchanged.
 func TestUpdate(t *testing.T) {
 	const before = "productEnvName=lab\nsocksProxyConfig={}\n"
 	for _, c := range []struct {
@@ -195,7 +195,7 @@ func TestRemoteConfigOff(t *testing.T) {
 	}
 }
 
-// No change while running stops the server from working, although its file may have such values.
+// Values that could break the server are refused at runtime, although the file may contain some of them.
 func TestHarmfulValues(t *testing.T) {
 	for _, x := range []struct{ key, low, high string }{
 		{"serverChannelMaxIdleTimeSeconds", "0", "86401"},

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// Precedence must never weaken TLS silently. A TLS value that is stricter than the default is called a demand, even if
-// another source overrides it. The server starts only if the values in effect are at least as strict as every demand.
+// When several sources set the same TLS setting, the source with the highest precedence must not silently weaken TLS.
+// Any configured value that is stricter than the default is called a demand, even if another source overrides it. The
+// server starts only if the values in effect are at least as strict as every demand.
 
 // tlsGuard compares the strictness of two values of a TLS setting.
 type tlsGuard struct {
@@ -69,7 +70,8 @@ func (l *loader) recordTLSValue(key string, v value) {
 	}
 }
 
-// checkTLSDemands fails for each demand that another value weakens. All sources must have been read.
+// checkTLSDemands records an error for each configured TLS value that is stricter than the value in effect. All sources
+// must have been read.
 func (l *loader) checkTLSDemands() {
 	for _, demand := range l.tlsValues {
 		guard := tlsGuards[demand.key]
@@ -109,7 +111,7 @@ func (l *loader) checkTLS(t TLS) {
 	l.checkHandshake(t)
 }
 
-// checkHandshake fails unless tls.protocols, tls.ciphers and tls.server.minVersion leave a handshake possible.
+// checkHandshake records an error if tls.protocols, tls.ciphers and tls.server.minVersion together allow no handshake.
 func (l *loader) checkHandshake(t TLS) {
 	for _, list := range []struct {
 		key string

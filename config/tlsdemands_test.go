@@ -15,13 +15,14 @@ const (
 	allOf13 = "TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256"
 )
 
-// tlsSources are the sources of a TLS setting, each taking precedence over those before it. The mode is
-// the exception: options take precedence over tls.config.file.
+// tlsSources are the sources of a TLS setting, from lowest to highest precedence. tls.server.mode is the exception: its
+// -D options take precedence over tls.config.file.
 var tlsSources = []string{
 	"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "JAVA_OPT", "JAVA_OPT_EXT", "_JAVA_OPTIONS", "tls.properties", "file", "variable", "flag",
 }
 
-// loadFrom loads a setting with a value from each of the sources. The other files of TLS are given as flags.
+// loadFrom sets key in each source that bySource names, and loads the settings. All other TLS file paths are set by
+// flags, because key may depend on them.
 func loadFrom(t *testing.T, dir, key string, bySource map[string]string) (inEffect string, warnings []string, err error) {
 	t.Helper()
 	tlsFile := filepath.Join(dir, "tls.properties")
@@ -38,7 +39,7 @@ func loadFrom(t *testing.T, dir, key string, bySource map[string]string) (inEffe
 		case "flag":
 			src.Flags[key] = text
 		case "variable":
-			src.Env[envName(key)] = text + " " // an empty one would not count
+			src.Env[envName(key)] = text + " " // the space keeps an empty variable from counting as unset
 		case "file":
 			file.text = []byte(key + "=" + text)
 		case "tls.properties":
@@ -185,7 +186,7 @@ func TestSecondTLSFileDoesNotWeakenTheFirst(t *testing.T) {
 	}
 }
 
-// Whatever the lists are, a handshake uses nothing that they leave out.
+// A handshake never uses a version or cipher suite that tls.protocols or tls.ciphers leaves out.
 func FuzzTLSLists(f *testing.F) {
 	f.Add("TLSv1.2, TLSv1.3", gcm128+":TLS_AES_128_GCM_SHA256")
 	f.Add("TLSv1", "HIGH")

@@ -27,7 +27,7 @@ var (
 		{id: tls.VersionTLS13, names: []string{"TLSv1.3"}},
 		{id: tls.VersionTLS12, names: []string{"TLSv1.2"}},
 	}
-	oldProtocol = regexp.MustCompile(`(?i)^(SSLv2(Hello)?|SSLv3|TLSv1(\.[01])?)$`)
+	oldProtocolPattern = regexp.MustCompile(`(?i)^(SSLv2(Hello)?|SSLv3|TLSv1(\.[01])?)$`)
 
 	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
 	// offeredSuites are the suites that Go considers secure.
@@ -46,7 +46,7 @@ var (
 		suite(tls.TLS_AES_256_GCM_SHA384, "AEAD-AES256-GCM-SHA384"),
 		suite(tls.TLS_CHACHA20_POLY1305_SHA256, "AEAD-CHACHA20-POLY1305-SHA256"),
 	}
-	suiteName = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
+	suiteNamePattern = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
 )
 
 // suite returns a cipher suite with the three names that Netty accepts: the standard TLS_ name, its SSL_ variant, and
@@ -56,9 +56,11 @@ func suite(id uint16, openSSL string) tlsOption {
 	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSL}}
 }
 
-func protocolsOf(list string) tlsSelection { return parseTLSNames(offeredProtocols, oldProtocol, list) }
+func protocolsOf(list string) tlsSelection {
+	return parseTLSNames(offeredProtocols, oldProtocolPattern, list)
+}
 
-func suitesOf(list string) tlsSelection { return parseTLSNames(offeredSuites, suiteName, list) }
+func suitesOf(list string) tlsSelection { return parseTLSNames(offeredSuites, suiteNamePattern, list) }
 
 func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
@@ -106,8 +108,8 @@ func versionsUsableWith(versions, suites []uint16) []uint16 {
 	})
 }
 
-// Restrict sets the versions and cipher suites of conf to those that the settings allow. If they allow
-// none, which [Load] refuses, every handshake fails.
+// Restrict limits conf to the TLS versions and cipher suites that the settings allow. If the settings allow none, every
+// handshake fails; [Load] rejects such settings.
 func (t TLS) Restrict(conf *tls.Config) {
 	suites := suitesOf(t.Ciphers).ids
 	conf.MinVersion, conf.MaxVersion = tls.VersionTLS13, tls.VersionTLS12

@@ -8,8 +8,8 @@ import (
 	"fingerpost/internal/input/addrlist"
 )
 
-// validators maps each value of the struct tag "check" in [Config] to its validator. Callers put the setting's key in front
-// of a validator's error, which therefore reads "must be …".
+// validators maps each value of the struct tag "check" in [Config] to its validator. A validator returns an error such
+// as "must be …", and the caller puts the setting's key in front.
 var validators = map[string]func(string) error{
 	"hostPort": checkHostPort, "webURL": checkWebURL, "origin": checkOrigin, "network": checkNetwork, "basePath": checkBasePath,
 	"unitAddress": checkUnitAddress, "advertiseRules": checkAdvertiseRules,

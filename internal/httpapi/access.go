@@ -14,8 +14,9 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// authenticate authenticates the caller. An invalid credential is refused even if the operation needs
-// none.
+// authenticate sets c.Who from the Authorization header, the client certificate or the session cookie, in that order.
+// An invalid Authorization header is an error even if the operation needs no credential. An unknown certificate or
+// session is ignored. Without a credential, the caller is anonymous.
 func (c *Call) authenticate() (err error) {
 	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" && !c.isProxyPassword(header[0]) {
 		c.Who, err = c.authenticateHeader(header[0])
@@ -39,15 +40,15 @@ func (c *Call) authenticate() (err error) {
 	return nil
 }
 
-// isProxyPassword reports whether an Authorization header holds Basic credentials for a trusted proxy, which has
-// forwarded them. The server can be sure of this only if it has no password users itself. The header is then ignored
-// and grants nothing.
+// isProxyPassword reports whether an Authorization header holds a password that was meant for a reverse proxy. This is
+// assumed if Basic credentials arrive from a trusted proxy and this server has no users with passwords. Such a header
+// is ignored and grants nothing.
 func (c *Call) isProxyPassword(header string) bool {
 	scheme, _, _ := strings.Cut(header, " ")
 	if !strings.EqualFold(scheme, "Basic") || c.srv.opts.Auth.HasPasswords() {
 		return false
 	}
-	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // no network contains an invalid address
+	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // on error, the zero address matches no proxy
 	addr := peer.Addr().Unmap().WithZone("")
 	return slices.ContainsFunc(c.srv.opts.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
@@ -71,8 +72,7 @@ func (c *Call) authenticateHeader(header string) (auth.Principal, error) {
 	return who, c.credentialProblem(strings.ToLower(scheme), err)
 }
 
-// credentialProblem returns the problem for an error of authentication. It counts and logs invalid
-// credentials.
+// credentialProblem converts an authentication error to a [Problem]. It counts and logs invalid credentials.
 func (c *Call) credentialProblem(scheme string, err error) error {
 	switch {
 	case err == nil:

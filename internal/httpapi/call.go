@@ -23,7 +23,7 @@ type Call struct {
 	http.ResponseWriter
 	Request   *http.Request
 	Operation *Operation
-	// RequestID identifies the request in the log and in problems.
+	// RequestID identifies the request in the log and in error responses.
 	RequestID string
 	Began     time.Time
 
@@ -37,7 +37,7 @@ type Call struct {
 	DryRun, AsText bool
 	// Subject names the changed resource in the audit log. The default is the path parameters.
 	Subject string
-	// Overrides are set by the operation's hook.
+	// Overrides are set by the operation's [Hook].
 	Overrides Overrides
 
 	srv           *Server
@@ -63,15 +63,15 @@ func (c *Call) Refresh() { c.Snap = c.srv.opts.Snapshot() }
 // Unwrap implements the interface of [http.ResponseController].
 func (c *Call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
-// setWriteDeadline sets the deadline for the next write to an HTTP/2 stream. Package httpconn sets deadlines per
-// connection, but an HTTP/2 client can stall a single stream.
+// setWriteDeadline sets the deadline for the next write to an HTTP/2 stream. The per-connection deadlines of package
+// httpconn are not enough, because an HTTP/2 client can stall a single stream.
 func (c *Call) setWriteDeadline() {
 	if c.Request.ProtoMajor > 1 {
 		_ = http.NewResponseController(c.ResponseWriter).SetWriteDeadline(time.Now().Add(httpconn.WriteTimeout)) // always supported
 	}
 }
 
-// WriteHeader records the status.
+// WriteHeader sends and records the status. The final status also releases the concurrency slot.
 func (c *Call) WriteHeader(status int) {
 	if c.status == 0 && status >= 200 || status == http.StatusSwitchingProtocols {
 		c.status = status
@@ -112,7 +112,7 @@ func (c *Call) Address() netip.Addr {
 	return addr
 }
 
-// Cause returns the cause of a change for the registry.
+// Cause describes who makes this request and how, for the registry to record with a change.
 func (c *Call) Cause() registry.Cause {
 	via := Face
 	if c.Who.Method == auth.Session {
@@ -121,7 +121,7 @@ func (c *Call) Cause() registry.Cause {
 	return registry.Cause{Face: via, Action: c.Operation.Action, Actor: c.Who.Name, RequestID: c.RequestID}
 }
 
-// UntilClose returns a context that ends with the request, and when the server is closed.
+// UntilClose returns a context that is cancelled when the request ends or the server is closed.
 func (c *Call) UntilClose() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(c.Request.Context())
 	stop := context.AfterFunc(c.srv.ctx, cancel)
@@ -148,7 +148,7 @@ func (c *Call) NoteIf(notes []api.Note, condition bool, code, english string, ar
 	return notes
 }
 
-// Note returns a note in the caller's language.
+// Note returns a remark for a response body, translated into the caller's language.
 func (c *Call) Note(code, english string, args ...any) api.Note {
 	return api.Note{Code: code, Detail: c.Language().Text(english, args...)}
 }

@@ -12,7 +12,7 @@ import (
 const (
 	ifMatch     = "If-Match"
 	ifNoneMatch = "If-None-Match"
-	anyTag      = "*"
+	anyETag     = "*"
 )
 
 // etagsIn returns the ETags in a header.
@@ -31,8 +31,8 @@ func normalizeETag(etag string) string {
 	return tag
 }
 
-// hasCached reports whether If-None-Match names this ETag. A missing resource has the ETag "", which
-// matches a request without the header: a long poll then waits for the resource to appear.
+// hasCached reports whether If-None-Match contains etag. etag is "" if the resource does not exist. hasCached is then
+// true for a request without If-None-Match, so that a long poll waits for the resource to appear.
 func (c *Call) hasCached(etag string) bool {
 	if etag == "" {
 		return len(c.etagsIn(ifNoneMatch)) == 0
@@ -43,7 +43,7 @@ func (c *Call) hasCached(etag string) bool {
 // headerHasETag reports whether the named header contains * or etag, adjusted to the requested format (JSON or text).
 func (c *Call) headerHasETag(name, etag string) bool {
 	return slices.ContainsFunc(c.etagsIn(name), func(tag string) bool {
-		return tag == anyTag || normalizeETag(tag) == normalizeETag(c.etagForFormat(etag))
+		return tag == anyETag || normalizeETag(tag) == normalizeETag(c.etagForFormat(etag))
 	})
 }
 
@@ -58,10 +58,11 @@ func staleETagProblem() *Problem {
 
 // Version identifies the state of a resource for conditional writes. It is zero if the resource does not exist.
 type Version struct {
-	// Digest is a hash of the content that matters to writes. Servers with equal content have equal digests.
+	// Digest is a hash of the part of the resource that conditional writes compare. Servers with equal content have
+	// equal digests.
 	Digest string
-	// Revision is optional, and stricter than Digest in If-Match: after a change is undone, the old digest matches
-	// again but the old revision does not.
+	// Revision, if set, is accepted in If-Match as well as Digest. It is the stricter check: after a change is undone,
+	// the old digest matches again but the old revision does not.
 	Revision string
 }
 
@@ -72,10 +73,10 @@ type VersionFunc func(*Call, *registry.Snapshot) Version
 func Unversioned(*Call, *registry.Snapshot) Version { return Version{} }
 
 // MustExist reports whether the request has If-Match: *.
-func (c *Call) MustExist() bool { return c.Request.Header.Get(ifMatch) == anyTag }
+func (c *Call) MustExist() bool { return c.Request.Header.Get(ifMatch) == anyETag }
 
 // MustBeAbsent reports whether the request has If-None-Match: *.
-func (c *Call) MustBeAbsent() bool { return slices.Contains(c.etagsIn(ifNoneMatch), anyTag) }
+func (c *Call) MustBeAbsent() bool { return slices.Contains(c.etagsIn(ifNoneMatch), anyETag) }
 
 // IsConditionalWrite reports whether the request changes something, and has If-Match or If-None-Match. An empty header
 // counts as none, since programs send one when they have no ETag.
@@ -91,11 +92,11 @@ func (c *Call) CheckPreconditions(s *registry.Snapshot) error {
 	return c.CheckVersion(c.targetVersion(c, s))
 }
 
-// CheckVersion is like [Call.CheckPreconditions] for a version that the caller has read.
+// CheckVersion is like [Call.CheckPreconditions], for a handler that has already looked up the resource's version.
 func (c *Call) CheckVersion(v Version) error {
 	isCurrent := func(tag string) bool {
 		tagVersion, _, _ := strings.Cut(normalizeETag(tag), "-")
-		return v.Digest != "" && (tag == anyTag || tagVersion == v.Digest || v.Revision != "" && tagVersion == v.Revision)
+		return v.Digest != "" && (tag == anyETag || tagVersion == v.Digest || v.Revision != "" && tagVersion == v.Revision)
 	}
 	mustMatch := c.Request.Header.Get(ifMatch) != ""
 	switch {

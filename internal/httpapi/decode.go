@@ -113,7 +113,7 @@ func (c *Call) limitedBody(limit int64) io.Reader {
 	return http.MaxBytesReader(c.ResponseWriter, c.Request.Body, cmp.Or(c.Overrides.MaxBody, limit))
 }
 
-// byteOrderMark begins the files that Windows tools write.
+// byteOrderMark is written by some Windows tools at the start of a file.
 const byteOrderMark = "\ufeff"
 
 // skipBOM returns a body without a byte order mark.
@@ -144,7 +144,7 @@ func bodyReadProblem(err error) error {
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// decodeProblem returns the problem for the error of decoding a body into a type.
+// decodeProblem converts a JSON decoding error to a [Problem]. into is the type that body was decoded into.
 func decodeProblem(err error, body []byte, into reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return WrongBody("validation-failed", []FieldError{{

@@ -3,12 +3,12 @@
 //
 // # Writing an operation
 //
-// A [Handler] takes a [Call] and returns a [Reply] or an error. [Serve] adapts it for chi, behind [Require] and, for a
-// change, [Writes].
+// A [Handler] takes a [Call] and returns a [Reply] or an error. [Serve] adapts the handler for the chi router. Put the
+// route behind the middleware [Require], and also behind [Writes] if the operation changes something.
 //
 //   - [Call.Param] and [Call.Query] have the parameters, already checked against the OpenAPI description.
 //   - [Decode] reads and validates a body.
-//   - [Call.Snap] is the state to describe. A request reads one snapshot, so its response is consistent.
+//   - [Call.Snap] is the registry snapshot to answer from. Reading a single snapshot keeps a response consistent.
 //   - [Page] returns the requested part of a list.
 //   - [NewProblem] returns an error response.
 //

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// pathOfError locates the error when value is valid JSON but cannot be decoded into t. It returns the path to the first
-// unknown field or wrongly typed value. The errors of encoding/json lack map keys and array indexes.
+// pathOfError returns the path to the first unknown field or wrongly typed value, when value is valid JSON but cannot
+// be decoded into t. It is needed because the errors of encoding/json lack map keys and array indexes.
 func pathOfError(value []byte, t reflect.Type) []string {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

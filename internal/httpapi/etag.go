@@ -36,9 +36,9 @@ func (c *Call) needsETag(rep Reply) bool {
 	return rep.ETag == "" && rep.Body != nil && isRead && c.Operation.InAPI()
 }
 
-// encodeOnce sets both rep.Raw and rep.ETag from a single JSON encoding, if [Options.EncodeWithDigest] supports the
+// withJSONAndETag sets both rep.Raw and rep.ETag from a single JSON encoding, if [Options.EncodeWithDigest] supports the
 // body. The body must not change afterwards.
-func (c *Call) encodeOnce(rep Reply) Reply {
+func (c *Call) withJSONAndETag(rep Reply) Reply {
 	encode := c.srv.opts.EncodeWithDigest
 	if encode == nil || rep.Raw != nil || !c.needsETag(rep) {
 		return rep

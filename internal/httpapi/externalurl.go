@@ -75,8 +75,8 @@ func (c *Call) Redirect(target string, status int) {
 	http.Redirect(c, c.Request, base+target, status)
 }
 
-// ForPathPrefix returns a handler for [Call.Delegate] whose responses depend on [Server.PathPrefix]. It builds and
-// caches one handler per prefix.
+// ForPathPrefix returns a handler, to be passed to [Call.Delegate], for content that depends on [Server.PathPrefix].
+// The handler that build returns for each prefix is cached.
 func ForPathPrefix(build func(prefix string) http.Handler) http.Handler {
 	var byPrefix sync.Map // a server has at most two prefixes
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -34,7 +34,7 @@ type Limits struct {
 	BodyTimeout, AnonymousBodyTimeout time.Duration
 	// LongPolls is the maximum number of open long polls. Watches is the maximum number of open websockets and streams.
 	LongPolls, Watches int
-	// WatchesPerAddress, unless 0, is the maximum for each address, with or without a credential.
+	// WatchesPerAddress, unless 0, is the maximum number of watches from one address, whether authenticated or not.
 	WatchesPerAddress int
 	// WriteDelay, unless nil, rate-limits writes. It is called for each write, and returns 0 or the time until the
 	// caller may retry.
@@ -44,7 +44,7 @@ type Limits struct {
 	LoginDelay func(addr netip.Addr, failed bool) time.Duration
 }
 
-// DefaultLimits returns the built-in limits, with a maximum for websockets and streams.
+// DefaultLimits returns the built-in limits, with [Limits.Watches] set to watches.
 func DefaultLimits(watches int) Limits {
 	return Limits{BodyTimeout: bodyTimeout, AnonymousBodyTimeout: anonymousBodyTimeout, LongPolls: maxLongPolls, Watches: watches}
 }
@@ -55,8 +55,9 @@ func (c *Call) isTrusted() bool {
 	return c.Who.Role == auth.Admin || c.Who.Method != "" && c.Who.Method != auth.Anonymous
 }
 
-// AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous and authenticated
-// callers each have one slot per processor, so that a flood of anonymous reads does not delay brokers.
+// AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous callers share one
+// pool of slots and authenticated callers another, so that a flood of anonymous reads does not delay brokers. Each pool
+// has one slot per processor.
 func (c *Call) AcquireSlot() error {
 	if c.slotQueue != nil {
 		return nil
@@ -77,8 +78,8 @@ func (s *Server) Slots(authenticated bool) *share.Queue {
 	return s.anonymousSlots
 }
 
-// ReleaseSlot releases the slot, if the caller has one. It must be called before the server waits for the
-// caller or for a change.
+// ReleaseSlot releases the request's concurrency slot, if it holds one. It must be called before the request waits for
+// the client or for a change.
 func (c *Call) ReleaseSlot() {
 	if c.slotQueue != nil {
 		c.slotQueue.Leave()
@@ -86,8 +87,8 @@ func (c *Call) ReleaseSlot() {
 	}
 }
 
-// WithoutSlot releases the concurrency slot while fetch, a slow request to another server, runs. It reacquires the slot
-// if fetch succeeds, and always refreshes c.Snap.
+// WithoutSlot runs fetch, a slow request to another server, without holding the concurrency slot. It reacquires the
+// slot if fetch succeeds, and always refreshes c.Snap.
 func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	hadSlot := c.slotQueue != nil
 	c.ReleaseSlot()
@@ -175,7 +176,8 @@ type inFlightResponse struct {
 	rc   *http.ResponseController
 }
 
-// add starts tracking a response. Call remove once the response has been written.
+// add starts tracking a response, and aborts the oldest responses if the total size is too large. Call remove once the
+// response has been written.
 func (f *inFlightResponses) add(resp *inFlightResponse) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -195,8 +197,9 @@ func (f *inFlightResponses) remove(resp *inFlightResponse) {
 	}
 }
 
-// WhileUnread calls write, which holds size bytes of memory until the client has read the response. For a large
-// response to an anonymous client, those bytes count against maxInFlightBytes while write runs.
+// WhileUnread calls write, which sends a response. size is the memory that the response occupies until the client has
+// read it. A large response to an anonymous client counts against maxInFlightBytes while write runs, and may be
+// aborted.
 func (c *Call) WhileUnread(size int, write func()) {
 	if !c.isTrusted() && size > writeBufferSize {
 		resp := &inFlightResponse{size: size, rc: http.NewResponseController(c.ResponseWriter)}

@@ -35,8 +35,8 @@ func (r *abortRecorder) SetWriteDeadline(deadline time.Time) error {
 	return nil
 }
 
-// The budget fits two of five overlapping responses. The second round has the same result only if every response of
-// the first, aborted or not, has released its bytes exactly once.
+// Only two of the five overlapping responses fit into maxInFlightBytes. The test runs two rounds to check that every
+// response of the first round, aborted or not, has released its bytes exactly once.
 func TestOldestResponsesAreAbortedAndAllAreReleased(t *testing.T) {
 	var srv Server
 	var writeOverlapping func(writers []abortRecorder)

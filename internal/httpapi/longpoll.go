@@ -29,7 +29,7 @@ func (c *Call) poll(key string, read Handler) (Reply, error) {
 	var notFoundErr error
 	isUnchanged := func(etag string) bool { return c.hasCached(etag) && !c.failsIfMatch(etag) }
 	rep, err := c.WaitForChange(key, isUnchanged, func() (Reply, error) {
-		if key == AnyChange { // these polls all wake at once and may build long lists, so limit their concurrency
+		if key == AnyChange { // AnyChange polls all wake at once and may build long lists, so limit their concurrency
 			if err := c.AcquireSlot(); err != nil {
 				return Reply{}, err
 			}
@@ -54,9 +54,9 @@ const (
 	maxWait = 300 * time.Second
 )
 
-// WaitForChange returns the result of read. With ?wait, it repeats read until isUnchanged returns false or the wait times
-// out. It reads whenever key is woken, periodically, and once more at the timeout. The timeout has random jitter, so
-// that requests that arrived together do not all return together.
+// WaitForChange returns the result of read. With ?wait, it repeats read until isUnchanged returns false or the wait
+// times out. read runs after each [Waiters.Wake] for key, periodically, and once more at the timeout. The timeout has
+// random jitter, so that requests that arrived together do not all return together.
 func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
 	wait := c.Query.Duration("wait", minWait, maxWait)
 	rep, err := read()
@@ -81,7 +81,7 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
 			return rep, cmp.Or(c.Reauthorize(), err)
 		}
-		recheck := c.srv.opts.Waiters.recheckAfter(key, time.Since(began))
+		recheck := c.srv.opts.Waiters.recheckDelay(key, time.Since(began))
 		if limit := c.srv.opts.PollInterval(); limit > 0 {
 			recheck = min(recheck, limit)
 		}

@@ -28,11 +28,11 @@ func (s *Server) observe(next http.Handler) http.Handler {
 // CallOf returns w as a [Call]. It panics if a middleware has replaced the response writer.
 func CallOf(w http.ResponseWriter) *Call { return w.(*Call) }
 
-// maxRequestID is the maximum length of a request id set by the caller.
-const maxRequestID = 64
+// maxRequestIDLength is the maximum length of a request id set by the caller.
+const maxRequestIDLength = 64
 
 func requestID(r *http.Request) string {
-	if id := r.Header.Get("X-Request-Id"); id != "" && len(id) <= maxRequestID {
+	if id := r.Header.Get("X-Request-Id"); id != "" && len(id) <= maxRequestIDLength {
 		return id
 	}
 	var random [8]byte
@@ -55,7 +55,8 @@ func (s *Server) finishRequest(c *Call) {
 	}
 }
 
-// recoverPanics logs a panic, and responds with nothing but the request id.
+// recoverPanics is middleware that logs a panic and responds with "internal-error". The response has the request id,
+// but no details of the panic.
 func recoverPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
@@ -116,7 +117,7 @@ func (g *roleGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *Call) admit(role auth.Role) error {
-	if err := c.srv.checkOrigin(c.Request); err != nil {
+	if err := c.srv.checkHostAndOrigin(c.Request); err != nil {
 		return err
 	}
 	if err := c.authenticate(); err != nil {
@@ -125,7 +126,7 @@ func (c *Call) admit(role auth.Role) error {
 	if c.isTrusted() {
 		httpconn.Known(c.Request.Context())
 		if c.Request.ContentLength != 0 {
-			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // as in limitBodyTime
+			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // httptest does not support deadlines
 		}
 	}
 	return c.authorize(role)

@@ -12,10 +12,10 @@ import (
 	"fingerpost/internal/httpapi/generic"
 )
 
-// Operation is a route of a server.
+// Operation is an HTTP endpoint: a method and a path pattern.
 type Operation struct {
-	// Pattern is the path without the base path. Segments in braces are parameters. A final
-	// slash also matches all longer paths, except in "/".
+	// Pattern is the path without the base path. Segments in braces are parameters. A pattern that ends in a slash,
+	// other than "/" itself, also matches all paths below it.
 	Method, Pattern string
 	// Role is the required role.
 	Role auth.Role
@@ -143,6 +143,6 @@ func SortOperations(all []*Operation) {
 
 // setOperation sets c.Operation to the operation that chi has matched.
 func (c *Call) setOperation(r *http.Request) {
-	method := chi.RouteContext(r.Context()).RouteMethod // GET for HEAD
+	method := chi.RouteContext(r.Context()).RouteMethod // a HEAD request is routed as GET
 	c.Request, c.Operation = r, c.srv.opsByKey[operationKey{method: method, pattern: strings.TrimSuffix(r.Pattern, "*")}]
 }

@@ -17,8 +17,8 @@ const (
 	MaxLimit     = 10_000
 )
 
-// Page returns the requested page of a list that is sorted by name. Names that exist during the
-// whole listing are on exactly one page.
+// Page returns the requested page of a list that is sorted by name. Even if the list changes while a client pages
+// through it, each item that stays in the list appears on exactly one page.
 func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
 	return PageOfSize(c, all, name, DefaultLimit)
 }

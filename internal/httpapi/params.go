@@ -44,7 +44,7 @@ var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 		}
 	}
 	if err := json.Unmarshal(openapi.Description(), &doc); err != nil {
-		panic("httpapi: openapi.json: " + err.Error()) // embedded, and read by every test
+		panic("httpapi: openapi.json: " + err.Error()) // the file is embedded, so tests would catch this
 	}
 	all := make(map[operationKey]*Operation)
 	for pattern, operations := range doc.Paths {
@@ -124,7 +124,7 @@ func parseQuery(raw string, params queryParams) (q Query, err error) {
 	return q, nil
 }
 
-// names lists the parameters for a message.
+// names returns the comma-separated names of the parameters for an error message, without the deprecated ones.
 func (p queryParams) names() string {
 	names := slices.DeleteFunc(generic.SortedKeys(p), func(name string) bool { return p[name].deprecated })
 	if !slices.Contains(names, "format") {
@@ -136,7 +136,7 @@ func (p queryParams) names() string {
 // check records an error if a parameter does not match its schema.
 func (q *Query) check(name string, schema *paramSchema) {
 	switch {
-	case name == "wait": // a schema has no bounds for durations
+	case name == "wait": // an OpenAPI schema cannot express the bounds of a duration
 		q.Duration(name, minWait, maxWait)
 	case schema.Type == "array":
 		if len(schema.Items.Enum) > 0 {

@@ -12,7 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 )
 
-// routePath is middleware that gives chi the path to route.
+// routePath is middleware that makes chi route by the canonical path without the base path.
 func (s *Server) routePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path, ok := s.stripBasePath(canonicalPath(r.URL))
@@ -80,7 +80,7 @@ func IsText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc
 // notFound handles requests that match no route. It responds with 405, a redirect or 404.
 func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
-	if err := s.checkOrigin(r); err != nil {
+	if err := s.checkHostAndOrigin(r); err != nil {
 		c.Fail(err)
 		return
 	}

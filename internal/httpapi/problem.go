@@ -79,7 +79,7 @@ func (p *Problem) Render(l lang.Language, id string) *api.Problem {
 	return out
 }
 
-// MalformedPath returns the problem for an invalid path parameter, with a reason as for [lang.Say].
+// MalformedPath returns the problem for an invalid path parameter. english and args give the reason, as in [lang.Say].
 func MalformedPath(name, english string, args ...any) *Problem {
 	why := lang.Say(english, args...)
 	p := NewProblem("malformed-path", "The path parameter {name} {reason}.", "name", name, "reason", why)
@@ -87,7 +87,7 @@ func MalformedPath(name, english string, args ...any) *Problem {
 	return p
 }
 
-// RateLimited returns the problem of a caller who must wait, or nil if wait is 0.
+// RateLimited returns a "rate-limited" problem that tells the caller to retry after wait. It returns nil if wait is 0.
 func RateLimited(wait time.Duration) error {
 	if wait == 0 {
 		return nil

@@ -52,7 +52,7 @@ func (q *Query) One(name string) string {
 	return q.values.Get(name)
 }
 
-// Flag returns a boolean parameter; ?x is the same as ?x=true. It also accepts 1, 0 and capitals.
+// Flag returns a boolean parameter; ?x is the same as ?x=true. It ignores case, and also accepts 1 and 0.
 func (q *Query) Flag(name string) bool {
 	if !q.Has(name) {
 		return false
@@ -115,7 +115,8 @@ func (q *Query) Duration(name string, minValue, maxValue time.Duration) time.Dur
 	return d
 }
 
-// Time returns a time, which may be given as a duration before now.
+// Time returns a time parameter, given in RFC 3339 or as a duration before now. It returns the zero time if the
+// parameter is missing.
 func (q *Query) Time(name string) time.Time {
 	v := q.One(name)
 	if v == "" {

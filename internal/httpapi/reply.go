@@ -29,11 +29,11 @@ type Reply struct {
 	ContentType string
 	// ETag is the quoted ETag of the JSON response. If it is empty for a read, it is computed from Body.
 	ETag string
-	// Version is the first part of a computed ETag, which writes compare with If-Match.
+	// Version becomes the first part of the computed ETag. Conditional writes compare only this part of If-Match.
 	Version string
 	// Sent is whether the handler has already written the response.
 	Sent bool
-	// ReadOnly gives the reply to a POST an ETag, as if it were a read.
+	// ReadOnly marks the reply to a POST that changes nothing. The reply then gets an ETag, like the reply to a GET.
 	ReadOnly bool
 	// Header has further headers. It may be nil.
 	Header http.Header
@@ -46,7 +46,7 @@ func (c *Call) writeReply(rep Reply) {
 	header := c.Header()
 	if c.Operation.InAPI() {
 		c.setRevision()
-		rep = c.WithETag(c.encodeOnce(rep))
+		rep = c.WithETag(c.withJSONAndETag(rep))
 	}
 	if c.failsIfMatch(rep.ETag) {
 		c.Fail(staleETagProblem())
@@ -115,9 +115,9 @@ func (c *Call) render(rep Reply) (body []byte, contentType []string) {
 	case rep.ContentType != "":
 		return body, []string{rep.ContentType}
 	case c.AsText:
-		return rep.textBody(body), typeText
+		return rep.textBody(body), contentTypeText
 	}
-	return body, typeJSON
+	return body, contentTypeJSON
 }
 
 // textBody returns the text form of a reply.
@@ -161,9 +161,9 @@ var (
 
 	varyNegotiated = []string{negotiationHeaders}
 
-	typeJSON  = []string{MediaJSON}
-	typeText  = []string{MediaText}
-	typeError = []string{MediaProblem}
+	contentTypeJSON    = []string{MediaJSON}
+	contentTypeText    = []string{MediaText}
+	contentTypeProblem = []string{MediaProblem}
 )
 
 const (
@@ -248,7 +248,7 @@ func (c *Call) Fail(err error) {
 		c.send(p.Status, []string{contentType}, body)
 		return
 	}
-	c.send(p.Status, typeError, EncodeJSON(p.Render(l, c.RequestID)))
+	c.send(p.Status, contentTypeProblem, EncodeJSON(p.Render(l, c.RequestID)))
 }
 
 var bearerChallenge = []string{`Bearer realm="fingerpost"`}

@@ -22,7 +22,7 @@ type Overrides struct {
 	Paginate func(names []string, limit int) (indexes []int, next string)
 }
 
-// Serve adapts a handler of the API. Parameters and preconditions are checked before it does any work.
+// Serve adapts a [Handler] to net/http. Parameters and preconditions are checked before the handler runs.
 func Serve(handle Handler) http.HandlerFunc { return withSlot(withRequestChecks(withHook(handle))) }
 
 // ServeAnyQuery is like [Serve] without the checks, for endpoints whose query parameters are chosen by browsers,

@@ -20,7 +20,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Prefix is the path of the API. Responses below it name their revision and have an ETag.
+// Prefix is the path prefix of the REST API. Its responses have the Namesrv-Revision header, and its reads have an ETag.
 const Prefix = "/api/v1"
 
 // Options configure a [Server]. All are required unless noted.
@@ -45,8 +45,8 @@ type Options struct {
 	MapError func(*Call, error) error
 	// Digest returns the hash of a response body for its ETag.
 	Digest func(c *Call, body any) string
-	// EncodeWithDigest, if set, returns the JSON of a body and its digest in one pass. It returns nil if the digest
-	// needs a separate encoding.
+	// EncodeWithDigest, if set, returns the JSON of a body and its digest in one pass. It returns nil for a body whose
+	// digest cannot be computed from that JSON; Digest is then used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
 	// PollInterval returns the longest time between two reads of a long poll, regardless of load. It usually returns 0,
 	// for no limit.
@@ -74,7 +74,7 @@ type Server struct {
 	ops       []*Operation // sorted by path
 	opsByKey  map[operationKey]*Operation
 	unrouted  *Operation // placeholder for requests that match no route
-	origins   *http.CrossOriginProtection
+	csrf      *http.CrossOriginProtection
 	validator func() *validator.Validate
 	sessions  auth.Sessions
 	anonymous auth.Principal
@@ -92,7 +92,7 @@ type Server struct {
 // New returns a server for the routes. It fails for an invalid origin.
 func New(o Options, routes func(chi.Router)) (*Server, error) {
 	o.Site = o.Site.normalized()
-	origins, err := newCSRFProtection(&o.Site)
+	csrf, err := newCSRFProtection(&o.Site)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		external:           parseExternalAddress(o.Site.ExternalURL),
 		router:             chi.NewRouter(),
 		opsByKey:           make(map[operationKey]*Operation),
-		origins:            origins,
+		csrf:               csrf,
 		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.Rules) }),
 		sessions:           auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
 		anonymous:          o.Auth.Anonymous(),

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Servers that are forwarded to ports of localhost do not end each other's sessions.
+// Servers that are port-forwarded to localhost do not overwrite each other's session cookies.
 func TestCookiesOfPorts(t *testing.T) {
 	for host, want := range map[string]string{"localhost:8876": "fingerpost_session_8876", "[::1]:1": "fingerpost_session_1", "names.example": "fingerpost_session"} {
 		if got := cookieName(&http.Request{Host: host}); got != want {

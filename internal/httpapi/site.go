@@ -19,9 +19,9 @@ type Site struct {
 	BasePath string
 	// ExternalURL is the URL of the server behind a reverse proxy, or "".
 	ExternalURL string
-	// Loopback is whether the listener is bound to a loopback address. Then only loopback names
-	// and AllowedHosts are accepted as Host; otherwise AllowedHosts is checked only if it is not
-	// empty.
+	// Loopback is whether the listener is bound to a loopback address. The Host header is checked only if Loopback is
+	// true or AllowedHosts is not empty. The check accepts loopback names, AllowedHosts, the host of ExternalURL, and
+	// the IP address at which the request arrived.
 	Loopback     bool
 	AllowedHosts []string
 	// CORSOrigins are the web origins that may call the API.
@@ -55,19 +55,19 @@ func hostnameOf(entry string) string {
 	return cmp.Or(parseExternalAddress(entry).hostname, parseExternalAddress("http://"+entry).hostname, entry)
 }
 
-// checkOrigin refuses requests that use another host name or come from a page of another origin.
-func (s *Server) checkOrigin(r *http.Request) error {
+// checkHostAndOrigin refuses requests whose Host header does not name this server, and untrusted cross-origin writes (CSRF).
+func (s *Server) checkHostAndOrigin(r *http.Request) error {
 	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) && !isLocalAddress(r, host) {
 		return NewProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
 	}
-	if s.origins.Check(r) != nil {
+	if s.csrf.Check(r) != nil {
 		return NewProblem("cross-origin-blocked", "The browser sent this request for a page of another origin.")
 	}
 	return nil
 }
 
-// isOwnHost reports whether a host name belongs to this server. A page on the internet could
-// resolve its own name to this server's address (DNS rebinding).
+// isOwnHost reports whether a host name belongs to this server. The check prevents DNS rebinding, in which an
+// attacker's web site points its own name at this server's address.
 func (s *Server) isOwnHost(host string) bool {
 	site := &s.opts.Site
 	if !site.Loopback && len(site.AllowedHosts) == 0 {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Transport is how a watch reaches its caller.
+// Transport is how a watch, a subscription to changes, is delivered: over a websocket or as a streamed HTTP response.
 type Transport int
 
 // The transports.
@@ -48,7 +48,8 @@ func (c *Call) postponeStream(p *Problem) bool {
 	if c.Request.Header.Get("Accept") != MediaEventStream || c.Request.URL.Query().Get("format") == "ndjson" {
 		return false
 	}
-	// No empty line follows: it would end an event without an id, after which the caller may forget where to resume.
+	// The body must not end with an empty line. That would complete an event that has no id, and the client might then
+	// forget its Last-Event-ID.
 	c.send(http.StatusOK, []string{MediaEventStream}, fmt.Appendf(nil, ": %s\nretry: %d\n", p.Code, p.RetryAfter.Milliseconds()))
 	return true
 }

@@ -20,13 +20,13 @@ func Nearest(name string, names []string) []string {
 	if len(name) > maxNameLength {
 		return nil
 	}
-	var found [maxTypos + 1][]string // by number of typos
+	var byTypoCount [maxTypos + 1][]string
 	matcher := typo.NewMatcher(name, maxTypos)
 	for _, n := range names[:min(len(names), maxCandidates)] {
-		if d := matcher.Count(n); d <= maxTypos && d < len(name) && len(found[d]) < maxSuggestions {
-			found[d] = append(found[d], n)
+		if d := matcher.Count(n); d <= maxTypos && d < len(name) && len(byTypoCount[d]) < maxSuggestions {
+			byTypoCount[d] = append(byTypoCount[d], n)
 		}
 	}
-	all := slices.Concat(found[:]...)
+	all := slices.Concat(byTypoCount[:]...)
 	return all[:min(len(all), maxSuggestions)]
 }

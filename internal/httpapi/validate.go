@@ -52,7 +52,7 @@ func (c *Call) Validate(v any) error {
 // splitFieldPath splits the validator's path to a field, "Body.table[key].field", into
 // names.
 func splitFieldPath(namespace string) []string {
-	_, rest, _ := strings.Cut(namespace, ".") // the type's own name
+	_, rest, _ := strings.Cut(namespace, ".") // drop the name of the body's type
 	var names []string
 	for _, match := range fieldPathSegment.FindAllStringSubmatch(rest, -1) {
 		key, field := match[1], match[2]

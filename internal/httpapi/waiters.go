@@ -17,7 +17,7 @@ type Waiters struct {
 	wakeUps uint64
 }
 
-// add returns a channel that receives a value when the key is woken.
+// add registers a long poll. The returned channel receives a value when [Waiters.Wake] is called for key.
 func (w *Waiters) add(key string) chan struct{} {
 	wake := make(chan struct{}, 1)
 	w.mu.Lock()
@@ -83,8 +83,8 @@ func (w *Waiters) Counts() (waiting int, wakeUps uint64) {
 	return w.total, w.wakeUps
 }
 
-// Some responses change with time alone, such as when a heartbeat is late. So long polls also repeat their read
-// from time to time.
+// Some responses change without any event, for example when a heartbeat becomes overdue. So long polls also repeat
+// their read periodically.
 const (
 	// minRecheckInterval is the shortest time between two periodic reads of a long poll.
 	minRecheckInterval = time.Second
@@ -94,10 +94,10 @@ const (
 	wakeCost = 50 * time.Microsecond
 )
 
-// recheckAfter returns the delay before a long poll's next periodic read. The delay grows with readTime and with the
+// recheckDelay returns the delay before a long poll's next periodic read. The delay grows with readTime and with the
 // number of polls. Polls for a single key are cheap but numerous, so they are counted separately and do not slow down
 // AnyChange polls.
-func (w *Waiters) recheckAfter(key string, readTime time.Duration) time.Duration {
+func (w *Waiters) recheckDelay(key string, readTime time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	pollCount := len(w.waiting[AnyChange])

@@ -11,10 +11,10 @@ func TestManyLongPollsRecheckLessOften(t *testing.T) {
 	for range DefaultLimits(0).LongPolls {
 		w.add("T")
 	}
-	if got := w.recheckAfter("T", 0); got != 20*time.Second {
+	if got := w.recheckDelay("T", 0); got != 20*time.Second {
 		t.Errorf("one of many polls with a key rechecks after %s, want 20s", got)
 	}
-	if got := w.recheckAfter(AnyChange, 10*time.Millisecond); got != minRecheckInterval {
+	if got := w.recheckDelay(AnyChange, 10*time.Millisecond); got != minRecheckInterval {
 		t.Errorf("the only AnyChange poll rechecks after %s, want %s", got, minRecheckInterval)
 	}
 }
