@@ -12,8 +12,8 @@ import (
 	"fingerpost/registry"
 )
 
-// wantsAdvertised reports whether the caller wants broker addresses as rewritten by the setting advertise.addresses. HA
-// addresses, event headlines and digests are never rewritten.
+// wantsAdvertised reports whether the request sets ?advertised, which asks for broker addresses as rewritten by the
+// setting advertise.addresses. HA addresses, event headlines and digests are never rewritten.
 func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
 
 // withRequestedAddresses returns a route with advertised addresses if the caller wants them.
@@ -53,7 +53,7 @@ func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 	return notes
 }
 
-// duplicateOf returns the first other broker with the same advertised address.
+// duplicateOf returns the first other broker that has the same advertised address as e.
 func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, bool) {
 	if e.Duplicate {
 		for _, other := range table.Entries() {

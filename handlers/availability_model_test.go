@@ -35,7 +35,7 @@ func TestWhoCanWriteAgainstModel(t *testing.T) {
 			w := &clusterModel{T: t, authenticator: authenticator, since: make(map[string]time.Time)}
 			w.start(nil, nil)
 			defer func() { w.stop() }()
-			for _, name := range []string{"a", "b", "c", "s"} { // s is a service
+			for _, name := range []string{"a", "b", "c", "s"} { // s is a service, not a RocketMQ broker
 				b := &modelBroker{name: name, cluster: map[bool]string{true: "c2", false: "c1"}[name == "c"], up: map[int64]string{0: "10.0.0.9:" + name}}
 				b.topics = specs{w.pick("topic", "T1", "T2", "T3"): {ReadQueues: 4, WriteQueues: 4, Perm: 6}}
 				w.brokers = append(w.brokers, b)
@@ -53,7 +53,7 @@ func TestWhoCanWriteAgainstModel(t *testing.T) {
 				step := w.pick("step", slices.Sorted(maps.Keys(steps))...)
 				steps[step](w.brokers[rapid.IntRange(0, 3).Draw(t, "broker")])
 				if strings.Contains("configure again brokerPermission order forget", step) {
-					clear(w.since) // the last reason counts, and this may be another
+					clear(w.since) // these steps can change an incident's cause, and so its start time
 				}
 				time.Sleep(time.Second)
 				synctest.Wait()
@@ -63,7 +63,7 @@ func TestWhoCanWriteAgainstModel(t *testing.T) {
 	})
 }
 
-// clusterModel is a server and the brokers that it describes.
+// clusterModel is a server under test, and a model of the brokers that register with it.
 type clusterModel struct {
 	*rapid.T
 	authenticator *auth.Authenticator
@@ -78,7 +78,7 @@ type clusterModel struct {
 
 type specs map[string]registry.QueueSpec
 
-// modelBroker is a broker set. Its topics may be closed by brokerPermission=4.
+// modelBroker is a broker set. brokerPermission=4 may make its topics read-only.
 type modelBroker struct {
 	name, cluster      string
 	closed             bool
@@ -111,7 +111,7 @@ func (w *clusterModel) start(kv registry.KV, rules *registry.Rules) {
 	done := make(chan struct{})
 	go func() { d.Overview.Run(ctx); close(done) }()
 	w.h, w.overview, w.stop = h, d.Overview, func() { cancel(); <-done; h.Close() }
-	time.Sleep(time.Second / 2) // the watcher works at each full second, and the test between them
+	time.Sleep(time.Second / 2) // the overview updates on full seconds; the test acts between them
 }
 
 // register registers all members after a change.
@@ -143,7 +143,7 @@ func (w *clusterModel) reregister(b *modelBroker) {
 	}
 }
 
-// advanceTime lets time pass, in which brokers register and those that fell silent expire.
+// advanceTime advances the clock. Meanwhile online brokers register, and silent brokers expire.
 func (w *clusterModel) advanceTime(d time.Duration) {
 	for ; d > 0; d -= 30 * time.Second {
 		time.Sleep(30 * time.Second)
@@ -165,7 +165,7 @@ func (w *clusterModel) leave(b *modelBroker) { w.lose(b, false) }
 
 func (w *clusterModel) expireMembers(b *modelBroker) { w.lose(b, true); w.advanceTime(3 * time.Minute) }
 
-// lose lets one or all members leave, with a word or without.
+// lose takes one or all members offline. They unregister, unless silent is set.
 func (w *clusterModel) lose(b *modelBroker, silent bool) {
 	all, ids := rapid.Bool().Draw(w.T, "all"), slices.Sorted(maps.Keys(b.up))
 	for _, id := range ids {
@@ -177,7 +177,7 @@ func (w *clusterModel) lose(b *modelBroker, silent bool) {
 			break
 		}
 	}
-	if len(ids) > 0 && len(b.up) == 0 && (silent || b.name != "s") { // nobody misses a service that unregistered
+	if len(ids) > 0 && len(b.up) == 0 && (silent || b.name != "s") { // an unregistered service does not count as offline
 		b.lostTopics = maps.Clone(b.topics)
 	}
 }
@@ -209,7 +209,7 @@ func (w *clusterModel) order(*modelBroker) {
 	w.reg.SetRules(r, nil, registry.Cause{})
 }
 
-// restart starts another process with what the last one saved. The broker may not return.
+// restart replaces the server with a new one that loads the saved state. The broker b may die during the restart.
 func (w *clusterModel) restart(b *modelBroker) {
 	w.stop()
 	var saved bytes.Buffer
@@ -219,7 +219,7 @@ func (w *clusterModel) restart(b *modelBroker) {
 	m := overview.LoadDay(*file.Day)
 	s := w.reg.Snapshot()
 	if s.Wiped(b.name) != nil {
-		clear(w.since) // a restart allows its writes again, until the server notices that it is dead
+		clear(w.since) // a restart undoes the wipe, so the broker counts as writable until it is found dead
 	}
 	w.start(s.AllKV(), new(s.Rules()))
 	if w.overview.Remember(&m); rapid.Bool().Draw(w.T, "warm") {
@@ -231,7 +231,8 @@ func (w *clusterModel) restart(b *modelBroker) {
 	w.advanceTime(3 * time.Minute)
 }
 
-// ask returns the plain text, and the JSON in into, which stays empty for what does not exist.
+// ask requests path twice: it returns the plain text, and decodes the JSON into into. A missing resource leaves into
+// empty.
 func (w *clusterModel) ask(path string, into any) string {
 	out := [2]*httptest.ResponseRecorder{httptest.NewRecorder(), httptest.NewRecorder()}
 	for i, accept := range []string{"text/plain", "application/json"} {
@@ -288,7 +289,7 @@ func (w *clusterModel) compare() {
 	unwritable, unreadable, exact := []string{}, []string{}, true
 	for _, topic := range []string{"T1", "T2", "T3"} {
 		sent, refused, readable, ordered := w.try(topic)
-		there, lost, open := false, false, false // open is whether somebody means it to be writable
+		there, lost, open := false, false, false // open is true if the topic is meant to be writable
 		for _, b := range w.brokers {
 			q, has := b.topics[topic]
 			missed, had := b.lostTopics[topic]

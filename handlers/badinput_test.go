@@ -21,8 +21,8 @@ func TestBadInput(t *testing.T) {
 		name, path, body string
 		status           int
 		code             string
-		where            string // pointer or parameter of the first place
-		says             string // in its detail
+		where            string // JSON pointer or parameter of the first field error
+		says             string // text expected in the error's detail
 	}{
 		{"unknown field", member, body(`"zoneNam":"z"`), 400, "unknown-field", "/zoneNam", "/openapi.json"},
 		{"unknown field within", member, topic(`{"readQueueNums":1,"writeQueueNums":1,"prem":6}`), 400, "unknown-field", "/topicConfigTable/T/prem", ""},
@@ -169,8 +169,7 @@ func TestTypesOfBodies(t *testing.T) {
 	e.admin("PUT", "/api/v1/brokers/b/members/0", bridge, "Content-Type", "application/json; charset=utf-8").wantStatus(t, 201)
 }
 
-// The server does not wait for ever for a body, and least for that of a caller without a
-// credential.
+// Reading a request body has a timeout, which is shortest for anonymous callers.
 func TestBodyThatDoesNotCome(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Legacy.Limits.BodyTimeout = 100 * time.Millisecond })
 	for _, request := range []string{
@@ -213,8 +212,7 @@ func TestLiteralPercentInThePath(t *testing.T) {
 	}
 }
 
-// A parameter that can be given only once is never half obeyed, and an empty one does not select
-// everything.
+// A single-valued parameter must not be repeated, and an empty value does not select everything.
 func TestAmbiguousParameters(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
@@ -236,8 +234,8 @@ func TestAmbiguousParameters(t *testing.T) {
 	}
 }
 
-// A path with an empty part, as from an unset variable or a base URL that ends in a slash, is refused:
-// many clients show nothing of a redirected change.
+// A path with an empty segment (from an unset variable, or a base URL that ends in a slash) is refused. It is not
+// redirected, because many clients report nothing when a write is redirected.
 func TestPathsWithEmptyParts(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")

@@ -16,9 +16,8 @@ import (
 // and cluster info from a peer, and reports a topic or broker as not found only if a peer confirms that.
 
 const (
-	// peerPollInterval is the longest time between two reads of a long poll while routes may come from a peer. A change
-	// on the peer wakes the long poll at once, so the interval matters only if the resulting read was dropped under
-	// load.
+	// peerPollInterval is how often a long poll rereads its response while routes may come from a peer. It is only a
+	// fallback: a change on the peer wakes the long poll at once, but the read that follows can be dropped under load.
 	peerPollInterval = 10 * time.Second
 	// peerBatchTimeout limits the total time that one request spends fetching routes from peers.
 	peerBatchTimeout = 10 * time.Second
@@ -41,7 +40,8 @@ func (e peerConfirmedError) Unwrap() error { return e.error }
 
 // confirmedTopicNotFound returns the error for a topic that has no route according to a peer.
 func (h *Handler) confirmedTopicNotFound(c *httpapi.Call, topic string) error {
-	// The topic exists here only as restored by a warm restart. topicNotFound would suggest the very name that was requested.
+	// A warm restart may have restored the topic here although the peer no longer has it. topicNotFound would then suggest
+	// the requested name itself as a similar name.
 	if c.Snap.Topic(topic) != nil {
 		return peerConfirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.",
 			"topic", topic)}

@@ -33,7 +33,7 @@ func newEnvBehind(t *testing.T) (*env, *peer) {
 	return e, p
 }
 
-// await repeats a read until it has a status. On a busy machine a peer may miss its second to answer.
+// await repeats a GET until it returns the given status. On a busy machine, the peer may miss its one-second timeout.
 func (e *env) await(path string, status int, headers ...string) *testResponse {
 	e.t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {

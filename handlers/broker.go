@@ -18,7 +18,7 @@ import (
 // anyState is the value of ?state that selects all members, including offline ones.
 const anyState = "all"
 
-// findBroker returns the broker group named in the path.
+// findBroker returns the broker group (the master and slaves with one broker name) that the request path names.
 func findBroker(c *httpapi.Call) (*registry.Group, error) {
 	name := c.Param("brokerName")
 	if g := c.Snap.Group(name); g != nil {
@@ -163,7 +163,8 @@ func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable
 	return tb
 }
 
-// stateText returns the STATE column of a member. Being suspended or unconfirmed takes precedence over the heartbeat state.
+// stateText returns the STATE column of a member. That is the heartbeat state, unless the member is suspended (it stopped
+// responding to probes) or unconfirmed (a warm restart restored it, and it has not registered since).
 func stateText(m api.Member) string {
 	if m.Suspended {
 		return m.Probe.State
@@ -195,7 +196,7 @@ func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: set, Version: brokerVersion(c, c.Snap).Digest, Table: table}, nil
 }
 
-// getMember returns a broker.
+// getMember returns one master or slave of a broker set.
 //
 //	@ID	getMember
 //	@Summary	One broker of a set

@@ -12,8 +12,8 @@ import (
 // of the broker table. Without a console the map is nil, and the columns are left out.
 type masterTraffic map[string]api.BrokerTraffic
 
-// readMasterTraffic returns the statistics of the masters that the console could query. Like any request for
-// statistics, it keeps the console polling the brokers for a while.
+// readMasterTraffic returns the statistics of the masters that the console could query. The console polls brokers on
+// demand, so each call keeps the polling active for a while.
 func (h *Handler) readMasterTraffic(c *httpapi.Call) masterTraffic {
 	if h.deps.Console == nil {
 		return nil

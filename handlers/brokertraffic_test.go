@@ -10,7 +10,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// stalledConsole has a master whose slave copies nothing, and a group that a broker does not admit.
+// stalledConsole reports a slave whose replication has stalled, and a consumer group that a broker refuses.
 type stalledConsole struct{ fakeConsole }
 
 func (*stalledConsole) Brokers(context.Context) []api.BrokerTraffic {

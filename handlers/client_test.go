@@ -22,7 +22,7 @@ func (e *env) client() *api.Client {
 	return c
 }
 
-// must returns v and fails the test if there is an error.
+// must returns a function that fails the test if err is not nil, and otherwise returns v.
 func must[T any](v T, err error) func(testing.TB) T {
 	return func(t testing.TB) T {
 		t.Helper()

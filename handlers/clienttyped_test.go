@@ -153,7 +153,7 @@ func TestClientOptions(t *testing.T) {
 	}
 }
 
-// watchUntil opens a stream, and closes it at the first item of a type.
+// watchUntil opens a stream, and closes it at the first item of the given type.
 func watchUntil(t *testing.T, c *api.Client, w *api.Watch, event string) api.WatchItem {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

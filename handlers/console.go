@@ -11,9 +11,9 @@ import (
 	"fingerpost/registry"
 )
 
-// Console queries brokers for traffic statistics, and changes topics on brokers: see package console. All returned
-// lists are sorted by name. offlineByTopic names the offline brokers of each topic, whose traffic is missing from the
-// totals.
+// Console queries brokers for traffic statistics, and changes topics on brokers: see package console. All returned lists
+// are sorted by name. The parameter offlineByTopic maps each topic to its offline brokers; the totals lack the traffic of
+// those brokers.
 type Console interface {
 	// Wait blocks until the brokers have been polled once, or for a few seconds at most.
 	Wait(ctx context.Context)

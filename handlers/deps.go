@@ -41,14 +41,14 @@ type Deps struct {
 	Peers *peers.Watcher
 	// Console queries brokers for traffic statistics. It is nil if the console is disabled.
 	Console Console
-	// Drain takes the node out of service; nil means that it cannot be drained.
+	// Drain takes the node out of service. It is nil if the node cannot be drained.
 	Drain Drainer
 	// Mirrored is true if Registry is a read-only copy of other name servers' data, as in a standalone console.
 	Mirrored bool
 	// Checks are additional health checks.
 	Checks []Check
-	// HasRoom reports whether there is enough memory for a registration of size bytes. isRegistered tells it whether
-	// the broker is already registered.
+	// HasRoom reports whether there is enough memory for a registration of size bytes. The callback isRegistered reports
+	// whether the broker is already registered.
 	HasRoom func(size int, isRegistered func() bool) bool
 
 	// Dashboard serves /ui/, Feed serves the websocket at /ws, OpenAPI serves /openapi.json, and Metrics serves

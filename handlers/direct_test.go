@@ -42,7 +42,7 @@ func sendingToken(token string) func(*http.Request) {
 	return func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }
 }
 
-// slowBody returns a chunked body before whose last byte something happens.
+// slowBody returns a chunked body that runs a callback before it delivers its last byte.
 func slowBody(text string, happen func()) io.Reader {
 	last := len(text) - 1
 	return io.MultiReader(strings.NewReader(text[:last]), interruption(happen), strings.NewReader(text[last:]))

@@ -31,7 +31,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // the live heap is so small that the collector would hardly ever rest
+	debug.SetGCPercent(400) // the live heap is so small that the collector would run almost constantly
 	goleak.VerifyTestMain(m)
 }
 
@@ -55,7 +55,7 @@ func newEnv(t testing.TB, opts ...option) *env {
 	t.Helper()
 	e := &env{t: t, reg: registry.New(registry.Options{}), settings: newFakeSettings(), log: new(logBuffer)}
 	file := filepath.Join(t.TempDir(), "admin-token")
-	e.token = auth.NewToken() // a token that the server creates would wait for the disk
+	e.token = auth.NewToken() // faster than letting the server create a token and write it to disk
 	if err := os.WriteFile(file, []byte(e.token), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -319,8 +319,7 @@ func (l *logBuffer) String() string {
 // tokenOf returns the token of a principal of [withTokens].
 func tokenOf(name string) string { return "fp_token-of-" + name + "-for-tests" }
 
-// withTokens creates a tokens file with these lines "name role [brokers [topics]]", each with the
-// token of tokenOf.
+// withTokens creates a tokens file from lines of the form "name role [brokers [topics]]". Each token is tokenOf(name).
 func withTokens(grants ...string) option {
 	return func(d *Deps) { d.Auth = newAuthenticator(auth.Options{AnonymousRole: auth.Viewer}, grants...) }
 }
@@ -356,11 +355,11 @@ func newAuthenticator(o auth.Options, grants ...string) *auth.Authenticator {
 	return k
 }
 
-// What callers can rely on.
+// Names and limits that API clients rely on.
 const (
 	ifMatch       = "If-Match"
 	ifNoneMatch   = "If-None-Match"
 	sessionCookie = "fingerpost_session"
-	// minRecheck is how soon a long poll notices a change that time alone makes.
+	// minRecheck is how soon a long poll notices a change that is caused only by the passing of time.
 	minRecheck = time.Second
 )

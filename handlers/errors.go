@@ -58,7 +58,7 @@ func registryProblem(err error) *httpapi.Problem {
 	if len(errs) == 0 {
 		return &httpapi.Problem{Code: "internal-error", Cause: err}
 	}
-	p := problemOfKind(errs[0])
+	p := problemOfRegistryError(errs[0])
 	for _, e := range errs {
 		if e.Field != "" && len(p.Errors) < httpapi.MaxErrors {
 			p.Errors = append(p.Errors, newFieldError(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
@@ -67,7 +67,7 @@ func registryProblem(err error) *httpapi.Problem {
 	return p
 }
 
-func problemOfKind(e *registry.Error) *httpapi.Problem {
+func problemOfRegistryError(e *registry.Error) *httpapi.Problem {
 	p := &httpapi.Problem{Code: problemCodeByKind[e.Kind], Cause: e.Err}
 	switch e.Kind {
 	case registry.Internal:

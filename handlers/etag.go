@@ -34,8 +34,8 @@ func encodeWithDigest(body any) (encoded []byte, digest string) {
 	return encoded, convert.Digest(bytes.Replace(encoded, []byte(prefix+revision), []byte(prefix), 1))
 }
 
-// stableBody returns a copy of a response body without the fields that differ from server to server: revisions and
-// local timestamps.
+// stableBody returns a copy of a response body without the fields that differ from server to server: revisions, local
+// timestamps, and data versions that this server generated.
 func stableBody(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.Member:

@@ -33,8 +33,8 @@ func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 	return f, nil
 }
 
-// listEvents returns the change sets in the registry's history, newest first. They are followed by the older change
-// sets of the last day, of which only the headlines (one-line summaries) are kept.
+// listEvents returns the change sets in the registry's history, newest first. Older change sets of the last day follow, as
+// headlines (one-line summaries) only. If ?since is a revision, eventsAfter handles the request instead.
 //
 //	@ID	listEvents
 //	@Summary	Change sets in the history
@@ -144,7 +144,8 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 	})
 }
 
-// readEvents returns one page of the change sets after cursor. The cursor must have been positioned in the same tail.
+// readEvents returns one page of the change sets after cursor. tail is the registry's recent history, and must be the tail
+// that the cursor was created from.
 func (h *Handler) readEvents(
 	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
@@ -179,7 +180,7 @@ func selectsChange(c *httpapi.Call, v *convert.View, f *convert.Filter, change *
 	return c.Request.Context().Err() == nil && selectsActor(c, change.Cause.Actor) && c.PassesFilter(change) && v.Passes(change, f)
 }
 
-// selectsActor reports whether the query selects changes by an actor.
+// selectsActor reports whether actor matches a pattern in ?actor. Without that parameter, every actor matches.
 func selectsActor(c *httpapi.Call, actor string) bool {
 	actors := c.Query.All("actor")
 	return len(actors) == 0 || slices.ContainsFunc(actors, func(p string) bool { return convert.Match(p, actor) })

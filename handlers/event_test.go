@@ -134,8 +134,8 @@ func TestPagesOfEvents(t *testing.T) {
 	e.get("/api/v1/events?after=nonsense").wantProblem(t, 400, "validation-failed")
 }
 
-// A page that ends within many refusals continues there, even if some of them were dropped
-// from the history since.
+// If a page ends within a run of refused registrations, the next page continues from there, even if some of the refusals
+// have since been dropped from the history.
 func TestPagesOfEventsThatAreForgotten(t *testing.T) {
 	e := newEnv(t)
 	reported := 0
@@ -145,7 +145,7 @@ func TestPagesOfEventsThatAreForgotten(t *testing.T) {
 			e.reg.Report(registry.Change{Cause: registry.Cause{Action: fmt.Sprint(reported)}, Server: []registry.Op{registry.OpStarted}})
 		}
 	}
-	report(10_000) // as many as are kept, all of one revision
+	report(10_000) // fills the history with refusals that share one revision
 	var l api.EventList
 	page := func(after string) (actions []string) {
 		e.get("/api/v1/events?limit=50"+after).wantStatus(t, 200).decode(t, &l)
@@ -163,7 +163,7 @@ func TestPagesOfEventsThatAreForgotten(t *testing.T) {
 	}
 }
 
-// Changes that the history has no more, and those before a restart, are listed with their headlines.
+// Changes that were dropped from the history, or made before a restart, are listed with their headlines.
 func TestEventsOfTheDay(t *testing.T) {
 	before := registry.New(registry.Options{})
 	w := overview.New(before)

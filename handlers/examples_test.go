@@ -134,12 +134,11 @@ func newPopulatedEnv(t testing.TB, opts ...option) *env {
 	return e
 }
 
-// sendExample sends the request of an example as a principal of newPopulatedEnv, or without credentials for
-// "".
+// sendExample sends an example's request as who, a principal of newPopulatedEnv. If who is "", it sends no credentials.
 func (e *env) sendExample(x example, who string) *testResponse {
 	e.t.Helper()
 	method, _, _ := strings.Cut(x.op, " ")
-	if strings.HasSuffix(x.op, "/gone") && who == "admin" { // there is something to forget
+	if strings.HasSuffix(x.op, "/gone") && who == "admin" { // the operation needs an offline broker
 		e.broker("broker-a", 1, "10.0.0.2:10911")
 		_, _ = e.reg.Unregister("DefaultCluster", "broker-a", "10.0.0.2:10911", 1, registry.Cause{})
 	}

@@ -74,7 +74,7 @@ func TestTablesNameSuspensions(t *testing.T) {
 
 func TestSuspensionFailsOnlyHealthz(t *testing.T) {
 	e := withProbedBrokers(t)
-	e.get(v1+"/overview").wantStatus(t, 200) // which /healthz may otherwise lag behind
+	e.get(v1+"/overview").wantStatus(t, 200) // refreshes the diagnosis that /healthz uses
 	e.get("/readyz").wantStatus(t, 200)
 	const want = "[-] brokers failed: a at 127.0.0.1:1 is suspended; suspended brokers: 1\n"
 	if a := e.get("/healthz?verbose").wantStatus(t, 503); !strings.Contains(string(a.body), want) {

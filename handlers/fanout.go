@@ -35,9 +35,9 @@ var peerActions = map[string]peerAction{
 	"deleteKV":         {code: wire.DeleteKVConfig, notFoundCode: "kv-not-found", isDeletion: true},
 }
 
-// withFanout adds support for ?fanout=peers to a write handler. The write is repeated on the peers if it succeeds here,
-// and also if it fails with 404: after a restart or an earlier attempt, the broker, topic or key may exist only on the
-// peers.
+// withFanout adds support for ?fanout=peers to a write handler, whose action must be listed in peerActions. The write is
+// repeated on the peers if it succeeds here, and also if it fails with 404: after a restart or an earlier attempt, the
+// broker, topic or key may exist only on the peers.
 func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		if c.Query.One("fanout") != "peers" {
@@ -80,7 +80,7 @@ func isLocalNotFound(c *httpapi.Call, err error) bool {
 	return problemOf(err).Status == http.StatusNotFound && !emptyCluster
 }
 
-// peerChange returns the request for the peers.
+// peerChange returns the remoting request that repeats the write on the peers. rep is the reply of the local write.
 func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Change {
 	change := peers.Change{Code: action.code, DryRun: c.DryRun}
 	for name, value := range c.PathParams() { // path parameters have the names of the remoting header fields

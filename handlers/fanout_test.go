@@ -60,7 +60,7 @@ func (p *peer) setDown(down bool) {
 	p.down = down
 }
 
-// failures returns the codes in the error of a change that reached only some servers, by server.
+// failures returns each server's problem code from the error of a write that reached only some servers.
 func failures(t *testing.T, err error) map[string]string {
 	t.Helper()
 	failure, ok := errors.AsType[*api.PeersFailed](err)
@@ -101,7 +101,7 @@ func TestFanoutOfDeletionsCanBeRepeated(t *testing.T) {
 	expectEqual(t, "error", c.DeleteKV(ctx, "n", "k", api.Write{}), nil)
 	expectEqual(t, "keys", len(p.reg.Snapshot().AllKV()["n"]), 0)
 
-	// The peer has nothing to delete, and then nobody has.
+	// At first only the peer has nothing to delete; afterwards neither server has.
 	must(c.DeleteTopic(ctx, "U", "", api.DryRun))(t)
 	expectEqual(t, "status", must(c.DeleteTopic(ctx, "U", "", api.Apply))(t).Results[0].Status, 200)
 	e.admin("DELETE", v1+"/topics/U?fanout=peers", "").wantProblem(t, 404, "topic-not-found")
@@ -127,7 +127,8 @@ func TestFanoutNamesServersWithoutTheBroker(t *testing.T) {
 	expectEqual(t, "wiped here", e.reg.Snapshot().Wiped("there") != nil, true)
 }
 
-// incidentsNow returns the incidents whose IDs begin with prefix, from a new diagnosis. That of the handler may be a second old.
+// incidentsNow returns the incidents whose IDs begin with prefix. It makes a new diagnosis, because the handler's
+// diagnosis may be a second old.
 func incidentsNow(h *Handler, prefix string) []api.Incident {
 	w := overview.New(h.deps.Registry)
 	w.Mirrors = h.deps.Mirrored

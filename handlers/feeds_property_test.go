@@ -24,7 +24,7 @@ import (
 	"fingerpost/web"
 )
 
-// feedBubble is a bubble that also serves streams and websockets, over pipes.
+// feedBubble is a [bubble] (a server in simulated time) that also serves streams and websockets, over pipes.
 type feedBubble struct {
 	bubble
 	http   *http.Client
@@ -60,7 +60,7 @@ func newFeedBubble(t *testing.T) *feedBubble {
 	return b
 }
 
-// routeFollower follows the topic T in every way, and notes which of them have reported something.
+// routeFollower watches the topic T through every kind of feed, and records which feeds have reported a change.
 type routeFollower struct {
 	path                                string
 	route                               string
@@ -108,7 +108,7 @@ func (b *feedBubble) poll(ctx context.Context, path string, reported *atomic.Boo
 	}
 }
 
-// routeStep is an operation on a random member that may change a route. A refusal is as good a step as any.
+// routeStep is an operation on a random member that may change a route. A refused operation is a valid step too.
 type routeStep struct {
 	name  string
 	apply func(broker string, id int64)

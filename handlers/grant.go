@@ -42,8 +42,9 @@ func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker stri
 }
 
 // checkHeartbeatGrant checks the caller's registration again on a heartbeat, because the grant may have been narrowed.
-// Topics that others added to the broker are ignored, so that they cannot make the registration expire. A member that
-// is missing or has another owner passes here, because the registry refuses its heartbeat.
+// Only the topics in the registration are checked; otherwise another user could make the registration expire by adding a
+// topic to the broker. A member that is missing or has another owner passes here, because the registry refuses its
+// heartbeat.
 func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	if c.Who.MayServeAll() || member == nil || member.Owner != c.Who.Name {
 		return nil

@@ -22,7 +22,7 @@ import (
 // The go:generate line is in package openapi, because the description must be written first.
 var updateManual = flag.Bool("update", false, "write the tables of the REST reference instead of comparing them")
 
-// translated is a text that only the manual needs.
+// translated is a text in English and Chinese that only the manual uses.
 type translated struct{ english, chinese string }
 
 func (t translated) in(l lang.Language) string {
@@ -109,7 +109,7 @@ func errorTable(l lang.Language) string {
 	return out.String()
 }
 
-// The registry's refusals of registrations over REST say what to do.
+// Every reason for which the registry refuses a REST registration has a help text.
 func TestEveryRefusalHasHelp(t *testing.T) {
 	for _, code := range registry.RefusalCodes() {
 		if _, ok := problemTypes[code]; !ok && code != "single-topic" { // only over remoting

@@ -65,7 +65,8 @@ func New(d Deps) (*Handler, error) {
 	return h, nil
 }
 
-// assemble returns a handler and the options of its server. It starts nothing, and calls no dependency.
+// assemble returns a handler and the options of its server. It starts nothing and calls no dependency, so that
+// [Operations] can pass empty Deps.
 func assemble(d Deps) (*Handler, httpapi.Options) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
 	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}

@@ -20,8 +20,8 @@ func (r checkResult) isClusterCheck() bool {
 	return r.name == "has-brokers" || r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
 }
 
-// runChecks runs the checks of a probe. The probe Healthy runs the checks of all probes, plus checks of topics and
-// brokers that come from the overview's diagnosis.
+// runChecks runs the checks of one health endpoint. For Healthy (/healthz), it runs the checks of all endpoints, and also
+// checks topics and brokers using the overview's diagnosis.
 func (h *Handler) runChecks(p Probe) []checkResult {
 	out := []checkResult{{name: "serving"}}
 	add := func(name string, err error) { out = append(out, checkResult{name: name, err: err}) }

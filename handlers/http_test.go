@@ -23,7 +23,7 @@ func TestForms(t *testing.T) {
 		{"", "*/*", "application/json"},
 		{"", "text/html,application/xhtml+xml,*/*;q=0.8", "application/json"},
 		{"", "text/plain", "text/plain; charset=utf-8"},
-		{"", "image/png", "application/json"}, // better than nothing
+		{"", "image/png", "application/json"}, // an unsupported type falls back to JSON
 		{"?format=text", "application/json", "text/plain; charset=utf-8"},
 		{"?format=json", "text/plain", "application/json"},
 	} {
@@ -34,7 +34,7 @@ func TestForms(t *testing.T) {
 	e.get("/api/v1/topics?format=xml").wantProblem(t, 400, "validation-failed")
 }
 
-// What a table says in words is in the caller's language.
+// The sentences in a text table are in the caller's language.
 func TestNotesOfTables(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
@@ -182,7 +182,7 @@ func TestRequestIDs(t *testing.T) {
 	}
 }
 
-// A large response is compressed for those who accept it, a small one never.
+// A large response is compressed if the client accepts that. A small response is never compressed.
 func TestLargeResponsesAreCompressed(t *testing.T) {
 	e := newEnv(t)
 	many := make([]string, 200)

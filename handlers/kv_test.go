@@ -129,7 +129,7 @@ func TestWrongOrderConfigurations(t *testing.T) {
 		"": "order-conf-malformed", "broker-a": "order-conf-malformed", "broker-a:x": "order-conf-malformed", "broker-a:-1": "order-conf-malformed",
 		"broker-a:8;;": "order-conf-malformed", "broker-a:8;broker-z:4": "order-conf-broker-missing", "broker-a:9": "order-conf-queues",
 		"broker-a:0": "order-conf-malformed", "broker-a:4;broker-a:4": "order-conf-malformed",
-		"broker-a:8;": "", "broker-a:8": "", "broker-a:5": "", // before a topic gets fewer queues
+		"broker-a:8;": "", "broker-a:8": "", "broker-a:5": "", // listing fewer queues prepares for shrinking a topic
 	} {
 		a := e.admin("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/Orders?dryRun=true", `{"value":"`+value+`"}`)
 		if code == "" {

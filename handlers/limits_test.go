@@ -22,10 +22,10 @@ import (
 	"fingerpost/registry"
 )
 
-// Whatever else a probe's request has, it gets a plain 200 while the server is well.
+// A healthy server responds to a health probe with a plain 200, whatever else the request contains.
 func TestProbesDependOnNothingElse(t *testing.T) {
 	e := newEnv(t)
-	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // everybody else waits
+	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // take all slots for anonymous requests
 	}
 	for _, path := range []string{"/livez", "/readyz", "/healthz"} {
 		for _, method := range []string{"GET", "HEAD"} {
@@ -48,10 +48,10 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 	}
 }
 
-// Callers with a credential are served while all others wait, however many come at once.
+// Any number of authenticated callers are served while anonymous callers wait for a concurrency slot.
 func TestMembersAreServedAtOnce(t *testing.T) {
 	e := newEnv(t, withTokens("sidecar registrar"))
-	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // as if requests without a credential used every processor
+	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // take all slots for anonymous requests
 	}
 	var wg sync.WaitGroup
 	for i := range 2000 {
@@ -90,7 +90,7 @@ func newSynctestHandler(t *testing.T, opts ...option) *Handler {
 	return h
 }
 
-// Callers with a credential wait for each other, however many they are, and nobody else waits for them.
+// Any number of authenticated callers queue for their own concurrency slots, and do not delay anonymous callers.
 func TestSlotsOfViewers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t)
@@ -106,7 +106,7 @@ func TestSlotsOfViewers(t *testing.T) {
 	})
 }
 
-// Whoever waits for the next overview keeps nobody from being served.
+// A request that waits for the next overview does not block other requests.
 func TestOverviewNeedsNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t)
@@ -134,7 +134,7 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 	})
 }
 
-// A request without a credential waits for a slot for a while.
+// An anonymous request waits a limited time for a concurrency slot.
 func TestSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t)
@@ -152,7 +152,7 @@ func TestSlots(t *testing.T) {
 		if code := ask(); code != http.StatusOK {
 			t.Errorf("with a slot: %d, want 200", code)
 		}
-		// Nobody has one while the server waits for the client to read.
+		// A request holds no slot while the server waits for the client to read.
 		go h.ServeHTTP(newSlowReader(t), httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/topics", nil))
 		synctest.Wait()
 		if code := ask(); code != http.StatusOK {
@@ -161,8 +161,8 @@ func TestSlots(t *testing.T) {
 	})
 }
 
-// Callers without a credential that read no response, or finish no body, make room for others. A
-// connection that has shown a credential is kept.
+// Anonymous connections that do not read their response or finish their body are closed to make room for new connections.
+// A connection that has authenticated is kept.
 func TestStalledCallersMakeRoom(t *testing.T) {
 	e := newEnv(t)
 	pool := &httpconn.Pool{Places: 9}
@@ -232,7 +232,7 @@ func (s *slowReader) Write([]byte) (int, error) {
 	return 0, errors.New("nobody reads")
 }
 
-// Every response has to be read in time. If many large ones are not read, the oldest end earlier.
+// Every response has a write deadline. If many large responses are unread, the oldest are aborted early.
 func TestResponsesThatAreNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t, func(d *Deps) {

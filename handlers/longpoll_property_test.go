@@ -30,7 +30,7 @@ func newBubble(t *testing.T) *bubble {
 		Registry: registry.New(registry.Options{}), Auth: newAuthenticator(auth.Options{AnonymousRole: auth.Viewer}, "admin admin"),
 		Settings: newFakeSettings(), Log: slog.New(slog.DiscardHandler),
 	}
-	// It does not run: it takes in changes when it is asked.
+	// Run is not called, so the watcher processes changes only when it is queried.
 	watcher := overview.New(d.Registry)
 	d.Overview = watcher
 	fillDefaultDeps(t, &d)
@@ -54,7 +54,7 @@ func (b *bubble) register(name string, id int64, topics ...string) {
 	for _, topic := range append(topics, "TBW102", "Always") {
 		reg.Topics.Add(topic, registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}})
 	}
-	_, _ = b.reg.Register(reg, nil, registry.Cause{}) // a refusal is as good a step as any
+	_, _ = b.reg.Register(reg, nil, registry.Cause{}) // a refused registration is a valid step too
 }
 
 func addrOf(name string, id int64) string { return fmt.Sprintf("127.0.0.1:%d%d", name[0], id) }

@@ -32,7 +32,7 @@ func (e *env) awaitLongPolls(n int) {
 	}
 }
 
-// declare gives a topic one more queue.
+// declare sets the number of a topic's read and write queues on a broker.
 func (e *env) declare(topic, broker string, queues int32) {
 	e.t.Helper()
 	q := registry.QueueData{Broker: broker, QueueSpec: registry.QueueSpec{ReadQueues: queues, WriteQueues: queues, Perm: 6}}
@@ -53,7 +53,7 @@ func TestWaitForARoute(t *testing.T) {
 		done := make(chan *testResponse, 1)
 		go func() { done <- e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", tag) }()
 		e.awaitLongPolls(1)
-		e.declare("U", "broker-a", int32(len(name))) // not its concern
+		e.declare("U", "broker-a", int32(len(name))) // another topic must not end the long poll
 		select {
 		case a := <-done:
 			t.Fatalf("%s: woken by another topic: %s", name, a)
@@ -75,7 +75,7 @@ func TestWaitForARoute(t *testing.T) {
 	e.awaitLongPolls(1)
 	e.reg.DeleteTopic("T", "", registry.Cause{})
 	(<-done).wantProblem(t, 404, "topic-not-found")
-	// Who knows of no route waits until there is one.
+	// A long poll for a missing route waits until the route exists.
 	go func() { done <- e.get("/api/v1/topics/T/route?wait=60s") }()
 	e.awaitLongPolls(1)
 	e.declare("T", "broker-a", 1)
@@ -96,7 +96,7 @@ func TestWaitEnds(t *testing.T) {
 	if e.get("/api/v1/topics/missing/route?wait=500ms").wantProblem(t, 404, "topic-not-found"); time.Since(began) < 500*time.Millisecond {
 		t.Errorf("the long poll of a missing topic ended after %s, want at least 500ms", time.Since(began))
 	}
-	// Without an ETag, or with one of another process, the request returns at once.
+	// Without an ETag, or with an ETag from another process, the request returns at once.
 	e.get("/api/v1/topics/T/route?wait=60s").wantStatus(t, 200)
 	e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", `"earlier.0123456789abcdef"`).wantStatus(t, 200)
 	for _, bad := range []string{"x", "499ms", "301s", "-5s"} {
@@ -145,8 +145,7 @@ func TestEveryResourceWakes(t *testing.T) {
 	}
 }
 
-// Long polls of callers without a credential have a limit for each address, and together leave
-// room for those with one.
+// Anonymous long polls are limited per address. Their total is limited too, to leave room for authenticated callers.
 func TestLongPollsAreCounted(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Legacy.Limits.Waiters = 80 })
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
@@ -295,7 +294,7 @@ func BenchmarkLongPollHerd(b *testing.B) {
 	b.ReportMetric(float64(e.wakeCount()-began)/float64(i), "wakes/op")
 }
 
-// Whoever names the revision of the last response gets all later changes once, oldest first.
+// A client that sends the revision of the last response gets each later change once, oldest first.
 func TestFollowEvents(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
@@ -306,7 +305,7 @@ func TestFollowEvents(t *testing.T) {
 	done := make(chan *testResponse, 1)
 	go func() { done <- e.get(path + start + "&wait=60s") }()
 	e.awaitLongPolls(1)
-	for n := range int32(3) { // which the filter leaves out
+	for n := range int32(3) { // changes that do not match the filter
 		before := e.wakeCount()
 		e.declare("U", "broker-a", 10+n)
 		for e.wakeCount() == before {

@@ -101,8 +101,8 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	return h.register(c, c.CheckPreconditions, reg)
 }
 
-// timeoutOf converts a requested heartbeat timeout to a Duration without overflow. A value outside the range from
-// minTTL to maxTTL stays outside that range; register clamps it.
+// timeoutOf converts a requested heartbeat timeout to a Duration without overflow. It does not enforce minTTL and maxTTL:
+// an out-of-range timeout stays out of range until register clamps it.
 func timeoutOf(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
 }
@@ -173,13 +173,13 @@ func authorizedMemberInPath(c *httpapi.Call) (name string, id int64, err error) 
 	return name, id, err
 }
 
-// maxBrokerID is the largest integer that every JSON parser reads exactly.
-const maxBrokerID = 1<<53 - 1
+// maxRESTBrokerID is the largest broker id that can be registered over REST. JSON parsers may round larger integers.
+const maxRESTBrokerID = 1<<53 - 1
 
 func memberID(c *httpapi.Call) (int64, error) {
 	maxID := int64(math.MaxInt64) // a broker that registered over remoting can have an id this large
 	if c.Operation.Action == actionRegister {
-		maxID = maxBrokerID
+		maxID = maxRESTBrokerID
 	}
 	id, err := strconv.ParseInt(c.Param("brokerId"), 10, 64)
 	if err != nil || id < 0 || id > maxID {
@@ -244,9 +244,9 @@ func noQueuesError(path ...string) httpapi.FieldError {
 	}
 }
 
-// nextHeartbeatMillis returns how long a broker should wait before its next heartbeat. A third of the timeout tolerates
-// two lost heartbeats. The cap of 30 s makes the broker register again as soon after a server restart as a RocketMQ
-// broker does.
+// nextHeartbeatMillis returns how long a broker should wait before its next heartbeat. A third of the timeout leaves time
+// to make up for a lost heartbeat. The cap of 30 s is RocketMQ's registration interval, so after a server restart a REST
+// broker registers again as quickly as a RocketMQ broker.
 func nextHeartbeatMillis(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).Milliseconds() }
 
 // deleteMember unregisters a broker.
@@ -268,14 +268,14 @@ func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	by := callerClaim(c)
-	if by.Force, err = adminOnlyFlag(c, "force"); err != nil {
+	claim := callerClaim(c)
+	if claim.Force, err = adminOnlyFlag(c, "force"); err != nil {
 		return httpapi.Reply{}, err
 	}
 	if c.DryRun {
-		_, err = c.Snap.WouldRemove(name, id, by)
+		_, err = c.Snap.WouldRemove(name, id, claim)
 	} else {
-		_, err = h.conditionalRegistry(c).Remove(name, id, by, c.Cause())
+		_, err = h.conditionalRegistry(c).Remove(name, id, claim, c.Cause())
 	}
 	c.Refresh()
 	return httpapi.Reply{Status: http.StatusNoContent}, err
@@ -311,8 +311,8 @@ func (h *Handler) postHeartbeat(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: *pulse}, nil
 }
 
-// heartbeatVersion returns the data version in the body of a heartbeat, or nil. An invalid body is ignored, because
-// refusing it would make existing brokers that send one expire.
+// heartbeatVersion returns the data version in the body of a heartbeat, or nil. An invalid body is ignored: existing
+// brokers may send invalid bodies, and would expire if their heartbeats were refused.
 func heartbeatVersion(c *httpapi.Call) (*api.DataVersion, error) {
 	var body api.Heartbeat
 	if isDecoded, err := c.TryDecode(&body); !isDecoded || err != nil {

@@ -54,15 +54,15 @@ func TestRegisterMember(t *testing.T) {
 	if r.HeartbeatTimeoutMillis != 5000 {
 		t.Errorf("a timeout of %d ms, want 5000", r.HeartbeatTimeoutMillis)
 	}
-	// The largest number, as for "never", is a day.
+	// The largest possible timeout, which a client may send to mean "never", is clamped to a day.
 	e.admin("PUT", "/api/v1/brokers/bridge-1/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"10.0.0.9:10911","heartbeatTimeoutMillis":9223372036854775807}`).wantStatus(t, 200).decode(t, &r)
-	// After a restart the broker is back with its next heartbeat, like others within 30 s.
+	// The heartbeat interval is at most 30 s, so the broker is back that soon after a server restart.
 	if r.HeartbeatTimeoutMillis != 86_400_000 || r.NextHeartbeatMillis != 30_000 {
 		t.Errorf("a timeout of %d ms, the next heartbeat after %d ms, want 86400000 and 30000", r.HeartbeatTimeoutMillis, r.NextHeartbeatMillis)
 	}
 }
 
-// A service is in the list of clusters only if it answers what tools then ask it.
+// A service appears in the cluster list only if it declares that it answers the requests of admin tools.
 func TestServicesAndTools(t *testing.T) {
 	e := newEnv(t)
 	for answers, want := range map[string]string{"false": "", "true": "DefaultCluster"} {
@@ -106,7 +106,7 @@ func TestOwnershipOfMembers(t *testing.T) {
 	as("you", "PUT", "broker-a/members/0?takeover=true", strings.Replace(bridge, "10.0.0.9", "10.0.0.8", 1), 403, "forbidden")
 	as("ops", "PUT", "broker-a/members/0?takeover=true", strings.Replace(bridge, "10.0.0.9", "10.0.0.8", 1), 200, "")
 	as("you", "DELETE", "broker-a/members/0?force=true", "", 403, "forbidden")
-	// The same principal may change the address, of which a program with the old one learns.
+	// The same principal may change the address. A process that still uses the old address gets an error.
 	as("me", "PUT", "bridge-1/members/0", strings.Replace(bridge, "10.0.0.9", "10.0.0.10", 1), 200, "")
 	as("me", "POST", "bridge-1/members/0/heartbeat?brokerAddr=10.0.0.9:10911", "", 409, "member-taken-over")
 	as("me", "DELETE", "bridge-1/members/0?brokerAddr=10.0.0.9:10911", "", 409, "member-taken-over")
@@ -118,7 +118,7 @@ func TestOwnershipOfMembers(t *testing.T) {
 	as("ops", "DELETE", "bridge-1/members/0", "", 409, "member-held-by-remoting")
 	as("ops", "DELETE", "bridge-1/members/0?force=true", "", 204, "")
 	as("me", "DELETE", "bridge-1/members/0", "", 404, "member-not-found")
-	// A lower state version loses against another address.
+	// A registration from another address is refused if its state version is lower.
 	high := strings.Replace(bridge, `"topicConfigTable"`, `"dataVersion":{"stateVersion":5,"timestamp":1,"counter":1},"topicConfigTable"`, 1)
 	as("me", "PUT", "bridge-3/members/0", strings.Replace(high, "10.0.0.9", "10.0.0.20", 1), 201, "")
 	as("me", "PUT", "bridge-3/members/0", strings.Replace(strings.Replace(high, "10.0.0.9", "10.0.0.21", 1), `:5,`, `:4,`, 1), 409, "stale-state-version")
@@ -128,8 +128,7 @@ func TestOwnershipOfMembers(t *testing.T) {
 	as("ops", "GET", "bridge-3/members/0", "", 404, "broker-not-found")
 }
 
-// A registrar receives messages only of the topics that its credential names, however it gets
-// into their routes.
+// A registrar has no way into the route of a topic that its credential does not allow.
 func TestTopicsOfMembers(t *testing.T) {
 	e := newEnv(t, withTokens("pay registrar pay-* Pay*", "ops admin"))
 	// A slave whose master is down.
@@ -156,7 +155,7 @@ func TestTopicsOfMembers(t *testing.T) {
 	e.do("PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/PayDone", `{}`, "Authorization", "Bearer "+tokenOf("pay")).wantProblem(t, 403, "forbidden")
 }
 
-// When memory is short, only those who are registered can register.
+// When memory is short, only brokers that are already registered can register.
 func TestNoMemoryForMembers(t *testing.T) {
 	var full atomic.Bool
 	e := newEnv(t, func(d *Deps) {

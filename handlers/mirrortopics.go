@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// topicListRetryAfter is the time within which a standalone console requests the topic list again.
+// topicListRetryAfter is sent as Retry-After. By then, a standalone console has requested the topic list again.
 const topicListRetryAfter = 5 * time.Second
 
 // checkTopicListAvailable returns an error if this server is a standalone console and a name server has failed to send

@@ -12,7 +12,7 @@ import (
 // Clients look up a missing topic again and again, so the data for the not-found response is cached: similar topic
 // names, and recent removals of the topic.
 
-// topicCacheKey is the cache key of a topic's value of type V.
+// topicCacheKey is the key of cachedForTopic. The type parameter keeps different kinds of values for one topic apart.
 type topicCacheKey[V any] struct{ topic string }
 
 // cachedForTopic caches the result of build for a topic until the next revision. The topic name comes from a request,

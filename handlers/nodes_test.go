@@ -97,14 +97,14 @@ func (c *simulatedCluster) startInstance(ctx context.Context) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		nodes.Follow(ctx, api.Follow{Topics: []string{"%RETRY%g"}})
-		_ = nodes.KeepAlive(ctx, api.KeepAlive{BrokerName: "bridge-1", Registration: reg}) // running shows the outcome
+		_ = nodes.KeepAlive(ctx, api.KeepAlive{BrokerName: "bridge-1", Registration: reg}) // c.running records the outcome
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		delete(c.running, reg.BrokerAddr)
 	})
 }
 
-// pass lets time pass, in which brokers without heartbeats expire.
+// pass advances the clock. Meanwhile brokers without heartbeats expire.
 func (c *simulatedCluster) pass(d time.Duration) {
 	for ; d > 0; d -= time.Second {
 		time.Sleep(min(d, time.Second))
@@ -164,7 +164,7 @@ func (c *simulatedCluster) run(random *rand.Rand) {
 	}
 }
 
-// The seed decides the faults. The client's jitter is not seeded, so the checks hold for any.
+// The seed determines the faults. The client's jitter is not seeded, so the checks must hold for any jitter.
 func TestNodesKeepOneOwnerThroughRandomFaults(t *testing.T) {
 	nstest.Slow(t, "plays many random steps")
 	t.Parallel()

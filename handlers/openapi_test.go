@@ -53,7 +53,7 @@ func (e *env) checkAgainstOpenAPI(req *http.Request, a *testResponse) {
 	at := e.h.server.OperationOf(req)
 	isOtherForm := req.URL.Query().Has("format") && req.URL.Query().Get("format") != "text"
 	if at == nil || e.h.deps.Site.BasePath != "" || isOtherForm || !ownOperations()[at.Method+" "+at.Pattern] {
-		return // no such operation, a form of earlier releases, or a stand-in for what others serve
+		return // an unknown operation, a legacy format, or a stub for another package's handler
 	}
 	method, path := at.Method, at.Pattern
 	item := doc.Paths.Value(path)
@@ -116,7 +116,7 @@ func TestEveryRouteIsDescribedAndTheReverse(t *testing.T) {
 	}
 }
 
-// Operations has the console's operations only from the description.
+// Operations takes the console's operations from the OpenAPI description. They must match what a console serves.
 func TestOperationsAreThoseOfAConsole(t *testing.T) {
 	var served, listed []string
 	for _, o := range newEnv(t, withConsole).h.server.Operations() {

@@ -5,7 +5,7 @@ import (
 	"fingerpost/internal/overview"
 )
 
-// getOverview reports whether all topics are writable and readable.
+// getOverview returns a summary of the cluster's health: whether all topics are writable and readable, and the incidents.
 //
 //	@ID	getOverview
 //	@Summary	Which topics lack a writable master or readable queues, and why

@@ -9,8 +9,8 @@ import (
 	"fingerpost/registry"
 )
 
-// What the faces say about one topic is the same: it is on broker-a, which lost its master, and on
-// broker-b, which takes no writes. Another one left with its only broker.
+// All endpoints and metrics agree on the state of topics. One topic is on broker-a, which lost its master, and on
+// broker-b, which accepts no writes. Another topic has lost its only broker.
 func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 	e, scrape := newMetricsEnv(t)
 	for i, b := range []string{"broker-a", "broker-b", "broker-c"} {
@@ -24,7 +24,7 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 	}
 	closed := registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: registry.PermRead}}
 	retired := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Other", Name: "broker-d", Addr: "10.0.0.3:1"}, Topics: registry.Topics{}}
-	retired.Topics.Add("Retired", closed) // on purpose: neither counted nor listed as trouble
+	retired.Topics.Add("Retired", closed) // read-only on purpose, so not reported as unwritable
 	retired.Topics.Add("Open", registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: registry.PermReadWrite}})
 	if _, err := e.reg.Register(retired, nil, registry.Cause{}); err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 		t.Errorf("the scrape has %v and %v, want 4 unwritable topics, 1 unreadable, and a failing check", got["unwritable_topics"], got["unreadable_topics"])
 	}
 	e.get("/healthz").wantStatus(t, 503)
-	retired.Topics.Add("Only-broker-c", closed) // still the fault of the one that took its messages
+	retired.Topics.Add("Only-broker-c", closed) // still unwritable because broker-c went offline
 	if _, err := e.reg.Register(retired, nil, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +76,7 @@ func TestFacesAgreeOnWhoCanWrite(t *testing.T) {
 	list("writable=false&broker=broker-d", "Only-broker-c")
 }
 
-// What is wrong with the server itself is in the overview too, but a peer only once.
+// The overview also reports problems of the server itself. A problem with a peer is reported only once.
 func TestOverviewReportsTheServerItself(t *testing.T) {
 	e := newEnv(t, withPeer(t, new(peer)), func(d *Deps) {
 		d.Checks = []Check{
@@ -117,7 +117,7 @@ func TestOverviewHelpsWithPeers(t *testing.T) {
 }
 
 func TestOverviewOfAPeerThatIsDown(t *testing.T) {
-	for mirrored, want := range map[bool]string{false: "warn", true: "bad"} { // a console has nothing else
+	for mirrored, want := range map[bool]string{false: "warn", true: "bad"} { // a mirror has no other source of data
 		e := newEnv(t, withPeer(t, &peer{down: true}), func(d *Deps) { d.Mirrored, d.Overview.Mirrors = mirrored, mirrored })
 		e.awaitPeer("unreachable", 0)
 		var o api.Overview

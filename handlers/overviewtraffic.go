@@ -21,8 +21,8 @@ type refreshThrottle struct {
 	refreshedAt time.Time
 }
 
-// refreshOverviewTraffic passes the traffic statistics of the [Console], if there is one, to the overview. Like any
-// request for statistics, it keeps the console polling the brokers for a while.
+// refreshOverviewTraffic passes the traffic statistics of the [Console], if there is one, to the overview. The console
+// polls brokers on demand, so each refresh keeps the polling active for a while.
 func (h *Handler) refreshOverviewTraffic() {
 	console, throttle := h.deps.Console, &h.trafficRefresh
 	if console == nil {

@@ -29,7 +29,7 @@ func TestNamesAreDecodedOnce(t *testing.T) {
 	}
 }
 
-// An unset shell variable must not turn a request into one for something larger.
+// An unset shell variable in a path must not make the request apply to the parent resource.
 func TestEmptySegmentsNameNothing(t *testing.T) {
 	e := newEnv(t, withConsole)
 	for _, path := range []string{"/kv//k", "/kv/n/", "/kv/n/k/", "/topics/T/", "/topics/T/brokers/", "/topics//brokers"} {

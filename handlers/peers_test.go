@@ -21,8 +21,7 @@ import (
 	"fingerpost/remoting"
 )
 
-// peer is another name server, with the address peer:9876 for the server under test. Its zero
-// value is running.
+// peer is another name server, which the server under test reaches at peer:9876. It is up unless down is set.
 type peer struct {
 	reg  *registry.Registry
 	addr string
@@ -49,8 +48,8 @@ func (p *peer) dial(ctx context.Context, network, addr string) (net.Conn, error)
 	return c, err
 }
 
-// withPeer starts a peer and configures it for the server, with others that do not respond.
-// Differences count when they are found twice, however short the interval.
+// withPeer starts a peer and adds it to the server's peers. Any additional peers do not respond.
+// A difference counts once two comparisons have found it, however short the interval between them.
 func withPeer(t testing.TB, p *peer, more ...string) option {
 	return func(d *Deps) {
 		ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -58,7 +57,7 @@ func withPeer(t testing.TB, p *peer, more ...string) option {
 			t.Fatal(err)
 		}
 		p.reg, p.addr = registry.New(registry.Options{}), ln.Addr().String()
-		d.Overview = overview.New(d.Registry) // without Run, whose last answer may be older than what the peer says
+		d.Overview = overview.New(d.Registry) // Run is not called: its cached diagnosis could lag behind the peer
 		srv := &remoting.Server{Registry: p.reg, Settings: p, Log: slog.New(slog.DiscardHandler)}
 		d.Peers = peers.New(peers.Options{
 			Registry: d.Registry, Addrs: append([]string{"peer:9876"}, more...), Interval: 10 * time.Millisecond, Recheck: time.Millisecond,
@@ -239,7 +238,7 @@ func TestPeersReportAKeyWithDifferentValues(t *testing.T) {
 	e.awaitPeer("reachable", 0)
 }
 
-// A peer that was never compared has no counts, rather than no brokers and no differences.
+// The counts of a peer that was never compared are shown as unknown, not as zero.
 func TestPeerTableShowsUnknownCountsAsUnknown(t *testing.T) {
 	table := peerTable(
 		api.Peer{Peer: "a:1", State: "self"},

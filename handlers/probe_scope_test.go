@@ -32,7 +32,7 @@ func TestClusterTroubleFailsOnlyHealthz(t *testing.T) {
 			d.Checks = []Check{{Name: "peers-agree", Probe: Healthy, Run: func() error { return differs }}}
 		})
 		cause(e)
-		e.get(v1+"/overview").wantStatus(t, 200) // which /healthz may otherwise lag behind
+		e.get(v1+"/overview").wantStatus(t, 200) // refreshes the diagnosis that /healthz uses
 		for _, path := range []string{"/livez", "/readyz"} {
 			if a := e.get(path).wantStatus(t, 200); string(a.body) != "ok\n" || a.Header.Get("Namesrv-Probe-Scope") != "node" {
 				t.Errorf("%s: %s returned %s, want ok with the scope node", check, path, a)

@@ -26,7 +26,7 @@ func (b countedBroker) addTo(t *testing.T, r *registry.Registry) {
 	t.Helper()
 	queues := registry.QueueSpec{ReadQueues: cmp.Or(b.Read, 4), WriteQueues: cmp.Or(b.Write, 4), Perm: cmp.Or(b.Perm, 6)}
 	addr := func(id int64) string { return fmt.Sprintf("%s:%d", b.Name, 10911+id) }
-	// Only a master brings topics, so each set begins with one.
+	// Only a master registers topics, so each broker set starts with a master.
 	for _, id := range slices.Compact(append([]int64{0}, b.IDs...)) {
 		reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "c", Name: b.Name, ID: id, Addr: addr(id), Timeout: time.Hour}}
 		reg.Topics.Add("T", registry.TopicConfig{QueueSpec: queues})

@@ -49,7 +49,7 @@ func TestScrapeEqualsTheRegistry(t *testing.T) {
 	compare := func() bool {
 		got, s := scrape(), e.reg.Snapshot()
 		if uint64(got["revision"]) != s.Revision {
-			return false // something came in between
+			return false // the registry changed after the scrape
 		}
 		type numbers struct{ groups, topics, members int }
 		is, want := numbers{groups: int(got["broker_groups"])}, numbers{groups: len(s.Groups()), topics: s.TopicCount()}
@@ -153,7 +153,7 @@ func TestRegistrationsAndLimitsAreCounted(t *testing.T) {
 	}
 }
 
-// A scrape reads the brokers, and the topics only if they have changed.
+// A scrape always visits the brokers, but visits the topics only if they have changed.
 func BenchmarkScrape(b *testing.B) {
 	for _, n := range []int{20_000, 100_000} {
 		b.Run(fmt.Sprint(n, " topics"), func(b *testing.B) {

@@ -39,7 +39,8 @@ type storedRegistration struct {
 // fixedFields identify a member or its mapping, or are not registered.
 var fixedFields = []string{".Member.Name", ".Member.ID", ".Member.Probe", ".Mapping.Topic", ".Mapping.Broker"}
 
-// fieldChanges adds a function that changes it for each field of v, so that fields of the future are covered too.
+// fieldChanges adds to changes one function per field of v, which modifies that field. It uses reflection, so that fields
+// added later are covered too.
 func fieldChanges(changes map[string]func(), path string, v reflect.Value) {
 	switch {
 	case slices.Contains(fixedFields, path):

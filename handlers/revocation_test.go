@@ -74,7 +74,7 @@ func TestHeartbeatsEndWithTheirGrant(t *testing.T) {
 	})
 }
 
-// startSession signs in, and returns what adds the session to a request.
+// startSession signs in, and returns a function that adds the session to a request.
 func (e *env) startSession(login string) func(*http.Request) {
 	cookie := e.direct("POST", v1+"/session", strings.NewReader(login)).wantStatus(e.t, 200).Cookies()[0]
 	return func(r *http.Request) { r.AddCookie(cookie) }

@@ -161,11 +161,11 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := checkRoutesReady(c); err != nil {
 		return httpapi.Reply{}, err
 	}
-	topics, err := h.selectRoutes(c)
+	topics, err := h.selectRouteTopics(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	// Topics that were asked for by name are all on the first page.
+	// Raise the default page size to the number of topics that were requested by name.
 	names, pg := httpapi.PageOfSize(c, topics.names, httpapi.OwnName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
 	brokerCount := 0
@@ -190,8 +190,8 @@ type topicSelection struct {
 	peerRoutes     map[string]*registry.Route // routes fetched from a peer, by topic
 }
 
-// selectRoutes returns the topics that the query lists by name, or else the topics that match its filters.
-func (h *Handler) selectRoutes(c *httpapi.Call) (topicSelection, error) {
+// selectRouteTopics returns the topics that the query lists by name, or else the topics that match its filters.
+func (h *Handler) selectRouteTopics(c *httpapi.Call) (topicSelection, error) {
 	switch requestedTopics := c.Query.All("topic"); {
 	case len(requestedTopics) > maxBatchTopics:
 		return topicSelection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.",

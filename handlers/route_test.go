@@ -64,7 +64,7 @@ func TestRouteOfUnknownTopic(t *testing.T) {
 	}
 }
 
-// The table does not say when a broker expires that is gone.
+// The table shows no expiry time for an offline broker.
 func TestGoneBrokerAsText(t *testing.T) {
 	e := newEnv(t)
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")

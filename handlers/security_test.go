@@ -99,7 +99,7 @@ func TestNobodyNeedsACredentialInALaboratory(t *testing.T) {
 	}
 }
 
-// A process that repeats an old token harms nobody else at its address.
+// A process that keeps sending an old token does not lock out other callers at its address.
 func TestWrongTokensLockNobodyOut(t *testing.T) {
 	e := newEnv(t)
 	for range 10 {
@@ -132,7 +132,7 @@ func TestPasswords(t *testing.T) {
 		req.SetBasicAuth(name, password)
 		return e.send(req)
 	}
-	for range 2 { // the second time it is remembered
+	for range 2 { // the second check uses the cached result
 		if a := ask("ops", "s3cret").wantStatus(t, 200); string(a.body) != `{"principal":"user:ops","role":"admin","brokers":[],"topics":[],"method":"basic"}`+"\n" {
 			t.Errorf("got %s, want user:ops as admin, by the method basic", a)
 		}
@@ -326,7 +326,7 @@ func TestPanicsAreAnsweredAsNothing(t *testing.T) {
 	}
 }
 
-// Every kind of refusal of the registry has a row, and every code in it exists.
+// Every kind of registry error is in problemCodeByKind, and maps to an existing problem code.
 func TestEveryKindOfRefusalHasACode(t *testing.T) {
 	for _, k := range registry.Kinds() {
 		if problemTypes[problemCodeByKind[k]].status == 0 {

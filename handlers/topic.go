@@ -82,7 +82,7 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 	for _, n := range names {
 		if t := v.Snapshot.Topic(n); t != nil {
 			summary := v.TopicSummary(t)
-			h.omitUnknownType(&summary)
+			h.omitUnknownMessageType(&summary)
 			out.Items = append(out.Items, summary)
 		} else { // the topic has lost all its brokers
 			out.Items = append(out.Items, api.TopicSummary{
@@ -105,9 +105,9 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 	}}, nil
 }
 
-// omitUnknownType clears the message type if the registry is mirrored from other name servers. A mirror is built from
-// routes, which do not carry the message type.
-func (h *Handler) omitUnknownType(t *api.TopicSummary) {
+// omitUnknownMessageType clears the message type if the registry is mirrored from other name servers. A mirror is built
+// from routes, which do not carry the message type.
+func (h *Handler) omitUnknownMessageType(t *api.TopicSummary) {
 	if h.deps.Mirrored {
 		t.MessageType = ""
 	}
@@ -140,7 +140,7 @@ func (h *Handler) getTopic(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	out := h.view(c).Topic(t)
-	h.omitUnknownType(&out.TopicSummary)
+	h.omitUnknownMessageType(&out.TopicSummary)
 	return httpapi.Reply{Body: out, Version: topicVersion(c, c.Snap).Digest, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {

@@ -111,8 +111,8 @@ func everyRead(e *env) (urls []string) {
 	return urls
 }
 
-// everythingFrom returns the headers and the body of a response. Of a stream it returns what
-// comes until a change that it makes.
+// everythingFrom returns the headers and the body of a response. For a stream, it makes a change as a marker, and reads
+// until that change arrives.
 func (e *env) everythingFrom(path string, header http.Header) string {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(e.t.Context(), time.Minute)

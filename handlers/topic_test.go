@@ -157,7 +157,7 @@ func TestRoutes(t *testing.T) {
 	}
 }
 
-// However many routes are requested, a response has a limited size, and the pages together have all.
+// However many routes are requested, each page has a limited size, and no route is missing from the pages.
 func TestRoutesOfManyBrokers(t *testing.T) {
 	nstest.Slow(t, "reads 1,000 routes of 60 brokers")
 	t.Parallel()
@@ -342,7 +342,7 @@ func TestUnlistedTopic(t *testing.T) {
 	e := newEnv(t, func(d *Deps) { d.Registry = registry.New(registry.Options{Now: func() time.Time { return now }}) })
 	e.register(registry.MemberInfo{Cluster: "C", Name: "b", Addr: "h:1", Timeout: time.Hour}, "Kept", "Left")
 	for range 2 {
-		now = now.Add(90 * time.Second) // of listing: a broker may take so long to name all its topics
+		now = now.Add(90 * time.Second) // a broker may take this long to register all its topics
 		e.register(registry.MemberInfo{Cluster: "C", Name: "b", Addr: "h:1", Timeout: time.Hour}, "Kept")
 	}
 	for topic, want := range map[string]bool{"Kept": false, "Left": true} {
@@ -480,7 +480,7 @@ func TestExplainLostTopic(t *testing.T) {
 	}
 }
 
-// Some queues of an ordered topic are writable, but producers choose all that it names.
+// Only some queues of an ordered topic are writable, but producers select every queue in its order configuration.
 func TestOrderedTopicThatFailsInPart(t *testing.T) {
 	e := newEnv(t)
 	rules := e.reg.Snapshot().Rules()

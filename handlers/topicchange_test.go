@@ -50,7 +50,7 @@ func TestTopicsOnBrokers(t *testing.T) {
 	e.admin("PUT", "/api/v1/topics/a%20b/brokers", `{}`).wantProblem(t, 400, "malformed-path")
 	e.do("DELETE", path, "").wantProblem(t, 401, "unauthenticated")
 
-	// What is mirrored can only be read.
+	// A mirrored registry is read-only.
 	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
 	e.admin("DELETE", "/api/v1/brokers/broker-a/write-perm", "").wantProblem(t, 403, "read-only")
 	e.admin("PATCH", "/api/v1/config", `{"scanNotActiveBrokerInterval":6000}`).wantProblem(t, 403, "read-only")

@@ -21,7 +21,7 @@ type topicFilter struct {
 	types, clusters, brokers []string
 	// writable and readable are nil if the parameter is not set.
 	writable, readable *bool
-	// lostBrokers maps each unwritable topic to the brokers that used to serve it: see [overview.Watcher.Lost].
+	// lostBrokers maps each topic that became unwritable by losing brokers to those brokers: see [overview.Watcher.Lost].
 	lostBrokers     map[string][]string
 	clusterByBroker map[string]string
 }
@@ -55,7 +55,8 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 	return f
 }
 
-// candidatesFor returns the sorted names that begin with the text before the first wildcard of a pattern.
+// candidatesFor narrows a sorted list to the names that can match pattern. These names start with the pattern's literal
+// prefix, the text before its first wildcard.
 func candidatesFor(pattern string, sorted []string) []string {
 	prefix := pattern
 	if wildcard := strings.IndexAny(pattern, "*?"); wildcard >= 0 {

@@ -14,7 +14,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// nameRules are the validation tags of names and addresses in request bodies.
+// nameRules define the custom "validate" struct tags for names and addresses in request bodies.
 var nameRules = []httpapi.Rule{
 	{Tag: "brokeraddr", Code: "not-an-address", Check: isBrokerAddr, Explain: func(value string) api.Sentence {
 		return lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",

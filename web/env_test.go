@@ -48,7 +48,7 @@ type env struct {
 	activeRequests atomic.Int32
 
 	mu   sync.Mutex
-	role string // what Authenticate says; "" is nobody
+	role string // the role that Authenticate returns; "" refuses the caller
 }
 
 func newEnv(t testing.TB, o FeedOptions) *env {
@@ -250,7 +250,7 @@ type mirror struct {
 	revision string
 	layouts  [][]api.QueueData
 	staged   *mirror
-	broken   bool // a reset came, or a truncated set: what is here may be wrong
+	broken   bool // the state may be wrong, after a reset or a truncated change set
 }
 
 func newMirror() *mirror {
@@ -284,7 +284,7 @@ func older(a, b string) bool {
 
 func revisionOf(s string) (n uint64) {
 	_, after, _ := strings.Cut(s, ".")
-	_, _ = fmt.Sscan(after, &n) // revisions are ours
+	_, _ = fmt.Sscan(after, &n) // the server's revisions are well-formed
 	return n
 }
 

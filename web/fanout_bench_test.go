@@ -79,7 +79,7 @@ func fanOut(b *testing.B, sockets int) {
 			}
 			waits = append(waits, time.Unix(0, at).Sub(begin))
 		}
-		time.Sleep(batchInterval) // the next change is an idle watcher's again
+		time.Sleep(batchInterval) // so that batching does not delay the next change
 	}
 	_ = stuck.CloseNow()
 	slices.Sort(waits)

@@ -45,7 +45,7 @@ type FeedOptions struct {
 }
 
 const (
-	// batchInterval is the shortest time between two messages with changes.
+	// batchInterval is how long the feed collects further changes after a change has started a [round].
 	batchInterval = 100 * time.Millisecond
 	// bookmarkInterval is the time between two bookmarks. A bookmark is a message that confirms the client's revision
 	// and lists recent broker heartbeats.

@@ -89,7 +89,7 @@ func checkClientsConverge(t *testing.T, rnd *rand.Rand) {
 		text   string
 	}
 	ends := make(chan ending)
-	last := make(chan string) // closed with the final text known
+	last := make(chan string) // closed once final is set
 	var final string
 	follow := func(n int, delay time.Duration) {
 		time.Sleep(delay)
@@ -133,7 +133,7 @@ func checkClientsConverge(t *testing.T, rnd *rand.Rand) {
 		case 0:
 			n := 2 + rnd.IntN(50)
 			if i%40 == 0 {
-				n = 250 // more than a frame tells
+				n = 250 // more changes than a frame lists
 			}
 			registerMaster(t, e.reg, b, n, 4+int32(rnd.IntN(4)), i+1)
 		case 1:
@@ -221,7 +221,7 @@ func TestSlowReaderIsResetAndHarmsNobody(t *testing.T) {
 			t.Errorf("the fast reader got %d of 12,000", n)
 		}
 		end := slow.next()
-		for end.Op == opChanges || end.Op == opBookmark { // they were on their way
+		for end.Op == opChanges || end.Op == opBookmark { // skip the messages that were already in flight
 			end = slow.next()
 		}
 		if end.Op != opReset || end.Reason != api.ResetLagged {
@@ -267,7 +267,7 @@ func TestBookmarks(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
 		registerMaster(t, e.reg, "a", 2, 8, 1)
-		synctest.Wait() // the feed has seen this, so it is no change for the page
+		synctest.Wait() // let the feed process this before the client connects
 		c := e.dialAndReadSnapshot()
 		begin := time.Now()
 		m := c.want(opBookmark)

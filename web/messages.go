@@ -70,8 +70,8 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	}
 }
 
-// addGroup adds a broker group's members to a snapshot part, and an entry if its write permission is wiped. Both are
-// subject to the filter.
+// addGroup adds to a snapshot part the members of a broker group that match the filter. If the group's write permission is
+// wiped and the filter selects that, addGroup also adds an entry to part.WritePerms.
 func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
 	if f.WantsMembers() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
@@ -102,7 +102,7 @@ func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 }
 
 // outlineOf counts the matching topics, in total and per broker, so that a client has the counts before all topics have
-// arrived. It returns nil if the topics fit into one part.
+// arrived. It returns nil if fewer than maxTopicsPerPart topics match.
 func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicsByBroker, unwritableByBroker := make(map[string]int), make(map[string]int)
@@ -173,7 +173,7 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 				if f.IsEmpty() && changesTopicCount {
 					brokers[c.BrokerName] = true
 				}
-				// A client that filters by topic has not been told about this broker if this is its first matching topic.
+				// This may be the broker's first topic that matches the filter, so the client may not know the broker yet.
 				if len(f.Topics) > 0 && c.Op == registry.OpCreated.String() {
 					brokers[c.BrokerName] = true
 				}

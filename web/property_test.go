@@ -54,7 +54,7 @@ func (r *replica) apply(revision string, n int, changes []api.Change) {
 	}
 }
 
-// checkOp checks that only what the replica lacks is created, and only what it has is changed.
+// checkOp checks that a created entry is new to the replica, and that a changed entry already exists.
 func (r *replica) checkOp(c api.Change) {
 	var exists bool
 	switch c.Kind {
@@ -243,7 +243,8 @@ func changeAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
 	}
 }
 
-// With a filter, they equal the matching part of the registry at every revision, live or resumed.
+// With a filter, a snapshot and the changes after it equal the matching part of the registry at every revision, live or
+// resumed.
 func TestSnapshotPlusChangesIsTheFilteredRegistry(t *testing.T) {
 	nstest.Slow(t, "plays many random steps")
 	filters := map[string]convert.Filter{
@@ -297,8 +298,8 @@ func replicateFiltered(t *testing.T, connect transport, filter convert.Filter, r
 	}
 }
 
-// regroupAtRandom makes one transaction. Addresses change their id, broker name and cluster, and
-// brokers their topics.
+// regroupAtRandom makes one random transaction. An address may get another id, broker name or cluster, and a broker may
+// get other topics.
 func regroupAtRandom(t *testing.T, reg *registry.Registry, rnd *rand.Rand) {
 	broker := rnd.IntN(3)
 	m := registry.MemberInfo{

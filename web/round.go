@@ -8,8 +8,9 @@ import (
 	"fingerpost/registry"
 )
 
-// round is one step of the feed: every socket sends the changes up to the end of tail, and then waits for the next
-// round. Sockets with equal filters therefore send identical messages, which the round encodes once and caches.
+// round is one step of the feed. It holds a fixed view of the registry's history (tail). Every socket sends the changes up
+// to the end of that view, and then waits for the next round. Sockets with equal filters therefore send identical
+// messages, which the round encodes once and caches.
 type round struct {
 	tail registry.Tail
 	// previousLastChange is the number of the last change set of the previous round.

@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	checkInterval   = 30 * time.Second
-	pongTimeout     = 25 * time.Second
-	writeTimeout    = 30 * time.Second
-	maxRequestBytes = 16 << 10
+	keepAliveInterval = 30 * time.Second
+	pongTimeout       = 25 * time.Second
+	writeTimeout      = 30 * time.Second
+	maxRequestBytes   = 16 << 10
 
 	// The rate limit of a client's requests. Requests above the limit are delayed, not refused.
 	requestsPerSecond = 10
@@ -157,7 +157,7 @@ func (s *socket) readLoop() error {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
 			s.explicitOnly.Store(true)
 		case !r.hasKnownOp() && r.ID == implicitID && !s.explicitOnly.Load():
-			// A client that has never subscribed requests a new snapshot by sending any other message.
+			// From a client that has never subscribed, a message without a known op or an id requests a new snapshot.
 			r, limit = implicitRequest(), snapshotLimit
 		}
 		_ = limit.Wait(s.ctx) // fails only when s.ctx is canceled
@@ -205,7 +205,7 @@ func (s *socket) send(frame []byte) error {
 
 // keepAliveLoop periodically pings the client, and checks that the caller's role is unchanged.
 func (s *socket) keepAliveLoop() error {
-	tick := time.NewTicker(checkInterval)
+	tick := time.NewTicker(keepAliveInterval)
 	defer tick.Stop()
 	for {
 		select {

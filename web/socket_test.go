@@ -138,7 +138,7 @@ func TestShutdownSaysGoodbye(t *testing.T) {
 		if d := time.Since(begin); d > 15*time.Second {
 			t.Errorf("a stuck socket held the end up for %v, want at most 15s", d)
 		}
-		e.feed.Close() // twice is once
+		e.feed.Close() // a second Close does nothing
 		_ = stuck.CloseNow()
 	})
 }
@@ -150,7 +150,7 @@ func TestShutdownDuringAPing(t *testing.T) {
 		registerMaster(t, e.reg, "a", 2, 8, 1)
 		stuck := e.dialAndReadSnapshot()
 		// It reads but answers no ping until just before the server stops.
-		_ = stuck.pipe.SetReadDeadline(time.Now().Add(checkInterval + time.Second))
+		_ = stuck.pipe.SetReadDeadline(time.Now().Add(keepAliveInterval + time.Second))
 		_, _ = io.Copy(io.Discard, stuck.pipe)
 		setTopic(t, e.reg, "t0", "a", 3)
 		time.Sleep(time.Second)
@@ -183,7 +183,7 @@ func TestStuckSocketIsClosed(t *testing.T) {
 	})
 }
 
-// A client that reads but does not answer pings is closed after two of them.
+// A client that reads but does not answer a ping is closed after pongTimeout.
 func TestSilentSocketIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
@@ -192,7 +192,7 @@ func TestSilentSocketIsClosed(t *testing.T) {
 		go func() {
 			buf := make([]byte, 1024)
 			for {
-				if _, err := c.pipe.Read(buf); err != nil { // below the library, which would answer
+				if _, err := c.pipe.Read(buf); err != nil { // bypass the websocket library, which would answer pings
 					return
 				}
 			}
@@ -223,7 +223,7 @@ func (w slotWriter) AcquireSlot() error {
 	return nil
 }
 
-// Snapshots are created with a slot, and whoever does not read has none.
+// Encoding a snapshot takes a concurrency slot. A client that does not read holds no slot.
 func TestSnapshotsNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})

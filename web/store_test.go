@@ -23,7 +23,8 @@ type checkpoint struct {
 	Fresh []api.FeedMessage `json:"fresh"`
 }
 
-// The dashboard's store.js, fed the real frames during overlapping failures, equals that of a fresh page.
+// After the dashboard's store.js has applied the real frames of overlapping failures, its state equals the state of a
+// freshly opened page.
 func TestOpenPageEqualsFreshPage(t *testing.T) {
 	nstest.Slow(t, "runs node")
 	testenv.RequireTools(t, "node")

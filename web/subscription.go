@@ -124,7 +124,8 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	}
 	s.subscriptions[sub.id] = sub
 	if sub.id != implicitID {
-		// Only explicit subscriptions wait. The dashboard uses the implicit one, and must show an incomplete state too.
+		// Only explicit subscriptions wait until the server is ready. The dashboard uses the implicit subscription, and
+		// must be able to show an incomplete registry.
 		sub.snapshotPending = r.Snapshot && !isReady
 		if err := s.sendAck(sub); err != nil || sub.snapshotPending {
 			return err
