@@ -14,78 +14,78 @@ import (
 
 const peerAhead = "ns2:9876"
 
-func (s *scene) loseAll() {
+func (s *fixture) loseAll() {
 	s.t.Helper()
 	for _, g := range s.Snapshot().Groups() {
 		for _, m := range g.Members {
-			s.leave(g.Name, m.ID)
+			s.unregister(g.Name, m.ID)
 		}
 	}
 }
 
 func TestLosingAllBrokers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		s.loseAll()
 		a := s.want(5, 0, 0, "gone bad 3 a", "gone bad 3 b", "gone bad 1 c")
-		if !s.w.Current().hasNoBrokers || a.Answer.Text != "This name server has lost all its brokers." {
-			t.Errorf("NoBrokers is %t with the answer %q", s.w.Current().hasNoBrokers, a.Answer.Text)
+		if s.w.Current().CheckHasBrokers() == nil || a.Answer.Text != "This name server has lost all its brokers." {
+			t.Errorf("check: %v with the answer %q, want an error that all brokers are lost", s.w.Current().CheckHasBrokers(), a.Answer.Text)
 		}
 		if !strings.HasPrefix(a.Note.Text, "5 topics have not been writable since ") {
-			t.Errorf("the note is %q", a.Note.Text)
+			t.Errorf("the note is %q, want 5 unwritable topics", a.Note.Text)
 		}
-		s.come("c", 0, "OnlyC")
-		if s.w.Current().hasNoBrokers {
-			t.Error("NoBrokers is true with a broker")
+		s.register("c", 0, "OnlyC")
+		if s.w.Current().CheckHasBrokers() != nil {
+			t.Error("CheckHasBrokers fails with a broker, want it to pass")
 		}
 	})
 }
 
 func TestNewNodeHasLostNothing(t *testing.T) {
 	w := New(registry.New(registry.Options{}))
-	if a := w.Now(lang.English); w.Current().hasNoBrokers {
-		t.Errorf("NoBrokers is true with the answer %q", a.Answer.Text)
+	if a := w.Now(lang.English); w.Current().CheckHasBrokers() != nil {
+		t.Errorf("CheckHasBrokers fails with the answer %q, want it to pass", a.Answer.Text)
 	}
 }
 
 func TestBehindClaimsNothingAboutTopics(t *testing.T) {
 	for _, c := range []struct {
-		do        func(*scene)
+		do        func(*fixture)
 		answer    string
 		noBrokers bool
 	}{
-		{do: (*scene).loseAll, answer: "This name server has no brokers and serves routes from ns2:9876.", noBrokers: true},
-		{do: func(s *scene) { s.leave("a", 0) }, answer: "This name server is catching up and serves routes from ns2:9876."},
+		{do: (*fixture).loseAll, answer: "This name server has no brokers and serves routes from ns2:9876.", noBrokers: true},
+		{do: func(s *fixture) { s.unregister("a", 0) }, answer: "This name server is catching up and serves routes from ns2:9876."},
 	} {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		s.w.SetRouteSource(func() string { return peerAhead })
 		s.w.SetServer(func() Server { return Server{IsDrained: true, Peers: []peers.Report{outOfSync("Secret")}} })
 		c.do(s)
 		a := s.want(0, 0, 0, "behind warn 0 ", "check warn 0 ")
 		if a.Answer.Text != c.answer || s.w.Current().hasNoBrokers != c.noBrokers {
-			t.Errorf("NoBrokers is %t with the answer %q, want %t and %q", s.w.Current().hasNoBrokers, a.Answer.Text, c.noBrokers, c.answer)
+			t.Errorf("check: %v with the answer %q, want %t and %q", s.w.Current().CheckHasBrokers(), a.Answer.Text, c.noBrokers, c.answer)
 		}
 		if text := string(a.Text()); strings.Contains(text, "WRITABLE") {
-			t.Errorf("the text has counts of topics:\n%s", text)
+			t.Errorf("want no topic counts in:\n%s", text)
 		}
 	}
 }
 
 func TestSavedBrokersDoNotShowThatBrokersCanRegister(t *testing.T) {
 	restarted := registry.New(registry.Options{})
-	if err := restarted.Restore(newScene(t, registry.Options{}).Snapshot().Image(), registry.Cause{}); err != nil {
+	if err := restarted.Restore(newFixture(t, registry.Options{}).Snapshot().Image(), registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
 	w := New(restarted)
 	w.SetRouteSource(func() string { return peerAhead })
 	const want = "This name server has no brokers and serves routes from ns2:9876."
 	if err := w.Current().CheckHasBrokers(); err == nil || w.Now(lang.English).Answer.Text != want {
-		t.Errorf("the check returns %v with the answer %q", err, w.Now(lang.English).Answer.Text)
+		t.Errorf("the check returns %v with the answer %q, want an error and %q", err, w.Now(lang.English).Answer.Text, want)
 	}
 }
 
 func TestBehindIsRemembered(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		var source atomic.Value
 		source.Store(peerAhead)
 		s.w.SetRouteSource(func() string { return source.Load().(string) })
@@ -94,17 +94,17 @@ func TestBehindIsRemembered(t *testing.T) {
 		synctest.Wait()
 		then := time.Now()
 		source.Store("")
-		s.come("c", 0, "OnlyC")
+		s.register("c", 0, "OnlyC")
 		time.Sleep(time.Minute)
 		synctest.Wait()
 
 		past := s.w.Then(lang.English, then)
 		if !strings.HasSuffix(past.Answer.Text, " this name server served routes from ns2:9876.") {
-			s.t.Errorf("the earlier answer is %q", past.Answer.Text)
+			s.t.Errorf("the earlier answer is %q, want routes served from ns2:9876", past.Answer.Text)
 		}
 		trouble := s.w.Timeline(lang.English, false).Trouble
-		if len(trouble) == 0 || trouble[0].What.Text != "Routes from ns2:9876" || trouble[0].Level != warn {
-			s.t.Errorf("the trouble is %+v", trouble)
+		if len(trouble) == 0 || trouble[0].What.Text != "Routes from ns2:9876" || trouble[0].Level != levelWarn {
+			s.t.Errorf("the trouble is %+v, want a warning about routes from ns2:9876", trouble)
 		}
 	})
 }
@@ -116,16 +116,16 @@ func (p peersAhead) Behind() bool { return bool(p) }
 
 func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &scene{Registry: registry.New(registry.Options{}), t: t}
+		s := &fixture{Registry: registry.New(registry.Options{}), t: t}
 		s.w = New(s.Registry)
 		s.w.SetPeers(peersAhead(true))
 		const want = "This name server may lack brokers, and no peer supplies their routes."
 		if a := s.want(0, 0, 0, "registering warn 0 "); a.Answer.Text != want {
-			t.Errorf("without brokers the answer is %q", a.Answer.Text)
+			t.Errorf("without brokers the answer is %q, want %v", a.Answer.Text, want)
 		}
-		s.come("c", 0, "OnlyC")
+		s.register("c", 0, "OnlyC")
 		if a := s.want(1, 1, 1, "registering warn 0 "); a.Answer.Text != want {
-			t.Errorf("with a broker the answer is %q", a.Answer.Text)
+			t.Errorf("with a broker the answer is %q, want %v", a.Answer.Text, want)
 		}
 	})
 }
@@ -137,11 +137,11 @@ func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {
 		"docs/maintenance.md#stop-writes-to-a-broker.\n\n":            func(w *Watcher) { w.Mirrors = true },
 		"Run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NodeReports{AreFingerposts: true}) },
 	} {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		setUp(s.w)
 		s.WipeWritePerm("c", registry.Cause{})
 		if text := string(s.w.Now(lang.English).Text()); !strings.Contains(text, advice) {
-			t.Errorf("no %q in\n%s", advice, text)
+			t.Errorf("want %q in\n%s", advice, text)
 		}
 	}
 }

@@ -10,19 +10,19 @@ import (
 	"fingerpost/registry"
 )
 
-// dayLong is how long everything is remembered.
-const dayLong = 24 * time.Hour
+// retention is how long the history and offline members are kept.
+const retention = 24 * time.Hour
 
-// day is what happened in the last day. Watcher.mu guards it.
+// day holds the headlines, counters and overviews of the last 24 hours. Watcher.mu guards it.
 type day struct {
-	news    []entry // oldest first
-	counts  counts
-	past    past
-	lookups uint64 // when they were last counted
+	entries         []headlineEntry // oldest first
+	counts          counts
+	past            overviewHistory
+	lastLookupTotal uint64 // the previous result of Watcher.Lookups
 }
 
 func newDay(now time.Time) day {
-	return day{counts: counts{Rows: make([]row, daySteps), Begin: stepOf(now)}}
+	return day{counts: counts{Rows: make([]stepCounts, daySteps), FirstStep: stepOf(now)}}
 }
 
 func (d *day) add(c *registry.Change, epoch string) {
@@ -32,18 +32,18 @@ func (d *day) add(c *registry.Change, epoch string) {
 	d.count(c)
 }
 
-// record adds the current diagnosis to the past and returns it. It logs brokers that became late, which is no
-// change of the registry, with their headline.
-func (w *Watcher) record() *Diagnosis {
+// recordDiagnosis adds the current diagnosis to the history and returns the diagnosis. It also adds and logs a headline
+// for each broker whose heartbeats have become late, because the registry emits no change for that.
+func (w *Watcher) recordDiagnosis() *Diagnosis {
 	d := w.Current()
-	o := d.forThePast()
+	o := d.historyOverview()
 	var late []api.BrokerMap
 	w.withMemory(func() {
 		late = w.day.past.record(o)
 		for _, s := range late {
 			w.day.addHeadline(headline.LateHeartbeat(s.BrokerName, s.Since.Time), d.revisionText, d.at, registry.Cause{Face: "server"})
 		}
-		w.day.judge(o.Incidents)
+		w.day.setHeadlineLevels(o.Incidents)
 	})
 	for _, s := range late {
 		summary := headline.LateHeartbeat(s.BrokerName, s.Since.Time)
@@ -54,7 +54,7 @@ func (w *Watcher) record() *Diagnosis {
 	return d
 }
 
-// At returns the overview of an earlier moment, or of the earliest that is known. now is the current diagnosis.
+// At returns the overview at time t, or the oldest overview if t precedes the history. now is the current diagnosis.
 func (w *Watcher) At(now *Diagnosis, t time.Time, reader Reader) *Answer {
 	var o *api.Overview
 	var headlines []api.Headline
@@ -63,21 +63,21 @@ func (w *Watcher) At(now *Diagnosis, t time.Time, reader Reader) *Answer {
 		return now.Answer(reader)
 	}
 	o.News = headlines
-	o.Answer, o.Note = headlineThen(o, now)
+	o.Answer, o.Note = pastHeadline(o, now)
 	if !reader.MayListTopics {
 		o.News = headline.WithoutTopicNames(o.News)
 		for i, x := range savedFindings(o.Incidents) {
-			o.Incidents[i] = x.public()
+			o.Incidents[i] = x.redacted()
 		}
 	}
 	return newAnswer(o, now, reader.Language)
 }
 
-// Timeline returns the last hour or the last day in steps.
-func (w *Watcher) Timeline(l lang.Language, whole bool) api.Timeline {
+// Timeline returns the change counts, lookup rates and periods of trouble of the last hour, or of the last day.
+func (w *Watcher) Timeline(l lang.Language, wholeDay bool) api.Timeline {
 	now := time.Now()
 	var out api.Timeline
-	w.withMemory(func() { out = w.day.timeline(whole, now) })
+	w.withMemory(func() { out = w.day.timeline(wholeDay, now) })
 	for i := range out.Trouble {
 		lang.WriteAt(l, now, &out.Trouble[i].What)
 	}

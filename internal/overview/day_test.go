@@ -15,18 +15,18 @@ import (
 	"fingerpost/registry"
 )
 
-// inTime runs f with a running watcher in simulated time.
-func inTime(t *testing.T, f func(*scene)) {
+// withFakeClock runs f with a running watcher in simulated time.
+func withFakeClock(t *testing.T, f func(*fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		defer s.run(s.w)()
 		f(s)
 	})
 }
 
 // run runs a watcher until the returned function is called.
-func (s *scene) run(w *Watcher) (stop func()) {
+func (s *fixture) run(w *Watcher) (stop func()) {
 	ctx, cancel := context.WithCancel(s.t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { w.Run(ctx) })
@@ -34,24 +34,25 @@ func (s *scene) run(w *Watcher) (stop func()) {
 }
 
 // pass lets a long time pass without a running watcher, which would make a diagnosis every few seconds.
-func (s *scene) pass(d time.Duration) {
+func (s *fixture) pass(d time.Duration) {
 	const steps = 100
 	for range steps {
-		s.w.record()
+		s.w.recordDiagnosis()
 		time.Sleep(d / steps)
 	}
 }
 
 // at registers a member at an address.
-func (s *scene) at(name string, id int64, addr string) {
+func (s *fixture) at(name string, id int64, addr string) {
 	s.t.Helper()
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, ID: id, Addr: addr, Timeout: 100 * time.Hour}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, ID: id, Addr: addr,
+		Timeout: 100 * time.Hour}}
 	if _, err := s.Register(reg, nil, registry.Cause{Face: "remoting", Action: "registerBroker"}); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func gonesOf(w *Watcher) string {
+func offlineMembersOf(w *Watcher) string {
 	var out []string
 	for _, l := range w.Left() {
 		out = append(out, fmt.Sprintf("%s/%d %s", l.Name, l.ID, l.Addr))
@@ -61,7 +62,7 @@ func gonesOf(w *Watcher) string {
 
 func TestWhoLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		for _, x := range []struct {
 			name string
 			do   func()
@@ -69,26 +70,26 @@ func TestWhoLeft(t *testing.T) {
 		}{
 			{"a set comes", func() { s.at("x", 0, "m"); s.at("x", 1, "s1"); s.at("x", 2, "s2") }, ""},
 			{"a pod starts again, with another address", func() { s.at("x", 1, "s0"); s.at("x", 1, "s1") }, ""},
-			{"the master leaves", func() { s.leave("x", 0) }, "x/0 m"},
+			{"the master leaves", func() { s.unregister("x", 0) }, "x/0 m"},
 			{"a slave becomes the master", func() { s.at("x", 0, "s1") }, "x/1 m"},
 			{"the old master is a slave now", func() { s.at("x", 1, "m") }, ""},
-			{"a slave leaves", func() { s.leave("x", 2) }, "x/2 s2"},
+			{"a slave leaves", func() { s.unregister("x", 2) }, "x/2 s2"},
 			{"it is back with a new address", func() { s.at("x", 2, "s3") }, ""},
-			{"another one leaves", func() { s.leave("x", 2) }, "x/2 s3"},
+			{"another one leaves", func() { s.unregister("x", 2) }, "x/2 s3"},
 			{"another slave replaces it", func() { s.at("x", 7, "s4") }, ""},
 			{"it takes the place of the live master", func() { s.at("x", 0, "s4") }, "x/7 s1"},
 			{"which is a slave now", func() { s.at("x", 3, "s1") }, ""},
-			{"all leave", func() { s.leave("x", 0); s.leave("x", 1); s.leave("x", 3) }, "x/0 s4, x/1 m, x/3 s1"},
+			{"all leave", func() { s.unregister("x", 0); s.unregister("x", 1); s.unregister("x", 3) }, "x/0 s4, x/1 m, x/3 s1"},
 			{"somebody forgets them", func() {
 				if !s.w.Forget("x") || s.w.Forget("x") {
-					t.Error("forgotten twice, or never")
+					t.Error("want Forget to succeed exactly once")
 				}
 			}, ""},
-			{"one leaves", func() { s.leave("c", 0) }, "c/0 10.0.0.c:0"},
-			{"a day passes", func() { time.Sleep(dayLong + time.Minute) }, ""},
+			{"one leaves", func() { s.unregister("c", 0) }, "c/0 10.0.0.c:0"},
+			{"a day passes", func() { time.Sleep(retention + time.Minute) }, ""},
 		} {
 			x.do()
-			if got := gonesOf(s.w); got != x.want {
+			if got := offlineMembersOf(s.w); got != x.want {
 				t.Errorf("%s: %s, want %s", x.name, got, x.want)
 			}
 		}
@@ -96,16 +97,16 @@ func TestWhoLeft(t *testing.T) {
 }
 
 func TestLookingBack(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		t := s.t
 		time.Sleep(10 * time.Second)
 		well := time.Now()
 		time.Sleep(10 * time.Second)
-		s.leave("a", 0)
+		s.unregister("a", 0)
 		time.Sleep(10 * time.Second)
 		broken := time.Now()
 		time.Sleep(10 * time.Second)
-		s.leave("c", 0)
+		s.unregister("c", 0)
 		time.Sleep(10 * time.Second)
 		for _, x := range []struct {
 			at                   time.Time
@@ -118,128 +119,134 @@ func TestLookingBack(t *testing.T) {
 			{time.Now().Add(time.Hour), 5, 3, "no-master", "", "", "c went offline"},
 		} {
 			a := s.w.Then(lang.English, x.at)
-			if a.Reach.Topics != x.topics || a.Reach.Writable != x.writable || a.Clusters[0].Sets[0].State != x.a || len(a.Clusters[0].Sets) != 3 {
-				t.Errorf("%s: %+v", x.at, a.Overview)
+			if a.Reach.Topics != x.topics || a.Reach.Writable != x.writable || a.Clusters[0].Sets[0].State != x.a ||
+				len(a.Clusters[0].Sets) != 3 {
+				t.Errorf("overview %+v, want 3 broker sets and %+v", a.Overview, x)
 			}
 			if a.Past != (x.answer != "") || a.Past && (!strings.HasSuffix(a.Answer.Text, x.answer) || a.Note.Text != x.note) {
-				t.Errorf("%s: %s %s", x.at, a.Answer.Text, a.Note.Text)
+				t.Errorf("%s: got %q and %q, want %q and %q", x.at, a.Answer.Text, a.Note.Text, x.answer, x.note)
 			}
 			if len(a.News) == 0 != (x.top == "") || len(a.News) > 0 && a.News[0].What.Text != x.top {
-				t.Errorf("%s: headlines %+v", x.at, a.News)
+				t.Errorf("%s: headlines %+v, want %v", x.at, a.News, x.top)
 			}
 			if a.Past && len(a.Incidents) != 5-x.writable {
-				t.Errorf("%s: incidents %+v", x.at, a.Incidents)
+				t.Errorf("%s: incidents %+v, want %v", x.at, a.Incidents, 5-x.writable)
 			}
 		}
-		if n := s.w.Now(lang.Chinese).News; n[0].Level != bad || n[1].Level != bad || n[2].Level != "" {
-			t.Errorf("levels %+v", n)
+		if n := s.w.Now(lang.Chinese).News; n[0].Level != levelBad || n[1].Level != levelBad || n[2].Level != "" {
+			t.Errorf("levels %+v, want bad, bad and none", n)
 		}
 	})
 }
 
 func TestTimeline(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		t := s.t
 		time.Sleep(5 * time.Minute)
 		s.WipeWritePerm("a", registry.Cause{Face: "dashboard", Actor: "lena"})
 		time.Sleep(time.Minute)
-		s.leave("b", 0)
+		s.unregister("b", 0)
 		time.Sleep(time.Minute)
-		s.come("b", 0, "OnlyB", "Both1", "Both2")
+		s.register("b", 0, "OnlyB", "Both1", "Both2")
 		s.RestoreWritePerm("a", registry.Cause{Face: "dashboard", Actor: "lena"})
 		time.Sleep(time.Minute)
 		for whole, step := range map[bool]int{false: 4, true: 1} {
 			x := s.w.Timeline(lang.English, whole)
 			now := len(x.Brokers) - 1
-			if x.Kept != now-8*step || x.ByHand[now-3*step] != 1 || x.ByHand[now-step] != 1 || x.Brokers[now-2*step] != 1 || x.Brokers[now] != 0 {
-				t.Errorf("%d: %d %v %v", step, x.Kept, x.ByHand[now-9*step:], x.Brokers[now-9*step:])
+			if x.Kept != now-8*step || x.ByHand[now-3*step] != 1 || x.ByHand[now-step] != 1 || x.Brokers[now-2*step] != 1 ||
+				x.Brokers[now] != 0 {
+				t.Errorf("step %d: kept from %d, by hand %v, brokers %v; want %d, changes by hand 3 and 1 min ago, a broker 2 min ago",
+					step, x.Kept, x.ByHand[now-9*step:], x.Brokers[now-9*step:], now-8*step)
 			}
 			if l := x.Lookups[now-step]; l < 9 || l > 11 {
-				t.Errorf("%v lookups", x.Lookups[now-9*step:])
+				t.Errorf("%v lookups, want about 10 per second", x.Lookups[now-9*step:])
 			}
 			var got []string
 			for _, y := range x.Trouble {
 				got = append(got, fmt.Sprint(y.Level, " ", y.What.Text, " ", y.To.Sub(y.From.Time).Round(time.Minute)))
 			}
-			if s := strings.Join(got, ", "); s != "bad 1 topic not writable 1m0s, bad 4 topics not writable 1m0s" && s != "bad 4 topics not writable 2m0s" {
-				t.Error(s)
+			if s := strings.Join(got, ", "); s != "bad 1 topic not writable 1m0s, bad 4 topics not writable 1m0s" &&
+				s != "bad 4 topics not writable 2m0s" {
+				t.Errorf("trouble is %q, want two bad minutes that end with 4 unwritable topics", s)
 			}
 		}
 	})
 }
 
 func TestTimelineOfStoppedWrites(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.come("d", 0, "Both1") // which others take too
+	withFakeClock(t, func(s *fixture) {
+		s.register("d", 0, "Both1") // which others take too
 		time.Sleep(time.Minute)
 		s.WipeWritePerm("d", registry.Cause{})
 		time.Sleep(time.Minute)
 		s.RestoreWritePerm("d", registry.Cause{})
 		time.Sleep(time.Minute)
-		if x := s.w.Timeline(lang.English, true).Trouble; len(x) != 1 || x[0].What.Text != "Writes to d stopped" || x[0].Level != warn || x[0].To == nil {
-			s.t.Errorf("%+v", x)
+		if x := s.w.Timeline(lang.English, true).Trouble; len(x) != 1 || x[0].What.Text != "Writes to d stopped" ||
+			x[0].Level != levelWarn || x[0].To == nil {
+			s.t.Errorf("got %+v, want one ended warning that writes to d stopped", x)
 		}
 	})
 }
 
 // What is known of the day survives the process, and who does not return is missed.
 func TestMemoryOfTheDay(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		t := s.t
 		time.Sleep(10 * time.Second)
-		s.leave("c", 0)
+		s.unregister("c", 0)
 		time.Sleep(10 * time.Second)
 		then := time.Now()
 		m := saveAndLoad(s.t, s.w.Memory())
-		next := &scene{Registry: registry.New(registry.Options{}), t: t}
+		next := &fixture{Registry: registry.New(registry.Options{}), t: t}
 		next.w = New(next.Registry)
 		next.w.Remember(m)
 		defer next.run(next.w)()
 		time.Sleep(10 * time.Second)
-		next.come("a", 0, "OnlyA", "Both1", "Both2")
-		next.come("a", 1)
-		if got := gonesOf(next.w); got != "c/0 10.0.0.c:0" {
-			t.Errorf("at first %s are missed", got)
+		next.register("a", 0, "OnlyA", "Both1", "Both2")
+		next.register("a", 1)
+		if got := offlineMembersOf(next.w); got != "c/0 10.0.0.c:0" {
+			t.Errorf("at first %s are missed, want only c/0", got)
 		}
 		time.Sleep(3 * time.Minute)
-		next.come("a", 0, "OnlyA", "Both1", "Both2")
-		if got := gonesOf(next.w); got != "b/0 10.0.0.b:0, b/1 10.0.0.b:1, c/0 10.0.0.c:0" {
-			t.Errorf("then %s are missed", got)
+		next.register("a", 0, "OnlyA", "Both1", "Both2")
+		if got := offlineMembersOf(next.w); got != "b/0 10.0.0.b:0, b/1 10.0.0.b:1, c/0 10.0.0.c:0" {
+			t.Errorf("then %s are missed, want b/0, b/1 and c/0", got)
 		}
 		if r := next.w.Now(lang.English).Reach; r.Topics-r.Writable != 2 { // OnlyB and OnlyC
-			t.Errorf("then the topics are %+v", r)
+			t.Errorf("then the topics are %+v, want 2 unwritable", r)
 		}
 		a := next.w.Then(lang.Chinese, then)
-		if a.Reach.Writable != 4 || a.News[0].What.Text != "c 已离线" || a.Incidents[0].Kind != gone || len(a.Clusters[0].Sets) != 3 {
-			t.Errorf("%+v", a.Overview)
+		if a.Reach.Writable != 4 || a.News[0].What.Text != "c 已离线" || a.Incidents[0].Kind != kindGone || len(a.Clusters[0].Sets) != 3 {
+			t.Errorf("got %+v, want 4 writable topics and 3 broker sets, with c offline", a.Overview)
 		}
 		headlines := next.w.Now(lang.English).News
 		for i := range headlines[1:] {
 			if headlines[i].Time.Before(headlines[i+1].Time.Time) {
-				t.Errorf("%v is before %v", headlines[i], headlines[i+1])
+				t.Errorf("%v is before %v, want the newest first", headlines[i], headlines[i+1])
 			}
 		}
 		if x := next.w.Timeline(lang.English, false); x.Brokers[len(x.Brokers)-15] == 0 {
-			t.Errorf("%v", x.Brokers)
+			t.Errorf("got %v, want the broker change from before the restart", x.Brokers)
 		}
 	})
 }
 
 // After a restart, topics of brokers that are about to return are not blamed on one that left.
 func TestRestartDuringTrouble(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.leave("a", 0)
-		s.leave("a", 1)
+	withFakeClock(t, func(s *fixture) {
+		s.unregister("a", 0)
+		s.unregister("a", 1)
 		s.WipeWritePerm("b", registry.Cause{})
-		next := &scene{Registry: registry.New(registry.Options{}), t: s.t}
+		next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 		next.w = New(next.Registry)
 		next.w.Remember(s.w.Memory())
 		next.want(1, 0, 0, "gone bad 1 a", "registering warn 0 b,c") // OnlyA, but not Both1 and Both2, which b has
 		if lost := next.w.Lost(); len(lost) != 1 {
-			s.t.Errorf("lost: %v", lost)
+			s.t.Errorf("lost: %v, want one topic", lost)
 		}
-		if headlines := next.w.Now(lang.English).News[0]; headlines.What.Text != "Writes to b are allowed again" || headlines.Detail[0].Text != "the name server restarted" {
-			s.t.Errorf("the latest headline is %+v", headlines)
+		if headlines := next.w.Now(lang.English).News[0]; headlines.What.Text != "Writes to b are allowed again" ||
+			headlines.Detail[0].Text != "the name server restarted" {
+			s.t.Errorf("the latest headline is %+v, want writes to b allowed by the restart", headlines)
 		}
 		defer next.run(next.w)()
 		time.Sleep(90 * time.Second)
@@ -251,27 +258,27 @@ func TestRestartDuringTrouble(t *testing.T) {
 // from it, are lost all the same.
 func TestRestartWithoutMaster(t *testing.T) {
 	for _, before := range []bool{true, false} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			if before {
-				s.leave("a", 0)
+				s.unregister("a", 0)
 			}
 			for range 2 { // restarts
-				next := &scene{Registry: registry.New(registry.Options{}), t: s.t}
+				next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 				next.w = New(next.Registry)
 				next.w.Remember(s.w.Memory())
-				next.come("a", 1)
-				next.come("b", 0, "OnlyB", "Both1", "Both2")
-				next.come("b", 1)
-				next.come("c", 0, "OnlyC")
+				next.register("a", 1)
+				next.register("b", 0, "OnlyB", "Both1", "Both2")
+				next.register("b", 1)
+				next.register("c", 0, "OnlyC")
 				defer next.run(next.w)()
 				time.Sleep(90 * time.Second)
 				next.want(5, 4, 4, "no-master bad 1 a")
 				s = next
 			}
-			s.leave("a", 1)
+			s.unregister("a", 1)
 			time.Sleep(2 * time.Second)
 			s.want(5, 4, 4, "gone bad 1 a")
-			s.come("a", 0, "OnlyA", "Both1", "Both2")
+			s.register("a", 0, "OnlyA", "Both1", "Both2")
 			time.Sleep(2 * time.Second)
 			s.want(5, 5, 5, "slave-gone warn 0 a")
 		})
@@ -280,23 +287,23 @@ func TestRestartWithoutMaster(t *testing.T) {
 
 // A mirror that was started while no name server answers misses nobody, because it knows nothing.
 func TestMirrorStartedBlind(t *testing.T) {
-	inTime(t, func(s *scene) {
-		next := &scene{Registry: registry.New(registry.Options{}), t: s.t}
+	withFakeClock(t, func(s *fixture) {
+		next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 		next.w = New(next.Registry)
 		next.w.Mirrors = true
 		next.w.Remember(s.w.Memory())
 		defer next.run(next.w)()
 		time.Sleep(time.Hour)
-		if got := gonesOf(next.w); got != "" {
-			s.t.Errorf("at first %s are missed", got)
+		if got := offlineMembersOf(next.w); got != "" {
+			s.t.Errorf("at first %s are missed, want none", got)
 		}
-		next.come("a", 0, "OnlyA", "Both1", "Both2")
-		next.come("a", 1)
-		next.come("b", 0, "OnlyB", "Both1", "Both2")
-		next.come("b", 1)
+		next.register("a", 0, "OnlyA", "Both1", "Both2")
+		next.register("a", 1)
+		next.register("b", 0, "OnlyB", "Both1", "Both2")
+		next.register("b", 1)
 		time.Sleep(10 * time.Second)
-		if got := gonesOf(next.w); got != "c/0 10.0.0.c:0" {
-			s.t.Errorf("then %s are missed", got)
+		if got := offlineMembersOf(next.w); got != "c/0 10.0.0.c:0" {
+			s.t.Errorf("then %s are missed, want only c/0", got)
 		}
 	})
 }
@@ -304,7 +311,7 @@ func TestMirrorStartedBlind(t *testing.T) {
 // A broker that unregisters over remoting usually restarts; a service that does so over REST has
 // ended.
 func TestServiceThatUnregistersIsNotMissed(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		reg := registry.Registration{MemberInfo: registry.MemberInfo{
 			Cluster: "Cluster", Name: "service", Addr: "10.0.0.9:1", Timeout: time.Hour, Source: registry.FromREST, Owner: "x",
 		}}
@@ -314,9 +321,9 @@ func TestServiceThatUnregistersIsNotMissed(t *testing.T) {
 		if _, err := s.Remove("service", 0, registry.Claim{Owner: "x"}, registry.Cause{Face: "rest"}); err != nil {
 			t.Fatal(err)
 		}
-		s.leave("b", 0)
-		if got := gonesOf(s.w); got != "b/0 10.0.0.b:0" {
-			t.Errorf("missed: %s", got)
+		s.unregister("b", 0)
+		if got := offlineMembersOf(s.w); got != "b/0 10.0.0.b:0" {
+			t.Errorf("missed: %s, want only b/0", got)
 		}
 	})
 }
@@ -324,15 +331,16 @@ func TestServiceThatUnregistersIsNotMissed(t *testing.T) {
 // However much happens, the memory is bounded, the last minutes are exact, and the oldest state
 // is whole.
 func TestPastIsBounded(t *testing.T) {
-	var p past
+	var p overviewHistory
 	now := time.Now()
 	o := func(i int) *api.Overview {
 		sets := make([]api.BrokerMap, 100)
 		for j := range sets {
-			sets[j] = api.BrokerMap{BrokerName: fmt.Sprint(j), State: well, Topics: i * (j % 10)}
+			sets[j] = api.BrokerMap{BrokerName: fmt.Sprint(j), State: stateWell, Topics: i * (j % 10)}
 		}
 		sets[1].Members = make([]api.BrokerOnMap, 500)
-		return &api.Overview{At: api.TimeOf(now.Add(time.Duration(i) * 7 * time.Second)), Clusters: []api.ClusterMap{{ClusterName: "c", Sets: sets}}}
+		return &api.Overview{At: api.TimeOf(now.Add(time.Duration(i) * 7 * time.Second)),
+			Clusters: []api.ClusterMap{{ClusterName: "c", Sets: sets}}}
 	}
 	for i := range 1000 {
 		p.record(o(i))
@@ -342,33 +350,33 @@ func TestPastIsBounded(t *testing.T) {
 				members += len(s.Members)
 			}
 		}
-		if max(p.size, members) > maxPast+1000 {
-			t.Fatalf("%d things with %d members after %d answers", p.size, members, i)
+		if max(p.size, members) > maxHistorySize+1000 {
+			t.Fatalf("size %d with %d members after %d overviews, want at most %d", p.size, members, i, maxHistorySize+1000)
 		}
 	}
 	for _, i := range []int{999, 998, 990} {
 		if got := p.at(o(i).At.Time).Clusters[0].Sets[99].Topics; got != 9*i {
-			t.Errorf("answer %d: %d topics", i, got)
+			t.Errorf("answer %d: %d topics, want %v", i, got, 9*i)
 		}
 	}
 	first := p.at(now)
 	if len(first.Clusters[0].Sets) != 100 || !first.At.Equal(first.Oldest.Time) || !first.At.After(now) {
-		t.Errorf("the first is of %s and has %d brokers", first.At, len(first.Clusters[0].Sets))
+		t.Errorf("the first is of %s and has %d brokers, want the oldest kept time and 100", first.At, len(first.Clusters[0].Sets))
 	}
 	size := 0
 	for _, f := range p.Frames {
 		size += f.size()
 	}
 	if size != p.size {
-		t.Errorf("counted %d things, there are %d", p.size, size)
+		t.Errorf("the tracked size is %d, want %d", p.size, size)
 	}
 }
 
 // The clock was eight hours ahead at first, as that of a machine that keeps local time.
 func TestClockSetBack(t *testing.T) {
-	var p past
+	var p overviewHistory
 	now := time.Now()
-	states := []string{well, "late", noMaster, well, "stopped"}
+	states := []string{stateWell, "late", kindNoMaster, stateWell, "stopped"}
 	for i, at := range []time.Duration{8 * time.Hour, 8*time.Hour + time.Minute, 0, 10 * time.Minute, 20 * time.Minute} {
 		sets := []api.BrokerMap{{BrokerName: "a", State: states[i]}}
 		p.record(&api.Overview{At: api.TimeOf(now.Add(at).Round(0)), Clusters: []api.ClusterMap{{ClusterName: "c", Sets: sets}}})
@@ -382,17 +390,18 @@ func TestClockSetBack(t *testing.T) {
 
 // Very many changes within a minute are taken in quickly.
 func TestManyHeadlinesInAMinute(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		for i := range 5000 {
-			_, err := s.DeclareTopic(fmt.Sprint("New", i), []registry.QueueData{{Broker: "a"}}, registry.Cause{Face: "remoting", Action: "registerTopic"})
+			_, err := s.DeclareTopic(fmt.Sprint("New", i), []registry.QueueData{{Broker: "a"}}, registry.Cause{Face: "remoting",
+				Action: "registerTopic"})
 			if err != nil {
 				t.Fatal(err)
 			}
 		}
 		s.w.Left()
-		for _, h := range s.w.day.news {
+		for _, h := range s.w.day.entries {
 			if n := len(h.summary.Names()); n > 500 {
-				t.Errorf("a headline joins %d changes, and each compared all names", n)
+				t.Errorf("a headline joins %d changes, and each compared all names, want at most 500", n)
 			}
 		}
 	})
@@ -400,68 +409,72 @@ func TestManyHeadlinesInAMinute(t *testing.T) {
 
 // Of each broker the slave leaves first, then the master. That is one headline, not one for each.
 func TestWholeBrokersLeaveTogether(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		for _, name := range []string{"a", "b", "d", "e", "f"} {
-			s.come(name, 0, "T")
-			s.come(name, 1)
+			s.register(name, 0, "T")
+			s.register(name, 1)
 		}
-		time.Sleep(2 * joinFor)
+		time.Sleep(2 * mergeWindow)
 		for _, name := range []string{"a", "b", "d", "e", "f"} {
-			s.leave(name, 1)
-			s.leave(name, 0)
+			s.unregister(name, 1)
+			s.unregister(name, 0)
 		}
-		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "5 broker sets went offline: a, b and 3 more" || headlines[1].Kind == "gone" {
-			t.Errorf("the latest headline is %s, before it %s", headlines[0].What.Text, headlines[1].What.Text)
+		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "5 broker sets went offline: a, b and 3 more" ||
+			headlines[1].Kind == "gone" {
+			t.Errorf("headlines %q and %q, want only the first about 5 offline sets", headlines[0].What.Text, headlines[1].What.Text)
 		}
 	})
 }
 
 // What happened last is the first headline, also if something like it happened in the same minute.
 func TestLastNewsIsFirst(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		time.Sleep(2 * time.Minute)
-		s.leave("a", 0)
+		s.unregister("a", 0)
 		time.Sleep(20 * time.Second)
-		s.come("c", 0, "OnlyC", "New")
+		s.register("c", 0, "OnlyC", "New")
 		time.Sleep(20 * time.Second)
-		s.leave("b", 0)
-		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "b lost its master" || headlines[1].What.Text != "Topic New created" || headlines[2].What.Text != "a lost its master" {
-			t.Errorf("%+v", headlines[:3])
+		s.unregister("b", 0)
+		if headlines := s.w.Now(lang.English).News; headlines[0].What.Text != "b lost its master" ||
+			headlines[1].What.Text != "Topic New created" || headlines[2].What.Text != "a lost its master" {
+			t.Errorf("got %+v, want b's lost master, the new topic, a's lost master", headlines[:3])
 		}
 	})
 }
 
 // Things that do the same again and again for an hour do not push other headlines out.
 func TestRestlessThings(t *testing.T) {
-	for name, again := range map[string]func(*scene){
-		"two brokers take the same place": func(s *scene) { s.at("c", 0, "first"); time.Sleep(15 * time.Second); s.at("c", 0, "second") },
-		"a broker starts again and again": func(s *scene) { s.leave("c", 0); time.Sleep(15 * time.Second); s.come("c", 0, "OnlyC") },
-		"a program writes a key and deletes it": func(s *scene) {
+	for name, again := range map[string]func(*fixture){
+		"two brokers take the same place": func(s *fixture) { s.at("c", 0, "first"); time.Sleep(15 * time.Second); s.at("c", 0, "second") },
+		"a broker starts again and again": func(s *fixture) { s.unregister("c", 0); time.Sleep(15 * time.Second); s.register("c", 0, "OnlyC") },
+		"a program writes a key and deletes it": func(s *fixture) {
 			for range 15 {
-				if _, _, err := s.PutKV("locks", "job", "x", registry.KVCondition{}, registry.Cause{Face: "rest", Actor: "token:job"}); err != nil {
+				if _, _, err := s.PutKV("locks", "job", "x", registry.KVCondition{}, registry.Cause{Face: "rest",
+					Actor: "token:job"}); err != nil {
 					s.t.Fatal(err)
 				}
 				time.Sleep(time.Second)
-				if _, err := s.DeleteKV("locks", "job", registry.KVCondition{}, registry.Cause{Face: "rest", Actor: "token:job"}); err != nil {
+				if _, err := s.DeleteKV("locks", "job", registry.KVCondition{}, registry.Cause{Face: "rest",
+					Actor: "token:job"}); err != nil {
 					s.t.Fatal(err)
 				}
 			}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inTime(t, func(s *scene) {
+			withFakeClock(t, func(s *fixture) {
 				time.Sleep(2 * time.Minute)
-				s.leave("a", 0)
+				s.unregister("a", 0)
 				for range 110 {
 					time.Sleep(15 * time.Second)
 					again(s)
 				}
 				headlines := s.w.Now(lang.English).News
 				if !slices.ContainsFunc(headlines[:min(len(headlines), 6)], func(h api.Headline) bool { return h.What.Text == "a lost its master" }) {
-					t.Errorf("%+v", headlines)
+					t.Errorf("got %+v, want a's lost master among the first 6", headlines)
 				}
 				if age := time.Since(headlines[0].Time.Time); age > time.Minute {
-					t.Errorf("the last headline is of %s ago", age)
+					t.Errorf("the last headline is of %s ago, want at most a minute", age)
 				}
 			})
 		})
@@ -471,33 +484,33 @@ func TestRestlessThings(t *testing.T) {
 // Whoever comes with very long names and leaves cannot fill the memory for a day.
 func TestLongNamesAreNotRemembered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.come("long", 0, "Short", strings.Repeat("x", 100_000))
-		s.leave("long", 0)
+		s := newFixture(t, registry.Options{})
+		s.register("long", 0, "Short", strings.Repeat("x", 100_000))
+		s.unregister("long", 0)
 		s.w.Left()
 		if topics := s.w.records["long"].topics; len(topics) != 1 || !topics["Short"].writable {
-			t.Errorf("%d topics are remembered", len(topics))
+			t.Errorf("%d topics are remembered, want only the writable topic Short", len(topics))
 		}
 		long := registry.MemberInfo{Cluster: "Cluster", Name: strings.Repeat("x", 100_000), Addr: "10.0.0.1:1"}
 		if _, err := s.Register(registry.Registration{MemberInfo: long}, nil, registry.Cause{}); registry.KindOf(err) != registry.Invalid {
-			t.Errorf("a broker with a very long name: %v", err)
+			t.Errorf("a broker with a very long name: %v, want an Invalid error", err)
 		}
 		if _, err := s.DeclareTopic(strings.Repeat("x", 100_000), []registry.QueueData{{Broker: "a"}}, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
 		if n := len(s.w.Now(lang.English).JSON); n > 50_000 {
-			t.Errorf("the overview has %d bytes", n)
+			t.Errorf("the overview has %d bytes, want at most 50,000", n)
 		}
-		s.pass(dayLong + time.Minute)
+		s.pass(retention + time.Minute)
 		if s.w.Now(lang.English); len(s.w.records) > 0 {
-			t.Errorf("after a day topics of %d brokers are remembered", len(s.w.records))
+			t.Errorf("after a day topics of %d brokers are remembered, want none", len(s.w.records))
 		}
 	})
 }
 
 // A broker may leave while earlier changes are taken in, or after an answer has begun.
 func TestTopicsOfABrokerThatLeavesMeanwhile(t *testing.T) {
-	s := newScene(t, registry.Options{})
+	s := newFixture(t, registry.Options{})
 	change := func(n int) {
 		for range n {
 			s.WipeWritePerm("a", registry.Cause{})
@@ -509,7 +522,7 @@ func TestTopicsOfABrokerThatLeavesMeanwhile(t *testing.T) {
 	go func() { started <- true; done <- s.w.Left() }()
 	<-started
 	change(100)
-	s.leave("c", 0)
+	s.unregister("c", 0)
 	<-done
 	s.want(5, 4, 4, "gone bad 1 c")
 }

@@ -16,40 +16,49 @@ const (
 	maxEntries = 2000
 	// maxBrokerBytes bounds the total length of the broker names that entries keep beside their headlines.
 	maxBrokerBytes = 256 << 10
-	// joinFor is the time within which summaries of the same kind become one headline.
-	joinFor = time.Minute
-	// joinPastOthers replaces joinFor once another headline has followed, so that the latest change stays on top.
-	joinPastOthers = 10 * time.Second
+	// mergeWindow is the time within which summaries of the same kind become one headline.
+	mergeWindow = time.Minute
+	// interleavedMergeWindow replaces mergeWindow for a headline that is no longer the newest, so that the latest change
+	// stays on top.
+	interleavedMergeWindow = 10 * time.Second
 )
 
-// entry is a headline with its cause, and its summary, which is nil after joinFor.
-type entry struct {
+// The values of [api.Headline.Kind] that can belong to an incident.
+const (
+	headlineGone    = "gone"
+	headlineStopped = "stopped"
+	headlineLate    = "late"
+)
+
+// headlineEntry is a headline in the history. Its summary is needed to merge later changes, and is dropped after
+// mergeWindow.
+type headlineEntry struct {
 	api.Headline
 	Cause api.Cause
-	// Brokers has all brokers, of which the headline names two. It is empty if they are not known.
+	// Brokers lists all affected brokers, whereas the headline's text names at most two. It is empty if they are not known.
 	Brokers []string
 	summary *headline.Summary
 }
 
-// addHeadline adds a summary, or joins it to one of the last minute. A broker that leaves, comes and leaves
-// again has three headlines.
+// addHeadline adds a headline for s, or merges s into a similar recent headline. It never merges across another event of
+// the same broker: going offline, online and offline again makes three headlines.
 func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, cause registry.Cause) {
 	if s.Minor {
 		return
 	}
-	for i := len(d.news) - 1; i >= 0 && d.news[i].summary != nil; i-- {
-		h := &d.news[i]
-		if at.Sub(h.Time.Time) > joinFor {
+	for i := len(d.entries) - 1; i >= 0 && d.entries[i].summary != nil; i-- {
+		h := &d.entries[i]
+		if at.Sub(h.Time.Time) > mergeWindow {
 			h.summary = nil
 			continue
 		}
-		if i < len(d.news)-1 && at.Sub(h.Time.Time) > joinPastOthers {
+		if i < len(d.entries)-1 && at.Sub(h.Time.Time) > interleavedMergeWindow {
 			continue
 		}
 		if event := h.summary.Event(); h.summary.Join(s) {
-			if h.summary.Event() != event { // the rest of a broker followed, as it did for others before
+			if h.summary.Event() != event { // e.g. a whole set is now offline, which may merge with an older headline
 				s = h.summary
-				d.news = slices.Delete(d.news, i, i+1)
+				d.entries = slices.Delete(d.entries, i, i+1)
 				continue
 			}
 			joined := h.summary.Headline()
@@ -61,12 +70,12 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 			break
 		}
 	}
-	h := entry{Headline: s.Headline(), Cause: convert.Cause(cause), Brokers: s.Brokers(), summary: s}
+	h := headlineEntry{Headline: s.Headline(), Cause: convert.Cause(cause), Brokers: s.Brokers(), summary: s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
 	d.forgetRepeats(&h, headline.ByHand(cause))
-	d.news = append(d.news, h)
-	if n := len(d.news) - maxEntries; n > 0 {
-		d.news = slices.Delete(d.news, 0, n)
+	d.entries = append(d.entries, h)
+	if n := len(d.entries) - maxEntries; n > 0 {
+		d.entries = slices.Delete(d.entries, 0, n)
 	}
 	d.trimBrokers()
 }
@@ -74,64 +83,64 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 // trimBrokers drops the oldest lists of brokers that exceed maxBrokerBytes.
 func (d *day) trimBrokers() {
 	size := 0
-	for i := len(d.news) - 1; i >= 0; i-- {
-		for _, name := range d.news[i].Brokers {
+	for i := len(d.entries) - 1; i >= 0; i-- {
+		for _, name := range d.entries[i].Brokers {
 			size += len(name)
 		}
 		if size > maxBrokerBytes {
-			d.news[i].Brokers = nil
+			d.entries[i].Brokers = nil
 		}
 	}
 }
 
-// forgetRepeats leaves only the first of the headlines of the last hour that say the same as h. A
-// broker that starts again and again would hide everything else. People may repeat themselves if the
-// details differ.
-func (d *day) forgetRepeats(h *entry, byHand bool) {
-	same := func(x entry) bool {
+// forgetRepeats deletes the last hour's duplicates of h, except the oldest. Otherwise a broker in a restart loop would
+// crowd out all other headlines. An operator's changes (byHand) are duplicates only if their details are equal too.
+func (d *day) forgetRepeats(h *headlineEntry, byHand bool) {
+	isRepeat := func(x headlineEntry) bool {
 		if h.summary.Thing() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
 			return false
 		}
-		return x.What.Template == h.What.Template && h.Time.Sub(x.Time.Time) < time.Hour && reflect.DeepEqual(x.What.Values, h.What.Values) &&
+		return x.What.Template == h.What.Template && h.Time.Sub(x.Time.Time) < time.Hour &&
+			reflect.DeepEqual(x.What.Values, h.What.Values) &&
 			(!byHand || reflect.DeepEqual(x.Detail, h.Detail))
 	}
-	if first := slices.IndexFunc(d.news, same) + 1; first > 0 {
-		d.news = d.news[:first+len(slices.DeleteFunc(d.news[first:], same))]
+	if first := slices.IndexFunc(d.entries, isRepeat) + 1; first > 0 {
+		d.entries = d.entries[:first+len(slices.DeleteFunc(d.entries[first:], isRepeat))]
 	}
 }
 
-// judge marks the headlines of the last minute that tell of a cause for which clients cannot write
-// or read, and of one for which they soon cannot.
-func (d *day) judge(incidents []api.Incident) {
-	for i := len(d.news) - 1; i >= 0 && d.news[i].summary != nil; i-- {
-		h := &d.news[i]
-		if h.Level == bad || h.Kind != "gone" && h.Kind != "stopped" && h.Kind != "late" {
+// setHeadlineLevels gives each recent headline about an offline, write-stopped or late broker the level of that broker's
+// worst incident.
+func (d *day) setHeadlineLevels(incidents []api.Incident) {
+	for i := len(d.entries) - 1; i >= 0 && d.entries[i].summary != nil; i-- {
+		h := &d.entries[i]
+		if h.Level == levelBad || h.Kind != headlineGone && h.Kind != headlineStopped && h.Kind != headlineLate {
 			continue
 		}
 		for _, x := range incidents {
 			if slices.ContainsFunc(x.BrokerNames, func(b string) bool { return slices.Contains(h.summary.Names(), b) }) {
 				h.Level = x.Level
-				break // the worst is the first
+				break // incidents are sorted worst first
 			}
 		}
 	}
 }
 
-// Before returns the change sets before a moment, newest first, of which only the headlines are
-// known: those of the last day that the history has no more, also of earlier processes. With patterns of
-// brokers, it leaves out what is known to concern only other brokers.
+// Before returns the headlines before t as change sets without details, newest first. They cover the part of the last
+// day that the registry's history no longer holds, even across restarts. If broker name patterns are given, headlines
+// known to concern only other brokers are left out.
 func (w *Watcher) Before(t time.Time, brokers ...string) []api.ChangeSet {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.follow()
+	w.applyChanges()
 	out := []api.ChangeSet{}
 	var previous time.Time
-	for _, h := range slices.Backward(w.day.news) {
-		if !h.Time.Before(t) || !h.narrow(brokers) {
+	for _, h := range slices.Backward(w.day.entries) {
+		if !h.Time.Before(t) || !h.narrowToBrokers(brokers) {
 			continue
 		}
 		at := h.Time
-		if isSameChange := at.Equal(previous); isSameChange { // pages of events continue after a time
+		if isSameChange := at.Equal(previous); isSameChange { // events are paged by time, so times must be unique
 			at = api.TimeOf(out[len(out)-1].Time.Add(-time.Microsecond))
 		}
 		previous = h.Time.Time
@@ -143,8 +152,9 @@ func (w *Watcher) Before(t time.Time, brokers ...string) []api.ChangeSet {
 	return out
 }
 
-// narrow makes the headline speak of the brokers that match, and reports whether there may be any.
-func (h *entry) narrow(patterns []string) bool {
+// narrowToBrokers rewrites the headline to name only the brokers that match the patterns. It returns false if the
+// headline is known to concern none of them.
+func (h *headlineEntry) narrowToBrokers(patterns []string) bool {
 	if len(patterns) == 0 || len(h.Brokers) == 0 {
 		return true
 	}
@@ -159,7 +169,7 @@ func (h *entry) narrow(patterns []string) bool {
 // headlines returns the last n headlines until a moment, newest first.
 func (d *day) headlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
-	for _, h := range slices.Backward(d.news) {
+	for _, h := range slices.Backward(d.entries) {
 		if len(out) == n {
 			break
 		}

@@ -25,7 +25,7 @@ type Diagnosis struct {
 	oldest   *api.Time
 	node
 	traffic *Traffic
-	// hasNoBrokers is whether no broker is registered, although some were or a peer has some.
+	// hasNoBrokers is true if no broker is registered here, although this server had brokers earlier or a peer has some.
 	hasNoBrokers bool
 	// hadBrokers is whether any broker was registered during the last day.
 	hadBrokers bool
@@ -36,10 +36,10 @@ type Diagnosis struct {
 	took         time.Duration
 	revision     uint64
 	revisionText string
-	answers      sync.Map // of *Answer by Reader
+	answers      sync.Map // caches an *Answer for each Reader
 }
 
-// diagnose derives a diagnosis without its news from the facts.
+// diagnose derives a diagnosis from the facts. The caller fills in the fields that come from the history.
 func diagnose(f *facts) *Diagnosis {
 	findings, damage := f.find()
 	d := &Diagnosis{
@@ -64,17 +64,17 @@ func (f *facts) hasConfirmedBroker() bool {
 	return false
 }
 
-// Reader is who an overview is for.
+// Reader describes the caller for whom an overview is rendered.
 type Reader struct {
 	Language lang.Language
 	// MayListTopics is whether the overview may name topics and consumer groups.
 	MayListTopics bool
 }
 
-// Answer is an overview for one kind of reader. All of them share it.
+// Answer is a rendered overview. Callers with an equal [Reader] share one Answer, and must not modify it.
 type Answer struct {
 	api.Overview
-	// JSON is the overview encoded. ETag is a hash of it without the revision and the time, in quotes.
+	// JSON is the encoded overview. ETag is its quoted hash, which ignores the revision and the time.
 	JSON []byte
 	ETag string
 
@@ -99,14 +99,15 @@ func (d *Diagnosis) Answer(reader Reader) *Answer {
 	return a.(*Answer)
 }
 
-// forThePast returns what is remembered of the diagnosis. That leaves out what the console has found, because
-// its absence would only show that nobody was looking.
-func (d *Diagnosis) forThePast() *api.Overview {
+// historyOverview returns the overview to store in the history. It leaves out findings from the console's polling of
+// brokers: polling stops when nobody uses the console, and the gaps would look like recoveries.
+func (d *Diagnosis) historyOverview() *api.Overview {
 	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromConsole })
 	return &api.Overview{At: api.TimeOf(d.at), Reach: d.Reach, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
 }
 
-// newAnswer writes and encodes an overview. What it shares with others is copied first.
+// newAnswer renders the sentences of o in language l, and encodes the result. It copies the clusters and headlines
+// first, because other answers share them.
 func newAnswer(o *api.Overview, d *Diagnosis, l lang.Language) *Answer {
 	a := &Answer{Overview: *o, language: l, hasPeers: d.hasPeers}
 	at := a.At.Time
@@ -115,7 +116,7 @@ func newAnswer(o *api.Overview, d *Diagnosis, l lang.Language) *Answer {
 		x := &a.Incidents[i]
 		lang.WriteAt(l, at, &x.What, &x.Effect, &x.Help)
 	}
-	a.Clusters = writeClusters(a.Clusters, l, at)
+	a.Clusters = localizeClusters(a.Clusters, l, at)
 	a.News = slices.Clone(a.News)
 	for i := range a.News {
 		a.News[i].Detail = slices.Clone(a.News[i].Detail)
@@ -125,7 +126,7 @@ func newAnswer(o *api.Overview, d *Diagnosis, l lang.Language) *Answer {
 	return a
 }
 
-// encode sets JSON and ETag. The hash is without the revision and the time, which come first.
+// encode sets JSON and ETag. It hashes the JSON without the revision and the time, and then prepends those two fields.
 func (a *Answer) encode(revision string) {
 	at := a.At
 	a.At, a.Revision = nil, ""

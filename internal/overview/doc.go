@@ -7,15 +7,20 @@
 //     of findings (finding.go and the files find*.go). It is published in an immutable [Diagnosis].
 //  3. Headline, cards, text and health checks are views of that list (view*.go).
 //
-// The files day*.go keep the last day for looking back, and memory.go saves it with the records.
+// The files day*.go keep the history of the last day, and memory.go saves it with the records.
 //
 // # Adding a kind of finding
 //
-// Return it from one of the functions that [facts.find] calls: findbrokers.go is for a broker set's members,
-// findsetup.go and findqueues.go for how brokers and topics are set up, findserver.go, findsettings.go and findpeers.go for this server and its
-// peers, findnode.go for a registry that is incomplete, and the others for what a console reads.
-// Its ID must name its subject, and its sentences need Chinese in package lang. It then shows in the headline, the
-// cards, the text and the past, and in the health checks if it takes topics down or has offline members. It needs
-// a row in kinds only if it has a special place in the order, or can affect many brokers at once.
-// What logic needs to know about a finding is a field of it, and never read from its sentences.
+// Return the finding from one of the functions that [facts.find] calls:
+//
+//   - findbrokers.go: the members of a broker set
+//   - findsetup.go, findqueues.go: how brokers and topics are set up
+//   - findserver.go, findsettings.go, findpeers.go: this server and its peers
+//   - findcaveats.go: an incomplete registry
+//   - the other find*.go files: what a console reads
+//
+// The finding's ID must name its subject, and its sentences need a Chinese translation in package lang. It then
+// appears in the headline, the cards, the text and the history. It also fails health checks if it makes topics
+// unavailable or has offline members. Add an entry to the kinds table only if the kind has a special place in the
+// order, or can affect many brokers at once. Code must decide by a finding's fields, never by its sentences.
 package overview

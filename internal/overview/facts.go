@@ -16,10 +16,11 @@ type facts struct {
 	*convert.View
 	stats *topicStats
 	// sets are all broker sets that are registered or have a record, sorted by name.
-	sets []*set
-	// lost and missed have, by topic, the brokers that left with it or came back without it.
-	lost, missed map[string][]string
-	// starts is when the previous findings began, by ID.
+	sets []*brokerSet
+	// Both map a topic to broker names: lostTopics to the brokers that had the topic and are offline, missedTopics to the
+	// brokers that came back online without it.
+	lostTopics, missedTopics map[string][]string
+	// starts has the start times of the previous findings, by finding ID.
 	starts map[string]time.Time
 
 	server  Server
@@ -30,54 +31,54 @@ type facts struct {
 // node is the state of this server among the name servers.
 type node struct {
 	hasPeers bool
-	// isBehind is whether peers may have brokers that it lacks, and routeSource the peer whose routes
-	// clients get, or "".
+	// isBehind is true if peers may have brokers that this server lacks. routeSource is the peer whose routes this server
+	// relays to clients, or "".
 	isBehind    bool
 	routeSource string
-	// isMirror is whether the registry is a copy of nameServers. mirrorAwaits are then the brokers that have
-	// not registered again since an outage of them all.
-	isMirror     bool
-	nameServers  []api.NameServer
-	mirrorAwaits []string
-	reports      NodeReports
+	// isMirror is true in a console, whose registry is a copy read from nameServers. awaitedByMirror lists the brokers that
+	// have not registered again since an outage of all name servers.
+	isMirror        bool
+	nameServers     []api.NameServer
+	awaitedByMirror []string
+	reports         NodeReports
 }
 
-// set is a broker set with what it has now, and a copy of what its record says.
-type set struct {
+// brokerSet is a master and its slaves. It combines their state in the registry with a copy of their [record].
+type brokerSet struct {
 	name, cluster string
 	group         *registry.Group // nil if no member is registered
-	// left are its offline members whose ids are free, sorted by id.
-	left         []Left
-	awaitsMaster bool
-	formerTopics int
-	since        time.Time
+	// offline lists the offline members whose broker ID no other member has taken, sorted by ID.
+	offline          []Left
+	awaitsMaster     bool
+	formerTopicCount int
+	unwritableSince  time.Time
 }
 
-func (s *set) hasMaster() bool { return s.group != nil && s.group.HasMaster() }
+func (s *brokerSet) hasMaster() bool { return s.group != nil && s.group.HasMaster() }
 
 // setsOf joins the records and the registry.
-func setsOf(rs records, s *registry.Snapshot) []*set {
-	sets := make(map[string]*set)
+func setsOf(rs records, s *registry.Snapshot) []*brokerSet {
+	sets := make(map[string]*brokerSet)
 	for _, g := range s.Groups() {
-		sets[g.Name] = &set{name: g.Name, cluster: g.Cluster, group: g}
+		sets[g.Name] = &brokerSet{name: g.Name, cluster: g.Cluster, group: g}
 	}
 	for name, r := range rs {
-		x := cmp.Or(sets[name], &set{name: name, cluster: r.cluster})
-		x.left = slices.DeleteFunc(slices.Clone(r.left), func(l Left) bool { return s.Member(name, l.ID) != nil })
-		slices.SortFunc(x.left, func(a, b Left) int { return cmp.Compare(a.ID, b.ID) })
+		x := cmp.Or(sets[name], &brokerSet{name: name, cluster: r.cluster})
+		x.offline = slices.DeleteFunc(slices.Clone(r.offline), func(l Left) bool { return s.Member(name, l.ID) != nil })
+		slices.SortFunc(x.offline, func(a, b Left) int { return cmp.Compare(a.ID, b.ID) })
 		x.awaitsMaster = slices.ContainsFunc(r.awaited, func(m registry.MemberInfo) bool { return m.ID == 0 })
-		x.formerTopics, x.since = len(r.topics), r.since
+		x.formerTopicCount, x.unwritableSince = len(r.topics), r.unwritableSince
 		sets[name] = x
 	}
-	return slices.SortedFunc(maps.Values(sets), func(a, b *set) int { return cmp.Compare(a.name, b.name) })
+	return slices.SortedFunc(maps.Values(sets), func(a, b *brokerSet) int { return cmp.Compare(a.name, b.name) })
 }
 
 // set returns a broker set, which is empty if nothing is known of it.
-func (f *facts) set(name string) *set {
-	if i, found := slices.BinarySearchFunc(f.sets, name, func(s *set, name string) int { return cmp.Compare(s.name, name) }); found {
+func (f *facts) set(name string) *brokerSet {
+	if i, found := slices.BinarySearchFunc(f.sets, name, func(s *brokerSet, name string) int { return cmp.Compare(s.name, name) }); found {
 		return f.sets[i]
 	}
-	return &set{name: name}
+	return &brokerSet{name: name}
 }
 
 // isLate reports whether a member has sent no heartbeat for a long time.
@@ -86,7 +87,8 @@ func (f *facts) isLate(l *registry.Live) bool {
 	return isLate
 }
 
-// silenceOf returns the times of a member that is late. A console gets no heartbeats, but its name servers do.
+// silenceOf returns a member's heartbeat times, and whether its heartbeat is late. A console receives no heartbeats, so
+// it relies on the reports of its name servers.
 func (f *facts) silenceOf(l *registry.Live) (s Silence, isLate bool) {
 	if s, isLate = f.reports.Late[l.Addr]; isLate {
 		return s, true

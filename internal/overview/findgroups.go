@@ -8,33 +8,58 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Why groups need attention, the worst first. The list of groups shows the severe ones in red too.
-var (
-	severe     = []string{"subscriptions-differ", "offset-ahead", "failing", "stuck", "stuck-queues", "offline"}
-	bySeverity = slices.Concat(severe, []string{"falling-behind", "dead-letters", "incomplete"})
+// Values of [api.ConsumerGroup.Attention].
+const (
+	attentionSubscriptionsDiffer = "subscriptions-differ"
+	attentionOffsetAhead         = "offset-ahead"
+	attentionFailing             = "failing"
+	attentionStuck               = "stuck"
+	attentionStuckQueues         = "stuck-queues"
+	attentionOffline             = "offline"
+	attentionFallingBehind       = "falling-behind"
+	attentionDeadLetters         = "dead-letters"
+	attentionIncomplete          = "incomplete"
 )
 
-// findGroups returns the consumer groups that need attention, the worst first, and those that cannot be judged yet.
+// Values of [api.ConsumerGroup.State], [api.GroupCause.Code] and [api.BrokerIssue.Source].
+const (
+	groupStateUnknown  = "unknown"
+	groupCauseUnknown  = "unknown"
+	groupCauseNoMaster = "no-master"
+	issueSourceSlave   = "slave"
+)
+
+// The reasons why a group needs attention, worst first. The dashboard's group list also shows the severe reasons in
+// red.
+var (
+	severeReasons = []string{
+		attentionSubscriptionsDiffer, attentionOffsetAhead, attentionFailing, attentionStuck, attentionStuckQueues, attentionOffline,
+	}
+	reasonsBySeverity = slices.Concat(severeReasons, []string{attentionFallingBehind, attentionDeadLetters, attentionIncomplete})
+)
+
+// findGroups returns a finding for each consumer group that needs attention, worst first, and one finding for all groups
+// whose state is not known yet.
 func findGroups(groups []api.ConsumerGroup) (found []finding) {
 	var troubled []*api.ConsumerGroup
-	unrated := 0
+	pendingGroups := 0
 	for i := range groups {
-		if g := &groups[i]; slices.Contains(bySeverity, g.Attention) {
+		if g := &groups[i]; slices.Contains(reasonsBySeverity, g.Attention) {
 			troubled = append(troubled, g)
-		} else if isUnrated(g) {
-			unrated++
+		} else if needsSecondReading(g) {
+			pendingGroups++
 		}
 	}
 	slices.SortStableFunc(troubled, func(a, b *api.ConsumerGroup) int {
-		return cmp.Compare(slices.Index(bySeverity, a.Attention), slices.Index(bySeverity, b.Attention))
+		return cmp.Compare(slices.Index(reasonsBySeverity, a.Attention), slices.Index(reasonsBySeverity, b.Attention))
 	})
 	for _, g := range troubled {
 		found = append(found, describeGroup(g))
 	}
-	if unrated > 0 {
+	if pendingGroups > 0 {
 		found = append(found, finding{Incident: api.Incident{
-			ID: "groups-unknown", Level: warn, Kind: groupKind, BrokerNames: []string{},
-			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", unrated),
+			ID: "groups-unknown", Level: levelWarn, Kind: kindGroup, BrokerNames: []string{},
+			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", pendingGroups),
 			Effect: lang.Say("The console reads brokers only while somebody looks, and needs two readings to tell a stuck group from a busy one."),
 			Help:   lang.Say("Check again in 15 s."),
 		}})
@@ -42,55 +67,61 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 	return found
 }
 
-// isUnrated reports whether a group has lag, and the next reading will tell its state.
-func isUnrated(g *api.ConsumerGroup) bool {
-	lasts := func(issue api.BrokerIssue) bool { return issue.Source != "slave" && issue.Cause != "waiting" }
-	return isUnjudged(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, lasts)
+// needsSecondReading reports whether a group has lag, and the console's next poll of the brokers will determine its
+// state.
+func needsSecondReading(g *api.ConsumerGroup) bool {
+	isPersistent := func(issue api.BrokerIssue) bool {
+		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
+	}
+	return hasLagOfUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, isPersistent)
 }
 
-// isUnjudged reports whether a group has lag, and nobody can tell whether that is a problem.
-func isUnjudged(g *api.ConsumerGroup) bool {
-	return g.State == "unknown" && g.Attention == "" && g.Lag > 0
+// hasLagOfUnknownState reports whether a group has lag, and nobody can tell whether that is a problem.
+func hasLagOfUnknownState(g *api.ConsumerGroup) bool {
+	return g.State == groupStateUnknown && g.Attention == "" && g.Lag > 0
 }
 
-// describeGroup states the symptom, and puts the cause in its place if one is proven.
+// describeGroup returns the finding for a group. It describes the cause if the console has proven one, and otherwise the
+// symptom.
 func describeGroup(g *api.ConsumerGroup) finding {
 	x := api.Incident{
-		ID: groupKind + "/" + g.Group, Level: warn, Kind: groupKind, BrokerNames: []string{}, Groups: []string{g.Group},
+		ID: kindGroup + "/" + g.Group, Level: levelWarn, Kind: kindGroup, BrokerNames: []string{}, Groups: []string{g.Group},
 		Effect: lang.Say("Lag: {n}.", "n", int(g.Lag)),
 	}
-	if slices.Contains(severe, g.Attention) {
-		x.Level = bad
+	if slices.Contains(severeReasons, g.Attention) {
+		x.Level = levelBad
 	}
 	if g.Stale || len(g.MissingBrokers) > 0 {
 		x.Effect = lang.Say("Lag: {n} (stale or incomplete).", "n", int(g.Lag))
 	}
 	switch g.Attention {
-	case "subscriptions-differ":
+	case attentionSubscriptionsDiffer:
 		x.What = lang.Say("The clients of group {group} have different subscriptions", "group", g.Group)
 		x.Effect = lang.Say("Messages are skipped without being consumed.")
 		x.Help = lang.Say("Give all clients the same topics and tags, or use separate groups.")
-	case "offset-ahead":
+	case attentionOffsetAhead:
 		x.What = lang.Say("The offsets of group {group} are ahead of the broker's", "group", g.Group)
 		x.Effect = lang.Say("New messages may be skipped.")
 		x.Help = lang.Say("If the topic was recreated, reset the group's offsets to the start.")
-	case "incomplete":
+	case attentionIncomplete:
 		x.What = lang.Say("A broker does not report all figures of group {group}", "group", g.Group)
 		x.Help = lang.Say("The group's page names the broker and the cause.")
-	case "failing":
+	case attentionFailing:
 		x.What = lang.Say("Group {group} is failing to consume messages", "group", g.Group)
-		x.Effect = lang.Say("Failed messages are retried, and then moved to the DLQ, which holds {messages}.", "messages", int(g.DeadLetters))
+		x.Effect = lang.Say("Failed messages are retried, and then moved to the DLQ, which holds {messages}.",
+			"messages", int(g.DeadLetters))
 		x.Help = lang.Say("Look for errors in the consumers' logs.")
-	case "dead-letters":
+	case attentionDeadLetters:
 		x.What = lang.Say("Group {group} has new dead letters", "group", g.Group)
 		x.Effect = lang.Say("Its DLQ holds {messages}.", "messages", int(g.DeadLetters))
 		if at := g.LastDeadLetterAt; at != nil {
-			x.Effect = lang.Say("The last dead letter arrived {for} ago. The DLQ holds {messages}.", "for", at.Time, "messages", int(g.DeadLetters))
+			x.Effect = lang.Say("The last dead letter arrived {for} ago. The DLQ holds {messages}.",
+				"for", at.Time, "messages", int(g.DeadLetters))
 		}
 		x.Help = lang.Say("Look for errors in the consumers' logs. This warning ends ten minutes after the last dead letter.")
-	case "falling-behind":
+	case attentionFallingBehind:
 		x.What = lang.Say("Group {group} is falling behind", "group", g.Group)
-	case "offline":
+	case attentionOffline:
 		x.What = lang.Say("Group {group} has no consumer online", "group", g.Group)
 	default:
 		x.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
@@ -100,18 +131,18 @@ func describeGroup(g *api.ConsumerGroup) finding {
 	return found
 }
 
-// explain adds what the console has found on the path of the waiting messages. cause may be nil.
+// explain adds the console's diagnosis of why the group's messages are not consumed. cause may be nil.
 func (x *finding) explain(cause *api.GroupCause) {
 	switch {
 	case cause == nil && x.Help.Template == "":
 		x.Help = lang.Say("See the list of consumer groups.")
 	case cause == nil:
-	case cause.Code == "unknown":
+	case cause.Code == groupCauseUnknown:
 		x.Help = cause.What
 	default:
 		x.What, x.Help = cause.What, cause.Help
-		if cause.Code == "no-master" {
-			x.causeID = masterOf(cause.BrokerName)
+		if cause.Code == groupCauseNoMaster {
+			x.causeID = masterFindingID(cause.BrokerName)
 		}
 	}
 }

@@ -11,83 +11,83 @@ import (
 
 // The levels of a finding.
 const (
-	bad  = "bad"
-	warn = "warn"
+	levelBad  = "bad"
+	levelWarn = "warn"
 )
 
 // The kinds of findings.
 const (
-	gone              = "gone"
-	noMaster          = "no-master"
-	missingTopics     = "missing-topics"
-	suspended         = "suspended"
-	silent            = "silent"
-	stopped           = "writes-stopped"
-	orderConf         = "order-conf"
-	slaveGone         = "slave-gone"
-	unprobed          = "unprobed"
-	foreignService    = "foreign-service"
-	behind            = "behind"
-	registering       = "registering"
-	topicsUnread      = "topics-unread"
-	diskFull          = "disk"
-	diskFilling       = "broker-disk-filling"
-	slowWrites        = "broker-slow-writes"
-	replication       = "broker-replication"
-	brokerRefusing    = "broker-refusing"
-	brokerUnreachable = "broker-unreachable"
-	brokerDenied      = "broker-denied"
-	brokerBusy        = "broker-busy"
-	statisticsUnread  = "statistics-unread"
-	groupKind         = "group"
-	checkKind         = "check"
-	peerKind          = "peer"
-	partlyStopped     = "partly-stopped"
-	partlySuspended   = "partly-suspended"
-	unreadableQueues  = "unreadable-queues"
-	advertiseKind     = "advertise"
-	controller        = "controller"
+	kindGone              = "gone"
+	kindNoMaster          = "no-master"
+	kindMissingTopics     = "missing-topics"
+	kindSuspended         = "suspended"
+	kindLateHeartbeat     = "silent"
+	kindWritesStopped     = "writes-stopped"
+	kindOrderConf         = "order-conf"
+	kindSlaveGone         = "slave-gone"
+	kindUnprobed          = "unprobed"
+	kindForeignService    = "foreign-service"
+	kindBehind            = "behind"
+	kindRegistering       = "registering"
+	kindTopicsUnread      = "topics-unread"
+	kindDiskFull          = "disk"
+	kindDiskFilling       = "broker-disk-filling"
+	kindSlowWrites        = "broker-slow-writes"
+	kindReplication       = "broker-replication"
+	kindBrokerRefusing    = "broker-refusing"
+	kindBrokerUnreachable = "broker-unreachable"
+	kindBrokerDenied      = "broker-denied"
+	kindBrokerBusy        = "broker-busy"
+	kindStatisticsUnread  = "statistics-unread"
+	kindGroup             = "group"
+	kindCheck             = "check"
+	kindPeer              = "peer"
+	kindPartlyStopped     = "partly-stopped"
+	kindPartlySuspended   = "partly-suspended"
+	kindUnreadableQueues  = "unreadable-queues"
+	kindAdvertise         = "advertise"
+	kindController        = "controller"
 )
 
-// finding is one problem. Its ID names the subject, such as the master of a broker set, and stays the same when
-// the Kind changes because the problem gets worse. What is the cause, Level the severity and Help the advice.
+// finding is one problem. Its ID names the subject, such as the master of a broker set, and stays the same when the Kind
+// changes because the problem gets worse. The field What holds the cause, Level the severity and Help the advice.
 type finding struct {
 	api.Incident
-	// headline and note, if they are set, say that the overview as a whole cannot be taken at face value.
+	// headline and note replace the overview's top two sentences. Only caveats set them; see [facts.addCaveats].
 	headline, note api.Sentence
-	// outages are the topics that it takes down, or soon will.
+	// outages has the topics that the problem makes unavailable, or soon will.
 	outages []*outage
-	// offline and suspended describe its members, for the health check and the metrics.
+	// offline and suspended list the affected members as "name at address", for the health check and the metrics.
 	offline, suspended []string
-	// zone is the zone of all its offline members, or "".
+	// zone is the zone that all the offline members share, or "".
 	zone string
-	// causeID is that of the finding that causes this one, or "".
+	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
-	// isMinor is whether it is about slaves or a REST member, which matter less than a real master.
+	// isMinor marks a finding about slaves or a member registered over REST, which matter less than a broker's master.
 	isMinor bool
-	// fromConsole is whether it is known only while the console reads brokers.
+	// fromConsole marks a finding that is known only while the console polls brokers.
 	fromConsole bool
-	// publicEffect, if it is set, replaces an effect that may name topics.
+	// publicEffect, if set, replaces Effect for callers who may not list topics.
 	publicEffect api.Sentence
 	// slaveReads says who can read from a set that has no master.
 	slaveReads api.Sentence
-	// outOfSyncPeer is the address of the peer if it is about the differences from one.
+	// outOfSyncPeer is the address of the peer whose data differs. Other kinds of findings leave it empty.
 	outOfSyncPeer string
-	// expiresAt is when a silent master expires.
+	// expiresAt is when a master with late heartbeats expires.
 	expiresAt time.Time
-	// lag is that of a consumer group.
+	// lag is the consumer lag in a finding about a group.
 	lag int64
 }
 
-// public returns the incident for callers who may not list topics. The number of topics remains.
-func (x *finding) public() api.Incident {
+// redacted returns the incident for callers who may not list topics. The number of topics remains.
+func (x *finding) redacted() api.Incident {
 	out := x.Incident
 	out.TopicNames = nil
 	if x.publicEffect.Template != "" {
 		out.Effect = x.publicEffect
 	}
-	if x.Kind == unreadableQueues {
-		out.Help = raiseReadQueuesAnywhere()
+	if x.Kind == kindUnreadableQueues {
+		out.Help = generalReadQueuesAdvice()
 	}
 	if x.outOfSyncPeer != "" {
 		out.What = lang.Say("Peer {peer} is out of sync", "peer", x.outOfSyncPeer)
@@ -98,39 +98,39 @@ func (x *finding) public() api.Incident {
 // kind is what views need to know about a kind of finding.
 type kind struct {
 	code string
-	// ofMany is the cause for any number of brokers. It is nil if such findings are never joined.
-	ofMany func(brokers any) api.Sentence
+	// describeBrokers states the problem for one or more brokers. It is nil if findings of this kind are never merged.
+	describeBrokers func(brokers any) api.Sentence
 }
 
-func about(english string) func(any) api.Sentence {
+func brokerSentence(english string) func(any) api.Sentence {
 	return func(brokers any) api.Sentence { return lang.Say(english, "broker", brokers) }
 }
 
-// kinds are in the order in which findings of the same level are listed. All others follow.
+// kinds defines the order of findings of the same level. Kinds that are not listed sort last.
 var kinds = []kind{
-	{code: gone, ofMany: about("{broker} went offline")},
-	{code: noMaster, ofMany: about("No master is online for {broker}")},
-	{code: missingTopics, ofMany: about("Topics are missing on {broker}")},
-	{code: suspended, ofMany: about("No response to probes from {broker}")},
-	{code: silent, ofMany: about("No heartbeat from {broker}")},
-	{code: partlySuspended, ofMany: about("Some name servers get no response from {broker}")},
-	{code: diskFull, ofMany: about("The disk is full on {broker}")},
-	{code: brokerRefusing, ofMany: about("Messages are refused by {broker}")},
-	{code: replication, ofMany: about("Slaves of {broker} are behind or do not respond")},
-	{code: slowWrites, ofMany: about("Messages are stored slowly by {broker}")},
-	{code: brokerUnreachable, ofMany: about("No response from {broker}")},
-	{code: brokerBusy, ofMany: about("Slow responses from {broker}")},
-	{code: stopped, ofMany: about("Writes to {broker} are stopped")},
-	{code: orderConf, ofMany: about("An order configuration lists queues that do not exist on {broker}")},
-	{code: unreadableQueues},
-	{code: slaveGone, ofMany: about("Slaves of {broker} went offline")},
-	{code: diskFilling, ofMany: about("The disk is nearly full on {broker}")},
-	{code: brokerDenied, ofMany: about("Access denied by {broker}")},
-	{code: statisticsUnread, ofMany: about("The statistics of {broker} cannot be read")},
-	{code: groupKind},
+	{code: kindGone, describeBrokers: brokerSentence("{broker} went offline")},
+	{code: kindNoMaster, describeBrokers: brokerSentence("No master is online for {broker}")},
+	{code: kindMissingTopics, describeBrokers: brokerSentence("Topics are missing on {broker}")},
+	{code: kindSuspended, describeBrokers: brokerSentence("No response to probes from {broker}")},
+	{code: kindLateHeartbeat, describeBrokers: brokerSentence("No heartbeat from {broker}")},
+	{code: kindPartlySuspended, describeBrokers: brokerSentence("Some name servers get no response from {broker}")},
+	{code: kindDiskFull, describeBrokers: brokerSentence("The disk is full on {broker}")},
+	{code: kindBrokerRefusing, describeBrokers: brokerSentence("Messages are refused by {broker}")},
+	{code: kindReplication, describeBrokers: brokerSentence("Slaves of {broker} are behind or do not respond")},
+	{code: kindSlowWrites, describeBrokers: brokerSentence("Messages are stored slowly by {broker}")},
+	{code: kindBrokerUnreachable, describeBrokers: brokerSentence("No response from {broker}")},
+	{code: kindBrokerBusy, describeBrokers: brokerSentence("Slow responses from {broker}")},
+	{code: kindWritesStopped, describeBrokers: brokerSentence("Writes to {broker} are stopped")},
+	{code: kindOrderConf, describeBrokers: brokerSentence("An order configuration lists queues that do not exist on {broker}")},
+	{code: kindUnreadableQueues},
+	{code: kindSlaveGone, describeBrokers: brokerSentence("Slaves of {broker} went offline")},
+	{code: kindDiskFilling, describeBrokers: brokerSentence("The disk is nearly full on {broker}")},
+	{code: kindBrokerDenied, describeBrokers: brokerSentence("Access denied by {broker}")},
+	{code: kindStatisticsUnread, describeBrokers: brokerSentence("The statistics of {broker} cannot be read")},
+	{code: kindGroup},
 }
 
-// kindOf returns the row of a kind and its position.
+// kindOf returns the entry of kinds for a code, and its sort position.
 func kindOf(code string) (k kind, position int) {
 	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.code == code }); i >= 0 {
 		return kinds[i], i
@@ -140,14 +140,14 @@ func kindOf(code string) (k kind, position int) {
 
 // find returns all findings, the most important first, and the counts of topics. It does no I/O and does not
 // read the clock.
-func (f *facts) find() ([]finding, *damage) {
-	d := f.damage()
+func (f *facts) find() ([]finding, *availability) {
+	d := f.assessAvailability()
 	found := slices.Concat(
 		f.findBrokers(d), f.findPartialSuspensions(), f.findUnprobed(), f.findForeignServices(), f.findUnreadableQueues(),
 		f.findInServer(), f.findInTraffic(),
 	)
 	f.linkToUnreadableQueues(found)
-	found = oneForEachSubject(f.qualify(found))
+	found = worstPerID(f.addCaveats(found))
 	for i := range found {
 		x := &found[i]
 		x.Since = cmp.Or(api.TimeOf(f.starts[x.ID]), x.Since, api.TimeOf(f.Now))
@@ -167,15 +167,15 @@ func startsOf(findings []finding) map[string]time.Time {
 	return starts
 }
 
-// oneForEachSubject keeps the worst of the findings with the same ID, and of equal ones the first.
-func oneForEachSubject(findings []finding) (out []finding) {
-	at := make(map[string]int)
+// worstPerID keeps the most severe finding for each ID. In a tie, the first wins.
+func worstPerID(findings []finding) (out []finding) {
+	indexByID := make(map[string]int)
 	for _, x := range findings {
-		switch i, seen := at[x.ID]; {
+		switch i, seen := indexByID[x.ID]; {
 		case !seen:
-			at[x.ID] = len(out)
+			indexByID[x.ID] = len(out)
 			out = append(out, x)
-		case x.Level == bad && out[i].Level != bad:
+		case x.Level == levelBad && out[i].Level != levelBad:
 			x.offline, x.suspended = out[i].offline, out[i].suspended
 			out[i] = x
 		}
@@ -183,14 +183,14 @@ func oneForEachSubject(findings []finding) (out []finding) {
 	return out
 }
 
-// sortFindings puts those first that qualify the whole overview, then the severe ones. A cause is as severe as
-// its worst effect, and the order of kinds puts brokers before groups, so it always comes before its effects.
+// sortFindings puts caveats about the whole overview first, then severe findings. A cause always precedes its effects,
+// because it ranks as high as its worst effect and the kinds table puts brokers before groups.
 func sortFindings(findings []finding) {
 	isSevere, isCause := make(map[string]bool), make(map[string]bool)
 	for i := range findings {
 		x := &findings[i]
 		isCause[x.causeID] = true
-		if x.Level == bad {
+		if x.Level == levelBad {
 			isSevere[x.ID], isSevere[cmp.Or(x.causeID, x.ID)] = true, true
 		}
 	}
@@ -210,7 +210,7 @@ func sortFindings(findings []finding) {
 
 // olderGroupFirst keeps the headline from swapping between consumer groups whose symptoms change.
 func olderGroupFirst(a, b *finding) int {
-	if a.Kind != groupKind || b.Kind != groupKind {
+	if a.Kind != kindGroup || b.Kind != kindGroup {
 		return 0
 	}
 	return a.Since.Compare(b.Since.Time)
@@ -226,8 +226,8 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// all returns names as a value of a sentence.
-func all(names []string) any {
+// nameList formats names as a placeholder value for [lang.Say].
+func nameList(names []string) any {
 	if len(names) == 1 {
 		return names[0]
 	}

@@ -11,9 +11,9 @@ import (
 )
 
 func TestOneFindingFollowsAMasterUntilItIsBack(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.come("d", 0, "Both1")
-		s.come("d", 1, "Both1")
+	withFakeClock(t, func(s *fixture) {
+		s.register("d", 0, "Both1")
+		s.register("d", 1, "Both1")
 		s.suspend("d", 0)
 		began := time.Now()
 		for _, x := range []struct {
@@ -21,8 +21,8 @@ func TestOneFindingFollowsAMasterUntilItIsBack(t *testing.T) {
 			what   string
 		}{
 			{worsen: func() {}, what: "The master of d is suspended"},
-			{worsen: func() { s.leave("d", 0) }, what: "d lost its master"},
-			{worsen: func() { s.leave("d", 1) }, what: "d went offline"},
+			{worsen: func() { s.unregister("d", 0) }, what: "d lost its master"},
+			{worsen: func() { s.unregister("d", 1) }, what: "d went offline"},
 		} {
 			time.Sleep(2 * time.Minute)
 			x.worsen()
@@ -31,15 +31,15 @@ func TestOneFindingFollowsAMasterUntilItIsBack(t *testing.T) {
 				s.t.Errorf("want %q since %v:\n%s", x.what, began, a.Text())
 			}
 			if s.w.Recent().CheckBrokers() == nil {
-				s.t.Errorf("%s, but the check passes", x.what)
+				s.t.Errorf("%s, but the check passes, want an error", x.what)
 			}
 		}
 		next := s.restarted(s.w.Memory())
 		if x := next.w.Now(lang.English).Incidents[0]; x.ID != "broker/d" || !x.Since.Equal(began) {
-			s.t.Errorf("after a restart the finding is %s since %v", x.ID, x.Since)
+			s.t.Errorf("after a restart the finding is %s since %v, want broker/d since %v", x.ID, x.Since, began)
 		}
-		s.come("d", 0, "Both1")
-		s.come("d", 1, "Both1")
+		s.register("d", 0, "Both1")
+		s.register("d", 1, "Both1")
 		s.want(5, 5, 5)
 	})
 }
@@ -54,23 +54,23 @@ func TestSetThatReturnsWithNewAddressesLacksNobody(t *testing.T) {
 		"one without a role":    {{-1, "n1"}, {1, "n1"}, {2, "n2"}, {0, "n2"}, {3, "n3"}},
 		"all as slaves at once": {{1, "n1"}, {2, "n2"}, {3, "n3"}, {0, "n2"}},
 	} {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		for _, id := range []int64{0, 1, 3} {
-			s.come("raft", id)
+			s.register("raft", id)
 		}
 		for _, id := range []int64{0, 1, 3} {
-			s.leave("raft", id)
+			s.unregister("raft", id)
 		}
 		for _, r := range returns {
 			s.at("raft", r.id, r.addr)
 		}
-		if got := gonesOf(s.w); got != "" {
-			t.Errorf("%s: %s is offline", name, got)
+		if got := offlineMembersOf(s.w); got != "" {
+			t.Errorf("%s: %s is offline, want none", name, got)
 		}
 	}
 }
 
-func (s *scene) service(name, cluster string, topics ...string) {
+func (s *fixture) service(name, cluster string, topics ...string) {
 	s.t.Helper()
 	reg := registry.Registration{Replace: true, MemberInfo: registry.MemberInfo{
 		Cluster: cluster, Name: name, Addr: "127.0.0.1:1", Timeout: time.Minute, Source: registry.FromREST,
@@ -84,7 +84,7 @@ func (s *scene) service(name, cluster string, topics ...string) {
 }
 
 func TestServiceInATopicOfAnotherCluster(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		s.service("bridge", "Cluster", "OnlyC", "Own")
 		s.want(6, 6, 6)
 		s.service("bridge", "Services", "OnlyC", "Own")
@@ -95,36 +95,36 @@ func TestServiceInATopicOfAnotherCluster(t *testing.T) {
 }
 
 func TestAdviceForAServiceIsHeartbeats(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		s.service("demo", "Demo", "Greetings")
 		time.Sleep(2 * time.Minute)
 		s.Sweep(time.Hour, registry.Cause{})
 		if help := s.w.Now(lang.English).Incidents[0].Help.Text; !strings.Contains(help, "keep sending heartbeats") {
-			s.t.Errorf("the advice is %q", help)
+			s.t.Errorf("the advice is %q, want it to mention heartbeats", help)
 		}
 	})
 }
 
 func TestRealMasterComesBeforeSlavesAndServices(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		s.service("demo", "Cluster", "Both1")
-		s.come("d", 0, "Both1")
+		s.register("d", 0, "Both1")
 		time.Sleep(2 * time.Minute)
 		s.Sweep(time.Hour, registry.Cause{})
 		s.suspend("a", 1)
 		s.suspend("d", 0)
 		s.want(5, 5, 5, "suspended warn 0 d", "gone warn 0 demo", "suspended warn 0 a")
 		if err := s.w.Current().CheckBrokers(); err == nil || !strings.HasPrefix(err.Error(), "d at ") {
-			s.t.Errorf("the check says: %v", err)
+			s.t.Errorf("the check says: %v, want an error that names d", err)
 		}
 	})
 }
 
 func TestHealthCheckDoesNotWaitForAReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		s.w.Current()
-		s.leave("c", 0)
+		s.unregister("c", 0)
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
@@ -133,7 +133,7 @@ func TestHealthCheckDoesNotWaitForAReader(t *testing.T) {
 		synctest.Wait()
 		began := time.Now()
 		if s.w.Recent(); !time.Now().Equal(began) {
-			t.Error("the check has waited")
+			t.Error("the check has waited, want it to return at once")
 		}
 		<-done
 	})

@@ -9,8 +9,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// peerStates returns the peers. A mirror reads them more often than they are compared, so its states
-// take precedence.
+// peerStates returns the reports of the peer comparison. In a console, each state comes from the mirror instead, which
+// polls the name servers more often.
 func (f *facts) peerStates() []peers.Report {
 	states := slices.Clone(f.server.Peers)
 	for _, server := range f.nameServers {
@@ -24,18 +24,18 @@ func (f *facts) peerStates() []peers.Report {
 // findPeers returns a finding for each peer that is unreachable or out of sync.
 func (f *facts) findPeers() (found []finding) {
 	states := f.peerStates()
-	isAlone := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
+	allUnreachable := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
 	for i := range states {
 		p, addr := &states[i], states[i].Peer.Peer
-		x := finding{Incident: api.Incident{ID: peerKind + "/" + addr, Level: warn, Kind: peerKind, BrokerNames: []string{}}}
+		x := finding{Incident: api.Incident{ID: kindPeer + "/" + addr, Level: levelWarn, Kind: kindPeer, BrokerNames: []string{}}}
 		switch {
 		case p.State == peers.Unreachable:
 			x.Since = p.Since
 			x.What = lang.Say("Name server {peer} is not responding", "peer", addr)
 			x.Effect = lang.Say("Clients fail over to the other name servers.")
 			x.Help = lang.Say("Check that it is running and reachable from this server.")
-			if isAlone {
-				x.Level, x.Effect = bad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
+			if allUnreachable {
+				x.Level, x.Effect = levelBad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
 		case p.Differences > 0 && !f.onlyPartialWipes(p.Items):
 			describeOutOfSync(&x, p)
@@ -53,7 +53,8 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 		names = append(names, peers.Name(&p.Items[i]))
 	}
 	x.outOfSyncPeer = p.Peer.Peer
-	x.What = lang.Say("Name server {peer} is out of sync: {names}", "peer", x.outOfSyncPeer, "names", lang.NamesOf(names, len(names)))
+	x.What = lang.Say("Name server {peer} is out of sync: {names}",
+		"peer", x.outOfSyncPeer, "names", lang.NamesOf(names, len(names)))
 	x.Effect = lang.Say("Clients may get different routes from the two servers.")
 	switch {
 	case slices.Contains(p.Notes, peers.NoteForeign):
@@ -68,7 +69,8 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 	}
 }
 
-// onlyPartialWipes reports whether partial wipes explain all differences from a peer.
+// onlyPartialWipes reports whether all differences from a peer come from write permissions that were wiped on only some
+// name servers.
 func (f *facts) onlyPartialWipes(differences []api.PeerDifference) bool {
 	for _, d := range differences {
 		onlyPerm := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
@@ -88,7 +90,7 @@ func (f *facts) findPartialWipes() (found []finding) {
 			effect = lang.Say("Producers that ask {addr} still send to it.", "addr", lang.NamesOf(wipe.Writable, len(wipe.Writable)))
 		}
 		found = append(found, finding{Incident: api.Incident{
-			ID: partlyStopped + "/" + wipe.Broker, Level: warn, Kind: partlyStopped, BrokerNames: []string{wipe.Broker},
+			ID: kindPartlyStopped + "/" + wipe.Broker, Level: levelWarn, Kind: kindPartlyStopped, BrokerNames: []string{wipe.Broker},
 			What: DescribePartialWipe(wipe), Effect: effect, Help: f.partialWipeHelp(wipe),
 		}})
 	}
@@ -101,7 +103,8 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 		"broker", wipe.Broker, "n", len(wipe.Wiped), "all", len(wipe.Wiped)+len(wipe.Writable))
 }
 
-// partialWipeHelp names commands that work here: a console changes no name server.
+// partialWipeHelp returns advice that fits this server's role. A console cannot change name servers, so it never
+// suggests --all-servers.
 func (f *facts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"

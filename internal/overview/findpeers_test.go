@@ -20,7 +20,7 @@ func outOfSync(topic string) peers.Report {
 }
 
 func TestDifferencesFromAPeerAreHiddenNowAndInThePast(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		s.w.SetServer(func() Server { return Server{Peers: []peers.Report{outOfSync("Secret")}} })
 		time.Sleep(time.Minute)
 		synctest.Wait()
@@ -30,7 +30,7 @@ func TestDifferencesFromAPeerAreHiddenNowAndInThePast(t *testing.T) {
 		for _, at := range []time.Time{then, time.Now().Add(time.Hour)} {
 			public := s.w.At(s.w.Current(), at, Reader{Language: lang.English})
 			if bytes.Contains(public.JSON, []byte("Secret")) || public.Incidents[0].What.Text != "Peer ns2:9876 is out of sync" {
-				t.Errorf("at %s everybody gets %s", at, public.JSON)
+				t.Errorf("at %s everybody gets %s, want an out-of-sync peer without topic names", at, public.JSON)
 			}
 			wantText(t, s.w.Then(lang.English, at), "Name server ns2:9876 is out of sync: Secret")
 		}

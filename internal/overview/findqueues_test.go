@@ -10,10 +10,11 @@ import (
 	"fingerpost/registry"
 )
 
-// comeWith registers the master d with one topic beside TBW102.
-func (s *scene) comeWith(topic string, config registry.TopicConfig) {
+// registerWithTopic registers the master d with one topic beside TBW102.
+func (s *fixture) registerWithTopic(topic string, config registry.TopicConfig) {
 	s.t.Helper()
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: "d", Addr: "10.0.0.4:10911", Timeout: time.Hour}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: "d", Addr: "10.0.0.4:10911",
+		Timeout: time.Hour}}
 	reg.Topics.Add("TBW102", queues(4, 4, 7))
 	reg.Topics.Add(topic, config)
 	if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
@@ -41,11 +42,11 @@ func TestWhichQueueCountsAreAFinding(t *testing.T) {
 		"the topic named after a cluster": {topic: "Cluster", config: queues(1, 2, 7)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inTime(t, func(s *scene) {
-				s.comeWith(c.topic, c.config)
+			withFakeClock(t, func(s *fixture) {
+				s.registerWithTopic(c.topic, c.config)
 				got := s.w.Now(lang.English).Incidents
-				if isFinding := len(got) > 0 && got[0].Kind == unreadableQueues; isFinding != c.isFinding {
-					s.t.Errorf("the incidents are %+v", got)
+				if isFinding := len(got) > 0 && got[0].Kind == kindUnreadableQueues; isFinding != c.isFinding {
+					s.t.Errorf("the incidents are %+v; want unreadable queues: %t", got, c.isFinding)
 				}
 			})
 		})
@@ -53,8 +54,8 @@ func TestWhichQueueCountsAreAFinding(t *testing.T) {
 }
 
 func TestUnreadableQueuesOnANode(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.comeWith("Secret", queues(8, 16, 6))
+	withFakeClock(t, func(s *fixture) {
+		s.registerWithTopic("Secret", queues(8, 16, 6))
 		wantText(s.t, s.want(6, 6, 6, "unreadable-queues warn 0 d"),
 			"Consumers cannot read some queues of 1 topic on d\n", "docs/console.md#change-a-group-or-a-queue")
 		wantHidden(s.t, s.w.Current().Answer(Reader{}), "Secret")
@@ -63,7 +64,7 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 		synctest.Wait()
 		then := time.Now()
 		time.Sleep(time.Second)
-		s.comeWith("Secret", queues(16, 16, 6))
+		s.registerWithTopic("Secret", queues(16, 16, 6))
 		s.want(6, 6, 6)
 		past := s.w.At(s.w.Current(), then, Reader{})
 		wantText(s.t, past, "Raise the read queues")
@@ -72,10 +73,12 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 }
 
 func TestUnreadableQueuesAndTheirGroupAreOneProblem(t *testing.T) {
-	inConsole(t, func() NodeReports { return NodeReports{} }, func(s *scene) {
-		s.comeWith("T", queues(8, 16, 6))
-		cause := &api.GroupCause{Code: unreadableQueues, BrokerName: "d", What: lang.Say("Messages wait"), Help: lang.Say("Raise them.")}
+	inConsole(t, func() NodeReports { return NodeReports{} }, func(s *fixture) {
+		s.registerWithTopic("T", queues(8, 16, 6))
+		cause := &api.GroupCause{Code: kindUnreadableQueues, BrokerName: "d", What: lang.Say("Messages wait"),
+			Help: lang.Say("Raise them.")}
 		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{{Group: "g", Attention: "stuck-queues", Lag: 9, Cause: cause}}}, true)
-		wantText(s.t, a, "some queues of 1 topic on d\nAs a result, messages wait for 1 group.\n", "“fingerpost topics put T --broker d --queues 16”")
+		wantText(s.t, a, "some queues of 1 topic on d\nAs a result, messages wait for 1 group.\n",
+			"“fingerpost topics put T --broker d --queues 16”")
 	})
 }

@@ -7,9 +7,10 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// NodeReports is what the name servers of a console know, and its registry cannot hold. It must not be changed.
+// NodeReports holds the state that a console reads from its name servers but cannot store in its registry. It is
+// read-only.
 type NodeReports struct {
-	// SuspendedOn has, by address, the servers that have suspended a member that responds to others.
+	// SuspendedOn maps a member's address to the name servers that have suspended it, if only some of them have.
 	SuspendedOn map[string][]string
 	// Late has, by address, the members whose heartbeats are late on all servers.
 	Late map[string]Silence
@@ -28,9 +29,9 @@ func (f *facts) findPartialSuspensions() (found []finding) {
 			continue
 		}
 		x := finding{Incident: api.Incident{
-			ID: masterOf(g.Name), Level: warn, Kind: partlySuspended, BrokerNames: []string{g.Name},
+			ID: masterFindingID(g.Name), Level: levelWarn, Kind: kindPartlySuspended, BrokerNames: []string{g.Name},
 			What:   lang.Say("The master of {broker} is suspended on some name servers", "broker", g.Name),
-			Effect: lang.Say("It responds to the others, but not to {addr}.", "addr", all(servers)),
+			Effect: lang.Say("It responds to the others, but not to {addr}.", "addr", nameList(servers)),
 			Help:   lang.Say("Check the network between them and {addr}.", "addr", g.Addr(0)),
 		}}
 		found = append(found, x)

@@ -23,10 +23,10 @@ func mirrorOf(w *Watcher, reports NodeReports) {
 }
 
 // inConsole runs a test in simulated time, without a watcher that runs by itself.
-func inConsole(t *testing.T, reports func() NodeReports, test func(*scene)) {
+func inConsole(t *testing.T, reports func() NodeReports, test func(*fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		mirrorOf(s.w, reports())
 		test(s)
 	})
@@ -34,7 +34,7 @@ func inConsole(t *testing.T, reports func() NodeReports, test func(*scene)) {
 
 func TestMasterThatOnlySomeNameServersHaveSuspended(t *testing.T) {
 	reports := func() NodeReports { return NodeReports{SuspendedOn: map[string][]string{"10.0.0.c:0": {"ns2:9876"}}} }
-	inConsole(t, reports, func(s *scene) {
+	inConsole(t, reports, func(s *fixture) {
 		wantText(s.t, s.want(5, 5, 5, "partly-suspended warn 0 c"), "It responds to the others, but not to ns2:9876.")
 	})
 }
@@ -44,11 +44,11 @@ func TestMasterThatIsLateOnAllNameServers(t *testing.T) {
 		silence := Silence{LastSeen: time.Now().Add(-90 * time.Second), ExpiresAt: time.Now().Add(30 * time.Second)}
 		return NodeReports{Late: map[string]Silence{"10.0.0.c:0": silence}}
 	}
-	inConsole(t, reports, func(s *scene) {
+	inConsole(t, reports, func(s *fixture) {
 		a := s.want(5, 5, 5, "silent warn 1 c")
 		wantText(s.t, a, "That leaves 1 topic without a writable broker.", "can reach the name servers")
 		if set := a.Clusters[0].Sets[2]; set.State != "late" || set.Members[0].State != "late" {
-			s.t.Errorf("the map has %+v", set)
+			s.t.Errorf("the map has %+v, want the set and its master late", set)
 		}
 	})
 }

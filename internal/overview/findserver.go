@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Server is what the registry does not show about this server. It must not be changed.
+// Server is the state of this server that is not in the registry. It is read-only.
 type Server struct {
 	IsStopping, IsDrained bool
 	FailedChecks          []FailedCheck
@@ -35,19 +35,21 @@ func (f *facts) findInServer() []finding {
 	return found
 }
 
-// findFailedChecks returns a finding for each check of this server that fails, so that the overview always
-// says why /healthz does.
+// findFailedChecks returns a finding for each failed health check, so that the overview always explains a failing
+// /healthz.
 func (f *facts) findFailedChecks() (found []finding) {
 	add := func(check string, what, effect, help api.Sentence) {
 		found = append(found, finding{Incident: api.Incident{
-			ID: checkKind + "/" + check, Level: warn, Kind: checkKind, BrokerNames: []string{}, What: what, Effect: effect, Help: help,
+			ID: kindCheck + "/" + check, Level: levelWarn, Kind: kindCheck, BrokerNames: []string{}, What: what, Effect: effect,
+			Help: help,
 		}})
 	}
-	elsewhere := lang.Say("Its clients move to the other name servers.")
+	failoverEffect := lang.Say("Its clients move to the other name servers.")
 	if f.server.IsStopping {
-		add("not-stopping", lang.Say("This server is about to stop"), elsewhere, lang.Say("Wait until it is ready again before you stop another one."))
+		add("not-stopping", lang.Say("This server is about to stop"), failoverEffect,
+			lang.Say("Wait until it is ready again before you stop another one."))
 	} else if f.server.IsDrained {
-		add("not-draining", lang.Say("This server was taken out of service"), elsewhere,
+		add("not-draining", lang.Say("This server was taken out of service"), failoverEffect,
 			lang.Say("Run “{command}” to put it back into service.", "command", "fingerpost drain --cancel"))
 	}
 	for _, c := range f.server.FailedChecks {
@@ -55,10 +57,11 @@ func (f *facts) findFailedChecks() (found []finding) {
 			continue
 		}
 		help := lang.Say("Check its log for the cause.")
-		if c.Name == "certificates" { // the log has nothing about one that expires
+		if c.Name == "certificates" { // an expiring certificate is not logged
 			help = lang.Say("Replace its file. No restart is needed.")
 		}
-		add(c.Name, lang.Say("The check {name} of this server fails", "name", c.Name), lang.Say("{detail}", "detail", c.Err.Error()), help)
+		add(c.Name, lang.Say("The check {name} of this server fails",
+			"name", c.Name), lang.Say("{detail}", "detail", c.Err.Error()), help)
 	}
 	return found
 }

@@ -8,15 +8,16 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// findUnmetSettings returns what the settings of this server ask for, and clients or brokers do not get.
+// findUnmetSettings reports settings that cannot take effect: advertised addresses with faulty rules, and the embedded
+// controller.
 func (f *facts) findUnmetSettings() []finding {
-	if f.isMirror { // a console serves neither
+	if f.isMirror { // a console serves neither clients nor brokers
 		return nil
 	}
 	found := findUnadvertised(advertise.Of(f.Snapshot))
 	if f.server.WantsController {
 		found = append(found, finding{Incident: api.Incident{
-			ID: controller, Level: warn, Kind: controller, BrokerNames: []string{},
+			ID: kindController, Level: levelWarn, Kind: kindController, BrokerNames: []string{},
 			What:   lang.Say("enableControllerInNamesrv is set, but this server has no controller"),
 			Effect: lang.Say("Brokers that rely on it cannot start or elect a new master."),
 			Help:   lang.Say("Run RocketMQ's controller as a separate process, then set enableControllerInNamesrv=false."),
@@ -42,17 +43,19 @@ func findUnadvertised(table *advertise.Table) (found []finding) {
 	add := func(reason string, names []string, what, effect api.Sentence) {
 		if len(names) > 0 {
 			found = append(found, finding{Incident: api.Incident{
-				ID: advertiseKind + "/" + reason, Level: warn, Kind: advertiseKind, BrokerNames: names, What: what, Effect: effect,
+				ID: kindAdvertise + "/" + reason, Level: levelWarn, Kind: kindAdvertise, BrokerNames: names, What: what, Effect: effect,
 				Help: lang.Say("Give each broker its own address in advertise.addresses, then run fingerpost check where the clients run."),
 			}})
 		}
 	}
 	duplicate, failed, unmatched = slices.Compact(duplicate), slices.Compact(failed), slices.Compact(unmatched)
 	listed := func(names []string) any { return lang.NamesOf(names, len(names)) }
-	registered := lang.Say("Outside clients get the registered address, which they may be unable to reach.")
+	fallbackEffect := lang.Say("Outside clients get the registered address, which they may be unable to reach.")
 	add("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", listed(duplicate)),
 		lang.Say("Requests of outside clients can reach the wrong broker."))
-	add("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}", "broker", listed(failed)), registered)
-	add("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}", "broker", listed(unmatched)), registered)
+	add("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}",
+		"broker", listed(failed)), fallbackEffect)
+	add("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}",
+		"broker", listed(unmatched)), fallbackEffect)
 	return found
 }

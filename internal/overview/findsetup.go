@@ -27,30 +27,33 @@ func (f *facts) findUnprobed() (found []finding) {
 	return found
 }
 
-// describeUnprobed describes members that are sorted by name.
+// describeUnprobed returns the finding for members that cannot be probed for the same reason. members must be sorted by
+// name.
 func (f *facts) describeUnprobed(reason string, members []*registry.Live) finding {
 	first := slices.MinFunc(members, func(a, b *registry.Live) int { return a.Probe.Since.Compare(b.Probe.Since) })
-	x := api.Incident{ID: unprobed + "/" + reason, Level: warn, Kind: unprobed, Since: api.TimeOf(first.Probe.Since)}
+	x := api.Incident{ID: kindUnprobed + "/" + reason, Level: levelWarn, Kind: kindUnprobed, Since: api.TimeOf(first.Probe.Since)}
 	var addrs []string
 	for _, l := range members {
 		x.BrokerNames, addrs = append(x.BrokerNames, l.Name), append(addrs, l.Addr)
 	}
 	x.BrokerNames = slices.Compact(x.BrokerNames)
-	x.What = lang.Say("{broker} cannot be probed", "broker", all(x.BrokerNames))
+	x.What = lang.Say("{broker} cannot be probed", "broker", nameList(x.BrokerNames))
 	x.Effect = lang.Say("If a broker that is not probed hangs, producers keep sending to it until it expires.")
 	switch reason {
 	case registry.ProbeNotAllowed:
-		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.", "addr", all(addrs))
+		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.",
+			"addr", nameList(addrs))
 	case registry.ProbeNoConnection:
-		x.Help = lang.Say("This server cannot connect to {addr}: check firewalls and network policies.", "addr", all(addrs))
+		x.Help = lang.Say("This server cannot connect to {addr}: check firewalls and network policies.", "addr", nameList(addrs))
 	case registry.ProbeRejected:
-		x.Help = lang.Say("Probes to {addr} are rejected: check that it is a broker, and whether it requires a client certificate.", "addr", all(addrs))
+		x.Help = lang.Say("Probes to {addr} are rejected: check that it is a broker, and whether it requires a client certificate.",
+			"addr", nameList(addrs))
 	case registry.ProbeTooMany:
 		x.Help = lang.Say("There are too many brokers to probe. Check for registrations that do not belong here.")
 	default:
-		x.Help = checkSilent(all(addrs))
+		x.Help = noResponseAdvice(nameList(addrs))
 	}
-	if f.isMirror { // the advice is about the server that probes
+	if f.isMirror { // only the name server that sends the probes can give specific advice
 		x.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
 	}
 	return finding{Incident: x}
@@ -59,29 +62,31 @@ func (f *facts) describeUnprobed(reason string, members []*registry.Live) findin
 // findForeignServices reports masters that registered over REST for topics of another cluster's real brokers.
 // Producers then send to them too, and nothing checks that they accept messages.
 func (f *facts) findForeignServices() (found []finding) {
-	shared, takesAll := make(map[string]*outage), make(map[string]bool)
-	for _, a := range f.stats.alike {
-		for _, q := range a.Queues() {
-			if !q.Writable() || f.JoinedCluster(f.Group(q.Broker), a.Topic) == "" {
+	sharedTopics, isOnlyWriter := make(map[string]*outage), make(map[string]bool)
+	for _, class := range f.stats.classes {
+		for _, q := range class.Queues() {
+			if !q.Writable() || f.JoinedCluster(f.Group(q.Broker), class.Topic) == "" {
 				continue
 			}
-			if shared[q.Broker] == nil {
-				shared[q.Broker] = new(outage)
+			if sharedTopics[q.Broker] == nil {
+				sharedTopics[q.Broker] = new(outage)
 			}
-			takesAll[q.Broker] = takesAll[q.Broker] || !f.hasRealWriter(a.Topic)
-			shared[q.Broker].topics += a.n
-			shared[q.Broker].names.add(a.names...)
+			isOnlyWriter[q.Broker] = isOnlyWriter[q.Broker] || !f.hasRealWriter(class.Topic)
+			sharedTopics[q.Broker].topicCount += class.topicCount
+			sharedTopics[q.Broker].names.add(class.names...)
 		}
 	}
-	for _, broker := range slices.Sorted(maps.Keys(shared)) {
+	for _, broker := range slices.Sorted(maps.Keys(sharedTopics)) {
 		x := api.Incident{
-			ID: foreignService + "/" + broker, Level: warn, Kind: foreignService, BrokerNames: []string{broker}, TopicNames: shared[broker].names,
-			What:   lang.Say("{broker} registered over REST for {topics} of another cluster", "broker", broker, "topics", shared[broker].topics),
+			ID: kindForeignService + "/" + broker, Level: levelWarn, Kind: kindForeignService, BrokerNames: []string{broker},
+			TopicNames: sharedTopics[broker].names,
+			What: lang.Say("{broker} registered over REST for {topics} of another cluster",
+				"broker", broker, "topics", sharedTopics[broker].topicCount),
 			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
 			Help:   lang.Say("Give it topics of its own, or unregister it."),
 		}
-		if takesAll[broker] {
-			x.Level = bad
+		if isOnlyWriter[broker] {
+			x.Level = levelBad
 			x.Effect = lang.Say("For at least one of them no other broker accepts writes, so all sends fail unless it is a real broker. It is not probed.")
 		}
 		found = append(found, finding{Incident: x})

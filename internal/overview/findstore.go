@@ -8,13 +8,28 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// These findings follow a message into a master that responds: it stores the message in time, and its
-// slaves copy it.
+// This file finds problems in the message store of a reachable master: refused or slow writes, full disks and
+// replication.
+
+// Values of [api.BrokerTraffic.Refusal].
+const (
+	refusalDiskFull     = "disk-full"
+	refusalStoreBlocked = "store-blocked"
+	refusalOverloaded   = "overloaded"
+	refusalStoreFailing = "store-failing"
+)
+
+// Values of [api.SlaveStatus.Replication].
+const (
+	replicationInSync  = "in-sync"
+	replicationStalled = "stalled"
+	replicationLagging = "lagging"
+)
 
 // fullDisk returns the incident of a broker that refuses messages because a disk is full.
 func fullDisk(broker string) api.Incident {
 	return api.Incident{
-		ID: diskFull + "/" + broker, Level: bad, Kind: diskFull, BrokerNames: []string{broker},
+		ID: kindDiskFull + "/" + broker, Level: levelBad, Kind: kindDiskFull, BrokerNames: []string{broker},
 		What:   lang.Say("The disk is full on {broker}", "broker", broker),
 		Effect: lang.Say("With its default limits, the broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
 		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
@@ -23,20 +38,23 @@ func fullDisk(broker string) api.Incident {
 
 // findRefusal reports a master that refuses messages.
 func findRefusal(b *api.BrokerTraffic) *finding {
-	x := &finding{Incident: api.Incident{ID: masterOf(b.BrokerName), Level: bad, Kind: brokerRefusing, BrokerNames: []string{b.BrokerName}}}
+	x := &finding{Incident: api.Incident{
+		ID: masterFindingID(b.BrokerName), Level: levelBad, Kind: kindBrokerRefusing, BrokerNames: []string{b.BrokerName},
+	}}
 	switch b.Refusal {
-	case "disk-full":
+	case refusalDiskFull:
 		x.Incident = fullDisk(b.BrokerName)
-	case "store-blocked":
+	case refusalStoreBlocked:
 		x.What = lang.Say("{broker} refuses messages because a write to its commit log hangs", "broker", b.BrokerName)
 		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
 		x.Help = lang.Say("Check the disk, the page cache and the GC pauses of {addr}.", "addr", b.BrokerAddr)
-	case "overloaded":
+	case refusalOverloaded:
 		x.What = lang.Say("{broker} is overloaded and refuses messages", "broker", b.BrokerName)
 		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
-		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.", "addr", b.BrokerAddr)
-	case "store-failing":
-		x.ID, x.Level = "writes/"+b.BrokerName, warn
+		x.Help = lang.Say("Check the CPU, the disk and the GC pauses of {addr}. Reduce the producers' load, or spread it over more brokers.",
+			"addr", b.BrokerAddr)
+	case refusalStoreFailing:
+		x.ID, x.Level = "writes/"+b.BrokerName, levelWarn
 		x.What = lang.Say("{broker} fails to store some messages", "broker", b.BrokerName)
 		x.Effect = lang.Say("The console has counted {n} failed writes.", "n", int(b.FailedWrites))
 		x.Help = lang.Say("The broker does not report why. Read the producers' errors or its store.log. A possible cause is a message above maxMessageSize.")
@@ -52,7 +70,7 @@ func findFillingDisk(b *api.BrokerTraffic) *finding {
 		return nil
 	}
 	return &finding{Incident: api.Incident{
-		ID: diskFull + "/" + b.BrokerName, Level: warn, Kind: diskFilling, BrokerNames: []string{b.BrokerName},
+		ID: kindDiskFull + "/" + b.BrokerName, Level: levelWarn, Kind: kindDiskFilling, BrokerNames: []string{b.BrokerName},
 		What:   lang.Say("The disk of {broker} is {n} % full", "broker", b.BrokerName, "n", int(math.Round(100**b.HighDiskUsed))),
 		Effect: lang.Say("The broker may reject messages. By default, it deletes old messages early above 85 %, and stores no new ones above 90 %. From 5.0 on, it resumes only at 85 %."),
 		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
@@ -65,7 +83,7 @@ func findSlowWrites(b *api.BrokerTraffic) *finding {
 		return nil
 	}
 	return &finding{Incident: api.Incident{
-		ID: masterOf(b.BrokerName), Level: bad, Kind: slowWrites, BrokerNames: []string{b.BrokerName},
+		ID: masterFindingID(b.BrokerName), Level: levelBad, Kind: kindSlowWrites, BrokerNames: []string{b.BrokerName},
 		What:   lang.Say("{broker} stores messages slowly", "broker", b.BrokerName),
 		Effect: lang.Say("Some writes took a second or more, two minutes in a row. Sends may time out or be rejected."),
 		Help:   lang.Say("The cause is unknown. A write waits for the disk, and on a SYNC_MASTER also for the slaves."),
@@ -74,26 +92,28 @@ func findSlowWrites(b *api.BrokerTraffic) *finding {
 
 // findReplication reports the first slave that does not copy its master's messages.
 func findReplication(b *api.BrokerTraffic) *finding {
-	at := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool { return s.Replication != "" && s.Replication != "in-sync" })
+	at := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool {
+		return s.Replication != "" && s.Replication != replicationInSync
+	})
 	if at < 0 || b.Issue != nil {
 		return nil
 	}
 	slave := &b.Slaves[at]
 	x := &finding{isMinor: true, Incident: api.Incident{
-		ID: slavesOf(b.BrokerName), Level: warn, Kind: replication, BrokerNames: []string{b.BrokerName},
+		ID: slavesFindingID(b.BrokerName), Level: levelWarn, Kind: kindReplication, BrokerNames: []string{b.BrokerName},
 		Effect: lang.Say("New messages have fewer copies. On a SYNC_MASTER, sends may also be slow or fail."),
 	}}
 	switch slave.Replication {
-	case "stalled":
+	case replicationStalled:
 		x.What = lang.Say("The slave of {broker} at {addr} copies no messages", "broker", b.BrokerName, "addr", slave.BrokerAddr)
 		x.Help = lang.Say("Check that the slave can reach the master's replication address (brokerIP2 and haListenPort), and read its store.log.")
-	case "lagging":
+	case replicationLagging:
 		x.What = lang.Say("The slave of {broker} at {addr} lags behind its master", "broker", b.BrokerName, "addr", slave.BrokerAddr)
 		x.Help = lang.Say("A new slave needs time to catch up. If the replication lag does not shrink, check the slave's disk and network.")
 	default:
 		x.What = lang.Say("The slave of {broker} at {addr} does not respond", "broker", b.BrokerName, "addr", slave.BrokerAddr)
 		x.Effect = lang.Say("It is not known whether the slave copies messages.")
-		x.Help = checkSilent(slave.BrokerAddr)
+		x.Help = noResponseAdvice(slave.BrokerAddr)
 	}
 	return x
 }

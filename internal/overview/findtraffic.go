@@ -7,6 +7,14 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
+// Values of [api.BrokerIssue.Cause].
+const (
+	issueWaiting     = "waiting"
+	issueBusy        = "busy"
+	issueDenied      = "denied"
+	issueUnreachable = "unreachable"
+)
+
 // Traffic is what a console has read from brokers. It must not be changed.
 type Traffic struct {
 	Brokers []api.BrokerTraffic
@@ -14,9 +22,9 @@ type Traffic struct {
 	At      time.Time
 }
 
-func (t *Traffic) unjudgedGroups() (n int) {
+func (t *Traffic) countLaggingOfUnknownState() (n int) {
 	for i := range t.Groups {
-		if isUnjudged(&t.Groups[i]) {
+		if hasLagOfUnknownState(&t.Groups[i]) {
 			n++
 		}
 	}
@@ -30,7 +38,7 @@ func (f *facts) findInTraffic() (found []finding) {
 	}
 	for i := range f.traffic.Brokers {
 		b := &f.traffic.Brokers[i]
-		for _, x := range []*finding{findRefusal(b), findFillingDisk(b), findSlowWrites(b), findReplication(b), findUnread(b)} {
+		for _, x := range []*finding{findRefusal(b), findFillingDisk(b), findSlowWrites(b), findReplication(b), findReadFailure(b)} {
 			if x != nil {
 				found = append(found, *x)
 			}
@@ -43,31 +51,31 @@ func (f *facts) findInTraffic() (found []finding) {
 	return found
 }
 
-// findUnread reports a master whose offsets or statistics cannot be read. There is no finding for one that
-// went offline, which the registry shows.
-func findUnread(b *api.BrokerTraffic) *finding {
+// findReadFailure reports a master whose offsets or statistics the console cannot read. It skips offline masters, which
+// [facts.findMaster] reports.
+func findReadFailure(b *api.BrokerTraffic) *finding {
 	if b.Issue == nil {
 		return findUnreadStatistics(b)
 	}
 	issue, broker := b.Issue, b.Issue.BrokerName
-	x := &finding{Incident: api.Incident{ID: masterOf(broker), Level: warn, BrokerNames: []string{broker}}}
+	x := &finding{Incident: api.Incident{ID: masterFindingID(broker), Level: levelWarn, BrokerNames: []string{broker}}}
 	x.publicEffect = lang.Say("Lag and TPS may be stale or incomplete.")
 	if x.Effect = x.publicEffect; issue.Error != "" {
 		x.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
 	}
-	isSlow := issue.Cause == "busy" || issue.Cause == "waiting"
+	isSlow := issue.Cause == issueBusy || issue.Cause == issueWaiting
 	switch {
-	case issue.Cause == "unreachable":
-		x.Kind, x.What = brokerUnreachable, lang.Say("No response from {broker}", "broker", broker)
+	case issue.Cause == issueUnreachable:
+		x.Kind, x.What = kindBrokerUnreachable, lang.Say("No response from {broker}", "broker", broker)
 		x.Help = lang.Say("Check that the broker is running and that the console can reach its registered address.")
-	case issue.Cause == "denied":
-		x.ID, x.Kind, x.What = "access/"+broker, brokerDenied, lang.Say("Access denied by {broker}", "broker", broker)
+	case issue.Cause == issueDenied:
+		x.ID, x.Kind, x.What = "access/"+broker, kindBrokerDenied, lang.Say("Access denied by {broker}", "broker", broker)
 		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
 	case isSlow && issue.Setting != "":
-		x.Kind, x.What = brokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
+		x.Kind, x.What = kindBrokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
 		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
 	case isSlow:
-		x.Kind, x.What = brokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
+		x.Kind, x.What = kindBrokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
 		x.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
 	default:
 		return nil
@@ -83,7 +91,7 @@ func findUnreadStatistics(b *api.BrokerTraffic) *finding {
 	case b.ReadAt != nil && !b.Stale:
 		return &finding{
 			Incident: api.Incident{
-				ID: masterOf(b.BrokerName), Level: warn, Kind: brokerBusy, BrokerNames: []string{b.BrokerName},
+				ID: masterFindingID(b.BrokerName), Level: levelWarn, Kind: kindBrokerBusy, BrokerNames: []string{b.BrokerName},
 				What:   lang.Say("{broker} responds slowly", "broker", b.BrokerName),
 				Effect: lang.Say("Its producers and consumers may be slowed down too. Cause: {detail}", "detail", b.Error),
 				Help:   lang.Say("If this persists, check the broker's load and GC pauses."),
@@ -93,10 +101,11 @@ func findUnreadStatistics(b *api.BrokerTraffic) *finding {
 	}
 	return &finding{
 		Incident: api.Incident{
-			ID: masterOf(b.BrokerName), Level: warn, Kind: statisticsUnread, BrokerNames: []string{b.BrokerName},
+			ID: masterFindingID(b.BrokerName), Level: levelWarn, Kind: kindStatisticsUnread, BrokerNames: []string{b.BrokerName},
 			What:   lang.Say("The statistics of {broker} cannot be read", "broker", b.BrokerName),
 			Effect: lang.Say("Its disks and its load are not being watched. Cause: {detail}", "detail", b.Error),
-			Help:   lang.Say("Run “{command}” to see whether the broker responds to it.", "command", "mqadmin brokerStatus -b "+b.BrokerAddr),
+			Help: lang.Say("Run “{command}” to see whether the broker responds to it.",
+				"command", "mqadmin brokerStatus -b "+b.BrokerAddr),
 		},
 		publicEffect: lang.Say("Its disks and its load are not being watched."),
 	}

@@ -11,75 +11,80 @@ import (
 	"fingerpost/registry"
 )
 
-// Memory is the records and the last day. [StoreDay] and [LoadDay] convert it for the warm restart file.
+// Memory is the state of a [Watcher] that survives a restart: its broker records and the last day's history. [StoreDay]
+// and [LoadDay] convert it for the warm restart file.
 type Memory struct {
 	Left []Left
-	// Topics are by broker. Those that it had closed for producers end with warmfile.ReadOnlySuffix.
+	// Topics lists topic names by broker. The name of a read-only topic ends with warmfile.ReadOnlySuffix.
 	Topics map[string][]string
-	// Expected is the topics that masters had when they left, and have not registered since.
-	Expected map[string]expectation
-	// Members were registered At, when the last process ended.
-	Members []registry.MemberInfo
-	Wiped   []string             // brokers to which writes were stopped
-	Began   map[string]time.Time // since when brokers have taken no messages
-	At      time.Time
+	// Expected has, by broker, the topics that the master had when it went offline and has not registered since.
+	Expected map[string]expectedTopics
+	// Members lists the members that were registered, or still awaited, when the state was saved.
+	Members         []registry.MemberInfo
+	Wiped           []string             // brokers to which writes were stopped
+	UnwritableSince map[string]time.Time // by broker name
+	// when the state was saved
+	At time.Time
 
-	News   []entry // oldest first
+	News   []headlineEntry // oldest first
 	Counts counts
-	Past   past
+	Past   overviewHistory
 }
 
-// expectation is the topics that are expected of a broker, and for each whether it took writes.
-type expectation struct {
+// expectedTopics holds the topics that a broker should register when it returns. The map's value is true if the topic
+// was writable.
+type expectedTopics struct {
 	Cluster string
 	Topics  map[string]bool
 }
 
-func marked(topic string, writable bool) string {
+func encodeTopic(topic string, writable bool) string {
 	if writable {
 		return topic
 	}
 	return topic + warmfile.ReadOnlySuffix
 }
 
-// Memory returns what the watcher knows. It must not be changed.
+// Memory returns the watcher's state for saving. The caller must not modify the result.
 func (w *Watcher) Memory() *Memory {
 	m := &Memory{
-		At: time.Now(), Topics: make(map[string][]string), Expected: make(map[string]expectation), Began: make(map[string]time.Time),
+		At: time.Now(), Topics: make(map[string][]string), Expected: make(map[string]expectedTopics),
+		UnwritableSince: make(map[string]time.Time),
 	}
 	w.withRecords(func(s *registry.Snapshot) {
 		m.addRecords(w.records, s)
-		m.addRegistered(s, w.records.room())
-		m.News, m.Counts, m.Past = slices.Clone(w.day.news), w.day.counts, w.day.past.clone()
+		m.addRegistered(s, w.records.topicBudget())
+		m.News, m.Counts, m.Past = slices.Clone(w.day.entries), w.day.counts, w.day.past.clone()
 		m.Counts.Rows = slices.Clone(m.Counts.Rows)
 	})
 	return m
 }
 
 func (m *Memory) addRecords(rs records, s *registry.Snapshot) {
-	m.Left = rs.left()
+	m.Left = rs.offlineMembers()
 	for broker, r := range rs {
 		m.Members = append(m.Members, r.awaited...)
-		if !r.since.IsZero() {
-			m.Began[broker] = r.since
+		if !r.unwritableSince.IsZero() {
+			m.UnwritableSince[broker] = r.unwritableSince
 		}
-		expected, away := make(map[string]bool), isAway(s, broker)
+		expected, away := make(map[string]bool), isAbsentFromRoutes(s, broker)
 		for topic, former := range r.topics {
 			if former.expected {
 				expected[topic] = former.writable
 			}
 			if away {
-				m.Topics[broker] = append(m.Topics[broker], marked(topic, former.writable))
+				m.Topics[broker] = append(m.Topics[broker], encodeTopic(topic, former.writable))
 			}
 		}
 		if len(expected) > 0 {
-			m.Expected[broker] = expectation{Cluster: r.cluster, Topics: expected}
+			m.Expected[broker] = expectedTopics{Cluster: r.cluster, Topics: expected}
 		}
 	}
 }
 
-// addRegistered adds what the next process must miss if it does not return, with room for that many topics.
-func (m *Memory) addRegistered(s *registry.Snapshot, room int) {
+// addRegistered adds the registered members and up to topicBudget of their topics, so that the next process can report
+// those that do not register again.
+func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 	for _, g := range s.Groups() {
 		if s.Wiped(g.Name) != nil {
 			m.Wiped = append(m.Wiped, g.Name)
@@ -94,28 +99,29 @@ func (m *Memory) addRegistered(s *registry.Snapshot, room int) {
 			continue
 		}
 		for _, q := range t.Queues() {
-			if room--; room < 0 {
+			if topicBudget--; topicBudget < 0 {
 				return
 			}
-			m.Topics[q.Broker] = append(m.Topics[q.Broker], marked(t.Name, takesWrites(s, t.Name, q)))
+			m.Topics[q.Broker] = append(m.Topics[q.Broker], encodeTopic(t.Name, takesWrites(s, t.Name, q)))
 		}
 	}
 }
 
-// records returns the records with which the next process begins.
+// records rebuilds the broker records from the saved state.
 func (m *Memory) records() records {
 	rs := make(records)
 	for _, l := range m.Left {
-		rs.leave(l)
+		rs.addOffline(l)
 	}
 	for _, member := range m.Members {
-		r := rs.of(member.Name, member.Cluster)
+		r := rs.getOrCreate(member.Name, member.Cluster)
 		r.awaited = append(r.awaited, member)
 	}
 	for broker, topics := range m.Topics {
-		r := rs.of(broker, "")
-		// Releases without the field Expected expect all topics of a master that has left. gob tells an empty map from none.
-		last := lastToLeave(r.left)
+		r := rs.getOrCreate(broker, "")
+		// m.Expected is nil only in files of releases that predate the field: gob keeps an empty map distinct from nil. For
+		// those files, all topics of an offline master are expected.
+		last := lastToLeave(r.offline)
 		expected := m.Expected == nil && last != nil && last.ID == 0 && last.Source != registry.FromREST
 		for _, name := range topics {
 			topic, closed := strings.CutSuffix(name, warmfile.ReadOnlySuffix)
@@ -123,33 +129,32 @@ func (m *Memory) records() records {
 		}
 	}
 	for broker, x := range m.Expected {
-		r := rs.of(broker, x.Cluster)
+		r := rs.getOrCreate(broker, x.Cluster)
 		for topic, writable := range x.Topics {
 			r.topics[topic] = formerTopic{writable: writable, expected: true}
 		}
 	}
-	for broker, since := range m.Began {
-		rs.of(broker, "").since = since
+	for broker, since := range m.UnwritableSince {
+		rs.getOrCreate(broker, "").unwritableSince = since
 	}
 	return rs
 }
 
-// Remember continues what an earlier process knew. It is called after the registry is restored
-// and before Run.
+// Remember restores the state that an earlier process saved. Call it after the registry is restored and before Run.
 func (w *Watcher) Remember(m *Memory) {
-	if age := time.Since(m.At); age < 0 || age > dayLong {
+	if age := time.Since(m.At); age < 0 || age > retention {
 		return
 	}
 	m.updateSentences()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.records, w.lastEnded, w.returnBy = m.records(), m.At, time.Now().Add(returnTime)
-	w.day.news, w.day.past = m.News, m.Past
-	if len(m.Counts.Rows) == len(w.day.counts.Rows) { // else an earlier version saved it
+	w.records, w.previousShutdown, w.registerDeadline = m.records(), m.At, time.Now().Add(registerGracePeriod)
+	w.day.entries, w.day.past = m.News, m.Past
+	if len(m.Counts.Rows) == len(w.day.counts.Rows) { // files of earlier releases may have a different length
 		w.day.counts = m.Counts
 	}
 	for _, broker := range m.Wiped {
-		if w.registry.Snapshot().Wiped(broker) == nil { // else a warm restart has kept it
+		if w.registry.Snapshot().Wiped(broker) == nil { // the write permission wipe did not survive the restart
 			revision := registry.FormatRevision(w.registry.Epoch(), 0)
 			w.day.addHeadline(headline.WipeLostAtRestart(broker), revision, time.Now(), registry.Cause{Face: "server"})
 		}

@@ -12,7 +12,7 @@ func StoreDay(v Memory) warmfile.Day {
 		Expected: warmfile.ConvertMap(v.Expected, storeExpectedTopics),
 		Members:  warmfile.ConvertSlice(v.Members, warmfile.StoreMemberInfo),
 		Wiped:    v.Wiped,
-		Began:    v.Began,
+		Began:    v.UnwritableSince,
 		At:       v.At,
 		News:     warmfile.ConvertSlice(v.News, storeHeadlineEntry),
 		Counts:   storeCounts(v.Counts),
@@ -23,16 +23,16 @@ func StoreDay(v Memory) warmfile.Day {
 // LoadDay converts the stored type to the working type.
 func LoadDay(v warmfile.Day) Memory {
 	return Memory{
-		Left:     warmfile.ConvertSlice(v.Left, loadOfflineMember),
-		Topics:   v.Topics,
-		Expected: warmfile.ConvertMap(v.Expected, loadExpectedTopics),
-		Members:  warmfile.ConvertSlice(v.Members, warmfile.LoadMemberInfo),
-		Wiped:    v.Wiped,
-		Began:    v.Began,
-		At:       v.At,
-		News:     warmfile.ConvertSlice(v.News, loadHeadlineEntry),
-		Counts:   loadCounts(v.Counts),
-		Past:     loadHistory(v.Past),
+		Left:            warmfile.ConvertSlice(v.Left, loadOfflineMember),
+		Topics:          v.Topics,
+		Expected:        warmfile.ConvertMap(v.Expected, loadExpectedTopics),
+		Members:         warmfile.ConvertSlice(v.Members, warmfile.LoadMemberInfo),
+		Wiped:           v.Wiped,
+		UnwritableSince: v.Began,
+		At:              v.At,
+		News:            warmfile.ConvertSlice(v.News, loadHeadlineEntry),
+		Counts:          loadCounts(v.Counts),
+		Past:            loadHistory(v.Past),
 	}
 }
 
@@ -54,15 +54,15 @@ func loadOfflineMember(v warmfile.OfflineMember) Left {
 	}
 }
 
-func storeExpectedTopics(v expectation) warmfile.ExpectedTopics {
+func storeExpectedTopics(v expectedTopics) warmfile.ExpectedTopics {
 	return warmfile.ExpectedTopics{Cluster: v.Cluster, Topics: v.Topics}
 }
 
-func loadExpectedTopics(v warmfile.ExpectedTopics) expectation {
-	return expectation{Cluster: v.Cluster, Topics: v.Topics}
+func loadExpectedTopics(v warmfile.ExpectedTopics) expectedTopics {
+	return expectedTopics{Cluster: v.Cluster, Topics: v.Topics}
 }
 
-func storeHeadlineEntry(v entry) warmfile.HeadlineEntry {
+func storeHeadlineEntry(v headlineEntry) warmfile.HeadlineEntry {
 	return warmfile.HeadlineEntry{
 		Headline: warmfile.StoreHeadline(v.Headline),
 		Cause:    warmfile.StoreHeadlineCause(v.Cause),
@@ -70,8 +70,8 @@ func storeHeadlineEntry(v entry) warmfile.HeadlineEntry {
 	}
 }
 
-func loadHeadlineEntry(v warmfile.HeadlineEntry) entry {
-	return entry{
+func loadHeadlineEntry(v warmfile.HeadlineEntry) headlineEntry {
+	return headlineEntry{
 		Headline: warmfile.LoadHeadline(v.Headline),
 		Cause:    warmfile.LoadHeadlineCause(v.Cause),
 		Brokers:  v.Brokers,
@@ -79,14 +79,14 @@ func loadHeadlineEntry(v warmfile.HeadlineEntry) entry {
 }
 
 func storeCounts(v counts) warmfile.Counts {
-	return warmfile.Counts{Rows: warmfile.ConvertSlice(v.Rows, storeCountsRow), Begin: v.Begin}
+	return warmfile.Counts{Rows: warmfile.ConvertSlice(v.Rows, storeCountsRow), Begin: v.FirstStep}
 }
 
 func loadCounts(v warmfile.Counts) counts {
-	return counts{Rows: warmfile.ConvertSlice(v.Rows, loadCountsRow), Begin: v.Begin}
+	return counts{Rows: warmfile.ConvertSlice(v.Rows, loadCountsRow), FirstStep: v.Begin}
 }
 
-func storeCountsRow(v row) warmfile.CountsRow {
+func storeCountsRow(v stepCounts) warmfile.CountsRow {
 	return warmfile.CountsRow{
 		Number:  v.Number,
 		Brokers: v.Brokers,
@@ -96,8 +96,8 @@ func storeCountsRow(v row) warmfile.CountsRow {
 	}
 }
 
-func loadCountsRow(v warmfile.CountsRow) row {
-	return row{
+func loadCountsRow(v warmfile.CountsRow) stepCounts {
+	return stepCounts{
 		Number:  v.Number,
 		Brokers: v.Brokers,
 		Topics:  v.Topics,
@@ -106,12 +106,12 @@ func loadCountsRow(v warmfile.CountsRow) row {
 	}
 }
 
-func storeHistory(v past) warmfile.History {
+func storeHistory(v overviewHistory) warmfile.History {
 	return warmfile.History{Frames: warmfile.ConvertSlice(v.Frames, storeFrame)}
 }
 
-func loadHistory(v warmfile.History) past {
-	return past{Frames: warmfile.ConvertSlice(v.Frames, loadFrame)}
+func loadHistory(v warmfile.History) overviewHistory {
+	return overviewHistory{Frames: warmfile.ConvertSlice(v.Frames, loadFrame)}
 }
 
 func storeFrame(v *frame) warmfile.Frame {
@@ -134,10 +134,10 @@ func loadFrame(v warmfile.Frame) *frame {
 	}
 }
 
-func storeBrokerState(v setThen) warmfile.BrokerState {
+func storeBrokerState(v brokerState) warmfile.BrokerState {
 	return warmfile.BrokerState{Cluster: v.Cluster, BrokerMap: warmfile.StoreBrokerMap(v.BrokerMap)}
 }
 
-func loadBrokerState(v warmfile.BrokerState) setThen {
-	return setThen{Cluster: v.Cluster, BrokerMap: warmfile.LoadBrokerMap(v.BrokerMap)}
+func loadBrokerState(v warmfile.BrokerState) brokerState {
+	return brokerState{Cluster: v.Cluster, BrokerMap: warmfile.LoadBrokerMap(v.BrokerMap)}
 }

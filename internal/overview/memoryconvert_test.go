@@ -30,7 +30,7 @@ func TestEveryFieldOfTheDayIsStored(t *testing.T) {
 	for name, want := range map[string]*Memory{
 		"every field filled": nstest.Filled[*Memory](t),
 		"nil maps":           {},
-		"an empty map":       {Expected: map[string]expectation{}},
+		"an empty map":       {Expected: map[string]expectedTopics{}},
 	} {
 		if diff := cmp.Diff(want, saveAndLoad(t, want), allFields); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -17,8 +17,8 @@ import (
 	"fingerpost/registry"
 )
 
-// scene is a registry with brokers a, b and c, and a watcher of it.
-type scene struct {
+// fixture is a registry with brokers a, b and c, and a watcher of it.
+type fixture struct {
 	*registry.Registry
 	t *testing.T
 	w *Watcher
@@ -36,33 +36,34 @@ func (w *Watcher) Then(l lang.Language, t time.Time) *Answer {
 	return w.At(w.Current(), t, Reader{Language: l, MayListTopics: true})
 }
 
-// newOrderedScene is newScene with order configurations by topic, which routes carry.
-func newOrderedScene(t *testing.T, orders map[string]string) *scene {
+// newOrderedFixture is newFixture with order configurations by topic, which routes carry.
+func newOrderedFixture(t *testing.T, orders map[string]string) *fixture {
 	t.Helper()
 	rules := registry.DefaultRules()
 	rules.OrderMessageEnable = true
-	return newScene(t, registry.Options{Rules: &rules, KV: registry.KV{registry.OrderNamespace: orders}})
+	return newFixture(t, registry.Options{Rules: &rules, KV: registry.KV{registry.OrderNamespace: orders}})
 }
 
-// newScene registers the brokers a and b with a master and a slave, and c with a master only. Each
+// newFixture registers the brokers a and b with a master and a slave, and c with a master only. Each
 // has a topic of its own, a and b also share some.
-func newScene(t *testing.T, o registry.Options) *scene {
-	s := &scene{Registry: registry.New(o), t: t}
+func newFixture(t *testing.T, o registry.Options) *fixture {
+	s := &fixture{Registry: registry.New(o), t: t}
 	s.w = New(s.Registry)
 	lookups := uint64(0)
 	s.w.Lookups = func() uint64 { lookups += 10; return lookups } // asked every second
-	s.come("a", 0, "OnlyA", "Both1", "Both2")
-	s.come("a", 1, "OnlyA", "Both1", "Both2")
-	s.come("b", 0, "OnlyB", "Both1", "Both2")
-	s.come("b", 1, "OnlyB", "Both1", "Both2")
-	s.come("c", 0, "OnlyC")
+	s.register("a", 0, "OnlyA", "Both1", "Both2")
+	s.register("a", 1, "OnlyA", "Both1", "Both2")
+	s.register("b", 0, "OnlyB", "Both1", "Both2")
+	s.register("b", 1, "OnlyB", "Both1", "Both2")
+	s.register("c", 0, "OnlyC")
 	return s
 }
 
-// come registers a member. Its topics can be written and read; one with a minus only read.
-func (s *scene) come(name string, id int64, topics ...string) {
+// register registers a member. Its topics can be written and read; one with a minus only read.
+func (s *fixture) register(name string, id int64, topics ...string) {
 	s.t.Helper()
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, ID: id, Addr: "10.0.0." + name + ":" + string(rune('0'+id)), Timeout: cmp.Or(s.timeout, 100*time.Hour)}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, ID: id,
+		Addr: "10.0.0." + name + ":" + string(rune('0'+id)), Timeout: cmp.Or(s.timeout, 100*time.Hour)}}
 	reg.Topics = registry.Topics{}
 	perm := int32(7)
 	for _, t := range append([]string{"TBW102", name, "%RETRY%g"}, topics...) {
@@ -70,14 +71,15 @@ func (s *scene) come(name string, id int64, topics ...string) {
 		if strings.HasPrefix(t, "-") {
 			own = 4
 		}
-		reg.Topics.Add(strings.TrimPrefix(t, "-"), registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: own}})
+		reg.Topics.Add(strings.TrimPrefix(t, "-"), registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4,
+			Perm: own}})
 	}
 	if _, err := s.Register(reg, nil, registry.Cause{Face: "remoting", Action: "registerBroker"}); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func (s *scene) leave(name string, id int64) {
+func (s *fixture) unregister(name string, id int64) {
 	s.t.Helper()
 	if _, err := s.Remove(name, id, registry.Claim{Force: true}, registry.Cause{}); err != nil {
 		s.t.Fatal(err)
@@ -85,7 +87,7 @@ func (s *scene) leave(name string, id int64) {
 }
 
 // want compares the counts, and each incident as "kind level topics brokers".
-func (s *scene) want(topics, writable, readable int, incidents ...string) *Answer {
+func (s *fixture) want(topics, writable, readable int, incidents ...string) *Answer {
 	s.t.Helper()
 	a := s.w.Now(lang.English)
 	if r := a.Reach; r.Topics != topics || r.Writable != writable || r.Readable != readable {
@@ -98,12 +100,13 @@ func (s *scene) want(topics, writable, readable int, incidents ...string) *Answe
 	if strings.Join(got, "; ") != strings.Join(incidents, "; ") {
 		s.t.Errorf("incidents %q, want %q", got, incidents)
 	}
-	if c := a.Clusters; len(c) == 1 && (c[0].Reach.Topics != topics || c[0].Reach.Writable != writable || c[0].Reach.Readable != readable) {
+	if c := a.Clusters; len(c) == 1 && (c[0].Reach.Topics != topics || c[0].Reach.Writable != writable ||
+		c[0].Reach.Readable != readable) {
 		s.t.Errorf("reach of the only cluster %+v, want %d, %d, %d", c[0].Reach, topics, writable, readable)
 	}
 	for _, part := range []string{a.Answer.Text, a.Note.Text} {
 		if strings.ContainsAny(part, "{}") {
-			s.t.Errorf("%q lacks a value", part)
+			s.t.Errorf("%q lacks a value, want all placeholders filled", part)
 		}
 	}
 	return a
@@ -111,40 +114,40 @@ func (s *scene) want(topics, writable, readable int, incidents ...string) *Answe
 
 func TestCausesThatActTogetherNameEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		s.want(5, 5, 5)
-		s.leave("a", 0)
+		s.unregister("a", 0)
 		s.want(5, 4, 5, "no-master bad 1 a")
 		s.WipeWritePerm("b", registry.Cause{})
 		a := s.want(5, 1, 5, "no-master bad 3 a", "writes-stopped bad 3 b")
 		wantText(t, a, "for 3 topics, partly because of b.", "for 3 topics, partly because of a.", "fingerpost brokers restore b\n")
 		s.RestoreWritePerm("b", registry.Cause{})
 		s.want(5, 4, 5, "no-master bad 1 a")
-		s.come("a", 0, "OnlyA", "Both1", "Both2")
+		s.register("a", 0, "OnlyA", "Both1", "Both2")
 		s.want(5, 5, 5)
 	})
 }
 
 func TestWhatIsWrongAndWhatHelps(t *testing.T) {
-	stop := func(s *scene, broker string) { s.WipeWritePerm(broker, registry.Cause{}) }
+	stop := func(s *fixture, broker string) { s.WipeWritePerm(broker, registry.Cause{}) }
 	for _, x := range []struct {
-		do         func(*scene)
+		do         func(*fixture)
 		what, help string // the beginning of the help
 	}{
-		{func(s *scene) { stop(s, "a") }, "Writes to a are stopped", "Restore the write permission."},
-		{func(s *scene) { s.leave("a", 0) }, "a lost its master", "Restart "},
-		{func(s *scene) { s.leave("c", 0) }, "c went offline", "Restart "},
-		{func(s *scene) { s.come("c", 0, "-TBW102", "-c", "-%RETRY%g", "-OnlyC") }, "Writes are disabled in the configuration of c", "Set brokerPermission=6"},
-		{func(s *scene) { s.come("a", 0, "OnlyA", "Ordered") }, "An order configuration lists queues that do not exist on b", "Correct "},
+		{func(s *fixture) { stop(s, "a") }, "Writes to a are stopped", "Restore the write permission."},
+		{func(s *fixture) { s.unregister("a", 0) }, "a lost its master", "Restart "},
+		{func(s *fixture) { s.unregister("c", 0) }, "c went offline", "Restart "},
+		{func(s *fixture) { s.register("c", 0, "-TBW102", "-c", "-%RETRY%g", "-OnlyC") }, "Writes are disabled in the configuration of c", "Set brokerPermission=6"},
+		{func(s *fixture) { s.register("a", 0, "OnlyA", "Ordered") }, "An order configuration lists queues that do not exist on b", "Correct "},
 	} {
-		s := newOrderedScene(t, map[string]string{"Ordered": "a:4;b:4"})
+		s := newOrderedFixture(t, map[string]string{"Ordered": "a:4;b:4"})
 		x.do(s)
 		a := s.w.Now(lang.English)
 		if len(a.Incidents) != 1 || a.Incidents[0].What.Text != x.what || !strings.HasPrefix(a.Incidents[0].Help.Text, x.help) {
 			t.Errorf("%+v, want %s. %s", a.Incidents, x.what, x.help)
 		}
 		if n := a.Clusters[0].Sets[1].Topics; n != 3 {
-			t.Errorf("b has %d topics", n)
+			t.Errorf("b has %d topics, want 3", n)
 		}
 	}
 }
@@ -152,58 +155,60 @@ func TestWhatIsWrongAndWhatHelps(t *testing.T) {
 // Many brokers that leave or fall silent at once have one cause.
 func TestManyCausesOfAKindAreOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		s.timeout = time.Minute
 		many := strings.Split("defghi", "")
 		for _, name := range many {
-			s.come(name, 0, "Only"+name)
+			s.register(name, 0, "Only"+name)
 		}
 		time.Sleep(40 * time.Second)
 		a := s.want(11, 11, 11, "silent warn 6 d,e,f,g,h,i")
-		if x := a.Incidents[0]; x.What.Text != "No heartbeat from d, e and 4 more" || !strings.HasSuffix(x.Effect.Text, "is left for 6 topics.") {
-			t.Errorf("%s. %s", x.What.Text, x.Effect.Text)
+		if x := a.Incidents[0]; x.What.Text != "No heartbeat from d, e and 4 more" ||
+			!strings.HasSuffix(x.Effect.Text, "is left for 6 topics.") {
+			t.Errorf("got %s. %s, want 6 late brokers that put 6 topics at risk", x.What.Text, x.Effect.Text)
 		}
 		for _, name := range many {
-			s.leave(name, 0)
+			s.unregister(name, 0)
 		}
 		a = s.want(11, 5, 5, "gone bad 6 d,e,f,g,h,i")
 		if what := a.Incidents[0].What.Text; what != "d, e and 4 more went offline" {
-			t.Error(what)
+			t.Errorf("the incident is %q, want d, e and 4 more offline", what)
 		}
 	})
 }
 
 func TestWhatTakesNoTopicDownIsAWarning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.leave("b", 1)
+		s := newFixture(t, registry.Options{})
+		s.unregister("b", 1)
 		wantText(t, s.want(5, 5, 5, "slave-gone warn 0 b"), "A slave of b went offline\nAll topics still have routes.\n")
-		s.come("b", 0, "Both1", "Both2") // OnlyB is still here
+		s.register("b", 0, "Both1", "Both2") // OnlyB is still here
 		s.DeleteTopic("OnlyB", "", registry.Cause{})
 		s.WipeWritePerm("b", registry.Cause{})
-		wantText(t, s.want(4, 4, 4, "writes-stopped warn 0 b", "slave-gone warn 0 b"), "Writes to b are stopped\n2 problems need attention.\n")
-		s.leave("b", 0)
+		wantText(t, s.want(4, 4, 4, "writes-stopped warn 0 b",
+			"slave-gone warn 0 b"), "Writes to b are stopped\n2 problems need attention.\n")
+		s.unregister("b", 0)
 		s.want(4, 4, 4, "gone warn 0 b")
-		s.come("b", 0, "Both1", "Both2")
-		s.come("b", 1, "Both1", "Both2")
-		s.leave("b", 0)
+		s.register("b", 0, "Both1", "Both2")
+		s.register("b", 1, "Both1", "Both2")
+		s.unregister("b", 0)
 		s.want(4, 4, 4, "no-master warn 0 b")
 	})
 }
 
 func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.leave("c", 0)
+		s := newFixture(t, registry.Options{})
+		s.unregister("c", 0)
 		s.want(5, 4, 4, "gone bad 1 c")
-		s.leave("a", 0)
-		s.leave("a", 1)
+		s.unregister("a", 0)
+		s.unregister("a", 1)
 		s.want(5, 3, 3, "gone bad 1 a", "gone bad 1 c")
 		s.WipeWritePerm("b", registry.Cause{})
 		s.want(5, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b", "gone bad 1 c")
 		s.w.Forget("c")
 		s.want(4, 0, 3, "gone bad 3 a", "writes-stopped bad 3 b")
-		s.come("a", 0, "Both1", "Both2") // without OnlyA
+		s.register("a", 0, "Both1", "Both2") // without OnlyA
 		s.want(4, 2, 3, "missing-topics bad 1 a", "writes-stopped bad 1 b", "slave-gone warn 0 a")
 	})
 }
@@ -211,9 +216,9 @@ func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
 // Who deletes a topic does not miss it, also if one of its brokers has left.
 func TestDeletedTopicIsNotMissed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.leave("a", 0)
-		s.leave("a", 1)
+		s := newFixture(t, registry.Options{})
+		s.unregister("a", 0)
+		s.unregister("a", 1)
 		s.want(5, 4, 4, "gone bad 1 a")
 		s.DeleteTopic("Both1", "", registry.Cause{})
 		s.want(4, 3, 3, "gone bad 1 a")
@@ -223,27 +228,27 @@ func TestDeletedTopicIsNotMissed(t *testing.T) {
 // A topic is lost with the only broker that takes messages, even if others serve consumers.
 func TestOnlyReadOnlyBrokersAreLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.come("d", 0, "-OnlyC", "Open")
+		s := newFixture(t, registry.Options{})
+		s.register("d", 0, "-OnlyC", "Open")
 		s.want(6, 6, 6)
-		s.leave("c", 0)
+		s.unregister("c", 0)
 		s.want(6, 5, 6, "gone bad 1 c")
-		s.come("c", 0, "OnlyC")
-		s.leave("d", 0)
+		s.register("c", 0, "OnlyC")
+		s.unregister("d", 0)
 		s.want(6, 5, 5, "gone bad 1 d") // Open
 	})
 }
 
 func TestClosedOnPurpose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.come("d", 0, "-Archive", "Open")
+		s := newFixture(t, registry.Options{})
+		s.register("d", 0, "-Archive", "Open")
 		if a := s.want(7, 6, 7); a.Reach.ReadOnly != 1 || a.Answer.Text != "All topics have routes." {
-			t.Errorf("%+v: %s", a.Reach, a.Answer.Text)
+			t.Errorf("%+v: %s, want 1 read-only topic and routes for all", a.Reach, a.Answer.Text)
 		}
-		s.come("e", 0, "-Archive", "Open")
-		s.come("e", 1, "-Archive", "Open")
-		s.leave("e", 0)
+		s.register("e", 0, "-Archive", "Open")
+		s.register("e", 1, "-Archive", "Open")
+		s.unregister("e", 0)
 		s.want(7, 6, 7, "no-master warn 0 e") // Archive has lost nothing
 		s.WipeWritePerm("d", registry.Cause{})
 		s.want(7, 5, 7, "no-master bad 1 e", "writes-stopped bad 1 d")
@@ -253,11 +258,11 @@ func TestClosedOnPurpose(t *testing.T) {
 // A topic that was closed on purpose stays closed on purpose if it once was ordered.
 func TestOrderedTopicClosedOnPurpose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newOrderedScene(t, map[string]string{"Archive": "d:4", "Half": "a:4;d:4"})
-		s.come("d", 0, "-Archive", "Open")
+		s := newOrderedFixture(t, map[string]string{"Archive": "d:4", "Half": "a:4;d:4"})
+		s.register("d", 0, "-Archive", "Open")
 		s.want(7, 6, 7)
-		s.come("a", 0, "OnlyA", "Both1", "Both2", "Half")
-		s.come("d", 0, "-Archive", "Open", "-Half")
+		s.register("a", 0, "OnlyA", "Both1", "Both2", "Half")
+		s.register("d", 0, "-Archive", "Open", "-Half")
 		s.want(8, 6, 8, "order-conf bad 1 d")
 	})
 }
@@ -265,14 +270,14 @@ func TestOrderedTopicClosedOnPurpose(t *testing.T) {
 // Topics are not writable since the last of their brokers was lost, and the first of them says since when.
 func TestSinceWhen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		since := func(want time.Time) {
 			t.Helper()
 			if got := s.w.Now(lang.English).Reach.UnwritableSince; !got.Equal(want) {
 				t.Errorf("since %s, want %s", got, want)
 			}
 		}
-		s.leave("a", 0)
+		s.unregister("a", 0)
 		first := time.Now()
 		since(first) // OnlyA
 		time.Sleep(time.Hour)
@@ -281,33 +286,33 @@ func TestSinceWhen(t *testing.T) {
 		s.DeleteTopic("OnlyA", "", registry.Cause{})
 		since(first.Add(time.Hour)) // Both1, Both2 and OnlyB
 		time.Sleep(time.Hour)
-		s.leave("b", 0)
-		s.leave("b", 1)
+		s.unregister("b", 0)
+		s.unregister("b", 1)
 		since(first.Add(time.Hour)) // OnlyB was not writable before either
-		s = newScene(t, registry.Options{})
-		s.leave("a", 0)
+		s = newFixture(t, registry.Options{})
+		s.unregister("a", 0)
 		first = time.Now()
 		time.Sleep(time.Hour)
-		s.leave("b", 0)
-		s.leave("b", 1) // now a alone has OnlyA, Both1 and Both2
+		s.unregister("b", 0)
+		s.unregister("b", 1) // now a alone has OnlyA, Both1 and Both2
 		since(first)
 	})
 }
 
 func TestOrderedTopicNeedsAllItsBrokers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"})
+		s := newOrderedFixture(t, map[string]string{"Both1": "a:4;b:4"})
 		s.want(5, 5, 5)
-		s.leave("a", 0)
+		s.unregister("a", 0)
 		s.want(5, 3, 5, "no-master bad 2 a")
-		s.leave("a", 1)
+		s.unregister("a", 1)
 		s.want(5, 3, 4, "gone bad 2 a")
 	})
 }
 
 func TestOrderedTopicWithTooManyQueues(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:8"})
+		s := newOrderedFixture(t, map[string]string{"Both1": "a:4;b:8"})
 		s.want(5, 4, 5, "order-conf bad 1 b")
 		s.WipeWritePerm("a", registry.Cause{}) // which producers of ordered topics do not notice
 		s.want(5, 3, 5, "writes-stopped bad 1 a", "order-conf bad 1 b")
@@ -317,51 +322,54 @@ func TestOrderedTopicWithTooManyQueues(t *testing.T) {
 // Whatever else is wrong with a broker says more than that an order configuration names it.
 func TestOrderedTopicOfABrokerThatLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newOrderedScene(t, map[string]string{"Both1": "a:4;c:4"})
+		s := newOrderedFixture(t, map[string]string{"Both1": "a:4;c:4"})
 		s.want(5, 4, 5, "order-conf bad 1 c")
-		s.leave("c", 0)
+		s.unregister("c", 0)
 		s.want(5, 3, 4, "gone bad 2 c")
 	})
 }
 
 // Clients read nothing of a configuration with an entry without a number. The broker of that entry is named.
 func TestOrderedTopicWithBrokenConfiguration(t *testing.T) {
-	s := newOrderedScene(t, map[string]string{"Both1": "a:4;b"})
+	s := newOrderedFixture(t, map[string]string{"Both1": "a:4;b"})
 	s.want(5, 4, 5, "order-conf bad 1 b")
 }
 
 func TestAnswerIsSharedAndFresh(t *testing.T) {
-	s := newScene(t, registry.Options{})
+	s := newFixture(t, registry.Options{})
 	a := s.w.Now(lang.English)
 	if s.w.Now(lang.English) != a {
-		t.Error("a second reader got another answer")
+		t.Error("a second reader got another answer, want the cached one")
 	}
-	s.DeclareTopic("New", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}}}, registry.Cause{})
+	s.DeclareTopic("New", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1,
+		Perm: 6}}}, registry.Cause{})
 	s.want(6, 6, 6)
 	before := s.w.Now(lang.English)
-	s.DeclareTopic("%RETRY%new", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}}}, registry.Cause{})
+	s.DeclareTopic("%RETRY%new", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1,
+		Perm: 6}}}, registry.Cause{})
 	after := s.w.Now(lang.English)
 	if after.Revision == before.Revision || after.ETag != before.ETag {
-		t.Errorf("a topic that does not matter: %s %s, then %s %s", before.Revision, before.ETag, after.Revision, after.ETag)
+		t.Errorf("got %s %s, then %s %s; want a new revision with the same ETag", before.Revision, before.ETag, after.Revision, after.ETag)
 	}
 	var got api.Overview
 	if err := json.Unmarshal(after.JSON, &got); err != nil || got.Revision != after.Revision || got.At == nil {
-		t.Errorf("%v in %s", err, after.JSON)
+		t.Errorf("%v in %s, want valid JSON with the revision and the time", err, after.JSON)
 	}
 	if text := string(a.Text()); !strings.HasPrefix(text, "All topics have a writable master.\n") {
-		t.Error(text)
+		t.Errorf("want a headline that all topics are writable in:\n%s", text)
 	}
 }
 
 // A mirror that reaches no name server does not say that all is well.
 func TestMirrorOfNobody(t *testing.T) {
-	s := newScene(t, registry.Options{})
+	s := newFixture(t, registry.Options{})
 	s.w.Mirrors = true
 	s.w.SetServer(func() Server {
 		return Server{Peers: []peers.Report{{Peer: api.Peer{Peer: peerAhead, State: peers.Unreachable}}}}
 	})
-	if a := s.w.Now(lang.English); a.Answer.Text != "No name server is responding." || a.Note.Text != "Showing the last known state of the brokers." {
-		t.Errorf("%s %s", a.Answer.Text, a.Note.Text)
+	if a := s.w.Now(lang.English); a.Answer.Text != "No name server is responding." ||
+		a.Note.Text != "Showing the last known state of the brokers." {
+		t.Errorf("got %s %s, want no name server responding, and the last known state", a.Answer.Text, a.Note.Text)
 	}
 }
 
@@ -376,7 +384,8 @@ func benchmarkAnswer(b *testing.B, left bool) {
 	r := registry.New(registry.Options{})
 	w := New(r)
 	for i := range 300 {
-		reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "c", Name: fmt.Sprintf("b-%03d", i), Addr: fmt.Sprint("h:", i), Timeout: time.Minute}, Topics: registry.Topics{}}
+		reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "c", Name: fmt.Sprintf("b-%03d", i),
+			Addr: fmt.Sprint("h:", i), Timeout: time.Minute}, Topics: registry.Topics{}}
 		for j := range 333 {
 			reg.Topics.Add(fmt.Sprintf("Orders-%05d", (i/2*333+j)%50_000), registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}})
 		}
@@ -390,7 +399,7 @@ func benchmarkAnswer(b *testing.B, left bool) {
 		}
 	}
 	for b.Loop() {
-		w.counted.Store(nil)
+		w.cachedStats.Store(nil)
 		w.published.Store(nil)
 		w.Now(lang.English)
 	}
@@ -399,17 +408,18 @@ func benchmarkAnswer(b *testing.B, left bool) {
 // The log has the same headline as the overview, before the broker leaves.
 func TestLateBrokerIsLogged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
+		s := newFixture(t, registry.Options{})
 		var log bytes.Buffer
 		s.w.Log = slog.New(slog.NewTextHandler(&log, nil))
 		s.timeout = time.Minute
-		s.come("c", 0, "OnlyC")
-		s.w.record()
+		s.register("c", 0, "OnlyC")
+		s.w.recordDiagnosis()
 		time.Sleep(40 * time.Second)
-		s.w.record()
-		s.w.record()
-		if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, `level=WARN msg="c missed heartbeats" event=brokerLate broker=c`) {
-			t.Errorf("the log is %q", got)
+		s.w.recordDiagnosis()
+		s.w.recordDiagnosis()
+		if got := log.String(); strings.Count(got, "\n") != 1 ||
+			!strings.Contains(got, `level=WARN msg="c missed heartbeats" event=brokerLate broker=c`) {
+			t.Errorf("the log is %q, want one brokerLate warning for c", got)
 		}
 	})
 }
@@ -417,10 +427,10 @@ func TestLateBrokerIsLogged(t *testing.T) {
 // A silent master is no trouble yet, but will be for the topics that need it.
 func TestSilentMaster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newOrderedScene(t, map[string]string{"Both1": "a:4;b:4"})
+		s := newOrderedFixture(t, map[string]string{"Both1": "a:4;b:4"})
 		s.timeout = time.Minute
-		s.come("a", 0, "OnlyA", "Both1", "Both2")
-		s.come("c", 0, "OnlyC")
+		s.register("a", 0, "OnlyA", "Both1", "Both2")
+		s.register("c", 0, "OnlyC")
 		beat := func(names ...string) {
 			for _, n := range names {
 				for _, id := range "01" {
@@ -431,8 +441,9 @@ func TestSilentMaster(t *testing.T) {
 		time.Sleep(40 * time.Second)
 		beat("a", "b")
 		a := s.want(5, 5, 5, "silent warn 1 c")
-		if what, effect := a.Incidents[0].What.Text, a.Incidents[0].Effect.Text; what != "No heartbeat from c for 40 s" || effect != "Expiring in 20 s. That leaves 1 topic without a writable broker." {
-			t.Errorf("%s. %s", what, effect)
+		if what, effect := a.Incidents[0].What.Text, a.Incidents[0].Effect.Text; what != "No heartbeat from c for 40 s" ||
+			effect != "Expiring in 20 s. That leaves 1 topic without a writable broker." {
+			t.Errorf("got %s. %s, want c late for 40 s and expiring in 20 s, with 1 topic at risk", what, effect)
 		}
 		time.Sleep(40 * time.Second)
 		beat("b", "c")

@@ -27,10 +27,10 @@ func TestPanicLeavesNoLockHeld(t *testing.T) {
 			w.sub = nil // panics under the lock
 			defer func() {
 				if recover() == nil {
-					t.Error("no panic")
+					t.Error("want a panic")
 				}
-				if !w.mu.TryLock() || !w.diagnosing.TryLock() {
-					t.Error("a lock is still held")
+				if !w.mu.TryLock() || !w.diagnoseMu.TryLock() {
+					t.Error("a lock is still held, want both released")
 				}
 			}()
 			call(w)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -28,7 +29,7 @@ var cluster = []struct {
 
 // history plays random troubles.
 type history struct {
-	*scene
+	*fixture
 	random *rand.Rand
 	peer   string // whose routes clients get
 	steps  []string
@@ -42,7 +43,7 @@ func (h *history) step() {
 	h.steps = append(h.steps, fmt.Sprintf("%d on %s/%d", action, set.name, id))
 	switch {
 	case action < 3 && isThere:
-		h.leave(set.name, id)
+		h.unregister(set.name, id)
 	case action == 3 && isThere:
 		h.suspend(set.name, id)
 	case action == 4:
@@ -50,7 +51,7 @@ func (h *history) step() {
 	case action == 5:
 		h.RestoreWritePerm(set.name, registry.Cause{})
 	case action == 6:
-		h.come(set.name, id) // without its store
+		h.register(set.name, id) // without its store
 	case action == 7:
 		time.Sleep(40 * time.Second) // brokers become late
 	case action == 8:
@@ -64,7 +65,7 @@ func (h *history) step() {
 			Groups:  []api.ConsumerGroup{{Group: "g", Attention: "stuck", MissingBrokers: []string{"a"}}},
 		})
 	default:
-		h.come(set.name, id, set.topics...)
+		h.register(set.name, id, set.topics...)
 	}
 	time.Sleep(maxAge)
 }
@@ -75,7 +76,7 @@ func (h *history) repair() {
 	time.Sleep(maxTrafficAge)
 	for _, set := range cluster {
 		for id := range set.members {
-			h.come(set.name, id, set.topics...)
+			h.register(set.name, id, set.topics...)
 		}
 		h.RestoreWritePerm(set.name, registry.Cause{})
 	}
@@ -117,12 +118,14 @@ func contradictionOnMap(d *Diagnosis, a *Answer) string {
 	offline := 0
 	for _, c := range a.Clusters {
 		for _, set := range c.Sets {
-			isNamed := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return slices.Contains(x.BrokerNames, set.BrokerName) })
-			if set.State != well && !isNamed && d.routeSource == "" {
+			isNamed := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool {
+				return slices.Contains(x.BrokerNames, set.BrokerName)
+			})
+			if set.State != stateWell && !isNamed && d.routeSource == "" {
 				return "no card is about " + set.BrokerName
 			}
 			for _, m := range set.Members {
-				if m.State == gone {
+				if m.State == kindGone {
 					offline++
 				}
 			}
@@ -139,14 +142,14 @@ func TestViewsNeverContradictEachOther(t *testing.T) {
 	if testing.Short() {
 		seeds = 8
 	}
-	for seed := range seeds {
+	for seed := range testenv.Seeds(seeds) {
 		synctest.Test(t, func(t *testing.T) {
 			// With an empty order configuration, no suspension steers Both2.
 			orders := map[string]string{"Both1": "a:4;b:4"}
 			if seed%2 == 1 {
 				orders["Both2"] = ""
 			}
-			h := &history{scene: newOrderedScene(t, orders), random: rand.New(rand.NewPCG(seed, 0))}
+			h := &history{fixture: newOrderedFixture(t, orders), random: rand.New(rand.NewPCG(seed, 0))}
 			h.timeout = time.Minute
 			h.w.SetRouteSource(func() string { return h.peer })
 			h.repair()
@@ -161,7 +164,8 @@ func TestViewsNeverContradictEachOther(t *testing.T) {
 			}
 			h.repair()
 			if len(h.w.Current().findings) > 0 || len(h.w.records) > 0 {
-				t.Fatalf("seed %d: %d records remain after everything is back:\n%s", seed, len(h.w.records), h.w.Now(lang.English).Text())
+				t.Fatalf("seed %d: %d records after recovery, want no records or findings:\n%s",
+					seed, len(h.w.records), h.w.Now(lang.English).Text())
 			}
 		})
 	}

@@ -11,15 +11,17 @@ import (
 const (
 	// minInterval is the shortest time between two diagnoses.
 	minInterval = 200 * time.Millisecond
-	// maxAge is how long a diagnosis is good if no revision follows: silence is no change.
+	// maxAge is how long a diagnosis is reused while the revision is unchanged. It must expire because a late heartbeat
+	// creates no new revision.
 	maxAge = time.Second
-	// maxTrafficAge is how long the console's findings stay after somebody has last looked.
+	// maxTrafficAge is how long the console's last reading of the brokers is used for findings.
 	maxTrafficAge = time.Minute
 	// maxHeadlines is the number of headlines in an overview.
 	maxHeadlines = 20
 )
 
-// sources are the other packages that a diagnosis asks. Each may be nil, and none may call the watcher.
+// sources are the callbacks through which a diagnosis reads other packages. Each may be nil, and none may call the
+// watcher.
 type sources struct {
 	server      func() Server
 	routeSource func() string
@@ -28,7 +30,7 @@ type sources struct {
 
 // Peers compares a name server with the others.
 type Peers interface {
-	// Behind reports whether this name server may lack brokers that they have.
+	// Behind reports whether this name server may lack brokers that its peers have.
 	Behind() bool
 }
 
@@ -41,8 +43,8 @@ type Mirror interface {
 }
 
 func (w *Watcher) setSource(set func(*sources)) {
-	w.diagnosing.Lock()
-	defer w.diagnosing.Unlock()
+	w.diagnoseMu.Lock()
+	defer w.diagnoseMu.Unlock()
 	set(&w.sources)
 }
 
@@ -72,37 +74,36 @@ func (w *Watcher) NameServers() []api.NameServer {
 	return nil
 }
 
-// Current returns a diagnosis that contains all changes before the call. One is made a few times a second at
-// most, so the caller may wait for the next, but it holds no lock meanwhile.
+// Current returns a diagnosis that contains all changes before the call. Diagnoses are limited to a few per second, so
+// Current may sleep. It holds no lock while sleeping.
 func (w *Watcher) Current() *Diagnosis {
 	revision, traffic := w.registry.Snapshot().Revision, w.freshTraffic()
-	isGood := func(d *Diagnosis) bool {
+	isUpToDate := func(d *Diagnosis) bool {
 		hasTraffic := traffic == nil || d != nil && d.traffic != nil && !d.traffic.At.Before(traffic.At)
 		return d.isRecent() && d.revision >= revision && hasTraffic
 	}
-	if last := w.published.Load(); last != nil && !isGood(last) {
-		time.Sleep(min(max(minInterval, last.pause()), maxAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
+	if last := w.published.Load(); last != nil && !isUpToDate(last) {
+		time.Sleep(min(max(minInterval, last.cooldown()), maxAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
 	}
-	return w.publishUnless(isGood)
+	return w.cachedOrDiagnose(isUpToDate)
 }
 
 // Recent returns a diagnosis that is at most a second old, without waiting for the next.
-func (w *Watcher) Recent() *Diagnosis { return w.publishUnless((*Diagnosis).isRecent) }
+func (w *Watcher) Recent() *Diagnosis { return w.cachedOrDiagnose((*Diagnosis).isRecent) }
 
 func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxAge }
 
-// pause is the time after a diagnosis in which the next should not be made, so that they take at most a
-// twentieth of the time.
-func (d *Diagnosis) pause() time.Duration { return 20 * d.took }
+// cooldown returns how long to wait before the next diagnosis, so that diagnosing takes at most 5 % of the time.
+func (d *Diagnosis) cooldown() time.Duration { return 20 * d.took }
 
-// publishUnless returns the published diagnosis if it is good, and otherwise publishes a new one.
-func (w *Watcher) publishUnless(isGood func(*Diagnosis) bool) *Diagnosis {
-	if d := w.published.Load(); isGood(d) {
+// cachedOrDiagnose returns the published diagnosis if it is up to date, and otherwise makes and publishes a new one.
+func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis {
+	if d := w.published.Load(); isUpToDate(d) {
 		return d
 	}
-	w.diagnosing.Lock()
-	defer w.diagnosing.Unlock()
-	if d := w.published.Load(); isGood(d) {
+	w.diagnoseMu.Lock()
+	defer w.diagnoseMu.Unlock()
+	if d := w.published.Load(); isUpToDate(d) {
 		return d
 	}
 	d := diagnose(w.gather())
@@ -122,7 +123,8 @@ func (w *Watcher) gather() *facts {
 	now := time.Now()
 	w.withRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
-		f.sets, f.lost, f.missed, f.starts = setsOf(w.records, s), w.records.lost(s), w.records.missed(s), w.starts
+		f.sets, f.lostTopics, f.missedTopics = setsOf(w.records, s), w.records.lostTopics(s), w.records.missedTopics(s)
+		f.starts = w.starts
 	})
 	f.stats = w.topicStats(f.View)
 	if w.sources.server != nil {
@@ -133,7 +135,7 @@ func (w *Watcher) gather() *facts {
 	}
 	f.isBehind = f.hasPeers && w.sources.peers.Behind()
 	if m := w.mirror.Load(); m != nil {
-		f.nameServers, f.mirrorAwaits, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
+		f.nameServers, f.awaitedByMirror, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
 	}
 	return f
 }

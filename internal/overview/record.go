@@ -15,14 +15,14 @@ import (
 )
 
 const (
-	// maxLeft is the maximum number of members that left and are remembered.
-	maxLeft = 2000
-	// returnTime is how long after a start brokers have to register again. They do so once a minute
-	// at least. Those of a restored registry expire later.
-	returnTime = 75 * time.Second
+	// maxOfflineMembers limits how many offline members are remembered.
+	maxOfflineMembers = 2000
+	// registerGracePeriod is how long brokers have to register again after this server starts. Brokers register at least
+	// once a minute. Members restored by a warm restart expire later than this.
+	registerGracePeriod = 75 * time.Second
 )
 
-// Left is a member that left and has not come back.
+// Left is a member (a master or slave) that went offline and has not registered again.
 type Left struct {
 	registry.MemberInfo
 	At     time.Time
@@ -31,8 +31,8 @@ type Left struct {
 	LastSeen time.Time
 }
 
-// leftBy returns the member that a change removed.
-func leftBy(c *registry.Change, m *registry.MemberChange) Left {
+// removedMember returns the member that a change removed.
+func removedMember(c *registry.Change, m *registry.MemberChange) Left {
 	l := Left{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
 	if c.Cause.Action != headline.ActionMirror { // a console gets no heartbeats
 		l.LastSeen = m.LastSeen
@@ -49,25 +49,24 @@ func (l *Left) Member(v *convert.View) api.Member {
 	return out
 }
 
-// record is what a broker set had and lacks now. What it has now is in the registry. A set that lacks nothing
-// has no record.
+// record tracks what a broker set has lost: members, topics or the ability to accept writes. The set's current state is
+// in the registry. A healthy set has no record.
 type record struct {
 	cluster string
-	left    []Left
-	// newcomers counts the members that arrived while another was missing, and replaced nobody.
+	offline []Left
+	// newcomers counts the new members that registered while a member was offline, without replacing that member.
 	newcomers int
-	// awaited were registered when the last process ended, and still have time to register again.
+	// awaited lists the members from before this server's restart that have yet to register, during registerGracePeriod.
 	awaited []registry.MemberInfo
 	topics  map[string]formerTopic
-	// since is since when the set has taken no messages without a break, or zero if it takes them.
-	since time.Time
+	// unwritableSince is when the set stopped accepting writes, or zero if it accepts them.
+	unwritableSince time.Time
 }
 
-// records are by broker name. Watcher.mu guards them.
+// records maps broker names to their records. Watcher.mu guards the map.
 type records map[string]*record
 
-// of returns the record of a broker set, which it creates if necessary.
-func (rs records) of(broker, cluster string) *record {
+func (rs records) getOrCreate(broker, cluster string) *record {
 	if rs[broker] == nil {
 		rs[broker] = &record{topics: make(map[string]formerTopic)}
 	}
@@ -75,10 +74,10 @@ func (rs records) of(broker, cluster string) *record {
 	return rs[broker]
 }
 
-// add takes in a change. before is an earlier state, s the one after the change or a later one.
+// add applies a registry change. before is a snapshot from before the change, and s is a snapshot that includes it.
 func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 	rs.noteDeletedTopics(c, s)
-	vacated := make(map[string]int64) // old ids of addresses that have a new one
+	vacated := make(map[string]int64) // the former broker ID of each address whose ID has changed
 	for i := range c.Members {
 		m := &c.Members[i]
 		if m.Op == registry.OpRejected || m.OfProbe() {
@@ -88,100 +87,101 @@ func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 		isServiceEnding := m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST
 		switch {
 		case m.After != nil:
-			rs.arrive(m, vacated, c.Time)
+			rs.applyRegistration(m, vacated, c.Time)
 		case m.Code == "address-moved":
 			vacated[m.Before.Addr] = m.ID
-		case !isServiceEnding: // nobody misses a service that unregisters
-			rs.leave(leftBy(c, m))
+		case !isServiceEnding: // a REST service that unregisters itself does not count as offline
+			rs.addOffline(removedMember(c, m))
 		}
 	}
 }
 
-func (rs records) leave(l Left) {
-	r := rs.of(l.Name, l.Cluster)
-	r.left = slices.DeleteFunc(r.left, func(x Left) bool { return x.ID == l.ID || x.Addr == l.Addr })
-	r.left = append(r.left, l)
+func (rs records) addOffline(l Left) {
+	r := rs.getOrCreate(l.Name, l.Cluster)
+	r.offline = slices.DeleteFunc(r.offline, func(x Left) bool { return x.ID == l.ID || x.Addr == l.Addr })
+	r.offline = append(r.offline, l)
 	r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return m.Addr == l.Addr })
 }
 
-// arrive takes in a registration. A slave that becomes the master leaves its own id to the old master.
-func (rs records) arrive(m *registry.MemberChange, vacated map[string]int64, at time.Time) {
-	is, was := m.After, m.Before
-	from, changedID := vacated[is.Addr]
-	if was != nil && was.Addr == is.Addr && was.ID != is.ID {
-		from, changedID = was.ID, true
+// applyRegistration updates the offline members after a registration. When a slave is promoted, the old master is
+// recorded as offline under the slave's former ID.
+func (rs records) applyRegistration(m *registry.MemberChange, vacated map[string]int64, at time.Time) {
+	after, before := m.After, m.Before
+	formerID, changedID := vacated[after.Addr]
+	if before != nil && before.Addr == after.Addr && before.ID != after.ID {
+		formerID, changedID = before.ID, true
 	}
-	if r := rs[is.Name]; r != nil && changedID {
-		r.swapID(is, from)
+	if r := rs[after.Name]; r != nil && changedID {
+		r.swapID(after, formerID)
 	} else if r != nil {
-		r.welcome(is, was == nil)
+		r.removeReplaced(after, before == nil)
 	}
-	if changedID && was != nil && was.Addr != is.Addr {
-		displaced := Left{MemberInfo: *was, At: at, Reason: lang.Say("replaced by another broker")}
-		displaced.ID = from
-		rs.leave(displaced)
+	if changedID && before != nil && before.Addr != after.Addr {
+		displaced := Left{MemberInfo: *before, At: at, Reason: lang.Say("replaced by another broker")}
+		displaced.ID = formerID
+		rs.addOffline(displaced)
 	}
 }
 
-// welcome forgets the member that a registration brings back: the same address, or another one with its id.
-// Slaves are alike, and so are members without a role yet, so a new one replaces any that left.
-func (r *record) welcome(m *registry.MemberInfo, isNew bool) {
+// removeReplaced removes the offline member that m replaces: the member with the same address, or else with the same ID.
+// Slaves and members without a role yet are interchangeable, so a new non-master replaces any offline non-master.
+func (r *record) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	switch {
-	case r.forget(func(l Left) bool { return l.Addr == m.Addr }):
-	case r.forget(func(l Left) bool { return l.ID == m.ID }):
+	case r.removeOffline(func(l Left) bool { return l.Addr == m.Addr }):
+	case r.removeOffline(func(l Left) bool { return l.ID == m.ID }):
 	case !isNew || m.ID == 0:
-	case r.forget(func(l Left) bool { return l.ID != 0 }):
-	case len(r.left) > 0:
+	case r.removeOffline(func(l Left) bool { return l.ID != 0 }):
+	case len(r.offline) > 0:
 		r.newcomers++
 	}
 }
 
-// swapID gives a member's former id to the one that left with its new id. If a newcomer has made up the
-// number of members meanwhile, nobody is missing any more.
+// swapID handles a change of m's broker ID: the offline member that held the new ID gets m's former ID. If a newcomer
+// has registered meanwhile, it counts as the replacement, and the offline member is removed instead.
 func (r *record) swapID(m *registry.MemberInfo, former int64) {
-	r.forget(func(l Left) bool { return l.Addr == m.Addr })
-	switch i := slices.IndexFunc(r.left, func(l Left) bool { return l.ID == m.ID }); {
+	r.removeOffline(func(l Left) bool { return l.Addr == m.Addr })
+	switch i := slices.IndexFunc(r.offline, func(l Left) bool { return l.ID == m.ID }); {
 	case i < 0:
 	case r.newcomers > 0:
-		r.left = slices.Delete(r.left, i, i+1)
+		r.offline = slices.Delete(r.offline, i, i+1)
 		r.newcomers--
 	default:
-		r.left[i].ID = former
+		r.offline[i].ID = former
 	}
 }
 
-// forget removes the first member that left and matches, and reports whether there was one.
-func (r *record) forget(matches func(Left) bool) bool {
-	i := slices.IndexFunc(r.left, matches)
+// removeOffline removes the first matching offline member, and reports whether there was one.
+func (r *record) removeOffline(matches func(Left) bool) bool {
+	i := slices.IndexFunc(r.offline, matches)
 	if i >= 0 {
-		r.left = slices.Delete(r.left, i, i+1)
+		r.offline = slices.Delete(r.offline, i, i+1)
 	}
 	return i >= 0
 }
 
-// settle brings the records up to date with a snapshot that has all changes that were taken in.
-func (rs records) settle(s *registry.Snapshot, now time.Time) {
-	oldest := now.Add(-dayLong)
-	if all := rs.left(); len(all) > maxLeft {
+// reconcile brings the records up to date with s, and drops expired entries. s must include all changes passed to add.
+func (rs records) reconcile(s *registry.Snapshot, now time.Time) {
+	oldest := now.Add(-retention)
+	if all := rs.offlineMembers(); len(all) > maxOfflineMembers {
 		slices.SortFunc(all, func(a, b Left) int { return b.At.Compare(a.At) })
-		oldest = all[maxLeft-1].At
+		oldest = all[maxOfflineMembers-1].At
 	}
 	for name, r := range rs {
-		r.left = slices.DeleteFunc(r.left, func(l Left) bool { return l.At.Before(oldest) })
+		r.offline = slices.DeleteFunc(r.offline, func(l Left) bool { return l.At.Before(oldest) })
 		r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return hasReturned(s.Group(name), &m) })
-		if len(r.left) == 0 {
+		if len(r.offline) == 0 {
 			r.newcomers = 0
 		}
 	}
-	rs.settleTopics(s)
+	rs.reconcileTopics(s)
 	for _, g := range s.Groups() {
 		if !g.HasMaster() || masterIsSuspended(g) || s.Wiped(g.Name) != nil {
-			rs.of(g.Name, g.Cluster)
+			rs.getOrCreate(g.Name, g.Cluster)
 		}
 	}
 	for name, r := range rs {
-		r.settleSince(s, name, now)
-		if len(r.left)+len(r.awaited)+len(r.topics) == 0 && r.since.IsZero() {
+		r.updateUnwritableSince(s, name, now)
+		if len(r.offline)+len(r.awaited)+len(r.topics) == 0 && r.unwritableSince.IsZero() {
 			delete(rs, name)
 		}
 	}
@@ -191,11 +191,11 @@ func hasReturned(g *registry.Group, m *registry.MemberInfo) bool {
 	return g != nil && slices.ContainsFunc(g.Members, func(x registry.Member) bool { return x.ID == m.ID || x.Addr == m.Addr })
 }
 
-// settleSince keeps the time at which the set stopped taking messages, even if the reason changes.
-func (r *record) settleSince(s *registry.Snapshot, broker string, now time.Time) {
+// updateUnwritableSince keeps the time at which the set stopped taking messages, even if the reason changes.
+func (r *record) updateUnwritableSince(s *registry.Snapshot, broker string, now time.Time) {
 	master, wipe := s.Member(broker, 0), s.Wiped(broker)
 	var began time.Time
-	switch last := lastToLeave(r.left); {
+	switch last := lastToLeave(r.offline); {
 	case wipe != nil:
 		began = wipe.At
 	case master != nil && master.Suspended():
@@ -205,12 +205,12 @@ func (r *record) settleSince(s *registry.Snapshot, broker string, now time.Time)
 	case master == nil && s.Group(broker) != nil && len(r.awaited) == 0:
 		began = now // it has only slaves, and no master is known to have left
 	case len(r.topics) > 0 || len(r.awaited) > 0:
-		return // it is not all back yet
+		return // topics or members are still missing
 	default:
-		r.since = time.Time{}
+		r.unwritableSince = time.Time{}
 		return
 	}
-	r.since = cmp.Or(r.since, began)
+	r.unwritableSince = cmp.Or(r.unwritableSince, began)
 }
 
 // lastToLeave returns the master if it has left, else the member that left last, or nil.
@@ -223,19 +223,19 @@ func lastToLeave(left []Left) (last *Left) {
 	return last
 }
 
-// giveUpWaiting counts the members as offline that have not registered since the last process ended.
+// giveUpWaiting marks all awaited members as offline since the previous process ended.
 func (rs records) giveUpWaiting(ended time.Time) {
 	for _, r := range rs {
 		for _, m := range slices.Clone(r.awaited) {
-			rs.leave(Left{MemberInfo: m, At: ended, Reason: lang.Say("not registered since the name server restarted")})
+			rs.addOffline(Left{MemberInfo: m, At: ended, Reason: lang.Say("not registered since the name server restarted")})
 		}
 	}
 }
 
-// left returns the members that left and are not back, sorted by name and id.
-func (rs records) left() (all []Left) {
+// offlineMembers returns the offline members of all broker sets, sorted by name and ID.
+func (rs records) offlineMembers() (all []Left) {
 	for r := range maps.Values(rs) {
-		all = append(all, r.left...)
+		all = append(all, r.offline...)
 	}
 	slices.SortFunc(all, func(a, b Left) int { return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 	return all

@@ -9,44 +9,44 @@ import (
 )
 
 const (
-	// maxFormerTopics is the number of topics in all records together.
+	// maxFormerTopics limits the number of topics in all records together.
 	maxFormerTopics = 200_000
-	// maxTopicName is the length in bytes of the names that are remembered.
+	// maxTopicName is the length in bytes of the longest topic name that is remembered.
 	maxTopicName = 512
 )
 
 // formerTopic is a topic that a broker set had when its master or its last member left.
 type formerTopic struct {
 	writable bool
-	// expected is whether the master must have it again when it returns. That is not so for a service, which
-	// registers what it means to have, or for a topic that was only in the routes.
+	// expected is true if the master should register the topic again when it returns. It is false for a REST service, which
+	// may change its topics freely, and for a topic that was still in the routes but no longer on the master.
 	expected bool
 }
 
-// noteDeletedTopics forgets the topics that a change has removed from a registered broker, unless that only
-// follows from its not registering them (deleteTopicWithBrokerRegistration).
+// noteDeletedTopics forgets the topics that a change has deleted from a registered broker. An expected topic is kept if
+// it was deleted only because a registration omitted it (deleteTopicWithBrokerRegistration).
 func (rs records) noteDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 	for _, x := range c.Topics {
 		if place, _ := c.Placement(x.Broker); x.Op != registry.OpDeleted || place.After == "" {
 			continue
 		}
-		own := rs[x.Broker]
+		brokerRecord := rs[x.Broker]
 		for _, topic := range x.Topics {
 			switch {
-			case own != nil && own.topics[topic].expected && c.Cause.Action == "registerBroker":
+			case brokerRecord != nil && brokerRecord.topics[topic].expected && c.Cause.Action == "registerBroker":
 			case s.Topic(topic) == nil:
 				for _, r := range rs {
 					delete(r.topics, topic)
 				}
-			case own != nil:
-				delete(own.topics, topic)
+			case brokerRecord != nil:
+				delete(brokerRecord.topics, topic)
 			}
 		}
 	}
 }
 
-// stopExpecting lets the masters of a cluster, or of all if that is "", return without a topic. While they are
-// away it still counts, because they have it in their stores.
+// stopExpecting allows the masters of a cluster ("" for all clusters) to return without the topic. The topic stays in
+// their records while they are offline, because it is still in their stores.
 func (rs records) stopExpecting(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.topics[topic]; had && (cluster == "" || r.cluster == cluster) {
@@ -55,8 +55,8 @@ func (rs records) stopExpecting(topic, cluster string) {
 	}
 }
 
-// noteFormerTopics remembers a set's topics if its master or its last member has left with a change: those
-// that left with it, and those that its slaves keep in the routes.
+// noteFormerTopics remembers a broker set's topics when its master or its last member goes offline. That covers both the
+// topics that the change deleted and the topics that slaves keep in the routes.
 func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change, before, s *registry.Snapshot) {
 	if m.Before == nil {
 		return
@@ -66,18 +66,18 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 	if !masterLeft && place.After != "" {
 		return
 	}
-	r := rs.of(m.Broker, m.Before.Cluster)
+	r := rs.getOrCreate(m.Broker, m.Before.Cluster)
 	masterLeftEarlier := len(r.topics) > 0 && before.Group(m.Broker) != nil && before.Member(m.Broker, 0) == nil
-	expects := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
-	hadBefore, room := hasTopic(before, m.Broker), rs.room()
+	isExpected := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
+	hadBefore, budget := topicChecker(before, m.Broker), rs.topicBudget()
 	remember := func(topic string, writable bool) {
-		if room <= 0 || len(topic) > maxTopicName || !topicname.IsNormal(topic, m.Broker, r.cluster) {
+		if budget <= 0 || len(topic) > maxTopicName || !topicname.IsNormal(topic, m.Broker, r.cluster) {
 			return
 		}
 		_, routed := before.Registered(m.Broker, topic)
 		onlyInRoutes := routed && !hadBefore(topic)
-		r.topics[topic] = formerTopic{writable: writable, expected: r.topics[topic].expected || expects && !onlyInRoutes}
-		room--
+		r.topics[topic] = formerTopic{writable: writable, expected: r.topics[topic].expected || isExpected && !onlyInRoutes}
+		budget--
 	}
 	for t, config := range s.BrokerTopics(m.Broker) {
 		remember(t.Name, config.Writable() && config.WriteQueues > 0)
@@ -92,8 +92,8 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 	}
 }
 
-// room returns how many more topics can be remembered.
-func (rs records) room() int {
+// topicBudget returns how many more topics can be remembered.
+func (rs records) topicBudget() int {
 	n := maxFormerTopics
 	for _, r := range rs {
 		n -= len(r.topics)
@@ -101,9 +101,9 @@ func (rs records) room() int {
 	return n
 }
 
-// hasTopic returns a function that reports whether a broker has a topic. Its master knows best: routes keep
-// what it no longer registers.
-func hasTopic(s *registry.Snapshot, broker string) func(topic string) bool {
+// topicChecker returns a function that reports whether a broker has a topic. It prefers the master's own topic list,
+// because routes keep topics that the master no longer registers.
+func topicChecker(s *registry.Snapshot, broker string) func(topic string) bool {
 	listed := make(map[string]bool)
 	if master := s.Member(broker, 0); master != nil {
 		for topic := range master.ListedTopics() {
@@ -119,21 +119,21 @@ func hasTopic(s *registry.Snapshot, broker string) func(topic string) bool {
 	}
 }
 
-// isAway reports whether the registry has none of a set's topics for lack of its master. Slaves of 4.x may be
-// there all the same, because they register no topics after a restart of this server.
-func isAway(s *registry.Snapshot, broker string) bool {
+// isAbsentFromRoutes reports whether a broker set has neither a master nor topics in the registry. It may still have
+// RocketMQ 4.x slaves, which register no topics after a restart of this server.
+func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 	return s.Member(broker, 0) == nil && s.BrokerTopicCount(broker) == 0
 }
 
-// settleTopics forgets the topics that are back, and those that clients do not miss.
-func (rs records) settleTopics(s *registry.Snapshot) {
-	lacking := rs.lacking(s)
+// reconcileTopics forgets the topics that are registered again, and the topics whose absence does not affect clients.
+func (rs records) reconcileTopics(s *registry.Snapshot) {
+	lacking := rs.unreturnedTopics(s)
 	for broker, r := range rs {
 		master := s.Member(broker, 0)
 		switch {
-		case master == nil && len(r.left)+len(r.awaited) == 0, master != nil && master.Source == registry.FromREST:
+		case master == nil && len(r.offline)+len(r.awaited) == 0, master != nil && master.Source == registry.FromREST:
 			clear(r.topics)
-		case !isAway(s, broker):
+		case !isAbsentFromRoutes(s, broker):
 			maps.DeleteFunc(r.topics, func(topic string, former formerTopic) bool {
 				if !former.expected || master == nil {
 					return !former.expected
@@ -145,14 +145,14 @@ func (rs records) settleTopics(s *registry.Snapshot) {
 	}
 }
 
-// lacking returns, by topic, the sorted names of the brokers that came back without it.
-func (rs records) lacking(s *registry.Snapshot) map[string][]string {
+// unreturnedTopics maps each topic to the sorted names of the brokers that came back online without it.
+func (rs records) unreturnedTopics(s *registry.Snapshot) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
-		if len(rs[broker].topics) == 0 || isAway(s, broker) {
+		if len(rs[broker].topics) == 0 || isAbsentFromRoutes(s, broker) {
 			continue
 		}
-		has := hasTopic(s, broker)
+		has := topicChecker(s, broker)
 		for topic, former := range rs[broker].topics {
 			if former.expected && !has(topic) {
 				out[topic] = append(out[topic], broker)
@@ -174,15 +174,15 @@ func (rs records) isMissed(s *registry.Snapshot, topic string, brokers []string)
 	})
 }
 
-// missed is lacking, without the topics that other brokers serve.
-func (rs records) missed(s *registry.Snapshot) map[string][]string {
-	out := rs.lacking(s)
+// missedTopics is like unreturnedTopics, but leaves out the topics that other brokers still serve.
+func (rs records) missedTopics(s *registry.Snapshot) map[string][]string {
+	out := rs.unreturnedTopics(s)
 	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.isMissed(s, topic, brokers) })
 	return out
 }
 
-// withTopic returns the sorted names of the brokers whose records have a topic.
-func (rs records) withTopic(topic string) (brokers []string) {
+// brokersWithTopic returns the sorted names of the brokers whose records have a topic.
+func (rs records) brokersWithTopic(topic string) (brokers []string) {
 	for broker, r := range rs {
 		if _, ok := r.topics[topic]; ok {
 			brokers = append(brokers, broker)
@@ -194,11 +194,11 @@ func (rs records) withTopic(topic string) (brokers []string) {
 
 // hasLeft reports whether a broker with a record has left and is not back.
 func (rs records) hasLeft(s *registry.Snapshot, broker string) bool {
-	return len(rs[broker].left) > 0 && isAway(s, broker)
+	return len(rs[broker].offline) > 0 && isAbsentFromRoutes(s, broker)
 }
 
-// leftWith returns, for each topic that is wanted, the sorted names of the brokers that left with it.
-func (rs records) leftWith(s *registry.Snapshot, wanted func(topic string, former formerTopic) bool) map[string][]string {
+// offlineBrokersByTopic maps each topic that passes the filter to the sorted names of the offline brokers that had it.
+func (rs records) offlineBrokersByTopic(s *registry.Snapshot, wanted func(topic string, former formerTopic) bool) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
 		if !rs.hasLeft(s, broker) {
@@ -213,10 +213,10 @@ func (rs records) leftWith(s *registry.Snapshot, wanted func(topic string, forme
 	return out
 }
 
-// lost is leftWith for the topics that have not been writable since. After a restart, it leaves out those of
-// brokers that have yet to return.
-func (rs records) lost(s *registry.Snapshot) map[string][]string {
-	out := rs.leftWith(s, func(topic string, former formerTopic) bool {
+// lostTopics maps each topic that lost its route or became unwritable to the offline brokers that had it. It leaves out
+// the topics of brokers that are still awaited after this server's restart.
+func (rs records) lostTopics(s *registry.Snapshot) map[string][]string {
+	out := rs.offlineBrokersByTopic(s, func(topic string, former formerTopic) bool {
 		t := s.Topic(topic)
 		return t == nil || former.writable && !s.Writable(t)
 	})

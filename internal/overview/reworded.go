@@ -11,9 +11,9 @@ import (
 //go:embed reworded.json
 var rewordedJSON []byte
 
-// reworded maps the templates that earlier releases saved to the current ones. A template is the
-// key of its translation and identifies the event of a headline, so a saved one that is reworded
-// needs an entry, with the same placeholders.
+// reworded maps the sentence templates that earlier releases saved to the current templates. A template is the key of
+// its translation and identifies a headline's event. So whenever a saved template is reworded, reworded.json needs an
+// entry for it, with the same placeholders.
 var reworded = sync.OnceValue(func() map[string]string {
 	var templates map[string]string
 	if err := json.Unmarshal(rewordedJSON, &templates); err != nil {

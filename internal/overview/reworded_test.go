@@ -21,17 +21,17 @@ func TestRewordedTemplatesAreCurrent(t *testing.T) {
 	}
 	for former, current := range reworded() {
 		if !lang.Chinese.Has(current) {
-			t.Errorf("%q is not in the catalogue", current)
+			t.Errorf("want %q in the catalogue", current)
 		}
 		if !slices.Equal(placeholders(former), placeholders(current)) {
-			t.Errorf("%q and %q differ in their placeholders", former, current)
+			t.Errorf("%q and %q differ in their placeholders, want the same", former, current)
 		}
 	}
 }
 
 func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.leave("c", 0)
+	withFakeClock(t, func(s *fixture) {
+		s.unregister("c", 0)
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
 		saved, err := json.Marshal(s.w.Memory())
@@ -42,7 +42,7 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 			saved = bytes.ReplaceAll(saved, templateField(current), templateField(former))
 		}
 		if !bytes.Contains(saved, templateField("Nobody can write or read {topics}.")) {
-			s.t.Fatal("no incident was saved")
+			s.t.Fatal("no incident was saved, want one with the former template")
 		}
 		var m Memory
 		if err := json.Unmarshal(saved, &m); err != nil {
@@ -83,7 +83,7 @@ func TestRetiredTemplatesKeepTheirTranslations(t *testing.T) {
 		"Free disk space, or shorten message retention with fileReservedTime.",
 	} {
 		if !lang.Chinese.Has(template) {
-			t.Errorf("%q is not in the catalogue", template)
+			t.Errorf("want %q in the catalogue", template)
 		}
 	}
 }

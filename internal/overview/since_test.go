@@ -9,16 +9,16 @@ import (
 )
 
 func TestSetThatNeverHadAMasterKeepsItsSince(t *testing.T) {
-	for name, step := range map[string]func(*scene){
-		"writes are stopped": func(s *scene) { s.WipeWritePerm("d", registry.Cause{}) },
-		"the slave leaves":   func(s *scene) { s.leave("d", 1) },
-		"another slave is forgotten": func(s *scene) {
-			s.come("d", 2, "OnlyD")
-			s.leave("d", 2)
+	for name, step := range map[string]func(*fixture){
+		"writes are stopped": func(s *fixture) { s.WipeWritePerm("d", registry.Cause{}) },
+		"the slave leaves":   func(s *fixture) { s.unregister("d", 1) },
+		"another slave is forgotten": func(s *fixture) {
+			s.register("d", 2, "OnlyD")
+			s.unregister("d", 2)
 			s.w.Forget("d")
 		},
 	} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			slave := registry.Registration{MemberInfo: registry.MemberInfo{
 				Cluster: "Cluster", Name: "d", ID: 1, Addr: "127.0.0.1:1", Timeout: time.Hour, Acting: registry.ActingOff,
 			}}
@@ -33,18 +33,18 @@ func TestSetThatNeverHadAMasterKeepsItsSince(t *testing.T) {
 			synctest.Wait()
 			step(s)
 			if after := s.w.Current().Reach.UnwritableSince; !after.Equal(before.Time) {
-				s.t.Errorf("%s: since moved from %v to %v", name, before, after)
+				s.t.Errorf("%s: since moved from %v to %v, want it unchanged", name, before, after)
 			}
 		})
 	}
 }
 
 func TestOrderedTopicIsUnwritableSinceItsFirstFailure(t *testing.T) {
-	suspend := func(s *scene, broker string) { s.suspend(broker, 0) }
-	leave := func(s *scene, broker string) { s.leave(broker, 0) }
+	suspend := func(s *fixture, broker string) { s.suspend(broker, 0) }
+	leave := func(s *fixture, broker string) { s.unregister(broker, 0) }
 	for name, c := range map[string]struct {
 		order   string
-		fail    func(*scene, string)
+		fail    func(*fixture, string)
 		isWiped bool // which producers that follow an order configuration do not notice
 		failing []string
 		want    time.Duration // after the first failure
@@ -63,7 +63,7 @@ func TestOrderedTopicIsUnwritableSinceItsFirstFailure(t *testing.T) {
 				if c.order != "" {
 					orders["Declared"] = c.order
 				}
-				s := newOrderedScene(t, orders)
+				s := newOrderedFixture(t, orders)
 				defer s.run(s.w)()
 				for _, broker := range []string{"x", "y", "z"} {
 					s.declare(broker, registry.TopicConfig{Attributes: "message.type=FIFO"})

@@ -10,129 +10,129 @@ import (
 	"fingerpost/registry"
 )
 
-// topicStats counts the topics at one revision by what clients can do with them. Topics that brokers make
-// for themselves are not in it.
+// topicStats counts the topics at one revision by what clients can do with them. Unless a field says otherwise, it
+// covers only application topics (convert.TypeNormal).
 type topicStats struct {
-	revision uint64
-	all      api.Reach
-	clusters map[string]*api.Reach
-	topics   map[string]int  // by broker
-	open     map[string]bool // brokers that registered some topic, of any kind, with write permission
-	types    map[string]int  // topics of each type, with the others
-	alike    []*alike
-	byKey    map[alikeKey]*alike
+	revision         uint64
+	all              api.Reach
+	clusters         map[string]*api.Reach
+	topics           map[string]int  // by broker
+	hasWritableTopic map[string]bool // by broker; considers topics of all types
+	types            map[string]int  // topic counts by type, for all types
+	classes          []*topicClass
+	byKey            map[topicClassKey]*topicClass
 }
 
-// alikeKey is equal for topics that are alike.
-type alikeKey struct {
-	queues   *registry.QueueData
-	closed   bool   // on purpose, which wiped queues do not tell
-	writable bool   // a suspension steers only some of the topics that have the same queues
-	orderOf  string // the name of a topic whose route has an order configuration
+// topicClassKey identifies a [topicClass].
+type topicClassKey struct {
+	queues       *registry.QueueData
+	isReadOnly   bool   // as registered; the queues alone look the same after a write permission wipe
+	writable     bool   // can differ for equal queues: a suspension does not reroute ordered topics
+	orderedTopic string // the name of a topic whose route has an order configuration
 }
 
-func keyOf(v *convert.View, t *registry.Topic) alikeKey {
+func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 	queues := t.Queues()
 	isOpen := slices.ContainsFunc(queues, func(q registry.QueueData) bool { return takesWrites(v.Snapshot, t.Name, q) })
-	key := alikeKey{queues: &queues[0], closed: !isOpen, writable: v.Writable(t)}
+	key := topicClassKey{queues: &queues[0], isReadOnly: !isOpen, writable: v.Writable(t)}
 	if v.Order(t) != "" {
-		key.orderOf = t.Name
+		key.orderedTopic = t.Name
 	}
 	return key
 }
 
-// alikeOf returns the normal topics that are like t, or nil if there are none.
-func (c *topicStats) alikeOf(v *convert.View, t *registry.Topic) *alike {
-	if a := c.byKey[keyOf(v, t)]; a != nil && a.n > 0 {
+// classOf returns the class of t, or nil if the class has no application topics.
+func (c *topicStats) classOf(v *convert.View, t *registry.Topic) *topicClass {
+	if a := c.byKey[classKeyOf(v, t)]; a != nil && a.topicCount > 0 {
 		return a
 	}
 	return nil
 }
 
-// alike is topics with the same queues, for which the same rule holds.
-type alike struct {
-	*registry.Topic // one of them
-	n               int
+// topicClass is a group of topics with the same queues and writability, which are assessed once for the whole group.
+type topicClass struct {
+	*registry.Topic // a representative
+	topicCount      int
 	names           firstNames
-	hasOrderConf    bool // in its route; such a topic is alone
+	hasOrderConf    bool // a topic with an order configuration has a class of its own
 	writable        bool
-	blocks          []block // why they are not writable, empty if that is on purpose
+	blockers        []blocker // why the topics are unwritable; empty if they are configured as read-only
 }
 
-// block is why a broker takes no messages to a topic that it has. Its kind is that of a finding, or closed.
-type block struct{ broker, kind string }
+// blocker is a broker that accepts no writes to a topic, with the reason: a kind of finding, or kindBrokerReadOnly.
+type blocker struct{ broker, kind string }
 
-// closed is the kind of the block of a broker whose own setting brokerPermission forbids writes.
-const closed = "closed"
+// kindBrokerReadOnly is the blocker kind for a broker whose brokerPermission setting forbids writes.
+const kindBrokerReadOnly = "closed"
 
-func count(v *convert.View) *topicStats {
+func newTopicStats(v *convert.View) *topicStats {
 	c := &topicStats{
 		revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), topics: make(map[string]int),
-		open: make(map[string]bool), types: make(map[string]int), byKey: make(map[alikeKey]*alike),
+		hasWritableTopic: make(map[string]bool), types: make(map[string]int), byKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
-		key := keyOf(v, t)
-		a := c.byKey[key]
-		if a == nil {
-			a = &alike{hasOrderConf: key.orderOf != "", writable: key.writable}
-			c.byKey[key] = a
+		key := classKeyOf(v, t)
+		class := c.byKey[key]
+		if class == nil {
+			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
+			c.byKey[key] = class
 			for _, q := range t.Queues() {
-				c.open[q.Broker] = c.open[q.Broker] || takesWrites(v.Snapshot, t.Name, q)
+				c.hasWritableTopic[q.Broker] = c.hasWritableTopic[q.Broker] || takesWrites(v.Snapshot, t.Name, q)
 			}
 		}
 		kind := v.TopicType(t.Name)
 		c.types[kind]++
 		if kind == convert.TypeNormal {
-			a.Topic = t
-			a.n++
-			a.names.add(t.Name)
+			class.Topic = t
+			class.topicCount++
+			class.names.add(t.Name)
 		}
 	}
 	for _, a := range c.byKey {
-		if a.n > 0 {
-			c.alike = append(c.alike, a)
+		if a.topicCount > 0 {
+			c.classes = append(c.classes, a)
 			c.add(v, a)
 		}
 	}
 	return c
 }
 
-func (c *topicStats) add(v *convert.View, a *alike) {
-	if !a.writable {
-		a.blocks = c.blocksOf(v, a.Topic)
+func (c *topicStats) add(v *convert.View, class *topicClass) {
+	if !class.writable {
+		class.blockers = c.blockersOf(v, class.Topic)
 	}
-	readable := v.Readable(a.Topic)
-	in := []*api.Reach{&c.all}
-	for _, q := range a.Queues() {
-		c.topics[q.Broker] += a.n
+	readable := v.Readable(class.Topic)
+	totals := []*api.Reach{&c.all}
+	for _, q := range class.Queues() {
+		c.topics[q.Broker] += class.topicCount
 		cluster := v.Group(q.Broker).Cluster
 		r := c.clusters[cluster]
 		if r == nil {
 			r = new(api.Reach)
 			c.clusters[cluster] = r
 		}
-		if !slices.Contains(in, r) {
-			in = append(in, r)
+		if !slices.Contains(totals, r) {
+			totals = append(totals, r)
 		}
 	}
-	for _, r := range in {
-		r.Topics += a.n
+	for _, r := range totals {
+		r.Topics += class.topicCount
 		switch {
-		case a.writable:
-			r.Writable += a.n
-		case len(a.blocks) == 0:
-			r.ReadOnly += a.n
+		case class.writable:
+			r.Writable += class.topicCount
+		case len(class.blockers) == 0:
+			r.ReadOnly += class.topicCount
 		}
 		switch {
 		case readable:
-			r.Readable += a.n
-		case WriteOnly(a.Topic):
-			r.WriteOnly += a.n
+			r.Readable += class.topicCount
+		case WriteOnly(class.Topic):
+			r.WriteOnly += class.topicCount
 		}
 	}
 }
 
-// WriteOnly reports whether the brokers of a topic have closed it for consumers.
+// WriteOnly reports whether no broker has readable queues for the topic.
 func WriteOnly(t *registry.Topic) bool {
 	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 }
@@ -146,70 +146,70 @@ func takesWrites(s *registry.Snapshot, topic string, q registry.QueueData) bool 
 	return registered.Writable()
 }
 
-// blocksOf returns why topics are not writable. A topic that brokers registered without write
-// permission or queues is closed on purpose, unless a broker has closed all of its topics.
-func (c *topicStats) blocksOf(v *convert.View, t *registry.Topic) (out []block) {
-	if isUnsteered(v, t) {
+// blockersOf returns why a topic is not writable. A broker that registered the topic without write permission or write
+// queues is no blocker, because that is deliberate. The exception is a broker on which no topic has write permission.
+func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []blocker) {
+	if isRoutedToSuspended(v, t) {
 		return suspendedInRoute(v, t)
 	}
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
-		case q.WriteQueues <= 0, !takesWrites(v.Snapshot, t.Name, q) && (c.open[g.Name] || g.Members[0].Service):
+		case q.WriteQueues <= 0, !takesWrites(v.Snapshot, t.Name, q) && (c.hasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
-			return c.orderBlocks(v, t)
+			return c.orderConfBlockers(v, t)
 		case !g.HasMaster():
-			out = append(out, block{g.Name, noMaster})
+			out = append(out, blocker{broker: g.Name, kind: kindNoMaster})
 		case masterIsSuspended(g):
-			out = append(out, block{g.Name, suspended})
+			out = append(out, blocker{broker: g.Name, kind: kindSuspended})
 		case v.Wiped(g.Name) != nil:
-			out = append(out, block{g.Name, stopped})
+			out = append(out, blocker{broker: g.Name, kind: kindWritesStopped})
 		default:
-			out = append(out, block{g.Name, closed})
+			out = append(out, blocker{broker: g.Name, kind: kindBrokerReadOnly})
 		}
 	}
 	return out
 }
 
-// isUnsteered reports whether a topic is not writable only because its route keeps a suspended master beside
+// isRoutedToSuspended reports whether a topic is not writable only because its route keeps a suspended master beside
 // masters that work.
-func isUnsteered(v *convert.View, t *registry.Topic) bool {
+func isRoutedToSuspended(v *convert.View, t *registry.Topic) bool {
 	hasQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
 	return hasQueue && v.Order(t) == "" && !v.Writable(t)
 }
 
 // suspendedInRoute returns the suspended masters to which the route of a topic sends producers.
-func suspendedInRoute(v *convert.View, t *registry.Topic) (out []block) {
+func suspendedInRoute(v *convert.View, t *registry.Topic) (out []blocker) {
 	for _, q := range v.RouteOf(t).Queues {
 		if q.Writable() && q.WriteQueues > 0 && masterIsSuspended(v.Group(q.Broker)) {
-			out = append(out, block{broker: q.Broker, kind: suspended})
+			out = append(out, blocker{broker: q.Broker, kind: kindSuspended})
 		}
 	}
 	return out
 }
 
-// orderBlocks returns the brokers that the order configuration of a topic names although they take
-// no messages to it.
-func (c *topicStats) orderBlocks(v *convert.View, t *registry.Topic) (out []block) {
+// orderConfBlockers returns the brokers that a topic's order configuration lists, but that accept no writes to the
+// listed queues.
+func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out []blocker) {
 	order, _ := v.KV(registry.OrderNamespace, t.Name)
 	for _, entry := range orderconf.Parse(order.Value) {
-		broker, chosen := entry.Broker, entry.Queues
-		switch q, has := t.Queue(broker); {
+		broker, listedQueues := entry.Broker, entry.Queues
+		switch q, hasTopic := t.Queue(broker); {
 		case !entry.Valid: // producers have no queue at all
-			return []block{{cmp.Or(broker, t.Queues()[0].Broker), orderConf}}
-		case chosen == 0, has && v.WritableQueues(t, q) >= chosen:
-		case has && !v.Group(broker).HasMaster():
-			out = append(out, block{broker, noMaster})
-		case has && masterIsSuspended(v.Group(broker)):
-			out = append(out, block{broker, suspended})
-		case has && !c.open[broker] && v.WritableQueues(t, q) == 0:
-			out = append(out, block{broker, closed})
+			return []blocker{{broker: cmp.Or(broker, t.Queues()[0].Broker), kind: kindOrderConf}}
+		case listedQueues == 0, hasTopic && v.WritableQueues(t, q) >= listedQueues:
+		case hasTopic && !v.Group(broker).HasMaster():
+			out = append(out, blocker{broker: broker, kind: kindNoMaster})
+		case hasTopic && masterIsSuspended(v.Group(broker)):
+			out = append(out, blocker{broker: broker, kind: kindSuspended})
+		case hasTopic && !c.hasWritableTopic[broker] && v.WritableQueues(t, q) == 0:
+			out = append(out, blocker{broker: broker, kind: kindBrokerReadOnly})
 		default:
-			out = append(out, block{broker, orderConf})
+			out = append(out, blocker{broker: broker, kind: kindOrderConf})
 		}
 	}
 	if out == nil { // no queues
-		return []block{{t.Queues()[0].Broker, orderConf}}
+		return []blocker{{broker: t.Queues()[0].Broker, kind: kindOrderConf}}
 	}
 	return out
 }

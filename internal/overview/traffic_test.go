@@ -17,7 +17,7 @@ func wantText(t *testing.T, a *Answer, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(string(a.Text()), part) {
-			t.Errorf("no %q in:\n%s", part, a.Text())
+			t.Errorf("want %q in:\n%s", part, a.Text())
 		}
 	}
 }
@@ -26,13 +26,13 @@ func wantHidden(t *testing.T, a *Answer, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if both := string(a.Text()) + string(a.JSON); strings.Contains(both, part) {
-			t.Errorf("%q is in:\n%s", part, both)
+			t.Errorf("want no %q in:\n%s", part, both)
 		}
 	}
 }
 
 // withTraffic returns the overview after the console has read this.
-func (s *scene) withTraffic(t Traffic, mayList bool) *Answer {
+func (s *fixture) withTraffic(t Traffic, mayList bool) *Answer {
 	time.Sleep(time.Millisecond)
 	synctest.Wait()
 	t.At = time.Now()
@@ -55,7 +55,7 @@ func TestTrafficIncidents(t *testing.T) {
 		{Group: "svc-hung", Attention: "stuck-queues", Cause: &api.GroupCause{Code: "unknown", What: lang.Say("Checked on 10.9.9.9.")}},
 		{Group: "svc-fails", Attention: "failing", DeadLetters: 1204},
 	}}
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		a := s.withTraffic(traffic, true)
 		wantText(s.t, a,
 			"Group svc-fails is failing to consume messages\n8 problems need attention.", "No response from a",
@@ -72,20 +72,21 @@ func TestTrafficIncidents(t *testing.T) {
 }
 
 func TestHeadlineOfConsole(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		wantText(s.t, s.withTraffic(Traffic{}, true), "All topics have routes.\n")
 		deadLetterAt := api.TimeOf(time.Now().Add(-4 * time.Minute))
 		for _, c := range []struct{ attention, level, text string }{
-			{attention: "subscriptions-differ", level: bad, text: "different subscriptions"},
-			{attention: "offset-ahead", level: bad, text: "may be skipped"},
-			{attention: "failing", level: bad, text: "is failing"},
-			{attention: "stuck", level: bad, text: "stuck queues"},
-			{attention: "offline", level: bad, text: "no consumer online"},
-			{attention: "falling-behind", level: warn, text: "is falling behind"},
-			{attention: "dead-letters", level: warn, text: "The last dead letter arrived 4 min ago. The DLQ holds 1 message."},
-			{attention: "incomplete", level: warn, text: "70 (stale"},
+			{attention: "subscriptions-differ", level: levelBad, text: "different subscriptions"},
+			{attention: "offset-ahead", level: levelBad, text: "may be skipped"},
+			{attention: "failing", level: levelBad, text: "is failing"},
+			{attention: "stuck", level: levelBad, text: "stuck queues"},
+			{attention: "offline", level: levelBad, text: "no consumer online"},
+			{attention: "falling-behind", level: levelWarn, text: "is falling behind"},
+			{attention: "dead-letters", level: levelWarn, text: "The last dead letter arrived 4 min ago. The DLQ holds 1 message."},
+			{attention: "incomplete", level: levelWarn, text: "70 (stale"},
 		} {
-			group := api.ConsumerGroup{Group: "g", Attention: c.attention, Lag: 70, Stale: true, DeadLetters: 1, LastDeadLetterAt: deadLetterAt}
+			group := api.ConsumerGroup{Group: "g", Attention: c.attention, Lag: 70, Stale: true, DeadLetters: 1,
+				LastDeadLetterAt: deadLetterAt}
 			a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{group}}, true)
 			wantText(s.t, a, c.text)
 			if x := a.Incidents[0]; x.Level != c.level || a.Answer.Text != x.What.Text {
@@ -96,12 +97,13 @@ func TestHeadlineOfConsole(t *testing.T) {
 }
 
 func TestBrokerIsBlamedForAGroupOnlyWithProof(t *testing.T) {
-	proof := &api.GroupCause{Code: "no-master", BrokerName: "c", What: lang.Say("Messages wait on c"), Help: lang.Say("Bring c back.")}
+	proof := &api.GroupCause{Code: "no-master", BrokerName: "c", What: lang.Say("Messages wait on c"),
+		Help: lang.Say("Bring c back.")}
 	for cause, want := range map[*api.GroupCause][]string{
 		proof: {"No response from c", "Messages wait on c"},
 		nil:   {"Group g has stuck queues", "No response from c"},
 	} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			a := s.withTraffic(Traffic{
 				Brokers: []api.BrokerTraffic{{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "unreachable"}}},
 				Groups:  []api.ConsumerGroup{{Group: "g", Attention: "stuck", Cause: cause}},
@@ -121,50 +123,51 @@ func TestFindingsOfBrokers(t *testing.T) {
 		broker      api.BrokerTraffic
 		level, text string
 	}{
-		{broker: api.BrokerTraffic{Refusal: "overloaded"}, level: bad, text: "c is overloaded and refuses messages"},
-		{broker: api.BrokerTraffic{Refusal: "store-blocked"}, level: bad, text: "a write to its commit log hangs"},
-		{broker: api.BrokerTraffic{Refusal: "disk-full", HighDiskUsed: new(0.88)}, level: bad, text: "The disk is full on c"},
-		{broker: api.BrokerTraffic{Refusal: "store-failing", FailedWrites: 12}, level: warn, text: "counted 12 failed writes"},
-		{broker: api.BrokerTraffic{HighDiskUsed: new(0.93)}, level: warn, text: "The disk of c is 93 % full"},
-		{broker: api.BrokerTraffic{State: "busy", Error: "slow", ReadAt: api.TimeOf(time.Now())}, level: warn, text: "c responds slowly"},
-		{broker: api.BrokerTraffic{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}}, level: warn, text: "Waiting for a response from c"},
-		{broker: api.BrokerTraffic{SlowWrites: true, WriteMillis: new(8.0)}, level: bad, text: "took a second or more"},
-		{broker: api.BrokerTraffic{Slaves: slave("stalled")}, level: warn, text: "at s:2 copies no messages"},
-		{broker: api.BrokerTraffic{Slaves: slave("stalled"), WriteMillis: new(4000.0)}, level: warn, text: "fewer copies"},
-		{broker: api.BrokerTraffic{Slaves: slave("lagging")}, level: warn, text: "at s:2 lags behind"},
-		{broker: api.BrokerTraffic{Slaves: slave("unreachable")}, level: warn, text: "at s:2 does not respond"},
+		{broker: api.BrokerTraffic{Refusal: "overloaded"}, level: levelBad, text: "c is overloaded and refuses messages"},
+		{broker: api.BrokerTraffic{Refusal: "store-blocked"}, level: levelBad, text: "a write to its commit log hangs"},
+		{broker: api.BrokerTraffic{Refusal: "disk-full", HighDiskUsed: new(0.88)}, level: levelBad, text: "The disk is full on c"},
+		{broker: api.BrokerTraffic{Refusal: "store-failing", FailedWrites: 12}, level: levelWarn, text: "counted 12 failed writes"},
+		{broker: api.BrokerTraffic{HighDiskUsed: new(0.93)}, level: levelWarn, text: "The disk of c is 93 % full"},
+		{broker: api.BrokerTraffic{State: "busy", Error: "slow", ReadAt: api.TimeOf(time.Now())}, level: levelWarn, text: "c responds slowly"},
+		{broker: api.BrokerTraffic{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "busy"}}, level: levelWarn, text: "Waiting for a response from c"},
+		{broker: api.BrokerTraffic{SlowWrites: true, WriteMillis: new(8.0)}, level: levelBad, text: "took a second or more"},
+		{broker: api.BrokerTraffic{Slaves: slave("stalled")}, level: levelWarn, text: "at s:2 copies no messages"},
+		{broker: api.BrokerTraffic{Slaves: slave("stalled"), WriteMillis: new(4000.0)}, level: levelWarn, text: "fewer copies"},
+		{broker: api.BrokerTraffic{Slaves: slave("lagging")}, level: levelWarn, text: "at s:2 lags behind"},
+		{broker: api.BrokerTraffic{Slaves: slave("unreachable")}, level: levelWarn, text: "at s:2 does not respond"},
 	} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			c.broker.BrokerName = "c"
 			a := s.withTraffic(Traffic{Brokers: []api.BrokerTraffic{c.broker}}, true)
 			if wantText(s.t, a, c.text); len(a.Incidents) != 1 || a.Incidents[0].Level != c.level {
-				s.t.Errorf("%s: got %+v", c.text, a.Incidents)
+				s.t.Errorf("%s: got %+v, want one incident of level %s", c.text, a.Incidents, c.level)
 			}
 		})
 	}
 }
 
 func TestHeadlineStaysWithTheOlderGroup(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		older := api.ConsumerGroup{Group: "older", Attention: "stuck-queues"}
 		s.withTraffic(Traffic{Groups: []api.ConsumerGroup{older}}, true)
 		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{{Group: "newer", Attention: "stuck", Lag: 9000}, older}}, true)
 		if a.Answer.Text != "Group older has stuck queues" {
-			s.t.Errorf("the headline is %q", a.Answer.Text)
+			s.t.Errorf("the headline is %q, want the older group", a.Answer.Text)
 		}
 	})
 }
 
 func TestGreenSaysWhatItCouldNotJudge(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		job := api.ConsumerGroup{Group: "job", State: "unknown", Lag: 900, InPerSecond: new(5.0)}
-		wantText(s.t, s.withTraffic(Traffic{Groups: []api.ConsumerGroup{job}}, true), "All topics have routes.", "whether 1 group with lag can keep up")
+		wantText(s.t, s.withTraffic(Traffic{Groups: []api.ConsumerGroup{job}}, true), "All topics have routes.",
+			"whether 1 group with lag can keep up")
 	})
 }
 
 // After the first read of an idle console, a stuck group cannot be told from a healthy one.
 func TestUnratedGroups(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{
 			{Group: "lagging", State: "unknown", Lag: 2763},
 			{Group: "on-dead-broker", State: "unknown", Lag: 5, BrokerIssues: []api.BrokerIssue{{Source: "last-read", Cause: "unreachable"}}},
@@ -172,58 +175,59 @@ func TestUnratedGroups(t *testing.T) {
 			{Group: "healthy", State: "fine", Lag: 3},
 		}}, true)
 		if a.Answer.Text != "The state of 1 group with lag is not known yet" {
-			s.t.Errorf("the headline is %q", a.Answer.Text)
+			s.t.Errorf("the headline is %q, want 1 group of unknown state", a.Answer.Text)
 		}
 	})
 }
 
 func TestThePastLeavesOutGroupsAndSaysSo(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.come("d", 0, "Both1")
-		s.come("d", 1, "Both1")
-		s.leave("d", 0)
+	withFakeClock(t, func(s *fixture) {
+		s.register("d", 0, "Both1")
+		s.register("d", 1, "Both1")
+		s.unregister("d", 0)
 		failing := Traffic{Groups: []api.ConsumerGroup{{Group: "svc-fails", Attention: "failing"}}}
 		s.withTraffic(failing, true)
 		time.Sleep(20 * time.Second)
 		a := s.w.Then(lang.English, time.Now().Add(-5*time.Second))
 		wantText(s.t, a, " this server knew of 1 problem.", "leaves out consumer groups", "d lost its master")
 		wantHidden(s.t, a, "svc-fails")
-		if trouble := s.w.Timeline(lang.English, false).Trouble; len(trouble) != 1 || trouble[0].What.Text != "No master is online for d" {
-			s.t.Errorf("the timeline has %+v", trouble)
+		if trouble := s.w.Timeline(lang.English, false).Trouble; len(trouble) != 1 ||
+			trouble[0].What.Text != "No master is online for d" {
+			s.t.Errorf("the timeline has %+v, want only d without a master", trouble)
 		}
 	})
 }
 
 func TestAffectedTopics(t *testing.T) {
-	s := newScene(t, registry.Options{})
+	s := newFixture(t, registry.Options{})
 	var many []string
 	for i := range 30 {
 		many = append(many, fmt.Sprintf("Many%02d", i))
 	}
-	s.come("d", 0, many...)
-	s.leave("a", 0)
-	s.leave("b", 0)
-	s.leave("d", 0)
+	s.register("d", 0, many...)
+	s.unregister("a", 0)
+	s.unregister("b", 0)
+	s.unregister("d", 0)
 	a := s.w.Now(lang.English)
 	if got := a.Incidents[0].TopicNames; !slices.Equal(got, many[:maxNames]) {
-		t.Errorf("topics of the broker that went offline: %q", got)
+		t.Errorf("topics of the broker that went offline: %q, want %v", got, many[:maxNames])
 	}
 	wantHidden(t, s.w.Current().Answer(Reader{}), "Many", "Both", "Only")
 	wantText(t, a, "Affected topics: Both1, Both2, OnlyA\n", "Many09, …\n")
 }
 
 func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
-	alone := &scene{Registry: registry.New(registry.Options{}), t: t}
+	alone := &fixture{Registry: registry.New(registry.Options{}), t: t}
 	alone.w = New(alone.Registry)
-	for want, s := range map[string]*scene{
-		"only went offline\nAll topics still have":   newScene(t, registry.Options{}),
+	for want, s := range map[string]*fixture{
+		"only went offline\nAll topics still have":   newFixture(t, registry.Options{}),
 		"This name server has lost all its brokers.": alone,
 	} {
-		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: dayLong}
+		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: retention}
 		if _, err := s.Register(registry.Registration{MemberInfo: only}, nil, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
-		s.leave("only", 0)
+		s.unregister("only", 0)
 		wantText(t, s.w.Now(lang.English), want)
 		wantHidden(t, s.w.Now(lang.English), "Other brokers take the writes")
 	}

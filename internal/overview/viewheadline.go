@@ -7,13 +7,13 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// headline returns the sentence at the top and the one below. It is reassuring only if there is no finding.
-// incidents are the findings as the reader gets them.
+// headline returns the overview's top sentence and the note below it. It reports good health only if there is no
+// finding. incidents are the findings after merging and redaction for the reader.
 func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentence) {
 	if len(d.findings) == 0 {
-		return d.allWell()
+		return d.healthyHeadline()
 	}
-	answer, note = d.aboutTopics()
+	answer, note = d.topicsHeadline()
 	switch first := &d.findings[0]; {
 	case d.hasNoBrokers && d.routeSource == "":
 		return lang.Say("This name server has lost all its brokers."), answer
@@ -24,24 +24,25 @@ func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentenc
 	case answer.Template != "":
 		return answer, note
 	}
-	return incidents[0].What, d.aboutTheRest(incidents)
+	return incidents[0].What, d.otherFindingsNote(incidents)
 }
 
-func (d *Diagnosis) allWell() (answer, note api.Sentence) {
+func (d *Diagnosis) healthyHeadline() (answer, note api.Sentence) {
 	if d.Reach.ReadOnly > 0 {
 		note = lang.Say("Configured as read-only: {topics}.", "topics", d.Reach.ReadOnly)
 	}
 	switch {
 	case len(d.clusters) == 0 && d.isMirror:
-		return lang.Say("The name servers have no brokers, or have not been read yet."), lang.Say("Brokers appear here when their topics are known.")
+		return lang.Say("The name servers have no brokers, or have not been read yet."),
+			lang.Say("Brokers appear here when their topics are known.")
 	case len(d.clusters) == 0 && d.hadBrokers:
 		return lang.Say("Ready. No broker is registered now."), lang.Say("Brokers appear here when they register.")
 	case len(d.clusters) == 0:
 		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
 	case d.Reach.Topics == 0:
 		return lang.Say("Ready. No topics yet."), note
-	case d.traffic != nil: // a broker may reject every message for a reason that it does not report
-		if n := d.traffic.unjudgedGroups(); n > 0 {
+	case d.traffic != nil: // promise only routes: a broker may reject every message without reporting it
+		if n := d.traffic.countLaggingOfUnknownState(); n > 0 {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}
 		return lang.Say("All topics have routes."), note
@@ -51,8 +52,8 @@ func (d *Diagnosis) allWell() (answer, note api.Sentence) {
 	return lang.Say("All topics have a writable master."), note
 }
 
-// aboutTopics says which topics clients cannot use. It returns nothing if there are none.
-func (d *Diagnosis) aboutTopics() (answer, note api.Sentence) {
+// topicsHeadline says which topics clients cannot use. It returns nothing if there are none.
+func (d *Diagnosis) topicsHeadline() (answer, note api.Sentence) {
 	unwritable, unreadable := d.Reach.Unwritable(), d.Reach.Unreadable()
 	cannotRead := lang.Say("Consumers cannot read {topics}.", "topics", unreadable)
 	switch since := d.Reach.UnwritableSince; {
@@ -70,20 +71,21 @@ func (d *Diagnosis) aboutTopics() (answer, note api.Sentence) {
 	if unreadable > 0 {
 		return answer, cannotRead
 	}
-	return answer, d.aboutConsumers()
+	return answer, d.consumersNote()
 }
 
-// aboutConsumers is the note below topics that are not writable, while all have readable queues.
-func (d *Diagnosis) aboutConsumers() (note api.Sentence) {
+// consumersNote says whether consumers are affected, for the case that some topics are unwritable but all have readable
+// queues.
+func (d *Diagnosis) consumersNote() (note api.Sentence) {
 	isInDoubt := false
 	for i := range d.findings {
 		switch x := &d.findings[i]; x.Kind {
-		case noMaster:
+		case kindNoMaster:
 			if note.Template != "" && note.Template != x.slaveReads.Template {
 				return slaveReadsOfAnyVersion()
 			}
 			note = x.slaveReads
-		case gone, suspended, brokerUnreachable, unreadableQueues:
+		case kindGone, kindSuspended, kindBrokerUnreachable, kindUnreadableQueues:
 			isInDoubt = isInDoubt || !x.isMinor
 		}
 	}
@@ -93,27 +95,27 @@ func (d *Diagnosis) aboutConsumers() (note api.Sentence) {
 	return lang.Say("All of them still have readable queues.")
 }
 
-// aboutTheRest is the note below a headline that is the first finding.
-func (d *Diagnosis) aboutTheRest(incidents []api.Incident) api.Sentence {
+// otherFindingsNote returns the note to show when the headline states the first finding.
+func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
 	isSeparate := func(x finding) bool { return x.causeID != d.findings[0].ID }
 	switch {
 	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], isSeparate):
 		return lang.Say("As a result, messages wait for {groups}.", "groups", len(d.findings)-1)
 	case len(d.findings) > 1:
 		return lang.Say("{problems} need attention.", "problems", len(d.findings))
-	case d.Reach.Topics > 0 && d.findings[0].Level == warn && d.findings[0].Kind != registering:
+	case d.Reach.Topics > 0 && d.findings[0].Level == levelWarn && d.findings[0].Kind != kindRegistering:
 		return lang.Say("All topics still have routes.")
 	}
 	return api.Sentence{}
 }
 
-// headlineThen returns the sentence at the top for an earlier moment, and the one below.
-func headlineThen(then *api.Overview, now *Diagnosis) (answer, note api.Sentence) {
+// pastHeadline returns the top sentence of a past overview, and the note below it.
+func pastHeadline(then *api.Overview, now *Diagnosis) (answer, note api.Sentence) {
 	at, reach := then.At.Time, then.Reach
 	if peer := savedRouteSource(then.Incidents); peer != "" {
 		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
 	}
-	var differ, troubled []string
+	var changedBrokers, troubled []string
 	states := make(map[string]string)
 	for _, c := range now.clusters {
 		for _, s := range c.Sets {
@@ -123,9 +125,9 @@ func headlineThen(then *api.Overview, now *Diagnosis) (answer, note api.Sentence
 	for _, c := range then.Clusters {
 		for _, s := range c.Sets {
 			if states[s.BrokerName] != s.State {
-				differ = append(differ, s.BrokerName)
+				changedBrokers = append(changedBrokers, s.BrokerName)
 			}
-			if s.State != well {
+			if s.State != stateWell {
 				troubled = append(troubled, s.BrokerName)
 			}
 		}
@@ -146,8 +148,8 @@ func headlineThen(then *api.Overview, now *Diagnosis) (answer, note api.Sentence
 		return answer, lang.Say("A view of the past leaves out consumer groups, and what brokers report about themselves.")
 	case reach.Unreadable() > 0:
 		return answer, lang.Say("Consumers could not read {topics}.", "topics", reach.Unreadable())
-	case differ == nil:
+	case changedBrokers == nil:
 		return answer, lang.Say("No broker was in a different state than now.")
 	}
-	return answer, lang.Say("State changed since then: {broker}.", "broker", all(differ))
+	return answer, lang.Say("State changed since then: {broker}.", "broker", nameList(changedBrokers))
 }

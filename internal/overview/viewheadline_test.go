@@ -17,19 +17,19 @@ func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 		v533: "Only some consumers can read from a slave, and only with slaveReadEnable=true.",
 		0:    "Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
 	} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			slave := registry.Registration{MemberInfo: s.Snapshot().Member("a", 1).MemberInfo}
 			slave.PeerVersion = version
 			if _, err := s.Register(slave, nil, registry.Cause{}); err != nil {
 				s.t.Fatal(err)
 			}
-			s.leave("a", 0)
+			s.unregister("a", 0)
 			if got := s.w.Now(lang.English).Note.Text; got != want {
-				s.t.Errorf("the note for version %d is %q", version, got)
+				s.t.Errorf("the note for version %d is %q, want %v", version, got, want)
 			}
-			s.come("d", 0, "OnlyA")
+			s.register("d", 0, "OnlyA")
 			if got := s.w.Now(lang.English).Incidents[0].Effect.Text; !strings.HasSuffix(got, want) {
-				s.t.Errorf("the effect for version %d is %q", version, got)
+				s.t.Errorf("the effect for version %d is %q, want %v", version, got, want)
 			}
 		})
 	}
@@ -37,15 +37,15 @@ func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 
 func TestOnlyTheFirstBrokerIsWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &scene{Registry: registry.New(registry.Options{}), t: t}
+		s := &fixture{Registry: registry.New(registry.Options{}), t: t}
 		s.w = New(s.Registry)
 		const first = "Ready. Waiting for the first broker."
 		wantText(t, s.w.Now(lang.English), first)
-		s.come("c", 0, "OnlyC")
-		s.leave("c", 0)
+		s.register("c", 0, "OnlyC")
+		s.unregister("c", 0)
 		s.w.Forget("c")
 		wantText(t, s.w.Now(lang.English), "Ready. No broker is registered now.")
-		time.Sleep(dayLong + time.Minute)
+		time.Sleep(retention + time.Minute)
 		wantText(t, s.w.Now(lang.English), first)
 	})
 }

@@ -16,7 +16,7 @@ func (d *Diagnosis) Offline() (names []string) {
 	return names
 }
 
-// CheckHasBrokers fails if this server has no broker, although it had some or a peer has.
+// CheckHasBrokers fails if no broker is registered here, although this server had brokers earlier or a peer has some.
 func (d *Diagnosis) CheckHasBrokers() error {
 	if d.hasNoBrokers {
 		return d.headlineError()
@@ -26,13 +26,13 @@ func (d *Diagnosis) CheckHasBrokers() error {
 
 // CheckTopics fails if clients cannot use some topics.
 func (d *Diagnosis) CheckTopics() error {
-	if slices.ContainsFunc(d.findings, func(x finding) bool { return x.Level == bad && x.Topics > 0 }) {
+	if slices.ContainsFunc(d.findings, func(x finding) bool { return x.Level == levelBad && x.Topics > 0 }) {
 		return d.headlineError()
 	}
 	return nil
 }
 
-// CheckBrokers fails if brokers left and are not back, or are suspended. It names the one that matters most.
+// CheckBrokers fails if brokers are offline or suspended. The error names the most important of them.
 func (d *Diagnosis) CheckBrokers() error {
 	var suspended []string
 	for i := range d.findings {

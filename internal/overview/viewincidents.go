@@ -9,62 +9,62 @@ import (
 )
 
 const (
-	// maxAlike is the number of findings of one kind and level that are listed one by one. Behind more of them
-	// is something that they have in common, such as a network.
-	maxAlike = 5
+	// maxUnmerged is how many findings of one kind and level are listed separately. More than that are merged, because they
+	// probably share a cause, such as a network failure.
+	maxUnmerged = 5
 	// maxGroups is the number of consumer groups that are listed one by one.
 	maxGroups = 3
 )
 
-// incidentsOf returns the findings as the incidents of the API, in their order. Many that are alike become
-// one. Unless mayListTopics is set, it leaves out the names of topics and groups, and the errors of brokers.
+// incidentsOf converts findings to API incidents, keeping their order and merging large numbers of similar findings.
+// Unless mayListTopics is set, it leaves out the names of topics and groups, and the errors of brokers.
 func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
-	alike := make(map[string][]finding)
-	likenesses := likenessesOf(findings)
-	for i, likeness := range likenesses {
-		alike[likeness] = append(alike[likeness], findings[i])
+	byMergeKey := make(map[string][]finding)
+	mergeKeys := mergeKeysOf(findings)
+	for i, mergeKey := range mergeKeys {
+		byMergeKey[mergeKey] = append(byMergeKey[mergeKey], findings[i])
 	}
 	listedGroups := 0
 	if mayListTopics {
 		listedGroups = maxGroups
-		if len(alike[groupKind]) == maxGroups+1 { // a summary of one would take as much room
+		if len(byMergeKey[kindGroup]) == maxGroups+1 { // summarizing a single extra group would save no space
 			listedGroups++
 		}
 	}
 	out, seen := []api.Incident{}, make(map[string]int)
 	for i, x := range findings {
 		if !mayListTopics {
-			x.Incident = x.public()
+			x.Incident = x.redacted()
 		}
-		likeness := likenesses[i]
-		position, peers := seen[likeness], alike[likeness]
-		seen[likeness]++
+		mergeKey := mergeKeys[i]
+		position, similar := seen[mergeKey], byMergeKey[mergeKey]
+		seen[mergeKey]++
 		switch {
-		case likeness == groupKind && position == listedGroups:
-			out = append(out, joinGroups(peers[position:], mayListTopics))
-		case likeness == groupKind && position > listedGroups:
-		case likeness == groupKind, likeness == "", len(peers) <= maxAlike:
+		case mergeKey == kindGroup && position == listedGroups:
+			out = append(out, joinGroups(similar[position:], mayListTopics))
+		case mergeKey == kindGroup && position > listedGroups:
+		case mergeKey == kindGroup, mergeKey == "", len(similar) <= maxUnmerged:
 			out = append(out, x.Incident)
 		case position == 0:
-			x.ID = likeness
-			out = append(out, joinBrokers(x.Incident, peers, mayListTopics))
+			x.ID = mergeKey
+			out = append(out, joinBrokers(x.Incident, similar, mayListTopics))
 		}
 	}
 	return out
 }
 
-// likeness is equal for findings that may be joined, and "" for the others.
-func (x *finding) likeness() string {
+// mergeKey returns a key that is equal for findings that may be merged, or "" if x is never merged.
+func (x *finding) mergeKey() string {
 	if len(x.Groups) > 0 {
-		return groupKind
+		return kindGroup
 	}
-	if k, _ := kindOf(x.Kind); k.ofMany != nil {
+	if k, _ := kindOf(x.Kind); k.describeBrokers != nil {
 		return x.Kind + "/" + x.Level
 	}
 	return ""
 }
 
-// joinBrokers returns one incident for findings that are alike. x is the first of them.
+// joinBrokers merges similar findings about brokers into one incident. x is the incident of the first finding.
 func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Incident {
 	x.BrokerNames, x.Restorable = nil, nil
 	x.Effect, x.Help = jointEffect(x.Effect, findings), inPlural(x.Help)
@@ -91,7 +91,7 @@ func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Inciden
 	}
 	x.BrokerNames = slices.Compact(slices.Sorted(slices.Values(x.BrokerNames)))
 	k, _ := kindOf(x.Kind)
-	x.What = inZone(k.ofMany(all(x.BrokerNames)), zone)
+	x.What = inZone(k.describeBrokers(nameList(x.BrokerNames)), zone)
 	if x.Topics, x.TopicNames = countTopics(outages); x.Topics > 0 {
 		x.Effect = effectOf(outages, x.BrokerNames)
 	}
@@ -101,11 +101,12 @@ func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Inciden
 	return x
 }
 
-// jointEffect returns an effect that is true of all findings. first is that of the first, as the reader may see it.
+// jointEffect returns an effect that is true of all findings. first is the effect of findings[0], redacted for the
+// reader.
 func jointEffect(first api.Sentence, findings []finding) api.Sentence {
 	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
 	switch {
-	case findings[0].Kind == silent:
+	case findings[0].Kind == kindLateHeartbeat:
 		next := slices.MinFunc(findings, func(a, b finding) int { return a.expiresAt.Compare(b.expiresAt) })
 		return lang.Say("The first is expiring {left}. Their topics have other writable brokers.", "left", next.expiresAt)
 	case slices.ContainsFunc(findings, differs):
@@ -114,7 +115,7 @@ func jointEffect(first api.Sentence, findings []finding) api.Sentence {
 	return inPlural(first)
 }
 
-// inPlural returns a sentence about one broker as it is said of several.
+// inPlural returns the plural form of a sentence about one broker.
 func inPlural(s api.Sentence) api.Sentence {
 	switch s.Template {
 	case "It registered over REST. Register it again and keep sending heartbeats, or forget it if it is no longer needed.":
@@ -136,14 +137,14 @@ func joinGroups(findings []finding, withNames bool) api.Incident {
 	first := &findings[0]
 	oldest := slices.MinFunc(findings, func(a, b finding) int { return a.Since.Compare(b.Since.Time) })
 	x := api.Incident{
-		ID: groupKind, Level: first.Level, Kind: groupKind, BrokerNames: []string{}, Since: oldest.Since,
+		ID: kindGroup, Level: first.Level, Kind: kindGroup, BrokerNames: []string{}, Since: oldest.Since,
 		What:   lang.Say("{groups} need attention", "groups", len(names)),
 		Effect: lang.Say("Lag: {n}.", "n", int(lag)),
 		Help:   lang.Say("See the list of consumer groups."),
 	}
 	switch {
 	case withNames:
-		x.Groups, x.What = names[:min(len(names), maxNames)], lang.Say("{group} also need attention", "group", all(names))
+		x.Groups, x.What = names[:min(len(names), maxNames)], lang.Say("{group} also need attention", "group", nameList(names))
 	case len(names) == 1:
 		x.What = lang.Say("A consumer group needs attention")
 	}

@@ -12,14 +12,17 @@ import (
 	"fingerpost/registry"
 )
 
-// well is the state of a broker set without trouble.
-const well = "well"
+// stateWell is the state of a broker set without trouble.
+const stateWell = "well"
 
-// clusters returns the map: the broker sets that are registered and those that left.
-func (f *facts) clusters(d *damage) []api.ClusterMap {
+// stateStopped is the state of a broker set whose write permission has been wiped.
+const stateStopped = "stopped"
+
+// clusters returns the dashboard's cluster map, with both registered and offline broker sets.
+func (f *facts) clusters(d *availability) []api.ClusterMap {
 	sets := make(map[string][]api.BrokerMap)
 	for _, s := range f.sets {
-		if s.group != nil || len(s.left) > 0 {
+		if s.group != nil || len(s.offline) > 0 {
 			sets[s.cluster] = append(sets[s.cluster], f.setOnMap(s))
 		}
 	}
@@ -30,19 +33,19 @@ func (f *facts) clusters(d *damage) []api.ClusterMap {
 	return out
 }
 
-func (f *facts) setOnMap(s *set) api.BrokerMap {
+func (f *facts) setOnMap(s *brokerSet) api.BrokerMap {
 	out := api.BrokerMap{BrokerName: s.name, Topics: f.stats.topics[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
-	for i := range s.left {
-		m := s.left[i].Member(f.View)
+	for i := range s.offline {
+		m := s.offline[i].Member(f.View)
 		on := onMap(&m)
 		on.Since, on.Reason = m.GoneSince, m.Reason
-		on.ZoneName, on.Source, on.LastUpdateTimestamp = s.left[i].Zone, m.Source, m.LastUpdateTimestamp
+		on.ZoneName, on.Source, on.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, on)
 	}
 	if s.group == nil {
-		out.Topics = s.formerTopics
+		out.Topics = s.formerTopicCount
 		return out
 	}
 	for _, m := range s.group.Members {
@@ -52,7 +55,7 @@ func (f *facts) setOnMap(s *set) api.BrokerMap {
 			on.State, on.ExpiresAt = convert.StateLate, api.TimeOf(silence.ExpiresAt)
 		}
 		if x.Suspended {
-			on.State, on.Since, on.Reason = suspended, x.Probe.Since, x.Probe.Reason
+			on.State, on.Since, on.Reason = kindSuspended, x.Probe.Since, x.Probe.Reason
 		}
 		if x.Source == registry.FromREST.String() {
 			on.Version = "REST"
@@ -63,33 +66,33 @@ func (f *facts) setOnMap(s *set) api.BrokerMap {
 	return out
 }
 
-// stateOf returns the state of a set on the map, and when it got into that, if it is known.
-func (f *facts) stateOf(s *set) (state string, since time.Time) {
-	if last := lastToLeave(s.left); last != nil {
+// stateOf returns a broker set's state on the cluster map, and when that state began (zero if unknown).
+func (f *facts) stateOf(s *brokerSet) (state string, since time.Time) {
+	if last := lastToLeave(s.offline); last != nil {
 		since = last.At
 	}
 	switch master := f.Snapshot.Member(s.name, 0); {
 	case s.group == nil:
-		return gone, since
+		return kindGone, since
 	case master == nil:
-		return noMaster, since
+		return kindNoMaster, since
 	case master.Suspended():
-		return suspended, master.Probe.Since
+		return kindSuspended, master.Probe.Since
 	case f.Wiped(s.name) != nil:
-		return "stopped", f.Wiped(s.name).At
+		return stateStopped, f.Wiped(s.name).At
 	case f.isLate(master):
 		silence, _ := f.silenceOf(master)
 		return convert.StateLate, silence.LastSeen
 	}
-	return well, time.Time{}
+	return stateWell, time.Time{}
 }
 
 func onMap(m *api.Member) api.BrokerOnMap {
 	return api.BrokerOnMap{BrokerID: m.BrokerID, BrokerAddr: m.BrokerAddr, Role: m.Role, State: m.State, Version: m.Version}
 }
 
-// writeClusters returns a copy of the map with its texts in a language.
-func writeClusters(clusters []api.ClusterMap, l lang.Language, at time.Time) []api.ClusterMap {
+// localizeClusters returns a copy of clusters with the sentences rendered in language l.
+func localizeClusters(clusters []api.ClusterMap, l lang.Language, at time.Time) []api.ClusterMap {
 	clusters = slices.Clone(clusters)
 	for i := range clusters {
 		sets := slices.Clone(clusters[i].Sets)

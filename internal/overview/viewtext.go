@@ -13,7 +13,7 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// Text returns the overview for a terminal: the answer, why, and the clusters and brokers.
+// Text renders the overview for a terminal: the headline, incidents, cluster and broker tables, and recent events.
 func (a *Answer) Text() []byte {
 	var b bytes.Buffer
 	line := func(indent string, sentences ...api.Sentence) {
@@ -23,9 +23,9 @@ func (a *Answer) Text() []byte {
 			}
 		}
 	}
-	where := ""
+	allServersFlag := ""
 	if a.hasPeers {
-		where = " --all-servers"
+		allServersFlag = " --all-servers"
 	}
 	line("", a.Answer, a.Note)
 	for _, x := range a.Incidents {
@@ -33,15 +33,16 @@ func (a *Answer) Text() []byte {
 		line("", x.What)
 		line("  ", a.since(&x), x.Effect, a.affectedTopics(&x), x.Help)
 		for _, broker := range x.Restorable {
-			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + where + "\n")
+			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + allServersFlag + "\n")
 		}
-		if x.Kind == missingTopics && !a.Past {
+		if x.Kind == kindMissingTopics && !a.Past {
 			for _, broker := range x.BrokerNames {
 				b.WriteString("  fingerpost brokers forget " + texttable.Cell(broker) + "\n")
 			}
 		}
 	}
-	isBehind := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == behind }) // so the counts are unknown
+	isBehind := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == kindBehind })
+	// Topic counts are unknown while this server relays a peer's routes.
 	if len(a.Clusters) > 0 && !isBehind {
 		b.WriteByte('\n')
 		b.Write(a.clusterTable().Bytes())
@@ -60,13 +61,13 @@ func (a *Answer) Text() []byte {
 	return b.Bytes()
 }
 
-// since says when an incident began. The console knows only when it first saw one.
+// since says when an incident began or, for an incident found by polling brokers, when the console first saw it.
 func (a *Answer) since(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}
 	}
 	s := lang.Say("The trouble began at {since}.", "since", x.Since.Time)
-	if x.Kind == groupKind || strings.HasPrefix(x.Kind, "broker-") {
+	if x.Kind == kindGroup || strings.HasPrefix(x.Kind, "broker-") {
 		s = lang.Say("First seen at {since}.", "since", x.Since.Time)
 	}
 	lang.WriteAt(a.language, a.At.Time, &s)
@@ -95,13 +96,13 @@ func (a *Answer) clusterTable() *texttable.Table {
 	return t
 }
 
-// brokerTable returns the members of all brokers that are not well.
+// brokerTable lists the members that are not live, and all members of broker sets that have a problem.
 func (a *Answer) brokerTable() *texttable.Table {
 	t := texttable.New("BROKER", "STATE", "SINCE", "TOPICS", "ID", "ADDRESS", "MEMBER")
 	for _, c := range a.Clusters {
 		for _, set := range c.Sets {
 			for _, m := range set.Members {
-				if set.State != well || m.State != convert.StateLive {
+				if set.State != stateWell || m.State != convert.StateLive {
 					since := ""
 					if at := cmp.Or(set.Since, m.Since); at != nil {
 						since = at.Local().Format("01-02 15:04")

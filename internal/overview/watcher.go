@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// changeBuffer is how many changes can wait between two calls of follow.
+	// changeBuffer is how many changes can queue up between two calls of applyChanges.
 	changeBuffer = 1 << 14
-	// followInterval is the longest time between two calls of follow. While brokers come and go all
-	// the time it is busyInterval, because changes that wait need memory.
+	// followInterval is the longest time between two calls of applyChanges. busyInterval replaces it while changes are
+	// frequent, because queued changes hold memory.
 	followInterval = time.Second
 	busyInterval   = 50 * time.Millisecond
-	// recordInterval is the longest time between two diagnoses that are remembered.
+	// recordInterval is how often a diagnosis is added to the history while the registry does not change.
 	recordInterval = 5 * time.Second
 )
 
@@ -31,24 +31,24 @@ type Watcher struct {
 	Lookups func() uint64
 	// Mirrors is whether the registry is filled from other name servers. It is set before Run.
 	Mirrors bool
-	// Log gets the headlines of brokers that are late, which are no change of the registry. It is
-	// set before Run.
+	// Log receives warnings about late heartbeats, for which the registry emits no change. It is set before Run.
 	Log *slog.Logger
 
-	registry *registry.Registry
-	counted  atomic.Pointer[topicStats]
+	registry    *registry.Registry
+	cachedStats atomic.Pointer[topicStats]
 
-	mu      sync.Mutex // guards what is remembered
-	sub     *registry.Subscription
-	before  *registry.Snapshot // the state when changes were last taken in
-	taken   uint64             // the number of the last of them
-	records records
-	day     day
-	starts  map[string]time.Time // of the last findings
-	// lastEnded is when the last process ended, and returnBy when its members must be back, zero after that.
-	lastEnded, returnBy time.Time
+	mu              sync.Mutex // guards the fields of this block
+	sub             *registry.Subscription
+	appliedSnapshot *registry.Snapshot // the registry as of the last applyChanges
+	lastApplied     uint64             // the number of the last applied change
+	records         records
+	day             day
+	starts          map[string]time.Time // when each finding began, by ID
+	// previousShutdown is when the previous process ended. Its members must register again by registerDeadline, which is
+	// reset to zero once it has passed.
+	previousShutdown, registerDeadline time.Time
 
-	diagnosing sync.Mutex // held while a diagnosis is made, and guards sources
+	diagnoseMu sync.Mutex // held while a diagnosis is made, and guards sources
 	sources    sources
 	published  atomic.Pointer[Diagnosis]
 	mirror     atomic.Pointer[Mirror]
@@ -62,7 +62,7 @@ func New(r *registry.Registry) *Watcher {
 	return w
 }
 
-// Run takes in changes and remembers diagnoses until ctx ends, whether or not somebody asks.
+// Run applies registry changes and records diagnoses in the history until ctx ends, even if nobody requests an overview.
 func (w *Watcher) Run(ctx context.Context) {
 	tick := time.NewTicker(followInterval)
 	defer tick.Stop()
@@ -77,22 +77,22 @@ func (w *Watcher) Run(ctx context.Context) {
 		case <-tick.C:
 			tick.Reset(w.followAndCount())
 			if w.isRecordDue(last) {
-				last = w.record()
+				last = w.recordDiagnosis()
 			}
 		}
 	}
 }
 
-// followAndCount takes in changes and lookups, and returns the time until it should be called again.
+// followAndCount applies pending changes, counts route lookups, and returns the delay until its next call.
 func (w *Watcher) followAndCount() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	isBusy := len(w.sub.C) > 4
-	w.follow()
+	w.applyChanges()
 	if w.Lookups != nil {
 		total := w.Lookups()
-		w.day.counts.at(time.Now()).Lookups += total - w.day.lookups
-		w.day.lookups = total
+		w.day.counts.at(time.Now()).Lookups += total - w.day.lastLookupTotal
+		w.day.lastLookupTotal = total
 	}
 	if isBusy {
 		return busyInterval
@@ -108,134 +108,135 @@ func (w *Watcher) isRecordDue(last *Diagnosis) bool {
 	if last.revision != w.registry.Snapshot().Revision {
 		interval = followInterval
 	}
-	return time.Since(last.at) > max(interval, last.pause())
+	return time.Since(last.at) > max(interval, last.cooldown())
 }
 
-// withMemory calls f with what is remembered locked, after all changes until now.
+// withMemory applies pending changes and calls f, with w.mu held.
 func (w *Watcher) withMemory(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.follow()
+	w.applyChanges()
 	f()
 }
 
-// withRecords is withMemory with records that agree with the snapshot that f gets.
+// withRecords is like withMemory, but also reconciles the records with the snapshot that it passes to f.
 func (w *Watcher) withRecords(f func(*registry.Snapshot)) {
 	w.withMemory(func() {
-		s, now := w.before, time.Now()
-		w.records.settle(s, now)
-		isBlind := w.Mirrors && len(s.Groups()) == 0 // no name server has answered yet
-		if !w.returnBy.IsZero() && !now.Before(w.returnBy) && !isBlind {
-			w.returnBy = time.Time{}
-			w.records.giveUpWaiting(w.lastEnded)
-			w.records.settle(s, now)
+		s, now := w.appliedSnapshot, time.Now()
+		w.records.reconcile(s, now)
+		isMirrorEmpty := w.Mirrors && len(s.Groups()) == 0 // no name server has answered yet
+		if !w.registerDeadline.IsZero() && !now.Before(w.registerDeadline) && !isMirrorEmpty {
+			w.registerDeadline = time.Time{}
+			w.records.giveUpWaiting(w.previousShutdown)
+			w.records.reconcile(s, now)
 		}
 		f(s)
 	})
 }
 
-// follow takes in the changes until now, so that the memory is exactly that of w.before. w.mu must be held.
-func (w *Watcher) follow() {
+// applyChanges applies pending registry changes to the records and the history, and advances w.appliedSnapshot to match.
+// w.mu must be held.
+func (w *Watcher) applyChanges() {
 	tail := w.registry.Tail()
-	for w.taken < tail.Last {
-		c, ok := <-w.sub.C // it has been sent, or is being sent
+	for w.lastApplied < tail.Last {
+		c, ok := <-w.sub.C // returns promptly: every change up to tail.Last has been sent, or is being sent
 		if !ok {
-			if w.sub.Lagged() { // else Run has closed it
+			if w.sub.Lagged() { // otherwise Run has closed the subscription
 				w.subscribe()
 				return
 			}
 			break
 		}
-		if c.Number > w.taken {
-			w.records.add(c, w.before, tail.Snapshot)
+		if c.Number > w.lastApplied {
+			w.records.add(c, w.appliedSnapshot, tail.Snapshot)
 			w.day.add(c, tail.Snapshot.Epoch)
-			w.taken = c.Number
+			w.lastApplied = c.Number
 		}
 	}
-	w.before = tail.Snapshot
+	w.appliedSnapshot = tail.Snapshot
 }
 
 // subscribe follows the registry from now on.
 func (w *Watcher) subscribe() {
 	_, w.sub = w.registry.Subscribe(changeBuffer)
 	tail := w.registry.Tail()
-	w.before, w.taken = tail.Snapshot, tail.Last
+	w.appliedSnapshot, w.lastApplied = tail.Snapshot, tail.Last
 }
 
 // Left returns the members that left within the last day and are not back, sorted by name and id.
 func (w *Watcher) Left() (left []Left) {
-	w.withRecords(func(*registry.Snapshot) { left = w.records.left() })
+	w.withRecords(func(*registry.Snapshot) { left = w.records.offlineMembers() })
 	return left
 }
 
 // LeftWith returns the sorted names of the brokers that left and had the topic.
 func (w *Watcher) LeftWith(topic string) (brokers []string) {
-	// Each lookup of a missing topic asks, so the records are settled only if one of them has the topic.
-	w.withMemory(func() { brokers = w.records.withTopic(topic) })
+	// Every lookup of a missing topic calls this method, so reconcile the records only if one of them has the topic.
+	w.withMemory(func() { brokers = w.records.brokersWithTopic(topic) })
 	if len(brokers) == 0 {
 		return nil
 	}
 	w.withRecords(func(s *registry.Snapshot) {
-		brokers = slices.DeleteFunc(w.records.withTopic(topic), func(broker string) bool { return !w.records.hasLeft(s, broker) })
+		brokers = slices.DeleteFunc(w.records.brokersWithTopic(topic), func(broker string) bool {
+			return !w.records.hasLeft(s, broker)
+		})
 	})
 	return brokers
 }
 
-// LeftByTopic returns, for all topics, the sorted names of the brokers that left and had them.
+// LeftByTopic maps each topic to the sorted names of the offline brokers that had it.
 func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
 	w.withRecords(func(s *registry.Snapshot) {
-		brokers = w.records.leftWith(s, func(string, formerTopic) bool { return true })
+		brokers = w.records.offlineBrokersByTopic(s, func(string, formerTopic) bool { return true })
 	})
 	return brokers
 }
 
-// Lost returns, for each topic that is not writable since brokers left that had it, or came back
-// without it, those brokers.
+// Lost maps unwritable topics to the brokers responsible: brokers that went offline, or came back without the topic.
 func (w *Watcher) Lost() (brokers map[string][]string) {
 	w.withRecords(func(s *registry.Snapshot) {
-		brokers = w.records.missed(s)
-		maps.Copy(brokers, w.records.lost(s))
+		brokers = w.records.missedTopics(s)
+		maps.Copy(brokers, w.records.lostTopics(s))
 	})
 	return brokers
 }
 
-// TopicDeleted ends the wait for a topic that somebody has deleted in a cluster, or in all if that is "".
-// The registry does not change if no broker had the topic.
+// TopicDeleted stops expecting brokers to register a topic that was deleted in a cluster ("" for all clusters). The
+// watcher must be told, because the registry emits no change if no registered broker had the topic.
 func (w *Watcher) TopicDeleted(topic, cluster string) {
 	w.withMemory(func() { w.records.stopExpecting(topic, cluster) })
 }
 
-// Forget removes the members of a broker that left and the topics that it came back without, and reports
-// whether there were any.
-func (w *Watcher) Forget(broker string) (known bool) {
-	w.diagnosing.Lock() // so that no earlier diagnosis is published afterwards
-	defer w.diagnosing.Unlock()
+// Forget drops a broker set's offline members and missing topics, and reports whether there were any.
+func (w *Watcher) Forget(broker string) (wasRemoved bool) {
+	w.diagnoseMu.Lock() // so that no earlier diagnosis is published afterwards
+	defer w.diagnoseMu.Unlock()
 	w.withRecords(func(s *registry.Snapshot) {
 		r := w.records[broker]
-		known = r != nil && (len(r.left) > 0 || len(r.topics) > 0 && !isAway(s, broker))
-		if known {
+		wasRemoved = r != nil && (len(r.offline) > 0 || len(r.topics) > 0 && !isAbsentFromRoutes(s, broker))
+		if wasRemoved {
 			delete(w.records, broker)
-			w.records.of(broker, r.cluster).since = r.since // the remaining members may still take no messages
+			w.records.getOrCreate(broker, r.cluster).unwritableSince = r.unwritableSince // the set may still be unwritable
 		}
 	})
 	w.published.Store(nil)
-	return known
+	return wasRemoved
 }
 
-// topicStats returns the count of the topics of a view.
+// topicStats returns the topic statistics of a view, cached by revision.
 func (w *Watcher) topicStats(v *convert.View) *topicStats {
-	c := w.counted.Load()
+	c := w.cachedStats.Load()
 	if c == nil || c.revision != v.Snapshot.Revision {
-		c = count(v)
-		w.counted.Store(c)
+		c = newTopicStats(v)
+		w.cachedStats.Store(c)
 	}
 	return c
 }
 
-// Types returns the number of topics of each type, which must not be changed.
+// Types returns the number of topics of each type. The caller must not modify the map.
 func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v).types }
 
-// Closed reports whether a topic that is not writable was closed on purpose.
+// Closed reports whether an unwritable topic is configured as read-only, rather than blocked by a failure or a wipe.
 func (w *Watcher) Closed(v *convert.View, t *registry.Topic) bool {
-	return len(w.topicStats(v).blocksOf(v, t)) == 0
+	return len(w.topicStats(v).blockersOf(v, t)) == 0
 }

@@ -7,8 +7,8 @@ import (
 	"fingerpost/api"
 )
 
-// withZone has, for each cause that tells of offline members, the template that also names their zone.
-var withZone = map[string]string{
+// zoneTemplates maps each sentence template about offline members to the variant that also names their zone.
+var zoneTemplates = map[string]string{
 	"{broker} went offline":               "{broker} went offline in zone {zone}",
 	"{broker} lost its master":            "{broker} lost its master in zone {zone}",
 	"A slave of {broker} went offline":    "A slave of {broker} went offline in zone {zone}",
@@ -19,14 +19,14 @@ var withZone = map[string]string{
 
 // inZone returns the cause with the zone, unless the zone is "".
 func inZone(cause api.Sentence, zone string) api.Sentence {
-	if template, ok := withZone[cause.Template]; ok && zone != "" {
+	if template, ok := zoneTemplates[cause.Template]; ok && zone != "" {
 		cause.Template, cause.Values = template, maps.Clone(cause.Values)
 		cause.Values["zone"] = zone
 	}
 	return cause
 }
 
-// nameZone adds the zone to the finding if all its offline members were in the same.
+// nameZone adds the zone to the finding if all its offline members were in the same zone.
 func (x *finding) nameZone(offline []Left) {
 	if len(offline) == 0 || slices.ContainsFunc(offline, func(l Left) bool { return l.Zone != offline[0].Zone }) {
 		return
@@ -35,20 +35,20 @@ func (x *finding) nameZone(offline []Left) {
 	x.What = inZone(x.What, x.zone)
 }
 
-// likenessesOf returns the likeness of each finding. A zone with enough findings to be joined has its own, so
-// that an unrelated failure elsewhere does not hide the zone.
-func likenessesOf(findings []finding) []string {
-	zonal := func(x *finding) string { return x.likeness() + "/" + x.zone }
+// mergeKeysOf returns the merge key of each finding. A zone with enough findings to be merged gets a key of its own, so
+// that an unrelated failure elsewhere does not hide the zone's outage.
+func mergeKeysOf(findings []finding) []string {
+	zoneKey := func(x *finding) string { return x.mergeKey() + "/" + x.zone }
 	counts := make(map[string]int)
 	for i := range findings {
-		counts[zonal(&findings[i])]++
+		counts[zoneKey(&findings[i])]++
 	}
 	out := make([]string, len(findings))
 	for i := range findings {
 		x := &findings[i]
-		out[i] = x.likeness()
-		if x.zone != "" && counts[zonal(x)] > maxAlike {
-			out[i] = zonal(x)
+		out[i] = x.mergeKey()
+		if x.zone != "" && counts[zoneKey(x)] > maxUnmerged {
+			out[i] = zoneKey(x)
 		}
 	}
 	return out

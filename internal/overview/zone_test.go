@@ -11,7 +11,7 @@ import (
 )
 
 func TestAnotherFailureDoesNotHideALostZone(t *testing.T) {
-	inTime(t, func(s *scene) {
+	withFakeClock(t, func(s *fixture) {
 		for i := range 8 {
 			info := registry.MemberInfo{
 				Cluster: "Cluster", Name: fmt.Sprint("z", i), Addr: fmt.Sprint("127.0.0.1:", i+1), Timeout: time.Second,

@@ -12,17 +12,17 @@ import (
 )
 
 // emptyC lets c come back with system and retry topics only.
-func (s *scene) emptyC() {
+func (s *fixture) emptyC() {
 	s.t.Helper()
-	s.leave("c", 0)
-	s.come("c", 0)
+	s.unregister("c", 0)
+	s.register("c", 0)
 	s.want(5, 4, 4, "missing-topics bad 1 c")
 }
 
-// restarted returns a scene without brokers that continues a saved memory.
-func (s *scene) restarted(m *Memory) *scene {
+// restarted returns a fixture without brokers that continues a saved memory.
+func (s *fixture) restarted(m *Memory) *fixture {
 	s.t.Helper()
-	next := &scene{Registry: registry.New(registry.Options{}), t: s.t}
+	next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 	next.w = New(next.Registry)
 	next.w.Remember(saveAndLoad(s.t, m))
 	return next
@@ -30,11 +30,11 @@ func (s *scene) restarted(m *Memory) *scene {
 
 func TestBrokerThatReturnsEmptyKeepsTheIncidentOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t, registry.Options{})
-		s.leave("c", 0)
+		s := newFixture(t, registry.Options{})
+		s.unregister("c", 0)
 		left := time.Now()
 		s.pass(time.Minute)
-		s.come("c", 0)
+		s.register("c", 0)
 		s.pass(25 * time.Hour)
 		a := s.want(5, 4, 4, "missing-topics bad 1 c")
 		if !a.Reach.UnwritableSince.Equal(left) {
@@ -46,33 +46,34 @@ func TestBrokerThatReturnsEmptyKeepsTheIncidentOpen(t *testing.T) {
 		} {
 			for _, line := range lines {
 				if text := string(s.w.Now(language).Text()); !strings.Contains(text, line) {
-					s.t.Errorf("no %q in\n%s", line, text)
+					s.t.Errorf("want %q in\n%s", line, text)
 				}
 			}
 		}
 		if got := s.w.Lost()["OnlyC"]; !slices.Equal(got, []string{"c"}) {
-			s.t.Errorf("OnlyC is lost with %q", got)
+			s.t.Errorf("OnlyC is lost with %q, want c", got)
 		}
 	})
 }
 
 func TestWhatEndsTheWaitForTopics(t *testing.T) {
 	for name, c := range map[string]struct {
-		do     func(*scene)
+		do     func(*fixture)
 		topics int
 	}{
-		"back":              {do: func(s *scene) { s.come("c", 0, "OnlyC") }, topics: 5},
-		"on another broker": {do: func(s *scene) { s.come("d", 0, "OnlyC") }, topics: 5},
-		"deleted":           {do: func(s *scene) { s.w.TopicDeleted("OnlyC", "Cluster") }, topics: 4},
-		"back and deleted":  {do: func(s *scene) { s.come("c", 0, "OnlyC"); s.DeleteTopic("OnlyC", "", registry.Cause{}) }, topics: 4},
-		"forgotten": {topics: 4, do: func(s *scene) {
+		"back":              {do: func(s *fixture) { s.register("c", 0, "OnlyC") }, topics: 5},
+		"on another broker": {do: func(s *fixture) { s.register("d", 0, "OnlyC") }, topics: 5},
+		"deleted":           {do: func(s *fixture) { s.w.TopicDeleted("OnlyC", "Cluster") }, topics: 4},
+		"back and deleted": {do: func(s *fixture) { s.register("c", 0, "OnlyC"); s.DeleteTopic("OnlyC", "", registry.Cause{}) },
+			topics: 4},
+		"forgotten": {topics: 4, do: func(s *fixture) {
 			if !s.w.Forget("c") || s.w.Forget("c") {
-				s.t.Error("c is not forgotten exactly once")
+				s.t.Error("want Forget to succeed exactly once")
 			}
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inTime(t, func(s *scene) {
+			withFakeClock(t, func(s *fixture) {
 				s.emptyC()
 				s.w.TopicDeleted("OnlyC", "AnotherCluster")
 				time.Sleep(maxAge)
@@ -86,17 +87,17 @@ func TestWhatEndsTheWaitForTopics(t *testing.T) {
 }
 
 func TestTopicsThatReturnInParts(t *testing.T) {
-	inTime(t, func(s *scene) {
-		s.come("c", 0, "OnlyC", "Second", "Third")
-		s.leave("c", 0)
+	withFakeClock(t, func(s *fixture) {
+		s.register("c", 0, "OnlyC", "Second", "Third")
+		s.unregister("c", 0)
 		s.want(7, 4, 4, "gone bad 3 c")
-		s.come("c", 0, "OnlyC")
+		s.register("c", 0, "OnlyC")
 		s.want(7, 5, 5, "missing-topics bad 2 c")
-		s.leave("c", 0) // before the next part
-		s.come("c", 0, "OnlyC")
-		s.come("c", 0, "Second")
+		s.unregister("c", 0) // before the next part
+		s.register("c", 0, "OnlyC")
+		s.register("c", 0, "Second")
 		s.want(7, 6, 6, "missing-topics bad 1 c")
-		s.come("c", 0, "Third")
+		s.register("c", 0, "Third")
 		s.want(7, 7, 7)
 	})
 }
@@ -104,22 +105,22 @@ func TestTopicsThatReturnInParts(t *testing.T) {
 // Routes keep the topics while a slave stays, but the master refuses them.
 func TestMasterReturnsEmptyToItsSlave(t *testing.T) {
 	for _, routesFollow := range []bool{false, true} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			rules := s.Snapshot().Rules()
 			rules.DeleteTopicWithBrokerRegistration = routesFollow
 			s.SetRules(rules, nil, registry.Cause{})
 			s.want(5, 5, 5)
-			s.leave("a", 0)
+			s.unregister("a", 0)
 			s.want(5, 4, 5, "no-master bad 1 a")
 			for range 20 {
-				s.come("a", 0)
+				s.register("a", 0)
 				s.want(5, 4, 4, "missing-topics bad 1 a") // b serves the others
 				time.Sleep(30 * time.Second)
 			}
 			if routed := s.Snapshot().Topic("OnlyA") != nil; routed == routesFollow {
-				s.t.Errorf("OnlyA has a route: %t", routed)
+				s.t.Errorf("OnlyA has a route: %t, want %v", routed, !routesFollow)
 			}
-			s.come("a", 0, "OnlyA")
+			s.register("a", 0, "OnlyA")
 			time.Sleep(maxAge) // the route may not change
 			s.want(5, 5, 5)
 		})
@@ -128,25 +129,25 @@ func TestMasterReturnsEmptyToItsSlave(t *testing.T) {
 
 func TestNoTopicsAreMissing(t *testing.T) {
 	for name, c := range map[string]struct {
-		do     func(*scene)
+		do     func(*fixture)
 		topics int
 	}{
-		"a slave returns empty": {topics: 5, do: func(s *scene) { s.leave("a", 1); s.come("a", 1) }},
-		"retry topics": {topics: 5, do: func(s *scene) {
-			s.come("c", 0, "OnlyC", "%RETRY%other", "%DLQ%other", "rmq_sys_wheel_timer")
-			s.leave("c", 0)
-			s.come("c", 0, "OnlyC")
+		"a slave returns empty": {topics: 5, do: func(s *fixture) { s.unregister("a", 1); s.register("a", 1) }},
+		"retry topics": {topics: 5, do: func(s *fixture) {
+			s.register("c", 0, "OnlyC", "%RETRY%other", "%DLQ%other", "rmq_sys_wheel_timer")
+			s.unregister("c", 0)
+			s.register("c", 0, "OnlyC")
 		}},
-		"a topic that was only in the routes": {topics: 5, do: func(s *scene) {
+		"a topic that was only in the routes": {topics: 5, do: func(s *fixture) {
 			queues := []registry.QueueData{{Broker: "c", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}}}
 			if _, err := s.DeclareTopic("Declared", queues, registry.Cause{}); err != nil {
 				s.t.Fatal(err)
 			}
 			s.want(6, 6, 6)
-			s.leave("c", 0)
-			s.come("c", 0, "OnlyC")
+			s.unregister("c", 0)
+			s.register("c", 0, "OnlyC")
 		}},
-		"a service returns with fewer": {topics: 6, do: func(s *scene) {
+		"a service returns with fewer": {topics: 6, do: func(s *fixture) {
 			for _, topics := range [][]string{{"Kept", "Dropped"}, {"Kept"}} {
 				reg := registry.Registration{Replace: true, MemberInfo: registry.MemberInfo{
 					Cluster: "Cluster", Name: "service", Addr: "127.0.0.1:1", Timeout: time.Minute, Source: registry.FromREST,
@@ -157,7 +158,7 @@ func TestNoTopicsAreMissing(t *testing.T) {
 				time.Sleep(2 * time.Minute)
 				s.Sweep(time.Hour, registry.Cause{})
 				if s.Snapshot().Group("service") != nil {
-					s.t.Fatal("the service has not expired")
+					s.t.Fatal("want the service to have expired")
 				}
 				if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
 					s.t.Fatal(err)
@@ -166,7 +167,7 @@ func TestNoTopicsAreMissing(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inTime(t, func(s *scene) {
+			withFakeClock(t, func(s *fixture) {
 				c.do(s)
 				s.want(c.topics, c.topics, c.topics)
 			})
@@ -176,11 +177,11 @@ func TestNoTopicsAreMissing(t *testing.T) {
 
 func TestMissingTopicsOutlastARestart(t *testing.T) {
 	for _, byEarlierRelease := range []bool{false, true} {
-		inTime(t, func(s *scene) {
+		withFakeClock(t, func(s *fixture) {
 			s.emptyC()
 			if byEarlierRelease {
-				s.come("c", 0, "OnlyC")
-				s.leave("c", 0)
+				s.register("c", 0, "OnlyC")
+				s.unregister("c", 0)
 			}
 			m := s.w.Memory()
 			if byEarlierRelease {
@@ -188,9 +189,9 @@ func TestMissingTopicsOutlastARestart(t *testing.T) {
 			}
 			next := s.restarted(m)
 			next.w.Now(lang.English)
-			next.come("a", 0, "Both1", "Both2") // OnlyA was deleted meanwhile
-			next.come("b", 0, "OnlyB", "Both1", "Both2")
-			next.come("c", 0)
+			next.register("a", 0, "Both1", "Both2") // OnlyA was deleted meanwhile
+			next.register("b", 0, "OnlyB", "Both1", "Both2")
+			next.register("c", 0)
 			next.want(4, 3, 3, "missing-topics bad 1 c")
 		})
 	}

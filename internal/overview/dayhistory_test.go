@@ -12,32 +12,33 @@ import (
 func podsAt(at time.Time, generation, brokers int) *api.Overview {
 	c := api.ClusterMap{ClusterName: fmt.Sprint("cluster-", generation), Reach: api.Reach{Topics: 7}}
 	for i := range brokers {
-		c.Sets = append(c.Sets, api.BrokerMap{BrokerName: fmt.Sprintf("pod-%d-%d", generation, i), State: well})
+		c.Sets = append(c.Sets, api.BrokerMap{BrokerName: fmt.Sprintf("pod-%d-%d", generation, i), State: stateWell})
 	}
 	return &api.Overview{At: api.TimeOf(at), Clusters: []api.ClusterMap{c}}
 }
 
 func TestPastForgetsNames(t *testing.T) {
-	const brokers, generations = 200, maxPast/200 + 20
+	const brokers, generations = 200, maxHistorySize/200 + 20
 	for _, c := range []struct {
 		interval time.Duration
 		kept     int // generations, at least
 		most     int
 	}{
 		{interval: 6 * time.Hour, kept: 5, most: 6},
-		{interval: time.Minute, kept: maxPast * 2 / 3 / (2 * brokers), most: maxPast / (2 * brokers)}, // the bound decides
+		{interval: time.Minute, kept: maxHistorySize * 2 / 3 / (2 * brokers), most: maxHistorySize / (2 * brokers)}, // the bound decides
 	} {
-		var p past
+		var p overviewHistory
 		at := time.Now()
 		for generation := range generations {
 			at = at.Add(c.interval)
 			p.record(podsAt(at, generation, brokers))
 			if generation >= c.kept && len(p.Frames) < c.kept {
-				t.Fatalf("every %s: %d frames are left of %d", c.interval, len(p.Frames), generation+1)
+				t.Fatalf("every %s: %d of %d frames are left, want at least %d", c.interval, len(p.Frames), generation+1, c.kept)
 			}
 		}
-		if len(p.now.Sets) > c.most*brokers || len(p.now.Clusters) > c.most {
-			t.Errorf("every %s: %d brokers and %d clusters are remembered", c.interval, len(p.now.Sets), len(p.now.Clusters))
+		if len(p.latest.Sets) > c.most*brokers || len(p.latest.Clusters) > c.most {
+			t.Errorf("every %s: %d brokers and %d clusters are remembered, want at most %d and %d",
+				c.interval, len(p.latest.Sets), len(p.latest.Clusters), c.most*brokers, c.most)
 		}
 		for back := range c.kept {
 			got := p.at(at.Add(-time.Duration(back) * c.interval)).Clusters
@@ -53,18 +54,19 @@ func TestPastForgetsNames(t *testing.T) {
 func TestSavedPastForgetsNames(t *testing.T) {
 	now := time.Now()
 	first, second := newFrame(now.Add(-2*time.Hour)), newFrame(now.Add(-time.Hour))
-	for i := range maxPast {
-		first.Sets[fmt.Sprint("pod-", i)] = setThen{}
+	for i := range maxHistorySize {
+		first.Sets[fmt.Sprint("pod-", i)] = brokerState{}
 	}
 	// A cluster that returns as it was is not saved again.
 	first.Clusters["returns"], first.Clusters["forgotten"] = api.Reach{Topics: 7}, api.Reach{Topics: 1}
-	second.Sets["a"] = setThen{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: well}}
-	p := past{Frames: []*frame{first, second}}
+	second.Sets["a"] = brokerState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateWell}}
+	p := overviewHistory{Frames: []*frame{first, second}}
 	p.record(podsAt(now, 0, 1))
 	if len(p.Frames) != 3 || len(first.Sets) != 0 || len(first.Clusters) != 1 {
-		t.Fatalf("%d frames, of which the first has %d brokers and the clusters %v", len(p.Frames), len(first.Sets), first.Clusters)
+		t.Fatalf("%d frames, the first with %d brokers and clusters %v; want 3, 0 and one cluster",
+			len(p.Frames), len(first.Sets), first.Clusters)
 	}
 	if got := p.at(second.At).Clusters; len(got) != 1 || got[0].Reach.Topics != 7 {
-		t.Errorf("an hour ago: %+v", got)
+		t.Errorf("an hour ago: %+v, want one cluster with 7 topics", got)
 	}
 }

@@ -7,24 +7,25 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// qualify adds the findings that say why the registry is not what clients get, or not yet complete.
-func (f *facts) qualify(found []finding) []finding {
+// addCaveats adds the caveats: findings that warn that the registry is incomplete, or differs from the routes that
+// clients get.
+func (f *facts) addCaveats(found []finding) []finding {
 	if f.routeSource != "" {
-		return f.qualifyAsBehind(found)
+		return f.addBehindCaveat(found)
 	}
 	if f.isMirror {
-		found = f.qualifyAsMirror(found)
+		found = f.addMirrorCaveats(found)
 	}
-	if in := f.ReadyIn(); in > 0 {
+	if readyIn := f.ReadyIn(); readyIn > 0 {
 		found = append(found, finding{
 			Incident: api.Incident{
-				ID: checkKind + "/warmed-up", Level: warn, Kind: checkKind, BrokerNames: []string{},
+				ID: kindCheck + "/warmed-up", Level: levelWarn, Kind: kindCheck, BrokerNames: []string{},
 				What:   lang.Say("This server is waiting for brokers to register"),
 				Effect: lang.Say("Clients get no routes from it until then."),
 				Help:   lang.Say("The settings needWaitForService and waitSecondsForService decide how long it waits."),
 			},
 			headline: lang.Say("Routes are not served yet."),
-			note:     lang.Say("Route service starts {left}.", "left", f.Now.Add(in)),
+			note:     lang.Say("Route service starts {left}.", "left", f.Now.Add(readyIn)),
 		})
 	}
 	if x := f.findAwaited(); x != nil {
@@ -35,14 +36,14 @@ func (f *facts) qualify(found []finding) []finding {
 
 // findAwaited reports that brokers have yet to register after a restart.
 func (f *facts) findAwaited() *finding {
-	awaited := slices.Clone(f.mirrorAwaits)
+	awaited := slices.Clone(f.awaitedByMirror)
 	for _, s := range f.sets {
 		if s.awaitsMaster && !f.isMirror {
 			awaited = append(awaited, s.name)
 		}
 	}
 	x := &finding{Incident: api.Incident{
-		ID: registering, Level: warn, Kind: registering, BrokerNames: append([]string{}, awaited...),
+		ID: kindRegistering, Level: levelWarn, Kind: kindRegistering, BrokerNames: append([]string{}, awaited...),
 		Effect: lang.Say("Until then clients get incomplete routes, or none."),
 		Help:   lang.Say("Brokers register automatically, every 30 s by default."),
 	}}
@@ -54,7 +55,7 @@ func (f *facts) findAwaited() *finding {
 	case len(awaited) == 0:
 		return nil
 	default:
-		x.What = lang.Say("Waiting for {broker} to register again", "broker", all(awaited))
+		x.What = lang.Say("Waiting for {broker} to register again", "broker", nameList(awaited))
 	}
 	if f.isMirror {
 		x.headline, x.note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
@@ -62,12 +63,13 @@ func (f *facts) findAwaited() *finding {
 	return x
 }
 
-// qualifyAsBehind replaces the findings that only repeat that this server lacks brokers.
-func (f *facts) qualifyAsBehind(found []finding) []finding {
+// addBehindCaveat adds the finding that this server relays a peer's routes. It removes the findings about offline
+// brokers and out-of-sync peers, which are symptoms of the same problem.
+func (f *facts) addBehindCaveat(found []finding) []finding {
 	peer := f.routeSource
 	x := finding{
 		Incident: api.Incident{
-			ID: behind, Level: warn, Kind: behind, BrokerNames: []string{},
+			ID: kindBehind, Level: levelWarn, Kind: kindBehind, BrokerNames: []string{},
 			What:   lang.Say("Not all brokers have registered here yet"),
 			Effect: lang.Say("Clients get the routes of {peer}. Whether topics are writable is known only there.", "peer", peer),
 			Help:   lang.Say("Brokers register automatically, every 30 s by default."),
@@ -80,7 +82,7 @@ func (f *facts) qualifyAsBehind(found []finding) []finding {
 		x.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")
 	}
 	found = slices.DeleteFunc(found, func(other finding) bool {
-		isAbsence := other.Kind == gone || other.Kind == noMaster || other.Kind == slaveGone
+		isAbsence := other.Kind == kindGone || other.Kind == kindNoMaster || other.Kind == kindSlaveGone
 		if isAbsence {
 			x.offline, x.suspended = append(x.offline, other.offline...), append(x.suspended, other.suspended...)
 		}
@@ -89,10 +91,10 @@ func (f *facts) qualifyAsBehind(found []finding) []finding {
 	return append(found, x)
 }
 
-// qualifyAsMirror says when a console cannot read its name servers, or their topics.
-func (f *facts) qualifyAsMirror(found []finding) []finding {
+// addMirrorCaveats reports that a console cannot read its name servers, or their topics.
+func (f *facts) addMirrorCaveats(found []finding) []finding {
 	for i := range found {
-		if x := &found[i]; x.Kind == peerKind && x.Level == bad {
+		if x := &found[i]; x.Kind == kindPeer && x.Level == levelBad {
 			x.headline, x.note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
 			if len(f.Groups()) == 0 {
 				x.headline, x.note = lang.Say("The brokers could not be read from the name servers."), api.Sentence{}
@@ -106,7 +108,7 @@ func (f *facts) qualifyAsMirror(found []finding) []finding {
 	server := f.nameServers[i]
 	return append(found, finding{
 		Incident: api.Incident{
-			ID: topicsUnread, Level: warn, Kind: topicsUnread, BrokerNames: []string{},
+			ID: kindTopicsUnread, Level: levelWarn, Kind: kindTopicsUnread, BrokerNames: []string{},
 			What:   lang.Say("Reading the topics from {peer} failed: {detail}", "peer", server.Address, "detail", server.Error),
 			Effect: lang.Say("The topics shown here are incomplete or out of date."),
 			Help:   lang.Say("Check that the name server has enableAllTopicList=true, and that this console uses its main port and may list topics."),

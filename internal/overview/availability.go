@@ -1,0 +1,279 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/orderconf"
+	"fingerpost/registry"
+)
+
+// impact is what clients cannot do with a topic.
+type impact uint8
+
+const (
+	unwritable impact = iota
+	// unwritableByOrderConf means that an order configuration sends producers to queues that accept no writes.
+	unwritableByOrderConf
+	// routedToSuspended means that the topic is unwritable because its route sends some producers to a suspended master.
+	routedToSuspended
+	unreadable
+	// unusable is neither writable nor readable.
+	unusable
+	// atRisk means that the topic is writable only until a master with late heartbeats expires.
+	atRisk
+)
+
+// outage is a group of topics on which the same blockers have the same impact.
+type outage struct {
+	blockers   []blocker
+	impact     impact
+	topicCount int
+	names      firstNames
+	// sufficientBlockers is set only for ordered topics, where any one of these blockers alone makes the topic unwritable.
+	sufficientBlockers []blocker
+}
+
+// availability records which topics clients cannot use, and why.
+type availability struct {
+	outages map[string]*outage // keyed by impact and blockers
+	// reach has the topic counts by cluster name, and the total under "". It includes the topics of offline brokers.
+	reach map[string]*api.Reach
+}
+
+func (d *availability) add(blockers []blocker, h impact, topics int, names ...string) {
+	o := &outage{blockers: blockers, impact: h}
+	if h == unwritableByOrderConf || h == routedToSuspended {
+		o.sufficientBlockers = blockers
+	}
+	d.addTo(o, topics, names...)
+}
+
+// addTo adds topics to a new outage, or to an equal one that is already known.
+func (d *availability) addTo(o *outage, topics int, names ...string) {
+	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
+	if d.outages[key] == nil {
+		d.outages[key] = o
+	}
+	d.outages[key].topicCount += topics
+	d.outages[key].names.add(names...)
+}
+
+// adjustReach applies change to the topic counts of each distinct cluster, and to the total.
+func (d *availability) adjustReach(clusters []string, change func(*api.Reach)) {
+	for _, cluster := range slices.Compact(slices.Sorted(slices.Values(append(clusters, "")))) {
+		d.reach[cluster] = cmp.Or(d.reach[cluster], new(api.Reach))
+		change(d.reach[cluster])
+	}
+}
+
+func (d *availability) reachOf(cluster string) api.Reach {
+	return *cmp.Or(d.reach[cluster], new(api.Reach))
+}
+
+// assessAvailability checks the registered topics and the topics that brokers have lost. The result is empty while this
+// server relays a peer's routes, because the local registry then does not show what clients get.
+func (f *facts) assessAvailability() *availability {
+	d := &availability{outages: make(map[string]*outage), reach: make(map[string]*api.Reach)}
+	if f.routeSource != "" {
+		return d
+	}
+	d.reach[""] = new(f.stats.all)
+	for cluster, r := range f.stats.clusters {
+		d.reach[cluster] = new(*r)
+	}
+	lostPerClass := make(map[*topicClass]int)
+	for topic, brokers := range f.lostTopics {
+		lostPerClass[f.addLost(d, topic, brokers)]++
+	}
+	for topic, brokers := range f.missedTopics {
+		if f.lostTopics[topic] == nil {
+			f.addMissed(d, topic, brokers)
+		}
+	}
+	for _, class := range f.stats.classes {
+		if rest := class.topicCount - lostPerClass[class]; rest > 0 {
+			f.addRegistered(d, class, rest)
+		}
+	}
+	return d
+}
+
+// addLost adds a topic whose brokers went offline. It returns the class from whose count the caller must subtract the
+// topic so as not to add it twice, or nil.
+func (f *facts) addLost(d *availability, topic string, brokers []string) *topicClass {
+	t := f.Snapshot.Topic(topic)
+	if t == nil {
+		sufficient := f.noMasterBlockers(f.brokersInOrderConf(topic, brokers))
+		d.addTo(&outage{blockers: f.noMasterBlockers(brokers), impact: unusable, sufficientBlockers: sufficient}, 1, topic)
+		d.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
+		return nil
+	}
+	class := f.stats.classOf(f.View, t)
+	switch {
+	case class == nil:
+	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
+		d.add(f.noMasterBlockers(brokers), unwritable, 1, topic)
+		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+	case class.hasOrderConf, isRoutedToSuspended(f.View, t): // the class's blockers already name the brokers that matter
+		return nil
+	default:
+		d.add(slices.Concat(class.blockers, f.noMasterBlockers(brokers)), unwritable, 1, topic)
+	}
+	return class
+}
+
+// brokersInOrderConf filters brokers down to those to which the topic's order configuration sends producers.
+func (f *facts) brokersInOrderConf(topic string, brokers []string) (listed []string) {
+	order, hasOrder := f.KV(registry.OrderNamespace, topic)
+	if !hasOrder || !f.Snapshot.Rules().OrderMessageEnable {
+		return nil
+	}
+	for _, entry := range orderconf.Parse(order.Value) {
+		if entry.Queues > 0 && slices.Contains(brokers, entry.Broker) {
+			listed = append(listed, entry.Broker)
+		}
+	}
+	return listed
+}
+
+// addMissed adds a topic that brokers no longer had when they came back online, unless it has another blocker too.
+func (f *facts) addMissed(d *availability, topic string, brokers []string) {
+	var blockers []blocker
+	for _, broker := range brokers {
+		blockers = append(blockers, blocker{broker: broker, kind: kindMissingTopics})
+	}
+	switch t := f.Snapshot.Topic(topic); {
+	case t == nil:
+		d.add(blockers, unusable, 1, topic)
+		d.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
+	case f.Writable(t): // only in appearance: a slave has kept the old route alive
+		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
+		othersHaveIt := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return !slices.Contains(brokers, q.Broker) })
+		if othersHaveIt || !f.Readable(t) {
+			d.add(blockers, unwritable, 1, topic)
+			return
+		}
+		d.add(blockers, unusable, 1, topic)
+		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Readable-- })
+	case len(f.stats.blockersOf(f.View, t)) == 0: // read-only on the brokers that still have the topic
+		d.add(blockers, unwritable, 1, topic)
+		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+	}
+}
+
+// addRegistered adds the given number of topics of a class if clients cannot use them, or soon cannot.
+func (f *facts) addRegistered(d *availability, class *topicClass, topics int) {
+	blockers, h := slices.Clone(class.blockers), unwritable
+	switch {
+	case class.hasOrderConf && len(blockers) > 0:
+		h = unwritableByOrderConf
+		for i, b := range blockers {
+			if s := f.set(b.broker); !s.hasMaster() && len(s.offline) > 0 { // report the offline master, not the configuration
+				blockers[i].kind = kindNoMaster
+			}
+		}
+	case isRoutedToSuspended(f.View, class.Topic):
+		h = routedToSuspended
+	case len(blockers) > 0:
+	case !f.Readable(class.Topic) && !WriteOnly(class.Topic):
+		h = unreadable
+		for _, q := range class.Queues() {
+			if q.ReadableQueues() > 0 {
+				blockers = append(blockers, blocker{broker: q.Broker, kind: kindSuspended})
+			}
+		}
+	case class.writable:
+		blockers, h = f.lateMasterBlockers(class), atRisk
+	}
+	if len(blockers) > 0 {
+		d.add(blockers, h, topics, class.names...)
+	}
+}
+
+// lateMasterBlockers returns the masters with late heartbeats whose expiry would make the class unwritable, or nil.
+func (f *facts) lateMasterBlockers(class *topicClass) (late []blocker) {
+	for _, q := range class.Queues() {
+		switch {
+		case f.WritableQueues(class.Topic, q) == 0:
+		case f.isLate(f.Snapshot.Member(q.Broker, 0)):
+			late = append(late, blocker{broker: q.Broker, kind: kindLateHeartbeat})
+		case !class.hasOrderConf: // one healthy master is enough, whereas an order configuration needs all
+			return nil
+		}
+	}
+	return late
+}
+
+func (f *facts) noMasterBlockers(brokers []string) (blockers []blocker) {
+	for _, broker := range brokers {
+		blockers = append(blockers, blocker{broker: broker, kind: kindNoMaster})
+	}
+	return blockers
+}
+
+func (f *facts) clustersOf(brokers []string) (clusters []string) {
+	for _, broker := range brokers {
+		clusters = append(clusters, f.set(broker).cluster)
+	}
+	return clusters
+}
+
+// outagesByBlocker returns the outages that each blocker contributes to.
+func (d *availability) outagesByBlocker() map[blocker][]*outage {
+	out := make(map[blocker][]*outage)
+	for _, key := range slices.Sorted(maps.Keys(d.outages)) {
+		for _, b := range d.outages[key].blockers {
+			if o := d.outages[key]; !slices.Contains(out[b], o) {
+				out[b] = append(out[b], o)
+			}
+		}
+	}
+	return out
+}
+
+// unwritableSince returns when the first topic became unwritable, or nil, and whether other topics did so later. starts
+// has the start time of each finding, by ID.
+func (f *facts) unwritableSince(d *availability, starts map[string]time.Time) (since *api.Time, othersLater bool) {
+	var first time.Time
+	for _, o := range d.outages {
+		if o.impact == unreadable || o.impact == atRisk {
+			continue
+		}
+		began := f.startOf(o, starts)
+		othersLater = othersLater || !first.IsZero() && !began.Equal(first)
+		if first.IsZero() || began.Before(first) {
+			first = began
+		}
+	}
+	return api.TimeOf(first), othersLater
+}
+
+// startOf returns when an outage began: with its earliest sufficient blocker or, if it has none, with its latest
+// blocker.
+func (f *facts) startOf(o *outage, starts map[string]time.Time) time.Time {
+	var times []time.Time
+	for _, b := range o.sufficientBlockers {
+		// Either time can be too early, so take the later. The broker set's time may date from a write permission wipe, and the
+		// finding's from a late heartbeat. Neither event makes an ordered topic unwritable.
+		began := cmp.Or(starts[b.findingID()], f.set(b.broker).unwritableSince, f.Now)
+		if since := f.set(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
+			began = since
+		}
+		times = append(times, began)
+	}
+	if len(times) > 0 {
+		return slices.MinFunc(times, time.Time.Compare)
+	}
+	var last time.Time
+	for _, b := range o.blockers {
+		if began := cmp.Or(f.set(b.broker).unwritableSince, starts[b.findingID()], f.Now); began.After(last) {
+			last = began
+		}
+	}
+	return last
+}

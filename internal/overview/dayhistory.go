@@ -1,0 +1,277 @@
+package overview
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/convert"
+	"fingerpost/internal/text/lang"
+)
+
+// overviewHistory holds the overviews of the last day. The first frame is complete, and each later frame is a delta.
+type overviewHistory struct {
+	Frames []*frame
+	latest *frame // the result of applying all frames in order
+	size   int
+}
+
+// frame is the overview at one time. In a delta, Clusters and Sets hold only the entries that have changed.
+type frame struct {
+	At        time.Time
+	Reach     api.Reach
+	Incidents []api.Incident
+	Clusters  map[string]api.Reach
+	Sets      map[string]brokerState
+}
+
+// brokerState is a broker set in a frame. The zero value marks a set that has been removed.
+type brokerState struct {
+	Cluster string
+	api.BrokerMap
+}
+
+func (s brokerState) isAbsent() bool { return s.State == "" }
+
+const (
+	// maxHistorySize limits the history to a few megabytes. Its unit is that of [frame.size]: each broker set, member,
+	// cluster and incident counts as one.
+	maxHistorySize = 30_000
+	// namesPerUnit is how many topic names count as one unit of maxHistorySize.
+	namesPerUnit = 5
+	// fullResolutionAge is the age after which frames may be merged into one per minute.
+	fullResolutionAge = time.Hour
+)
+
+// newFrame returns an empty frame. It strips the monotonic reading, so frames compare by the wall clock, which may be
+// set back.
+func newFrame(at time.Time) *frame {
+	return &frame{At: at.Round(0), Clusters: make(map[string]api.Reach), Sets: make(map[string]brokerState)}
+}
+
+func (f *frame) size() int {
+	n := 1 + len(f.Clusters)
+	for i := range f.Incidents {
+		n += 1 + len(f.Incidents[i].BrokerNames) + len(f.Incidents[i].TopicNames)/namesPerUnit
+	}
+	for _, s := range f.Sets {
+		n += 1 + len(s.Members)
+	}
+	return n
+}
+
+// add applies a later frame on top of f.
+func (f *frame) add(next *frame) {
+	f.At, f.Reach, f.Incidents = next.At, next.Reach, next.Incidents
+	maps.Copy(f.Clusters, next.Clusters)
+	maps.Copy(f.Sets, next.Sets)
+}
+
+// record appends a frame if the overview has changed. It returns the broker sets whose heartbeats have just become late.
+func (p *overviewHistory) record(o *api.Overview) (late []api.BrokerMap) {
+	if p.latest == nil {
+		p.pruneAndRecount()
+	}
+	f := newFrame(o.At.Time)
+	f.Reach, f.Incidents = o.Reach, slices.Clone(o.Incidents)
+	for i := range f.Incidents { // a past incident offers no action
+		f.Incidents[i].Restorable = nil
+	}
+	isPresent := make(map[string]bool)
+	for _, c := range o.Clusters {
+		if old, ok := p.latest.Clusters[c.ClusterName]; !ok || !reflect.DeepEqual(old, c.Reach) {
+			f.Clusters[c.ClusterName] = c.Reach
+		}
+		for _, s := range c.Sets {
+			isPresent[s.BrokerName] = true
+			old := p.latest.Sets[s.BrokerName]
+			if s.State == convert.StateLate && old.State == stateWell {
+				late = append(late, s)
+			}
+			if current := (brokerState{c.ClusterName, s}); !reflect.DeepEqual(old, current) {
+				f.Sets[s.BrokerName] = current
+			}
+		}
+	}
+	for name, s := range p.latest.Sets {
+		if !s.isAbsent() && !isPresent[name] {
+			f.Sets[name] = brokerState{}
+		}
+	}
+	if len(p.Frames) > 0 && len(f.Clusters)+len(f.Sets) == 0 && reflect.DeepEqual(f.Reach, p.latest.Reach) &&
+		reflect.DeepEqual(f.Incidents, p.latest.Incidents) {
+		return late
+	}
+	p.Frames = append(p.Frames, f)
+	p.latest.add(f)
+	p.size += f.size()
+	frames := len(p.Frames)
+	if p.compact(f.At); len(p.Frames) < frames {
+		p.pruneAndRecount()
+	}
+	return late
+}
+
+// pruneAndRecount deletes needless entries from the frames, and recomputes p.latest and p.size. A removal marker is
+// needless unless the broker set existed before it. A cluster is needless if no frame has any of its brokers.
+func (p *overviewHistory) pruneAndRecount() {
+	clusters := make(map[string]bool)
+	for _, f := range p.Frames {
+		for _, s := range f.Sets {
+			if !s.isAbsent() {
+				clusters[s.Cluster] = true
+			}
+		}
+	}
+	p.latest, p.size = newFrame(time.Time{}), 0
+	for _, f := range p.Frames {
+		maps.DeleteFunc(f.Sets, func(name string, s brokerState) bool { return s.isAbsent() && p.latest.Sets[name].isAbsent() })
+		maps.DeleteFunc(f.Clusters, func(name string, _ api.Reach) bool { return !clusters[name] })
+		p.latest.add(f)
+		p.size += f.size()
+	}
+}
+
+// compact folds frames older than the retention into the first frame. If the history is too large, it merges the frames
+// older than fullResolutionAge into one per minute. If that is not enough, it merges the oldest frames.
+func (p *overviewHistory) compact(now time.Time) {
+	isOlderThan := func(age time.Duration, f *frame) bool { return now.Sub(f.At) > age }
+	if n := len(p.Frames); n > 1 && p.Frames[n-2].At.After(now) { // the clock was set back
+		p.mergeFrames(func(_ int, f, _ *frame) bool { return f.At.After(now) })
+	}
+	if len(p.Frames) > 1 && isOlderThan(retention, p.Frames[1]) {
+		p.mergeFrames(func(kept int, _, next *frame) bool { return kept == 1 && isOlderThan(retention, next) })
+	}
+	if p.size > maxHistorySize {
+		p.mergeFrames(func(_ int, f, next *frame) bool {
+			return isOlderThan(fullResolutionAge, next) && f.At.Truncate(time.Minute).Equal(next.At.Truncate(time.Minute))
+		})
+	}
+	if p.size > maxHistorySize {
+		newest := p.Frames[len(p.Frames)-1]
+		p.mergeFrames(func(kept int, _, next *frame) bool { return kept == 1 && p.size > maxHistorySize*3/4 && next != newest })
+	}
+}
+
+// mergeFrames merges neighbouring frames for which shouldMerge is true. kept counts the frames kept so far, including f,
+// so it is 1 if f is the first frame.
+func (p *overviewHistory) mergeFrames(shouldMerge func(kept int, f, next *frame) bool) {
+	kept := p.Frames[:1]
+	for _, next := range p.Frames[1:] {
+		f := kept[len(kept)-1]
+		if !shouldMerge(len(kept), f, next) {
+			kept = append(kept, next)
+			continue
+		}
+		p.size -= f.size() + next.size()
+		f.add(next)
+		if len(kept) == 1 { // drop removal markers now, or their size would force more frames to be merged
+			maps.DeleteFunc(f.Sets, func(_ string, s brokerState) bool { return s.isAbsent() })
+		}
+		p.size += f.size()
+	}
+	clear(p.Frames[len(kept):])
+	p.Frames = kept
+}
+
+// clone returns a copy that later frames do not change.
+func (p *overviewHistory) clone() (out overviewHistory) {
+	for _, f := range p.Frames {
+		frameCopy := newFrame(f.At)
+		frameCopy.add(f)
+		out.Frames = append(out.Frames, frameCopy)
+	}
+	return out
+}
+
+// oldest returns the earliest moment that is known.
+func (p *overviewHistory) oldest() *api.Time {
+	if len(p.Frames) == 0 {
+		return nil
+	}
+	return api.TimeOf(p.Frames[0].At)
+}
+
+// at rebuilds the overview at time t, without Answer and Note. If t precedes the history, it uses the oldest frame. It
+// returns nil if the history is empty.
+func (p *overviewHistory) at(t time.Time) *api.Overview {
+	if len(p.Frames) == 0 {
+		return nil
+	}
+	if first := p.Frames[0].At; t.Before(first) {
+		t = first
+	}
+	all := newFrame(t)
+	for _, f := range p.Frames {
+		if f.At.After(t) {
+			break
+		}
+		all.add(f)
+	}
+	out := &api.Overview{
+		At: api.TimeOf(t), Past: true, Oldest: api.TimeOf(p.Frames[0].At), Reach: all.Reach,
+		Incidents: append([]api.Incident{}, all.Incidents...), Clusters: []api.ClusterMap{},
+	}
+	sets := make(map[string][]api.BrokerMap)
+	for _, name := range slices.Sorted(maps.Keys(all.Sets)) {
+		if s := all.Sets[name]; !s.isAbsent() {
+			sets[s.Cluster] = append(sets[s.Cluster], s.BrokerMap)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(sets)) {
+		out.Clusters = append(out.Clusters, api.ClusterMap{ClusterName: name, Reach: all.Clusters[name], Sets: sets[name]})
+	}
+	return out
+}
+
+// troublePeriods returns the periods in which something was wrong, each described by its worst moment.
+func (p *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
+	out := []api.Trouble{}
+	stoppedNow := make(map[string]bool)
+	lastKey, worstCount := "", 0 // describe the current period, which lasts while frames have the same key
+	for _, f := range p.Frames {
+		for name, s := range f.Sets {
+			delete(stoppedNow, name)
+			if s.State == stateStopped {
+				stoppedNow[name] = true
+			}
+		}
+		key, level, n, what := "", levelBad, 0, api.Sentence{}
+		unwritable, unreadable := f.Reach.Unwritable(), f.Reach.Unreadable()
+		var worstKind kind
+		if len(f.Incidents) > 0 {
+			worstKind, _ = kindOf(f.Incidents[0].Kind)
+		}
+		switch peer := savedRouteSource(f.Incidents); {
+		case peer != "":
+			key, level, what = kindBehind, levelWarn, lang.Say("Routes from {peer}", "peer", peer)
+		case unwritable > 0:
+			key, n, what = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
+		case unreadable > 0:
+			key, n, what = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
+		case worstKind.describeBrokers != nil && worstKind.code != kindWritesStopped:
+			x := &f.Incidents[0]
+			key, level, what = x.ID+" "+x.Kind, x.Level, worstKind.describeBrokers(nameList(x.BrokerNames))
+		case len(stoppedNow) > 0:
+			names := slices.Sorted(maps.Keys(stoppedNow))
+			key, level, n, what = stateStopped, levelWarn, len(names), lang.Say("Writes to {broker} stopped",
+				"broker", lang.NamesOf(names, len(names)))
+		}
+		switch last := len(out) - 1; {
+		case key != "" && key == lastKey:
+			if n > worstCount {
+				worstCount, out[last].What = n, what
+			}
+		default:
+			if lastKey != "" {
+				out[last].To = api.TimeOf(f.At)
+			}
+			if lastKey, worstCount = key, n; key != "" {
+				out = append(out, api.Trouble{From: api.TimeOf(f.At), Level: level, What: what})
+			}
+		}
+	}
+	return slices.DeleteFunc(out, func(t api.Trouble) bool { return t.To != nil && t.To.Before(since) })
+}
